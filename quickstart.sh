@@ -122,6 +122,8 @@ clusters:
       user: dr
       passwordFile: keys/mysql.password
       schemas: [cattle]
+    keys:
+      escrow: [{what: keys of the kube-apiserver, where: .quickstart/kubernetes, proven: $(date -u +%F)}]
     proof:
       binaries: {etcd: $ETCD, mysql: $MARIADB/bin, kubernetes: $(dirname "$API_SERVER")}
     recipients: [$(sed -n 's/^recipient *\(age1[a-z0-9]*\).*/\1/p' "$STAGE/keygen.txt")]

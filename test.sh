@@ -30,9 +30,9 @@ timed() {
   say "$what: $((SECONDS - begun)) s"
 }
 
-# the two that take longest come last: what Dr.EndToEnd.Tests tries is published beside the others
+# those that take longest come last: what Dr.EndToEnd.Tests tries is published beside the others, and Dr.Service.Tests runs beside it
 all_projects() {
-  local last=(Dr.Providers.Tests Dr.EndToEnd.Tests)
+  local last=(Dr.Providers.Tests Dr.Service.Tests Dr.EndToEnd.Tests)
   basename -s .csproj tests/*.Tests/*.csproj | grep -vxF "$(printf '%s\n' "${last[@]}")"
   printf '%s\n' "${last[@]}"
 }
@@ -113,30 +113,35 @@ slowest() {
 
 count_of() { sed -nE "s/.*<assembly [^>]*\b$2=\"([0-9]+)\".*/\1/p" "$1" | head -n 1; }
 
-run_project() {
-  local project="$1" result="$RESULTS/$1.xml" begun=$SECONDS code=0 idle
-  idle="$(idle_time)"
-  local program="artifacts/bin/$project/debug/$project"
-  rm -f "$result"
-  # why: .NET leaves a signal ignored that its parent ignored (nohup, a shell's &), and signals are tested
-  env --default-signal=HUP,INT,QUIT "$program" -noColor -noLogo -result-xml "$result" "${runner_arguments[@]}" || code=$?
-  if [ ! -s "$result" ] || [ "$(count_of "$result" total)" = 0 ]; then
-    say "error: $project ran no test (exit code $code)"
-    broken=$((broken + 1))
-    return
-  fi
-  local errors
+# count PROJECT: adds what its results say
+count() {
+  local result="$RESULTS/$1.xml" errors
+  [ -s "$result" ] || return 0
   errors="$(count_of "$result" errors)"
   passed=$((passed + $(count_of "$result" passed)))
   failed=$((failed + $(count_of "$result" failed) + ${errors:-0}))
   skipped=$((skipped + $(count_of "$result" skipped) + $(count_of "$result" not-run)))
+}
+
+# run_project PROJECT: fails where something went wrong that its results do not count
+run_project() {
+  local project="$1" result="$RESULTS/$1.xml" begun=$SECONDS code=0 idle errors
+  idle="$(idle_time)"
+  local program="artifacts/bin/$project/debug/$project"
+  # why: .NET leaves a signal ignored that its parent ignored (nohup, a shell's &), and signals are tested
+  env --default-signal=HUP,INT,QUIT "$program" -noColor -noLogo -result-xml "$result" "${runner_arguments[@]}" || code=$?
+  if [ ! -s "$result" ] || [ "$(count_of "$result" total)" = 0 ]; then
+    say "error: $project ran no test (exit code $code)"
+    return 1
+  fi
   idle=$((($(idle_time) - idle) / 100 / $(nproc)))
   say "$project: $(count_of "$result" total) tests, $((SECONDS - begun)) s, for $idle s of which the processors were idle"
   slowest "$result"
+  errors="$(count_of "$result" errors)"
   # why: a failure that no test is counted for (a crash after the results were written) is a failure all the same
   if [ "$code" -ne 0 ] && [ "$(count_of "$result" failed)" = 0 ] && [ "${errors:-0}" = 0 ]; then
     say "error: $project exited with $code though no test failed"
-    broken=$((broken + 1))
+    return 1
   fi
 }
 
@@ -158,15 +163,25 @@ if [[ " ${projects[*]} " == *" Dr.EndToEnd.Tests "* ]]; then
   publish &
   published=$!
 fi
+beside=""
 for project in "${projects[@]}"; do
+  rm -f "$RESULTS/$project.xml"
   # why no end here: the last line counts what the others found
   if [ "$project" = Dr.EndToEnd.Tests ] && ! wait "$published"; then
     say "error: $project has no programs to try: read above why publishing them failed"
     broken=$((broken + 1))
     continue
   fi
-  run_project "$project"
+  # why: most of its tests wait for what the service does by itself, and leave the processors to those that come next
+  if [ "$project" = Dr.Service.Tests ] && [ "$project" != "${projects[-1]}" ]; then
+    run_project "$project" &
+    beside=$!
+    continue
+  fi
+  run_project "$project" || broken=$((broken + 1))
 done
+[ -z "$beside" ] || wait "$beside" || broken=$((broken + 1))
+for project in "${projects[@]}"; do count "$project"; done
 
 # why: before the last line, so that nothing is said after it
 [ -z "$(trap -p EXIT)" ] || end_servers

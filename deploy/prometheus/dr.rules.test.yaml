@@ -19,6 +19,27 @@ tests:
               description: "on its machine: systemctl status dr-service; in a cluster: kubectl get pods"
               runbook: alerts.md#alerts-do-not-arrive
 
+  - name: the service of production dies five hours before its backup is due; another one lives on, and has given up a cluster
+    interval: 5m
+    input_series:
+      - { series: 'dr_build_info{job="dr",instance="one"}', values: "1x228 stale" }
+      - { series: 'dr_build_info{job="dr",instance="two"}', values: "1x800" }
+      - { series: 'dr_recovery_point_objective_seconds{job="dr",instance="one",cluster="production"}', values: "108000x228 stale" }
+      - { series: 'dr_recovery_point_objective_seconds{job="dr",instance="two",cluster="staging"}', values: "108000x800" }
+      - { series: 'dr_recovery_point_objective_seconds{job="dr",instance="two",cluster="given-up"}', values: "108000x228 stale" }
+      - { series: 'dr_next_due_timestamp_seconds{job="dr",instance="one",cluster="production",kind="backup"}', values: "86400x228 stale" }
+    alert_rule_test:
+      - { eval_time: 19h, alertname: DrServiceSilent }
+      - { eval_time: 32h, alertname: DrWorkMissed }
+      - eval_time: 60h
+        alertname: DrServiceSilent
+        exp_alerts:
+          - exp_labels: { severity: critical, cluster: production }
+            exp_annotations:
+              summary: "production: dr-service is dead, or Prometheus does not reach it. No backup is made, and nobody is told."
+              description: "on its machine: systemctl status dr-service; in a cluster: kubectl get pods"
+              runbook: alerts.md#alerts-do-not-arrive
+
   - name: the newest proven point is too old, or there is none
     interval: 5m
     input_series:

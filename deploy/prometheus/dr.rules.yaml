@@ -2,13 +2,21 @@
 groups:
   - name: dr
     rules:
-      # The one alert that dr-service cannot send itself.
+      # The one alert that dr-service cannot send itself: for each cluster of a service that has vanished, also while others live. A service that
+      # lives and tells of a cluster no more was told so by its dr.yaml. The last line is for when none is heard at all.
       - alert: DrServiceSilent
-        expr: absent(dr_build_info)
+        expr: |
+          group by (cluster) (
+            max_over_time(dr_recovery_point_objective_seconds[3d:15m]) unless on (job, instance) dr_build_info
+          )
+            unless on (cluster)
+          dr_recovery_point_objective_seconds
+            or on ()
+          absent(dr_build_info)
         for: 15m
         labels: { severity: critical }
         annotations:
-          summary: dr-service is dead, or Prometheus does not reach it. No backup is made, and nobody is told.
+          summary: "{{ with $labels.cluster }}{{ . }}: {{ end }}dr-service is dead, or Prometheus does not reach it. No backup is made, and nobody is told."
           description: "on its machine: systemctl status dr-service; in a cluster: kubectl get pods"
           runbook: alerts.md#alerts-do-not-arrive
 
@@ -41,7 +49,8 @@ groups:
           runbook: alerts.md#the-store
 
       # What fell due six hours ago or earlier, as was told in the hour before, and has not ended well since: on any instance. A time that
-      # was changed before it came was never due. Unless somebody paused it meanwhile.
+      # was changed before it came was never due. Unless somebody paused it meanwhile. A service that was dead in that hour has told nothing:
+      # that is DrServiceSilent.
       - alert: DrWorkMissed
         expr: |
           max by (cluster, kind) (max_over_time((dr_next_due_timestamp_seconds < time() + 3600)[24h:5m] offset 7h))

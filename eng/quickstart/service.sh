@@ -48,10 +48,11 @@ await_page() { # why: the store has the proof a moment before the page does
 
 offer_page() {
   await_page
-  say "its page: http://$PAGE"
+  # why: where nobody can press Enter it ends at once, and its address would lead nowhere
   [ -t 0 ] && [ -t 2 ] || return 0
+  say "its page: http://$PAGE"
   say "look at it, then press Enter: it ends with everything else here"
-  read -r
+  read -r || true # why: Ctrl+D says the same
 }
 
 end_service() { kill_recorded TERM "$STAGE/service.pid" "$PROGRAMS/dr-service"; }

@@ -1,4 +1,4 @@
-using System.IO.Compression;
+using Dr.Keys;
 using Dr.Manifests;
 
 namespace Dr;
@@ -10,10 +10,8 @@ namespace Dr;
 /// </remarks>
 public sealed class RecoveryPoint
 {
-    private const int Quality = 4;
-    private const int Window = 16;
+    private readonly ManifestModel _model;
     private readonly byte[] _packed;
-    private readonly int _size;
     private readonly WeakReference<Manifest> _manifest;
 
     /// <param name="manifest">What the bytes say.</param>
@@ -24,9 +22,15 @@ public sealed class RecoveryPoint
         (StartedAt, CompletedAt) = (manifest.StartedAt, manifest.CompletedAt);
         StoredSize = manifest.Objects().Sum(entry => entry.StoredSize);
         IsDegraded = manifest.IsDegraded();
-        Sources = manifest.Policy.Sources;
+        HasSeveralRecipients = manifest.Contents.Recipients.Count > 1;
+        HasKeysApart = manifest.Artifacts.Any(entry =>
+            entry.Name.Source == KeyFacts.SourceName && manifest.Contents.Recipients.Except(entry.Recipients).Any()
+        );
+        // why: all points have the same few
+        Sources = manifest.Policy.Sources.Select(string.Intern).ToArray();
         ManifestDigest = Digest.Of(signed);
-        (_packed, _size) = (Pack(signed), signed.Length);
+        _model = ManifestModel.Of(signed);
+        _packed = _model.Pack(signed);
         _manifest = new WeakReference<Manifest>(manifest);
     }
 
@@ -44,6 +48,12 @@ public sealed class RecoveryPoint
     /// <inheritdoc cref="Manifest.IsDegraded"/>
     public bool IsDegraded { get; }
 
+    /// <summary>Whether more than one identity opens it.</summary>
+    internal bool HasSeveralRecipients { get; }
+
+    /// <summary>Whether it holds key material that not everybody opens who opens the point.</summary>
+    internal bool HasKeysApart { get; }
+
     /// <summary>Names of what was to be captured.</summary>
     public IReadOnlyList<string> Sources { get; }
 
@@ -57,27 +67,11 @@ public sealed class RecoveryPoint
         {
             if (!_manifest.TryGetTarget(out var manifest))
             {
-                manifest = Manifest.Parse(Unpack(), $"the manifest of {Id}");
+                manifest = Manifest.Parse(_model.Unpack(_packed), $"the manifest of {Id}");
                 _manifest.SetTarget(manifest);
             }
 
             return manifest;
         }
-    }
-
-    private static byte[] Pack(ReadOnlySpan<byte> signed)
-    {
-        var packed = new byte[BrotliEncoder.GetMaxCompressedLength(signed.Length)];
-        return BrotliEncoder.TryCompress(signed, packed, out var size, Quality, Window)
-            ? packed[..size]
-            : throw new InvalidOperationException($"{signed.Length} bytes did not fit into {packed.Length}");
-    }
-
-    private byte[] Unpack()
-    {
-        var signed = new byte[_size];
-        return BrotliDecoder.TryDecompress(_packed, signed, out _)
-            ? signed
-            : throw new InvalidOperationException($"the packed manifest of {Id} cannot be read");
     }
 }

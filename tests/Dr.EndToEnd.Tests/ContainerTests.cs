@@ -8,7 +8,6 @@ namespace Dr.EndToEnd.Tests;
 /// The image of deploy/container where there is Docker and no cluster, with as few rights as its page gives it. In a cluster
 /// <see cref="PodTests"/> run it.
 /// </summary>
-[Collection(Lanes.Machines)]
 public sealed class ContainerTests(WholePoint whole) : IClassFixture<WholePoint>, IAsyncDisposable
 {
     private const string Configuration = "clusters: [{name: production}]\nstore: {file: {directory: /var/lib/dr}}\n";

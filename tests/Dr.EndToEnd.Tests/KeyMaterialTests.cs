@@ -38,6 +38,25 @@ public sealed class KeyMaterialTests
     }
 
     [Fact]
+    public async Task A_preflight_tells_which_keys_will_not_fit_the_new_machines_and_brings_none()
+    {
+        await using var stage = KeyStage.Create();
+        stage.WriteCertificate("pki/server.crt", "old.example");
+        (await stage.Stage.BackUpAsync(Stop)).EndedWith(0);
+        stage.Identities("keys/identity.age", "escrow/identity.age");
+        stage.Move("old.example", "new.example");
+
+        var report = (await stage.PreflightAsync(Stop)).EndedWith(3).Json;
+
+        var finding = Assert.Single(
+            report["findings"]!.AsArray(),
+            finding => (string)finding!["code"]! == "keys.not-renewed"
+        );
+        Assert.Equal(stage.Source("pki/server.crt"), (string)finding!["subject"]!);
+        Assert.Empty(stage.Restored());
+    }
+
+    [Fact]
     public async Task Stock_tools_alone_open_a_bundle()
     {
         await using var stage = KeyStage.Create();

@@ -7,18 +7,18 @@ namespace Dr.EndToEnd.Tests;
 [Collection(Lanes.Machines)]
 public sealed class PowerCutTests(SharedLab labs)
 {
-    // what begins beside or behind one of them dies with it: mysql/preflight, and the start of the load balancer
+    // what begins beside or behind one of them dies with it: mysql/preflight, and the start of the load balancer. Workers wait for no database
     private static readonly string[] s_steps =
     [
         "services/preflight",
         "services/stop@node6",
+        "services/start/worker@node6",
         "mysql/schema",
         "mysql/load",
         "mysql/indexes",
         "mysql/code",
         "mysql/verify",
         "mysql/activate",
-        "services/start/worker@node6",
     ];
 
     private static CancellationToken Stop => TestContext.Current.CancellationToken;
@@ -56,8 +56,17 @@ public sealed class PowerCutTests(SharedLab labs)
             using var run =
                 step == s_steps[0] ? machines.Begin(stage, "--only", "mysql,services") : machines.Resume(stage);
             var left = await PowerCut.AtAsync(machines, run, step, Lab.Servers, Stop);
-            // 130: it waited for the server
-            left.ComplainsOf(left.ExitCode == 130 ? 130 : 1, "step ", "resume");
+            if (left.ExitCode == 3)
+            {
+                // why: the last step is short, and where it was over the machine only keeps its claim
+                Assert.Equal(s_steps[^1], step);
+            }
+            else
+            {
+                // 130: it waited for the server
+                left.ComplainsOf(left.ExitCode == 130 ? 130 : 1, "step ", "resume");
+            }
+
             ended.UnionWith(left.Progress.Where(line => line.Word == "end").Select(line => line.Step));
             await servers.StartDatabaseAsync(Stop);
         }

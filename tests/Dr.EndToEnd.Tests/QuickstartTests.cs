@@ -17,9 +17,25 @@ public sealed class QuickstartTests
         var run = await StockTools.RunAsync(s_script, [], cancellationToken: Stop);
 
         run.Succeeded();
-        // it names the page once that shows the proven point
-        Assert.Contains("its page: http://127.0.0.1:8420", run.Error, StringComparison.Ordinal);
         Assert.Contains("── done in ", run.Error, StringComparison.Ordinal);
+        // nobody sits there, so it has ended by now
+        Assert.DoesNotContain("its page: ", run.Error, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task Whoever_sits_at_a_terminal_can_look_at_its_page_until_he_presses_Enter()
+    {
+        const string Offer =
+            "source eng/lib.sh; source eng/quickstart/service.sh; await_page() { :; }; offer_page; say \"read: $REPLY\"";
+        using var typed = new MemoryStream("enough\n"u8.ToArray());
+
+        // script gives it a terminal
+        string[] arguments = ["--quiet", "--return", "--command", $"bash -c '{Offer}'", "/dev/null"];
+        var run = await StockTools.RunAsync("script", arguments, typed, folder: Lab.Root, cancellationToken: Stop);
+
+        var shown = run.Succeeded().Output;
+        Assert.Contains("its page: http://127.0.0.1:8420", shown, StringComparison.Ordinal);
+        Assert.Contains("read: enough", shown, StringComparison.Ordinal);
     }
 
     [Fact]

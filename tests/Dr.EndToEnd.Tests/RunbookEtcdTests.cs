@@ -4,7 +4,7 @@ using Dr.Testing.Servers;
 
 namespace Dr.EndToEnd.Tests;
 
-/// <summary>The pages for etcd in place, typed as they stand, on machines that boot.</summary>
+/// <summary>The pages for etcd in place, typed as they stand, on machines that boot. Their members speak TLS alone, as in production.</summary>
 [Collection(Lanes.Machines)]
 public sealed class RunbookEtcdTests(SharedLab labs, SharedPoint point)
 {
@@ -19,26 +19,33 @@ public sealed class RunbookEtcdTests(SharedLab labs, SharedPoint point)
     public async Task Members_a_quorum_and_older_data_come_back_by_their_pages_and_newer_ones_by_hand()
     {
         await using var machines = await RealMachines.OfAsync(await labs.GetAsync(), Stop);
+        await using var members = LabCluster.Prepare(machines);
+        machines.Write([.. members.Tls]);
         var lost = await point.GetAsync();
         await using var stage = lost.Stage.Copy();
         await LastNight.ProveAsync(stage, Stop);
         await using var untouched = await Mount.ReadOnlyAsync(stage.Store, Stop);
-        var (desk, keyspace) = (At(stage, machines), machines.Keyspace);
+        var keyspace = members.Keyspace;
+        var desk = At(stage, machines, keyspace);
 
         // from here on no disk is good enough, but for the pages: they have an inventory of their own
         machines.AskTooMuch();
         var made = (await machines.CallAsync(stage, Stop, "run", "latest", "--yes", "--accept", Slow)).EndedWith(0);
         Assert.Contains("(accepted)", made.Output, StringComparison.Ordinal);
-        const string CallItself = "ETCDCTL_API=3 etcdctl --endpoints=http://127.0.0.1:2379 endpoint health 2>&1";
+        const string CallItself = $"""
+            cd {LabCluster.Pki}; export ETCDCTL_API=3 ETCDCTL_CACERT=ca.crt ETCDCTL_CERT=server.crt ETCDCTL_KEY=server.key
+            etcdctl --endpoints=https://127.0.0.1:2379 endpoint health 2>&1
+            """;
         Assert.Contains("is healthy", await machines.ShellAsync("node1", CallItself, Stop), StringComparison.Ordinal);
 
-        var keys = await LoseAsync(machines, "node4", "node5");
+        var keys = await LoseAsync(machines, keyspace, "node4", "node5");
         Assert.Equal(lost.Keys.Count + 1, keys.Count);
         string[] both = ["replace", "node4", "node5", "--yes", "--accept", Slow];
         (await machines.CallAsync(stage, Stop, both)).EndedWith(0);
         await RestoredProof.HoldsAsync(keyspace, keys, Stop);
 
-        keys = await LoseAsync(machines, "node4");
+        keys = await LoseAsync(machines, keyspace, "node4");
+        await IsRefusedBehindFirewallAsync(machines, stage);
         await PageRun.FollowAsync("one-member-lost", desk, Scene, Stop);
         await RestoredProof.HoldsAsync(keyspace, keys, Stop);
 
@@ -60,15 +67,20 @@ public sealed class RunbookEtcdTests(SharedLab labs, SharedPoint point)
         await PageRun.FollowAsync("data-rolled-back", desk, Scene, Stop);
         await RestoredProof.HoldsAsync(keyspace, lost.Keys, Stop);
 
-        await GoBackAsync(machines, Path.GetFileName(stage.NewestRun));
+        await GoBackAsync(machines, keyspace, Path.GetFileName(stage.NewestRun));
         await RestoredProof.HoldsAsync(keyspace, keys, Stop);
     }
 
     /// <summary>Where the pages are followed: the inventory is called as they call it.</summary>
-    private static Desk At(Stage stage, RealMachines machines)
+    private static Desk At(Stage stage, RealMachines machines, Keyspace keyspace)
     {
         File.Copy(machines.Inventory, stage.File("cluster.yaml"));
-        stage.Environment["ENDPOINTS"] = string.Join(',', machines.Keyspace.Endpoints);
+        stage.Environment["ENDPOINTS"] = string.Join(',', keyspace.Endpoints);
+        foreach (var (name, value) in keyspace.Access)
+        {
+            stage.Environment[name] = value;
+        }
+
         var desk = new Desk(stage);
         desk.MoveInto(machines.Lab);
         return desk;
@@ -76,12 +88,46 @@ public sealed class RunbookEtcdTests(SharedLab labs, SharedPoint point)
 
     /// <summary>These members die, and the others take a write meanwhile.</summary>
     /// <returns>All keys that the others have then.</returns>
-    private static async Task<IReadOnlyList<string>> LoseAsync(RealMachines machines, params string[] nodes)
+    private static async Task<IReadOnlyList<string>> LoseAsync(
+        RealMachines machines,
+        Keyspace keyspace,
+        params string[] nodes
+    )
     {
         await Task.WhenAll(nodes.Select(node => machines.LoseAsync(node, Stop)));
-        var living = machines.Keyspace with { Endpoints = [machines.Keyspace.Endpoints[0]] };
+        var living = keyspace with { Endpoints = [keyspace.Endpoints[0]] };
         await living.PutAsync("/registry/meanwhile", Stop);
         return await living.KeysAsync(Stop);
+    }
+
+    /// <summary>A firewall that rejects is told from a port on which nobody listens yet, before the dead member is removed.</summary>
+    private static async Task IsRefusedBehindFirewallAsync(RealMachines machines, Stage stage)
+    {
+        // why: a killed preflight leaves such a thing, and it listens where the member is to
+        const string Leave = """
+            cd /run/systemd/system
+            printf '[Socket]\nListenStream=2380\nAccept=yes\n' >dr-preflight-tcp-2380.socket
+            printf '[Service]\nExecStart=-/bin/true\n' >dr-preflight-tcp-2380@.service
+            systemctl daemon-reload; systemctl start dr-preflight-tcp-2380.socket
+            """;
+        const string Look = "ls -d /run/dr-preflight /run/systemd/system/dr-preflight-* 2>/dev/null";
+        await machines.ShellAsync("node4", Leave, Stop);
+        await machines.Lab.DoAsync(["block", "node4", "2380", "reject", "node1"], Stop);
+        try
+        {
+            (await machines.CallAsync(stage, Stop, "replace", "node4", "--yes", "--accept", Slow)).ComplainsOf(
+                1,
+                "step member/preflight",
+                "TCP 2380 of ",
+                "cannot be reached from node1: refused although something listens there"
+            );
+        }
+        finally
+        {
+            await machines.Lab.DoAsync("heal", "node4", Stop);
+        }
+
+        Assert.Empty(await machines.ShellAsync("node4", Look, Stop));
     }
 
     private static Task LoseQuorumAsync(RealMachines machines) =>
@@ -103,7 +149,7 @@ public sealed class RunbookEtcdTests(SharedLab labs, SharedPoint point)
     }
 
     /// <summary>To the old data and the old unit, by hand, as docs/operations/restore.md says it.</summary>
-    private static async Task GoBackAsync(RealMachines machines, string run)
+    private static async Task GoBackAsync(RealMachines machines, Keyspace keyspace, string run)
     {
         await TypeAsync(machines, "systemctl stop etcd");
         await TypeAsync(
@@ -117,7 +163,7 @@ public sealed class RunbookEtcdTests(SharedLab labs, SharedPoint point)
         await Waiting.UntilAsync(
             "the old members serve",
             Waiting.Patience,
-            async token => await machines.Keyspace.HealthyAsync(token) == 5,
+            async token => await keyspace.HealthyAsync(token) == 5,
             Stop
         );
     }

@@ -14,6 +14,8 @@ public sealed class RunbookMachineTests(SharedLab labs, SharedSource sources, Sh
     private const string Scene = "five machines of the lab that share one disk";
     private const string Objects = "Objects into another cluster";
     private const string Sealed = "for-one-reader-alone";
+    private const string GiveUp = "rm -f /var/lib/dr/.dr/claim.json /var/lib/dr/.dr/run-*";
+    private const string Flannel = "/v2/keys/coreos.com/network";
     private const string PackagesUnit = """
         printf '[Service]\nExecStart=/usr/bin/etcd\n' >/etc/systemd/system/etcd.service
         """;
@@ -50,7 +52,7 @@ public sealed class RunbookMachineTests(SharedLab labs, SharedSource sources, Sh
         var desk = new Desk(stage);
         desk.MoveInto(lab);
         File.Copy(plane.Inventory, stage.File("new-site.yaml"));
-        desk.Write("admin.conf", [.. plane.Kubeconfig("node2")]);
+        stage.Environment["MASTER"] = Lab.Address("node2");
 
         using (var watch = new ArgumentWatch(pause: 20))
         {
@@ -72,14 +74,15 @@ public sealed class RunbookMachineTests(SharedLab labs, SharedSource sources, Sh
         await flannel.HasNetworkAsync(Stop);
         Assert.True(File.Exists(lab.Disk("node2") + ControlPlane.Manifest));
         var report = JsonNode.Parse(await File.ReadAllTextAsync(Path.Combine(stage.NewestRun, "report.json"), Stop))!;
-        // those of four members and of one API server are for other addresses now
-        Assert.Equal(5, (int)report["keys"]!["renewed"]!);
+        // that of the members names all of them, and one API server has another address now
+        Assert.Equal(1, (int)report["keys"]!["renewed"]!);
         Assert.Equal((3, 3), ((int)report["loadBalancer"]!["routes"]!, (int)report["loadBalancer"]!["proven"]!));
 
         // a machine that loses its power under its keys or its services is named, and a resume goes on from there
         const string StartRancher = $"services/start/rancher@{Lab.Servers}";
+        const string StartBalancer = $"services/start/load-balancer@{Lab.Servers}";
         string[] next = [.. run, "--only", "keys,services"];
-        foreach (var step in new[] { "keys/place@node2", "services/start/master@node2", StartRancher })
+        foreach (var step in new[] { "keys/place@node2", "services/start/master@node2", StartBalancer })
         {
             using var program = machines.Start(stage.Restore(next));
             var left = await PowerCut.AtAsync(machines, program, step, step.Split('@')[1], Stop);
@@ -88,6 +91,17 @@ public sealed class RunbookMachineTests(SharedLab labs, SharedSource sources, Sh
         }
 
         await servers.StartDatabaseAsync(Stop);
+
+        // a Rancher that cannot start keeps nobody else off, and the next resume tries it again
+        await machines.ShellAsync(Lab.Servers, $"chmod -x {LabRancher.Program}", Stop);
+        using (var without = machines.Start(stage.Restore(next)))
+        {
+            var groups = (await without.EndAsync(Stop)).EndedWith(3).Json["services"]!["groups"]!.AsArray();
+            var off = Assert.Single(groups, group => group!["hosts"]!.AsArray().Count == 0);
+            Assert.Equal("rancher", (string)off!["role"]!);
+        }
+
+        await machines.ShellAsync(Lab.Servers, $"chmod +x {LabRancher.Program}", Stop);
 
         // one that only loses its link for a while is waited for
         using (var rest = machines.Start(stage.Restore(next)))
@@ -103,6 +117,22 @@ public sealed class RunbookMachineTests(SharedLab labs, SharedSource sources, Sh
         await servers.LoseDatabaseAsync(Stop);
         (await RunAsync(stage, machines, [.. run, "--only", "mysql"])).EndedWith(0);
         Assert.Equal(rows, await servers.RowsAsync(Stop));
+
+        // a master that is gone for good costs nothing of what is restored: the run is given up, and a new one does without it
+        next = [.. run, "--only", "keys,services"];
+        using (var last = machines.Start(stage.Restore(next)))
+        {
+            Assert.True(await last.ReachesAsync("begin services/start/master@node1", Stop), "it ended before");
+            await last.KillAsync(Stop);
+        }
+
+        string[] others = [.. Lab.Nodes.Where(node => node != "node1")];
+        await Task.WhenAll(others.Append(Lab.Servers).Select(node => machines.ShellAsync(node, GiveUp, Stop)));
+        plane.WriteInventory(others);
+        (await RunAsync(stage, machines, next)).EndedWith(0);
+        await ReadsLetterAsync(plane, "node2");
+        var kubeconfig = await File.ReadAllTextAsync(lab.Disk(Lab.Servers) + LabWorker.Kubeconfig, Stop);
+        Assert.Contains(Lab.Address("node2"), kubeconfig, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -113,7 +143,12 @@ public sealed class RunbookMachineTests(SharedLab labs, SharedSource sources, Sh
         await using var lost = await MariaDbServer.StartAsync(cancellationToken: Stop);
         await lost.ExecuteAsync("CREATE DATABASE cattle CHARACTER SET utf8mb3", null, Stop);
         await Dataset.FilledCattle.LoadAsync(lost, "cattle", Stop);
-        await using var stage = await sources.StageAsync();
+        var options = new EtcdClusterOptions { Members = 1, ExtraFlags = ["--enable-v2"] };
+        await using var source = await Sources.StartAsync(Stop, options: options);
+        var old = source.Endpoints[0] + Flannel;
+        await AskAsync([], "-X", "PUT", "--data", $"value={LabCluster.Range}", $"{old}/config");
+        await AskAsync([], "-X", "PUT", "--data", "value=its host&ttl=3600", $"{old}/subnets/10.42.9.0-24");
+        await using var stage = Stage.Create(source.Endpoints);
         stage.Configure(settings =>
             settings with
             {
@@ -122,7 +157,7 @@ public sealed class RunbookMachineTests(SharedLab labs, SharedSource sources, Sh
         );
         (await stage.BackUpAsync(Stop)).EndedWith(0);
         var (keys, portrait) = (
-            await new Keyspace((await sources.GetAsync()).Endpoints).KeysAsync(Stop),
+            await new Keyspace(source.Endpoints).KeysAsync(Stop),
             await SchemaPortrait.OfAsync(lost, "cattle", Stop)
         );
         await using var target = await MariaDbServer.StartAsync(Dataset.Roomy, Stop);
@@ -141,6 +176,12 @@ public sealed class RunbookMachineTests(SharedLab labs, SharedSource sources, Sh
 
         await RestoredProof.HoldsAsync(machines.Keyspace, keys, Stop);
         SchemaPortrait.Same(portrait, await SchemaPortrait.OfAsync(target, "cattle", Stop));
+        var made = machines.Keyspace.Endpoints[0] + Flannel;
+        Assert.Equal(LabCluster.Range, (string?)(await AskAsync(lab.Inside(), $"{made}/config"))["value"]);
+        var subnet = await AskAsync(lab.Inside(), $"{made}/subnets/10.42.9.0-24");
+        Assert.Equal("its host", (string?)subnet["value"]);
+        // a day, until its host renews it
+        Assert.InRange((int)subnet["ttl"]!, 80_000, 86_400);
     }
 
     [Fact]
@@ -240,6 +281,14 @@ public sealed class RunbookMachineTests(SharedLab labs, SharedSource sources, Sh
             },
             Stop
         );
+
+    /// <summary>What a member answers about a key of its v2 store; <c>curl</c> is started by what stands before these words.</summary>
+    private static async Task<JsonNode> AskAsync(IReadOnlyList<string> before, params string[] words)
+    {
+        string[] command = [.. before, "curl", "--silent", "--fail", "--noproxy", "*", .. words];
+        var result = await StockTools.RunAsync(command[0], command[1..], cancellationToken: Stop);
+        return JsonNode.Parse(result.Succeeded().Output)!["node"]!;
+    }
 
     private static async Task<ProgramResult> RunAsync(Stage stage, RealMachines machines, params string[] arguments)
     {

@@ -102,9 +102,10 @@ public sealed class PointCommandTests : IDisposable
         Assert.Equal(before, Files());
 
         _lab.Points.Clock.Advance(TimeSpan.FromSeconds(1));
-        var recorded = await RunAsync("verify", "latest", "--depth", "opened", "--record");
+        var recorded = await RunAsync("verify", "latest", "--depth", "opened", "--record", "--json");
 
         Assert.Equal(0, recorded.ExitCode);
+        Assert.Equal($"{_lab.Points.Identity.Recipient}", (string?)recorded.Json["proof"]!["openedBy"]);
         Assert.Equal(before.Count + 2, Files().Count);
         Assert.Contains("verified", (await RunAsync("list")).Out, StringComparison.Ordinal);
     }

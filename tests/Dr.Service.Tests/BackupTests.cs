@@ -49,7 +49,7 @@ public sealed class BackupTests : IDisposable
         Assert.Equal((3, 3), (check.ExitCode, backup.ExitCode));
         Assert.Contains("etcd.member-down", check.Out, StringComparison.Ordinal);
         Assert.Contains("etcd.member-down", backup.Out, StringComparison.Ordinal);
-        Assert.Contains("it would be degraded", check.Out, StringComparison.Ordinal);
+        Assert.Contains("not all is as it should be", check.Out, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -68,7 +68,7 @@ public sealed class BackupTests : IDisposable
 
         Assert.Equal((3, 3), (check.ExitCode, backup.ExitCode));
         Assert.Contains("keys.not-collected", check.Out, StringComparison.Ordinal);
-        Assert.Contains("it would be degraded", check.Out, StringComparison.Ordinal);
+        Assert.Contains("not all is as it should be", check.Out, StringComparison.Ordinal);
     }
 
     [Fact]

@@ -48,6 +48,25 @@ public sealed class CheckTests : IDisposable
         Assert.Contains("mysql.not-transactional", check.Out, StringComparison.Ordinal);
     }
 
+    [Fact]
+    public async Task Check_warns_that_nobody_keeps_the_keys_of_a_Kubernetes_cluster_until_it_is_told_who_does()
+    {
+        _lab.Clock = TimeProvider.System;
+        await using var cluster = await EtcdCluster.StartAsync(new EtcdClusterOptions { Members = 1 });
+        _lab.Reconfigure("http://127.0.0.1:1", cluster.Endpoints[0]);
+        Assert.Equal(0, (await CheckAsync()).ExitCode);
+
+        await cluster.Gateway.PutAsync("/registry/namespaces/kube-system", "as an API server writes it");
+        var unkept = await CheckAsync();
+        var escrow = $"{{proven: {TimeProvider.System.GetUtcNow():yyyy-MM-dd}, what: all of them, where: a safe}}";
+        _lab.Reconfigure("    recipients:", $"    keys: {{escrow: [{escrow}]}}\n    recipients:");
+        var kept = await CheckAsync();
+
+        Assert.Equal(3, unkept.ExitCode);
+        Assert.Contains("keys.none", unkept.Out, StringComparison.Ordinal);
+        Assert.Equal(0, kept.ExitCode);
+    }
+
     [Theory]
     [InlineData("identities: [identity.age]", "")]
     [InlineData("identity.age", "lost.age")]

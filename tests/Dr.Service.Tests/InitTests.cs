@@ -50,6 +50,7 @@ public sealed partial class InitTests : IDisposable
         await RunAsync("init");
         FillIn("<https:", "https://10.0.0.11:2379");
         FillIn("<the recipient", _lab.Points.Identity.Recipient.ToString());
+        FillIn("<age1", _lab.Points.Identity.Recipient.ToString());
         var text = await File.ReadAllTextAsync(_lab.PathOf("dr.yaml"));
         var all = SwitchedOff().Replace(FolderStore().Replace(text, ""), "$1");
         _lab.Write("dr.yaml", all);
@@ -60,6 +61,7 @@ public sealed partial class InitTests : IDisposable
         Assert.Equal("recovery-points", read.Store.S3!.Bucket);
         Assert.NotNull(only.MySql);
         Assert.NotNull(only.Objects);
+        Assert.NotNull(only.Keys);
         Assert.Single(read.Identities);
         Assert.Equal(new ClusterOptions { Name = only.Name }.Objective, only.Objective);
     }

@@ -14,7 +14,7 @@ public sealed class PageKeyTests : IDisposable
     private readonly ProgramLab _lab = new("page-keys");
 
     [Fact]
-    public async Task After_half_a_renewal_the_service_starts_tells_it_and_shows_its_page_to_this_machine_alone()
+    public async Task After_half_a_renewal_the_service_starts_where_probes_look_for_it_and_tells_it()
     {
         var files = TestCertificates.Create(_lab.Folder, ["127.0.0.1"]);
         File.SetUnixFileMode(files.KeyFile, UnixFileMode.UserRead | UnixFileMode.UserWrite);
@@ -24,9 +24,7 @@ public sealed class PageKeyTests : IDisposable
 
         await using var service = await RunningService.StartAsync(_lab);
 
-        Assert.Equal(("http", "127.0.0.1"), (service.Address.Scheme, service.Address.Host));
-        Assert.Equal(HttpStatusCode.Unauthorized, await service.AskAsync(HttpMethod.Get, Clusters));
-        Assert.Equal(HttpStatusCode.OK, await service.AskAsync(HttpMethod.Get, Clusters, PageLab.Token));
+        Assert.Equal(("https", "0.0.0.0"), (service.Address.Scheme, service.Address.Host));
         Assert.Contains(service.Get<AlertDesk>().Troubles, trouble => trouble.Code == "keys.page");
         var check = await _lab.RunAsync(ServiceProgram.RunAsync, "check");
         Assert.Contains("keys.page", check.Out, StringComparison.Ordinal);

@@ -156,6 +156,20 @@ public sealed class PruneTests : IDisposable
         Assert.Equal(points, await IdsAsync());
     }
 
+    [Fact]
+    public async Task A_point_that_was_held_for_long_is_late_two_weeks_after_its_release_and_not_before()
+    {
+        _lab.Reconfigure("yearly: 0,", "yearly: 0, unattended: false,");
+        var points = await NightsAsync(3);
+        await RunAsync("hold", "production", $"{points[0]}", "--because", "the auditor asked");
+        _lab.Points.Clock.Advance(TimeSpan.FromDays(30));
+        await RunAsync("release", "production", $"{points[0]}");
+
+        Assert.Null((await PruneByItselfAsync()).Code);
+        _lab.Points.Clock.Advance(TimeSpan.FromDays(14));
+        Assert.Equal("prune.behind", Assert.Single((await PruneByItselfAsync()).Findings).Code);
+    }
+
     // As a service does that was just started.
     private async Task<WorkResult> PruneByItselfAsync()
     {

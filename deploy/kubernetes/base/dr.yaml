@@ -13,6 +13,11 @@ clusters:
     recipients:
       - <the recipient that `dr-service keygen --to keys` prints, age1 and 58 letters more>
       # and that of keys/prover.age: without it no point can be opened or proven here
+    keys:                          # what etcd does not hold. The pod can collect it by ssh, too: docs/operations/keys.md
+      escrow:
+        - what: the files in /etc/kubernetes, with the EncryptionConfiguration
+          where: <the place where a copy of them is kept, such as a safe>
+          proven: <the day on which somebody last used that copy, as 2026-10-01>
     retention:
       unattended: false            # the store's writer may not delete
 

@@ -116,6 +116,12 @@ public sealed class Catalog(IObjectReader reader, StoreLayout layout, IReadOnlyL
             () => new HoldBook(layout, trusted).ReadAsync(reader, cancellationToken)
         );
 
+    /// <summary>Those that were in force at a time, or since.</summary>
+    public Task<ILookup<RecoveryPointId, Hold>> ReadHoldsAsync(
+        DateTimeOffset since,
+        CancellationToken cancellationToken
+    ) => new HoldBook(layout, trusted).ReadAsync(reader, since, cancellationToken);
+
     /// <summary>The drills of the last year, if one is held each quarter; newest first.</summary>
     public async Task<IReadOnlyList<DrillReport>> ReadDrillsAsync(CancellationToken cancellationToken)
     {
@@ -149,8 +155,9 @@ public sealed class Catalog(IObjectReader reader, StoreLayout layout, IReadOnlyL
         }
 
         var manifest = Manifest.Parse(bytes, $"the manifest of {id}");
+        // why with names that are held already: who watches a fleet remembers thousands of points
         return manifest.Id == id && manifest.Cluster == layout.Cluster
-            ? new RecoveryPoint(manifest, bytes)
+            ? new RecoveryPoint(manifest with { Id = id, Cluster = layout.Cluster }, bytes)
             : throw new IntegrityException(
                 $"the manifest at {key} is that of point {manifest.Id} of cluster {manifest.Cluster}",
                 "somebody moved objects in the store; use another point and find out who"

@@ -1,5 +1,6 @@
 using Dr.Proofs;
 using Dr.Stores;
+using Dr.Verification;
 
 namespace Dr.Catalogs;
 
@@ -12,6 +13,19 @@ public sealed record CatalogEntry(RecoveryPoint Point, PointState State, IReadOn
     /// <summary>Bytes that its manifest lists and the store has not: then it is suspect, whatever its proofs said.</summary>
     public long LostSize { get; init; }
 
+    /// <summary>When key material that lies apart was last opened, as its proofs say; null: it never was, or there is none.</summary>
+    internal DateTimeOffset? KeysOpenedAt =>
+        Point.HasKeysApart ? Proofs.Where(HasOpenedAll).Max(proof => (DateTimeOffset?)proof.At) : null;
+
+    /// <summary>When the second of its identities was last used to open it; null: no more than one ever was.</summary>
+    internal DateTimeOffset? SecondOpenedAt =>
+        Proofs
+            .Where(proof => proof.OpenedBy is not null)
+            .GroupBy(proof => proof.OpenedBy, proof => (DateTimeOffset?)proof.At)
+            .Select(openings => openings.Max())
+            .OrderDescending()
+            .ElementAtOrDefault(1);
+
     /// <summary>Why it is suspect, in a few words.</summary>
     internal string WhySuspect() =>
         LostSize > 0
@@ -22,4 +36,8 @@ public sealed record CatalogEntry(RecoveryPoint Point, PointState State, IReadOn
                 ?.Findings.FirstOrDefault(finding => finding.IsDegrading)
                 ?.Message
                 ?? "see its proofs";
+
+    private static bool HasOpenedAll(Proof proof) =>
+        proof is { Level: ProofLevel.Opened, Passed: true }
+        && proof.Findings.All(finding => finding.Code != Verifier.NotOpenedCode);
 }

@@ -1,5 +1,7 @@
+using System.Buffers.Binary;
 using System.Collections.Concurrent;
 using System.Globalization;
+using System.Security.Cryptography;
 using System.Text;
 using Dr.Stores;
 
@@ -10,7 +12,7 @@ namespace Dr.Catalogs;
 internal sealed class ReadOnce<TSubject, T>(Func<T, bool> isFinal)
     where TSubject : notnull
 {
-    private readonly ConcurrentDictionary<TSubject, (Digest Listed, T Told)> _known = new();
+    private readonly ConcurrentDictionary<TSubject, (UInt128 Listed, T Told)> _known = new();
 
     /// <param name="subject">What the documents are about.</param>
     /// <param name="documents">All of them, as a listing of this moment shows them.</param>
@@ -53,8 +55,8 @@ internal sealed class ReadOnce<TSubject, T>(Func<T, bool> isFinal)
         }
     }
 
-    // An object that somebody put in the place of another has another size or time.
-    private static Digest DigestOf(IEnumerable<ObjectEntry> documents)
+    // An object that somebody put in the place of another has another size or time. Half a digest tells that, in a tenth of the room.
+    private static UInt128 DigestOf(IEnumerable<ObjectEntry> documents)
     {
         var text = new StringBuilder();
         foreach (var (key, size, modifiedAt) in documents)
@@ -62,6 +64,6 @@ internal sealed class ReadOnce<TSubject, T>(Func<T, bool> isFinal)
             text.Append(CultureInfo.InvariantCulture, $"{key} {size} {modifiedAt.UtcTicks}\n");
         }
 
-        return Digest.Of(Encoding.UTF8.GetBytes(text.ToString()));
+        return BinaryPrimitives.ReadUInt128BigEndian(SHA256.HashData(Encoding.UTF8.GetBytes(text.ToString())));
     }
 }

@@ -32,6 +32,7 @@ public static class RunbookPage
         ("prune.", "alerts.md#work-failed"),
         ("rehearsal.", "drill.md"),
         ("run.", "whole-cluster-lost.md"),
+        ("schedule.", "alerts.md#work-failed"),
         ("services.", "whole-cluster-lost.md"),
         ("signing.", "alerts.md#keys-and-certificates"),
         ("store.", "alerts.md#the-store"),

@@ -19,7 +19,7 @@ public sealed class BundleMove(IReadOnlyDictionary<string, string> addresses, Da
     /// <summary>The code of the finding that a certificate keeps an old address.</summary>
     public const string NotRenewed = "keys.not-renewed";
 
-    private readonly Regex? _names = addresses.Count == 0 ? null : NamesOf(addresses.Keys);
+    private readonly Regex? _names = addresses.Count == 0 ? null : StandingAlone(addresses.Keys);
 
     /// <param name="files">Of all bundles: a certificate's authority may lie in another one.</param>
     /// <returns>The same files in the same order, and what could not be done.</returns>
@@ -45,13 +45,12 @@ public sealed class BundleMove(IReadOnlyDictionary<string, string> addresses, Da
 
     private BundleFile Moved(BundleFile file, CertificateRenewal renewal, List<Finding> findings)
     {
-        if (!file.IsFile)
+        if (!KeyReading.IsText(file))
         {
             return file;
         }
 
-        var facts = KeyReading.Facts(file);
-        return facts.Kind switch
+        return KeyReading.Facts(file).Kind switch
         {
             // why: HAProxy wants a certificate and its key in one file
             KeyKind.Certificate or KeyKind.PrivateKey => Renewed(file, renewal, findings),
@@ -95,17 +94,10 @@ public sealed class BundleMove(IReadOnlyDictionary<string, string> addresses, Da
 
     private BundleFile Rewritten(BundleFile file)
     {
-        var text = KeyReading.Text(file);
-        // why: what is not UTF-8 would be changed by reading it as such
-        if (text.Contains('\uFFFD') || !_names!.IsMatch(text))
-        {
-            return file;
-        }
-
-        return file with
-        {
-            Content = Encoding.UTF8.GetBytes(_names.Replace(text, match => addresses[match.Value])),
-        };
+        // why: here each byte is a letter, so that comments in any encoding stay what they are
+        var text = Encoding.Latin1.GetString(file.Content.Span);
+        var moved = _names!.Replace(text, match => addresses[match.Value]);
+        return moved == text ? file : file with { Content = Encoding.Latin1.GetBytes(moved) };
     }
 
     private static List<X509Certificate2> Authorities(IReadOnlyList<BundleFile> files)
@@ -163,8 +155,8 @@ public sealed class BundleMove(IReadOnlyDictionary<string, string> addresses, Da
         }
     }
 
-    // why: 10.0.0.1 is not in 10.0.0.11, nor node1 in node1.example
-    private static Regex NamesOf(IEnumerable<string> names) =>
+    /// <summary>Finds each of these: 10.0.0.1 is not in 10.0.0.11, nor node1 in node1.example.</summary>
+    internal static Regex StandingAlone(IEnumerable<string> names) =>
         new(
             $@"(?<![\w.-])(?:{string.Join('|', names.OrderByDescending(name => name.Length).Select(Regex.Escape))})(?![\w-]|\.[\w])",
             RegexOptions.CultureInvariant

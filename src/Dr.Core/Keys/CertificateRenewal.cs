@@ -40,14 +40,15 @@ public sealed class CertificateRenewal(
     };
     private static readonly Asn1Tag s_address = new(TagClass.ContextSpecific, 7);
 
-    /// <summary>Whether a certificate names an address that has moved.</summary>
-    public bool IsNeeded(X509Certificate2 certificate) =>
-        certificate
+    /// <summary>Whether a certificate names an address that has moved, and not the new one: many a cluster has one for all its members.</summary>
+    public bool IsNeeded(X509Certificate2 certificate)
+    {
+        var names = certificate
             .Extensions.OfType<X509SubjectAlternativeNameExtension>()
-            .Any(names =>
-                names.EnumerateDnsNames().Any(addresses.ContainsKey)
-                || names.EnumerateIPAddresses().Any(address => addresses.ContainsKey($"{address}"))
-            );
+            .SelectMany(all => all.EnumerateDnsNames().Concat(all.EnumerateIPAddresses().Select(one => $"{one}")))
+            .ToHashSet();
+        return names.Any(name => addresses.TryGetValue(name, out var now) && !names.Contains(now));
+    }
 
     /// <returns>PEM of the new certificate, or null where its authority's private key is not at hand.</returns>
     public string? Renew(X509Certificate2 certificate)

@@ -21,6 +21,9 @@ public sealed record MySqlFacts
     /// <summary><c>standalone</c>, <c>replica</c> or <c>galera</c>.</summary>
     public required string Role { get; init; }
 
+    /// <summary>The id that Rancher gave its installation. Null where no schema is Rancher's, and in points of releases that did not say.</summary>
+    public string? InstallUuid { get; init; }
+
     /// <summary>Null where no position could be learnt for the very moment of the snapshot.</summary>
     public MySqlPosition? Position { get; init; }
 

@@ -21,6 +21,9 @@ public sealed record ObjectsFacts
     /// <summary>The server's address without anything secret.</summary>
     public required string Endpoint { get; init; }
 
+    /// <summary>The uid of its namespace <c>kube-system</c>, by which a cluster is known. Null in points of releases that did not say.</summary>
+    public string? ClusterUid { get; init; }
+
     /// <summary><c>aggregated</c> or <c>plain</c>.</summary>
     public required string Discovery { get; init; }
 

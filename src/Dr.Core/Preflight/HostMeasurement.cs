@@ -67,4 +67,7 @@ public sealed record CertificateFacts(string Path, string? Problem = null)
 
     /// <summary>Addresses that it will be shown under and does not carry.</summary>
     public IReadOnlyList<string> MissingNames { get; init; } = [];
+
+    /// <summary>Whether one of these is where other members of etcd call it.</summary>
+    public bool IsRefusedByPeers { get; init; }
 }

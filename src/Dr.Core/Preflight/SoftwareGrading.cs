@@ -27,7 +27,7 @@ public static class SoftwareGrading
                 host.Certificates.SelectMany(one =>
                     one.Problem is { } problem
                         ? [Unusable(host, one.Path, problem, comes)]
-                        : Certificate(host, one, now)
+                        : Certificate(host, one, now, comes(one.Path))
                 )
             );
 
@@ -115,7 +115,12 @@ public static class SoftwareGrading
                 "put it there, readable for root; does a bundle of keys hold it, name this host under keys.bundles in the inventory, or bring it first: `dr-restore run POINT --inventory FILE --only keys`"
             );
 
-    private static IEnumerable<Finding> Certificate(HostMeasurement host, CertificateFacts one, DateTimeOffset now)
+    private static IEnumerable<Finding> Certificate(
+        HostMeasurement host,
+        CertificateFacts one,
+        DateTimeOffset now,
+        bool isReplaced
+    )
     {
         if (one.ValidUntil < now)
         {
@@ -146,9 +151,12 @@ public static class SoftwareGrading
         if (one.MissingNames.Count > 0)
         {
             yield return Bad(
-                "certificate.other-name",
+                // why two: a member that the others refuse never joins them, unless the run brings another certificate
+                one.IsRefusedByPeers && !isReplaced
+                    ? "certificate.peer-name"
+                    : "certificate.other-name",
                 $"{one.Path} on {host.Host} does not carry {string.Join(", ", one.MissingNames)}, under which it will be shown",
-                "issue one with these as subject alternative names"
+                "issue one with these as subject alternative names; a point that holds it brings it so: `dr-restore run POINT --inventory FILE --only keys`"
             );
         }
 

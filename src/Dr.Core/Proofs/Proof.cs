@@ -33,6 +33,9 @@ public sealed record Proof
     /// <summary>How long the check took; of a <see cref="ProofLevel.Proven"/> one, how long the restore took. Null where nobody measured.</summary>
     public double? Seconds { get; init; }
 
+    /// <summary>The recipient whose identity opened it. Null where nobody did, and in proofs of releases that did not say.</summary>
+    public string? OpenedBy { get; init; }
+
     /// <exception cref="Errors.DrException">See <see cref="DocumentFormat.Parse{T}"/>.</exception>
     public static Proof Parse(ReadOnlySpan<byte> bytes, string what) =>
         DocumentFormat.Parse<Proof>(bytes, FormatName, what);

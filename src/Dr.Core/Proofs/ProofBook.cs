@@ -44,7 +44,8 @@ public sealed class ProofBook(StoreLayout layout, IReadOnlyList<TrustedKey> trus
             }
         }
 
-        return (proofs, refusals.LastOrDefault());
+        // why: a list keeps room for more, and these are remembered
+        return (proofs.ToArray(), refusals.LastOrDefault());
     }
 
     public Task AppendAsync(
@@ -88,6 +89,7 @@ public sealed class ProofBook(StoreLayout layout, IReadOnlyList<TrustedKey> trus
             ManifestDigest = point.ManifestDigest,
             By = others.Find(other => other.By == proof.By)?.By ?? Shared(proof.By),
             Findings = proof.Findings.Count == 0 ? [] : proof.Findings,
+            OpenedBy = proof.OpenedBy is { } by ? string.Intern(by) : null,
         };
 
     private static CreatedBy Shared(CreatedBy by) =>

@@ -20,6 +20,7 @@ internal static class ProtectionRules
                 .. OlderPoints(seen),
                 .. LastProof(seen),
                 .. Unchecked(seen),
+                .. KeptIdentities.Judge(seen),
             ];
 
     private static Finding Nothing(ClusterProtection seen) =>

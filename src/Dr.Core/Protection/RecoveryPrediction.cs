@@ -23,6 +23,9 @@ public static class RecoveryPrediction
         return seconds.Max() is { } longest ? TimeSpan.FromSeconds(longest) : null;
     }
 
+    /// <summary>Whether any of them was timed on machines of its own. A proof is of the data only: it has no keys, services or load balancer.</summary>
+    public static bool IsRehearsed(IReadOnlyList<DrillReport> drills) => drills.Any(IsTimedRehearsal);
+
     private static double? OfProof(IReadOnlyList<CatalogEntry> points) =>
         points
             .SelectMany(entry => entry.Proofs.Select(proof => (entry.Point, Proof: proof)))
@@ -33,9 +36,12 @@ public static class RecoveryPrediction
 
     private static double? OfRehearsal(IReadOnlyList<CatalogEntry> points, IReadOnlyList<DrillReport> drills) =>
         drills
-            .Where(drill => drill is { Place: DrillPlace.Rehearsal, Outcome: DrillOutcome.Passed, RestoreSeconds: > 0 })
+            .Where(IsTimedRehearsal)
             .Select(drill => drill.RestoreSeconds * Growth(Nearest(points, drill.CapturedAt), points[0].Point))
             .FirstOrDefault();
+
+    private static bool IsTimedRehearsal(DrillReport drill) =>
+        drill is { Place: DrillPlace.Rehearsal, Outcome: DrillOutcome.Passed, RestoreSeconds: > 0 };
 
     // Of a point that was pruned since, the one next to it in time tells how large it was.
     private static RecoveryPoint Nearest(IReadOnlyList<CatalogEntry> points, DateTimeOffset time) =>

@@ -81,6 +81,9 @@ public sealed record EtcdSourceFacts
 /// <summary>A member of the cluster that was captured.</summary>
 public sealed record RecordedMember(string Name, IReadOnlyList<Uri> ClientUrls)
 {
+    /// <summary>Where other members called it.</summary>
+    public IReadOnlyList<Uri> PeerUrls { get; init; } = [];
+
     /// <summary>99 of 100 writes of its log were on the disk within this many seconds.</summary>
     public double? WalFsyncP99 { get; init; }
 }

@@ -77,6 +77,10 @@ public sealed record Inventory(
         {
             Hosts = [.. Hosts.Where(host => planned.Hosts.Any(known => known.Name == host.Name))],
         };
+
+    /// <summary>This inventory with what <see cref="ServicesInventory.AskedAs"/> takes from another one.</summary>
+    public Inventory AskedAs(Inventory other) =>
+        Services is null || other.Services is null ? this : this with { Services = Services.AskedAs(other.Services) };
 }
 
 /// <summary>One machine.</summary>

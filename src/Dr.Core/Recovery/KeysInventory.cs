@@ -14,7 +14,7 @@ public sealed record KeysInventory
 
     /// <summary>
     /// Old to new: IP addresses and DNS names, or <see cref="OwnAddress"/>. Certificates that name an old one are issued anew, text gets
-    /// the new one.
+    /// the new one. Machines whose keys come back need no line, see <see cref="KeyAddresses"/>; one that stays is mapped to itself.
     /// </summary>
     public IReadOnlyDictionary<string, string> Addresses { get; init; } = new Dictionary<string, string>();
 

@@ -8,8 +8,9 @@ public static class KeysPlanner
 {
     /// <param name="plan">What it is added to.</param>
     /// <param name="facts">What the point holds.</param>
+    /// <param name="members">Of the captured etcd; none: nothing is known of it.</param>
     /// <exception cref="DrException">The inventory names a bundle that the point does not hold (<see cref="ErrorCode.Usage"/>).</exception>
-    public static RestorePlan Add(RestorePlan plan, KeyFacts facts)
+    public static RestorePlan Add(RestorePlan plan, KeyFacts facts, IReadOnlyList<RecordedMember> members)
     {
         var inventory = plan.Inventory.RequiredKeys;
         var held = facts.Bundles.Where(bundle => bundle.Files.Count > 0).ToDictionary(bundle => bundle.Name);
@@ -30,12 +31,11 @@ public static class KeysPlanner
                     .Bundles.OrderBy(bundle => bundle.Key, StringComparer.Ordinal)
                     .Select(bundle => Placed(held[bundle.Key], bundle.Value)),
                 .. held.Keys.Except(inventory.Bundles.Keys).Select(NotPlaced),
-                Addresses(inventory),
             ],
             KeysSteps.For(plan.Inventory, plan.Run)
         ) with
         {
-            Keys = new KeysRestorePlan(facts),
+            Keys = new KeysRestorePlan(facts) { Members = members },
         };
     }
 
@@ -48,20 +48,15 @@ public static class KeysPlanner
 
     private static Decision NotPlaced(string bundle) =>
         new($"keys {bundle}", "NOT restored", "the inventory names no host for it");
-
-    private static Decision Addresses(KeysInventory inventory) =>
-        inventory.Addresses.Count == 0
-            ? new("addresses in keys", "as captured", "the inventory maps none under keys.addresses")
-            : new(
-                "addresses in keys",
-                string.Join(", ", inventory.Addresses.Select(pair => $"{pair.Key} becomes {pair.Value}")),
-                "certificates that name an old one are issued anew for the same key by their own authority; text gets the new one"
-            );
 }
 
 /// <summary>The part of a plan that restores key material.</summary>
 /// <param name="Source">What the point holds.</param>
-public sealed record KeysRestorePlan(KeyFacts Source);
+public sealed record KeysRestorePlan(KeyFacts Source)
+{
+    /// <summary>Of the captured etcd: text of the keys says where they answered, see <see cref="KeyAddresses"/>.</summary>
+    public IReadOnlyList<RecordedMember> Members { get; init; } = [];
+}
 
 /// <summary>What was seen of restored key material.</summary>
 /// <param name="Hosts">How many machines got some.</param>

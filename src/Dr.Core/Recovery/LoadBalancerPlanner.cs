@@ -22,12 +22,17 @@ public static class LoadBalancerPlanner
                 ?.Names
             : null;
 
+    /// <summary>Whether the proof takes place on that machine: it is the load balancer's, or somebody stands in for a backend there.</summary>
+    public static bool IsOn(string host, Inventory inventory) =>
+        inventory.Host(host).Roles.Contains(RoleNames.LoadBalancer)
+        || inventory.RequiredLoadBalancer.Backends.Any(place => place.Host == host);
+
     private static Decision Decided(RestorePlan plan, LoadBalancerInventory balancer) =>
         new(
             "load balancer",
             $"{balancer.Address} is proven with stand-ins on {string.Join(", ", balancer.Backends)}",
             plan.StartsServices
-                ? "while the services are stopped their ports are free; the stand-ins are gone before anything starts"
+                ? "while the services are stopped their ports are free; the stand-ins are gone before anything starts on these machines"
                 : "services are left as they are: where a port is in use nobody can stand in, and less is proven"
         );
 

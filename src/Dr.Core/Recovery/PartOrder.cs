@@ -16,7 +16,6 @@ public static class PartOrder
         (ObjectsSteps.Stage, RehearsalSteps.Preflight),
         // nothing is stopped before every part has looked and agreed
         (ServicesSteps.Stop, EtcdSteps.Preflight),
-        (ServicesSteps.Stop, MySqlSteps.Preflight),
         (ServicesSteps.Stop, KeysSteps.Open),
         (ServicesSteps.Stop, EtcdSteps.Claim),
         (ServicesSteps.Stop, EtcdSteps.Stage),
@@ -27,33 +26,37 @@ public static class PartOrder
         // and a run that never gets its hosts has changed nothing
         (MySqlSteps.Schema, EtcdSteps.Claim),
         (MySqlSteps.Replay, EtcdSteps.Claim),
+        (ObjectsSteps.Types, EtcdSteps.Claim),
         // files of a running service are not changed under it, and members need their certificates
         (KeysSteps.Place, EtcdSteps.Claim),
         (KeysSteps.Place, EtcdSteps.Fence),
         (KeysSteps.Place, ServicesSteps.Stop),
         (EtcdSteps.Start, KeysSteps.Place),
-        // stand-ins take the ports of what is stopped, and give them back before it starts
+        // stand-ins take the ports of what is stopped, and give them back before it starts there
         (LoadBalancerPlanner.Verify, EtcdSteps.Preflight),
         (LoadBalancerPlanner.Verify, EtcdSteps.Claim),
         (LoadBalancerPlanner.Verify, ServicesSteps.Stop),
         (LoadBalancerPlanner.Verify, KeysSteps.Place),
         (ServicesSteps.Start, LoadBalancerPlanner.Verify),
         (EtcdSteps.Release, LoadBalancerPlanner.Verify),
-        // what is started finds its keys and its data
+        // what is started finds its keys and its data: Rancher those of the database
         (ServicesSteps.Start, KeysSteps.Place),
         (ServicesSteps.Start, EtcdSteps.Verify),
         (ServicesSteps.Start, EtcdSteps.V2Keys),
         (ServicesSteps.Start, MySqlSteps.Activate),
-        // the hosts are ours until all of it runs
+        // the hosts are ours until all of it runs: they keep the copy with which another machine can go on
         (EtcdSteps.Release, ServicesSteps.Start),
         (EtcdSteps.Release, KeysSteps.Place),
+        (EtcdSteps.Release, MySqlSteps.Activate),
         (HostSteps.Release, EtcdSteps.Claim),
         (HostSteps.Release, ServicesSteps.Start),
         (HostSteps.Release, KeysSteps.Place),
+        (HostSteps.Release, MySqlSteps.Activate),
         (HostSteps.Release, LoadBalancerPlanner.Verify),
         // and they are claimed by a run that can be done
         (EtcdSteps.Claim, KeysSteps.Open),
         (EtcdSteps.Claim, ServicesSteps.Preflight),
+        (EtcdSteps.Claim, MySqlSteps.Preflight),
     ];
 
     public static RestorePlan Apply(RestorePlan plan) =>
@@ -66,5 +69,16 @@ public static class PartOrder
         s_rules
             .Where(rule => rule.Action == step.Action)
             .SelectMany(rule => plan.Steps.Where(other => other.Action == rule.WaitsFor))
+            .Where(other => Concerns(plan.Inventory, step, other))
             .Select(other => other.Id);
+
+    // why: Kubernetes is wanted first, and needs no row of Rancher's database. Nor does all of it wait for the proof of the load balancer, in
+    // which one backend dies after the other: nothing disturbs that but what is started on the machines where it takes place
+    private static bool Concerns(Inventory inventory, RestoreStep step, RestoreStep other) =>
+        (step.Action, other.Action) switch
+        {
+            (ServicesSteps.Start, MySqlSteps.Activate) => ServicesSteps.StartsRancher(step),
+            (ServicesSteps.Start, LoadBalancerPlanner.Verify) => LoadBalancerPlanner.IsOn(step.Host!, inventory),
+            _ => true,
+        };
 }

@@ -1,4 +1,6 @@
 using Dr.Errors;
+using Dr.Keys;
+using Dr.Manifests;
 
 namespace Dr.Recovery;
 
@@ -28,6 +30,10 @@ public static class RestoreParts
 
     // why: nothing of it is in a point, so that a place for it is enough
     private static readonly string[] s_unheld = [Services, LoadBalancer];
+
+    /// <summary>What a point holds, or should hold. Who has said that all keys are kept elsewhere misses none.</summary>
+    public static IReadOnlyList<string> HeldBy(Manifest manifest) =>
+        [.. All.Where(part => manifest.Sources.ContainsKey(part) && (part != Keys || AreKeysWanted(manifest)))];
 
     /// <param name="held">What the point or the file holds.</param>
     /// <param name="placed">What the inventory has a place for.</param>
@@ -73,6 +79,11 @@ public static class RestoreParts
                 "add to the inventory what is to be restored"
             );
     }
+
+    // why those that were left out too: their machine was away that night, and a restore has to say that they are missing
+    private static bool AreKeysWanted(Manifest manifest) =>
+        KeyFacts.TryOf(manifest) is not { Bundles.Count: 0 }
+        || manifest.LeftOut.Any(one => one.What.StartsWith($"{Keys}/", StringComparison.Ordinal));
 
     private static void RefuseImpossible(
         IReadOnlyList<string> held,

@@ -4,15 +4,15 @@ using Dr.Runs;
 namespace Dr.Recovery;
 
 /// <summary>
-/// Executes a plan: each step when those before it have ended, as many at once as can be. Journals every step, skips what has ended in an
-/// earlier process, stops at the first failure.
+/// Executes a plan: each step when those before it have ended, as many at once as can be. Journals every step and skips what has ended in an
+/// earlier process. What does not wait for a step that failed goes on to its end, so that a resume has only the rest to do.
 /// </summary>
 public sealed class RestoreRun(IReadOnlyList<IStepAction> actions, TimeProvider clock, IProgress<RunEvent> progress)
 {
     private readonly Dictionary<string, IStepAction> _actions = actions.ToDictionary(action => action.Name);
 
     /// <returns>The journal of every step that has ended, in the order of the plan.</returns>
-    /// <exception cref="DrException">A step failed; the message names it, the hint says how to go on or to undo it.</exception>
+    /// <exception cref="DrException">Steps failed; the message names them, the hint says how to go on or to undo them.</exception>
     /// <exception cref="LeaseHeldException">Another process works on this run.</exception>
     public async Task<IReadOnlyList<JournalEntry>> ExecuteAsync(
         RestorePlan plan,
@@ -22,14 +22,13 @@ public sealed class RestoreRun(IReadOnlyList<IStepAction> actions, TimeProvider 
     {
         using var journal = folder.OpenJournal(plan.Run);
         var state = new RunState(plan, journal.Earlier, step => _actions[step.Action].RunsAgain);
-        using var stop = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
+        var failures = new RunFailures(plan);
         var running = new List<(Task Work, RestoreStep Step)>();
-        Exception? failure = null;
         while (true)
         {
-            foreach (var step in failure is null ? state.TakeReady() : [])
+            foreach (var step in state.TakeReady())
             {
-                running.Add((ExecuteAsync(plan, step, folder, journal, state, stop.Token), step));
+                running.Add((ExecuteAsync(plan, step, folder, journal, state, cancellationToken), step));
             }
 
             if (running.Count == 0)
@@ -40,19 +39,18 @@ public sealed class RestoreRun(IReadOnlyList<IStepAction> actions, TimeProvider 
             var work = await Task.WhenAny(running.Select(one => one.Work));
             var ended = running.First(one => one.Work == work);
             running.Remove(ended);
-            if (!work.IsCompletedSuccessfully && failure is null)
+            if (!work.IsCompletedSuccessfully)
             {
-                failure = Explain(
-                    ended.Step,
-                    Next(plan, ended.Step, state),
-                    work.Exception?.InnerException,
-                    cancellationToken
-                );
-                await stop.CancelAsync();
+                var (error, isCancelled) = (work.Exception?.InnerException, cancellationToken.IsCancellationRequested);
+                failures.Add(ended.Step, error, isCancelled);
+                if (running.Count > 0 && !isCancelled)
+                {
+                    TellOther(plan, running[^1].Step, ended.Step, error);
+                }
             }
         }
 
-        return failure is null ? state.Ended() : throw failure;
+        return failures.Any ? throw failures.ToError(state.HasChangedNothing) : state.Ended();
     }
 
     private async Task ExecuteAsync(
@@ -95,40 +93,12 @@ public sealed class RestoreRun(IReadOnlyList<IStepAction> actions, TimeProvider 
 
     private double Seconds(long began) => clock.GetElapsedTime(began).TotalSeconds;
 
-    // why: a plan keeps its options and its inventory, and these are often what has to be mended before the first step
-    private static string Next(RestorePlan plan, RestoreStep step, RunState state) =>
-        state.HasChangedNothing
-            ? $"begin a new run: nothing was changed yet, and `dr-restore resume {plan.Run}` keeps to the old options and inventory"
-            : $"`dr-restore resume {plan.Run}` goes on from here; to undo this step: {step.Undo}";
-
-    private static Exception Explain(
-        RestoreStep step,
-        string next,
-        Exception? error,
-        CancellationToken cancellationToken
-    ) =>
-        error switch
-        {
-            _ when cancellationToken.IsCancellationRequested => new DrException(
-                ErrorCode.Cancelled,
-                $"cancelled in step {step.Id} ({step.Title})",
-                next,
-                error
-            ),
-            LeaseHeldException held => held,
-            DrException known => new DrException(
-                known.Code,
-                $"step {step.Id} ({step.Title}) failed: {known.Message}",
-                $"{known.Hint}; then {next}",
-                known
-            ),
-            IOException or UnauthorizedAccessException => new DrException(
-                ErrorCode.Failed,
-                $"step {step.Id} ({step.Title}) failed: {error.Message}",
-                $"check disk and permissions; then {next}",
-                error
-            ),
-            null => new OperationCanceledException($"step {step.Id} was cancelled"),
-            _ => error,
-        };
+    // why: the rest may take hours, and whoever has mended what failed need not wait for it
+    private void TellOther(RestorePlan plan, RestoreStep other, RestoreStep failed, Exception? error)
+    {
+        var hint = error is DrException { Hint.Length: > 0 } known ? known.Hint : "see why it failed";
+        var text =
+            $"goes on without {failed.Id}. To mend that first: {hint}; then end this run with Ctrl+C, and `dr-restore resume {plan.Run}`";
+        progress.Report(new RunEvent(other.Id, RunEventKind.Progressed, text));
+    }
 }

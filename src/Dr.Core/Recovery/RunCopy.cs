@@ -17,18 +17,23 @@ public sealed record RunCopy(RestorePlan Plan, IReadOnlyList<string> Journal)
     /// <summary>Where a host keeps it.</summary>
     public static string FileOn(HostEntry host, RunId run) => $"{host.Directory}/.dr/{run}.copy";
 
-    /// <summary>The text of a run as its folder has it now.</summary>
-    public static string Read(RestorePlan plan, RunFolder folder)
+    /// <summary>Its first line.</summary>
+    public static string LineOf(RestorePlan plan) => $"{JsonSerializer.Serialize(plan, DrJson.Line)}\n";
+
+    /// <summary>What the journal in that folder has got after so many bytes, as far as its lines are whole.</summary>
+    public static string ReadJournal(RunFolder folder, long after)
     {
         using var file = new FileStream(folder.JournalFile, FileMode.Open, FileAccess.Read, FileShare.ReadWrite);
+        file.Position = after;
         using var journal = new StreamReader(file, Encoding.UTF8);
-        return $"{JsonSerializer.Serialize(plan, DrJson.Line)}\n{journal.ReadToEnd()}";
+        var text = journal.ReadToEnd();
+        return text[..(text.LastIndexOf('\n') + 1)];
     }
 
     /// <exception cref="IntegrityException">The first line is no plan.</exception>
     public static RunCopy Parse(string text, string where)
     {
-        // why: a copy is made while the journal is written, and may end within a line
+        // why: a host that lost its link or its power may have the last line by half
         var whole = text[..(text.LastIndexOf('\n') + 1)];
         var lines = whole.Split('\n', StringSplitOptions.RemoveEmptyEntries);
         var plan = DocumentFormat.Parse<RestorePlan>(

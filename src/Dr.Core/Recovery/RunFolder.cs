@@ -51,6 +51,20 @@ public sealed record RunFolder(string Path)
         return folder;
     }
 
+    /// <summary>Puts another plan in the place of its own. Since when this machine has the run stays as it was.</summary>
+    public void Exchange(RestorePlan plan)
+    {
+        var (since, partial) = (Since, $"{PlanFile}.part");
+        using (var file = new FileStream(partial, FileMode.Create, FileAccess.Write))
+        {
+            file.Write(DrJson.ToBytes(plan));
+            file.Flush(flushToDisk: true);
+        }
+
+        File.SetLastWriteTimeUtc(partial, since.UtcDateTime);
+        File.Move(partial, PlanFile, overwrite: true);
+    }
+
     /// <summary>Runs that came to their end, newest first, at most twenty. One of another release, which cannot be read, is passed over.</summary>
     public static IReadOnlyList<PastRun> Past(string runs) =>
         Directory.Exists(runs)

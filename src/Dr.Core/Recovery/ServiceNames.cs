@@ -8,7 +8,9 @@ public sealed record ServiceNames(IReadOnlyList<string> Units, IReadOnlyList<str
     public bool IsEmpty => Units.Count + Containers.Count == 0;
 
     /// <summary>Whether Docker is among them, and so may be off until then.</summary>
-    public bool StartsDocker => Units.Any(unit => unit is "docker" or "docker.service");
+    public bool StartsDocker => Units.Any(IsDocker);
+
+    internal static bool IsDocker(string unit) => unit is "docker" or "docker.service";
 
     /// <summary>How to start them by hand so that a reboot does it too: what a run has stopped it has also switched off.</summary>
     public string ToStart() =>

@@ -1,13 +1,33 @@
 using System.Text.Json.Serialization;
+using Dr.Preflight;
 
 namespace Dr.Recovery;
 
 /// <summary>
 /// What runs on the hosts beside etcd: API servers, Rancher, kubelets, the load balancer. Stopped before anything is changed, in reverse
-/// order; started at the end, one group after the other.
+/// order; started once what they need is there, one group after the other.
 /// </summary>
-/// <param name="Groups">In the order in which they are started.</param>
-public sealed record ServicesInventory(IReadOnlyList<ServiceGroup> Groups);
+/// <param name="Groups">In any order.</param>
+public sealed record ServicesInventory(IReadOnlyList<ServiceGroup> Groups)
+{
+    /// <summary>
+    /// In the order in which they are started: as they were given, Rancher last. Kubernetes runs without it, and its database may load for
+    /// hours, or have no room.
+    /// </summary>
+    public IReadOnlyList<ServiceGroup> Groups { get; } = [.. Groups.OrderBy(group => group.Role == RoleNames.Rancher)];
+
+    /// <summary>The same services, asked whether they are ready as another inventory asks them.</summary>
+    public ServicesInventory AskedAs(ServicesInventory other) => new([.. Groups.Select(group => Asked(group, other))]);
+
+    private static ServiceGroup Asked(ServiceGroup group, ServicesInventory other) =>
+        other.Groups.FirstOrDefault(same => same.Role == group.Role) is { } asked
+            ? group with
+            {
+                Ready = asked.Ready,
+                Within = asked.Within,
+            }
+            : group;
+}
 
 /// <summary>Units and containers that run on every host of a role.</summary>
 /// <param name="Role">See <see cref="Dr.Preflight.RoleNames"/>; unique.</param>
@@ -20,7 +40,7 @@ public sealed record ServiceGroup(string Role, IReadOnlyList<string> Units)
     [JsonIgnore]
     public ServiceNames Names => new(Units, Containers);
 
-    /// <summary>Answers with 2xx or 3xx once a host is ready; <c>{address}</c> stands for the host's. Null: running is enough.</summary>
+    /// <summary>Answers once a host is ready; <c>{address}</c> stands for the host's. Null: running is enough.</summary>
     public string? Ready { get; init; }
 
     /// <summary>How long a host may take to become ready.</summary>

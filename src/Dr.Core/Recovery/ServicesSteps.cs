@@ -1,3 +1,5 @@
+using Dr.Preflight;
+
 namespace Dr.Recovery;
 
 /// <summary>The order of what runs beside etcd. Names of actions are those of the providers.</summary>
@@ -9,6 +11,9 @@ public static class ServicesSteps
 
     /// <summary>The id of a start: of one role on one host.</summary>
     public static string StartOf(string role, string host) => $"{Start}/{role}@{host}";
+
+    /// <summary>Whether it starts Rancher, whose the database is.</summary>
+    public static bool StartsRancher(RestoreStep step) => step.Id == StartOf(RoleNames.Rancher, step.Host ?? "");
 
     internal static IReadOnlyList<RestoreStep> For(Inventory inventory)
     {
@@ -32,7 +37,15 @@ public static class ServicesSteps
         IReadOnlyList<string> before = [.. steps.Skip(1).Select(step => step.Id)];
         foreach (var group in groups)
         {
-            var started = Starts(inventory, group, before);
+            List<RestoreStep> started =
+            [
+                .. inventory
+                    .Hosts.Where(host => host.Roles.Contains(group.Role))
+                    // why: Rancher needs no other machine, and a Docker that begins anew beside it would end it
+                    .Select(host =>
+                        StartOn(host, group, group.Role == RoleNames.Rancher ? DoneFor(host, steps) : before)
+                    ),
+            ];
             steps.AddRange(started);
             before = started.Count > 0 ? [.. started.Select(step => step.Id)] : before;
         }
@@ -50,17 +63,28 @@ public static class ServicesSteps
         );
     }
 
-    private static List<RestoreStep> Starts(Inventory inventory, ServiceGroup group, IReadOnlyList<string> after) =>
-        [
-            .. inventory
-                .Hosts.Where(host => host.Roles.Contains(group.Role))
-                .Select(host => new RestoreStep(
-                    StartOf(group.Role, host.Name),
-                    $"start {group.Names}" + (group.ReadyOn(host) is { } ready ? $" and wait for {ready}" : ""),
-                    Start,
-                    after,
-                    $"{group.Names.ToStop()} on {host.Name}",
-                    host.Name
-                )),
-        ];
+    /// <summary>What that host runs for Rancher and for nobody else. Docker is everybody's, also of those who do not name it.</summary>
+    public static ServiceNames OfRancherAlone(HostEntry host, IReadOnlyList<ServiceGroup> groups)
+    {
+        var parts = groups.ToLookup(group => group.Role == RoleNames.Rancher);
+        var (rancher, others) = (On(host, [.. parts[true]]), On(host, [.. parts[false]]));
+        return new ServiceNames(
+            [.. rancher.Units.Except(others.Units).Where(unit => others.IsEmpty || !ServiceNames.IsDocker(unit))],
+            [.. rancher.Containers.Except(others.Containers)]
+        );
+    }
+
+    private static IReadOnlyList<string> DoneFor(HostEntry host, List<RestoreStep> steps) =>
+        [.. steps.Where(step => step.Action == Stop || step.Host == host.Name).Select(step => step.Id)];
+
+    private static RestoreStep StartOn(HostEntry host, ServiceGroup group, IReadOnlyList<string> after) =>
+        new(
+            StartOf(group.Role, host.Name),
+            // why no URL: a resume may ask another one
+            $"start {group.Names}" + (group.Ready is null ? "" : " and wait until it answers"),
+            Start,
+            after,
+            $"{group.Names.ToStop()} on {host.Name}",
+            host.Name
+        );
 }

@@ -10,9 +10,14 @@ namespace Dr.Retention;
 public sealed class HoldBook(StoreLayout layout, IReadOnlyList<TrustedKey> trusted)
 {
     /// <summary>The holds in force, oldest first.</summary>
+    public Task<ILookup<RecoveryPointId, Hold>> ReadAsync(IObjectReader reader, CancellationToken cancellationToken) =>
+        ReadAsync(reader, DateTimeOffset.MaxValue, cancellationToken);
+
+    /// <summary>Those that were in force at a time, or since.</summary>
     /// <remarks>One that cannot be believed counts all the same, and a release that cannot be believed does not: what errs keeps.</remarks>
     public async Task<ILookup<RecoveryPointId, Hold>> ReadAsync(
         IObjectReader reader,
+        DateTimeOffset since,
         CancellationToken cancellationToken
     )
     {
@@ -31,7 +36,7 @@ public sealed class HoldBook(StoreLayout layout, IReadOnlyList<TrustedKey> trust
 
         return words
             .GroupBy(word => word.Id, word => word.Hold)
-            .SelectMany(point => InForce([.. point]).Select(hold => (Id: point.Key, Hold: hold)))
+            .SelectMany(point => InForce([.. point], since).Select(hold => (Id: point.Key, Hold: hold)))
             .ToLookup(word => word.Id, word => word.Hold);
     }
 
@@ -49,9 +54,9 @@ public sealed class HoldBook(StoreLayout layout, IReadOnlyList<TrustedKey> trust
             cancellationToken
         );
 
-    private static IEnumerable<Hold> InForce(IReadOnlyList<Hold> words)
+    private static IEnumerable<Hold> InForce(IReadOnlyList<Hold> words, DateTimeOffset since)
     {
-        var released = words.Where(word => word.Released).Max(word => (DateTimeOffset?)word.At);
+        var released = words.Where(word => word.Released && word.At <= since).Max(word => (DateTimeOffset?)word.At);
         return words.Where(word => !word.Released && !(word.At <= released)).OrderBy(word => word.At);
     }
 

@@ -11,11 +11,15 @@ namespace Dr.Retention;
 /// <param name="StoredSize">Bytes of its objects in the store.</param>
 /// <param name="IsDegraded">Something may be missing in it, for example its keys: of two in the same state, the other is better.</param>
 /// <param name="LostSize">Bytes that its manifest lists and the store has not.</param>
+/// <param name="HasOpenedKeys">Key material that lies apart was opened.</param>
+/// <param name="HasSecondOpener">Two identities have opened it.</param>
 public sealed record PointFacts(
     RecoveryPointId Id,
     DateTimeOffset StartedAt,
     PointState State,
     long StoredSize = 0,
     bool IsDegraded = false,
-    long LostSize = 0
+    long LostSize = 0,
+    bool HasOpenedKeys = false,
+    bool HasSecondOpener = false
 );

@@ -20,25 +20,20 @@ public sealed class Pruner(
     internal const string Purpose = "prune";
 
     /// <summary>What would stay and what would go. Writes nothing.</summary>
-    public Task<PrunePlan> PlanAsync(CancellationToken cancellationToken) =>
-        PlanAsync(clock.GetUtcNow(), cancellationToken);
+    public async Task<PrunePlan> PlanAsync(CancellationToken cancellationToken) =>
+        await PlanAsync(await ReadAsync(cancellationToken), clock.GetUtcNow(), cancellationToken);
 
-    /// <summary>The same for an earlier time: what goes by it should have gone since then.</summary>
+    /// <summary>The same for an earlier time, of what is still there: what goes by it should have gone since then.</summary>
     public async Task<PrunePlan> PlanAsync(DateTimeOffset at, CancellationToken cancellationToken)
     {
-        var facts = await new RetentionReader(store, catalog).ReadAsync(cancellationToken);
-        var wanted = RetentionPlanner.Plan(catalog.Layout.Cluster, policy, facts, at);
-        var guards = await new GuardReader(store, catalog.Layout, clock).ReadAsync(wanted.Going, cancellationToken);
-        var locks = guards
-            .Where(guard => guard.Value.LockedUntil is not null)
-            .ToDictionary(guard => guard.Key, guard => guard.Value.LockedUntil!.Value);
-        var plan = RetentionPlanner.Plan(catalog.Layout.Cluster, policy, facts with { Locks = locks }, at);
-        return plan.Going.Any(decision => guards.GetValueOrDefault(decision.Id)?.OutlivesDelete == true)
-            ? plan with
-            {
-                Findings = [.. plan.Findings, SpaceStays()],
-            }
-            : plan;
+        var facts = await ReadAsync(cancellationToken);
+        // why: a release, or a newer point that is proven, lets an old one go from then on and not before
+        var then = facts with
+        {
+            Points = [.. facts.Points.Where(point => point.StartedAt <= at)],
+            Holds = await catalog.ReadHoldsAsync(at, cancellationToken),
+        };
+        return await PlanAsync(then, at, cancellationToken);
     }
 
     /// <summary>Removes so many at most.</summary>
@@ -81,6 +76,29 @@ public sealed class Pruner(
             Math.Max(0, plan.Going.Count() - most),
             [.. plan.Findings, .. refused]
         );
+    }
+
+    private Task<RetentionFacts> ReadAsync(CancellationToken cancellationToken) =>
+        new RetentionReader(store, catalog).ReadAsync(cancellationToken);
+
+    private async Task<PrunePlan> PlanAsync(
+        RetentionFacts facts,
+        DateTimeOffset at,
+        CancellationToken cancellationToken
+    )
+    {
+        var wanted = RetentionPlanner.Plan(catalog.Layout.Cluster, policy, facts, at);
+        var guards = await new GuardReader(store, catalog.Layout, clock).ReadAsync(wanted.Going, cancellationToken);
+        var locks = guards
+            .Where(guard => guard.Value.LockedUntil is not null)
+            .ToDictionary(guard => guard.Key, guard => guard.Value.LockedUntil!.Value);
+        var plan = RetentionPlanner.Plan(catalog.Layout.Cluster, policy, facts with { Locks = locks }, at);
+        return plan.Going.Any(decision => guards.GetValueOrDefault(decision.Id)?.OutlivesDelete == true)
+            ? plan with
+            {
+                Findings = [.. plan.Findings, SpaceStays()],
+            }
+            : plan;
     }
 
     private async Task<Finding?> RemoveAsync(PruneDecision decision, CancellationToken cancellationToken)

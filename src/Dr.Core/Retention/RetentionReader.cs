@@ -45,7 +45,9 @@ internal sealed class RetentionReader(IObjectReader reader, Catalog catalog)
             entry.State,
             entry.Point.StoredSize - entry.LostSize,
             entry.Point.IsDegraded,
-            entry.LostSize
+            entry.LostSize,
+            entry.KeysOpenedAt is not null,
+            entry.SecondOpenedAt is not null
         );
 
     // Of each id under which something lies, the bytes of its sealed objects.

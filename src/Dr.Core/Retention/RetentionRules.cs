@@ -13,6 +13,8 @@ internal static class RetentionRules
     {
         var past = points.Where(point => point.StartedAt <= now).ToList();
         return NewestProven(points)
+            .Concat(Newest(points, point => point.HasSecondOpener, "newest that a second identity opened"))
+            .Concat(Newest(points, point => point.HasOpenedKeys, "newest whose keys were opened"))
             .Concat(points.Except(past).Select(Ahead))
             .Concat(Count(policy, past.Where(point => point.State != PointState.Suspect)))
             .Concat(Count(policy, past.Where(point => point.State == PointState.Suspect)).Select(Suspect))
@@ -36,6 +38,18 @@ internal static class RetentionRules
             yield return new Verdict(whole.Id, true, "newest proven that is not degraded");
         }
     }
+
+    // why: a wrong recipient in dr.yaml seals all later points, or their keys, to nobody. And the proof goes with its point: people gave it
+    private static IEnumerable<Verdict> Newest(
+        IEnumerable<PointFacts> points,
+        Func<PointFacts, bool> wasTried,
+        string reason
+    ) =>
+        points
+            .Where(point => point.State != PointState.Suspect && wasTried(point))
+            .OrderByDescending(point => point.Id)
+            .Take(1)
+            .Select(point => new Verdict(point.Id, true, reason));
 
     // A clock was wrong, here or there. Were it counted, it would take the place of a good point for years.
     private static Verdict Ahead(PointFacts point) => new(point.Id, true, "dated ahead of this machine's clock");

@@ -12,9 +12,15 @@ public static class CatalogHistory
 {
     private static readonly TimeSpan ClockStep = TimeSpan.FromHours(1);
 
-    /// <summary>Whether a point was begun since then.</summary>
-    public static bool HasPointSince(this CatalogListing listing, DateTimeOffset since, DateTimeOffset now) =>
-        listing.Points.Any(entry => IsWithin(entry.Point.StartedAt, since, now));
+    // why no third: a store that damages whatever it is given must not be filled
+    private const int Attempts = 2;
+
+    /// <summary>Whether a point was begun since then that is not damaged, or a second one after it.</summary>
+    public static bool HasPointSince(this CatalogListing listing, DateTimeOffset since, DateTimeOffset now)
+    {
+        var made = listing.Points.Where(entry => IsWithin(entry.Point.StartedAt, since, now)).ToList();
+        return made.Count >= Attempts || made.Exists(entry => entry.State != PointState.Suspect);
+    }
 
     /// <summary>Whether the point that was the newest then, or one that came later, was checked in that way since, however it ended.</summary>
     /// <remarks>A deeper check does not stand for another one: whoever opens the newest point reads older ones too, and a proof does not.</remarks>

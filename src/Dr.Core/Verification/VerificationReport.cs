@@ -12,6 +12,9 @@ public sealed record VerificationReport(
     IReadOnlyList<Finding> Findings
 )
 {
+    /// <summary>The recipient whose identity opened the point; null where it was not opened.</summary>
+    public string? OpenedBy { get; init; }
+
     /// <summary>Whether nothing showed damage. What could not be told is none.</summary>
     public bool Passed => !Findings.Any(finding => finding.IsDamage);
 

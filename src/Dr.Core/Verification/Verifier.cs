@@ -19,6 +19,9 @@ public sealed class Verifier(
     IProgress<RunEvent> progress
 )
 {
+    /// <summary>Code of the finding that names a bundle of keys which none of the identities opens.</summary>
+    internal const string NotOpenedCode = "point.not-opened";
+
     public async Task<VerificationReport> VerifyAsync(
         RecoveryPoint point,
         VerificationDepth depth,
@@ -49,8 +52,15 @@ public sealed class Verifier(
         }
 
         var objects = point.Manifest.Objects().ToList();
-        return new VerificationReport(point.Id, depth, objects.Count, objects.Sum(entry => entry.StoredSize), findings);
+        return new VerificationReport(point.Id, depth, objects.Count, objects.Sum(entry => entry.StoredSize), findings)
+        {
+            OpenedBy = contents is null ? null : OpenerOf(point.Manifest.Contents),
+        };
     }
+
+    // The first that fits, as it is with age.
+    private string? OpenerOf(ArtifactEntry entry) =>
+        identities.Select(identity => $"{identity.Recipient}").FirstOrDefault(by => entry.Recipients.Contains(by));
 
     private async Task<Contents?> ContentsAsync(
         RecoveryPoint point,
@@ -118,7 +128,7 @@ public sealed class Verifier(
     private static Finding NotOpened(ArtifactEntry entry) =>
         new(
             Severity.Notice,
-            "point.not-opened",
+            NotOpenedCode,
             entry.Name.ToString(),
             $"{entry.Name} is stored as recorded and was not opened: it is sealed to recipients of its own",
             "to prove that it opens, name an identity of the keys too, under identities in dr.yaml"

@@ -8,7 +8,7 @@ public sealed record CheckReport(IReadOnlyList<CheckItem> Items, IReadOnlyList<F
 {
     public bool Passed => Items.All(item => item.Passed);
 
-    /// <summary>Null where a backup would be whole and undegraded.</summary>
+    /// <summary>Null where all is as it should be.</summary>
     public ErrorCode? Code() =>
         Items.FirstOrDefault(item => !item.Passed)?.Code
         ?? (Findings.Any(finding => finding.IsDegrading) ? ErrorCode.Degraded : null);

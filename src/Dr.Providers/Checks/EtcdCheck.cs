@@ -1,21 +1,21 @@
+using Dr.Catalogs;
 using Dr.Findings;
+using Dr.Keys;
 using Dr.Providers.CommandLine;
 using Dr.Providers.Configuration;
 using Dr.Providers.Etcd.Capture;
+using Dr.Providers.Etcd.Client;
+using Dr.Providers.Etcd.Client.Wire;
+using Google.Protobuf;
 
 namespace Dr.Providers.Checks;
 
 /// <summary>Asks every etcd member of a cluster how it is, as a capture does before it streams.</summary>
 /// <param name="cluster">Which.</param>
-/// <param name="findingNewest">Gives the newest point of that name; null where there is none, or the store does not tell.</param>
+/// <param name="newest">The newest point of that name; null where there is none, or the store does not tell.</param>
 /// <param name="clock">For waits.</param>
 /// <param name="list">Takes what is seen.</param>
-internal sealed class EtcdCheck(
-    ClusterOptions cluster,
-    Func<Task<RecoveryPoint?>> findingNewest,
-    TimeProvider clock,
-    CheckList list
-)
+internal sealed class EtcdCheck(ClusterOptions cluster, RecoveryPoint? newest, TimeProvider clock, CheckList list)
 {
     private const string Name = "etcd";
 
@@ -43,33 +43,39 @@ internal sealed class EtcdCheck(
             survey,
             cancellationToken
         );
+        var here = survey.AnsweringVoters.Select(member => $"{member.Status!.ClusterId:x16}").FirstOrDefault();
         list.Find([
             .. SurveyFindings.Of(survey, verdict, etcd.Capture),
             .. unhashed,
-            .. Foreign(survey, await findingNewest()),
+            .. SourceIdentity.Etcd.Compare(cluster.Name, here, newest),
+            .. cluster.Keys is null ? await LookForKubernetesAsync(survey, connections, cancellationToken) : [],
         ]);
         return $"{survey.AnsweringVoters.Count()} of {survey.Voters.Count()} voting members answer, "
             + $"{verdict.Majority.Count} hold the same data at revision {verdict.Agreed.Revision}";
     }
 
-    // why: two services that call different clusters by one name take each other's points for their own, and one of the clusters has none
-    private IEnumerable<Finding> Foreign(Survey survey, RecoveryPoint? newest)
+    private static async Task<IReadOnlyList<Finding>> LookForKubernetesAsync(
+        Survey survey,
+        MemberConnections connections,
+        CancellationToken cancellationToken
+    )
     {
-        var here = survey.AnsweringVoters.Select(member => $"{member.Status!.ClusterId:x16}").FirstOrDefault();
-        if (
-            here is not null
-            && newest is not null
-            && PreviousPosition.Of(newest.Manifest) is { } captured
-            && captured.ClusterId != here
-        )
+        var trace = new RangeRequest
         {
-            yield return new Finding(
-                Severity.Warning,
-                "etcd.other-cluster",
-                cluster.Name.ToString(),
-                $"the newest point, {newest.Id}, is of another etcd cluster ({captured.ClusterId}, backed up from {newest.Manifest.CreatedBy.Host}) than the one that answers here ({here})",
-                $"was the cluster restored since? Then `dr-service backup {cluster.Name}` settles it. If not, two clusters share a name: give one another"
-            );
+            Key = ByteString.CopyFromUtf8(UnkeptKeys.Trace),
+            CountOnly = true,
+            // why: a cluster without quorum is captured, too
+            Serializable = true,
+        };
+        try
+        {
+            var member = connections.At(survey.AnsweringVoters.First().Status!.Endpoint);
+            return (await member.RangeAsync(trace, cancellationToken)).Count > 0 ? [UnkeptKeys.Finding] : [];
+        }
+        catch (EtcdException)
+        {
+            // why: who may take a snapshot need not be allowed to read a key. The proof looks into the snapshot
+            return [];
         }
     }
 

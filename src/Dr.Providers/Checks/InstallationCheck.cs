@@ -51,9 +51,10 @@ public sealed class InstallationCheck(
         await _list.LookAsync("lease", name, () => LookAtLeaseAsync(store, layout, cancellationToken));
         await _list.LookAsync("sources", name, () => LookAtSources(cluster));
         _list.Find(OwnCertificates.EndingSoon(cluster, surroundings.Clock.GetUtcNow()));
-        await new EtcdCheck(cluster, FindNewestAsync, surroundings.Clock, _list).RunAsync(cancellationToken);
-        await new ObjectCheck(cluster, surroundings.Clock, _list).RunAsync(cancellationToken);
-        await new MySqlCheck(cluster, surroundings.Variable, _list).RunAsync(cancellationToken);
+        var newest = await FindNewestAsync();
+        await new EtcdCheck(cluster, newest, surroundings.Clock, _list).RunAsync(cancellationToken);
+        await new ObjectCheck(cluster, newest, surroundings.Clock, _list).RunAsync(cancellationToken);
+        await new MySqlCheck(cluster, newest, surroundings.Variable, _list).RunAsync(cancellationToken);
         await new KeyCheck(cluster, surroundings.Clock, _list).RunAsync(cancellationToken);
 
         async Task<RecoveryPoint?> FindNewestAsync()

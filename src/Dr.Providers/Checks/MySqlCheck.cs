@@ -1,3 +1,4 @@
+using Dr.Catalogs;
 using Dr.Providers.CommandLine;
 using Dr.Providers.Configuration;
 using Dr.Providers.MySql.Capture;
@@ -5,7 +6,12 @@ using Dr.Providers.MySql.Capture;
 namespace Dr.Providers.Checks;
 
 /// <summary>Asks a MySQL or MariaDB server how it is, what the account may do, and what Rancher would want of it.</summary>
-internal sealed class MySqlCheck(ClusterOptions cluster, Func<string, string?> variable, CheckList list)
+internal sealed class MySqlCheck(
+    ClusterOptions cluster,
+    RecoveryPoint? newest,
+    Func<string, string?> variable,
+    CheckList list
+)
 {
     private const string Name = "mysql";
 
@@ -21,6 +27,7 @@ internal sealed class MySqlCheck(ClusterOptions cluster, Func<string, string?> v
     {
         var look = await ServerCheck.RunAsync(mysql.Connection, mysql.Capture, variable, cancellationToken);
         list.Find(look.Findings);
+        list.Find(SourceIdentity.MySql.Compare(cluster.Name, look.Survey.InstallUuid, newest));
         list.Find(RancherRequirements.Of(look.Survey, mysql.Capture.RancherNodes, mysql.Connection.Endpoint));
         foreach (var schema in look.Schemas)
         {

@@ -1,3 +1,4 @@
+using Dr.Catalogs;
 using Dr.Providers.Cluster.Capture;
 using Dr.Providers.CommandLine;
 using Dr.Providers.Configuration;
@@ -5,7 +6,7 @@ using Dr.Providers.Configuration;
 namespace Dr.Providers.Checks;
 
 /// <summary>Asks an API server what it serves, and whether the account may list all that would be exported and no Secret.</summary>
-internal sealed class ObjectCheck(ClusterOptions cluster, TimeProvider clock, CheckList list)
+internal sealed class ObjectCheck(ClusterOptions cluster, RecoveryPoint? newest, TimeProvider clock, CheckList list)
 {
     private const string Name = "objects";
 
@@ -23,6 +24,7 @@ internal sealed class ObjectCheck(ClusterOptions cluster, TimeProvider clock, Ch
         objects.ReadRules();
         var look = await ListingRights.RunAsync(objects.Connection, clock, cancellationToken);
         list.Find(look.Findings);
+        list.Find(SourceIdentity.Objects.Compare(cluster.Name, look.ClusterUid, newest));
         return $"Kubernetes {look.Version}, {HumanText.Count(look.Types, "type")} to export";
     }
 }

@@ -15,7 +15,7 @@ internal sealed class FileObjectStream(
     private readonly long _end = offset + count;
     private long _position = offset;
 
-    // why: the read is not handed to another thread; from the page cache it is quicker than the hand-over
+    // why: the read is not handed to another thread; the kernel reads ahead, and from the page cache it is quicker than the hand-over
     public override ValueTask<int> ReadAsync(Memory<byte> buffer, CancellationToken cancellationToken = default)
     {
         cancelled.ThrowIfCancellationRequested();

@@ -7,7 +7,8 @@ namespace Dr.Providers.FileSystem;
 /// <remarks>
 /// A put is written to a hidden folder of the same file system, flushed to the disk, renamed to its name unless that is
 /// taken, and the folder is flushed: after a power cut the object is there as a whole or not at all. Files are 0600 and
-/// folders 0700, and what root writes belongs to the owner of the store. Does not hold both <c>a</c> and <c>a/b</c>: a file system
+/// folders 0700, and what root writes belongs to the owner of the store. A read asks the disk, and not the memory that still has what
+/// was written; what a file server has in its own memory it gives from there. Does not hold both <c>a</c> and <c>a/b</c>: a file system
 /// cannot. Does not defend against another program that changes the folder at the same time.
 /// </remarks>
 public sealed class FileSystemObjectStore(FileSystemStoreOptions options, TimeProvider clock, IRandomSource random)

@@ -25,6 +25,7 @@ internal static partial class Posix
     private const int OpenDirectory = 0x10000 | 0x80000; // O_RDONLY | O_DIRECTORY | O_CLOEXEC
     private const int OpenFile = 0x20000 | 0x80000; // O_RDONLY | O_NOFOLLOW | O_CLOEXEC
     private const int ReadSequentially = 2;
+    private const int Forget = 4;
     private const uint OwnerOnly = 0x1C0; // 0700
 
     // Of struct statx (linux/stat.h), which is the same on all architectures.
@@ -40,7 +41,9 @@ internal static partial class Posix
 
     public static int Link(string from, string to) => Outcome(LinkNative(from, to));
 
-    /// <summary>Opens a file for reading front to back. .NET's own way takes a lock, which a writer's lock would refuse.</summary>
+    /// <summary>
+    /// Opens a file for reading front to back, from the disk. .NET's own way takes a lock, which a writer's lock would refuse.
+    /// </summary>
     public static (SafeFileHandle File, int Errno) OpenForReading(string path)
     {
         var file = OpenNative(path, OpenFile, 0);
@@ -51,6 +54,8 @@ internal static partial class Posix
             return (file, errno);
         }
 
+        // why: memory still has what was written, whatever the disk has made of it. It goes where it was flushed before
+        _ = Advise(file, 0, 0, Forget);
         _ = Advise(file, 0, 0, ReadSequentially);
         return (file, 0);
     }

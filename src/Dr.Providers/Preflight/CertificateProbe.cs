@@ -23,7 +23,10 @@ internal sealed class CertificateProbe(IHost host)
                 .Select(uses => (uses.Key, uses.Select(use => use.Name).Distinct().ToList()))
         )
         {
-            seen.Add(await ReadAsync(files.Certificate, names, cancellationToken));
+            var shown = await ReadAsync(files.Certificate, names, cancellationToken);
+            var forPeers = etcd.PeerTls?.For(member.Name);
+            var isRefused = files == forPeers && shown.MissingNames.Contains(member.PeerUrl.IdnHost);
+            seen.Add(shown with { IsRefusedByPeers = isRefused });
             seen.Add(await ReadAsync(files.Ca, [], cancellationToken));
             var key = await host.RunAsync(HostCommand.Shell("""[ -s "$1" ]""", files.Key), cancellationToken);
             if (!key.Succeeded)

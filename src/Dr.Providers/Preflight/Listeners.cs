@@ -12,7 +12,8 @@ internal sealed class Listeners(IHost host, string word)
     private const int NotAble = 17;
 
     // why: one socket for each port, so that a port which cannot be had leaves the others alone. Where each connection has a service, it
-    // needs a name of its own: systemd 219 gives all instances of one template the same service, and closes all but one of them
+    // needs a name of its own: systemd 219 gives all instances of one template the same service, and closes all but one of them. All hosts
+    // call at once, and systemd would close a socket for good that is called 200 times in two seconds
     private const string OpenScript = """
         [ "$(id -u)" = 0 ] || { echo "listening takes root: log in as root, or set sudo" >&2; exit 17; }
         [ -d /run/systemd/system ] || { echo "systemd does not run there" >&2; exit 17; }
@@ -47,7 +48,8 @@ internal sealed class Listeners(IHost host, string word)
         ListenStream=${port#tcp-}
         BindIPv6Only=both
         Accept=yes
-        MaxConnections=256
+        MaxConnections=4096
+        TriggerLimitIntervalSec=0
         END
           cat >"dr-preflight-$port@.service" <<END
         [Unit]

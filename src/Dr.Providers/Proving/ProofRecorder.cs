@@ -45,7 +45,7 @@ public sealed class ProofRecorder : IDisposable
     )
     {
         var level = report.Depth == VerificationDepth.Opened ? ProofLevel.Opened : ProofLevel.Stored;
-        return RecordAsync(point, level, report.Passed, report.Findings, seconds, cancellationToken);
+        return RecordAsync(point, level, report.Passed, report.Findings, seconds, report.OpenedBy, cancellationToken);
     }
 
     /// <summary>Nothing is recorded where nothing could be told: a proof says that a point is good, or that it is not.</summary>
@@ -61,6 +61,7 @@ public sealed class ProofRecorder : IDisposable
                 passed,
                 [.. trial.Judged()],
                 trial.Restore?.Seconds,
+                null,
                 cancellationToken
             )
             : null;
@@ -77,6 +78,7 @@ public sealed class ProofRecorder : IDisposable
         bool passed,
         IReadOnlyList<Finding> findings,
         double? seconds,
+        string? openedBy,
         CancellationToken cancellationToken
     )
     {
@@ -91,6 +93,7 @@ public sealed class ProofRecorder : IDisposable
             By = By,
             Findings = [.. findings.Select(finding => finding.Unsealed ?? finding)],
             Seconds = seconds is { } took ? Math.Round(took, 3) : null,
+            OpenedBy = openedBy,
         };
         await new ProofBook(Layout, [SigningKey.Public]).AppendAsync(Store, proof, SigningKey, cancellationToken);
         return proof;

@@ -73,7 +73,11 @@ internal sealed class RecordedKeyspace(PointReader reader, string scratch, IProg
             }
 
             var recorded = manifest.Sources[RestoreParts.Etcd].Deserialize<Recorded>(DrJson.Options)!;
-            return [.. Compare(path, recorded, cancellationToken), .. Locked(path, manifest, cancellationToken)];
+            return
+            [
+                .. Compare(path, recorded, cancellationToken),
+                .. SecretLocks.Read(path, cancellationToken).Judge(KeyFacts.Of(manifest)),
+            ];
         }
         catch (BoltFormatException exception)
         {
@@ -102,23 +106,6 @@ internal sealed class RecordedKeyspace(PointReader reader, string scratch, IProg
         {
             return [Untold()];
         }
-    }
-
-    private static IReadOnlyList<Finding> Locked(string path, Manifest manifest, CancellationToken cancellationToken)
-    {
-        var keys = SecretLocks.Read(path, cancellationToken).Keys;
-        return keys.Count == 0 || KeyFacts.Of(manifest)?.UnlocksSecrets(keys) == true
-            ? []
-            :
-            [
-                new Finding(
-                    Severity.Warning,
-                    "proof.secrets-locked",
-                    RestoreParts.Etcd,
-                    $"the Secrets in the snapshot are encrypted, and the point holds no EncryptionConfiguration with the keys that they need ({string.Join(", ", keys)}): without it they are lost",
-                    "name the file that the API servers read (`--encryption-provider-config`) in a bundle under clusters[].keys in dr.yaml; if it is kept elsewhere, say so under clusters[].keys.escrow with `what: EncryptionConfiguration`"
-                ),
-            ];
     }
 
     private static Finding Untold() =>

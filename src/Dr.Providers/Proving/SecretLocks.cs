@@ -1,14 +1,19 @@
 using System.Text;
+using Dr.Findings;
+using Dr.Keys;
 using Dr.Providers.Etcd.Snapshots;
+using Dr.Recovery;
 
 namespace Dr.Providers.Proving;
 
-/// <summary>With which keys an API server has encrypted the Secrets of a snapshot.</summary>
+/// <summary>With which keys an API server has encrypted the Secrets of a snapshot, and whether one has written there at all.</summary>
 internal sealed class SecretLocks
 {
     // A value begins with k8s:enc:PROVIDER:VERSION:NAME: and the name is that of the key, or of the plugin that has it.
     private const int PartsBeforeName = 4;
+    private static readonly byte[] s_trace = Encoding.UTF8.GetBytes(UnkeptKeys.Trace);
     private readonly Dictionary<string, string> _bySecret = new(StringComparer.Ordinal);
+    private bool _isOfKubernetes;
 
     /// <summary>Their names up to the first colon; none where no Secret is encrypted.</summary>
     public IReadOnlyList<string> Keys => [.. _bySecret.Values.Distinct().Order(StringComparer.Ordinal)];
@@ -23,10 +28,32 @@ internal sealed class SecretLocks
         return locks;
     }
 
+    /// <summary>What somebody would miss who restores it.</summary>
+    /// <param name="kept">What its point says of key material; null: nothing.</param>
+    public IEnumerable<Finding> Judge(KeyFacts? kept)
+    {
+        if (_isOfKubernetes && kept is null)
+        {
+            yield return UnkeptKeys.Finding;
+        }
+
+        if (Keys.Count > 0 && kept?.UnlocksSecrets(Keys) != true)
+        {
+            yield return new Finding(
+                Severity.Warning,
+                "proof.secrets-locked",
+                RestoreParts.Etcd,
+                $"the Secrets in the snapshot are encrypted, and the point holds no EncryptionConfiguration with the keys that they need ({string.Join(", ", Keys)}): without it they are lost",
+                "name the file that the API servers read (`--encryption-provider-config`) in a bundle under clusters[].keys in dr.yaml; if it is kept elsewhere, say so under clusters[].keys.escrow with `what: EncryptionConfiguration`"
+            );
+        }
+    }
+
     /// <param name="record">Newer than all that were added: its Secret may have been written with another key before.</param>
     internal void Add(ReadOnlySpan<byte> record)
     {
         var key = KeyValueRecord.Key(record);
+        _isOfKubernetes |= key.SequenceEqual(s_trace);
         if (!key.StartsWith("/registry/secrets/"u8))
         {
             return;

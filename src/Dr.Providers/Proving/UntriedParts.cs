@@ -10,6 +10,7 @@ namespace Dr.Providers.Proving;
 internal sealed class UntriedParts
 {
     private readonly Manifest _manifest;
+    private readonly IReadOnlyList<string> _held;
     private readonly List<LeftOut> _all = [];
     private readonly List<Finding> _findings = [];
 
@@ -17,8 +18,8 @@ internal sealed class UntriedParts
     /// <param name="wanted">What is to be tried.</param>
     public UntriedParts(Manifest manifest, IReadOnlyList<string> wanted)
     {
-        _manifest = manifest;
-        foreach (var part in RestoreParts.All.Where(Holds))
+        (_manifest, _held) = (manifest, RestoreParts.HeldBy(manifest));
+        foreach (var part in _held)
         {
             if (part == RestoreParts.Keys)
             {
@@ -40,7 +41,7 @@ internal sealed class UntriedParts
     public IReadOnlyList<Finding> Findings => _findings;
 
     /// <summary>Whether the point holds it and nothing spoke against trying it so far.</summary>
-    public bool AreWithout(string part) => Holds(part) && _all.TrueForAll(untried => untried.What != part);
+    public bool AreWithout(string part) => _held.Contains(part) && _all.TrueForAll(untried => untried.What != part);
 
     public void Add(string part, string why, string hint)
     {
@@ -56,9 +57,4 @@ internal sealed class UntriedParts
             )
         );
     }
-
-    // why: whoever keeps all keys elsewhere has told that, and the point has none to try
-    private bool Holds(string part) =>
-        _manifest.Sources.ContainsKey(part)
-        && (part != RestoreParts.Keys || _manifest.Artifacts.Any(entry => entry.Name.Source == part));
 }

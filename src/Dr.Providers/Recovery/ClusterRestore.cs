@@ -74,7 +74,9 @@ public sealed class ClusterRestore(RestoreSetup setup)
             plan = await AddAsync(part, plan, source, names, cancellationToken);
         }
 
-        plan = plan.With([.. left, .. Decision.OfCapture(source.Findings)], []);
+        // why now: where the keys lead clients of etcd depends on whether this run brings it back
+        IReadOnlyList<Decision> moved = plan.Keys is null ? [] : [KeyAddresses.Decide(plan)];
+        plan = plan.With([.. moved, .. left, .. Decision.OfCapture(source.Findings)], []);
         return StepEstimates.Apply(
             PartOrder.Apply(RehearsalSteps.Apply(HostSteps.Apply(plan))),
             RunFolder.Past(setup.RunsFolder),
@@ -89,7 +91,7 @@ public sealed class ClusterRestore(RestoreSetup setup)
 
     /// <summary>Brings a run here that another machine began, unless this one has it already.</summary>
     /// <param name="run">Which.</param>
-    /// <param name="inventory">With which it was begun; paths of files on this machine may differ.</param>
+    /// <param name="inventory">With which it was begun; paths of files on this machine may differ, and how services are asked whether they are ready.</param>
     /// <param name="cancellationToken">Ends it.</param>
     /// <exception cref="LeaseHeldException">The other machine still works on it.</exception>
     /// <exception cref="DrException">No host has a copy of it, or the inventory is not the run's own (<see cref="ErrorCode.Usage"/>).</exception>
@@ -100,16 +102,26 @@ public sealed class ClusterRestore(RestoreSetup setup)
             return new RunTakeover(inventory, setup).TakeAsync(run, cancellationToken);
         }
 
+        var (folder, plan) = RunFolder.Find(setup.RunsFolder, run);
+        var own = plan.Inventory;
         // why: a plan keeps of these what it restores
-        var own = Find(run).Inventory;
-        inventory = inventory.WithHostsOf(own) with { Keys = own.Keys, Services = own.Services, Objects = own.Objects };
-        return DrJson.ToBytes(own).SequenceEqual(DrJson.ToBytes(inventory))
-            ? Task.CompletedTask
-            : throw new DrException(
+        var kept = inventory.WithHostsOf(own) with
+        {
+            Keys = own.Keys,
+            Services = own.Services,
+            Objects = own.Objects,
+        };
+        if (!DrJson.ToBytes(own).SequenceEqual(DrJson.ToBytes(kept)))
+        {
+            throw new DrException(
                 ErrorCode.Usage,
                 $"{run} is on this machine already, with another inventory than this one, and keeps to its own",
                 $"`dr-restore resume {run}` goes on with its own; to restore by this one begin a new run"
             );
+        }
+
+        folder.Exchange(plan with { Inventory = own.AskedAs(inventory) });
+        return Task.CompletedTask;
     }
 
     /// <summary>The plan of a run that was begun: it says which point or file a resume needs.</summary>

@@ -54,7 +54,7 @@ public abstract record RestoreSource
 
         public override RestoreOrigin Origin => new(Point.Id, null);
 
-        public override IReadOnlyList<string> Holds => [.. RestoreParts.All.Where(_manifest.Sources.ContainsKey)];
+        public override IReadOnlyList<string> Holds => RestoreParts.HeldBy(_manifest);
 
         public override KeyFacts? Keys => KeyFacts.Of(_manifest);
 

@@ -16,18 +16,11 @@ internal sealed class RunCopies : IProgress<RunEvent>, IAsyncDisposable
     /// </summary>
     public static readonly TimeSpan Dead = TimeSpan.FromSeconds(60);
 
-    private const int AnotherMachine = 18;
     private static readonly TimeSpan s_beat = TimeSpan.FromSeconds(10);
     private static readonly TimeSpan s_farewell = TimeSpan.FromSeconds(5);
 
-    // why: the claim says whose the host is; whoever does not stand in it writes nothing there any more
-    private const string CopyScript = """
-        claim=$(cat -- "$1" 2>/dev/null) && [ -n "$claim" ] || exit 17
-        case $claim in *"\"$2\""*"\"$3\""*) ;; *"\"$2\""*) printf '%s' "$claim"; exit 18 ;; *) exit 17 ;; esac
-        umask 077; cat >"$4.new" && mv -- "$4.new" "$4"
-        """;
-
     private readonly RestorePlan _plan;
+    private readonly string _planLine;
     private readonly RunFolder _folder;
     private readonly IProgress<RunEvent> _progress;
     private readonly HostSet _hosts;
@@ -38,7 +31,7 @@ internal sealed class RunCopies : IProgress<RunEvent>, IAsyncDisposable
 
     public RunCopies(RestorePlan plan, RunFolder folder, RestoreSetup setup, CancellationToken cancellationToken)
     {
-        (_plan, _folder, _progress) = (plan, folder, setup.Progress);
+        (_plan, _planLine, _folder, _progress) = (plan, RunCopy.LineOf(plan), folder, setup.Progress);
         _hosts = HostSet.Of(plan.Inventory, setup.Clock);
         _stop = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         _followers =
@@ -106,6 +99,7 @@ internal sealed class RunCopies : IProgress<RunEvent>, IAsyncDisposable
 
     private async Task FollowAsync(HostEntry entry, SemaphoreSlim changed)
     {
+        var copy = new HostCopy(_hosts[entry.Name], entry, _plan, _planLine, _folder);
         try
         {
             while (!_ended)
@@ -113,7 +107,7 @@ internal sealed class RunCopies : IProgress<RunEvent>, IAsyncDisposable
                 await changed.WaitAsync(s_beat, _farewell.Token);
                 while (changed.Wait(0, CancellationToken.None)) { }
 
-                await CopyAsync(entry, _farewell.Token);
+                await WriteAsync(copy, _farewell.Token);
             }
         }
         catch (OperationCanceledException)
@@ -122,22 +116,11 @@ internal sealed class RunCopies : IProgress<RunEvent>, IAsyncDisposable
         }
     }
 
-    private async Task CopyAsync(HostEntry entry, CancellationToken cancellationToken)
+    private async Task WriteAsync(HostCopy copy, CancellationToken cancellationToken)
     {
         try
         {
-            var command = HostCommand.Shell(
-                CopyScript,
-                EtcdSteps.ClaimFile(entry),
-                $"{_plan.Run}",
-                HostClaim.NameFor(_plan),
-                RunCopy.FileOn(entry, _plan.Run)
-            ) with
-            {
-                Input = RunCopy.Read(_plan, _folder),
-            };
-            var result = await _hosts[entry.Name].RunAsync(command, cancellationToken);
-            if (result.ExitCode == AnotherMachine && !_ended && IsTakenOver(result.Output))
+            if (await copy.WriteAsync(cancellationToken) is { } claim && !_ended && IsTakenOver(claim))
             {
                 TakenOver = true;
                 await _stop.CancelAsync();

@@ -148,7 +148,7 @@ internal sealed class RunTakeover(Inventory inventory, RestoreSetup setup)
     // why: what is done stays as it was planned, by options too. This inventory says how this machine reaches the others, and where its
     // keys, passwords and certificates lie
     private Inventory FromHere(Inventory begun, IReadOnlyList<HostEntry> hosts) =>
-        begun with
+        begun.AskedAs(inventory) with
         {
             Hosts = [.. begun.Hosts.Zip(hosts, (host, here) => host with { Kind = here.Kind, Ssh = here.Ssh })],
             Etcd = Own(

@@ -14,6 +14,11 @@ internal sealed class ReadyDoor : IDisposable
 {
     private static readonly TimeSpan s_patience = TimeSpan.FromSeconds(5);
 
+    // why: for some seconds after its start an API server turns everybody without a name away, until it has read who may do what. It is asked
+    // about twice a second
+    private const int LastingRefusals = 20;
+    private int _refusals;
+
     private readonly HttpClient _client = new(
         new BrokenConnections(
             new SocketsHttpHandler
@@ -31,13 +36,15 @@ internal sealed class ReadyDoor : IDisposable
         Timeout = s_patience,
     };
 
+    /// <summary>Who wants to know who asks is up: 401 will do, and so will 403 once it lasts.</summary>
     /// <returns>Null once it is ready, else what it says.</returns>
     public async Task<string?> AskAsync(Uri url, CancellationToken cancellationToken)
     {
         try
         {
             var status = await StatusAsync(url, cancellationToken);
-            return status is >= 200 and < 400 ? null : $"answers {status}";
+            _refusals = status == 403 ? _refusals + 1 : 0;
+            return status is (>= 200 and < 400) or 401 || _refusals >= LastingRefusals ? null : $"answers {status}";
         }
         catch (HttpRequestException exception)
         {

@@ -12,7 +12,7 @@ internal sealed class StartServicesAction(HostSet hosts, TimeProvider clock) : I
     /// <summary>The code of a host whose services were left off.</summary>
     public const string NotStartedCode = "services.not-started";
 
-    /// <summary>The code of a worker whose services do not run.</summary>
+    /// <summary>The code of a host whose services are not ready, and of a worker that is dead.</summary>
     public const string NotReadyCode = "services.not-ready";
 
     private const string NotReadyText = "not ready";
@@ -24,39 +24,30 @@ internal sealed class StartServicesAction(HostSet hosts, TimeProvider clock) : I
 
     public string Name => ServicesSteps.Start;
 
-    // why: a worker that was not ready is tried again; what was started is left alone
+    // why: what was not ready is tried again; what was started is left alone
     public bool RunsAgain => true;
 
     public async Task<StepOutcome> ExecuteAsync(StepContext context, CancellationToken cancellationToken)
     {
-        if (context.Before is { } before && before.Findings.All(finding => finding.Code != NotReadyCode))
+        if (context.Before is { } before && !IsNotReady(before))
         {
             return before;
         }
 
         var entry = context.Plan.Inventory.Host(context.Step.Host!);
-        if (
-            context.Ended.Values.SelectMany(outcome => outcome.Findings).FirstOrDefault(finding => finding.IsDamage) is
-            { } damage
-        )
+        // why: the database is Rancher's alone, and may be found damaged at any time while the others are started
+        var data = context.Ended.Where(ended =>
+            ended.Key is not (MySqlSteps.Verify or MySqlSteps.Activate) || ServicesSteps.StartsRancher(context.Step)
+        );
+        if (data.SelectMany(ended => ended.Value.Findings).FirstOrDefault(finding => finding.IsDamage) is { } damage)
         {
             return StepOutcome.Of("not started", [NotStarted(entry, damage)]);
         }
 
-        var groups = context.Plan.Inventory.RequiredServices.Groups;
-        var group = groups.Single(group => ServicesSteps.StartOf(group.Role, entry.Name) == context.Step.Id);
-        var outcome = await StartAsync(context, entry, group, cancellationToken);
-        // why: a Docker that begins anew ends what earlier groups run in it, an API server for one, though that was ready
-        var shaken = group.Names.StartsDocker ? groups.TakeWhile(earlier => earlier != group) : [];
-        foreach (var earlier in shaken.Where(earlier => entry.Roles.Contains(earlier.Role)))
-        {
-            await AwaitAsync(entry, earlier, cancellationToken);
-        }
-
-        return outcome;
+        return await StartAsync(context, entry, cancellationToken);
     }
 
-    /// <summary>What is told of a worker that the cluster has to do without.</summary>
+    /// <summary>What is told of services that the cluster has to do without.</summary>
     public static Finding NotReady(RunId run, HostEntry entry, DrException why) =>
         new(
             Severity.Critical,
@@ -76,29 +67,64 @@ internal sealed class StartServicesAction(HostSet hosts, TimeProvider clock) : I
             "restore another point; or start them there by hand, if you know better"
         );
 
+    private static bool IsNotReady(StepOutcome? outcome) =>
+        outcome?.Findings.Any(finding => finding.Code == NotReadyCode) == true;
+
     private async Task<StepOutcome> StartAsync(
+        StepContext context,
+        HostEntry entry,
+        CancellationToken cancellationToken
+    )
+    {
+        var groups = context.Plan.Inventory.RequiredServices.Groups;
+        var group = groups.Single(group => StartOf(group) == context.Step.Id);
+        var told = new List<Finding>();
+        await TryAsync(group, () => StartGroupAsync(context, entry, group, cancellationToken));
+        // why: a Docker that begins anew ends what earlier groups run in it, an API server for one, though that was ready
+        var shaken = group.Names.StartsDocker ? groups.TakeWhile(earlier => earlier != group) : [];
+        foreach (var earlier in shaken.Where(earlier => entry.Roles.Contains(earlier.Role)))
+        {
+            // why: who was not ready before is told already
+            if (!IsNotReady(context.Ended.GetValueOrDefault(StartOf(earlier))))
+            {
+                await TryAsync(earlier, () => AwaitAsync(entry, earlier, cancellationToken));
+            }
+        }
+
+        return told.Count == 0
+            ? StepOutcome.Of(group.ReadyOn(entry) is { } ready ? $"{ready} answers" : "all of them run")
+            : StepOutcome.Of(NotReadyText, told);
+
+        string StartOf(ServiceGroup one) => ServicesSteps.StartOf(one.Role, entry.Name);
+
+        // why: the cluster does without a worker and without Rancher, and whoever comes after them must not wait for them
+        async Task TryAsync(ServiceGroup tried, Func<Task> act)
+        {
+            try
+            {
+                await act();
+            }
+            catch (DrException exception) when (tried.Role is RoleNames.Worker or RoleNames.Rancher)
+            {
+                told.Add(NotReady(context.Plan.Run, entry, exception));
+            }
+        }
+    }
+
+    private async Task StartGroupAsync(
         StepContext context,
         HostEntry entry,
         ServiceGroup group,
         CancellationToken cancellationToken
     )
     {
-        try
-        {
-            // why: what was only slow would be as slow again. A worker that was left out is no such one: it has got other keys since
-            var wasSlow =
-                context.Attempt > 1
-                && context.Before?.Text is null or NotReadyText
-                && await IsReadyAsync(entry, group, cancellationToken);
-            await ServiceTool.StartAsync(hosts[entry.Name], group.Names, anew: !wasSlow, cancellationToken);
-            await AwaitAsync(entry, group, cancellationToken);
-            return StepOutcome.Of(group.ReadyOn(entry) is { } ready ? $"{ready} answers" : "all of them run");
-        }
-        catch (DrException exception) when (group.Role == RoleNames.Worker)
-        {
-            // why: the others do without one worker, and whoever comes after them must not wait for it
-            return StepOutcome.Of(NotReadyText, [NotReady(context.Plan.Run, entry, exception)]);
-        }
+        // why: what was only slow would be as slow again. A worker that was left out is no such one: it has got other keys since
+        var wasSlow =
+            context.Attempt > 1
+            && context.Before?.Text is null or NotReadyText
+            && await IsReadyAsync(entry, group, cancellationToken);
+        await ServiceTool.StartAsync(hosts[entry.Name], group.Names, anew: !wasSlow, cancellationToken);
+        await AwaitAsync(entry, group, cancellationToken);
     }
 
     private async Task<bool> IsReadyAsync(HostEntry entry, ServiceGroup group, CancellationToken cancellationToken)
@@ -175,11 +201,16 @@ internal sealed class StartServicesAction(HostSet hosts, TimeProvider clock) : I
         var tool = services.First(service => service.Names.Contains(name)).Tool;
         var log = await hosts[entry.Name].RunAsync(HostCommand.Shell(tool.Log, name, $"{LogLines}"), cancellationToken);
         var (url, isRunning) = (group.ReadyOn(entry), failed is null && answer is not null);
+        // why: no point holds it, and without it Rancher never gets ready
+        var account = group.Role == RoleNames.Rancher ? " (does a new database server lack its account?)" : "";
         var what = isRunning ? $"{url} {answer}" : $"{name} does not stay up";
+        var others = isRunning
+            ? $", or wait until {url} answers if it is only slow, or correct `ready` in the inventory and add `--inventory FILE`"
+            : "";
         return new DrException(
             ErrorCode.Failed,
-            $"{entry.Name} is not ready after {waited.TotalSeconds:0} s: {what}. The end of the log of {name}:\n{log.Output.TrimEnd()}",
-            $"mend {name} there" + (isRunning ? $", or wait until {url} answers if it is only slow" : "")
+            $"{group.Role} on {entry.Name} is not ready after {waited.TotalSeconds:0} s: {what}. The end of the log of {name}:\n{log.Output.TrimEnd()}",
+            $"mend {name} there{account}{others}"
         );
     }
 }

@@ -18,19 +18,20 @@ internal sealed class StopServicesAction(HostSet hosts) : IStepAction
 
     public async Task<StepOutcome> ExecuteAsync(StepContext context, CancellationToken cancellationToken)
     {
-        if (context.Earlier.Any(entry => entry.Step.StartsWith(ServicesSteps.Start, StringComparison.Ordinal)))
+        var entry = context.Plan.Inventory.Host(context.Step.Host!);
+        var groups = context.Plan.Inventory.RequiredServices.Groups;
+        if (context.HadBegun(ServicesSteps.Start))
         {
+            // why: all but Rancher's database is back by then, and serves. A Rancher that somebody has started since would write into it
+            if (context.Plan.MySql is not null && !context.HadEnded(MySqlSteps.Activate))
+            {
+                await StopAsync(entry, ServicesSteps.OfRancherAlone(entry, groups), cancellationToken);
+            }
+
             return StepOutcome.Of("were started since");
         }
 
-        var entry = context.Plan.Inventory.Host(context.Step.Host!);
-        var services = ServicesSteps.On(entry, context.Plan.Inventory.RequiredServices.Groups);
-        foreach (var (tool, names) in ServiceTool.For(services).Reverse())
-        {
-            var stop = HostCommand.Syncing(tool.Stop, [.. names.Reverse()]);
-            await hosts[entry.Name].RequireAsync($"stop {string.Join(", ", names)}", stop, cancellationToken);
-        }
-
+        await StopAsync(entry, ServicesSteps.On(entry, groups), cancellationToken);
         // why: a kubelet leaves the containers of its static pods running, and an API server would write what it remembers into restored data
         if (
             context.Plan.Steps.Any(step => step.Action == EtcdSteps.Fence)
@@ -41,6 +42,15 @@ internal sealed class StopServicesAction(HostSet hosts) : IStepAction
         }
 
         return StepOutcome.Of("none of them runs");
+    }
+
+    private async Task StopAsync(HostEntry entry, ServiceNames services, CancellationToken cancellationToken)
+    {
+        foreach (var (tool, names) in ServiceTool.For(services).Reverse())
+        {
+            var stop = HostCommand.Syncing(tool.Stop, [.. names.Reverse()]);
+            await hosts[entry.Name].RequireAsync($"stop {string.Join(", ", names)}", stop, cancellationToken);
+        }
     }
 
     /// <summary>Null: there is none, or only an address is known that may be another one's.</summary>

@@ -18,7 +18,8 @@ internal sealed class ResumeCommand : DrCommand
 
     private readonly Option<string> _inventory = new("--inventory")
     {
-        Description = "of a run that another machine began: the machines have a copy of its plan and journal",
+        Description =
+            "of a run that another machine began: the machines have a copy of its plan and journal; or with a corrected `ready` of services",
         HelpName = "FILE",
     };
 

@@ -40,7 +40,10 @@ internal sealed class AlertBook(TimeSpan patience)
                 .Open.Values.Where(open => IsDue(open, channel, now))
                 .OrderByDescending(open => open.Alert.Severity)
                 .ThenBy(open => open.Since)
-                .Select(open => new Notice(open.Alert, open.Since, open.OverSince)),
+                .Select(open => new Notice(open.Alert, open.Since, open.OverSince)
+                {
+                    ToldAs = open.Told.GetValueOrDefault(channel.Name)?.Severity,
+                }),
         ];
 
     /// <summary>The channel has heard it.</summary>
@@ -76,12 +79,14 @@ internal sealed class AlertBook(TimeSpan patience)
         && now - good >= patience
         && !memory.Open.Values.Any(open => open is { OverSince: null, Alert.Severity: Severity.Critical });
 
+    // Who heard how bad something is hears once that it is less so, also where that alone is not told.
     private bool IsDue(OpenAlert open, IAlertChannel channel, DateTimeOffset now)
     {
         var told = open.Told.GetValueOrDefault(channel.Name);
+        var isTimeAgain = now - told?.At >= channel.Repeat;
         return open.OverSince is { } over ? told is not null && now - over >= patience
-            : open.Alert.Severity < channel.From ? false
-            : told is null ? now - open.Since >= patience
-            : now - told.At >= channel.Repeat || told.IsOutdoneBy(open.Alert);
+            : told is null ? open.Alert.Severity >= channel.From && now - open.Since >= patience
+            : open.Alert.Severity >= channel.From ? isTimeAgain || told.IsOutdoneBy(open.Alert)
+            : isTimeAgain && told.Severity >= channel.From;
     }
 }

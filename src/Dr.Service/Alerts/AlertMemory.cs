@@ -11,6 +11,9 @@ internal sealed record AlertMemory
     private static readonly TimeSpan s_betweenInstances = TimeSpan.FromHours(1);
     private const string Late = "protection.rpo-missed";
 
+    // Whoever heard one of these of a cluster knows that no point came.
+    private static readonly string[] s_whyLate = [Late, "work.backup-failed"];
+
     /// <summary>By source: <c>production</c> for the look at its store, <c>production/backup</c> for the last work of that kind.</summary>
     public IReadOnlyDictionary<string, Observation> Seen { get; init; } = new Dictionary<string, Observation>();
 
@@ -46,12 +49,16 @@ internal sealed record AlertMemory
             );
         }
 
-        var before = Seen.GetValueOrDefault(cluster)?.Alerts ?? [];
-        var felt = outages.GetValueOrDefault(cluster)?.IsFelt(protection.At) == true;
-        var alerts = Alert
-            .Of(cluster, protection.Findings)
-            .Where(alert => !felt || alert.Code != Late || before.Any(known => known.Key == alert.Key));
-        return this with { Outages = outages, Seen = seen.With(cluster, new Observation(protection.At, [.. alerts])) };
+        var before = Seen.GetValueOrDefault(cluster);
+        var lateSince = LateSince(before, protection);
+        var isExcused =
+            outages.GetValueOrDefault(cluster)?.IsFelt(protection.At) == true
+            // why: one short outage after the other would hide for good what none of them explains any more
+            && protection.At - lateSince < Outage.CatchingUp
+            && before?.Alerts.Any(alert => alert.Code == Late) != true;
+        var alerts = Alert.Of(cluster, protection.Findings).Where(alert => !isExcused || alert.Code != Late);
+        var look = new Observation(protection.At, [.. alerts]) { LateSince = lateSince };
+        return this with { Outages = outages, Seen = seen.With(cluster, look) };
     }
 
     /// <summary>The store could not be read.</summary>
@@ -79,16 +86,13 @@ internal sealed record AlertMemory
             return this;
         }
 
+        var alerts = WorkAlerts
+            .Of(outcome, last?.Alerts ?? [])
+            .Where(alert => alert.Code != Lateness.Code || IsNews(outcome));
         var isNight = outcome.IsGood && outcome.Item.Kind is WorkKind.Backup or WorkKind.Prove;
         return this with
         {
-            Seen = Seen.With(
-                source,
-                new Observation(outcome.EndedAt, [.. WorkAlerts.Of(outcome, last?.Alerts ?? [])])
-                {
-                    DueAt = outcome.Item.DueAt,
-                }
-            ),
+            Seen = Seen.With(source, new Observation(outcome.EndedAt, [.. alerts]) { DueAt = outcome.Item.DueAt }),
             Done = outcome.IsGood ? Done.With(source, outcome.EndedAt) : Done,
             GoodSince = GoodSince ?? (isNight ? outcome.EndedAt : null),
         };
@@ -126,6 +130,21 @@ internal sealed record AlertMemory
             ),
         };
     }
+
+    /// <summary>Whether nobody heard yet that no point of the cluster came, before this one made up for it.</summary>
+    private bool IsNews(WorkOutcome made)
+    {
+        var cluster = made.Item.Cluster.ToString();
+        return made.IsGood
+            && Outages.GetValueOrDefault(cluster)?.IsFelt(made.EndedAt) != true
+            && !s_whyLate.Any(code => Open.GetValueOrDefault($"{cluster}/{code}")?.Told.Count > 0);
+    }
+
+    // why the earlier: a time that a clock ahead of this has written down would hide it until then
+    private static DateTimeOffset? LateSince(Observation? before, ClusterProtection seen) =>
+        seen.Findings.All(finding => finding.Code != Late) ? null
+        : before?.LateSince is { } since && since < seen.At ? since
+        : seen.At;
 
     private static bool IsWorkOf(string cluster, string source) =>
         source.StartsWith($"{cluster}/", StringComparison.Ordinal);

@@ -31,22 +31,36 @@ internal sealed class ChannelCheck(DrConfiguration configuration, Surroundings s
         {
             await LookAsync(Deliveries.HeartbeatName, () => heartbeat.ReachAsync(cancellationToken));
         }
-
-        if (_items.Count == 0)
+        else
         {
-            _findings.Add(Nobody);
+            _findings.Add(NoHeartbeat);
         }
 
+        _findings.AddRange(Silence(configuration.Alerts));
         return new CheckReport([.. report.Items, .. _items], [.. report.Findings, .. _findings]);
     }
 
-    private static Finding Nobody { get; } =
+    /// <summary>What is to be said where dr.yaml names nobody who would hear of a bad night; else nothing.</summary>
+    public static IReadOnlyList<Finding> Silence(AlertOptions alerts) =>
+        alerts is { Channels.Count: 0, Heartbeat: null } ? [NoChannel] : [];
+
+    // why no warning: Prometheus may tell people, and nobody sees that from here
+    private static Finding NoChannel { get; } =
         new(
             Severity.Notice,
             "alerts.no-channel",
             "alerts",
-            "nobody would be told when a night fails",
+            "dr-service tells nobody when a night fails",
             "name a channel under alerts.channels"
+        );
+
+    private static Finding NoHeartbeat { get; } =
+        new(
+            Severity.Notice,
+            "alerts.no-heartbeat",
+            "alerts",
+            "a dead dr-service tells nobody anything, and that looks like a good night",
+            "name a dead-man's switch under alerts.heartbeat, or let Prometheus watch it (deploy/prometheus)"
         );
 
     private async Task LookAsync(string name, Func<Task<string>> look)
@@ -74,7 +88,9 @@ internal sealed class ChannelCheck(DrConfiguration configuration, Surroundings s
             $"this is a test, nothing is wrong: alerts of {names} arrive here",
             "none"
         );
-        await channel.SendAsync([new Notice(alert, surroundings.Clock.GetUtcNow(), null)], cancellationToken);
+        // why: nobody will say that it is over
+        var notice = new Notice(alert, surroundings.Clock.GetUtcNow(), null) { Lasts = TimeSpan.FromMinutes(20) };
+        await channel.SendAsync([notice], cancellationToken);
         return "took a test alert: see whether it arrived";
     }
 }

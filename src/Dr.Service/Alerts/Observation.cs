@@ -12,6 +12,9 @@ internal sealed record Observation(DateTimeOffset At, IReadOnlyList<Alert> Alert
     /// <summary>Since when the work was due that told it; null of a look, and of what an older release wrote.</summary>
     public DateTimeOffset? DueAt { get; init; }
 
+    /// <summary>Since when a look at a store finds the newest proven point too old, told or not; null where it does not.</summary>
+    public DateTimeOffset? LateSince { get; init; }
+
     public Observation After(Outage outage) =>
         IsByOutage || !outage.Explains(At) ? this : this with { IsByOutage = true };
 

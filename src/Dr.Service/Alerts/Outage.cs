@@ -10,7 +10,7 @@ internal sealed record Outage(DateTimeOffset Begun, DateTimeOffset? Ended, strin
     private static readonly TimeSpan s_betweenLooks = TimeSpan.FromMinutes(10);
 
     // why: backup and proof are made up for when the store is back; that takes some hours at most, and needs no alarm of its own
-    private static readonly TimeSpan s_catchingUp = TimeSpan.FromHours(6);
+    public static readonly TimeSpan CatchingUp = TimeSpan.FromHours(6);
 
     public bool Explains(DateTimeOffset failure) =>
         failure >= Begun - s_betweenLooks && (Ended is null || (IsLong && failure <= Ended));
@@ -19,7 +19,7 @@ internal sealed record Outage(DateTimeOffset Begun, DateTimeOffset? Ended, strin
     public bool IsFelt(DateTimeOffset now) =>
         Ended is not { } ended
         // why the last: a clock that was ahead must not hide until then what is late
-        || (IsLong && now < ended + s_catchingUp && now > ended - s_betweenLooks);
+        || (IsLong && now < ended + CatchingUp && now > ended - s_betweenLooks);
 
     private bool IsLong => Ended is { } ended && ended - Begun >= s_betweenLooks;
 }

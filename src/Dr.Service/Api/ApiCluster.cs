@@ -15,6 +15,7 @@ namespace Dr.Service.Api;
 /// <param name="ProvenAge">What would be lost if the site burned down now.</param>
 /// <param name="WantedProvenAge">The RPO.</param>
 /// <param name="PredictedRecovery">How long a restore would take.</param>
+/// <param name="Rehearsed">Whether one of the last drills timed a restore onto rehearsal machines. If not, <c>predictedRecovery</c> is of the data only.</param>
 /// <param name="WantedRecovery">The RTO.</param>
 /// <param name="Findings">Worst first.</param>
 /// <param name="Nights">Oldest first; the last is today.</param>
@@ -31,6 +32,7 @@ internal sealed record ApiCluster(
     double? ProvenAge,
     double? WantedProvenAge,
     double? PredictedRecovery,
+    bool Rehearsed,
     double? WantedRecovery,
     IReadOnlyList<Finding> Findings,
     IReadOnlyList<Night> Nights,
@@ -52,6 +54,7 @@ internal sealed record ApiCluster(
             status.ProvenAge?.TotalSeconds,
             seen?.Objective.RecoveryPoint.TotalSeconds,
             seen?.PredictedRecovery?.TotalSeconds,
+            status.IsRehearsed,
             seen?.Objective.RecoveryTime.TotalSeconds,
             seen?.Findings ?? [],
             status.Nights,

@@ -3,22 +3,25 @@ using Dr.Catalogs;
 namespace Dr.Service.Api;
 
 /// <summary>A recovery point in one line.</summary>
+/// <param name="Held">Whether somebody wants it kept. Null where that is not known: beside a cluster, and while the store does not answer.</param>
 internal sealed record ApiPoint(
     RecoveryPointId Id,
     DateTimeOffset StartedAt,
     double Seconds,
     long StoredSize,
     string State,
-    bool Degraded
+    bool Degraded,
+    bool? Held
 )
 {
-    public static ApiPoint Of(CatalogEntry entry) =>
+    public static ApiPoint Of(CatalogEntry entry, bool? held = null) =>
         new(
             entry.Point.Id,
             entry.Point.StartedAt,
             (entry.Point.CompletedAt - entry.Point.StartedAt).TotalSeconds,
             entry.Point.StoredSize,
             entry.State.Word(),
-            entry.Point.IsDegraded
+            entry.Point.IsDegraded,
+            held
         );
 }

@@ -12,7 +12,13 @@ using Microsoft.AspNetCore.Routing;
 namespace Dr.Service.Api;
 
 /// <summary>For programs: all that the pages show, and all that their forms do.</summary>
-internal sealed class ApiRoutes(StatusBoard status, WorkBoard work, PointKeeping keeping, Orders orders)
+internal sealed class ApiRoutes(
+    StatusBoard status,
+    WorkBoard work,
+    PointKeeping keeping,
+    Orders orders,
+    IWorkSchedule schedule
+)
 {
     public const string Root = "/api";
     private const string Version = $"{Root}/v1";
@@ -25,7 +31,7 @@ internal sealed class ApiRoutes(StatusBoard status, WorkBoard work, PointKeeping
         var read = routes.MapGroup(Version).RequireAuthorization(LoginServices.Read).MadeOnceASecond();
         read.MapGet("/clusters", () => status.All().Select(ApiCluster.Of)).WithSummary("Every cluster, worst first");
         read.MapGet(Cluster, (ClusterName cluster) => ApiCluster.Of(Find(cluster))).WithSummary("One cluster");
-        read.MapGet($"{Cluster}/points", Points).WithSummary("Its recovery points, newest first");
+        read.MapGet($"{Cluster}/points", PointsAsync).WithSummary("Its recovery points, newest first");
         read.MapGet(Point, PointAsync).WithSummary("All that is known of a point");
         read.MapGet($"{Cluster}/drills", (ClusterName cluster) => Find(cluster).Drills)
             .WithSummary("The evidence of its last drills, newest first");
@@ -42,19 +48,20 @@ internal sealed class ApiRoutes(StatusBoard status, WorkBoard work, PointKeeping
         act.MapPost($"{Point}/release", ReleaseAsync).WithSummary("End its holds");
     }
 
-    private IEnumerable<ApiPoint> Points(ClusterName cluster) => Find(cluster).Points.Select(ApiPoint.Of);
+    private async Task<IEnumerable<ApiPoint>> PointsAsync(ClusterName cluster)
+    {
+        var points = Find(cluster).Points;
+        var held = (await keeping.ReadAsync(cluster))?.Select(hold => hold.Point).ToHashSet();
+        return points.Select(entry => ApiPoint.Of(entry, held?.Contains(entry.Point.Id)));
+    }
 
-    private async Task<ApiPointDetails> PointAsync(
-        ClusterName cluster,
-        RecoveryPointId point,
-        CancellationToken cancellationToken
-    )
+    private async Task<ApiPointDetails> PointAsync(ClusterName cluster, RecoveryPointId point)
     {
         var entry = Find(cluster).Find(point);
-        var kept = await keeping.ReadAsync(cluster, cancellationToken);
+        var kept = await keeping.ReadAsync(cluster);
         return entry is null
             ? throw new DrException(ErrorCode.NoSuchPoint, $"cluster {cluster} has no recovery point {point}", "")
-            : ApiPointDetails.Of(entry, kept.FirstOrDefault(hold => hold.Point == point));
+            : ApiPointDetails.Of(entry, kept?.FirstOrDefault(hold => hold.Point == point));
     }
 
     private ApiWork Work() =>
@@ -62,7 +69,8 @@ internal sealed class ApiRoutes(StatusBoard status, WorkBoard work, PointKeeping
             [.. work.Running.Select(ApiRunning.Of)],
             [.. work.Ended.Select(ApiEnded.Of)],
             [.. status.Next.Select(ApiDue.Of)],
-            status.Troubles
+            status.Troubles,
+            schedule.Kinds
         );
 
     private Accepted RunNow(HttpContext context, ClusterName cluster, RunOrder order)

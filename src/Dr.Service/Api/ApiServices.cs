@@ -1,6 +1,8 @@
 using System.Text.Json;
 using System.Text.Json.Serialization.Metadata;
+using Dr.Findings;
 using Dr.Json;
+using Dr.Service.Pages.Runbooks;
 using Microsoft.Extensions.DependencyInjection;
 
 namespace Dr.Service.Api;
@@ -26,6 +28,7 @@ internal static class ApiServices
         options.RespectNullableAnnotations = true;
         options.RespectRequiredConstructorParameters = true;
         options.TypeInfoResolver = options.TypeInfoResolver?.WithAddedModifier(LeaveOutNulls);
+        options.TypeInfoResolver = options.TypeInfoResolver?.WithAddedModifier(AddRunbook);
     }
 
     // why: a proof or a drill is told as it lies in the store, where what is not known is missing. An answer of the API itself says null
@@ -39,6 +42,17 @@ internal static class ApiServices
         foreach (var property in type.Properties.Where(property => property.IsGetNullable))
         {
             property.ShouldSerialize = (_, value) => value is not null;
+        }
+    }
+
+    // As on the pages, wherever a finding stands.
+    private static void AddRunbook(JsonTypeInfo type)
+    {
+        if (type.Type == typeof(Finding))
+        {
+            var runbook = type.CreateJsonPropertyInfo(typeof(string), "runbook");
+            runbook.Get = finding => RunbookPages.Address(((Finding)finding).Code);
+            type.Properties.Add(runbook);
         }
     }
 }

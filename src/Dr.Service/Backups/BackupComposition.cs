@@ -120,7 +120,7 @@ internal sealed class BackupComposition : IDisposable
         // why: a snapshot of etcd that is taken afterwards still holds the moments at which objects were listed, and can prove them
         if (_cluster.Objects is { } objects)
         {
-            yield return new ObjectSource(
+            var source = new ObjectSource(
                 objects.Connection,
                 objects.Capture,
                 _rules!,
@@ -129,6 +129,7 @@ internal sealed class BackupComposition : IDisposable
                 progress,
                 _surroundings.Clock
             );
+            yield return new NamedSource(source, SourceIdentity.Objects, _cluster.Name, recent);
         }
 
         if (_cluster.Etcd is { } etcd)
@@ -140,18 +141,19 @@ internal sealed class BackupComposition : IDisposable
                 TakenBytesPerSecond = _configuration.Store.Bandwidth / 10,
             };
             var source = new EtcdSource(etcd.Connection, options, previous, progress, _surroundings.Clock);
-            yield return new NamedEtcd(source, _cluster.Name, recent);
+            yield return new NamedSource(source, SourceIdentity.Etcd, _cluster.Name, recent);
         }
 
         if (_cluster.MySql is { } mysql)
         {
-            yield return new MySqlSource(
+            var source = new MySqlSource(
                 mysql.Connection,
                 mysql.Capture,
                 _surroundings.Variable,
                 progress,
                 _surroundings.Clock
             );
+            yield return new NamedSource(source, SourceIdentity.MySql, _cluster.Name, recent);
         }
 
         if (_cluster.Keys is { } keys)

@@ -95,8 +95,8 @@ internal sealed class CheckCommand : DrCommand
                 ? "A backup can be made; not everybody would be told if it failed, see the findings."
             : wrong.TrueForAll(code => code is Deliveries.FailingCode or DatabaseCheck.AwayCode)
                 ? "A backup can be made; each instance would work for itself, see the findings."
-            : wrong.TrueForAll(code => code is Deliveries.FailingCode or DatabaseCheck.AwayCode or PageKeys.Code)
+            : wrong.TrueForAll(code => code is Deliveries.FailingCode or DatabaseCheck.AwayCode || PageKeys.Has(code))
                 ? "A backup can be made; not everybody would reach the page, see the findings."
-            : "A backup can be made; it would be degraded, see the findings.";
+            : "A backup can be made; not all is as it should be, see the findings.";
     }
 }

@@ -23,6 +23,16 @@ clusters:
     recipients:
       - <the recipient that `dr-service keygen --to keys` prints, age1 and 58 letters more>
 
+    # What etcd does not hold: the cluster's authorities, and the keys that sign its accounts and encrypt its Secrets.
+    # Are they kept elsewhere? Then say where, under `escrow`: docs/operations/keys.md
+    #keys:
+    #  recipients:
+    #    - <age1 of an identity of their own, which `dr-service keygen --identity-only` makes>
+    #  hosts:
+    #    - {name: master-1, address: 10.0.0.21, ssh: {user: dr, sudo: true, identityFile: keys/ssh.key}}
+    #  bundles:
+    #    control-plane: {host: master-1, paths: [/etc/kubernetes/pki, /etc/kubernetes/encryption.yaml]}
+
     # The objects of the cluster, without its Secrets. `dr-service rbac` prints the account for it.
     #objects:
     #  kubeconfig: keys/kubeconfig

@@ -15,6 +15,11 @@ internal static class AnswerHeaders
         "default-src 'self'; style-src 'self' 'unsafe-inline'; img-src 'self' data:; "
         + "form-action 'self'; base-uri 'none'; frame-ancestors 'none'";
 
+    // Such a page has its style within itself, and nothing that runs. Were there a script in it, browsers would not run it.
+    private const string SecludedPolicy =
+        "sandbox; default-src 'none'; style-src 'unsafe-inline'; "
+        + "form-action 'none'; base-uri 'none'; frame-ancestors 'none'";
+
     /// <param name="isForeign">See <see cref="ForeignPages"/>.</param>
     public static void Add(IHeaderDictionary headers, bool isForeign)
     {
@@ -25,5 +30,13 @@ internal static class AnswerHeaders
         headers["Cross-Origin-Opener-Policy"] = "same-origin";
         headers["Cross-Origin-Resource-Policy"] = "same-origin";
         headers.CacheControl = "no-cache";
+    }
+
+    /// <summary>For a page that comes from the store.</summary>
+    public static void Seclude(IHeaderDictionary headers)
+    {
+        headers.ContentSecurityPolicy = SecludedPolicy;
+        // why: browsers refuse to open a page that has both a sandbox and this
+        headers["Cross-Origin-Opener-Policy"] = "unsafe-none";
     }
 }

@@ -48,6 +48,7 @@ internal static class DoorServices
             .AddSingleton<Orders>()
             .AddSingleton<PageFrame>()
             .AddSingleton<PageRoutes>()
+            .AddSingleton<EvidenceRoutes>()
             .AddSingleton<ActionRoutes>()
             .AddSingleton<LoginRoutes>()
             .AddSingleton<RefusalLog>()
@@ -61,8 +62,7 @@ internal static class DoorServices
         host.UseAuthentication();
         host.UseAuthorization();
         host.UseOutputCache();
-        // why: what is wrong with them is told at the start, and not to the first visitor
-        host.Services.GetService<ServerCertificate>();
+        // why: what is wrong with it is told at the start, and not to the first visitor
         host.Services.GetRequiredService<ServiceToken>();
         host.MapAssets();
         host.MapHealth();
@@ -70,6 +70,7 @@ internal static class DoorServices
         host.Services.GetRequiredService<LoginRoutes>().Map(pages);
         var read = pages.MapGroup("").RequireAuthorization(LoginServices.Read).MadeOnceASecond();
         host.Services.GetRequiredService<PageRoutes>().Map(read);
+        host.Services.GetRequiredService<EvidenceRoutes>().Map(read);
         var forms = pages.MapGroup("").RequireAuthorization(LoginServices.Act);
         host.Services.GetRequiredService<ActionRoutes>().Map(forms.AddEndpointFilter<RouteGroupBuilder, OwnForms>());
         host.Services.GetRequiredService<ApiRoutes>().Map(host);

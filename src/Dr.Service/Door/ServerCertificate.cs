@@ -3,6 +3,8 @@ using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using Dr.Errors;
 using Dr.Providers.Configuration;
+using Dr.Service.Alerts;
+using Dr.Service.Hosting;
 using Dr.Service.Logging;
 using Microsoft.Extensions.Logging;
 
@@ -14,16 +16,31 @@ internal sealed class ServerCertificate
     private static readonly TimeSpan s_lookAgain = TimeSpan.FromMinutes(1);
     private readonly ServerTlsOptions _options;
     private readonly TimeProvider _clock;
+    private readonly AlertDesk _alerts;
     private readonly ILogger<ServerCertificate> _log;
+    private readonly SslStreamCertificateContext? _standIn;
     private readonly Lock _reading = new();
     private string? _told;
     private (SslStreamCertificateContext Chain, DateTimeOffset ReadAt) _current;
 
-    /// <exception cref="KeyException">It cannot be read, or others can read its key.</exception>
-    public ServerCertificate(ServerTlsOptions options, TimeProvider clock, ILogger<ServerCertificate> log)
+    public ServerCertificate(
+        ServerTlsOptions options,
+        TimeProvider clock,
+        AlertDesk alerts,
+        ILogger<ServerCertificate> log
+    )
     {
-        (_options, _clock, _log) = (options, clock, log);
-        _current = (Read(), clock.GetUtcNow());
+        (_options, _clock, _alerts, _log) = (options, clock, alerts, log);
+        try
+        {
+            _current = (Read(options), clock.GetUtcNow());
+        }
+        catch (KeyException)
+        {
+            // why not told: PageKeys does that at each start
+            _standIn = StandIn.Make(clock.GetUtcNow());
+            _current = (_standIn, clock.GetUtcNow());
+        }
     }
 
     /// <summary>With the authorities between it and the root.</summary>
@@ -43,13 +60,41 @@ internal sealed class ServerCertificate
         }
     }
 
+    /// <summary>Whether that was shown for want of the certificate itself.</summary>
+    public bool IsStandIn(SslStreamCertificateContext shown) => shown == _standIn;
+
+    /// <exception cref="KeyException">It cannot be used, or others can read its key.</exception>
+    public static SslStreamCertificateContext Read(ServerTlsOptions options)
+    {
+        SecretReference.RefuseOpen("the key of the service's certificate", options.KeyFile);
+        try
+        {
+            var chain = new X509Certificate2Collection();
+            chain.ImportFromPemFile(options.CertificateFile);
+            var certificate = X509Certificate2.CreateFromPemFile(options.CertificateFile, options.KeyFile);
+            return SslStreamCertificateContext.Create(certificate, chain, offline: true);
+        }
+        catch (Exception exception)
+            // why the last: a key that belongs to another certificate
+            when (exception is IOException or UnauthorizedAccessException or CryptographicException or ArgumentException
+            )
+        {
+            throw new KeyException(
+                $"cannot use {options.CertificateFile} with the key {options.KeyFile}: {exception.Message}",
+                "check `service.tls` in dr.yaml: both are PEM files, and belong together",
+                exception
+            );
+        }
+    }
+
     // why: half of a renewal, or a mistake in one, must not take the page away; the next look finds the whole one
     private SslStreamCertificateContext ReadAgain()
     {
         try
         {
-            var chain = Read();
+            var chain = Read(_options);
             _told = null;
+            _alerts.Over(PageKeys.CertificateCode);
             return chain;
         }
         catch (KeyException exception)
@@ -61,29 +106,6 @@ internal sealed class ServerCertificate
             }
 
             return _current.Chain;
-        }
-    }
-
-    private SslStreamCertificateContext Read()
-    {
-        SecretReference.RefuseOpen("the key of the service's certificate", _options.KeyFile);
-        try
-        {
-            var chain = new X509Certificate2Collection();
-            chain.ImportFromPemFile(_options.CertificateFile);
-            var certificate = X509Certificate2.CreateFromPemFile(_options.CertificateFile, _options.KeyFile);
-            return SslStreamCertificateContext.Create(certificate, chain, offline: true);
-        }
-        catch (Exception exception)
-            // why the last: a key that belongs to another certificate
-            when (exception is IOException or UnauthorizedAccessException or CryptographicException or ArgumentException
-            )
-        {
-            throw new KeyException(
-                $"cannot use {_options.CertificateFile} with the key {_options.KeyFile}: {exception.Message}",
-                "check `service.tls` in dr.yaml: both are PEM files, and belong together",
-                exception
-            );
         }
     }
 }

@@ -1,4 +1,5 @@
 using Dr.Providers.Configuration;
+using Dr.Service.Alerts;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Hosting;
 using Microsoft.AspNetCore.Server.Kestrel.Https;
@@ -14,6 +15,7 @@ internal static class TlsServices
         builder.Services.AddSingleton(provider => new ServerCertificate(
             tls,
             provider.GetRequiredService<TimeProvider>(),
+            provider.GetRequiredService<AlertDesk>(),
             provider.GetRequiredService<ILogger<ServerCertificate>>()
         ));
         builder.WebHost.UseKestrelHttpsConfiguration();
@@ -28,10 +30,15 @@ internal static class TlsServices
     {
         https.ServerCertificateSelector = (_, _) => certificate.Current.TargetCertificate;
         // why: a selector can hand out the certificate alone, and clients want the authorities between it and the root too
-        https.OnAuthenticate = (_, options) =>
+        https.OnAuthenticate = (connection, options) =>
         {
+            var shown = certificate.Current;
             options.ServerCertificateSelectionCallback = null;
-            options.ServerCertificateContext = certificate.Current;
+            options.ServerCertificateContext = shown;
+            if (certificate.IsStandIn(shown))
+            {
+                connection.Features.Set(new StandIn());
+            }
         };
     }
 }

@@ -1,4 +1,3 @@
-using System.Net;
 using Dr.Errors;
 using Dr.Findings;
 using Dr.Providers.CommandLine;
@@ -9,17 +8,21 @@ using Dr.Service.Logging;
 using Dr.Service.Logins;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.Extensions.DependencyInjection;
-using Microsoft.Extensions.Logging.Abstractions;
 
 namespace Dr.Service.Hosting;
 
 /// <summary>The certificate and the login token of the page. No backup needs them, so the service does without one that it cannot use.</summary>
 internal static class PageKeys
 {
-    /// <summary>Of <c>dr-service check</c>, and of a running service.</summary>
-    public const string Code = "keys.page";
+    /// <summary>Of <c>dr-service check</c>, and of a running service until it has a certificate that can be used.</summary>
+    public const string CertificateCode = "keys.page";
 
-    /// <returns>The configuration without those that cannot be used, and what is lost with each.</returns>
+    private const string TokenCode = "keys.page-token";
+
+    /// <summary>Whether a finding is about nothing but the page.</summary>
+    public static bool Has(string code) => code is CertificateCode or TokenCode;
+
+    /// <returns>The configuration without a token that cannot be used, and what is lost with each of the two.</returns>
     public static (DrConfiguration Usable, IReadOnlyList<Finding> Findings) Check(
         DrConfiguration configuration,
         Surroundings surroundings
@@ -28,21 +31,19 @@ internal static class PageKeys
         var (service, here) = (configuration.Service, Environment.MachineName);
         var certificate = service.Tls is { } tls
             ? Try(
+                CertificateCode,
                 $"without a certificate the page is for {here} alone",
-                () => new ServerCertificate(tls, surroundings.Clock, NullLogger<ServerCertificate>.Instance)
+                "the files are read again every minute, under systemd with the next start",
+                () => ServerCertificate.Read(tls)
             )
             : null;
         var token = Try(
+            TokenCode,
             $"nobody logs in to the page of {here} with its token",
+            "then start dr-service again",
             () => new ServiceToken(configuration, surroundings)
         );
-        var usable = service with
-        {
-            // why: what was to be encrypted crosses no network in the clear
-            Listen = certificate is null ? service.Listen : Loopback(service.Listen.Port),
-            Tls = certificate is null ? service.Tls : null,
-            Login = token is null ? service.Login : service.Login with { TokenFile = null },
-        };
+        var usable = token is null ? service : service with { Login = service.Login with { TokenFile = null } };
         return (configuration with { Service = usable }, [.. new[] { certificate, token }.OfType<Finding>()]);
     }
 
@@ -56,9 +57,7 @@ internal static class PageKeys
         }
     }
 
-    private static Uri Loopback(int port) => new UriBuilder(Uri.UriSchemeHttp, $"{IPAddress.Loopback}", port).Uri;
-
-    private static Finding? Try(string loss, Func<object> read)
+    private static Finding? Try(string code, string loss, string next, Func<object> read)
     {
         try
         {
@@ -67,8 +66,8 @@ internal static class PageKeys
         }
         catch (KeyException exception)
         {
-            var hint = $"{exception.Hint}; then start dr-service again";
-            return new Finding(Severity.Warning, Code, "page", $"{loss}: {exception.Message}", hint);
+            var hint = $"{exception.Hint}; {next}";
+            return new Finding(Severity.Warning, code, "page", $"{loss}: {exception.Message}", hint);
         }
     }
 }

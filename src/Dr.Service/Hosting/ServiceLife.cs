@@ -20,6 +20,9 @@ internal sealed class ServiceLife(Func<DrConfiguration> read, Surroundings surro
     // Why the newest dr.yaml does not count; null where it does.
     private Exception? _refusal;
 
+    /// <summary>How often dr.yaml is looked at without a signal.</summary>
+    public TimeSpan LookEvery { get; init; } = TimeSpan.FromMinutes(5);
+
     /// <summary>Reads the configuration again. One with mistakes changes nothing.</summary>
     public void Reload() => _reloads.Release();
 
@@ -32,7 +35,7 @@ internal sealed class ServiceLife(Func<DrConfiguration> read, Surroundings surro
             try
             {
                 // why: no night is to be missed for a database, also where the machine was started again meanwhile
-                var away = await SharedDatabase.WhyAwayAsync(configuration, surroundings, cancellationToken);
+                var away = await SharedDatabase.PrepareAsync(configuration, surroundings, cancellationToken);
                 await using var host = ServiceHost.Build(configuration, surroundings, away: away);
                 TellRefusal(host);
                 await host.BeginAsync(cancellationToken);
@@ -75,7 +78,7 @@ internal sealed class ServiceLife(Func<DrConfiguration> read, Surroundings surro
         {
             try
             {
-                if (await _reloads.WaitAsync(isAlone ? s_look : Timeout.InfiniteTimeSpan, either.Token))
+                if (await _reloads.WaitAsync(isAlone ? s_look : LookEvery, either.Token))
                 {
                     var next = read();
                     if (!isAlone)
@@ -88,7 +91,8 @@ internal sealed class ServiceLife(Func<DrConfiguration> read, Surroundings surro
                     return next;
                 }
 
-                if (await MayJoinAsync(host, configuration, either.Token))
+                LookAhead(host, configuration);
+                if (isAlone && await MayJoinAsync(host, configuration, either.Token))
                 {
                     return configuration;
                 }
@@ -111,6 +115,21 @@ internal sealed class ServiceLife(Func<DrConfiguration> read, Surroundings surro
         }
     }
 
+    /// <summary>Who changes dr.yaml and sends no signal would hear of a slip when there is no service any more.</summary>
+    private void LookAhead(WebApplication host, DrConfiguration running)
+    {
+        var desk = host.Services.GetRequiredService<AlertDesk>();
+        // why: where it was refused, people know already that it does not count
+        if (_refusal is null && NextStart.Judge(read, running) is { } alert)
+        {
+            desk.Found(alert);
+        }
+        else
+        {
+            desk.Over(NextStart.Code);
+        }
+    }
+
     /// <summary>Whether the database is back, nothing is at work that would have to be begun again for it, and no pause would be lost.</summary>
     private async Task<bool> MayJoinAsync(WebApplication host, DrConfiguration configuration, CancellationToken end)
     {
@@ -124,7 +143,7 @@ internal sealed class ServiceLife(Func<DrConfiguration> read, Surroundings surro
 
         try
         {
-            return await SharedDatabase.WhyAwayAsync(configuration, surroundings, end) is null;
+            return await SharedDatabase.PrepareAsync(configuration, surroundings, end) is null;
         }
         catch (DrException)
         {

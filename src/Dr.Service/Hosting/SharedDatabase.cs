@@ -4,6 +4,7 @@ using Dr.Providers.CommandLine;
 using Dr.Providers.Configuration;
 using Dr.Service.Alerts;
 using Dr.Service.Queues;
+using Dr.Service.Scheduling;
 using Npgsql;
 
 namespace Dr.Service.Hosting;
@@ -90,6 +91,19 @@ internal static class SharedDatabase
             return $"{alone.Host}: {exception.Message}";
         }
     }
+
+    /// <summary>For a service that is to work with it: makes what schedule and queue keep there.</summary>
+    /// <returns>Why it is to work alone; null where it need not, or there is none.</returns>
+    /// <exception cref="DrException">As <see cref="ReadConnection"/>.</exception>
+    public static async Task<string?> PrepareAsync(
+        DrConfiguration configuration,
+        Surroundings surroundings,
+        CancellationToken cancellationToken
+    ) =>
+        ReadConnection(configuration, surroundings) is { } database
+            ? await WhyAwayAsync(configuration, surroundings, cancellationToken)
+                ?? await SchedulingServices.Shared(configuration, database).PrepareAsync(cancellationToken)
+            : null;
 
     /// <summary>For whoever would end a service that works with another one, or without.</summary>
     /// <exception cref="DrException">As <see cref="ReadConnection"/>, or nothing can be written into it.</exception>

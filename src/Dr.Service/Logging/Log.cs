@@ -153,7 +153,7 @@ internal static partial class Log
     [LoggerMessage(
         EventIds.CertificateKept,
         LogLevel.Warning,
-        "{Reason}; the certificate that was read before is shown on; {Hint}"
+        "{Reason}; the certificate that was shown before is shown on; {Hint}"
     )]
     public static partial void CertificateKept(this ILogger logger, string reason, string hint);
 

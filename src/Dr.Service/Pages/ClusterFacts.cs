@@ -29,7 +29,7 @@ internal static class ClusterFacts
     {
         var wanted = cluster.Protection is { } seen ? $"{Words.Rough(seen.Objective.RecoveryTime)} wanted" : "";
         return cluster.Protection?.PredictedRecovery is { } time
-            ? (Html)$"<dd>about {Words.Rough(time)}</dd><dd>{wanted}</dd>"
+            ? (Html)$"<dd>about {Words.Rough(time)}</dd><dd>{(cluster.IsRehearsed ? "" : "data only; ")}{wanted}</dd>"
             : $"<dd>not measured</dd><dd>{wanted}</dd>";
     }
 

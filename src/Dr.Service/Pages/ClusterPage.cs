@@ -1,4 +1,5 @@
 using Dr.Catalogs;
+using Dr.Findings;
 using Dr.Objects.Selection;
 using Dr.Providers.CommandLine;
 using Dr.Service.Pruning;
@@ -34,6 +35,7 @@ internal static class ClusterPage
             )}
             </section>
             {(cluster.Protection?.Newest is { } newest ? Captured(newest) : Html.None)}
+            {NotTried([.. cluster.NotTried])}
             <section><h2>Drills</h2>{DrillLines.Of(cluster.Drills, cluster.At)}</section>
             <section><h2>Next</h2>{WorkLines.Next(cluster.Next, cluster.At)}</section>
             """;
@@ -83,6 +85,15 @@ internal static class ClusterPage
                 <dl class="pairs">{LeftOutTally.Shorten(newest.Point.Manifest.LeftOut).Select(left =>
                     (Html)$"<div><dt>{left.What}</dt><dd>{left.Why}</dd></div>"
                 )}</dl>
+                """;
+
+    private static Html NotTried(IReadOnlyList<Finding> findings) =>
+        findings.Count == 0
+            ? Html.None
+            : $"""
+                <section><h2>Not tried</h2>
+                <p>What the last proof did not restore or compare, and why:</p>
+                {FindingList.Of(findings)}</section>
                 """;
 
     private static Html Sizes(IReadOnlyList<CatalogEntry> points) =>

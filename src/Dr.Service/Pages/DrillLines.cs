@@ -20,7 +20,8 @@ internal static class DrillLines
             <tr><th scope="row"><a href="/clusters/{drill.Cluster}">{drill.Cluster}</a></th>
             <td>{Words.When(drill.At, now)}</td><td>{Words.Rough(TimeSpan.FromSeconds(drill.Seconds))}</td>
             <td><b class="{Tone(drill.Outcome)}">{drill.Outcome.Word()}</b>
-            {drill.Point} in a {drill.Place.Word()} on {drill.By.Host}
+            {drill.Point} in a {drill.Place.Word()} on {drill.By.Host}:
+            <a href="{EvidenceRoutes.AddressOf(drill)}">evidence</a>
             {drill.Findings.Where(finding => finding.IsDegrading).Select(finding =>
                 (Html)$"""<p class="hint">{finding.Message}</p>"""
             )}</td></tr>

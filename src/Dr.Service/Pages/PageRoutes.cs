@@ -39,7 +39,7 @@ internal sealed class PageRoutes(
             return Results.NotFound();
         }
 
-        var kept = await keeping.ReadAsync(cluster, context.RequestAborted);
+        var kept = await keeping.ReadAsync(cluster) ?? [];
         var actions = await ActionsAsync(context, cluster);
         return frame.Show(context, cluster.ToString(), ClusterPage.Of(seen, kept, all, actions));
     }
@@ -51,8 +51,8 @@ internal sealed class PageRoutes(
             return Results.NotFound();
         }
 
-        var kept = await keeping.ReadAsync(cluster, context.RequestAborted);
-        var held = kept.FirstOrDefault(hold => hold.Point == point);
+        var kept = await keeping.ReadAsync(cluster);
+        var held = kept?.FirstOrDefault(hold => hold.Point == point);
         var actions = context.User.IsKnown()
             ? Actions.OfPoint(cluster, point, held is not null, frame.Token(context))
             : Html.None;

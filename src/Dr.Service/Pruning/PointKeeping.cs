@@ -17,11 +17,10 @@ internal sealed class PointKeeping(DrConfiguration configuration, Surroundings s
     private readonly ConcurrentDictionary<ClusterName, Reading> _readings = new();
     private readonly PatientLook _look = new(s_patience, surroundings.Clock);
 
-    /// <summary>The holds in force. None where the store does not answer: the cluster's page comes to say that, and nothing is removed either.</summary>
-    public Task<IReadOnlyList<KeptPoint>> ReadAsync(ClusterName cluster, CancellationToken cancellationToken) =>
-        _readings
-            .AddOrUpdate(cluster, Begin, (name, before) => IsFresh(before) ? before : Begin(name))
-            .Points.Value.WaitAsync(cancellationToken);
+    /// <summary>The holds in force. Null where the store does not answer: the cluster's page comes to say that, and nothing is removed either.</summary>
+    public Task<IReadOnlyList<KeptPoint>?> ReadAsync(ClusterName cluster) =>
+        // why no token: others wait for the same answer after the first has gone
+        _readings.AddOrUpdate(cluster, Begin, (name, before) => IsFresh(before) ? before : Begin(name)).Points.Value;
 
     /// <exception cref="DrException">There is no such point, or the store refused.</exception>
     public async Task HoldAsync(
@@ -55,8 +54,7 @@ internal sealed class PointKeeping(DrConfiguration configuration, Surroundings s
 
     private Reading Begin(ClusterName cluster) => new(surroundings.Clock.GetUtcNow(), new(() => AskAsync(cluster)));
 
-    // why: no token, as others wait for the same answer after the first has gone
-    private async Task<IReadOnlyList<KeptPoint>> AskAsync(ClusterName cluster)
+    private async Task<IReadOnlyList<KeptPoint>?> AskAsync(ClusterName cluster)
     {
         try
         {
@@ -64,7 +62,7 @@ internal sealed class PointKeeping(DrConfiguration configuration, Surroundings s
         }
         catch (DrException)
         {
-            return [];
+            return null;
         }
     }
 
@@ -81,5 +79,5 @@ internal sealed class PointKeeping(DrConfiguration configuration, Surroundings s
     private PruneComposition Composition(ClusterName cluster) =>
         new(configuration, configuration.Cluster($"{cluster}"), surroundings, catalogs.Of(cluster));
 
-    private sealed record Reading(DateTimeOffset At, Lazy<Task<IReadOnlyList<KeptPoint>>> Points);
+    private sealed record Reading(DateTimeOffset At, Lazy<Task<IReadOnlyList<KeptPoint>?>> Points);
 }

@@ -47,14 +47,20 @@ internal sealed class TriedAgainAttribute : JobFilterAttribute, IElectStateFilte
             return;
         }
 
-        var kind = Enum.Parse<WorkKind>((string)context.BackgroundJob.Job.Args[0]);
-        var waits = kind is WorkKind.Prove or WorkKind.Drill ? s_rarely : s_soon;
+        var told = context.BackgroundJob.Job.Args;
+        var item = new WorkItem(ClusterName.Parse((string)told[1]), Enum.Parse<WorkKind>((string)told[0]), default);
+        var waits = item.Kind is WorkKind.Prove or WorkKind.Drill ? s_rarely : s_soon;
         var failures = Count(context, "failures");
-        // why: after the last it has failed for good, and the reconciler puts it into the queue anew if the store still lacks it
         if (failures <= waits.Length)
         {
             context.CandidateState = new ScheduledState(waits[failures - 1]) { Reason = $"failed {failures} times" };
+            return;
         }
+
+        // why not left as failed: that is listed for ever where no dr.yaml has the cluster any more. An instance that still has it finds in the
+        // store what is due and adds it anew, so the queue must not remember this one as in vain
+        context.CandidateState = new DeletedState { Reason = $"failed {failures} times" };
+        context.Transaction.RemoveHash(WorkQueue.KeyOf(item));
     }
 
     public void OnStateApplied(ApplyStateContext context, IWriteOnlyTransaction transaction)

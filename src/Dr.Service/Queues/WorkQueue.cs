@@ -56,6 +56,9 @@ internal sealed class WorkQueue(
             _ => Proofs,
         };
 
+    /// <summary>Under it the queue remembers the last work of that kind for the cluster.</summary>
+    public static string KeyOf(WorkItem item) => $"dr:{item.Kind}:{item.Cluster}";
+
     /// <summary>Puts it behind all others.</summary>
     /// <param name="wait">How long it is not to begin yet.</param>
     /// <returns>False where such work waits or runs already, or came to its end without a trace in the store.</returns>
@@ -122,7 +125,11 @@ internal sealed class WorkQueue(
                         && (last.State is null || last.State == DeletedState.StateName)
                     )
                     {
-                        connection.SetRangeInHash(KeyOf(item), [KeyValuePair.Create(Due, "")]);
+                        // why both: its last failure may have removed them since
+                        connection.SetRangeInHash(
+                            KeyOf(item),
+                            [KeyValuePair.Create(JobId, last.Id), KeyValuePair.Create(Due, "")]
+                        );
                     }
 
                     return true;
@@ -149,7 +156,7 @@ internal sealed class WorkQueue(
         );
         if (last is { State: var state } left && (state == FailedState.StateName || state == Astray))
         {
-            // why: those that failed are kept for ever, those that were deleted for a day
+            // why: what the queue itself gave up is kept for ever, what was deleted for a day
             client.Delete(left.Id);
         }
 
@@ -223,6 +230,4 @@ internal sealed class WorkQueue(
             );
         }
     }
-
-    private static string KeyOf(WorkItem item) => $"dr:{item.Kind}:{item.Cluster}";
 }

@@ -1,6 +1,7 @@
 using Dr.Providers.Configuration;
 using Dr.Service.Alerts;
 using Dr.Service.Queues;
+using Dr.Service.Watching;
 using Dr.Service.Work;
 using Microsoft.Data.Sqlite;
 using Microsoft.Extensions.DependencyInjection;
@@ -51,12 +52,7 @@ internal static class SchedulingServices
         }
         else
         {
-            services.AddSingleton<IScheduleTables>(
-                new SharedSchedule(
-                    store => Keep(store, configuration, database),
-                    () => QueueServices.MakeTables(database, configuration.Service.TakeOver)
-                )
-            );
+            services.AddSingleton<IScheduleTables>(Shared(configuration, database));
         }
 
         return services
@@ -88,9 +84,19 @@ internal static class SchedulingServices
             .AddSingleton<Timetable>()
             .AddSingleton<Pauses>()
             .AddSingleton<IWorkSchedule, WorkSchedule>()
+            .AddSingleton<IProtectionObserver, PausedNights>()
             .AddSingleton<IHostedService>(provider => provider.GetRequiredService<Timetable>())
             .AddSingleton<IHostedService>(provider => provider.GetRequiredService<Pauses>());
     }
+
+    /// <param name="configuration">Says how soon another instance takes over.</param>
+    /// <param name="database">The connection string of the database that several instances share.</param>
+    public static SharedSchedule Shared(DrConfiguration configuration, string database) =>
+        new(
+            database,
+            store => Keep(store, configuration, database),
+            () => QueueServices.MakeTables(database, configuration.Service.TakeOver)
+        );
 
     private static string FileOf(DrConfiguration configuration) => Path.Combine(configuration.State, FileName);
 

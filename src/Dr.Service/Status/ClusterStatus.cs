@@ -1,6 +1,7 @@
 using Dr.Catalogs;
 using Dr.Drills;
 using Dr.Findings;
+using Dr.Proofs;
 using Dr.Protection;
 using Dr.Service.Work;
 
@@ -51,6 +52,17 @@ internal sealed record ClusterStatus
     public CatalogEntry? Find(RecoveryPointId point) => Points.FirstOrDefault(entry => entry.Point.Id == point);
 
     public CatalogEntry? NewestProven => Protection?.NewestProven;
+
+    /// <summary>What the last proof of that point did not restore or compare, and why.</summary>
+    public IEnumerable<Finding> NotTried =>
+        NewestProven
+            ?.Proofs.Where(proof => proof is { Level: ProofLevel.Proven, Passed: true })
+            .MaxBy(proof => proof.At)
+            ?.Findings.Where(finding => finding.Code == TrialReport.NotCoveredCode)
+        ?? [];
+
+    /// <summary>If not, the time that a restore would take is that of the data only.</summary>
+    public bool IsRehearsed => RecoveryPrediction.IsRehearsed(Drills);
 
     /// <summary>What would be lost if the site burned down at this moment.</summary>
     public TimeSpan? ProvenAge => NewestProven is { } proven ? At - proven.Point.StartedAt : null;

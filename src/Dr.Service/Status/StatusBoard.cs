@@ -22,8 +22,8 @@ internal sealed class StatusBoard(
     // A quarter of a year: a season with its holidays and its upgrades.
     private const int ShownNights = 90;
 
-    /// <summary>What is wrong with the service itself.</summary>
-    public IReadOnlyList<Finding> Troubles => alerts.Troubles;
+    /// <summary>What is wrong with the service itself; also that it tells nobody, which no alert can say.</summary>
+    public IReadOnlyList<Finding> Troubles => [.. alerts.Troubles, .. ChannelCheck.Silence(configuration.Alerts)];
 
     /// <summary>Whether other instances may be at work too. Of what they do these boards know nothing.</summary>
     public bool HasOthers => configuration.Service.Database is not null;

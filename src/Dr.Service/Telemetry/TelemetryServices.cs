@@ -15,11 +15,12 @@ internal static class TelemetryServices
 {
     private const string Endpoint = "OTEL_EXPORTER_OTLP_ENDPOINT";
 
-    // The library's own limit for one metric: what goes beyond is told without its labels.
-    private const int UsualSeries = 2000;
+    // What has nothing to do with clusters: channels of alerts, how bad these are.
+    private const int OtherSeries = 100;
 
-    // Of one cluster: each kind of work with each of its four outcomes.
-    private static readonly int s_mostOfOne = Enum.GetValues<WorkKind>().Length * 4;
+    // Of work that ended, for each kind.
+    private const int Outcomes = 4;
+    private static readonly int s_kinds = Enum.GetValues<WorkKind>().Length;
 
     // The library reads them itself, from the host's configuration.
     private static readonly string[] s_variables =
@@ -66,9 +67,14 @@ internal static class TelemetryServices
     {
         var factory = provider.GetRequiredService<IMeterFactory>();
         var clusters = provider.GetRequiredService<DrConfiguration>().Clusters.Count;
-        var ours = new MetricStreamConfiguration { CardinalityLimit = Math.Max(UsualSeries, clusters * s_mostOfOne) };
+        var (counters, gauges) = (Limited(clusters * s_kinds * Outcomes), Limited(clusters * s_kinds));
         metrics.AddView(instrument =>
-            ReferenceEquals(instrument.Meter.Scope, factory) ? ours : MetricStreamConfiguration.Drop
+            !ReferenceEquals(instrument.Meter.Scope, factory) ? MetricStreamConfiguration.Drop
+            : instrument is Counter<long> ? counters
+            : gauges
         );
     }
+
+    // why not one large limit: the library makes room for as many series of each metric at once. What goes beyond is told without its labels
+    private static MetricStreamConfiguration Limited(int series) => new() { CardinalityLimit = OtherSeries + series };
 }

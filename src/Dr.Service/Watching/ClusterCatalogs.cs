@@ -1,8 +1,10 @@
 using System.Collections.Concurrent;
 using Dr.Catalogs;
+using Dr.Drills;
 using Dr.Errors;
 using Dr.Providers.CommandLine;
 using Dr.Providers.Configuration;
+using Dr.Signing;
 using Dr.Stores;
 
 namespace Dr.Service.Watching;
@@ -35,6 +37,16 @@ internal sealed class ClusterCatalogs(DrConfiguration configuration, Surrounding
         _catalogs[cluster] = (keys, catalog);
         return catalog;
     }
+
+    /// <summary>What people read of a drill, as it was signed when the drill was held.</summary>
+    /// <exception cref="DrException">The store does not give it, or no trusted key signed it.</exception>
+    public Task<byte[]> ReadPageAsync(DrillReport drill, CancellationToken cancellationToken) =>
+        SignedDocuments.ReadAsync(
+            _reader,
+            new StoreLayout(configuration.Store.Prefix, drill.Cluster).DrillPage(drill.At),
+            new ConfiguredKeys(configuration, surroundings.Variable).ReadTrusted(),
+            cancellationToken
+        );
 
     public void Dispose() => (_reader as IDisposable)?.Dispose();
 

@@ -30,7 +30,7 @@ internal sealed class CheckWork(DrConfiguration configuration, Surroundings surr
             report.Code(),
             failed.Count > 0 ? $"a backup would fail: {failed[0].Name} {failed[0].Subject}: {failed[0].Text}"
                 : report.Code() is null ? "a backup can be made"
-                : "a backup would be degraded, see the findings",
+                : "a backup can be made; not all is as it should be, see the findings",
             failed.Count > 0 ? failed[0].Hint : ""
         )
         {

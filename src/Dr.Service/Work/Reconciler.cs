@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using System.Threading.Channels;
+using Dr.Catalogs;
 using Dr.Errors;
 using Dr.Protection;
 using Dr.Providers.CommandLine;
@@ -55,9 +56,7 @@ internal sealed class Reconciler(
         }
 
         // why: the point that counted as tonight's is of another cluster with this name, or from before a restore. This one has none
-        var isOther =
-            outcome.Item.Kind == WorkKind.Check
-            && outcome.Result.Findings.Any(finding => finding.Code == "etcd.other-cluster");
+        var isOther = outcome.Item.Kind == WorkKind.Check && outcome.Result.Findings.Any(SourceIdentity.IsToldBy);
         if (isOther && cluster.Schedule.Backup is not null)
         {
             Note(new WorkItem(cluster.Name, WorkKind.Backup, outcome.EndedAt));

@@ -212,6 +212,7 @@ public sealed class CatalogTests : IDisposable
         Assert.Equal(2, entry.Proofs.Count);
         Assert.All(entry.Proofs, proof => Assert.Same(entry.Point.Id.ToString(), proof.Id.ToString()));
         Assert.Same(entry.Proofs[0].By, entry.Proofs[1].By);
+        Assert.Same(_lab.Layout.Cluster.ToString(), entry.Point.Cluster.ToString());
     }
 
     [Fact]

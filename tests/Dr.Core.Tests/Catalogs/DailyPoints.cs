@@ -22,7 +22,8 @@ internal static class DailyPoints
         ProofLevel level,
         bool passed,
         DateTimeOffset? at = null,
-        IReadOnlyList<Finding>? findings = null
+        IReadOnlyList<Finding>? findings = null,
+        string? openedBy = null
     )
     {
         lab.Clock.Advance(TimeSpan.FromSeconds(1));
@@ -36,6 +37,7 @@ internal static class DailyPoints
             At = at ?? lab.Clock.GetUtcNow(),
             By = point.Manifest.CreatedBy,
             Findings = findings ?? [],
+            OpenedBy = openedBy,
         };
         return new ProofBook(lab.Layout, []).AppendAsync(lab.Store, proof, lab.SigningKey, CancellationToken.None);
     }

@@ -1,6 +1,7 @@
 using System.Net;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
+using System.Text;
 using Dr.Keys;
 using Dr.Randomness;
 
@@ -98,6 +99,18 @@ public sealed class BundleMoveTests : IDisposable
     }
 
     [Fact]
+    public void One_certificate_for_all_members_stays_where_it_names_the_new_address_already()
+    {
+        var (certificate, key) = _authority.Server(s_soon, "10.0.0.11", "10.0.0.12");
+
+        // why without the authority's key: nobody has to have it there
+        var (files, findings) = Move(("10.0.0.11", "10.0.0.12")).Apply([_authority.File, certificate, key]);
+
+        Assert.Equal(certificate, files[1]);
+        Assert.Empty(findings);
+    }
+
+    [Fact]
     public void Of_two_authorities_with_one_name_the_one_that_signed_it_signs_again()
     {
         using var other = new TestAuthority();
@@ -145,6 +158,7 @@ public sealed class BundleMoveTests : IDisposable
     [InlineData("[\"10.0.0.11\",\"10.0.0.12\"]", "[\"10.66.0.7\",\"10.0.0.12\"]")]
     [InlineData("10.0.0.111 10.0.0.1 110.0.0.11 10.0.0.11.nip.io", "10.0.0.111 10.0.0.1 110.0.0.11 10.0.0.11.nip.io")]
     [InlineData("the end is 10.0.0.11.", "the end is 10.66.0.7.")]
+    [InlineData("--cluster-cidr=10.0.0.0/16 10.0.0.11-10.0.0.19", "--cluster-cidr=10.0.0.0/16 10.0.0.11-10.0.0.19")]
     public void Text_gets_the_new_address_where_the_old_one_stands_alone(string before, string after)
     {
         var (files, _) = Move(("10.0.0.11", "10.66.0.7")).Apply([TestAuthority.Text("/etc/x.conf", before)]);
@@ -163,6 +177,29 @@ public sealed class BundleMoveTests : IDisposable
 
         Assert.Equal(captured, files);
         Assert.Empty(findings);
+    }
+
+    [Fact]
+    public void An_archive_of_configurations_stays_byte_for_byte()
+    {
+        var archive = TestAuthority.Text("/etc/old.tar", "admin.conf\0\0server: https://10.0.0.11:6443\n\0\0");
+
+        var (files, _) = Move(("10.0.0.11", "10.66.0.7")).Apply([archive]);
+
+        Assert.Equal(archive, files[0]);
+    }
+
+    [Fact]
+    public void Text_in_another_encoding_than_ours_gets_the_new_address_too()
+    {
+        var unit = TestAuthority.Text("/etc/x.service", "") with
+        {
+            Content = Encoding.Latin1.GetBytes("# büro\n--bind-address=10.0.0.11"),
+        };
+
+        var (files, _) = Move(("10.0.0.11", "10.66.0.7")).Apply([unit]);
+
+        Assert.Equal("# büro\n--bind-address=10.66.0.7", Encoding.Latin1.GetString(files[0].Content.Span));
     }
 
     public void Dispose() => _authority.Dispose();

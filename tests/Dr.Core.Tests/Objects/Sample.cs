@@ -73,6 +73,7 @@ internal static class Sample
         {
             ServerVersion = "v1.20.2",
             Endpoint = "https://127.0.0.1:6443",
+            ClusterUid = "3f2a8c1e-0d6b-4a57-9e0c-7b1d5c94f012",
             Discovery = "plain",
             Objects = 2,
             Types = [new("pods", "v1", "Pod", true, 3, 2, new Dictionary<string, long> { ["owned-pod"] = 1 }, "17")],

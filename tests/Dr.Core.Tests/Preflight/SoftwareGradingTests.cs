@@ -132,6 +132,31 @@ public sealed class SoftwareGradingTests
         Assert.Equal([Severity.Notice, Severity.Critical], findings.Select(finding => finding.Severity));
     }
 
+    [Theory]
+    [InlineData(false, false, "certificate.other-name")]
+    [InlineData(true, false, "certificate.peer-name")]
+    [InlineData(true, true, "certificate.other-name")]
+    public void Nobody_may_accept_a_certificate_that_other_members_refuse_unless_another_comes_with_the_keys(
+        bool isRefused,
+        bool comes,
+        string code
+    )
+    {
+        var certificate = new CertificateFacts("/etc/x.pem")
+        {
+            ValidFrom = s_now.AddDays(-1),
+            ValidUntil = s_now.AddDays(99),
+            MissingNames = ["10.0.0.14"],
+            IsRefusedByPeers = isRefused,
+        };
+        var host = new HostMeasurement("a", ["etcd"]) { Certificates = [certificate] };
+
+        var finding = Assert.Single(SoftwareGrading.Judge(host, s_now, _ => comes, false));
+
+        Assert.Equal((Severity.Critical, code), (finding.Severity, finding.Code));
+        Assert.DoesNotContain("certificate.peer-name", Acceptance.Codes);
+    }
+
     [Fact]
     public void What_is_accepted_no_longer_refuses_and_says_so_and_what_does_harm_cannot_be()
     {

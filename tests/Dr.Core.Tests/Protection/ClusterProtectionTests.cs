@@ -114,6 +114,16 @@ public sealed class ClusterProtectionTests : IDisposable
     }
 
     [Fact]
+    public async Task A_cluster_is_rehearsed_once_a_restore_onto_machines_was_timed()
+    {
+        var drill = Drill(await PointAsync(1), seconds: 40);
+
+        Assert.True(RecoveryPrediction.IsRehearsed([drill]));
+        Assert.False(RecoveryPrediction.IsRehearsed([drill with { Place = DrillPlace.Sandbox }]));
+        Assert.False(RecoveryPrediction.IsRehearsed([drill with { RestoreSeconds = null }]));
+    }
+
+    [Fact]
     public async Task A_drill_that_a_clock_ahead_of_this_one_has_dated_stands_for_no_other()
     {
         var point = await PointAsync(1);

@@ -28,7 +28,7 @@ public sealed class KeysStepsTests
         var inventory = Plans.Inventory() with { Keys = new KeysInventory { Bundles = bundles } };
 
         var refused = Assert.Throws<DrException>(() =>
-            KeysPlanner.Add(Plans.Of(inventory: inventory), new KeyFacts { Bundles = [] })
+            KeysPlanner.Add(Plans.Of(inventory: inventory), new KeyFacts { Bundles = [] }, [])
         );
 
         Assert.Contains("bring etcd from an older point", refused.Hint, StringComparison.Ordinal);

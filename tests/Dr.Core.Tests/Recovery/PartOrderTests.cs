@@ -23,11 +23,30 @@ public sealed class PartOrderTests
     [InlineData("etcd/release", "services/start/worker@host-4")]
     [InlineData("load-balancer/verify", "services/stop@host-2")]
     [InlineData("load-balancer/verify", "keys/place@host-1")]
-    [InlineData("services/start/master@host-2", "load-balancer/verify")]
+    [InlineData("services/start/worker@host-4", "load-balancer/verify")]
     [InlineData("services/stop@host-2", "mysql/preflight")]
-    [InlineData("services/start/master@host-2", "mysql/activate")]
+    [InlineData("etcd/claim", "mysql/preflight")]
+    [InlineData("services/start/rancher@host-1", "mysql/activate")]
+    [InlineData("services/start/rancher@host-1", "services/start/master@host-1")]
     public void In_a_whole_cluster_this_waits_for_that(string step, string before) =>
         Assert.Contains(before, Before(s_plan, step));
+
+    /// <summary>Rows of Rancher may load for hours, and backends of the load balancer die one after the other.</summary>
+    [Theory]
+    [InlineData("services/start/master@host-2", "mysql/schema")]
+    [InlineData("services/start/master@host-2", "load-balancer/verify")]
+    [InlineData("services/start/worker@host-5", "mysql/schema")]
+    [InlineData("services/start/worker@host-5", "load-balancer/verify")]
+    [InlineData("services/start/worker@host-5", "services/start/rancher@host-1")]
+    [InlineData("services/start/rancher@host-1", "services/start/master@host-2")]
+    public void Kubernetes_waits_for_neither_Rancher_nor_the_load_balancer_and_Rancher_for_no_other_machine(
+        string step,
+        string other
+    )
+    {
+        Assert.Contains(s_plan.Steps, one => one.Id == other);
+        Assert.DoesNotContain(other, Before(s_plan, step));
+    }
 
     [Fact]
     public void Nothing_waits_for_itself() =>
@@ -99,6 +118,17 @@ public sealed class PartOrderTests
         Assert.Contains("services/stop@host-2", Before(PartOrder.Apply(whole), first));
     }
 
+    [Fact]
+    public void Another_machine_can_go_on_until_the_database_is_back()
+    {
+        var empty = RestorePlan.Begin(s_plan.Run, s_plan.Origin, s_plan.Inventory, Plans.Now);
+        var withEtcd = PartOrder.Apply(WithDatabase(Plans.Of()));
+        var withServices = PartOrder.Apply(HostSteps.Apply(WithDatabase(empty with { StartsServices = true })));
+
+        Assert.Contains("mysql/activate", Before(withEtcd, "etcd/release"));
+        Assert.Contains("mysql/activate", Before(withServices, "hosts/release"));
+    }
+
     private static RestorePlan WholeCluster()
     {
         var inventory = Plans.Inventory();
@@ -110,6 +140,7 @@ public sealed class PartOrderTests
                 Bundles = new Dictionary<string, IReadOnlyList<string>> { ["pki"] = ["host-1"] },
             },
             Services = new ServicesInventory([
+                new ServiceGroup(RoleNames.Rancher, ["rancher"]),
                 new ServiceGroup(RoleNames.Master, ["kube-apiserver"]) { Containers = ["rancher-server"] },
                 new ServiceGroup(RoleNames.Worker, ["kubelet"]),
             ]),
@@ -143,7 +174,11 @@ public sealed class PartOrderTests
     }
 
     private static IReadOnlyList<string> Roles(int index) =>
-        [RoleNames.Etcd, index < 2 ? RoleNames.Master : RoleNames.Worker];
+        [
+            RoleNames.Etcd,
+            index < 2 ? RoleNames.Master : RoleNames.Worker,
+            .. index == 0 ? new[] { RoleNames.Rancher } : [],
+        ];
 
     /// <summary>All that must have ended before that step begins.</summary>
     private static HashSet<string> Before(RestorePlan plan, string step)

@@ -1,5 +1,7 @@
 using Dr.Errors;
+using Dr.Keys;
 using Dr.Recovery;
+using Dr.Testing.Points;
 
 namespace Dr.Core.Tests.Recovery;
 
@@ -16,6 +18,30 @@ public sealed class RestorePartsTests
 
         Assert.Equal([Etcd, MySql], parts);
         Assert.Empty(left);
+    }
+
+    [Theory]
+    [InlineData(1, "nothing", true)]
+    [InlineData(0, "keys/pki.tar", true)]
+    [InlineData(0, "the root key", false)]
+    public async Task Keys_are_no_part_of_a_point_only_where_somebody_keeps_all_of_them_elsewhere(
+        int bundles,
+        string leftOut,
+        bool isPart
+    )
+    {
+        using var lab = new PointLab();
+        var facts = new KeyFacts
+        {
+            Bundles = [.. Enumerable.Repeat(new BundleFacts("pki", "master-1", [], []), bundles)],
+            Escrow = [new EscrowFacts("the root key", 180)],
+        };
+        var keys = new BytesSource(RestoreParts.Keys) { Facts = facts.ToJson(), LeftOut = new(leftOut, "a test") };
+
+        var point = await lab.PointAsync(new BytesSource(Etcd, ("etcd/snapshot.db", [1, 2, 3])), keys);
+
+        string[] expected = isPart ? [RestoreParts.Keys, Etcd] : [Etcd];
+        Assert.Equal(expected, RestoreParts.HeldBy(point.Manifest));
     }
 
     [Fact]

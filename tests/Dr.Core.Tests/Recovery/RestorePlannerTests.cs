@@ -113,7 +113,8 @@ public sealed class RestorePlannerTests
             Bundles = [new BundleFacts("pki", "a", [new KeyFileFacts("/x", KeyKind.Other, 1)], [])],
             Escrow = [new EscrowFacts("the identity", 180)],
         };
-        var plan = Plans.Of() with { Keys = new KeysRestorePlan(facts), StartsServices = true };
+        var keys = new KeysRestorePlan(facts) { Members = [new RecordedMember("a", [new Uri("https://a:2379")])] };
+        var plan = Plans.Of() with { Keys = keys, StartsServices = true };
         plan = plan with
         {
             Inventory = plan.Inventory with

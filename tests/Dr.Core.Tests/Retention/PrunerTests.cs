@@ -108,6 +108,20 @@ public sealed class PrunerTests : IDisposable
     }
 
     [Fact]
+    public async Task A_point_that_goes_since_a_newer_one_was_proven_should_not_have_gone_before()
+    {
+        var old = await _lab.NightsAsync(2);
+        await _lab.ProveAsync(old[0], ProofLevel.Proven, passed: true);
+        _lab.Clock.Advance(TimeSpan.FromDays(30));
+        var yesterday = _lab.Clock.GetUtcNow();
+        await _lab.ProveAsync(await _lab.NextAsync(), ProofLevel.Proven, passed: true);
+        var pruner = _lab.Pruner(Nights.NewestAlone);
+
+        Assert.Equal(2, (await pruner.PlanAsync(Cancellation)).PointsGoing);
+        Assert.Equal(0, (await pruner.PlanAsync(yesterday, Cancellation)).PointsGoing);
+    }
+
+    [Fact]
     public async Task Unattended_no_more_goes_at_once_than_was_said()
     {
         var points = await _lab.NightsAsync(5);

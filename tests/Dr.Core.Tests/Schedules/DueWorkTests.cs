@@ -65,12 +65,17 @@ public sealed class DueWorkTests
     }
 
     [Fact]
-    public void A_point_in_which_damage_was_found_is_not_proven_as_well()
+    public void A_point_in_which_damage_was_found_is_not_proven_as_well_and_a_second_one_is_made_but_no_third()
     {
         _store.Backup(s_two);
         _store.Prove(ProofLevel.Opened, s_two.AddHours(1), passed: false);
+        Assert.Equal(new DueWork(s_two, null, null), At(s_two.AddHours(1)));
 
-        Assert.Equal(new DueWork(null, null, null), At(s_two.AddHours(2)));
+        _store.Backup(s_two.AddHours(1));
+        _store.Prove(ProofLevel.Opened, s_two.AddHours(2), passed: false);
+        Assert.Equal(new DueWork(null, null, null), At(s_two.AddHours(3)));
+
+        Assert.Equal(s_two.AddDays(1), At(s_two.AddDays(1)).Backup);
     }
 
     [Fact]

@@ -28,7 +28,7 @@ public sealed class YearOfNightsTests
     /// one finds damage.
     /// </summary>
     [Fact]
-    public void Every_night_gets_one_point_if_it_can_and_what_stays_is_exact_to_the_point_whatever_fails() =>
+    public void Every_night_gets_one_good_point_if_it_can_and_what_stays_is_exact_to_the_point_whatever_fails() =>
         Parallel.For(0, Clusters, KeepsTheRulesForAYear);
 
     /// <summary>The same rules with all that follows from them, see <see cref="UnattendedCluster"/>, for the first of the clusters.</summary>
@@ -53,7 +53,7 @@ public sealed class YearOfNightsTests
             Work(store, retention, last, look, answers, random);
         }
 
-        Assert.Equal(nights.Count, store.Made.Count);
+        Assert.Equal(nights.Count, CountNights(number, store.Made));
         // a check that cannot be made is tried again at the next look: hardly any point is left without its proof
         Assert.InRange(store.Made.Count(IsUnproven), 0, 10);
     }
@@ -76,9 +76,8 @@ public sealed class YearOfNightsTests
         }
 
         cluster.Faults.AssertAllExercised();
-        Assert.Distinct(cluster.Made.Select(point => LastBackup(number, point.StartedAt)));
         // a night has four looks, and hardly ever do all of them fail
-        Assert.InRange(cluster.Made.Count, 355, 366);
+        Assert.InRange(CountNights(number, cluster.Made), 355, 366);
         Assert.InRange(cluster.Made.Count(IsUnproven), 0, 5);
         // then more points are to go than a prune takes, and within four weeks all are gone. The first clusters have too few for that
         if (number >= RealClusters / 2)
@@ -113,6 +112,18 @@ public sealed class YearOfNightsTests
     {
         var first = s_begin + s_schedule.ShiftOf(NameOf(number));
         return first.AddDays(Math.Floor((now - first).TotalDays));
+    }
+
+    /// <summary>Those that have a point: each has one, or a second one after one that is damaged.</summary>
+    /// <param name="made">Oldest first.</param>
+    private static int CountNights(int number, IEnumerable<PointFacts> made)
+    {
+        var nights = made.GroupBy(point => LastBackup(number, point.StartedAt)).ToList();
+        Assert.All(
+            nights,
+            night => Assert.InRange(night.Count(), 1, night.First().State == PointState.Suspect ? 2 : 1)
+        );
+        return nights.Count;
     }
 
     private static bool IsUnproven(PointFacts point) => point.State is PointState.Stored or PointState.Verified;

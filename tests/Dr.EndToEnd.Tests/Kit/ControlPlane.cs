@@ -20,10 +20,11 @@ internal sealed class ControlPlane : IAsyncDisposable
     private const string Units = "/etc/systemd/system";
     private const string Programs = "/usr/bin";
     private const string Pki = "/etc/kubernetes/pki";
+    private const string Admin = "/etc/kubernetes/admin.conf";
     private const int Port = 6443;
 
     // why: nobody asks them anything, and so they need no certificate
-    private static readonly string[] s_client = [$"--kubeconfig={Pki}/admin.conf", "--port=0", "--secure-port=0"];
+    private static readonly string[] s_client = [$"--kubeconfig={Admin}", "--port=0", "--secure-port=0"];
     private readonly Lab _lab;
     private readonly TestFolder _folder = TestFolder.Create("control-plane");
     private readonly ApiServerCertificates _certificates;
@@ -60,7 +61,7 @@ internal sealed class ControlPlane : IAsyncDisposable
             .. Beside($"  - {_servers?.Host()}"),
             "bundles:",
             $"  etcd: {{host: node1, paths: [{LabCluster.Pki}]}}",
-            $"  control-plane: {{host: node1, paths: [{Pki}, {Manifest}, \"{Units}/kube-*.service\"]}}",
+            $"  control-plane: {{host: node1, paths: [{Pki}, {Admin}, {Manifest}, \"{Units}/kube-*.service\"]}}",
             .. Beside(
                 $"  worker: {{host: {Lab.Servers}, paths: [{LabWorker.Kubeconfig}, {LabWorker.Unit}, {LabFlannel.Pki}, {LabFlannel.Unit}]}}",
                 $"  rancher: {{host: {Lab.Servers}, paths: [{LabRancher.Unit}]}}",
@@ -90,7 +91,7 @@ internal sealed class ControlPlane : IAsyncDisposable
         var disk = lab.Disk("node1");
         Directory.CreateDirectory(Path.GetDirectoryName(disk + Manifest)!);
         File.WriteAllText(disk + Manifest, "apiVersion: v1\nkind: Pod\nmetadata: {name: idle}\n");
-        File.WriteAllLines($"{disk}{Pki}/admin.conf", Kubeconfig("node1", Pki));
+        File.WriteAllLines(disk + Admin, plane.Kubeconfig(plane._admin));
         File.WriteAllText($"{disk}{Units}/{Server}.service", Unit(Server, plane.ServerFlags()));
         File.WriteAllText($"{disk}{Units}/{Manager}.service", Unit(Manager, ManagerFlags()));
         File.WriteAllText($"{disk}{Units}/{Scheduler}.service", Unit(Scheduler, s_client));
@@ -108,11 +109,17 @@ internal sealed class ControlPlane : IAsyncDisposable
         return plane;
     }
 
-    /// <summary>Writes the inventory anew, for a new cluster on these machines.</summary>
-    public void WriteInventory(IReadOnlyList<string> nodes)
+    /// <summary>Writes the inventory anew, for a new cluster with members of etcd on these machines.</summary>
+    /// <param name="nodes">Those.</param>
+    /// <param name="master">A machine that is nothing else; null: node1 and node2 are masters, as far as they have members.</param>
+    public void WriteInventory(IReadOnlyList<string> nodes, string? master = null)
     {
-        var masters = nodes.Intersect(["node1", "node2"]).ToList();
-        string Roles(string node) => masters.Contains(node) ? "[etcd, master]" : "[etcd]";
+        IReadOnlyList<string> masters = master is null ? [.. nodes.Intersect(["node1", "node2"])] : [master];
+        string Roles(string node) =>
+            node == master ? "[master]"
+            : masters.Contains(node) ? "[etcd, master]"
+            : "[etcd]";
+        var machines = nodes.Union(masters);
         File.WriteAllLines(
             Inventory,
             [
@@ -123,14 +130,13 @@ internal sealed class ControlPlane : IAsyncDisposable
                 "  kind: ssh",
                 $"  ssh: {{user: root, identityFile: {_lab.IdentityFile}}}",
                 "hosts:",
-                .. nodes.Select(node =>
+                .. machines.Select(node =>
                     $"  - {{name: {node}, address: {Lab.Address(node)}, roles: {Roles(node)}, ssh: {{hostKey: {_lab.HostKey(node)}, user: root, identityFile: {_lab.IdentityFile}}}}}"
                 ),
                 .. Beside($"  - {_servers?.Host("roles: [database, rancher, worker, load-balancer], ")}"),
                 "etcd:",
                 .. _members.Tls.Select(line => $"  {line}"),
                 "keys:",
-                $"  addresses: {{{Lab.Address("node1")}: \"{{address}}\"}}",
                 "  bundles:",
                 $"    etcd: [{string.Join(", ", nodes)}]",
                 $"    control-plane: [{string.Join(", ", masters)}]",
@@ -154,25 +160,9 @@ internal sealed class ControlPlane : IAsyncDisposable
         );
     }
 
-    /// <summary>A kubeconfig of somebody who may do everything, for the API server of that machine.</summary>
-    public IReadOnlyList<string> Kubeconfig(string node) => Kubeconfig(node, PkiOf(this));
-
-    /// <summary>A kubeconfig of the kubelet of that machine, with all that it needs in it. It knows the API server of node1.</summary>
-    public IReadOnlyList<string> KubeletConfig(string node)
-    {
-        var (certificate, key) = _certificates.User($"system:node:{node}", "system:nodes");
-        return
-        [
-            "apiVersion: v1",
-            "kind: Config",
-            "current-context: lab",
-            $"clusters: [{{name: lab, cluster: {{server: https://{Lab.Address("node1")}:{Port}, certificate-authority-data: {Data(_certificates.AuthorityFile)}}}}}]",
-            $"users: [{{name: kubelet, user: {{client-certificate-data: {Data(certificate)}, client-key-data: {Data(key)}}}}}]",
-            "contexts: [{name: lab, context: {cluster: lab, user: kubelet}}]",
-        ];
-
-        static string Data(string file) => Convert.ToBase64String(File.ReadAllBytes(file));
-    }
+    /// <summary>A kubeconfig of the kubelet of that machine.</summary>
+    public IReadOnlyList<string> KubeletConfig(string node) =>
+        Kubeconfig(_certificates.User($"system:node:{node}", "system:nodes"));
 
     /// <summary>Stock kubectl against the API server of that machine, whose certificate must be for its address.</summary>
     public Task<ToolResult> KubectlAsync(
@@ -217,15 +207,21 @@ internal sealed class ControlPlane : IAsyncDisposable
         _folder.Dispose();
     }
 
-    private static IReadOnlyList<string> Kubeconfig(string node, string pki) =>
+    /// <summary>With all that it needs in it, so that it is of use on any machine. It knows the API server of node1.</summary>
+    private IReadOnlyList<string> Kubeconfig((string Certificate, string Key) user)
+    {
+        return
         [
             "apiVersion: v1",
             "kind: Config",
             "current-context: lab",
-            $"clusters: [{{name: lab, cluster: {{server: https://{Lab.Address(node)}:{Port}, certificate-authority: {pki}/ca.crt}}}}]",
-            $"users: [{{name: admin, user: {{client-certificate: {pki}/user-admin.crt, client-key: {pki}/user-admin.key}}}}]",
-            "contexts: [{name: lab, context: {cluster: lab, user: admin}}]",
+            $"clusters: [{{name: lab, cluster: {{server: https://{Lab.Address("node1")}:{Port}, certificate-authority-data: {Data(_certificates.AuthorityFile)}}}}}]",
+            $"users: [{{name: user, user: {{client-certificate-data: {Data(user.Certificate)}, client-key-data: {Data(user.Key)}}}}}]",
+            "contexts: [{name: lab, context: {cluster: lab, user: user}}]",
         ];
+
+        static string Data(string file) => Convert.ToBase64String(File.ReadAllBytes(file));
+    }
 
     private static string PkiOf(ControlPlane plane) => Path.GetDirectoryName(plane._certificates.AuthorityFile)!;
 

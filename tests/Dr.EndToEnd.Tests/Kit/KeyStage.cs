@@ -57,6 +57,13 @@ internal sealed class KeyStage : IAsyncDisposable
     public Task<ProgramResult> RestoreAsync(CancellationToken cancellationToken) =>
         Stage.Restore("run", "latest", "--inventory", Inventory, "--yes", "--json").RunAsync(cancellationToken);
 
+    /// <summary>Looks at the same host, and at what the newest point would bring there.</summary>
+    public Task<ProgramResult> PreflightAsync(CancellationToken cancellationToken) =>
+        Stage.Restore("preflight", "--point", "latest", "--inventory", Inventory, "--json").RunAsync(cancellationToken);
+
+    /// <summary>Says in the inventory what becomes of a name.</summary>
+    public void Move(string old, string now) => File.AppendAllText(Inventory, $"  addresses: {{{old}: {now}}}\n");
+
     /// <summary>Path, mode and content of what is captured.</summary>
     public IReadOnlyList<string> Files() => Told(_source.Path, _source.Path);
 
@@ -70,14 +77,18 @@ internal sealed class KeyStage : IAsyncDisposable
     /// <summary>Where a file of the restored host lies on this one.</summary>
     public string OnHost(string path) => $"{Host}/root{path}";
 
-    public void WriteExpiring(string name)
+    public void WriteExpiring(string name) => WriteCertificate(name, "old", days: 5);
+
+    /// <summary>A certificate for that host, which nobody here can issue anew.</summary>
+    public void WriteCertificate(string name, string host, int days = 365)
     {
         using var key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
+        var request = new CertificateRequest("CN=old", key, HashAlgorithmName.SHA256);
+        var names = new SubjectAlternativeNameBuilder();
+        names.AddDnsName(host);
+        request.CertificateExtensions.Add(names.Build());
         var now = TimeProvider.System.GetUtcNow();
-        using var certificate = new CertificateRequest("CN=old", key, HashAlgorithmName.SHA256).CreateSelfSigned(
-            now.AddDays(-1),
-            now.AddDays(5)
-        );
+        using var certificate = request.CreateSelfSigned(now.AddDays(-1), now.AddDays(days));
         File.WriteAllText(Source(name), certificate.ExportCertificatePem());
     }
 

@@ -9,6 +9,9 @@ internal sealed record Keyspace(IReadOnlyList<string> Endpoints)
     /// <summary>What starts the tool in its place: <c>nsenter …</c>.</summary>
     public IReadOnlyList<string> Prefix { get; init; } = [];
 
+    /// <summary>Variables by which members that speak TLS let the tool in; none: they speak plain HTTP.</summary>
+    public IReadOnlyDictionary<string, string> Access { get; init; } = new Dictionary<string, string>();
+
     /// <summary>Every key with its value and its revisions, in the order of the keys.</summary>
     public async Task<IReadOnlyList<string>> KeysAsync(CancellationToken cancellationToken)
     {
@@ -69,7 +72,7 @@ internal sealed record Keyspace(IReadOnlyList<string> Endpoints)
         return StockTools.RunAsync(
             command[0],
             command[1..],
-            environment: new Dictionary<string, string> { ["ETCDCTL_API"] = "3" },
+            environment: new Dictionary<string, string>(Access) { ["ETCDCTL_API"] = "3" },
             cancellationToken: cancellationToken
         );
     }

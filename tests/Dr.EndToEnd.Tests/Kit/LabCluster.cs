@@ -23,7 +23,8 @@ internal sealed class LabCluster : IAsyncDisposable
     private LabCluster(RealMachines machines, IReadOnlyList<string> nodes)
     {
         (_machines, _nodes) = (machines, nodes);
-        Certificates = TestCertificates.Create(_folder.Path, nodes.Select(Lab.Address));
+        // why the last: members listen there too, and who calls them from their own machine looks at their certificate
+        Certificates = TestCertificates.Create(_folder.Path, nodes.Select(Lab.Address).Append("127.0.0.1"));
         File.SetUnixFileMode(Certificates.KeyFile, UnixFileMode.UserRead | UnixFileMode.UserWrite);
     }
 
@@ -35,6 +36,19 @@ internal sealed class LabCluster : IAsyncDisposable
 
     public TestCertificates Certificates { get; }
 
+    /// <summary>Of a member on every machine, whoever made it.</summary>
+    public Keyspace Keyspace =>
+        new(Endpoints.Split(','))
+        {
+            Prefix = _machines.Lab.Inside(),
+            Access = new Dictionary<string, string>
+            {
+                ["ETCDCTL_CACERT"] = Certificates.AuthorityFile,
+                ["ETCDCTL_CERT"] = Certificates.CertificateFile,
+                ["ETCDCTL_KEY"] = Certificates.KeyFile,
+            },
+        };
+
     /// <summary>The lines of an inventory below <c>etcd:</c>.</summary>
     public IReadOnlyList<string> Tls =>
         [
@@ -44,6 +58,18 @@ internal sealed class LabCluster : IAsyncDisposable
 
     private string Client =>
         $"ca: {Certificates.AuthorityFile}, certificate: {Certificates.CertificateFile}, key: {Certificates.KeyFile}";
+
+    /// <summary>Its certificates alone, on five machines that are to get members.</summary>
+    public static LabCluster Prepare(RealMachines machines)
+    {
+        var cluster = new LabCluster(machines, Lab.Nodes);
+        foreach (var node in cluster._nodes)
+        {
+            cluster.PutCertificates(node);
+        }
+
+        return cluster;
+    }
 
     /// <param name="machines">Of the lab.</param>
     /// <param name="cancellationToken">Ends it.</param>
@@ -108,7 +134,7 @@ internal sealed class LabCluster : IAsyncDisposable
 
     private static string Url(string node) => $"https://{Lab.Address(node)}:2379";
 
-    private async Task StartAsync(string node, CancellationToken cancellationToken)
+    private void PutCertificates(string node)
     {
         var there = Directory.CreateDirectory(_machines.Lab.Disk(node) + Pki).FullName;
         foreach (
@@ -123,7 +149,11 @@ internal sealed class LabCluster : IAsyncDisposable
         {
             File.Copy(file, Path.Combine(there, Path.GetFileName(file)), overwrite: true);
         }
+    }
 
+    private async Task StartAsync(string node, CancellationToken cancellationToken)
+    {
+        PutCertificates(node);
         var (client, peer) = (Url(node), $"https://{Lab.Address(node)}:2380");
         var all = string.Join(',', _nodes.Select(other => $"{other}=https://{Lab.Address(other)}:2380"));
         string Tls(string peer) =>

@@ -12,8 +12,8 @@ internal sealed class LabRancher : IAsyncDisposable
 {
     public const string Name = "rancher-server";
     public const string Unit = $"/etc/systemd/system/{Name}.service";
+    public const string Program = $"/usr/local/bin/{Name}";
 
-    private const string Program = $"/usr/local/bin/{Name}";
     private const string Server = """
         #!/usr/bin/perl
         use IO::Socket::INET;

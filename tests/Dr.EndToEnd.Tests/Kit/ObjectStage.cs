@@ -18,6 +18,13 @@ internal sealed class ObjectStage : IAsyncDisposable
     {
         var stage = Stage.Create(withEtcd ? server.Etcd.Endpoints : []);
         stage.Machines.HasHosts = false;
+        if (withEtcd)
+        {
+            // why: whoever leaves this out is warned
+            var escrow = $"{{proven: {TimeProvider.System.GetUtcNow():yyyy-MM-dd}, what: its keys, where: a test}}";
+            stage.Configure(settings => settings with { Keys = [$"escrow: [{escrow}]"] });
+        }
+
         var objects = new ObjectStage(stage, server);
         objects.Read(server.Kubeconfig);
         return objects;

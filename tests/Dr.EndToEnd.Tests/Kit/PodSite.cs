@@ -29,6 +29,7 @@ internal sealed class PodSite(
     private const string Image = "dr:0.1.0";
     private static readonly string s_deploy = Path.Combine(Lab.Root, "deploy");
     private static readonly string s_manifests = Path.Combine(s_deploy, "kubernetes");
+    private static readonly Lazy<Task<string>> s_image = new(MakeImageAsync);
 
     private string Folder => stage.File("site");
 
@@ -42,25 +43,9 @@ internal sealed class PodSite(
             $"--from-file=etcd-client.key={members.Certificates.KeyFile}",
         ];
 
-    /// <summary>Makes the image of deploy/container.</summary>
-    public static async Task<string> BuildImageAsync(CancellationToken cancellationToken)
-    {
-        string[] build =
-        [
-            "build",
-            "--tag",
-            Image,
-            "--file",
-            Path.Combine(s_deploy, "container", "Dockerfile"),
-            Path.Combine(Lab.Root, "artifacts", "release"),
-        ];
-        // why: the build kit is a plugin that the distribution's client does not have
-        var environment = new Dictionary<string, string> { ["DOCKER_BUILDKIT"] = "0" };
-        (
-            await StockTools.RunAsync("docker", build, environment: environment, cancellationToken: cancellationToken)
-        ).Succeeded();
-        return Image;
-    }
+    /// <summary>The image of deploy/container, built by the first test that asks.</summary>
+    public static Task<string> BuildImageAsync(CancellationToken cancellationToken) =>
+        s_image.Value.WaitAsync(cancellationToken);
 
     /// <summary>Makes the namespace and the secret.</summary>
     public async Task PrepareAsync(CancellationToken cancellationToken)
@@ -120,6 +105,23 @@ internal sealed class PodSite(
     public async Task LetLeaseEndAsync(CancellationToken cancellationToken) =>
         (await store.AskAsync(["rm", "--recursive", "--force", Leases], cancellationToken)).Succeeded();
 
+    private static async Task<string> MakeImageAsync()
+    {
+        string[] build =
+        [
+            "build",
+            "--tag",
+            Image,
+            "--file",
+            Path.Combine(s_deploy, "container", "Dockerfile"),
+            Path.Combine(Lab.Root, "artifacts", "release"),
+        ];
+        // why: the build kit is a plugin that the distribution's client does not have
+        var environment = new Dictionary<string, string> { ["DOCKER_BUILDKIT"] = "0" };
+        (await StockTools.RunAsync("docker", build, environment: environment)).Succeeded();
+        return Image;
+    }
+
     private Task<ToolResult> KubectlAsync(string[] words, CancellationToken cancellationToken) =>
         plane.KubectlAsync("node1", ["--request-timeout=0", "--namespace", Space, .. words], cancellationToken);
 
@@ -146,6 +148,8 @@ internal sealed class PodSite(
         var lines = text.Split('\n').ToList();
         Replace("- <https:", LabCluster.Endpoints.Split(',').Select(url => $"- {url}"));
         Replace("- <the recipient", [$"- {stage.Settings.Recipients[0]}"]);
+        Replace("where: <", ["where: on the machines of the lab"]);
+        Replace("proven: <", [$"proven: {TimeProvider.System.GetUtcNow():yyyy-MM-dd}"]);
         Replace("prefix:", []);
         Replace("s3:", stage.Settings.Store);
         Replace("bucket:", []);

@@ -1,5 +1,6 @@
 using System.Text;
 using System.Text.Json.Nodes;
+using Dr.Catalogs;
 using Dr.Errors;
 using Dr.Objects.Leaks;
 using Dr.Providers.Cluster.Capture;
@@ -196,6 +197,21 @@ public sealed class ObjectExportTests(SharedApiServer shared, BareServer bare) :
             role.Replace("rbac.authorization.k8s.io/v1", "", StringComparison.Ordinal),
             StringComparison.Ordinal
         );
+    }
+
+    [Fact]
+    public async Task A_cluster_is_known_by_the_uid_of_kube_system_to_an_export_and_to_a_check()
+    {
+        var server = await shared.GetAsync();
+        string[] question = ["get", "namespace", "kube-system", "-o", "jsonpath={.metadata.uid}"];
+        var uid = (await server.KubectlAsync(question, Stop)).Succeeded().Output;
+
+        var exported = await _lab.ExportAsync(Clusters.Options(server.Kubeconfig));
+        var look = await ListingRights.RunAsync(Clusters.Options(server.Kubeconfig), TimeProvider.System, Stop);
+
+        Assert.NotEqual("", uid);
+        Assert.Equal(uid, SourceIdentity.Objects.Of(exported.Report.Facts));
+        Assert.Equal(uid, look.ClusterUid);
     }
 
     public void Dispose() => _lab.Dispose();

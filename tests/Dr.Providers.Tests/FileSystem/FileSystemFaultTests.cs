@@ -162,6 +162,38 @@ public sealed class FileSystemFaultTests : IDisposable
         Assert.Contains("ended after 5000 bytes", error.Message, StringComparison.Ordinal);
     }
 
+    [Fact]
+    public async Task Every_read_asks_the_disk_and_not_the_memory_that_still_has_what_was_written()
+    {
+        const int Size = 8 << 20;
+        // why not the temporary folder: it may lie in memory itself
+        var root = Directory.CreateDirectory(Path.Join(AppContext.BaseDirectory, $"disk-{Guid.NewGuid():n}")).FullName;
+        try
+        {
+            var store = Open(root);
+            await store.PutAsync("object", StoreExtensions.SomeBytes(Size), Cancellation);
+
+            foreach (var reader in new[] { "the backup", "the proof" })
+            {
+                var before = ReadFromDisks();
+                await store.ReadAsync("object", Cancellation);
+                Assert.True(ReadFromDisks() - before >= Size, $"{reader} was given what was written, from memory");
+            }
+        }
+        finally
+        {
+            Directory.Delete(root, recursive: true);
+        }
+    }
+
+    /// <summary>Bytes that this process has made disks read until now.</summary>
+    private static long ReadFromDisks()
+    {
+        const string Name = "read_bytes: ";
+        var line = File.ReadLines("/proc/self/io").Single(line => line.StartsWith(Name, StringComparison.Ordinal));
+        return long.Parse(line[Name.Length..]);
+    }
+
     private static async Task AssertRefusedAsync(Func<Task> request)
     {
         var error = await Assert.ThrowsAsync<StoreException>(request);

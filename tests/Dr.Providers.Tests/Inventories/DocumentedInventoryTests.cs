@@ -46,7 +46,7 @@ public sealed partial class DocumentedInventoryTests
             .Parse(Hosts + Example("kube-scheduler"), "/etc/dr/inventory.yaml")
             .RequiredServices;
 
-        Assert.Equal(["master", "rancher", "worker", "load-balancer"], services.Groups.Select(group => group.Role));
+        Assert.Equal(["master", "worker", "load-balancer", "rancher"], services.Groups.Select(group => group.Role));
         Assert.Equal(TimeSpan.FromMinutes(2), services.Groups[0].Within);
     }
 

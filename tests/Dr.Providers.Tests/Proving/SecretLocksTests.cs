@@ -1,4 +1,5 @@
 using System.Text;
+using Dr.Keys;
 using Dr.Providers.Proving;
 
 namespace Dr.Providers.Tests.Proving;
@@ -20,6 +21,19 @@ public sealed class SecretLocksTests
         locks.Add(Record("/registry/secrets/shop/plain", "k8s"));
 
         Assert.Equal(["plugin"], locks.Keys);
+    }
+
+    [Fact]
+    public void A_Kubernetes_cluster_whose_keys_nobody_keeps_is_told_and_a_plain_etcd_is_not()
+    {
+        var locks = new SecretLocks();
+        locks.Add(Record("/registry/namespaces/kube-system-of-mine", "another program's"));
+        Assert.Empty(locks.Judge(null));
+
+        locks.Add(Record("/registry/namespaces/kube-system", "an API server's"));
+
+        Assert.Equal("keys.none", Assert.Single(locks.Judge(null)).Code);
+        Assert.Empty(locks.Judge(new KeyFacts { Bundles = [], Escrow = [new EscrowFacts("all of them", 180)] }));
     }
 
     // Fields 1 and 5 of mvccpb.KeyValue.

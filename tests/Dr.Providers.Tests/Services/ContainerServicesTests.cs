@@ -1,7 +1,6 @@
 using System.Net;
 using System.Net.Sockets;
 using System.Text;
-using Dr.Errors;
 using Dr.Findings;
 using Dr.Preflight;
 using Dr.Providers.Hosts;
@@ -44,21 +43,24 @@ public sealed class ContainerServicesTests
     }
 
     [Fact]
-    public async Task A_container_that_ends_by_itself_is_not_taken_for_started_and_its_log_is_shown()
+    public async Task A_Rancher_that_ends_by_itself_holds_nobody_up_and_is_told_with_its_log_and_the_next_step()
     {
         await using var steady = await NamedContainer.CreateAsync($"{s_mark}-first", [], Steady, Stop);
         await using var broken = await NamedContainer.CreateAsync($"{s_mark}-second", [], "echo no key; exit 1", Stop);
         var plan = PlanOf(TimeSpan.FromSeconds(2), steady.Name, broken.Name);
 
-        var failed = await Assert.ThrowsAsync<DrException>(() =>
-            new StartServicesAction(Hosts(plan), TimeProvider.System).ExecuteAsync(
-                Step(plan, ServicesSteps.Start),
-                Stop
-            )
+        var outcome = await new StartServicesAction(Hosts(plan), TimeProvider.System).ExecuteAsync(
+            Step(plan, ServicesSteps.Start),
+            Stop
         );
 
-        Assert.Contains($"{broken.Name} does not stay up", failed.Message, StringComparison.Ordinal);
-        Assert.Contains("no key", failed.Message, StringComparison.Ordinal);
+        var told = Assert.Single(outcome.Findings);
+        Assert.Equal((StartServicesAction.NotReadyCode, Severity.Critical), (told.Code, told.Severity));
+        Assert.StartsWith("rancher on rancher-1 is not ready", told.Message, StringComparison.Ordinal);
+        Assert.Contains($"{broken.Name} does not stay up", told.Message, StringComparison.Ordinal);
+        Assert.Contains("no key", told.Message, StringComparison.Ordinal);
+        Assert.Contains($"mend {broken.Name} there", told.Hint, StringComparison.Ordinal);
+        Assert.Contains($"dr-restore resume {plan.Run}", told.Hint, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -79,21 +81,18 @@ public sealed class ContainerServicesTests
         var start = new StartServicesAction(Hosts(plan), TimeProvider.System);
         var first = Step(plan, ServicesSteps.Start);
 
-        var late = await Assert.ThrowsAsync<DrException>(() => start.ExecuteAsync(first, Stop));
+        var late = await start.ExecuteAsync(first, Stop);
         var began = await BeganAsync();
 
-        Assert.Contains("if it is only slow", late.Hint, StringComparison.Ordinal);
+        Assert.Contains("if it is only slow", Assert.Single(late.Findings).Hint, StringComparison.Ordinal);
         Assert.Equal(began, await ResumeAsync());
-        Assert.Equal(began, await ResumeAsync(Ended("not ready")));
-        Assert.NotEqual(began, await ResumeAsync(Ended("left out")));
+        Assert.Equal(began, await ResumeAsync(Ended(late)));
+        Assert.NotEqual(began, await ResumeAsync(Ended(late with { Text = "left out" })));
 
         Task<string> BeganAsync() => slow.InspectAsync("{{.State.StartedAt}}", Stop);
 
-        JournalEntry Ended(string text)
-        {
-            var told = StartServicesAction.NotReady(plan.Run, plan.Inventory.Hosts[0], late);
-            return new JournalEntry(default, first.Step.Id, RunEventKind.Ended, text, 1, StepOutcome.Of(text, told));
-        }
+        JournalEntry Ended(StepOutcome outcome) =>
+            new(default, first.Step.Id, RunEventKind.Ended, outcome.Text, 1, outcome);
 
         async Task<string> ResumeAsync(params IReadOnlyList<JournalEntry> earlier)
         {

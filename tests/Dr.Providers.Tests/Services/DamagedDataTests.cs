@@ -9,35 +9,45 @@ namespace Dr.Providers.Tests.Services;
 
 public sealed class DamagedDataTests
 {
-    [Fact]
-    public async Task Nothing_is_started_on_data_that_were_found_damaged()
+    [Theory]
+    [InlineData("master", EtcdSteps.Verify)]
+    [InlineData("rancher", EtcdSteps.Verify)]
+    [InlineData("rancher", MySqlSteps.Verify)]
+    [InlineData("rancher", MySqlSteps.Activate)]
+    public async Task Nothing_is_started_on_data_that_were_found_damaged(string role, string found)
+    {
+        // why: the host does not exist, so that an attempt to start anything would fail
+        var outcome = await StartAsync(role, found);
+
+        var told = Assert.Single(outcome.Findings);
+        Assert.Equal(StartServicesAction.NotStartedCode, told.Code);
+        Assert.Contains("this is damaged", told.Message, StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData(MySqlSteps.Verify)]
+    [InlineData(MySqlSteps.Activate)]
+    public async Task A_damaged_database_keeps_no_API_server_off(string found) =>
+        await Assert.ThrowsAsync<HostException>(() => StartAsync("master", found));
+
+    private static Task<StepOutcome> StartAsync(string role, string found)
     {
         var inventory = InventoryFile.Parse(
-            """
+            $$"""
             cluster: production
-            hosts: [{name: master-1, address: 192.0.2.1, kind: ssh, roles: [master]}]
-            services: [{role: master, units: [kube-apiserver]}]
+            hosts: [{name: one, address: 127.0.0.1, kind: ssh, ssh: {port: 1}, roles: [{{role}}]}]
+            services: [{role: {{role}}, units: [server]}]
             """,
             "/inventory.yaml"
         );
         var run = RunId.Parse("run-20261122T031000Z-000001");
         var plan = RestorePlan.Begin(run, new RestoreOrigin(File: "/a"), inventory, DateTimeOffset.UnixEpoch);
-        var step = new RestoreStep(ServicesSteps.StartOf("master", "master-1"), "", ServicesSteps.Start, [], "")
-        {
-            Host = "master-1",
-        };
-        var damage = new Finding(Severity.Critical, "etcd.hash-mismatch", "etcd", "members differ") { IsDamage = true };
-        var ended = new Dictionary<string, StepOutcome> { [EtcdSteps.Verify] = StepOutcome.Of("", damage) };
-        var context = new StepContext(plan, step, "", 1, ended, new Progress<RunEvent>());
-
-        // why: the host does not exist, so that an attempt to start anything would fail
-        var outcome = await new StartServicesAction(
-            HostSet.Of(inventory, TimeProvider.System),
-            TimeProvider.System
-        ).ExecuteAsync(context, TestContext.Current.CancellationToken);
-
-        var told = Assert.Single(outcome.Findings);
-        Assert.Equal(StartServicesAction.NotStartedCode, told.Code);
-        Assert.Contains("members differ", told.Message, StringComparison.Ordinal);
+        var step = new RestoreStep(ServicesSteps.StartOf(role, "one"), "", ServicesSteps.Start, [], "", "one");
+        var damage = new Finding(Severity.Critical, "damage", "data", "this is damaged") { IsDamage = true };
+        var ended = new Dictionary<string, StepOutcome> { [found] = StepOutcome.Of("", damage) };
+        return new StartServicesAction(HostSet.Of(inventory, TimeProvider.System), TimeProvider.System).ExecuteAsync(
+            new StepContext(plan, step, "", 1, ended, new Progress<RunEvent>()),
+            TestContext.Current.CancellationToken
+        );
     }
 }

@@ -18,11 +18,13 @@ public sealed class DeadHostTests
 
     private static CancellationToken Stop => TestContext.Current.CancellationToken;
 
-    [Fact]
-    public async Task A_dead_worker_is_told_holds_nobody_up_and_is_tried_again_by_a_resume()
+    [Theory]
+    [InlineData("worker")]
+    [InlineData("rancher")]
+    public async Task A_dead_worker_or_Rancher_is_told_holds_nobody_up_and_is_tried_again_by_a_resume(string role)
     {
-        var first = await StartAsync("worker", null);
-        var second = await StartAsync("worker", first);
+        var first = await StartAsync(role, null);
+        var second = await StartAsync(role, first);
 
         Assert.All(
             new[] { first, second },
@@ -59,6 +61,33 @@ public sealed class DeadHostTests
         await Assert.ThrowsAsync<HostException>(() =>
             new StartServicesAction(hosts, TimeProvider.System).ExecuteAsync(context, Stop)
         );
+    }
+
+    [Fact]
+    public async Task A_worker_that_never_got_ready_is_not_waited_for_again_when_Rancher_starts_Docker_beside_it()
+    {
+        var (plan, hosts) = Plan(
+            InventoryFile.Parse(
+                """
+                cluster: production
+                hosts: [{name: one, address: 127.0.0.1, kind: ssh, ssh: {port: 1}, roles: [rancher, worker]}]
+                services: [{role: rancher, units: [docker]}, {role: worker, units: [kubelet]}]
+                """,
+                "/inventory.yaml"
+            )
+        );
+        var start = new StartServicesAction(hosts, TimeProvider.System);
+        var worker = ServicesSteps.StartOf("worker", "one");
+
+        var first = await start.ExecuteAsync(Context(plan, worker, null), Stop);
+        var then = Context(plan, ServicesSteps.StartOf("rancher", "one"), null) with
+        {
+            Ended = new Dictionary<string, StepOutcome> { [worker] = first },
+        };
+        var second = await start.ExecuteAsync(then, Stop);
+
+        // why: waited for again, it would be told again
+        Assert.Single(second.Findings);
     }
 
     [Theory]

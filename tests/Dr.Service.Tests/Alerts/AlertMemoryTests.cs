@@ -130,5 +130,27 @@ public sealed class AlertMemoryTests : IDisposable
         Assert.True(book.IsBeatDue(memory, now + patience));
     }
 
+    [Fact]
+    public void Who_heard_that_something_is_critical_hears_once_that_it_is_less_so()
+    {
+        var (book, begun, memory) = (new AlertBook(TimeSpan.Zero), DateTimeOffset.UtcNow, new AlertMemory());
+
+        Assert.Single(Tell(Severity.Critical, day: 0));
+        Assert.Empty(Tell(Severity.Warning, day: 1));
+        var less = Assert.Single(Tell(Severity.Warning, day: 8));
+        Assert.Equal((Severity.Critical, Severity.Warning), (less.ToldAs, less.Alert.Severity));
+        Assert.Empty(Tell(Severity.Warning, day: 16));
+
+        IReadOnlyList<Notice> Tell(Severity severity, int day)
+        {
+            var now = begun.AddDays(day);
+            var alert = new Alert(severity, "etcd.alarm", "production", "etcd-1 has no space");
+            memory = AlertBook.Update(memory.With("production", now, [alert]), now);
+            var due = book.DueFor(_lab.Pager, memory, now);
+            memory = AlertBook.Heard(memory, _lab.Pager.Name, due, now);
+            return due;
+        }
+    }
+
     public void Dispose() => _lab.Dispose();
 }

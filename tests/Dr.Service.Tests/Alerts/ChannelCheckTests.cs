@@ -1,4 +1,5 @@
 using Dr.Testing.CommandLine;
+using Dr.Testing.Servers;
 
 namespace Dr.Service.Tests.Alerts;
 
@@ -31,6 +32,8 @@ public sealed class ChannelCheckTests : IDisposable
 
         Assert.Matches(@"(?m)^ok +alert channel +chat +127\.0\.0\.1 answers", quiet.Out);
         Assert.All(server.Said, said => Assert.Equal("HEAD", said.Method));
+        Assert.DoesNotContain("alerts.no-channel", quiet.Out, StringComparison.Ordinal);
+        Assert.Contains("alerts.no-heartbeat", quiet.Out, StringComparison.Ordinal);
 
         var loud = await _lab.RunAsync(ServiceProgram.RunAsync, "check", "--send-test-alert");
 
@@ -41,5 +44,28 @@ public sealed class ChannelCheckTests : IDisposable
             Assert.Single(server.Said, said => said.Path == "/services/x").Body,
             StringComparison.Ordinal
         );
+    }
+
+    [Fact]
+    public async Task A_test_alert_calls_nobody_for_longer_than_an_hour()
+    {
+        await using var server = await AlertmanagerServer.StartAsync();
+        _lab.Clock = TimeProvider.System;
+        _lab.WriteSecret("url", server.Url);
+        _lab.Write(
+            "dr.yaml",
+            $$"""
+            {{_lab.Configuration}}
+            alerts:
+              channels:
+                - name: on-call
+                  alertmanager: { urlFile: url }
+            """
+        );
+
+        await _lab.RunAsync(ServiceProgram.RunAsync, "check", "--send-test-alert");
+
+        var test = Assert.Single(await server.AlertsAsync())!;
+        Assert.True(test["endsAt"]!.GetValue<DateTimeOffset>() < TimeProvider.System.GetUtcNow().AddHours(1));
     }
 }

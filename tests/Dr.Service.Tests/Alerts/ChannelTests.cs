@@ -6,6 +6,7 @@ using Dr.Service.Alerts;
 using Dr.Service.Alerts.Channels;
 using Dr.Testing.CommandLine;
 using Dr.Testing.Servers;
+using Microsoft.Extensions.Time.Testing;
 
 namespace Dr.Service.Tests.Alerts;
 
@@ -44,8 +45,28 @@ public sealed class ChannelTests : IDisposable
             "https://docs.example.org/runbooks/alerts.md#work-failed",
             alert["annotations"]!["runbook_url"]!.GetValue<string>()
         );
+        // why: a service that died has mended nothing
+        Assert.True(alert["endsAt"]!.GetValue<DateTimeOffset>() > s_since.AddDays(2));
         await channel.SendAsync([new Notice(s_alert, s_since, s_since.AddMinutes(5))], CancellationToken.None);
         Assert.Empty(await server.AlertsAsync());
+    }
+
+    [Fact]
+    public async Task Alertmanager_holds_no_second_alert_for_open_when_one_becomes_less_bad()
+    {
+        await using var server = await AlertmanagerServer.StartAsync();
+        // the clocks of two machines are never the same
+        var ahead = new FakeTimeProvider(TimeProvider.System.GetUtcNow().AddMinutes(1));
+        using var channels = Channels($"alertmanager: {{ urlFile: {Secret("url", server.Url)} }}", ahead);
+        var channel = channels.Channels[0];
+        var before = new Notice(s_alert, s_since, null);
+        var less = before with { Alert = s_alert with { Severity = Severity.Warning }, ToldAs = Severity.Critical };
+
+        await channel.SendAsync([before], CancellationToken.None);
+        await channel.SendAsync([less], CancellationToken.None);
+
+        var open = Assert.Single(await server.AlertsAsync())!;
+        Assert.Equal("warning", open["labels"]!["severity"]!.GetValue<string>());
     }
 
     [Theory]
@@ -179,9 +200,10 @@ public sealed class ChannelTests : IDisposable
         return _folder.File(name);
     }
 
-    private ConfiguredChannels Channels(string kind) => Alerts($"channels: [{{ name: people, {kind} }}]");
+    private ConfiguredChannels Channels(string kind, TimeProvider? clock = null) =>
+        Alerts($"channels: [{{ name: people, {kind} }}]", clock);
 
-    private ConfiguredChannels Alerts(string alerts)
+    private ConfiguredChannels Alerts(string alerts, TimeProvider? clock = null)
     {
         File.WriteAllText(
             _folder.File("dr.yaml"),
@@ -193,7 +215,7 @@ public sealed class ChannelTests : IDisposable
               {{alerts}}
             """
         );
-        var surroundings = Unattended.At(_folder.Path, TimeProvider.System);
+        var surroundings = Unattended.At(_folder.Path, clock ?? TimeProvider.System);
         return new ConfiguredChannels(DrConfiguration.Read(_folder.File("dr.yaml"), _ => null), surroundings);
     }
 }

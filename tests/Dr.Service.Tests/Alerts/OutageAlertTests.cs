@@ -43,6 +43,20 @@ public sealed class OutageAlertTests : IDisposable
     }
 
     [Fact]
+    public async Task One_short_outage_after_the_other_does_not_hide_that_a_cluster_is_late()
+    {
+        await _lab.GoodNightAsync();
+        await _lab.PassAsync(30 * AlertLab.Hour);
+        for (var outage = 0; outage < 4; outage++)
+        {
+            await _lab.PassWithoutStoreAsync(TimeSpan.FromMinutes(10));
+            await _lab.PassAsync(3 * AlertLab.Hour);
+        }
+
+        Assert.Equal(["+protection.rpo-missed"], _lab.Pager.Heard);
+    }
+
+    [Fact]
     public async Task What_failed_between_two_outages_is_not_called_over_by_the_second()
     {
         await _lab.GoodNightAsync();

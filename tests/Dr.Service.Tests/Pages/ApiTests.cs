@@ -1,6 +1,7 @@
 using System.Net;
 using System.Net.Http.Json;
 using System.Text.Json.Nodes;
+using Dr.Findings;
 using Dr.Service.Work;
 using Dr.Testing.Points;
 
@@ -30,11 +31,43 @@ public sealed class ApiTests : IAsyncLifetime
         Assert.Equal("protected", cluster["standing"]!.GetValue<string>());
         Assert.Equal(3600, cluster["provenAge"]!.GetValue<double>());
         Assert.Equal(90, cluster["predictedRecovery"]!.GetValue<double>());
+        Assert.False(cluster["rehearsed"]!.GetValue<bool>());
         Assert.Equal((90, "proven"), (cluster["nights"]!.AsArray().Count, Text(cluster["nights"]![89]!, "state")));
         Assert.Equal("verify", Text(cluster["running"]![0]!, "kind"));
         Assert.Equal("backup", Text(cluster["next"]![0]!, "kind"));
         Assert.Equal(point.Id.ToString(), Text(details!["manifest"]!, "id"));
         Assert.Equal("proven", Text(details["proofs"]![0]!, "level"));
+    }
+
+    [Fact]
+    public async Task Programs_are_told_what_is_held_what_they_may_ask_for_and_which_runbook_helps()
+    {
+        var source = new BytesSource("etcd", ("etcd/snapshot.db", new byte[10]));
+        source.Finding(new Finding(Severity.Warning, "etcd.member-down", "etcd-2", "a member is down"));
+        var point = await _lab.Programs.Points.PointAsync(source);
+        await _lab.StartAsync();
+        using var known = _lab.Visitor(PageLab.Token);
+        const string Points = "/api/v1/clusters/production/points";
+        Assert.False((await GetAsync(Points))![0]!["held"]!.GetValue<bool>());
+
+        using var hold = await known.PostAsJsonAsync($"{Points}/{point.Id}/hold", new { because = "an upgrade" });
+
+        Assert.True((await GetAsync(Points))![0]!["held"]!.GetValue<bool>());
+        var kinds = (await GetAsync("/api/v1/work"))!["kinds"]!.AsArray();
+        Assert.Equal(["backup", "prove"], kinds.Select(kind => kind!.GetValue<string>()));
+        var manifest = (await GetAsync($"{Points}/{point.Id}"))!["manifest"]!;
+        Assert.Equal("/runbooks/one-member-lost.md", Text(manifest["findings"]![0]!, "runbook"));
+    }
+
+    [Fact]
+    public async Task While_holds_cannot_be_read_no_program_is_told_that_a_point_has_none()
+    {
+        await _lab.Programs.Points.PointAsync(new BytesSource("etcd", ("etcd/snapshot.db", new byte[10])));
+        await _lab.StartAsync();
+
+        Directory.Move(_lab.Programs.PathOf("store"), _lab.Programs.PathOf("unplugged"));
+
+        Assert.Null((await GetAsync("/api/v1/clusters/production/points"))![0]!["held"]);
     }
 
     [Fact]

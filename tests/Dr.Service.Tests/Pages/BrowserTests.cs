@@ -66,6 +66,44 @@ public sealed class BrowserTests(Chromium chromium) : IClassFixture<Chromium>, I
     }
 
     [Fact]
+    public async Task What_is_wrong_or_unknown_is_as_readable_as_what_is_well()
+    {
+        var page = await OpenAsync(ColorScheme.Light);
+
+        _lab.Programs.Points.Clock.Advance(TimeSpan.FromDays(2));
+        await JudgeAllAsync("unprotected");
+        Directory.Move(_lab.Programs.PathOf("store"), _lab.Programs.PathOf("unplugged"));
+        await JudgeAllAsync("unknown");
+
+        async Task JudgeAllAsync(string standing)
+        {
+            await _lab.LookAsync();
+            foreach (var path in new[] { "/", "/clusters/production" })
+            {
+                await page.GotoAsync(path);
+                Assert.Equal(1, await page.Locator($".standing.{standing}").CountAsync());
+                await JudgeLightAndDarkAsync(page);
+            }
+        }
+    }
+
+    [Fact]
+    public async Task The_evidence_of_a_drill_opens_and_keeps_its_looks()
+    {
+        await _lab.Programs.Points.DrillAsync(_point);
+        await _lab.LookAsync();
+        var page = await OpenAsync(ColorScheme.Light);
+        await page.GotoAsync("/work");
+        var link = await page.GetByRole(AriaRole.Link, new() { Name = "evidence" }).GetAttributeAsync("href");
+
+        var evidence = await page.GotoAsync(link!);
+
+        Assert.Equal(200, evidence!.Status);
+        // a browser complains of each style that it may not use
+        Assert.DoesNotContain(_complaints, text => text.Contains("inline style", StringComparison.Ordinal));
+    }
+
+    [Fact]
     public async Task Whoever_has_a_keyboard_only_gets_everywhere_and_sees_where_they_are()
     {
         var page = await OpenAsync(ColorScheme.Light);
@@ -118,6 +156,7 @@ public sealed class BrowserTests(Chromium chromium) : IClassFixture<Chromium>, I
 
         await _lab.StopAsync();
         await page.Locator("body.stale").WaitForAsync();
+        await JudgeLightAndDarkAsync(page);
     }
 
     [Fact]
@@ -154,9 +193,12 @@ public sealed class BrowserTests(Chromium chromium) : IClassFixture<Chromium>, I
 
         Directory.CreateDirectory(lab.Programs.PathOf("state/nights"));
         lab.Programs.Write("state/nights/production.json", Encoding.UTF8.GetString(DrJson.ToBytes(nights)));
-        await points.ProveAsync(await points.PointAsync(new BytesSource("etcd", ("etcd/snapshot.db", [1, 2, 3]))));
+        var point = await points.PointAsync(new BytesSource("etcd", ("etcd/snapshot.db", [1, 2, 3])));
+        await points.ProveAsync(point);
+        await points.DrillAsync(point);
         points.Clock.Advance(TimeSpan.FromHours(14));
-        await lab.StartAsync();
+        // as wherever it is set up, somebody would hear of a bad night
+        await lab.StartAsync("login: {tokenFile: token}\nalerts: {heartbeat: {urlFile: nowhere}}");
         var page = await OpenAsync(ColorScheme.Light);
         await page.SetViewportSizeAsync(Width, 800);
         await page.GotoAsync(lab.Address.ToString());
@@ -208,6 +250,15 @@ public sealed class BrowserTests(Chromium chromium) : IClassFixture<Chromium>, I
                 var over = await page.EvaluateAsync<int>("document.scrollingElement.scrollWidth - innerWidth");
                 Assert.True(over <= 0, $"{path} is {over} pixels too wide for {width}");
             }
+        }
+    }
+
+    private static async Task JudgeLightAndDarkAsync(IPage page)
+    {
+        foreach (var scheme in new[] { ColorScheme.Light, ColorScheme.Dark })
+        {
+            await page.EmulateMediaAsync(new() { ColorScheme = scheme });
+            Assert.Empty(await page.EvaluateAsync<string[]>(Chromium.Script("contrast.js")));
         }
     }
 

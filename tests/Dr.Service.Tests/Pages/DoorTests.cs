@@ -1,6 +1,8 @@
 using System.Net;
 using Dr.Errors;
+using Dr.Findings;
 using Dr.Providers.Configuration;
+using Dr.Service.Alerts;
 using Dr.Testing.Servers;
 
 namespace Dr.Service.Tests.Pages;
@@ -33,6 +35,7 @@ public sealed class DoorTests : IAsyncLifetime
     [InlineData("/runbooks/..%2fpage.css", 404)]
     [InlineData("/assets/../../dr.yaml", 404)]
     [InlineData("/clusters/production/points/%0aforged", 400)]
+    [InlineData("/clusters/production/drills/..%2fpoints", 400)]
     public async Task Tricks_with_paths_are_refused_and_logged_on_one_line(string path, int status)
     {
         await _lab.StartAsync();
@@ -150,26 +153,67 @@ public sealed class DoorTests : IAsyncLifetime
 
         Assert.Single(
             _lab.Log,
-            line => line.Contains("the certificate that was read before", StringComparison.Ordinal)
+            line => line.Contains("the certificate that was shown before", StringComparison.Ordinal)
+        );
+    }
+
+    [Fact]
+    public async Task Without_a_certificate_probes_and_this_machine_are_answered_and_others_told_why_until_there_is_one()
+    {
+        var files = TestCertificates.Create(_lab.Programs.Folder, ["127.0.0.1"]);
+        File.SetUnixFileMode(files.ServerKeyFile, UnixFileMode.UserRead | UnixFileMode.UserWrite);
+        var whole = await File.ReadAllTextAsync(files.ServerCertificateFile);
+        await File.WriteAllTextAsync(files.ServerCertificateFile, "half of one");
+        await _lab.StartAsync("tls: {certificate: server.crt, key: server.key}", "https");
+        _lab.Desk.Found(new Alert(Severity.Warning, "keys.page", "", "it has no certificate"));
+        using var visitor = Probe();
+        Assert.Equal(HttpStatusCode.OK, (await visitor.GetAsync("/login")).StatusCode);
+
+        _lab.Origin = IPAddress.Parse("10.77.0.9");
+        Assert.Equal(HttpStatusCode.OK, (await visitor.GetAsync("/healthz")).StatusCode);
+        Assert.Equal(HttpStatusCode.OK, (await visitor.GetAsync("/readyz")).StatusCode);
+        using var refused = await visitor.GetAsync("/login");
+        Assert.Equal(HttpStatusCode.ServiceUnavailable, refused.StatusCode);
+        Assert.Contains("service.tls", await refused.Content.ReadAsStringAsync(), StringComparison.Ordinal);
+
+        await File.WriteAllTextAsync(files.ServerCertificateFile, whole);
+        _lab.Programs.Points.Clock.Advance(TimeSpan.FromMinutes(1));
+        Assert.Equal(HttpStatusCode.OK, (await visitor.GetAsync("/login")).StatusCode);
+        await Waiting.UntilAsync(
+            "the alert is over",
+            Waiting.Patience,
+            async token =>
+            {
+                await _lab.Desk.TurnAsync(token);
+                return _lab.Desk.Troubles.All(trouble => trouble.Code != "keys.page");
+            },
+            CancellationToken.None
         );
     }
 
     private async Task<string> ShownAsync()
     {
         var shown = "";
-        using var client = new HttpClient(
+        using var client = Probe(certificate => shown = certificate);
+        Assert.Equal("alive\n", await client.GetStringAsync("/healthz"));
+        return shown;
+    }
+
+    /// <summary>Takes any certificate, as the kubelet does.</summary>
+    private HttpClient Probe(Action<string>? see = null) =>
+        new(
             new HttpClientHandler
             {
 #pragma warning disable MA0039 // why: which one is shown is the question here, not whether to trust it
                 ServerCertificateCustomValidationCallback = (_, certificate, _, _) =>
                 {
-                    shown = certificate!.ExportCertificatePem();
+                    see?.Invoke(certificate!.ExportCertificatePem());
                     return true;
                 },
 #pragma warning restore MA0039
             }
-        );
-        Assert.Equal("alive\n", await client.GetStringAsync(new Uri(_lab.Address, "/healthz")));
-        return shown;
-    }
+        )
+        {
+            BaseAddress = _lab.Address,
+        };
 }

@@ -2,6 +2,7 @@ using System.Net;
 using System.Text.RegularExpressions;
 using Dr.Findings;
 using Dr.Manifests;
+using Dr.Proofs;
 using Dr.Providers.CommandLine;
 using Dr.Service.Pages;
 using Dr.Service.Tests.Running;
@@ -42,6 +43,16 @@ public sealed partial class PageTests : IAsyncLifetime
         var late = await ReadAsync("/");
         Assert.Contains("Not as it should be.", late, StringComparison.Ordinal);
         Assert.Contains("Not protected", late, StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData("", true)]
+    [InlineData("\nalerts: {heartbeat: {urlFile: token}}", false)]
+    public async Task Whoever_looks_sees_that_nobody_is_told_of_a_bad_night(string alerts, bool isSeen)
+    {
+        await _lab.StartAsync($"login: {{tokenFile: token}}{alerts}");
+
+        Assert.Equal(isSeen, (await ReadAsync("/")).Contains("alerts.no-channel", StringComparison.Ordinal));
     }
 
     [Fact]
@@ -194,6 +205,57 @@ public sealed partial class PageTests : IAsyncLifetime
             Assert.Contains($"""<b class="good">passed</b>""", await ReadAsync(page), StringComparison.Ordinal);
             Assert.Contains("in a rehearsal on test", await ReadAsync(page), StringComparison.Ordinal);
         }
+    }
+
+    [Fact]
+    public async Task The_evidence_of_a_drill_is_shown_as_it_was_signed_and_no_script_in_it_would_run()
+    {
+        await _lab.StartAsync();
+        await _lab.Programs.Points.DrillAsync(await PointAsync(), page: Evil);
+        var links = Link().Matches(await ReadAsync("/work")).Select(match => match.Groups[1].Value);
+        var link = Assert.Single(links, address => address.Contains("/drills/", StringComparison.Ordinal));
+        using var visitor = _lab.Visitor();
+
+        using var evidence = await visitor.GetAsync(link);
+
+        Assert.Equal(Evil, await evidence.Content.ReadAsStringAsync());
+        var policy = evidence.Headers.GetValues("Content-Security-Policy").Single();
+        Assert.StartsWith("sandbox; default-src 'none';", policy, StringComparison.Ordinal);
+        Assert.DoesNotContain("script", policy, StringComparison.Ordinal);
+
+        var file = Directory.GetFiles(_lab.Programs.PathOf("store/dr/production/drills"), "*.html").Single();
+        await File.WriteAllTextAsync(file, "<h1>Passed</h1>");
+        using var changed = await visitor.GetAsync(link);
+        Assert.Equal(HttpStatusCode.BadGateway, changed.StatusCode);
+    }
+
+    [Fact]
+    public async Task Until_a_rehearsal_was_timed_a_restore_is_said_to_take_so_long_for_the_data_only()
+    {
+        await _lab.StartAsync();
+        var point = await PointAsync();
+        await _lab.Programs.Points.ProveAsync(point);
+        var proven = await ReadAsync("/");
+        Assert.Contains("0 s ago, the data in about 90 s.", proven, StringComparison.Ordinal);
+        Assert.Contains("data only; 1 h wanted", proven, StringComparison.Ordinal);
+
+        await _lab.Programs.Points.DrillAsync(point);
+
+        var rehearsed = await ReadAsync("/");
+        Assert.Contains("0 s ago, in about 90 s.", rehearsed, StringComparison.Ordinal);
+        Assert.DoesNotContain("data only", rehearsed, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task A_cluster_says_what_its_last_proof_did_not_try()
+    {
+        const string Untried = "objects was not tried: there is no kube-apiserver on this machine";
+        await _lab.StartAsync();
+        var finding = new Finding(Severity.Notice, TrialReport.NotCoveredCode, "objects", Untried);
+        await _lab.Programs.Points.ProveAsync(await PointAsync(), finding);
+
+        Assert.Contains("Yes.", await ReadAsync("/"), StringComparison.Ordinal);
+        Assert.Contains(Untried, await ReadAsync("/clusters/production"), StringComparison.Ordinal);
     }
 
     [Fact]

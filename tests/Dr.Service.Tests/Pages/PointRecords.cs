@@ -1,7 +1,9 @@
+using System.Text;
 using Dr.Drills;
 using Dr.Findings;
 using Dr.Manifests;
 using Dr.Proofs;
+using Dr.Providers.Drills;
 using Dr.Testing.Points;
 
 namespace Dr.Service.Tests.Pages;
@@ -27,7 +29,7 @@ internal static class PointRecords
                 Cluster = point.Cluster,
                 ManifestDigest = point.ManifestDigest,
                 Level = level,
-                Passed = findings.Length == 0,
+                Passed = !findings.Any(finding => finding.IsDegrading),
                 At = lab.Clock.GetUtcNow(),
                 By = new CreatedBy("dr-test", "0", "test"),
                 Findings = findings,
@@ -38,33 +40,43 @@ internal static class PointRecords
         );
 
     /// <summary>Writes down that it was restored onto rehearsal machines, as <c>dr-restore drill</c> does elsewhere.</summary>
-    public static Task DrillAsync(this PointLab lab, RecoveryPoint point, DateTimeOffset? at = null) =>
-        new DrillBook(lab.Layout, [lab.SigningKey.Public]).AppendAsync(
+    /// <param name="page">Instead of the one that such a drill has.</param>
+    public static Task DrillAsync(
+        this PointLab lab,
+        RecoveryPoint point,
+        DateTimeOffset? at = null,
+        string? page = null
+    )
+    {
+        var drill = new DrillReport
+        {
+            Cluster = point.Cluster,
+            Point = point.Id,
+            ManifestDigest = point.ManifestDigest,
+            CapturedAt = point.StartedAt,
+            At = at ?? lab.Clock.GetUtcNow(),
+            By = new CreatedBy("dr-restore", "0", "test"),
+            HeldBy = "somebody",
+            Place = DrillPlace.Rehearsal,
+            Machines = ["node1"],
+            Outcome = DrillOutcome.Passed,
+            Seconds = 90,
+            RestoreSeconds = 80,
+            WantedSeconds = 3600,
+            Steps = [],
+            Covered = [],
+            NotCovered = [],
+            Versions = new Dictionary<string, string>(),
+            Findings = [],
+            // as after every change of what is restored: steps that only one of the two drills had
+            Before = new DrillComparison(lab.Clock.GetUtcNow(), 80, [new("new", Now: 1), new("gone", Before: 2)]),
+        };
+        return new DrillBook(lab.Layout, [lab.SigningKey.Public]).AppendAsync(
             lab.Store,
-            new DrillReport
-            {
-                Cluster = point.Cluster,
-                Point = point.Id,
-                ManifestDigest = point.ManifestDigest,
-                CapturedAt = point.StartedAt,
-                At = at ?? lab.Clock.GetUtcNow(),
-                By = new CreatedBy("dr-restore", "0", "test"),
-                HeldBy = "somebody",
-                Place = DrillPlace.Rehearsal,
-                Machines = ["node1"],
-                Outcome = DrillOutcome.Passed,
-                Seconds = 90,
-                WantedSeconds = 3600,
-                Steps = [],
-                Covered = [],
-                NotCovered = [],
-                Versions = new Dictionary<string, string>(),
-                Findings = [],
-                // as after every change of what is restored: steps that only one of the two drills had
-                Before = new DrillComparison(lab.Clock.GetUtcNow(), 80, [new("new", Now: 1), new("gone", Before: 2)]),
-            },
-            page: [],
+            drill,
+            page is null ? DrillPage.Render(drill, []) : Encoding.UTF8.GetBytes(page),
             lab.SigningKey,
             CancellationToken.None
         );
+    }
 }

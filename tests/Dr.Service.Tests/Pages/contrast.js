@@ -60,5 +60,11 @@
     judge(`the bar of ${bar.className}`, 3, contrast(color, behind(bar.parentElement), style.opacity));
   }
 
+  // What the style sheet itself writes above the page: that it is old.
+  const banner = getComputedStyle(document.body, "::before");
+  if (banner.content.includes('"')) {
+    judge(banner.content, 4.5, contrast(banner.color, banner.backgroundColor));
+  }
+
   return read > 3 ? faint : ["no text was found"];
 }

@@ -161,6 +161,35 @@ public sealed class KilledInstanceTests : IDisposable
         Assert.Single((await Points.Catalog.ListAsync(CancellationToken.None)).Points);
     }
 
+    [Fact]
+    public async Task The_lease_of_a_machine_that_died_in_a_backup_is_waited_out_and_then_the_backup_is_made_once()
+    {
+        await using var cluster = await EtcdCluster.StartAsync(new EtcdClusterOptions { Members = 1 });
+        await cluster.Gateway.PutAsync("/registry/namespaces/default", "something to come back");
+        _lab.Programs.WriteSecret("token", PageLab.Token);
+        _lab.Programs.Reconfigure("http://127.0.0.1:1", cluster.Endpoints[0]);
+        _lab.Programs.Reconfigure(
+            "state: state",
+            $"state: state\nservice: {{listen: '{_lab.AddressOf(1)}', login: {{tokenFile: token}}}}\n"
+                + "schedule: {backup: never, proof: never, check: never, drill: never}"
+        );
+        await using var service = _lab.Start();
+        await InstanceLab.UntilAsync("it is up", () => _lab.AnswersAsync(1));
+
+        // as one leaves it that lost its power five seconds less than five minutes ago
+        Points.Clock.AdjustTime(DateTimeOffset.UtcNow.AddMinutes(-5).AddSeconds(5));
+        await Points.Leases().AcquireAsync("backup", CancellationToken.None);
+        var end = (await Points.Leases().FindHeldAsync(CancellationToken.None))!.ExpiresAt;
+        await _lab.OrderAsync("backup of production");
+        await InstanceLab.UntilAsync(
+            "the backup is made",
+            () => Task.FromResult(service.HasSaid("backup of production done"))
+        );
+
+        var point = Assert.Single((await Points.Catalog.ListAsync(CancellationToken.None)).Points).Point;
+        Assert.True(point.CompletedAt >= end, $"made at {point.CompletedAt:O}, and the lease ended at {end:O}");
+    }
+
     public void Dispose() => _lab.Dispose();
 
     /// <summary>Two instances with the same database, for a cluster that lives, and for points that were checked more or less.</summary>

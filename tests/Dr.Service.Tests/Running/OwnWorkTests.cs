@@ -59,21 +59,27 @@ public sealed class OwnWorkTests : IDisposable
         _lab.Reconfigure("http://127.0.0.1:1", theirs.Endpoints[0]);
         Assert.Equal(0, (await RunAsync("backup", "production")).ExitCode);
         _lab.Reconfigure(theirs.Endpoints[0], ours.Endpoints[0]);
-        _lab.Reconfigure(
-            "identities: [identity.age]",
-            "service: {listen: 'http://127.0.0.1:0'}\nschedule: {check: never, drill: never}"
+
+        await AssertSettledAfterCheckAsync("etcd.other-cluster");
+    }
+
+    [Fact]
+    public async Task The_same_is_told_and_done_for_a_cluster_that_has_a_database_and_no_etcd()
+    {
+        await using var server = await MariaDbServer.StartAsync();
+        await server.ExecuteAsync(
+            "CREATE DATABASE cattle; CREATE TABLE cattle.setting (name VARCHAR(99) PRIMARY KEY, value TEXT); "
+                + "INSERT INTO cattle.setting VALUES ('install.uuid', UUID())"
         );
+        _lab.Clock = TimeProvider.System;
+        _lab.Reconfigure(
+            "etcd:\n      endpoints: [http://127.0.0.1:1]",
+            $"mysql: {{host: {server.Address}, user: root, passwordFile: {server.Root.PasswordFile}}}"
+        );
+        Assert.Equal(0, (await RunAsync("backup", "production")).ExitCode);
+        await server.ExecuteAsync("UPDATE cattle.setting SET value = UUID()");
 
-        var before = await RunAsync("check");
-        await using (var service = await RunningService.StartWholeAsync(_lab))
-        {
-            service.Get<WorkQueue>().RunNow(_lab.Points.Layout.Cluster, WorkKind.Check);
-            await service.UntilAsync("a backup was made", one => one.Ended.Any(Is(WorkKind.Backup)));
-        }
-
-        Assert.Equal(3, before.ExitCode);
-        Assert.Contains("etcd.other-cluster", before.Out, StringComparison.Ordinal);
-        Assert.DoesNotContain("etcd.other-cluster", (await RunAsync("check")).Out, StringComparison.Ordinal);
+        await AssertSettledAfterCheckAsync("mysql.other-installation");
     }
 
     [Fact]
@@ -99,6 +105,26 @@ public sealed class OwnWorkTests : IDisposable
     }
 
     public void Dispose() => _lab.Dispose();
+
+    /// <summary>A check tells it, the service has a backup made after one, and the next check tells it no more.</summary>
+    private async Task AssertSettledAfterCheckAsync(string code)
+    {
+        _lab.Reconfigure(
+            "identities: [identity.age]",
+            "service: {listen: 'http://127.0.0.1:0'}\nschedule: {check: never, drill: never}"
+        );
+
+        var before = await RunAsync("check");
+        await using (var service = await RunningService.StartWholeAsync(_lab))
+        {
+            service.Get<WorkQueue>().RunNow(_lab.Points.Layout.Cluster, WorkKind.Check);
+            await service.UntilAsync("a backup was made", one => one.Ended.Any(Is(WorkKind.Backup)));
+        }
+
+        Assert.Equal(3, before.ExitCode);
+        Assert.Contains(code, before.Out, StringComparison.Ordinal);
+        Assert.DoesNotContain(code, (await RunAsync("check")).Out, StringComparison.Ordinal);
+    }
 
     private static Func<WorkOutcome, bool> Is(WorkKind kind) => outcome => outcome.Item.Kind == kind;
 

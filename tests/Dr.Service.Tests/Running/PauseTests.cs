@@ -1,9 +1,14 @@
 using Dr.Errors;
+using Dr.Findings;
+using Dr.Providers.Configuration;
+using Dr.Service.Alerts;
 using Dr.Service.Queues;
 using Dr.Service.Scheduling;
+using Dr.Service.Watching;
 using Dr.Service.Work;
 using Dr.Testing.CommandLine;
 using Hangfire;
+using Microsoft.Data.Sqlite;
 using Microsoft.Extensions.DependencyInjection;
 
 namespace Dr.Service.Tests.Running;
@@ -35,6 +40,39 @@ public sealed class PauseTests : IDisposable
         await pauses.EndAsync(cluster, CancellationToken.None);
         await next.UntilAsync("the schedule goes on", _ => next.Ended.Count >= 3);
         Assert.Null(await pauses.FindAsync(cluster, CancellationToken.None));
+    }
+
+    [Fact]
+    public async Task A_backup_that_falls_due_in_a_pause_is_told_until_the_pause_ends_and_is_made_then()
+    {
+        using var lab = new NightLab();
+        var cluster = lab.Points.Layout.Cluster;
+        // why: one that can do no work begins none before the pause
+        await using (var idle = await RunningService.StartAsync(lab.Programs))
+        {
+            await idle.Get<IWorkSchedule>().PauseAsync(cluster, "somebody", CancellationToken.None);
+        }
+
+        await using (var early = await StartAsync())
+        {
+            Assert.Empty(await LookAsync(early));
+        }
+
+        await AgePauseAsync(lab.Programs.PathOf("state/schedule.db"));
+        await using var service = await StartAsync();
+        Assert.Contains("somebody", Assert.Single(await LookAsync(service)).Message, StringComparison.Ordinal);
+        Assert.Empty(service.Ended);
+
+        await service.Get<IWorkSchedule>().ResumeAsync(cluster, CancellationToken.None);
+        Assert.Empty(await LookAsync(service));
+        await service.UntilAsync("the backup is made", one => one.Ended.Count > 0);
+
+        async Task<RunningService> StartAsync()
+        {
+            var started = await RunningService.StartAsync(lab.Programs, lab.Works);
+            await started.UntilAsync("the pause is known", one => one.Get<Pauses>().Has(cluster));
+            return started;
+        }
     }
 
     [Fact]
@@ -126,6 +164,26 @@ public sealed class PauseTests : IDisposable
     }
 
     public void Dispose() => _lab.Dispose();
+
+    /// <summary>What people hear of pauses after the next look at the store.</summary>
+    private static async Task<IEnumerable<Finding>> LookAsync(RunningService service)
+    {
+        var (cluster, desk) = (service.Get<DrConfiguration>().Clusters[0], service.Get<AlertDesk>());
+        await service.Get<ProtectionBoard>().RefreshAsync(cluster, CancellationToken.None);
+        await desk.TurnAsync(CancellationToken.None);
+        return desk.Troubles.Where(trouble => trouble.Code == PausedNights.Code);
+    }
+
+    /// <summary>As if somebody had paused the cluster a day earlier.</summary>
+    private static async Task AgePauseAsync(string path)
+    {
+        await using var file = new SqliteConnection($"Data Source={path};Pooling=False");
+        await file.OpenAsync();
+        await using var change = file.CreateCommand();
+        // ticks
+        change.CommandText = "update QRTZ_PAUSED_TRIGGER_GRPS set PAUSED_AT = PAUSED_AT - 864000000000";
+        Assert.Equal(1, await change.ExecuteNonQueryAsync());
+    }
 
     /// <summary>As the queue does with all that ended, after some hours.</summary>
     private static void Forget(JobStorage storage, string job)

@@ -5,6 +5,7 @@ using Dr.Service.Queues;
 using Dr.Service.Work;
 using Dr.Testing.CommandLine;
 using Hangfire;
+using Hangfire.Common;
 using Hangfire.InMemory;
 using Hangfire.States;
 using Microsoft.Extensions.Time.Testing;
@@ -103,17 +104,36 @@ public sealed class QueueTests : IDisposable
     }
 
     [Fact]
-    public void What_failed_for_good_is_forgotten_when_it_is_begun_anew()
+    public void What_failed_for_good_is_listed_for_a_day_whoever_has_its_cluster_and_can_be_begun_anew_at_once()
     {
-        var storage = new InMemoryStorage();
+        using var storage = new InMemoryStorage();
         var client = new BackgroundJobClient(storage);
         var queue = new WorkQueue(client, storage, TimeProvider.System);
+        var item = new WorkItem(ClusterName.Parse("removed"), WorkKind.Check, DateTimeOffset.UtcNow);
+        queue.Add(item);
+        var seen = storage.GetMonitoringApi();
+        var failed = seen.EnqueuedJobs(WorkQueue.Captures, 0, 1).Single().Key;
+        using var connection = storage.GetConnection();
+        connection.SetJobParameter(failed, "failures", "6");
+
+        client.ChangeState(failed, new FailedState(new IOException("no network")));
+
+        Assert.NotNull(seen.JobDetails(failed).ExpireAt);
+        Assert.True(queue.Add(item));
+    }
+
+    [Fact]
+    public void What_the_queue_itself_gave_up_is_forgotten_when_it_is_begun_anew()
+    {
+        var storage = new InMemoryStorage();
+        var queue = new WorkQueue(new BackgroundJobClient(storage), storage, TimeProvider.System);
         var item = new WorkItem(ClusterName.Parse("production"), WorkKind.Check, DateTimeOffset.UtcNow);
         queue.Add(item);
         var failed = storage.GetMonitoringApi().EnqueuedJobs(WorkQueue.Captures, 0, 1).Single().Key;
         using var connection = storage.GetConnection();
-        connection.SetJobParameter(failed, "failures", "6");
-        client.ChangeState(failed, new FailedState(new IOException("no network")));
+        // as Hangfire does where it could not write down how work ended: without asking our filters
+        var hangfire = new BackgroundJobClient(storage, new JobFilterCollection());
+        hangfire.ChangeState(failed, new FailedState(new IOException("no network")));
         Assert.Equal(FailedState.StateName, connection.GetStateData(failed).Name);
 
         Assert.True(queue.Add(item));

@@ -23,6 +23,10 @@ public sealed class SharedDatabaseTests : IDisposable
         "select count(*) from dr_queue.job where statename in ('Enqueued', 'Scheduled', 'Processing') and arguments::text like '%Backup%'";
     private const string Scheduling = "select count(*) from qrtz_scheduler_state";
     private const string Queues = "select count(*) from pg_namespace where nspname = 'dr_queue'";
+
+    // every other version of the scheduler brings a new column, and this one came with such a version
+    private const string Aged = "alter table qrtz_triggers drop column retry_policy";
+    private const string Arranged = "select trigger_name from qrtz_triggers where coalesce(retry_policy, '') = ''";
     private readonly NightLab _lab = new();
 
     [Fact]
@@ -178,6 +182,73 @@ public sealed class SharedDatabaseTests : IDisposable
     }
 
     [Fact]
+    public async Task Tables_of_an_older_release_are_made_anew_by_two_instances_that_start_at_once_and_pauses_stay()
+    {
+        await using var database = await PostgresServer.StartAsync();
+        _lab.Programs.WriteSecret("database", database.ConnectionString);
+        _lab.Programs.Reconfigure("127.0.0.1:0'", "127.0.0.1:0', database: database");
+        var cluster = _lab.Points.Layout.Cluster;
+        await using (var before = await RunningService.StartAsync(_lab.Programs))
+        {
+            await before.Get<IWorkSchedule>().PauseAsync(cluster, "somebody", CancellationToken.None);
+        }
+
+        await database.AskAsync(Aged);
+        await using var one = ServiceProcess.Start("dr-service.dll", _lab.Programs.Folder, "run");
+        await using var other = ServiceProcess.Start("dr-service.dll", _lab.Programs.Folder, "run");
+        ServiceProcess[] both = [one, other];
+        await Waiting.UntilAsync(
+            "both are up",
+            Waiting.Patience,
+            _ =>
+            {
+                Array.ForEach(both, service => service.MustRun());
+                return Task.FromResult(Array.TrueForAll(both, service => service.HasSaid("listens on")));
+            },
+            CancellationToken.None
+        );
+
+        Assert.All(both, service => Assert.False(service.HasSaid("the schedule is kept in memory")));
+        Assert.Equal("Backup", await database.AskAsync(Arranged));
+        Assert.Equal(
+            $"{cluster}: somebody",
+            await database.AskAsync("select trigger_group || ': ' || paused_by from qrtz_paused_trigger_grps")
+        );
+    }
+
+    [Fact]
+    public async Task Old_tables_that_somebody_restores_under_a_running_service_are_made_anew_too()
+    {
+        await using var database = await PostgresServer.StartAsync();
+        _lab.Programs.WriteSecret("database", database.ConnectionString);
+        _lab.Programs.Reconfigure("127.0.0.1:0'", "127.0.0.1:0', database: database");
+        await using var service = await RunningService.StartAsync(_lab.Programs, _lab.Works[0]);
+        await database.AskAsync(Aged);
+
+        // the first look finds old tables and makes new ones, the second one fills them
+        await service.Get<Timetable>().LookAsync(CancellationToken.None);
+        await service.Get<Timetable>().LookAsync(CancellationToken.None);
+        Assert.Equal("Backup", await database.AskAsync(Arranged));
+    }
+
+    [Fact]
+    public async Task Old_tables_in_which_another_program_keeps_its_schedule_are_left_alone()
+    {
+        await using var database = await PostgresServer.StartAsync();
+        _lab.Programs.WriteSecret("database", database.ConnectionString);
+        _lab.Programs.Reconfigure("127.0.0.1:0'", "127.0.0.1:0', database: database");
+        Assert.Null(await PrepareAsync());
+        await database.AskAsync(Aged);
+        await database.AskAsync(
+            "insert into qrtz_job_details values ('theirs', 'one', 'all', null, 'Work', true, false, false, false, null)"
+        );
+
+        Assert.Contains("another program", await PrepareAsync(), StringComparison.Ordinal);
+
+        Assert.Equal("theirs", await database.AskAsync("select sched_name from qrtz_job_details"));
+    }
+
+    [Fact]
     public async Task One_that_takes_no_changes_is_found_before_SIGHUP_ends_anything_and_no_start_waits_for_it()
     {
         await using var database = await PostgresServer.StartAsync();
@@ -246,6 +317,14 @@ public sealed class SharedDatabaseTests : IDisposable
         await database.AskAsync("drop table qrtz_locks");
         Assert.Null(await WhyAwayAsync(guest));
     }
+
+    /// <summary>As a service does that starts.</summary>
+    private Task<string?> PrepareAsync() =>
+        SharedDatabase.PrepareAsync(
+            DrConfiguration.Read(_lab.Programs.PathOf("dr.yaml"), _ => null),
+            Unattended.At(_lab.Programs.Folder, TimeProvider.System),
+            CancellationToken.None
+        );
 
     private Task<string?> WhyAwayAsync(string connection)
     {

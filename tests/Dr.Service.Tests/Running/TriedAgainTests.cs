@@ -23,7 +23,7 @@ public sealed class TriedAgainTests
     public void What_failed_is_tried_again_soon_a_proof_or_a_drill_rarely_until_it_has_failed_for_good(
         string kind,
         string minutes
-    ) => Assert.Equal($"{minutes} Failed", After(kind, new IOException("no network")));
+    ) => Assert.Equal($"{minutes} Deleted", After(kind, new IOException("no network")));
 
     [Theory]
     [InlineData(ErrorCode.KeyMissing)]

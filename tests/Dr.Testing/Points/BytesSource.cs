@@ -2,6 +2,7 @@ using System.Text.Json.Nodes;
 using Dr.Capture;
 using Dr.Findings;
 using Dr.Pipelines;
+using Dr.Pipelines.Age;
 
 namespace Dr.Testing.Points;
 
@@ -9,11 +10,15 @@ namespace Dr.Testing.Points;
 public sealed class BytesSource(string name, params (string Name, byte[] Content)[] artifacts) : ISource, ICapture
 {
     private readonly List<Finding> _findings = [];
+    private IReadOnlyList<IArtifactCapture>? _artifacts;
 
     public string Name => name;
 
-    public IReadOnlyList<IArtifactCapture> Artifacts { get; } =
-    [.. artifacts.Select(artifact => new Bytes(ArtifactName.Parse(artifact.Name), artifact.Content))];
+    public IReadOnlyList<IArtifactCapture> Artifacts =>
+        _artifacts ??= [.. artifacts.Select(artifact => new Bytes(artifact.Name, artifact.Content, Recipients))];
+
+    /// <summary>Who may open its artifacts; null: whoever may open the point.</summary>
+    public IReadOnlyList<Recipient>? Recipients { get; init; }
 
     public int Parallelism { get; init; } = 1;
 
@@ -36,8 +41,10 @@ public sealed class BytesSource(string name, params (string Name, byte[] Content
 
     public ValueTask DisposeAsync() => ValueTask.CompletedTask;
 
-    private sealed record Bytes(ArtifactName Name, byte[] Content) : IArtifactCapture
+    private sealed record Bytes(string Path, byte[] Content, IReadOnlyList<Recipient>? Recipients) : IArtifactCapture
     {
+        public ArtifactName Name { get; } = ArtifactName.Parse(Path);
+
         public bool CanRetry => false;
 
         public Task WriteAsync(HashedSink sink, CancellationToken cancellationToken) =>

@@ -37,6 +37,9 @@ public sealed class PointLab : IDisposable
     /// <summary>Opens the points that are made from now on.</summary>
     public Identity Identity { get; set; } = Identity.New(new SystemRandomSource());
 
+    /// <summary>Who else opens them.</summary>
+    public IReadOnlyList<Recipient> Others { get; set; } = [];
+
     public IReadOnlyList<RecoveryPoint> Recent { get; set; } = [];
 
     public IProgress<RunEvent> Silent { get; } = new NoProgress();
@@ -65,7 +68,7 @@ public sealed class PointLab : IDisposable
             sources,
             store,
             Layout,
-            new ArtifactSealer(store, Layout, [Identity.Recipient], Random, Silent),
+            new ArtifactSealer(store, Layout, [Identity.Recipient, .. Others], Random, Silent),
             Leases(store),
             SigningKey,
             s_createdBy,

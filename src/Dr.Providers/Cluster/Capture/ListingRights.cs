@@ -7,9 +7,10 @@ namespace Dr.Providers.Cluster.Capture;
 
 /// <summary>What a look at an API server found.</summary>
 /// <param name="Version">The server's.</param>
+/// <param name="ClusterUid">See <see cref="KubeSystem"/>.</param>
 /// <param name="Types">That would be exported.</param>
 /// <param name="Findings">What is not as it should be, and does not forbid an export.</param>
-internal sealed record AccessLook(string Version, int Types, IReadOnlyList<Finding> Findings);
+internal sealed record AccessLook(string Version, string? ClusterUid, int Types, IReadOnlyList<Finding> Findings);
 
 /// <summary>Tries whether an account may list every type that is exported, and asks whether it may read Secrets. Reads no object's data.</summary>
 internal static class ListingRights
@@ -43,7 +44,12 @@ internal static class ListingRights
         }
 
         var maySecrets = await client.MayAsync("list", "", "secrets", null, cancellationToken);
-        return new AccessLook(client.Capabilities.Text, plan.Types.Count, maySecrets ? [MayReadSecrets(client)] : []);
+        return new AccessLook(
+            client.Capabilities.Text,
+            await KubeSystem.ReadUidAsync(client, cancellationToken),
+            plan.Types.Count,
+            maySecrets ? [MayReadSecrets(client)] : []
+        );
     }
 
     private static async Task<bool> MayListAsync(

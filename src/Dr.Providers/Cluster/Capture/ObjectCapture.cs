@@ -49,6 +49,7 @@ internal sealed class ObjectCapture(
             ServerVersion = client.Capabilities.Text,
             Flavour = PlatformFlavour.Of(client.Capabilities.Text),
             Endpoint = ClusterErrorMap.Name(client.Server),
+            ClusterUid = exporter.ClusterUid,
             Discovery = client.Capabilities.AggregatedDiscovery ? "aggregated" : "plain",
             Objects = artifact.Tally.Objects,
             Types = artifact.Tally.Types,

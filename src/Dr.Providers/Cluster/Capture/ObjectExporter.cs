@@ -23,6 +23,9 @@ internal sealed class ObjectExporter(DeploymentRules rules, LeakPolicy leaks, Tr
     /// <summary>Known when all was taken.</summary>
     public NodeAddresses Nodes { get; } = new();
 
+    /// <summary>See <see cref="KubeSystem"/>; known when all was taken.</summary>
+    public string? ClusterUid { get; private set; }
+
     /// <summary>Types whose objects decide about others: they are listed before all others are.</summary>
     public static bool ComesFirst(ResourceType type) => type.Name is "services" or CustomTypes.Definitions;
 
@@ -92,6 +95,9 @@ internal sealed class ObjectExporter(DeploymentRules rules, LeakPolicy leaks, Tr
         {
             case "services":
                 _services.Note(served);
+                break;
+            case "namespaces":
+                ClusterUid ??= KubeSystem.UidOf(served);
                 break;
             case Pods:
                 Nodes.Note(served);

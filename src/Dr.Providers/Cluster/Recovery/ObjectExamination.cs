@@ -48,7 +48,7 @@ internal sealed class ObjectExamination(
         var owners = OwnerReference.Of(found);
         Stripping.Strip(type, found);
         var differences = ObjectComparison.Between(type, wanted, found, schemas.Of(type));
-        if (one.Owners.Count > 0 && !one.IsKept(inventory) && !_unlinked.Contains($"{one.Name}"))
+        if (one.Owners.Count > 0 && !_unlinked.Contains($"{one.Name}"))
         {
             differences = [.. differences, .. Owners(one, owners)];
         }

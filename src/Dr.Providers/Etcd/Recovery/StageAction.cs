@@ -50,7 +50,15 @@ internal sealed class StageAction(HostSet hosts, RestoreSource source) : IStepAc
             Path.Combine(context.Folder, "snapshot.part")
         );
         var contents = await source.Reader.ReadContentsAsync(source.Point, cancellationToken);
-        var total = contents.Artifacts.First(artifact => artifact.Name == SnapshotArtifact.TheName).PlainSize;
+        var snapshot = contents.Artifacts.First(artifact => artifact.Name == SnapshotArtifact.TheName);
+        // why: an earlier process may have opened it, and then lost a host to which it was sent
+        HasCheckedBytes =
+            File.Exists(path) && await SnapshotCopies.DigestAsync(path, cancellationToken) == snapshot.PlainDigest;
+        if (HasCheckedBytes)
+        {
+            return path;
+        }
+
         await using (var file = LocalFiles.Create(partial))
         {
             await source.Reader.OpenArtifactAsync(
@@ -58,7 +66,7 @@ internal sealed class StageAction(HostSet hosts, RestoreSource source) : IStepAc
                 contents,
                 SnapshotArtifact.TheName,
                 (plain, stop) =>
-                    new ProgressStream(plain, context.Step.Id, total, context.Progress).CopyToAsync(
+                    new ProgressStream(plain, context.Step.Id, snapshot.PlainSize, context.Progress).CopyToAsync(
                         file,
                         1 << 20,
                         stop
@@ -91,28 +99,18 @@ internal sealed class StageAction(HostSet hosts, RestoreSource source) : IStepAc
         CancellationToken cancellationToken
     )
     {
-        var byMachine = context
+        var snapshot = new SnapshotCopies(file);
+        var machines = context
             .Plan.Inventory.RequiredEtcd.Members.Select(member => context.Plan.Inventory.Host(member.Host))
-            .GroupBy(entry => hosts[entry.Name].Machine)
-            .ToList();
+            .DistinctBy(entry => hosts[entry.Name].Machine);
         var copies = await Task.WhenAll(
-            byMachine.Select(async machine =>
-                (machine.Key, Path: await CopyAsync(context.Plan.Run, machine.First(), file, cancellationToken))
+            machines.Select(async entry =>
+                (
+                    hosts[entry.Name].Machine,
+                    await snapshot.PutAsync(hosts[entry.Name], CopyOn(entry, context.Plan.Run), cancellationToken)
+                )
             )
         );
-        return copies.ToDictionary(copy => copy.Key, copy => copy.Path);
-    }
-
-    private async Task<string> CopyAsync(RunId run, HostEntry entry, string file, CancellationToken cancellationToken)
-    {
-        if (hosts[entry.Name].Machine == LocalHost.ThisMachine)
-        {
-            return file;
-        }
-
-        var path = CopyOn(entry, run);
-        await using var content = File.OpenRead(file);
-        await hosts[entry.Name].PutAsync(path, content, cancellationToken);
-        return path;
+        return copies.ToDictionary();
     }
 }

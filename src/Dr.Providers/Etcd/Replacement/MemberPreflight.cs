@@ -54,19 +54,22 @@ internal sealed class MemberPreflightAction(HostSet hosts, MemberPreflight prefl
         using var living = LivingMembers.Of(plan, clock);
         var look = await living.LookAsync(cancellationToken);
         MemberPlanner.Refuse(plan, joining, look);
+        var ways = new PeerWays(hosts, joining);
+        // why: what a killed preflight has left there holds the member's port, and would be taken for somebody else's
+        await ways.CloseAsync(cancellationToken);
         var report = await preflight.RunAsync(plan.Inventory, names, cancellationToken);
         report.RefuseCritical();
-        var blocked = await new PeerWays(hosts).FindBlockedAsync(
-            joining,
+        var blocked = await ways.FindBlockedAsync(
+            plan.Run,
             plan.Inventory.RequiredEtcd.Members.Except(joining),
             look.Peers,
             cancellationToken
         );
-        var ways = new PreflightReport([], Acceptance.Apply(blocked, plan.Accepted));
-        ways.RefuseCritical();
+        var reach = new PreflightReport([], Acceptance.Apply(blocked, plan.Accepted));
+        reach.RefuseCritical();
         return StepOutcome.Of(
             $"{look.Serving} of {look.Others} others serve; {string.Join(" and ", replaced.Select(member => member.Host))} fit",
-            [.. report.Findings, .. ways.Findings, .. replaced.SelectMany(member => VersionApart(member, look))]
+            [.. report.Findings, .. reach.Findings, .. replaced.SelectMany(member => VersionApart(member, look))]
         );
     }
 

@@ -10,54 +10,68 @@ namespace Dr.Providers.Etcd.Replacement;
 /// Tries the ways between the machines that get a member and the members that live, to and fro: each calls the other, and who is not
 /// reached never gets its data.
 /// </summary>
-internal sealed class PeerWays(HostSet hosts)
+/// <param name="hosts">Of the inventory.</param>
+/// <param name="joining">Members that need not listen yet.</param>
+internal sealed class PeerWays(HostSet hosts, IReadOnlyList<EtcdMemberEntry> joining)
 {
-    /// <param name="joining">Members that need not listen yet: who is refused there is taken to have a way to them, though a firewall may say the same.</param>
-    /// <param name="living">The others.</param>
+    /// <param name="run">Which listens for those that do not.</param>
+    /// <param name="living">The other members.</param>
     /// <param name="listening">Where these listen to their peers, as the cluster lists them.</param>
-    /// <param name="cancellationToken">Ends it.</param>
+    /// <param name="cancellationToken">Ends it; our listeners are removed all the same.</param>
     /// <returns>A finding for each place that somebody does not reach.</returns>
     public async Task<IReadOnlyList<Finding>> FindBlockedAsync(
-        IReadOnlyList<EtcdMemberEntry> joining,
+        RunId run,
         IEnumerable<EtcdMemberEntry> living,
         IReadOnlyList<Uri> listening,
         CancellationToken cancellationToken
     )
     {
-        var there = joining.Select(member => member.PeerUrl).ToList();
-        var called = await Task.WhenAll(
-            joining
-                .Select(member => CallAsync(member.Host, listening, cancellationToken))
-                .Concat(living.Select(member => CallAsync(member.Host, there, cancellationToken)))
-        );
-        return
-        [
-            .. called
-                .SelectMany(calls => calls)
-                .Where(call => call.Outcome != PortOutcome.Open)
-                .Where(call => call.Outcome != PortOutcome.Refused || listening.Contains(call.Peer))
-                .GroupBy(call => (call.Peer, call.Outcome))
-                .Select(same => Blocked([.. same])),
-        ];
+        try
+        {
+            var there = await Task.WhenAll(
+                joining.Select(member => PeerDoor.OpenAsync(hosts[member.Host], member.PeerUrl, run, cancellationToken))
+            );
+            var others = listening.Select(peer => new PeerDoor(peer)).ToList();
+            var called = await Task.WhenAll(
+                joining
+                    .Select(member => CallAsync(member.Host, others, cancellationToken))
+                    .Concat(living.Select(member => CallAsync(member.Host, there, cancellationToken)))
+            );
+            await Task.WhenAll(there.Select(door => door.EnsureOpenAsync(cancellationToken)));
+            return
+            [
+                .. called
+                    .SelectMany(calls => calls)
+                    .Where(call => call.Answer.Outcome != PortOutcome.Open)
+                    .GroupBy(call => (call.To.Peer, call.Answer.Outcome))
+                    .Select(same => Blocked([.. same])),
+            ];
+        }
+        finally
+        {
+            await CloseAsync(CancellationToken.None);
+        }
     }
+
+    /// <summary>Removes our listeners, also those that a killed preflight has left: they hold the port of the member.</summary>
+    public Task CloseAsync(CancellationToken cancellationToken) =>
+        Task.WhenAll(joining.Select(member => PeerDoor.CloseAsync(hosts[member.Host], cancellationToken)));
 
     private async Task<IEnumerable<PeerCall>> CallAsync(
         string from,
-        IReadOnlyList<Uri> peers,
+        IReadOnlyList<PeerDoor> doors,
         CancellationToken cancellationToken
     )
     {
-        var calls = peers.Select(peer => new PortCall(peer.IdnHost, peer.IdnHost, PortOf(peer), null)).ToList();
+        var calls = doors.Select(door => door.Call).ToList();
         var answers = await new LinkProbe(hosts[from]).CallAsync(calls, cancellationToken);
-        return peers.Zip(answers.Outcomes, (peer, answer) => new PeerCall(from, peer, answer.Outcome, answer.Detail));
+        return doors.Zip(answers.Outcomes, (door, answer) => new PeerCall(from, door, door.Judge(answer)));
     }
-
-    private static RequiredPort PortOf(Uri peer) => new(peer.Port, PortProtocol.Tcp, "etcd's peers", [], []);
 
     private static Finding Blocked(IReadOnlyList<PeerCall> calls)
     {
-        var (peer, outcome, detail) = (calls[0].Peer, calls[0].Outcome, calls[0].Detail);
-        var place = $"{PortOf(peer)} of {peer.IdnHost} (etcd's peers)";
+        var (peer, (outcome, detail)) = (calls[0].To.Peer, calls[0].Answer);
+        var place = $"{calls[0].To.Port} of {peer.IdnHost} (etcd's peers)";
         var callers = string.Join(", ", calls.Select(call => call.From));
         return outcome == PortOutcome.Unmeasured
             ? new Finding(
@@ -76,5 +90,5 @@ internal sealed class PeerWays(HostSet hosts)
             );
     }
 
-    private sealed record PeerCall(string From, Uri Peer, PortOutcome Outcome, string Detail);
+    private sealed record PeerCall(string From, PeerDoor To, (PortOutcome Outcome, string Detail) Answer);
 }

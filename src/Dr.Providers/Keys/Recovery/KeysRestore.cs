@@ -14,29 +14,26 @@ internal sealed class KeysRestore(RestoreSetup setup) : IRestorePart
 {
     public string Name => RestoreParts.Keys;
 
-    public Task<PreflightReport> PreflightAsync(
+    /// <summary>Opens the bundles too, where it is known which: what does not fit the new machines can still be mended then.</summary>
+    public async Task<PreflightReport> PreflightAsync(
         Inventory inventory,
         RestoreSource? source,
         CancellationToken cancellationToken
     )
     {
-        if (source is not null)
+        if (source is null)
         {
-            RefuseUnopenable(inventory.RequiredKeys, Point(source));
+            return new PreflightReport([], []);
         }
 
-        return Task.FromResult(new PreflightReport([], []));
+        var run = RunId.New(setup.Clock, setup.Random);
+        var plan = Plan(RestorePlan.Begin(run, source.Origin, inventory, setup.Clock.GetUtcNow()), source);
+        using var bundles = new OpenedBundles(Point(source), setup);
+        return new PreflightReport([], OpenedBundles.Findings(await bundles.FitAsync(plan, cancellationToken)));
     }
 
-    public Task<RestorePlan> PlanAsync(RestorePlan plan, RestoreSource source, CancellationToken cancellationToken)
-    {
-        var point = Point(source);
-        var facts =
-            KeyFacts.Of(point.Point.Manifest) ?? throw new InvalidOperationException($"{plan.Origin} holds no keys");
-        var planned = KeysPlanner.Add(plan, facts);
-        RefuseUnopenable(plan.Inventory.RequiredKeys, point);
-        return Task.FromResult(planned);
-    }
+    public Task<RestorePlan> PlanAsync(RestorePlan plan, RestoreSource source, CancellationToken cancellationToken) =>
+        Task.FromResult(Plan(plan, source));
 
     public IReadOnlyList<IStepAction> Actions(RestorePlan plan, RestoreSource source)
     {
@@ -56,6 +53,17 @@ internal sealed class KeysRestore(RestoreSetup setup) : IRestorePart
         {
             Keys = new KeysObservation(placed.Count, placed.Sum(host => host.Files), placed.Sum(host => host.Renewed)),
         };
+    }
+
+    private static RestorePlan Plan(RestorePlan plan, RestoreSource source)
+    {
+        var point = Point(source);
+        var manifest = point.Point.Manifest;
+        var facts = KeyFacts.Of(manifest) ?? throw new InvalidOperationException($"{plan.Origin} holds no keys");
+        var members = manifest.Sources.ContainsKey(RestoreParts.Etcd) ? EtcdSourceFacts.Of(manifest).Members : [];
+        var planned = KeysPlanner.Add(plan, facts, members);
+        RefuseUnopenable(plan.Inventory.RequiredKeys, point);
+        return planned;
     }
 
     // why: whoever finds out after the old cluster was stopped that the keys stay shut has lost both

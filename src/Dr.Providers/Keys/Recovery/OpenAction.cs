@@ -11,20 +11,14 @@ internal sealed class OpenAction(OpenedBundles bundles) : IStepAction
 
     public async Task<StepOutcome> ExecuteAsync(StepContext context, CancellationToken cancellationToken)
     {
-        var inventory = context.Plan.Inventory;
-        var fitted = new List<FittedKeys>();
-        foreach (var host in inventory.RequiredKeys.Hosts)
-        {
-            fitted.Add(await bundles.ForAsync(inventory.Host(host), context.Plan, cancellationToken));
-        }
-
+        var fitted = await bundles.FitAsync(context.Plan, cancellationToken);
         var files = fitted.Sum(host => host.Files.Count(file => file.IsFile));
         var renewed = fitted.SelectMany(host => host.Renewed).Distinct().ToList();
         return StepOutcome.Of(
             renewed.Count == 0
                 ? $"{files} files, as captured"
                 : $"{files} files; issued anew for their new addresses: {string.Join(", ", renewed)}",
-            [.. fitted.SelectMany(host => host.Findings).Distinct()]
+            OpenedBundles.Findings(fitted)
         );
     }
 }

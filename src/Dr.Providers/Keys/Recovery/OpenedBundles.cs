@@ -14,13 +14,28 @@ internal sealed class OpenedBundles(RestoreSource.FromPoint source, RestoreSetup
     private readonly SemaphoreSlim _once = new(1);
     private IReadOnlyList<CapturedFile>? _captured;
 
+    /// <returns>What each host gets.</returns>
+    public async Task<IReadOnlyList<FittedKeys>> FitAsync(RestorePlan plan, CancellationToken cancellationToken)
+    {
+        var fitted = new List<FittedKeys>();
+        foreach (var host in plan.Inventory.RequiredKeys.Hosts)
+        {
+            fitted.Add(await ForAsync(plan.Inventory.Host(host), plan, cancellationToken));
+        }
+
+        return fitted;
+    }
+
+    /// <summary>What could not be fitted, once for all hosts that get the same file.</summary>
+    public static IReadOnlyList<Finding> Findings(IReadOnlyList<FittedKeys> fitted) =>
+        [.. fitted.SelectMany(host => host.Findings).Distinct()];
+
     /// <returns>What that host gets.</returns>
     public async Task<FittedKeys> ForAsync(HostEntry host, RestorePlan plan, CancellationToken cancellationToken)
     {
         var inventory = plan.Inventory.RequiredKeys;
         var captured = await CapturedAsync(inventory, cancellationToken);
-        var addresses = KeyAddresses.On(host, plan.Inventory, plan.Keys!.Source);
-        var move = new BundleMove(addresses, setup.Clock.GetUtcNow(), setup.Random);
+        var move = new BundleMove(KeyAddresses.On(host, plan), setup.Clock.GetUtcNow(), setup.Random);
         // why: all of them, since a certificate's authority may lie in a bundle that this host does not get
         var (fitted, findings) = move.Apply([.. captured.Select(one => one.File)]);
         var theirs = inventory.BundlesOn(host.Name);
@@ -29,7 +44,10 @@ internal sealed class OpenedBundles(RestoreSource.FromPoint source, RestoreSetup
         return new FittedKeys(
             [.. files.Select(pair => pair.Second)],
             [.. files.Where(pair => IsRenewed(pair.First.File, pair.Second)).Select(pair => pair.Second.Path)],
-            [.. findings.Where(finding => paths.Contains(finding.Subject))]
+            [
+                .. findings.Where(finding => paths.Contains(finding.Subject)),
+                .. LostAddresses.Judge(files.Select(pair => pair.Second), KeyAddresses.Lost(plan)),
+            ]
         );
     }
 

@@ -36,6 +36,7 @@ internal static class CapturedFacts
             ServerVersion = survey.Flavour.VersionText,
             Endpoint = view.Endpoint,
             Role = survey.Role,
+            InstallUuid = survey.InstallUuid,
             Position = view.Snapshot.Moment.Position,
             LockStrategy = view.Snapshot.Strategy.Name,
             SecondsLocked = Math.Round(view.Snapshot.Moment.Locked.TotalSeconds, 4),

@@ -72,7 +72,11 @@ public static class ServerCheck
         var survey = await ServerSurvey.ReadAsync(session, cancellationToken);
         PrivilegeCheck.Refuse(survey, options.Schemas, user, session.Endpoint);
         SurveyFindings.RefuseUnfit(survey, session.Endpoint);
-        return survey with { IsRenamingHidden = await IsRenamingHiddenAsync(session, cancellationToken) };
+        return survey with
+        {
+            IsRenamingHidden = await IsRenamingHiddenAsync(session, cancellationToken),
+            InstallUuid = await RancherInstallation.ReadAsync(session, options.Schemas, cancellationToken),
+        };
     }
 
     // why MariaDB alone: a dump of MySQL 8 keeps changes away, or says itself that it may not. On older servers every table is kept open until

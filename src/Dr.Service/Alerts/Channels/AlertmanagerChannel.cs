@@ -14,9 +14,8 @@ internal sealed class AlertmanagerChannel(
 {
     private const string Path = "api/v2/alerts";
 
-    // why: it takes an alert for over that it has not heard of for a while, so it hears of each all the time
+    // why: it forgets what is open when it is started anew, so it hears of each all the time
     private static readonly TimeSpan s_repeat = TimeSpan.FromMinutes(5);
-    private static readonly TimeSpan s_lasts = 4 * s_repeat;
 
     public string Name => options.Name;
 
@@ -30,7 +29,7 @@ internal sealed class AlertmanagerChannel(
         return webhook.SendAsync(
             HttpMethod.Post,
             Path,
-            DrJson.ToBytes(notices.Select(notice => Document(notice, now))),
+            DrJson.ToBytes(notices.SelectMany(notice => Documents(notice, now))),
             cancellationToken
         );
     }
@@ -42,9 +41,20 @@ internal sealed class AlertmanagerChannel(
         return "takes alerts";
     }
 
-    private object Document(Notice notice, DateTimeOffset now)
+    private IEnumerable<object> Documents(Notice notice, DateTimeOffset now)
     {
         var alert = notice.Alert;
+        yield return Document(notice, alert, notice.OverSince ?? now + notice.Lasts);
+        // why: by its labels one that became worse or better is another alert, and the one before would last on
+        if (notice.ToldAs is { } before && before != alert.Severity)
+        {
+            // why not now: to a clock behind this one that is still to come, and then the end counts that it was told before
+            yield return Document(notice, alert with { Severity = before }, notice.OverSince ?? notice.Since);
+        }
+    }
+
+    private object Document(Notice notice, Alert alert, DateTimeOffset endsAt)
+    {
         var labels = new Dictionary<string, string>
         {
             ["alertname"] = alert.Code,
@@ -66,7 +76,7 @@ internal sealed class AlertmanagerChannel(
                 ["runbook_url"] = text.RunbookOf(alert),
             },
             startsAt = notice.Since,
-            endsAt = notice.OverSince ?? now + s_lasts,
+            endsAt,
         };
     }
 }

@@ -188,6 +188,23 @@ public sealed class RefusalTests(EtcdSourceFixture source)
     }
 
     [Fact]
+    public async Task A_certificate_that_the_other_members_refuse_is_refused_whatever_is_accepted()
+    {
+        await using var lab = new RestoreLab(EtcdVersion.V35);
+        var folder = Directory.CreateDirectory(lab.File("tls")).FullName;
+        var files = TestCertificates.Create(folder, Enumerable.Range(1, 4).Select(lab.Address));
+        lab.Configure(
+            $"tls: {{ca: {files.AuthorityFile}, certificate: {files.ServerCertificateFile}, key: {files.ServerKeyFile}}}"
+        );
+        lab.Configure(setup => setup with { Accepted = ["certificate.other-name"] });
+
+        var report = await lab.Restore.PreflightAsync(lab.Inventory, null, [], Cancellation);
+
+        var finding = Assert.Single(report.Findings, finding => finding.Severity == Severity.Critical);
+        Assert.Equal(("certificate.peer-name", "etcd-5"), (finding.Code, finding.Subject));
+    }
+
+    [Fact]
     public async Task A_port_that_is_taken_is_refused()
     {
         await using var lab = new RestoreLab(EtcdVersion.V35);

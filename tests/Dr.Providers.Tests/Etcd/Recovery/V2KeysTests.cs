@@ -15,6 +15,8 @@ public sealed class V2KeysTests(EtcdSourceFixture source)
 {
     private const string Config = "coreos.com/network/config";
     private const string Lease = "coreos.com/network/subnets/10.42.5.0-24";
+    private const string Reserved = "coreos.com/network/subnets/10.42.6.0-24";
+    private const string Holder = """{"PublicIP":"10.0.0.6","BackendType":"vxlan"}""";
     private const string Network = """{"Network":"10.42.0.0/16","Backend":{"Type":"vxlan"},"Note":"ä & b=c +1%"}""";
     private const int Hour = 3600;
     private const int Day = 24 * Hour;
@@ -36,7 +38,8 @@ public sealed class V2KeysTests(EtcdSourceFixture source)
         using var points = new PointLab();
         await using var cluster = await EtcdCluster.StartAsync(options, Cancellation);
         await PutAsync(cluster.Endpoints[0], Config, ("value", Network));
-        await PutAsync(cluster.Endpoints[0], Lease, ("value", "{}"), ("ttl", $"{Hour}"));
+        await PutAsync(cluster.Endpoints[0], Lease, ("value", Holder), ("ttl", $"{Hour}"));
+        await PutAsync(cluster.Endpoints[0], Reserved, ("value", Holder));
         await PutAsync(cluster.Endpoints[0], "passing", ("value", "{}"), ("ttl", $"{Hour}"));
         await PutAsync(cluster.Endpoints[0], "empty/folder", ("dir", "true"));
         var point = await points.PointAsync(
@@ -58,7 +61,10 @@ public sealed class V2KeysTests(EtcdSourceFixture source)
             Assert.Equal(Network, (string?)config["value"]);
             // a flannel that waits for the configuration finds the subnets of all hosts
             Assert.True((long)lease["modifiedIndex"]! < (long)config["modifiedIndex"]!);
+            // flannel finds its subnet again by the address in the value, and never lets go of one that is reserved
+            Assert.Equal(Holder, (string?)lease["value"]);
             Assert.InRange((int)lease["ttl"]!, Day - 600, Day);
+            Assert.Null((await GetAsync(member, Reserved))["ttl"]);
             Assert.InRange((int)(await GetAsync(member, "passing"))["ttl"]!, Hour - 600, Hour);
             Assert.True((bool)(await GetAsync(member, "empty/folder"))["dir"]!);
         }

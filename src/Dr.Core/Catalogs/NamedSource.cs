@@ -4,54 +4,55 @@ using Dr.Findings;
 
 namespace Dr.Catalogs;
 
-/// <summary>
-/// The etcd of a cluster, which also tells when other points of its name are those of another etcd: services in two places know nothing of
-/// each other, and each takes the other's points for its own.
-/// </summary>
-/// <param name="etcd">What is captured.</param>
+/// <summary>A source of a cluster, which also tells when other points of the cluster's name are those of other servers.</summary>
+/// <param name="source">What is captured.</param>
+/// <param name="identity">By what its servers are known.</param>
 /// <param name="cluster">The name.</param>
 /// <param name="recent">The points of that name of the last days, newest first.</param>
-public sealed class NamedEtcd(ISource etcd, ClusterName cluster, IReadOnlyList<RecoveryPoint> recent) : ISource
+public sealed class NamedSource(
+    ISource source,
+    SourceIdentity identity,
+    ClusterName cluster,
+    IReadOnlyList<RecoveryPoint> recent
+) : ISource
 {
-    public string Name => etcd.Name;
+    public string Name => source.Name;
 
     public async Task<ICapture> BeginAsync(CancellationToken cancellationToken) =>
-        new NamedCapture(await etcd.BeginAsync(cancellationToken), Judge);
+        new NamedCapture(await source.BeginAsync(cancellationToken), Judge);
 
     private IEnumerable<Finding> Judge(JsonObject facts)
     {
-        var here = IdOf(facts);
+        var here = identity.Of(facts);
         var known = recent
-            .Select(point => (Point: point, Etcd: IdOf(point.Manifest.Sources[Name])))
-            .Where(point => point.Etcd is not null)
+            .Select(point => (Point: point, Owner: identity.Of(point)))
+            .Where(point => point.Owner is not null)
             .ToList();
-        if (here is null || known.Count == 0 || known[0].Etcd == here)
+        if (here is null || known.Count == 0 || known[0].Owner == here)
         {
             yield break;
         }
 
         var (newest, there) = known[0];
         var other =
-            $"the point before this one, {newest.Id}, is of another etcd cluster ({there}, backed up from {newest.Manifest.CreatedBy.Host}) than this one ({here})";
+            $"the point before this one, {newest.Id}, is of another {identity.Kind} ({there}, backed up from {newest.Manifest.CreatedBy.Host}) than this one ({here})";
         // why: a cluster that was restored has an id that no point had before
-        yield return known.Exists(point => point.Etcd == here)
+        yield return known.Exists(point => point.Owner == here)
             ? new Finding(
                 Severity.Warning,
-                "etcd.other-cluster",
+                identity.Code,
                 cluster.ToString(),
                 $"two clusters share this name: {other}, and an older one is not",
                 "give one of them another `name` in its dr.yaml today: `latest` may be the other's, and a prune counts the points of both as one cluster's"
             )
             : new Finding(
                 Severity.Notice,
-                "etcd.other-cluster",
+                identity.Code,
                 cluster.ToString(),
                 other,
                 "was the cluster restored since? Then all is well. If not, two clusters share a name: give one of them another in its dr.yaml"
             );
     }
-
-    private static string? IdOf(JsonNode? facts) => (string?)facts?["clusterId"];
 
     private sealed class NamedCapture(ICapture capture, Func<JsonObject, IEnumerable<Finding>> judge) : ICapture
     {

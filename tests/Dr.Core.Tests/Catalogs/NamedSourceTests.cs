@@ -1,0 +1,83 @@
+using Dr.Capture;
+using Dr.Catalogs;
+using Dr.Findings;
+using Dr.Testing.Points;
+
+namespace Dr.Core.Tests.Catalogs;
+
+/// <summary>Two clusters under one name in one store, whichever sources they have.</summary>
+public sealed class NamedSourceTests : IDisposable
+{
+    private readonly PointLab _lab = new();
+
+    public void Dispose() => _lab.Dispose();
+
+    [Theory]
+    [InlineData("etcd")]
+    [InlineData("objects")]
+    [InlineData("mysql")]
+    public async Task The_first_backup_under_a_name_that_another_cluster_has_says_so_and_the_next_of_the_other_warns(
+        string source
+    )
+    {
+        var identity = Of(source);
+
+        Assert.Empty(await BackUpAsync(identity, "theirs"));
+        Assert.Equal([(identity.Code, Severity.Notice)], await BackUpAsync(identity, "ours"));
+        Assert.Equal([(identity.Code, Severity.Warning)], await BackUpAsync(identity, "theirs"));
+    }
+
+    [Fact]
+    public async Task A_cluster_that_was_restored_is_no_other_one_after_its_first_backup()
+    {
+        await BackUpAsync(SourceIdentity.Objects, "before");
+        await BackUpAsync(SourceIdentity.Objects, "restored");
+
+        Assert.Empty(await BackUpAsync(SourceIdentity.Objects, "restored"));
+    }
+
+    [Fact]
+    public async Task Who_says_no_id_is_taken_for_nobody_else()
+    {
+        await BackUpAsync(SourceIdentity.MySql, null);
+
+        Assert.Empty(await BackUpAsync(SourceIdentity.MySql, "ours"));
+        Assert.Empty(await BackUpAsync(SourceIdentity.MySql, null));
+        Assert.Empty(await BackUpAsync(SourceIdentity.MySql, "ours"));
+    }
+
+    [Theory]
+    [InlineData("ours", "theirs", true)]
+    [InlineData("ours", "ours", false)]
+    [InlineData("ours", null, false)]
+    [InlineData(null, "theirs", false)]
+    public async Task A_look_at_the_servers_tells_whether_the_newest_point_is_of_others(
+        string? here,
+        string? there,
+        bool isTold
+    )
+    {
+        await BackUpAsync(SourceIdentity.Objects, there);
+        var newest = (await _lab.Catalog.ReadRecentAsync(_lab.Clock.GetUtcNow(), CancellationToken.None))[0];
+
+        var told = SourceIdentity.Objects.Compare(_lab.Layout.Cluster, here, newest).ToList();
+
+        Assert.Equal(isTold, told.Exists(SourceIdentity.IsToldBy));
+        Assert.All(told, finding => Assert.Equal(Severity.Warning, finding.Severity));
+    }
+
+    private static SourceIdentity Of(string name) => SourceIdentity.All.Single(identity => identity.Source == name);
+
+    private async Task<IEnumerable<(string Code, Severity Severity)>> BackUpAsync(SourceIdentity identity, string? id)
+    {
+        _lab.Clock.Advance(TimeSpan.FromDays(1));
+        var since = _lab.Clock.GetUtcNow() - Shrinkage.Memory;
+        _lab.Recent = await _lab.Catalog.ReadRecentAsync(since, CancellationToken.None);
+        var source = new BytesSource(identity.Source, ($"{identity.Source}/all", [1, 2, 3]))
+        {
+            Facts = new() { [identity.Field] = id },
+        };
+        var point = await _lab.PointAsync(new NamedSource(source, identity, _lab.Layout.Cluster, _lab.Recent));
+        return point.Manifest.Findings.Select(finding => (finding.Code, finding.Severity));
+    }
+}

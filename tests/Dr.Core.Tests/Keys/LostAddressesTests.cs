@@ -1,0 +1,34 @@
+using Dr.Findings;
+using Dr.Keys;
+
+namespace Dr.Core.Tests.Keys;
+
+public sealed class LostAddressesTests : IDisposable
+{
+    private readonly TestAuthority _authority = new();
+
+    [Fact]
+    public void A_file_that_names_machines_which_are_gone_is_told_once_with_each_of_them()
+    {
+        const string Balancer = "server b 10.0.0.12:80\nserver c 10.0.0.13:80\nserver d 10.0.0.133:80\n# 10.0.0.12";
+
+        var finding = Assert.Single(Judge(TestAuthority.Text("/etc/haproxy/haproxy.cfg", Balancer)));
+
+        Assert.Equal((Severity.Warning, "/etc/haproxy/haproxy.cfg"), (finding.Severity, finding.Subject));
+        Assert.Contains(" names 10.0.0.12, 10.0.0.13 of ", finding.Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void What_stands_in_front_of_a_certificate_is_no_address_that_anybody_calls()
+    {
+        var (certificate, _) = _authority.Server(TestAuthority.Now.AddDays(9), "10.0.0.12");
+        var text = $"X509v3 Subject Alternative Name:\n  IP Address:10.0.0.12\n{TestAuthority.TextOf(certificate)}";
+
+        Assert.Empty(Judge(TestAuthority.Text("/etc/etcd/pki/server.crt", text)));
+    }
+
+    public void Dispose() => _authority.Dispose();
+
+    private static IEnumerable<Finding> Judge(BundleFile file) =>
+        LostAddresses.Judge([file], ["10.0.0.12", "10.0.0.13"]);
+}

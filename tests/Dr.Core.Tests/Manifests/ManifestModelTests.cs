@@ -1,0 +1,35 @@
+using Dr.Core.Tests.Catalogs;
+using Dr.Json;
+using Dr.Manifests;
+using Dr.Testing.Points;
+
+namespace Dr.Core.Tests.Manifests;
+
+/// <summary>What a process keeps of the manifests that it has read.</summary>
+public sealed class ManifestModelTests : IDisposable
+{
+    private readonly PointLab _lab = new();
+
+    [Fact]
+    public async Task Of_the_manifests_of_a_cluster_hardly_more_is_kept_than_what_differs()
+    {
+        var before = DrJson.ToBytes((await _lab.NextAsync()).Manifest);
+        var signed = DrJson.ToBytes((await _lab.NextAsync()).Manifest);
+
+        var packed = new ManifestModel(before).Pack(signed);
+
+        Assert.InRange(packed.Length, 1, new ManifestModel([]).Pack(signed).Length / 2);
+    }
+
+    [Fact]
+    public void One_that_is_longer_than_its_model_comes_back_whole()
+    {
+        var signed = new byte[100_000];
+        _lab.Random.Fill(signed);
+        var model = new ManifestModel(signed);
+
+        Assert.Equal(signed, model.Unpack(model.Pack(signed)).ToArray());
+    }
+
+    public void Dispose() => _lab.Dispose();
+}

@@ -1,0 +1,160 @@
+using Dr.Core.Tests.Catalogs;
+using Dr.Core.Tests.Retention;
+using Dr.Keys;
+using Dr.Pipelines.Age;
+using Dr.Proofs;
+using Dr.Protection;
+using Dr.Randomness;
+using Dr.Testing.Points;
+using Dr.Verification;
+
+namespace Dr.Core.Tests.Protection;
+
+/// <summary>What no machine opens, since the identity lies in a safe.</summary>
+public sealed class UnprovenKeysTests : IDisposable
+{
+    private readonly PointLab _lab = new();
+    private readonly Identity _safe = Identity.New(new SystemRandomSource());
+
+    [Fact]
+    public async Task Keys_that_nobody_opens_for_a_quarter_are_told_until_somebody_does_however_often_machines_verify()
+    {
+        var point = await PointAsync(_safe);
+        _lab.Clock.Advance(TimeSpan.FromDays(99));
+        await VerifyAsync(point, _lab.Identity);
+        Assert.False(await IsToldAsync());
+        _lab.Clock.Advance(TimeSpan.FromDays(2));
+        Assert.True(await IsToldAsync());
+
+        await VerifyAsync(point, _lab.Identity, _safe);
+
+        Assert.False(await IsToldAsync());
+        _lab.Clock.Advance(TimeSpan.FromDays(101));
+        Assert.True(await IsToldAsync());
+    }
+
+    [Fact]
+    public async Task A_night_that_brought_no_keys_does_not_count_as_one_on_which_they_were_opened()
+    {
+        await PointAsync(_safe);
+        _lab.Clock.Advance(TimeSpan.FromDays(101));
+        await VerifyAsync(await _lab.NextAsync(), _lab.Identity);
+        await PointAsync(_safe);
+
+        Assert.True(await IsToldAsync());
+    }
+
+    [Fact]
+    public async Task Nobody_is_told_where_whoever_opens_the_point_opens_its_keys_nor_where_none_are_captured_any_more()
+    {
+        await PointAsync(_safe);
+        _lab.Clock.Advance(TimeSpan.FromDays(101));
+
+        await PointAsync(_lab.Identity, _safe);
+        Assert.False(await IsToldAsync());
+
+        await _lab.NextAsync();
+        Assert.False(await IsToldAsync());
+    }
+
+    [Fact]
+    public async Task The_newest_point_whose_keys_somebody_opened_is_never_pruned()
+    {
+        await VerifyAsync(await PointAsync(_safe), _lab.Identity, _safe);
+        var opened = await PointAsync(_safe);
+        await VerifyAsync(opened, _lab.Identity, _safe);
+        await VerifyAsync(await PointAsync(_safe), _lab.Identity);
+        var newest = await PointAsync(_safe);
+
+        await _lab.PruneAsync();
+
+        Assert.Equal([opened.Id, newest.Id], await _lab.IdsAsync());
+    }
+
+    [Fact]
+    public async Task That_one_identity_alone_opens_the_points_for_a_quarter_is_told_until_another_one_does()
+    {
+        _lab.Others = [_safe.Recipient];
+        var point = await _lab.NextAsync();
+        // earlier releases did not say whose identity it was
+        await _lab.ProveAsync(point, ProofLevel.Opened, passed: true);
+        _lab.Clock.Advance(TimeSpan.FromDays(200));
+        Assert.False(await IsToldAsync());
+
+        await VerifyAsync(point, _lab.Identity);
+        _lab.Clock.Advance(TimeSpan.FromDays(99));
+        await VerifyAsync(point, _lab.Identity);
+        Assert.False(await IsToldAsync());
+        _lab.Clock.Advance(TimeSpan.FromDays(2));
+        Assert.True(await IsToldAsync());
+
+        await VerifyAsync(point, _safe);
+
+        Assert.False(await IsToldAsync());
+        _lab.Clock.Advance(TimeSpan.FromDays(101));
+        await VerifyAsync(point, _lab.Identity);
+        Assert.True(await IsToldAsync());
+    }
+
+    [Fact]
+    public async Task Where_points_have_a_single_recipient_there_is_no_other_identity_to_try()
+    {
+        await VerifyAsync(await _lab.NextAsync(), _lab.Identity);
+        _lab.Clock.Advance(TimeSpan.FromDays(101));
+
+        Assert.False(await IsToldAsync());
+    }
+
+    [Fact]
+    public async Task The_newest_point_that_a_second_identity_opened_is_never_pruned()
+    {
+        _lab.Others = [_safe.Recipient];
+        var opened = await _lab.NextAsync();
+        await VerifyAsync(opened, _lab.Identity);
+        await VerifyAsync(opened, _safe);
+        await VerifyAsync(await _lab.NextAsync(), _lab.Identity);
+        var newest = await _lab.NextAsync();
+
+        await _lab.PruneAsync();
+
+        Assert.Equal([opened.Id, newest.Id], await _lab.IdsAsync());
+    }
+
+    public void Dispose()
+    {
+        _lab.Dispose();
+        _safe.Dispose();
+    }
+
+    private Task<RecoveryPoint> PointAsync(params IReadOnlyList<Identity> keyHolders)
+    {
+        _lab.Clock.Advance(TimeSpan.FromDays(1));
+        return _lab.PointAsync(
+            new BytesSource(KeyFacts.SourceName, ("keys/pki.tar", [1]))
+            {
+                Facts = new KeyFacts { Bundles = [] }.ToJson(),
+                Recipients = [.. keyHolders.Select(identity => identity.Recipient)],
+            }
+        );
+    }
+
+    private async Task VerifyAsync(RecoveryPoint point, params IReadOnlyList<Identity> identities)
+    {
+        var verifier = new Verifier(_lab.Store, _lab.Layout, identities, _lab.Silent);
+        var report = await verifier.VerifyAsync(point, VerificationDepth.Opened, CancellationToken.None);
+        await _lab.ProveAsync(
+            point,
+            ProofLevel.Opened,
+            report.Passed,
+            findings: report.Findings,
+            openedBy: report.OpenedBy
+        );
+    }
+
+    private async Task<bool> IsToldAsync()
+    {
+        var (listing, now) = (await _lab.ListAsync(), _lab.Clock.GetUtcNow());
+        var seen = ClusterProtection.Of(_lab.Layout.Cluster, listing, [], Objective.Default, now);
+        return seen.Findings.Any(finding => finding.Code == "keys.unproven");
+    }
+}

@@ -1,0 +1,130 @@
+using Dr.Errors;
+using Dr.Recovery;
+using Dr.Runs;
+
+namespace Dr.Core.Tests.Recovery;
+
+/// <summary>A database that fails beside an etcd that comes back.</summary>
+public sealed class IndependentStepsTests : IDisposable
+{
+    private static readonly TimeSpan s_patience = TimeSpan.FromSeconds(30);
+
+    private readonly string _runs = Directory.CreateTempSubdirectory("dr-runs-").FullName;
+    private readonly List<string> _calls = [];
+    private readonly RestorePlan _plan = Plans.Of() with
+    {
+        Steps =
+        [
+            Step(MySqlSteps.Load),
+            Step(EtcdSteps.Stage),
+            Step(EtcdSteps.Start, EtcdSteps.Stage),
+            Step(ServicesSteps.Start, MySqlSteps.Load),
+        ],
+    };
+
+    private static CancellationToken Cancellation => TestContext.Current.CancellationToken;
+
+    public void Dispose() => Directory.Delete(_runs, recursive: true);
+
+    [Fact]
+    public async Task What_needs_nothing_of_a_failed_step_goes_on_and_says_so_and_a_resume_does_only_the_rest()
+    {
+        var (folder, notes) = (RunFolder.Create(_runs, _plan), new Notes());
+        // why: etcd is under way until the database has failed
+        var run = Run(notes, load: Fail("disk full"), stage: stop => notes.First.WaitAsync(s_patience, stop));
+
+        await Assert.ThrowsAsync<DrException>(() => run.ExecuteAsync(_plan, folder, Cancellation));
+        var first = _calls.Order(StringComparer.Ordinal).ToList();
+        _calls.Clear();
+        await Run(notes).ExecuteAsync(_plan, folder, Cancellation);
+
+        Assert.Equal([EtcdSteps.Stage, EtcdSteps.Start, MySqlSteps.Load], first);
+        Assert.Equal([MySqlSteps.Load, ServicesSteps.Start], _calls);
+        var note = await notes.First;
+        Assert.Equal(EtcdSteps.Stage, note.Step);
+        Assert.Contains("mend disk full; then end this run with Ctrl+C", note.Text, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task All_that_failed_is_told_with_what_to_mend_and_once_how_to_go_on()
+    {
+        var run = Run(new Notes(), load: Fail("disk full"), stage: Fail("link lost"));
+
+        var error = await Assert.ThrowsAsync<DrException>(() =>
+            run.ExecuteAsync(_plan, RunFolder.Create(_runs, _plan), Cancellation)
+        );
+
+        Assert.Equal(["disk full", "link lost"], Told(error.Message).Order());
+        Assert.Equal(["disk full", "link lost"], Told(error.Hint).Order());
+        Assert.Equal(2, error.Hint.Split("dr-restore resume").Length);
+
+        static IEnumerable<string> Told(string text) =>
+            new[] { "disk full", "link lost" }.Where(why => text.Contains(why, StringComparison.Ordinal));
+    }
+
+    [Fact]
+    public async Task Whoever_ends_a_run_is_told_what_had_failed_in_it_before()
+    {
+        var notes = new Notes();
+        using var stop = new CancellationTokenSource();
+        var run = Run(
+            notes,
+            load: Fail("disk full"),
+            stage: async cancelled =>
+            {
+                await notes.First.WaitAsync(s_patience, cancelled);
+                await stop.CancelAsync();
+            }
+        );
+
+        var error = await Assert.ThrowsAsync<DrException>(() =>
+            run.ExecuteAsync(_plan, RunFolder.Create(_runs, _plan), stop.Token)
+        );
+
+        Assert.Equal(ErrorCode.Cancelled, error.Code);
+        Assert.Contains("disk full", error.Message, StringComparison.Ordinal);
+    }
+
+    private static RestoreStep Step(string action, params IReadOnlyList<string> after) =>
+        new(action, action, action, after, "");
+
+    private static Func<CancellationToken, Task> Fail(string why) =>
+        _ => throw new DrException(ErrorCode.Failed, why, $"mend {why}");
+
+    private RestoreRun Run(
+        IProgress<RunEvent> progress,
+        Func<CancellationToken, Task>? load = null,
+        Func<CancellationToken, Task>? stage = null
+    )
+    {
+        return new RestoreRun(
+            [
+                Action(MySqlSteps.Load, load),
+                Action(EtcdSteps.Stage, stage),
+                Action(EtcdSteps.Start, null),
+                Action(ServicesSteps.Start, null),
+            ],
+            TimeProvider.System,
+            progress
+        );
+
+        FakeAction Action(string name, Func<CancellationToken, Task>? work) =>
+            new(name, _calls, work: work is null ? null : (_, stop) => work(stop));
+    }
+
+    /// <summary>Waits for the first remark of a step that is under way.</summary>
+    private sealed class Notes : IProgress<RunEvent>
+    {
+        private readonly TaskCompletionSource<RunEvent> _first = new();
+
+        public Task<RunEvent> First => _first.Task;
+
+        public void Report(RunEvent value)
+        {
+            if (value.Kind == RunEventKind.Progressed)
+            {
+                _first.TrySetResult(value);
+            }
+        }
+    }
+}

@@ -1,0 +1,104 @@
+using System.Text.Json.Nodes;
+using Dr.EndToEnd.Tests.Kit;
+using Dr.EndToEnd.Tests.Kit.Runbooks;
+using Dr.Objects.Order;
+using Dr.Testing.Datasets;
+using Dr.Testing.Servers;
+
+namespace Dr.EndToEnd.Tests;
+
+/// <summary>
+/// A machine is gone in the middle of a restore that had claimed no host. What docs/operations/restore.md says then is typed as
+/// it stands, on another one: it has the same keys and store, and no journal of the run.
+/// </summary>
+public sealed class BegunAnewTests
+{
+    private const string Page = "../docs/operations/restore";
+
+    private static CancellationToken Stop => TestContext.Current.CancellationToken;
+
+    [Fact]
+    public async Task A_database_half_loaded_by_a_machine_that_is_gone_comes_back_whole_by_the_page()
+    {
+        await using var server = await MariaDbServer.StartAsync(Dataset.Roomy, Stop);
+        await server.ExecuteAsync("CREATE DATABASE cattle CHARACTER SET utf8mb3", null, Stop);
+        await Dataset.FilledCattle.LoadAsync(server, "cattle", Stop);
+        var portrait = await SchemaPortrait.OfAsync(server, "cattle", Stop);
+        await using var lost = DatabaseStage.Create(server, "cattle");
+        (await lost.Stage.BackUpAsync(Stop)).EndedWith(0);
+        await server.ExecuteAsync("DROP DATABASE cattle", null, Stop);
+        lost.Aim(server);
+        await KillAsync(lost.Stage.RunOf(), line => line.Point == "begin mysql/indexes");
+        await using var other = lost.Copy();
+        other.Aim(server);
+        var desk = new Desk(other.Stage);
+        File.Copy(other.Stage.Machines.Inventory, other.Stage.File("new-database.yaml"));
+        desk.PutMariaDb(server, "new-database.cnf");
+
+        await PageRun.FollowPartAsync(Page, "Only a database, begun anew", desk, Stop);
+
+        SchemaPortrait.Same(portrait, await SchemaPortrait.OfAsync(server, "cattle", Stop));
+    }
+
+    [Fact]
+    public async Task Objects_half_written_by_a_machine_that_is_gone_come_back_whole_by_the_page()
+    {
+        await using var source = await ApiServer.StartAsync(cancellationToken: Stop);
+        await ObjectDataset.LoadAsync(source, Stop);
+        await source.CreateAsync([await PartOfWebAsync(source), .. BehindWorkloads()], Stop);
+        await using var lost = ObjectStage.Create(source);
+        (await lost.Stage.BackUpAsync(Stop)).EndedWith(0);
+        await using var target = await ApiServer.StartAsync(cancellationToken: Stop);
+        File.WriteAllLines(lost.Stage.File("new-cluster.yaml"), Inventory(target, "keep"));
+        string[] run = ["run", "latest", "--inventory", "new-cluster.yaml", "--only", "objects", "--yes"];
+        await KillAsync(
+            lost.Stage.Restore(run),
+            line => line.Point == "note objects/load" && line.Text.StartsWith($"{RestoreStage.CustomResources}:")
+        );
+        await using var other = lost.Stage.Copy();
+        var desk = new Desk(other);
+        desk.Write("new-cluster.yaml", Inventory(target, "keep"));
+        desk.Write("accepted.yaml", Inventory(target, "update"));
+
+        await PageRun.FollowPartAsync(Page, "Only objects, begun anew", desk, Stop);
+
+        var runs = Directory.GetDirectories(other.File("state/runs")).Order(StringComparer.Ordinal).ToList();
+        Assert.Contains("lacks Deployment web", $"{Report(runs[0])["findings"]}", StringComparison.Ordinal);
+        var seen = Report(runs[1])["objects"]!;
+        Assert.Equal((int)seen["objects"]!, (int)seen["equal"]! + (int)seen["parked"]!);
+        string[] ask = ["-n", "shop-data", "get", "cronjob", "nightly-report", "-o", "jsonpath={.spec.suspend}"];
+        Assert.Equal("false", (await target.KubectlAsync(ask, Stop)).Succeeded().Output);
+    }
+
+    private static async Task KillAsync(ProgramCall run, Func<ProgressLine, bool> at)
+    {
+        using var restore = RunningProgram.Start(run);
+        Assert.True(await restore.ReachesAsync(at, Stop), "it ended before");
+        Assert.Equal(137, (await restore.KillAsync(Stop)).ExitCode);
+    }
+
+    private static string[] Inventory(ApiServer target, string existing) =>
+        [$"cluster: {Stage.Cluster}", $"objects: {{kubeconfig: {target.Kubeconfig}, existing: {existing}}}"];
+
+    private static JsonNode Report(string run) => JsonNode.Parse(File.ReadAllText(Path.Combine(run, "report.json")))!;
+
+    /// <summary>It is written before its owner, and linked at the end of a run.</summary>
+    private static async Task<NewObject> PartOfWebAsync(ApiServer server)
+    {
+        string[] ask = ["-n", "shop", "get", "deployment", "web", "-o", "jsonpath={.metadata.uid}"];
+        var uid = (await server.KubectlAsync(ask, Stop)).Succeeded().Output;
+        var owner = $$"""{"apiVersion": "apps/v1", "kind": "Deployment", "name": "web", "uid": "{{uid}}"}""";
+        return new NewObject(
+            "/api/v1/namespaces/shop/configmaps",
+            $$"""{"apiVersion": "v1", "kind": "ConfigMap", "metadata": {"name": "part", "ownerReferences": [{{owner}}]} }"""
+        );
+    }
+
+    // why so many: they are written behind the workloads, and take a moment in which the kill arrives
+    private static IEnumerable<NewObject> BehindWorkloads() =>
+        from number in Enumerable.Range(0, 1500)
+        select new NewObject(
+            "/apis/old.example/v1/namespaces/default/legacies",
+            $$"""{"apiVersion": "old.example/v1", "kind": "Legacy", "metadata": {"name": "late-{{number}}"} }"""
+        );
+}

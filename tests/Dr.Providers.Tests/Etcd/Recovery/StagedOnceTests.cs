@@ -1,0 +1,98 @@
+using Dr.Errors;
+using Dr.Opening;
+using Dr.Providers.Etcd.Recovery;
+using Dr.Providers.Hosts;
+using Dr.Providers.Recovery;
+using Dr.Recovery;
+using Dr.Runs;
+using Dr.Testing.Points;
+using Dr.Testing.Servers;
+
+namespace Dr.Providers.Tests.Etcd.Recovery;
+
+/// <summary>Gigabytes that an earlier process of a run has opened and sent are neither opened nor sent again.</summary>
+public sealed class StagedOnceTests : IDisposable
+{
+    private readonly TestFolder _folder = TestFolder.Create("staged");
+
+    private static CancellationToken Stop => TestContext.Current.CancellationToken;
+
+    public void Dispose() => _folder.Dispose();
+
+    [Fact]
+    public async Task Only_a_machine_that_has_no_copy_or_another_one_is_sent_the_snapshot()
+    {
+        var (file, copy, host) = (_folder.File("snapshot.db"), _folder.File("there/run.db"), new Elsewhere());
+        await File.WriteAllTextAsync(file, "all keys", Stop);
+
+        await new SnapshotCopies(file).PutAsync(host, copy, Stop);
+        await new SnapshotCopies(file).PutAsync(host, copy, Stop);
+        var before = host.Puts;
+        await File.WriteAllTextAsync(copy, "half of", Stop);
+        await new SnapshotCopies(file).PutAsync(host, copy, Stop);
+
+        Assert.Equal((1, 2), (before, host.Puts));
+        Assert.Equal("all keys", await File.ReadAllTextAsync(copy, Stop));
+    }
+
+    [Fact]
+    public async Task A_snapshot_that_was_opened_whole_is_not_taken_out_of_the_store_again()
+    {
+        using var lab = new PointLab();
+        var point = await lab.PointAsync(new BytesSource("etcd", ("etcd/snapshot.db", "all keys"u8.ToArray())));
+        var source = new RestoreSource.FromPoint(point, new PointReader(lab.Store, lab.Layout, [lab.Identity]));
+        var first = await StageAsync(source);
+
+        await lab.Store.DeleteAsync(lab.Layout.InPoint(point.Id, point.Manifest.Artifacts[0].Key), Stop);
+        var second = await StageAsync(source);
+        await File.WriteAllTextAsync(_folder.File("snapshot.db"), "half of", Stop);
+
+        Assert.True(first && second);
+        await Assert.ThrowsAnyAsync<DrException>(() => StageAsync(source));
+    }
+
+    /// <returns>Whether all bytes were seen to be the captured ones.</returns>
+    private async Task<bool> StageAsync(RestoreSource source)
+    {
+        var host = new HostEntry("one", "127.0.0.1", HostEntry.Local, _folder.File("one"));
+        var url = new Uri("http://127.0.0.1:2379");
+        var members = new EtcdInventory { Members = [new EtcdMemberEntry("one", "one", url, url, "/data")] };
+        var inventory = new Inventory(ClusterName.Parse("production"), [host], members);
+        var run = RunId.Parse("run-20261122T031000Z-000001");
+        var plan = RestorePlan.Begin(run, source.Origin, inventory, DateTimeOffset.UnixEpoch);
+        var step = new RestoreStep(EtcdSteps.Stage, "", EtcdSteps.Stage, [], "");
+        var none = new Dictionary<string, StepOutcome>();
+        var action = new StageAction(HostSet.Of(inventory, TimeProvider.System), source);
+        await action.ExecuteAsync(new StepContext(plan, step, _folder.Path, 1, none, new Progress<RunEvent>()), Stop);
+        return action.HasCheckedBytes;
+    }
+
+    /// <summary>Another machine, which is this one.</summary>
+    private sealed class Elsewhere : IHost
+    {
+        private readonly LocalHost _host = new("elsewhere", TimeProvider.System);
+
+        public int Puts { get; private set; }
+
+        public string Name => _host.Name;
+
+        public string Machine => "elsewhere";
+
+        public IHostServices Services => _host.Services;
+
+        public Task<HostResult> RunAsync(HostCommand command, CancellationToken cancellationToken) =>
+            _host.RunAsync(command, cancellationToken);
+
+        public Task PutAsync(string path, Stream content, CancellationToken cancellationToken)
+        {
+            Puts++;
+            return _host.PutAsync(path, content, cancellationToken);
+        }
+
+        public Task<IReadOnlyList<TimeSpan>> MeasureSyncAsync(
+            string folder,
+            SyncMeasurement measurement,
+            CancellationToken cancellationToken
+        ) => _host.MeasureSyncAsync(folder, measurement, cancellationToken);
+    }
+}

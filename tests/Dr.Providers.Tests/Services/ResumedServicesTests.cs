@@ -1,0 +1,83 @@
+using Dr.Providers.Hosts;
+using Dr.Providers.Inventories;
+using Dr.Providers.Recovery;
+using Dr.Providers.Services;
+using Dr.Randomness;
+using Dr.Recovery;
+using Dr.Runs;
+using Dr.Testing.Servers;
+
+namespace Dr.Providers.Tests.Services;
+
+/// <summary>A run that goes on after it had started services.</summary>
+public sealed class ResumedServicesTests
+{
+    private static CancellationToken Stop => TestContext.Current.CancellationToken;
+
+    [Theory]
+    [InlineData("master", false, false)]
+    [InlineData("rancher", false, true)]
+    [InlineData("rancher", true, false)]
+    public async Task What_serves_is_left_alone_and_Rancher_stays_off_until_its_database_is_back(
+        string role,
+        bool isBack,
+        bool isStopped
+    )
+    {
+        var plan = PlanOf(role, "/ping");
+        var (master, database) = (ServicesSteps.StartOf("master", "another"), isBack ? MySqlSteps.Activate : "");
+        var step = plan.Steps.Single(step => step.Action == ServicesSteps.Stop);
+        var none = new Dictionary<string, StepOutcome>();
+        var context = new StepContext(plan, step, "", 2, none, new Progress<RunEvent>())
+        {
+            Earlier = [Ended(master), Ended(database)],
+        };
+
+        // why: the host is dead, so that it cannot be told to stop anything
+        var stopping = new StopServicesAction(HostSet.Of(plan.Inventory, TimeProvider.System));
+        var error = await Record.ExceptionAsync(() => stopping.ExecuteAsync(context, Stop));
+
+        Assert.Equal(isStopped, error is HostException);
+
+        static JournalEntry Ended(string step) => new(default, step, RunEventKind.Ended, "", 1);
+    }
+
+    [Fact]
+    public async Task Services_are_asked_as_a_corrected_inventory_says_and_nothing_else_of_the_plan_changes()
+    {
+        using var folder = TestFolder.Create("resumed");
+        var plan = PlanOf("master", "/readyz");
+        var kept = RunFolder.Create(folder.Path, plan);
+        File.SetLastWriteTimeUtc(kept.PlanFile, DateTime.UnixEpoch);
+        var restore = new ClusterRestore(
+            new RestoreSetup(folder.Path, TimeProvider.System, new SystemRandomSource(), new Progress<RunEvent>())
+        );
+
+        await restore.TakeOverAsync(plan.Run, PlanOf("master", "/healthz", "another").Inventory, Stop);
+
+        var group = Assert.Single(restore.Find(plan.Run).Inventory.RequiredServices.Groups);
+        Assert.Equal(("http://{address}/healthz", "server"), (group.Ready, Assert.Single(group.Units)));
+        // why: by its age this machine knows whether another one has taken the run over since
+        Assert.Equal(DateTimeOffset.UnixEpoch, kept.Since);
+    }
+
+    private static RestorePlan PlanOf(string role, string ready, string unit = "server")
+    {
+        var inventory = InventoryFile.Parse(
+            $$"""
+            cluster: production
+            hosts: [{name: one, address: 127.0.0.1, kind: ssh, ssh: {port: 1}, roles: [{{role}}]}]
+            mysql: {host: 127.0.0.1, user: root}
+            services: [{role: {{role}}, units: [{{unit}}], ready: "http://{address}{{ready}}"}]
+            """,
+            "/inventory.yaml"
+        );
+        var run = RunId.Parse("run-20261122T031000Z-000001");
+        var plan = RestorePlan.Begin(run, new RestoreOrigin(File: "/a"), inventory, DateTimeOffset.UnixEpoch);
+        return MySqlPlanner.Add(
+            ServicesPlanner.Add(plan),
+            new MySqlSourceFacts([new SourceSchema("cattle", 1, 1)]),
+            new MySqlTargetFacts("127.0.0.1:3306", "MariaDB", new Dictionary<string, int>())
+        );
+    }
+}
