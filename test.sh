@@ -17,6 +17,13 @@ passed=0 failed=0 skipped=0 broken=0
 
 projects=()
 while [ $# -gt 0 ] && [ "$1" != -- ]; do
+  case "$1" in
+    -h | --help)
+      sed -n '2,/^$/s/^# //p' test.sh
+      exit
+      ;;
+  esac
+  [ -f "tests/$1/$1.csproj" ] || fail "there is no test project '$1'" "see ./test.sh --help, and the folders below tests/"
   projects+=("$1")
   shift
 done
@@ -76,9 +83,6 @@ check_format() {
 
 build() {
   local project
-  for project in "${projects[@]}"; do
-    [ -f "tests/$project/$project.csproj" ] || fail "there is no test project '$project'" "see the folders below tests/"
-  done
   if [ "$1" = all ]; then
     dotnet build Dr.sln -v q >&2 || fail "the build failed" "mend the errors above"
     return

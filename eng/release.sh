@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Makes the archive that is installed on machines without .NET: both programs and the files of deploy/systemd, for Linux on x64.
+# Makes the archive that is installed on machines without .NET: both programs, and all pages and files that their hints name, for Linux on x64.
 # Result: artifacts/release/dr, and the same folder in dr-linux-x64.tar.gz. Takes about a minute; nothing is done while no source is newer.
 # Usage: eng/release.sh
 
@@ -11,7 +11,7 @@ ARCHIVE="$FOLDER/dr-linux-x64.tar.gz"
 
 is_fresh() {
   [ -f "$ARCHIVE" ] &&
-    [ -z "$(find src runbooks deploy/hardware deploy/systemd eng/release.sh Directory.*.props Directory.*.targets -type f -newer "$ARCHIVE" -print -quit)" ]
+    [ -z "$(find src CHANGELOG.md docs runbooks deploy eng/release.sh Directory.*.props Directory.*.targets -type f -newer "$ARCHIVE" -print -quit)" ]
 }
 
 # why: all in one folder share one runtime; the service is laid over the other, since its framework holds the newer of what both have.
@@ -33,7 +33,10 @@ release() {
   mkdir -p "$FOLDER/new"
   touch "$begun"
   step "publishing both programs" "read the errors above; the .NET 10 SDK is needed: dotnet --version" publish_both
-  cp -R deploy/systemd "$FOLDER/new/dr/systemd"
+  # why: on the night they are needed there may be no network
+  cp -R CHANGELOG.md docs runbooks deploy "$FOLDER/new/dr"
+  # why: docs/operations/install.md, and links on machines, name them there
+  ln -s deploy/systemd "$FOLDER/new/dr/systemd"
   # why the mode: where it is unpacked the service is not root, whatever the umask is here
   tar -C "$FOLDER/new" --owner=0 --group=0 --mode=go+rX,go-w -czf "$ARCHIVE.new" dr
   # why: a source that changed meanwhile is newer than what was published

@@ -82,10 +82,11 @@ internal sealed class RestoreComposition(Invocation invocation)
         var reader = points.Opening();
         try
         {
-            return new RestoreSource.FromPoint(await points.OpenForRestoreAsync(text, cancellationToken), reader)
-            {
-                Catalog = points.Catalog,
-            };
+            var point = await invocation.WaitForAsync(
+                points.Reader.Description,
+                points.OpenForRestoreAsync(text, cancellationToken)
+            );
+            return new RestoreSource.FromPoint(point, reader) { Catalog = points.Catalog };
         }
         catch (DrException exception)
             when (exception.Code == ErrorCode.NoSuchPoint && cluster is null && configuration.Clusters.Count > 1)

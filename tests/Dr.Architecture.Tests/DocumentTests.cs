@@ -17,18 +17,22 @@ public sealed partial class DocumentTests
     }
 
     [Fact]
-    public void Every_link_between_documents_leads_somewhere()
-    {
-        var broken =
-            from file in Directory.EnumerateFiles(House.Root, "*.md", SearchOption.AllDirectories)
-            where !file.Contains("/artifacts/", StringComparison.Ordinal)
-            from Match link in Link().Matches(File.ReadAllText(file))
-            let target = link.Groups[1].Value.Split('#')[0]
-            where target.Length > 0 && !target.Contains("://", StringComparison.Ordinal)
-            where !Path.Exists(Path.Combine(Path.GetDirectoryName(file)!, target))
-            select $"{Path.GetRelativePath(House.Root, file)} → {target}";
+    public void Every_link_between_documents_leads_somewhere() =>
+        Assert.Empty(Links().Where(link => !Path.Exists(Path.Combine(House.Root, link.Target))));
 
-        Assert.Empty(broken);
+    /// <summary>On the night they are needed there may be no network, and nothing but the archive.</summary>
+    [Fact]
+    public void Pages_that_hints_name_are_installed_and_so_is_all_that_they_lead_to()
+    {
+        var copied = Copied().Match(File.ReadAllText(Path.Combine(House.Root, "eng/release.sh")));
+        var installed = copied.Groups[1].Value.Split(' ');
+        var named = House.SourceFiles("src").SelectMany(file => Page().Matches(File.ReadAllText(file)));
+
+        Assert.Empty(named.Select(page => page.Value).Where(page => !IsInstalled(page)));
+        Assert.Empty(Links().Where(link => IsInstalled(link.Page) && !IsInstalled(link.Target)));
+
+        bool IsInstalled(string path) =>
+            installed.Contains(path.Split('/')[0]) && Path.Exists(Path.Combine(House.Root, path));
     }
 
     [Fact]
@@ -63,11 +67,29 @@ public sealed partial class DocumentTests
         );
     }
 
+    /// <summary>Both ends as paths from the root.</summary>
+    private static IEnumerable<(string Page, string Target)> Links() =>
+        from file in Directory.EnumerateFiles(House.Root, "*.md", SearchOption.AllDirectories)
+        where !file.Contains("/artifacts/", StringComparison.Ordinal)
+        from Match link in Link().Matches(File.ReadAllText(file))
+        let target = link.Groups[1].Value.Split('#')[0]
+        where target.Length > 0 && !target.Contains("://", StringComparison.Ordinal)
+        select (
+            Path.GetRelativePath(House.Root, file),
+            Path.GetRelativePath(House.Root, Path.Combine(Path.GetDirectoryName(file)!, target))
+        );
+
     [GeneratedRegex(@"^\| (\d+) \|", RegexOptions.Multiline)]
     private static partial Regex TableRow();
 
     [GeneratedRegex(@"\]\(([^)\s]+)\)")]
     private static partial Regex Link();
+
+    [GeneratedRegex(@"cp -R ([\w. ]+) ""\$FOLDER/new/dr""")]
+    private static partial Regex Copied();
+
+    [GeneratedRegex(@"\b(docs|runbooks|deploy)/[\w/-]+\.md")]
+    private static partial Regex Page();
 
     [GeneratedRegex(@"PackageReference Include=""([^""]+)""")]
     private static partial Regex Package();

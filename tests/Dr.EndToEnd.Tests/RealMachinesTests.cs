@@ -23,11 +23,19 @@ public sealed class RealMachinesTests(SharedLab labs, SharedPoint point)
         var run = machines.Begin(stage);
         while (await run.ReachesAsync(IsNew, Stop))
         {
-            await machines.PowerOffUnderAsync(run, node, Stop);
+            // why one alone: nothing tells the run, and it takes a minute to find out
+            await (
+                struck[^1] == EtcdSteps.Restore
+                    ? machines.SilenceUnderAsync(run, node, Stop)
+                    : machines.PowerOffUnderAsync(run, node, Stop)
+            );
             var left = await run.EndAsync(Stop);
             await machines.PowerOnAsync(node, Stop);
             Assert.True(left.ExitCode is 1 or 3, $"{node} died in {struck[^1]}: {left.ExitCode}\n{left.Error}");
-            Assert.Matches($"{node}|{Lab.Address(node)}", Told(left.Json));
+            var told = Told(left.Json);
+            Assert.Matches($"{node}|{Lab.Address(node)}", told);
+            // a dead machine is not called a slow one
+            Assert.DoesNotContain("did not end within", told, StringComparison.Ordinal);
             Assert.Contains("resume", left.Output, StringComparison.Ordinal);
             run.Dispose();
             run = machines.Resume(stage);

@@ -40,8 +40,7 @@ public sealed class RunbookEtcdTests(SharedLab labs, SharedPoint point)
 
         var keys = await LoseAsync(machines, keyspace, "node4", "node5");
         Assert.Equal(lost.Keys.Count + 1, keys.Count);
-        string[] both = ["replace", "node4", "node5", "--yes", "--accept", Slow];
-        (await machines.CallAsync(stage, Stop, both)).EndedWith(0);
+        await ReplaceThroughPowerCutAsync(machines, stage, keyspace with { Endpoints = [keyspace.Endpoints[0]] });
         await RestoredProof.HoldsAsync(keyspace, keys, Stop);
 
         keys = await LoseAsync(machines, keyspace, "node4");
@@ -98,6 +97,31 @@ public sealed class RunbookEtcdTests(SharedLab labs, SharedPoint point)
         var living = keyspace with { Endpoints = [keyspace.Endpoints[0]] };
         await living.PutAsync("/registry/meanwhile", Stop);
         return await living.KeysAsync(Stop);
+    }
+
+    /// <summary>
+    /// Two members are replaced in one go, and a machine dies after both were removed and before either serves again. The others serve all
+    /// the while, and the command that is named brings both back.
+    /// </summary>
+    private static async Task ReplaceThroughPowerCutAsync(RealMachines machines, Stage stage, Keyspace living)
+    {
+        var replacing = ReplaceAsync();
+        while (await Task.WhenAny(replacing, Task.Delay(TimeSpan.FromSeconds(1), Stop)) != replacing)
+        {
+            // why: a read asks a majority, and fails after five seconds without one
+            await living.KeysAsync(Stop);
+        }
+
+        await replacing;
+
+        async Task ReplaceAsync()
+        {
+            string[] both = ["replace", "node4", "node5", "--inventory", machines.Inventory, "--yes", "--json"];
+            using var begun = machines.Start(stage.Restore([.. both, "--accept", Slow]));
+            var left = await PowerCut.AtAsync(machines, begun, "member/start@node4", "node4", Stop);
+            left.ComplainsOf(1, "node4", $"dr-restore resume {Path.GetFileName(stage.NewestRun)}");
+            (await machines.ResumeAsync(stage, Stop)).EndedWith(0);
+        }
     }
 
     /// <summary>A firewall that rejects is told from a port on which nobody listens yet, before the dead member is removed.</summary>

@@ -26,6 +26,8 @@ public sealed class RunbookMachineTests(SharedLab labs, SharedSource sources, Sh
     public async Task A_lost_cluster_comes_back_by_its_page()
     {
         var lab = await labs.GetAsync();
+        // why: nobody needs the new worker before the fire, and it takes ten seconds
+        var preparing = LabWorker.PrepareAsync(lab, Lab.Spare, Stop);
         await using var machines = await RealMachines.OfAsync(lab, Stop);
         await using var members = await LabCluster.StartAsync(machines, Stop);
         await using var servers = await LabServers.StartAsync(lab, Stop);
@@ -37,6 +39,7 @@ public sealed class RunbookMachineTests(SharedLab labs, SharedSource sources, Sh
         (await plane.KubectlAsync("node1", envelope, Stop)).Succeeded();
         string[] deployment = ["create", "deployment", "post", $"--image={LabWorker.Image}", "--", "sleep", "infinity"];
         (await plane.KubectlAsync("node1", deployment, Stop)).Succeeded();
+        await using var heir = await preparing;
         await using var flannel = await LabFlannel.StartAsync(lab, members, Stop);
         await using var worker = await LabWorker.StartAsync(lab, plane, Lab.Servers, Stop);
         await using var rancher = await LabRancher.StartAsync(lab, Stop);
@@ -47,7 +50,7 @@ public sealed class RunbookMachineTests(SharedLab labs, SharedSource sources, Sh
         await rancher.BurnAsync(Stop);
         await servers.BurnAsync(Stop);
         await worker.BurnAsync(Stop);
-        await flannel.BurnAsync(Stop);
+        await flannel.MoveAsync(Lab.Spare, Stop);
         await members.BurnAsync(Stop);
         var desk = new Desk(stage);
         desk.MoveInto(lab);
@@ -59,7 +62,7 @@ public sealed class RunbookMachineTests(SharedLab labs, SharedSource sources, Sh
             await PageRun.FollowAsync(
                 "whole-cluster-lost",
                 desk,
-                $"{Scene}, two of them masters, a sixth with database, load balancer, a worker and a program in Rancher's place",
+                $"{Scene}, two of them masters, a sixth with database, load balancer and a program in Rancher's place, a seventh as worker",
                 Stop
             );
             HasNoSecret(watch.Seen, [Sealed, LabServers.Password, .. plane.Secrets, .. Identities(stage)]);
@@ -127,11 +130,12 @@ public sealed class RunbookMachineTests(SharedLab labs, SharedSource sources, Sh
         }
 
         string[] others = [.. Lab.Nodes.Where(node => node != "node1")];
-        await Task.WhenAll(others.Append(Lab.Servers).Select(node => machines.ShellAsync(node, GiveUp, Stop)));
+        string[] claimed = [.. others, Lab.Servers, Lab.Spare];
+        await Task.WhenAll(claimed.Select(node => machines.ShellAsync(node, GiveUp, Stop)));
         plane.WriteInventory(others);
         (await RunAsync(stage, machines, next)).EndedWith(0);
         await ReadsLetterAsync(plane, "node2");
-        var kubeconfig = await File.ReadAllTextAsync(lab.Disk(Lab.Servers) + LabWorker.Kubeconfig, Stop);
+        var kubeconfig = await File.ReadAllTextAsync(lab.Disk(Lab.Spare) + LabWorker.Kubeconfig, Stop);
         Assert.Contains(Lab.Address("node2"), kubeconfig, StringComparison.Ordinal);
     }
 
@@ -263,7 +267,10 @@ public sealed class RunbookMachineTests(SharedLab labs, SharedSource sources, Sh
         );
     }
 
-    /// <summary>What was asked for before the fire is done: a pod is made, which takes a service account with a token, and its container runs.</summary>
+    /// <summary>
+    /// What was asked for before the fire is done: a pod is made, which takes a service account with a token, and its container runs, on a
+    /// machine that the cluster never had.
+    /// </summary>
     private static Task RunsPodAsync(ControlPlane plane) =>
         Waiting.UntilAsync(
             "the deployment's pod runs on its worker",
@@ -275,9 +282,10 @@ public sealed class RunbookMachineTests(SharedLab labs, SharedSource sources, Sh
                     "get",
                     "pods",
                     "--selector=app=post",
-                    "--output=jsonpath={.items[*].spec.nodeName} {.items[*].status.phase}",
+                    "--output=jsonpath={.items[*].status.hostIP} {.items[*].status.phase}",
                 ];
-                return (await plane.KubectlAsync("node1", pods, token)).Succeeded().Output == $"{Lab.Servers} Running";
+                var said = (await plane.KubectlAsync("node1", pods, token)).Succeeded().Output;
+                return said == $"{Lab.Address(Lab.Spare)} Running";
             },
             Stop
         );

@@ -69,6 +69,19 @@ public sealed class DatabaseCommandTests(SharedMariaDb mariaDb) : IAsyncLifetime
         Assert.NotNull(json["mySql"]);
     }
 
+    [Fact]
+    public async Task A_plan_says_whose_point_it_is_where_the_inventory_names_another_cluster()
+    {
+        var inventory = await File.ReadAllTextAsync(_lab.PathOf("hosts.yaml"), Cancellation);
+        _lab.Write("other.yaml", inventory.Replace("production", "prod", StringComparison.Ordinal));
+
+        var own = await RunAsync("plan", "latest", "--inventory", "hosts.yaml");
+        var other = await RunAsync("plan", "latest", "--inventory", "other.yaml");
+
+        Assert.DoesNotContain("whose point", own.Out, StringComparison.Ordinal);
+        Assert.Contains("whose point: production", other.Out, StringComparison.Ordinal);
+    }
+
     [Theory]
     [InlineData("--only", "etcd")]
     [InlineData("--only", "etcd,mysql")]

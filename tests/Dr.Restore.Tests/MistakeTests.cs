@@ -3,6 +3,7 @@ using Dr.Randomness;
 using Dr.Signing;
 using Dr.Testing.CommandLine;
 using Dr.Testing.Points;
+using Dr.Testing.Servers;
 
 namespace Dr.Restore.Tests;
 
@@ -62,14 +63,38 @@ public sealed class MistakeTests : IDisposable
     }
 
     [Fact]
-    public async Task Without_any_configuration_the_hint_leads_to_the_few_lines_that_a_restore_needs()
+    public async Task Without_any_configuration_the_hint_has_the_few_lines_that_a_restore_needs()
     {
         File.Delete(_lab.PathOf("dr.yaml"));
+        var page = await File.ReadAllTextAsync(Path.Combine(Lab.Root, "runbooks", "README.md"));
 
         var run = await RunAsync("list");
 
         Assert.Equal(2, run.ExitCode);
-        Assert.Matches("hint: .*to restore, the five lines in runbooks/README.md are enough", run.Error);
+        Assert.EndsWith(page.Split("```yaml")[1].Split("```")[0], run.Error, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task Whoever_waits_for_a_store_that_refuses_is_told_so()
+    {
+        // why: the library of the store takes its credentials from there
+        Environment.SetEnvironmentVariable("AWS_ACCESS_KEY_ID", "test");
+        Environment.SetEnvironmentVariable("AWS_SECRET_ACCESS_KEY", "test");
+        _lab.Reconfigure(
+            "file:\n    directory: store",
+            "s3: {bucket: points, endpoint: 'http://127.0.0.1:1', pathStyle: true}"
+        );
+
+        var list = RunAsync("list");
+        while (!list.IsCompleted)
+        {
+            _lab.Points.Clock.Advance(TimeSpan.FromSeconds(1));
+            await Task.Delay(TimeSpan.FromMilliseconds(5), TimeProvider.System);
+        }
+
+        var run = await list;
+        Assert.Equal(1, run.ExitCode);
+        Assert.StartsWith("s3://points at 127.0.0.1:1 has not answered yet", run.Error, StringComparison.Ordinal);
     }
 
     [Fact]

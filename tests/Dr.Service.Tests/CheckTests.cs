@@ -11,6 +11,7 @@ public sealed class CheckTests : IDisposable
 {
     private const string Unopened = "keys.not-opened-here";
     private const string Alone = "keys.opened-here-alone";
+    private const string Untrusted = "keys.untrusted";
     private readonly ProgramLab _lab = new("service-check");
 
     [Fact]
@@ -25,6 +26,8 @@ public sealed class CheckTests : IDisposable
         Assert.Matches(@"(?m)^FAILED +etcd ", run.Out);
         Assert.Matches(@"(?m)^ok +store ", run.Out);
         Assert.Contains("A backup would fail.", run.Out, StringComparison.Ordinal);
+        // the reason stands there once
+        Assert.Equal(2, run.Out.Split("there is no such file").Length);
         Assert.Empty(Directory.GetFiles(_lab.PathOf("store"), "*", SearchOption.AllDirectories));
     }
 
@@ -113,6 +116,66 @@ public sealed class CheckTests : IDisposable
         _lab.Points.Clock.Advance(TimeSpan.FromDays(15));
 
         Assert.Contains("keys.expiring", (await CheckAsync()).Out, StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData("signing.pub.pem", "is not an Ed25519 private key")]
+    [InlineData("gone/signing.key", "`dr-service keygen --signing-only --to")]
+    [InlineData("store", "it is a folder")]
+    public async Task Check_names_what_is_wrong_with_a_signing_key(string key, string told)
+    {
+        _lab.Reconfigure("key: signing.key", $"key: {key}");
+
+        Assert.Contains(told, (await CheckAsync()).Out, StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData("  trusted: [signing.pub.pem]\n", "", "names no trusted key")]
+    [InlineData("[signing.pub.pem]", "[lost.pub.pem]", "a new key does not help")]
+    [InlineData("[signing.pub.pem]", "[signing.key]", "is not an Ed25519 public key")]
+    public async Task Check_warns_that_no_point_can_be_proven_without_a_trusted_key(string from, string to, string why)
+    {
+        Assert.DoesNotContain(Untrusted, (await CheckAsync()).Out, StringComparison.Ordinal);
+
+        _lab.Reconfigure(from, to);
+
+        var run = await CheckAsync();
+        Assert.Contains(Untrusted, run.Out, StringComparison.Ordinal);
+        Assert.Contains(why, run.Out, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task Check_says_how_to_close_an_identity_that_others_can_read_and_not_to_make_another()
+    {
+        File.SetUnixFileMode(_lab.PathOf("identity.age"), (UnixFileMode)0x1A4); // 0644
+
+        var run = await CheckAsync();
+
+        Assert.Contains($"chmod 600 {_lab.PathOf("identity.age")}", run.Out, StringComparison.Ordinal);
+        Assert.DoesNotContain("keygen", run.Out, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task Check_looks_for_no_lease_in_a_store_that_fails()
+    {
+        _lab.Reconfigure("directory: store", "directory: gone");
+
+        var run = await CheckAsync();
+
+        Assert.Matches(@"(?m)^FAILED +store ", run.Out);
+        Assert.DoesNotMatch(@"(?m)^\w+ +lease ", run.Out);
+    }
+
+    [Theory]
+    [InlineData("check")]
+    [InlineData("rbac")]
+    public async Task A_kubeconfig_that_is_not_there_leads_to_the_account_and_not_round_in_a_circle(string command)
+    {
+        _lab.Reconfigure("[http://127.0.0.1:1]", "[http://127.0.0.1:1]\n    objects: {kubeconfig: gone.conf}");
+
+        var run = await _lab.RunAsync(ServiceProgram.RunAsync, command);
+
+        Assert.Contains("name your own under objects.kubeconfig first", run.Out + run.Error, StringComparison.Ordinal);
     }
 
     public void Dispose() => _lab.Dispose();

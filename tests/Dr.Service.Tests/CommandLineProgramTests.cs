@@ -40,19 +40,41 @@ public sealed class CommandLineProgramTests : IDisposable
         Assert.Equal(0, (await RunAsync(() => null)).ExitCode);
     }
 
+    [Fact]
+    public async Task Without_a_word_a_program_shows_its_help()
+    {
+        var run = await RunAsync("dr-test", () => null);
+
+        Assert.Equal((0, ""), (run.ExitCode, run.Error));
+        Assert.Contains("Ends as it is told.", run.Out, StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData("dr-service", "list", "`dr-restore` lists")]
+    [InlineData("dr-restore", "backup", "`dr-service` makes")]
+    public async Task A_command_of_the_other_program_leads_to_that_one(string program, string command, string hint)
+    {
+        var run = await RunAsync(program, () => null, command);
+
+        Assert.Equal(2, run.ExitCode);
+        Assert.Contains(hint, run.Error, StringComparison.Ordinal);
+    }
+
     public void Dispose() => _lab.Dispose();
 
-    private Task<ProgramRun> RunAsync(Func<ErrorCode?> outcome) =>
+    private Task<ProgramRun> RunAsync(Func<ErrorCode?> outcome) => RunAsync("dr-test", outcome, "outcome");
+
+    private Task<ProgramRun> RunAsync(string program, Func<ErrorCode?> outcome, params string[] arguments) =>
         _lab.RunAsync(
-            (arguments, surroundings) =>
+            (words, surroundings) =>
                 CommandLineProgram.RunAsync(
-                    "dr-test",
+                    program,
                     "A program for this test.",
                     [new Outcome(surroundings, outcome)],
-                    arguments,
+                    words,
                     surroundings
                 ),
-            "outcome"
+            arguments
         );
 
     private sealed class Outcome(Surroundings surroundings, Func<ErrorCode?> outcome)

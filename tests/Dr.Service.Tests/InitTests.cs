@@ -27,7 +27,7 @@ public sealed partial class InitTests : IDisposable
             "one such line for each member",
             "a folder that exists"
         );
-        var keys = (await RunAsync("keygen", "--to", "keys", "--json")).Json;
+        var keys = (await RunAsync("keygen", "--json")).Json;
         FillIn("<https:", cluster.Endpoints[0]);
         FillIn("<the recipient", (string)keys["identity"]!["recipient"]!);
         FillIn("<a folder", "store");
@@ -96,7 +96,10 @@ public sealed partial class InitTests : IDisposable
     [InlineData("clusters: []\nstore: {file: {directory: store}}", "'clusters' has no cluster", "")]
     [InlineData("cluster: [{name: a}]", "did you mean 'clusters'?", "'store' is missing")]
     [InlineData("clusters: {name: a}\nstore: {file: {directory: store}}", "must be a list", "- name:")]
-    [InlineData("clusters:\n\t- name: a", "not valid YAML", "tab")]
+    [InlineData("clusters:\n\t- name: a", "line 2: not valid YAML", "tab")]
+    [InlineData("clusters: [{name: a}]\nstore: {prefix: dr", "line 2: not valid YAML", "'}'")]
+    [InlineData("clusters:\n- name: a\n  mysql:\n  # user: dr", "line 3: 'clusters[0].mysql' is empty", "without #")]
+    [InlineData("clusters: [{name: Production_1}]", "cannot be the name of a cluster", "use 1 to 63 characters")]
     public async Task A_beginning_that_went_wrong_is_told_with_the_way_on(string text, string what, string how)
     {
         _lab.Write("dr.yaml", text);

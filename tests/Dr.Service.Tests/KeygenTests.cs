@@ -77,6 +77,14 @@ public sealed class KeygenTests : IDisposable
         Assert.False(Directory.Exists(_lab.PathOf("three")));
     }
 
+    [Fact]
+    public async Task Whoever_makes_the_identity_of_the_nightly_proof_is_told_to_keep_it_here() =>
+        Assert.Contains(
+            "keep it here, as keys/prover.age",
+            (await RunAsync("keygen", "--identity-only", "--to", "prover")).Out,
+            StringComparison.Ordinal
+        );
+
     public void Dispose() => _lab.Dispose();
 
     private IEnumerable<string?> Names(string folder) =>

@@ -6,15 +6,9 @@ namespace Dr.Catalogs;
 
 /// <summary>A source of a cluster, which also tells when other points of the cluster's name are those of other servers.</summary>
 /// <param name="source">What is captured.</param>
-/// <param name="identity">By what its servers are known.</param>
 /// <param name="cluster">The name.</param>
 /// <param name="recent">The points of that name of the last days, newest first.</param>
-public sealed class NamedSource(
-    ISource source,
-    SourceIdentity identity,
-    ClusterName cluster,
-    IReadOnlyList<RecoveryPoint> recent
-) : ISource
+public sealed class NamedSource(ISource source, ClusterName cluster, IReadOnlyList<RecoveryPoint> recent) : ISource
 {
     public string Name => source.Name;
 
@@ -23,6 +17,12 @@ public sealed class NamedSource(
 
     private IEnumerable<Finding> Judge(JsonObject facts)
     {
+        // why none: key material is files of machines, which have no id
+        if (SourceIdentity.All.FirstOrDefault(one => one.Source == Name) is not { } identity)
+        {
+            yield break;
+        }
+
         var here = identity.Of(facts);
         var known = recent
             .Select(point => (Point: point, Owner: identity.Of(point)))

@@ -40,12 +40,19 @@ public static class PointSelector
             throw new IntegrityException(finding.Message, finding.Hint);
         }
 
+        if (chosen is null && text == LatestProven && listing.Points.Count > 0)
+        {
+            throw new DrException(
+                ErrorCode.NoSuchPoint,
+                "there are recovery points, and none is proven",
+                "take `latest` or an id of `dr-restore list`; `dr-service prove CLUSTER` proves one"
+            );
+        }
+
         return chosen
             ?? throw new DrException(
                 ErrorCode.NoSuchPoint,
-                text == LatestProven && listing.Points.Count > 0
-                    ? $"none of the {listing.Points.Count} points is proven"
-                    : $"there is no recovery point '{text}'",
+                $"there is no recovery point '{text}'",
                 "`dr-restore list` shows those that exist"
             );
     }

@@ -2,7 +2,6 @@ namespace Dr.Preflight;
 
 /// <summary>What was measured from one host to another.</summary>
 /// <param name="From">Who called.</param>
-/// <param name="To">Whom.</param>
 /// <param name="Ports">Each port that <paramref name="From"/> has to reach there.</param>
 public sealed record LinkMeasurement(string From, string To, IReadOnlyList<PortMeasurement> Ports)
 {

@@ -41,12 +41,9 @@ public sealed class RestoreRun(IReadOnlyList<IStepAction> actions, TimeProvider 
             running.Remove(ended);
             if (!work.IsCompletedSuccessfully)
             {
-                var (error, isCancelled) = (work.Exception?.InnerException, cancellationToken.IsCancellationRequested);
-                failures.Add(ended.Step, error, isCancelled);
-                if (running.Count > 0 && !isCancelled)
-                {
-                    TellOther(plan, running[^1].Step, ended.Step, error);
-                }
+                var error = work.Exception?.InnerException;
+                failures.Add(ended.Step, error, cancellationToken.IsCancellationRequested);
+                progress.Report(new RunEvent(ended.Step.Id, RunEventKind.Failed, TextOf(error)));
             }
         }
 
@@ -83,7 +80,6 @@ public sealed class RestoreRun(IReadOnlyList<IStepAction> actions, TimeProvider 
         catch (Exception exception)
         {
             journal.Append(Entry(step, RunEventKind.Failed, exception.Message, Seconds(began)));
-            progress.Report(new RunEvent(step.Id, RunEventKind.Failed, exception.Message));
             throw;
         }
     }
@@ -93,12 +89,12 @@ public sealed class RestoreRun(IReadOnlyList<IStepAction> actions, TimeProvider 
 
     private double Seconds(long began) => clock.GetElapsedTime(began).TotalSeconds;
 
-    // why: the rest may take hours, and whoever has mended what failed need not wait for it
-    private void TellOther(RestorePlan plan, RestoreStep other, RestoreStep failed, Exception? error)
-    {
-        var hint = error is DrException { Hint.Length: > 0 } known ? known.Hint : "see why it failed";
-        var text =
-            $"goes on without {failed.Id}. To mend that first: {hint}; then end this run with Ctrl+C, and `dr-restore resume {plan.Run}`";
-        progress.Report(new RunEvent(other.Id, RunEventKind.Progressed, text));
-    }
+    // why the hint at once: the rest may take hours, in which people can mend what failed
+    private static string TextOf(Exception? error) =>
+        error switch
+        {
+            null => "cancelled",
+            DrException { Hint.Length: > 0 } known => $"{known.Message}; hint: {known.Hint}",
+            _ => error.Message,
+        };
 }

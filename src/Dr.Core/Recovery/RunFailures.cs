@@ -9,7 +9,6 @@ internal sealed class RunFailures(RestorePlan plan)
 
     public bool Any => _all.Count > 0;
 
-    /// <param name="step">Which.</param>
     /// <param name="error">Why; null: nobody says so.</param>
     /// <param name="isCancelled">Whether the run was. Of all steps that it breaks off then, one says enough.</param>
     public void Add(RestoreStep step, Exception? error, bool isCancelled)

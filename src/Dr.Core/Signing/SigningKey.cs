@@ -40,7 +40,7 @@ public sealed class SigningKey : IDisposable
             ? new SigningKey(key!)
             : throw new KeyException(
                 $"{file} is not an Ed25519 private key in PEM",
-                "use the file that `dr-service keygen` wrote, or `openssl genpkey -algorithm ed25519`"
+                "use the signing.key that `dr-service keygen` wrote, or one of `openssl genpkey -algorithm ed25519`"
             );
 
     /// <summary>A secret: write it to a file of mode 0600, nowhere else.</summary>

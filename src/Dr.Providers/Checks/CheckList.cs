@@ -12,13 +12,15 @@ internal sealed class CheckList(IProgress<RunEvent> progress)
 
     public CheckReport Report => new(_items, _findings);
 
-    public async Task LookAsync(string name, string subject, Func<Task<string>> look)
+    /// <returns>Whether it passed.</returns>
+    public async Task<bool> LookAsync(string name, string subject, Func<Task<string>> look)
     {
         var step = $"check/{name.Replace(' ', '-')}/{subject.TrimStart('/')}";
         progress.Report(new RunEvent(step, RunEventKind.Begun, $"{name} {subject}"));
         var item = await OutcomeAsync(name, subject, look);
         _items.Add(item);
         progress.Report(new RunEvent(step, item.Passed ? RunEventKind.Ended : RunEventKind.Failed, item.Text));
+        return item.Passed;
     }
 
     public void Look(string name, string subject, Func<string> look) =>

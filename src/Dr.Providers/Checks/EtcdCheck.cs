@@ -11,7 +11,6 @@ using Google.Protobuf;
 namespace Dr.Providers.Checks;
 
 /// <summary>Asks every etcd member of a cluster how it is, as a capture does before it streams.</summary>
-/// <param name="cluster">Which.</param>
 /// <param name="newest">The newest point of that name; null where there is none, or the store does not tell.</param>
 /// <param name="clock">For waits.</param>
 /// <param name="list">Takes what is seen.</param>

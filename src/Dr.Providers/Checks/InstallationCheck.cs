@@ -21,13 +21,17 @@ public sealed class InstallationCheck(
     IProgress<RunEvent> progress
 )
 {
+    private const string Prover =
+        "make one for the nightly proof: `dr-service keygen --identity-only --to prover`, then `mv prover/identity.age keys/prover.age`; name it under identities, and its recipient under clusters[].recipients; or let another machine do it";
+
     private readonly CheckList _list = new(progress);
     private readonly ConfiguredKeys _keys = new(configuration, surroundings.Variable);
 
     public async Task<CheckReport> RunAsync(IReadOnlyList<ClusterOptions> clusters, CancellationToken cancellationToken)
     {
         _list.Look("configuration", configuration.File, () => HumanText.Count(configuration.Clusters.Count, "cluster"));
-        _list.Look("signing key", $"{configuration.Signing.Key}", LookAtSigningKey);
+        _list.Look("signing key", configuration.Signing.Key?.ToString() ?? "none", LookAtSigningKey);
+        _list.Find(LookAtTrusted());
         var store = ConfiguredStore.Open(configuration.Store, surroundings.Clock, surroundings.Random);
         using var connections = store as IDisposable;
         foreach (var cluster in clusters)
@@ -43,12 +47,16 @@ public sealed class InstallationCheck(
         var name = cluster.Name.ToString();
         var layout = new StoreLayout(configuration.Store.Prefix, cluster.Name);
         _list.Look("recipients", name, () => LookAtRecipients(cluster));
-        await _list.LookAsync(
+        var isUsable = await _list.LookAsync(
             "store",
             store.Description,
             () => new StoreProbe(store, layout, surroundings.Random).RunAsync(cancellationToken)
         );
-        await _list.LookAsync("lease", name, () => LookAtLeaseAsync(store, layout, cancellationToken));
+        if (isUsable)
+        {
+            await _list.LookAsync("lease", name, () => LookAtLeaseAsync(store, layout, cancellationToken));
+        }
+
         await _list.LookAsync("sources", name, () => LookAtSources(cluster));
         _list.Find(OwnCertificates.EndingSoon(cluster, surroundings.Clock.GetUtcNow()));
         var newest = await FindNewestAsync();
@@ -107,23 +115,24 @@ public sealed class InstallationCheck(
             var others = recipients.Except(_keys.ReadIdentities().Select(identity => identity.Recipient)).Count();
             return others == 0 ? [OpenedHereAlone(cluster)]
                 : others == recipients.Count
-                    ? [Unopened(cluster, $"no identity of {configuration.File} belongs to one of its recipients")]
+                    ? [Unopened(cluster, "no identity here belongs to one of its recipients", Prover)]
                 : [];
         }
         catch (KeyException exception)
         {
-            return [Unopened(cluster, exception.Message)];
+            var hint = configuration.Identities.Count > 0 ? exception.Hint : Prover;
+            return [Unopened(cluster, exception.Message, hint)];
         }
     }
 
     // why no warning: a machine that only makes points is as it should be while another one opens them. Where none does, the service tells people.
-    private static Finding Unopened(ClusterName cluster, string why) =>
+    private static Finding Unopened(ClusterName cluster, string why, string hint) =>
         new(
             Severity.Notice,
             "keys.not-opened-here",
             cluster.ToString(),
             $"this machine neither verifies nor proves its points, so no prune follows either: {why}",
-            "make an identity for it with `dr-service keygen --identity-only --to prover`, name that under identities and its recipient under clusters[].recipients; or let another machine do it"
+            hint
         );
 
     // why no warning: copies may lie in two safes, and nobody sees that from here
@@ -135,6 +144,21 @@ public sealed class InstallationCheck(
             "every identity that opens its points lies on this machine: if it burns and there is no copy elsewhere, all points are lost with it",
             "see that a copy lies elsewhere; or make one more identity on another machine with `dr-service keygen --identity-only`, and add its recipient to clusters[].recipients"
         );
+
+    // why no failure: a point can be made, and another machine may believe it
+    private IReadOnlyList<Finding> LookAtTrusted()
+    {
+        try
+        {
+            _keys.ReadTrusted();
+            return [];
+        }
+        catch (KeyException exception)
+        {
+            var message = $"nothing can be verified, proven or pruned here: {exception.Message}";
+            return [new Finding(Severity.Warning, "keys.untrusted", "signing", message, exception.Hint)];
+        }
+    }
 
     private string LookAtSigningKey()
     {

@@ -23,7 +23,8 @@ public static class CommandLineProgram
         using var hangUp = PosixSignalRegistration.Create(PosixSignal.SIGHUP, signal => Cancel(signal, stop));
         try
         {
-            var parsed = Root(name, description, commands, surroundings).Parse(arguments, new ParserConfiguration());
+            var parsed = Root(name, description, commands, surroundings)
+                .Parse(arguments.Count == 0 ? ["--help"] : arguments, new ParserConfiguration());
             ParseErrors.ThrowIfAny(parsed, name);
             if (parsed.CommandResult.Command is DrCommand { EndsWithTerminal: false })
             {

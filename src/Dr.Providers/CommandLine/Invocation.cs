@@ -12,11 +12,15 @@ namespace Dr.Providers.CommandLine;
 /// <summary>One run of one command: its arguments, its configuration, its progress and the one result that it prints.</summary>
 public sealed class Invocation(ParseResult parsed, Surroundings surroundings)
 {
+    private static readonly TimeSpan s_patience = TimeSpan.FromSeconds(10);
+
     public Surroundings Surroundings => surroundings;
 
     public TimeProvider Clock => surroundings.Clock;
 
     private bool Json => parsed.GetValue<bool>(CommonOptions.Json);
+
+    private bool Quiet => parsed.GetValue<bool>(CommonOptions.Quiet);
 
     public T? Value<T>(Option<T> option) => parsed.GetValue(option);
 
@@ -45,11 +49,20 @@ public sealed class Invocation(ParseResult parsed, Surroundings surroundings)
     /// <summary>Does the work and shows on stderr what it tells, until it has ended.</summary>
     public async Task<T> WithProgressAsync<T>(Func<IProgress<RunEvent>, Task<T>> work)
     {
-        await using var progress = await ProgressView.CreateAsync(
-            surroundings,
-            parsed.GetValue<bool>(CommonOptions.Quiet)
-        );
+        await using var progress = await ProgressView.CreateAsync(surroundings, Quiet);
         return await work(progress);
+    }
+
+    /// <summary>Awaits an answer that mostly comes at once, and tells on stderr who owes it where it does not.</summary>
+    public async Task<T> WaitForAsync<T>(string whom, Task<T> answer)
+    {
+        var late = Task.Delay(s_patience, surroundings.Clock, CancellationToken.None);
+        if (await Task.WhenAny(answer, late) == late && !Quiet)
+        {
+            surroundings.Error.WriteLine($"{whom} has not answered yet: still trying");
+        }
+
+        return await answer;
     }
 
     /// <summary>Prints the result: the document for programs, or the text for people.</summary>

@@ -49,10 +49,19 @@ internal static class ParseErrors
             .Concat(command.Options.Select(option => option.Name))
             .Concat(parsed.RootCommandResult.Command.Options.Select(option => option.Name));
         var nearest = Spelling.Nearest(word.Replace("\u2013", "--").Replace("\u2014", "--"), known);
-        return nearest is null ? $"`{path} --help` shows what can be said here"
+        return nearest is null ? $"`{path} --help` shows what can be said here{Elsewhere(path)}"
             : nearest == word ? $"put {word} after `{path}`"
             : $"did you mean `{nearest}`?";
     }
+
+    // why: the words of one program are easily said to the other
+    private static string Elsewhere(string path) =>
+        path switch
+        {
+            "dr-service" => "; `dr-restore` lists, verifies and restores points",
+            "dr-restore" => "; `dr-service` makes, proves and prunes points",
+            _ => "",
+        };
 
     private static string Decapitalised(string message) =>
         char.ToLowerInvariant(message[0]) + message[1..].TrimEnd('.');

@@ -10,6 +10,15 @@ public static class ConfigurationFile
     public const string Variable = "DR_CONFIG";
     public const string SystemWide = "/etc/dr/dr.yaml";
 
+    // why: a machine for a restore may have nothing but dr-restore. The same lines stand in runbooks/README.md
+    private const string ForRestore = """
+        clusters: [{name: production}]             # in the store, the folder that holds `points`
+        store: {file: {directory: /mnt/recovery-points}}
+        #store: {prefix: dr, s3: {bucket: recovery-points, region: eu-central-1}}
+        signing: {trusted: [signing.pub.pem]}      # of the machine that made the points
+        identities: [identity.age]                 # that of the keys too, where they have another one
+        """;
+
     /// <param name="named">What the command line says; null where it says nothing.</param>
     /// <param name="surroundings">For <c>$DR_CONFIG</c> and the current folder.</param>
     /// <exception cref="DrException">There is none (<see cref="ErrorCode.Usage"/>).</exception>
@@ -18,8 +27,7 @@ public static class ConfigurationFile
         ?? throw new DrException(
             ErrorCode.Usage,
             $"there is no configuration file: looked at {string.Join(" and ", Places(surroundings))}",
-            // why the second: a machine for a restore may have nothing but dr-restore
-            $"name one that lies elsewhere with --config FILE or ${Variable}; to restore, the five lines in runbooks/README.md are enough; to begin, `dr-service init` writes one"
+            $"name one that lies elsewhere with --config FILE or ${Variable}; to begin, `dr-service init` writes one; to restore, this is enough as {Name}:\n{ForRestore}"
         );
 
     /// <summary>Null where nothing was named and no place has one. A file that was named need not exist.</summary>

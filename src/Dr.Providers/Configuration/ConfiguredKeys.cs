@@ -14,9 +14,15 @@ public sealed class ConfiguredKeys(DrConfiguration configuration, Func<string, s
             configuration.Signing.Key
             ?? throw new KeyException(
                 $"{configuration.File} names no signing key",
-                "make one with `dr-service keygen`, and name it under signing.key"
+                "make one with `dr-service keygen --signing-only`, and name it under signing.key"
             );
-        var key = SigningKey.ParsePem(reference.ReadText("the signing key", variable), reference.ToString());
+        var folder = Path.GetDirectoryName(reference.ToString());
+        var text = reference.ReadText(
+            "the signing key",
+            variable,
+            $"correct the path, or make one with `dr-service keygen --signing-only --to {folder}`"
+        );
+        var key = SigningKey.ParsePem(text, reference.ToString());
         try
         {
             RefuseUntrusted(key.Public, reference);
@@ -86,16 +92,30 @@ public sealed class ConfiguredKeys(DrConfiguration configuration, Func<string, s
     }
 
     private static TrustedKey ReadTrusted(string path) =>
-        TrustedKey.ParsePem(KeyFile.ReadText("the trusted key", path), path);
+        TrustedKey.ParsePem(
+            KeyFile.ReadText(
+                "the trusted key",
+                path,
+                "copy it from the machine that makes the points, or from the safe; a new key does not help"
+            ),
+            path
+        );
 
     private IReadOnlyList<Identity> ReadIdentity(SecretReference reference) =>
-        Identity.ParseFile(reference.ReadText("the identity", variable), reference.ToString());
+        Identity.ParseFile(
+            reference.ReadText(
+                "the identity",
+                variable,
+                "fetch it from where it is kept, or correct the path; a new one opens no older point"
+            ),
+            reference.ToString()
+        );
 
     private static IEnumerable<Recipient> FromFile(string? path) =>
         path is null
             ? []
             : KeyFile
-                .ReadText("the recipients", path)
+                .ReadText("the recipients", path, "write them there, one a line, or correct the path")
                 .Split('\n', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries)
                 .Where(line => !line.StartsWith('#'))
                 .Select(Recipient.Parse);

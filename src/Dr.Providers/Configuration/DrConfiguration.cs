@@ -89,7 +89,7 @@ public sealed record DrConfiguration
         };
         if (!root.Has("clusters"))
         {
-            root.Problem("'clusters' is missing: the list of what is protected");
+            root.Problem("clusters", "is missing: the list of what is protected");
         }
         else if (root.IsEmptyList("clusters"))
         {

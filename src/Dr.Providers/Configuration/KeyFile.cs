@@ -5,7 +5,10 @@ namespace Dr.Providers.Configuration;
 /// <summary>Reads a file that holds keys.</summary>
 internal static class KeyFile
 {
-    public static string ReadText(string what, string path)
+    /// <param name="what">For messages, with its article.</param>
+    /// <param name="path">The file.</param>
+    /// <param name="missing">The next step where it is not there.</param>
+    public static string ReadText(string what, string path, string missing)
     {
         try
         {
@@ -13,21 +16,22 @@ internal static class KeyFile
         }
         catch (Exception exception) when (exception is IOException or UnauthorizedAccessException)
         {
-            throw new KeyException($"cannot read {what} {path}: {Reason(exception)}", Hint(exception, path), exception);
+            throw new KeyException(
+                $"cannot read {what} {path}: {UnreadableFile.Why(exception, path)}",
+                Hint(exception, path, missing),
+                exception
+            );
         }
     }
 
-    // why: a service manager shows its service those secrets that it was told of, and whoever looks for the others by hand finds them
-    private static string Hint(Exception exception, string path) =>
-        exception is FileNotFoundException && SecretReference.IsHandedOver(path)
-            ? $"hand it to the service: `LoadCredential={Path.GetFileName(path)}:{path}` in its unit (`systemctl edit dr-service`), or {Path.GetFileName(path)} in the secret of its pod"
-            : "check the path in dr.yaml and the permissions of the file; `dr-service keygen` makes signing keys and identities";
-
-    private static string Reason(Exception exception) =>
+    private static string Hint(Exception exception, string path, string missing) =>
         exception switch
         {
-            FileNotFoundException or DirectoryNotFoundException => "there is no such file",
-            UnauthorizedAccessException => "permission denied",
-            _ => exception.Message,
+            // why: a service manager shows its service those secrets that it was told of, and whoever looks for the others by hand finds them
+            FileNotFoundException when SecretReference.IsHandedOver(path) =>
+                $"hand it to the service: `LoadCredential={Path.GetFileName(path)}:{path}` in its unit (`systemctl edit dr-service`), or {Path.GetFileName(path)} in the secret of its pod",
+            UnauthorizedAccessException when !Directory.Exists(path) =>
+                "be root, and put `as-dr-service` before the command where that is installed; or `chown` the file to the user who runs this",
+            _ => missing,
         };
 }

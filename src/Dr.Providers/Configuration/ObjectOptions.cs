@@ -22,7 +22,7 @@ public sealed record ObjectOptions(ClusterConnectionOptions Connection, ObjectCa
             throw new DrException(
                 ErrorCode.Usage,
                 $"cannot read the kubeconfig {file}: there is no such file",
-                "check objects.kubeconfig; `dr-service rbac` prints the account that it should belong to"
+                "name your own under objects.kubeconfig first: with it `dr-service rbac` prints the account that an export needs; then name that one's"
             );
         }
 

@@ -38,13 +38,26 @@ public sealed record SecretReference
             ? Path.Combine(Environment.GetFolderPath(Environment.SpecialFolder.UserProfile), text[2..])
             : Path.GetFullPath(text, Path.GetDirectoryName(Path.GetFullPath(file))!);
 
+    /// <param name="what">For messages, with its article.</param>
+    /// <param name="variable">Environment variables.</param>
+    /// <param name="missing">The next step where there is no such file.</param>
     /// <exception cref="KeyException">It is not there, cannot be read, or others can read it too.</exception>
-    public string ReadText(string what, Func<string, string?> variable)
+    public string ReadText(
+        string what,
+        Func<string, string?> variable,
+        string missing = "put it there and `chmod 600` it, or correct the path"
+    )
     {
         if (!_place.StartsWith(VariablePrefix, StringComparison.Ordinal))
         {
-            RefuseOpen(what, _place);
-            return KeyFile.ReadText(what, _place);
+            var text = KeyFile.ReadText(what, _place, missing);
+            // why: everybody may read a public key, and whoever wants a private one says that this is none
+            if (!text.StartsWith("-----BEGIN PUBLIC KEY", StringComparison.Ordinal))
+            {
+                RefuseOpen(what, _place);
+            }
+
+            return text;
         }
 
         var name = _place[VariablePrefix.Length..];

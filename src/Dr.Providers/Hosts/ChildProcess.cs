@@ -28,7 +28,6 @@ internal sealed class ChildProcess(IReadOnlyList<string> arguments, TimeProvider
         RunAsync(_ => Task.CompletedTask, cancellationToken);
 
     /// <param name="beforeEnding">Done before the process is ended early; can ask what it wrote to stderr so far.</param>
-    /// <param name="cancellationToken">Ends it.</param>
     /// <returns>Null: it was not over in time, and was ended.</returns>
     /// <exception cref="Win32Exception">It cannot be started.</exception>
     public async Task<HostResult?> RunAsync(Func<Func<string>, Task> beforeEnding, CancellationToken cancellationToken)

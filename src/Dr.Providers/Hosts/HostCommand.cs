@@ -11,8 +11,10 @@ public sealed record HostCommand(IReadOnlyList<string> Arguments)
     /// <summary>What the command reads; empty by default.</summary>
     public string Input { get; init; } = "";
 
-    /// <value>60 seconds: over ssh more than the 50 after which a silent connection is given up, so that a dead host is not called slow.</value>
-    public TimeSpan Timeout { get; init; } = TimeSpan.FromSeconds(60);
+    /// <value>
+    /// 70 seconds, so that a dead host is not called slow: ssh gives a silent connection up after 50, and then tries a new one for 10.
+    /// </value>
+    public TimeSpan Timeout { get; init; } = TimeSpan.FromSeconds(70);
 
     /// <summary>How much of each output is kept, from its start; the rest is read and dropped.</summary>
     /// <value>1 MiB.</value>

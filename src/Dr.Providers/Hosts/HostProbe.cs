@@ -47,7 +47,6 @@ public sealed partial class HostProbe(IHost host)
         """;
 
     /// <param name="folder">Whose file system is asked for free space; it need not be there yet.</param>
-    /// <param name="cancellationToken">Ends it.</param>
     public async Task<HostFacts> LookAsync(string folder, CancellationToken cancellationToken)
     {
         var output = await host.RequireAsync("measure", HostCommand.Shell(Script, folder), cancellationToken);
@@ -74,7 +73,6 @@ public sealed partial class HostProbe(IHost host)
     }
 
     /// <param name="folder">It need not be there yet.</param>
-    /// <param name="cancellationToken">Ends it.</param>
     public async Task<HostRoom> RoomAsync(string folder, CancellationToken cancellationToken) =>
         Room(Lines(await host.RequireAsync("measure", HostCommand.Shell(RoomScript, folder), cancellationToken)));
 

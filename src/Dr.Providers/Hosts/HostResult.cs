@@ -10,7 +10,6 @@ public sealed record HostResult(int ExitCode, string Output, string Error)
 
     /// <summary>What it wrote, where it had to succeed.</summary>
     /// <param name="attempt">What was attempted, for the message: <c>read /etc/x</c>.</param>
-    /// <param name="host">Where.</param>
     /// <exception cref="HostException">It failed.</exception>
     internal string Required(string attempt, string host) => Succeeded ? Output : throw Failure(attempt, host);
 

@@ -25,7 +25,7 @@ internal static class SshFailure
         ),
         (
             "Permission denied",
-            "try `ssh {0}` by hand; the key or agent of this user must open it without a question (`sudo` leaves a forwarded agent behind, `sudo -E` takes it along)"
+            "try `{0}` by hand; the key or agent of this user must open it without a question (`sudo` leaves a forwarded agent behind, `sudo -E` takes it along)"
         ),
         ("Could not resolve", "check the address in the inventory; while DNS is down write IP addresses there"),
     ];
@@ -38,8 +38,17 @@ internal static class SshFailure
             .LastOrDefault(line => says is null || line.Contains(says, StringComparison.Ordinal));
         return new HostException(
             $"cannot reach {name} by ssh to {access.Address}: {why ?? result.LastLine}",
-            hint?.Replace("{0}", access.Address, StringComparison.Ordinal)
-                ?? $"check that the host is up and that `ssh {access.Address}` works from here"
+            hint?.Replace("{0}", Login(access), StringComparison.Ordinal)
+                ?? $"check that the host is up and that `{Login(access)}` works from here"
         );
+    }
+
+    /// <summary>The same login, as somebody types it.</summary>
+    private static string Login(SshAccess access)
+    {
+        var port = access.Port is { } number ? $"-p {number} " : "";
+        var key = access.IdentityFile is { } file ? $"-i {file} " : "";
+        var user = access.User is { } name ? $"{name}@" : "";
+        return $"ssh {port}{key}{user}{access.Address}";
     }
 }

@@ -115,7 +115,6 @@ internal sealed class EchoHost(IHost host, IReadOnlyList<int> ports, string word
         );
 
     /// <param name="life">After which they end, should this program not come to it.</param>
-    /// <param name="cancellationToken">Ends it.</param>
     /// <returns>The ports on which it answers now; the others are in use.</returns>
     /// <exception cref="HostException">It cannot listen at all there, and why.</exception>
     public async Task<IReadOnlyList<int>> OpenAsync(TimeSpan life, CancellationToken cancellationToken)

@@ -25,7 +25,6 @@ internal sealed class RouteProof(
 
     /// <summary>What can be said without stand-ins: whether somebody answers.</summary>
     /// <param name="isServed">Whether its backends are known to be there: without any, an error of the load balancer is right.</param>
-    /// <param name="cancellationToken">Ends it.</param>
     public async Task<IReadOnlyList<Finding>> LookAsync(bool isServed, CancellationToken cancellationToken)
     {
         List<Finding> findings = [];

@@ -15,7 +15,6 @@ internal sealed class LinkMeasuring(Inventory inventory, string run)
     private static readonly string[] s_anybody = ["systemd", "docker-proxy", "an unknown program"];
 
     /// <param name="machines">Those that could be asked, each a machine of its own.</param>
-    /// <param name="cancellationToken">Ends it.</param>
     public async Task<IReadOnlyList<LinkMeasurement>> MeasureAsync(
         IReadOnlyList<Machine> machines,
         CancellationToken cancellationToken

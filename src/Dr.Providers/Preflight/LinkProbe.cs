@@ -62,8 +62,6 @@ internal sealed class LinkProbe(IHost host)
         exit 0
         """;
 
-    /// <param name="calls">Whom.</param>
-    /// <param name="cancellationToken">Ends it.</param>
     /// <returns>Of each call what came of it, and of each peer the round trip, as far as it could be measured.</returns>
     /// <exception cref="HostException">The host cannot be reached.</exception>
     public async Task<LinkAnswers> CallAsync(IReadOnlyList<PortCall> calls, CancellationToken cancellationToken)
@@ -86,8 +84,5 @@ internal sealed class LinkProbe(IHost host)
 }
 
 /// <summary>One port of a peer that is to be called.</summary>
-/// <param name="To">Whose.</param>
-/// <param name="Address">Where.</param>
-/// <param name="Port">Which.</param>
 /// <param name="Word">TCP: what our listener answers, null where a service serves the port. UDP: what is sent.</param>
 internal sealed record PortCall(string To, string Address, RequiredPort Port, string? Word);

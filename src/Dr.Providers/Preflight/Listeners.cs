@@ -13,7 +13,7 @@ internal sealed class Listeners(IHost host, string word)
 
     // why: one socket for each port, so that a port which cannot be had leaves the others alone. Where each connection has a service, it
     // needs a name of its own: systemd 219 gives all instances of one template the same service, and closes all but one of them. All hosts
-    // call at once, and systemd would close a socket for good that is called 200 times in two seconds
+    // call at once: without TriggerLimitIntervalSec=0 systemd closes a socket for good that is called 200 times in two seconds
     private const string OpenScript = """
         [ "$(id -u)" = 0 ] || { echo "listening takes root: log in as root, or set sudo" >&2; exit 17; }
         [ -d /run/systemd/system ] || { echo "systemd does not run there" >&2; exit 17; }
@@ -107,7 +107,6 @@ internal sealed class Listeners(IHost host, string word)
 
     /// <summary>Which words were heard on which UDP port.</summary>
     /// <param name="expected">How many at most: when all are there, nothing is waited for.</param>
-    /// <param name="cancellationToken">Ends it.</param>
     /// <exception cref="HostException">Another preflight has taken the listeners over.</exception>
     public async Task<IReadOnlySet<(int Port, string Word)>> HeardAsync(
         int expected,

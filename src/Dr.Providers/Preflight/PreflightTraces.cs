@@ -6,7 +6,6 @@ namespace Dr.Providers.Preflight;
 /// All that a preflight writes on a host, and its removal. Units are called <c>dr-preflight-*</c> and lie, as their files do, below
 /// <c>/run</c>, where a reboot removes them too; the disk is measured in <c>.dr-preflight-HOST</c> on the disk that is measured.
 /// </summary>
-/// <param name="host">Where.</param>
 /// <param name="isOwn">Whether the machine is this host alone. Where several hosts share one, nothing but the scratch folder is theirs.</param>
 internal sealed class PreflightTraces(IHost host, bool isOwn)
 {
@@ -48,7 +47,6 @@ internal sealed class PreflightTraces(IHost host, bool isOwn)
 
     /// <summary>Removes what this preflight, or one that was killed, has left.</summary>
     /// <param name="existing">A folder on the disk that is measured; null: not known yet.</param>
-    /// <param name="cancellationToken">Ends it.</param>
     public Task SweepAsync(string? existing, CancellationToken cancellationToken) =>
         host.RequireAsync(
             "remove what a preflight left",

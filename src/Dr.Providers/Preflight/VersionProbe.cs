@@ -13,7 +13,6 @@ internal sealed class VersionProbe(IHost host)
         """;
 
     /// <param name="programs">Names, or paths on the host.</param>
-    /// <param name="cancellationToken">Ends it.</param>
     /// <returns>By name, without those that are not there or do not say.</returns>
     public async Task<IReadOnlyDictionary<string, string>> AskAsync(
         IReadOnlyList<string> programs,

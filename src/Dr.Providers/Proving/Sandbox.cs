@@ -77,7 +77,6 @@ internal sealed class Sandbox : IAsyncDisposable
     /// <param name="service">In a folder of its own here.</param>
     /// <param name="reach">Fails while nobody answers.</param>
     /// <param name="hint">What to see about where nobody ever does.</param>
-    /// <param name="cancellationToken">Ends it.</param>
     /// <exception cref="DrException">It has ended, or does not answer in time. The message has the end of its log.</exception>
     public async Task<T> ServeAsync<T>(
         ServiceDefinition service,

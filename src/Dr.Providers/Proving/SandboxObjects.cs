@@ -25,7 +25,6 @@ internal sealed class SandboxObjects(
     /// <param name="source">The point.</param>
     /// <param name="inventory">Where the rest of it was restored.</param>
     /// <param name="history">Of its snapshot.</param>
-    /// <param name="cancellationToken">Ends it.</param>
     /// <returns>Null where there are none, or nothing could be seen of them.</returns>
     /// <exception cref="IntegrityException">What the point holds of them is damaged.</exception>
     public async Task<ObjectsReport?> AskAsync(

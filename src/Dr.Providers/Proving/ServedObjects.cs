@@ -27,7 +27,6 @@ internal sealed class ServedObjects(ApiClient client, TimeProvider clock)
     /// <param name="facts">What the manifest says of the objects.</param>
     /// <param name="index">Their lines: type by type, in the order of the manifest.</param>
     /// <param name="history">Of the snapshot that was restored.</param>
-    /// <param name="cancellationToken">Ends it.</param>
     /// <exception cref="ClusterException">The server is away.</exception>
     public async Task<ObjectsReport> AskAsync(
         ObjectsFacts facts,

@@ -17,7 +17,6 @@ internal sealed record SnapshotHistory(long Compacted, long Newest, IReadOnlyDic
     /// <summary>Reads every record once.</summary>
     /// <param name="path">The snapshot.</param>
     /// <param name="objects">What is to be judged by it.</param>
-    /// <param name="cancellationToken">Ends it.</param>
     /// <exception cref="BoltFormatException">The file is damaged, or is no etcd snapshot.</exception>
     public static SnapshotHistory Read(string path, ObjectsFacts objects, CancellationToken cancellationToken)
     {

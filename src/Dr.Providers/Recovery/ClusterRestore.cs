@@ -37,7 +37,6 @@ public sealed class ClusterRestore(RestoreSetup setup)
     /// <param name="inventory">Where to restore.</param>
     /// <param name="source">What; null: look at the machines only.</param>
     /// <param name="only">Which parts; empty: every part that both have.</param>
-    /// <param name="cancellationToken">Ends it.</param>
     public async Task<PreflightReport> PreflightAsync(
         Inventory inventory,
         RestoreSource? source,
@@ -76,7 +75,10 @@ public sealed class ClusterRestore(RestoreSetup setup)
 
         // why now: where the keys lead clients of etcd depends on whether this run brings it back
         IReadOnlyList<Decision> moved = plan.Keys is null ? [] : [KeyAddresses.Decide(plan)];
-        plan = plan.With([.. moved, .. left, .. Decision.OfCapture(source.Findings)], []);
+        plan = plan.With(
+            [.. moved, .. left, .. OfAnother(source, inventory), .. Decision.OfCapture(source.Findings)],
+            []
+        );
         return StepEstimates.Apply(
             PartOrder.Apply(RehearsalSteps.Apply(HostSteps.Apply(plan))),
             RunFolder.Past(setup.RunsFolder),
@@ -90,9 +92,7 @@ public sealed class ClusterRestore(RestoreSetup setup)
         ExecuteAsync(plan, RunFolder.Create(setup.RunsFolder, plan), source, cancellationToken);
 
     /// <summary>Brings a run here that another machine began, unless this one has it already.</summary>
-    /// <param name="run">Which.</param>
     /// <param name="inventory">With which it was begun; paths of files on this machine may differ, and how services are asked whether they are ready.</param>
-    /// <param name="cancellationToken">Ends it.</param>
     /// <exception cref="LeaseHeldException">The other machine still works on it.</exception>
     /// <exception cref="DrException">No host has a copy of it, or the inventory is not the run's own (<see cref="ErrorCode.Usage"/>).</exception>
     public Task TakeOverAsync(RunId run, Inventory inventory, CancellationToken cancellationToken)
@@ -129,7 +129,6 @@ public sealed class ClusterRestore(RestoreSetup setup)
     public RestorePlan Find(RunId run) => RunFolder.Find(setup.RunsFolder, run).Plan;
 
     /// <summary>Goes on with a run where it stopped. An etcd cluster that had been restored is verified again.</summary>
-    /// <param name="run">Which.</param>
     /// <param name="source">Of the same origin as the plan's.</param>
     /// <param name="cancellationToken">Stops it; it can be resumed once more.</param>
     /// <exception cref="DrException">A step failed; the hint says how to go on.</exception>
@@ -171,6 +170,12 @@ public sealed class ClusterRestore(RestoreSetup setup)
         var machines = await preflight.RunAsync(inventory, null, cancellationToken);
         return new PreflightReport([], Acceptance.Apply(machines.Findings, setup.Accepted), Machines: machines);
     }
+
+    // why: a rehearsal may want that, and a mistyped name gets it too
+    private static IReadOnlyList<Decision> OfAnother(RestoreSource source, Inventory inventory) =>
+        source is RestoreSource.FromPoint { Point.Cluster: var cluster } && cluster != inventory.Cluster
+            ? [new("whose point", $"{cluster}", $"it becomes {inventory.Cluster}, as the inventory names the cluster")]
+            : [];
 
     private RestorePlan Begin(RestoreOrigin origin, Inventory inventory) =>
         RestorePlan.Begin(RunId.New(setup.Clock, setup.Random), origin, inventory, setup.Clock.GetUtcNow()) with

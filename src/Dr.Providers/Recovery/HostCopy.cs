@@ -8,7 +8,6 @@ namespace Dr.Providers.Recovery;
 /// The copy of a run on one host, see <see cref="RunCopy"/>. The plan is sent once, and then only what the journal has got since: a plan
 /// grows with the hosts, and each of them is told of every step.
 /// </summary>
-/// <param name="host">Where.</param>
 /// <param name="entry">The same in the inventory.</param>
 /// <param name="plan">Of the run.</param>
 /// <param name="planLine">The plan as the copy has it.</param>

@@ -1,4 +1,5 @@
 using Dr.Errors;
+using Dr.Providers.Configuration;
 
 namespace Dr.Providers.Recovery;
 
@@ -38,7 +39,7 @@ public static class PlainFile
         {
             throw new DrException(
                 ErrorCode.Failed,
-                $"cannot read {path}: {exception.Message}",
+                $"cannot read {path}: {UnreadableFile.Why(exception, path)}",
                 "check the path and its permissions",
                 exception
             );

@@ -31,7 +31,6 @@ internal sealed class RehearsalPreflight(HostSet hosts, RestoreSource? source)
     /// <param name="inventory">Of the rehearsal.</param>
     /// <param name="targets">Endpoints of the servers that it writes into; null: one that it does not write into.</param>
     /// <param name="accepted">See <see cref="Acceptance"/>.</param>
-    /// <param name="cancellationToken">Ends it.</param>
     public async Task<IReadOnlyList<Finding>> RunAsync(
         Inventory inventory,
         IReadOnlyList<string?> targets,

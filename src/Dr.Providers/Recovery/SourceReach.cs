@@ -26,7 +26,6 @@ internal static class SourceReach
     /// <param name="host">Of the rehearsal.</param>
     /// <param name="real">Where the real cluster answers.</param>
     /// <param name="mayBeDead">Whether nobody misses the host where it cannot be asked.</param>
-    /// <param name="cancellationToken">Ends it.</param>
     /// <returns>Null: it reaches none of them.</returns>
     public static async Task<Finding?> FindAsync(
         IHost host,

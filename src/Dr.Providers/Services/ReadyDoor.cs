@@ -14,11 +14,6 @@ internal sealed class ReadyDoor : IDisposable
 {
     private static readonly TimeSpan s_patience = TimeSpan.FromSeconds(5);
 
-    // why: for some seconds after its start an API server turns everybody without a name away, until it has read who may do what. It is asked
-    // about twice a second
-    private const int LastingRefusals = 20;
-    private int _refusals;
-
     private readonly HttpClient _client = new(
         new BrokenConnections(
             new SocketsHttpHandler
@@ -36,15 +31,14 @@ internal sealed class ReadyDoor : IDisposable
         Timeout = s_patience,
     };
 
-    /// <summary>Who wants to know who asks is up: 401 will do, and so will 403 once it lasts.</summary>
+    /// <summary>Who wants to know who asks is up. Who refuses may not be: an API server does so until it has read who may do what.</summary>
     /// <returns>Null once it is ready, else what it says.</returns>
     public async Task<string?> AskAsync(Uri url, CancellationToken cancellationToken)
     {
         try
         {
             var status = await StatusAsync(url, cancellationToken);
-            _refusals = status == 403 ? _refusals + 1 : 0;
-            return status is (>= 200 and < 400) or 401 || _refusals >= LastingRefusals ? null : $"answers {status}";
+            return status is (>= 200 and < 400) or 401 ? null : $"answers {status}";
         }
         catch (HttpRequestException exception)
         {

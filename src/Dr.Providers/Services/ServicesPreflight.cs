@@ -8,7 +8,6 @@ using Dr.Recovery;
 namespace Dr.Providers.Services;
 
 /// <summary>Looks whether a host has what it is to start. Units that the keys bring are not there yet, which is worth a notice only.</summary>
-/// <param name="host">Which.</param>
 /// <param name="keys">What is known of the keys that hosts get; null: nothing.</param>
 internal sealed class ServicesPreflight(IHost host, KeyFacts? keys)
 {

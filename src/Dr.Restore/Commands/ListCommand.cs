@@ -26,7 +26,7 @@ internal sealed class ListCommand : DrCommand
     protected override async Task<ErrorCode?> RunAsync(Invocation invocation, CancellationToken cancellationToken)
     {
         var points = Points.Of(invocation, invocation.Value(_cluster));
-        var listing = await points.ListAsync(cancellationToken);
+        var listing = await invocation.WaitForAsync(points.Reader.Description, points.ListAsync(cancellationToken));
         var view = ListView.Of(points.Layout.Cluster, points.Reader.Description, listing);
         invocation.Write(view, screen => Show(screen, view, points.Layout.PointsPrefix, invocation.Clock.GetUtcNow()));
         return listing.Findings.Any(finding => finding.Severity == Severity.Critical) ? ErrorCode.Damaged : null;
@@ -39,8 +39,8 @@ internal sealed class ListCommand : DrCommand
             screen.WriteLine(
                 view.Findings.Count > 0
                     ? $"No recovery point of cluster {view.Cluster} in {view.Store} can be trusted or read."
-                    // why the folder: with another name or prefix in dr.yaml a full store looks empty
-                    : $"Cluster {view.Cluster} has no recovery points in {view.Store}, where they would lie below {folder}"
+                    // why: with another name or prefix in dr.yaml a full store looks empty
+                    : $"Cluster {view.Cluster} has no recovery points in {view.Store}, where they would lie below {folder}. Some should be there? Then `name` or `prefix` in dr.yaml is another than when they were made."
             );
         }
         else

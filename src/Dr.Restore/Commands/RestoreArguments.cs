@@ -106,7 +106,6 @@ internal static class RestoreArguments
     public static Argument<string> DrilledPoint(Surroundings surroundings)
     {
         var point = Point(surroundings);
-        point.Description += "; default: latest";
         point.DefaultValueFactory = _ => PointSelector.Latest;
         return point;
     }

@@ -30,7 +30,11 @@ internal sealed class ShowCommand : DrCommand
     protected override async Task<ErrorCode?> RunAsync(Invocation invocation, CancellationToken cancellationToken)
     {
         var points = Points.Of(invocation, invocation.Value(_cluster));
-        var view = PointView.Of(await points.SelectAsync(invocation.Required(_point), cancellationToken));
+        var entry = await invocation.WaitForAsync(
+            points.Reader.Description,
+            points.SelectAsync(invocation.Required(_point), cancellationToken)
+        );
+        var view = PointView.Of(entry);
         invocation.Write(view, screen => Show(screen, view, invocation.Clock.GetUtcNow()));
         return null;
     }

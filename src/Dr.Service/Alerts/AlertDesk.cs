@@ -35,21 +35,27 @@ internal sealed class AlertDesk(IAlertLedger ledger, Deliveries deliveries, Watc
     // How long a restore of a cluster takes; until one was timed, how long it may take.
     private readonly ConcurrentDictionary<ClusterName, TimeSpan> _restores = new();
 
-    // What is wrong with this process, by code.
+    // What is wrong with this process, or was found by it alone, by Alert.Key.
     private readonly ConcurrentDictionary<string, Alert> _found = new();
     private volatile AlertMemory _memory = new();
 
     /// <summary>What was known after the last turn.</summary>
     public AlertMemory Memory => _memory;
 
-    /// <summary>What is wrong with the service itself, as far as no cluster tells it.</summary>
+    /// <summary>What was found here, and what is wrong with the service itself: no look at a store and no work tells it.</summary>
     public IReadOnlyList<Finding> Troubles =>
         [
             // why the first of them: whoever reloads the service looks at once, and not after the next turn
             .. _found
                 .Values.Concat(OpenOfService)
-                .DistinctBy(alert => alert.Code)
-                .Select(alert => new Finding(alert.Severity, alert.Code, "dr-service", alert.Message, alert.Hint)),
+                .DistinctBy(alert => alert.Key)
+                .Select(alert => new Finding(
+                    alert.Severity,
+                    alert.Code,
+                    alert.Subject.Length > 0 ? alert.Subject : ServiceProgram.Name,
+                    alert.Message,
+                    alert.Hint
+                )),
         ];
 
     private IEnumerable<Alert> OpenOfService =>
@@ -92,10 +98,11 @@ internal sealed class AlertDesk(IAlertLedger ledger, Deliveries deliveries, Watc
     /// Something is wrong with this process until it is <see cref="Over"/>, until its next start, or until it begins anew with a dr.yaml
     /// that was read again.
     /// </summary>
-    public void Found(Alert alert) => _found[alert.Code] = alert;
+    public void Found(Alert alert) => _found[alert.Key] = alert;
 
     /// <summary>What was found under that code is over without a new start.</summary>
-    public void Over(string code) => _found.TryRemove(code, out _);
+    /// <param name="subject">As <see cref="Alert"/> has it.</param>
+    public void Over(string code, string subject = "") => _found.TryRemove($"{subject}/{code}", out _);
 
     /// <summary>Takes in what was noted, tells what is to be told, and writes down what was told.</summary>
     public Task TurnAsync(CancellationToken cancellationToken)

@@ -31,10 +31,6 @@ internal sealed class ChannelCheck(DrConfiguration configuration, Surroundings s
         {
             await LookAsync(Deliveries.HeartbeatName, () => heartbeat.ReachAsync(cancellationToken));
         }
-        else
-        {
-            _findings.Add(NoHeartbeat);
-        }
 
         _findings.AddRange(Silence(configuration.Alerts));
         return new CheckReport([.. report.Items, .. _items], [.. report.Findings, .. _findings]);
@@ -51,16 +47,7 @@ internal sealed class ChannelCheck(DrConfiguration configuration, Surroundings s
             "alerts.no-channel",
             "alerts",
             "dr-service tells nobody when a night fails",
-            "name a channel under alerts.channels"
-        );
-
-    private static Finding NoHeartbeat { get; } =
-        new(
-            Severity.Notice,
-            "alerts.no-heartbeat",
-            "alerts",
-            "a dead dr-service tells nobody anything, and that looks like a good night",
-            "name a dead-man's switch under alerts.heartbeat, or let Prometheus watch it (deploy/prometheus)"
+            "name a channel under alerts.channels, and a dead-man's switch under alerts.heartbeat, which notices when dr-service is dead"
         );
 
     private async Task LookAsync(string name, Func<Task<string>> look)

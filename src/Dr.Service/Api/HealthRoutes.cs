@@ -9,20 +9,14 @@ namespace Dr.Service.Api;
 /// <summary>For service managers and load balancers. They say nothing of any cluster, so nobody has to log in for them.</summary>
 internal static class HealthRoutes
 {
-    private const string Alive = "/healthz";
-    private const string Ready = "/readyz";
-
-    /// <summary>Whether nothing else is asked for.</summary>
-    public static bool Has(PathString path) => path.Value is Alive or Ready;
-
     public static void MapHealth(this IEndpointRouteBuilder routes)
     {
-        routes.MapGet(Alive, () => "alive\n").ExcludeFromDescription();
-        routes.MapGet(Ready, IsReady).ExcludeFromDescription();
+        routes.MapGet("/healthz", () => "alive\n").ExcludeFromDescription();
+        routes.MapGet("/readyz", Ready).ExcludeFromDescription();
     }
 
     // why: a store that does not answer is no reason to take the page away that says so
-    private static IResult IsReady(DrConfiguration configuration, ProtectionBoard board) =>
+    private static IResult Ready(DrConfiguration configuration, ProtectionBoard board) =>
         configuration.Clusters.All(cluster =>
             board.Find(cluster.Name) is not null || board.WhyUnknown(cluster.Name) is not null
         )

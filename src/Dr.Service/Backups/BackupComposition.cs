@@ -78,7 +78,7 @@ internal sealed class BackupComposition : IDisposable
         var catalog = new Catalog(_store, _layout, _trusted);
         var recent = await catalog.ReadRecentAsync(clock.GetUtcNow() - Shrinkage.Memory, cancellationToken);
         var run = new BackupRun(
-            [.. Sources(recent, progress)],
+            [.. Sources(recent, progress).Select(source => new NamedSource(source, _cluster.Name, recent))],
             _store,
             _layout,
             new ArtifactSealer(_store, _layout, _recipients, random, progress, _pace),
@@ -120,7 +120,7 @@ internal sealed class BackupComposition : IDisposable
         // why: a snapshot of etcd that is taken afterwards still holds the moments at which objects were listed, and can prove them
         if (_cluster.Objects is { } objects)
         {
-            var source = new ObjectSource(
+            yield return new ObjectSource(
                 objects.Connection,
                 objects.Capture,
                 _rules!,
@@ -129,7 +129,6 @@ internal sealed class BackupComposition : IDisposable
                 progress,
                 _surroundings.Clock
             );
-            yield return new NamedSource(source, SourceIdentity.Objects, _cluster.Name, recent);
         }
 
         if (_cluster.Etcd is { } etcd)
@@ -140,20 +139,18 @@ internal sealed class BackupComposition : IDisposable
             {
                 TakenBytesPerSecond = _configuration.Store.Bandwidth / 10,
             };
-            var source = new EtcdSource(etcd.Connection, options, previous, progress, _surroundings.Clock);
-            yield return new NamedSource(source, SourceIdentity.Etcd, _cluster.Name, recent);
+            yield return new EtcdSource(etcd.Connection, options, previous, progress, _surroundings.Clock);
         }
 
         if (_cluster.MySql is { } mysql)
         {
-            var source = new MySqlSource(
+            yield return new MySqlSource(
                 mysql.Connection,
                 mysql.Capture,
                 _surroundings.Variable,
                 progress,
                 _surroundings.Clock
             );
-            yield return new NamedSource(source, SourceIdentity.MySql, _cluster.Name, recent);
         }
 
         if (_cluster.Keys is { } keys)

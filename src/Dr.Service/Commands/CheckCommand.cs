@@ -66,7 +66,7 @@ internal sealed class CheckCommand : DrCommand
         var table = Tables.Create("", "CHECK", "SUBJECT", "SEEN");
         foreach (var item in report.Items)
         {
-            table.Row(item.Passed ? "ok" : "FAILED", item.Name, item.Subject, item.Text);
+            table.Row(item.Passed ? "ok" : "FAILED", item.Name, item.Subject, item.Passed ? item.Text : "see below");
         }
 
         screen.Write(table);
@@ -86,17 +86,8 @@ internal sealed class CheckCommand : DrCommand
         }
     }
 
-    private static string Verdict(CheckReport report)
-    {
-        var wrong = report.Findings.Where(finding => finding.IsDegrading).Select(finding => finding.Code).ToList();
-        return !report.Passed ? "A backup would fail."
-            : wrong.Count == 0 ? "A backup can be made."
-            : wrong.TrueForAll(code => code == Deliveries.FailingCode)
-                ? "A backup can be made; not everybody would be told if it failed, see the findings."
-            : wrong.TrueForAll(code => code is Deliveries.FailingCode or DatabaseCheck.AwayCode)
-                ? "A backup can be made; each instance would work for itself, see the findings."
-            : wrong.TrueForAll(code => code is Deliveries.FailingCode or DatabaseCheck.AwayCode || PageKeys.Has(code))
-                ? "A backup can be made; not everybody would reach the page, see the findings."
-            : "A backup can be made; not all is as it should be, see the findings.";
-    }
+    private static string Verdict(CheckReport report) =>
+        !report.Passed ? "A backup would fail."
+        : report.Code() is null ? "A backup can be made."
+        : "A backup can be made; not all is as it should be, see the findings.";
 }

@@ -12,7 +12,7 @@ internal sealed class KeygenCommand : DrCommand
     {
         Description = "the folder for the keys; made when it is missing",
         HelpName = "DIR",
-        DefaultValueFactory = _ => ".",
+        DefaultValueFactory = _ => "keys",
     };
 
     private readonly Option<bool> _identityOnly = new("--identity-only")
@@ -76,10 +76,15 @@ internal sealed class KeygenCommand : DrCommand
         {
             screen.Heading("Identity");
             screen.Facts(
-                ("private", $"{identity.IdentityFile}   opens every point: move it off this machine"),
+                ("private", $"{identity.IdentityFile}   opens every point that is sealed to it"),
                 ("recipient", $"{identity.Recipient}   dr.yaml: clusters[].recipients")
             );
             screen.WriteLine();
+            if (keys.Signing is null)
+            {
+                screen.WriteLine("For the nightly proof keep it here, as keys/prover.age beside dr.yaml. Otherwise:");
+            }
+
             screen.WriteLine("Escrow the identity now: without it no recovery point can ever be opened.");
             screen.WriteLine("  1. print it or copy it to two offline media, kept at two places");
             screen.WriteLine($"  2. compare both copies: sha256sum {identity.IdentityFile}");

@@ -13,7 +13,7 @@ internal sealed class ProveCommand : DrCommand
     private readonly Argument<string> _cluster;
     private readonly Argument<string> _point = new("POINT")
     {
-        Description = "an id, latest, or latest-proven; default: latest",
+        Description = "an id, latest, or latest-proven",
         HelpName = "POINT",
         DefaultValueFactory = _ => PointSelector.Latest,
     };

@@ -36,8 +36,10 @@ internal sealed class RbacCommand : DrCommand
             ?? throw new DrException(
                 ErrorCode.Usage,
                 $"cluster {cluster.Name} has no API server in {configuration.File}",
-                "describe it under clusters[].objects, with a kubeconfig that may ask what the server serves"
+                "describe it under clusters[].objects, at first with your own kubeconfig"
             );
+        // why: it says the way to a kubeconfig where there is none yet
+        objects.ReadRules();
         var yaml = await ExportRole.PrintAsync(objects.Connection, invocation.Clock, cancellationToken);
         invocation.Write(new Printed(yaml), screen => screen.Profile.Out.Writer.Write(yaml));
         return null;

@@ -3,7 +3,7 @@
 # 1. Replace all that stands in <…>.
 # 2. Run `dr-service check`, and do what it says, until it says "A backup can be made."
 #
-# What begins with # and a word is switched on by taking the # away. Paths begin at the folder of this file.
+# To switch a block on, take the # away from each of its lines. Paths begin at the folder of this file.
 # Every key there is: docs/operations/configuration.md
 
 clusters:
@@ -27,13 +27,14 @@ clusters:
     # Are they kept elsewhere? Then say where, under `escrow`: docs/operations/keys.md
     #keys:
     #  recipients:
-    #    - <age1 of an identity of their own, which `dr-service keygen --identity-only` makes>
+    #    - <age1 of an identity of their own, which `dr-service keygen --identity-only --to safe` makes>
     #  hosts:
     #    - {name: master-1, address: 10.0.0.21, ssh: {user: dr, sudo: true, identityFile: keys/ssh.key}}
     #  bundles:
     #    control-plane: {host: master-1, paths: [/etc/kubernetes/pki, /etc/kubernetes/encryption.yaml]}
 
-    # The objects of the cluster, without its Secrets. `dr-service rbac` prints the account for it.
+    # The objects of the cluster, without its Secrets. Begin with your own kubeconfig: with it `dr-service rbac` prints an
+    # account for Dr alone.
     #objects:
     #  kubeconfig: keys/kubeconfig
 

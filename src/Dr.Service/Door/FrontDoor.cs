@@ -28,7 +28,6 @@ internal sealed class FrontDoor(
         var mustWait = failed.MustWait(context.Connection.RemoteIpAddress);
         var refusal =
             RequestRules.Judge(context.Request, needsLogin, mustWait)
-            ?? StandIn.Refuse(context)
             ?? await TryAsync(context, next)
             ?? Silent(context);
         if (refusal is null)

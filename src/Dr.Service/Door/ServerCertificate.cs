@@ -14,11 +14,13 @@ namespace Dr.Service.Door;
 internal sealed class ServerCertificate
 {
     private static readonly TimeSpan s_lookAgain = TimeSpan.FromMinutes(1);
+
+    // why so short: nobody is to get used to it
+    private static readonly TimeSpan s_ownLife = TimeSpan.FromDays(1);
     private readonly ServerTlsOptions _options;
     private readonly TimeProvider _clock;
     private readonly AlertDesk _alerts;
     private readonly ILogger<ServerCertificate> _log;
-    private readonly SslStreamCertificateContext? _standIn;
     private readonly Lock _reading = new();
     private string? _told;
     private (SslStreamCertificateContext Chain, DateTimeOffset ReadAt) _current;
@@ -38,8 +40,7 @@ internal sealed class ServerCertificate
         catch (KeyException)
         {
             // why not told: PageKeys does that at each start
-            _standIn = StandIn.Make(clock.GetUtcNow());
-            _current = (_standIn, clock.GetUtcNow());
+            _current = (MakeOwn(clock.GetUtcNow()), clock.GetUtcNow());
         }
     }
 
@@ -59,9 +60,6 @@ internal sealed class ServerCertificate
             }
         }
     }
-
-    /// <summary>Whether that was shown for want of the certificate itself.</summary>
-    public bool IsStandIn(SslStreamCertificateContext shown) => shown == _standIn;
 
     /// <exception cref="KeyException">It cannot be used, or others can read its key.</exception>
     public static SslStreamCertificateContext Read(ServerTlsOptions options)
@@ -85,6 +83,14 @@ internal sealed class ServerCertificate
                 exception
             );
         }
+    }
+
+    // why: who gets no answer to a probe ends the service and its nights. Probes take any certificate, and browsers warn of this one
+    private static SslStreamCertificateContext MakeOwn(DateTimeOffset now)
+    {
+        using var key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
+        var request = new CertificateRequest("CN=dr-service without its certificate", key, HashAlgorithmName.SHA256);
+        return SslStreamCertificateContext.Create(request.CreateSelfSigned(now, now + s_ownLife), null, offline: true);
     }
 
     // why: half of a renewal, or a mistake in one, must not take the page away; the next look finds the whole one

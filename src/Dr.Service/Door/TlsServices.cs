@@ -30,15 +30,10 @@ internal static class TlsServices
     {
         https.ServerCertificateSelector = (_, _) => certificate.Current.TargetCertificate;
         // why: a selector can hand out the certificate alone, and clients want the authorities between it and the root too
-        https.OnAuthenticate = (connection, options) =>
+        https.OnAuthenticate = (_, options) =>
         {
-            var shown = certificate.Current;
             options.ServerCertificateSelectionCallback = null;
-            options.ServerCertificateContext = shown;
-            if (certificate.IsStandIn(shown))
-            {
-                connection.Features.Set(new StandIn());
-            }
+            options.ServerCertificateContext = certificate.Current;
         };
     }
 }

@@ -17,7 +17,6 @@ internal static class DatabaseCheck
     /// <param name="report">What was looked at before.</param>
     /// <param name="configuration">Names the database, or none.</param>
     /// <param name="surroundings">For the environment.</param>
-    /// <param name="cancellationToken">Ends it.</param>
     /// <returns>The same report where there is none.</returns>
     public static async Task<CheckReport> AddToAsync(
         CheckReport report,

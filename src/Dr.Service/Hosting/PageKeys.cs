@@ -19,9 +19,6 @@ internal static class PageKeys
 
     private const string TokenCode = "keys.page-token";
 
-    /// <summary>Whether a finding is about nothing but the page.</summary>
-    public static bool Has(string code) => code is CertificateCode or TokenCode;
-
     /// <returns>The configuration without a token that cannot be used, and what is lost with each of the two.</returns>
     public static (DrConfiguration Usable, IReadOnlyList<Finding> Findings) Check(
         DrConfiguration configuration,
@@ -32,7 +29,7 @@ internal static class PageKeys
         var certificate = service.Tls is { } tls
             ? Try(
                 CertificateCode,
-                $"without a certificate the page is for {here} alone",
+                $"without a certificate browsers warn of the page of {here}",
                 "the files are read again every minute, under systemd with the next start",
                 () => ServerCertificate.Read(tls)
             )

@@ -15,13 +15,11 @@ namespace Dr.Service.Hosting;
 internal sealed class ServiceLife(Func<DrConfiguration> read, Surroundings surroundings) : IDisposable
 {
     private static readonly TimeSpan s_look = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan s_lookAhead = TimeSpan.FromMinutes(5);
     private readonly SemaphoreSlim _reloads = new(0);
 
     // Why the newest dr.yaml does not count; null where it does.
     private Exception? _refusal;
-
-    /// <summary>How often dr.yaml is looked at without a signal.</summary>
-    public TimeSpan LookEvery { get; init; } = TimeSpan.FromMinutes(5);
 
     /// <summary>Reads the configuration again. One with mistakes changes nothing.</summary>
     public void Reload() => _reloads.Release();
@@ -78,7 +76,7 @@ internal sealed class ServiceLife(Func<DrConfiguration> read, Surroundings surro
         {
             try
             {
-                if (await _reloads.WaitAsync(isAlone ? s_look : LookEvery, either.Token))
+                if (await _reloads.WaitAsync(isAlone ? s_look : s_lookAhead, either.Token))
                 {
                     var next = read();
                     if (!isAlone)

@@ -7,6 +7,5 @@ internal interface IScheduleTables
 {
     /// <summary>For a scheduler that runs, when somebody has taken its tables away: makes them anew, without any times.</summary>
     /// <param name="failure">What the scheduler said.</param>
-    /// <param name="cancellationToken">Ends it.</param>
     Task MendAsync(SchedulerException failure, CancellationToken cancellationToken);
 }

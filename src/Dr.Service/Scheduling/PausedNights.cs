@@ -17,21 +17,25 @@ internal sealed class PausedNights(DrConfiguration configuration, Abilities abil
     : IProtectionObserver
 {
     public const string Code = "work.backup-paused";
-    private readonly Dictionary<ClusterName, WorkPause> _missed = [];
-    private readonly Lock _telling = new();
 
     public void Seen(ClusterProtection protection)
     {
-        lock (_telling)
+        var cluster = protection.Cluster.ToString();
+        if (pauses.Of(protection.Cluster) is not { } pause || !HasMissed(protection, pause.Since))
         {
-            _missed.Remove(protection.Cluster);
-            if (pauses.Of(protection.Cluster) is { } pause && HasMissed(protection, pause.Since))
-            {
-                _missed[protection.Cluster] = pause;
-            }
-
-            Tell();
+            alerts.Over(Code, cluster);
+            return;
         }
+
+        alerts.Found(
+            new Alert(
+                Severity.Warning,
+                Code,
+                cluster,
+                $"a backup was due and is not made: {pause.Who} paused the cluster at {HumanText.Time(pause.Since)}",
+                "end the pause on the page of the cluster, unless it is still needed"
+            )
+        );
     }
 
     // why not at once, nor of what was due before: whoever pauses a cluster for an hour of the night, or to mend what failed in it, knows that
@@ -42,27 +46,5 @@ internal sealed class PausedNights(DrConfiguration configuration, Abilities abil
             && ClusterTimes.Of(cluster).Backup?.Last(seen.At - DueWork.Grace) is { } due
             && due > paused
             && !seen.Listing.HasPointSince(due, seen.At);
-    }
-
-    private void Tell()
-    {
-        if (_missed.Count == 0)
-        {
-            alerts.Over(Code);
-            return;
-        }
-
-        var (cluster, pause) = _missed.MinBy(missed => missed.Value.Since);
-        var more = _missed.Count > 1 ? $" (and {_missed.Count - 1} more)" : "";
-        alerts.Found(
-            new Alert(
-                Severity.Warning,
-                Code,
-                "",
-                $"a backup of {cluster} was due and is not made: {pause.Who} paused the cluster at {HumanText.Time(pause.Since)}{more}",
-                "end the pause on the page of the cluster, unless it is still needed",
-                _missed.Count
-            )
-        );
     }
 }

@@ -46,6 +46,18 @@ public sealed class LatestPointTests : IDisposable
         Assert.Equal(good.Id, PointSelector.SelectForRestore($"{good.Id}", listing).Point.Id);
     }
 
+    [Fact]
+    public async Task Where_no_point_is_proven_the_hint_says_what_can_be_taken_instead()
+    {
+        await _lab.NextAsync();
+
+        var listing = await _lab.ListAsync();
+
+        var refusal = Assert.Throws<DrException>(() => PointSelector.Select("latest-proven", listing));
+        Assert.Equal(ErrorCode.NoSuchPoint, refusal.Code);
+        Assert.StartsWith("take `latest` or an id", refusal.Hint, StringComparison.Ordinal);
+    }
+
     [Theory]
     [InlineData("latest")]
     [InlineData("latest-proven")]

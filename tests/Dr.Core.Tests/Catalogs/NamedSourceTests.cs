@@ -77,7 +77,7 @@ public sealed class NamedSourceTests : IDisposable
         {
             Facts = new() { [identity.Field] = id },
         };
-        var point = await _lab.PointAsync(new NamedSource(source, identity, _lab.Layout.Cluster, _lab.Recent));
+        var point = await _lab.PointAsync(new NamedSource(source, _lab.Layout.Cluster, _lab.Recent));
         return point.Manifest.Findings.Select(finding => (finding.Code, finding.Severity));
     }
 }

@@ -38,6 +38,7 @@ public sealed class SealingTests
         Assert.Equal(plain, await Samples.OpenAsync(stored, digests, stranger, escrow));
         var refused = await Assert.ThrowsAsync<KeyException>(() => Samples.OpenAsync(stored, digests, stranger));
         Assert.Equal(ErrorCode.KeyMissing, refused.Code);
+        Assert.Contains($"{stranger.Recipient}", refused.Message, StringComparison.Ordinal);
         Assert.DoesNotContain("AGE-SECRET", refused.ToString(), StringComparison.Ordinal);
     }
 

@@ -27,28 +27,27 @@ public sealed class IndependentStepsTests : IDisposable
     public void Dispose() => Directory.Delete(_runs, recursive: true);
 
     [Fact]
-    public async Task What_needs_nothing_of_a_failed_step_goes_on_and_says_so_and_a_resume_does_only_the_rest()
+    public async Task What_failed_is_told_at_once_what_needs_nothing_of_it_goes_on_and_a_resume_does_only_the_rest()
     {
-        var (folder, notes) = (RunFolder.Create(_runs, _plan), new Notes());
+        var (folder, failures) = (RunFolder.Create(_runs, _plan), new Failures());
         // why: etcd is under way until the database has failed
-        var run = Run(notes, load: Fail("disk full"), stage: stop => notes.First.WaitAsync(s_patience, stop));
+        var run = Run(failures, load: Fail("disk full"), stage: stop => failures.First.WaitAsync(s_patience, stop));
 
         await Assert.ThrowsAsync<DrException>(() => run.ExecuteAsync(_plan, folder, Cancellation));
         var first = _calls.Order(StringComparer.Ordinal).ToList();
         _calls.Clear();
-        await Run(notes).ExecuteAsync(_plan, folder, Cancellation);
+        await Run(failures).ExecuteAsync(_plan, folder, Cancellation);
 
         Assert.Equal([EtcdSteps.Stage, EtcdSteps.Start, MySqlSteps.Load], first);
         Assert.Equal([MySqlSteps.Load, ServicesSteps.Start], _calls);
-        var note = await notes.First;
-        Assert.Equal(EtcdSteps.Stage, note.Step);
-        Assert.Contains("mend disk full; then end this run with Ctrl+C", note.Text, StringComparison.Ordinal);
+        var told = await failures.First;
+        Assert.Equal((MySqlSteps.Load, "disk full; hint: mend disk full"), (told.Step, told.Text));
     }
 
     [Fact]
     public async Task All_that_failed_is_told_with_what_to_mend_and_once_how_to_go_on()
     {
-        var run = Run(new Notes(), load: Fail("disk full"), stage: Fail("link lost"));
+        var run = Run(new Failures(), load: Fail("disk full"), stage: Fail("link lost"));
 
         var error = await Assert.ThrowsAsync<DrException>(() =>
             run.ExecuteAsync(_plan, RunFolder.Create(_runs, _plan), Cancellation)
@@ -65,14 +64,14 @@ public sealed class IndependentStepsTests : IDisposable
     [Fact]
     public async Task Whoever_ends_a_run_is_told_what_had_failed_in_it_before()
     {
-        var notes = new Notes();
+        var failures = new Failures();
         using var stop = new CancellationTokenSource();
         var run = Run(
-            notes,
+            failures,
             load: Fail("disk full"),
             stage: async cancelled =>
             {
-                await notes.First.WaitAsync(s_patience, cancelled);
+                await failures.First.WaitAsync(s_patience, cancelled);
                 await stop.CancelAsync();
             }
         );
@@ -112,8 +111,8 @@ public sealed class IndependentStepsTests : IDisposable
             new(name, _calls, work: work is null ? null : (_, stop) => work(stop));
     }
 
-    /// <summary>Waits for the first remark of a step that is under way.</summary>
-    private sealed class Notes : IProgress<RunEvent>
+    /// <summary>Waits until people are told of the first step that failed.</summary>
+    private sealed class Failures : IProgress<RunEvent>
     {
         private readonly TaskCompletionSource<RunEvent> _first = new();
 
@@ -121,7 +120,7 @@ public sealed class IndependentStepsTests : IDisposable
 
         public void Report(RunEvent value)
         {
-            if (value.Kind == RunEventKind.Progressed)
+            if (value.Kind == RunEventKind.Failed)
             {
                 _first.TrySetResult(value);
             }

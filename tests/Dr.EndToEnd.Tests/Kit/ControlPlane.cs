@@ -7,7 +7,7 @@ namespace Dr.EndToEnd.Tests.Kit;
 /// <summary>
 /// A control plane on machines of the lab: node1 has the only API server of the old cluster, a unit with its certificates; node1 and
 /// node2 are to have one each in the new one, if they are part of it. The controller manager and the scheduler are off in the old cluster,
-/// so that it leaves work undone.
+/// so that it leaves work undone. Where servers stand beside it, the old one has its worker on node6 and the new one on node7.
 /// </summary>
 internal sealed class ControlPlane : IAsyncDisposable
 {
@@ -130,10 +130,11 @@ internal sealed class ControlPlane : IAsyncDisposable
                 "  kind: ssh",
                 $"  ssh: {{user: root, identityFile: {_lab.IdentityFile}}}",
                 "hosts:",
-                .. machines.Select(node =>
-                    $"  - {{name: {node}, address: {Lab.Address(node)}, roles: {Roles(node)}, ssh: {{hostKey: {_lab.HostKey(node)}, user: root, identityFile: {_lab.IdentityFile}}}}}"
+                .. machines.Select(node => Host(node, Roles(node))),
+                .. Beside(
+                    $"  - {_servers?.Host("roles: [database, rancher, load-balancer], ")}",
+                    Host(Lab.Spare, "[worker]")
                 ),
-                .. Beside($"  - {_servers?.Host("roles: [database, rancher, worker, load-balancer], ")}"),
                 "etcd:",
                 .. _members.Tls.Select(line => $"  {line}"),
                 "keys:",
@@ -142,7 +143,7 @@ internal sealed class ControlPlane : IAsyncDisposable
                 $"    control-plane: [{string.Join(", ", masters)}]",
                 .. Beside(
                     $"    rancher: [{Lab.Servers}]",
-                    $"    worker: [{Lab.Servers}]",
+                    $"    worker: [{Lab.Spare}]",
                     $"    load-balancer: [{Lab.Servers}]"
                 ),
                 "services:",
@@ -275,6 +276,10 @@ internal sealed class ControlPlane : IAsyncDisposable
         );
         File.WriteAllText(Path.Combine(PkiOf(this), "bootstrap.csv"), $"{_bootstrapToken},kubelet,1\n");
     }
+
+    /// <summary>A machine as an entry of <c>hosts</c>.</summary>
+    private string Host(string node, string roles) =>
+        $"  - {{name: {node}, address: {Lab.Address(node)}, roles: {roles}, ssh: {{hostKey: {_lab.HostKey(node)}, user: root, identityFile: {_lab.IdentityFile}}}}}";
 
     /// <summary>These lines, where servers stand beside the cluster.</summary>
     private string[] Beside(params string[] lines) => _servers is null ? [] : lines;

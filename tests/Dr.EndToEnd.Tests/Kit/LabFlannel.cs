@@ -4,8 +4,8 @@ using Dr.Testing.Servers;
 namespace Dr.EndToEnd.Tests.Kit;
 
 /// <summary>
-/// Flannel on the worker of a cluster, node6 of the lab, as a unit. In its place stands a program that asks etcd's v2 store for the network
-/// until it is told, as flannel does, and leaves it where Docker looks for it.
+/// Flannel on the worker of a cluster, as a unit. In its place stands a program that asks etcd's v2 store for the network until it is told,
+/// as flannel does, and leaves it where Docker looks for it.
 /// </summary>
 internal sealed class LabFlannel : IAsyncDisposable
 {
@@ -26,19 +26,20 @@ internal sealed class LabFlannel : IAsyncDisposable
         """;
 
     private readonly Lab _lab;
+    private string _node = Lab.Servers;
 
     private LabFlannel(Lab lab) => _lab = lab;
 
-    /// <summary>The old one; returns when it has the network.</summary>
+    /// <summary>The old one, on node6; returns when it has the network.</summary>
     public static async Task<LabFlannel> StartAsync(Lab lab, LabCluster members, CancellationToken cancellationToken)
     {
         var flannel = new LabFlannel(lab);
-        var (disk, certificates) = (lab.Disk(Lab.Servers), members.Certificates);
+        var (disk, certificates) = (lab.Disk(flannel._node), members.Certificates);
         Directory.CreateDirectory(disk + Pki);
         File.Copy(certificates.AuthorityFile, $"{disk}{Pki}/ca.crt", overwrite: true);
         File.Copy(certificates.CertificateFile, $"{disk}{Pki}/client.crt", overwrite: true);
         File.Copy(certificates.KeyFile, $"{disk}{Pki}/client.key", overwrite: true);
-        File.WriteAllText(disk + Program, Script);
+        flannel.PutProgram();
         File.WriteAllLines(
             disk + Unit,
             [
@@ -51,10 +52,7 @@ internal sealed class LabFlannel : IAsyncDisposable
                 "WantedBy=multi-user.target",
             ]
         );
-        await flannel.ShellAsync(
-            $"chmod 755 {Program}; systemctl daemon-reload; systemctl enable -q --now {Name}",
-            cancellationToken
-        );
+        await flannel.ShellAsync($"systemctl daemon-reload; systemctl enable -q --now {Name}", cancellationToken);
         return flannel;
     }
 
@@ -65,19 +63,33 @@ internal sealed class LabFlannel : IAsyncDisposable
             (await ShellAsync($"cat {Answer}", cancellationToken)).TrimEnd()
         );
 
-    /// <summary>A new machine in its place, which has the program alone.</summary>
-    public Task BurnAsync(CancellationToken cancellationToken) =>
+    /// <summary>It burns down, and another machine takes its place, which has the program alone.</summary>
+    public async Task MoveAsync(string node, CancellationToken cancellationToken)
+    {
+        await BurnAsync(cancellationToken);
+        _node = node;
+        PutProgram();
+    }
+
+    public async ValueTask DisposeAsync() => await BurnAsync(CancellationToken.None);
+
+    private Task BurnAsync(CancellationToken cancellationToken) =>
         ShellAsync(
             $"systemctl disable -q --now {Name} 2>/dev/null || :; rm -rf {Unit}* {Pki} {Answer}; systemctl daemon-reload",
             cancellationToken
         );
 
-    public async ValueTask DisposeAsync() => await BurnAsync(CancellationToken.None);
+    private void PutProgram()
+    {
+        var program = _lab.Disk(_node) + Program;
+        File.WriteAllText(program, Script);
+        File.SetUnixFileMode(program, UnixFileMode.UserRead | UnixFileMode.UserExecute);
+    }
 
     private async Task<string> ShellAsync(string script, CancellationToken cancellationToken)
     {
         var command = HostCommand.Shell($"set -e; {script}");
-        var result = await _lab.Host(Lab.Servers).RunAsync(command, cancellationToken);
+        var result = await _lab.Host(_node).RunAsync(command, cancellationToken);
         Assert.True(result.Succeeded, result.ToString());
         return result.Output;
     }

@@ -28,9 +28,7 @@ internal sealed class LabWorker : IAsyncDisposable
         CancellationToken cancellationToken
     )
     {
-        var worker = new LabWorker(lab, node);
-        await lab.DoAsync("power-on", node, cancellationToken);
-        await worker.LoadAsync(Image, cancellationToken);
+        var worker = await PrepareAsync(lab, node, cancellationToken);
         await worker.PutAsync(Kubeconfig, plane.KubeletConfig(node), cancellationToken);
         await worker.PutAsync(
             Unit,
@@ -45,17 +43,24 @@ internal sealed class LabWorker : IAsyncDisposable
             ],
             cancellationToken
         );
-        await worker.ShellAsync(
-            $"""
-            printf 'FROM {Image}\nCMD ["sleep", "infinity"]\n' | docker build -q -t {Pause} -
-            systemctl daemon-reload; systemctl enable -q --now kubelet
-            """,
-            cancellationToken
-        );
+        await worker.ShellAsync("systemctl daemon-reload; systemctl enable -q --now kubelet", cancellationToken);
         await Waiting.UntilAsync(
             "the cluster has its worker",
             Waiting.Patience,
             async token => (await plane.KubectlAsync("node1", ["get", "node", node], token)).ExitCode == 0,
+            cancellationToken
+        );
+        return worker;
+    }
+
+    /// <summary>A new machine, with Docker, its images and the program of the kubelet: what comes with the keys makes it a worker.</summary>
+    public static async Task<LabWorker> PrepareAsync(Lab lab, string node, CancellationToken cancellationToken)
+    {
+        var worker = new LabWorker(lab, node);
+        await lab.DoAsync("power-on", node, cancellationToken);
+        await worker.LoadAsync(Image, cancellationToken);
+        await worker.ShellAsync(
+            $"""printf 'FROM {Image}\nCMD ["sleep", "infinity"]\n' | docker build -q -t {Pause} -""",
             cancellationToken
         );
         return worker;
@@ -97,6 +102,8 @@ internal sealed class LabWorker : IAsyncDisposable
         [
             $"--kubeconfig={Kubeconfig}",
             $"--node-ip={Lab.Address(node)}",
+            // why: its kubeconfig is the identity of this node, also on a machine of another name
+            $"--hostname-override={node}",
             $"--pod-infra-container-image={Pause}",
             "--healthz-bind-address=0.0.0.0",
             "--fail-swap-on=false",

@@ -125,19 +125,27 @@ internal sealed class RealMachines : IAsyncDisposable
     public RunningProgram Resume(Stage stage) => Start(stage, "resume", Path.GetFileName(stage.NewestRun), "--json");
 
     /// <summary>Cuts the power of a machine while that program stands still, and lets it go on.</summary>
-    public async Task PowerOffUnderAsync(RunningProgram program, string node, CancellationToken cancellationToken)
-    {
-        Signals.Send(program.Id, Signals.Stop);
-        await PowerOffAsync(node, cancellationToken);
-        Signals.Send(program.Id, Signals.Continue);
-    }
+    public Task PowerOffUnderAsync(RunningProgram program, string node, CancellationToken cancellationToken) =>
+        UnderAsync(program, () => PowerOffAsync(node, cancellationToken));
+
+    /// <summary>The same, and nothing ends the connections to that machine but the patience of those who have them.</summary>
+    public Task SilenceUnderAsync(RunningProgram program, string node, CancellationToken cancellationToken) =>
+        UnderAsync(
+            program,
+            async () =>
+            {
+                // why: the kernel that all machines share closes the connections of a dead one, as long as there is a link
+                await Lab.DoAsync("cut", node, cancellationToken);
+                await Lab.DoAsync("power-off", node, cancellationToken);
+            }
+        );
 
     /// <summary>Cuts the power of a machine. Its disk stays, for when it comes back.</summary>
     public async Task PowerOffAsync(string node, CancellationToken cancellationToken)
     {
         await Lab.DoAsync("power-off", node, cancellationToken);
-        // why: a connection into the dark ends after 50 seconds; that this is waited for, tests of the link show
-        await FirewallAsync("-A", node, cancellationToken);
+        // why: a connection into the dark ends after 50 seconds, and to see that once is enough
+        (await FirewallAsync("-A", node, cancellationToken)).Succeeded();
     }
 
     /// <summary>Takes the link of a machine away while that program stands still, lets it go on, and gives the link back after that time.</summary>
@@ -148,9 +156,7 @@ internal sealed class RealMachines : IAsyncDisposable
         CancellationToken cancellationToken
     )
     {
-        Signals.Send(program.Id, Signals.Stop);
-        await Lab.DoAsync("cut", node, cancellationToken);
-        Signals.Send(program.Id, Signals.Continue);
+        await UnderAsync(program, () => Lab.DoAsync("cut", node, cancellationToken));
         await Task.Delay(time, cancellationToken);
         await Lab.DoAsync("heal", node, cancellationToken);
     }
@@ -158,6 +164,7 @@ internal sealed class RealMachines : IAsyncDisposable
     /// <summary>Gives a machine its power back.</summary>
     public async Task PowerOnAsync(string node, CancellationToken cancellationToken)
     {
+        // why it may fail: a machine that fell silent has no such rule
         await FirewallAsync("-D", node, cancellationToken);
         await Lab.DoAsync("power-on", node, cancellationToken);
         await SharedLab.AwaitBootAsync(Lab, node, cancellationToken);
@@ -248,11 +255,18 @@ internal sealed class RealMachines : IAsyncDisposable
     public async Task<string> ShellAsync(string node, string script, CancellationToken cancellationToken) =>
         (await Lab.Host(node).RunAsync(HostCommand.Shell(script), cancellationToken)).Output;
 
-    private async Task FirewallAsync(string change, string node, CancellationToken cancellationToken)
+    private static async Task UnderAsync(RunningProgram program, Func<Task> strike)
+    {
+        Signals.Send(program.Id, Signals.Stop);
+        await strike();
+        Signals.Send(program.Id, Signals.Continue);
+    }
+
+    private Task<ToolResult> FirewallAsync(string change, string node, CancellationToken cancellationToken)
     {
         var rule = $"{change} OUTPUT -d {Lab.Address(node)} -p tcp -j REJECT --reject-with tcp-reset";
         var command = Lab.Inside(["iptables", "-w", .. rule.Split(' ')]);
-        (await StockTools.RunAsync(command[0], command.Skip(1), cancellationToken: cancellationToken)).Succeeded();
+        return StockTools.RunAsync(command[0], command.Skip(1), cancellationToken: cancellationToken);
     }
 
     // why: sockets of ssh are told apart by address alone, and other labs have the same addresses

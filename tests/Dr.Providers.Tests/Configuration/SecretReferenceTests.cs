@@ -18,7 +18,7 @@ public sealed class SecretReferenceTests : IDisposable
 
     [Theory]
     [InlineData("credentials/new.key", "LoadCredential=new.key:")]
-    [InlineData("new.key", "check the path in dr.yaml")]
+    [InlineData("new.key", "correct the path")]
     public void A_secret_that_is_not_there_is_told_with_the_way_on(string name, string hint)
     {
         var error = Assert.Throws<KeyException>(() => Read(_folder.File(name)));

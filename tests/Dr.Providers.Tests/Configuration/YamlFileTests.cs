@@ -56,7 +56,9 @@ public sealed class YamlFileTests
 
     [Theory]
     [InlineData("a: 1\na: 2\n", 2)]
-    [InlineData("ok: 1\na: [1\n", 3)]
+    [InlineData("ok: 1\na: [1\n", 2)]
+    [InlineData("ok: 1\na: [1\nb: 2\n", 2)]
+    [InlineData("ok:\n\ta: 1\n", 2)]
     [InlineData("- a\n", 1)]
     [InlineData("", 1)]
     public void What_is_no_mapping_is_one_mistake_with_its_line(string text, int line)
@@ -78,11 +80,34 @@ public sealed class YamlFileTests
     }
 
     [Fact]
-    public void A_file_that_is_not_there_is_a_usage_error()
+    public void A_section_with_nothing_below_its_key_is_told_where_that_stands()
     {
-        var error = Assert.Throws<DrException>(() => YamlFile.Read("/nowhere/dr.yaml", "docs/a.md", root => 0));
+        var mistakes = Problems(
+            "a: 1\nmysql:\n  # user: dr\nstore:\nfile: b\n",
+            root =>
+                (
+                    root.OptionalText("a"),
+                    root.Section("mysql", section => section.RequiredText("user")),
+                    root.RequiredSection("store"),
+                    root.OptionalText("file")
+                )
+        );
 
-        Assert.Equal(ErrorCode.Usage, error.Code);
+        Assert.Collection(
+            mistakes,
+            mistake => Assert.StartsWith("line 2: 'mysql' is empty", mistake, StringComparison.Ordinal),
+            mistake => Assert.StartsWith("line 4: 'store' is empty", mistake, StringComparison.Ordinal)
+        );
+    }
+
+    [Theory]
+    [InlineData("/nowhere/dr.yaml", "there is no such file")]
+    [InlineData("/", "it is a folder")]
+    public void A_file_that_cannot_be_read_is_a_usage_error_that_says_why(string path, string why)
+    {
+        var error = Assert.Throws<DrException>(() => YamlFile.Read(path, "docs/a.md", root => 0));
+
+        Assert.Equal((ErrorCode.Usage, $"cannot read {path}: {why}"), (error.Code, error.Message));
     }
 
     [Fact]

@@ -64,10 +64,12 @@ public sealed class SshCommandLineTests
     public void A_connection_outlives_a_link_that_is_gone_for_twenty_seconds_and_a_command_outlives_the_connection()
     {
         var (pause, silence) = Patience();
+        // why: a command that the silent connection had not begun is tried by a new one
+        var anew = int.Parse(Option(s_access, "ConnectTimeout"));
 
         // why: the last answer is up to a pause older than the first packet that was lost; a round trip of 300 ms adds a second to the doubled
         // time, and ssh counts in whole ones
-        Assert.InRange(silence, pause + (2 * 20) + 2, new HostCommand(["true"]).Timeout.TotalSeconds);
+        Assert.InRange(silence, pause + (2 * 20) + 2, new HostCommand(["true"]).Timeout.TotalSeconds - anew - 1);
     }
 
     [Fact]

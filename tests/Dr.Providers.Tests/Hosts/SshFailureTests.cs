@@ -18,4 +18,21 @@ public sealed class SshFailureTests
         Assert.Contains(cause, failure.Message, StringComparison.Ordinal);
         Assert.Contains(next, failure.Hint, StringComparison.Ordinal);
     }
+
+    [Theory]
+    [InlineData("root@h: Permission denied (publickey).")]
+    [InlineData("ssh: connect to host 10.0.0.1 port 2222: Connection refused")]
+    public void What_is_to_be_tried_by_hand_is_the_same_login(string said)
+    {
+        var access = new SshAccess("10.0.0.1")
+        {
+            User = "dr",
+            Port = 2222,
+            IdentityFile = "/k",
+        };
+
+        var failure = SshFailure.Of("node1", access, new HostResult(255, "", said));
+
+        Assert.Contains("`ssh -p 2222 -i /k dr@10.0.0.1`", failure.Hint, StringComparison.Ordinal);
+    }
 }

@@ -98,6 +98,19 @@ public sealed class AlertDeskTests : IDisposable
     }
 
     [Fact]
+    public void What_is_over_for_one_cluster_lasts_for_the_others()
+    {
+        foreach (var cluster in new[] { "production", "staging" })
+        {
+            _lab.Desk.Found(new Alert(Severity.Warning, "work.backup-paused", cluster, "a backup was due"));
+        }
+
+        _lab.Desk.Over("work.backup-paused", "staging");
+
+        Assert.Equal("production", Assert.Single(_lab.Desk.Troubles).Subject);
+    }
+
+    [Fact]
     public async Task What_a_drill_told_is_over_with_the_next_one_whoever_holds_it()
     {
         await _lab.GoodNightAsync();

@@ -33,7 +33,6 @@ public sealed class ChannelCheckTests : IDisposable
         Assert.Matches(@"(?m)^ok +alert channel +chat +127\.0\.0\.1 answers", quiet.Out);
         Assert.All(server.Said, said => Assert.Equal("HEAD", said.Method));
         Assert.DoesNotContain("alerts.no-channel", quiet.Out, StringComparison.Ordinal);
-        Assert.Contains("alerts.no-heartbeat", quiet.Out, StringComparison.Ordinal);
 
         var loud = await _lab.RunAsync(ServiceProgram.RunAsync, "check", "--send-test-alert");
 

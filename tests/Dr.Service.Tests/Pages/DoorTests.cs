@@ -158,7 +158,7 @@ public sealed class DoorTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Without_a_certificate_probes_and_this_machine_are_answered_and_others_told_why_until_there_is_one()
+    public async Task Without_a_certificate_probes_and_people_are_answered_and_the_page_says_so_until_there_is_one()
     {
         var files = TestCertificates.Create(_lab.Programs.Folder, ["127.0.0.1"]);
         File.SetUnixFileMode(files.ServerKeyFile, UnixFileMode.UserRead | UnixFileMode.UserWrite);
@@ -166,26 +166,20 @@ public sealed class DoorTests : IAsyncLifetime
         await File.WriteAllTextAsync(files.ServerCertificateFile, "half of one");
         await _lab.StartAsync("tls: {certificate: server.crt, key: server.key}", "https");
         _lab.Desk.Found(new Alert(Severity.Warning, "keys.page", "", "it has no certificate"));
+        Assert.NotEqual(whole, await ShownAsync());
         using var visitor = Probe();
-        Assert.Equal(HttpStatusCode.OK, (await visitor.GetAsync("/login")).StatusCode);
-
-        _lab.Origin = IPAddress.Parse("10.77.0.9");
-        Assert.Equal(HttpStatusCode.OK, (await visitor.GetAsync("/healthz")).StatusCode);
-        Assert.Equal(HttpStatusCode.OK, (await visitor.GetAsync("/readyz")).StatusCode);
-        using var refused = await visitor.GetAsync("/login");
-        Assert.Equal(HttpStatusCode.ServiceUnavailable, refused.StatusCode);
-        Assert.Contains("service.tls", await refused.Content.ReadAsStringAsync(), StringComparison.Ordinal);
+        Assert.Contains("keys.page", await visitor.GetStringAsync("/"), StringComparison.Ordinal);
 
         await File.WriteAllTextAsync(files.ServerCertificateFile, whole);
         _lab.Programs.Points.Clock.Advance(TimeSpan.FromMinutes(1));
-        Assert.Equal(HttpStatusCode.OK, (await visitor.GetAsync("/login")).StatusCode);
+        Assert.Equal(whole, await ShownAsync());
         await Waiting.UntilAsync(
-            "the alert is over",
+            "the page says so no more",
             Waiting.Patience,
             async token =>
             {
                 await _lab.Desk.TurnAsync(token);
-                return _lab.Desk.Troubles.All(trouble => trouble.Code != "keys.page");
+                return !(await visitor.GetStringAsync("/", token)).Contains("keys.page", StringComparison.Ordinal);
             },
             CancellationToken.None
         );

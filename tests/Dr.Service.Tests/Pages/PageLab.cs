@@ -1,5 +1,4 @@
 using System.Collections.Concurrent;
-using System.Net;
 using Dr.Providers.Configuration;
 using Dr.Service.Alerts;
 using Dr.Service.Door;
@@ -33,9 +32,6 @@ internal sealed class PageLab : IAsyncDisposable
     public WorkBoard Work => _host!.Services.GetRequiredService<WorkBoard>();
 
     public AlertDesk Desk => _host!.Services.GetRequiredService<AlertDesk>();
-
-    /// <summary>Where visitors seem to come from; null: from where they do.</summary>
-    public IPAddress? Origin { get; set; }
 
     /// <param name="service">What dr.yaml says under <c>service</c> besides the address.</param>
     /// <param name="scheme">http or https.</param>
@@ -72,13 +68,6 @@ internal sealed class PageLab : IAsyncDisposable
         }
 
         _host = builder.Build();
-        _host.Use(
-            (context, next) =>
-            {
-                context.Connection.RemoteIpAddress = Origin ?? context.Connection.RemoteIpAddress;
-                return next(context);
-            }
-        );
         _host.MapPages();
         await _host.StartAsync();
         await LookAsync();

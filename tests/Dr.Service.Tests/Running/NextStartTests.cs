@@ -5,59 +5,30 @@ using Dr.Testing.CommandLine;
 namespace Dr.Service.Tests.Running;
 
 /// <summary>A dr.yaml that somebody changed without a word to the service.</summary>
-public sealed class NextStartTests : IAsyncDisposable
+public sealed class NextStartTests : IDisposable
 {
-    private readonly InstanceLab _lab = new();
-    private readonly CancellationTokenSource _stop = new();
-    private Task<ProgramRun>? _run;
+    private readonly ProgramLab _lab = new("next-start");
 
-    [Fact]
-    public async Task A_slip_is_told_before_the_next_start_fails_by_it_and_a_new_cluster_as_long_as_it_gets_no_nights()
+    public void Dispose() => _lab.Dispose();
+
+    [Theory]
+    [InlineData("state: state", "staet: state", "would not start again")]
+    [InlineData("clusters:\n", "clusters:\n  - name: staging\n", "nothing is done for staging")]
+    [InlineData("state: state", "state: elsewhere", null)]
+    public void A_slip_is_told_before_a_start_fails_by_it_and_a_new_cluster_as_it_gets_no_nights(
+        string from,
+        string to,
+        string? told
+    )
     {
-        var programs = _lab.Programs;
-        programs.Clock = TimeProvider.System;
-        programs.Reconfigure(
-            "state: state",
-            $"state: state\nservice: {{listen: '{_lab.AddressOf(1)}'}}\nschedule: {{backup: never, check: never, drill: never}}"
-        );
-        _run = programs.RunAsync(
-            async (_, surroundings) =>
-            {
-                using var life = new ServiceLife(
-                    () => DrConfiguration.Read(programs.PathOf("dr.yaml"), surroundings.Variable),
-                    surroundings
-                )
-                {
-                    LookEvery = TimeSpan.FromMilliseconds(100),
-                };
-                await life.RunAsync(_stop.Token);
-                return 0;
-            }
-        );
-        await InstanceLab.UntilAsync("it is up", () => _lab.AnswersAsync(1));
+        var running = Read();
+        _lab.Reconfigure(from, to);
 
-        programs.Reconfigure("state: state", "staet: state");
-        await UntilAsync(page => page.Contains("would not start again", StringComparison.Ordinal));
+        var alert = NextStart.Judge(Read, running);
 
-        programs.Reconfigure("staet: state", "state: state");
-        programs.Reconfigure("clusters:\n", "clusters:\n  - name: staging\n");
-        await UntilAsync(page => page.Contains("nothing is done for staging", StringComparison.Ordinal));
-
-        programs.Reconfigure("  - name: staging\n", "");
-        await UntilAsync(page => !page.Contains(NextStart.Code, StringComparison.Ordinal));
+        Assert.Equal(told is null, alert is null);
+        Assert.Contains(told ?? "", alert?.Message ?? "", StringComparison.Ordinal);
     }
 
-    public async ValueTask DisposeAsync()
-    {
-        await _stop.CancelAsync();
-        await (_run ?? Task.CompletedTask);
-        _stop.Dispose();
-        _lab.Dispose();
-    }
-
-    private Task UntilAsync(Func<string, bool> says) =>
-        InstanceLab.UntilAsync(
-            "the page says so",
-            async () => await _lab.ReadAsync(1) is { Length: > 0 } page && says(page)
-        );
+    private DrConfiguration Read() => DrConfiguration.Read(_lab.PathOf("dr.yaml"), _ => null);
 }

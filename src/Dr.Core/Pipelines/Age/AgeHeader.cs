@@ -68,7 +68,7 @@ internal static class AgeHeader
             ?? throw new KeyException(
                 identities.Count == 0
                     ? "the object is sealed and no identity was given"
-                    : $"none of the {identities.Count} identities fits the {stanzas.Count} recipients of the object",
+                    : $"the object is sealed to others than {string.Join(" and ", identities.Select(one => one.Recipient))}, whose identities are here",
                 "name the identity file of one of the point's recipients; `dr-restore show POINT` lists them"
             );
     }

@@ -20,7 +20,6 @@ internal static class AccessReview
     /// <param name="group">Of the API; empty for the core group.</param>
     /// <param name="plural">Of the type.</param>
     /// <param name="space">A namespace; null: all of them.</param>
-    /// <param name="cancellationToken">Ends it.</param>
     public static async Task<bool> MayAsync(
         this ApiClient client,
         string verb,

@@ -22,7 +22,6 @@ internal sealed class ObjectLoad(ApiClient client, TypeMatch types, StagedObject
     /// <param name="wave">Its name.</param>
     /// <param name="objects">Of the wave.</param>
     /// <param name="told">Is told how many are done, now and then.</param>
-    /// <param name="cancellationToken">Stops it.</param>
     /// <exception cref="ClusterException">The way to the server is broken.</exception>
     public async Task<WaveResult> WriteAsync(
         string wave,

@@ -46,7 +46,6 @@ internal sealed class ObjectWriter(ApiClient client)
     /// <param name="name">Under which type and namespace it is tried.</param>
     /// <param name="content">As it would be written.</param>
     /// <param name="isThere">Whether there is one, whose own ports and addresses are in nobody's way but its own.</param>
-    /// <param name="cancellationToken">Stops it.</param>
     /// <exception cref="ClusterException">It would not.</exception>
     public async Task RehearseAsync(
         ObjectName name,

@@ -12,7 +12,6 @@ namespace Dr.Providers.Cluster.Recovery;
 internal sealed class ObjectsPreflight(TargetCluster target)
 {
     /// <param name="facts">Of what is to be restored; null: look at the cluster only.</param>
-    /// <param name="cancellationToken">Ends it.</param>
     public async Task<PreflightReport> RunAsync(ObjectsSourceFacts? facts, CancellationToken cancellationToken)
     {
         try

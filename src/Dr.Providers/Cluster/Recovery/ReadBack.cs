@@ -15,9 +15,7 @@ internal sealed class ReadBack(ApiClient client, TypeMatch types)
     private const int TypesAtOnce = 4;
 
     /// <summary>Each object and what is judged of it. The judge is told null where the target has no such object.</summary>
-    /// <param name="objects">Which.</param>
     /// <param name="judge">Takes the object as served; it may keep nothing of it. Is asked about several objects at the same time.</param>
-    /// <param name="cancellationToken">Ends it.</param>
     public async IAsyncEnumerable<(StagedObject Object, T Verdict)> ReadAsync<T>(
         IEnumerable<StagedObject> objects,
         Func<StagedObject, JsonObject?, T> judge,

@@ -5,7 +5,6 @@ using Dr.Objects.Order;
 namespace Dr.Providers.Cluster.Recovery;
 
 /// <summary>What staging notes of an object until the order is known.</summary>
-/// <param name="Name">Which.</param>
 /// <param name="Needs">What has to be there before it.</param>
 /// <param name="Offset">Where its content begins.</param>
 /// <param name="Length">Bytes of its content.</param>
@@ -19,7 +18,6 @@ internal sealed record StagedPlace(
 );
 
 /// <summary>A line of what is restored, in the order in which it is written.</summary>
-/// <param name="Name">Which.</param>
 /// <param name="Offset">Where its content begins.</param>
 /// <param name="Length">Bytes of its content.</param>
 /// <param name="Stage">Of its wave.</param>

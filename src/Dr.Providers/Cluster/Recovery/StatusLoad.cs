@@ -13,7 +13,6 @@ internal sealed class StatusLoad(ApiClient client, TypeMatch types, StagedObject
 
     /// <param name="wave">Its name.</param>
     /// <param name="folder">The run's.</param>
-    /// <param name="cancellationToken">Stops it.</param>
     /// <exception cref="ClusterException">The way to the server is broken.</exception>
     public async Task<WaveResult> WriteAsync(string wave, string folder, CancellationToken cancellationToken)
     {

@@ -3,7 +3,6 @@ using Dr.Findings;
 namespace Dr.Providers.Cluster.Recovery;
 
 /// <summary>What became of the objects of a wave; one line in the run's folder, so that a resumed run knows it.</summary>
-/// <param name="Wave">Which.</param>
 /// <param name="Written">How many were created or brought to what was captured.</param>
 /// <param name="Kept">How many were there and left alone.</param>
 /// <param name="NotWritten">Objects that are not there afterwards: refused, parked, of a missing type.</param>

@@ -26,7 +26,7 @@ public static class YamlFile
         {
             throw new DrException(
                 ErrorCode.Usage,
-                $"cannot read {path}: {exception.Message}",
+                $"cannot read {path}: {UnreadableFile.Why(exception, path)}",
                 "check the path and its permissions",
                 exception
             );
@@ -54,10 +54,12 @@ public static class YamlFile
 
     private static YamlMappingNode? Root(string text, YamlProblems problems)
     {
+        var scanner = new Scanner(new StringReader(text));
+        var parser = new Parser(scanner);
         try
         {
             var stream = new YamlStream();
-            stream.Load(new StringReader(text));
+            stream.Load(parser);
             if (stream.Documents is [{ RootNode: YamlMappingNode root }])
             {
                 return root;
@@ -67,9 +69,26 @@ public static class YamlFile
         }
         catch (YamlException exception)
         {
-            problems.Add(exception.Start.Line, $"not valid YAML: {exception.Message}");
+            problems.Add(LineOf(exception, scanner, parser), $"not valid YAML: {exception.Message}");
+        }
+        catch (InvalidOperationException)
+        {
+            // why: the library says no more of a line that is not indented while a bracket is open
+            problems.Add(LineRead(parser), "not valid YAML: a [ or { is not closed, or what it holds is not indented");
         }
 
         return null;
     }
+
+    // why: of a tab the library names no line, and of an open bracket the one where it gave up, at worst the end of the file
+    private static long LineOf(YamlException exception, Scanner scanner, Parser parser) =>
+        exception.Message switch
+        {
+            var said when said.Contains(" tab ", StringComparison.Ordinal) => scanner.CurrentPosition.Line,
+            var said when said.Contains(" flow ", StringComparison.Ordinal) => LineRead(parser),
+            _ => exception.Start.Line,
+        };
+
+    /// <summary>That of the last thing which was understood.</summary>
+    private static long LineRead(Parser parser) => parser.Current?.Start.Line ?? 1;
 }

@@ -9,6 +9,7 @@ namespace Dr.Providers.Configuration.Yaml;
 /// </summary>
 public sealed class YamlSection
 {
+    private const string Below = ": what belongs to it stands below it, indented and without #";
     private readonly YamlMappingNode _node;
     private readonly string _file;
     private readonly YamlProblems _problems;
@@ -51,7 +52,7 @@ public sealed class YamlSection
             return Parse(key, node, parse);
         }
 
-        _problems.Add(Line, $"'{Full(key)}' is missing");
+        Miss(key);
         return default!;
     }
 
@@ -80,8 +81,17 @@ public sealed class YamlSection
     public YamlSection? Section(string key) => Find(key) is { } node ? Child(key, node) : null;
 
     /// <summary>What is read of a mapping inside of this one, or null when the key is missing.</summary>
+    /// <remarks>It is there to switch something on, so a key with nothing below it is a mistake.</remarks>
     public T? Section<T>(string key, Func<YamlSection, T> read)
-        where T : class => Section(key) is { } section ? read(section) : null;
+        where T : class
+    {
+        if (Find(key) is null && KeyOf(key) is not null)
+        {
+            Miss(key, Below);
+        }
+
+        return Section(key) is { } section ? read(section) : null;
+    }
 
     /// <summary>A mapping inside of this one; where the key is missing an empty one, of which every default holds.</summary>
     public YamlSection SectionOrEmpty(string key) =>
@@ -92,7 +102,7 @@ public sealed class YamlSection
     {
         if (!Has(key))
         {
-            Problem($"'{Full(key)}' is missing");
+            Miss(key, Below);
         }
 
         return SectionOrEmpty(key);
@@ -115,7 +125,7 @@ public sealed class YamlSection
 
     /// <summary>Tells a mistake that only the reader can see, at the line of a key.</summary>
     public void Problem(string key, string message) =>
-        _problems.Add(Find(key)?.Start.Line ?? Line, $"'{Full(key)}' {message}");
+        _problems.Add((Find(key) ?? KeyOf(key))?.Start.Line ?? Line, $"'{Full(key)}' {message}");
 
     /// <summary>Tells a mistake of the whole section.</summary>
     public void Problem(string message) => _problems.Add(Line, message);
@@ -138,7 +148,12 @@ public sealed class YamlSection
 
     private string Full(string key) => Name.Length == 0 ? key : $"{Name}.{key}";
 
-    // why: a key without a value (`tls:`) counts as not written, as people leave it so when they comment out what was below
+    private void Miss(string key, string below = "") =>
+        Problem(key, KeyOf(key) is null ? "is missing" : $"is empty{below}");
+
+    private YamlNode? KeyOf(string key) => _node.Children.Keys.FirstOrDefault(written => KeyText(written) == key);
+
+    // why: a key without a value (`retention:`) has its default, as people leave it so when they comment out what was below
     private YamlNode? Find(string key)
     {
         _asked.Add(key);
@@ -167,7 +182,8 @@ public sealed class YamlSection
         }
         catch (Exception exception) when (exception is FormatException or DrException or OverflowException)
         {
-            _problems.Add(node.Start.Line, $"'{Full(key)}': {exception.Message}");
+            var hint = exception is DrException { Hint.Length: > 0 } known ? $"; {known.Hint}" : "";
+            _problems.Add(node.Start.Line, $"'{Full(key)}': {exception.Message}{hint}");
             return default!;
         }
     }

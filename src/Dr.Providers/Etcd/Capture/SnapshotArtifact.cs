@@ -102,7 +102,6 @@ internal sealed class SnapshotArtifact(
 }
 
 /// <summary>A snapshot that was seen to be whole.</summary>
-/// <param name="Member">Whose.</param>
 /// <param name="Before">What the member said of itself when the stream began.</param>
 /// <param name="Size">Bytes, trailer included.</param>
 internal sealed record SnapshotTaken(SurveyedMember Member, MemberStatus Before, long Size);

@@ -34,7 +34,6 @@ internal sealed class EtcdHttp(EtcdTransport transport, TimeSpan timeout)
     /// <summary>Writes to the v2 store. The caller disposes of the response, whose status is not judged here.</summary>
     /// <param name="path">Of the key, escaped, from <c>/</c>.</param>
     /// <param name="form">Value and conditions.</param>
-    /// <param name="cancellationToken">Ends it.</param>
     /// <exception cref="EtcdException">The member could not be asked.</exception>
     public async Task<HttpResponseMessage> PutV2Async(
         string path,

@@ -16,7 +16,6 @@ internal sealed class EtcdPreflight(HostSet hosts, RestoreSetup setup, RestoreSo
     /// <param name="inventory">The hosts.</param>
     /// <param name="source">What is to be restored; null: look at the hosts only.</param>
     /// <param name="runFolder">Where this machine will keep the opened snapshot.</param>
-    /// <param name="cancellationToken">Ends it.</param>
     public async Task<PreflightReport> RunAsync(
         Inventory inventory,
         EtcdSourceFacts? source,

@@ -40,11 +40,9 @@ internal sealed record HostSurvey(EtcdMemberEntry Member, string Machine)
 
     public IReadOnlyList<Finding> Failures { get; init; } = [];
 
-    /// <param name="host">Whom.</param>
     /// <param name="member">What is to run there.</param>
     /// <param name="inventory">Where it stands.</param>
     /// <param name="facts">What was seen of the host; null: it could not be asked, which is told elsewhere, and is not asked again.</param>
-    /// <param name="cancellationToken">Ends it.</param>
     public static async Task<HostSurvey> TakeAsync(
         IHost host,
         EtcdMemberEntry member,

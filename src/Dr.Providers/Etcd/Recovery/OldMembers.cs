@@ -21,7 +21,6 @@ internal sealed class OldMembers(EtcdInventory etcd, EtcdSourceFacts source, Tim
 
     /// <param name="expected">Those that may answer, whatever other addresses lead to them.</param>
     /// <param name="detours">Where only who says that it is a member counts, see <see cref="Detours"/>.</param>
-    /// <param name="cancellationToken">Ends it.</param>
     public async Task<IReadOnlyList<Finding>> FindAsync(
         IReadOnlyList<Uri> expected,
         IReadOnlyList<Uri> detours,

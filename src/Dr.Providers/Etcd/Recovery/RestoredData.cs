@@ -13,7 +13,6 @@ internal static class RestoredData
     /// <param name="files">Of the host.</param>
     /// <param name="folder">A whole data directory that is not in its place yet.</param>
     /// <param name="run">Which has made it.</param>
-    /// <param name="cancellationToken">Ends it.</param>
     public static Task MarkAsync(HostFiles files, string folder, RunId run, CancellationToken cancellationToken) =>
         files.TryCreateAsync(MarkIn(folder, run), "", cancellationToken);
 

@@ -23,7 +23,6 @@ internal sealed class SnapshotCopies(string file)
 
     /// <param name="host">Who gets it.</param>
     /// <param name="path">Where, if that is another machine.</param>
-    /// <param name="cancellationToken">Ends it.</param>
     /// <returns>Where that machine has it.</returns>
     /// <exception cref="HostException">It could not be written there.</exception>
     public async Task<string> PutAsync(IHost host, string path, CancellationToken cancellationToken)

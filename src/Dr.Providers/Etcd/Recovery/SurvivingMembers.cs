@@ -23,7 +23,6 @@ public sealed class SurvivingMembers(IProgress<RunEvent> progress, TimeProvider 
     /// <summary>Streams the snapshot of the best member that answers into a file, checked against the digest that the member appends.</summary>
     /// <param name="inventory">Its members' addresses are asked, and those of the old members that it names.</param>
     /// <param name="folder">Takes the file, which stays there: it may be the only copy of the newest data.</param>
-    /// <param name="cancellationToken">Ends it.</param>
     /// <exception cref="DrException">There is a quorum, nobody answers, or the survivors' data disagree.</exception>
     public async Task<RestoreSource.FromFile> SaveAsync(
         Inventory inventory,

@@ -12,7 +12,6 @@ internal sealed class KeySurvey(KeyCaptureOptions options, TimeProvider clock)
     public const string NotCollected = "keys.not-collected";
 
     /// <param name="previous">Of the point before; null where there was none.</param>
-    /// <param name="cancellationToken">Ends it.</param>
     public async Task<CollectedKeys> RunAsync(KeyFacts? previous, CancellationToken cancellationToken)
     {
         var bundles = await Task.WhenAll(options.Bundles.Select(bundle => CollectAsync(bundle, cancellationToken)));

@@ -16,31 +16,26 @@ internal sealed class IndexAction(TargetServer server, PointScripts scripts, Tim
     public async Task<StepOutcome> ExecuteAsync(StepContext context, CancellationToken cancellationToken)
     {
         var all = new List<Work>();
-        await new ServerWatch(server, clock).RunAsync(
-            async stop =>
+        foreach (var schema in context.Plan.RequiredMySql.Schemas)
+        {
+            var facts = await scripts.SchemaAsync(schema.Name, cancellationToken);
+            if (facts.Indexes is { } artifact)
             {
-                foreach (var schema in context.Plan.RequiredMySql.Schemas)
-                {
-                    var facts = await scripts.SchemaAsync(schema.Name, stop);
-                    if (facts.Indexes is { } artifact)
-                    {
-                        all.Add(await ReadAsync(context, schema, facts, artifact, stop));
-                    }
-                }
+                all.Add(await ReadAsync(context, schema, facts, artifact, cancellationToken));
+            }
+        }
 
-                // why: a foreign key needs the index of the table that it refers to, so all indexes are there before the first of them
-                foreach (var work in all)
-                {
-                    await work.Run.RunAsync(work.Indexes, work.Done, stop);
-                }
+        // why: a foreign key needs the index of the table that it refers to, so all indexes are there before the first of them
+        foreach (var work in all)
+        {
+            await work.Run.RunAsync(work.Indexes, work.Done, cancellationToken);
+        }
 
-                foreach (var work in all)
-                {
-                    await work.Run.RunAsync(work.ForeignKeys, work.Done, stop);
-                }
-            },
-            cancellationToken
-        );
+        foreach (var work in all)
+        {
+            await work.Run.RunAsync(work.ForeignKeys, work.Done, cancellationToken);
+        }
+
         var count = all.Sum(work => work.Indexes.Count + work.ForeignKeys.Count);
         return StepOutcome.Of(
             count == 0 ? "none" : HumanText.Count(count, "statement"),

@@ -26,10 +26,7 @@ internal sealed class LoadAction(TargetServer server, PointScripts scripts, Time
         var progress = new LoadProgress(context, all.Sum(load => sizes[load.Facts.Name]));
         var before = all.Where(load => load.IsDone).ToList();
         progress.Skip(before.Sum(load => sizes[load.Facts.Name]));
-        await new ServerWatch(server, clock).RunAsync(
-            stop => LoadAsync(context, Left(all), progress, stop),
-            cancellationToken
-        );
+        await LoadAsync(context, Left(all), progress, cancellationToken);
         var rows = all.Sum(load => load.Facts.Parts.Sum(part => part.Content.Rows));
         return StepOutcome.Of(
             string.Create(CultureInfo.InvariantCulture, $"{rows} rows in {HumanText.Count(all.Count, "artifact")}")

@@ -39,8 +39,8 @@ internal sealed class MySqlRestore(RestoreSetup setup) : IRestorePart
     {
         var inventory = plan.Inventory.RequiredMySql;
         var server = new TargetServer(inventory);
-        IStepAction preflight = new PreflightAction(Preflight(plan.Inventory), source);
-        return source switch
+        var preflight = new PreflightAction(Preflight(plan.Inventory), source);
+        IReadOnlyList<IStepAction> actions = source switch
         {
             RestoreSource.FromPoint point => [preflight, .. Actions(server, new PointScripts(point))],
             RestoreSource.FromDump dump =>
@@ -52,6 +52,7 @@ internal sealed class MySqlRestore(RestoreSetup setup) : IRestorePart
             ],
             _ => throw new InvalidOperationException($"{source.Origin} holds no database"),
         };
+        return [.. actions.Select(action => new ServerWatch(action, server, setup.Clock))];
     }
 
     public RestoreReport Observe(RestoreReport report, RestorePlan plan, IReadOnlyList<JournalEntry> entries) =>

@@ -26,12 +26,7 @@ internal sealed class ReplayAction(TargetServer server, string path, TimeProvide
             await empty.MakeAsync(schema, "", cancellationToken);
         }
 
-        StepOutcome? outcome = null;
-        await new ServerWatch(server, clock).RunAsync(
-            async stop => outcome = await ReplayAsync(context, file, stop),
-            cancellationToken
-        );
-        return outcome!;
+        return await ReplayAsync(context, file, cancellationToken);
     }
 
     private async Task<StepOutcome> ReplayAsync(

@@ -1,15 +1,17 @@
 using Dr.Errors;
 using Dr.Providers.MySql.Client;
+using Dr.Recovery;
 using MySqlConnector;
 
 namespace Dr.Providers.MySql.Recovery;
 
 /// <summary>
-/// Stops work that a server would keep waiting for ever, without a word to the client: its disk is full, and it waits for somebody to free
-/// space, or it stands still itself. Of a full disk MariaDB tells in its list of sessions, MySQL from 8.0.22 on in its log alone, which few may
-/// read, and older ones nowhere: there a commit that does not end has to do.
+/// Ends a step that a server would keep waiting for ever, without a word to the client: its disk is full, and it waits for somebody to free
+/// space, or it stands still itself, or its machine is gone. Of a full disk MariaDB tells in its list of sessions, MySQL from 8.0.22 on in
+/// its log alone, which few may read, and older ones nowhere: there a commit that does not end has to do.
 /// </summary>
-internal sealed class ServerWatch(TargetServer server, TimeProvider clock)
+/// <param name="action">Closes what it opens: it may still be under way when this has thrown.</param>
+internal sealed class ServerWatch(IStepAction action, TargetServer server, TimeProvider clock) : IStepAction
 {
     private static readonly TimeSpan s_interval = TimeSpan.FromSeconds(3);
     private static readonly TimeSpan s_patience = TimeSpan.FromSeconds(10);
@@ -23,12 +25,15 @@ internal sealed class ServerWatch(TargetServer server, TimeProvider clock)
     private SqlRow? _begun;
     private long _asked;
 
-    /// <param name="work">Closes what it opens: it may still be under way when this has thrown.</param>
+    public string Name => action.Name;
+
+    public bool RunsAgain => action.RunsAgain;
+
     /// <exception cref="DrException">The disk is full, or nobody answers; the work was stopped, and what it had not begun to commit is gone.</exception>
-    public async Task RunAsync(Func<CancellationToken, Task> work, CancellationToken cancellationToken)
+    public async Task<StepOutcome> ExecuteAsync(StepContext context, CancellationToken cancellationToken)
     {
         using var stop = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-        var working = work(stop.Token);
+        var working = action.ExecuteAsync(context, stop.Token);
         var watching = WatchAsync(stop.Token);
         if (await Task.WhenAny(working, watching) == watching && watching.IsCompletedSuccessfully)
         {
@@ -40,7 +45,7 @@ internal sealed class ServerWatch(TargetServer server, TimeProvider clock)
 
         try
         {
-            await working;
+            return await working;
         }
         finally
         {

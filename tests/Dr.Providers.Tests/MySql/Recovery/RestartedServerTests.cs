@@ -8,10 +8,11 @@ using MySqlConnector;
 
 namespace Dr.Providers.Tests.MySql.Recovery;
 
-/// <summary>The server that is restored onto is killed or stands still in the middle of the rows, and goes on sooner or later.</summary>
+/// <summary>The server that is restored onto is killed or stands still in the middle of a restore, and goes on sooner or later.</summary>
 [Collection(nameof(DatabaseCollection))]
 public sealed class RestartedServerTests(SharedMariaDb mariaDb, SharedSamples samples) : IAsyncLifetime
 {
+    private static readonly TimeSpan s_patience = TimeSpan.FromMinutes(1);
     private readonly DatabaseLab _lab = new();
     private SqlServer _target = null!;
     private RestoreSource _source = null!;
@@ -90,6 +91,23 @@ public sealed class RestartedServerTests(SharedMariaDb mariaDb, SharedSamples sa
         Assert.Contains("stands still", error.Message, StringComparison.Ordinal);
         await _target.UnpauseAsync(Cancellation);
         await ResumeAsync();
+    }
+
+    [Fact]
+    public async Task One_that_stands_still_before_there_is_a_row_ends_the_run_too()
+    {
+        _target = await MariaDbServer.StartAsync(cancellationToken: Cancellation);
+        _lab.Clock = new HastyClock();
+        await using var keeper = await _target.OpenAsync(cancellationToken: Cancellation);
+        await new MySqlCommand("FLUSH TABLES WITH READ LOCK", keeper).ExecuteNonQueryAsync(Cancellation);
+
+        var running = _lab.RunAsync(_lab.Inventory(_target), _source, Cancellation);
+        await DumpLab.AwaitSessionAsync(_target, "info LIKE 'CREATE DATABASE %'");
+        await _target.PauseAsync(Cancellation);
+        var error = await Assert.ThrowsAnyAsync<DrException>(() => running.WaitAsync(s_patience, Cancellation));
+
+        Assert.Contains("stands still", error.Message, StringComparison.Ordinal);
+        await _target.UnpauseAsync(Cancellation);
     }
 
     [Fact]
