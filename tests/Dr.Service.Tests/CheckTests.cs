@@ -12,7 +12,10 @@ public sealed class CheckTests : IDisposable
     private const string Unopened = "keys.not-opened-here";
     private const string Alone = "keys.opened-here-alone";
     private const string Untrusted = "keys.untrusted";
+    private const string Unkept = "keys.authority-unkept";
     private readonly ProgramLab _lab = new("service-check");
+
+    private Recipient Own => _lab.Points.Identity.Recipient;
 
     [Fact]
     public async Task Check_tells_everything_that_fails_and_leaves_nothing_behind()
@@ -94,6 +97,34 @@ public sealed class CheckTests : IDisposable
         _lab.Reconfigure("recipients: [", $"recipients: [{other.Recipient}, ");
 
         Assert.DoesNotContain(Alone, (await CheckAsync()).Out, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task Check_tells_that_only_this_machine_opens_the_keys_though_others_open_the_points()
+    {
+        using var other = Identity.New(_lab.Points.Random);
+        _lab.Reconfigure("recipients: [", $"recipients: [{other.Recipient}, ");
+        CaptureKeys(other.Recipient, "/etc/hosts");
+        Assert.DoesNotContain(Alone, (await CheckAsync()).Out, StringComparison.Ordinal);
+
+        _lab.Reconfigure($"keys: {{recipients: [{other.Recipient}]", $"keys: {{recipients: [{Own}]");
+
+        Assert.Contains(Alone, (await CheckAsync()).Out, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task Check_tells_of_an_authority_whose_key_nobody_keeps_unless_a_silent_machine_may_have_it()
+    {
+        var made = TestCertificates.Create(_lab.Folder, ["127.0.0.1"]);
+        CaptureKeys(Own, made.AuthorityFile, made.ServerCertificateFile, made.ServerKeyFile);
+        Assert.Contains(Unkept, (await CheckAsync()).Out, StringComparison.Ordinal);
+
+        _lab.Reconfigure("hosts: [", "hosts: [{name: far, address: 127.0.0.1, ssh: {port: 1}}, ");
+        _lab.Reconfigure("bundles: {", "bundles: {far: {host: far, paths: [/etc/hosts]}, ");
+        var silent = await CheckAsync();
+
+        Assert.Contains("keys.not-collected", silent.Out, StringComparison.Ordinal);
+        Assert.DoesNotContain(Unkept, silent.Out, StringComparison.Ordinal);
     }
 
     [Theory]
@@ -179,6 +210,17 @@ public sealed class CheckTests : IDisposable
     }
 
     public void Dispose() => _lab.Dispose();
+
+    /// <summary>In the place of etcd.</summary>
+    private void CaptureKeys(Recipient recipient, params string[] paths)
+    {
+        _lab.Clock = TimeProvider.System;
+        _lab.Reconfigure(
+            "etcd:\n      endpoints: [http://127.0.0.1:1]",
+            $"keys: {{recipients: [{recipient}], hosts: [{{name: here, kind: local}}], "
+                + $"bundles: {{all: {{host: here, paths: [{string.Join(", ", paths)}]}}}}}}"
+        );
+    }
 
     private Task<ProgramRun> CheckAsync() => _lab.RunAsync(ServiceProgram.RunAsync, "check");
 }

@@ -85,6 +85,10 @@ public sealed class KeygenTests : IDisposable
             StringComparison.Ordinal
         );
 
+    [Fact]
+    public async Task Whoever_makes_a_new_signing_key_is_told_that_the_safe_needs_it_too() =>
+        Assert.Contains("to the safe", (await RunAsync("keygen", "--signing-only")).Out, StringComparison.Ordinal);
+
     public void Dispose() => _lab.Dispose();
 
     private IEnumerable<string?> Names(string folder) =>

@@ -51,10 +51,16 @@ public sealed record KeyFacts
             // why cut: k3s puts a time into its names, and where such a name ends in etcd nobody can tell
             || !keys.Except(files.SelectMany(file => file.KeyNames!).Select(name => name.Split(':')[0])).Any()
             // why the word: another thing that is kept elsewhere, such as the recovery identity, unlocks none
-            || Escrow.Any(kept =>
-                kept.What.Contains(nameof(KeyKind.EncryptionConfiguration), StringComparison.OrdinalIgnoreCase)
-            );
+            || IsKeptElsewhere(nameof(KeyKind.EncryptionConfiguration));
     }
+
+    /// <summary>Whether something is declared to be kept elsewhere whose name has this word in it.</summary>
+    public bool IsKeptElsewhere(string word) =>
+        Escrow.Any(kept => kept.What.Contains(word, StringComparison.OrdinalIgnoreCase));
+
+    /// <summary>Whether it says of any private key who keeps it; a bundle with Rancher's container alone does not.</summary>
+    public bool KnowsAnyKey() =>
+        Escrow.Count > 0 || Bundles.Any(bundle => bundle.Files.Any(file => file.Kind == KeyKind.PrivateKey));
 
     /// <summary>The artifact of a bundle.</summary>
     public static ArtifactName Artifact(string bundle) => ArtifactName.Parse($"{SourceName}/{bundle}.tar");
@@ -104,7 +110,11 @@ public sealed record KeyFileFacts(string Path, KeyKind Kind, long Size)
 /// <param name="Subject">As X.500 writes it.</param>
 /// <param name="Fingerprint">SHA-256 of its DER form, as <c>openssl x509 -fingerprint -sha256</c> shows it.</param>
 /// <param name="NotAfter">When it ends.</param>
-public sealed record CertificateFacts(string Subject, Digest Fingerprint, DateTimeOffset NotAfter);
+public sealed record CertificateFacts(string Subject, Digest Fingerprint, DateTimeOffset NotAfter)
+{
+    /// <summary>The subject of the authority that has signed it. Null in points of releases that did not say.</summary>
+    public string? Issuer { get; init; }
+}
 
 /// <summary>Something that is kept elsewhere, by declaration.</summary>
 /// <param name="What">For people: <c>the recovery identity</c>.</param>

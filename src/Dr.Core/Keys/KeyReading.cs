@@ -64,7 +64,10 @@ public static partial class KeyReading
             certificate.Subject,
             Digest.Of(certificate.RawDataMemory.Span),
             new DateTimeOffset(certificate.NotAfter.ToUniversalTime())
-        );
+        )
+        {
+            Issuer = certificate.Issuer,
+        };
 
     private static KeyKind Kind(string path, string text) =>
         true switch

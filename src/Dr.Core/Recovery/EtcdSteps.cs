@@ -18,6 +18,9 @@ public static class EtcdSteps
     /// <summary>Where a host keeps what belongs to Dr.</summary>
     public static string ClaimFile(HostEntry host) => $"{host.Directory}/.dr/claim.json";
 
+    /// <summary>A file in the data directory of a member: that run has made these data, and has not come to its end yet.</summary>
+    public static string MarkOf(RunId run) => $"member/.restored-by-{run}";
+
     internal static IReadOnlyList<RestoreStep> For(RestorePlan plan, EtcdSourceFacts source)
     {
         var inventory = plan.Inventory;
@@ -38,7 +41,9 @@ public static class EtcdSteps
                     Restore,
                     $"make the data of {member.Name}",
                     [Fence],
-                    $"remove {member.DataDirectory} on {member.Host}, while {member.Name} is stopped"
+                    // why: it may have been refused because somebody else's data lie there
+                    $"remove {member.DataDirectory} on {member.Host}, while {member.Name} is stopped, "
+                        + $"if it holds {MarkOf(plan.Run)}"
                 )
             )
         );

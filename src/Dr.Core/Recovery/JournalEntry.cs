@@ -1,3 +1,5 @@
+using System.Text.Json.Serialization;
+using Dr.Findings;
 using Dr.Runs;
 
 namespace Dr.Recovery;
@@ -14,4 +16,12 @@ public sealed record JournalEntry(
     string Text,
     double Seconds,
     StepOutcome? Outcome = null
-);
+)
+{
+    /// <summary>
+    /// What it found of what is restored, and not of the machines before: a slow disk is worth a warning, and makes nothing less whole.
+    /// </summary>
+    [JsonIgnore]
+    public IReadOnlyList<Finding> Judged =>
+        Step.EndsWith("/preflight", StringComparison.Ordinal) ? [] : Outcome?.Findings ?? [];
+}

@@ -21,7 +21,7 @@ public static class MySqlPlanner
         RefuseEqualNames(schemas);
         var mysql = new MySqlRestorePlan(source, target, schemas);
         var fromPoint = plan.Origin.Point is not null;
-        var steps = fromPoint ? MySqlSteps.ForPoint(mysql) : MySqlSteps.ForDump(mysql);
+        var steps = fromPoint ? MySqlSteps.ForPoint(mysql, plan.Run) : MySqlSteps.ForDump(mysql, plan.Run);
         IEnumerable<Decision> how = fromPoint ? Loading(inventory, source) : Replaying();
         return plan.With([.. schemas.Select(Place), .. how], steps) with { MySql = mysql };
     }

@@ -14,9 +14,12 @@ public static class MySqlSteps
     /// <summary>Loads a plain dump of stock tools: one script that makes everything in its own order.</summary>
     public const string Replay = "mysql/replay";
 
-    internal static IReadOnlyList<RestoreStep> ForPoint(MySqlRestorePlan plan)
+    /// <summary>A table that a run has in each schema of its own, until it has come to its end. It names the run.</summary>
+    public const string JournalTable = "dr_restore_journal";
+
+    internal static IReadOnlyList<RestoreStep> ForPoint(MySqlRestorePlan plan, RunId run)
     {
-        var (where, drop) = (Names(plan), Undo(plan));
+        var (where, drop) = (Names(plan), Undo(plan, run));
         return
         [
             new(Preflight, $"look at {plan.Target.Address} and refuse what cannot work", [], "nothing: it only looks"),
@@ -29,9 +32,9 @@ public static class MySqlSteps
         ];
     }
 
-    internal static IReadOnlyList<RestoreStep> ForDump(MySqlRestorePlan plan)
+    internal static IReadOnlyList<RestoreStep> ForDump(MySqlRestorePlan plan, RunId run)
     {
-        var drop = Undo(plan);
+        var drop = Undo(plan, run);
         return
         [
             new(Preflight, $"look at {plan.Target.Address} and refuse what cannot work", [], "nothing: it only looks"),
@@ -44,6 +47,8 @@ public static class MySqlSteps
     private static string Names(MySqlRestorePlan plan) =>
         string.Join(", ", plan.Schemas.Select(schema => schema.Target));
 
-    private static string Undo(MySqlRestorePlan plan) =>
-        $"DROP DATABASE {string.Join(", ", plan.Schemas.Select(schema => $"`{schema.Target}`"))} on {plan.Target.Address}";
+    // why: a step may have been refused because the schema is somebody else's
+    private static string Undo(MySqlRestorePlan plan, RunId run) =>
+        $"DROP DATABASE {string.Join(", ", plan.Schemas.Select(schema => $"`{schema.Target}`"))} on {plan.Target.Address}, "
+        + $"if `{JournalTable}` there names {run}";
 }

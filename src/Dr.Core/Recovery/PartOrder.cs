@@ -52,6 +52,7 @@ public static class PartOrder
         (HostSteps.Release, ServicesSteps.Start),
         (HostSteps.Release, KeysSteps.Place),
         (HostSteps.Release, MySqlSteps.Activate),
+        (HostSteps.Release, ObjectsSteps.Release),
         (HostSteps.Release, LoadBalancerPlanner.Verify),
         // and they are claimed by a run that can be done
         (EtcdSteps.Claim, KeysSteps.Open),

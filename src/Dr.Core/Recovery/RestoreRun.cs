@@ -47,7 +47,7 @@ public sealed class RestoreRun(IReadOnlyList<IStepAction> actions, TimeProvider 
             }
         }
 
-        return failures.Any ? throw failures.ToError(state.HasChangedNothing) : state.Ended();
+        return failures.Any ? throw failures.ToError(state) : state.Ended();
     }
 
     private async Task ExecuteAsync(

@@ -1,8 +1,11 @@
 using Dr.Errors;
+using Dr.Findings;
 
 namespace Dr.Recovery;
 
-/// <summary>The steps of a run that failed, told as one error: each with its reason, and once how to go on.</summary>
+/// <summary>
+/// The steps of a run that failed, told as one error: each with its reason, what the others have found, and once how to go on.
+/// </summary>
 internal sealed class RunFailures(RestorePlan plan)
 {
     private readonly List<(RestoreStep Step, Exception Error)> _all = [];
@@ -19,38 +22,70 @@ internal sealed class RunFailures(RestorePlan plan)
         }
     }
 
-    /// <param name="hasChangedNothing">See <see cref="RunState.HasChangedNothing"/>.</param>
-    public Exception ToError(bool hasChangedNothing)
+    /// <param name="state">What the run has come to.</param>
+    public Exception ToError(RunState state)
     {
         var errors = _all.Select(one => one.Error).ToList();
-        // why: a defect has more to say than its message, and who holds the hosts says how to go on
+        // why: a defect has more to say than its message
         if (errors.Find(error => error is not DrException) is { } defect)
         {
             return defect;
         }
 
-        if (errors is [LeaseHeldException held])
+        var changing = state.Changing;
+        if (_all.Count == 1 && IsHeld(errors[0]) && IsTurnedAway(_all[0].Step, changing))
         {
-            return held;
+            return errors[0].InnerException!;
         }
 
         var known = errors.Cast<DrException>().ToList();
+        var found = state
+            .Ended()
+            .SelectMany(entry => entry.Judged)
+            .Where(finding => finding.IsDegrading)
+            .Distinct()
+            .ToList();
         var hints = string.Join("; ", known.Select(error => error.Hint).Where(hint => hint.Length > 0).Distinct());
-        var next = Next(hasChangedNothing);
+        var next = Next(changing.Count == 0);
         return new DrException(
-            (known.Find(error => error.Code == ErrorCode.Cancelled) ?? known[0]).Code,
-            string.Join('\n', known.Select(error => error.Message)),
+            CodeOf(known, found),
+            string.Join('\n', known.Select(error => error.Message).Concat(found.Select(TextOf))),
             hints.Length == 0 ? next : $"{hints}; then {next}",
             known[0].InnerException
         );
     }
 
+    private static bool IsHeld(Exception error) =>
+        error is DrException { Code: ErrorCode.LeaseHeld, InnerException: LeaseHeldException };
+
+    // why: who holds the hosts says how to go on. Who holds a schema does not, where this run has changed other parts meanwhile
+    private static bool IsTurnedAway(RestoreStep step, IReadOnlyList<RestoreStep> changing) =>
+        step.Action == EtcdSteps.Claim || changing.All(other => PartOf(other) == PartOf(step));
+
+    private static string PartOf(RestoreStep step) => step.Action.Split('/')[0];
+
+    // why: whoever reads LeaseHeld takes it that this run has changed nothing
+    private static ErrorCode CodeOf(List<DrException> errors, List<Finding> found) =>
+        errors.Exists(error => error.Code == ErrorCode.Cancelled) ? ErrorCode.Cancelled
+        : found.Exists(finding => finding.IsDamage) ? ErrorCode.Damaged
+        : errors.Find(error => error.Code != ErrorCode.LeaseHeld)?.Code ?? ErrorCode.Failed;
+
+    private static string TextOf(Finding finding) =>
+        finding.Hint.Length == 0 ? finding.Message : $"{finding.Message}; hint: {finding.Hint}";
+
     // why: a plan keeps its options and its inventory, and these are often what has to be mended before the first step
-    private string Next(bool hasChangedNothing) =>
-        hasChangedNothing
-            ? $"begin a new run: nothing was changed yet, and `dr-restore resume {plan.Run}` keeps to the old options and inventory"
-            : $"`dr-restore resume {plan.Run}` goes on from here; to undo what was begun: "
-                + string.Join("; ", _all.Select(one => one.Step.Undo).Distinct());
+    private string Next(bool hasChangedNothing)
+    {
+        if (hasChangedNothing)
+        {
+            return $"begin a new run: nothing was changed yet, and `dr-restore resume {plan.Run}` keeps to the old options and inventory";
+        }
+
+        // why: what somebody else holds was not changed by this run
+        var undo = string.Join("; ", _all.Where(one => !IsHeld(one.Error)).Select(one => one.Step.Undo).Distinct());
+        return $"`dr-restore resume {plan.Run}` goes on from here"
+            + (undo.Length == 0 ? "" : $"; to undo what failed: {undo}");
+    }
 
     private static Exception Explain(RestoreStep step, Exception? error, bool isCancelled) =>
         error switch
@@ -61,7 +96,6 @@ internal sealed class RunFailures(RestorePlan plan)
                 "",
                 error
             ),
-            LeaseHeldException held => held,
             DrException known => Failed(known.Code, step, known, known.Hint),
             IOException or UnauthorizedAccessException => Failed(
                 ErrorCode.Failed,

@@ -1,3 +1,4 @@
+using System.Text;
 using System.Text.Json;
 using Dr.Errors;
 using Dr.Json;
@@ -18,17 +19,31 @@ public sealed record RunFolder(string Path)
     /// <summary>Since when this machine has the run: it began it then, or took it over.</summary>
     public DateTimeOffset Since => new(File.GetLastWriteTimeUtc(PlanFile), TimeSpan.Zero);
 
+    private string UnfinishedPlan => $"{PlanFile}.part";
+
     /// <summary>Begins a run: the plan is on the disk before anything is done.</summary>
     /// <exception cref="DrException">The folder cannot be made.</exception>
-    public static RunFolder Create(string runs, RestorePlan plan)
+    public static RunFolder Create(string runs, RestorePlan plan) => Create(runs, plan, []);
+
+    /// <summary>Makes the folder of a run that another machine began.</summary>
+    /// <exception cref="DrException">The folder cannot be made.</exception>
+    public static RunFolder Adopt(string runs, RunCopy copy) => Create(runs, copy.Plan, copy.ForAnotherMachine());
+
+    private static RunFolder Create(string runs, RestorePlan plan, IEnumerable<string> journal)
     {
         var folder = Of(runs, plan.Run);
         try
         {
+            if (File.Exists(folder.PlanFile))
+            {
+                throw new IOException("there is such a run already");
+            }
+
             Directory.CreateDirectory(folder.Path, OwnerOnly);
-            using var file = new FileStream(folder.PlanFile, FileMode.CreateNew, FileAccess.Write);
-            file.Write(DrJson.ToBytes(plan));
-            file.Flush(flushToDisk: true);
+            // why: what has a plan counts as a run, and goes by its journal. So the plan comes last, and whole
+            Write(folder.JournalFile, Encoding.UTF8.GetBytes(string.Concat(journal.Select(line => $"{line}\n"))));
+            Write(folder.UnfinishedPlan, DrJson.ToBytes(plan));
+            File.Move(folder.UnfinishedPlan, folder.PlanFile);
             return folder;
         }
         catch (Exception exception) when (exception is IOException or UnauthorizedAccessException)
@@ -42,27 +57,13 @@ public sealed record RunFolder(string Path)
         }
     }
 
-    /// <summary>Makes the folder of a run that another machine began.</summary>
-    /// <exception cref="DrException">The folder cannot be made.</exception>
-    public static RunFolder Adopt(string runs, RunCopy copy)
-    {
-        var folder = Create(runs, copy.Plan);
-        File.WriteAllLines(folder.JournalFile, copy.ForAnotherMachine());
-        return folder;
-    }
-
     /// <summary>Puts another plan in the place of its own. Since when this machine has the run stays as it was.</summary>
     public void Exchange(RestorePlan plan)
     {
-        var (since, partial) = (Since, $"{PlanFile}.part");
-        using (var file = new FileStream(partial, FileMode.Create, FileAccess.Write))
-        {
-            file.Write(DrJson.ToBytes(plan));
-            file.Flush(flushToDisk: true);
-        }
-
-        File.SetLastWriteTimeUtc(partial, since.UtcDateTime);
-        File.Move(partial, PlanFile, overwrite: true);
+        var since = Since;
+        Write(UnfinishedPlan, DrJson.ToBytes(plan));
+        File.SetLastWriteTimeUtc(UnfinishedPlan, since.UtcDateTime);
+        File.Move(UnfinishedPlan, PlanFile, overwrite: true);
     }
 
     /// <summary>Runs that came to their end, newest first, at most twenty. One of another release, which cannot be read, is passed over.</summary>
@@ -99,6 +100,13 @@ public sealed record RunFolder(string Path)
                 $"there is no run {run} in {runs}",
                 "the failed run printed its id; a run that another machine began is resumed with --inventory FILE"
             );
+    }
+
+    private static void Write(string path, byte[] content)
+    {
+        using var file = new FileStream(path, FileMode.Create, FileAccess.Write);
+        file.Write(content);
+        file.Flush(flushToDisk: true);
     }
 
     private static RunFolder Of(string runs, RunId run) => new(System.IO.Path.Combine(runs, run.ToString()));

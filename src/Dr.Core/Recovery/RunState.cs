@@ -43,13 +43,15 @@ internal sealed class RunState
 
     public IReadOnlyDictionary<string, StepOutcome> Outcomes => _outcomes;
 
-    /// <summary>Whether nothing was done yet, in any process, but to look and to claim.</summary>
-    public bool HasChangedNothing =>
-        _plan.Steps.All(step =>
-            step.After.Count == 0
-            || step.Action == EtcdSteps.Claim
-            || !(_taken.Contains(step.Id) || _begun.ContainsKey(step.Id))
-        );
+    /// <summary>Steps that were begun, in any process, and do more than to look or to claim.</summary>
+    public IReadOnlyList<RestoreStep> Changing =>
+        [
+            .. _plan.Steps.Where(step =>
+                step.After.Count > 0
+                && step.Action != EtcdSteps.Claim
+                && (_taken.Contains(step.Id) || _begun.ContainsKey(step.Id))
+            ),
+        ];
 
     public int Attempt(RestoreStep step) => _begun.GetValueOrDefault(step.Id) + 1;
 

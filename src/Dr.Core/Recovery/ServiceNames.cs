@@ -5,6 +5,9 @@ namespace Dr.Recovery;
 /// <param name="Containers">Of Docker, which may be one of the units.</param>
 public sealed record ServiceNames(IReadOnlyList<string> Units, IReadOnlyList<string> Containers)
 {
+    /// <summary>Containers that stay off when a start of these brings Docker back.</summary>
+    public IReadOnlyList<string> Later { get; init; } = [];
+
     public bool IsEmpty => Units.Count + Containers.Count == 0;
 
     /// <summary>Whether Docker is among them, and so may be off until then.</summary>

@@ -41,7 +41,7 @@ public static class ServicesSteps
             [
                 .. inventory
                     .Hosts.Where(host => host.Roles.Contains(group.Role))
-                    // why: Rancher needs no other machine, and a Docker that begins anew beside it would end it
+                    // why: Rancher needs no other machine but its database's, and a Docker that begins anew beside it would end it
                     .Select(host =>
                         StartOn(host, group, group.Role == RoleNames.Rancher ? DoneFor(host, steps) : before)
                     ),
@@ -74,8 +74,32 @@ public static class ServicesSteps
         );
     }
 
+    /// <summary>
+    /// What a start of that group starts. A Docker that was off when services were stopped brings back whatever had run in it: Rancher stays
+    /// off until its own turn, or it would write into a database that is loaded by half.
+    /// </summary>
+    public static ServiceNames ToStart(StepContext context, ServiceGroup group)
+    {
+        var inventory = context.Plan.Inventory;
+        var host = inventory.Host(context.Step.Host!);
+        return group.Role == RoleNames.Rancher || context.HadEnded(StartOf(RoleNames.Rancher, host.Name))
+            ? group.Names
+            : group.Names with
+            {
+                Later = OfRancherAlone(host, inventory.RequiredServices.Groups).Containers,
+            };
+    }
+
     private static IReadOnlyList<string> DoneFor(HostEntry host, List<RestoreStep> steps) =>
-        [.. steps.Where(step => step.Action == Stop || step.Host == host.Name).Select(step => step.Id)];
+        [
+            .. steps
+                .Where(step =>
+                    step.Action == Stop
+                    || step.Host == host.Name
+                    || step.Id.StartsWith(StartOf(RoleNames.Database, ""), StringComparison.Ordinal)
+                )
+                .Select(step => step.Id),
+        ];
 
     private static RestoreStep StartOn(HostEntry host, ServiceGroup group, IReadOnlyList<string> after) =>
         new(

@@ -131,7 +131,7 @@ public sealed class Verifier(
             NotOpenedCode,
             entry.Name.ToString(),
             $"{entry.Name} is stored as recorded and was not opened: it is sealed to recipients of its own",
-            "to prove that it opens, name an identity of the keys too, under identities in dr.yaml"
+            "once a quarter, fetch an identity of the keys from its safe and open the point with it, on another machine than the service's: docs/operations/keys.md"
         );
 
     private static Finding Damaged(ArtifactEntry entry, IntegrityException exception) =>

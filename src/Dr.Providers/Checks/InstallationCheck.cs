@@ -104,24 +104,37 @@ public sealed class InstallationCheck(
     private string LookAtRecipients(ClusterOptions cluster)
     {
         var recipients = ConfiguredKeys.ReadRecipients(cluster);
-        _list.Find(LookForIdentities(cluster.Name, recipients));
+        _list.Find(LookForIdentities(cluster, recipients));
         return $"{HumanText.Count(recipients.Count, "recipient")} can open its points";
     }
 
-    private IReadOnlyList<Finding> LookForIdentities(ClusterName cluster, IReadOnlyList<Recipient> recipients)
+    private IReadOnlyList<Finding> LookForIdentities(ClusterOptions cluster, IReadOnlyList<Recipient> recipients)
     {
         try
         {
-            var others = recipients.Except(_keys.ReadIdentities().Select(identity => identity.Recipient)).Count();
-            return others == 0 ? [OpenedHereAlone(cluster)]
-                : others == recipients.Count
-                    ? [Unopened(cluster, "no identity here belongs to one of its recipients", Prover)]
-                : [];
+            var here = _keys.ReadIdentities().Select(identity => identity.Recipient).ToHashSet();
+            if (!recipients.Any(here.Contains))
+            {
+                return [Unopened(cluster.Name, "no identity here belongs to one of its recipients", Prover)];
+            }
+
+            var alone = new List<Finding>();
+            if (recipients.All(here.Contains))
+            {
+                alone.Add(OpenedHereAlone(cluster.Name, "points"));
+            }
+
+            if (cluster.Keys is { Recipients: { Count: > 0 } ofKeys } && ofKeys.All(here.Contains))
+            {
+                alone.Add(OpenedHereAlone(cluster.Name, "keys"));
+            }
+
+            return alone;
         }
         catch (KeyException exception)
         {
             var hint = configuration.Identities.Count > 0 ? exception.Hint : Prover;
-            return [Unopened(cluster, exception.Message, hint)];
+            return [Unopened(cluster.Name, exception.Message, hint)];
         }
     }
 
@@ -136,13 +149,13 @@ public sealed class InstallationCheck(
         );
 
     // why no warning: copies may lie in two safes, and nobody sees that from here
-    private static Finding OpenedHereAlone(ClusterName cluster) =>
+    private static Finding OpenedHereAlone(ClusterName cluster, string what) =>
         new(
             Severity.Notice,
             "keys.opened-here-alone",
             cluster.ToString(),
-            "every identity that opens its points lies on this machine: if it burns and there is no copy elsewhere, all points are lost with it",
-            "see that a copy lies elsewhere; or make one more identity on another machine with `dr-service keygen --identity-only`, and add its recipient to clusters[].recipients"
+            $"every identity that opens its {what} lies on this machine: if it burns and there is no copy elsewhere, all {what} are lost with it",
+            $"see that a copy lies elsewhere; or make one more identity on another machine with `dr-service keygen --identity-only`, and add its recipient beside theirs"
         );
 
     // why no failure: a point can be made, and another machine may believe it

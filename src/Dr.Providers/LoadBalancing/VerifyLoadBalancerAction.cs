@@ -77,7 +77,10 @@ internal sealed class VerifyLoadBalancerAction(HostSet hosts, TimeProvider clock
         {
             try
             {
-                await ServiceTool.StartAsync(hosts[entry.Name], services, anew: true, cancellationToken);
+                // why: as where services are started, see ServicesSteps.ToStart
+                var rancher = ServicesSteps.OfRancherAlone(entry, plan.Inventory.RequiredServices.Groups);
+                var names = services with { Later = rancher.Containers };
+                await ServiceTool.StartAsync(hosts[entry.Name], names, anew: true, cancellationToken);
             }
             catch (DrException exception)
             {

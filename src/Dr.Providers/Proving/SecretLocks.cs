@@ -12,11 +12,12 @@ internal sealed class SecretLocks
     // A value begins with k8s:enc:PROVIDER:VERSION:NAME: and the name is that of the key, or of the plugin that has it.
     private const int PartsBeforeName = 4;
     private static readonly byte[] s_trace = Encoding.UTF8.GetBytes(UnkeptKeys.Trace);
-    private readonly Dictionary<string, string> _bySecret = new(StringComparer.Ordinal);
+    private readonly Dictionary<string, (string Key, bool IsInKms)> _bySecret = new(StringComparer.Ordinal);
     private bool _isOfKubernetes;
 
     /// <summary>Their names up to the first colon; none where no Secret is encrypted.</summary>
-    public IReadOnlyList<string> Keys => [.. _bySecret.Values.Distinct().Order(StringComparer.Ordinal)];
+    public IReadOnlyList<string> Keys =>
+        [.. _bySecret.Values.Select(value => value.Key).Distinct().Order(StringComparer.Ordinal)];
 
     /// <summary>Reads every record once.</summary>
     /// <exception cref="BoltFormatException">The file is damaged, or is no etcd snapshot.</exception>
@@ -32,7 +33,7 @@ internal sealed class SecretLocks
     /// <param name="kept">What its point says of key material; null: nothing.</param>
     public IEnumerable<Finding> Judge(KeyFacts? kept)
     {
-        if (_isOfKubernetes && kept is null)
+        if (_isOfKubernetes && kept?.KnowsAnyKey() != true)
         {
             yield return UnkeptKeys.Finding;
         }
@@ -45,6 +46,18 @@ internal sealed class SecretLocks
                 RestoreParts.Etcd,
                 $"the Secrets in the snapshot are encrypted, and the point holds no EncryptionConfiguration with the keys that they need ({string.Join(", ", Keys)}): without it they are lost",
                 "name the file that the API servers read (`--encryption-provider-config`) in a bundle under clusters[].keys in dr.yaml; if it is kept elsewhere, say so under clusters[].keys.escrow with `what: EncryptionConfiguration`"
+            );
+        }
+
+        // why: the EncryptionConfiguration has no key then, only the way to it
+        if (_bySecret.Values.Any(value => value.IsInKms) && kept?.IsKeptElsewhere("KMS") != true)
+        {
+            yield return new Finding(
+                Severity.Warning,
+                "proof.secrets-locked",
+                RestoreParts.Etcd,
+                "the Secrets in the snapshot are encrypted with a key of a KMS, and no point holds that: if the KMS burns too, they are lost",
+                "see that the KMS, or a copy of its key, outlives this site, and say where it is under clusters[].keys.escrow in dr.yaml, with the word `KMS` in `what`"
             );
         }
     }
@@ -64,7 +77,7 @@ internal sealed class SecretLocks
         _bySecret.Remove(secret);
         if (value.StartsWith("k8s:enc:"u8))
         {
-            _bySecret.Add(secret, NameIn(value));
+            _bySecret.Add(secret, (NameIn(value), value.StartsWith("k8s:enc:kms:"u8)));
         }
     }
 

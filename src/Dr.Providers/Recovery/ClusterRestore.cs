@@ -252,6 +252,15 @@ public sealed class ClusterRestore(RestoreSetup setup)
                 $"go on there; {exception.Hint}"
             );
         }
+        catch (DrException exception) when (copies.IsCutOff)
+        {
+            throw new DrException(
+                ErrorCode.Failed,
+                $"no host of {plan.Run} can be reached, and another machine may go on with it: this one has stopped\n{exception.Message}",
+                exception.Hint,
+                exception
+            );
+        }
     }
 
     private IEnumerable<IRestorePart> Parts(IReadOnlyList<string> names) =>

@@ -16,17 +16,21 @@ internal sealed class HostCopy(IHost host, HostEntry entry, RestorePlan plan, st
 {
     private const int AnotherMachine = 18;
 
-    // why: the claim says whose the host is; whoever does not stand in it writes nothing there any more
+    // why: the claim says whose the host is; whoever does not stand in it writes nothing there any more. And a link that is cut looks like the
+    // end of what was sent
     private const string Script = """
         claim=$(cat -- "$1" 2>/dev/null) && [ -n "$claim" ] || exit 17
         case $claim in *"\"$2\""*"\"$3\""*) ;; *"\"$2\""*) printf '%s' "$claim"; exit 18 ;; *) exit 17 ;; esac
         umask 077
-        if [ "$5" = 0 ]; then cat >"$4.new" && mv -- "$4.new" "$4"
+        if [ "$5" = 0 ]; then cat >"$4.new" && [ "$(stat -c %s -- "$4.new")" = "$6" ] && mv -- "$4.new" "$4"
         else [ "$(stat -c %s -- "$4" 2>/dev/null)" = "$5" ] && cat >>"$4"; fi
         """;
 
     private long _size;
     private long _journal;
+
+    /// <summary>Whether the host has had one since this process began.</summary>
+    public bool WasTaken { get; private set; }
 
     /// <summary>Brings it up to date. Where nothing is new an empty line is its sign of life.</summary>
     /// <returns>The claim of another machine that goes on with the run; null: nobody does.</returns>
@@ -37,13 +41,15 @@ internal sealed class HostCopy(IHost host, HostEntry entry, RestorePlan plan, st
         var lines = RunCopy.ReadJournal(folder, journal);
         var text = size == 0 ? planLine + lines : lines;
         text = text.Length == 0 ? "\n" : text;
+        var length = Encoding.UTF8.GetByteCount(text);
         var command = HostCommand.Shell(
             Script,
             EtcdSteps.ClaimFile(entry),
             $"{plan.Run}",
             HostClaim.NameFor(plan),
             RunCopy.FileOn(entry, plan.Run),
-            $"{size}"
+            $"{size}",
+            $"{length}"
         ) with
         {
             Input = text,
@@ -53,7 +59,8 @@ internal sealed class HostCopy(IHost host, HostEntry entry, RestorePlan plan, st
         var result = await host.RunAsync(command, cancellationToken);
         if (result.Succeeded)
         {
-            (_size, _journal) = (size + Encoding.UTF8.GetByteCount(text), journal + Encoding.UTF8.GetByteCount(lines));
+            (_size, _journal) = (size + length, journal + Encoding.UTF8.GetByteCount(lines));
+            WasTaken = true;
         }
 
         return result.ExitCode == AnotherMachine ? result.Output : null;

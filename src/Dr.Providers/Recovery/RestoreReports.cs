@@ -7,23 +7,10 @@ namespace Dr.Providers.Recovery;
 /// <summary>Sums up a run that came to its end, before its parts add what they observed.</summary>
 internal static class RestoreReports
 {
-    private static readonly string[] s_preflights =
-    [
-        RehearsalSteps.Preflight,
-        EtcdSteps.Preflight,
-        MemberSteps.Preflight,
-        MySqlSteps.Preflight,
-        ObjectsSteps.Preflight,
-    ];
-
     public static RestoreReport Of(RestorePlan plan, IReadOnlyList<JournalEntry> entries)
     {
         var steps = plan.Steps.ToDictionary(step => step.Id);
-        // why: a slow disk is worth a warning before a restore, and does not make what was restored any less whole
-        var judged = entries
-            .Where(entry => !s_preflights.Contains(entry.Step))
-            .SelectMany(entry => entry.Outcome?.Findings ?? [])
-            .ToList();
+        var judged = entries.SelectMany(entry => entry.Judged).ToList();
         return new RestoreReport
         {
             Run = plan.Run,

@@ -6,17 +6,18 @@ namespace Dr.Providers.Recovery;
 
 /// <summary>
 /// Keeps a copy of plan and journal on every host that the run has claimed, from each step's begin to its end, and a sign of life at
-/// least every ten seconds. A host that cannot be reached has an older copy. Ends the run when another machine has taken it over.
+/// least every ten seconds. A host that cannot be reached has an older copy. Ends the run when another machine has taken it over, or may do
+/// so: a database is loaded on while no host can be reached, and two would load it.
 /// </summary>
 internal sealed class RunCopies : IProgress<RunEvent>, IAsyncDisposable
 {
     /// <summary>
-    /// How old the newest sign of life is at least when a run is dead. Behind a silent link it lives until ssh gives the connection up, and
-    /// its last sign may be a beat older than the silence.
+    /// How old the newest sign of life is at least when a run is dead. One that no host answers any more ends a beat earlier.
     /// </summary>
     public static readonly TimeSpan Dead = TimeSpan.FromSeconds(60);
 
     private static readonly TimeSpan s_beat = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan s_silence = Dead - s_beat;
     private static readonly TimeSpan s_farewell = TimeSpan.FromSeconds(5);
 
     private readonly RestorePlan _plan;
@@ -26,6 +27,7 @@ internal sealed class RunCopies : IProgress<RunEvent>, IAsyncDisposable
     private readonly HostSet _hosts;
     private readonly CancellationTokenSource _stop;
     private readonly CancellationTokenSource _farewell = new();
+    private readonly ITimer _silence;
     private readonly List<(SemaphoreSlim Changed, Task Work)> _followers;
     private volatile bool _ended;
 
@@ -34,6 +36,7 @@ internal sealed class RunCopies : IProgress<RunEvent>, IAsyncDisposable
         (_plan, _planLine, _folder, _progress) = (plan, RunCopy.LineOf(plan), folder, setup.Progress);
         _hosts = HostSet.Of(plan.Inventory, setup.Clock);
         _stop = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
+        _silence = setup.Clock.CreateTimer(_ => CutOff(), null, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
         _followers =
         [
             .. plan.Hosts.Select(entry =>
@@ -47,7 +50,10 @@ internal sealed class RunCopies : IProgress<RunEvent>, IAsyncDisposable
     /// <summary>Whether another machine goes on with this run.</summary>
     public bool TakenOver { get; private set; }
 
-    /// <summary>Ends the run: cancelled from outside, or taken over.</summary>
+    /// <summary>Whether no host could be reached for so long that another machine may go on with this run.</summary>
+    public bool IsCutOff { get; private set; }
+
+    /// <summary>Ends the run: cancelled from outside, taken over, or cut off.</summary>
     public CancellationToken Token => _stop.Token;
 
     public void Report(RunEvent value)
@@ -69,6 +75,7 @@ internal sealed class RunCopies : IProgress<RunEvent>, IAsyncDisposable
     public async ValueTask DisposeAsync()
     {
         await EndAsync();
+        await _silence.DisposeAsync();
         _followers.ForEach(follower => follower.Changed.Dispose());
         _farewell.Dispose();
         _stop.Dispose();
@@ -120,7 +127,14 @@ internal sealed class RunCopies : IProgress<RunEvent>, IAsyncDisposable
     {
         try
         {
-            if (await copy.WriteAsync(cancellationToken) is { } claim && !_ended && IsTakenOver(claim))
+            var claim = await copy.WriteAsync(cancellationToken);
+            // why: nobody can take over what no host has a copy of. A host that was released takes none any more, and answers all the same
+            if (copy.WasTaken)
+            {
+                _silence.Change(s_silence, Timeout.InfiniteTimeSpan);
+            }
+
+            if (claim is not null && !_ended && IsTakenOver(claim))
             {
                 TakenOver = true;
                 await _stop.CancelAsync();
@@ -130,6 +144,12 @@ internal sealed class RunCopies : IProgress<RunEvent>, IAsyncDisposable
         {
             // why: what is wrong with this host the step that needs it will say; the other hosts have the copy
         }
+    }
+
+    private void CutOff()
+    {
+        IsCutOff = true;
+        _ = _stop.CancelAsync();
     }
 
     private bool IsTakenOver(string claim) =>

@@ -5,7 +5,7 @@ using Dr.Recovery;
 namespace Dr.Providers.Services;
 
 /// <summary>How a host starts, stops and looks at services of one kind. Every script takes their names.</summary>
-/// <param name="Start">One after the other, now and after every reboot. What runs already is left alone where <c>$how</c> is <c>start</c>, and begins anew where it is <c>restart</c>.</param>
+/// <param name="Start">One after the other, now and after every reboot. What runs already is left alone where <c>$how</c> is <c>start</c>, and begins anew where it is <c>restart</c>. Docker brings back no container that <c>$later</c> names.</param>
 /// <param name="Stop">In that order, and neither a reboot nor whoever calls them brings them back. What is not there does not run.</param>
 /// <param name="Look">Prints of each which start of it is running, or its name after <see cref="Failed"/> or <see cref="GivenUp"/>.</param>
 /// <param name="Log">Prints the end of the log of one; the second parameter is how many lines.</param>
@@ -19,6 +19,17 @@ internal sealed record ServiceTool(string Start, string Stop, string Look, strin
 
     private const string Property = """property() { systemctl show -p "$1" "$2" | sed 's/^[^=]*=//'; }""";
 
+    // Keeps them off, whatever starts Docker anew.
+    private const string Hold = """
+        hold() {
+          for name in "$@"; do
+            docker inspect --type container "$name" >/dev/null 2>&1 || continue
+            docker update --restart=no "$name" >/dev/null || exit 1
+            docker stop -t 60 "$name" >/dev/null || exit 1
+          done
+        }
+        """;
+
     // why: a unit that is started again and again is active whenever somebody looks; its process is another one each time. What a reboot
     // brings back is on the disk when this ends, so that a power cut changes nothing about it. Docker's socket starts it for whoever asks
     // it anything, and with it all containers that come back by themselves: so what triggers a unit is stopped with it, and until a run starts
@@ -26,11 +37,13 @@ internal sealed record ServiceTool(string Start, string Stop, string Look, strin
     private static readonly ServiceTool s_units = new(
         $$"""
         {{Property}}
+        {{Hold}}
         for unit in "$@"; do
           systemctl cat "$unit" >/dev/null 2>&1 || { echo "there is no unit $unit" >&2; exit 1; }
           systemctl reset-failed "$unit" 2>/dev/null || :
           systemctl enable -q "$unit" || exit 1
           systemctl $how "$unit" || exit 1
+          case $unit in docker|docker.service) hold $later ;; esac
           for trigger in $(property TriggeredBy "$unit"); do
             ! systemctl is-enabled -q "$trigger" || systemctl reenable -q "$trigger"
           done
@@ -65,8 +78,10 @@ internal sealed record ServiceTool(string Start, string Stop, string Look, strin
     // why: Rancher with a database of its own wants more than Docker's ten seconds to end well. Docker may be a unit of a group that is started
     // later
     private static readonly ServiceTool s_containers = new(
-        """
+        $$"""
+        {{Hold}}
         docker version >/dev/null 2>&1 || systemctl start docker || exit 1
+        hold $later
         for name in "$@"; do
           docker update --restart=unless-stopped "$name" >/dev/null || exit 1
           [ $how = start ] || docker stop -t 60 "$name" >/dev/null || exit 1
@@ -74,12 +89,9 @@ internal sealed record ServiceTool(string Start, string Stop, string Look, strin
         done
         """,
         $$"""
+        {{Hold}}
         ! {{HostProbe.DockerSleeps}} || exit 0
-        for name in "$@"; do
-          docker inspect --type container "$name" >/dev/null 2>&1 || continue
-          docker update --restart=no "$name" >/dev/null || exit 1
-          docker stop -t 60 "$name" >/dev/null || exit 1
-        done
+        hold "$@"
         """,
         """
         for name in "$@"; do
@@ -107,7 +119,7 @@ internal sealed record ServiceTool(string Start, string Stop, string Look, strin
         CancellationToken cancellationToken
     )
     {
-        var how = $"how={(anew ? "restart" : "start")}\n";
+        var how = $"how={(anew ? "restart" : "start")} later='{string.Join(' ', services.Later)}'\n";
         foreach (var (tool, names) in For(services))
         {
             var start = HostCommand.Syncing(how + EchoHost.FreePorts + tool.Start, names);

@@ -24,7 +24,7 @@ internal sealed class StartServicesAction(HostSet hosts, TimeProvider clock) : I
 
     public string Name => ServicesSteps.Start;
 
-    // why: what was not ready is tried again; what was started is left alone
+    // why: what was not ready, or not started on damaged data, is tried again; what was started is left alone
     public bool RunsAgain => true;
 
     public async Task<StepOutcome> ExecuteAsync(StepContext context, CancellationToken cancellationToken)
@@ -68,7 +68,7 @@ internal sealed class StartServicesAction(HostSet hosts, TimeProvider clock) : I
         );
 
     private static bool IsNotReady(StepOutcome? outcome) =>
-        outcome?.Findings.Any(finding => finding.Code == NotReadyCode) == true;
+        outcome?.Findings.Any(finding => finding.Code is NotReadyCode or NotStartedCode) == true;
 
     private async Task<StepOutcome> StartAsync(
         StepContext context,
@@ -123,7 +123,8 @@ internal sealed class StartServicesAction(HostSet hosts, TimeProvider clock) : I
             context.Attempt > 1
             && context.Before?.Text is null or NotReadyText
             && await IsReadyAsync(entry, group, cancellationToken);
-        await ServiceTool.StartAsync(hosts[entry.Name], group.Names, anew: !wasSlow, cancellationToken);
+        var names = ServicesSteps.ToStart(context, group);
+        await ServiceTool.StartAsync(hosts[entry.Name], names, anew: !wasSlow, cancellationToken);
         await AwaitAsync(entry, group, cancellationToken);
     }
 

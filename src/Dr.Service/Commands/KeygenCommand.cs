@@ -67,7 +67,7 @@ internal sealed class KeygenCommand : DrCommand
             screen.Heading("Signing key");
             screen.Facts(
                 ("private", $"{signing.KeyFile}   stays on this machine; dr.yaml: signing.key"),
-                ("public", $"{signing.PublicKeyFile}   to every machine that restores; dr.yaml: signing.trusted"),
+                ("public", $"{signing.PublicKeyFile}   to the safe and whoever restores; dr.yaml: signing.trusted"),
                 ("key id", signing.KeyId)
             );
         }

@@ -28,10 +28,13 @@ clusters:
     #keys:
     #  recipients:
     #    - <age1 of an identity of their own, which `dr-service keygen --identity-only --to safe` makes>
+    #  defaults: {ssh: {user: dr, sudo: true, identityFile: keys/ssh.key}}
     #  hosts:
-    #    - {name: master-1, address: 10.0.0.21, ssh: {user: dr, sudo: true, identityFile: keys/ssh.key}}
+    #    - {name: master-1, address: 10.0.0.21}
+    #    - {name: etcd-1, address: 10.0.0.11}
     #  bundles:
     #    control-plane: {host: master-1, paths: [/etc/kubernetes/pki, /etc/kubernetes/encryption.yaml]}
+    #    etcd: {host: etcd-1, paths: [/etc/etcd/pki]}    # where etcd has machines of its own
 
     # The objects of the cluster, without its Secrets. Begin with your own kubeconfig: with it `dr-service rbac` prints an
     # account for Dr alone.

@@ -63,6 +63,13 @@ public sealed class PartOrderTests
     public void What_is_taken_back_by_hand_outlives_a_reboot(string step, string command) =>
         Assert.Contains(command, s_plan.Steps.Single(one => one.Id == step).Undo, StringComparison.Ordinal);
 
+    /// <summary>A step may have been refused because somebody else's data lie there.</summary>
+    [Theory]
+    [InlineData("mysql/schema", "if `dr_restore_journal` there names run-20261122T031000Z-000001")]
+    [InlineData("etcd/restore@host-2", "if it holds member/.restored-by-run-20261122T031000Z-000001")]
+    public void Only_data_that_the_run_has_marked_as_its_own_are_removed_by_hand(string step, string condition) =>
+        Assert.EndsWith(condition, s_plan.Steps.Single(one => one.Id == step).Undo, StringComparison.Ordinal);
+
     [Fact]
     public void A_part_alone_waits_for_nobody_else()
     {
@@ -119,14 +126,17 @@ public sealed class PartOrderTests
     }
 
     [Fact]
-    public void Another_machine_can_go_on_until_the_database_is_back()
+    public void Another_machine_can_go_on_until_the_data_are_back()
     {
         var empty = RestorePlan.Begin(s_plan.Run, s_plan.Origin, s_plan.Inventory, Plans.Now);
         var withEtcd = PartOrder.Apply(WithDatabase(Plans.Of()));
         var withServices = PartOrder.Apply(HostSteps.Apply(WithDatabase(empty with { StartsServices = true })));
+        var objects = new RestoreStep(ObjectsSteps.Release, "", ObjectsSteps.Release, [], "");
+        var withObjects = PartOrder.Apply(HostSteps.Apply(withServices.With([], [objects])));
 
         Assert.Contains("mysql/activate", Before(withEtcd, "etcd/release"));
         Assert.Contains("mysql/activate", Before(withServices, "hosts/release"));
+        Assert.Contains("objects/release", Before(withObjects, "hosts/release"));
     }
 
     private static RestorePlan WholeCluster()

@@ -1,5 +1,6 @@
 using Dr.Preflight;
 using Dr.Recovery;
+using Dr.Runs;
 
 namespace Dr.Core.Tests.Recovery;
 
@@ -21,5 +22,58 @@ public sealed class ServicesStepsTests
         ];
 
         Assert.Equal(names, $"{ServicesSteps.OfRancherAlone(host, groups)}");
+    }
+
+    /// <summary>Docker brings back whatever ran in it when it went off, and Rancher's database may be loaded by half.</summary>
+    [Theory]
+    [InlineData(RoleNames.Worker, false, "rancher-server")]
+    [InlineData(RoleNames.Worker, true, "")]
+    [InlineData(RoleNames.Rancher, false, "")]
+    public void Whoever_starts_Docker_beside_Rancher_keeps_it_off_until_it_has_had_its_own_turn(
+        string role,
+        bool hadIt,
+        string keptOff
+    )
+    {
+        var plan = Plan(
+            [RoleNames.Worker, RoleNames.Rancher],
+            new ServiceGroup(RoleNames.Worker, ["docker", "kubelet"]),
+            new ServiceGroup(RoleNames.Rancher, []) { Containers = ["rancher-server"] }
+        );
+        var group = plan.Inventory.RequiredServices.Groups.Single(group => group.Role == role);
+        var step = plan.Steps.Single(step => step.Id == ServicesSteps.StartOf(role, "one"));
+        var turn = new JournalEntry(Plans.Now, "services/start/rancher@one", RunEventKind.Ended, "", 1);
+        var none = new Dictionary<string, StepOutcome>();
+        var context = new StepContext(plan, step, "", 1, none, new Progress<RunEvent>())
+        {
+            Earlier = hadIt ? [turn] : [],
+        };
+
+        Assert.Equal(keptOff, string.Join(' ', ServicesSteps.ToStart(context, group).Later));
+    }
+
+    [Fact]
+    public void Rancher_waits_for_a_database_server_that_the_run_has_stopped_on_another_machine()
+    {
+        var plan = Plan(
+            [RoleNames.Rancher],
+            new ServiceGroup(RoleNames.Database, ["mariadb"]),
+            new ServiceGroup(RoleNames.Rancher, ["rancher"])
+        );
+
+        Assert.Contains("services/start/database@two", plan.Steps.Single(ServicesSteps.StartsRancher).After);
+    }
+
+    /// <summary>Two machines, of which the other one has the database.</summary>
+    private static RestorePlan Plan(IReadOnlyList<string> roles, params IReadOnlyList<ServiceGroup> groups)
+    {
+        var one = new HostEntry("one", "10.0.0.1", HostEntry.OverSsh, "/var/lib/dr") { Roles = roles };
+        var two = new HostEntry("two", "10.0.0.2", HostEntry.OverSsh, "/var/lib/dr") { Roles = [RoleNames.Database] };
+        var inventory = new Inventory(ClusterName.Parse("production"), [one, two])
+        {
+            Services = new ServicesInventory(groups),
+        };
+        var run = RunId.Parse("run-20261122T031000Z-000001");
+        return ServicesPlanner.Add(RestorePlan.Begin(run, new RestoreOrigin(File: "/a"), inventory, Plans.Now));
     }
 }

@@ -33,8 +33,25 @@ public sealed class SecretLocksTests
         locks.Add(Record("/registry/namespaces/kube-system", "an API server's"));
 
         Assert.Equal("keys.none", Assert.Single(locks.Judge(null)).Code);
+        var container = new KeyFileFacts("/etc/dr/containers/rancher-server.json", KeyKind.Other, 1);
+        Assert.Equal("keys.none", Assert.Single(locks.Judge(Captured(container))).Code);
         Assert.Empty(locks.Judge(new KeyFacts { Bundles = [], Escrow = [new EscrowFacts("all of them", 180)] }));
     }
+
+    [Fact]
+    public void A_KMS_that_encrypts_Secrets_has_to_be_kept_elsewhere_though_the_way_to_it_is_captured()
+    {
+        var locks = new SecretLocks();
+        locks.Add(Record("/registry/secrets/shop/db", "k8s:enc:kms:v2:plugin:sealed"));
+        var file = new KeyFileFacts("/etc/kubernetes/encryption.yaml", KeyKind.EncryptionConfiguration, 1);
+        var captured = Captured(file with { KeyNames = ["plugin"] });
+
+        Assert.Equal("proof.secrets-locked", Assert.Single(locks.Judge(captured)).Code);
+        Assert.Empty(locks.Judge(captured with { Escrow = [new EscrowFacts("the KMS of the cluster", 180)] }));
+    }
+
+    private static KeyFacts Captured(KeyFileFacts file) =>
+        new() { Bundles = [new BundleFacts("one", "host-1", [file], [])] };
 
     // Fields 1 and 5 of mvccpb.KeyValue.
     private static byte[] Record(string key, string value) =>

@@ -30,7 +30,16 @@ public sealed class DamagedDataTests
     public async Task A_damaged_database_keeps_no_API_server_off(string found) =>
         await Assert.ThrowsAsync<HostException>(() => StartAsync("master", found));
 
-    private static Task<StepOutcome> StartAsync(string role, string found)
+    [Fact]
+    public async Task What_was_kept_off_by_damaged_data_is_started_by_a_resume_that_finds_them_mended()
+    {
+        var keptOff = await StartAsync("master", EtcdSteps.Verify);
+
+        // why this step: what it finds keeps no master off
+        await Assert.ThrowsAsync<HostException>(() => StartAsync("master", MySqlSteps.Verify, keptOff));
+    }
+
+    private static Task<StepOutcome> StartAsync(string role, string found, StepOutcome? before = null)
     {
         var inventory = InventoryFile.Parse(
             $$"""
@@ -46,7 +55,10 @@ public sealed class DamagedDataTests
         var damage = new Finding(Severity.Critical, "damage", "data", "this is damaged") { IsDamage = true };
         var ended = new Dictionary<string, StepOutcome> { [found] = StepOutcome.Of("", damage) };
         return new StartServicesAction(HostSet.Of(inventory, TimeProvider.System), TimeProvider.System).ExecuteAsync(
-            new StepContext(plan, step, "", 1, ended, new Progress<RunEvent>()),
+            new StepContext(plan, step, "", 1, ended, new Progress<RunEvent>())
+            {
+                Earlier = before is null ? [] : [new JournalEntry(default, step.Id, RunEventKind.Ended, "", 1, before)],
+            },
             TestContext.Current.CancellationToken
         );
     }

@@ -84,5 +84,5 @@ internal static class RestoredData
         CancellationToken cancellationToken
     ) => files.RemoveAsync(MarkIn(member.DataDirectory, run), cancellationToken);
 
-    private static string MarkIn(string folder, RunId run) => $"{folder}/member/.restored-by-{run}";
+    private static string MarkIn(string folder, RunId run) => $"{folder}/{EtcdSteps.MarkOf(run)}";
 }

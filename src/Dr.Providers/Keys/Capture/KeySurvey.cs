@@ -28,6 +28,8 @@ internal sealed class KeySurvey(KeyCaptureOptions options, TimeProvider clock)
                 .. bundles.SelectMany(bundle => bundle.Unread),
                 .. bundles.SelectMany(LinksOutside),
                 .. new KeyRules(clock.GetUtcNow(), options.Expiry).Judge(facts, previous),
+                // why: a bundle that could not be read may have the key
+                .. facts.Bundles.Count < bundles.Length ? [] : UnkeptAuthorities.Judge(facts),
             ]
         );
     }

@@ -1,5 +1,6 @@
 using System.Text.RegularExpressions;
 using Dr.Providers.MySql.Client;
+using Dr.Recovery;
 using MySqlConnector;
 
 namespace Dr.Providers.MySql.Schemas;
@@ -10,7 +11,7 @@ namespace Dr.Providers.MySql.Schemas;
 /// </summary>
 internal static partial class JournalTable
 {
-    public const string Name = "dr_restore_journal";
+    public const string Name = MySqlSteps.JournalTable;
 
     /// <summary>The line that a run begins with.</summary>
     public const string Claim = "run";

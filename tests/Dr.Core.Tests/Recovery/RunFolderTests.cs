@@ -1,0 +1,23 @@
+using Dr.Errors;
+using Dr.Recovery;
+
+namespace Dr.Core.Tests.Recovery;
+
+public sealed class RunFolderTests : IDisposable
+{
+    private readonly string _runs = Directory.CreateTempSubdirectory("dr-runs-").FullName;
+
+    public void Dispose() => Directory.Delete(_runs, recursive: true);
+
+    [Fact]
+    public void A_run_that_was_taken_over_by_half_is_none_that_can_be_resumed()
+    {
+        var plan = Plans.Of();
+        // why: a folder of that name takes no journal
+        Directory.CreateDirectory(Path.Combine(_runs, $"{plan.Run}", "journal.jsonl"));
+
+        Assert.Throws<DrException>(() => RunFolder.Adopt(_runs, new RunCopy(plan, [])));
+
+        Assert.False(RunFolder.Exists(_runs, plan.Run));
+    }
+}

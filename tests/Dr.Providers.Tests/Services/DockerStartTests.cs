@@ -1,0 +1,44 @@
+using Dr.Providers.Services;
+using Dr.Providers.Tests.Hosts;
+using Dr.Recovery;
+using Dr.Testing.Servers;
+
+namespace Dr.Providers.Tests.Services;
+
+public sealed class DockerStartTests
+{
+    private static CancellationToken Stop => TestContext.Current.CancellationToken;
+
+    [Fact]
+    public async Task A_container_that_Docker_brings_back_before_its_turn_is_stopped_before_anything_else_starts()
+    {
+        using var folder = TestFolder.Create("docker");
+        // why: in the place of the programs, which would start services of this machine
+        var noted = string.Concat(
+            new[] { "systemctl", "docker", "sync" }.Select(name =>
+                $"{name}() {{ echo \"{name} $*\" >>{folder.File("noted")}; }}\n"
+            )
+        );
+        var host = new ChangedHost(command =>
+            command with
+            {
+                Arguments = [.. command.Arguments.Take(2), noted + command.Arguments[2], .. command.Arguments.Skip(3)],
+            }
+        );
+        var worker = new ServiceNames(["docker", "kubelet"], []) { Later = ["rancher-server"] };
+
+        await ServiceTool.StartAsync(host, worker, anew: false, Stop);
+
+        Assert.Equal(
+            [
+                "systemctl start docker",
+                "docker update --restart=no rancher-server",
+                "docker stop -t 60 rancher-server",
+                "systemctl start kubelet",
+            ],
+            (await File.ReadAllLinesAsync(folder.File("noted"), Stop)).Where(line =>
+                line.Split(' ')[1] is "start" or "update" or "stop"
+            )
+        );
+    }
+}
