@@ -115,6 +115,7 @@ public sealed class KeyMaterialTests
     public async Task A_host_that_cannot_be_read_costs_its_own_bundle_and_not_the_point()
     {
         await using var stage = KeyStage.Create("{name: far, address: 127.0.0.1, ssh: {port: 1}}");
+        stage.RefuseLogins();
 
         var report = (await stage.Stage.BackUpAsync(Stop)).EndedWith(3);
 

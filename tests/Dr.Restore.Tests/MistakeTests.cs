@@ -94,7 +94,7 @@ public sealed class MistakeTests : IDisposable
 
         var run = await list;
         Assert.Equal(1, run.ExitCode);
-        Assert.StartsWith("s3://points at 127.0.0.1:1 has not answered yet", run.Error, StringComparison.Ordinal);
+        Assert.StartsWith("still waiting for s3://points at 127.0.0.1:1", run.Error, StringComparison.Ordinal);
     }
 
     [Fact]

@@ -55,7 +55,6 @@ public sealed class BackupTests : IDisposable
     [Fact]
     public async Task Keys_of_a_host_that_cannot_be_read_degrade_a_backup_and_check_says_just_that()
     {
-        _lab.Clock = TimeProvider.System;
         var hosts = "[{name: here, kind: local}, {name: far, address: 127.0.0.1, ssh: {port: 1}}]";
         var bundles = "{near: {host: here, paths: [/etc/hosts]}, far: {host: far, paths: [/etc/hosts]}}";
         _lab.Reconfigure(
@@ -64,9 +63,15 @@ public sealed class BackupTests : IDisposable
         );
 
         var check = await RunAsync("check");
-        var backup = await RunAsync("backup", "production");
+        var backup = RunAsync("backup", "production");
+        // why: a backup tries such a host again for more than a minute
+        while (!backup.IsCompleted)
+        {
+            _lab.Points.Clock.Advance(TimeSpan.FromSeconds(1));
+            await Task.Delay(TimeSpan.FromMilliseconds(5), TimeProvider.System);
+        }
 
-        Assert.Equal((3, 3), (check.ExitCode, backup.ExitCode));
+        Assert.Equal((3, 3), (check.ExitCode, (await backup).ExitCode));
         Assert.Contains("keys.not-collected", check.Out, StringComparison.Ordinal);
         Assert.Contains("not all is as it should be", check.Out, StringComparison.Ordinal);
     }

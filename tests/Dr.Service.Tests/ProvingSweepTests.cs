@@ -36,20 +36,29 @@ public sealed class ProvingSweepTests : IDisposable
         Assert.Null(swept.Exception);
     }
 
-    [Fact]
-    public async Task What_a_killed_proof_left_goes_also_where_dr_yaml_names_its_cluster_no_more_and_a_living_one_stays()
+    [Theory]
+    [InlineData("state/proof", "rereadEvery: 3d")]
+    [InlineData("fast", "directory: fast")]
+    public async Task What_a_killed_proof_left_goes_also_where_dr_yaml_names_its_cluster_no_more_and_nothing_else_does(
+        string folder,
+        string proof
+    )
     {
+        _lab.Reconfigure("    recipients:", $"    proof: {{ {proof} }}\n    recipients:");
         var configuration = DrConfiguration.Read(_lab.PathOf("dr.yaml"), _ => null);
-        var (left, living) = (_lab.PathOf("state/proof/former.sandbox"), _lab.PathOf("state/proof/living.sandbox"));
+        var (left, living) = (_lab.PathOf($"{folder}/former.sandbox"), _lab.PathOf($"{folder}/living.sandbox"));
+        var foreign = _lab.PathOf($"{folder}/foreign.sandbox");
         Directory.CreateDirectory(Path.Combine(left, "node-1"));
+        await File.WriteAllTextAsync($"{left}.lock", "");
         Directory.CreateDirectory(living);
+        Directory.CreateDirectory(foreign);
         using var alone = new FileStream($"{living}.lock", FileMode.Create, FileAccess.ReadWrite, FileShare.None);
         using var sweep = Sweep(configuration, TimeProvider.System);
 
         await sweep.StartAsync(CancellationToken.None);
         await sweep.ExecuteTask!;
 
-        Assert.Equal([living], Directory.GetDirectories(_lab.PathOf("state/proof")));
+        Assert.Equal([foreign, living], Directory.GetDirectories(_lab.PathOf(folder)).Order(StringComparer.Ordinal));
     }
 
     private ProvingSweep Sweep(DrConfiguration configuration, TimeProvider clock)

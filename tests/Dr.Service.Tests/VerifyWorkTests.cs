@@ -117,6 +117,34 @@ public sealed class VerifyWorkTests : IDisposable
         );
     }
 
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task That_the_newest_point_is_good_stands_where_time_or_a_disk_runs_out_behind_it(bool isTime)
+    {
+        var old = await PointAsync();
+        _lab.Points.Clock.Advance(TimeSpan.FromDays(1));
+        await PointAsync();
+        var begun = 0;
+
+        var result = await NightAsync(isTime ? TakeHours : TakeRoom);
+
+        Assert.Equal(ErrorCode.Degraded, result.Code);
+        Assert.Equal(("point.unread", $"{old.Id}"), Assert.Single(result.Findings.Select(f => (f.Code, f.Subject))));
+
+        void TakeHours(RunEvent step) => _lab.Points.Clock.Advance(TimeSpan.FromHours(6));
+
+        void TakeRoom(RunEvent step)
+        {
+            begun += step.Kind == RunEventKind.Begun ? 1 : 0;
+            // each point has two objects
+            if (begun > 2)
+            {
+                throw new IOException("no room");
+            }
+        }
+    }
+
     [Fact]
     public async Task Once_a_night_has_found_a_rotten_manifest_nobody_in_this_process_believes_in_its_point()
     {
@@ -153,7 +181,8 @@ public sealed class VerifyWorkTests : IDisposable
         Assert.Equal(PointState.Stored, await StateOfAsync(proven));
     }
 
-    private async Task<WorkResult> NightAsync()
+    /// <param name="hear">Is told of each step.</param>
+    private async Task<WorkResult> NightAsync(Action<RunEvent>? hear = null)
     {
         _lab.Points.Clock.Advance(TimeSpan.FromDays(1));
         var configuration = Configuration;
@@ -161,7 +190,7 @@ public sealed class VerifyWorkTests : IDisposable
         return await new VerifyWork(configuration, surroundings, _catalogs).DoAsync(
             configuration.Clusters[0],
             _lab.Points.Clock.GetUtcNow(),
-            new Progress<RunEvent>(),
+            new Listener(hear),
             CancellationToken.None
         );
     }
@@ -199,4 +228,9 @@ public sealed class VerifyWorkTests : IDisposable
         Directory
             .GetFiles(_lab.PathOf("store"), name, SearchOption.AllDirectories)
             .Single(path => path.Contains($"{point.Id}", StringComparison.Ordinal));
+
+    private sealed class Listener(Action<RunEvent>? hear) : IProgress<RunEvent>
+    {
+        public void Report(RunEvent value) => hear?.Invoke(value);
+    }
 }

@@ -1,3 +1,4 @@
+using System.Text.Json.Serialization;
 using Dr.Proofs;
 
 namespace Dr.Retention;
@@ -13,4 +14,9 @@ public sealed record PruneDecision(
     bool Stays,
     IReadOnlyList<string> Reasons,
     long StoredSize
-);
+)
+{
+    /// <summary>When its capture began, as <see cref="PointFacts"/> has it; null where no manifest says that it is a point.</summary>
+    [JsonIgnore]
+    public DateTimeOffset? StartedAt { get; init; }
+}

@@ -14,7 +14,8 @@ public static class PruneLimit
 
     /// <summary>How many go at a time: more for a prune that comes once a week, or it would never catch up.</summary>
     public static int Of(PrunePlan plan, DateTimeOffset? last) =>
-        Usual + plan.Decisions.Count(decision => decision.State is not null && decision.Id.Time > last);
+        // why not by the id: after a clock that ran ahead all of them lie in the future
+        Usual + plan.Decisions.Count(decision => decision.StartedAt > last && decision.StartedAt <= plan.At);
 
     /// <summary>Whether more are to go than new points make superfluous.</summary>
     public static bool IsExceeded(PrunePlan plan, DateTimeOffset? last) => plan.PointsGoing > Of(plan, last);

@@ -50,16 +50,23 @@ public static class RetentionPlanner
             .. facts.Holds[point.Id].Select(hold => hold.ToString()),
             .. Locked(point.Id, facts, now),
         ];
-        return keep.Count > 0
-            ? new PruneDecision(point.Id, point.State, true, keep, point.StoredSize)
-            : new PruneDecision(point.Id, point.State, false, Verdict.Against(byRule[false]), point.StoredSize);
+        return new PruneDecision(
+            point.Id,
+            point.State,
+            keep.Count > 0,
+            keep.Count > 0 ? keep : Verdict.Against(byRule[false]),
+            point.StoredSize
+        )
+        {
+            StartedAt = point.StartedAt,
+        };
     }
 
     private static PruneDecision Decide(Remains remains, RetentionFacts facts, DateTimeOffset now)
     {
         IReadOnlyList<string> keep =
         [
-            .. now - remains.Id.Time < s_surelyDead ? ["no point; its capture may still be at work"] : (string[])[],
+            .. now - remains.WrittenAt < s_surelyDead ? ["no point; its capture may still be at work"] : (string[])[],
             .. Locked(remains.Id, facts, now),
         ];
         return new PruneDecision(
@@ -78,7 +85,7 @@ public static class RetentionPlanner
     private static bool IsLostPoint(RetentionPolicy policy, RetentionFacts facts, Remains remains, DateTimeOffset now)
     {
         var whole = new PointFacts(remains.Id, remains.Id.Time, PointState.Stored);
-        return remains is { WasPoint: true, HasArtifacts: true }
+        return remains is { WasPoint: true, WrittenAt: not null }
             && (
                 facts.Holds.Contains(remains.Id)
                 || RetentionRules.Judge(policy, [whole, .. facts.Points], now)[remains.Id].Any(verdict => verdict.Stays)

@@ -9,9 +9,9 @@ internal sealed class RetentionReader(IObjectReader reader, Catalog catalog)
     public async Task<RetentionFacts> ReadAsync(CancellationToken cancellationToken)
     {
         var layout = catalog.Layout;
-        var sizes = await SizesAsync(layout.PointsPrefix, cancellationToken);
+        var written = await WrittenAsync(layout.PointsPrefix, cancellationToken);
         var said = await reader.ListAsync(layout.ProofsPrefix, cancellationToken).ToListAsync(cancellationToken);
-        var held = await SizesAsync(layout.HoldsPrefix, cancellationToken);
+        var held = await WrittenAsync(layout.HoldsPrefix, cancellationToken);
         var holds = await catalog.ReadHoldsAsync(cancellationToken);
         // why: last, so that a point which was committed meanwhile is not taken for remains
         var listing = await catalog.ListAsync(cancellationToken);
@@ -22,14 +22,14 @@ internal sealed class RetentionReader(IObjectReader reader, Catalog catalog)
             .Concat(listing.Findings.Select(finding => RecoveryPointId.Parse(finding.Subject)));
         var proofs = said.ToLookup(entry => StoreLayout.PointOf(layout.ProofsPrefix, entry.Key), entry => entry.Key);
         var checkedIds = proofs.Select(point => point.Key).OfType<RecoveryPointId>();
-        var remains = sizes.Keys.Concat(checkedIds).Concat(held.Keys).Distinct().Except(withManifest);
+        var remains = written.Keys.Concat(checkedIds).Concat(held.Keys).Distinct().Except(withManifest);
         return new RetentionFacts(
             points,
             [
                 .. remains.Select(id => new Remains(
                     id,
-                    sizes.GetValueOrDefault(id),
-                    sizes.ContainsKey(id),
+                    written.GetValueOrDefault(id).Size,
+                    written.GetValueOrDefault(id).At,
                     PointRemoval.ProofOfBackup(proofs[id]) is not null
                 )),
             ],
@@ -50,18 +50,25 @@ internal sealed class RetentionReader(IObjectReader reader, Catalog catalog)
             entry.SecondOpenedAt is not null
         );
 
-    // Of each id under which something lies, the bytes of its sealed objects.
-    private async Task<Dictionary<RecoveryPointId, long>> SizesAsync(string prefix, CancellationToken cancellationToken)
+    // Of each id under which something lies, the bytes of its sealed objects, and when the last object came.
+    private async Task<Dictionary<RecoveryPointId, (long Size, DateTimeOffset? At)>> WrittenAsync(
+        string prefix,
+        CancellationToken cancellationToken
+    )
     {
-        var sizes = new Dictionary<RecoveryPointId, long>();
+        var written = new Dictionary<RecoveryPointId, (long Size, DateTimeOffset? At)>();
         await foreach (var entry in reader.ListAsync(prefix, cancellationToken))
         {
             if (StoreLayout.PointOf(prefix, entry.Key) is { } id)
             {
-                sizes[id] = sizes.GetValueOrDefault(id) + (Catalog.IsSealed(entry) ? entry.Size : 0);
+                var (size, at) = written.GetValueOrDefault(id);
+                written[id] = (
+                    size + (Catalog.IsSealed(entry) ? entry.Size : 0),
+                    at > entry.ModifiedAt ? at : entry.ModifiedAt
+                );
             }
         }
 
-        return sizes;
+        return written;
     }
 }

@@ -14,7 +14,8 @@ internal sealed class KeyCheck(ClusterOptions cluster, TimeProvider clock, Check
             return;
         }
 
-        var collected = await new KeySurvey(keys, clock).RunAsync(null, cancellationToken);
+        // why no pauses: somebody may wait for the answer
+        var collected = await new KeySurvey(keys, clock, [], "ssh").RunAsync(null, cancellationToken);
         foreach (var bundle in collected.Facts.Bundles)
         {
             var seen = HumanText.Count(bundle.Files.Count, "file");

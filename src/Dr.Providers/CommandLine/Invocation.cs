@@ -59,7 +59,7 @@ public sealed class Invocation(ParseResult parsed, Surroundings surroundings)
         var late = Task.Delay(s_patience, surroundings.Clock, CancellationToken.None);
         if (await Task.WhenAny(answer, late) == late && !Quiet)
         {
-            surroundings.Error.WriteLine($"{whom} has not answered yet: still trying");
+            surroundings.Error.WriteLine($"still waiting for {whom}: it is slow, or does not answer");
         }
 
         return await answer;

@@ -33,7 +33,7 @@ internal static class S3Binding
             Concurrency = section.Optional("concurrency", YamlValues.WholeNumber, s_standard.Concurrency),
             StallTimeout = section.Optional("stallTimeout", YamlValues.Duration, s_standard.StallTimeout),
             ConnectTimeout = section.Optional("connectTimeout", YamlValues.Duration, s_standard.ConnectTimeout),
-            Retry = section.Section("retry", BindRetry) ?? s_standard.Retry,
+            Retry = BindRetry(section.SectionOrEmpty("retry")),
         };
         foreach (var (key, message) in options.Bucket.Length > 0 ? options.Problems() : [])
         {

@@ -5,6 +5,8 @@ namespace Dr.Providers.Hosts;
 /// <summary>What a failed <c>ssh</c> says, as an error with the next step.</summary>
 internal static class SshFailure
 {
+    private const string Nameless = "Could not resolve";
+
     // why in this order: a key that cannot be read is told also where another one has opened the host
     private static readonly (string Says, string Hint)[] s_known =
     [
@@ -27,7 +29,7 @@ internal static class SshFailure
             "Permission denied",
             "try `{0}` by hand; the key or agent of this user must open it without a question (`sudo` leaves a forwarded agent behind, `sudo -E` takes it along)"
         ),
-        ("Could not resolve", "check the address in the inventory; while DNS is down write IP addresses there"),
+        (Nameless, "check the address in the inventory; while DNS is down write IP addresses there"),
     ];
 
     public static HostException Of(string name, SshAccess access, HostResult result)
@@ -40,7 +42,10 @@ internal static class SshFailure
             $"cannot reach {name} by ssh to {access.Address}: {why ?? result.LastLine}",
             hint?.Replace("{0}", Login(access), StringComparison.Ordinal)
                 ?? $"check that the host is up and that `{Login(access)}` works from here"
-        );
+        )
+        {
+            IsUnreachable = says is null or Nameless,
+        };
     }
 
     /// <summary>The same login, as somebody types it.</summary>

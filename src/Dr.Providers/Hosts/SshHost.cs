@@ -136,7 +136,10 @@ public sealed partial class SshHost(string name, SshAccess access, TimeProvider 
                 { ExitCode: SshFailed } => throw new HostException(
                     $"the connection to {name} broke while a command ran there: {WithoutMarks(result).LastLine}",
                     "check that the host is up and reachable, then go on where it stopped"
-                ),
+                )
+                {
+                    IsUnreachable = true,
+                },
                 _ => WithoutMarks(result),
             };
         }

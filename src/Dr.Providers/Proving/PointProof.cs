@@ -39,14 +39,19 @@ public sealed class PointProof : IDisposable
         Path.Combine(cluster.Proof.Directory ?? StandardFolder(configuration), $"{cluster.Name}{Ending}");
 
     /// <summary>Where killed proofs may have left something: those of the clusters of today, and of others that dr.yaml once named.</summary>
-    public static IEnumerable<string> FoldersOf(DrConfiguration configuration) =>
-        configuration
-            .Clusters.Select(cluster => FolderOf(configuration, cluster))
-            .Union(
-                Directory.Exists(StandardFolder(configuration))
-                    ? Directory.GetDirectories(StandardFolder(configuration), $"*{Ending}", s_whatCanBeRead)
-                    : []
-            );
+    public static IEnumerable<string> FoldersOf(DrConfiguration configuration)
+    {
+        var today = configuration.Clusters.Select(cluster => FolderOf(configuration, cluster)).ToList();
+        return today
+            .Select(folder => Path.GetDirectoryName(folder)!)
+            .Append(StandardFolder(configuration))
+            .Distinct()
+            .Where(Directory.Exists)
+            .SelectMany(parent => Directory.GetDirectories(parent, $"*{Ending}", s_whatCanBeRead))
+            // why: others may use that folder too, and call something of theirs so
+            .Where(folder => File.Exists(Sandbox.LockOf(folder)))
+            .Union(today);
+    }
 
     /// <summary>Removes what a killed proof left in its folder, unless another one is at work there.</summary>
     public static Task SweepAsync(string folder, TimeProvider clock) => Sandbox.SweepAsync(folder, clock);

@@ -69,6 +69,9 @@ internal sealed class Sandbox : IAsyncDisposable
         }
     }
 
+    /// <summary>The file that whoever is at work in the folder keeps open. It stays beside it.</summary>
+    public static string LockOf(string folder) => $"{folder}.lock";
+
     public string PathOf(string name) => Path.Combine(Folder, name);
 
     public string NewFolder(string name) => Directory.CreateDirectory(PathOf(name), OwnerOnly).FullName;
@@ -166,7 +169,7 @@ internal sealed class Sandbox : IAsyncDisposable
 
     private static FileStream OpenAlone(string folder)
     {
-        var path = $"{folder}.lock";
+        var path = LockOf(folder);
         try
         {
             Directory.CreateDirectory(Path.GetDirectoryName(folder)!, OwnerOnly);

@@ -33,7 +33,8 @@ internal sealed class SecretLocks
     /// <param name="kept">What its point says of key material; null: nothing.</param>
     public IEnumerable<Finding> Judge(KeyFacts? kept)
     {
-        if (_isOfKubernetes && kept?.KnowsAnyKey() != true)
+        // why the second: where no machine could be read that night, the backup has said so
+        if (_isOfKubernetes && (kept is null || (kept.Bundles.Count > 0 && !kept.KnowsAnyKey())))
         {
             yield return UnkeptKeys.Finding;
         }

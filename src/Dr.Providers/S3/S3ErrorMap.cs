@@ -147,6 +147,8 @@ internal sealed class S3ErrorMap(S3StoreOptions options, TimeProvider clock)
                 "give these credentials the rights that deploy/s3/README.md lists, or take others"
             ),
             HttpStatusCode.InsufficientStorage => (StoreErrorKind.Full, "free space on the store"),
+            // why: S3 says 200 before it has put the parts of an object together, and inside of that answer that it could not after all
+            HttpStatusCode.OK => Again,
             HttpStatusCode.NotImplemented => (
                 StoreErrorKind.Failed,
                 "set `conditionalPuts: none` and `requestChecksums: whenRequired`: the server may lack them"

@@ -80,15 +80,13 @@ internal sealed class S3Reader(S3Requests requests, S3Head head, RetryPolicy pol
             BucketName = requests.Bucket,
             Key = name,
             EtagToMatch = etag,
-        };
-        if (offset > 0 || count is not null)
-        {
-            request.ByteRange = new ByteRange(
+            // why also for all of it: without a range the SDK compares an MD5 when the stream is closed, and what it throws then would take
+            // the place of our own word about the damage
+            ByteRange = new ByteRange(
                 offset,
                 count is { } limit && limit <= long.MaxValue - offset ? offset + limit - 1 : long.MaxValue
-            );
-        }
-
+            ),
+        };
         try
         {
             return RefuseForeign(name, await client.GetObjectAsync(request, cancellationToken));

@@ -9,6 +9,7 @@ internal sealed class AlertBook(TimeSpan patience)
     /// <summary>Opens what is new, ends what is over, forgets what nobody heard of.</summary>
     public static AlertMemory Update(AlertMemory memory, DateTimeOffset now)
     {
+        memory = memory.Living(now);
         var current = AlertRules.Judge(memory).ToDictionary(alert => alert.Key);
         var known = memory
             .Open.Values.Where(open => open.Told.Count > 0 || current.ContainsKey(open.Alert.Key))

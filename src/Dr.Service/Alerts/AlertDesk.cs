@@ -22,9 +22,10 @@ internal sealed class AlertDesk(IAlertLedger ledger, Deliveries deliveries, Watc
     private static readonly TimeSpan s_every = TimeSpan.FromMinutes(1);
 
     // why some for each process: instances share a ledger, and none of them may end what another one tells
-    private static readonly string s_process = $"process {Environment.ProcessId} on {Environment.MachineName}";
-    private static readonly string s_silentSource = $"(silent work of {s_process})";
-    private static readonly string s_foundSource = $"(found by {s_process})";
+    private static readonly string s_process =
+        $"{AlertMemory.OfProcess}{Environment.ProcessId} on {Environment.MachineName}";
+    private static readonly string s_silentSource = $"{s_process}: silent work)";
+    private static readonly string s_foundSource = $"{s_process}: found)";
 
     // why the first: what dr.yaml names changes with a start alone
     private readonly ConcurrentQueue<Func<AlertMemory, AlertMemory>> _notes = new([memory => memory.Only(names)]);
@@ -48,6 +49,8 @@ internal sealed class AlertDesk(IAlertLedger ledger, Deliveries deliveries, Watc
             // why the first of them: whoever reloads the service looks at once, and not after the next turn
             .. _found
                 .Values.Concat(OpenOfService)
+                // why: each cluster says that of itself
+                .Where(alert => alert.Code != AlertRules.StoreCode)
                 .DistinctBy(alert => alert.Key)
                 .Select(alert => new Finding(
                     alert.Severity,
@@ -59,11 +62,7 @@ internal sealed class AlertDesk(IAlertLedger ledger, Deliveries deliveries, Watc
         ];
 
     private IEnumerable<Alert> OpenOfService =>
-        _memory
-            .Open.Values.Where(open =>
-                open is { OverSince: null, Alert: { Subject: "", Code: not AlertRules.StoreCode } }
-            )
-            .Select(open => open.Alert);
+        _memory.Open.Values.Where(open => open is { OverSince: null, Alert.Subject: "" }).Select(open => open.Alert);
 
     public void Begun(WorkItem item, DateTimeOffset at) => _heard[item] = at;
 
@@ -85,6 +84,7 @@ internal sealed class AlertDesk(IAlertLedger ledger, Deliveries deliveries, Watc
     public void Seen(ClusterProtection protection)
     {
         _restores[protection.Cluster] = protection.PredictedRecovery ?? protection.Objective.RecoveryTime;
+        Over(AlertRules.StoreCode, $"{protection.Cluster}");
         _notes.Enqueue(memory => memory.With(protection));
     }
 
@@ -92,6 +92,9 @@ internal sealed class AlertDesk(IAlertLedger ledger, Deliveries deliveries, Watc
     {
         var now = clock.GetUtcNow();
         _notes.Enqueue(memory => memory.With(cluster, reason, now));
+        // why here too: the look of another instance that can read the store ends the outage for all of them
+        var here = new AlertMemory().With(cluster, reason, now);
+        _found[$"{cluster}/{AlertRules.StoreCode}"] = AlertRules.Store(here).Single();
     }
 
     /// <summary>

@@ -7,6 +7,9 @@ namespace Dr.Service.Alerts;
 /// <summary>All that alerts are made from. Survives a restart: what was wrong before is neither told twice nor taken for mended.</summary>
 internal sealed record AlertMemory
 {
+    /// <summary>So begins the name of a source that one process alone tells. No cluster can be called so.</summary>
+    public const string OfProcess = "(process ";
+
     // why: more is a clock that was ahead, and must not keep everything away that comes after it
     private static readonly TimeSpan s_betweenInstances = TimeSpan.FromHours(1);
     private const string Late = "protection.rpo-missed";
@@ -66,7 +69,9 @@ internal sealed record AlertMemory
     {
         var name = cluster.ToString();
         var begun = Outages.GetValueOrDefault(name) is { Ended: null } lasting ? lasting.Begun : now;
-        var outage = new Outage(begun, null, reason.Message, (reason as DrException)?.Hint ?? "");
+        // why the machine: another one may be able to read it
+        var why = $"{reason.Message} (seen on {Environment.MachineName})";
+        var outage = new Outage(begun, null, why, (reason as DrException)?.Hint ?? "");
         return this with { Outages = Outages.With(name, outage) };
     }
 
@@ -98,14 +103,25 @@ internal sealed record AlertMemory
         };
     }
 
-    /// <summary>Something about the service itself.</summary>
+    /// <summary>Something about the service itself. Whoever tells it tells it again in each turn.</summary>
     public AlertMemory With(string source, DateTimeOffset now, IReadOnlyList<Alert> alerts) =>
-        (Seen.GetValueOrDefault(source)?.Alerts ?? []).SequenceEqual(alerts)
+        alerts.Count == 0 && Seen.GetValueOrDefault(source) is null or { Alerts.Count: 0 }
             ? this
             : this with
             {
                 Seen = Seen.With(source, new Observation(now, alerts)),
             };
+
+    /// <summary>Forgets what processes told that tell nothing any more: one that died would never say that it is over.</summary>
+    public AlertMemory Living(DateTimeOffset now) =>
+        this with
+        {
+            Seen = Seen.Where(entry =>
+                    !entry.Key.StartsWith(OfProcess, StringComparison.Ordinal)
+                    || (now - entry.Value.At).Duration() < s_betweenInstances
+                )
+                .ToDictionary(),
+        };
 
     /// <summary>Forgets what is not watched any more: nobody would ever say that it is well again. Whoever heard of it hears why it ends.</summary>
     public AlertMemory Only(WatchedNames watched)

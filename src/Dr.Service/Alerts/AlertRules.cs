@@ -10,10 +10,11 @@ internal static class AlertRules
 
     public static IReadOnlyList<Alert> Judge(AlertMemory memory) =>
         [
-            .. Store(memory),
-            .. memory
-                .Seen.SelectMany(source =>
-                    source.Value.Alerts.Where(alert => !IsConsequence(memory, source.Key, source.Value, alert))
+            .. Store(memory)
+                .Concat(
+                    memory.Seen.SelectMany(source =>
+                        source.Value.Alerts.Where(alert => !IsConsequence(memory, source.Key, source.Value, alert))
+                    )
                 )
                 .Where(alert => !IsSummary(memory, alert))
                 .GroupBy(alert => alert.Key)
@@ -21,7 +22,7 @@ internal static class AlertRules
         ];
 
     /// <summary>One alert, however many clusters lie in the store.</summary>
-    private static IEnumerable<Alert> Store(AlertMemory memory)
+    public static IEnumerable<Alert> Store(AlertMemory memory)
     {
         var gone = memory
             .Outages.Where(entry => entry.Value.Ended is null)

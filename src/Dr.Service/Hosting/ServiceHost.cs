@@ -76,10 +76,18 @@ internal static class ServiceHost
     }
 
     /// <summary>Lets what is at work stop cleanly.</summary>
-    public static Task EndAsync(this WebApplication host)
+    public static async Task EndAsync(this WebApplication host)
     {
         host.Logger.ServiceEnding(ServiceProgram.Name);
-        return host.StopAsync(CancellationToken.None);
+        try
+        {
+            await host.StopAsync(CancellationToken.None);
+        }
+        // why: all parts were told to end, and one that was too slow says nothing of the dr.yaml that comes next
+        catch (Exception exception)
+        {
+            host.Logger.ServiceEndedBadly(ServiceProgram.Name, exception.GetBaseException().Message);
+        }
     }
 
     private sealed class NoLifetime : IHostLifetime

@@ -7,6 +7,7 @@ internal static class EventIds
     public const int ServiceStarted = 1000;
     public const int ServiceEnding = 1001;
     public const int ConfigurationRefused = 1002;
+    public const int ServiceEndedBadly = 1003;
 
     // Work, 1100-1199
     public const int WorkDone = 1100;

@@ -19,6 +19,9 @@ internal static partial class Log
     )]
     public static partial void ConfigurationRefused(this ILogger logger, string reason, string hint);
 
+    [LoggerMessage(EventIds.ServiceEndedBadly, LogLevel.Warning, "a part of {Program} did not end cleanly: {Reason}")]
+    public static partial void ServiceEndedBadly(this ILogger logger, string program, string reason);
+
     [LoggerMessage(EventIds.WorkDone, LogLevel.Information, "{Work} done in {Seconds} s: {Result}")]
     public static partial void WorkDone(this ILogger logger, string work, double seconds, string result);
 

@@ -17,8 +17,11 @@ namespace Dr.Service.Proving;
 internal sealed class VerifyWork(DrConfiguration configuration, Surroundings surroundings, ClusterCatalogs catalogs)
     : IClusterWork
 {
-    // why: a store that goes away meanwhile is waited for with each of them, for minutes
-    private const int MostWaited = 5;
+    // why: a store that goes away meanwhile is waited for with each of them, for minutes, and a disk that is full takes none of them
+    private const int MostInVain = 5;
+
+    // why: after twelve hours all work is given up, and would have failed
+    private static readonly TimeSpan s_longest = TimeSpan.FromHours(10);
 
     public WorkKind Kind => WorkKind.Verify;
 
@@ -35,9 +38,15 @@ internal sealed class VerifyWork(DrConfiguration configuration, Surroundings sur
         var listing = await ReadAllAsync(points, cluster.Name, cancellationToken);
         var (left, now) = (listing.Points.ToList(), surroundings.Clock.GetUtcNow());
         var (reports, unread) = (new List<VerificationReport>(), new List<Finding>());
-        var waited = 0;
-        while (waited < MostWaited && Next(cluster, left, reports, now) is { } entry)
+        var inVain = 0;
+        while (inVain < MostInVain && Next(cluster, left, reports, now) is { } entry)
         {
+            if (surroundings.Clock.GetUtcNow() - now > s_longest)
+            {
+                unread.Add(Late(entry));
+                break;
+            }
+
             // why: what was sealed to other identities rots like the rest. The newest one has to open
             var isOurs = entry == listing.Points[0] || opening.CanOpen(entry.Point.Manifest.Contents);
             var depth = isOurs ? VerificationDepth.Opened : VerificationDepth.Stored;
@@ -48,7 +57,7 @@ internal sealed class VerifyWork(DrConfiguration configuration, Surroundings sur
                 var seconds = surroundings.Clock.GetElapsedTime(began).TotalSeconds;
                 await recorder.RecordAsync(entry.Point, reports[^1], seconds, cancellationToken);
             }
-            catch (DrException exception) when (MayGoOn(exception, isNewest: entry == listing.Points[0]))
+            catch (Exception exception) when (MayGoOn(exception, isNewest: entry == listing.Points[0]))
             {
                 // why: what was read has had its share of the night, also where the store did not take the proof of it
                 if (!reports.Exists(report => report.Id == entry.Point.Id))
@@ -56,8 +65,9 @@ internal sealed class VerifyWork(DrConfiguration configuration, Surroundings sur
                     left.Remove(entry);
                 }
 
-                unread.AddRange(exception is StoreException ? [Unread(entry, exception)] : []);
-                waited += exception is StoreException { IsTransient: true } ? 1 : 0;
+                var isGone = exception is DrException { Code: ErrorCode.NoSuchPoint };
+                unread.AddRange(isGone ? [] : [Unread(entry, exception)]);
+                inVain += isGone || exception is StoreException { IsTransient: false } ? 0 : 1;
             }
         }
 
@@ -88,12 +98,26 @@ internal sealed class VerifyWork(DrConfiguration configuration, Surroundings sur
             .Tonight(left, (int)cluster.Proof.RereadEvery.TotalDays, now)
             .FirstOrDefault(entry => !reports.Exists(report => report.Id == entry.Point.Id));
 
-    // why: neither an object that the store does not give, nor a proof that it does not take, nor a prune may end the reading of all others
-    private static bool MayGoOn(DrException exception, bool isNewest) =>
-        exception.Code == ErrorCode.NoSuchPoint || (exception is StoreException && !isNewest);
+    // why: neither an object that the store does not give, nor a proof that it does not take, nor a prune, nor a full disk may end the reading
+    // of all others. Once the newest has its proof, the next attempt finds all done, and a failure would stay until the next night
+    private static bool MayGoOn(Exception exception, bool isNewest) =>
+        exception is DrException { Code: ErrorCode.NoSuchPoint }
+        || (!isNewest && exception is IOException or DrException { Code: ErrorCode.Failed });
 
-    private static Finding Unread(CatalogEntry entry, DrException exception) =>
-        new(Severity.Warning, "point.unread", $"{entry.Point.Id}", exception.Message, exception.Hint);
+    private static Finding Unread(CatalogEntry entry, Exception exception)
+    {
+        var failure = WorkResult.Failure(exception);
+        return new Finding(Severity.Warning, "point.unread", $"{entry.Point.Id}", failure.Text, failure.Hint);
+    }
+
+    private static Finding Late(CatalogEntry entry) =>
+        new(
+            Severity.Warning,
+            "point.unread",
+            $"{entry.Point.Id}",
+            $"older points are read again for {s_longest.TotalHours} hours a night, and {entry.Point.Id} had no turn",
+            "raise store.bandwidth or clusters[].proof.rereadEvery in dr.yaml, or see why the store is slow"
+        );
 
     private static WorkResult Result(
         List<VerificationReport> reports,

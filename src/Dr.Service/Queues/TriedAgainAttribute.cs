@@ -1,6 +1,7 @@
 using Dr.Errors;
 using Dr.Service.Work;
 using Hangfire.Common;
+using Hangfire.InMemory;
 using Hangfire.States;
 using Hangfire.Storage;
 
@@ -22,10 +23,24 @@ internal sealed class TriedAgainAttribute : JobFilterAttribute, IElectStateFilte
     // Others are at work. That is no failure and may last for hours, so the last of these comes again and again.
     private static readonly TimeSpan[] s_held = InMinutes(0.1, 1, 5);
 
+    // Another instance may have what is missing here, and whichever is free takes the next attempt: of so many it gets one.
+    private const int Elsewhere = 6;
+    private static readonly TimeSpan s_elsewhere = TimeSpan.FromMinutes(5);
+
     public void OnStateElection(ElectStateContext context)
     {
         if (context.CandidateState is not FailedState { Exception: var reason })
         {
+            return;
+        }
+
+        if (
+            reason is DrException { Code: ErrorCode.Usage or ErrorCode.KeyMissing }
+            && context.Storage is not InMemoryStorage
+            && Count(context, "lacking") <= Elsewhere
+        )
+        {
+            context.CandidateState = new ScheduledState(s_elsewhere) { Reason = reason.Message };
             return;
         }
 

@@ -42,8 +42,12 @@ internal sealed class WorkQueue(
     private const string JobId = "job";
     private const string Due = "due";
 
-    // Scheduled, by a clock that was ahead: it would keep all others away until that date comes.
+    // Scheduled by a clock that was ahead, or taken by an instance that died: it would keep all others away until that date comes, or until
+    // nothing new waits before it.
     private const string Astray = "Astray";
+
+    // why: longer than any work takes, see WorkRun
+    private static readonly TimeSpan s_surelyDead = TimeSpan.FromHours(13);
 
     private readonly WorkQueue? _spare = spare is null ? null : new(new BackgroundJobClient(spare), spare, clock);
 
@@ -192,12 +196,16 @@ internal sealed class WorkQueue(
             ? (last[JobId], last.GetValueOrDefault(Due, ""), StateOf(connection.GetStateData(last[JobId])))
             : null;
 
-    private string? StateOf(StateData? state) =>
-        state?.Name == ScheduledState.StateName
-        && JobHelper.DeserializeDateTime(state.Data["ScheduledAt"])
-            > clock.GetUtcNow().UtcDateTime + ClockSkew.Tolerated
-            ? Astray
-            : state?.Name;
+    private string? StateOf(StateData? state) => state is not null && IsAstray(state) ? Astray : state?.Name;
+
+    private bool IsAstray(StateData state)
+    {
+        var now = clock.GetUtcNow().UtcDateTime;
+        return (state.Name == ScheduledState.StateName && TimeOf("ScheduledAt") > now + ClockSkew.Tolerated)
+            || (state.Name == ProcessingState.StateName && TimeOf("StartedAt") < now - s_surelyDead);
+
+        DateTime TimeOf(string name) => JobHelper.DeserializeDateTime(state.Data[name]);
+    }
 
     private bool Reach(WorkItem item, Func<IStorageConnection, bool> ask, Func<WorkQueue, bool>? instead = null)
     {

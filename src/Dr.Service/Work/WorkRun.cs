@@ -99,7 +99,7 @@ internal sealed class WorkRun(
         }
         catch (Exception exception)
         {
-            End(running, Failure(exception) with { Findings = [.. late] });
+            End(running, WorkResult.Failure(exception) with { Findings = [.. late] });
             throw;
         }
     }
@@ -191,21 +191,4 @@ internal sealed class WorkRun(
 
     private void End(RunningWork running, WorkResult result) =>
         board.End(new WorkOutcome(running.Item, running.BegunAt, clock.GetUtcNow(), result));
-
-    private static WorkResult Failure(Exception exception) =>
-        exception switch
-        {
-            DrException known => new WorkResult(known.Code, known.Message, known.Hint),
-            // why: what is larger than memory should be lies on a disk of this machine meanwhile
-            _ when FullDisk.Caused(exception) => new WorkResult(
-                ErrorCode.Failed,
-                $"a disk of this machine is full: {exception.Message}",
-                "make room there; it is tried again by itself"
-            ),
-            _ => new WorkResult(
-                ErrorCode.Failed,
-                $"unexpected {exception.GetType().Name}: {exception.Message}",
-                "this is a defect of Dr: report it with the log of the service"
-            ),
-        };
 }

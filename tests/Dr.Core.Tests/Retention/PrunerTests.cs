@@ -74,6 +74,18 @@ public sealed class PrunerTests : IDisposable
     }
 
     [Fact]
+    public async Task What_a_dead_capture_left_goes_after_two_days_also_where_a_clock_that_ran_ahead_has_dated_it()
+    {
+        var id = Histories.Id(_lab.Clock.GetUtcNow().AddYears(1));
+        await _lab.Store.PutAsync($"{_lab.Layout.InPoint(id, "etcd/snapshot.db.zst.age")}", [1], Cancellation);
+
+        _lab.Clock.Advance(TimeSpan.FromHours(47));
+        Assert.Empty((await _lab.PruneAsync()).Removed);
+        _lab.Clock.Advance(TimeSpan.FromHours(1));
+        Assert.Equal([id], (await _lab.PruneAsync()).Removed);
+    }
+
+    [Fact]
     public async Task Nothing_goes_while_another_run_is_at_work()
     {
         await _lab.NightsAsync(2);

@@ -148,8 +148,8 @@ public sealed class RetentionPlannerTests
     [Fact]
     public void What_has_no_manifest_goes_once_it_is_surely_dead()
     {
-        var atWork = new Remains(Histories.Id(s_now.AddHours(-30)), 1, HasArtifacts: true, WasPoint: false);
-        var dead = new Remains(Histories.Id(s_now.AddHours(-50)), 1, HasArtifacts: true, WasPoint: false);
+        var atWork = new Remains(Histories.Id(s_now.AddHours(-30)), 1, s_now.AddHours(-30), WasPoint: false);
+        var dead = new Remains(Histories.Id(s_now.AddHours(-50)), 1, s_now.AddHours(-50), WasPoint: false);
 
         var plan = Plan(s_twoDays, Histories.Facts([], remains: [atWork, dead]));
 
@@ -161,9 +161,9 @@ public sealed class RetentionPlannerTests
     public void Artifacts_of_a_good_night_whose_manifest_was_lost_are_told_and_not_touched()
     {
         var points = new[] { 0, 2, 3 }.Select(night => Histories.Point(Night(night))).ToList();
-        var lost = new Remains(Histories.Id(Night(1)), 1, HasArtifacts: true, WasPoint: true);
+        var lost = new Remains(Histories.Id(Night(1)), 1, Night(1), WasPoint: true);
         // the policy would not keep this one: it is what an ended prune left
-        var pruned = new Remains(Histories.Id(Night(9)), 1, HasArtifacts: true, WasPoint: true);
+        var pruned = new Remains(Histories.Id(Night(9)), 1, Night(9), WasPoint: true);
 
         var plan = Plan(s_twoDays with { Daily = 3 }, Histories.Facts(points, remains: [lost, pruned]));
 

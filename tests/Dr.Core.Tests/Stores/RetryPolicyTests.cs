@@ -46,6 +46,16 @@ public sealed class RetryPolicyTests
     }
 
     [Fact]
+    public async Task A_store_that_is_away_is_waited_for_as_long_as_the_documents_say()
+    {
+        var waits = new List<TimeSpan>();
+
+        await Assert.ThrowsAsync<StoreException>(() => RunAsync(failures: 99, waits, new RetryOptions()));
+
+        Assert.InRange(waits.Aggregate(TimeSpan.Zero, (sum, wait) => sum + wait).TotalMinutes, 2.5, 3);
+    }
+
+    [Fact]
     public async Task The_stores_own_wish_is_honoured_when_it_is_longer_than_our_wait()
     {
         var waits = new List<TimeSpan>();

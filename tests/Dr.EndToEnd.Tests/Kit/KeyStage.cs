@@ -61,6 +61,15 @@ internal sealed class KeyStage : IAsyncDisposable
     public Task<ProgramResult> PreflightAsync(CancellationToken cancellationToken) =>
         Stage.Restore("preflight", "--point", "latest", "--inventory", Inventory, "--json").RunAsync(cancellationToken);
 
+    /// <summary>No host lets anybody in by ssh, and says so at once: one that is silent would be tried again for more than a minute.</summary>
+    public void RefuseLogins()
+    {
+        var ssh = Path.Combine(Directory.CreateDirectory(Stage.File("programs")).FullName, "ssh");
+        File.WriteAllText(ssh, "#!/bin/sh\necho 'Host key verification failed.' >&2\nexit 255\n");
+        File.SetUnixFileMode(ssh, UnixFileMode.UserRead | UnixFileMode.UserExecute);
+        Stage.Environment["PATH"] = $"{Path.GetDirectoryName(ssh)}:{Environment.GetEnvironmentVariable("PATH")}";
+    }
+
     /// <summary>Says in the inventory what becomes of a name.</summary>
     public void Move(string old, string now) => File.AppendAllText(Inventory, $"  addresses: {{{old}: {now}}}\n");
 

@@ -19,9 +19,11 @@ internal sealed class ExportLab : IDisposable
 
     public string Scratch => _folder.File("scratch");
 
+    /// <param name="asked">What happens once the server has told its types, and before any is listed.</param>
     public async Task<Exported> ExportAsync(
         ClusterConnectionOptions connection,
         ObjectCaptureOptions? options = null,
+        Func<Task>? asked = null,
         CancellationToken? stop = null
     )
     {
@@ -37,6 +39,7 @@ internal sealed class ExportLab : IDisposable
             TimeProvider.System
         );
         await using var capture = await source.BeginAsync(token);
+        await (asked?.Invoke() ?? Task.CompletedTask);
         using var tar = new MemoryStream();
         await capture.Artifacts.Single().WriteAsync(new HashedSink(tar), token);
         return await Exported.ReadAsync(tar.ToArray(), await capture.EndAsync(token), told.Lines);

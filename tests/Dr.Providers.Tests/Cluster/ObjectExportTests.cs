@@ -103,6 +103,42 @@ public sealed class ObjectExportTests(SharedApiServer shared, BareServer bare) :
     }
 
     [Fact]
+    public async Task A_type_that_is_defined_in_mid_run_fails_it_unless_nobody_can_list_it()
+    {
+        const string Type = "latecomers.late.example";
+        var connection = Clusters.Options(bare.Server.Kubeconfig);
+
+        var exported = await _lab.ExportAsync(connection, asked: () => DefineAsync(served: false));
+        var failed = await Assert.ThrowsAsync<ClusterException>(() =>
+            _lab.ExportAsync(connection, asked: () => DefineAsync(served: true))
+        );
+
+        Assert.StartsWith(
+            "unserved: ",
+            exported.Report.LeftOut.Single(left => left.What == $"objects: {Type}").Why,
+            StringComparison.Ordinal
+        );
+        Assert.Equal(ClusterErrorKind.Unavailable, failed.Kind);
+        Assert.Contains(Type, failed.Message, StringComparison.Ordinal);
+
+        async Task DefineAsync(bool served)
+        {
+            await bare.Server.ApplyAsync(Definition("latecomers", "late.example", served), Stop);
+            await Waiting.UntilAsync(
+                "the server has seen the definition",
+                Waiting.Patience,
+                async token =>
+                {
+                    var path = new Uri("/apis/late.example/v1", UriKind.Relative);
+                    using var answer = await bare.Server.Http.GetAsync(path, token);
+                    return answer.IsSuccessStatusCode == served;
+                },
+                Stop
+            );
+        }
+    }
+
+    [Fact]
     public async Task An_api_whose_server_is_down_fails_discovery_and_the_export_which_name_it_and_holds_up_no_restore()
     {
         await using var server = await ApiServer.StartAsync(new ApiServerOptions { Controllers = [] }, Stop);
@@ -294,7 +330,7 @@ public sealed class ObjectExportTests(SharedApiServer shared, BareServer bare) :
         (await server.Http.PatchAsync(path, body, Stop)).EnsureSuccessStatusCode();
     }
 
-    private static string Definition(string plural, string group) =>
+    private static string Definition(string plural, string group, bool served = true) =>
         $$"""
             apiVersion: apiextensions.k8s.io/v1
             kind: CustomResourceDefinition
@@ -305,7 +341,7 @@ public sealed class ObjectExportTests(SharedApiServer shared, BareServer bare) :
               names: {plural: {{plural}}, kind: Gadget}
               versions:
               - name: v1
-                served: true
+                served: {{(served ? "true" : "false")}}
                 storage: true
                 schema:
                   openAPIV3Schema: {type: object, x-kubernetes-preserve-unknown-fields: true}

@@ -201,6 +201,7 @@ public sealed partial class DrConfigurationTests : IDisposable
         "    keys: {hosts: [{name: a}], escrow: [{what: a file, where: a safe}]}\n    mysql:\n",
         "must name at least one bundle of files"
     )]
+    [InlineData("    objectLock:\n", "    retry:\n    objectLock:\n", "")]
     [InlineData("days: 14", "days: 0", "1 to 36500")]
     [InlineData("mode: governance", "mode: Governance", "use governance or compliance")]
     [InlineData("name: production", "name: Production", "cannot be the name of a cluster")]

@@ -48,6 +48,23 @@ public sealed class CaptureWithMembersDownTests
         await AssertRestorableAsync(captured, revision);
     }
 
+    /// <summary>As etcd raises it where its members differ and no majority says who is right.</summary>
+    [Fact]
+    public async Task An_alarm_that_names_no_member_is_told_also_without_quorum_and_keeps_none_from_being_read()
+    {
+        await using var cluster = await EtcdCluster.StartAsync(new EtcdClusterOptions { Members = 3 });
+        await cluster.RaiseCorruptAlarmAsync();
+        await cluster.KillMemberAsync(1);
+        await cluster.KillMemberAsync(2);
+
+        var captured = await new CaptureScene(CaptureScene.ConnectionTo(cluster)).CaptureAsync();
+
+        var alarm = Assert.Single(captured.Degrading, f => f.Code == "etcd.alarm");
+        Assert.Equal((Severity.Critical, "etcd"), (alarm.Severity, alarm.Subject));
+        Assert.Equal("CORRUPT", (string)captured.Report.Facts["alarms"]![0]!["alarm"]!);
+        Assert.Equal("etcd1", captured.Member);
+    }
+
     [Fact]
     public async Task Without_quorum_a_password_opens_nothing_and_the_error_says_what_would()
     {

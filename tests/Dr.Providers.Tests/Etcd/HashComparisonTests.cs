@@ -41,6 +41,27 @@ public sealed class HashComparisonTests
         Assert.Equal("etcd2", Assert.Single(MemberChoice.Of(survey, verdict, new EtcdCaptureOptions())).Label);
     }
 
+    [Fact]
+    public async Task The_only_one_that_keeps_up_is_captured_and_it_is_told_that_nobody_could_be_compared_with_it()
+    {
+        await using var cluster = await EtcdCluster.StartAsync(new EtcdClusterOptions { Members = 1 }, Cancellation);
+        var survey = Surveys.Healthy.With(1, member => Survivor(member, cluster, 100_000).Following(1));
+        survey = Enumerable.Range(2, 4).Aggregate(survey, (left, number) => left.With(number, one => one.Applied(1)));
+        var options = new EtcdCaptureOptions();
+        using var connections = new MemberConnections(
+            new EtcdConnectionOptions { Endpoints = [] },
+            TimeProvider.System
+        );
+
+        var (verdict, findings) = await new HashComparison(connections, options, TimeProvider.System).RunAsync(
+            survey,
+            Cancellation
+        );
+
+        Assert.Equal("etcd1", Assert.Single(MemberChoice.Of(survey, verdict, options)).Label);
+        Assert.Equal("etcd.hash-missing", Assert.Single(findings).Code);
+    }
+
     private static SurveyedMember Survivor(SurveyedMember member, EtcdCluster cluster, ulong applied) =>
         member with
         {

@@ -32,13 +32,15 @@ public sealed class HashVerdictTests
     [InlineData(7, 7, 8, 8, 9)]
     [InlineData(7, 7, 8, 8)]
     [InlineData(7, 7, 8)]
-    [InlineData(7, 7)]
     public void A_majority_of_those_who_answer_is_not_enough(params int[] hashes)
     {
         var e = Assert.Throws<DrException>(() => Verdict([.. hashes.Select(h => (uint)h)]));
 
         Assert.Equal(ErrorCode.Damaged, e.Code);
     }
+
+    [Fact]
+    public void Who_does_not_answer_disagrees_with_nobody() => Assert.Equal(2, Verdict(7, 7)!.Majority.Count);
 
     [Fact]
     public void Different_compact_revisions_cannot_be_compared() =>

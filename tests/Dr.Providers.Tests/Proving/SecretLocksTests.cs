@@ -36,6 +36,8 @@ public sealed class SecretLocksTests
         var container = new KeyFileFacts("/etc/dr/containers/rancher-server.json", KeyKind.Other, 1);
         Assert.Equal("keys.none", Assert.Single(locks.Judge(Captured(container))).Code);
         Assert.Empty(locks.Judge(new KeyFacts { Bundles = [], Escrow = [new EscrowFacts("all of them", 180)] }));
+        // why: they are declared, and no machine answered that night
+        Assert.Empty(locks.Judge(new KeyFacts { Bundles = [] }));
     }
 
     [Fact]

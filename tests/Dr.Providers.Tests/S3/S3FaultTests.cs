@@ -72,6 +72,25 @@ public sealed class S3FaultTests(SharedRadosGateway shared) : S3FaultScene(share
         Proxy.AssertAllExercised();
     }
 
+    /// <summary>S3 begins its answer before it has put the parts together, and can only say inside of it that it could not.</summary>
+    [Fact]
+    public async Task An_error_inside_of_an_answer_of_success_is_waited_out()
+    {
+        Proxy.Add(
+            ProxyFault.Answer(
+                HttpStatusCode.OK,
+                times: 2,
+                when: request => request.Target.Contains("uploadId", StringComparison.Ordinal) && !IsPart(request),
+                body: "<Error><Code>InternalError</Code><Message>Please try again.</Message></Error>"
+            )
+        );
+
+        await Store.PutAsync("key", Large, Cancellation);
+
+        StoreExtensions.AssertSame(Large, await Direct.ReadAsync("key", Cancellation));
+        Proxy.AssertAllExercised();
+    }
+
     [Fact]
     public async Task A_storm_without_end_fails_the_put_and_leaves_nothing()
     {

@@ -1,7 +1,9 @@
 using System.Net;
 using Dr.Stores;
+using Dr.Testing.Points;
 using Dr.Testing.Servers;
 using Dr.Testing.Stores;
+using Dr.Verification;
 
 namespace Dr.Providers.Tests.S3;
 
@@ -34,6 +36,20 @@ public sealed class S3ReadFaultTests(SharedRadosGateway shared) : S3FaultScene(s
         var error = await Assert.ThrowsAsync<StoreException>(() => stream.CopyToAsync(Stream.Null, Cancellation));
 
         Assert.Equal(StoreErrorKind.Unavailable, error.Kind);
+        Proxy.AssertAllExercised();
+    }
+
+    [Fact]
+    public async Task A_bit_that_rots_in_a_small_object_is_told_as_damage()
+    {
+        using var lab = new PointLab(Store);
+        var snapshot = StoreExtensions.SomeBytes(100_000);
+        var point = await lab.PointAsync(new BytesSource("etcd", ("etcd/snapshot.db", snapshot)));
+        Proxy.Add(ProxyFault.FlipAfter(50_000, ProxyDirection.FromServer));
+
+        var report = await lab.VerifyAsync(point, VerificationDepth.Stored);
+
+        Assert.True(Assert.Single(report.Findings).IsDamage);
         Proxy.AssertAllExercised();
     }
 

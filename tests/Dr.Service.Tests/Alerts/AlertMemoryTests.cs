@@ -131,6 +131,21 @@ public sealed class AlertMemoryTests : IDisposable
     }
 
     [Fact]
+    public void What_was_wrong_with_a_process_that_died_is_over_after_an_hour()
+    {
+        const string Process = AlertMemory.OfProcess + "1 on another machine)";
+        var begun = DateTimeOffset.UtcNow;
+        Alert[] alerts = [new(Severity.Warning, "keys.page", "", "it has no certificate")];
+        var memory = new AlertMemory().With(Process, begun, alerts);
+        var (before, after) = (begun.AddMinutes(59), begun.AddMinutes(61));
+
+        Assert.Single(AlertBook.Update(memory, before).Open);
+        Assert.Empty(AlertBook.Update(memory, after).Open);
+        // one that lives says it again
+        Assert.Single(AlertBook.Update(memory.With(Process, before, alerts), after).Open);
+    }
+
+    [Fact]
     public void Who_heard_that_something_is_critical_hears_once_that_it_is_less_so()
     {
         var (book, begun, memory) = (new AlertBook(TimeSpan.Zero), DateTimeOffset.UtcNow, new AlertMemory());

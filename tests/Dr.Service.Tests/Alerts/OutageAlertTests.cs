@@ -1,6 +1,11 @@
+using Dr.Catalogs;
 using Dr.Errors;
+using Dr.Protection;
+using Dr.Service.Alerts;
 using Dr.Service.Work;
 using Dr.Testing.Servers;
+using Microsoft.Extensions.Logging.Abstractions;
+using Microsoft.Extensions.Time.Testing;
 
 namespace Dr.Service.Tests.Alerts;
 
@@ -74,6 +79,33 @@ public sealed class OutageAlertTests : IDisposable
     }
 
     [Fact]
+    public async Task A_store_that_one_instance_cannot_read_is_no_less_an_alert_for_another_one_that_can()
+    {
+        var (clock, ledger) = (new FakeTimeProvider(), new SharedLedger());
+        var deliveries = new Deliveries([], null, new AlertBook(AlertLab.Hour), clock, NullLogger.Instance);
+        var names = new WatchedNames(new HashSet<string> { "production" }, new HashSet<string>());
+        using var desk = new AlertDesk(ledger, deliveries, names, clock);
+        var cluster = ClusterName.Parse("production");
+        var seen = ClusterProtection.Of(
+            cluster,
+            new CatalogListing([], [], []),
+            [],
+            Objective.Default,
+            clock.GetUtcNow()
+        );
+
+        desk.Unknown(cluster, new IOException("no route to the store"));
+        await desk.TurnAsync(CancellationToken.None);
+        // the other one's turn
+        ledger.Memory = AlertBook.Update(ledger.Memory.With(seen), clock.GetUtcNow());
+        Assert.Contains("/store.unreadable", ledger.Memory.Open.Keys);
+
+        desk.Seen(seen);
+        await desk.TurnAsync(CancellationToken.None);
+        Assert.DoesNotContain("/store.unreadable", ledger.Memory.Open.Keys);
+    }
+
+    [Fact]
     public async Task What_failed_while_the_shared_database_was_away_is_not_over_when_it_is_back()
     {
         await using var database = await PostgresServer.StartAsync(disk: "150m");
@@ -134,4 +166,16 @@ public sealed class OutageAlertTests : IDisposable
     }
 
     public void Dispose() => _lab.Dispose();
+
+    private sealed class SharedLedger : IAlertLedger
+    {
+        public AlertMemory Memory { get; set; } = new();
+
+        public Alert? Problem => null;
+
+        public async Task<AlertMemory?> ChangeAsync(
+            Func<AlertMemory, Task<AlertMemory>> change,
+            CancellationToken cancellationToken
+        ) => Memory = await change(Memory);
+    }
 }

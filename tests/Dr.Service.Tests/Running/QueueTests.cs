@@ -159,6 +159,24 @@ public sealed class QueueTests : IDisposable
     }
 
     [Fact]
+    public void What_an_instance_took_that_died_keeps_nothing_away_for_longer_than_work_takes()
+    {
+        using var storage = new InMemoryStorage();
+        var client = new BackgroundJobClient(storage);
+        var clock = new FakeTimeProvider(DateTimeOffset.UtcNow);
+        var queue = new WorkQueue(client, storage, clock);
+        var item = new WorkItem(ClusterName.Parse("production"), WorkKind.Prove, clock.GetUtcNow());
+        queue.Add(item);
+        var taken = storage.GetMonitoringApi().EnqueuedJobs(WorkQueue.Proofs, 0, 1).Single().Key;
+        client.ChangeState(taken, new TakenState(clock.GetUtcNow().UtcDateTime));
+
+        clock.Advance(TimeSpan.FromHours(12));
+        Assert.False(queue.Add(item));
+        clock.Advance(TimeSpan.FromHours(2));
+        Assert.True(queue.Add(item));
+    }
+
+    [Fact]
     public void A_proof_is_taken_before_drills_that_fell_due_earlier()
     {
         using var storage = new InMemoryStorage();
@@ -210,4 +228,18 @@ public sealed class QueueTests : IDisposable
     }
 
     public void Dispose() => _lab.Dispose();
+
+    /// <summary>As Hangfire's own, which it alone can make.</summary>
+    private sealed class TakenState(DateTime at) : IState
+    {
+        public string Name => ProcessingState.StateName;
+
+        public string Reason => "";
+
+        public bool IsFinal => false;
+
+        public bool IgnoreJobLoadException => false;
+
+        public Dictionary<string, string> SerializeData() => new() { ["StartedAt"] = JobHelper.SerializeDateTime(at) };
+    }
 }

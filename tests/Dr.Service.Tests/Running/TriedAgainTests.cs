@@ -6,6 +6,7 @@ using Hangfire;
 using Hangfire.Common;
 using Hangfire.InMemory;
 using Hangfire.States;
+using Hangfire.Storage;
 
 namespace Dr.Service.Tests.Running;
 
@@ -31,6 +32,16 @@ public sealed class TriedAgainTests
     [InlineData(ErrorCode.Cancelled)]
     public void What_somebody_has_to_change_first_is_not_tried_again(ErrorCode code) =>
         Assert.Equal("Deleted", After(nameof(WorkKind.Backup), new DrException(code, "no key", "make one")));
+
+    [Theory]
+    [InlineData(ErrorCode.KeyMissing, "5 5 5 5 5 5 Deleted")]
+    [InlineData(ErrorCode.Usage, "5 5 5 5 5 5 Deleted")]
+    [InlineData(ErrorCode.Cancelled, "Deleted")]
+    public void What_is_missing_here_another_instance_may_have_and_gets_a_chance(ErrorCode code, string expected) =>
+        Assert.Equal(
+            expected,
+            After(nameof(WorkKind.Backup), new DrException(code, "no key", "make one"), isShared: true)
+        );
 
     [Fact]
     public void What_others_hold_up_is_tried_again_every_five_minutes_however_long_that_lasts() =>
@@ -60,11 +71,12 @@ public sealed class TriedAgainTests
         }
     }
 
-    private static string After(string kind, Exception reason)
+    private static string After(string kind, Exception reason, bool isShared = false)
     {
         using var storage = new InMemoryStorage();
         using var connection = storage.GetConnection();
-        var client = new BackgroundJobClient(storage);
+        JobStorage used = isShared ? new SharedStorage(storage) : storage;
+        var client = new BackgroundJobClient(used);
         var job = client.Create<WorkJob>(
             work => work.DoAsync(kind, "production", default, CancellationToken.None),
             new EnqueuedState()
@@ -84,5 +96,13 @@ public sealed class TriedAgainTests
         }
 
         static DateTime TimeOf(string text) => JobHelper.DeserializeDateTime(text);
+    }
+
+    /// <summary>As a database of several instances: not one in memory.</summary>
+    private sealed class SharedStorage(JobStorage storage) : JobStorage
+    {
+        public override IMonitoringApi GetMonitoringApi() => storage.GetMonitoringApi();
+
+        public override IStorageConnection GetConnection() => storage.GetConnection();
     }
 }

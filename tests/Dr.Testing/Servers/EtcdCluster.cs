@@ -125,8 +125,15 @@ public sealed class EtcdCluster : IAsyncDisposable
     }
 
     /// <summary>Sets the alarm that a member sets when its quota is used up.</summary>
-    public Task RaiseNoSpaceAlarmAsync(int index, CancellationToken cancellationToken = default) =>
-        Gateway.AlarmAsync(_members[index], "NOSPACE", cancellationToken);
+    public async Task RaiseNoSpaceAlarmAsync(int index, CancellationToken cancellationToken = default)
+    {
+        var status = await Gateway.StatusAsync(_members[index], cancellationToken);
+        await Gateway.AlarmAsync((string)status["header"]!["member_id"]!, "NOSPACE", cancellationToken);
+    }
+
+    /// <summary>Sets the alarm that members set when they differ and cannot tell whose data are damaged: it names none of them.</summary>
+    public Task RaiseCorruptAlarmAsync(CancellationToken cancellationToken = default) =>
+        Gateway.AlarmAsync("0", "CORRUPT", cancellationToken);
 
     public async Task DisarmAlarmsAsync(CancellationToken cancellationToken = default) =>
         (await ExecAsync(["alarm", "disarm"], cancellationToken)).Succeeded();

@@ -108,16 +108,15 @@ public sealed class EtcdGateway : IDisposable
         }
     }
 
-    internal async Task AlarmAsync(EtcdMember member, string alarm, CancellationToken cancellationToken)
+    internal Task AlarmAsync(string memberId, string alarm, CancellationToken cancellationToken)
     {
-        var id = (string)(await StatusAsync(member, cancellationToken))["header"]!["member_id"]!;
         var raise = new JsonObject
         {
             ["action"] = "ACTIVATE",
-            ["memberID"] = id,
+            ["memberID"] = memberId,
             ["alarm"] = alarm,
         };
-        await PostAsync("/v3/maintenance/alarm", raise, cancellationToken);
+        return PostAsync("/v3/maintenance/alarm", raise, cancellationToken);
     }
 
     internal async Task EnableAuthenticationAsync(string user, string password, CancellationToken cancellationToken)

@@ -108,7 +108,8 @@ internal sealed class ProxyConnection(FaultProxy proxy, Socket client, IPEndPoin
             ? string.Create(CultureInfo.InvariantCulture, $"Retry-After: {Math.Ceiling(pause.TotalSeconds)}\r\n")
             : "";
         var text =
-            $"HTTP/1.1 {(int)fault.Status} {fault.Status}\r\n{retry}Content-Length: 0\r\nConnection: close\r\n\r\n";
+            $"HTTP/1.1 {(int)fault.Status} {fault.Status}\r\n{retry}Content-Length: {fault.Body.Length}\r\n"
+            + $"Connection: close\r\n\r\n{fault.Body}";
         await SendAsync(client, Encoding.ASCII.GetBytes(text), cancellationToken);
         client.Shutdown(SocketShutdown.Send);
         _server.Shutdown(SocketShutdown.Send);
@@ -122,11 +123,19 @@ internal sealed class ProxyConnection(FaultProxy proxy, Socket client, IPEndPoin
     )
     {
         var faults = proxy.Faults().Where(fault => fault.Direction == direction).ToList();
-        foreach (var fault in faults.Where(fault => fault.Kind is ProxyFaultKind.Cut or ProxyFaultKind.Stall))
+        foreach (var fault in faults.Where(fault => fault.IsAtAByte))
         {
             var (allowed, happens) = fault.Count(bytes.Length);
             if (!happens)
             {
+                continue;
+            }
+
+            if (fault.Kind == ProxyFaultKind.Flip)
+            {
+                var changed = bytes.ToArray();
+                changed[allowed] ^= 1;
+                bytes = changed;
                 continue;
             }
 

@@ -31,6 +31,9 @@ public sealed class ProxyFault
 
     internal ProxyFaultKind Kind { get; }
 
+    /// <summary>Whether it happens at a byte that passes.</summary>
+    internal bool IsAtAByte => Kind is ProxyFaultKind.Cut or ProxyFaultKind.Stall or ProxyFaultKind.Flip;
+
     internal ProxyDirection Direction { get; }
 
     /// <summary>Bytes, or bytes per second for a throttle.</summary>
@@ -39,6 +42,8 @@ public sealed class ProxyFault
     internal HttpStatusCode Status { get; private init; }
 
     internal TimeSpan? RetryAfter { get; private init; }
+
+    internal string Body { get; private init; } = "";
 
     internal Func<ProxyRequest, bool> Matches { get; private init; } = _ => true;
 
@@ -51,6 +56,10 @@ public sealed class ProxyFault
     /// <summary>Holds the connection that carries byte number <paramref name="bytes"/> + 1, open and silent, until cleared.</summary>
     public static ProxyFault StallAfter(long bytes, ProxyDirection direction, int times = 1) =>
         new(ProxyFaultKind.Stall, direction, bytes, times, $"stall after {bytes} bytes {direction}");
+
+    /// <summary>Changes one bit of byte number <paramref name="bytes"/> + 1, as a disk does that rots.</summary>
+    public static ProxyFault FlipAfter(long bytes, ProxyDirection direction) =>
+        new(ProxyFaultKind.Flip, direction, bytes, 1, $"flip after {bytes} bytes {direction}");
 
     /// <summary>Lets so many bytes pass per second and connection.</summary>
     public static ProxyFault Throttle(long bytesPerSecond, ProxyDirection direction) =>
@@ -68,7 +77,8 @@ public sealed class ProxyFault
         HttpStatusCode status,
         int times = 1,
         TimeSpan? retryAfter = null,
-        Func<ProxyRequest, bool>? when = null
+        Func<ProxyRequest, bool>? when = null,
+        string body = ""
     )
     {
         var description = string.Create(CultureInfo.InvariantCulture, $"answer {(int)status}");
@@ -76,6 +86,7 @@ public sealed class ProxyFault
         {
             Status = status,
             RetryAfter = retryAfter,
+            Body = body,
             Matches = when ?? (_ => true),
         };
     }

@@ -5,6 +5,7 @@ internal enum ProxyFaultKind
     Cut,
     Stall,
     Throttle,
+    Flip,
     Reset,
     Answer,
 }

@@ -50,6 +50,11 @@ public static class TypeRules
         "The server serves the same stored objects in another group too, and they are exported under that one."
     );
 
+    public static readonly LeftOutRule Unserved = new(
+        "unserved",
+        "A custom type is defined, and the server serves no version of it: nobody can list its objects."
+    );
+
     private static readonly Dictionary<string, LeftOutRule> s_byName = new(StringComparer.Ordinal)
     {
         ["secrets"] = Secrets,
@@ -80,6 +85,7 @@ public static class TypeRules
         CertificateRequests,
         ServerRecords,
         ServedTwice,
+        Unserved,
     ];
 
     /// <summary>Null where the type is to be listed.</summary>

@@ -3,8 +3,8 @@ namespace Dr.Stores.Retrying;
 /// <summary>How often and how long a request that failed for a passing reason is sent again.</summary>
 public sealed record RetryOptions
 {
-    /// <summary>Times that a request is sent at most, the first included. Default 10.</summary>
-    public int MaxAttempts { get; init; } = 10;
+    /// <summary>Times that a request is sent at most, the first included. Default 30: with the other defaults, time is up before.</summary>
+    public int MaxAttempts { get; init; } = 30;
 
     /// <summary>No attempt begins later than this after the first failure. Default 3 minutes.</summary>
     public TimeSpan MaxTime { get; init; } = TimeSpan.FromMinutes(3);

@@ -1,5 +1,6 @@
 using Dr.Capture;
 using Dr.Objects;
+using Dr.Objects.Selection;
 using Dr.Providers.Cluster.Client;
 using Dr.Providers.Cluster.Git;
 
@@ -24,6 +25,7 @@ internal sealed class ObjectCapture(
     public async Task<SourceReport> EndAsync(CancellationToken cancellationToken)
     {
         var tally = artifact.Tally;
+        await RefuseUntoldAsync(cancellationToken);
         var uncommitted = commits is null ? [] : await commits.CommitAsync(Message(), cancellationToken);
         return new SourceReport(
             Facts().ToJson(),
@@ -38,6 +40,26 @@ internal sealed class ObjectCapture(
         client.Dispose();
         commits?.Dispose();
         return ValueTask.CompletedTask;
+    }
+
+    // why: a server that has just started knows only some of its types, and others are defined while these are listed. The point would have
+    // the definition and none of its objects
+    private async Task RefuseUntoldAsync(CancellationToken cancellationToken)
+    {
+        var discovery = new Discovery(client);
+        foreach (var type in exporter.Custom.Versions.Where(type => !plan.Told.Contains(type.Name)))
+        {
+            if (await discovery.IsServedAsync(type, cancellationToken))
+            {
+                throw new ClusterException(
+                    ClusterErrorKind.Unavailable,
+                    $"cannot export all objects: {ClusterErrorMap.Name(client.Server)} serves {type.Name}, and did not tell of it at first",
+                    "try again: the type is new, or the server had just started"
+                );
+            }
+
+            plan.LeftOut.Add(type, TypeRules.Unserved);
+        }
     }
 
     private string Message() =>

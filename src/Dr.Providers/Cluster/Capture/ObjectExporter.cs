@@ -15,10 +15,12 @@ internal sealed class ObjectExporter(DeploymentRules rules, LeakPolicy leaks, Tr
     private const string Pods = "pods";
     private readonly TreeSplit _split = new(rules);
     private readonly ServicesWithSelector _services = new();
-    private readonly CustomTypes _custom = new();
 
     /// <summary>Versions of groups that other servers than this one serve; known when all was taken.</summary>
     public SortedSet<string> StoredElsewhere { get; } = new(StringComparer.Ordinal);
+
+    /// <summary>Known when all was taken.</summary>
+    public CustomTypes Custom { get; } = new();
 
     /// <summary>Known when all was taken.</summary>
     public NodeAddresses Nodes { get; } = new();
@@ -41,7 +43,7 @@ internal sealed class ObjectExporter(DeploymentRules rules, LeakPolicy leaks, Tr
                 Nodes.Clear();
                 break;
             case CustomTypes.Definitions:
-                _custom.Clear();
+                Custom.Clear();
                 break;
             case ApiServices:
                 StoredElsewhere.Clear();
@@ -63,7 +65,7 @@ internal sealed class ObjectExporter(DeploymentRules rules, LeakPolicy leaks, Tr
         }
 
         var entry = IndexEntry.Of(name, served);
-        var status = new StatusRules(_custom).Of(export.Type, served);
+        var status = new StatusRules(Custom).Of(export.Type, served);
         Stripping.Strip(export.Type, served);
         var found = Scan(name, served, status);
         export.Leaks.AddRange(found);
@@ -103,7 +105,7 @@ internal sealed class ObjectExporter(DeploymentRules rules, LeakPolicy leaks, Tr
                 Nodes.Note(served);
                 break;
             case CustomTypes.Definitions:
-                _custom.Note(served);
+                Custom.Note(served);
                 break;
             case ApiServices:
                 NoteApiService(served);

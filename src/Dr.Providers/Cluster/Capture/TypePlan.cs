@@ -8,10 +8,12 @@ namespace Dr.Providers.Cluster.Capture;
 /// <param name="Types">By name.</param>
 /// <param name="LeftOut">Counts whole types.</param>
 /// <param name="SameAs">Types whose objects are listed as those of another one.</param>
+/// <param name="Told">Names of all types that the server told of.</param>
 internal sealed record TypePlan(
     IReadOnlyList<ResourceType> Types,
     LeftOutTally LeftOut,
-    IReadOnlyList<SameTypeFacts> SameAs
+    IReadOnlyList<SameTypeFacts> SameAs,
+    IReadOnlySet<string> Told
 )
 {
     public static TypePlan Of(DiscoveredTypes discovered)
@@ -34,7 +36,8 @@ internal sealed record TypePlan(
                     .OrderBy(type => type.Name, StringComparer.Ordinal),
             ],
             leftOut,
-            [.. twice.Select(pair => new SameTypeFacts(pair.Type.Name, pair.SameAs.Name))]
+            [.. twice.Select(pair => new SameTypeFacts(pair.Type.Name, pair.SameAs.Name))],
+            discovered.Preferred.Select(type => type.Name).ToHashSet(StringComparer.Ordinal)
         );
     }
 }

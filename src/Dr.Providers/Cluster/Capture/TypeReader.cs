@@ -1,4 +1,3 @@
-using System.Text.Json.Nodes;
 using Dr.Objects;
 using Dr.Providers.Cluster.Client;
 
@@ -39,7 +38,7 @@ internal sealed class TypeReader(ApiClient client, ObjectExporter exporter, stri
         }
         catch (ClusterException e) when (e.Kind == ClusterErrorKind.NotFound)
         {
-            if (await IsServedAsync(export.Type, cancellationToken))
+            if (await new Discovery(client).IsServedAsync(export.Type, cancellationToken))
             {
                 throw;
             }
@@ -65,20 +64,6 @@ internal sealed class TypeReader(ApiClient client, ObjectExporter exporter, stri
                     export.End = ended;
                     break;
             }
-        }
-    }
-
-    private async Task<bool> IsServedAsync(ResourceType type, CancellationToken cancellationToken)
-    {
-        try
-        {
-            var path = ApiPath.Of(type.Group, type.Version);
-            var types = await client.GetJsonAsync($"read the types of {path[1..]}", path, cancellationToken);
-            return (types["resources"] as JsonArray ?? []).Any(one => (string?)one?["name"] == type.Plural);
-        }
-        catch (ClusterException e) when (e.Kind == ClusterErrorKind.NotFound)
-        {
-            return false;
         }
     }
 }

@@ -30,6 +30,20 @@ internal sealed class Discovery(ApiClient client, bool mayLack = false)
         // why: a custom type that is deleted between two questions is missing in the second answer and listed in the first
         ?? (await TryReadAsync(isLast: true, cancellationToken))!;
 
+    /// <summary>Whether the server serves a type at this version now, whatever it has told before.</summary>
+    public async Task<bool> IsServedAsync(ResourceType type, CancellationToken cancellationToken)
+    {
+        try
+        {
+            var served = await AskVersionAsync(type.Group, type.Version, cancellationToken);
+            return served.Types.Any(found => found.Type == type);
+        }
+        catch (ClusterException e) when (e.Kind == ClusterErrorKind.NotFound)
+        {
+            return false;
+        }
+    }
+
     private async Task<DiscoveredTypes?> TryReadAsync(bool isLast, CancellationToken cancellationToken)
     {
         var core = await AskAsync(ApiPath.Core, cancellationToken);

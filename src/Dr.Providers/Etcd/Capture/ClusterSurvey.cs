@@ -41,7 +41,10 @@ internal sealed class ClusterSurvey(MemberConnections connections, TimeProvider 
         var members = list.Select(m => Surveyed(m, answers, alarms)).OrderBy(m => m.Label, StringComparer.Ordinal);
         var voice = answers.Where(a => a.Status is not null).MaxBy(a => a.Status!.AppliedIndex)!;
         var auth = await connections.At(voice.Endpoint).IsAuthEnabledAsync(cancellationToken);
-        return new Survey([.. members], auth);
+        return new Survey([.. members], auth)
+        {
+            Alarms = [.. alarms.Where(a => list.All(m => m.ID != a.MemberID)).Select(a => a.Alarm)],
+        };
     }
 
     private Task<EndpointAnswer[]> AskAllAsync(IEnumerable<Uri> endpoints, CancellationToken cancellationToken) =>
@@ -144,14 +147,14 @@ internal sealed class ClusterSurvey(MemberConnections connections, TimeProvider 
         }
     }
 
-    // a member's status lists alarms in protobuf's text form: "memberID:1234 alarm:NOSPACE "
+    // a member's status lists alarms in protobuf's text form, which leaves out a 0: "memberID:1234 alarm:NOSPACE ", "alarm:CORRUPT "
     private static AlarmMember? ParseAlarm(string error)
     {
         var parts = error.Split(' ', StringSplitOptions.RemoveEmptyEntries);
         var id = parts.FirstOrDefault(p => p.StartsWith("memberID:", StringComparison.Ordinal))?["memberID:".Length..];
         var alarm = parts.FirstOrDefault(p => p.StartsWith("alarm:", StringComparison.Ordinal))?["alarm:".Length..];
         return
-            ulong.TryParse(id, CultureInfo.InvariantCulture, out var memberId)
+            ulong.TryParse(id ?? "0", CultureInfo.InvariantCulture, out var memberId)
             && Enum.TryParse<AlarmType>(alarm, ignoreCase: true, out var type)
             ? new AlarmMember { MemberID = memberId, Alarm = type }
             : null;

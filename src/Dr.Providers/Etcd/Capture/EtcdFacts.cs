@@ -1,4 +1,5 @@
 using System.Text.Json.Nodes;
+using Dr.Providers.Etcd.Client.Wire;
 
 namespace Dr.Providers.Etcd.Capture;
 
@@ -28,7 +29,10 @@ internal static class EtcdFacts
             ["writesMeasuredOver"] = Math.Round(rate.MeasuredOver.TotalSeconds, 3),
             ["serverVersion"] = taken.Before.Version,
             ["members"] = new JsonArray([.. view.Survey.Members.Select(m => Member(view, m))]),
-            ["alarms"] = new JsonArray([.. view.Survey.Members.SelectMany(Alarms)]),
+            ["alarms"] = new JsonArray([
+                .. view.Survey.Members.SelectMany(member => member.Alarms.Select(alarm => Alarm(member.Id, alarm))),
+                .. view.Survey.Alarms.Select(alarm => Alarm(0, alarm)),
+            ]),
         };
         AddKnown(facts, "keys", keys);
         AddKnown(facts, "quotaBytes", taken.Before.Metrics.QuotaBytes);
@@ -62,12 +66,8 @@ internal static class EtcdFacts
         return facts;
     }
 
-    private static IEnumerable<JsonNode> Alarms(SurveyedMember member) =>
-        member.Alarms.Select(a => new JsonObject
-        {
-            ["memberId"] = Id(member.Id),
-            ["alarm"] = a.ToString().ToUpperInvariant(),
-        });
+    private static JsonObject Alarm(ulong memberId, AlarmType alarm) =>
+        new() { ["memberId"] = Id(memberId), ["alarm"] = alarm.ToString().ToUpperInvariant() };
 
     private static void AddKnown<T>(JsonObject facts, string name, T? value)
         where T : struct

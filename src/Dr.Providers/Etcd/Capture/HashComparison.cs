@@ -27,7 +27,10 @@ internal sealed class HashComparison(MemberConnections connections, EtcdCaptureO
                 compacted || hashes.Count == 0 ? null : HashVerdict.Of(hashes, survey.Voters.Count(), survey.HasQuorum);
             if (verdict is not null)
             {
-                return (verdict, [.. answers.Where(a => a.Failure is not null).Select(Unhashed)]);
+                return (
+                    verdict,
+                    [.. answers.Where(a => a.Failure is not null).Select(Unhashed), .. TooFew(survey, verdict)]
+                );
             }
             if (hashes.Count == 0 && !compacted)
             {
@@ -101,6 +104,21 @@ internal sealed class HashComparison(MemberConnections connections, EtcdCaptureO
             $"gave no hash to compare: {answer.Failure!.Message}",
             answer.Failure.Hint
         );
+
+    // why not without a quorum: that is told as such
+    private static IEnumerable<Finding> TooFew(Survey survey, HashVerdict verdict)
+    {
+        if (survey.HasQuorum && verdict.Majority.Count < survey.Majority)
+        {
+            yield return new Finding(
+                Severity.Warning,
+                "etcd.hash-missing",
+                "etcd",
+                $"only {verdict.Majority.Count} of {verdict.Voters} voting members could be compared, so nobody knows whether a majority holds these data",
+                "bring the others back, then capture again"
+            );
+        }
+    }
 
     private static Finding Apart(SurveyedMember member, SurveyedMember best) =>
         new(

@@ -18,7 +18,7 @@ internal sealed record HashVerdict(IReadOnlyList<MemberHash> Hashes, IReadOnlyLi
     public bool IsInMajority(ulong memberId) => Majority.Any(h => h.MemberId == memberId);
 
     /// <summary>
-    /// With quorum a majority of all voters must agree. Without, every answer must: nobody can say who of two is right.
+    /// Where answers differ, a majority of all voters must agree; without quorum nobody can say who of two is right.
     /// Null: the hashes cannot be compared, because a compaction ran in between.
     /// </summary>
     /// <exception cref="DrException">Comparable and without such a majority: somebody's data are damaged.</exception>
@@ -31,7 +31,10 @@ internal sealed record HashVerdict(IReadOnlyList<MemberHash> Hashes, IReadOnlyLi
         var groups = hashes.GroupBy(h => h.Hash).OrderByDescending(g => g.Count()).ToList();
         var largest = groups[0].ToList();
         var needed = hasQuorum ? voters / 2 + 1 : hashes.Count;
-        return largest.Count >= needed ? new HashVerdict(hashes, largest, voters) : throw NoMajority(groups, needed);
+        // why the first: who is down or behind says nothing against those that agree
+        return groups.Count == 1 || largest.Count >= needed
+            ? new HashVerdict(hashes, largest, voters)
+            : throw NoMajority(groups, needed);
     }
 
     private static DrException NoMajority(List<IGrouping<uint, MemberHash>> groups, int needed)

@@ -1,3 +1,5 @@
+using Dr.Providers.Etcd.Client.Wire;
+
 namespace Dr.Providers.Etcd.Capture;
 
 /// <summary>The cluster as all its members see it at one moment. Facts and arithmetic only.</summary>
@@ -5,6 +7,9 @@ namespace Dr.Providers.Etcd.Capture;
 /// <param name="AuthEnabled">Null where this could not be learnt.</param>
 internal sealed record Survey(IReadOnlyList<SurveyedMember> Members, bool? AuthEnabled)
 {
+    /// <summary>Alarms that name no member of these: etcd raises CORRUPT so where members differ and it cannot tell whose data are damaged.</summary>
+    public IReadOnlyList<AlarmType> Alarms { get; init; } = [];
+
     public IEnumerable<SurveyedMember> Voters => Members.Where(m => !m.IsLearner);
 
     public IEnumerable<SurveyedMember> AnsweringVoters => Voters.Where(m => m.Status is not null);

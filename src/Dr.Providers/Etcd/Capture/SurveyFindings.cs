@@ -1,4 +1,5 @@
 using Dr.Findings;
+using Dr.Providers.Etcd.Client.Wire;
 
 namespace Dr.Providers.Etcd.Capture;
 
@@ -8,6 +9,7 @@ internal static class SurveyFindings
     public static IReadOnlyList<Finding> Of(Survey survey, HashVerdict verdict, EtcdCaptureOptions options) =>
         [
             .. Quorum(survey),
+            .. survey.Alarms.Select(alarm => Alarm("etcd", alarm)),
             .. survey.Members.SelectMany(m => OfMember(survey, m, options)),
             .. MixedVersions(survey),
             .. verdict.Differing.Select(d => Mismatch(survey, verdict, d)),
@@ -37,13 +39,7 @@ internal static class SurveyFindings
         }
         foreach (var alarm in member.Alarms)
         {
-            yield return new Finding(
-                Severity.Critical,
-                "etcd.alarm",
-                member.Label,
-                $"has raised {alarm.ToString().ToUpperInvariant()}",
-                "see the runbook of the alarm; clear it with: etcdctl alarm disarm"
-            );
+            yield return Alarm(member.Label, alarm);
         }
         if (survey.IsLagging(member, options.MaximumLag))
         {
@@ -60,6 +56,15 @@ internal static class SurveyFindings
             );
         }
     }
+
+    private static Finding Alarm(string who, AlarmType alarm) =>
+        new(
+            Severity.Critical,
+            "etcd.alarm",
+            who,
+            $"has raised {alarm.ToString().ToUpperInvariant()}",
+            "see the runbook of the alarm; clear it with: etcdctl alarm disarm"
+        );
 
     private static Finding Down(SurveyedMember member) =>
         member.IsLearner

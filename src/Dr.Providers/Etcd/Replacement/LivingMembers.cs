@@ -1,4 +1,5 @@
 using Dr.Errors;
+using Dr.Findings;
 using Dr.Providers.Etcd.Capture;
 using Dr.Providers.Etcd.Client;
 using Dr.Providers.Etcd.Client.Wire;
@@ -79,13 +80,12 @@ internal sealed class LivingMembers : IDisposable
         };
     }
 
-    /// <summary>Whether all voters hold the same keys at one revision.</summary>
+    /// <summary>Whether all voters hold the same keys at one revision; who could not be compared is a finding.</summary>
     /// <exception cref="DrException">They are damaged, or never became comparable.</exception>
-    public async Task<HashVerdict> CompareAsync(Survey survey, CancellationToken cancellationToken)
-    {
-        var comparison = new HashComparison(_connections, new EtcdCaptureOptions(), _clock);
-        return (await comparison.RunAsync(survey, cancellationToken)).Verdict;
-    }
+    public Task<(HashVerdict Verdict, IReadOnlyList<Finding> Findings)> CompareAsync(
+        Survey survey,
+        CancellationToken cancellationToken
+    ) => new HashComparison(_connections, new EtcdCaptureOptions(), _clock).RunAsync(survey, cancellationToken);
 
     /// <summary>Asks the leader for a change; again while it says that it does not hear enough of the others yet.</summary>
     public async Task<T> ChangeAsync<T>(Func<EtcdMember, Task<T>> change, CancellationToken cancellationToken)

@@ -23,7 +23,8 @@ internal sealed class MemberVerifyAction(HostSet hosts, RestoreSetup setup) : IS
         var findings = new List<Finding>(await cluster.UnhealthyAsync(cancellationToken));
         using var living = LivingMembers.Of(plan, setup.Clock);
         var survey = await living.SurveyAsync(cancellationToken);
-        var verdict = await living.CompareAsync(survey, cancellationToken);
+        var (verdict, unhashed) = await living.CompareAsync(survey, cancellationToken);
+        findings.AddRange(unhashed);
         findings.AddRange(Differing(survey, verdict));
         findings.AddRange(Strangers(plan, survey));
         await new CanaryWrite(plan.Run, healthy, setup.Clock).RunAsync(Alarms(survey), findings, cancellationToken);
@@ -76,6 +77,7 @@ internal sealed class MemberVerifyAction(HostSet hosts, RestoreSetup setup) : IS
         [
             .. survey
                 .Members.SelectMany(member => member.Alarms)
+                .Concat(survey.Alarms)
                 .Select(alarm => alarm.ToString().ToUpperInvariant())
                 .Distinct(),
         ];

@@ -1,4 +1,5 @@
 using Dr.Errors;
+using Dr.Findings;
 using Dr.Keys;
 using Dr.Providers.Hosts;
 using Dr.Recovery;
@@ -31,12 +32,21 @@ internal sealed class BundleCollector(IHost host)
         { tar -cf - --hard-dereference -P -- "$@" || echo '{{Failed}}' >&2; } | base64 -w 0
         """;
 
-    /// <returns>The files by path, and the declared paths at which there was nothing.</returns>
+    // why: tar leaves out who has rights besides owner and group; behind the mode of such a file ls has a plus. With -n it looks up no names:
+    // a directory of accounts that hangs would cost the bundle
+    private const string ListedScript = """
+        while IFS= read -r path; do
+          case $(ls -ldn -- "$path") in ??????????+*) printf '%s\n' "$path" ;; esac
+        done
+        """;
+
+    /// <returns>The files by path, the declared paths at which there was nothing, and what of the files is not captured.</returns>
     /// <exception cref="DrException">The host does not answer, or something there cannot be read.</exception>
-    public async Task<(IReadOnlyList<BundleFile> Files, IReadOnlyList<string> Missing)> CollectAsync(
-        KeyBundle bundle,
-        CancellationToken cancellationToken
-    )
+    public async Task<(
+        IReadOnlyList<BundleFile> Files,
+        IReadOnlyList<string> Missing,
+        IReadOnlyList<Finding> Lost
+    )> CollectAsync(KeyBundle bundle, CancellationToken cancellationToken)
     {
         var seen = await host.RequireAsync(
             $"look for the files of {bundle.Name}",
@@ -47,7 +57,13 @@ internal sealed class BundleCollector(IHost host)
             .ToLookup(line => line[0], line => line[1..]);
         IReadOnlyList<string> found = [.. lines['+'].Distinct()];
         IReadOnlyList<string> missing = [.. lines['-']];
-        return found.Count == 0 ? ([], missing) : (await ReadAsync(bundle, found, cancellationToken), missing);
+        if (found.Count == 0)
+        {
+            return ([], missing, []);
+        }
+
+        var files = await ReadAsync(bundle, found, cancellationToken);
+        return (files, missing, await FindAccessListsAsync(bundle, files, cancellationToken));
     }
 
     private async Task<IReadOnlyList<BundleFile>> ReadAsync(
@@ -78,6 +94,33 @@ internal sealed class BundleCollector(IHost host)
 
         using var tar = new MemoryStream(Convert.FromBase64String(result.Output));
         return [.. BundleArchive.Read(tar).Where(file => !KeysSteps.IsAside(file.Path)).DistinctBy(file => file.Path)];
+    }
+
+    private async Task<IReadOnlyList<Finding>> FindAccessListsAsync(
+        KeyBundle bundle,
+        IReadOnlyList<BundleFile> files,
+        CancellationToken cancellationToken
+    )
+    {
+        var look = HostCommand.Shell(ListedScript) with
+        {
+            Input = string.Concat(files.Select(file => $"{file.Path}\n")),
+        };
+        var seen = await host.RequireAsync($"look at the rights of {bundle.Name}", look, cancellationToken);
+        var listed = seen.Split('\n', StringSplitOptions.RemoveEmptyEntries);
+        return listed.Length == 0
+            ? []
+            :
+            [
+                new Finding(
+                    // why no warning: a site may let the backup itself read keys that way, and would hear of it every night
+                    Severity.Notice,
+                    "keys.access-list",
+                    bundle.Name,
+                    $"on {host.Name} these have access lists, which a restore does not bring back: {string.Join(", ", listed)}",
+                    "give the right to a group instead (`chgrp`, `chmod`), or set the lists again after a restore (`setfacl`)"
+                ),
+            ];
     }
 
     private static string FirstLine(HostResult result) =>

@@ -15,13 +15,18 @@ namespace Dr.Providers.Keys.Capture;
 /// <param name="previous">Of the point before; null where there was none.</param>
 /// <param name="progress">Is told of steps.</param>
 /// <param name="clock">Time.</param>
+/// <param name="ssh">The program.</param>
 public sealed class KeySource(
     KeyCaptureOptions options,
     KeyFacts? previous,
     IProgress<RunEvent> progress,
-    TimeProvider clock
+    TimeProvider clock,
+    string ssh = "ssh"
 ) : ISource
 {
+    // why: updates start machines again at just that hour, and a minute must not cost a night's keys
+    private static readonly TimeSpan[] s_pauses = [TimeSpan.FromSeconds(10), TimeSpan.FromSeconds(60)];
+
     public string Name => KeyFacts.SourceName;
 
     public async Task<ICapture> BeginAsync(CancellationToken cancellationToken)
@@ -29,7 +34,7 @@ public sealed class KeySource(
         var collected = await progress.StepAsync(
             "keys/collect",
             "collect the key material",
-            () => new KeySurvey(options, clock).RunAsync(previous, cancellationToken),
+            () => new KeySurvey(options, clock, s_pauses, ssh).RunAsync(previous, cancellationToken),
             found =>
                 $"{found.Bundles.Count} bundles, {found.Bundles.Sum(bundle => bundle.Files.Count(file => file.IsFile))} files"
         );

@@ -6,7 +6,16 @@ using Dr.Providers.Hosts;
 namespace Dr.Providers.Keys.Capture;
 
 /// <summary>Collects every bundle, and says what is wrong with what was found. A host that cannot be read costs its own bundles, never the whole point.</summary>
-internal sealed class KeySurvey(KeyCaptureOptions options, TimeProvider clock)
+/// <param name="options">What, and from where.</param>
+/// <param name="clock">Time.</param>
+/// <param name="pauses">After each of them a host that was not there is tried again.</param>
+/// <param name="ssh">The program.</param>
+internal sealed class KeySurvey(
+    KeyCaptureOptions options,
+    TimeProvider clock,
+    IReadOnlyList<TimeSpan> pauses,
+    string ssh
+)
 {
     /// <summary>The code of the finding that a bundle could not be read.</summary>
     public const string NotCollected = "keys.not-collected";
@@ -36,27 +45,45 @@ internal sealed class KeySurvey(KeyCaptureOptions options, TimeProvider clock)
 
     private async Task<CollectedBundle> CollectAsync(KeyBundle bundle, CancellationToken cancellationToken)
     {
-        try
+        for (var tries = 0; ; tries++)
         {
-            var host = HostOf(bundle);
-            var (files, missing) = await new BundleCollector(host).CollectAsync(bundle, cancellationToken);
-            var (containers, gone, unread) = await new ContainerCollector(host).CollectAsync(bundle, cancellationToken);
-            return new CollectedBundle(bundle, [.. files, .. containers], [.. missing, .. gone], null)
+            try
             {
-                Unread = unread,
-            };
+                return await CollectOnceAsync(bundle, cancellationToken);
+            }
+            catch (HostException exception) when (exception.IsUnreachable && tries < pauses.Count)
+            {
+                await Task.Delay(pauses[tries], clock, cancellationToken);
+            }
+            catch (DrException exception) when (exception.Code != ErrorCode.Cancelled)
+            {
+                var failure = new Finding(
+                    Severity.Critical,
+                    NotCollected,
+                    bundle.Name,
+                    exception.Message,
+                    exception.Hint
+                );
+                return new CollectedBundle(bundle, [], [], failure);
+            }
         }
-        catch (DrException exception) when (exception.Code != ErrorCode.Cancelled)
+    }
+
+    private async Task<CollectedBundle> CollectOnceAsync(KeyBundle bundle, CancellationToken cancellationToken)
+    {
+        var host = HostOf(bundle);
+        var (files, missing, lists) = await new BundleCollector(host).CollectAsync(bundle, cancellationToken);
+        var (containers, gone, unread) = await new ContainerCollector(host).CollectAsync(bundle, cancellationToken);
+        return new CollectedBundle(bundle, [.. files, .. containers], [.. missing, .. gone], null)
         {
-            var failure = new Finding(Severity.Critical, NotCollected, bundle.Name, exception.Message, exception.Hint);
-            return new CollectedBundle(bundle, [], [], failure);
-        }
+            Unread = [.. lists, .. unread],
+        };
     }
 
     private IHost HostOf(KeyBundle bundle)
     {
         var host = options.Hosts.First(host => host.Name == bundle.Host);
-        return host.Ssh is { } access ? new SshHost(host.Name, access, clock) : new LocalHost(host.Name, clock);
+        return host.Ssh is { } access ? new SshHost(host.Name, access, clock, ssh) : new LocalHost(host.Name, clock);
     }
 
     // why: a folder that is a link is captured as a link, and the keys in it are not
@@ -108,6 +135,6 @@ internal sealed record CollectedBundle(
     Finding? Failure
 )
 {
-    /// <summary>Containers of which Docker did not tell.</summary>
+    /// <summary>What could not be taken along: how a container was made, access lists.</summary>
     public IReadOnlyList<Finding> Unread { get; init; } = [];
 }

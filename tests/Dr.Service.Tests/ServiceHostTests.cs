@@ -1,0 +1,44 @@
+using Dr.Providers.Configuration;
+using Dr.Service.Hosting;
+using Dr.Testing.CommandLine;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Hosting;
+
+namespace Dr.Service.Tests;
+
+public sealed class ServiceHostTests : IDisposable
+{
+    private readonly ProgramLab _lab = new("service-host");
+
+    public void Dispose() => _lab.Dispose();
+
+    [Fact]
+    public async Task A_part_that_ends_too_slowly_is_logged_and_keeps_no_new_configuration_waiting()
+    {
+        _lab.Reconfigure(
+            "state: state",
+            "state: state\nservice: {listen: 'http://127.0.0.1:0'}\n"
+                + "schedule: {backup: never, proof: never, check: never, drill: never}"
+        );
+        using var log = new StringWriter();
+        var surroundings = Unattended.At(_lab.Folder, TimeProvider.System) with { Error = log };
+        await using var host = ServiceHost.Build(
+            DrConfiguration.Read(_lab.PathOf("dr.yaml"), _ => null),
+            surroundings,
+            services => services.AddSingleton<IHostedService>(new SlowPart())
+        );
+        await host.BeginAsync(CancellationToken.None);
+
+        await host.EndAsync();
+
+        Assert.Contains("did not end cleanly: it took too long", log.ToString(), StringComparison.Ordinal);
+    }
+
+    private sealed class SlowPart : IHostedService
+    {
+        public Task StartAsync(CancellationToken cancellationToken) => Task.CompletedTask;
+
+        public Task StopAsync(CancellationToken cancellationToken) =>
+            Task.FromException(new TimeoutException("it took too long"));
+    }
+}
