@@ -55,6 +55,40 @@ public sealed class OtherMachinesTests(SharedLab labs)
         }
     }
 
+    [Fact]
+    public async Task A_rehearsal_whose_agents_could_call_the_real_Rancher_is_refused_until_that_way_is_cut_too()
+    {
+        var lab = await labs.GetAsync();
+        await using var machines = await RealMachines.OfAsync(lab, Stop);
+        await using var servers = await LabServers.StartAsync(lab, Stop);
+        await using var rancher = await LabRancher.StartAsync(lab, Stop);
+        var real = $"{Lab.Address(Lab.Servers)}:8080";
+        var setting =
+            $"CREATE TABLE setting (name VARCHAR(99) PRIMARY KEY) SELECT 'api.host' name, 'http://{real}' value";
+        await machines.ShellAsync(Lab.Servers, $"mariadb cattle -e \"{setting}\"", Stop);
+        await using var stage = Stage.Create([]);
+        stage.Configure(settings => settings with { MySql = servers.Access });
+        using (var backup = machines.Start(stage.Service("backup", Stage.Cluster, "--json")))
+        {
+            (await backup.EndAsync(Stop)).EndedWith(0);
+        }
+
+        machines.MakeMasters();
+        string[] drill = ["run", "latest", "--rehearsal", "--only", "services", "--yes"];
+        try
+        {
+            await lab.DoAsync(["block", Lab.Servers, "3306", "reject"], Stop);
+            (await machines.CallAsync(stage, Stop, drill)).ComplainsOf(1, $"real cluster: it reaches {real}");
+
+            await lab.DoAsync(["block", Lab.Servers, "8080", "reject"], Stop);
+            (await machines.CallAsync(stage, Stop, drill)).EndedWith(0);
+        }
+        finally
+        {
+            await lab.DoAsync("heal", Lab.Servers, CancellationToken.None);
+        }
+    }
+
     /// <summary>
     /// While the old members still serve, a clock is wrong and a port is closed: the run names all three, and touches nothing. Nor does a
     /// drill, which would be held beside the cluster that it rehearses.

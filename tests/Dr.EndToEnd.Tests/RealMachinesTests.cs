@@ -1,4 +1,3 @@
-using System.Text.Json.Nodes;
 using Dr.EndToEnd.Tests.Kit;
 using Dr.Recovery;
 using Dr.Testing.Servers;
@@ -32,10 +31,9 @@ public sealed class RealMachinesTests(SharedLab labs, SharedPoint point)
             var left = await run.EndAsync(Stop);
             await machines.PowerOnAsync(node, Stop);
             Assert.True(left.ExitCode is 1 or 3, $"{node} died in {struck[^1]}: {left.ExitCode}\n{left.Error}");
-            var told = Told(left.Json);
-            Assert.Matches($"{node}|{Lab.Address(node)}", told);
+            Assert.Matches($"{node}|{Lab.Address(node)}", left.Told);
             // a dead machine is not called a slow one
-            Assert.DoesNotContain("did not end within", told, StringComparison.Ordinal);
+            Assert.DoesNotContain("did not end within", left.Told, StringComparison.Ordinal);
             Assert.Contains("resume", left.Output, StringComparison.Ordinal);
             run.Dispose();
             run = machines.Resume(stage);
@@ -71,13 +69,6 @@ public sealed class RealMachinesTests(SharedLab labs, SharedPoint point)
             struck.Add(words[0]);
             return true;
         }
-
-        // why no more of it: progress, steps and hints name every machine in any case
-        static string Told(JsonNode said) =>
-            (string?)said["error"]?["message"]
-            ?? string.Join('\n', said["findings"]!.AsArray().Where(IsMended).Select(finding => finding!["message"]));
-
-        static bool IsMended(JsonNode? finding) => $"{finding!["hint"]}".Contains("resume", StringComparison.Ordinal);
     }
 
     [Fact]
@@ -85,14 +76,8 @@ public sealed class RealMachinesTests(SharedLab labs, SharedPoint point)
     {
         await using var machines = await RealMachines.OfAsync(await labs.GetAsync(), Stop);
         await using var stage = (await point.GetAsync()).Stage.Copy();
-        var masters = (await File.ReadAllTextAsync(machines.Inventory, Stop))
-            .Replace("{name:", "{roles: [master], name:", StringComparison.Ordinal)
-            .Replace(
-                "hosts:",
-                "services: [{role: master, units: [systemd-journald]}]\nhosts:",
-                StringComparison.Ordinal
-            );
-        await File.WriteAllTextAsync(machines.Inventory, masters, Stop);
+        await using var untouched = await Mount.ReadOnlyAsync(stage.Store, Stop);
+        machines.MakeMasters();
         machines.Mislead("node1", "node2");
 
         var look = (await machines.CallAsync(stage, Stop, "preflight")).EndedWith(1).Json;
@@ -109,6 +94,7 @@ public sealed class RealMachinesTests(SharedLab labs, SharedPoint point)
     {
         await using var machines = await RealMachines.OfAsync(await labs.GetAsync(), Stop);
         await using var stage = (await point.GetAsync()).Stage.Copy();
+        await using var untouched = await Mount.ReadOnlyAsync(stage.Store, Stop);
         var asks = $"hostKey: {machines.Lab.HostKey("node4")}, user: guest, sudo: true";
         string[] run = ["run", "latest", "--yes"];
 

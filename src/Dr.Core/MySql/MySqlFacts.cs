@@ -24,6 +24,9 @@ public sealed record MySqlFacts
     /// <summary>The id that Rancher gave its installation. Null where no schema is Rancher's, and in points of releases that did not say.</summary>
     public string? InstallUuid { get; init; }
 
+    /// <summary>Where agents call Rancher, as <c>host:port</c>. Null where no schema says so, and in points of releases that did not say.</summary>
+    public string? RancherEndpoint { get; init; }
+
     /// <summary>Null where no position could be learnt for the very moment of the snapshot.</summary>
     public MySqlPosition? Position { get; init; }
 

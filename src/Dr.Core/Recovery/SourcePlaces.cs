@@ -8,7 +8,7 @@ namespace Dr.Recovery;
 
 /// <summary>Where a captured cluster answers, as far as that is known. Pure.</summary>
 /// <param name="Members">etcd's clients.</param>
-/// <param name="Others">API servers, the database, kubelets, and ssh of the machines whose keys were read.</param>
+/// <param name="Others">API servers, Rancher and its database, kubelets, and ssh of the machines whose keys were read.</param>
 public sealed record SourcePlaces(IReadOnlyList<SourcePlace> Members, IReadOnlyList<SourcePlace> Others)
 {
     private const int Ssh = 22;
@@ -20,12 +20,13 @@ public sealed record SourcePlaces(IReadOnlyList<SourcePlace> Members, IReadOnlyL
     public static SourcePlaces Of(Manifest manifest, IEnumerable<Uri> named)
     {
         var members = manifest.Sources.ContainsKey(RestoreParts.Etcd) ? EtcdSourceFacts.Of(manifest).Members : [];
-        var objects = ObjectsFacts.Of(manifest);
+        var (database, objects) = (MySqlFacts.Of(manifest), ObjectsFacts.Of(manifest));
         return Of(
             members.SelectMany(member => member.ClientUrls).Concat(named),
             KeyFacts.Of(manifest),
             [
-                MySqlFacts.Of(manifest)?.Endpoint,
+                database?.Endpoint,
+                database?.RancherEndpoint,
                 objects?.Endpoint,
                 .. (objects?.Nodes ?? []).Select(node => $"{node}:{Kubelet}"),
             ]
@@ -34,7 +35,7 @@ public sealed record SourcePlaces(IReadOnlyList<SourcePlace> Members, IReadOnlyL
 
     /// <param name="members">Client URLs.</param>
     /// <param name="keys">Name machines; null: nothing is known of them.</param>
-    /// <param name="servers">Endpoints of the database, of an API server and of kubelets; null: one that is not known.</param>
+    /// <param name="servers">Endpoints of Rancher and its database, of an API server and of kubelets; null: one that is not known.</param>
     public static SourcePlaces Of(IEnumerable<Uri> members, KeyFacts? keys, params IReadOnlyList<string?> servers)
     {
         var clients = members.Select(SourcePlace.Of).Distinct().ToList();

@@ -27,7 +27,7 @@ internal sealed class MySqlCheck(
     {
         var look = await ServerCheck.RunAsync(mysql.Connection, mysql.Capture, variable, cancellationToken);
         list.Find(look.Findings);
-        list.Find(SourceIdentity.MySql.Compare(cluster.Name, look.Survey.InstallUuid, newest));
+        list.Find(SourceIdentity.MySql.Compare(cluster.Name, look.Survey.Rancher?.Id, newest));
         list.Find(RancherRequirements.Of(look.Survey, mysql.Capture.RancherNodes, mysql.Connection.Endpoint));
         foreach (var schema in look.Schemas)
         {

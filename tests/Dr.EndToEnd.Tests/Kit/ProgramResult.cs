@@ -34,6 +34,17 @@ internal sealed record ProgramResult(string Command, int ExitCode, string Output
         return this;
     }
 
+    /// <summary>Why a run failed, or what a resume would mend. Progress, steps and hints name every machine in any case.</summary>
+    public string Told =>
+        (string?)Json["error"]?["message"]
+        ?? string.Join(
+            '\n',
+            Json["findings"]!
+                .AsArray()
+                .Where(finding => $"{finding!["hint"]}".Contains("resume", StringComparison.Ordinal))
+                .Select(finding => finding!["message"])
+        );
+
     /// <summary>The same, and what it complains of names every one of these, and there is a next step.</summary>
     public ProgramResult ComplainsOf(int code, params string[] words)
     {

@@ -81,14 +81,22 @@ internal sealed class RealMachines : IAsyncDisposable
         $"(systemctl kill --signal=KILL {units}; systemctl stop -q {units}; systemctl reset-failed {units}) 2>/dev/null";
 
     /// <summary>Grades the machines by a profile that no disk meets.</summary>
-    public void AskTooMuch()
+    public void AskTooMuch() => AskFor("{want: 0.0001ms, must: 0.001ms}");
+
+    /// <summary>Grades them by a profile that says this of forced writes, and nothing else.</summary>
+    public void AskFor(string limits)
     {
-        File.WriteAllText(
-            _folder.File("strict.yaml"),
-            "roles: {etcd: {fdatasyncP99: {want: 0.0001ms, must: 0.001ms}}}"
-        );
+        File.WriteAllText(_folder.File("strict.yaml"), "roles: {etcd: {fdatasyncP99: " + limits + "}}");
         var text = File.ReadAllText(Inventory);
         File.WriteAllText(Inventory, text.Replace("hardware: poc", "hardware: strict.yaml", StringComparison.Ordinal));
+    }
+
+    /// <summary>Makes them masters, with a unit that every machine has: something to restore without any data.</summary>
+    public void MakeMasters()
+    {
+        const string Services = "services: [{role: master, units: [systemd-journald]}]";
+        var text = File.ReadAllText(Inventory).Replace("{name:", "{roles: [master], name:", StringComparison.Ordinal);
+        File.WriteAllText(Inventory, text.Replace("hosts:", $"{Services}\nhosts:", StringComparison.Ordinal));
     }
 
     /// <summary>Leads to another machine where the inventory names this one.</summary>

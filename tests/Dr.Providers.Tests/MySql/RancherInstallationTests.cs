@@ -35,7 +35,28 @@ public sealed class RancherInstallationTests(SharedMariaDb mariaDb) : IDisposabl
         var look = await ServerCheck.RunAsync(DumpLab.Connection(server), options, _ => null, Stop);
 
         Assert.Equal(expected, SourceIdentity.MySql.Of(dump.Report.Facts));
-        Assert.Equal(expected, look.Survey.InstallUuid);
+        Assert.Equal(expected, look.Survey.Rancher?.Id);
+    }
+
+    [Theory]
+    [InlineData("https://rancher.example.org", "rancher.example.org:443")]
+    [InlineData("10.0.0.5:8080", "10.0.0.5:8080")]
+    [InlineData("http://admin:its-password@[fd00::5]:8080/v1?token=a", "fd00::5:8080")]
+    [InlineData("a text of somebody", null)]
+    [InlineData("", null)]
+    public async Task A_dump_says_where_agents_call_Rancher_and_nothing_else_of_that_setting(
+        string url,
+        string? expected
+    )
+    {
+        var server = await mariaDb.GetAsync();
+        var schema = await server.CreateSchemaAsync("", Stop);
+        var table = $"CREATE TABLE setting ({OfRancher}); INSERT INTO setting VALUES ('api.host', '{url}')";
+        await server.ExecuteAsync(table, schema, Stop);
+
+        var dump = await _lab.DumpAsync(server, new MySqlCaptureOptions { Schemas = [schema] });
+
+        Assert.Equal(expected, (string?)dump.Report.Facts["rancherEndpoint"]);
     }
 
     public void Dispose() => _lab.Dispose();

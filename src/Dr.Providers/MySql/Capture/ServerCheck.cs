@@ -75,7 +75,7 @@ public static class ServerCheck
         return survey with
         {
             IsRenamingHidden = await IsRenamingHiddenAsync(session, cancellationToken),
-            InstallUuid = await RancherInstallation.ReadAsync(session, options.Schemas, cancellationToken),
+            Rancher = await RancherInstallation.ReadAsync(session, options.Schemas, cancellationToken),
         };
     }
 

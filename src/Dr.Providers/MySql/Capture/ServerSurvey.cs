@@ -26,8 +26,8 @@ public sealed record ServerSurvey
     /// <summary>Whether tables of equal definition may exchange their names during a dump, and nobody would know.</summary>
     public bool IsRenamingHidden { get; init; }
 
-    /// <summary>See <see cref="Schemas.RancherInstallation"/>. Not asked of a server that takes a restore.</summary>
-    public string? InstallUuid { get; init; }
+    /// <summary>Null where no schema is Rancher's. Not asked of a server that takes a restore.</summary>
+    public Schemas.RancherInstallation? Rancher { get; init; }
 
     /// <summary>
     /// Whether a transaction keeps the tables that it has read until it ends, whatever it rolls back: a MariaDB that logs does so, but for

@@ -13,7 +13,7 @@ namespace Dr.Providers.MySql.Recovery;
 internal sealed class RancherInvariants(MySqlSession session, SchemaModel model)
 {
     private const string Looking = "look at Rancher's own tables";
-    private const string HostUrl = "api.host";
+    private const string HostUrl = RancherInstallation.HostUrl;
     private const string Settings = "setting";
     private static readonly string[] s_ofRancher = [Settings, "agent", "host"];
 
