@@ -1,3 +1,4 @@
+using System.Text.RegularExpressions;
 using Dr.EndToEnd.Tests.Kit;
 using Dr.EndToEnd.Tests.Kit.Runbooks;
 using Dr.Testing.Servers;
@@ -12,6 +13,17 @@ public sealed class RunbookEtcdTests(SharedLab labs, SharedPoint point)
     private const string FromDisk = "No survivor answers";
     private const string Folder = "/var/lib/dr/etcd";
     private const string Slow = "host.disk-slow";
+
+    // member/add and hosts/release come while the machine is still off: behind member/remove, and behind member/verify
+    private static readonly string[] s_replacing =
+    [
+        "member/preflight",
+        "member/fence@node4",
+        "member/remove@node4",
+        "member/start@node4",
+        "member/promote@node4",
+        "member/verify",
+    ];
 
     private static CancellationToken Stop => TestContext.Current.CancellationToken;
 
@@ -100,8 +112,8 @@ public sealed class RunbookEtcdTests(SharedLab labs, SharedPoint point)
     }
 
     /// <summary>
-    /// Two members are replaced in one go, and a machine dies after both were removed and before either serves again. The others serve all
-    /// the while, and the command that is named brings both back.
+    /// Two members are replaced in one go, and the machine of one of them dies in every step. The others serve all the while, and the
+    /// command that is named brings both back.
     /// </summary>
     private static async Task ReplaceThroughPowerCutAsync(RealMachines machines, Stage stage, Keyspace living)
     {
@@ -117,9 +129,27 @@ public sealed class RunbookEtcdTests(SharedLab labs, SharedPoint point)
         async Task ReplaceAsync()
         {
             string[] both = ["replace", "node4", "node5", "--inventory", machines.Inventory, "--yes", "--json"];
-            using var begun = machines.Start(stage.Restore([.. both, "--accept", Slow]));
-            var left = await PowerCut.AtAsync(machines, begun, "member/start@node4", "node4", Stop);
-            left.ComplainsOf(1, "node4", $"dr-restore resume {Path.GetFileName(stage.NewestRun)}");
+            // why: it stands for a new machine, on which no boot starts the old member with an empty disk
+            await machines.ShellAsync("node4", "systemctl disable -q etcd", Stop);
+            var ended = new HashSet<string>();
+            // why: a short step may be over before the power is gone, and the run goes on through the next ones
+            foreach (var step in s_replacing.Where(step => !ended.Contains(step)))
+            {
+                using var run =
+                    step == s_replacing[0]
+                        ? machines.Start(stage.Restore([.. both, "--accept", Slow]))
+                        : machines.Resume(stage);
+                var left = await PowerCut.AtAsync(machines, run, step, "node4", Stop);
+                Assert.True(left.ExitCode is 1 or 3, $"node4 died in {step}: {left.ExitCode}\n{left.Error}");
+                Assert.True(Regex.IsMatch(left.Told, $"node4|{Lab.Address("node4")}"), $"{step}: {left.Told}");
+                Assert.Contains(
+                    $"dr-restore resume {Path.GetFileName(stage.NewestRun)}",
+                    left.Output,
+                    StringComparison.Ordinal
+                );
+                ended.UnionWith(left.Progress.Where(line => line.Word == "end").Select(line => line.Step));
+            }
+
             (await machines.ResumeAsync(stage, Stop)).EndedWith(0);
         }
     }

@@ -13,14 +13,19 @@ internal sealed class HostReleaseAction(HostSet hosts) : IStepAction
 
     public Task<StepOutcome> ExecuteAsync(StepContext context, CancellationToken cancellationToken) =>
         ReleaseAsync(
+            context.Plan.Run,
             context.Plan.Hosts,
             entry => new HostFiles(hosts[entry.Name]).RemoveAsync(EtcdSteps.ClaimFile(entry), cancellationToken)
         );
 
     /// <summary>One that has died meanwhile keeps its claim, which makes what was restored on the others no less whole.</summary>
-    public static async Task<StepOutcome> ReleaseAsync(IEnumerable<HostEntry> entries, Func<HostEntry, Task> release)
+    public static async Task<StepOutcome> ReleaseAsync(
+        RunId run,
+        IEnumerable<HostEntry> entries,
+        Func<HostEntry, Task> release
+    )
     {
-        var told = await Task.WhenAll(entries.Select(entry => TryAsync(entry, release)));
+        var told = await Task.WhenAll(entries.Select(entry => TryAsync(run, entry, release)));
         var claimed = told.OfType<Finding>().ToList();
         return StepOutcome.Of(
             claimed.Count == 0
@@ -31,7 +36,7 @@ internal sealed class HostReleaseAction(HostSet hosts) : IStepAction
     }
 
     /// <returns>What is to be told; null: it is free.</returns>
-    private static async Task<Finding?> TryAsync(HostEntry entry, Func<HostEntry, Task> release)
+    private static async Task<Finding?> TryAsync(RunId run, HostEntry entry, Func<HostEntry, Task> release)
     {
         try
         {
@@ -45,7 +50,7 @@ internal sealed class HostReleaseAction(HostSet hosts) : IStepAction
                 "host.not-released",
                 entry.Name,
                 $"{entry.Name} is still claimed by this run: {exception.Message}",
-                "once it can be reached, `dr-restore resume RUN` releases it"
+                $"once it can be reached, `dr-restore resume {run}` releases it"
             );
         }
     }

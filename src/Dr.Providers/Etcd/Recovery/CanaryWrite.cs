@@ -30,7 +30,7 @@ internal sealed class CanaryWrite(RunId run, IReadOnlyList<RestoredMember> healt
                     "etcd.canary-skipped",
                     "etcd",
                     "no write was tried: the alarm NOSPACE refuses all of them",
-                    "disarm the alarm, then `dr-restore resume RUN` verifies again"
+                    $"disarm the alarm, then `dr-restore resume {run}` verifies again"
                 )
             );
             return;

@@ -67,7 +67,7 @@ internal sealed class RestoredCluster : IDisposable
     {
         if (healthy.Count < Quorum)
         {
-            var reasons = (await UnhealthyAsync(cancellationToken)).Select(finding => finding.Message);
+            var reasons = (await UnhealthyAsync(run, cancellationToken)).Select(finding => finding.Message);
             throw new DrException(
                 ErrorCode.Failed,
                 $"only {healthy.Count} of {Members.Count} members are healthy, and {Quorum} are needed: {string.Join("; ", reasons)}",
@@ -93,7 +93,7 @@ internal sealed class RestoredCluster : IDisposable
     }
 
     /// <summary>A finding for each member that was not healthy when it was last asked.</summary>
-    public Task<Finding[]> UnhealthyAsync(CancellationToken cancellationToken) =>
+    public Task<Finding[]> UnhealthyAsync(RunId run, CancellationToken cancellationToken) =>
         Task.WhenAll(
             Members
                 .Where(member => member.Trouble is not null)
@@ -103,7 +103,7 @@ internal sealed class RestoredCluster : IDisposable
                     member.Entry.Name,
                     $"{member.Entry.Name} on {member.Entry.Host} is not healthy: {member.Trouble} "
                         + $"(log: {await LastWordsAsync(member, cancellationToken)})",
-                    "mend what its log complains about, then `dr-restore resume RUN` starts and verifies it again"
+                    $"mend what its log complains about, then `dr-restore resume {run}` starts and verifies it again"
                 ))
         );
 

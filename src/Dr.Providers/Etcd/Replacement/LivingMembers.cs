@@ -97,9 +97,14 @@ internal sealed class LivingMembers : IDisposable
             {
                 return await change(await LeaderAsync(cancellationToken));
             }
-            catch (EtcdException exception)
-                when (exception.Kind is EtcdErrorKind.NoQuorum && _clock.GetElapsedTime(began) < s_settling)
+            catch (EtcdException exception) when (exception.Kind is EtcdErrorKind.NoQuorum)
             {
+                if (_clock.GetElapsedTime(began) >= s_settling)
+                {
+                    RefuseSilent(await SurveyAsync(cancellationToken), exception);
+                    throw;
+                }
+
                 await Task.Delay(s_pause, _clock, cancellationToken);
             }
         }
@@ -110,6 +115,21 @@ internal sealed class LivingMembers : IDisposable
         (await (await LeaderAsync(cancellationToken)).ListMembersAsync(cancellationToken)).Members;
 
     public void Dispose() => _connections.Dispose();
+
+    // why: etcd says "unhealthy cluster" for one silent member too, and whoever takes that for a lost quorum restores a cluster that serves
+    private void RefuseSilent(Survey survey, EtcdException refusal)
+    {
+        var silent = string.Join(" and ", survey.Voters.Except(survey.AnsweringVoters).Select(NameOf));
+        if (survey.HasQuorum && silent.Length > 0)
+        {
+            throw new DrException(
+                ErrorCode.Failed,
+                $"the cluster has its quorum, and takes no change of its members without an answer from {silent}",
+                $"bring {silent} back",
+                refusal
+            );
+        }
+    }
 
     private async Task<EtcdMember> LeaderAsync(CancellationToken cancellationToken)
     {

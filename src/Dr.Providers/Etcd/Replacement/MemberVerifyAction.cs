@@ -20,7 +20,7 @@ internal sealed class MemberVerifyAction(HostSet hosts, RestoreSetup setup) : IS
         using var cluster = new RestoredCluster(plan.Inventory, hosts, setup.Clock);
         var healthy = await cluster.AwaitAsync(cluster.Members.Count, setup.ReadyWithin, cancellationToken);
         await cluster.RequireQuorumAsync(healthy, plan.Run, cancellationToken);
-        var findings = new List<Finding>(await cluster.UnhealthyAsync(cancellationToken));
+        var findings = new List<Finding>(await cluster.UnhealthyAsync(plan.Run, cancellationToken));
         using var living = LivingMembers.Of(plan, setup.Clock);
         var survey = await living.SurveyAsync(cancellationToken);
         var (verdict, unhashed) = await living.CompareAsync(survey, cancellationToken);
