@@ -44,11 +44,11 @@ internal sealed class EchoHost(IHost host, IReadOnlyList<int> ports, string word
         printf 'HTTP/1.1 200 OK\r\nContent-Type: text/plain\r\nContent-Length: %s\r\nConnection: close\r\n\r\n%s' "${#body}" "$body"
         """;
 
-    // why: who is not root could not have left anything
+    // why: who is not root could not have left anything. systemd 219 takes a pattern without a type for one of services
     private const string SweepScript = """
         [ "$(id -u)" = 0 ] || exit 0
         systemctl stop 'dr-echo-*.socket' 'dr-echo-*.service' 2>/dev/null
-        systemctl reset-failed 'dr-echo-*' 2>/dev/null
+        systemctl reset-failed 'dr-echo-*.socket' 'dr-echo-*.service' 2>/dev/null
         rm -rf /run/dr-echo /run/systemd/system/dr-echo-*
         systemctl daemon-reload
         """;
@@ -145,7 +145,7 @@ internal sealed class EchoHost(IHost host, IReadOnlyList<int> ports, string word
                 $"cannot stand in for the backends of {host.Name}: {opened.LastLine}",
                 opened.ExitCode == NotAble
                     ? "without stand-ins the load balancer's routes cannot be proven"
-                    : "look at `systemctl status 'dr-echo-*'` there"
+                    : "look at `systemctl status 'dr-echo-*.socket'` there"
             );
     }
 

@@ -101,7 +101,7 @@ internal sealed class Listeners(IHost host, string word)
                 $"cannot listen on {host.Name}: {opened.LastLine}",
                 opened.ExitCode == NotAble
                     ? "without listeners the ports between the hosts cannot be measured"
-                    : "look at `systemctl status 'dr-preflight-*'` there"
+                    : "look at `systemctl status 'dr-preflight-*.socket'` there"
             );
     }
 

@@ -14,13 +14,14 @@ internal sealed class PreflightTraces(IHost host, bool isOwn)
 
     private const string Nothing = "-";
 
+    // why: systemd 219 takes a pattern without a type for one of services
     private const string SweepScript = """
         if [ "$1" != - ] && [ "$(id -u)" = 0 ]; then
           found=
           for unit in /run/systemd/system/dr-preflight-*; do [ ! -e "$unit" ] || found=yes; done
           if [ -n "$found" ]; then
             systemctl stop 'dr-preflight-*.socket' 'dr-preflight-*.service' 2>/dev/null
-            systemctl reset-failed 'dr-preflight-*' 2>/dev/null
+            systemctl reset-failed 'dr-preflight-*.socket' 'dr-preflight-*.service' 2>/dev/null
             rm -f /run/systemd/system/dr-preflight-*
             systemctl daemon-reload
           fi
