@@ -93,6 +93,25 @@ public sealed class KeyMaterialTests
     }
 
     [Fact]
+    public async Task A_file_with_another_key_than_last_night_is_named_once()
+    {
+        await using var stage = KeyStage.Create();
+        stage.WriteCertificate("pki/server.crt", "one.example");
+        (await stage.Stage.BackUpAsync(Stop)).EndedWith(0);
+        stage.WriteCertificate("pki/server.crt", "one.example");
+
+        var changed = await stage.Stage.BackUpAsync(Stop);
+        var same = await stage.Stage.BackUpAsync(Stop);
+
+        var finding = Assert.Single(
+            changed.Json["findings"]!.AsArray(),
+            one => (string)one!["code"]! == "keys.changed"
+        );
+        Assert.Contains("pki/server.crt", $"{finding!["message"]}", StringComparison.Ordinal);
+        Assert.DoesNotContain("keys.changed", same.EndedWith(0).Output, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task What_is_kept_elsewhere_is_listed_with_its_last_proof_and_where_it_is_only_to_those_who_can_open_the_point()
     {
         await using var stage = KeyStage.Create();

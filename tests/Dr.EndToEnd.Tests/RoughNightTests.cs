@@ -16,6 +16,7 @@ public sealed class RoughNightTests(SharedLab labs, SharedPoint point)
         await using var stage = (await point.GetAsync()).Stage.Copy();
         await using var other = stage.Copy();
         var before = Portrait(stage.Store);
+        await using var untouched = await Mount.ReadOnlyAsync(other.Store, Stop);
         await machines.HoldToolAsync("node3", Stop);
         string[] words = ["run", "latest", "--inventory", machines.Inventory, "--yes", "--json"];
         using var first = machines.StartAt("desk-1", stage.Restore(words));
@@ -80,6 +81,33 @@ public sealed class RoughNightTests(SharedLab labs, SharedPoint point)
         await RestoredProof.HoldsAsync(machines.Keyspace, lost.Keys, Stop);
         Assert.Empty(await machines.LeftBehindAsync(Stop));
         Assert.Equal(before, Portrait(stage.Store));
+    }
+
+    [Fact]
+    public async Task A_slow_disk_is_refused_and_gets_its_member_all_the_same_once_it_is_accepted()
+    {
+        await using var machines = await RealMachines.OfAsync(await labs.GetAsync(), Stop);
+        var lost = await point.GetAsync();
+        await using var stage = lost.Stage.Copy();
+        await using var untouched = await Mount.ReadOnlyAsync(stage.Store, Stop);
+        machines.AskFor("{want: 25ms, must: 60ms}");
+        await machines.Lab.DoAsync(["slow-disk", "node2", "8"], Stop);
+        try
+        {
+            var refused = await machines.CallAsync(stage, Stop, "run", "latest", "--yes");
+            refused.ComplainsOf(1, "of node2:", "--accept host.disk-slow");
+            Assert.Equal("", await machines.ShellAsync("node2", "ls -A /var/lib/dr", Stop));
+
+            // why of all: the disk that they share may be busy
+            var made = await machines.CallAsync(stage, Stop, "run", "latest", "--yes", "--accept", "host.disk-slow");
+            Assert.Matches(@"of node2:[^""]*\(accepted\)", made.EndedWith(0).Output);
+        }
+        finally
+        {
+            await machines.Lab.DoAsync("heal", "node2", Stop);
+        }
+
+        await RestoredProof.HoldsAsync(machines.Keyspace, lost.Keys, Stop);
     }
 
     /// <summary>Every file with its size and when it was written.</summary>

@@ -82,6 +82,7 @@ public sealed class RunbookMachineTests(SharedLab labs, SharedSource sources, Sh
         Assert.Equal((3, 3), ((int)report["loadBalancer"]!["routes"]!, (int)report["loadBalancer"]!["proven"]!));
 
         // a machine that loses its power under its keys or its services is named, and a resume goes on from there
+        await using var untouched = await Mount.ReadOnlyAsync(stage.Store, Stop);
         const string StartRancher = $"services/start/rancher@{Lab.Servers}";
         const string StartBalancer = $"services/start/load-balancer@{Lab.Servers}";
         string[] next = [.. run, "--only", "keys,services"];
@@ -91,6 +92,14 @@ public sealed class RunbookMachineTests(SharedLab labs, SharedSource sources, Sh
             var left = await PowerCut.AtAsync(machines, program, step, step.Split('@')[1], Stop);
             left.ComplainsOf(1, step, "resume");
             next = ["resume", Path.GetFileName(stage.NewestRun), "--json"];
+        }
+
+        // the cluster does without Rancher, so this run comes to its end
+        await servers.StartDatabaseAsync(Stop);
+        using (var program = machines.Start(stage.Restore(next)))
+        {
+            var left = await PowerCut.AtAsync(machines, program, StartRancher, Lab.Servers, Stop);
+            Assert.Contains(Lab.Servers, left.EndedWith(3).Told, StringComparison.Ordinal);
         }
 
         await servers.StartDatabaseAsync(Stop);

@@ -70,6 +70,20 @@ public sealed class DatabaseCommandTests(SharedMariaDb mariaDb) : IAsyncLifetime
     }
 
     [Fact]
+    public async Task The_diagram_of_a_plan_has_every_step_and_nothing_before_it_that_Mermaid_would_refuse()
+    {
+        string[] plan = ["plan", "latest", "--inventory", "hosts.yaml"];
+        var steps = (await RunAsync([.. plan, "--json"])).Json["steps"]!.AsArray();
+
+        var diagram = await RunAsync([.. plan, "--diagram"]);
+
+        Assert.Equal(0, diagram.ExitCode);
+        Assert.StartsWith("flowchart", diagram.Out, StringComparison.Ordinal);
+        Assert.NotEmpty(steps);
+        Assert.All(steps, step => Assert.Contains((string)step!["id"]!, diagram.Out, StringComparison.Ordinal));
+    }
+
+    [Fact]
     public async Task A_plan_says_whose_point_it_is_where_the_inventory_names_another_cluster()
     {
         var inventory = await File.ReadAllTextAsync(_lab.PathOf("hosts.yaml"), Cancellation);

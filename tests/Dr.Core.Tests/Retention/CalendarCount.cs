@@ -17,28 +17,22 @@ internal static class CalendarCount
         {
             var some = all.Where(night => night.Point.State == PointState.Suspect == suspect).ToList();
             stays.UnionWith(some.TakeLast(policy.AtLeast).Select(night => night.Point.Id));
-            stays.UnionWith(OneEach(some, policy.Daily, day => $"{day:yyyy-MM-dd}"));
-            stays.UnionWith(OneEach(some, policy.Weekly, Week));
-            stays.UnionWith(OneEach(some, policy.Monthly, day => $"{day:yyyy-MM}"));
-            stays.UnionWith(OneEach(some, policy.Yearly, day => $"{day:yyyy}"));
+            stays.UnionWith(OneEach(some, policy.Daily, day => (day.Year, day.DayOfYear)));
+            stays.UnionWith(OneEach(some, policy.Weekly, day => (ISOWeek.GetYear(day), ISOWeek.GetWeekOfYear(day))));
+            stays.UnionWith(OneEach(some, policy.Monthly, day => (day.Year, day.Month)));
+            stays.UnionWith(OneEach(some, policy.Yearly, day => (day.Year, 0)));
         }
 
         stays.UnionWith(all.Where(night => night.Point.State == PointState.Proven).TakeLast(1).Select(n => n.Point.Id));
         return stays;
     }
 
-    private static IEnumerable<RecoveryPointId> OneEach(List<Noted> some, int count, Func<DateOnly, string> label)
+    private static IEnumerable<RecoveryPointId> OneEach(List<Noted> some, int count, Func<DateOnly, (int, int)> label)
     {
         foreach (var same in some.GroupBy(night => label(night.Day)).TakeLast(count))
         {
             var best = same.Max(night => night.Point.State);
             yield return same.Last(night => night.Point.State == best).Point.Id;
         }
-    }
-
-    private static string Week(DateOnly day)
-    {
-        var date = day.ToDateTime(TimeOnly.MinValue);
-        return string.Create(CultureInfo.InvariantCulture, $"{ISOWeek.GetYear(date)}-{ISOWeek.GetWeekOfYear(date)}");
     }
 }

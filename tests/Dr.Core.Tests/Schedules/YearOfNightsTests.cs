@@ -15,7 +15,8 @@ public sealed class YearOfNightsTests
     private const int Clusters = 200;
 
     // why no more: to seal, to sign and to read back takes its time, and all of it has to fit into a minute
-    private const int RealClusters = 12;
+    private static readonly int s_realClusters =
+        Environment.GetEnvironmentVariable("DR_WHOLE_YEAR") == "1" ? Clusters : 12;
     private static readonly DateTimeOffset s_begin = new(2027, 6, 1, 2, 0, 0, TimeSpan.Zero);
 
     // when somebody makes the rules of the real clusters stricter
@@ -32,9 +33,10 @@ public sealed class YearOfNightsTests
         Parallel.For(0, Clusters, KeepsTheRulesForAYear);
 
     /// <summary>The same rules with all that follows from them, see <see cref="UnattendedCluster"/>, for the first of the clusters.</summary>
+    /// <remarks>With <c>DR_WHOLE_YEAR=1</c> for all of them.</remarks>
     [Fact]
     public Task Signed_points_of_a_year_are_made_once_a_night_and_stay_exactly_as_long_as_they_should() =>
-        Parallel.ForAsync(0, RealClusters, (number, _) => WorksForAYearAsync(number));
+        Parallel.ForAsync(0, s_realClusters, (number, _) => WorksForAYearAsync(number));
 
     private static void KeepsTheRulesForAYear(int number)
     {
@@ -79,8 +81,8 @@ public sealed class YearOfNightsTests
         // a night has four looks, and hardly ever do all of them fail
         Assert.InRange(CountNights(number, cluster.Made), 355, 366);
         Assert.InRange(cluster.Made.Count(IsUnproven), 0, 5);
-        // then more points are to go than a prune takes, and within four weeks all are gone. The first clusters have too few for that
-        if (number >= RealClusters / 2)
+        // then more points are to go than a prune takes, and within four weeks all are gone. Others have too few for that
+        if (retention is { Daily: >= 6, Monthly: >= 6 })
         {
             Assert.InRange(cluster.PostponedAt ?? default, s_stricter, s_stricter.AddDays(28));
         }
@@ -169,14 +171,10 @@ public sealed class YearOfNightsTests
     private static void Prune(SimulatedStore store, RetentionPolicy retention, DateTimeOffset now)
     {
         store.Prune(retention, now);
-        // why: counting on a calendar takes longer than all the rest, and what went wrong in one night is still wrong a month later
-        if (store.Made.Count % 30 == 0)
-        {
-            var all = store.Made.Select(point => new Noted(DateOnly.FromDateTime(point.StartedAt.UtcDateTime), point));
-            Assert.Equal(
-                CalendarCount.Of([.. all], retention),
-                store.Listing.Points.Select(entry => entry.Point.Id).Reverse()
-            );
-        }
+        var all = store.Made.Select(point => new Noted(DateOnly.FromDateTime(point.StartedAt.UtcDateTime), point));
+        Assert.Equal(
+            CalendarCount.Of([.. all], retention),
+            store.Listing.Points.Select(entry => entry.Point.Id).Reverse()
+        );
     }
 }

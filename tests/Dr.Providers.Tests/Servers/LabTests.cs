@@ -43,15 +43,51 @@ public sealed class LabTests(LabFixture fixture)
     [InlineData("slow-cpu")]
     public async Task A_machine_that_is_off_is_told(string verb)
     {
-        var told = await StockTools.RunAsync(
-            Path.Combine(Lab.Root, "deploy", "lab", "lab"),
-            [verb, "node1"],
-            environment: new Dictionary<string, string> { ["DR_LAB"] = "dr-lab-of-nobody" },
-            cancellationToken: Cancellation
-        );
+        var told = await Lab.CommandAsync("dr-lab-of-nobody", [verb, "node1"], Cancellation);
 
         Assert.Equal(1, told.ExitCode);
         Assert.StartsWith("error: node1 is off\nhint: ", told.Error, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task A_lab_says_what_is_broken_in_it_and_leaves_nothing_behind_however_often_it_is_told()
+    {
+        var name = $"dr-lab-{Environment.ProcessId}b";
+        var folder = Lab.Own(name);
+
+        await TwiceAsync("up");
+        await TwiceAsync("cut", "node1");
+        await TwiceAsync("slow", "node2");
+        await TwiceAsync("power-off", "node3");
+        var status = await TwiceAsync("status");
+        var traces = Traces();
+        await TwiceAsync("down");
+
+        Assert.Equal(
+            ["up, its link is cut", "up, its link is bad", "off", "up", "up", "up", "off"],
+            status
+                .Split('\n', StringSplitOptions.RemoveEmptyEntries)
+                .Select(line => line["node1  10.77.0.11   ".Length..])
+        );
+        Assert.Equal((true, true, true, true), traces);
+        Assert.Equal((false, false, false, false), Traces());
+
+        async Task<string> TwiceAsync(params string[] words)
+        {
+            (await Lab.CommandAsync(name, words, Cancellation)).Succeeded();
+            return (await Lab.CommandAsync(name, words, Cancellation)).Succeeded().Output;
+        }
+
+        (bool Disks, bool Network, bool Mounts, bool Groups) Traces() =>
+            (
+                Directory.Exists(folder),
+                File.Exists($"/run/netns/{name}"),
+                File.ReadAllText("/proc/mounts").Contains(name, StringComparison.Ordinal),
+                Directory
+                    .GetDirectories("/sys/fs/cgroup")
+                    .Append("/sys/fs/cgroup")
+                    .Any(tree => Directory.GetDirectories(tree, $"{name}-*").Length > 0)
+            );
     }
 
     [Fact]

@@ -5,6 +5,7 @@ using System.Text.RegularExpressions;
 using Dr.Errors;
 using Dr.Providers.Configuration;
 using Dr.Service.Telemetry;
+using Dr.Service.Tests.Pages;
 using Dr.Service.Work;
 using Dr.Testing.Servers;
 using Microsoft.Extensions.DependencyInjection;
@@ -20,14 +21,7 @@ public sealed partial class MetricsTests
         await using var lab = new HostLab("metrics");
         var point = await lab.PointAsync();
         await lab.StartAsync();
-        var text = "";
-        await Waiting.UntilAsync(
-            "the store was read",
-            TimeSpan.FromMinutes(2),
-            async _ =>
-                (text = await lab.MetricsAsync()).Contains("\ndr_stored_point_age_seconds{", StringComparison.Ordinal),
-            CancellationToken.None
-        );
+        var text = await AwaitStoreAsync(lab);
         var succeeded = ValueOf(text, "dr_run_last_success_timestamp_seconds", "backup");
         Assert.InRange(succeeded - point.CompletedAt.ToUnixTimeSeconds(), 0, 1);
         lab.End(lab.Begin(WorkKind.Backup), new WorkResult(null, "done"));
@@ -53,6 +47,25 @@ public sealed partial class MetricsTests
             new MemoryStream(Encoding.UTF8.GetBytes(text))
         );
         Assert.Equal("", lint.Succeeded().Error + lint.Output);
+    }
+
+    [Fact]
+    public async Task What_would_be_lost_is_counted_from_the_proven_point_and_a_restore_takes_as_long_as_its_proof()
+    {
+        await using var lab = new HostLab("metrics-objectives");
+        var points = lab.Programs.Points;
+        await points.ProveAsync(await lab.PointAsync());
+        points.Clock.Advance(TimeSpan.FromHours(24));
+        await lab.PointAsync();
+        points.Clock.Advance(TimeSpan.FromHours(3));
+        await lab.StartAsync();
+
+        var text = await AwaitStoreAsync(lab);
+
+        Assert.Equal(27 * 3600, ValueOf(text, "dr_recovery_point_age_seconds", "production"));
+        Assert.Equal(3 * 3600, ValueOf(text, "dr_stored_point_age_seconds", "production"));
+        // the newer point is as large, but for the few bytes by which packed times differ
+        Assert.InRange(ValueOf(text, "dr_predicted_recovery_seconds", "production"), 90, 92);
     }
 
     [Fact]
@@ -94,6 +107,20 @@ public sealed partial class MetricsTests
         listener.Start();
 
         Assert.Equal(served.Order(StringComparer.Ordinal), MetricsPage.Rows.Select(row => $"{row.Name} {row.Type}"));
+    }
+
+    /// <returns>The first metrics that know of its points.</returns>
+    private static async Task<string> AwaitStoreAsync(HostLab lab)
+    {
+        var text = "";
+        await Waiting.UntilAsync(
+            "the store was read",
+            TimeSpan.FromMinutes(2),
+            async _ =>
+                (text = await lab.MetricsAsync()).Contains("\ndr_stored_point_age_seconds{", StringComparison.Ordinal),
+            CancellationToken.None
+        );
+        return text;
     }
 
     private static double ValueOf(string text, string metric, string label) =>

@@ -47,8 +47,7 @@ public sealed class Lab : IAsyncDisposable
         var lab = new Lab();
         try
         {
-            var folder = Directory.CreateDirectory($"{Labs}/{lab._name}").FullName;
-            File.WriteAllText(Path.Combine(folder, OwnerFile), $"{ProcessIdentity.Current}");
+            Own(lab._name);
             (await CommandAsync(lab._name, ["up"], cancellationToken)).Succeeded();
             File.WriteAllLines(
                 lab._folder.File("config"),
@@ -76,6 +75,15 @@ public sealed class Lab : IAsyncDisposable
         }
     }
 
+    /// <summary>Says that the lab of that name is this process's, so that it is swept once that has ended.</summary>
+    /// <returns>Its folder.</returns>
+    public static string Own(string name)
+    {
+        var folder = Directory.CreateDirectory($"{Labs}/{name}").FullName;
+        File.WriteAllText(Path.Combine(folder, OwnerFile), $"{ProcessIdentity.Current}");
+        return folder;
+    }
+
     /// <summary>Ends the labs that killed test processes have left. Nobody else's is touched.</summary>
     public static async Task SweepAsync(CancellationToken cancellationToken)
     {
@@ -85,6 +93,19 @@ public sealed class Lab : IAsyncDisposable
             await CommandAsync(Path.GetFileName(folder), ["down"], cancellationToken);
         }
     }
+
+    /// <summary>A verb of any lab, whatever becomes of it.</summary>
+    public static Task<ToolResult> CommandAsync(
+        string name,
+        IEnumerable<string> arguments,
+        CancellationToken cancellationToken
+    ) =>
+        StockTools.RunAsync(
+            Path.Combine(Root, "deploy", "lab", "lab"),
+            arguments,
+            environment: new Dictionary<string, string> { ["DR_LAB"] = name },
+            cancellationToken: cancellationToken
+        );
 
     /// <summary>Private to the lab: where sockets of <c>ssh</c> belong.</summary>
     public string RuntimeFolder => $"/var/lib/{_name}/ssh";
@@ -160,16 +181,4 @@ public sealed class Lab : IAsyncDisposable
 
         return folder;
     }
-
-    private static Task<ToolResult> CommandAsync(
-        string name,
-        IEnumerable<string> arguments,
-        CancellationToken cancellationToken
-    ) =>
-        StockTools.RunAsync(
-            Path.Combine(Root, "deploy", "lab", "lab"),
-            arguments,
-            environment: new Dictionary<string, string> { ["DR_LAB"] = name },
-            cancellationToken: cancellationToken
-        );
 }

@@ -1,0 +1,114 @@
+using System.Globalization;
+using Dr.Providers.Configuration;
+using Dr.Service.Tests.Telemetry;
+using Dr.Service.Watching;
+using Dr.Service.Work;
+using Dr.Testing.Servers;
+using Microsoft.Extensions.DependencyInjection;
+using Quartz;
+
+namespace Dr.Service.Tests.Running;
+
+/// <summary>The whole service goes through nights that are not like others: scheduler, queue, reconciler and store.</summary>
+/// <remarks>A backup is also due by the store, which would hide a trigger that does not fire. Nothing but its trigger brings a check.</remarks>
+public sealed class OddNightsTests : IAsyncDisposable
+{
+    private readonly HostLab _lab = new("odd-nights");
+
+    private ClusterOptions Cluster => Get<DrConfiguration>().Clusters[0];
+
+    [Theory]
+    // after 01:59:59 comes 03:00
+    [InlineData("2027-03-27T01:30Z", "2027-03-28T01:00Z", "2027-03-29T00:30Z")]
+    // after 02:59:59 comes 02:00 again
+    [InlineData("2027-10-30T00:30Z", "2027-10-31T00:30Z", "2027-11-01T01:30Z")]
+    [InlineData("2028-02-28T01:30Z", "2028-02-29T01:30Z", "2028-03-01T01:30Z")]
+    public async Task Half_past_two_in_Berlin_brings_one_backup_and_one_check_each_night(params string[] times)
+    {
+        var nights = times.Select(Time).ToList();
+        await StartAsync(nights[0].AddHours(-12), "timeZone: Europe/Berlin");
+
+        foreach (var night in nights)
+        {
+            await AwaitTriggersAsync(night);
+            await PassToAsync(night);
+            await UntilAsync(
+                "both were done",
+                () => Done(WorkKind.Backup).Intersect(Done(WorkKind.Check)).Contains(night)
+            );
+            // in autumn the clocks say half past two once more
+            await PassToAsync(night.AddHours(1));
+        }
+
+        Assert.Equal(nights, Done(WorkKind.Backup));
+        Assert.Equal(nights, Done(WorkKind.Check));
+    }
+
+    [Fact]
+    public async Task A_night_that_was_slept_through_is_left_out_where_that_is_wanted_and_the_next_one_is_not()
+    {
+        var missed = Time("2027-06-01T02:30Z");
+        var next = missed.AddDays(1);
+        await StartAsync(missed.AddHours(-12), "missed: skip");
+        await AwaitTriggersAsync(missed);
+
+        await PassToAsync(missed.AddHours(5));
+        await AwaitTriggersAsync(next);
+        await PassToAsync(next);
+
+        await UntilAsync("both were done", () => Done(WorkKind.Backup).Intersect(Done(WorkKind.Check)).Contains(next));
+        Assert.Equal([next], Done(WorkKind.Backup));
+        Assert.Equal([next], Done(WorkKind.Check));
+    }
+
+    public ValueTask DisposeAsync() => _lab.DisposeAsync();
+
+    private async Task StartAsync(DateTimeOffset now, string policy)
+    {
+        _lab.Programs.Points.Clock.SetUtcNow(now);
+        // why: a cluster without any point gets its first at once
+        await _lab.PointAsync();
+        await _lab.StartAsync(
+            $"schedule: {{backup: 30 2 * * *, check: 30 2 * * *, drill: never, {policy}}}\n",
+            works:
+            [
+                new ScriptedWork(WorkKind.Backup, (_, _) => _lab.PointAsync()),
+                new ScriptedWork(WorkKind.Check, (_, _) => Task.CompletedTask),
+            ]
+        );
+    }
+
+    /// <summary>Sets the clock, and has scheduler and reconciler look at it.</summary>
+    private async Task PassToAsync(DateTimeOffset time)
+    {
+        _lab.Programs.Points.Clock.SetUtcNow(time);
+        await Get<ProtectionBoard>().RefreshAsync(Cluster, CancellationToken.None);
+    }
+
+    private async Task AwaitTriggersAsync(DateTimeOffset next)
+    {
+        var scheduler = await Get<ISchedulerFactory>().GetScheduler(CancellationToken.None);
+        foreach (var kind in new[] { WorkKind.Backup, WorkKind.Check })
+        {
+            var key = new TriggerKey($"{kind}", $"{Cluster.Name}");
+            await Waiting.UntilAsync(
+                $"the next {kind} is at {next:u}",
+                Waiting.Patience,
+                async token => (await scheduler.GetTrigger(key, token))?.NextFireTimeUtc == next,
+                CancellationToken.None
+            );
+        }
+    }
+
+    /// <summary>When each piece of that kind was due, oldest first.</summary>
+    private List<DateTimeOffset> Done(WorkKind kind) =>
+        [.. Get<WorkBoard>().Ended.Where(one => one.Item.Kind == kind).Select(one => one.Item.DueAt).Reverse()];
+
+    private T Get<T>()
+        where T : notnull => _lab.Host.Services.GetRequiredService<T>();
+
+    private static Task UntilAsync(string what, Func<bool> condition) =>
+        Waiting.UntilAsync(what, Waiting.Patience, _ => Task.FromResult(condition()), CancellationToken.None);
+
+    private static DateTimeOffset Time(string text) => DateTimeOffset.Parse(text, CultureInfo.InvariantCulture);
+}
