@@ -1,5 +1,3 @@
-using System.Diagnostics;
-using System.Net;
 using Dr.Bench.Comparisons;
 using Dr.Bench.Measuring;
 
@@ -19,7 +17,7 @@ internal sealed class BusyPage(BenchSettings settings, Surrounding surrounding, 
     private const int Ticks = 100;
 
     // why the second: whoever has no login asks on, and each time it is refused
-    private static readonly string[] s_paths = ["/", "/api/v1/nothing"];
+    private static readonly (string Path, int Status)[] s_pages = [("/", 200), ("/api/v1/nothing", 404)];
 
     public async Task<IReadOnlyList<BusyRound>> RunAsync(CancellationToken cancellationToken)
     {
@@ -30,17 +28,15 @@ internal sealed class BusyPage(BenchSettings settings, Surrounding surrounding, 
             clock,
             cancellationToken
         );
-        // why: whoever looks at the page from a wall has not logged in
-        using var visitor = new HttpClient { BaseAddress = new Uri(ServiceProcess.Address) };
         var cluster = surrounding.Clusters[0];
         // why: the first of each finds cold files, and code that is compiled again while it runs
         await service.BackUpAsync(cluster, cancellationToken);
-        await BackUpHammeredAsync(service, visitor, cancellationToken);
+        await BackUpHammeredAsync(service, cancellationToken);
         var rounds = new List<BusyRound>();
         for (var round = 1; round <= settings.Rounds; round++)
         {
             var quiet = await service.BackUpAsync(cluster, cancellationToken);
-            var (busy, perSecond) = await BackUpHammeredAsync(service, visitor, cancellationToken);
+            var (busy, perSecond) = await BackUpHammeredAsync(service, cancellationToken);
             rounds.Add(new BusyRound(round, quiet, busy, perSecond));
             Console.Error.WriteLine($"page {round}: backup {quiet:0.00} s, hammered {busy:0.00} s");
         }
@@ -53,44 +49,41 @@ internal sealed class BusyPage(BenchSettings settings, Surrounding surrounding, 
 
     private async Task<(double Seconds, double PerSecond)> BackUpHammeredAsync(
         ServiceProcess service,
-        HttpClient visitor,
         CancellationToken cancellationToken
     )
     {
         using var enough = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         var begun = clock.GetTimestamp();
-        var hammer = HammerAsync(visitor, enough.Token);
+        var hammer = Task.Factory.StartNew(
+            () => Hammer(enough.Token),
+            CancellationToken.None,
+            TaskCreationOptions.LongRunning,
+            TaskScheduler.Default
+        );
         var seconds = await service.BackUpAsync(surrounding.Clusters[0], cancellationToken);
         var elapsed = clock.GetElapsedTime(begun).TotalSeconds;
         await enough.CancelAsync();
         return (seconds, await hammer / elapsed);
     }
 
-    // Asks at a steady pace, whether the answers come or not.
-    private async Task<int> HammerAsync(HttpClient client, CancellationToken cancellationToken)
+    /// <summary>Asks at a steady pace, whether the answers come or not.</summary>
+    /// <returns>How many came.</returns>
+    private int Hammer(CancellationToken enough)
     {
-        using var timer = new PeriodicTimer(TimeSpan.FromSeconds(1.0 / Ticks), clock);
-        var asked = new List<Task<bool>>();
-        try
+        var visitors = Enumerable
+            .Range(0, PerSecond / Ticks)
+            .Select(number => s_pages[number % s_pages.Length])
+            .Select(page => new Visitor(new Uri(ServiceProcess.Address + page.Path), page.Status))
+            .ToList();
+        var (begun, answers) = (clock.GetTimestamp(), 0);
+        for (var tick = 1; !enough.IsCancellationRequested; tick++)
         {
-            while (await timer.WaitForNextTickAsync(cancellationToken))
-            {
-                asked.AddRange(
-                    Enumerable.Range(0, PerSecond / Ticks).Select(number => AskAsync(client, s_paths[number % 2]))
-                );
-            }
-        }
-        catch (OperationCanceledException)
-        {
-            Debug.Assert(cancellationToken.IsCancellationRequested, "nothing else cancels it");
+            answers += visitors.Sum(visitor => visitor.Ask());
+            var early = TimeSpan.FromSeconds((double)tick / Ticks) - clock.GetElapsedTime(begun);
+            enough.WaitHandle.WaitOne(early > TimeSpan.Zero ? early : TimeSpan.Zero);
         }
 
-        return (await Task.WhenAll(asked)).Count(answered => answered);
-    }
-
-    private static async Task<bool> AskAsync(HttpClient client, string path)
-    {
-        using var answer = await client.GetAsync(new Uri(path, UriKind.Relative), CancellationToken.None);
-        return answer.StatusCode is HttpStatusCode.OK or HttpStatusCode.NotFound;
+        visitors.ForEach(visitor => visitor.Dispose());
+        return answers;
     }
 }
