@@ -38,6 +38,19 @@ public sealed class PointCommandTests : IDisposable
     }
 
     [Fact]
+    public async Task List_says_keys_only_of_a_point_that_holds_some()
+    {
+        await _lab.Points.PointAsync(Source, new BytesSource("keys", ("keys/pki.tar", [1])));
+        _lab.Points.Clock.Advance(TimeSpan.FromHours(1));
+        await _lab.Points.PointAsync(Source, new BytesSource("keys"));
+
+        var lines = (await RunAsync("list")).Out.TrimEnd().Split('\n');
+
+        Assert.EndsWith(" etcd", lines[1].TrimEnd(), StringComparison.Ordinal);
+        Assert.EndsWith(" etcd, keys", lines[2].TrimEnd(), StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task A_narrow_terminal_leaves_ids_whole()
     {
         var warning = new Finding(Severity.Warning, "etcd.member-down", "etcd-5", "does not answer");

@@ -1,5 +1,6 @@
 using Dr.Catalogs;
 using Dr.Findings;
+using Dr.Keys;
 using Dr.Proofs;
 
 namespace Dr.Restore.Views;
@@ -35,6 +36,10 @@ internal sealed record ListedPoint(
             entry.State,
             entry.Point.IsDegraded,
             entry.Point.StoredSize,
-            entry.Point.Sources
+            [.. entry.Point.Sources.Where(source => source != KeyFacts.SourceName || HoldsKeys(entry.Point))]
         );
+
+    // why: they may all be kept elsewhere, or their machines were away that night. Whoever chooses a point for its keys must see that
+    private static bool HoldsKeys(RecoveryPoint point) =>
+        point.Manifest.Artifacts.Any(artifact => artifact.Name.Source == KeyFacts.SourceName);
 }
