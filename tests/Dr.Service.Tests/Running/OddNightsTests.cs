@@ -32,10 +32,7 @@ public sealed class OddNightsTests : IAsyncDisposable
         {
             await AwaitTriggersAsync(night);
             await PassToAsync(night);
-            await UntilAsync(
-                "both were done",
-                () => Done(WorkKind.Backup).Intersect(Done(WorkKind.Check)).Contains(night)
-            );
+            await AwaitWorkAsync(night);
             // in autumn the clocks say half past two once more
             await PassToAsync(night.AddHours(1));
         }
@@ -56,7 +53,7 @@ public sealed class OddNightsTests : IAsyncDisposable
         await AwaitTriggersAsync(next);
         await PassToAsync(next);
 
-        await UntilAsync("both were done", () => Done(WorkKind.Backup).Intersect(Done(WorkKind.Check)).Contains(next));
+        await AwaitWorkAsync(next);
         Assert.Equal([next], Done(WorkKind.Backup));
         Assert.Equal([next], Done(WorkKind.Check));
     }
@@ -91,11 +88,9 @@ public sealed class OddNightsTests : IAsyncDisposable
         foreach (var kind in new[] { WorkKind.Backup, WorkKind.Check })
         {
             var key = new TriggerKey($"{kind}", $"{Cluster.Name}");
-            await Waiting.UntilAsync(
+            await UntilAsync(
                 $"the next {kind} is at {next:u}",
-                Waiting.Patience,
-                async token => (await scheduler.GetTrigger(key, token))?.NextFireTimeUtc == next,
-                CancellationToken.None
+                async () => (await scheduler.GetTrigger(key, CancellationToken.None))?.NextFireTimeUtc == next
             );
         }
     }
@@ -107,8 +102,25 @@ public sealed class OddNightsTests : IAsyncDisposable
     private T Get<T>()
         where T : notnull => _lab.Host.Services.GetRequiredService<T>();
 
-    private static Task UntilAsync(string what, Func<bool> condition) =>
-        Waiting.UntilAsync(what, Waiting.Patience, _ => Task.FromResult(condition()), CancellationToken.None);
+    private Task AwaitWorkAsync(DateTimeOffset due) =>
+        UntilAsync(
+            $"backup and check of {due:u} were done",
+            () => Task.FromResult(Done(WorkKind.Backup).Intersect(Done(WorkKind.Check)).Contains(due))
+        );
+
+    // why the clock goes on: a scheduler that lay down just as it was set would never wake. No faster than a real one, or a busy machine
+    // would miss the time
+    private Task UntilAsync(string what, Func<Task<bool>> condition) =>
+        Waiting.UntilAsync(
+            what,
+            Waiting.Patience,
+            _ =>
+            {
+                _lab.Programs.Points.Clock.Advance(TimeSpan.FromMilliseconds(25));
+                return condition();
+            },
+            CancellationToken.None
+        );
 
     private static DateTimeOffset Time(string text) => DateTimeOffset.Parse(text, CultureInfo.InvariantCulture);
 }
