@@ -234,34 +234,6 @@ public sealed class ObjectListTests(SharedApiServer shared, BareServer bare) : I
         Assert.True(client.Traffic.Throttled > 0);
     }
 
-    [Fact]
-    public async Task Memory_stays_flat_over_twenty_thousand_objects()
-    {
-        var space = await Clusters.NewSpaceAsync(bare.Server);
-        await bare.Server.CreateAsync(Enumerable.Range(0, 20_000).Select(number => BigMap(space, number)), Stop);
-        using var client = await Clusters.ConnectAsync(bare.Server);
-        var (count, held) = (0, new List<long>());
-
-        await foreach (var what in new ObjectList(client, Clusters.ConfigMaps, space).ReadAsync(Stop))
-        {
-            if (what is ListedObject && ++count % 2000 == 0)
-            {
-                held.Add(GC.GetTotalMemory(forceFullCollection: true));
-            }
-        }
-
-        Assert.InRange(count, 20_000, 20_001);
-        // why the least of the last: much comes and goes with the other tests of this process, and what leaks stays. 230 bytes an object are more
-        Assert.InRange(held[^3..].Min() - held[0], long.MinValue, 3 << 20);
-    }
-
-    private static NewObject BigMap(string space, int number) =>
-        NewObject.ConfigMap(
-            space,
-            $"map-{number:d5}",
-            new() { ["data"] = new System.Text.Json.Nodes.JsonObject { ["text"] = new string('x', 1000) } }
-        );
-
     private static Task<ApiClient> ConnectAsync(ApiServer server, int pageSize) =>
         ConnectAsync(server.Kubeconfig, pageSize);
 

@@ -27,7 +27,7 @@ internal sealed class VerifyAction(HostSet hosts, RestoreSetup setup) : IStepAct
             cancellationToken
         );
         await cluster.RequireQuorumAsync(healthy, plan.Run, cancellationToken);
-        var findings = new List<Finding>(await cluster.UnhealthyAsync(context.Plan.Run, cancellationToken));
+        var findings = new List<Finding>(await cluster.UnhealthyAsync(plan.Run, cancellationToken));
         var id = $"{(await healthy[0].Connection.GetStatusAsync(cancellationToken)).Header.ClusterId:x16}";
         var examination = new ClusterExamination(plan, expected, healthy, findings, setup.Clock)
         {
