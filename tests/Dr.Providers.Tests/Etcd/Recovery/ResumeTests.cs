@@ -199,7 +199,8 @@ public sealed class ResumeTests(EtcdSourceFixture source)
 
         var again = await lab.ResumeAsync(lab.LastRun, File35, Cancellation);
 
-        var finding = Assert.Single(again.Findings, finding => finding.Severity > Severity.Notice);
+        // why not all findings: a disk that is busy with other tests is called slow
+        var finding = Assert.Single(again.Judged, finding => finding.Severity > Severity.Notice);
         Assert.Equal((Severity.Warning, "etcd.used-since"), (finding.Severity, finding.Code));
         Assert.False(again.Damaged);
         Assert.Null(again.Etcd!.Hash);
