@@ -21,6 +21,9 @@ internal sealed class ProtectionBoard(
     private readonly ConcurrentDictionary<ClusterName, IReadOnlyList<DrillReport>> _drills = new();
     private readonly ConcurrentDictionary<ClusterName, string> _unknown = new();
     private readonly PatientLook _look = new(s_patience, clock);
+    private readonly Dictionary<ClusterName, long> _shown = [];
+    private readonly Lock _showing = new();
+    private long _begun;
 
     /// <summary>Null until the store was read for the first time.</summary>
     public ClusterProtection? Find(ClusterName cluster) => _seen.GetValueOrDefault(cluster);
@@ -31,16 +34,17 @@ internal sealed class ProtectionBoard(
     /// <summary>Why the store could not be read the last time; null where it could.</summary>
     public string? WhyUnknown(ClusterName cluster) => _unknown.GetValueOrDefault(cluster);
 
-    /// <summary>Reads the store. What was seen before stays where that fails.</summary>
-    public async Task RefreshAsync(ClusterOptions cluster, CancellationToken cancellationToken)
+    /// <summary>Reads the store. What was seen before stays where that fails, and so does what a look saw that began later.</summary>
+    /// <returns>What this look saw; null where it failed.</returns>
+    public async Task<ClusterProtection?> RefreshAsync(ClusterOptions cluster, CancellationToken cancellationToken)
     {
+        var number = Interlocked.Increment(ref _begun);
         try
         {
             var (listing, drills) = await _look.RunAsync(
                 () => ReadAsync(cluster.Name, cancellationToken),
                 cancellationToken
             );
-            _drills[cluster.Name] = drills;
             var protection = ClusterProtection.Of(
                 cluster.Name,
                 listing,
@@ -49,16 +53,46 @@ internal sealed class ProtectionBoard(
                 clock.GetUtcNow(),
                 isCheckedHere: configuration.Identities.Count > 0
             );
-            _seen[cluster.Name] = protection;
-            _unknown.TryRemove(cluster.Name, out _);
-            Tell(observer => observer.Seen(protection));
+            if (TryShow(cluster.Name, number, () => Keep(protection, drills)))
+            {
+                Tell(observer => observer.Seen(protection));
+            }
+
+            return protection;
         }
         // why: whatever a store throws, the next look must come, and people must hear that this one failed
         catch (Exception exception) when (exception is not OperationCanceledException)
         {
-            _unknown[cluster.Name] = exception.Message;
-            Tell(observer => observer.Unknown(cluster.Name, exception));
+            if (TryShow(cluster.Name, number, () => _unknown[cluster.Name] = exception.Message))
+            {
+                Tell(observer => observer.Unknown(cluster.Name, exception));
+            }
+
+            return null;
         }
+    }
+
+    // why: looks overtake each other, and one that began before tonight's point was made would take it from the page again
+    private bool TryShow(ClusterName cluster, long look, Action show)
+    {
+        lock (_showing)
+        {
+            if (look < _shown.GetValueOrDefault(cluster))
+            {
+                return false;
+            }
+
+            _shown[cluster] = look;
+            show();
+            return true;
+        }
+    }
+
+    private void Keep(ClusterProtection protection, IReadOnlyList<DrillReport> drills)
+    {
+        _drills[protection.Cluster] = drills;
+        _seen[protection.Cluster] = protection;
+        _unknown.TryRemove(protection.Cluster, out _);
     }
 
     private async Task<(CatalogListing, IReadOnlyList<DrillReport>)> ReadAsync(

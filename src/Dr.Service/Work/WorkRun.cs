@@ -175,19 +175,11 @@ internal sealed class WorkRun(
             "reload every instance that shares the queue; it is tried again by itself"
         );
 
-    private async Task<bool> IsDoneAsync(ClusterOptions cluster, WorkItem item, CancellationToken cancellationToken)
-    {
-        if (!StoreTruth.Knows(item.Kind))
-        {
-            return false;
-        }
-
-        await protection.RefreshAsync(cluster, cancellationToken);
-        // why: a store that cannot be read says nothing; the work itself then says why, better than we could
-        return protection.WhyUnknown(cluster.Name) is null
-            && protection.Find(cluster.Name) is { } seen
-            && StoreTruth.IsDone(item, seen, clock.GetUtcNow());
-    }
+    // why false of a store that cannot be read: the work itself then says why, better than we could
+    private async Task<bool> IsDoneAsync(ClusterOptions cluster, WorkItem item, CancellationToken cancellationToken) =>
+        StoreTruth.Knows(item.Kind)
+        && await protection.RefreshAsync(cluster, cancellationToken) is { } seen
+        && StoreTruth.IsDone(item, seen, clock.GetUtcNow());
 
     private void End(RunningWork running, WorkResult result) =>
         board.End(new WorkOutcome(running.Item, running.BegunAt, clock.GetUtcNow(), result));

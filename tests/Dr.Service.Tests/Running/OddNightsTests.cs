@@ -4,6 +4,7 @@ using Dr.Service.Tests.Telemetry;
 using Dr.Service.Watching;
 using Dr.Service.Work;
 using Dr.Testing.Servers;
+using Hangfire;
 using Microsoft.Extensions.DependencyInjection;
 using Quartz;
 
@@ -102,11 +103,21 @@ public sealed class OddNightsTests : IAsyncDisposable
     private T Get<T>()
         where T : notnull => _lab.Host.Services.GetRequiredService<T>();
 
-    private Task AwaitWorkAsync(DateTimeOffset due) =>
-        UntilAsync(
+    private async Task AwaitWorkAsync(DateTimeOffset due)
+    {
+        await UntilAsync(
             $"backup and check of {due:u} were done",
             () => Task.FromResult(Done(WorkKind.Backup).Intersect(Done(WorkKind.Check)).Contains(due))
         );
+        // why: trigger and reconciler may each have brought the backup. The second one asks the store, and would take the next leap of
+        // the clock for a store that hangs
+        await Get<ProtectionBoard>().RefreshAsync(Cluster, CancellationToken.None);
+        var queue = Get<JobStorage>().GetMonitoringApi();
+        await UntilAsync(
+            "the queue is empty",
+            () => Task.FromResult(queue.GetStatistics() is { Enqueued: 0, Processing: 0 })
+        );
+    }
 
     // why the clock goes on: a scheduler that lay down just as it was set would never wake. No faster than a real one, or a busy machine
     // would miss the time

@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using Dr.Errors;
 using Dr.Findings;
 using Dr.Providers.CommandLine;
@@ -7,7 +6,6 @@ using Dr.Runs;
 using Dr.Service.Backups;
 using Dr.Service.Watching;
 using Dr.Service.Work;
-using Dr.Signing;
 using Dr.Testing.CommandLine;
 using Dr.Testing.Points;
 using Dr.Testing.Servers;
@@ -204,57 +202,6 @@ public sealed class WorkRunTests : IDisposable
         }
 
         Assert.Same(_board.Ended[0].Result.Findings[0], _board.Ended[1].Result.Findings[0]);
-    }
-
-    [Fact]
-    public async Task A_store_that_hangs_is_told_and_holds_up_no_second_look()
-    {
-        var cluster = _configuration.Clusters[0];
-        var point = await _lab.Points.PointAsync(new BytesSource("etcd", ("a", [1])));
-        var manifest = _lab.PathOf($"store/{_lab.Points.Layout.Manifest(point.Id)}");
-        File.Move(manifest, $"{manifest}.aside");
-        // a pipe that nobody writes to: whoever opens it hangs as on a network file system that is gone
-        using (var mkfifo = Process.Start("mkfifo", [manifest]))
-        {
-            await mkfifo.WaitForExitAsync();
-        }
-
-        var look = _protection.RefreshAsync(cluster, CancellationToken.None);
-        _lab.Points.Clock.Advance(TimeSpan.FromMinutes(11));
-        await look;
-        await _protection.RefreshAsync(cluster, CancellationToken.None);
-
-        Assert.Contains("hangs", _protection.WhyUnknown(cluster.Name), StringComparison.Ordinal);
-
-        await File.WriteAllBytesAsync(manifest, []);
-        File.Move($"{manifest}.aside", manifest, overwrite: true);
-        await Waiting.UntilAsync(
-            "the store is read again",
-            Waiting.Patience,
-            async token =>
-            {
-                await _protection.RefreshAsync(cluster, token);
-                return _protection.WhyUnknown(cluster.Name) is null;
-            },
-            CancellationToken.None
-        );
-        Assert.Equal(point.Id, Assert.Single(_protection.Find(cluster.Name)!.Listing.Points).Point.Id);
-    }
-
-    [Fact]
-    public async Task A_trusted_key_that_was_replaced_in_its_file_counts_without_a_restart()
-    {
-        var cluster = _configuration.Clusters[0];
-        var point = await _lab.Points.PointAsync(new BytesSource("etcd", ("a", [1])));
-        using var former = SigningKey.New(_lab.Points.Random);
-        _lab.Write("signing.pub.pem", former.Public.ToPem());
-        await _protection.RefreshAsync(cluster, CancellationToken.None);
-        Assert.Empty(_protection.Find(cluster.Name)!.Listing.Points);
-
-        _lab.Write("signing.pub.pem", _lab.Points.SigningKey.Public.ToPem());
-        await _protection.RefreshAsync(cluster, CancellationToken.None);
-
-        Assert.Equal(point.Id, Assert.Single(_protection.Find(cluster.Name)!.Listing.Points).Point.Id);
     }
 
     public void Dispose() => _lab.Dispose();

@@ -1,0 +1,122 @@
+using Dr.Providers.Configuration;
+using Dr.Service.Watching;
+using Dr.Signing;
+using Dr.Testing.CommandLine;
+using Dr.Testing.Points;
+using Dr.Testing.Servers;
+
+namespace Dr.Service.Tests.Running;
+
+/// <summary>What the service sees of a store, on a clock of the test's.</summary>
+public sealed class ProtectionBoardTests : IDisposable
+{
+    private readonly ProgramLab _lab = new("board");
+    private readonly DrConfiguration _configuration;
+    private readonly ClusterOptions _cluster;
+    private readonly ProtectionBoard _protection;
+
+    public ProtectionBoardTests()
+    {
+        _configuration = DrConfiguration.Read(_lab.PathOf("dr.yaml"), _ => null);
+        _cluster = _configuration.Clusters[0];
+        _protection = Board(_lab.Points.Clock);
+    }
+
+    [Fact]
+    public async Task A_slow_look_takes_nothing_away_that_a_later_one_has_seen()
+    {
+        var clock = new HoldingClock(_lab.Points.Clock);
+        var protection = Board(clock);
+        var slow = Task.Run(() => protection.RefreshAsync(_cluster, CancellationToken.None));
+        await clock.Asked.Task;
+
+        await PointAsync();
+        await protection.RefreshAsync(_cluster, CancellationToken.None);
+        clock.Released.SetResult();
+
+        Assert.Empty((await slow)!.Listing.Points);
+        Assert.Single(protection.Find(_cluster.Name)!.Listing.Points);
+    }
+
+    [Fact]
+    public async Task A_store_that_hangs_is_told_and_holds_up_no_second_look()
+    {
+        var point = await PointAsync();
+        var manifest = await HangAtAsync(point);
+
+        var look = _protection.RefreshAsync(_cluster, CancellationToken.None);
+        _lab.Points.Clock.Advance(TimeSpan.FromMinutes(11));
+        await look;
+        await _protection.RefreshAsync(_cluster, CancellationToken.None);
+
+        Assert.Contains("hangs", _protection.WhyUnknown(_cluster.Name), StringComparison.Ordinal);
+
+        await File.WriteAllBytesAsync(manifest, []);
+        File.Move($"{manifest}.aside", manifest, overwrite: true);
+        await Waiting.UntilAsync(
+            "the store is read again",
+            Waiting.Patience,
+            async token =>
+            {
+                await _protection.RefreshAsync(_cluster, token);
+                return _protection.WhyUnknown(_cluster.Name) is null;
+            },
+            CancellationToken.None
+        );
+        Assert.Equal(point.Id, Assert.Single(_protection.Find(_cluster.Name)!.Listing.Points).Point.Id);
+    }
+
+    [Fact]
+    public async Task A_trusted_key_that_was_replaced_in_its_file_counts_without_a_restart()
+    {
+        var point = await PointAsync();
+        using var former = SigningKey.New(_lab.Points.Random);
+        _lab.Write("signing.pub.pem", former.Public.ToPem());
+        await _protection.RefreshAsync(_cluster, CancellationToken.None);
+        Assert.Empty(_protection.Find(_cluster.Name)!.Listing.Points);
+
+        _lab.Write("signing.pub.pem", _lab.Points.SigningKey.Public.ToPem());
+        await _protection.RefreshAsync(_cluster, CancellationToken.None);
+
+        Assert.Equal(point.Id, Assert.Single(_protection.Find(_cluster.Name)!.Listing.Points).Point.Id);
+    }
+
+    public void Dispose() => _lab.Dispose();
+
+    private ProtectionBoard Board(TimeProvider clock) =>
+        new(
+            _configuration,
+            new ClusterCatalogs(_configuration, Unattended.At(_lab.Folder, _lab.Points.Clock)),
+            clock,
+            []
+        );
+
+    private Task<RecoveryPoint> PointAsync() => _lab.Points.PointAsync(new BytesSource("etcd", ("a", [1])));
+
+    /// <summary>Puts a pipe in the place of its manifest: whoever opens it hangs as on a network file system that is gone.</summary>
+    private async Task<string> HangAtAsync(RecoveryPoint point)
+    {
+        var manifest = _lab.PathOf($"store/{_lab.Points.Layout.Manifest(point.Id)}");
+        File.Move(manifest, $"{manifest}.aside");
+        (await StockTools.RunAsync("mkfifo", [manifest])).Succeeded();
+        return manifest;
+    }
+
+    /// <summary>Holds whoever first asks for the time, which a look does when it has read the store.</summary>
+    private sealed class HoldingClock(TimeProvider clock) : TimeProvider
+    {
+        public TaskCompletionSource Asked { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
+
+        public TaskCompletionSource Released { get; } = new();
+
+        public override DateTimeOffset GetUtcNow()
+        {
+            if (Asked.TrySetResult())
+            {
+                Released.Task.Wait(Waiting.Patience);
+            }
+
+            return clock.GetUtcNow();
+        }
+    }
+}
