@@ -199,8 +199,11 @@ public sealed class ResumeTests(EtcdSourceFixture source)
 
         var again = await lab.ResumeAsync(lab.LastRun, File35, Cancellation);
 
-        // why not all findings: a disk that is busy with other tests is called slow
-        var finding = Assert.Single(again.Judged, finding => finding.Severity > Severity.Notice);
+        // why not of the disk's speed: other tests keep it busy
+        var finding = Assert.Single(
+            again.Findings,
+            finding => finding is { Severity: > Severity.Notice, Code: not ("host.disk-slow" or "host.disk-narrow") }
+        );
         Assert.Equal((Severity.Warning, "etcd.used-since"), (finding.Severity, finding.Code));
         Assert.False(again.Damaged);
         Assert.Null(again.Etcd!.Hash);
