@@ -17,6 +17,15 @@ internal static class CommandTree
         ["dr-service"] = ServiceProgram.Root(s_nowhere),
     };
 
+    /// <summary>Every command, and each of its options and positional arguments: <c>dr-restore run --yes</c>.</summary>
+    public static IEnumerable<string> All() =>
+        from program in s_programs
+        from command in program.Value.Subcommands.Prepend<Command>(program.Value)
+        let name = command == program.Value ? program.Key : $"{program.Key} {command.Name}"
+        let arguments = command.Arguments.Select((_, index) => $"argument-{index + 1}")
+        from word in OptionsOf(program.Value, command).Concat(arguments).Prepend("")
+        select $"{name} {word}".TrimEnd();
+
     /// <summary>Whether any command of either program has that option.</summary>
     public static bool HasOption(string word) =>
         s_programs.Values.Any(root =>

@@ -74,7 +74,7 @@ public sealed partial class TellingTests
     }
 
     // Many codes stand in constants and tables: they are known by their first word, which others have beside a severity.
-    private static List<string> Codes()
+    internal static List<string> Codes()
     {
         var sources = string.Concat(House.SourceFiles("src").Select(File.ReadAllText));
         var families = Family().Matches(sources).Select(match => match.Groups[1].Value).ToHashSet();

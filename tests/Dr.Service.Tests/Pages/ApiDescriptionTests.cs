@@ -3,6 +3,7 @@ using System.Text.Json.Nodes;
 using Dr.Errors;
 using Dr.Service.Tests.Telemetry;
 using Dr.Service.Work;
+using Dr.Testing.Compatibility;
 using Dr.Testing.Points;
 using Dr.Testing.Servers;
 using Microsoft.OpenApi;
@@ -89,6 +90,25 @@ public sealed class ApiDescriptionTests : IAsyncLifetime
         var read = OpenApiDocument.Parse(await visitor.GetStringAsync(Description), "json").Diagnostic!;
 
         Assert.Empty(read.Errors.Concat(read.Warnings).Select(problem => $"{problem}"));
+    }
+
+    [Fact]
+    public async Task Released_routes_and_fields_stay()
+    {
+        await _lab.StartAsync();
+        using var visitor = _lab.Visitor();
+        var document = (await visitor.GetFromJsonAsync<JsonObject>(Description))!;
+
+        var fields =
+            from path in document["paths"]!.AsObject()
+            from verb in path.Value!.AsObject()
+            from body in verb.Value!["responses"]!.AsObject().Append(new("request", verb.Value["requestBody"]))
+            where body.Value is not null
+            let name = $"{verb.Key} {path.Key} {body.Key} "
+            from field in JsonFields.OfSchema(body.Value["content"]?["application/json"]?["schema"], name).Append(name)
+            select field.TrimEnd();
+
+        Release.AssertKept("api", fields);
     }
 
     /// <summary>A point with its proof and a drill, work that runs, and work that ended well and badly.</summary>

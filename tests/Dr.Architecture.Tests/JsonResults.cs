@@ -1,0 +1,47 @@
+using System.Reflection;
+using Dr.Capture;
+using Dr.Keys;
+using Dr.MySql;
+using Dr.Objects;
+using Dr.Providers.Checks;
+using Dr.Providers.Fetching;
+using Dr.Providers.Keys;
+using Dr.Providers.Proving;
+using Dr.Providers.Recovery;
+using Dr.Recovery;
+using Dr.Restore.Views;
+using Dr.Retention;
+using Dr.Service.Commands;
+
+namespace Dr.Architecture.Tests;
+
+/// <summary>The type that each command prints with <c>--json</c>, and the facts of sources, which these hold as plain JSON.</summary>
+internal static class JsonResults
+{
+    public static IReadOnlyList<(string Name, Type Type)> All { get; } =
+    [
+        ("backup", typeof(BackupReport)),
+        ("check", typeof(CheckReport)),
+        ("drill", typeof(DrillView)),
+        ("fetch", typeof(FetchReport)),
+        ("hold", typeof(Hold)),
+        ("init", Nested<InitCommand>("Written")),
+        ("keygen", typeof(NewKeys)),
+        ("list", typeof(ListView)),
+        ("plan", typeof(RestorePlan)),
+        ("preflight", typeof(PreflightReport)),
+        ("prove", typeof(ProofReport)),
+        ("prune", typeof(PruneReport)),
+        ("prune --dry-run", typeof(PrunePlan)),
+        ("rbac", Nested<RbacCommand>("Printed")),
+        ("release", Nested<ReleaseCommand>("Released")),
+        ("run", typeof(RestoreReport)),
+        ("show", typeof(PointView)),
+        ("verify", typeof(VerificationView)),
+        ("sources.keys", typeof(KeyFacts)),
+        ("sources.mysql", typeof(MySqlFacts)),
+        ("sources.objects", typeof(ObjectsFacts)),
+    ];
+
+    private static Type Nested<T>(string name) => typeof(T).GetNestedType(name, BindingFlags.NonPublic)!;
+}
