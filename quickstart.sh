@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
-# The main job on a small stage: a kube-apiserver on five etcd members, and a MariaDB, are backed up, destroyed, restored and compared.
+# The main job on a small stage: a Kubernetes 1.34 API server on five etcd members, and a MariaDB, are backed up, destroyed, restored and compared.
 # Then dr-service takes over: it proves the point by itself, and shows a page. Takes about three minutes.
-# Needs the .NET 10 SDK, and micromamba unless this machine has kube-apiserver and kubectl.
+# Needs the .NET 10 SDK and micromamba.
 # Usage: ./quickstart.sh            everything it makes lies in .quickstart/; only the report stays there. Downloads stay in ~/.cache/dr
 #        ./quickstart.sh --objects  restores the objects into a second, empty cluster, from their manifests instead of etcd's snapshot
 #        DR_PROGRAMS=FOLDER ./quickstart.sh  takes the programs from there instead of building them
@@ -91,7 +91,7 @@ require_debian() {
 install() {
   eng/packages.sh quickstart
   # why first: it ends here where micromamba is missing, before the other downloads
-  if [ ! -x "$API_SERVER" ] || [ ! -x "$KUBECTL" ]; then eng/kubernetes.sh 1.20.3; fi
+  eng/kubernetes.sh "$KUBERNETES_VERSION"
   eng/etcd.sh 3.5.16
   eng/mariadb.sh
 }

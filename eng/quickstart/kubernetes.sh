@@ -2,10 +2,9 @@
 # Sourced by quickstart.sh: a kube-apiserver on 127.0.0.17 that keeps its objects in the five etcd members, as a plain process below $STAGE/kubernetes.
 
 API_ADDRESS=127.0.0.17
-KUBERNETES="$DR_CACHE/kubernetes/1.20.3/bin"
-# one program of this machine where it has one, else what eng/kubernetes.sh made
-API_SERVER="$(command -v kube-apiserver || echo "$KUBERNETES/kube-apiserver")"
-KUBECTL="$(command -v kubectl || echo "$KUBERNETES/kubectl")"
+KUBERNETES_VERSION=1.34.3
+API_SERVER="$DR_CACHE/kubernetes/$KUBERNETES_VERSION/bin/kube-apiserver"
+KUBECTL="$DR_CACHE/kubernetes/$KUBERNETES_VERSION/bin/kubectl"
 
 refuse_taken_api() {
   if (exec 3<>"/dev/tcp/$API_ADDRESS/6443") 2>/dev/null; then

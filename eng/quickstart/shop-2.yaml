@@ -84,12 +84,12 @@ spec:
         paths:
           - { path: /, pathType: Prefix, backend: { service: { name: web, port: { name: http } } } }
 ---
-apiVersion: policy/v1beta1
+apiVersion: policy/v1
 kind: PodDisruptionBudget
 metadata: { namespace: shop, name: web }
 spec: { minAvailable: 2, selector: { matchLabels: { app: web } } }
 ---
-apiVersion: batch/v1beta1
+apiVersion: batch/v1
 kind: CronJob
 metadata: { namespace: shop, name: bill }
 spec:
