@@ -1,8 +1,10 @@
 #!/usr/bin/env bash
-# Installs what the tests need, builds, and runs every test against real servers. The last line counts them all.
-# Usage: ./test.sh [PROJECT...]        for example ./test.sh Dr.Core.Tests; every test project when none is named
-#        Arguments after -- go to the test programs:  ./test.sh Dr.Core.Tests -- -class '*Retention*'
-# What is slow to make is kept below $DR_CACHE (default ~/.cache/dr).
+# Installs what the tests need, builds, and runs the tests against real servers. The last line counts the tests that ran.
+# Usage: ./test.sh [PROJECT...]          the default tier; all test projects if none is named
+#        ./test.sh --all [PROJECT...]    the default tier and the slow tier
+#        ./test.sh --slow [PROJECT...]   the slow tier only
+#        Arguments after -- go to xUnit: ./test.sh Dr.Core.Tests -- -method '*RetryPolicyTests.Attempts_are_bounded'
+# Downloads and images are cached below $DR_CACHE (default ~/.cache/dr).
 
 # shellcheck source=eng/lib.sh
 source "$(dirname "${BASH_SOURCE[0]}")/eng/lib.sh"
@@ -12,6 +14,9 @@ export DOTNET_CLI_TELEMETRY_OPTOUT=1 DOTNET_NOLOGO=1 DOTNET_SKIP_FIRST_TIME_EXPE
 # why: compilers and tests end before the profiles that .NET takes of them have paid off
 export DOTNET_TieredPGO=0
 export DOCKER_API_VERSION="${DOCKER_API_VERSION:-1.41}" TESTCONTAINERS_RYUK_DISABLED=true
+# why: the AWS SDK would otherwise call the instance metadata address
+export AWS_EC2_METADATA_DISABLED=true
+export DR_TEST_TIER=default
 RESULTS="$DR_ROOT/artifacts/test-results"
 passed=0 failed=0 skipped=0 broken=0
 
@@ -22,13 +27,21 @@ while [ $# -gt 0 ] && [ "$1" != -- ]; do
       sed -n '2,/^$/s/^# //p' test.sh
       exit
       ;;
+    --all | --slow) DR_TEST_TIER="${1#--}" ;;
+    *)
+      [ -f "tests/$1/$1.csproj" ] || fail "there is no test project '$1'" "see ./test.sh --help, and the folders below tests/"
+      projects+=("$1")
+      ;;
   esac
-  [ -f "tests/$1/$1.csproj" ] || fail "there is no test project '$1'" "see ./test.sh --help, and the folders below tests/"
-  projects+=("$1")
   shift
 done
 [ $# -eq 0 ] || shift
-runner_arguments=("$@")
+# why enumerated first: a single row of a theory can be in the slow tier
+runner_arguments=(-preEnumerateTheories "$@")
+case "$DR_TEST_TIER" in
+  default) runner_arguments+=(-trait- tier=slow) ;;
+  slow) runner_arguments+=(-trait tier=slow) ;;
+esac
 
 timed() {
   local what="$1" begun=$SECONDS
@@ -55,12 +68,17 @@ needs_servers() {
 
 prepare_tools() {
   eng/packages.sh tests
-  eng/etcd.sh
+  eng/etcd.sh 3.5.16
   eng/mariadb.sh
-  eng/kubernetes.sh
+  eng/kubernetes.sh 1.34.3
   eng/telling.sh
   eng/mermaid.sh
-  eng/s3.sh
+  eng/s3.sh minio
+  if [ "$DR_TEST_TIER" != default ]; then
+    eng/etcd.sh
+    eng/kubernetes.sh
+    eng/s3.sh
+  fi
 }
 
 prepare_servers() {
@@ -68,7 +86,11 @@ prepare_servers() {
     eng/engine.sh start
     trap 'eng/engine.sh stop' EXIT
   fi
-  eng/images.sh
+  if [ "$DR_TEST_TIER" = default ]; then
+    eng/images.sh dr-test/etcd:3.5.16 dr-test/mariadb:10.11
+  else
+    eng/images.sh
+  fi
 }
 
 end_servers() {
@@ -84,11 +106,11 @@ check_format() {
 build() {
   local project
   if [ "$1" = all ]; then
-    dotnet build Dr.sln -v q >&2 || fail "the build failed" "mend the errors above"
+    dotnet build Dr.sln -v q >&2 || fail "the build failed" "fix the errors above"
     return
   fi
   for project in "${projects[@]}"; do
-    dotnet build "tests/$project" -v q >&2 || fail "the build of $project failed" "mend the errors above"
+    dotnet build "tests/$project" -v q >&2 || fail "the build of $project failed" "fix the errors above"
   done
 }
 
@@ -134,9 +156,15 @@ run_project() {
   local program="artifacts/bin/$project/debug/$project"
   # why: .NET leaves a signal ignored that its parent ignored (nohup, a shell's &), and signals are tested
   env --default-signal=HUP,INT,QUIT "$program" -noColor -noLogo -result-xml "$result" "${runner_arguments[@]}" || code=$?
-  if [ ! -s "$result" ] || [ "$(count_of "$result" total)" = 0 ]; then
-    say "error: $project ran no test (exit code $code)"
+  if [ ! -s "$result" ]; then
+    say "error: $project wrote no results (exit code $code)"
     return 1
+  fi
+  if [ "$(count_of "$result" total)" = 0 ]; then
+    say "$project: no test matches in the tier '$DR_TEST_TIER'"
+    # why: every project has default-tier tests, but not every project has slow ones
+    [ "$DR_TEST_TIER" = slow ]
+    return
   fi
   idle=$((($(idle_time) - idle) / 100 / $(nproc)))
   say "$project: $(count_of "$result" total) tests, $((SECONDS - begun)) s, for $idle s of which the processors were idle"
@@ -160,6 +188,7 @@ if needs_servers; then
   timed "servers" prepare_servers
 fi
 timed "format" check_format
+timed "shellcheck" eng/shellcheck.sh
 timed "build" build "$scope"
 if [[ " ${projects[*]} " == *" Dr.EndToEnd.Tests "* ]]; then
   # why: what people get is tried, and starts faster than what was built for the debugger; a test that had to make it would hold others up
@@ -191,4 +220,4 @@ for project in "${projects[@]}"; do count "$project"; done
 [ -z "$(trap -p EXIT)" ] || end_servers
 say "total: $SECONDS s"
 echo "$passed passed, $((failed + broken)) failed, $skipped skipped"
-[ $((failed + broken + skipped)) -eq 0 ]
+[ $((failed + broken + skipped)) -eq 0 ] && [ "$passed" -gt 0 ]

@@ -21,6 +21,7 @@ PACKAGES=(
 # the programs want it first, and only once.
 program() {
   local once=""
+  # shellcheck disable=SC2016 # why: the starter expands it
   [ -z "$3" ] || once='[ "$1" != --no-defaults ] || shift'
   cat >"$1.new" <<SH
 #!/bin/sh

@@ -13,6 +13,7 @@ OPTIONS=(-i "$LAB_SSH/id" -o "UserKnownHostsFile=$LAB_SSH/known_hosts" -o Strict
 on() {
   local machine="$1"
   shift
+  # shellcheck disable=SC2029 # why: the caller builds the remote command
   ssh "${OPTIONS[@]}" "root@10.77.0.1$machine" "$@"
 }
 
