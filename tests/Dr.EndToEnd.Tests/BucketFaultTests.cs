@@ -14,7 +14,7 @@ public sealed class BucketFaultTests(SharedSource source, SharedRadosGateway gat
     {
         await using var scene = await SceneAsync();
         await scene.Proxy.RefuseAsync();
-        await scene.FailsSoonAsync(Stop);
+        await scene.FailsAsync(Stop);
         (await scene.Stage.Restore("list").RunAsync(Stop)).ComplainsOf(1, "bucket-");
         scene.Proxy.AcceptAgain();
         await scene.RecoversAsync(0, Stop);
@@ -45,7 +45,7 @@ public sealed class BucketFaultTests(SharedSource source, SharedRadosGateway gat
         await using var scene = await SceneAsync();
         await scene.BackUpOnceAsync(Stop);
         scene.Proxy.Add(ProxyFault.Answer(HttpStatusCode.InternalServerError, int.MaxValue, when: IsList));
-        await scene.FailsSoonAsync(Stop);
+        await scene.FailsAsync(Stop);
         (await scene.Stage.Restore("list", "--json").RunAsync(Stop)).ComplainsOf(1, "list");
         (await scene.Stage.RunOf().RunAsync(Stop)).ComplainsOf(1, "list");
         await scene.RecoversAsync(1, Stop);

@@ -18,34 +18,38 @@ public sealed class DatabaseMomentTests(SharedMariaDb mariaDb, SharedMySql mySql
         await MoveAndRestoreAsync(await mySql.GetAsync());
 
     [Theory]
-    [InlineData("ALTER TABLE m_ballast ADD COLUMN late INT DEFAULT 7")]
-    [InlineData("DROP TABLE z_purse")]
-    [InlineData("TRUNCATE TABLE z_purse")]
-    [InlineData("RENAME TABLE z_purse TO y_purse")]
-    public async Task A_table_that_is_changed_meanwhile_makes_no_point_that_is_different_without_a_word(string change)
+    [InlineData("ALTER TABLE m_ballast ADD COLUMN late INT DEFAULT 7", 0)]
+    [InlineData("DROP TABLE z_purse", 0)]
+    [InlineData("TRUNCATE TABLE z_purse", 0)]
+    [InlineData("RENAME TABLE z_purse TO y_purse", 0)]
+    public async Task DDL_during_a_dump_fails_the_backup_or_waits_until_the_old_state_is_captured(
+        string change,
+        int exitCode
+    )
     {
         var source = await mariaDb.GetAsync();
         await using var stage = await BallastAsync(source, "connections: 1");
+        var before = await SchemaPortrait.OfAsync(source, stage.Schema, Stop);
         await using var slow = Slow(stage);
         using var backup = RunningProgram.Start(stage.Stage.Service("backup", Stage.Cluster));
         await slow.StandStillAsync(Stop);
-        // why: where the snapshot keeps changes away, the change waits for the backup, and is killed with its connection
-        using var patience = CancellationTokenSource.CreateLinkedTokenSource(Stop);
-        var changing = source.ExecuteAsync(
-            $"SET SESSION lock_wait_timeout = 2; {change}",
-            stage.Schema,
-            patience.Token
-        );
-        await Task.WhenAny(
-            changing,
-            Waiting.UntilAsync("it waits", TimeSpan.FromSeconds(20), _ => WaitsAsync(source, stage.Schema), Stop)
+
+        var changing = source.ExecuteAsync(change, stage.Schema, Stop);
+        await Waiting.UntilAsync(
+            "the statement has completed or waits for a lock",
+            Waiting.Patience,
+            async _ => changing.IsCompleted || await WaitsAsync(source, stage.Schema),
+            Stop
         );
         slow.GoOn();
         var ended = await backup.EndAsync(Stop);
-        await changing.ContinueWith(_ => { }, TaskScheduler.Default);
-        if (ended.ExitCode != 0)
+        await changing;
+
+        ended.EndedWith(exitCode);
+        Assert.NotEqual(before, await SchemaPortrait.OfAsync(source, stage.Schema, Stop));
+        if (exitCode != 0)
         {
-            ended.ComplainsOf(1, stage.Schema);
+            ended.ComplainsOf(exitCode, stage.Schema, "z_purse");
             Assert.Empty(await StoreProof.HoldsOnlyWholePointsAsync(stage.Stage, Stop));
             return;
         }
@@ -53,7 +57,7 @@ public sealed class DatabaseMomentTests(SharedMariaDb mariaDb, SharedMySql mySql
         var restored = source.UnusedSchema();
         stage.Aim(source, restored);
         (await stage.Stage.RunOf().RunAsync(Stop)).EndedWith(0);
-        await MovingMoney.IsAllThereAsync(source, restored, Stop);
+        Assert.Equal(before, await SchemaPortrait.OfAsync(source, restored, Stop));
     }
 
     [Theory]

@@ -46,7 +46,7 @@ public sealed class DatabaseSizeTests(SharedMariaDb mariaDb, SharedMySql mySql, 
         Assert.True(Directory.GetFiles(stage.Stage.Store, "*.age", SearchOption.AllDirectories).Length < 100);
     }
 
-    // why: 150 MiB, which show in a program's memory where they are held there
+    // why: 150 MiB do not fit into the heap
     [Theory]
     [InlineData(false, 5_000_000, 30)]
     // why fewer: MySQL has no quick way to fill a table
@@ -67,21 +67,20 @@ public sealed class DatabaseSizeTests(SharedMariaDb mariaDb, SharedMySql mySql, 
             Stop
         );
         await using var stage = DatabaseStage.Create(server, schema);
+        stage.Stage.LimitHeap(140);
 
-        var backup = (await stage.Stage.BackUpAsync(Stop)).EndedWith(0);
+        (await stage.Stage.BackUpAsync(Stop)).EndedWith(0);
         stage.Aim(server, restored);
         var restore = (await stage.Stage.RunOf().RunAsync(Stop)).EndedWith(0);
 
         Assert.Equal(rows, (int)restore.Json["mySql"]!["rows"]!);
         const string All = "CHECKSUM TABLE keyless EXTENDED";
         Assert.Equal(await SumsAsync(server, schema, All), await SumsAsync(server, restored, All));
-        Assert.InRange(backup.PeakMiB, 20, 200);
-        Assert.InRange(restore.PeakMiB, 20, 200);
         await server.ExecuteAsync($"DROP DATABASE {schema}; DROP DATABASE {restored}", null, Stop);
     }
 
     [Fact]
-    public async Task A_dump_into_a_bucket_stays_within_its_memory()
+    public async Task A_dump_that_is_larger_than_the_heap_streams_into_a_bucket()
     {
         var server = await mariaDb.GetAsync();
         var schema = await server.CreateSchemaAsync(cancellationToken: Stop);
@@ -95,10 +94,11 @@ public sealed class DatabaseSizeTests(SharedMariaDb mariaDb, SharedMySql mySql, 
         );
         await using var stage = DatabaseStage.Create(server, schema);
         await stage.Stage.UseAsync(await gateways.GetAsync(), Stop);
+        stage.Stage.LimitHeap(200);
 
-        var backup = (await stage.Stage.BackUpAsync(Stop)).EndedWith(0);
+        (await stage.Stage.BackUpAsync(Stop)).EndedWith(0);
 
-        Assert.InRange(backup.PeakMiB, 20, 200);
+        Assert.Single(await StoreProof.HoldsOnlyWholePointsAsync(stage.Stage, Stop));
         await server.ExecuteAsync($"DROP DATABASE {schema}", null, Stop);
     }
 
@@ -115,14 +115,11 @@ public sealed class DatabaseSizeTests(SharedMariaDb mariaDb, SharedMySql mySql, 
             Stop
         );
         await using var stage = DatabaseStage.Create(server, schema);
+        // as documented: four times the largest row for each of four connections. The table has 384 MiB
+        stage.Stage.LimitHeap(100 + (4 * 4 * Row));
 
-        var backup = (await stage.Stage.BackUpAsync(Stop)).EndedWith(0);
-        stage.Aim(server, restored);
-        var restore = (await stage.Stage.RunOf().RunAsync(Stop)).EndedWith(0);
+        await stage.RoundTripAsync(server, restored, Stop);
 
-        // as documented: four times the largest row for each of two connections, and of four
-        Assert.InRange(backup.PeakMiB, 20, 200 + (2 * 4 * Row));
-        Assert.InRange(restore.PeakMiB, 20, 200 + (4 * 4 * Row));
         const string All = "CHECKSUM TABLE large EXTENDED";
         Assert.Equal(await SumsAsync(server, schema, All), await SumsAsync(server, restored, All));
         await server.ExecuteAsync($"DROP DATABASE {schema}; DROP DATABASE {restored}", null, Stop);

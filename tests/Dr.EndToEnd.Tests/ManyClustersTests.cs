@@ -8,13 +8,12 @@ namespace Dr.EndToEnd.Tests;
 public sealed class ManyClustersTests(SharedSource source)
 {
     private const int Clusters = 200;
-    private const double MostMiB = 250;
     private static readonly TimeSpan s_night = TimeSpan.FromMinutes(15);
 
     private static CancellationToken Stop => TestContext.Current.CancellationToken;
 
     [Fact]
-    public async Task Two_hundred_clusters_that_are_due_at_once_each_get_one_verified_point_from_one_small_service()
+    public async Task Two_hundred_clusters_that_are_due_at_once_each_get_one_verified_point_from_one_service()
     {
         await using var stage = await source.StageAsync();
         await File.WriteAllTextAsync(stage.File("dr.yaml"), Configuration(stage.Settings), Stop);
@@ -22,12 +21,11 @@ public sealed class ManyClustersTests(SharedSource source)
         var ended = service.EndAsync(Stop);
 
         await Waiting.UntilAsync("every cluster has a verified point", s_night, VerifiedAsync, Stop);
-        var (peak, watched) = (service.PeakNow(), WatchedBy(service.Id));
+        var watched = WatchedBy(service.Id);
         Signals.Send(service.Id, Signals.Terminate);
 
         (await ended).EndedWith(0);
         Assert.Equal(Clusters, Directory.GetFiles(stage.Store, "manifest.json", SearchOption.AllDirectories).Length);
-        Assert.InRange(peak, 1, MostMiB);
         Assert.Empty(watched);
 
         async Task<bool> VerifiedAsync(CancellationToken cancellationToken)

@@ -73,13 +73,12 @@ public sealed class ObjectFaultTests
         await server.CreateAsync(ObjectDataset.ManyNamespaces(), Stop);
         await server.CreateAsync(ObjectDataset.Many(2000), Stop);
         await using var stage = ObjectStage.Create(server);
+        stage.Stage.LimitHeap(140);
 
         var export = await stage.ExportAsync(Stop);
 
         Assert.True(export.Tar.Length > Large << 20);
         Assert.Equal(2000, export.Index.Count(entry => entry.Name.StartsWith("object-", StringComparison.Ordinal)));
-        Assert.InRange(export.Backup.PeakMiB, 1, 200);
-        TestContext.Current.TestOutputHelper?.WriteLine($"peak {export.Backup.PeakMiB:f0} MiB");
     }
 
     private static async Task<ApiServer> LargeAsync()

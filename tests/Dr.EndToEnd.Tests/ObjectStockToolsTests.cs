@@ -107,7 +107,7 @@ public sealed class ObjectStockToolsTests(SharedObjects shared)
         );
         string[] look = ["preflight", "--inventory", inventory, "--point", "latest", "--json"];
         var seen = (await stage.Stage.Restore(look).RunAsync(Stop)).EndedWith(0).Json["cluster"]!;
-        Assert.StartsWith("v1.20", (string)seen["version"]!, StringComparison.Ordinal);
+        Assert.StartsWith("v1.34", (string)seen["version"]!, StringComparison.Ordinal);
         string[] words = ["run", "latest", "--inventory", inventory, "--yes", "--json"];
         // why: no point has Secrets, and the report says that they are missing
         (await stage.Stage.Restore(words).RunAsync(Stop)).EndedWith(3);

@@ -55,7 +55,7 @@ public sealed class ProofOfObjectsTests(SharedObjects shared, SharedMariaDb data
     /// <summary>On a machine that can try every part.</summary>
     private static async Task BackUpAsync(Stage stage)
     {
-        stage.CanProve(kubernetes: Path.GetDirectoryName(StockTools.Kubernetes("kube-apiserver")));
+        stage.CanProve(kubernetes: Path.GetDirectoryName(KubernetesVersion.V134.Binary("kube-apiserver")));
         (await stage.BackUpAsync(Stop)).EndedWith(0);
     }
 }

@@ -7,6 +7,7 @@ namespace Dr.EndToEnd.Tests;
 [Collection(Lanes.Objects)]
 public sealed class QuickstartTests
 {
+    private const string Page = "http://127.0.0.1:8420";
     private static readonly string s_script = Path.Combine(Lab.Root, "quickstart.sh");
 
     private static CancellationToken Stop => TestContext.Current.CancellationToken;
@@ -19,7 +20,7 @@ public sealed class QuickstartTests
         run.Succeeded();
         Assert.Contains("── done in ", run.Error, StringComparison.Ordinal);
         // nobody sits there, so it has ended by now
-        Assert.DoesNotContain("its page: ", run.Error, StringComparison.Ordinal);
+        Assert.DoesNotContain(Page, run.Error, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -34,7 +35,7 @@ public sealed class QuickstartTests
         var run = await StockTools.RunAsync("script", arguments, typed, folder: Lab.Root, cancellationToken: Stop);
 
         var shown = run.Succeeded().Output;
-        Assert.Contains("its page: http://127.0.0.1:8420", shown, StringComparison.Ordinal);
+        Assert.Contains(Page, shown, StringComparison.Ordinal);
         Assert.Contains("read: enough", shown, StringComparison.Ordinal);
     }
 
@@ -43,11 +44,11 @@ public sealed class QuickstartTests
     {
         using var folder = TestFolder.Create("quickstart");
 
-        var run = await RunWithoutAsync("dotnet", folder, programs: "");
+        var run = await RunWithoutAsync("dotnet", folder, programs: "", cache: folder.File("cache"));
 
         Assert.Equal(1, run.ExitCode);
         Assert.Contains("this machine has no .NET SDK 10.", run.Error, StringComparison.Ordinal);
-        Assert.DoesNotContain("── install", run.Error, StringComparison.Ordinal);
+        Assert.False(Directory.Exists(folder.File("cache")), "it has begun to download");
     }
 
     [Fact]
@@ -58,7 +59,7 @@ public sealed class QuickstartTests
         File.CreateSymbolicLink(Path.Combine(programs, "dr-service"), ProgramCall.Service);
         var log = Path.Combine(Lab.Root, ".quickstart", "source", "etcd-1", "log");
 
-        var run = await RunWithoutAsync("openssl", folder, programs);
+        var run = await RunWithoutAsync("openssl", folder, programs, TestCache.Folder);
 
         Assert.Equal(1, run.ExitCode);
         Assert.True(File.Exists(log), run.Error);
@@ -67,13 +68,14 @@ public sealed class QuickstartTests
     }
 
     /// <summary>As on a machine on which one program does not work.</summary>
-    private static Task<ToolResult> RunWithoutAsync(string program, TestFolder folder, string programs)
+    private static Task<ToolResult> RunWithoutAsync(string program, TestFolder folder, string programs, string cache)
     {
         File.CreateSymbolicLink(folder.File(program), "/bin/false");
         var environment = new Dictionary<string, string>
         {
             ["PATH"] = $"{folder.Path}:{Environment.GetEnvironmentVariable("PATH")}",
             ["DR_PROGRAMS"] = programs,
+            ["DR_CACHE"] = cache,
         };
         return StockTools.RunAsync(s_script, [], environment: environment, cancellationToken: Stop);
     }

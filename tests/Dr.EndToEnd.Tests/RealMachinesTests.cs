@@ -33,7 +33,7 @@ public sealed class RealMachinesTests(SharedLab labs, SharedPoint point)
             Assert.True(left.ExitCode is 1 or 3, $"{node} died in {struck[^1]}: {left.ExitCode}\n{left.Error}");
             Assert.Matches($"{node}|{Lab.Address(node)}", left.Told);
             // a dead machine is not called a slow one
-            Assert.DoesNotContain("did not end within", left.Told, StringComparison.Ordinal);
+            Assert.DoesNotContain(HostTimeout.Wording, left.Told, StringComparison.Ordinal);
             Assert.Contains("resume", left.Output, StringComparison.Ordinal);
             run.Dispose();
             run = machines.Resume(stage);

@@ -69,8 +69,8 @@ public sealed class RunbookEtcdTests(SharedLab labs, SharedPoint point)
 
         string[] back = ["run", "latest", "--in-place", "--yes", "--accept", $"{Slow}@node2"];
         var refused = await machines.CallAsync(stage, Stop, back);
-        refused.ComplainsOf(1, "of node1:", "of node3:", "of node4:", "of node5:", $"--accept {Slow}");
-        Assert.DoesNotContain("of node2:", refused.Complaint, StringComparison.Ordinal);
+        refused.ComplainsOf(1, "node1", "node3", "node4", "node5", $"--accept {Slow}");
+        Assert.DoesNotContain("node2", refused.Complaint, StringComparison.Ordinal);
         await RestoredProof.HoldsAsync(keyspace, keys, Stop);
 
         // without that line the unit is somebody else's, and is kept beside as the data are

@@ -1,4 +1,5 @@
 using Dr.EndToEnd.Tests.Kit;
+using Dr.Testing.Servers;
 
 namespace Dr.EndToEnd.Tests;
 
@@ -48,7 +49,7 @@ public sealed class SecondRunTests(SharedSource source, SharedPoint point)
         Assert.True(await first.ReachesAsync("begin etcd/restore@node-1", Stop));
 
         // why: one that is not turned away waits behind the gate as the first one does
-        var second = await stage.RunOf().RunAsync(Stop).WaitAsync(TimeSpan.FromSeconds(90), TimeProvider.System, Stop);
+        var second = await stage.RunOf().RunAsync(Stop).WaitAsync(Waiting.Patience, TimeProvider.System, Stop);
 
         var run = Path.GetFileName(
             Directory.GetDirectories(stage.File("state/runs")).Order(StringComparer.Ordinal).First()

@@ -89,11 +89,17 @@ public sealed class DatabaseCommandTests(SharedMariaDb mariaDb) : IAsyncLifetime
         var inventory = await File.ReadAllTextAsync(_lab.PathOf("hosts.yaml"), Cancellation);
         _lab.Write("other.yaml", inventory.Replace("production", "prod", StringComparison.Ordinal));
 
-        var own = await RunAsync("plan", "latest", "--inventory", "hosts.yaml");
-        var other = await RunAsync("plan", "latest", "--inventory", "other.yaml");
+        var own = await DecisionsAsync("hosts.yaml");
+        var other = await DecisionsAsync("other.yaml");
 
-        Assert.DoesNotContain("whose point", own.Out, StringComparison.Ordinal);
-        Assert.Contains("whose point: production", other.Out, StringComparison.Ordinal);
+        Assert.Equal(own.Length + 1, other.Length);
+        Assert.Equal(own.Count(value => value == "production") + 1, other.Count(value => value == "production"));
+
+        async Task<string?[]> DecisionsAsync(string file)
+        {
+            var plan = (await RunAsync("plan", "latest", "--inventory", file, "--json")).Json;
+            return [.. plan["decisions"]!.AsArray().Select(decision => (string?)decision!["value"])];
+        }
     }
 
     [Theory]

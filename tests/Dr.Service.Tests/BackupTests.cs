@@ -3,11 +3,11 @@ using Dr.Leases;
 using Dr.Pipelines.Age;
 using Dr.Providers.Configuration;
 using Dr.Signing;
+using Dr.Testing;
 using Dr.Testing.CommandLine;
 using Dr.Testing.Points;
 using Dr.Testing.Servers;
 using Dr.Verification;
-using Microsoft.Extensions.Time.Testing;
 
 namespace Dr.Service.Tests;
 
@@ -257,7 +257,7 @@ public sealed class BackupTests : IDisposable
     /// <summary>Needs no server; and time passes only while somebody waits.</summary>
     private void CaptureKeysAlone(string path)
     {
-        _lab.Clock = new PatientClock();
+        _lab.Clock = new SkippingClock();
         _lab.Reconfigure(
             "etcd:\n      endpoints: [http://127.0.0.1:1]",
             $"keys: {{recipients: [{_lab.Points.Identity.Recipient}], hosts: [{{name: here, kind: local}}], "
@@ -268,22 +268,6 @@ public sealed class BackupTests : IDisposable
     private string[] Files() => Directory.GetFiles(_lab.PathOf("store"), "*", SearchOption.AllDirectories);
 
     private Task<ProgramRun> RunAsync(params string[] arguments) => _lab.RunAsync(ServiceProgram.RunAsync, arguments);
-
-    /// <summary>Time passes on it only while somebody waits for a part of it, and then at once.</summary>
-    private sealed class PatientClock() : FakeTimeProvider(new DateTimeOffset(2026, 11, 22, 2, 0, 0, TimeSpan.Zero))
-    {
-        public override ITimer CreateTimer(TimerCallback callback, object? state, TimeSpan dueTime, TimeSpan period)
-        {
-            var timer = base.CreateTimer(callback, state, dueTime, period);
-            // why: whoever waits for two seconds and more does so to give something up
-            if (dueTime > TimeSpan.Zero && dueTime < TimeSpan.FromSeconds(2))
-            {
-                Advance(dueTime);
-            }
-
-            return timer;
-        }
-    }
 
     private sealed class SomebodyElse : ILeaseHolders
     {

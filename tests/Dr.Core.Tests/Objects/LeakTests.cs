@@ -169,8 +169,9 @@ public sealed class LeakTests
         );
     }
 
+    // A scan that is quadratic in the length of these texts takes hours, so the test run does not finish.
     [Fact]
-    public void The_time_of_a_scan_grows_no_faster_than_the_text()
+    public void A_credential_is_found_after_megabytes_of_text_that_almost_matches()
     {
         string[] texts =
         [
@@ -188,10 +189,10 @@ public sealed class LeakTests
         ];
         foreach (var text in texts)
         {
-            var watch = System.Diagnostics.Stopwatch.StartNew();
-            Scan(Sample.Json($$""" "data": {"a": {{JsonValue.Create(text).ToJsonString()}} } """), LeakPolicy.Block);
+            var value = JsonValue.Create($"{text}\nmysql://shop:kT7wq9zR2mXv@db/shop\n").ToJsonString();
+            var content = Sample.Json($$""" "data": {"a": {{value}} } """);
 
-            Assert.True(watch.Elapsed < TimeSpan.FromSeconds(20), $"{text[..30]}… took {watch.Elapsed}");
+            Assert.NotEmpty(Scan(content, LeakPolicy.Block));
         }
     }
 

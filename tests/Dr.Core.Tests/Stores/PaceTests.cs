@@ -1,5 +1,5 @@
-using System.Diagnostics;
 using Dr.Stores;
+using Dr.Testing;
 
 namespace Dr.Core.Tests.Stores;
 
@@ -8,8 +8,9 @@ public sealed class PaceTests
     [Fact]
     public async Task Streams_that_share_a_pace_are_together_no_quicker_than_it_and_hardly_slower()
     {
-        var pace = new Pace(bytesPerSecond: 4 << 20, TimeProvider.System);
-        var watch = Stopwatch.StartNew();
+        var clock = new SkippingClock();
+        var pace = new Pace(bytesPerSecond: 4 << 20, clock);
+        var start = clock.GetUtcNow();
 
         await Task.WhenAll(
             Enumerable
@@ -17,7 +18,8 @@ public sealed class PaceTests
                 .Select(_ => pace.Slow(new MemoryStream(new byte[1 << 20])).CopyToAsync(Stream.Null, 16 << 10))
         );
 
-        Assert.InRange(watch.Elapsed, TimeSpan.FromSeconds(0.85), TimeSpan.FromSeconds(10));
+        // one second for 4 MiB, less the 100 ms that a stream may run ahead
+        Assert.InRange((clock.GetUtcNow() - start).TotalSeconds, 0.89, 0.91);
     }
 
     [Fact]

@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using Dr.Testing.Servers;
 
 namespace Dr.EndToEnd.Tests.Kit;
@@ -6,9 +5,6 @@ namespace Dr.EndToEnd.Tests.Kit;
 /// <summary>An installation whose bucket is reached through a proxy that breaks what a test says.</summary>
 internal sealed class BucketScene : IAsyncDisposable
 {
-    // why: the retries of these tests end after a few seconds; what takes a minute would go on for ever
-    private static readonly TimeSpan s_soon = TimeSpan.FromSeconds(60);
-
     private BucketScene(Stage stage, FaultProxy proxy) => (Stage, Proxy) = (stage, proxy);
 
     public Stage Stage { get; }
@@ -34,12 +30,10 @@ internal sealed class BucketScene : IAsyncDisposable
         return (await points.OpenAsync("latest", cancellationToken)).Manifest.Artifacts[0].StoredSize;
     }
 
-    /// <summary>The backup fails in bounded time and says what cannot be reached or done, and what to do.</summary>
-    public async Task<ProgramResult> FailsSoonAsync(CancellationToken cancellationToken)
+    /// <summary>The backup stops retrying, fails, and says what cannot be reached or done, and what to do.</summary>
+    public async Task<ProgramResult> FailsAsync(CancellationToken cancellationToken)
     {
-        var began = Stopwatch.GetTimestamp();
-        var failed = await Stage.BackUpAsync(cancellationToken);
-        Assert.InRange(Stopwatch.GetElapsedTime(began), TimeSpan.Zero, s_soon);
+        var failed = await Stage.BackUpAsync(cancellationToken).WaitAsync(Waiting.Patience, cancellationToken);
         return failed.ComplainsOf(1, "bucket-");
     }
 

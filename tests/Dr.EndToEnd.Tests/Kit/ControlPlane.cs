@@ -173,7 +173,7 @@ internal sealed class ControlPlane : IAsyncDisposable
     )
     {
         var command = _lab.Inside([
-            StockTools.Kubectl,
+            KubernetesVersion.V120.Binary("kubectl"),
             $"--server=https://{Lab.Address(node)}:{Port}",
             $"--certificate-authority={_certificates.AuthorityFile}",
             $"--client-certificate={_admin.Certificate}",

@@ -7,8 +7,7 @@ namespace Dr.EndToEnd.Tests.Kit;
 /// <param name="ExitCode">Its own; 137 of one that was killed.</param>
 /// <param name="Output">Results.</param>
 /// <param name="Error">Progress and complaints.</param>
-/// <param name="PeakMiB">The most memory that it had when it said its last line of progress; 0 where it said none.</param>
-internal sealed record ProgramResult(string Command, int ExitCode, string Output, string Error, double PeakMiB)
+internal sealed record ProgramResult(string Command, int ExitCode, string Output, string Error)
 {
     /// <summary>The one JSON document that <c>--json</c> promises.</summary>
     public JsonNode Json =>

@@ -1,5 +1,4 @@
 using System.Diagnostics;
-using System.Globalization;
 using System.Text;
 
 namespace Dr.EndToEnd.Tests.Kit;
@@ -11,7 +10,6 @@ internal sealed class RunningProgram : IDisposable
     private readonly string _command;
     private readonly StringBuilder _error = new();
     private readonly Task<string> _output;
-    private double _peak;
 
     private RunningProgram(Process process, string command)
     {
@@ -50,7 +48,6 @@ internal sealed class RunningProgram : IDisposable
             _error.Append(line).Append('\n');
             if (ProgressLine.TryParse(line) is { } progress)
             {
-                _peak = Math.Max(_peak, PeakNow());
                 return progress;
             }
         }
@@ -92,21 +89,7 @@ internal sealed class RunningProgram : IDisposable
         while (await NextAsync(cancellationToken) is not null) { }
 
         await _process.WaitForExitAsync(cancellationToken);
-        return new ProgramResult(_command, _process.ExitCode, await _output, _error.ToString(), _peak);
-    }
-
-    /// <summary>MiB of memory that it held at most until now; 0 once it has ended, when the kernel no longer says so.</summary>
-    public double PeakNow()
-    {
-        try
-        {
-            var line = File.ReadLines($"/proc/{_process.Id}/status").First(line => line.StartsWith("VmHWM:"));
-            return long.Parse(line["VmHWM:".Length..^"kB".Length], CultureInfo.InvariantCulture) / 1024.0;
-        }
-        catch (Exception gone) when (gone is IOException or InvalidOperationException)
-        {
-            return 0;
-        }
+        return new ProgramResult(_command, _process.ExitCode, await _output, _error.ToString());
     }
 
     public void Dispose()

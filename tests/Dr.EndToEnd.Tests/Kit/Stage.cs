@@ -105,6 +105,9 @@ internal sealed class Stage : IAsyncDisposable
         return bucket;
     }
 
+    /// <summary>Makes both programs fail if their live objects exceed this size, which shows that larger data is streamed.</summary>
+    public void LimitHeap(int mebibytes) => Environment["DOTNET_GCHeapHardLimit"] = $"{(long)mebibytes << 20:x}";
+
     public ProgramCall Service(params string[] arguments) => Call(ProgramCall.Service, arguments);
 
     public ProgramCall Restore(params string[] arguments) => Call(ProgramCall.Restore, arguments);

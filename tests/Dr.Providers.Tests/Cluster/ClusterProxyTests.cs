@@ -25,7 +25,7 @@ public sealed class ClusterProxyTests(SharedApiServer shared)
         var passing = PassOnAsync(proxy);
         using (var client = await Clusters.ConnectAsync(Clusters.Options(kubeconfig)))
         {
-            Assert.Equal(Version.Parse(KubernetesVersion.V120.Number), client.Capabilities.Version);
+            Assert.Equal(Version.Parse(KubernetesVersion.V134.Number), client.Capabilities.Version);
         }
 
         proxy.Stop();

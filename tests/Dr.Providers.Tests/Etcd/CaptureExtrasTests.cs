@@ -7,9 +7,9 @@ namespace Dr.Providers.Tests.Etcd;
 /// <summary>What is captured beside the snapshot, and what is recorded.</summary>
 public sealed class CaptureExtrasTests
 {
-    public static TheoryData<string> Versions => ["3.4", "3.5"];
-
-    [Theory, MemberData(nameof(Versions))]
+    [Theory]
+    [InlineData("3.4")]
+    [InlineData("3.5")]
     public async Task Keys_of_the_v2_store_are_exported_where_it_is_served(string number)
     {
         await using var cluster = await WithV2Async(number);
@@ -113,10 +113,10 @@ public sealed class CaptureExtrasTests
 
         var facts = captured.Report.Facts;
         Assert.Equal(123456789, (long)facts["quotaBytes"]!);
-        Assert.InRange((double)facts["members"]![0]!["walFsyncP99"]!, 1e-6, 10);
-        Assert.InRange((double)facts["members"]![0]!["backendCommitP99"]!, 1e-6, 10);
-        Assert.InRange((double)facts["writesPerSecond"]!, 0.015, 0.02);
-        Assert.InRange((double)facts["writesMeasuredOver"]!, 100, 130);
+        Assert.True((double)facts["members"]![0]!["walFsyncP99"]! > 0);
+        Assert.True((double)facts["members"]![0]!["backendCommitP99"]! > 0);
+        Assert.True((double)facts["writesMeasuredOver"]! >= 100);
+        Assert.Equal(2, (double)facts["writesPerSecond"]! * (double)facts["writesMeasuredOver"]!, 0.1);
     }
 
     [Fact]

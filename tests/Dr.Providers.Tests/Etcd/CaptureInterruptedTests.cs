@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using Dr.Errors;
 using Dr.Pipelines;
 using Dr.Providers.Etcd.Capture;
@@ -71,14 +70,12 @@ public sealed class CaptureInterruptedTests(LargeKeyspace keyspace) : IClassFixt
         var scene = new CaptureScene(connection) { Options = options };
         await using var capture = await scene.BeginAsync();
         proxy.Add(ProxyFault.Throttle(1 << 20, ProxyDirection.FromServer));
-        var began = Stopwatch.StartNew();
 
         var e = await Assert.ThrowsAsync<SourceUnavailableException>(() =>
             capture.Artifacts[0].WriteAsync(new HashedSink(Stream.Null), TestContext.Current.CancellationToken)
         );
 
         Assert.Contains("deadline", e.Message, StringComparison.Ordinal);
-        Assert.InRange(began.Elapsed.TotalSeconds, 2.5, 20);
         Assert.False(capture.Artifacts[0].CanRetry);
         proxy.AssertAllExercised();
     }

@@ -13,18 +13,13 @@ public sealed class CaptureTests
         Password,
     }
 
-    public static TheoryData<string, Security> Clusters =>
-        new()
-        {
-            { "3.4", Security.Plain },
-            { "3.4", Security.Tls },
-            { "3.4", Security.Password },
-            { "3.5", Security.Plain },
-            { "3.5", Security.Tls },
-            { "3.5", Security.Password },
-        };
-
-    [Theory, MemberData(nameof(Clusters))]
+    [Theory]
+    [InlineData("3.4", Security.Plain)]
+    [InlineData("3.4", Security.Tls)]
+    [InlineData("3.4", Security.Password)]
+    [InlineData("3.5", Security.Plain)]
+    [InlineData("3.5", Security.Tls)]
+    [InlineData("3.5", Security.Password)]
     public async Task The_snapshot_of_a_healthy_cluster_is_whole_and_stock_tools_restore_it(
         string number,
         Security security

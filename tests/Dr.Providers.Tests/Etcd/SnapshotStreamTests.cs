@@ -1,6 +1,7 @@
 using Dr.Errors;
 using Dr.Pipelines;
 using Dr.Providers.Etcd.Capture;
+using Dr.Testing.Servers;
 using Microsoft.Extensions.Time.Testing;
 
 namespace Dr.Providers.Tests.Etcd;
@@ -117,7 +118,7 @@ public sealed class SnapshotStreamTests(CapturedSnapshot captured) : IClassFixtu
         Assert.False(copying.IsCompleted);
         clock.Advance(TimeSpan.FromSeconds(1));
 
-        var e = await Assert.ThrowsAsync<SourceUnavailableException>(() => copying.WaitAsync(TimeSpan.FromSeconds(10)));
+        var e = await Assert.ThrowsAsync<SourceUnavailableException>(() => copying.WaitAsync(Waiting.Patience));
         Assert.Contains("no byte came for 30 seconds", e.Message, StringComparison.Ordinal);
     }
 
@@ -137,7 +138,7 @@ public sealed class SnapshotStreamTests(CapturedSnapshot captured) : IClassFixtu
         }
         clock.Advance(TimeSpan.FromSeconds(2));
 
-        await Assert.ThrowsAsync<SourceUnavailableException>(() => copying.WaitAsync(TimeSpan.FromSeconds(10)));
+        await Assert.ThrowsAsync<SourceUnavailableException>(() => copying.WaitAsync(Waiting.Patience));
     }
 
     [Fact]
@@ -154,7 +155,7 @@ public sealed class SnapshotStreamTests(CapturedSnapshot captured) : IClassFixtu
         Assert.False(copying.IsCompleted);
         clock.Advance(TimeSpan.FromSeconds(2));
 
-        var e = await Assert.ThrowsAsync<SourceUnavailableException>(() => copying.WaitAsync(TimeSpan.FromSeconds(10)));
+        var e = await Assert.ThrowsAsync<SourceUnavailableException>(() => copying.WaitAsync(Waiting.Patience));
         Assert.Contains("deadline", e.Message, StringComparison.Ordinal);
     }
 

@@ -99,8 +99,7 @@ public sealed class DisturbedSnapshotTests(SharedMariaDb mariaDb) : IDisposable
             write = server.ExecuteAsync("INSERT INTO m VALUES (2)", schema, Stop);
             await DumpLab.AwaitSessionAsync(server, "state LIKE 'Waiting for table%'");
         };
-        _lab.Begun = name =>
-            DumpLab.IsCode(name) ? write.WaitAsync(TimeSpan.FromSeconds(30), Stop) : Task.CompletedTask;
+        _lab.Begun = name => DumpLab.IsCode(name) ? write.WaitAsync(Waiting.Patience, Stop) : Task.CompletedTask;
 
         var dump = await DumpAsync(server, schema);
 

@@ -73,7 +73,7 @@ public sealed partial class DumpTests(SharedMariaDb mariaDb, SharedMySql mySql) 
         // why: what is asked of every number between them would be asked for years; and MySQL 9 says of an index that it is forced to take
         // that every range of it has one row, so that no table would be cut
         var ranges = await CutAsync(session, schema, table with { EstimatedRows = 2 }, 1)
-            .WaitAsync(TimeSpan.FromSeconds(30), Stop);
+            .WaitAsync(Waiting.Patience, Stop);
 
         Assert.Equal(2, ranges.Count);
     }

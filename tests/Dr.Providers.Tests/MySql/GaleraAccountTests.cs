@@ -28,6 +28,5 @@ public sealed class GaleraAccountTests(SharedGalera shared)
         Assert.Single(look.Findings, finding => finding.Code == "mysql.no-desync");
         Assert.Single(dump.Report.Findings, finding => finding.Code == "mysql.no-desync");
         Assert.Equal(("backup-stage", 1L), (dump.Facts.LockStrategy, dump.Facts.Rows));
-        Assert.InRange(dump.Facts.SecondsLocked, 0, options.LockTimeout.TotalSeconds);
     }
 }

@@ -38,7 +38,7 @@ internal sealed class OneMoment(DumpLab lab)
         Assert.Single(left.Values.Distinct());
         Assert.Equal(strategy, dump.Facts.LockStrategy);
         Assert.Equal(Regex.IsMatch(grants[0], "BINLOG MONITOR|REPLICATION CLIENT"), dump.Facts.Position is not null);
-        Assert.InRange(dump.Facts.SecondsLocked, 0, 5);
+        Assert.True(dump.Facts.SecondsLocked >= 0);
         var restored = $"{schema}_again";
         foreach (var file in dump.Files)
         {

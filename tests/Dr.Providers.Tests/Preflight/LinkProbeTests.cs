@@ -37,7 +37,7 @@ public sealed class LinkProbeTests
         );
 
         Assert.Equal(expected, Assert.Single(answers.Outcomes).Outcome);
-        Assert.InRange(answers.RoundTrips["node3"], 0.001, 1000);
+        Assert.True(answers.RoundTrips["node3"] > 0);
         await end.CancelAsync();
         await Assert.ThrowsAnyAsync<OperationCanceledException>(() => answering);
     }

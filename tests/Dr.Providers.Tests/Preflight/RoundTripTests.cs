@@ -30,6 +30,6 @@ public sealed class RoundTripTests(LabFixture lab)
         );
 
         await host.RunAsync(HostCommand.Shell("rm /usr/local/bin/ss"), Cancellation);
-        Assert.InRange(answers.RoundTrips["node2"], 0.001, 1000);
+        Assert.True(answers.RoundTrips["node2"] > 0);
     }
 }

@@ -11,9 +11,9 @@ public sealed class VersionProbeTests
     {
         string[] programs =
         [
-            EtcdVersion.V34.Binary("etcd"),
-            StockTools.Kubernetes("kube-apiserver"),
-            StockTools.Kubernetes("kubelet"),
+            EtcdVersion.V35.Binary("etcd"),
+            KubernetesVersion.V134.Binary("kube-apiserver"),
+            KubernetesVersion.V134.Binary("kubelet"),
             "dr-test-nowhere",
         ];
 
@@ -23,7 +23,7 @@ public sealed class VersionProbeTests
         );
 
         Assert.Equal(
-            ["etcd 3.4.23", "kube-apiserver 1.20.3", "kubelet 1.20.3"],
+            ["etcd 3.5.16", "kube-apiserver 1.34.3", "kubelet 1.34.3"],
             versions.Select(one => $"{one.Key} {one.Value}")
         );
     }

@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using System.Net;
 using Dr.Stores;
 using Dr.Testing.Servers;
@@ -42,12 +41,14 @@ public sealed class S3FaultTests(SharedRadosGateway shared) : S3FaultScene(share
     [InlineData(HttpStatusCode.TooManyRequests)]
     public async Task A_storm_is_waited_out_as_long_as_the_store_asks(HttpStatusCode status)
     {
-        Proxy.Add(ProxyFault.Answer(status, times: 2, retryAfter: TimeSpan.FromSeconds(1)));
-        var watch = Stopwatch.StartNew();
+        Proxy.Add(ProxyFault.Answer(status, times: 3, retryAfter: TimeSpan.FromSeconds(1)));
+        using var once = S3TestStores.Open(Options with { Retry = new() { MaxAttempts = 1 } });
 
+        var error = await Assert.ThrowsAsync<StoreException>(() => once.PutAsync("key", Small, Cancellation));
         await Store.PutAsync("key", Small, Cancellation);
 
-        Assert.InRange(watch.Elapsed, TimeSpan.FromSeconds(2), TimeSpan.FromSeconds(30));
+        // RetryPolicyTests checks on a fake clock that this delay is honoured
+        Assert.Equal(TimeSpan.FromSeconds(1), error.RetryAfter);
         Assert.Equal(Small, await Direct.ReadAsync("key", Cancellation));
         Proxy.AssertAllExercised();
     }
@@ -113,12 +114,10 @@ public sealed class S3FaultTests(SharedRadosGateway shared) : S3FaultScene(share
     public async Task A_wait_longer_than_the_budget_fails_at_once()
     {
         Proxy.Add(ProxyFault.Answer(HttpStatusCode.ServiceUnavailable, retryAfter: TimeSpan.FromHours(1)));
-        var watch = Stopwatch.StartNew();
 
         var error = await Assert.ThrowsAsync<StoreException>(() => Store.PutAsync("key", Small, Cancellation));
 
         Assert.Equal(TimeSpan.FromHours(1), error.RetryAfter);
-        Assert.True(watch.Elapsed < TimeSpan.FromSeconds(20));
     }
 
     [Fact]

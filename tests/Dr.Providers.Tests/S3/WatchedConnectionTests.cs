@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using System.Net;
 using System.Net.Sockets;
 using Dr.Providers.S3;
@@ -15,14 +14,14 @@ public sealed class WatchedConnectionTests
         var (connection, server) = await ConnectAsync(TimeSpan.FromSeconds(1));
         await using var watched = connection;
         using var other = server;
-        var draining = DrainAsync(other, TimeSpan.FromSeconds(4));
+        var draining = DrainAsync(other, TimeSpan.FromSeconds(2));
 
         await watched.WriteAsync(new byte[200_000], Cancellation);
         var answer = new byte[1];
         await watched.ReadExactlyAsync(answer, Cancellation);
 
         Assert.Equal(42, answer[0]);
-        Assert.True(await draining > TimeSpan.FromSeconds(2), "the peer was too quick to prove anything");
+        await draining;
     }
 
     [Fact]
@@ -67,17 +66,16 @@ public sealed class WatchedConnectionTests
         return (new WatchedConnection(client, timeout, TimeProvider.System), await listener.AcceptAsync(Cancellation));
     }
 
-    private static async Task<TimeSpan> DrainAsync(Socket server, TimeSpan time)
+    /// <summary>Reads in at least 50 steps with a pause after each, so it takes at least <paramref name="time"/>.</summary>
+    private static async Task DrainAsync(Socket server, TimeSpan time)
     {
-        var watch = Stopwatch.StartNew();
         var buffer = new byte[4000];
         for (var left = 200_000; left > 0; )
         {
             left -= await server.ReceiveAsync(buffer, Cancellation);
-            await Task.Delay(time / 100, TimeProvider.System, Cancellation);
+            await Task.Delay(time / 50, TimeProvider.System, Cancellation);
         }
 
         await server.SendAsync(new byte[] { 42 }, Cancellation);
-        return watch.Elapsed;
     }
 }

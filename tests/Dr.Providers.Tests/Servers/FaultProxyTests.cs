@@ -45,15 +45,21 @@ public sealed class FaultProxyTests(SharedRadosGateway shared)
     }
 
     [Fact]
-    public async Task A_throttled_stream_takes_as_long_as_its_rate_says()
+    public async Task A_throttled_stream_is_held_back_until_the_fault_is_cleared()
     {
         await using var server = new ByteServer(100_000);
         await using var proxy = FaultProxy.Before("127.0.0.1", server.Port);
-        proxy.Add(ProxyFault.Throttle(200_000, ProxyDirection.FromServer));
-        var begun = TimeProvider.System.GetTimestamp();
-        Assert.Equal(100_000, await ReadAllAsync(proxy));
-        Assert.True(TimeProvider.System.GetElapsedTime(begun) >= TimeSpan.FromSeconds(0.45));
-        proxy.AssertAllExercised();
+        var throttle = proxy.Add(ProxyFault.Throttle(20, ProxyDirection.FromServer));
+        var reading = ReadAllAsync(proxy);
+        await Waiting.UntilAsync(
+            "three slices have passed",
+            Waiting.Patience,
+            _ => Task.FromResult(throttle.Exercised >= 3),
+            Cancellation
+        );
+        Assert.False(reading.IsCompleted);
+        proxy.Clear();
+        Assert.Equal(100_000, await reading);
     }
 
     [Fact]

@@ -19,7 +19,7 @@ public sealed partial class LoginTests : IAsyncLifetime
         await _lab.StartAsync();
         using var visitor = _lab.Visitor();
         Assert.DoesNotContain(
-            "Run backup now",
+            "action=\"/clusters/production/work\"",
             await visitor.GetStringAsync("/clusters/production"),
             StringComparison.Ordinal
         );
@@ -170,7 +170,9 @@ public sealed partial class LoginTests : IAsyncLifetime
         await SendFormAsync(visitor, page, $"{page}/hold", ("because", "before the upgrade"));
         Assert.Contains("Held by the login token", await visitor.GetStringAsync(page), StringComparison.Ordinal);
         await SendFormAsync(visitor, page, $"{page}/release", ("because", "it went well"));
-        Assert.DoesNotContain("Held by", await visitor.GetStringAsync(page), StringComparison.Ordinal);
+        var released = await visitor.GetStringAsync(page);
+        Assert.Contains($"action=\"{page}/hold\"", released, StringComparison.Ordinal);
+        Assert.DoesNotContain($"action=\"{page}/release\"", released, StringComparison.Ordinal);
     }
 
     private static async Task<HttpResponseMessage> LogInAsync(HttpClient visitor, string token) =>

@@ -237,13 +237,14 @@ public sealed partial class PageTests : IAsyncLifetime
         await _lab.Programs.Points.ProveAsync(point);
         var proven = await ReadAsync("/");
         Assert.Contains("0 s ago, the data in about 90 s.", proven, StringComparison.Ordinal);
-        Assert.Contains("data only; 1 h wanted", proven, StringComparison.Ordinal);
+        const string DataOnly = "data only";
+        Assert.Contains($"{DataOnly}; 1 h wanted", proven, StringComparison.Ordinal);
 
         await _lab.Programs.Points.DrillAsync(point);
 
         var rehearsed = await ReadAsync("/");
         Assert.Contains("0 s ago, in about 90 s.", rehearsed, StringComparison.Ordinal);
-        Assert.DoesNotContain("data only", rehearsed, StringComparison.Ordinal);
+        Assert.DoesNotContain(DataOnly, rehearsed, StringComparison.Ordinal);
     }
 
     [Fact]

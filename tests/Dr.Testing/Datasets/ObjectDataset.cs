@@ -39,6 +39,8 @@ public static class ObjectDataset
         await AwaitAccountsAsync(server, cancellationToken);
         await ApplyAsync(server, "05", cancellationToken);
         await ApplyAsync(server, "06", cancellationToken);
+        var release = Version.Parse(server.Version.Number).ToString(2);
+        await server.ApplyAsync(Read($"objects-apart/versions-{release}.yaml"), cancellationToken);
         string[] established = ["wait", "--for=condition=established", "--all", "crd", "--timeout=60s"];
         (await server.KubectlAsync(established, cancellationToken)).Succeeded();
         var rest = Files.Where(file => string.CompareOrdinal(file, "10") >= 0).Select(Text);

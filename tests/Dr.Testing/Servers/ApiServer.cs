@@ -85,7 +85,7 @@ public sealed class ApiServer : IAsyncDisposable
         CancellationToken cancellationToken
     ) =>
         StockTools.RunAsync(
-            StockTools.Kubectl,
+            Version.Binary("kubectl"),
             [$"--kubeconfig={Kubeconfig}", $"--cache-dir={_folder.File("kubectl-cache")}", .. arguments],
             input,
             cancellationToken: cancellationToken

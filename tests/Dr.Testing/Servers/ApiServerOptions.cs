@@ -3,8 +3,8 @@ namespace Dr.Testing.Servers;
 /// <summary>What a Kubernetes API server of the tests is to be like.</summary>
 public sealed record ApiServerOptions
 {
-    /// <value>1.20.</value>
-    public KubernetesVersion Version { get; init; } = KubernetesVersion.V120;
+    /// <value>1.34.</value>
+    public KubernetesVersion Version { get; init; } = KubernetesVersion.V134;
 
     /// <value>5 minutes as in production; 0 never compacts.</value>
     public TimeSpan CompactionInterval { get; init; } = TimeSpan.FromMinutes(5);

@@ -15,7 +15,15 @@ public sealed record EtcdVersion
 
     public string Folder => Path.GetDirectoryName(Binary("etcd"))!;
 
-    public string Binary(string name) => TestCache.Require(Path.Combine("etcd", Number, name), $"eng/etcd.sh {Number}");
+    public string Binary(string name)
+    {
+        if (this != V35)
+        {
+            Tier.RequireSlow($"etcd {Number}");
+        }
+
+        return TestCache.Require(Path.Combine("etcd", Number, name), $"eng/etcd.sh {Number}");
+    }
 
     public override string ToString() => Number;
 }

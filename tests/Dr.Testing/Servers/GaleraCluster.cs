@@ -27,6 +27,7 @@ public sealed class GaleraCluster : IAsyncDisposable
         CancellationToken cancellationToken = default
     )
     {
+        Tier.RequireSlow("Galera");
         var cluster = new GaleraCluster(TestFolder.Create("galera"), LoopbackSubnet.Claim());
         try
         {

@@ -19,7 +19,14 @@ public sealed class GarageServer : IAsyncLifetime
 
     public Uri Endpoint => new($"http://{_subnet.Address(1)}:3900");
 
-    private static string Program => TestCache.Require("s3/bin/garage", "eng/s3.sh");
+    private static string Program
+    {
+        get
+        {
+            Tier.RequireSlow("Garage");
+            return TestCache.Require("s3/bin/garage", "eng/s3.sh");
+        }
+    }
 
     private string Configuration => _folder.File("garage.toml");
 

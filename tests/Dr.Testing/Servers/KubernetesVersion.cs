@@ -13,8 +13,15 @@ public sealed record KubernetesVersion
 
     public string Number { get; }
 
-    public string Binary(string name) =>
-        TestCache.Require(Path.Combine("kubernetes", Number, "bin", name), $"eng/kubernetes.sh {Number}");
+    public string Binary(string name)
+    {
+        if (this != V134)
+        {
+            Tier.RequireSlow($"Kubernetes {Number}");
+        }
+
+        return TestCache.Require(Path.Combine("kubernetes", Number, "bin", name), $"eng/kubernetes.sh {Number}");
+    }
 
     public override string ToString() => Number;
 }

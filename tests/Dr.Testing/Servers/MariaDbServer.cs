@@ -20,7 +20,11 @@ public sealed class MariaDbServer : SqlServer
     public static Task<MariaDbServer> StartNewerAsync(
         SqlServerOptions? options = null,
         CancellationToken cancellationToken = default
-    ) => StartImageAsync(NewerImage, options, cancellationToken);
+    )
+    {
+        Tier.RequireSlow("MariaDB 11.8");
+        return StartImageAsync(NewerImage, options, cancellationToken);
+    }
 
     private static async Task<MariaDbServer> StartImageAsync(
         string image,

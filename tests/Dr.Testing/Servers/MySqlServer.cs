@@ -29,6 +29,7 @@ public sealed class MySqlServer : SqlServer
         CancellationToken cancellationToken = default
     )
     {
+        Tier.RequireSlow($"MySQL {version}");
         var folder = TestFolder.Create("mysql");
         var subnet = LoopbackSubnet.Claim();
         options ??= new SqlServerOptions();

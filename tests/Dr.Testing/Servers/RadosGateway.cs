@@ -37,6 +37,7 @@ public sealed class RadosGateway : IAsyncDisposable
 
     public static async Task<RadosGateway> StartAsync(CancellationToken cancellationToken = default)
     {
+        Tier.RequireSlow("Ceph");
         var folder = TestFolder.Create("s3");
         var subnet = LoopbackSubnet.Claim();
         string[] command =

@@ -11,9 +11,9 @@ public sealed class SharedApiServer : IAsyncDisposable
 {
     private readonly ConcurrentDictionary<KubernetesVersion, Lazy<Task<ApiServer>>> _servers = new();
 
-    /// <param name="version">Null: 1.20.</param>
+    /// <param name="version">Null: 1.34.</param>
     public Task<ApiServer> GetAsync(KubernetesVersion? version = null) =>
-        _servers.GetOrAdd(version ?? KubernetesVersion.V120, Begin).Value;
+        _servers.GetOrAdd(version ?? KubernetesVersion.V134, Begin).Value;
 
     public async ValueTask DisposeAsync()
     {

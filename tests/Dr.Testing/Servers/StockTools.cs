@@ -22,16 +22,8 @@ public static class StockTools
     /// <summary>With <c>-m jsonschema</c> it validates documents: package python3-jsonschema.</summary>
     public const string Python = "/usr/bin/python3";
 
-    /// <summary>The machine's own, else the one that <c>eng/kubernetes.sh</c> keeps.</summary>
-    public static string Kubectl { get; } =
-        (Environment.GetEnvironmentVariable("PATH") ?? "")
-            .Split(':')
-            .Select(folder => Path.Combine(folder, "kubectl"))
-            .FirstOrDefault(File.Exists)
-        ?? Path.Combine(TestCache.Folder, "kubernetes", KubernetesVersion.V120.Number, "bin", "kubectl");
-
-    /// <summary>One of a master's programs, for machines that run it as a unit.</summary>
-    public static string Kubernetes(string name) => KubernetesVersion.V120.Binary(name);
+    /// <summary>The kubectl that matches the default API server of the tests.</summary>
+    public static string Kubectl => KubernetesVersion.V134.Binary("kubectl");
 
     public static string Etcdctl(EtcdVersion version) => version.Binary("etcdctl");
 

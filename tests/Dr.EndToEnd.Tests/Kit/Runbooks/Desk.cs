@@ -66,7 +66,10 @@ internal sealed class Desk
         Put("dr-restore", lab.Inside(ProgramCall.Restore));
         Put("dr-service", lab.Inside(ProgramCall.Service));
         Put("etcdctl", lab.Inside(Machines.Version.Binary("etcdctl")));
-        Put("kubectl", lab.Inside(StockTools.Kubectl, $"--cache-dir={_stage.File("kubectl-cache")}"));
+        Put(
+            "kubectl",
+            lab.Inside(KubernetesVersion.V120.Binary("kubectl"), $"--cache-dir={_stage.File("kubectl-cache")}")
+        );
     }
 
     /// <summary>MariaDB's own client, and the file that tells it where the new server is.</summary>

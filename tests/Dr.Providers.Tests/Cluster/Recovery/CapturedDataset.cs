@@ -3,17 +3,18 @@ using Dr.Providers.Cluster.Client;
 using Dr.Testing.Datasets;
 using Dr.Testing.Servers;
 
-[assembly: AssemblyFixture(typeof(Dr.Providers.Tests.Cluster.Recovery.CapturedDataset))]
-
 namespace Dr.Providers.Tests.Cluster.Recovery;
 
-/// <summary>The whole dataset, exported once from a real server of 1.20 that is gone since; by the first test that asks.</summary>
+/// <summary>The whole dataset, exported once from a real server that is gone since; by the first test that asks.</summary>
 public sealed class CapturedDataset : IDisposable
 {
     private readonly TestFolder _folder = TestFolder.Create("captured");
     private readonly Lazy<Task> _capture;
 
-    public CapturedDataset() => _capture = new Lazy<Task>(CaptureAsync);
+    public CapturedDataset()
+        : this(KubernetesVersion.V134) { }
+
+    internal CapturedDataset(KubernetesVersion version) => _capture = new Lazy<Task>(() => CaptureAsync(version));
 
     public string Archive => _folder.File("objects.tar");
 
@@ -31,10 +32,10 @@ public sealed class CapturedDataset : IDisposable
 
     public void Dispose() => _folder.Dispose();
 
-    private async Task CaptureAsync()
+    private async Task CaptureAsync(KubernetesVersion version)
     {
         var stop = TestContext.Current.CancellationToken;
-        await using var source = await ApiServer.StartAsync(cancellationToken: stop);
+        await using var source = await ApiServer.StartAsync(new ApiServerOptions { Version = version }, stop);
         await ObjectDataset.LoadAsync(source, stop);
         await source.CreateAsync(ObjectDataset.AtTheLimits("shop"), stop);
         await source.ApplyAsync(Circle, stop);

@@ -9,7 +9,7 @@ namespace Dr.Providers.Tests.Cluster.Recovery;
 /// A cluster of 1.34 into which the dataset of 1.20 was brought back. What Kubernetes has learnt since was put beside it, and an account
 /// has the role that is printed there.
 /// </summary>
-public sealed class MovedCluster(CapturedDataset dataset) : IAsyncLifetime
+public sealed class MovedCluster : IAsyncLifetime
 {
     /// <summary>Stands in a Secret.</summary>
     public const string Secret = "cAnary!passage43";
@@ -31,6 +31,7 @@ public sealed class MovedCluster(CapturedDataset dataset) : IAsyncLifetime
         var options = new ApiServerOptions { Version = KubernetesVersion.V134 };
         options = options with { Controllers = [.. options.Controllers, .. s_controllers] };
         using var lab = new ObjectsLab();
+        using var dataset = new CapturedDataset(KubernetesVersion.V120);
         File.Copy((await dataset.GetAsync()).Archive, lab.Archive);
         Server = await ApiServer.StartAsync(options, stop);
         Report = await lab.RunAsync(ObjectsLab.Inventory(Server, ObjectsLab.Everything));

@@ -2,12 +2,13 @@ using Dr.Errors;
 using Dr.Findings;
 using Dr.Recovery;
 using Dr.Runs;
+using Dr.Testing;
 using Dr.Testing.Servers;
 
 namespace Dr.Providers.Tests.Cluster.Recovery;
 
 /// <summary>From one real server into another, empty one.</summary>
-public sealed class ObjectsRestoreTests(CapturedDataset dataset) : IDisposable
+public sealed class ObjectsRestoreTests(CapturedDataset dataset) : IClassFixture<CapturedDataset>, IDisposable
 {
     private readonly ObjectsLab _lab = new();
 
@@ -78,6 +79,23 @@ public sealed class ObjectsRestoreTests(CapturedDataset dataset) : IDisposable
         );
         Assert.Equal(once, await VersionsAsync(target));
         Assert.Equal(again.Objects!.Objects, again.Objects.Equal);
+    }
+
+    [Fact, Slow]
+    public async Task The_whole_dataset_is_restored_on_Kubernetes_1_20_too()
+    {
+        using var old = await new CapturedDataset(KubernetesVersion.V120).GetAsync();
+        await using var target = await ApiServer.StartAsync(
+            new ApiServerOptions { Version = KubernetesVersion.V120 },
+            Stop
+        );
+        File.Copy(old.Archive, _lab.Archive);
+
+        var report = await _lab.RunAsync(ObjectsLab.Inventory(target, ObjectsLab.Everything));
+
+        Assert.Empty(report.Findings.Where(finding => finding.IsDamage || finding.Severity == Severity.Critical));
+        ObjectsLab.AssertSame(old.Objects, await ObjectsLab.ReadAsync(target));
+        Assert.Equal(report.Objects!.Objects, report.Objects.Equal);
     }
 
     [Fact]

@@ -107,7 +107,8 @@ public sealed class EtcdRestoreTests(EtcdSourceFixture source)
     {
         await using var lab = new RestoreLab(EtcdVersion.V34);
 
-        var report = await lab.RunAsync(new RestoreSource.FromFile(source.File34), Cancellation);
+        await EtcdSourceFixture.CaptureAsync(EtcdVersion.V34, lab.File("3.4.db"));
+        var report = await lab.RunAsync(new RestoreSource.FromFile(lab.File("3.4.db")), Cancellation);
 
         AssertWhole(report);
         Assert.Contains(

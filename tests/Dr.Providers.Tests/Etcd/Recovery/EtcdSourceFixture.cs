@@ -11,21 +11,15 @@ public sealed class EtcdSourceFixture : IAsyncLifetime
     /// <summary>Five members of 3.5.</summary>
     public string File35 => _folder.File("3.5.db");
 
-    /// <summary>Five members of 3.4.</summary>
-    public string File34 => _folder.File("3.4.db");
-
     /// <summary>The revision that a client of the 3.5 cluster saw last.</summary>
     public long Revision35 { get; private set; }
 
-    public async ValueTask InitializeAsync()
-    {
-        Revision35 = await CaptureAsync(EtcdVersion.V35, File35);
-        await CaptureAsync(EtcdVersion.V34, File34);
-    }
+    public async ValueTask InitializeAsync() => Revision35 = await CaptureAsync(EtcdVersion.V35, File35);
 
     public ValueTask DisposeAsync() => _folder.DisposeAsync();
 
-    private static async Task<long> CaptureAsync(EtcdVersion version, string file)
+    /// <summary>Saves a snapshot of a new cluster, and returns its revision.</summary>
+    internal static async Task<long> CaptureAsync(EtcdVersion version, string file)
     {
         await using var cluster = await EtcdCluster.StartAsync(
             new EtcdClusterOptions { Version = version, Members = 1 }

@@ -214,9 +214,10 @@ public sealed class ResumeTests(EtcdSourceFixture source)
     {
         await using var lab = new RestoreLab(EtcdVersion.V35);
         var report = await lab.RunAsync(File35, Cancellation);
+        await EtcdSourceFixture.CaptureAsync(EtcdVersion.V35, lab.File("other.db"));
 
         var error = await Assert.ThrowsAsync<DrException>(() =>
-            lab.ResumeAsync(report.Run, new RestoreSource.FromFile(source.File34), Cancellation)
+            lab.ResumeAsync(report.Run, new RestoreSource.FromFile(lab.File("other.db")), Cancellation)
         );
 
         Assert.Equal(ErrorCode.Usage, error.Code);

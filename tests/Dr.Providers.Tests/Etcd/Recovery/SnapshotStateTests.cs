@@ -82,7 +82,8 @@ public sealed class SnapshotStateTests
 
         Assert.Contains("password", refused.Message, StringComparison.Ordinal);
         Assert.Contains($"dr-restore resume {lab.LastRun}", refused.Hint, StringComparison.Ordinal);
-        Assert.DoesNotContain("another", refused.ToString(), StringComparison.Ordinal);
+        Assert.DoesNotContain(right, refused.ToString(), StringComparison.Ordinal);
+        Assert.Equal(ErrorCode.Failed, refused.Code);
         EtcdRestoreTests.AssertWhole(report);
     }
 

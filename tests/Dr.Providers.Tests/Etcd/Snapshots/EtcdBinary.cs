@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using Dr.Testing.Servers;
 
 namespace Dr.Providers.Tests.Etcd.Snapshots;
 
@@ -13,17 +14,7 @@ internal sealed record EtcdBinary(string Version)
     public static EtcdBinary Of(string version) => new(version);
 
     public string Path(string program) =>
-        System.IO.Path.Combine(
-            Environment.GetEnvironmentVariable("DR_CACHE")
-                ?? System.IO.Path.Combine(
-                    Environment.GetFolderPath(Environment.SpecialFolder.UserProfile),
-                    ".cache",
-                    "dr"
-                ),
-            "etcd",
-            Version,
-            program
-        );
+        System.IO.Path.Combine((this == V34 ? EtcdVersion.V34 : EtcdVersion.V35).Folder, program);
 
     /// <summary>Runs a program to its end and gives what it printed; fails the test if it failed.</summary>
     public async Task<string> Run(string program, params string[] arguments)

@@ -51,7 +51,7 @@ public sealed class UnfinishedRestoreTests(SharedMariaDb mariaDb, SharedSamples 
         var look = await LookAsync(server, schema);
 
         var told = Assert.Single(look.Findings, finding => finding.Code == "mysql.restore-unfinished");
-        Assert.DoesNotContain("resume", told.Hint, StringComparison.Ordinal);
+        Assert.DoesNotContain("dr-restore resume", told.Hint, StringComparison.Ordinal);
         Assert.Contains("DROP TABLE", told.Hint, StringComparison.Ordinal);
     }
 

@@ -78,15 +78,3 @@ spec:
     storage: false
     schema:
       openAPIV3Schema: {type: object, x-kubernetes-preserve-unknown-fields: true}
----
-# as written for clusters before 1.16: everything is kept
-apiVersion: apiextensions.k8s.io/v1beta1
-kind: CustomResourceDefinition
-metadata: {name: legacies.old.example}
-spec:
-  group: old.example
-  version: v1
-  versions: [{name: v1, served: true, storage: true}]
-  scope: Namespaced
-  preserveUnknownFields: true
-  names: {plural: legacies, singular: legacy, kind: Legacy, listKind: LegacyList}

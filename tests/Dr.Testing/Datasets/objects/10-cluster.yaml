@@ -46,36 +46,3 @@ metadata: {name: nginx}
 spec:
   controller: k8s.io/ingress-nginx
   parameters: {apiGroup: shop.example, kind: Courier, name: express}
----
-apiVersion: policy/v1beta1
-kind: PodSecurityPolicy
-metadata: {name: psp.flannel, annotations: {seccomp.security.alpha.kubernetes.io/allowedProfileNames: docker/default}}
-spec:
-  privileged: false
-  volumes: [configMap, secret, emptyDir, hostPath]
-  allowedHostPaths: [{pathPrefix: /etc/cni/net.d}, {pathPrefix: /run/flannel}]
-  runAsUser: {rule: RunAsAny}
-  supplementalGroups: {rule: RunAsAny}
-  fsGroup: {rule: RunAsAny}
-  seLinux: {rule: RunAsAny}
-  allowedCapabilities: [NET_ADMIN, NET_RAW]
-  hostNetwork: true
-  hostPorts: [{min: 0, max: 65535}]
----
-apiVersion: flowcontrol.apiserver.k8s.io/v1beta1
-kind: PriorityLevelConfiguration
-metadata: {name: backups}
-spec:
-  type: Limited
-  limited: {assuredConcurrencyShares: 5, limitResponse: {type: Queue, queuing: {queues: 8, handSize: 2, queueLengthLimit: 50}}}
----
-apiVersion: flowcontrol.apiserver.k8s.io/v1beta1
-kind: FlowSchema
-metadata: {name: backups}
-spec:
-  priorityLevelConfiguration: {name: backups}
-  matchingPrecedence: 900
-  distinguisherMethod: {type: ByUser}
-  rules:
-  - subjects: [{kind: ServiceAccount, serviceAccount: {name: backup, namespace: shop}}]
-    resourceRules: [{verbs: ["*"], apiGroups: ["*"], resources: ["*"], clusterScope: true, namespaces: ["*"]}]

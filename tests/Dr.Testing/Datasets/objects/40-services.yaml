@@ -59,10 +59,3 @@ metadata: {name: mainframe, namespace: shop}
 subsets:
 - addresses: [{ip: 192.0.2.33}, {ip: 192.0.2.34, hostname: second}]
   ports: [{port: 3270, protocol: TCP}]
----
-apiVersion: discovery.k8s.io/v1beta1
-kind: EndpointSlice
-metadata: {name: mainframe-by-hand, namespace: shop, labels: {kubernetes.io/service-name: mainframe, endpointslice.kubernetes.io/managed-by: ops.shop.example}}
-addressType: IPv4
-endpoints: [{addresses: [192.0.2.35], conditions: {ready: true}}]
-ports: [{port: 3270, protocol: TCP}]

@@ -150,19 +150,3 @@ spec:
   template:
     metadata: {labels: {job: own-selector}}
     spec: {restartPolicy: Never, containers: [{name: work, image: "registry.shop.example/work:1"}]}
----
-apiVersion: batch/v1beta1
-kind: CronJob
-metadata: {name: nightly-report, namespace: shop-data}
-spec:
-  schedule: "30 2 * * 1-5"
-  concurrencyPolicy: Forbid
-  startingDeadlineSeconds: 600
-  successfulJobsHistoryLimit: 2
-  failedJobsHistoryLimit: 5
-  suspend: false
-  jobTemplate:
-    metadata: {labels: {report: nightly}}
-    spec:
-      template:
-        spec: {restartPolicy: Never, containers: [{name: report, image: "registry.shop.example/report:3", command: [report, --day, yesterday]}]}

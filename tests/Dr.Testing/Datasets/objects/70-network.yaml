@@ -22,13 +22,6 @@ spec:
       - {path: /pay, pathType: Exact, backend: {service: {name: payments, port: {number: 443}}}}
       - {path: /basket, pathType: Prefix, backend: {resource: {apiGroup: shop.example, kind: Basket, name: full}}}
 ---
-# written through the old group; the same objects are served in both
-apiVersion: extensions/v1beta1
-kind: Ingress
-metadata: {name: old-style, namespace: shop, annotations: {kubernetes.io/ingress.class: nginx}}
-spec:
-  rules: [{host: old.shop.example, http: {paths: [{path: /, backend: {serviceName: web, servicePort: 80}}]}}]
----
 apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy
 metadata: {name: db-only-from-shop, namespace: shop-data}

@@ -19,30 +19,6 @@ spec:
   hard: {pods: "4"}
   scopes: [NotTerminating, BestEffort]
 ---
-apiVersion: policy/v1beta1
-kind: PodDisruptionBudget
-metadata: {name: web, namespace: shop}
-spec: {maxUnavailable: 30%, selector: {matchLabels: {app: web}}}
----
-apiVersion: policy/v1beta1
-kind: PodDisruptionBudget
-metadata: {name: orders-db, namespace: shop-data}
-spec: {minAvailable: 2, selector: {matchLabels: {app: orders-db}}}
----
-apiVersion: autoscaling/v2beta2
-kind: HorizontalPodAutoscaler
-metadata: {name: web, namespace: shop}
-spec:
-  scaleTargetRef: {apiVersion: apps/v1, kind: Deployment, name: web}
-  minReplicas: 2
-  maxReplicas: 12
-  metrics:
-  - {type: Resource, resource: {name: cpu, target: {type: Utilization, averageUtilization: 70}}}
-  - {type: Pods, pods: {metric: {name: orders_per_second}, target: {type: AverageValue, averageValue: 500m}}}
-  - {type: External, external: {metric: {name: queue_length, selector: {matchLabels: {queue: orders}}}, target: {type: Value, value: "30"}}}
-  behavior:
-    scaleDown: {stabilizationWindowSeconds: 120, policies: [{type: Percent, value: 10, periodSeconds: 60}]}
----
 apiVersion: coordination.k8s.io/v1
 kind: Lease
 metadata: {name: shop-leader, namespace: shop}
