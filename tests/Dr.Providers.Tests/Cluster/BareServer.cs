@@ -7,8 +7,11 @@ public sealed class BareServer : IAsyncLifetime
 {
     public ApiServer Server { get; private set; } = null!;
 
+    // why no watch cache: it would serve the next page of a list from its own snapshots after etcd was compacted
     public async ValueTask InitializeAsync() =>
-        Server = await ApiServer.StartAsync(new ApiServerOptions { Controllers = [] });
+        Server = await ApiServer.StartAsync(
+            new ApiServerOptions { Controllers = [], ExtraFlags = ["--watch-cache=false"] }
+        );
 
     public ValueTask DisposeAsync() => Server.DisposeAsync();
 }

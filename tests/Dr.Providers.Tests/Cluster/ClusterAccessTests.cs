@@ -15,7 +15,7 @@ public sealed class ClusterAccessTests(SharedApiServer shared)
         using var client = await Clusters.ConnectAsync(await shared.GetAsync());
 
         Assert.Equal(Version.Parse(KubernetesVersion.V134.Number), client.Capabilities.Version);
-        Assert.True(client.Capabilities is { ServerSideApply: true, DryRun: true, AggregatedDiscovery: false });
+        Assert.True(client.Capabilities is { ServerSideApply: true, DryRun: true, AggregatedDiscovery: true });
     }
 
     [Fact]

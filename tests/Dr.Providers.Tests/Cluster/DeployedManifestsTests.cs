@@ -1,6 +1,7 @@
 using System.Text.Json.Nodes;
 using Dr.Providers.Cluster.Capture;
 using Dr.Providers.Configuration.Yaml;
+using Dr.Testing;
 using Dr.Testing.Servers;
 
 namespace Dr.Providers.Tests.Cluster;
@@ -9,49 +10,43 @@ namespace Dr.Providers.Tests.Cluster;
 public sealed class DeployedManifestsTests(SharedApiServer shared)
 {
     private static readonly string s_folder = Path.Combine(Lab.Root, "deploy", "kubernetes");
-    private static readonly KubernetesVersion[] s_versions = [KubernetesVersion.V120, KubernetesVersion.V134];
 
     private static CancellationToken Stop => TestContext.Current.CancellationToken;
 
     [Theory]
-    [InlineData("base", 1)]
-    [InlineData("several", 2)]
-    public async Task The_servers_take_every_manifest_and_none_is_a_secret(string name, int instances)
+    [InlineData("base", 1, "1.34")]
+    [InlineData("several", 2, "1.34")]
+    [InlineData("base", 1, "1.20", Traits = [Tier.Name, Tier.Slow])]
+    [InlineData("several", 2, "1.20", Traits = [Tier.Name, Tier.Slow])]
+    public async Task The_servers_take_every_manifest_and_none_is_a_secret(string name, int instances, string version)
     {
-        foreach (var version in s_versions)
-        {
-            var server = await shared.GetAsync(version);
-            string[] make = ["create", "namespace", ExportRole.Namespace];
-            await server.KubectlAsync(make, Stop);
+        var server = await shared.GetAsync(KubernetesVersion.Of(version));
+        string[] make = ["create", "namespace", ExportRole.Namespace];
+        await server.KubectlAsync(make, Stop);
 
-            var built = (await server.KubectlAsync(["kustomize", Path.Combine(s_folder, name)], Stop)).Succeeded();
-            // why forced: other tests have given the account another role there
-            string[] apply =
-            [
-                "apply",
-                "--server-side",
-                "--force-conflicts",
-                "--dry-run=server",
-                "-o",
-                "name",
-                "-f",
-                "-",
-            ];
-            var taken = (await server.KubectlAsync(apply, new MemoryStream(built.OutputBytes), Stop)).Succeeded();
+        var built = (
+            await StockTools.RunAsync(
+                StockTools.Kubectl,
+                ["kustomize", Path.Combine(s_folder, name)],
+                cancellationToken: Stop
+            )
+        ).Succeeded();
+        // why forced: other tests have given the account another role there
+        string[] apply = ["apply", "--server-side", "--force-conflicts", "--dry-run=server", "-o", "name", "-f", "-"];
+        var taken = (await server.KubectlAsync(apply, new MemoryStream(built.OutputBytes), Stop)).Succeeded();
 
-            var objects = Read(built.Output);
-            Assert.Equal(objects.Count, taken.Output.Split('\n', StringSplitOptions.RemoveEmptyEntries).Length);
-            Assert.DoesNotContain(objects, one => (string?)one["kind"] == "Secret");
-            var deployment = Assert.Single(objects, one => (string?)one["kind"] == "Deployment");
-            Assert.Equal(instances, (int)deployment["spec"]!["replicas"]!);
-        }
+        var objects = Read(built.Output);
+        Assert.Equal(objects.Count, taken.Output.Split('\n', StringSplitOptions.RemoveEmptyEntries).Length);
+        Assert.DoesNotContain(objects, one => (string?)one["kind"] == "Secret");
+        var deployment = Assert.Single(objects, one => (string?)one["kind"] == "Deployment");
+        Assert.Equal(instances, (int)deployment["spec"]!["replicas"]!);
     }
 
-    [Fact]
+    [Fact, Slow]
     public async Task The_account_may_read_what_rbac_prints_for_the_types_that_every_cluster_has_and_nothing_else()
     {
         var printed = new List<string>();
-        foreach (var version in s_versions)
+        foreach (var version in new[] { KubernetesVersion.V120, KubernetesVersion.V134 })
         {
             var server = await shared.GetAsync(version);
             var role = Read(

@@ -1,5 +1,6 @@
 using Dr.Objects;
 using Dr.Providers.Cluster.Client;
+using Dr.Testing;
 using Dr.Testing.Servers;
 
 namespace Dr.Providers.Tests.Cluster;
@@ -9,10 +10,12 @@ public sealed class DiscoveryTests(SharedApiServer shared)
 {
     private static CancellationToken Stop => TestContext.Current.CancellationToken;
 
-    [Fact]
-    public async Task Everything_that_kubectl_sees_is_found()
+    [Theory]
+    [InlineData("1.34", "v1")]
+    [InlineData("1.20", "v1beta1", Traits = [Tier.Name, Tier.Slow])]
+    public async Task Everything_that_kubectl_sees_is_found(string version, string cronJobs)
     {
-        var server = await shared.GetAsync();
+        var server = await shared.GetAsync(KubernetesVersion.Of(version));
         using var client = await Clusters.ConnectAsync(server);
 
         var types = await new Discovery(client).ReadAsync(Stop);
@@ -23,14 +26,14 @@ public sealed class DiscoveryTests(SharedApiServer shared)
             names.Order(StringComparer.Ordinal),
             types.Preferred.Where(type => type.Allows("list")).Select(type => type.Name).Order(StringComparer.Ordinal)
         );
-        Assert.Equal("v1beta1", types.Preferred.Single(type => type.Name == "cronjobs.batch").Version);
+        Assert.Equal(cronJobs, types.Preferred.Single(type => type.Name == "cronjobs.batch").Version);
         Assert.Contains("status", types.SubresourcesOf(types.Find("apps/v1", "Deployment")!));
     }
 
-    [Fact]
+    [Fact, Slow]
     public async Task Ingresses_that_two_groups_serve_are_the_same_objects_and_taken_once()
     {
-        var server = await shared.GetAsync();
+        var server = await shared.GetAsync(KubernetesVersion.V120);
         var space = await Clusters.NewSpaceAsync(server);
         await server.ApplyAsync(
             $"""

@@ -13,6 +13,10 @@ public sealed record KubernetesVersion
 
     public string Number { get; }
 
+    /// <summary>By its minor version, such as <c>1.34</c>, for the rows of a theory.</summary>
+    public static KubernetesVersion Of(string minor) =>
+        new[] { V120, V134 }.Single(version => version.Number.StartsWith($"{minor}."));
+
     public string Binary(string name)
     {
         if (this != V134)

@@ -1,11 +1,13 @@
 using System.Text.Json.Nodes;
 using Dr.Objects;
 using Dr.Objects.Recovery;
+using Dr.Testing;
 using Dr.Testing.Servers;
 
 namespace Dr.Providers.Tests.Cluster.Recovery;
 
 /// <summary>A server that serves two versions of a kind says itself how the one is written in the other.</summary>
+[Slow]
 public sealed class OwnConversionTests(SharedApiServer shared)
 {
     private static CancellationToken Stop => TestContext.Current.CancellationToken;
@@ -13,7 +15,7 @@ public sealed class OwnConversionTests(SharedApiServer shared)
     [Fact]
     public async Task An_autoscaler_is_translated_as_the_server_does_it()
     {
-        var server = await shared.GetAsync();
+        var server = await shared.GetAsync(KubernetesVersion.V120);
         var space = await Clusters.NewSpaceAsync(server);
         var collection = $"/apis/autoscaling/v2beta1/namespaces/{space}/horizontalpodautoscalers";
         await CreateAsync(
@@ -52,7 +54,7 @@ public sealed class OwnConversionTests(SharedApiServer shared)
     [Fact]
     public async Task A_webhook_is_translated_as_the_server_does_it()
     {
-        var server = await shared.GetAsync();
+        var server = await shared.GetAsync(KubernetesVersion.V120);
         const string Group = "/apis/admissionregistration.k8s.io";
         // why: it watches over a type that nobody has, so that no other test meets it
         await CreateAsync(

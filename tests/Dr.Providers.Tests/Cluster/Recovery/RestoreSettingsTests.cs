@@ -248,7 +248,8 @@ public sealed class RestoreSettingsTests(SharedApiServer shared) : IDisposable
 
     private const string FinishedJob = """
         "spec": {"backoffLimit": 6, "completions": 1, "parallelism": 1, "template": {"spec": {"restartPolicy": "Never", "containers": [{"name": "c", "image": "i"}]}}},
-        "status": {"completionTime": "2026-01-01T00:00:00Z", "succeeded": 1, "conditions": [{"type": "Complete", "status": "True"}]}
+        "status": {"startTime": "2026-01-01T00:00:00Z", "completionTime": "2026-01-01T00:00:00Z", "succeeded": 1,
+          "conditions": [{"type": "SuccessCriteriaMet", "status": "True"}, {"type": "Complete", "status": "True"}]}
         """;
 
     private static (ResourceType, JsonObject) Definition(string group) =>

@@ -8,6 +8,7 @@ spec:
   dnsPolicy: None
   dnsConfig: {nameservers: [192.0.2.53], searches: [shop.example], options: [{name: ndots, value: "2"}, {name: edns0}]}
   shareProcessNamespace: true
+  securityContext: {sysctls: [{name: net.ipv4.ip_forward, value: "1"}]}
   initContainers: [{name: fetch, image: "registry.shop.example/fetch:1", volumeMounts: [{name: shared, mountPath: /out}]}]
   containers:
   - name: writer
@@ -38,7 +39,7 @@ spec:
   hostIPC: true
   hostPID: true
   serviceAccountName: web
-  securityContext: {fsGroup: 2000, runAsGroup: 3000, supplementalGroups: [4000], sysctls: [{name: net.ipv4.ip_forward, value: "1"}], seccompProfile: {type: RuntimeDefault}}
+  securityContext: {fsGroup: 2000, runAsGroup: 3000, supplementalGroups: [4000], seccompProfile: {type: RuntimeDefault}}
   containers: [{name: tool, image: "registry.shop.example/tool:1", securityContext: {privileged: true, seLinuxOptions: {level: "s0:c123,c456"}}}]
 ---
 apiVersion: v1
