@@ -190,7 +190,13 @@ fi
 timed "format" check_format
 timed "shellcheck" eng/shellcheck.sh
 timed "build" build "$scope"
-if [[ " ${projects[*]} " == *" Dr.EndToEnd.Tests "* ]]; then
+published=""
+if [ "$DR_TEST_TIER" = default ]; then
+  # why: publishing takes minutes, so the default tier runs the programs that were just built
+  export DR_PROGRAMS="$DR_ROOT/artifacts/programs"
+  mkdir -p "$DR_PROGRAMS"
+  ln -sf ../bin/Dr.Service/debug/dr-service ../bin/Dr.Restore/debug/dr-restore "$DR_PROGRAMS"
+elif [[ " ${projects[*]} " == *" Dr.EndToEnd.Tests "* ]]; then
   # why: what people get is tried, and starts faster than what was built for the debugger; a test that had to make it would hold others up
   export DR_PROGRAMS="$DR_ROOT/artifacts/release/dr"
   publish &
@@ -200,7 +206,7 @@ beside=""
 for project in "${projects[@]}"; do
   rm -f "$RESULTS/$project.xml"
   # why no end here: the last line counts what the others found
-  if [ "$project" = Dr.EndToEnd.Tests ] && ! wait "$published"; then
+  if [ "$project" = Dr.EndToEnd.Tests ] && [ -n "$published" ] && ! wait "$published"; then
     say "error: $project has no programs to try: read above why publishing them failed"
     broken=$((broken + 1))
     continue

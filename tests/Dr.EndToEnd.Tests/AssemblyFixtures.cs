@@ -6,6 +6,7 @@ using Xunit.Sdk;
 using Xunit.v3;
 
 [assembly: AssemblyFixture(typeof(SharedRadosGateway))]
+[assembly: AssemblyFixture(typeof(SharedMinio))]
 [assembly: AssemblyFixture(typeof(SharedMariaDb))]
 [assembly: AssemblyFixture(typeof(SharedMySql))]
 [assembly: AssemblyFixture(typeof(SharedSource))]

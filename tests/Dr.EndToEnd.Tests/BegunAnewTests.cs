@@ -2,6 +2,7 @@ using System.Text.Json.Nodes;
 using Dr.EndToEnd.Tests.Kit;
 using Dr.EndToEnd.Tests.Kit.Runbooks;
 using Dr.Objects.Order;
+using Dr.Testing;
 using Dr.Testing.Datasets;
 using Dr.Testing.Servers;
 
@@ -11,6 +12,7 @@ namespace Dr.EndToEnd.Tests;
 /// A machine is gone in the middle of a restore that had claimed no host. What docs/operations/restore.md says then is typed as
 /// it stands, on another one: it has the same keys and store, and no journal of the run.
 /// </summary>
+[Slow]
 public sealed class BegunAnewTests
 {
     private const string Page = "../docs/operations/restore";

@@ -1,5 +1,6 @@
 using Dr.EndToEnd.Tests.Kit;
 using Dr.Proofs;
+using Dr.Testing;
 using Dr.Testing.Servers;
 
 namespace Dr.EndToEnd.Tests;
@@ -8,6 +9,7 @@ namespace Dr.EndToEnd.Tests;
 /// The image of deploy/container where there is Docker and no cluster, with as few rights as its page gives it. In a cluster
 /// <see cref="PodTests"/> run it.
 /// </summary>
+[Slow]
 public sealed class ContainerTests(WholePoint whole) : IClassFixture<WholePoint>, IAsyncDisposable
 {
     private const string Configuration = "clusters: [{name: production}]\nstore: {file: {directory: /var/lib/dr}}\n";

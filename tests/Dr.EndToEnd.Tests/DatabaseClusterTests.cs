@@ -1,5 +1,6 @@
 using System.Text.Json.Nodes;
 using Dr.EndToEnd.Tests.Kit;
+using Dr.Testing;
 using Dr.Testing.Datasets;
 using Dr.Testing.Servers;
 
@@ -7,6 +8,7 @@ namespace Dr.EndToEnd.Tests;
 
 /// <summary>One node of a Galera cluster is captured while the others work, and whatever becomes of the backup, they go on.</summary>
 [Collection(Lanes.Databases)]
+[Slow]
 public sealed class DatabaseClusterTests(SharedGalera shared) : IClassFixture<SharedGalera>
 {
     private static readonly TimeSpan s_patience = TimeSpan.FromSeconds(20);

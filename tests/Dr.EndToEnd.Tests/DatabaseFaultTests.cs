@@ -1,4 +1,5 @@
 using Dr.EndToEnd.Tests.Kit;
+using Dr.Testing;
 using Dr.Testing.Datasets;
 using Dr.Testing.Servers;
 
@@ -10,7 +11,7 @@ public sealed class DatabaseFaultTests(SharedMariaDb mariaDb, SharedMySql mySql)
 {
     private static CancellationToken Stop => TestContext.Current.CancellationToken;
 
-    [Fact]
+    [Fact, Slow]
     public async Task A_wrong_password_is_refused_and_no_password_is_printed_or_put_on_a_command_line()
     {
         foreach (SqlServer server in new SqlServer[] { await mariaDb.GetAsync(), await mySql.GetAsync() })
@@ -67,7 +68,7 @@ public sealed class DatabaseFaultTests(SharedMariaDb mariaDb, SharedMySql mySql)
         (await stage.Stage.Service("backup", Stage.Cluster).RunAsync(Stop)).ComplainsOf(12, file);
     }
 
-    [Fact]
+    [Fact, Slow]
     public async Task An_account_that_may_not_see_everything_is_refused_instead_of_leaving_things_out()
     {
         foreach (SqlServer server in new SqlServer[] { await mariaDb.GetAsync(), await mySql.GetAsync() })
@@ -124,7 +125,7 @@ public sealed class DatabaseFaultTests(SharedMariaDb mariaDb, SharedMySql mySql)
         );
     }
 
-    [Theory]
+    [Theory, Slow]
     [InlineData(false, 96)]
     [InlineData(true, 300)]
     public async Task A_disk_that_fills_up_on_the_target_fails_the_restore_with_its_name(bool isMySql, int size)

@@ -1,4 +1,5 @@
 using Dr.EndToEnd.Tests.Kit;
+using Dr.Testing;
 using Dr.Testing.Servers;
 
 namespace Dr.EndToEnd.Tests;
@@ -13,18 +14,19 @@ public sealed class DatabaseMomentTests(SharedMariaDb mariaDb, SharedMySql mySql
     public async Task Not_a_coin_is_lost_between_two_tables_while_MariaDB_is_written_to() =>
         await MoveAndRestoreAsync(await mariaDb.GetAsync());
 
-    [Fact]
+    [Fact, Slow]
     public async Task Not_a_coin_is_lost_between_two_tables_while_MySQL_is_written_to() =>
         await MoveAndRestoreAsync(await mySql.GetAsync());
 
     [Theory]
-    [InlineData("ALTER TABLE m_ballast ADD COLUMN late INT DEFAULT 7", 0)]
-    [InlineData("DROP TABLE z_purse", 0)]
-    [InlineData("TRUNCATE TABLE z_purse", 0)]
-    [InlineData("RENAME TABLE z_purse TO y_purse", 0)]
+    [InlineData("ALTER TABLE a_purse ADD COLUMN late INT DEFAULT 7", false)]
+    [InlineData("ALTER TABLE m_ballast ADD COLUMN late INT DEFAULT 7", true)]
+    [InlineData("DROP TABLE z_purse", false)]
+    [InlineData("TRUNCATE TABLE z_purse", false)]
+    [InlineData("RENAME TABLE z_purse TO y_purse", false)]
     public async Task DDL_during_a_dump_fails_the_backup_or_waits_until_the_old_state_is_captured(
         string change,
-        int exitCode
+        bool waits
     )
     {
         var source = await mariaDb.GetAsync();
@@ -41,15 +43,16 @@ public sealed class DatabaseMomentTests(SharedMariaDb mariaDb, SharedMySql mySql
             async _ => changing.IsCompleted || await WaitsAsync(source, stage.Schema),
             Stop
         );
+        Assert.Equal(waits, !changing.IsCompleted);
         slow.GoOn();
         var ended = await backup.EndAsync(Stop);
         await changing;
 
-        ended.EndedWith(exitCode);
         Assert.NotEqual(before, await SchemaPortrait.OfAsync(source, stage.Schema, Stop));
-        if (exitCode != 0)
+        // A statement that waited runs as soon as its table has been read: before or after the last comparison of definitions.
+        if (!waits || ended.ExitCode != 0)
         {
-            ended.ComplainsOf(exitCode, stage.Schema, "z_purse");
+            ended.ComplainsOf(1, stage.Schema, change.Split(' ')[2]);
             Assert.Empty(await StoreProof.HoldsOnlyWholePointsAsync(stage.Stage, Stop));
             return;
         }
@@ -62,7 +65,7 @@ public sealed class DatabaseMomentTests(SharedMariaDb mariaDb, SharedMySql mySql
 
     [Theory]
     [InlineData(false)]
-    [InlineData(true)]
+    [InlineData(true, Traits = [Tier.Name, Tier.Slow])]
     public async Task A_connection_that_is_killed_in_the_middle_of_a_table_leaves_no_point(bool isMySql)
     {
         SqlServer source = isMySql ? await mySql.GetAsync() : await mariaDb.GetAsync();
@@ -77,7 +80,7 @@ public sealed class DatabaseMomentTests(SharedMariaDb mariaDb, SharedMySql mySql
         Assert.Empty(await StoreProof.HoldsOnlyWholePointsAsync(stage.Stage, Stop));
     }
 
-    [Theory]
+    [Theory, Slow]
     [InlineData(false)]
     [InlineData(true)]
     public async Task A_server_that_is_killed_meanwhile_leaves_no_point_and_the_next_backup_is_whole(bool isMySql)
@@ -144,7 +147,7 @@ public sealed class DatabaseMomentTests(SharedMariaDb mariaDb, SharedMySql mySql
 
     private static async Task<bool> WaitsAsync(SqlServer server, string schema) =>
         await server.ScalarAsync(
-            $"SELECT COUNT(*) FROM {server.Sessions} WHERE db = '{schema}' AND state LIKE 'Waiting for%'",
+            $"SELECT COUNT(*) FROM {server.Sessions} WHERE db = '{schema}' AND state = 'Waiting for table metadata lock'",
             null,
             Stop
         ) != "0";

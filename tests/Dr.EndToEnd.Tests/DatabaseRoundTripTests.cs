@@ -1,4 +1,5 @@
 using Dr.EndToEnd.Tests.Kit;
+using Dr.Testing;
 using Dr.Testing.Datasets;
 using Dr.Testing.Servers;
 
@@ -17,14 +18,14 @@ public sealed class DatabaseRoundTripTests(SharedMariaDb mariaDb, SharedMySql my
         await HurtAndRestoreAsync(await mariaDb.GetAsync(), target);
     }
 
-    [Fact]
+    [Fact, Slow]
     public async Task All_that_MySQL_can_hold_comes_back_as_it_was()
     {
         await using var target = await MySqlServer.StartAsync(Dataset.Roomy, Stop);
         await HurtAndRestoreAsync(await mySql.GetAsync(), target);
     }
 
-    [Fact]
+    [Fact, Slow]
     public async Task Rancher_s_database_moves_from_MariaDB_to_MySQL_and_back()
     {
         SqlServer maria = await mariaDb.GetAsync();
@@ -86,7 +87,7 @@ public sealed class DatabaseRoundTripTests(SharedMariaDb mariaDb, SharedMySql my
     }
 
     /// <summary>Nothing makes a BIT inside of a document, so it comes back as a string: a difference, and no quiet one.</summary>
-    [Fact]
+    [Fact, Slow]
     public async Task What_does_not_come_back_as_it_was_is_said_aloud()
     {
         var server = await mySql.GetAsync();

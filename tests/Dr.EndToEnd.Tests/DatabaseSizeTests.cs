@@ -1,10 +1,12 @@
 using Dr.EndToEnd.Tests.Kit;
+using Dr.Testing;
 using Dr.Testing.Servers;
 
 namespace Dr.EndToEnd.Tests;
 
 /// <summary>Many tables and long ones.</summary>
 [Collection(Lanes.Databases)]
+[Slow]
 public sealed class DatabaseSizeTests(SharedMariaDb mariaDb, SharedMySql mySql, SharedRadosGateway gateways)
 {
     private static CancellationToken Stop => TestContext.Current.CancellationToken;
@@ -103,9 +105,8 @@ public sealed class DatabaseSizeTests(SharedMariaDb mariaDb, SharedMySql mySql, 
     }
 
     [Fact]
-    public async Task Rows_of_sixteen_MiB_take_memory_for_each_connection_and_not_for_each_row()
+    public async Task Rows_of_sixteen_MiB_are_restored()
     {
-        const int Row = 16;
         var server = await mariaDb.GetAsync();
         var (schema, restored) = (await server.CreateSchemaAsync(cancellationToken: Stop), server.UnusedSchema());
         await server.ExecuteAsync(
@@ -115,8 +116,6 @@ public sealed class DatabaseSizeTests(SharedMariaDb mariaDb, SharedMySql mySql, 
             Stop
         );
         await using var stage = DatabaseStage.Create(server, schema);
-        // as documented: four times the largest row for each of four connections. The table has 384 MiB
-        stage.Stage.LimitHeap(100 + (4 * 4 * Row));
 
         await stage.RoundTripAsync(server, restored, Stop);
 

@@ -1,9 +1,11 @@
 using System.Text.Json.Nodes;
 using Dr.EndToEnd.Tests.Kit;
+using Dr.Testing;
 
 namespace Dr.EndToEnd.Tests;
 
 /// <summary>A cluster that is not well is captured all the same, the point says so, and the exit code is never 0.</summary>
+[Slow]
 public sealed class DegradedCaptureTests
 {
     private static CancellationToken Stop => TestContext.Current.CancellationToken;

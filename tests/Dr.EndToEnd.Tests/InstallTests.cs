@@ -1,4 +1,5 @@
 using Dr.EndToEnd.Tests.Kit;
+using Dr.Testing;
 using Dr.Testing.Runbooks;
 using Dr.Testing.Servers;
 
@@ -6,6 +7,7 @@ namespace Dr.EndToEnd.Tests;
 
 /// <summary>docs/operations/install.md, typed as it stands.</summary>
 [Collection(Lanes.Machines)]
+[Slow]
 public sealed class InstallTests(SharedLab labs)
 {
     private const string Sharing =

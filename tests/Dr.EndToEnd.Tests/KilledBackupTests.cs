@@ -1,4 +1,5 @@
 using Dr.EndToEnd.Tests.Kit;
+using Dr.Testing;
 
 namespace Dr.EndToEnd.Tests;
 
@@ -7,7 +8,7 @@ public sealed class KilledBackupTests(SharedSource source)
 {
     private static CancellationToken Stop => TestContext.Current.CancellationToken;
 
-    [Fact]
+    [Fact, Slow]
     public async Task Killed_in_any_step_it_leaves_no_point_or_a_whole_one()
     {
         await using var stage = await source.StageAsync();

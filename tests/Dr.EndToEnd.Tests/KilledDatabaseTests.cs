@@ -1,4 +1,5 @@
 using Dr.EndToEnd.Tests.Kit;
+using Dr.Testing;
 using Dr.Testing.Datasets;
 using Dr.Testing.Servers;
 
@@ -11,7 +12,7 @@ public sealed class KilledDatabaseTests(SharedMariaDb mariaDb, SharedMySql mySql
 {
     private static CancellationToken Stop => TestContext.Current.CancellationToken;
 
-    [Theory]
+    [Theory, Slow]
     [InlineData(false)]
     [InlineData(true)]
     public async Task A_backup_killed_in_any_step_leaves_no_point_or_a_whole_one_and_nothing_locked(bool isMySql)
@@ -46,7 +47,7 @@ public sealed class KilledDatabaseTests(SharedMariaDb mariaDb, SharedMySql mySql
         await StoreProof.NextBackupIsUndisturbedAsync(stage.Stage, left, Stop);
     }
 
-    [Theory]
+    [Theory, Slow]
     [InlineData(false)]
     [InlineData(true)]
     public async Task A_restore_killed_at_every_step_is_finished_by_resume_with_every_row_once(bool isMySql)
@@ -64,7 +65,7 @@ public sealed class KilledDatabaseTests(SharedMariaDb mariaDb, SharedMySql mySql
 
     [Theory]
     [InlineData(false, 0.7)]
-    [InlineData(true, 0.5)]
+    [InlineData(true, 0.5, Traits = [Tier.Name, Tier.Slow])]
     public async Task A_restore_killed_in_the_middle_of_the_rows_is_finished_by_resume_with_every_row_once(
         bool isMySql,
         double share

@@ -1,4 +1,5 @@
 using Dr.EndToEnd.Tests.Kit;
+using Dr.Testing;
 using Dr.Testing.Datasets;
 using Dr.Testing.Servers;
 
@@ -6,6 +7,7 @@ namespace Dr.EndToEnd.Tests;
 
 /// <summary><c>kill -9</c> of a restore of cluster objects in every step, one after the other in a single run.</summary>
 [Collection(Lanes.Objects)]
+[Slow]
 public sealed class KilledObjectsTests
 {
     private static readonly string[] s_steps =

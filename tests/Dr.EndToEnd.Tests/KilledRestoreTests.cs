@@ -1,4 +1,6 @@
 using Dr.EndToEnd.Tests.Kit;
+using Dr.Recovery;
+using Dr.Testing;
 
 namespace Dr.EndToEnd.Tests;
 
@@ -7,7 +9,7 @@ public sealed class KilledRestoreTests(SharedPoint point)
 {
     private static CancellationToken Stop => TestContext.Current.CancellationToken;
 
-    [Fact]
+    [Fact, Slow]
     public async Task Killed_at_every_step_it_leaves_whole_data_or_none_and_resume_ends_with_five_of_five()
     {
         var lost = await point.GetAsync();
@@ -26,6 +28,24 @@ public sealed class KilledRestoreTests(SharedPoint point)
         }
 
         Assert.All(stage.Machines.DataDirectories, data => Assert.Empty(LeftBeside(data)));
+    }
+
+    // A fixed sample of the sweep above, for the default tier.
+    [Fact]
+    public async Task Killed_while_the_members_are_restored_it_is_finished_by_resume()
+    {
+        var lost = await point.GetAsync();
+        await using var stage = lost.Stage.Copy();
+        using (var restore = RunningProgram.Start(stage.RunOf()))
+        {
+            Assert.True(await restore.ReachesAsync(line => line.Step.StartsWith(EtcdSteps.Restore), Stop));
+            (await restore.KillAsync(Stop)).EndedWith(137);
+        }
+
+        var resumed = await stage.Restore("resume", Path.GetFileName(stage.NewestRun), "--json").RunAsync(Stop);
+
+        Assert.Equal(5, (int)resumed.EndedWith(0).Json["etcd"]!["healthy"]!);
+        await RestoredProof.HoldsAsync(new Keyspace(stage.Machines.Endpoints), lost.Keys, Stop);
     }
 
     private static IEnumerable<string> LeftBeside(string data) =>

@@ -1,11 +1,13 @@
 using System.Text.Json.Nodes;
 using Dr.EndToEnd.Tests.Kit;
+using Dr.Testing;
 using Dr.Testing.Servers;
 
 namespace Dr.EndToEnd.Tests;
 
 /// <summary>A real HAProxy is proven: the right configuration keeps every promise, and of each wrong one just the broken promise is told.</summary>
 [Collection(Lanes.Machines)]
+[Slow]
 public sealed class LoadBalancerTests(SharedLab labs, SharedPoint point)
 {
     private static CancellationToken Stop => TestContext.Current.CancellationToken;

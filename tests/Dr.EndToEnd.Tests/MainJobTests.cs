@@ -1,20 +1,34 @@
 using System.Text.Json.Nodes;
 using Dr.EndToEnd.Tests.Kit;
+using Dr.Testing;
 using Dr.Testing.Servers;
+using Dr.Testing.Stores;
 
 namespace Dr.EndToEnd.Tests;
 
 /// <summary>What Dr is for: five members are lost, and five members serve the same keys again.</summary>
-public sealed class MainJobTests(SharedRadosGateway gateways)
+public sealed class MainJobTests(SharedRadosGateway gateways, SharedMinio minio)
 {
     private static CancellationToken Stop => TestContext.Current.CancellationToken;
 
-    [Fact]
-    public async Task A_lost_cluster_comes_back_from_a_bucket_with_all_five_members_and_every_key()
+    [Theory]
+    [InlineData("MinIO")]
+    [InlineData("Ceph", Traits = [Tier.Name, Tier.Slow])]
+    public async Task A_lost_cluster_comes_back_from_a_bucket_with_all_five_members_and_every_key(string server)
     {
         await using var source = await Sources.StartAsync(Stop);
         await using var stage = Stage.Create(source.Endpoints);
-        await stage.UseAsync(await gateways.GetAsync(), Stop);
+        if (server == "Ceph")
+        {
+            await stage.UseAsync(await gateways.GetAsync(), Stop);
+        }
+        else
+        {
+            // the program inherits the credentials of this process
+            var bucket = await S3TestStores.BucketAsync(await minio.GetAsync(), objectLock: false, Stop);
+            stage.Configure(settings => settings.InBucket(bucket.Bucket, bucket.Endpoint!));
+        }
+
         var point = (string)(await stage.BackUpAsync(Stop)).EndedWith(0).Json["id"]!;
         var before = new Keyspace(source.Endpoints);
         var (keys, revision) = (await before.KeysAsync(Stop), await before.RevisionAsync(Stop));

@@ -1,10 +1,12 @@
 using System.Globalization;
 using Dr.EndToEnd.Tests.Kit;
+using Dr.Testing;
 using Dr.Testing.Servers;
 
 namespace Dr.EndToEnd.Tests;
 
 /// <summary>One dr-service for all clusters of a large company.</summary>
+[Slow]
 public sealed class ManyClustersTests(SharedSource source)
 {
     private const int Clusters = 200;

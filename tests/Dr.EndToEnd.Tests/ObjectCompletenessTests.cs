@@ -1,5 +1,6 @@
 using System.Text.Json.Nodes;
 using Dr.EndToEnd.Tests.Kit;
+using Dr.Testing;
 using Dr.Testing.Datasets;
 using Dr.Testing.Servers;
 
@@ -26,7 +27,7 @@ public sealed class ObjectCompletenessTests(SharedObjects shared)
         );
     }
 
-    [Fact]
+    [Fact, Slow]
     public async Task Objects_that_come_and_go_between_the_export_and_the_snapshot_alarm_nobody()
     {
         await using var server = await ApiServer.StartAsync(new ApiServerOptions { Controllers = [] }, Stop);
@@ -45,7 +46,7 @@ public sealed class ObjectCompletenessTests(SharedObjects shared)
         Assert.Empty(verified.Json["report"]!["findings"]!.AsArray());
     }
 
-    [Fact]
+    [Fact, Slow]
     public async Task An_export_of_another_cluster_s_objects_is_told_with_types_and_both_figures()
     {
         await using var other = await ApiServer.StartAsync(new ApiServerOptions { Controllers = [] }, Stop);

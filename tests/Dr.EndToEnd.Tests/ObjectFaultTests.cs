@@ -1,5 +1,6 @@
 using System.Text.Json.Nodes;
 using Dr.EndToEnd.Tests.Kit;
+using Dr.Testing;
 using Dr.Testing.Datasets;
 using Dr.Testing.Servers;
 
@@ -7,6 +8,7 @@ namespace Dr.EndToEnd.Tests;
 
 /// <summary>A backup of objects that is killed, cut off, or has a lot to do.</summary>
 [Collection(Lanes.Objects)]
+[Slow]
 public sealed class ObjectFaultTests
 {
     private const int Large = 20;

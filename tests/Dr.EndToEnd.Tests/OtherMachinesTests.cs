@@ -1,5 +1,6 @@
 using Dr.EndToEnd.Tests.Kit;
 using Dr.Preflight;
+using Dr.Testing;
 using Dr.Testing.Servers;
 
 namespace Dr.EndToEnd.Tests;
@@ -9,6 +10,7 @@ namespace Dr.EndToEnd.Tests;
 /// has two in its place.
 /// </summary>
 [Collection(Lanes.Machines)]
+[Slow]
 public sealed class OtherMachinesTests(SharedLab labs)
 {
     private const string Master = "node5";

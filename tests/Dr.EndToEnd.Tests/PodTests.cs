@@ -1,10 +1,12 @@
 using Dr.EndToEnd.Tests.Kit;
+using Dr.Testing;
 using Dr.Testing.Servers;
 
 namespace Dr.EndToEnd.Tests;
 
 /// <summary>The image of deploy/container and the manifests of deploy/kubernetes, in a cluster that runs them.</summary>
 [Collection(Lanes.Machines)]
+[Slow]
 public sealed class PodTests(SharedLab labs)
 {
     private const string BackupsLeft =

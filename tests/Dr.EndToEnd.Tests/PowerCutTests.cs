@@ -1,10 +1,12 @@
 using Dr.EndToEnd.Tests.Kit;
+using Dr.Testing;
 using Dr.Testing.Servers;
 
 namespace Dr.EndToEnd.Tests;
 
 /// <summary>The machine beside a cluster dies, with the database, the load balancer and a worker on it.</summary>
 [Collection(Lanes.Machines)]
+[Slow]
 public sealed class PowerCutTests(SharedLab labs)
 {
     // what begins beside or behind one of them dies with it: mysql/preflight, and the start of the load balancer. Workers wait for no database

@@ -1,12 +1,14 @@
 using System.Text.Json.Nodes;
 using Dr.EndToEnd.Tests.Kit;
 using Dr.Providers.Hosts;
+using Dr.Testing;
 using Dr.Testing.Servers;
 
 namespace Dr.EndToEnd.Tests;
 
 /// <summary>Five real machines are measured before anything is restored onto them, and nothing of that stays there.</summary>
 [Collection(Lanes.Machines)]
+[Slow]
 public sealed class PreflightTests(SharedLab labs, SharedPoint point)
 {
     /// <summary>Puts a machine ten minutes ahead. All of the lab have one kernel and so one clock: what tells the time is set wrong instead.</summary>

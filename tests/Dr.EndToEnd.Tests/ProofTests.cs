@@ -2,6 +2,7 @@ using System.Security.Cryptography;
 using System.Text;
 using Dr.EndToEnd.Tests.Kit;
 using Dr.Proofs;
+using Dr.Testing;
 using Dr.Testing.Servers;
 
 namespace Dr.EndToEnd.Tests;
@@ -58,7 +59,7 @@ public sealed class ProofTests(SharedPoint point, WholePoint whole) : IClassFixt
         Assert.Equal(PointState.Suspect, await stage.StateAsync(Stop));
     }
 
-    [Fact]
+    [Fact, Slow]
     public async Task Without_a_database_server_the_point_is_not_called_proven()
     {
         await using var stage = await whole.CopyAsync(Stop);
@@ -87,7 +88,7 @@ public sealed class ProofTests(SharedPoint point, WholePoint whole) : IClassFixt
         stage.HasNoSandbox();
     }
 
-    [Fact]
+    [Fact, Slow]
     public async Task What_a_killed_proof_left_is_removed_by_the_next_which_is_as_good_as_any()
     {
         await using var stage = (await point.GetAsync()).Stage.Copy();
@@ -148,7 +149,7 @@ public sealed class ProofTests(SharedPoint point, WholePoint whole) : IClassFixt
         Assert.Equal(PointState.Stored, await stage.StateAsync(Stop));
     }
 
-    [Fact]
+    [Fact, Slow]
     public async Task A_disk_that_fills_up_under_a_proof_is_not_held_against_the_point_and_nothing_is_left_there()
     {
         await using var stage = (await point.GetAsync()).Stage.Copy();

@@ -1,5 +1,6 @@
 using Dr.EndToEnd.Tests.Kit;
 using Dr.Recovery;
+using Dr.Testing;
 using Dr.Testing.Servers;
 
 namespace Dr.EndToEnd.Tests;
@@ -11,6 +12,20 @@ public sealed class RealMachinesTests(SharedLab labs, SharedPoint point)
     private static CancellationToken Stop => TestContext.Current.CancellationToken;
 
     [Fact]
+    public async Task A_point_is_restored_over_ssh_onto_five_machines()
+    {
+        await using var machines = await RealMachines.OfAsync(await labs.GetAsync(), Stop);
+        var lost = await point.GetAsync();
+        await using var stage = lost.Stage.Copy();
+
+        using var run = machines.Begin(stage);
+        var report = (await run.EndAsync(Stop)).EndedWith(0).Json;
+
+        Assert.Equal(5, (int)report["etcd"]!["healthy"]!);
+        await RestoredProof.HoldsAsync(machines.Keyspace, lost.Keys, Stop);
+    }
+
+    [Fact, Slow]
     public async Task Whatever_step_begins_when_a_machine_loses_power_it_is_told_and_resumes_end_with_five_of_five()
     {
         await using var machines = await RealMachines.OfAsync(await labs.GetAsync(), Stop);
@@ -71,7 +86,7 @@ public sealed class RealMachinesTests(SharedLab labs, SharedPoint point)
         }
     }
 
-    [Fact]
+    [Fact, Slow]
     public async Task Where_no_etcd_is_restored_machines_are_measured_all_the_same_and_no_other_one_is_touched()
     {
         await using var machines = await RealMachines.OfAsync(await labs.GetAsync(), Stop);
@@ -89,7 +104,7 @@ public sealed class RealMachinesTests(SharedLab labs, SharedPoint point)
         Assert.Equal("", await machines.ShellAsync("node2", "ls -A /var/lib/dr", Stop));
     }
 
-    [Fact]
+    [Fact, Slow]
     public async Task A_wrong_host_key_and_a_sudo_that_asks_are_told_with_what_to_do_and_no_machine_is_touched()
     {
         await using var machines = await RealMachines.OfAsync(await labs.GetAsync(), Stop);

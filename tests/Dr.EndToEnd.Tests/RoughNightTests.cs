@@ -1,10 +1,12 @@
 using Dr.EndToEnd.Tests.Kit;
+using Dr.Testing;
 using Dr.Testing.Servers;
 
 namespace Dr.EndToEnd.Tests;
 
 /// <summary>What goes wrong on real machines while a run is at work. It says what, and the next command finishes the job.</summary>
 [Collection(Lanes.Machines)]
+[Slow]
 public sealed class RoughNightTests(SharedLab labs, SharedPoint point)
 {
     private static CancellationToken Stop => TestContext.Current.CancellationToken;

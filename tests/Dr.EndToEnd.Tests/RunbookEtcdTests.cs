@@ -1,12 +1,14 @@
 using System.Text.RegularExpressions;
 using Dr.EndToEnd.Tests.Kit;
 using Dr.EndToEnd.Tests.Kit.Runbooks;
+using Dr.Testing;
 using Dr.Testing.Servers;
 
 namespace Dr.EndToEnd.Tests;
 
 /// <summary>The pages for etcd in place, typed as they stand, on machines that boot. Their members speak TLS alone, as in production.</summary>
 [Collection(Lanes.Machines)]
+[Slow]
 public sealed class RunbookEtcdTests(SharedLab labs, SharedPoint point)
 {
     private const string Scene = "five machines of the lab that share one disk, with 300 keys";

@@ -2,6 +2,7 @@ using System.Text;
 using System.Text.Json.Nodes;
 using Dr.EndToEnd.Tests.Kit;
 using Dr.EndToEnd.Tests.Kit.Runbooks;
+using Dr.Testing;
 using Dr.Testing.Datasets;
 using Dr.Testing.Servers;
 
@@ -9,6 +10,7 @@ namespace Dr.EndToEnd.Tests;
 
 /// <summary>The pages for machines, typed as they stand, on machines that boot.</summary>
 [Collection(Lanes.Machines)]
+[Slow]
 public sealed class RunbookMachineTests(SharedLab labs, SharedSource sources, SharedMariaDb databases)
 {
     private const string Scene = "five machines of the lab that share one disk";

@@ -1,5 +1,6 @@
 using Dr.EndToEnd.Tests.Kit;
 using Dr.EndToEnd.Tests.Kit.Runbooks;
+using Dr.Testing;
 using Dr.Testing.Datasets;
 using Dr.Testing.Servers;
 
@@ -33,7 +34,7 @@ public sealed class RunbookObjectTests(SharedObjects objects)
         Assert.Equal("3", replicas.Succeeded().Output);
     }
 
-    [Fact]
+    [Fact, Slow]
     public async Task Objects_go_into_another_cluster_by_the_page_without_any_of_our_programs()
     {
         var source = await objects.GetAsync();

@@ -1,10 +1,12 @@
 using System.Text;
 using Dr.EndToEnd.Tests.Kit;
+using Dr.Testing;
 using Dr.Testing.Servers;
 
 namespace Dr.EndToEnd.Tests;
 
 /// <summary>No secret reaches a place that people read: output, errors, journals, reports, logs, command lines.</summary>
+[Slow]
 public sealed class SecretTests(SharedRadosGateway gateways)
 {
     private const string Planted = "the-value-of-a-kubernetes-secret";

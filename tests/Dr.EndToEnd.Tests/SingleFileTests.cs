@@ -1,6 +1,7 @@
 using Dr.EndToEnd.Tests.Kit;
 using Dr.EndToEnd.Tests.Kit.Runbooks;
 using Dr.Providers.Hosts;
+using Dr.Testing;
 using Dr.Testing.Runbooks;
 using Dr.Testing.Servers;
 
@@ -8,6 +9,7 @@ namespace Dr.EndToEnd.Tests;
 
 /// <summary>On the night it is needed there may be one machine with nothing on it, and one file.</summary>
 [Collection(Lanes.Machines)]
+[Slow]
 public sealed class SingleFileTests(SharedLab labs, SharedPoint point)
 {
     private const string Folder = "/root/alone";

@@ -2,6 +2,7 @@ using Dr.Core.Tests.Retention;
 using Dr.Proofs;
 using Dr.Retention;
 using Dr.Schedules;
+using Dr.Testing;
 
 namespace Dr.Core.Tests.Schedules;
 
@@ -12,11 +13,6 @@ namespace Dr.Core.Tests.Schedules;
 /// </remarks>
 public sealed class YearOfNightsTests
 {
-    private const int Clusters = 200;
-
-    // why no more: to seal, to sign and to read back takes its time, and all of it has to fit into a minute
-    private static readonly int s_realClusters =
-        Environment.GetEnvironmentVariable("DR_WHOLE_YEAR") == "1" ? Clusters : 12;
     private static readonly DateTimeOffset s_begin = new(2027, 6, 1, 2, 0, 0, TimeSpan.Zero);
 
     // when somebody makes the rules of the real clusters stricter
@@ -25,18 +21,27 @@ public sealed class YearOfNightsTests
     private static readonly DueWork s_nothing = new(null, null, null);
 
     /// <summary>
-    /// The rules alone, for all clusters. At one look in eight the cluster does not answer; of eight checks of a point one cannot be made and
+    /// The rules alone. The number of each cluster is its seed. At one look in eight the cluster does not answer; of eight checks of a point one cannot be made and
     /// one finds damage.
     /// </summary>
-    [Fact]
-    public void Every_night_gets_one_good_point_if_it_can_and_what_stays_is_exact_to_the_point_whatever_fails() =>
-        Parallel.For(0, Clusters, KeepsTheRulesForAYear);
+    [Theory]
+    [InlineData(16)]
+    [InlineData(200, Traits = [Tier.Name, Tier.Slow])]
+    public void Every_night_gets_one_good_point_if_it_can_and_what_stays_is_exact_to_the_point_whatever_fails(
+        int clusters
+    ) => Parallel.For(0, clusters, KeepsTheRulesForAYear);
 
     /// <summary>The same rules with all that follows from them, see <see cref="UnattendedCluster"/>, for the first of the clusters.</summary>
-    /// <remarks>With <c>DR_WHOLE_YEAR=1</c> for all of them.</remarks>
-    [Fact]
-    public Task Signed_points_of_a_year_are_made_once_a_night_and_stay_exactly_as_long_as_they_should() =>
-        Parallel.ForAsync(0, s_realClusters, (number, _) => WorksForAYearAsync(number));
+    /// <remarks>With <c>DR_WHOLE_YEAR=1</c> for 200 of them.</remarks>
+    [Theory]
+    [InlineData(1)]
+    [InlineData(12, Traits = [Tier.Name, Tier.Slow])]
+    public Task Signed_points_of_a_year_are_made_once_a_night_and_stay_exactly_as_long_as_they_should(int clusters) =>
+        Parallel.ForAsync(
+            0,
+            Environment.GetEnvironmentVariable("DR_WHOLE_YEAR") == "1" ? 200 : clusters,
+            (number, _) => WorksForAYearAsync(number)
+        );
 
     private static void KeepsTheRulesForAYear(int number)
     {

@@ -64,7 +64,10 @@ internal sealed class PodSite(
         (await store.AskAsync(["mb", $"dr/{manifests}"], cancellationToken)).Succeeded();
         stage.Configure(settings => settings.InBucket(manifests, store.Endpoint));
         Write(manifests);
-        await DoAsync(cancellationToken, "apply", "-k", Folder);
+        // why another kubectl: the kustomize in that of the lab's Kubernetes 1.20 is too old for these patches
+        string[] build = ["kustomize", Folder, "--output", stage.File("manifests.yaml")];
+        (await StockTools.RunAsync(StockTools.Kubectl, build, cancellationToken: cancellationToken)).Succeeded();
+        await DoAsync(cancellationToken, "apply", "-f", stage.File("manifests.yaml"));
         const string Ready = "--output=jsonpath={.status.readyReplicas} of {.spec.replicas}";
         var all = manifests == Alone ? "1 of 1" : "2 of 2";
         await AwaitAsync(all, cancellationToken, "get", "deployment/dr-service", Ready);

@@ -1,5 +1,6 @@
 using System.Net;
 using Dr.Providers.Cluster.Client;
+using Dr.Testing;
 using Dr.Testing.Servers;
 
 namespace Dr.Providers.Tests.Cluster;
@@ -209,7 +210,7 @@ public sealed class ObjectListTests(SharedApiServer shared, BareServer bare) : I
         Assert.Contains("429", refused.Message, StringComparison.Ordinal);
     }
 
-    [Fact]
+    [Fact, Slow]
     public async Task A_server_with_too_much_to_do_serves_all_lists_in_the_end()
     {
         await using var server = await ApiServer.StartAsync(

@@ -1,5 +1,6 @@
 using System.Text.Json.Nodes;
 using Dr.Providers.Etcd.Capture;
+using Dr.Testing;
 using Dr.Testing.Servers;
 
 namespace Dr.Providers.Tests.Etcd;
@@ -8,7 +9,7 @@ namespace Dr.Providers.Tests.Etcd;
 public sealed class CaptureExtrasTests
 {
     [Theory]
-    [InlineData("3.4")]
+    [InlineData("3.4", Traits = [Tier.Name, Tier.Slow])]
     [InlineData("3.5")]
     public async Task Keys_of_the_v2_store_are_exported_where_it_is_served(string number)
     {

@@ -1,4 +1,5 @@
 using Dr.Runs;
+using Dr.Testing;
 using Dr.Testing.Servers;
 
 namespace Dr.Providers.Tests.Etcd;
@@ -14,9 +15,9 @@ public sealed class CaptureTests
     }
 
     [Theory]
-    [InlineData("3.4", Security.Plain)]
-    [InlineData("3.4", Security.Tls)]
-    [InlineData("3.4", Security.Password)]
+    [InlineData("3.4", Security.Plain, Traits = [Tier.Name, Tier.Slow])]
+    [InlineData("3.4", Security.Tls, Traits = [Tier.Name, Tier.Slow])]
+    [InlineData("3.4", Security.Password, Traits = [Tier.Name, Tier.Slow])]
     [InlineData("3.5", Security.Plain)]
     [InlineData("3.5", Security.Tls)]
     [InlineData("3.5", Security.Password)]

@@ -1,5 +1,6 @@
 using Dr.Errors;
 using Dr.Findings;
+using Dr.Testing;
 using Dr.Testing.Servers;
 
 namespace Dr.Providers.Tests.Etcd;
@@ -49,7 +50,7 @@ public sealed class CaptureWithMembersDownTests
     }
 
     /// <summary>As etcd raises it where its members differ and no majority says who is right.</summary>
-    [Fact]
+    [Fact, Slow]
     public async Task An_alarm_that_names_no_member_is_told_also_without_quorum_and_keeps_none_from_being_read()
     {
         await using var cluster = await EtcdCluster.StartAsync(new EtcdClusterOptions { Members = 3 });
@@ -65,7 +66,7 @@ public sealed class CaptureWithMembersDownTests
         Assert.Equal("etcd1", captured.Member);
     }
 
-    [Fact]
+    [Fact, Slow]
     public async Task Without_quorum_a_password_opens_nothing_and_the_error_says_what_would()
     {
         await using var cluster = await StartedAsync(new EtcdClusterOptions { Authentication = true });

@@ -1,5 +1,6 @@
 using System.IO.Pipelines;
 using Dr.Providers.Hosts;
+using Dr.Testing;
 using Dr.Testing.Conformance;
 using Dr.Testing.Servers;
 
@@ -104,7 +105,7 @@ public sealed class SshHostTests(LabFixture lab) : HostConformance
         Assert.NotEmpty(refused.Hint);
     }
 
-    [Fact]
+    [Fact, Slow]
     public async Task A_link_that_is_silent_for_twenty_seconds_in_the_middle_of_a_file_costs_time_and_nothing_else()
     {
         // why: TCP doubles its pauses. At this round trip it tries after 18 seconds and then only after 37, about the worst that can happen
@@ -137,7 +138,7 @@ public sealed class SshHostTests(LabFixture lab) : HostConformance
         await putting;
     }
 
-    [Fact]
+    [Fact, Slow]
     public async Task A_host_whose_power_is_cut_in_mid_command_is_an_error_that_says_so()
     {
         var host = lab.Lab.Host("node4");

@@ -2,6 +2,7 @@ using System.Globalization;
 using Dr.Errors;
 using Dr.Providers.MySql.Capture;
 using Dr.Runs;
+using Dr.Testing;
 using Dr.Testing.Servers;
 
 namespace Dr.Providers.Tests.MySql;
@@ -22,9 +23,9 @@ public sealed class ChangedDefinitionTests(SharedMariaDb mariaDb, SharedMySql my
     [InlineData(false, "CREATE OR REPLACE VIEW {0}.seen AS SELECT 2", "`seen` was changed")]
     [InlineData(false, "DROP VIEW {0}.seen", "`seen` was dropped")]
     [InlineData(false, "RENAME TABLE {0}.a TO {0}.t, {0}.b TO {0}.a, {0}.t TO {0}.b", "renamed to `a`")]
-    [InlineData(true, "TRUNCATE TABLE {0}.b", "1412")]
-    [InlineData(true, "DROP TABLE {0}.b", "1146")]
-    [InlineData(true, "RENAME TABLE {0}.b TO {0}.c", "1146")]
+    [InlineData(true, "TRUNCATE TABLE {0}.b", "1412", Traits = [Tier.Name, Tier.Slow])]
+    [InlineData(true, "DROP TABLE {0}.b", "1146", Traits = [Tier.Name, Tier.Slow])]
+    [InlineData(true, "RENAME TABLE {0}.b TO {0}.c", "1146", Traits = [Tier.Name, Tier.Slow])]
     public async Task A_change_of_definitions_during_the_dump_is_found(bool isMySql, string change, string told)
     {
         var server = await ServerAsync(isMySql);
@@ -44,7 +45,7 @@ public sealed class ChangedDefinitionTests(SharedMariaDb mariaDb, SharedMySql my
 
     [Theory]
     [InlineData(false, "mysql.renames-hidden")]
-    [InlineData(true, "mysql.no-instance-lock")]
+    [InlineData(true, "mysql.no-instance-lock", Traits = [Tier.Name, Tier.Slow])]
     public async Task Where_nobody_would_see_tables_exchange_their_names_the_point_says_so(bool isMySql, string code)
     {
         var server = await ServerAsync(isMySql);
@@ -59,7 +60,7 @@ public sealed class ChangedDefinitionTests(SharedMariaDb mariaDb, SharedMySql my
         Assert.Contains("exchange their names", told.Message, StringComparison.Ordinal);
     }
 
-    [Theory]
+    [Theory, Slow]
     [InlineData("read-lock", "RELOAD, PROCESS", "ALTER TABLE a ADD COLUMN w INT")]
     [InlineData("table-locks", "LOCK TABLES", "ALTER TABLE a ADD COLUMN w INT")]
     [InlineData("table-locks", "LOCK TABLES", "TRUNCATE TABLE a")]
@@ -88,7 +89,7 @@ public sealed class ChangedDefinitionTests(SharedMariaDb mariaDb, SharedMySql my
         Assert.Equal(("a", 2, 2L), (table.Name, table.Columns.Count, table.Content.Rows));
     }
 
-    [Fact]
+    [Fact, Slow]
     public async Task A_definition_that_changes_before_MySQL_keeps_it_is_in_the_dump()
     {
         var server = await mySql.GetAsync();
@@ -115,7 +116,7 @@ public sealed class ChangedDefinitionTests(SharedMariaDb mariaDb, SharedMySql my
 
     [Theory]
     [InlineData(false, "ALL ON *.*")]
-    [InlineData(true, "SELECT, SHOW VIEW, TRIGGER, EVENT, RELOAD, PROCESS ON *.*")]
+    [InlineData(true, "SELECT, SHOW VIEW, TRIGGER, EVENT, RELOAD, PROCESS ON *.*", Traits = [Tier.Name, Tier.Slow])]
     public async Task A_table_that_was_read_can_be_altered_before_the_dump_is_through(bool isMySql, string grant)
     {
         var server = await ServerAsync(isMySql);

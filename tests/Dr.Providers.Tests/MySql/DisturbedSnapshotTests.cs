@@ -1,5 +1,6 @@
 using Dr.Errors;
 using Dr.Providers.MySql.Capture;
+using Dr.Testing;
 using Dr.Testing.Datasets;
 using Dr.Testing.Servers;
 
@@ -14,7 +15,7 @@ public sealed class DisturbedSnapshotTests(SharedMariaDb mariaDb) : IDisposable
     private static CancellationToken Stop => TestContext.Current.CancellationToken;
 
     // As other backup programs do. MySQL lets whoever flushes tables wait for those that are locked, and whoever opens one of them for the flush.
-    [Fact]
+    [Fact, Slow]
     public async Task Somebody_who_flushes_tables_meanwhile_waits_for_the_dump_and_not_the_dump_for_him()
     {
         await using var server = await MySqlServer.StartAsync(cancellationToken: Stop);

@@ -5,6 +5,7 @@ using Dr.Providers.MySql.Capture;
 using Dr.Providers.MySql.Client;
 using Dr.Providers.MySql.Rows;
 using Dr.Providers.MySql.Schemas;
+using Dr.Testing;
 using Dr.Testing.Datasets;
 using Dr.Testing.Servers;
 
@@ -22,7 +23,7 @@ public sealed partial class DumpTests(SharedMariaDb mariaDb, SharedMySql mySql) 
     public async Task The_stock_client_of_MariaDB_makes_the_same_schema_of_it() =>
         await LoadsAgainAsync(await mariaDb.GetAsync());
 
-    [Fact]
+    [Fact, Slow]
     public async Task The_stock_client_of_MySQL_makes_the_same_schema_of_it() =>
         await LoadsAgainAsync(await mySql.GetAsync());
 
@@ -39,7 +40,7 @@ public sealed partial class DumpTests(SharedMariaDb mariaDb, SharedMySql mySql) 
     [Theory]
     [InlineData(1, false)]
     [InlineData(7, false)]
-    [InlineData(1, true)]
+    [InlineData(1, true, Traits = [Tier.Name, Tier.Slow])]
     public async Task However_a_table_is_cut_every_row_is_in_one_range(int rows, bool isMySql)
     {
         SqlServer server = isMySql ? await mySql.GetAsync() : await mariaDb.GetAsync();
@@ -62,7 +63,7 @@ public sealed partial class DumpTests(SharedMariaDb mariaDb, SharedMySql mySql) 
 
     [Theory]
     [InlineData(false)]
-    [InlineData(true)]
+    [InlineData(true, Traits = [Tier.Name, Tier.Slow])]
     public async Task Two_rows_are_cut_apart_however_far_they_are_from_each_other(bool isMySql)
     {
         SqlServer server = isMySql ? await mySql.GetAsync() : await mariaDb.GetAsync();
@@ -80,7 +81,7 @@ public sealed partial class DumpTests(SharedMariaDb mariaDb, SharedMySql mySql) 
 
     [Theory]
     [InlineData(false, "IGNORED")]
-    [InlineData(true, "INVISIBLE")]
+    [InlineData(true, "INVISIBLE", Traits = [Tier.Name, Tier.Slow])]
     public async Task A_table_is_never_read_along_an_index_that_its_server_does_not_use(bool isMySql, string hidden)
     {
         SqlServer server = isMySql ? await mySql.GetAsync() : await mariaDb.GetAsync();
@@ -126,7 +127,7 @@ public sealed partial class DumpTests(SharedMariaDb mariaDb, SharedMySql mySql) 
 
     [Theory]
     [InlineData(false)]
-    [InlineData(true)]
+    [InlineData(true, Traits = [Tier.Name, Tier.Slow])]
     public async Task What_a_server_cannot_describe_of_a_table_is_told(bool isMySql)
     {
         SqlServer server = isMySql ? await mySql.GetAsync() : await mariaDb.GetAsync();
@@ -158,7 +159,7 @@ public sealed partial class DumpTests(SharedMariaDb mariaDb, SharedMySql mySql) 
         Assert.Equal(lost.Count > 0 ? 1 : 0, told);
     }
 
-    [Fact]
+    [Fact, Slow]
     public async Task Digests_are_the_same_on_both_flavours()
     {
         SqlServer maria = await mariaDb.GetAsync();

@@ -1,9 +1,11 @@
 using Dr.Providers.MySql.Client;
+using Dr.Testing;
 using Dr.Testing.Servers;
 
 namespace Dr.Providers.Tests.MySql;
 
 /// <summary>Older builds of MySQL 5.7 offer TLS 1.1 at most, which nobody speaks any more. Whoever offers no cipher that we have is like them.</summary>
+[Slow]
 public sealed class ForeignTlsTests
 {
     private const string Foreign =

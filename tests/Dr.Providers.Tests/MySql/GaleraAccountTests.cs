@@ -1,10 +1,12 @@
 using Dr.Providers.MySql.Capture;
+using Dr.Testing;
 using Dr.Testing.Servers;
 
 namespace Dr.Providers.Tests.MySql;
 
 /// <summary>What an account may not do to a Galera node costs it no backup.</summary>
 [Collection(nameof(GaleraCollection))]
+[Slow]
 public sealed class GaleraAccountTests(SharedGalera shared)
 {
     private static CancellationToken Stop => TestContext.Current.CancellationToken;

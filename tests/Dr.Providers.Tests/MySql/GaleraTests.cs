@@ -12,6 +12,7 @@ namespace Dr.Providers.Tests.MySql;
 /// to write to: one that was written to stays in service.
 /// </summary>
 [Collection(nameof(GaleraCollection))]
+[Slow]
 public sealed class GaleraTests(SharedGalera shared)
 {
     private static CancellationToken Stop => TestContext.Current.CancellationToken;

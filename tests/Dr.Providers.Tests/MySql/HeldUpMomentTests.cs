@@ -16,7 +16,7 @@ public sealed class HeldUpMomentTests(SharedMariaDb mariaDb, SharedMySql mySql) 
 
     private static CancellationToken Stop => TestContext.Current.CancellationToken;
 
-    [Fact]
+    [Fact, Slow]
     public async Task A_statement_that_runs_for_long_keeps_the_global_lock_away_and_its_text_is_not_told()
     {
         var server = await mySql.GetAsync();
@@ -39,7 +39,7 @@ public sealed class HeldUpMomentTests(SharedMariaDb mariaDb, SharedMySql mySql) 
         await Assert.ThrowsAnyAsync<Exception>(() => running);
     }
 
-    [Fact]
+    [Fact, Slow]
     public async Task On_MySQL_a_long_SELECT_keeps_neither_the_lock_nor_others_waiting_and_a_long_writer_is_waited_for()
     {
         // why: on the shared one another test may lock everything meanwhile, and that would wait for these statements
@@ -97,9 +97,9 @@ public sealed class HeldUpMomentTests(SharedMariaDb mariaDb, SharedMySql mySql) 
     // Amazon RDS grants the right to lock everything, and keeps it to itself.
     [Theory]
     [InlineData(false, "", "one-connection", 1)]
-    [InlineData(true, "", "one-connection", 1)]
+    [InlineData(true, "", "one-connection", 1, Traits = [Tier.Name, Tier.Slow])]
     [InlineData(false, ", LOCK TABLES", "table-locks", 2)]
-    [InlineData(true, ", LOCK TABLES", "table-locks", 2)]
+    [InlineData(true, ", LOCK TABLES", "table-locks", 2, Traits = [Tier.Name, Tier.Slow])]
     public async Task Where_the_server_refuses_what_it_granted_the_next_way_is_taken_and_that_is_told(
         bool isMySql,
         string right,
@@ -159,7 +159,7 @@ public sealed class HeldUpMomentTests(SharedMariaDb mariaDb, SharedMySql mySql) 
 
     [Theory]
     [InlineData(false, "BACKUP STAGE START", "BACKUP STAGE END")]
-    [InlineData(true, "LOCK TABLES a WRITE", "UNLOCK TABLES")]
+    [InlineData(true, "LOCK TABLES a WRITE", "UNLOCK TABLES", Traits = [Tier.Name, Tier.Slow])]
     public async Task Whoever_keeps_the_global_lock_waiting_is_given_up_and_the_server_goes_on(
         bool isMySql,
         string holds,
@@ -184,7 +184,7 @@ public sealed class HeldUpMomentTests(SharedMariaDb mariaDb, SharedMySql mySql) 
     // Whoever locks a table that somebody else has locked comes behind the writers who wait for that one.
     [Theory]
     [InlineData(false)]
-    [InlineData(true)]
+    [InlineData(true, Traits = [Tier.Name, Tier.Slow])]
     public async Task A_table_without_transactions_is_had_from_a_writer_who_never_rests(bool isMySql)
     {
         var server = await ServerAsync(isMySql);

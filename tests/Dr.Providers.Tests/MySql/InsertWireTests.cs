@@ -5,6 +5,7 @@ using Dr.MySql.Scripts;
 using Dr.Providers.MySql.Client;
 using Dr.Providers.MySql.Rows;
 using Dr.Providers.MySql.Schemas;
+using Dr.Testing;
 using Dr.Testing.Datasets;
 using Dr.Testing.Servers;
 
@@ -20,7 +21,7 @@ public sealed class InsertWireTests(SharedMariaDb mariaDb)
 
     private static CancellationToken Stop => TestContext.Current.CancellationToken;
 
-    [Fact]
+    [Fact, Slow]
     public async Task Every_type_at_its_edges_comes_out_as_it_does_from_a_text()
     {
         var server = await mariaDb.GetAsync();

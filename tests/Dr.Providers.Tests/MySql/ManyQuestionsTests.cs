@@ -1,5 +1,6 @@
 using System.Globalization;
 using Dr.Providers.MySql.Client;
+using Dr.Testing;
 using Dr.Testing.Servers;
 
 namespace Dr.Providers.Tests.MySql;
@@ -11,7 +12,7 @@ public sealed class ManyQuestionsTests(SharedMariaDb mariaDb, SharedMySql mySql)
 
     [Theory]
     [InlineData(false)]
-    [InlineData(true)]
+    [InlineData(true, Traits = [Tier.Name, Tier.Slow])]
     public async Task Each_has_its_own_answer_and_one_that_fails_is_named(bool isMySql)
     {
         await using var session = await DumpLab.OpenAsync(isMySql ? await mySql.GetAsync() : await mariaDb.GetAsync());

@@ -1,4 +1,5 @@
 using Dr.Providers.MySql.Client;
+using Dr.Testing;
 using Dr.Testing.Servers;
 
 namespace Dr.Providers.Tests.MySql;
@@ -12,7 +13,7 @@ public sealed class QuotedValuesTests(SharedMariaDb mariaDb, SharedMySql mySql)
 
     [Theory]
     [InlineData(false)]
-    [InlineData(true)]
+    [InlineData(true, Traits = [Tier.Name, Tier.Slow])]
     public async Task No_value_that_a_server_refuses_is_in_the_error_and_what_it_was_for_is(bool isMySql)
     {
         SqlServer server = isMySql ? await mySql.GetAsync() : await mariaDb.GetAsync();

@@ -1,5 +1,6 @@
 using Dr.MySql;
 using Dr.Providers.MySql.Capture;
+using Dr.Testing;
 using Dr.Testing.Servers;
 
 namespace Dr.Providers.Tests.MySql;
@@ -122,11 +123,13 @@ public sealed class MariaDbReplicaTests(MariaDbReplicaPair pair) : ReplicaTests,
     private protected override ReplicaPair Pair => pair;
 }
 
+[Slow]
 public sealed class MySqlReplicaTests(MySqlReplicaPair pair) : ReplicaTests, IClassFixture<MySqlReplicaPair>
 {
     private protected override ReplicaPair Pair => pair;
 }
 
+[Slow]
 public sealed class OldMySqlReplicaTests(OldMySqlReplicaPair pair) : ReplicaTests, IClassFixture<OldMySqlReplicaPair>
 {
     private protected override ReplicaPair Pair => pair;

@@ -2,6 +2,7 @@ using System.Text;
 using Dr.MySql;
 using Dr.Providers.MySql.Client;
 using Dr.Providers.MySql.Rows;
+using Dr.Testing;
 using Dr.Testing.Servers;
 using MySqlConnector;
 
@@ -21,8 +22,8 @@ public sealed class RowWireTests(SharedMariaDb mariaDb, SharedMySql mySql)
     [InlineData(false, Packet)]
     [InlineData(false, Packet + 1)]
     [InlineData(false, (2 * Packet) + 5)]
-    [InlineData(true, Packet)]
-    [InlineData(true, Packet + 1)]
+    [InlineData(true, Packet, Traits = [Tier.Name, Tier.Slow])]
+    [InlineData(true, Packet + 1, Traits = [Tier.Name, Tier.Slow])]
     public async Task A_row_larger_than_a_packet_is_read_whole_between_its_neighbours(bool isMySql, int size)
     {
         await using var session = await DumpLab.OpenAsync(await ServerAsync(isMySql));
@@ -38,7 +39,7 @@ public sealed class RowWireTests(SharedMariaDb mariaDb, SharedMySql mySql)
 
     [Theory]
     [InlineData(false)]
-    [InlineData(true)]
+    [InlineData(true, Traits = [Tier.Name, Tier.Slow])]
     public async Task What_the_server_refuses_is_told_with_its_number_and_the_session_goes_on(bool isMySql)
     {
         await using var session = await DumpLab.OpenAsync(await ServerAsync(isMySql));

@@ -2,6 +2,7 @@ using Dr.Errors;
 using Dr.Providers.MySql.Capture;
 using Dr.Providers.MySql.Client;
 using Dr.Providers.MySql.Schemas;
+using Dr.Testing;
 using Dr.Testing.Servers;
 using Microsoft.Extensions.Time.Testing;
 
@@ -19,8 +20,8 @@ public sealed class SilentDumperTests(SharedMariaDb mariaDb, SharedMySql mySql) 
 
     [Theory]
     [InlineData(false, "backup-stage")]
-    [InlineData(true, "read-lock")]
-    [InlineData(true, "table-locks")]
+    [InlineData(true, "read-lock", Traits = [Tier.Name, Tier.Slow])]
+    [InlineData(true, "table-locks", Traits = [Tier.Name, Tier.Slow])]
     public async Task A_writer_goes_on_when_whoever_holds_the_lock_falls_silent(bool onMySql, string strategy)
     {
         SqlServer server = onMySql ? await mySql.GetAsync() : await mariaDb.GetAsync();
@@ -153,7 +154,7 @@ public sealed class SilentDumperTests(SharedMariaDb mariaDb, SharedMySql mySql) 
         proxy.Clear();
     }
 
-    [Fact]
+    [Fact, Slow]
     public async Task A_dump_that_takes_its_time_keeps_what_it_holds()
     {
         var server = await mariaDb.GetAsync();
@@ -172,7 +173,7 @@ public sealed class SilentDumperTests(SharedMariaDb mariaDb, SharedMySql mySql) 
     }
 
     // While nobody takes the rows of a table, nobody can say anything on the connection that reads and locks it.
-    [Fact]
+    [Fact, Slow]
     public async Task A_store_that_takes_its_time_does_not_cost_the_lock_on_what_is_read()
     {
         var server = await mySql.GetAsync();

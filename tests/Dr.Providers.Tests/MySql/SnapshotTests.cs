@@ -24,7 +24,7 @@ public sealed class SnapshotTests(SharedMariaDb mariaDb, SharedMySql mySql) : ID
             ["SELECT, SHOW VIEW, TRIGGER, EVENT, RELOAD, PROCESS, BINLOG MONITOR ON *.*"]
         );
 
-    [Theory]
+    [Theory, Slow]
     [InlineData("read-lock", "RELOAD, PROCESS")]
     [InlineData("table-locks", "LOCK TABLES")]
     public async Task Every_table_is_of_one_moment_on_MySQL_while_money_moves_between_them(
@@ -39,7 +39,7 @@ public sealed class SnapshotTests(SharedMariaDb mariaDb, SharedMySql mySql) : ID
 
     [Theory]
     [InlineData(false)]
-    [InlineData(true)]
+    [InlineData(true, Traits = [Tier.Name, Tier.Slow])]
     public async Task Without_the_right_to_lock_everything_tables_are_locked(bool isMySql) =>
         await IsOneMomentAsync(
             await ServerAsync(isMySql),
@@ -49,7 +49,7 @@ public sealed class SnapshotTests(SharedMariaDb mariaDb, SharedMySql mySql) : ID
 
     [Theory]
     [InlineData(false)]
-    [InlineData(true)]
+    [InlineData(true, Traits = [Tier.Name, Tier.Slow])]
     public async Task Without_the_right_to_lock_anything_one_connection_reads_all(bool isMySql) =>
         await IsOneMomentAsync(
             await ServerAsync(isMySql),
@@ -80,7 +80,7 @@ public sealed class SnapshotTests(SharedMariaDb mariaDb, SharedMySql mySql) : ID
 
     [Theory]
     [InlineData(false)]
-    [InlineData(true)]
+    [InlineData(true, Traits = [Tier.Name, Tier.Slow])]
     public async Task Check_names_a_schema_whose_new_tables_would_not_be_in_utf8(bool isMySql)
     {
         var server = await ServerAsync(isMySql);
@@ -109,7 +109,7 @@ public sealed class SnapshotTests(SharedMariaDb mariaDb, SharedMySql mySql) : ID
 
     [Theory]
     [InlineData(false)]
-    [InlineData(true)]
+    [InlineData(true, Traits = [Tier.Name, Tier.Slow])]
     public async Task A_lock_that_Liquibase_holds_is_told_with_its_holder(bool isMySql)
     {
         var server = await ServerAsync(isMySql);
@@ -139,7 +139,12 @@ public sealed class SnapshotTests(SharedMariaDb mariaDb, SharedMySql mySql) : ID
 
     [Theory]
     [InlineData(false, "SET SESSION gtid_domain_id = 77", @"\b77-\d+-(\d+)")]
-    [InlineData(true, "SET SESSION gtid_next = 'AUTOMATIC:counted'", @":counted:1-(\d+)")]
+    [InlineData(
+        true,
+        "SET SESSION gtid_next = 'AUTOMATIC:counted'",
+        @":counted:1-(\d+)",
+        Traits = [Tier.Name, Tier.Slow]
+    )]
     public async Task The_position_is_that_of_the_last_transaction_whose_rows_are_there(
         bool isMySql,
         string apart,

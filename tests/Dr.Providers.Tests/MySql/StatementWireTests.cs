@@ -1,5 +1,6 @@
 using System.Text;
 using Dr.Providers.MySql.Client;
+using Dr.Testing;
 using Dr.Testing.Datasets;
 using Dr.Testing.Servers;
 using MySqlConnector;
@@ -20,7 +21,7 @@ public sealed class StatementWireTests(SharedMariaDb mariaDb, SharedMySql mySql)
 
     [Theory]
     [InlineData(false)]
-    [InlineData(true)]
+    [InlineData(true, Traits = [Tier.Name, Tier.Slow])]
     public async Task A_statement_arrives_as_it_is_and_tells_how_many_rows_it_changed(bool isMySql)
     {
         await using var session = await SessionAsync(await ServerAsync(isMySql));
@@ -43,8 +44,8 @@ public sealed class StatementWireTests(SharedMariaDb mariaDb, SharedMySql mySql)
     [InlineData(false, Packet)]
     [InlineData(false, Packet + 1)]
     [InlineData(false, (2 * Packet) + 5)]
-    [InlineData(true, Packet)]
-    [InlineData(true, Packet + 1)]
+    [InlineData(true, Packet, Traits = [Tier.Name, Tier.Slow])]
+    [InlineData(true, Packet + 1, Traits = [Tier.Name, Tier.Slow])]
     public async Task A_statement_larger_than_a_packet_arrives_whole(bool isMySql, int size)
     {
         await using var session = await SessionAsync(await ServerAsync(isMySql));

@@ -2,6 +2,7 @@ using System.Text;
 using Dr.MySql;
 using Dr.Providers.MySql.Client;
 using Dr.Providers.MySql.Rows;
+using Dr.Testing;
 using Dr.Testing.Servers;
 
 namespace Dr.Providers.Tests.MySql;
@@ -34,7 +35,7 @@ public sealed class TypedDocumentTests(SharedMySql mySql)
     public void What_cannot_be_told_apart_or_made_is_not_guessed(string text, string mark) =>
         Assert.Null(Parts(text, mark));
 
-    [Theory]
+    [Theory, Slow]
     [InlineData(
         "JSON_ARRAY(1, -1, 1e0, -0e0, 'x', TRUE, NULL, JSON_OBJECT('a', JSON_ARRAY()), 18446744073709551615)",
         null
@@ -57,7 +58,7 @@ public sealed class TypedDocumentTests(SharedMySql mySql)
         Assert.Equal(expected, told);
     }
 
-    [Theory]
+    [Theory, Slow]
     [InlineData("JSON_ARRAY(1, 1e0, '2024-02-29', NULL)", null)]
     [InlineData("NULL", null)]
     [InlineData("JSON_ARRAY(DATE'2024-02-29')", "[]")]

@@ -1,11 +1,13 @@
 using Dr.MySql;
 using Dr.Providers.MySql.Recovery;
 using Dr.Providers.Proving;
+using Dr.Testing;
 using Dr.Testing.Servers;
 
 namespace Dr.Providers.Tests.Proving;
 
 /// <summary>For some minutes of each night it holds all that Rancher knows.</summary>
+[Slow]
 public sealed class SandboxDatabaseTests : IDisposable
 {
     private static readonly MySqlFacts s_source = new()

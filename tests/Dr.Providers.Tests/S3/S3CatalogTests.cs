@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 using System.Net;
 using Dr.Catalogs;
 using Dr.Proofs;
+using Dr.Testing;
 using Dr.Testing.Points;
 using Dr.Testing.Servers;
 using Dr.Testing.Stores;
@@ -10,6 +11,7 @@ using Dr.Verification;
 namespace Dr.Providers.Tests.S3;
 
 /// <summary>What it costs a bucket that somebody looks at its points every few minutes.</summary>
+[Slow]
 public sealed class S3CatalogTests(SharedRadosGateway shared)
 {
     private static CancellationToken Cancellation => TestContext.Current.CancellationToken;

@@ -1,5 +1,6 @@
 using Dr.Providers.S3;
 using Dr.Stores;
+using Dr.Testing;
 using Dr.Testing.Servers;
 using Dr.Testing.Stores;
 
@@ -9,7 +10,7 @@ public sealed class S3DenialTests(SharedRadosGateway shared)
 {
     private static CancellationToken Cancellation => TestContext.Current.CancellationToken;
 
-    [Fact]
+    [Fact, Slow]
     public async Task A_wrong_secret_is_denied_with_a_hint_and_is_not_told()
     {
         var gateway = await shared.GetAsync();
@@ -27,7 +28,7 @@ public sealed class S3DenialTests(SharedRadosGateway shared)
         }
     }
 
-    [Fact]
+    [Fact, Slow]
     public async Task Whose_keys_the_store_does_not_know_any_more_is_told_that_new_ones_want_a_restart()
     {
         var options = S3TestStores.Options(await shared.GetAsync(), "some-bucket");
@@ -39,7 +40,7 @@ public sealed class S3DenialTests(SharedRadosGateway shared)
         Assert.Contains("systemctl restart dr-service", error.Hint, StringComparison.Ordinal);
     }
 
-    [Fact]
+    [Fact, Slow]
     public async Task A_wrong_bucket_is_never_taken_for_an_empty_one()
     {
         using var store = S3TestStores.Open(S3TestStores.Options(await shared.GetAsync(), "there-is-no-such-bucket"));
@@ -53,7 +54,7 @@ public sealed class S3DenialTests(SharedRadosGateway shared)
         }
     }
 
-    [Fact]
+    [Fact, Slow]
     public async Task A_profile_that_does_not_exist_is_said_to()
     {
         var options = S3TestStores.Options(await shared.GetAsync(), "some-bucket") with { Profile = "nobody" };
@@ -74,7 +75,7 @@ public sealed class S3DenialTests(SharedRadosGateway shared)
         Assert.Contains("store.s3.region", error.Hint, StringComparison.Ordinal);
     }
 
-    [Fact]
+    [Fact, Slow]
     public async Task A_bucket_of_somebody_else_is_denied()
     {
         var gateway = await shared.GetAsync();

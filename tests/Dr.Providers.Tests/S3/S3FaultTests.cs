@@ -1,11 +1,13 @@
 using System.Net;
 using Dr.Stores;
+using Dr.Testing;
 using Dr.Testing.Servers;
 using Dr.Testing.Stores;
 
 namespace Dr.Providers.Tests.S3;
 
 /// <summary>What can go wrong while we send.</summary>
+[Slow]
 public sealed class S3FaultTests(SharedRadosGateway shared) : S3FaultScene(shared)
 {
     private static readonly byte[] Small = StoreExtensions.SomeBytes(40_000);

@@ -1,10 +1,12 @@
 using Dr.Stores;
+using Dr.Testing;
 using Dr.Testing.Servers;
 using Dr.Testing.Stores;
 
 namespace Dr.Providers.Tests.S3;
 
 /// <summary>The server itself dies, so these tests have one of their own.</summary>
+[Slow]
 public sealed class S3GoneServerTests
 {
     private static CancellationToken Cancellation => TestContext.Current.CancellationToken;

@@ -4,6 +4,7 @@ using Dr.Errors;
 using Dr.Providers.Checks;
 using Dr.Providers.S3;
 using Dr.Stores;
+using Dr.Testing;
 using Dr.Testing.Points;
 using Dr.Testing.Servers;
 using Dr.Testing.Stores;
@@ -106,6 +107,7 @@ public sealed class MinioObjectLockTests(SharedMinio shared) : S3ObjectLockTests
         await S3TestStores.BucketAsync(await shared.GetAsync(), objectLock, Cancellation);
 }
 
+[Slow]
 public sealed class RadosObjectLockTests(SharedRadosGateway shared) : S3ObjectLockTests
 {
     [Fact]

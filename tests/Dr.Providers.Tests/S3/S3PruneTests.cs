@@ -3,6 +3,7 @@ using Amazon.S3.Model;
 using Dr.Providers.S3;
 using Dr.Retention;
 using Dr.Stores;
+using Dr.Testing;
 using Dr.Testing.Points;
 using Dr.Testing.Servers;
 using Dr.Testing.Stores;
@@ -136,6 +137,7 @@ public sealed class MinioPruneTests(SharedMinio shared) : S3PruneTests
         await S3TestStores.BucketAsync(await shared.GetAsync(), objectLock, Cancellation);
 }
 
+[Slow]
 public sealed class RadosPruneTests(SharedRadosGateway shared) : S3PruneTests
 {
     protected override async Task<S3StoreOptions> BucketAsync(bool objectLock) =>

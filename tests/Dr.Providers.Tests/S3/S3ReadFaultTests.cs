@@ -1,5 +1,6 @@
 using System.Net;
 using Dr.Stores;
+using Dr.Testing;
 using Dr.Testing.Points;
 using Dr.Testing.Servers;
 using Dr.Testing.Stores;
@@ -8,6 +9,7 @@ using Dr.Verification;
 namespace Dr.Providers.Tests.S3;
 
 /// <summary>What can go wrong while we read.</summary>
+[Slow]
 public sealed class S3ReadFaultTests(SharedRadosGateway shared) : S3FaultScene(shared)
 {
     private static readonly byte[] Large = StoreExtensions.SomeBytes(13 << 20);

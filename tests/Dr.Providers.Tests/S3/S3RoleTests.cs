@@ -13,6 +13,7 @@ using Dr.Providers.S3;
 using Dr.Retention;
 using Dr.Runs;
 using Dr.Stores;
+using Dr.Testing;
 using Dr.Testing.Points;
 using Dr.Testing.Stores;
 using Dr.Verification;
@@ -211,4 +212,5 @@ public abstract class S3RoleTests(S3RoleScene scene)
 
 public sealed class MinioRoleTests(MinioRoleScene scene) : S3RoleTests(scene), IClassFixture<MinioRoleScene>;
 
+[Slow]
 public sealed class RadosRoleTests(RadosRoleScene scene) : S3RoleTests(scene), IClassFixture<RadosRoleScene>;

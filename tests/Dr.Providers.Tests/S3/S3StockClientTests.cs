@@ -1,8 +1,10 @@
+using Dr.Testing;
 using Dr.Testing.Servers;
 using Dr.Testing.Stores;
 
 namespace Dr.Providers.Tests.S3;
 
+[Slow]
 public sealed class S3StockClientTests(SharedRadosGateway shared)
 {
     private static CancellationToken Cancellation => TestContext.Current.CancellationToken;

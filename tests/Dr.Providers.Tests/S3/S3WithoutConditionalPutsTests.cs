@@ -1,5 +1,6 @@
 using Dr.Providers.S3;
 using Dr.Stores;
+using Dr.Testing;
 using Dr.Testing.Conformance;
 using Dr.Testing.Servers;
 using Dr.Testing.Stores;
@@ -7,6 +8,7 @@ using Dr.Testing.Stores;
 namespace Dr.Providers.Tests.S3;
 
 /// <summary>On Garage, which knows no conditional put, with credentials from a profile file.</summary>
+[Slow]
 public sealed class S3WithoutConditionalPutsTests(GarageServer garage)
     : ObjectStoreConformance,
         IClassFixture<GarageServer>,

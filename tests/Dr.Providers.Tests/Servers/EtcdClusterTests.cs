@@ -1,5 +1,6 @@
 using System.Net;
 using System.Net.Sockets;
+using Dr.Testing;
 using Dr.Testing.Servers;
 
 namespace Dr.Providers.Tests.Servers;
@@ -18,7 +19,7 @@ public sealed class EtcdClusterTests
     private static CancellationToken Cancellation => TestContext.Current.CancellationToken;
 
     [Theory]
-    [InlineData("3.4.23", false, true)]
+    [InlineData("3.4.23", false, true, Traits = [Tier.Name, Tier.Slow])]
     [InlineData("3.5.16", true, true)]
     public async Task Five_members_are_healthy_and_of_the_version_asked_for(
         string version,

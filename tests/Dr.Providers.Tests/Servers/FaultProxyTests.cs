@@ -3,6 +3,7 @@ using System.Net.Sockets;
 using Amazon.Runtime;
 using Amazon.S3;
 using Amazon.S3.Model;
+using Dr.Testing;
 using Dr.Testing.Servers;
 
 namespace Dr.Providers.Tests.Servers;
@@ -84,7 +85,7 @@ public sealed class FaultProxyTests(SharedRadosGateway shared)
         Assert.ThrowsAny<Exception>(proxy.AssertAllExercised);
     }
 
-    [Fact]
+    [Fact, Slow]
     public async Task A_real_client_reaches_a_real_server_through_it_and_sees_the_answers_it_gives()
     {
         var gateway = await shared.GetAsync();

@@ -1,10 +1,12 @@
 using Dr.Providers.Tests.MySql;
+using Dr.Testing;
 using Dr.Testing.Servers;
 
 namespace Dr.Providers.Tests.Servers;
 
 /// <summary>The test kit's Galera cluster is a real one.</summary>
 [Collection(nameof(GaleraCollection))]
+[Slow]
 public sealed class GaleraClusterTests(SharedGalera shared)
 {
     private static CancellationToken Stop => TestContext.Current.CancellationToken;

@@ -1,11 +1,13 @@
 using Dr.Providers.Hosts;
 using Dr.Providers.Tests.Hosts;
+using Dr.Testing;
 using Dr.Testing.Servers;
 
 namespace Dr.Providers.Tests.Servers;
 
 /// <summary>The lab does what its page says, and test processes that were killed leave none behind.</summary>
 [Collection(LabCollection.Name)]
+[Slow]
 public sealed class LabTests(LabFixture fixture)
 {
     private static CancellationToken Cancellation => TestContext.Current.CancellationToken;

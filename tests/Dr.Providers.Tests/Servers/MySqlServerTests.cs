@@ -1,8 +1,10 @@
+using Dr.Testing;
 using Dr.Testing.Servers;
 
 namespace Dr.Providers.Tests.Servers;
 
 /// <summary>The test kit's MySQL is a real one.</summary>
+[Slow]
 public sealed class MySqlServerTests(SharedMySql shared) : SqlServerTests
 {
     private protected override async Task<SqlServer> SharedAsync() => await shared.GetAsync();

@@ -1,11 +1,13 @@
 using System.Net;
 using Amazon.S3;
 using Amazon.S3.Model;
+using Dr.Testing;
 using Dr.Testing.Servers;
 
 namespace Dr.Providers.Tests.Servers;
 
 /// <summary>The test kit's S3 server is a real one.</summary>
+[Slow]
 public sealed class RadosGatewayTests(SharedRadosGateway shared)
 {
     private static CancellationToken Cancellation => TestContext.Current.CancellationToken;

@@ -6,6 +6,7 @@ using Dr.Proofs;
 using Dr.Providers.Hosts;
 using Dr.Service.Tests.Pages;
 using Dr.Stores;
+using Dr.Testing;
 using Dr.Testing.Points;
 using Dr.Testing.Servers;
 
@@ -21,7 +22,7 @@ public sealed class KilledInstanceTests : IDisposable
 
     private PointLab Points => _lab.Programs.Points;
 
-    [Fact]
+    [Fact, Slow]
     public async Task Whatever_an_instance_was_killed_in_is_done_once_by_the_other()
     {
         string[] works =
@@ -83,7 +84,7 @@ public sealed class KilledInstanceTests : IDisposable
         Assert.DoesNotContain("canary", log, StringComparison.Ordinal);
     }
 
-    [Fact]
+    [Fact, Slow]
     public async Task A_killed_verification_and_a_killed_drill_are_done_by_the_next_start_and_a_check_at_its_next_time()
     {
         // a pipe that nobody writes to holds whoever reads the point, and a server that never answers whoever checks the cluster
@@ -161,7 +162,7 @@ public sealed class KilledInstanceTests : IDisposable
         Assert.Single((await Points.Catalog.ListAsync(CancellationToken.None)).Points);
     }
 
-    [Fact]
+    [Fact, Slow]
     public async Task The_lease_of_a_machine_that_died_in_a_backup_is_waited_out_and_then_the_backup_is_made_once()
     {
         await using var cluster = await EtcdCluster.StartAsync(new EtcdClusterOptions { Members = 1 });

@@ -7,6 +7,7 @@ using Dr.Service.Queues;
 using Dr.Service.Scheduling;
 using Dr.Service.Watching;
 using Dr.Service.Work;
+using Dr.Testing;
 using Dr.Testing.CommandLine;
 using Dr.Testing.Servers;
 using Dr.Testing.Stores;
@@ -29,7 +30,7 @@ public sealed class SharedDatabaseTests : IDisposable
     private const string Arranged = "select trigger_name from qrtz_triggers where coalesce(retry_policy, '') = ''";
     private readonly NightLab _lab = new();
 
-    [Fact]
+    [Fact, Slow]
     public async Task A_database_that_is_away_restarted_or_restored_from_yesterday_costs_no_night_and_brings_none_twice()
     {
         await using var database = await PostgresServer.StartAsync();
@@ -82,7 +83,7 @@ public sealed class SharedDatabaseTests : IDisposable
             );
     }
 
-    [Fact]
+    [Fact, Slow]
     public async Task A_database_without_room_is_told_costs_no_night_and_once_it_has_room_brings_none_twice()
     {
         await using var database = await PostgresServer.StartAsync(disk: "150m");
@@ -216,7 +217,7 @@ public sealed class SharedDatabaseTests : IDisposable
         );
     }
 
-    [Fact]
+    [Fact, Slow]
     public async Task Old_tables_that_somebody_restores_under_a_running_service_are_made_anew_too()
     {
         await using var database = await PostgresServer.StartAsync();
@@ -248,7 +249,7 @@ public sealed class SharedDatabaseTests : IDisposable
         Assert.Equal("theirs", await database.AskAsync("select sched_name from qrtz_job_details"));
     }
 
-    [Fact]
+    [Fact, Slow]
     public async Task One_that_takes_no_changes_is_found_before_SIGHUP_ends_anything_and_no_start_waits_for_it()
     {
         await using var database = await PostgresServer.StartAsync();

@@ -2,11 +2,13 @@ using Dr.Findings;
 using Dr.Providers.Cluster.Capture;
 using Dr.Providers.Cluster.Client;
 using Dr.Recovery;
+using Dr.Testing;
 using Dr.Testing.Servers;
 
 namespace Dr.Providers.Tests.Cluster.Recovery;
 
 /// <summary>Out of Kubernetes 1.20 into 1.34, and from there into another one.</summary>
+[Slow]
 public sealed class MovedClusterTests(MovedCluster moved, SharedApiServer shared)
     : IClassFixture<MovedCluster>,
         IDisposable

@@ -204,7 +204,7 @@ public sealed class ObjectsRestoreTests(CapturedDataset dataset) : IClassFixture
         Assert.Empty(Directory.GetFiles(_lab.Runs, "staged.*", SearchOption.AllDirectories));
     }
 
-    [Fact]
+    [Fact, Slow]
     public async Task A_server_that_is_killed_in_the_middle_and_comes_back_is_waited_for()
     {
         await using var target = await ApiServer.StartAsync(cancellationToken: Stop);

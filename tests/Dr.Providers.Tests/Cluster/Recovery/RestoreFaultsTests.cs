@@ -5,6 +5,7 @@ using Dr.Errors;
 using Dr.Objects;
 using Dr.Recovery;
 using Dr.Runs;
+using Dr.Testing;
 using Dr.Testing.Datasets;
 using Dr.Testing.Servers;
 
@@ -19,7 +20,7 @@ public sealed class RestoreFaultsTests(SharedApiServer shared) : IDisposable
 
     private static CancellationToken Stop => TestContext.Current.CancellationToken;
 
-    [Fact]
+    [Fact, Slow]
     public async Task A_storm_of_429_while_objects_are_written_costs_time_and_no_object()
     {
         var server = await shared.GetAsync();

@@ -6,6 +6,7 @@ using Dr.Providers.Etcd.Client.Wire;
 using Dr.Providers.Recovery;
 using Dr.Recovery;
 using Dr.Runs;
+using Dr.Testing;
 using Dr.Testing.Points;
 using Dr.Testing.Servers;
 using Google.Protobuf;
@@ -102,7 +103,7 @@ public sealed class EtcdRestoreTests(EtcdSourceFixture source)
         Assert.Equal(put.Header.Revision, seen.Events.Single().Kv.ModRevision);
     }
 
-    [Fact]
+    [Fact, Slow]
     public async Task Without_the_flags_of_newer_tools_the_report_says_what_must_be_restarted()
     {
         await using var lab = new RestoreLab(EtcdVersion.V34);

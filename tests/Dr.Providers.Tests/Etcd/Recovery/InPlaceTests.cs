@@ -5,6 +5,7 @@ using Dr.Providers.Hosts;
 using Dr.Providers.Recovery;
 using Dr.Recovery;
 using Dr.Runs;
+using Dr.Testing;
 using Dr.Testing.Servers;
 using Google.Protobuf;
 
@@ -67,7 +68,7 @@ public sealed class InPlaceTests(EtcdSourceFixture source, LivingLab shared) : I
         Assert.True(File.Exists(survivor.Path));
     }
 
-    [Fact]
+    [Fact, Slow]
     public async Task Survivors_that_answer_nobody_any_more_give_their_data_from_a_disk()
     {
         await _lab.LoseAsync(0, 1, 2);
@@ -120,7 +121,7 @@ public sealed class InPlaceTests(EtcdSourceFixture source, LivingLab shared) : I
         Assert.Equal(1, await CountAsync(4, s_later));
     }
 
-    [Fact]
+    [Fact, Slow]
     public async Task Survivors_that_have_a_quorum_are_not_rolled_back_to_one_of_them_nor_those_that_get_it_back_meanwhile()
     {
         await _lab.LoseAsync(0);
@@ -139,7 +140,7 @@ public sealed class InPlaceTests(EtcdSourceFixture source, LivingLab shared) : I
         Assert.Equal(1, await CountAsync(4, s_later));
     }
 
-    [Fact]
+    [Fact, Slow]
     public async Task What_somebody_made_in_an_emptied_place_is_not_taken_for_what_the_run_has_restored()
     {
         _lab.Configure(setup => setup with { InPlace = true });
@@ -159,7 +160,7 @@ public sealed class InPlaceTests(EtcdSourceFixture source, LivingLab shared) : I
         Assert.Equal(5, report.Findings.Count(finding => finding.Code == "etcd.data-kept" && finding.Hint.Length > 0));
     }
 
-    [Theory]
+    [Theory, Slow]
     [InlineData(EtcdSteps.Fence, 1)]
     [InlineData(EtcdSteps.Restore, 4)]
     public async Task A_cluster_that_was_taken_back_by_hand_serves_on_when_somebody_resumes_the_run(
@@ -187,7 +188,7 @@ public sealed class InPlaceTests(EtcdSourceFixture source, LivingLab shared) : I
         Assert.Equal(1, await CountAsync(4, s_later));
     }
 
-    [Fact]
+    [Fact, Slow]
     public async Task Restored_members_that_some_tool_has_started_are_not_taken_for_the_quorum_of_the_survivors()
     {
         await _lab.LoseAsync(0, 1, 2);

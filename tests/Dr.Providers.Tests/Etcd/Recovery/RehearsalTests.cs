@@ -6,6 +6,7 @@ using Dr.Providers.Etcd.Capture;
 using Dr.Providers.Recovery;
 using Dr.Recovery;
 using Dr.Runs;
+using Dr.Testing;
 using Dr.Testing.Points;
 using Dr.Testing.Servers;
 
@@ -66,7 +67,7 @@ public sealed class RehearsalTests(EtcdSourceFixture source, SharedApiServer ser
         Assert.Equal(revision, await cluster.Gateway.RevisionAsync(Cancellation));
     }
 
-    [Fact]
+    [Fact, Slow]
     public async Task Where_nothing_says_where_the_real_cluster_is_it_has_to_be_named_and_a_resume_looks_there_again()
     {
         _lab.Configure(setup => setup with { IsRehearsal = true });

@@ -4,6 +4,7 @@ using Dr.Providers.Etcd.Replacement;
 using Dr.Providers.Recovery;
 using Dr.Recovery;
 using Dr.Runs;
+using Dr.Testing;
 using Google.Protobuf;
 
 namespace Dr.Providers.Tests.Etcd.Recovery;
@@ -69,7 +70,7 @@ public sealed class ReplacementTests(LivingLab shared) : IClassFixture<LivingLab
     }
 
     /// <summary>It had agreed to writes, and would join the others' votes without a memory of them.</summary>
-    [Fact]
+    [Fact, Slow]
     public async Task A_machine_that_was_exchanged_once_its_member_had_joined_gets_another_member_and_not_the_same()
     {
         await _lab.LoseAsync(Dead);
@@ -90,7 +91,7 @@ public sealed class ReplacementTests(LivingLab shared) : IClassFixture<LivingLab
         await AssertWholeAsync(report);
     }
 
-    [Fact]
+    [Fact, Slow]
     public async Task A_member_that_answers_is_replaced_only_when_that_was_agreed_to_and_its_data_are_kept()
     {
         var refused = await Assert.ThrowsAsync<DrException>(() => _lab.RunAsync(Living, Cancellation));
@@ -105,7 +106,7 @@ public sealed class ReplacementTests(LivingLab shared) : IClassFixture<LivingLab
         Assert.True(File.Exists(Path.Combine(kept, "member/snap/db")));
     }
 
-    [Fact]
+    [Fact, Slow]
     public async Task Two_dead_members_are_replaced_in_one_go_and_one_of_them_alone_is_refused()
     {
         await _lab.LoseAsync(Dead);
@@ -123,7 +124,7 @@ public sealed class ReplacementTests(LivingLab shared) : IClassFixture<LivingLab
         await AssertWholeAsync(report);
     }
 
-    [Fact]
+    [Fact, Slow]
     public async Task Without_a_quorum_nobody_is_replaced_and_the_way_out_is_named()
     {
         await _lab.LoseAsync(0, 1, Dead);

@@ -4,6 +4,7 @@ using Dr.Providers.Etcd.Capture;
 using Dr.Providers.Etcd.Recovery;
 using Dr.Providers.Recovery;
 using Dr.Recovery;
+using Dr.Testing;
 using Dr.Testing.Points;
 using Dr.Testing.Servers;
 
@@ -24,7 +25,7 @@ public sealed class V2KeysTests(EtcdSourceFixture source)
     private static CancellationToken Cancellation => TestContext.Current.CancellationToken;
 
     [Theory]
-    [InlineData("3.4")]
+    [InlineData("3.4", Traits = [Tier.Name, Tier.Slow])]
     [InlineData("3.5")]
     public async Task They_come_back_from_a_point_to_every_member_with_the_leases_of_subnets(string number)
     {
@@ -70,7 +71,7 @@ public sealed class V2KeysTests(EtcdSourceFixture source)
         }
     }
 
-    [Fact]
+    [Fact, Slow]
     public async Task They_outlive_a_lost_quorum_and_a_replaced_member_serves_them_too()
     {
         await using var lab = new RestoreLab(EtcdVersion.V35, $"extraArguments: [\"{V2Rule.Flag}\"]");

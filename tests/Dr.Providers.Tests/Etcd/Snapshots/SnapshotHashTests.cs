@@ -1,4 +1,5 @@
 using Dr.Providers.Etcd.Snapshots;
+using Dr.Testing;
 
 namespace Dr.Providers.Tests.Etcd.Snapshots;
 
@@ -13,8 +14,8 @@ public sealed class SnapshotHashTests : IDisposable
     [Theory]
     [InlineData("3.5.16", false)]
     [InlineData("3.5.16", true)]
-    [InlineData("3.4.23", false)]
-    [InlineData("3.4.23", true)]
+    [InlineData("3.4.23", false, Traits = [Tier.Name, Tier.Slow])]
+    [InlineData("3.4.23", true, Traits = [Tier.Name, Tier.Slow])]
     public async Task The_hash_of_a_file_is_that_of_its_source_and_of_what_is_restored_from_it(
         string version,
         bool compacted
@@ -87,7 +88,7 @@ public sealed class SnapshotHashTests : IDisposable
 
     [Theory]
     [InlineData("3.5.16")]
-    [InlineData("3.4.23")]
+    [InlineData("3.4.23", Traits = [Tier.Name, Tier.Slow])]
     public async Task A_source_that_was_compacted_after_the_snapshot_can_still_be_compared(string version)
     {
         await using var server = await EtcdServer.Start(EtcdBinary.Of(version), _folder["source"]);
@@ -105,7 +106,7 @@ public sealed class SnapshotHashTests : IDisposable
 
     [Theory]
     [InlineData("3.5.16")]
-    [InlineData("3.4.23")]
+    [InlineData("3.4.23", Traits = [Tier.Name, Tier.Slow])]
     public async Task The_file_answers_for_every_revision_that_its_source_still_answers_for(string version)
     {
         await using var server = await EtcdServer.Start(EtcdBinary.Of(version), _folder["source"]);
@@ -121,7 +122,7 @@ public sealed class SnapshotHashTests : IDisposable
 
     [Theory]
     [InlineData("3.5.16")]
-    [InlineData("3.4.23")]
+    [InlineData("3.4.23", Traits = [Tier.Name, Tier.Slow])]
     public async Task A_keyspace_in_which_everything_was_deleted_has_a_hash_too(string version)
     {
         var source = await Capture(
@@ -141,7 +142,7 @@ public sealed class SnapshotHashTests : IDisposable
 
     [Theory]
     [InlineData("3.5.16")]
-    [InlineData("3.4.23")]
+    [InlineData("3.4.23", Traits = [Tier.Name, Tier.Slow])]
     public async Task An_empty_cluster_has_a_hash_too(string version)
     {
         var source = await Capture(EtcdBinary.Of(version), _ => Task.CompletedTask);

@@ -1,5 +1,6 @@
 using System.Text.Json;
 using Dr.Providers.Etcd.Snapshots;
+using Dr.Testing;
 using Dr.Testing.Servers;
 
 namespace Dr.Providers.Tests.Etcd.Snapshots;
@@ -13,8 +14,8 @@ public sealed class SnapshotInspectorTests : IDisposable
     [Theory]
     [InlineData("3.5.16", false)]
     [InlineData("3.5.16", true)]
-    [InlineData("3.4.23", false)]
-    [InlineData("3.4.23", true)]
+    [InlineData("3.4.23", false, Traits = [Tier.Name, Tier.Slow])]
+    [InlineData("3.4.23", true, Traits = [Tier.Name, Tier.Slow])]
     public async Task The_facts_agree_with_the_stock_tool_and_with_the_server(string version, bool isCompacted)
     {
         var binary = EtcdBinary.Of(version);
@@ -93,7 +94,7 @@ public sealed class SnapshotInspectorTests : IDisposable
 
     [Theory]
     [InlineData("3.5.16")]
-    [InlineData("3.4.23")]
+    [InlineData("3.4.23", Traits = [Tier.Name, Tier.Slow])]
     public async Task Users_and_auth_are_told_because_they_survive_a_restore(string version)
     {
         await using var server = await EtcdServer.Start(EtcdBinary.Of(version), _folder["source"]);
@@ -111,7 +112,7 @@ public sealed class SnapshotInspectorTests : IDisposable
 
     [Theory]
     [InlineData("3.5.16")]
-    [InlineData("3.4.23")]
+    [InlineData("3.4.23", Traits = [Tier.Name, Tier.Slow])]
     public async Task An_alarm_is_told_because_it_survives_a_restore(string version)
     {
         await using var server = await EtcdServer.Start(
@@ -147,7 +148,7 @@ public sealed class SnapshotInspectorTests : IDisposable
         Assert.Equal(102, facts.Compaction.Newest);
     }
 
-    [Fact]
+    [Fact, Slow]
     public async Task The_revision_of_a_server_is_told_where_compaction_took_the_newest_records()
     {
         await using var server = await EtcdServer.Start(EtcdBinary.V34, _folder["source"]);

@@ -1,6 +1,7 @@
 using Dr.Errors;
 using Dr.Recovery;
 using Dr.Runs;
+using Dr.Testing;
 using Dr.Testing.Servers;
 
 namespace Dr.Providers.Tests.MySql.Recovery;
@@ -20,8 +21,14 @@ public sealed class DamagedRestoreTests(SharedMariaDb mariaDb, SharedMySql mySql
     [InlineData(false, "DELETE FROM keyless LIMIT 1", "mysql.rows-differ", "keyless")]
     [InlineData(false, "DROP TABLE keyless", "mysql.table-missing", "keyless")]
     [InlineData(false, "DROP VIEW seen", "mysql.object-missing", "seen")]
-    [InlineData(true, "UPDATE big SET text_ = 'y' WHERE id = 1", "mysql.rows-differ", "big")]
-    [InlineData(true, "DROP VIEW seen", "mysql.object-missing", "seen")]
+    [InlineData(
+        true,
+        "UPDATE big SET text_ = 'y' WHERE id = 1",
+        "mysql.rows-differ",
+        "big",
+        Traits = [Tier.Name, Tier.Slow]
+    )]
+    [InlineData(true, "DROP VIEW seen", "mysql.object-missing", "seen", Traits = [Tier.Name, Tier.Slow])]
     public async Task Other_data_are_damage_and_no_event_is_made(
         bool isMySql,
         string meddling,

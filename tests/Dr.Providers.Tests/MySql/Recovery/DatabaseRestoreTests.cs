@@ -1,4 +1,5 @@
 using Dr.Findings;
+using Dr.Testing;
 using Dr.Testing.Datasets;
 using Dr.Testing.Servers;
 
@@ -44,7 +45,7 @@ public sealed class DatabaseRestoreTests(SharedMariaDb mariaDb, SharedMySql mySq
     }
 
     /// <summary>MySQL locks the tables at both ends of a foreign key, and many at once meet in deadlocks.</summary>
-    [Fact]
+    [Fact, Slow]
     public async Task Foreign_keys_that_tie_every_table_to_every_other_are_all_made()
     {
         const int tables = 12;
@@ -73,7 +74,7 @@ public sealed class DatabaseRestoreTests(SharedMariaDb mariaDb, SharedMySql mySq
 
     [Theory]
     [InlineData(false)]
-    [InlineData(true)]
+    [InlineData(true, Traits = [Tier.Name, Tier.Slow])]
     public async Task A_counter_goes_on_where_it_stood_and_a_table_that_shows_others_brings_no_row_twice(bool isMySql)
     {
         SqlServer server = isMySql ? await mySql.GetAsync() : await mariaDb.GetAsync();
@@ -126,7 +127,7 @@ public sealed class DatabaseRestoreTests(SharedMariaDb mariaDb, SharedMySql mySq
 
     [Theory]
     [InlineData(false)]
-    [InlineData(true)]
+    [InlineData(true, Traits = [Tier.Name, Tier.Slow])]
     public async Task Texts_of_every_character_set_come_back_byte_for_byte(bool isMySql)
     {
         SqlServer server = isMySql ? await mySql.GetAsync() : await mariaDb.GetAsync();

@@ -1,11 +1,13 @@
 using Dr.Errors;
 using Dr.Recovery;
+using Dr.Testing;
 using Dr.Testing.Servers;
 
 namespace Dr.Providers.Tests.MySql.Recovery;
 
 /// <summary>Code that runs as an account which is not there, restored by one that has the rights of docs/operations/inventory.md and no more.</summary>
 [Collection(nameof(DatabaseCollection))]
+[Slow]
 public sealed class DefinerTests : IDisposable
 {
     private readonly DatabaseLab _lab = new();

@@ -1,4 +1,5 @@
 using Dr.Findings;
+using Dr.Testing;
 using Dr.Testing.Servers;
 
 namespace Dr.Providers.Tests.MySql.Recovery;
@@ -66,7 +67,7 @@ public sealed class EventRestoreTests(SharedMariaDb mariaDb, SharedMySql mySql) 
         await IsToldAsync("abroad", await _lab.RewriteAsync(source, "'+01:00'", "'Europe/Berlin'", Cancellation));
     }
 
-    [Fact]
+    [Fact, Slow]
     public async Task One_made_under_an_SQL_mode_that_the_server_does_not_know_is_there_and_told()
     {
         await _server.ExecuteAsync(

@@ -1,4 +1,5 @@
 using Dr.Findings;
+using Dr.Testing;
 using Dr.Testing.Datasets;
 using Dr.Testing.Servers;
 
@@ -6,6 +7,7 @@ namespace Dr.Providers.Tests.MySql.Recovery;
 
 /// <summary>What is restored through one node of a Galera cluster is on every node, and a node that is not fit for it is refused.</summary>
 [Collection(nameof(GaleraCollection))]
+[Slow]
 public sealed class GaleraRestoreTests(SharedGalera shared) : IDisposable
 {
     private readonly DatabaseLab _lab = new();

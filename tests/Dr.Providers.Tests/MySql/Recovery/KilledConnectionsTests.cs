@@ -1,11 +1,13 @@
 using Dr.Recovery;
 using Dr.Runs;
+using Dr.Testing;
 using Dr.Testing.Servers;
 
 namespace Dr.Providers.Tests.MySql.Recovery;
 
 /// <summary>What <see cref="InterruptedLoadTests"/> shows of MariaDB: MySQL ends a connection in another way.</summary>
 [Collection(nameof(DatabaseCollection))]
+[Slow]
 public sealed class KilledConnectionsTests(SharedMariaDb mariaDb, SharedMySql mySql, SharedSamples samples)
     : IDisposable
 {

@@ -1,4 +1,5 @@
 using Dr.Errors;
+using Dr.Testing;
 using Dr.Testing.Datasets;
 using Dr.Testing.Servers;
 
@@ -6,6 +7,7 @@ namespace Dr.Providers.Tests.MySql.Recovery;
 
 /// <summary>MariaDB 11.8 has other defaults than 10.11: what moves between them stays what it was, and what cannot move is told.</summary>
 [Collection(nameof(DatabaseCollection))]
+[Slow]
 public sealed class NewerMariaDbTests(NewerMariaDb newer, SharedMariaDb mariaDb, SharedMySql mySql)
     : IClassFixture<NewerMariaDb>,
         IDisposable

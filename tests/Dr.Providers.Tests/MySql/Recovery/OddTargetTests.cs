@@ -1,6 +1,7 @@
 using Dr.Errors;
 using Dr.Findings;
 using Dr.Recovery;
+using Dr.Testing;
 using Dr.Testing.Servers;
 
 namespace Dr.Providers.Tests.MySql.Recovery;
@@ -21,7 +22,7 @@ public sealed class OddTargetTests(SharedMariaDb mariaDb, SharedMySql mySql, Sha
 
     [Theory]
     [InlineData(false)]
-    [InlineData(true)]
+    [InlineData(true, Traits = [Tier.Name, Tier.Slow])]
     public async Task Another_character_set_strict_modes_and_smaller_packets_change_nothing(bool isMySql)
     {
         var variables = new Dictionary<string, string>
@@ -125,7 +126,7 @@ public sealed class OddTargetTests(SharedMariaDb mariaDb, SharedMySql mySql, Sha
         Assert.Empty(await _origin.RowsAsync($"SHOW DATABASES LIKE '{back}'", cancellationToken: Cancellation));
     }
 
-    [Fact]
+    [Fact, Slow]
     public async Task Another_flavour_holds_the_same_rows()
     {
         const string collation = "ALTER DATABASE CHARACTER SET utf8mb4 COLLATE utf8mb4_general_ci";
@@ -142,7 +143,7 @@ public sealed class OddTargetTests(SharedMariaDb mariaDb, SharedMySql mySql, Sha
     [Theory]
     [InlineData(false, "ANSI_QUOTES,NO_BACKSLASH_ESCAPES,PIPES_AS_CONCAT,IGNORE_SPACE")]
     [InlineData(false, "STRICT_ALL_TABLES,NO_ZERO_DATE,NO_UNSIGNED_SUBTRACTION,PAD_CHAR_TO_FULL_LENGTH")]
-    [InlineData(true, "ANSI_QUOTES,NO_BACKSLASH_ESCAPES")]
+    [InlineData(true, "ANSI_QUOTES,NO_BACKSLASH_ESCAPES", Traits = [Tier.Name, Tier.Slow])]
     public async Task One_that_reads_SQL_otherwise_is_captured_as_any_other(bool isMySql, string modes)
     {
         // why not the shared one: whoever logs in there meanwhile would have to write SQL otherwise too
@@ -177,7 +178,7 @@ public sealed class OddTargetTests(SharedMariaDb mariaDb, SharedMySql mySql, Sha
 
     [Theory]
     [InlineData(false)]
-    [InlineData(true)]
+    [InlineData(true, Traits = [Tier.Name, Tier.Slow])]
     public async Task A_disk_that_is_full_is_an_error_and_leaves_the_schema_to_the_run(bool isMySql)
     {
         const string large = "CREATE TABLE large AS SELECT seq AS id, REPEAT(MD5(seq), 30) AS v FROM seq_1_to_40000";
@@ -196,7 +197,7 @@ public sealed class OddTargetTests(SharedMariaDb mariaDb, SharedMySql mySql, Sha
         Assert.Contains("resume", error.Hint, StringComparison.Ordinal);
     }
 
-    [Fact]
+    [Fact, Slow]
     public async Task A_MySQL_that_waits_for_room_in_its_log_ends_the_run_and_not_itself()
     {
         // why: rows that no transaction covers are told to stop, and the server stops with them

@@ -1,4 +1,5 @@
 using Dr.Findings;
+using Dr.Testing;
 using Dr.Testing.Servers;
 
 namespace Dr.Providers.Tests.MySql.Recovery;
@@ -67,7 +68,7 @@ public sealed class OldDatabaseTests(SharedMariaDb mariaDb, SharedMySql mySql) :
 
     [Theory]
     [InlineData(false)]
-    [InlineData(true)]
+    [InlineData(true, Traits = [Tier.Name, Tier.Slow])]
     public async Task Texts_that_it_called_utf8_are_those_that_are_called_utf8mb3_now(bool onMySql)
     {
         SqlServer server = onMySql ? await mySql.GetAsync() : await mariaDb.GetAsync();
@@ -90,7 +91,7 @@ public sealed class OldDatabaseTests(SharedMariaDb mariaDb, SharedMySql mySql) :
 
     [Theory]
     [InlineData(false, "`ENCRYPTED`=YES")]
-    [InlineData(true, "/*!80016 ENCRYPTION='Y' */")]
+    [InlineData(true, "/*!80016 ENCRYPTION='Y' */", Traits = [Tier.Name, Tier.Slow])]
     public async Task An_encrypted_table_comes_back_on_a_server_without_keys_and_that_is_told(
         bool onMySql,
         string clause
@@ -110,7 +111,7 @@ public sealed class OldDatabaseTests(SharedMariaDb mariaDb, SharedMySql mySql) :
         Assert.Equal((Severity.Warning, $"{schema}_back.t"), (told.Severity, told.Subject));
     }
 
-    [Fact]
+    [Fact, Slow]
     public async Task A_foreign_key_onto_what_is_not_unique_is_made_again()
     {
         var server = await mySql.GetAsync();

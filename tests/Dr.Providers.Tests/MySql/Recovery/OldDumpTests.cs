@@ -1,10 +1,12 @@
 using Dr.Providers.Recovery;
+using Dr.Testing;
 using Dr.Testing.Servers;
 
 namespace Dr.Providers.Tests.MySql.Recovery;
 
 /// <summary>A dump in the words of MySQL 5.7, on a server that takes some of them for something else.</summary>
 [Collection(nameof(DatabaseCollection))]
+[Slow]
 public sealed class OldDumpTests(SharedMySql mySql) : IDisposable
 {
     private readonly DatabaseLab _lab = new();

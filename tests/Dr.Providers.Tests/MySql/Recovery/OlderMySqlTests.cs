@@ -1,3 +1,4 @@
+using Dr.Testing;
 using Dr.Testing.Datasets;
 using Dr.Testing.Servers;
 
@@ -5,6 +6,7 @@ namespace Dr.Providers.Tests.MySql.Recovery;
 
 /// <summary>MySQL 5.7 is what most of Rancher 1.x runs on; 8.0 and 8.4 are what came after it.</summary>
 [Collection(nameof(DatabaseCollection))]
+[Slow]
 public sealed class OlderMySqlTests(OlderMySql older, SharedMariaDb mariaDb, SharedMySql mySql)
     : IClassFixture<OlderMySql>,
         IDisposable

@@ -1,5 +1,6 @@
 using Dr.Errors;
 using Dr.Recovery;
+using Dr.Testing;
 using Dr.Testing.Datasets;
 using Dr.Testing.Servers;
 
@@ -7,6 +8,7 @@ namespace Dr.Providers.Tests.MySql.Recovery;
 
 /// <summary>What hurts, restored onto a server of the other flavour: what it does not have is told, and never quietly left out.</summary>
 [Collection(nameof(DatabaseCollection))]
+[Slow]
 public sealed class OtherFlavourTests(SharedMariaDb mariaDb, SharedMySql mySql) : IDisposable
 {
     private readonly DatabaseLab _lab = new();

@@ -3,6 +3,7 @@ using Dr.Providers.MySql.Recovery;
 using Dr.Providers.Recovery;
 using Dr.Recovery;
 using Dr.Runs;
+using Dr.Testing;
 using Dr.Testing.Servers;
 using MySqlConnector;
 
@@ -32,7 +33,7 @@ public sealed class PlainDumpTests(SharedMariaDb mariaDb, SharedSamples samples)
     [Theory]
     [InlineData("")]
     [InlineData("--databases")]
-    [InlineData("--hex-blob --skip-extended-insert")]
+    [InlineData("--hex-blob --skip-extended-insert", Traits = [Tier.Name, Tier.Slow])]
     [InlineData("--default-character-set=latin1")]
     public async Task A_dump_of_stock_tools_is_told_by_its_content_and_restored(string how)
     {

@@ -2,6 +2,7 @@ using Dr.Errors;
 using Dr.Findings;
 using Dr.Providers.Recovery;
 using Dr.Recovery;
+using Dr.Testing;
 using Dr.Testing.Servers;
 
 namespace Dr.Providers.Tests.MySql.Recovery;
@@ -99,7 +100,7 @@ public sealed class RancherDatabaseTests(SharedMariaDb mariaDb, SharedMySql mySq
         Assert.Contains("--accept rehearsal.target-is-source", itself.Hint, StringComparison.Ordinal);
     }
 
-    [Fact]
+    [Fact, Slow]
     public async Task A_rehearsal_on_another_server_tells_hosts_its_own_address_and_leaves_the_real_database_alone()
     {
         _lab.IsRehearsal = true;

@@ -1,5 +1,6 @@
 using Dr.Findings;
 using Dr.Recovery;
+using Dr.Testing;
 using Dr.Testing.Servers;
 
 namespace Dr.Providers.Tests.MySql.Recovery;
@@ -38,7 +39,7 @@ public sealed class RenamedSchemaTests(SharedMariaDb mariaDb, SharedMySql mySql)
 
     [Theory]
     [InlineData(false)]
-    [InlineData(true)]
+    [InlineData(true, Traits = [Tier.Name, Tier.Slow])]
     public async Task Views_and_triggers_that_name_the_schema_are_made_in_the_restored_one(bool onMySql)
     {
         var server = await ServerAsync(onMySql);
@@ -63,7 +64,7 @@ public sealed class RenamedSchemaTests(SharedMariaDb mariaDb, SharedMySql mySql)
 
     [Theory]
     [InlineData(false)]
-    [InlineData(true)]
+    [InlineData(true, Traits = [Tier.Name, Tier.Slow])]
     public async Task What_people_wrote_with_the_old_name_in_it_is_told(bool onMySql)
     {
         var server = await ServerAsync(onMySql);
@@ -93,7 +94,7 @@ public sealed class RenamedSchemaTests(SharedMariaDb mariaDb, SharedMySql mySql)
 
     [Theory]
     [InlineData(false)]
-    [InlineData(true)]
+    [InlineData(true, Traits = [Tier.Name, Tier.Slow])]
     public async Task A_foreign_key_follows_a_schema_to_its_new_name(bool onMySql)
     {
         var server = await ServerAsync(onMySql);

@@ -1,11 +1,13 @@
 using Dr.Recovery;
 using Dr.Runs;
+using Dr.Testing;
 using Dr.Testing.Servers;
 
 namespace Dr.Providers.Tests.MySql.Recovery;
 
 /// <summary>The Galera node that is restored through dies in the middle of the rows, and joins again.</summary>
 [Collection(nameof(GaleraCollection))]
+[Slow]
 public sealed class RestartedNodeTests(SharedGalera shared) : IDisposable
 {
     private readonly DatabaseLab _lab = new();

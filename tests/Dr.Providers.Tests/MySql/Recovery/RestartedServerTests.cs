@@ -3,6 +3,7 @@ using Dr.Findings;
 using Dr.Providers.Recovery;
 using Dr.Recovery;
 using Dr.Runs;
+using Dr.Testing;
 using Dr.Testing.Servers;
 using MySqlConnector;
 
@@ -31,7 +32,7 @@ public sealed class RestartedServerTests(SharedMariaDb mariaDb, SharedSamples sa
 
     [Theory]
     [InlineData(false)]
-    [InlineData(true)]
+    [InlineData(true, Traits = [Tier.Name, Tier.Slow])]
     public async Task One_that_is_started_again_is_waited_for_and_every_row_is_there_once(bool isMySql)
     {
         _target = isMySql

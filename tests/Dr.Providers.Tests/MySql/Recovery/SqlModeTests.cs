@@ -1,5 +1,6 @@
 using System.Text.RegularExpressions;
 using Dr.Providers.Recovery;
+using Dr.Testing;
 using Dr.Testing.Servers;
 
 namespace Dr.Providers.Tests.MySql.Recovery;
@@ -14,7 +15,7 @@ public sealed class SqlModeTests(SharedMariaDb mariaDb, SharedMySql mySql) : IDi
 
     [Theory]
     [InlineData(false)]
-    [InlineData(true)]
+    [InlineData(true, Traits = [Tier.Name, Tier.Slow])]
     public async Task It_comes_back_under_its_mode_and_does_what_it_did(bool isMySql)
     {
         SqlServer server = isMySql ? await mySql.GetAsync() : await mariaDb.GetAsync();
@@ -26,7 +27,7 @@ public sealed class SqlModeTests(SharedMariaDb mariaDb, SharedMySql mySql) : IDi
         Assert.Equal(await FireAsync(server, schema), await FireAsync(server, back));
     }
 
-    [Fact]
+    [Fact, Slow]
     public async Task Modes_that_the_other_flavour_does_not_know_are_told_and_the_code_is_there()
     {
         var (origin, target) = (await mariaDb.GetAsync(), await mySql.GetAsync());

@@ -1,5 +1,6 @@
 using Dr.Errors;
 using Dr.Recovery;
+using Dr.Testing;
 using Dr.Testing.Servers;
 
 namespace Dr.Providers.Tests.MySql.Recovery;
@@ -9,6 +10,7 @@ namespace Dr.Providers.Tests.MySql.Recovery;
 /// row once.
 /// </summary>
 [Collection(nameof(GaleraCollection))]
+[Slow]
 public sealed class TroubledNodeTests(SharedGalera shared) : IAsyncLifetime
 {
     private readonly DatabaseLab _lab = new();

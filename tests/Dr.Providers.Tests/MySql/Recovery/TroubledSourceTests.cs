@@ -1,5 +1,6 @@
 using Dr.Findings;
 using Dr.Recovery;
+using Dr.Testing;
 using Dr.Testing.Servers;
 
 namespace Dr.Providers.Tests.MySql.Recovery;
@@ -16,7 +17,7 @@ public sealed class TroubledSourceTests(SharedMariaDb mariaDb, SharedMySql mySql
 
     [Theory]
     [InlineData(false)]
-    [InlineData(true)]
+    [InlineData(true, Traits = [Tier.Name, Tier.Slow])]
     public async Task Definers_that_do_not_exist_and_orphans_are_told_and_restored_all_the_same(bool isMySql)
     {
         var report = await RestoreAsync(
@@ -43,7 +44,7 @@ public sealed class TroubledSourceTests(SharedMariaDb mariaDb, SharedMySql mySql
     [Theory]
     [InlineData(false, "DATABASECHANGELOGLOCK")]
     [InlineData(false, "databasechangeloglock")]
-    [InlineData(true, "DATABASECHANGELOGLOCK")]
+    [InlineData(true, "DATABASECHANGELOGLOCK", Traits = [Tier.Name, Tier.Slow])]
     public async Task A_lock_of_liquibase_that_was_held_at_capture_is_told_and_cleared(bool isMySql, string table)
     {
         var report = await RestoreAsync(
