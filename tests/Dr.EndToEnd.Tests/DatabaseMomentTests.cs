@@ -10,7 +10,7 @@ public sealed class DatabaseMomentTests(SharedMariaDb mariaDb, SharedMySql mySql
 {
     private static CancellationToken Stop => TestContext.Current.CancellationToken;
 
-    [Fact]
+    [Fact, Slow]
     public async Task Not_a_coin_is_lost_between_two_tables_while_MariaDB_is_written_to() =>
         await MoveAndRestoreAsync(await mariaDb.GetAsync());
 

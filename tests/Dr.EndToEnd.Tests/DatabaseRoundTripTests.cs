@@ -67,7 +67,7 @@ public sealed class DatabaseRoundTripTests(SharedMariaDb mariaDb, SharedMySql my
         Assert.Equal(await SumsAsync(source, schema), await SumsAsync(target, schema));
     }
 
-    [Fact]
+    [Fact, Slow]
     public async Task A_row_that_the_target_s_packets_cannot_hold_is_refused_before_anything_is_written()
     {
         var source = await mariaDb.GetAsync();

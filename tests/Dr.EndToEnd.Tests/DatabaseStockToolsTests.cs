@@ -1,4 +1,5 @@
 using Dr.EndToEnd.Tests.Kit;
+using Dr.Testing;
 using Dr.Testing.Datasets;
 using Dr.Testing.Servers;
 
@@ -28,7 +29,7 @@ public sealed class DatabaseStockToolsTests(SharedMariaDb mariaDb, TargetMariaDb
         );
     }
 
-    [Theory]
+    [Theory, Slow]
     [InlineData(false, false)]
     [InlineData(true, false)]
     [InlineData(false, true)]

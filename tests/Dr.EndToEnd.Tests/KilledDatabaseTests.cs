@@ -63,7 +63,7 @@ public sealed class KilledDatabaseTests(SharedMariaDb mariaDb, SharedMySql mySql
         await IsWholeAsync(stage, restored, portrait);
     }
 
-    [Theory]
+    [Theory, Slow]
     [InlineData(false, 0.7)]
     [InlineData(true, 0.5, Traits = [Tier.Name, Tier.Slow])]
     public async Task A_restore_killed_in_the_middle_of_the_rows_is_finished_by_resume_with_every_row_once(

@@ -1,4 +1,5 @@
 using Dr.EndToEnd.Tests.Kit;
+using Dr.Testing;
 using Dr.Testing.Servers;
 
 namespace Dr.EndToEnd.Tests;
@@ -9,7 +10,7 @@ public sealed class ObjectGitTests(SharedObjects shared)
 {
     private static CancellationToken Stop => TestContext.Current.CancellationToken;
 
-    [Fact]
+    [Fact, Slow]
     public async Task A_changed_object_is_one_readable_commit_and_an_unchanged_night_is_none()
     {
         await using var server = await ApiServer.StartAsync(new ApiServerOptions { Controllers = [] }, Stop);

@@ -3,6 +3,7 @@ using Dr.EndToEnd.Tests.Kit;
 using Dr.Objects;
 using Dr.Objects.Selection;
 using Dr.Providers.Configuration.Yaml;
+using Dr.Testing;
 using Dr.Testing.Servers;
 
 namespace Dr.EndToEnd.Tests;
@@ -38,7 +39,7 @@ public sealed class ObjectStockToolsTests(SharedObjects shared)
         );
     }
 
-    [Fact]
+    [Fact, Slow]
     public async Task Kubectl_makes_of_the_trees_what_a_restore_makes_and_finds_no_difference_after_it()
     {
         await using var stage = ObjectStage.Create(await shared.GetAsync());

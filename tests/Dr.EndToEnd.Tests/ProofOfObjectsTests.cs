@@ -1,5 +1,6 @@
 using Dr.EndToEnd.Tests.Kit;
 using Dr.Proofs;
+using Dr.Testing;
 using Dr.Testing.Servers;
 
 namespace Dr.EndToEnd.Tests;
@@ -38,7 +39,7 @@ public sealed class ProofOfObjectsTests(SharedObjects shared, SharedMariaDb data
         Assert.All(covered.Values, text => Assert.Contains(text, page, StringComparison.Ordinal));
     }
 
-    [Fact]
+    [Fact, Slow]
     public async Task Objects_alone_are_proven_by_an_empty_cluster_that_takes_all_of_them()
     {
         await using var objects = ObjectStage.Create(await shared.GetAsync());

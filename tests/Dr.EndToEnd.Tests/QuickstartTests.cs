@@ -1,4 +1,5 @@
 using Dr.EndToEnd.Tests.Kit;
+using Dr.Testing;
 using Dr.Testing.Servers;
 
 namespace Dr.EndToEnd.Tests;
@@ -12,7 +13,7 @@ public sealed class QuickstartTests
 
     private static CancellationToken Stop => TestContext.Current.CancellationToken;
 
-    [Fact]
+    [Fact, Slow]
     public async Task It_backs_up_destroys_restores_compares_and_proves()
     {
         var run = await StockTools.RunAsync(s_script, [], cancellationToken: Stop);

@@ -1,5 +1,6 @@
 using Dr.EndToEnd.Tests.Kit;
 using Dr.EndToEnd.Tests.Kit.Runbooks;
+using Dr.Testing;
 using Dr.Testing.Datasets;
 using Dr.Testing.Servers;
 
@@ -11,7 +12,7 @@ public sealed class RunbookDatabaseTests
 {
     private static CancellationToken Stop => TestContext.Current.CancellationToken;
 
-    [Fact]
+    [Fact, Slow]
     public async Task A_lost_rancher_database_comes_back_by_its_page()
     {
         await using var lost = await MariaDbServer.StartAsync(cancellationToken: Stop);

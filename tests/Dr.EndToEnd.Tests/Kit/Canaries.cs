@@ -80,7 +80,7 @@ internal sealed class Canaries
             $"template: {{spec: {{restartPolicy: Never, containers: [{Container($"env: [{{name: API_KEY, value: {Random()}}}]")}]}}}}";
         Object("batch/v1", "Job", "job", $"spec: {{{job}}}");
         Object(
-            "batch/v1beta1",
+            "batch/v1",
             "CronJob",
             "cron",
             $"spec: {{schedule: \"0 1 * * *\", jobTemplate: {{spec: {{{job.Replace("API_KEY", "SECRET_KEY", StringComparison.Ordinal)}}}}}}}"

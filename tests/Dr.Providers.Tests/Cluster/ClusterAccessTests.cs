@@ -1,5 +1,6 @@
 using Dr.Errors;
 using Dr.Providers.Cluster.Client;
+using Dr.Testing;
 using Dr.Testing.Servers;
 
 namespace Dr.Providers.Tests.Cluster;
@@ -63,7 +64,7 @@ public sealed class ClusterAccessTests(SharedApiServer shared)
         AssertNothingOf(token, refused);
     }
 
-    [Fact]
+    [Fact, Slow]
     public async Task A_token_file_that_is_renewed_is_read_again_when_its_token_is_refused()
     {
         var server = await shared.GetAsync();

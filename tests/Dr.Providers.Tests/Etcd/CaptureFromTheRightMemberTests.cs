@@ -2,6 +2,7 @@ using System.Text;
 using Dr.Findings;
 using Dr.Providers.Etcd.Capture;
 using Dr.Providers.Etcd.Client;
+using Dr.Testing;
 using Dr.Testing.Servers;
 
 namespace Dr.Providers.Tests.Etcd;
@@ -67,7 +68,7 @@ public sealed class CaptureFromTheRightMemberTests
         Assert.True(captured.Snapshot.AsSpan().IndexOf("the-value-that-c0unts"u8) < 0);
     }
 
-    [Fact]
+    [Fact, Slow]
     public async Task A_member_cut_off_from_its_peers_lags_and_is_passed_over()
     {
         await using var cluster = await PartitionedCluster.StartAsync();

@@ -2,6 +2,7 @@ using Dr.Errors;
 using Dr.Pipelines;
 using Dr.Providers.Etcd.Capture;
 using Dr.Runs;
+using Dr.Testing;
 using Dr.Testing.Servers;
 
 namespace Dr.Providers.Tests.Etcd;
@@ -60,7 +61,7 @@ public sealed class CaptureInterruptedTests(LargeKeyspace keyspace) : IClassFixt
         }
     }
 
-    [Fact]
+    [Fact, Slow]
     public async Task A_trickle_is_no_progress_that_counts_against_the_deadline()
     {
         await using var cluster = await LargeKeyspace.StartAsync(members: 1);

@@ -32,7 +32,7 @@ public sealed class CaptureWithMembersDownTests
         }
     }
 
-    [Fact]
+    [Fact, Slow]
     public async Task Without_quorum_a_snapshot_is_still_taken_and_marked()
     {
         await using var cluster = await StartedAsync(new EtcdClusterOptions { Tls = true });

@@ -5,6 +5,7 @@ using System.Text;
 using Dr.Preflight;
 using Dr.Providers.Hosts;
 using Dr.Providers.Preflight;
+using Dr.Testing;
 
 namespace Dr.Providers.Tests.Preflight;
 
@@ -14,7 +15,7 @@ public sealed class LinkProbeTests
 
     private static CancellationToken Stop => TestContext.Current.CancellationToken;
 
-    [Theory]
+    [Theory, Slow]
     [InlineData("", Word, PortOutcome.Open)]
     [InlineData("d", Word, PortOutcome.Open)]
     [InlineData("dr-preflight run-1", Word, PortOutcome.Open)]

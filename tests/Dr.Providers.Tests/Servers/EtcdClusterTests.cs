@@ -31,7 +31,7 @@ public sealed class EtcdClusterTests
         await AssertServesAsync(cluster, version);
     }
 
-    [Fact]
+    [Fact, Slow]
     public async Task Two_killed_members_of_five_are_survived_and_come_back()
     {
         await using var cluster = await EtcdCluster.StartAsync(new EtcdClusterOptions(), Cancellation);
@@ -83,7 +83,7 @@ public sealed class EtcdClusterTests
         Assert.Contains("invalid user ID or password", refused.Error, StringComparison.Ordinal);
     }
 
-    [Fact]
+    [Fact, Slow]
     public async Task A_learner_is_a_learner()
     {
         await using var cluster = await EtcdCluster.StartAsync(

@@ -4,6 +4,7 @@ using Dr.Providers.Hosts;
 using Dr.Providers.Services;
 using Dr.Recovery;
 using Dr.Runs;
+using Dr.Testing;
 using Dr.Testing.Servers;
 
 namespace Dr.Providers.Tests.Services;
@@ -11,7 +12,7 @@ namespace Dr.Providers.Tests.Services;
 /// <summary>A kubelet that is stopped leaves the containers of its static pods running, and the API server is mostly one of them.</summary>
 public sealed class StaticPodTests(SharedApiServer shared)
 {
-    [Fact]
+    [Fact, Slow]
     public async Task An_API_server_that_outlives_the_services_of_its_host_ends_the_run_before_etcd_is_touched()
     {
         var server = (await shared.GetAsync()).Endpoint;

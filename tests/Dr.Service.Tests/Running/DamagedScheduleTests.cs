@@ -6,6 +6,7 @@ using Dr.Service.Queues;
 using Dr.Service.Scheduling;
 using Dr.Service.Watching;
 using Dr.Service.Work;
+using Dr.Testing;
 using Dr.Testing.Servers;
 using Microsoft.Data.Sqlite;
 
@@ -71,7 +72,7 @@ public sealed class DamagedScheduleTests : IDisposable
         Assert.True(File.Exists($"{path}.damaged"));
     }
 
-    [Fact]
+    [Fact, Slow]
     public async Task One_that_is_deleted_under_a_running_service_is_made_anew_and_people_hear_that_pauses_were_lost()
     {
         _lab.Programs.Reconfigure("check: never", "check: '* * * * * ?'");

@@ -122,7 +122,7 @@ public sealed class KilledInstanceTests : IDisposable
         );
     }
 
-    [Fact]
+    [Fact, Slow]
     public async Task A_proof_that_was_killed_is_begun_again_by_the_next_start_and_a_prune_follows_the_next_proof()
     {
         var source = new BytesSource("etcd", ("etcd/snapshot.db", [1, 2, 3]))

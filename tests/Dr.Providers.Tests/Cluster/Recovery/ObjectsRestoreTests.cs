@@ -177,7 +177,7 @@ public sealed class ObjectsRestoreTests(CapturedDataset dataset) : IClassFixture
         }
     }
 
-    [Fact]
+    [Fact, Slow]
     public async Task Nothing_is_written_by_a_rehearsal_of_everything_nor_where_the_preflight_says_no()
     {
         await using var target = await ApiServer.StartAsync(cancellationToken: Stop);

@@ -52,7 +52,7 @@ public sealed class InPlaceTests(EtcdSourceFixture source, LivingLab shared) : I
         }
     }
 
-    [Fact]
+    [Fact, Slow]
     public async Task Without_a_quorum_the_best_survivor_gives_all_members_its_data()
     {
         await _lab.LoseAsync(0, 1, 2);

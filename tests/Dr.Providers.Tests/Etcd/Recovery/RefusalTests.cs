@@ -3,6 +3,7 @@ using Dr.Findings;
 using Dr.Opening;
 using Dr.Providers.Recovery;
 using Dr.Recovery;
+using Dr.Testing;
 using Dr.Testing.Points;
 using Dr.Testing.Servers;
 
@@ -134,7 +135,7 @@ public sealed class RefusalTests(EtcdSourceFixture source)
     }
 
     /// <summary>Whoever cannot prove that the old cluster is silent must not take its silence for granted.</summary>
-    [Theory]
+    [Theory, Slow]
     [InlineData("https", false)]
     [InlineData("http", false)]
     [InlineData("https", true)]

@@ -24,7 +24,7 @@ public sealed class RehearsalTests(EtcdSourceFixture source, SharedApiServer ser
 
     public ValueTask DisposeAsync() => _lab.DisposeAsync();
 
-    [Fact]
+    [Fact, Slow]
     public async Task What_reaches_the_living_cluster_or_is_part_of_it_is_refused_until_somebody_goes_on_in_spite_of_it()
     {
         using var points = new PointLab();

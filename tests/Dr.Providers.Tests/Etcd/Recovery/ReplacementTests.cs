@@ -52,7 +52,7 @@ public sealed class ReplacementTests(LivingLab shared) : IClassFixture<LivingLab
         Assert.False(File.Exists(EtcdSteps.ClaimFile(_lab.Inventory.Hosts[0])));
     }
 
-    [Fact]
+    [Fact, Slow]
     public async Task A_replacement_that_was_stopped_before_each_of_its_steps_is_resumed_to_its_end()
     {
         await _lab.LoseAsync(Dead);

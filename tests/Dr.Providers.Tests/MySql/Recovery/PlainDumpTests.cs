@@ -169,7 +169,7 @@ public sealed class PlainDumpTests(SharedMariaDb mariaDb, SharedSamples samples)
         await Samples.AssertEqualAsync(_server, _schema, _back, Cancellation);
     }
 
-    [Fact]
+    [Fact, Slow]
     public async Task A_dump_whose_load_was_stopped_is_not_restored_by_another_run_and_waits_for_what_is_still_locked()
     {
         var source = await StoppedAsync("");

@@ -78,7 +78,7 @@ public sealed class RestartedServerTests(SharedMariaDb mariaDb, SharedSamples sa
         await ResumeAsync();
     }
 
-    [Fact]
+    [Fact, Slow]
     public async Task One_that_stands_still_ends_the_run_and_resume_brings_every_row_in_once()
     {
         _target = await MariaDbServer.StartAsync(cancellationToken: Cancellation);
@@ -94,7 +94,7 @@ public sealed class RestartedServerTests(SharedMariaDb mariaDb, SharedSamples sa
         await ResumeAsync();
     }
 
-    [Fact]
+    [Fact, Slow]
     public async Task One_that_stands_still_before_there_is_a_row_ends_the_run_too()
     {
         _target = await MariaDbServer.StartAsync(cancellationToken: Cancellation);
