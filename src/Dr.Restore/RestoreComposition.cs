@@ -1,6 +1,7 @@
 using Dr.Errors;
 using Dr.Providers.CommandLine;
 using Dr.Providers.Configuration;
+using Dr.Providers.InputFiles;
 using Dr.Providers.Recovery;
 using Dr.Recovery;
 using Dr.Restore.Views;
@@ -9,8 +10,10 @@ using Dr.Runs;
 namespace Dr.Restore;
 
 /// <summary>Puts together what a restore needs: where its bytes come from, and where it keeps its journal.</summary>
-internal sealed class RestoreComposition(Invocation invocation)
+internal sealed class RestoreComposition(Invocation invocation) : IDisposable
 {
+    private readonly InputFile _input = new(() => Path.Combine(StateFolderPath(invocation), "unpacked"));
+
     /// <summary>Restores with the progress that the command shows.</summary>
     /// <param name="accepted">Findings of the preflight to go on in spite of.</param>
     /// <param name="inPlace">Whether the old cluster on these machines may be stopped.</param>
@@ -23,7 +26,7 @@ internal sealed class RestoreComposition(Invocation invocation)
     ) =>
         new(
             new RestoreSetup(
-                Path.Combine(StateFolderPath(), "runs"),
+                Path.Combine(StateFolderPath(invocation), "runs"),
                 invocation.Clock,
                 invocation.Surroundings.Random,
                 progress
@@ -38,13 +41,15 @@ internal sealed class RestoreComposition(Invocation invocation)
     /// <summary>Restores, and prints the report. Its outcome is the command's.</summary>
     public async Task<ErrorCode?> RestoreAsync(Func<ClusterRestore, Task<RestoreReport>> restore)
     {
-        var report = await invocation.WithProgressAsync(progress => restore(Restoring(progress)));
+        var report = await _input.KeepDuringAsync(() =>
+            invocation.WithProgressAsync(progress => restore(Restoring(progress)))
+        );
         invocation.Write(report, screen => RestoreText.Write(screen, report));
         return report.Outcome;
     }
 
     /// <summary>Where snapshots of surviving members are kept.</summary>
-    public string SurvivorsFolder => Path.Combine(StateFolderPath(), "survivors");
+    public string SurvivorsFolder => Path.Combine(StateFolderPath(invocation), "survivors");
 
     /// <param name="point">What the user wrote for a point; null where a file was named.</param>
     /// <param name="file">A file of stock tools; null where a point was named.</param>
@@ -61,13 +66,15 @@ internal sealed class RestoreComposition(Invocation invocation)
         (point, file) switch
         {
             ({ } text, null) => await FromPointAsync(text, cluster, target, cancellationToken),
-            (null, { } path) => PlainFile.Recognise(path),
+            (null, { } path) => await _input.OpenAsync(path, cancellationToken),
             _ => throw new DrException(
                 ErrorCode.Usage,
                 "a restore needs one origin: POINT or --from-file, not both and not neither",
                 "name a point (`latest`), or a snapshot or dump with --from-file FILE, or the members that are left with --from-survivors"
             ),
         };
+
+    public void Dispose() => _input.Dispose();
 
     private async Task<RestoreSource> FromPointAsync(
         string text,
@@ -102,6 +109,6 @@ internal sealed class RestoreComposition(Invocation invocation)
     }
 
     // why: whoever has nothing but a file and a few machines may have no dr.yaml
-    private string StateFolderPath() =>
+    private static string StateFolderPath(Invocation invocation) =>
         invocation.FindConfiguration()?.State ?? StateFolder.Default(invocation.Surroundings.Variable);
 }

@@ -22,7 +22,7 @@ public static class MySqlPlanner
         var mysql = new MySqlRestorePlan(source, target, schemas);
         var fromPoint = plan.Origin.Point is not null;
         var steps = fromPoint ? MySqlSteps.ForPoint(mysql, plan.Run) : MySqlSteps.ForDump(mysql, plan.Run);
-        IEnumerable<Decision> how = fromPoint ? Loading(inventory, source) : Replaying();
+        IEnumerable<Decision> how = fromPoint ? Loading(inventory, source) : Replaying(source, schemas);
         return plan.With([.. schemas.Select(Place), .. how], steps) with { MySql = mysql };
     }
 
@@ -106,12 +106,29 @@ public static class MySqlPlanner
             ),
         ];
 
-    private static IEnumerable<Decision> Replaying() =>
-        [
-            new(
-                "load",
-                "one connection, the statements of the dump in their order",
-                "a plain dump makes everything in its own order and carries no digests: rows are counted, not compared"
-            ),
-        ];
+    private static IEnumerable<Decision> Replaying(MySqlSourceFacts source, List<SchemaPlan> schemas)
+    {
+        yield return new(
+            "load",
+            "one connection, the statements of the dump in their order",
+            "a plain dump makes everything in its own order and carries no digests: rows are counted, not compared"
+        );
+        if (schemas.Exists(schema => schema.Replaced > 0))
+        {
+            yield return new(
+                "trial load",
+                "the whole dump, into temporary schemas",
+                "nothing is dropped until the server has accepted every statement; this doubles the time"
+            );
+        }
+
+        if (source.MayBeTruncated)
+        {
+            yield return new(
+                "completeness",
+                "CANNOT BE CHECKED",
+                "the dump has no end marker, so a truncated file looks like a complete one; the run ends with exit code 3"
+            );
+        }
+    }
 }

@@ -1,3 +1,5 @@
+using System.Text.Json.Serialization;
+
 namespace Dr.Recovery;
 
 /// <summary>What is restored of a database, decided once.</summary>
@@ -30,6 +32,10 @@ public sealed record MySqlSourceFacts(
     int? LowerCaseTableNames = null
 )
 {
+    /// <summary>A plain dump without an end marker: nothing shows whether it is complete.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool MayBeTruncated { get; init; }
+
     /// <summary>Plain bytes of all scripts; the server needs about twice that.</summary>
     public long PlainSize => Schemas.Sum(schema => schema.PlainSize);
 }

@@ -83,11 +83,18 @@ public abstract record RestoreSource
         }
     }
 
-    /// <summary>A file as <c>etcdctl snapshot save</c> writes it, on this machine. It is read where it lies and never changed.</summary>
-    public sealed record FromFile(string Path) : RestoreSource
+    /// <summary>An uncompressed file on this machine. It is read in place and never changed.</summary>
+    public abstract record FromPlainFile(string Path) : RestoreSource
     {
-        public override RestoreOrigin Origin => new(null, System.IO.Path.GetFullPath(Path));
+        /// <summary>The file that the user named, if <see cref="Path"/> is a temporary unpacked copy of it.</summary>
+        public string? Original { get; init; }
 
+        public override RestoreOrigin Origin => new(null, System.IO.Path.GetFullPath(Original ?? Path));
+    }
+
+    /// <summary>A file as <c>etcdctl snapshot save</c> writes it.</summary>
+    public sealed record FromFile(string Path) : FromPlainFile(Path)
+    {
         public override IReadOnlyList<string> Holds => [RestoreParts.Etcd];
 
         /// <summary>What is known of the cluster besides the file, where it was taken just now; null: nothing.</summary>
@@ -102,19 +109,15 @@ public abstract record RestoreSource
         public override IReadOnlyList<string> Holds => [RestoreParts.Member];
     }
 
-    /// <summary>A file of SQL statements as <c>mariadb-dump</c> writes it, on this machine. It is read where it lies and never changed.</summary>
-    public sealed record FromDump(string Path) : RestoreSource
+    /// <summary>A file of SQL statements as <c>mariadb-dump</c> writes it.</summary>
+    public sealed record FromDump(string Path) : FromPlainFile(Path)
     {
-        public override RestoreOrigin Origin => new(null, System.IO.Path.GetFullPath(Path));
-
         public override IReadOnlyList<string> Holds => [RestoreParts.MySql];
     }
 
-    /// <summary>The tar of cluster objects as <c>dr-restore fetch</c>, or age and zstd, take it out of a point. It is read where it lies and never changed.</summary>
-    public sealed record FromArchive(string Path) : RestoreSource
+    /// <summary>The tar of cluster objects as <c>dr-restore fetch</c>, or age and zstd, take it out of a point.</summary>
+    public sealed record FromArchive(string Path) : FromPlainFile(Path)
     {
-        public override RestoreOrigin Origin => new(null, System.IO.Path.GetFullPath(Path));
-
         public override IReadOnlyList<string> Holds => [RestoreParts.Objects];
     }
 }

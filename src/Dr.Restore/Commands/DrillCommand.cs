@@ -75,7 +75,7 @@ internal sealed class DrillCommand : DrCommand
     )
     {
         _consent.EnsurePossible(invocation);
-        var composition = new RestoreComposition(invocation);
+        using var composition = new RestoreComposition(invocation);
         var plan = await invocation.WithProgressAsync(progress =>
             composition
                 .Restoring(progress, invocation.Value(_accept), isRehearsal: true)

@@ -15,7 +15,7 @@ internal sealed class OriginOptions
     private readonly Option<string> _fromFile = new("--from-file")
     {
         Description =
-            "instead of POINT: a file of `etcdctl snapshot save` or of `mariadb-dump`, or a point's objects.tar, told apart by content",
+            "instead of POINT: a file of `etcdctl snapshot save` or of `mariadb-dump`, or a point's objects.tar; it may be compressed or a pipe",
         HelpName = "FILE",
     };
 

@@ -60,7 +60,7 @@ internal sealed class PlanCommand : DrCommand
             invocation.Value(_only) ?? [],
             invocation.Value(_select) ?? []
         );
-        var composition = new RestoreComposition(invocation);
+        using var composition = new RestoreComposition(invocation);
         var source = invocation.Value(_replace) is { Count: > 0 } members
             ? _origin.Replacing(invocation, members)
             : await _origin.ReadAsync(invocation, composition, inventory, cancellationToken);

@@ -48,7 +48,7 @@ internal sealed class PreflightCommand : DrCommand
     protected override async Task<ErrorCode?> RunAsync(Invocation invocation, CancellationToken cancellationToken)
     {
         var inventory = InventoryFile.Read(invocation.PathOf(_inventory)!);
-        var composition = new RestoreComposition(invocation);
+        using var composition = new RestoreComposition(invocation);
         var source = invocation.Value(_point) is { } point
             ? await composition.SourceAsync(
                 point,

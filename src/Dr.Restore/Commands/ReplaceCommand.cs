@@ -43,7 +43,7 @@ internal sealed class ReplaceCommand : DrCommand
     {
         _consent.EnsurePossible(invocation);
         var inventory = InventoryFile.Read(invocation.PathOf(_inventory)!);
-        var composition = new RestoreComposition(invocation);
+        using var composition = new RestoreComposition(invocation);
         var source = new RestoreSource.FromMembers(invocation.Required(_members));
         var plan = await invocation.WithProgressAsync(progress =>
             composition

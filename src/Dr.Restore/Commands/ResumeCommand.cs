@@ -43,7 +43,7 @@ internal sealed class ResumeCommand : DrCommand
     // why: the plan was confirmed when the run began, so nobody is asked again
     protected override async Task<ErrorCode?> RunAsync(Invocation invocation, CancellationToken cancellationToken)
     {
-        var composition = new RestoreComposition(invocation);
+        using var composition = new RestoreComposition(invocation);
         var run = RunId.Parse(invocation.Required(_run));
         return await composition.RestoreAsync(async restoring =>
         {

@@ -65,7 +65,7 @@ internal sealed class RunCommand : DrCommand
             invocation.Value(_only) ?? [],
             invocation.Value(_select) ?? []
         );
-        var composition = new RestoreComposition(invocation);
+        using var composition = new RestoreComposition(invocation);
         var source = await _origin.ReadAsync(invocation, composition, inventory, cancellationToken);
         var plan = await invocation.WithProgressAsync(progress =>
             composition

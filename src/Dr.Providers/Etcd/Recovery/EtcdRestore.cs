@@ -138,7 +138,7 @@ internal sealed class EtcdRestore(RestoreSetup setup) : IRestorePart
     {
         var facts = SnapshotFile.Facts(file.Path, cancellationToken) with
         {
-            HasV2Keys = File.Exists(V2KeysSource.Beside(file.Path)),
+            HasV2Keys = File.Exists(V2KeysSource.Beside(file.Origin.File!)),
         };
         return file.Old is not { } old
             ? facts

@@ -15,7 +15,7 @@ internal static class V2KeysSource
     {
         if (source is RestoreSource.FromFile file)
         {
-            var path = Beside(file.Path);
+            var path = Beside(file.Origin.File!);
             return V2Tree.Parse(await File.ReadAllBytesAsync(path, cancellationToken), path);
         }
 

@@ -1,4 +1,5 @@
 using Dr.Providers.MySql.Client;
+using Dr.Providers.MySql.Dumps;
 using Dr.Recovery;
 using MySqlConnector;
 
@@ -24,10 +25,11 @@ internal sealed class DumpEvents(string path) : IEventScript
         await using var file = DumpFile.Open(path, plan);
         var runner = new ScriptRunner(session)
         {
-            Prepare = new DumpTranslation(plan.Schemas, session.Flavour).EventsOf(schema),
             // why: an earlier process of this run may have made some, and not every dump drops an event before it makes it
             GoesOnAfter = exception => context.Attempt > 1 && exception.Number == MySqlErrorCode.EventAlreadyExists,
         };
+        var events = new DumpTranslation(plan.Schemas, session.Flavour).EventsOf(schema);
+        runner.Prepare = statement => events(new DumpStatement(statement, runner.Quoting));
         await runner.RunAsync(file, Path.GetFileName(path), cancellationToken);
         // why no findings: the settings of all that it holds were told when it was run
         return new ScriptedEvents([], []);

@@ -32,7 +32,13 @@ internal sealed class MySqlRestore(RestoreSetup setup) : IRestorePart
         var state = await new TargetSurvey(server).RunAsync(names, cancellationToken);
         await RefuseClaimedAsync(server, state.Existing.Keys, plan.Run, cancellationToken);
         var target = new MySqlTargetFacts(state.Endpoint, $"{state.Flavour}", state.Existing);
-        return MySqlPlanner.Add(plan, facts, target);
+        plan = MySqlPlanner.Add(plan, facts, target);
+        if (source is RestoreSource.FromDump dump)
+        {
+            await new DumpCheck(server, plan.RequiredMySql).RunAsync(dump, cancellationToken);
+        }
+
+        return plan;
     }
 
     public IReadOnlyList<IStepAction> Actions(RestorePlan plan, RestoreSource source)

@@ -1,4 +1,6 @@
+using Dr.MySql.Scripts;
 using Dr.Providers.MySql.Client;
+using Dr.Providers.MySql.Dumps;
 using Dr.Recovery;
 using MySqlConnector;
 
@@ -29,7 +31,9 @@ internal sealed class PointEvents(PointScripts scripts) : IEventScript
             Prepare = statement =>
             {
                 isUnknown &= !ScriptRunner.IsSetting(statement);
-                return isUnknown && DumpFile.IsOfAnEvent(statement) ? null : ScriptRunner.ExceptSchemas(statement);
+                return isUnknown && new DumpStatement(statement, SqlQuoting.Default).Object == "EVENT"
+                    ? null
+                    : ScriptRunner.ExceptSchemas(statement);
             },
             GoesOnAfter = exception => isUnknown = exception.Number == MySqlErrorCode.UnknownTimeZone,
         };

@@ -14,7 +14,7 @@ internal sealed class ReadThrough(TargetServer server, PointScripts scripts)
     public async Task RunAsync(StepContext context, CancellationToken cancellationToken)
     {
         var plan = context.Plan.RequiredMySql;
-        if (!await DropsOthersAsync(plan, cancellationToken))
+        if (!await DropsOthersAsync(server, plan, cancellationToken))
         {
             return;
         }
@@ -39,7 +39,12 @@ internal sealed class ReadThrough(TargetServer server, PointScripts scripts)
         );
     }
 
-    private async Task<bool> DropsOthersAsync(MySqlRestorePlan plan, CancellationToken cancellationToken)
+    /// <summary>Whether a schema that the plan replaces still holds data which no restore has claimed.</summary>
+    public static async Task<bool> DropsOthersAsync(
+        TargetServer server,
+        MySqlRestorePlan plan,
+        CancellationToken cancellationToken
+    )
     {
         await using var session = await server.OpenAsync(cancellationToken);
         foreach (var schema in plan.Schemas.Where(schema => schema.Replaced > 0))

@@ -1,6 +1,7 @@
 using Dr.Errors;
 using Dr.MySql;
 using Dr.Providers.MySql.Client;
+using Dr.Providers.MySql.Dumps;
 using Dr.Providers.Recovery;
 using Dr.Recovery;
 
@@ -14,7 +15,7 @@ internal static class RecordedDatabase
         source switch
         {
             RestoreSource.FromPoint point => OfPointAsync(point, cancellationToken),
-            RestoreSource.FromDump dump => DumpFile.ReadAsync(dump.Path, cancellationToken),
+            RestoreSource.FromDump dump => DumpFile.ReadAsync(dump.Path, $"{dump.Origin}", cancellationToken),
             _ => throw new InvalidOperationException($"{source.Origin} holds no database"),
         };
 

@@ -1,13 +1,16 @@
 using System.Globalization;
+using Dr.Findings;
 using Dr.Providers.MySql.Capture;
+using Dr.Providers.MySql.Client;
+using Dr.Providers.MySql.Dumps;
 using Dr.Recovery;
 using Dr.Runs;
 
 namespace Dr.Providers.MySql.Recovery;
 
 /// <summary>
-/// Runs a plain dump, statement by statement on one session. It makes everything in its own order, so one that was interrupted is begun
-/// again, in schemas that are this run's own.
+/// Runs a plain dump, statement by statement, on one session. An interrupted load starts again from the first statement. If the run
+/// replaces a schema, the whole dump is first loaded into trial schemas, so that a file which the server rejects destroys nothing.
 /// </summary>
 internal sealed class ReplayAction(TargetServer server, string path, TimeProvider clock) : IStepAction
 {
@@ -19,31 +22,63 @@ internal sealed class ReplayAction(TargetServer server, string path, TimeProvide
     {
         var plan = context.Plan.RequiredMySql;
         await using var file = DumpFile.Open(path, plan);
-        await using var control = await server.OpenAsync(cancellationToken);
-        var empty = new EmptySchema(control, context.Plan, new LockPatience(context.Tell, clock));
-        foreach (var schema in plan.Schemas)
+        if (await ReadThrough.DropsOthersAsync(server, plan, cancellationToken))
         {
-            await empty.MakeAsync(schema, "", cancellationToken);
+            await TryAsync(context, file, cancellationToken);
         }
 
-        return await ReplayAsync(context, file, cancellationToken);
+        var outcome = await LoadAsync(context, file, plan.Schemas, isTrial: false, cancellationToken);
+        return plan.Source.MayBeTruncated ? outcome with { Findings = [.. outcome.Findings, Unverified()] } : outcome;
     }
 
-    private async Task<StepOutcome> ReplayAsync(
+    private async Task TryAsync(StepContext context, FileStream file, CancellationToken cancellationToken)
+    {
+        var trial = new TrialSchemas(server, context.Plan);
+        context.Tell(
+            $"loads the dump into {string.Join(", ", trial.Schemas.Select(schema => schema.Target))} before anything is dropped"
+        );
+        try
+        {
+            await LoadAsync(context, file, trial.Schemas, isTrial: true, cancellationToken);
+        }
+        catch (DatabaseException failure) when (!failure.IsLost)
+        {
+            await trial.DropAsync(cancellationToken);
+            throw trial.Explain(failure);
+        }
+
+        await trial.DropAsync(cancellationToken);
+    }
+
+    private async Task<StepOutcome> LoadAsync(
         StepContext context,
         FileStream file,
+        IReadOnlyList<SchemaPlan> schemas,
+        bool isTrial,
         CancellationToken cancellationToken
     )
     {
-        var plan = context.Plan.RequiredMySql;
-        await using var session = await server.OpenAsync(plan.Schemas[0].Target, cancellationToken);
+        await using (var control = await server.OpenAsync(cancellationToken))
+        {
+            var empty = new EmptySchema(control, context.Plan, new LockPatience(context.Tell, clock));
+            foreach (var schema in schemas)
+            {
+                await empty.MakeAsync(schema, "", cancellationToken);
+            }
+        }
+
+        await using var session = await server.OpenAsync(schemas[0].Target, cancellationToken);
         await TargetServer.BoundSilenceAsync(session, cancellationToken);
         var isGalera = await GaleraState.ReadAsync(session, cancellationToken) is not null;
-        var translation = new DumpTranslation(plan.Schemas, session.Flavour);
-        var runner = new ScriptRunner(session)
+        var translation = new DumpTranslation(schemas, session.Flavour)
         {
-            Prepare = statement => translation.Prepare(isGalera ? SequenceClause.OfGalera(statement) : statement),
+            Scope = new DumpScope(schemas, DumpScope.IsRenamed(context.Plan.RequiredMySql.Schemas)),
+            IsTrial = isTrial,
         };
+        var runner = new ScriptRunner(session);
+        runner.Prepare = text =>
+            translation.Prepare(new(isGalera ? SequenceClause.OfGalera(text) : text, runner.Quoting));
+        file.Position = 0;
         var progress = new ProgressStream(file, context.Step.Id, file.Length, context.Progress);
         await runner.RunAsync(progress, Path.GetFileName(path), cancellationToken);
         return StepOutcome.Of(
@@ -51,4 +86,13 @@ internal sealed class ReplayAction(TargetServer server, string path, TimeProvide
             [.. translation.Left, .. SqlModes.Findings(runner.UnknownModes, Path.GetFileName(path))]
         );
     }
+
+    private Finding Unverified() =>
+        new(
+            Severity.Warning,
+            "mysql.dump-may-be-truncated",
+            Path.GetFileName(path),
+            "every statement was loaded, but the file has no end marker, so Dr cannot tell whether it is complete",
+            "compare the tables and row counts with the original; make dumps without --compact"
+        );
 }

@@ -19,13 +19,12 @@ internal sealed partial class ScriptRunner(MySqlSession session)
     private static readonly byte[] s_intoAJournal = Encoding.UTF8.GetBytes(
         $"INSERT INTO {Sql.Name(JournalTable.Name)}"
     );
-    private SqlQuoting _quoting = SqlQuoting.Default;
     private string _characterSet = "utf8mb4";
     private bool _hasHalfLetters;
     private readonly SqlModes _modes = new(session.Flavour);
 
     /// <summary>What becomes of a statement: itself, another one, or null where it is not run.</summary>
-    public Func<string, string?> Prepare { get; init; } = ExceptSchemas;
+    public Func<string, string?> Prepare { get; set; } = ExceptSchemas;
 
     /// <summary>Whether rows go to the server as they stand in the script: right where <see cref="Prepare"/> leaves an INSERT alone.</summary>
     public bool LeavesRowsAlone { get; init; }
@@ -35,6 +34,9 @@ internal sealed partial class ScriptRunner(MySqlSession session)
 
     /// <summary>Modes that the script asks for and the server does not know.</summary>
     public IReadOnlySet<string> UnknownModes => _modes.Unknown;
+
+    /// <summary>How the session reads quotes at the current statement.</summary>
+    public SqlQuoting Quoting { get; private set; } = SqlQuoting.Default;
 
     /// <summary>Rows that INSERTs have brought in.</summary>
     public long Rows { get; private set; }
@@ -47,7 +49,7 @@ internal sealed partial class ScriptRunner(MySqlSession session)
     public async Task RunAsync(Stream script, string what, CancellationToken cancellationToken)
     {
         var largest = await LargestStatementAsync(cancellationToken);
-        using var reader = new SqlScriptReader(script, largest) { Quoting = _quoting };
+        using var reader = new SqlScriptReader(script, largest) { Quoting = Quoting };
         while (await reader.ReadAsync(cancellationToken))
         {
             if (LeavesRowsAlone && IsRows(reader.Statement.Span))
@@ -60,12 +62,12 @@ internal sealed partial class ScriptRunner(MySqlSession session)
                 continue;
             }
 
-            var bytes = ForeignBytes.Rewrite(reader.Statement, _quoting, _characterSet, _hasHalfLetters);
+            var bytes = ForeignBytes.Rewrite(reader.Statement, Quoting, _characterSet, _hasHalfLetters);
             var statement = Encoding.UTF8.GetString(bytes.Span);
             // why: without such a table the same bytes can only be those of a BLOB, and MySQL refuses them as text
             _hasHalfLetters |= MakesHalfLetters().IsMatch(statement);
             await RunAsync(statement, $"{what}, line {reader.Line}", cancellationToken);
-            reader.Quoting = _quoting;
+            reader.Quoting = Quoting;
         }
     }
 
@@ -132,7 +134,7 @@ internal sealed partial class ScriptRunner(MySqlSession session)
             Asking,
             cancellationToken
         );
-        (_quoting, _characterSet) = (SqlQuoting.Of(settings!.Text("m")), settings.Text("c"));
+        (Quoting, _characterSet) = (SqlQuoting.Of(settings!.Text("m")), settings.Text("c"));
     }
 
     private const RegexOptions Style =

@@ -2,6 +2,7 @@ using System.Text.Json.Nodes;
 using Dr.Objects;
 using Dr.Objects.Selection;
 using Dr.Providers.Cluster.Client;
+using Dr.Providers.InputFiles;
 using Dr.Providers.Recovery;
 using Dr.Randomness;
 using Dr.Recovery;

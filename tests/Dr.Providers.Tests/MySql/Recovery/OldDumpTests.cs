@@ -1,4 +1,4 @@
-using Dr.Providers.Recovery;
+using Dr.Providers.InputFiles;
 using Dr.Testing;
 using Dr.Testing.Servers;
 

@@ -1,5 +1,6 @@
 using Dr.Errors;
-using Dr.Providers.MySql.Recovery;
+using Dr.Providers.InputFiles;
+using Dr.Providers.MySql.Dumps;
 using Dr.Providers.Recovery;
 using Dr.Recovery;
 using Dr.Runs;
@@ -52,11 +53,10 @@ public sealed class PlainDumpTests(SharedMariaDb mariaDb, SharedSamples samples)
     public async Task Restored_under_another_name_it_has_no_part_in_the_old_schema()
     {
         await FillOwnAsync();
-        var other = await _server.CreateSchemaAsync("", Cancellation);
         await _server.ExecuteAsync(
-            $"CREATE TABLE {other}.there (id INT PRIMARY KEY); CREATE SEQUENCE counter;"
+            "CREATE TABLE there (id INT PRIMARY KEY); CREATE SEQUENCE counter;"
                 + "CREATE TABLE numbered (id BIGINT NOT NULL DEFAULT NEXT VALUE FOR counter PRIMARY KEY);"
-                + $"CREATE VIEW both_ AS SELECT p.id FROM parent p LEFT JOIN {other}.there o ON o.id = p.id;"
+                + $"CREATE VIEW both_ AS SELECT p.id FROM parent p LEFT JOIN {_schema}.there o ON o.id = p.id;"
                 + $"CREATE TRIGGER {_schema}.named BEFORE INSERT ON {_schema}.parent FOR EACH ROW SET NEW.name = 'x';"
                 // why: a dump changes the schema around what was made while its texts compared otherwise
                 + "ALTER DATABASE CHARACTER SET utf8mb4",
@@ -140,8 +140,8 @@ public sealed class PlainDumpTests(SharedMariaDb mariaDb, SharedSamples samples)
             _lab.RunAsync(Inventory, PlainFile.Recognise(cut), Cancellation)
         );
 
-        Assert.Contains("no whole dump", error.Message, StringComparison.Ordinal);
-        Assert.Equal(_schema, Assert.Single((await DumpFile.ReadAsync(whole, Cancellation)).Schemas).Name);
+        Assert.Contains("not a complete dump", error.Message, StringComparison.Ordinal);
+        Assert.Equal(_schema, Assert.Single((await DumpFile.ReadAsync(whole, whole, Cancellation)).Schemas).Name);
         Assert.Empty(await _server.RowsAsync($"SHOW DATABASES LIKE '{_back}'", cancellationToken: Cancellation));
     }
 
