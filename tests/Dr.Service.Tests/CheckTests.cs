@@ -17,6 +17,19 @@ public sealed class CheckTests : IDisposable
 
     private Recipient Own => _lab.Points.Identity.Recipient;
 
+    [Theory]
+    [InlineData("0 2 30 2 *", true)]
+    [InlineData("0 0 2 * * ? 2020", true)]
+    [InlineData("0 2 29 2 *", false)]
+    public async Task Check_fails_for_a_schedule_that_never_fires(string cron, bool fails)
+    {
+        _lab.Reconfigure("state: state", $"state: state\nschedule: {{backup: '{cron}'}}");
+
+        var items = (await _lab.RunAsync(ServiceProgram.RunAsync, "check", "--json")).Json["items"]!.AsArray();
+
+        Assert.Equal(fails, items.Any(item => (string)item!["name"]! == "schedule" && !(bool)item["passed"]!));
+    }
+
     [Fact]
     public async Task Check_tells_everything_that_fails_and_leaves_nothing_behind()
     {

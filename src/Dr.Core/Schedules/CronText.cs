@@ -16,11 +16,12 @@ public sealed record CronText
     /// <exception cref="FormatException">It is none; says which field is wrong, and why.</exception>
     public static CronText Parse(string text)
     {
-        var words = text.Split(' ', StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries);
+        var words = Expand(text)
+            .Split([' ', '\t'], StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries);
         if (words.Length is < 5 or > 7)
         {
             throw new FormatException(
-                $"'{text}' is not a cron expression; write five fields (0 2 * * * is two in the morning), or Quartz's six or seven"
+                $"'{text}' is not a cron expression; write five fields (0 2 * * * is two in the morning), Quartz's six or seven, or '@daily'"
             );
         }
 
@@ -35,4 +36,16 @@ public sealed record CronText
     }
 
     public override string ToString() => Text;
+
+    // The nicknames of crontab(5), except @reboot.
+    private static string Expand(string text) =>
+        text.Trim() switch
+        {
+            "@hourly" => "0 * * * *",
+            "@daily" or "@midnight" => "0 0 * * *",
+            "@weekly" => "0 0 * * 0",
+            "@monthly" => "0 0 1 * *",
+            "@yearly" or "@annually" => "0 0 1 1 *",
+            _ => text,
+        };
 }

@@ -33,8 +33,8 @@ public sealed class SigningKey : IDisposable
     public static SigningKey ParsePem(string text, string file) =>
         Key.TryImport(
             SignatureAlgorithm.Ed25519,
-            Encoding.ASCII.GetBytes(text.Trim()),
-            KeyBlobFormat.PkixPrivateKeyText,
+            PemBlock.Find(text, "PRIVATE KEY"),
+            KeyBlobFormat.PkixPrivateKey,
             out var key
         )
             ? new SigningKey(key!)

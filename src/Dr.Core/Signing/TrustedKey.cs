@@ -26,8 +26,8 @@ public sealed class TrustedKey
     public static TrustedKey ParsePem(string text, string file) =>
         PublicKey.TryImport(
             SignatureAlgorithm.Ed25519,
-            Encoding.ASCII.GetBytes(text.Trim()),
-            KeyBlobFormat.PkixPublicKeyText,
+            PemBlock.Find(text, "PUBLIC KEY"),
+            KeyBlobFormat.PkixPublicKey,
             out var key
         )
             ? new TrustedKey(key!)

@@ -51,15 +51,15 @@ internal sealed record PrintedError(ErrorCode Code, string Message, string Hint,
             output.WriteLine(System.Text.Json.JsonSerializer.Serialize(document, DrJson.Options));
         }
 
-        surroundings.Error.WriteLine($"error: {Message}");
+        surroundings.Error.WriteLine($"error: {TerminalText.Escape(Message)}");
         if (Hint.Length > 0)
         {
-            surroundings.Error.WriteLine($"hint: {Hint}");
+            surroundings.Error.WriteLine($"hint: {TerminalText.Escape(Hint)}");
         }
 
         if (surroundings.Variable("DR_DEBUG") == "1")
         {
-            surroundings.Error.WriteLine(Cause);
+            surroundings.Error.WriteLine(TerminalText.Escape(Cause.ToString()));
         }
     }
 

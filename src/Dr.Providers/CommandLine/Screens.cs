@@ -47,6 +47,7 @@ internal static class Screens
             }
         );
         console.Profile.Width = isTerminal ? surroundings.Width : Unwrapped;
+        console.Pipeline.Attach(new EscapingHook());
         return console;
     }
 }

@@ -26,7 +26,7 @@ public static class Tables
 
     /// <summary>Adds a row of plain texts: nothing in them is taken for markup.</summary>
     public static void Row(this Table table, params IReadOnlyList<string> cells) =>
-        table.AddRow([.. cells.Select(cell => new Text(cell))]);
+        table.AddRow([.. cells.Select(cell => new Text(TerminalText.Escape(cell)))]);
 
     /// <summary>Name and value, one a line.</summary>
     public static void Facts(this IAnsiConsole screen, params IReadOnlyList<(string Name, string Value)> facts)

@@ -25,7 +25,7 @@ public sealed record EtcdOptions(EtcdConnectionOptions Connection, EtcdCaptureOp
 
     internal static EtcdOptions Bind(YamlSection section)
     {
-        var endpoints = section.Values("endpoints", YamlValues.HttpUrl);
+        var endpoints = section.Endpoints("endpoints");
         var options = new EtcdOptions(
             new EtcdConnectionOptions
             {
@@ -41,7 +41,7 @@ public sealed record EtcdOptions(EtcdConnectionOptions Connection, EtcdCaptureOp
             },
             BindCapture(section)
         );
-        Check(section, endpoints.Where(endpoint => endpoint is not null).ToList());
+        Check(section, endpoints);
         return options;
     }
 
@@ -82,7 +82,7 @@ public sealed record EtcdOptions(EtcdConnectionOptions Connection, EtcdCaptureOp
         };
     }
 
-    private static void Check(YamlSection section, List<Uri> endpoints)
+    private static void Check(YamlSection section, IReadOnlyList<Uri> endpoints)
     {
         if (!section.Has("endpoints"))
         {

@@ -52,7 +52,7 @@ public sealed record SecretReference
         {
             var text = KeyFile.ReadText(what, _place, missing);
             // why: everybody may read a public key, and whoever wants a private one says that this is none
-            if (!text.StartsWith("-----BEGIN PUBLIC KEY", StringComparison.Ordinal))
+            if (!IsOnlyPublicKey(text))
             {
                 RefuseOpen(what, _place);
             }
@@ -87,6 +87,10 @@ public sealed record SecretReference
         && path.StartsWith($"{folder.TrimEnd('/')}/", StringComparison.Ordinal);
 
     public override string ToString() => _place;
+
+    private static bool IsOnlyPublicKey(string text) =>
+        text.StartsWith("-----BEGIN PUBLIC KEY", StringComparison.Ordinal)
+        && !text.Contains("PRIVATE KEY", StringComparison.Ordinal);
 
     private static string TargetOf(string path) =>
         File.ResolveLinkTarget(path, returnFinalTarget: true)?.FullName ?? path;

@@ -33,7 +33,7 @@ internal static class EtcdSection
             ExtraArguments = section.Values("extraArguments", ExtraArgument),
             User = section.OptionalText("user"),
             PasswordFile = section.OptionalPath("passwordFile"),
-            OldEndpoints = section.Has("oldEndpoints") ? section.Values("oldEndpoints", YamlValues.HttpUrl) : null,
+            OldEndpoints = section.Has("oldEndpoints") ? section.Endpoints("oldEndpoints") : null,
         };
         if (etcd.User is null != etcd.PasswordFile is null)
         {

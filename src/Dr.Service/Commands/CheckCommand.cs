@@ -4,6 +4,7 @@ using Dr.Providers.Checks;
 using Dr.Providers.CommandLine;
 using Dr.Service.Alerts;
 using Dr.Service.Hosting;
+using Dr.Service.Scheduling;
 using Spectre.Console;
 
 namespace Dr.Service.Commands;
@@ -46,6 +47,10 @@ internal sealed class CheckCommand : DrCommand
                 cancellationToken
             )
         );
+        var schedules = clusters.SelectMany(cluster =>
+            ScheduleCheck.FindFailures(cluster, invocation.Clock.GetUtcNow())
+        );
+        report = report with { Items = [.. report.Items, .. schedules] };
         report = await DatabaseCheck.AddToAsync(report, configuration, invocation.Surroundings, cancellationToken);
         var page = PageKeys.Check(configuration, invocation.Surroundings);
         report = report with { Findings = [.. report.Findings, .. page.Findings] };

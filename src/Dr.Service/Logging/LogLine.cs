@@ -1,6 +1,7 @@
 using System.Globalization;
 using System.Text.Json;
 using Dr.Json;
+using Dr.Providers.CommandLine;
 using Microsoft.Extensions.Logging;
 
 namespace Dr.Service.Logging;
@@ -25,7 +26,9 @@ internal sealed record LogLine(
             CultureInfo.InvariantCulture,
             $"{At:yyyy-MM-dd HH:mm:ss}Z {Word, -8} {Event.Id, 4}  {Text}"
         );
-        return (Exception is null ? text : $"{text}\n{Exception}").Replace("\n", "\n    ", StringComparison.Ordinal);
+        return TerminalText
+            .Escape(Exception is null ? text : $"{text}\n{Exception}")
+            .Replace("\n", "\n    ", StringComparison.Ordinal);
     }
 
     public string ForPrograms() =>

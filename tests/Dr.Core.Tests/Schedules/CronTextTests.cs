@@ -5,6 +5,16 @@ namespace Dr.Core.Tests.Schedules;
 public sealed class CronTextTests
 {
     [Theory]
+    [InlineData("@hourly", "0 * * * *")]
+    [InlineData("@daily", "0 0 * * *")]
+    [InlineData("@weekly", "0 0 * * 0")]
+    [InlineData("@monthly", "0 0 1 * *")]
+    [InlineData("@yearly", "0 0 1 1 *")]
+    [InlineData("0\t2 * * *", "0 2 * * *")]
+    public void Nicknames_and_tabs_mean_what_they_mean_in_crontab(string text, string fields) =>
+        Assert.Equal(CronText.Parse(fields), CronText.Parse(text));
+
+    [Theory]
     [InlineData("0 2 * * *")]
     [InlineData("*/15 0-6,22 1,15 JAN-MAR mon")]
     [InlineData("0 0 2 * * ?")]

@@ -11,6 +11,19 @@ public sealed class SigningTests : IDisposable
     private readonly TestFolder _folder = TestFolder.Create("signing");
 
     [Fact]
+    public void Text_around_a_pem_block_is_ignored()
+    {
+        var text =
+            $"# signing key\n{_key.ToSecretPem()}ED25519 Private-Key:\n{_key.Public.ToPem()}end\n".ReplaceLineEndings(
+                "\r\n"
+            );
+
+        using var read = SigningKey.ParsePem(text, "both.pem");
+
+        Assert.Equal((_key.Public.Id, _key.Public.Id), (read.Public.Id, TrustedKey.ParsePem(text, "both.pem").Id));
+    }
+
+    [Fact]
     public void A_signature_fits_its_content_and_key_only()
     {
         using var other = SigningKey.New(Samples.Random);

@@ -11,7 +11,7 @@ namespace Dr.Objects.Recovery;
 public sealed class ObjectSelection
 {
     private readonly HashSet<string> _namespaces;
-    private readonly IReadOnlyList<IReadOnlyList<Condition>> _entries;
+    private readonly IReadOnlyList<(string Text, IReadOnlyList<Condition> Conditions)> _entries;
 
     /// <param name="namespaces">Nothing outside of these is selected; empty: no limit.</param>
     /// <param name="entries">As users write them; empty: everything.</param>
@@ -19,7 +19,7 @@ public sealed class ObjectSelection
     public ObjectSelection(IReadOnlyList<string> namespaces, IReadOnlyList<string> entries)
     {
         _namespaces = namespaces.ToHashSet(StringComparer.Ordinal);
-        _entries = [.. entries.Select(entry => (IReadOnlyList<Condition>)[.. entry.Split(',').Select(Parse)])];
+        _entries = [.. entries.Select(entry => (entry, (IReadOnlyList<Condition>)[.. entry.Split(',').Select(Parse)]))];
     }
 
     private delegate bool Condition(ObjectName name, JsonObject content);
@@ -33,11 +33,20 @@ public sealed class ObjectSelection
 
     public bool Covers(ObjectName name, JsonObject content) =>
         (_namespaces.Count == 0 || SpaceOf(name) is { } space && _namespaces.Contains(space))
-        && (_entries.Count == 0 || _entries.Any(entry => entry.All(condition => condition(name, content))));
+        && (_entries.Count == 0 || EntriesMatching(name, content).Any());
+
+    /// <summary>The entries and namespaces, as written, that select an object which is covered.</summary>
+    public IEnumerable<string> SelectorsOf(ObjectName name, JsonObject content) =>
+        SpaceOf(name) is { } space ? EntriesMatching(name, content).Append(space) : EntriesMatching(name, content);
 
     /// <summary>Whether it comes along with what is of it: a namespace, the definition of a custom type.</summary>
     public static bool BringsAlong(ObjectName name) =>
         name.Type.Name is "namespaces" or "customresourcedefinitions.apiextensions.k8s.io";
+
+    private IEnumerable<string> EntriesMatching(ObjectName name, JsonObject content) =>
+        from entry in _entries
+        where entry.Conditions.All(condition => condition(name, content))
+        select entry.Text;
 
     private static Condition Parse(string text)
     {

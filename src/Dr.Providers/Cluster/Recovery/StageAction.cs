@@ -7,6 +7,9 @@ namespace Dr.Providers.Cluster.Recovery;
 /// <summary>Brings the objects onto this machine, checks each against the digest that was recorded, chooses, and notes what is there already.</summary>
 internal sealed class StageAction(TargetCluster target, RestoreSource source) : IStepAction
 {
+    private const string SpellingHint =
+        "check the spelling of the selector; `dr-restore show POINT` lists what the point holds";
+
     public string Name => ObjectsSteps.Stage;
 
     public bool RunsAgain => false;
@@ -28,22 +31,36 @@ internal sealed class StageAction(TargetCluster target, RestoreSource source) : 
         var facts = new StageFacts(staged.Objects.Count, writer.LeftOut, writer.Secrets);
         var text =
             $"{facts.Objects} objects in {staged.Waves.Count} waves, {facts.LeftOut.Values.Sum()} left out, {existing} exist already";
-        return StepOutcome.With(text, facts, [.. Nothing(facts), .. Finalizers(writer), .. quotas, .. Cycles(writer)]);
+        return StepOutcome.With(
+            text,
+            facts,
+            [
+                .. facts.Objects == 0 ? [Nothing()] : Unmatched(writer),
+                .. Finalizers(writer),
+                .. quotas,
+                .. Cycles(writer),
+            ]
+        );
     }
 
-    private IEnumerable<Finding> Nothing(StageFacts facts)
-    {
-        if (facts.Objects == 0)
-        {
-            yield return new Finding(
-                Severity.Warning,
-                "objects.nothing-selected",
-                string.Join(" or ", target.Inventory.Select.Concat(target.Inventory.Namespaces)),
-                "no object of the point is restored",
-                "`dr-restore show POINT` lists what it holds; see the spelling of --select"
-            );
-        }
-    }
+    private Finding Nothing() =>
+        new(
+            Severity.Warning,
+            "objects.nothing-selected",
+            string.Join(" or ", target.Inventory.Select.Concat(target.Inventory.Namespaces)),
+            "no object of the point is restored",
+            SpellingHint
+        );
+
+    private static IEnumerable<Finding> Unmatched(StagedObjectsWriter writer) =>
+        from selector in writer.Unmatched
+        select new Finding(
+            Severity.Warning,
+            "objects.selector-unmatched",
+            selector,
+            "this selector matches no object that can be restored; the other selectors do",
+            SpellingHint
+        );
 
     private static IEnumerable<Finding> Finalizers(StagedObjectsWriter writer) =>
         from finalizer in writer.Finalizers

@@ -20,6 +20,10 @@ internal sealed class StagedObjectsWriter(ObjectsInventory inventory)
     private readonly HashSet<ObjectNeed> _alongside = [];
     private readonly SortedDictionary<string, (int Count, string First)> _finalizers = new(StringComparer.Ordinal);
     private readonly SecretInventory _secrets = new();
+    private readonly HashSet<string> _unmatched = [.. inventory.Select, .. inventory.Namespaces];
+
+    /// <summary>Selectors and namespaces that selected no object.</summary>
+    public IEnumerable<string> Unmatched => _unmatched.Order(StringComparer.Ordinal);
 
     /// <summary>How many were left out, by the code of the rule.</summary>
     public IReadOnlyDictionary<string, int> LeftOut => _leftOut;
@@ -80,6 +84,7 @@ internal sealed class StagedObjectsWriter(ObjectsInventory inventory)
         var needs = RestoreNode.Of(name, content, entry.Owners).Needs;
         if (isSelected)
         {
+            _unmatched.ExceptWith(_selection.SelectorsOf(name, content));
             _secrets.Add(SecretReferences.In(name, content));
             _alongside.UnionWith(needs.Where(need => need.Kind is "Namespace" or "CustomResourceDefinition"));
             Note(name, content);

@@ -8,6 +8,9 @@ namespace Dr.Providers.CommandLine.Progress;
 /// <summary>Bars for the steps that are under way; a line above them for each that has ended, so that it can be scrolled to.</summary>
 internal sealed class LiveProgress : ProgressView
 {
+    // The figures take up to 42 columns and the bar 30. On a narrower terminal the bar would crowd out the step's title.
+    private const int WidthForBars = 120;
+
     private readonly IAnsiConsole _screen;
     private readonly TimeProvider _clock;
     private readonly Lock _lock = new();
@@ -26,12 +29,14 @@ internal sealed class LiveProgress : ProgressView
         _drawing = new SpectreProgress(_screen)
             .AutoClear(true)
             .HideCompleted(true)
-            .Columns(
+            .Columns([
                 new SpinnerColumn(Spinner.Known.Dots),
                 new TaskDescriptionColumn { Alignment = Justify.Left },
-                new ProgressBarColumn { Width = 30 },
-                new StepFiguresColumn(StepOf, _clock)
-            )
+                .. surroundings.Width >= WidthForBars
+                    ? [new ProgressBarColumn { Width = 30 }]
+                    : Array.Empty<ProgressColumn>(),
+                new StepFiguresColumn(StepOf, _clock),
+            ])
             .StartAsync(async context =>
             {
                 _ready.SetResult(context);
@@ -82,7 +87,10 @@ internal sealed class LiveProgress : ProgressView
 
     private void Begin(RunEvent value)
     {
-        var task = _context!.AddTask(Markup.Escape(value.Text), maxValue: Math.Max(value.Total ?? 1, 1));
+        var task = _context!.AddTask(
+            Markup.Escape(TerminalText.Escape(value.Text)),
+            maxValue: Math.Max(value.Total ?? 1, 1)
+        );
         task.IsIndeterminate = value.Total is null;
         _steps[value.Step] = new LiveStep(task, value.Text, value.Total, _clock.GetTimestamp());
     }

@@ -1,3 +1,4 @@
+using System.Text;
 using Dr.Errors;
 using YamlDotNet.Core;
 using YamlDotNet.RepresentationModel;
@@ -20,7 +21,7 @@ public static class YamlFile
     {
         try
         {
-            return Parse(File.ReadAllText(path), path, page, read);
+            return Parse(ReadBounded(path), path, page, read);
         }
         catch (Exception exception) when (exception is IOException or UnauthorizedAccessException)
         {
@@ -52,24 +53,53 @@ public static class YamlFile
         return problems.Any ? throw new ConfigurationException(path, page, problems.InOrder()) : result!;
     }
 
+    // why in pieces: the file may be a pipe or a device, which has no length
+    private static string ReadBounded(string path)
+    {
+        using var reader = new StreamReader(path);
+        var (text, buffer) = (new StringBuilder(), new char[16 * 1024]);
+        while (text.Length <= YamlLimits.MaxCharacters && reader.Read(buffer) is > 0 and var count)
+        {
+            text.Append(buffer, 0, count);
+        }
+
+        return text.ToString();
+    }
+
     private static YamlMappingNode? Root(string text, YamlProblems problems)
     {
+        if (text.Length > YamlLimits.MaxCharacters)
+        {
+            problems.Add(1, $"the file is larger than {YamlLimits.MaxCharacters >> 20} MiB");
+            return null;
+        }
+
         var scanner = new Scanner(new StringReader(text));
         var parser = new Parser(scanner);
         try
         {
+            if (YamlLimits.FindExcess(parser) is var (line, message))
+            {
+                problems.Add(line, message);
+                return null;
+            }
+
             var stream = new YamlStream();
-            stream.Load(parser);
-            if (stream.Documents is [{ RootNode: YamlMappingNode root }])
+            stream.Load(new StringReader(text));
+            var roots = stream.Select(document => document.RootNode).Where(node => !YamlEntries.IsNull(node)).ToList();
+            if (roots is [YamlMappingNode root])
             {
                 return root;
             }
 
-            problems.Add(1, "expected one document of `key: value` lines");
+            problems.Add(roots.ElementAtOrDefault(1)?.Start.Line ?? 1, "expected one document of `key: value` lines");
         }
         catch (YamlException exception)
         {
-            problems.Add(LineOf(exception, scanner, parser), $"not valid YAML: {exception.Message}");
+            var hint = exception.Message.Contains("cannot start any token", StringComparison.Ordinal)
+                ? " Quote a value that begins with @, ` or %, as in '@daily'."
+                : "";
+            problems.Add(LineOf(exception, scanner, parser), $"not valid YAML: {exception.Message}{hint}");
         }
         catch (InvalidOperationException)
         {

@@ -10,7 +10,7 @@ namespace Dr.Providers.Configuration.Yaml;
 public sealed class YamlSection
 {
     private const string Below = ": what belongs to it stands below it, indented and without #";
-    private readonly YamlMappingNode _node;
+    private readonly OrderedDictionary<string, (YamlNode Key, YamlNode Value)> _entries;
     private readonly string _file;
     private readonly YamlProblems _problems;
     private readonly HashSet<string> _asked = new(StringComparer.Ordinal);
@@ -18,7 +18,8 @@ public sealed class YamlSection
 
     internal YamlSection(YamlMappingNode node, string name, string file, YamlProblems problems)
     {
-        _node = node;
+        _entries = YamlEntries.Of(node, problems);
+        Line = node.Start.Line;
         Name = name;
         _file = file;
         _problems = problems;
@@ -28,10 +29,10 @@ public sealed class YamlSection
     public string Name { get; }
 
     /// <summary>From 1.</summary>
-    public long Line => _node.Start.Line;
+    public long Line { get; }
 
     /// <summary>The keys as written, for mappings whose keys are names of the user's own.</summary>
-    public IReadOnlyList<string> Keys => [.. _node.Children.Keys.Select(key => KeyText(key))];
+    public IReadOnlyList<string> Keys => [.. _entries.Keys];
 
     public bool Has(string key) => Find(key) is not null;
 
@@ -72,6 +73,12 @@ public sealed class YamlSection
     /// <summary>A list of single values; empty when the key is missing.</summary>
     public IReadOnlyList<T> Values<T>(string key, Func<string, T> parse) =>
         [.. Items(key).Select((item, index) => Parse($"{key}[{index}]", item, parse))];
+
+    /// <summary>A list of URLs, or one value that separates them with commas, as <c>etcdctl --endpoints</c> does.</summary>
+    public IReadOnlyList<Uri> Endpoints(string key) =>
+        Find(key) is YamlScalarNode
+            ? Required(key, YamlValues.HttpUrls) ?? []
+            : [.. Values(key, YamlValues.HttpUrls).SelectMany(urls => urls ?? [])];
 
     /// <summary>A list of mappings; empty when the key is missing.</summary>
     public IReadOnlyList<T> List<T>(string key, Func<YamlSection, T> read) =>
@@ -132,38 +139,34 @@ public sealed class YamlSection
 
     internal void ReportUnknownKeys()
     {
-        foreach (var (key, _) in _node.Children.Where(child => !_asked.Contains(KeyText(child.Key))))
+        foreach (var key in _entries.Keys.Where(key => !_asked.Contains(key) && !IsExtension(key)))
         {
-            var nearest = Spelling.Nearest(KeyText(key), _asked);
+            var nearest = Spelling.Nearest(key, _asked);
             var hint = nearest is null
                 ? $"known here: {string.Join(", ", _asked.Order(StringComparer.Ordinal))}"
                 : $"did you mean '{nearest}'?";
-            _problems.Add(key.Start.Line, $"unknown key '{Full(KeyText(key))}'; {hint}");
+            _problems.Add(_entries[key].Key.Start.Line, $"unknown key '{Full(key)}'; {hint}");
         }
 
         _children.ForEach(child => child.ReportUnknownKeys());
     }
 
-    private static string KeyText(YamlNode key) => (key as YamlScalarNode)?.Value ?? key.ToString();
+    // why: anchors that several sections share need a place of their own; the prefix is that of Docker Compose
+    private bool IsExtension(string key) => Name.Length == 0 && key.StartsWith("x-", StringComparison.Ordinal);
 
     private string Full(string key) => Name.Length == 0 ? key : $"{Name}.{key}";
 
     private void Miss(string key, string below = "") =>
         Problem(key, KeyOf(key) is null ? "is missing" : $"is empty{below}");
 
-    private YamlNode? KeyOf(string key) => _node.Children.Keys.FirstOrDefault(written => KeyText(written) == key);
+    private YamlNode? KeyOf(string key) => _entries.GetValueOrDefault(key).Key;
 
     // why: a key without a value (`retention:`) has its default, as people leave it so when they comment out what was below
     private YamlNode? Find(string key)
     {
         _asked.Add(key);
-        return _node.Children.FirstOrDefault(child => KeyText(child.Key) == key).Value is { } node && !IsEmpty(node)
-            ? node
-            : null;
+        return _entries.GetValueOrDefault(key).Value is { } node && !YamlEntries.IsNull(node) ? node : null;
     }
-
-    private static bool IsEmpty(YamlNode node) =>
-        node is YamlScalarNode { Style: YamlDotNet.Core.ScalarStyle.Plain, Value: "" or "~" or "null" };
 
     private T Parse<T>(string key, YamlNode node, Func<string, T> parse)
     {

@@ -1,35 +1,19 @@
 using System.Globalization;
+using System.Text.RegularExpressions;
 
 namespace Dr.Providers.Configuration.Yaml;
 
 /// <summary>What a single value of a YAML file can be. Each throws <see cref="FormatException"/> with words for whoever wrote it.</summary>
-public static class YamlValues
+public static partial class YamlValues
 {
-    private static readonly (string Suffix, long Factor)[] s_bytes =
-    [
-        ("KiB", 1L << 10),
-        ("MiB", 1L << 20),
-        ("GiB", 1L << 30),
-        ("TiB", 1L << 40),
-        ("B", 1),
-    ];
-
-    private static readonly (string Suffix, double Seconds)[] s_durations =
-    [
-        ("ms", 0.001),
-        ("s", 1),
-        ("m", 60),
-        ("h", 3600),
-        ("d", 86400),
-    ];
-
     public static string Text(string text) => text.Length > 0 ? text : throw new FormatException("must not be empty");
 
+    /// <summary>The spellings of YAML 1.2, and those of YAML 1.1 that kubectl and Ansible accept.</summary>
     public static bool Boolean(string text) =>
-        text switch
+        text.ToUpperInvariant() switch
         {
-            "true" => true,
-            "false" => false,
+            "TRUE" or "YES" or "ON" => true,
+            "FALSE" or "NO" or "OFF" => false,
             _ => throw new FormatException($"'{text}' is neither true nor false"),
         };
 
@@ -48,41 +32,31 @@ public static class YamlValues
     /// <summary>Of TCP.</summary>
     public static int Port(string text) => Between(1, ushort.MaxValue)(text);
 
-    /// <summary>A whole number of bytes, bare or with a unit: <c>8GiB</c>, <c>512 MiB</c>, <c>2147483648</c>.</summary>
+    /// <summary>Bytes, bare or with a binary unit: <c>8GiB</c>, <c>8Gi</c>, <c>1.5 GiB</c>, <c>2147483648</c>.</summary>
+    /// <remarks><c>8G</c> and <c>8GB</c> are refused: they are decimal in Kubernetes and binary in MySQL and etcd's documentation.</remarks>
     public static long Bytes(string text)
     {
-        var (suffix, factor) = s_bytes.FirstOrDefault(
-            unit => text.EndsWith(unit.Suffix, StringComparison.Ordinal),
-            ("", 1)
-        );
+        var match = SizePattern().Match(text);
+        var unit = match.Groups["unit"];
+        var factor = unit.Success ? 1L << (10 * ("KMGT".IndexOf(unit.Value, StringComparison.Ordinal) + 1)) : 1;
         return
-            long.TryParse(
-                text[..^suffix.Length].TrimEnd(),
-                NumberStyles.None,
-                CultureInfo.InvariantCulture,
-                out var number
-            )
+            decimal.TryParse(match.Groups["number"].Value, CultureInfo.InvariantCulture, out var number)
             && number <= long.MaxValue / factor
-            ? number * factor
+            && (unit.Success || decimal.IsInteger(number))
+            ? (long)(number * factor)
             : throw new FormatException($"'{text}' is not a size; write for example 512MiB or 8GiB");
     }
 
-    /// <summary>A number with a unit: <c>500ms</c>, <c>30s</c>, <c>5m</c>, <c>6h</c>, <c>7d</c>. Not negative.</summary>
+    /// <summary>One or more numbers with units: <c>500ms</c>, <c>30s</c>, <c>1h30m</c>, <c>7d</c>. Not negative.</summary>
     public static TimeSpan Duration(string text)
     {
-        var (suffix, seconds) = s_durations.FirstOrDefault(unit =>
-            text.EndsWith(unit.Suffix, StringComparison.Ordinal)
-        );
-        return
-            suffix is not null
-            && double.TryParse(
-                text[..^suffix.Length].TrimEnd(),
-                NumberStyles.AllowDecimalPoint,
-                CultureInfo.InvariantCulture,
-                out var number
-            )
-            && number * seconds < TimeSpan.MaxValue.TotalSeconds
-            ? TimeSpan.FromSeconds(number * seconds)
+        var match = DurationPattern().Match(text);
+        var seconds = match
+            .Groups["number"]
+            .Captures.Zip(match.Groups["unit"].Captures)
+            .Sum(part => double.Parse(part.First.Value, CultureInfo.InvariantCulture) * SecondsOf(part.Second.Value));
+        return match.Success && seconds < TimeSpan.MaxValue.TotalSeconds
+            ? TimeSpan.FromSeconds(seconds)
             : throw new FormatException($"'{text}' is not a duration; write for example 30s, 5m, 6h or 7d");
     }
 
@@ -97,6 +71,14 @@ public static class YamlValues
         Uri.TryCreate(text, UriKind.Absolute, out var url) && url.Scheme is "http" or "https"
             ? url
             : throw new FormatException($"'{text}' is not an http:// or https:// address");
+
+    /// <summary>One or more URLs, separated by commas.</summary>
+    public static IReadOnlyList<Uri> HttpUrls(string text) =>
+        [
+            .. text.Split(',', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries)
+                .DefaultIfEmpty(text)
+                .Select(HttpUrl),
+        ];
 
     public static ClusterName Cluster(string text) => ClusterName.Parse(text);
 
@@ -128,4 +110,20 @@ public static class YamlValues
         var words = Enum.GetNames<T>().Select(name => char.ToLowerInvariant(name[0]) + name[1..]).ToList();
         return Enum.GetValues<T>()[words.IndexOf(OneOf(words)(text))];
     }
+
+    private static double SecondsOf(string unit) =>
+        unit switch
+        {
+            "ms" => 0.001,
+            "s" => 1,
+            "m" => 60,
+            "h" => 3600,
+            _ => 86400,
+        };
+
+    [GeneratedRegex(@"^(?<number>[0-9]+(\.[0-9]+)?)\s*((?<unit>[KMGT])iB?|B)?$")]
+    private static partial Regex SizePattern();
+
+    [GeneratedRegex(@"^((?<number>[0-9]+(\.[0-9]*)?|\.[0-9]+)\s*(?<unit>ms|s|m|h|d)\s*)+$")]
+    private static partial Regex DurationPattern();
 }
