@@ -40,8 +40,8 @@ public sealed class Catalog(IObjectReader reader, StoreLayout layout, IReadOnlyL
     /// </exception>
     public async Task<CatalogListing> ListAsync(CancellationToken cancellationToken)
     {
-        var documents = await DocumentsAsync(layout.PointsPrefix, cancellationToken);
-        var proofs = await DocumentsAsync(layout.ProofsPrefix, cancellationToken);
+        var documents = await ListedObjects.ReadAsync(reader, layout.PointsPrefix, cancellationToken);
+        var proofs = await ListedObjects.ReadAsync(reader, layout.ProofsPrefix, cancellationToken);
         var committed = Committed(documents);
         _points.Keep(committed.ToHashSet());
         var found = new List<Look>();
@@ -57,12 +57,24 @@ public sealed class Catalog(IObjectReader reader, StoreLayout layout, IReadOnlyL
             throw refused.Refusal!;
         }
 
+        // why checked again: a point may have been committed between the two listings
+        var lost = await documents
+            .Keys.Except(committed)
+            .Where(id =>
+                PointRemoval.ProofOfBackup(proofs.GetValueOrDefault(id)?.Documents.Select(entry => entry.Key) ?? [])
+                    is not null
+            )
+            .OrderDescending()
+            .ToAsyncEnumerable()
+            .Where(async (id, stop) => !await HasManifestAsync(id, stop))
+            .ToListAsync(cancellationToken);
         return new CatalogListing(
             [.. found.Select(look => look.Entry).OfType<CatalogEntry>()],
-            [.. documents.Keys.Except(committed).OrderDescending()],
-            [.. found.Select(look => look.Finding).OfType<Finding>()]
+            [.. documents.Keys.Except(committed).Except(lost).OrderDescending()],
+            [.. found.Select(look => look.Finding).OfType<Finding>(), .. lost.Select(CatalogListing.ManifestLost)]
         )
         {
+            Lost = lost,
             Refused = [.. committed.Zip(found).Where(one => one.Second.Refusal is not null).Select(one => one.First)],
         };
 
@@ -87,7 +99,7 @@ public sealed class Catalog(IObjectReader reader, StoreLayout layout, IReadOnlyL
     )
     {
         var found = new List<Look>();
-        foreach (var id in Committed(await DocumentsAsync(layout.PointsPrefix, cancellationToken)))
+        foreach (var id in Committed(await ListedObjects.ReadAsync(reader, layout.PointsPrefix, cancellationToken)))
         {
             if (id.Time < since && found.Exists(look => look.Entry is not null))
             {
@@ -106,6 +118,20 @@ public sealed class Catalog(IObjectReader reader, StoreLayout layout, IReadOnlyL
         }
 
         return [.. found.Select(look => look.Entry).OfType<CatalogEntry>().Select(entry => entry.Point)];
+    }
+
+    /// <summary>One finding for each damaged or missing proof of a point.</summary>
+    public async Task<IReadOnlyList<Finding>> CheckProofsAsync(RecoveryPoint point, CancellationToken cancellationToken)
+    {
+        var entries = await reader
+            .ListAsync($"{layout.ProofsPrefix}{point.Id}/", cancellationToken)
+            .ToListAsync(cancellationToken);
+        var proofs = await new ProofBook(layout, trusted).ReadAsync(reader, point, entries, cancellationToken);
+        return
+        [
+            .. proofs.Damaged.Select(proof => proof.ToFinding(point, proofs.Valid)),
+            .. proofs.Refusal is { } refusal ? [InDoubt(point.Id, refusal)] : Array.Empty<Finding>(),
+        ];
     }
 
     /// <summary>The holds in force, oldest first.</summary>
@@ -173,22 +199,22 @@ public sealed class Catalog(IObjectReader reader, StoreLayout layout, IReadOnlyL
         try
         {
             var point = await OpenAsync(id, cancellationToken);
-            var keys = said.Select(entry => entry.Key).ToHashSet();
-            var documents = said.Where(entry => keys.Contains(StoreLayout.SignatureOf(entry.Key)));
-            var book = new ProofBook(layout, trusted);
-            var (proofs, refusal) = await book.ReadAsync(reader, point, documents, cancellationToken);
+            var proofs = await new ProofBook(layout, trusted).ReadAsync(reader, point, said, cancellationToken);
+            var entry = new CatalogEntry(point, proofs.State, proofs.Valid)
+            {
+                Refusal = proofs.Refusal,
+                DamagedProofs = proofs.Damaged,
+            };
             return new Look(
-                new CatalogEntry(point, PointStates.Of(proofs), proofs) { Refusal = refusal },
-                refusal is null ? null : InDoubt(id, refusal),
+                entry,
+                proofs.Refusal is { } refusal ? InDoubt(id, refusal) : entry.OpenDamage?.ToFinding(point, proofs.Valid),
                 null
             );
         }
         catch (DrException exception) when (exception.Code != ErrorCode.KeyMissing)
         {
             // why: a prune may have overtaken the listing, and what it removed need not be read. A store that is away fails here again
-            var manifest = layout.Manifest(id);
-            var there = await reader.ListAsync($"{manifest}", cancellationToken).ToListAsync(cancellationToken);
-            return there.Exists(entry => entry.Key == manifest)
+            return await HasManifestAsync(id, cancellationToken)
                 ? new Look(
                     null,
                     new Finding(Severity.Critical, "point.unreadable", $"{id}", exception.Message, exception.Hint),
@@ -206,7 +232,7 @@ public sealed class Catalog(IObjectReader reader, StoreLayout layout, IReadOnlyL
         var there = await reader
             .ListAsync($"{layout.PointsPrefix}{point.Id}/", cancellationToken)
             .ToListAsync(cancellationToken);
-        var lost = point.StoredSize - there.Where(IsSealed).Sum(one => one.Size);
+        var lost = point.StoredSize - there.Where(ListedObjects.IsSealed).Sum(one => one.Size);
         // why: a prune takes the manifest first, and may have overtaken the listing
         return !there.Exists(one => one.Key == layout.Manifest(point.Id)) ? new Look(null, null, null)
             : lost > 0 ? look with { Entry = entry with { State = PointState.Suspect, LostSize = lost } }
@@ -217,6 +243,7 @@ public sealed class Catalog(IObjectReader reader, StoreLayout layout, IReadOnlyL
         one.Entry is { } before
         && other.Entry is { } now
         && before.Point.ManifestDigest == now.Point.ManifestDigest
+        && before.DamagedProofs.SequenceEqual(now.DamagedProofs)
         && before.Proofs.Count == now.Proofs.Count
         && before.Proofs.Zip(now.Proofs).All(proofs => SaysTheSame(proofs.First, proofs.Second));
 
@@ -237,7 +264,7 @@ public sealed class Catalog(IObjectReader reader, StoreLayout layout, IReadOnlyL
         );
 
     // Newest first.
-    private List<RecoveryPointId> Committed(Dictionary<RecoveryPointId, Listed> documents) =>
+    private List<RecoveryPointId> Committed(Dictionary<RecoveryPointId, ListedObjects> documents) =>
         [
             .. documents
                 .Where(point => point.Value.Documents.Exists(entry => entry.Key == layout.Manifest(point.Key)))
@@ -245,45 +272,11 @@ public sealed class Catalog(IObjectReader reader, StoreLayout layout, IReadOnlyL
                 .OrderDescending(),
         ];
 
-    // Every id under which something lies.
-    private async Task<Dictionary<RecoveryPointId, Listed>> DocumentsAsync(
-        string prefix,
-        CancellationToken cancellationToken
-    )
+    private async Task<bool> HasManifestAsync(RecoveryPointId id, CancellationToken cancellationToken)
     {
-        var documents = new Dictionary<RecoveryPointId, Listed>();
-        await foreach (var entry in reader.ListAsync(prefix, cancellationToken))
-        {
-            if (StoreLayout.PointOf(prefix, entry.Key) is not { } id)
-            {
-                continue;
-            }
-
-            var known = documents.TryGetValue(id, out var found) ? found : documents[id] = new Listed();
-            if (IsSealed(entry))
-            {
-                known.SealedSize += entry.Size;
-            }
-            else
-            {
-                known.Documents.Add(entry);
-            }
-        }
-
-        return documents;
-    }
-
-    internal static bool IsSealed(ObjectEntry entry) =>
-        entry.Key.ToString().EndsWith(StoreLayout.SealedSuffix, StringComparison.Ordinal);
-
-    /// <summary>What lies under one id. Of a point's thousand artifacts one number is remembered: who watches a fleet lists tens of thousands.</summary>
-    private sealed class Listed
-    {
-        /// <summary>What is read of it.</summary>
-        public List<ObjectEntry> Documents { get; } = [];
-
-        /// <summary>Bytes of all that is sealed.</summary>
-        public long SealedSize { get; set; }
+        var manifest = layout.Manifest(id);
+        var there = await reader.ListAsync($"{manifest}", cancellationToken).ToListAsync(cancellationToken);
+        return there.Exists(entry => entry.Key == manifest);
     }
 
     /// <param name="Entry">The point; null where it cannot be read, or went meanwhile.</param>

@@ -13,6 +13,17 @@ public sealed record CatalogEntry(RecoveryPoint Point, PointState State, IReadOn
     /// <summary>Bytes that its manifest lists and the store has not: then it is suspect, whatever its proofs said.</summary>
     public long LostSize { get; init; }
 
+    /// <summary>Proofs that are damaged or missing. They are not among <see cref="Proofs"/>.</summary>
+    public IReadOnlyList<DamagedProof> DamagedProofs { get; init; } = [];
+
+    /// <summary>A damaged proof that counts as a failed check until the check is repeated; null if there is none.</summary>
+    internal DamagedProof? OpenDamage => DamagedProofs.FirstOrDefault(proof => proof.IsOpen(Proofs));
+
+    /// <summary>Whether the point itself is known to be bad, not only one of its proofs.</summary>
+    internal bool HasFailed =>
+        State == PointState.Suspect
+        && (LostSize > 0 || OpenDamage is null || PointStates.Of(Proofs) == PointState.Suspect);
+
     /// <summary>When key material that lies apart was last opened, as its proofs say; null: it never was, or there is none.</summary>
     internal DateTimeOffset? KeysOpenedAt =>
         Point.HasKeysApart ? Proofs.Where(HasOpenedAll).Max(proof => (DateTimeOffset?)proof.At) : null;
@@ -28,14 +39,14 @@ public sealed record CatalogEntry(RecoveryPoint Point, PointState State, IReadOn
 
     /// <summary>Why it is suspect, in a few words.</summary>
     internal string WhySuspect() =>
-        LostSize > 0
-            ? $"{LostSize} bytes that its manifest lists are not in the store"
-            : Proofs
-                .Where(proof => !proof.Passed)
-                .MaxBy(proof => proof.At)
-                ?.Findings.FirstOrDefault(finding => finding.IsDegrading)
-                ?.Message
-                ?? "see its proofs";
+        LostSize > 0 ? $"{LostSize} bytes that its manifest lists are not in the store"
+        : !HasFailed && OpenDamage is { } damage ? $"the outcome of {damage.Key} cannot be read"
+        : Proofs
+            .Where(proof => !proof.Passed)
+            .MaxBy(proof => proof.At)
+            ?.Findings.FirstOrDefault(finding => finding.IsDegrading)
+            ?.Message
+            ?? "see its proofs";
 
     private static bool HasOpenedAll(Proof proof) =>
         proof is { Level: ProofLevel.Opened, Passed: true }

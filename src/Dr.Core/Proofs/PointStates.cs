@@ -11,7 +11,7 @@ public static class PointStates
     public static PointState Of(IEnumerable<Proof> proofs)
     {
         var byTime = proofs.OrderByDescending(proof => proof.At).ToList();
-        var stored = Newest(byTime, ProofLevel.Stored, ProofLevel.Opened);
+        var stored = Newest(byTime, ProofLevel.Stored);
         var opened = Newest(byTime, ProofLevel.Opened);
         var proven = Newest(byTime, ProofLevel.Proven);
         return new[] { stored, opened, proven }.Contains(false) ? PointState.Suspect
@@ -20,17 +20,11 @@ public static class PointStates
             : PointState.Stored;
     }
 
-    /// <summary>How the last check of one of these levels ended; null where there was none.</summary>
-    private static bool? Newest(List<Proof> byTime, params ReadOnlySpan<ProofLevel> levels)
-    {
-        foreach (var proof in byTime)
-        {
-            if (levels.Contains(proof.Level))
-            {
-                return proof.Passed;
-            }
-        }
+    /// <summary>Whether a check at one level repeats the check at another.</summary>
+    internal static bool Covers(ProofLevel check, ProofLevel level) =>
+        check == level || (check, level) is (ProofLevel.Opened, ProofLevel.Stored);
 
-        return null;
-    }
+    /// <summary>How the last check that covers this level ended; null if there was none.</summary>
+    private static bool? Newest(List<Proof> byTime, ProofLevel level) =>
+        byTime.Find(proof => Covers(proof.Level, level))?.Passed;
 }

@@ -11,30 +11,38 @@ namespace Dr.Proofs;
 /// <summary>Reads and appends the proofs of one cluster's points.</summary>
 public sealed class ProofBook(StoreLayout layout, IReadOnlyList<TrustedKey> trusted)
 {
-    /// <summary>The valid proofs among the given ones that speak of this very manifest. One that is not valid, or not there any more, counts for nothing.</summary>
+    /// <summary>Reads the proofs of one point. A valid proof of another manifest is ignored.</summary>
     /// <remarks>
-    /// None was made after it was stored: a machine whose clock is a year ahead must not outdo, for a year, whatever is found out later.
+    /// No proof counts as made after it was stored: a clock that is a year ahead must not override a year of later checks.
     /// </remarks>
-    /// <returns>With them what the store said where it did not give one of them; that one counts for nothing too.</returns>
-    /// <exception cref="StoreException">The store is away.</exception>
-    public async Task<(IReadOnlyList<Proof> Proofs, StoreException? Refusal)> ReadAsync(
+    /// <param name="entries">The listing of the point's proofs and their signatures, in key order.</param>
+    /// <exception cref="StoreException">The store is unavailable.</exception>
+    public async Task<PointProofs> ReadAsync(
         IObjectReader reader,
         RecoveryPoint point,
         IEnumerable<ObjectEntry> entries,
         CancellationToken cancellationToken
     )
     {
-        var (proofs, refusals) = (new List<Proof>(), new List<StoreException>());
-        foreach (var entry in entries)
+        var (proofs, damaged, refusals) = (new List<Proof>(), new List<DamagedProof>(), new List<StoreException>());
+        // why also for a signature alone: the proof is written right after it, and has usually arrived since the listing
+        var listed = entries.Select(entry => (Key: StoreLayout.DocumentOf(entry.Key), entry.ModifiedAt));
+        foreach (var (index, (key, storedAt)) in listed.DistinctBy(entry => entry.Key).Index())
         {
             try
             {
-                if (await TryReadAsync(reader, entry.Key, cancellationToken) is { } read && SpeaksOf(read, point))
+                var bytes = await SignedDocuments.ReadAsync(reader, key, trusted, cancellationToken);
+                if (Proof.Parse(bytes, key.ToString()) is var read && SpeaksOf(read, point))
                 {
-                    var proof = Lean(read, point, proofs);
-                    proofs.Add(
-                        proof.At > entry.ModifiedAt + ClockSkew.Tolerated ? proof with { At = entry.ModifiedAt } : proof
-                    );
+                    proofs.Add(Lean(read, point, proofs) with { At = NotAfter(storedAt, read.At) });
+                }
+            }
+            catch (DrException exception)
+                when (exception is IntegrityException or StoreException { Kind: StoreErrorKind.NotFound })
+            {
+                if (await DamageOfAsync(reader, key, storedAt, index == 0, cancellationToken) is { } damage)
+                {
+                    damaged.Add(damage);
                 }
             }
             catch (StoreException exception)
@@ -44,8 +52,8 @@ public sealed class ProofBook(StoreLayout layout, IReadOnlyList<TrustedKey> trus
             }
         }
 
-        // why: a list keeps room for more, and these are remembered
-        return (proofs.ToArray(), refusals.LastOrDefault());
+        // why arrays: a list keeps room for more, and these are cached
+        return new PointProofs(proofs.ToArray(), damaged.ToArray(), refusals.LastOrDefault());
     }
 
     public Task AppendAsync(
@@ -62,19 +70,44 @@ public sealed class ProofBook(StoreLayout layout, IReadOnlyList<TrustedKey> trus
             cancellationToken
         );
 
-    private async Task<Proof?> TryReadAsync(IObjectReader reader, ObjectKey key, CancellationToken cancellationToken)
+    private static DateTimeOffset NotAfter(DateTimeOffset storedAt, DateTimeOffset claimed) =>
+        claimed > storedAt + ClockSkew.Tolerated ? storedAt : claimed;
+
+    /// <returns>Null for a file that is not named like a proof, and for the proof that a prune removes first.</returns>
+    private static async Task<DamagedProof?> DamageOfAsync(
+        IObjectReader reader,
+        ObjectKey key,
+        DateTimeOffset storedAt,
+        bool isFirst,
+        CancellationToken cancellationToken
+    )
     {
-        try
-        {
-            return Proof.Parse(
-                await SignedDocuments.ReadAsync(reader, key, trusted, cancellationToken),
-                key.ToString()
-            );
-        }
-        catch (DrException exception)
-            when (exception is IntegrityException or StoreException { Kind: StoreErrorKind.NotFound })
+        var levels = Enum.GetValues<ProofLevel>()
+            .Where(level => key.ToString().EndsWith($"-{level.Word()}.json", StringComparison.Ordinal));
+        if (levels.ToList() is not [var level] || StoreLayout.TimeOf(key) is not { } at)
         {
             return null;
+        }
+
+        // why: a backup writes its own proof only when it has passed
+        var isOfBackup = isFirst && level == ProofLevel.Stored;
+        var damage = new DamagedProof(key, level, NotAfter(storedAt, at), IsMissing: false, MayHaveFailed: !isOfBackup);
+        try
+        {
+            // why: a passed proof of a key that is no longer trusted must not make its point suspect
+            var unverified = Proof.Parse(
+                await SignedDocuments.ReadWholeAsync(reader, key, cancellationToken),
+                $"{key}"
+            );
+            return damage with { MayHaveFailed = !unverified.Passed };
+        }
+        catch (StoreException exception) when (exception.Kind == StoreErrorKind.NotFound)
+        {
+            return isOfBackup ? null : damage with { IsMissing = true };
+        }
+        catch (DrException exception) when (exception is not StoreException)
+        {
+            return damage;
         }
     }
 

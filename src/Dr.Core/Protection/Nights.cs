@@ -13,7 +13,8 @@ public static class Nights
         // why not by the id: behind a point from the future all ids are of one day
         var points = listing.Points.Select(entry => (Date: DateOf(entry.Point.StartedAt), State: StateOf(entry)));
         var unfinished = listing
-            .Unfinished.Select(id => (Date: DateOf(id), State: NightState.Failed))
+            .Unfinished.Concat(listing.Lost)
+            .Select(id => (Date: DateOf(id), State: NightState.Failed))
             .Where(night => night.Date < today);
         return points
             .Concat(unfinished)

@@ -1,4 +1,5 @@
 using System.Globalization;
+using Dr.Catalogs;
 using Dr.Findings;
 using Dr.Proofs;
 
@@ -31,7 +32,7 @@ public static class RetentionPlanner
             [
                 .. facts.Unreadable,
                 .. facts.Points.Where(point => point.LostSize > 0).Select(point => Torn(cluster, point, facts)),
-                .. lost.Select(Lost),
+                .. lost.Select(remains => CatalogListing.ManifestLost(remains.Id)),
             ]
         );
     }
@@ -113,14 +114,5 @@ public static class RetentionPlanner
             point.Id.ToString(),
             $"objects of {point.Id} are gone: {point.LostSize} bytes that its manifest lists are not in the store",
             $"see who removes objects there; `dr-restore verify {point.Id} --cluster {cluster}` names them"
-        );
-
-    private static Finding Lost(Remains remains) =>
-        new(
-            Severity.Critical,
-            "point.manifest-lost",
-            remains.Id.ToString(),
-            $"the artifacts of {remains.Id} are there and its manifest is not: something other than Dr removed it",
-            "put manifest.json and its signature back, from an older version in the bucket or a copy of the store; or remove the folder by hand"
         );
 }

@@ -16,10 +16,15 @@ internal sealed class RetentionReader(IObjectReader reader, Catalog catalog)
         // why: last, so that a point which was committed meanwhile is not taken for remains
         var listing = await catalog.ListAsync(cancellationToken);
         // why: the proof that is missing may call its point damaged or proven. So it stays, as all that the findings name, and is not counted
-        var points = listing.Points.Where(entry => entry.Refusal is null).Select(FactsOf).ToList();
+        var points = listing
+            .Points.Where(entry => entry is { Refusal: null, OpenDamage: null })
+            .Select(FactsOf)
+            .ToList();
+        // why: the planner decides on points without a manifest, by whether the rules would keep them
+        var unreadable = listing.Findings.Except(listing.Lost.Select(CatalogListing.ManifestLost)).ToList();
         var withManifest = points
             .Select(point => point.Id)
-            .Concat(listing.Findings.Select(finding => RecoveryPointId.Parse(finding.Subject)));
+            .Concat(unreadable.Select(finding => RecoveryPointId.Parse(finding.Subject)));
         var proofs = said.ToLookup(entry => StoreLayout.PointOf(layout.ProofsPrefix, entry.Key), entry => entry.Key);
         var checkedIds = proofs.Select(point => point.Key).OfType<RecoveryPointId>();
         var remains = written.Keys.Concat(checkedIds).Concat(held.Keys).Distinct().Except(withManifest);
@@ -33,7 +38,7 @@ internal sealed class RetentionReader(IObjectReader reader, Catalog catalog)
                     PointRemoval.ProofOfBackup(proofs[id]) is not null
                 )),
             ],
-            listing.Findings,
+            unreadable,
             holds
         );
     }
@@ -63,7 +68,7 @@ internal sealed class RetentionReader(IObjectReader reader, Catalog catalog)
             {
                 var (size, at) = written.GetValueOrDefault(id);
                 written[id] = (
-                    size + (Catalog.IsSealed(entry) ? entry.Size : 0),
+                    size + (ListedObjects.IsSealed(entry) ? entry.Size : 0),
                     at > entry.ModifiedAt ? at : entry.ModifiedAt
                 );
             }

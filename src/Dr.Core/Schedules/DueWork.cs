@@ -33,7 +33,7 @@ public sealed record DueWork(DateTimeOffset? Backup, DateTimeOffset? Verificatio
     )
     {
         var newest = listing.Points.Count > 0 ? listing.Points[0].Point.CompletedAt : (DateTimeOffset?)null;
-        var suspect = newest is not null && listing.Points[0].State == PointState.Suspect;
+        var suspect = newest is not null && listing.Points[0].HasFailed;
         return new DueWork(
             Wanted(policy, lastBackup, now) is { } backup && !listing.HasPointSince(backup, now) ? backup : null,
             newest is { } made ? Reading(listing, made, now) : null,

@@ -80,7 +80,7 @@ public static class SignedDocuments
         }
     }
 
-    private static async Task<byte[]> ReadWholeAsync(
+    internal static async Task<byte[]> ReadWholeAsync(
         IObjectReader reader,
         ObjectKey key,
         CancellationToken cancellationToken

@@ -51,6 +51,12 @@ public sealed record StoreLayout(string Prefix, ClusterName Cluster)
 
     public static ObjectKey SignatureOf(ObjectKey key) => ObjectKey.Parse(key + SignatureSuffix);
 
+    /// <summary>The document that a signature belongs to; any other key is returned unchanged.</summary>
+    public static ObjectKey DocumentOf(ObjectKey key) =>
+        key.ToString() is var text && text.EndsWith($".json{SignatureSuffix}", StringComparison.Ordinal)
+            ? ObjectKey.Parse(text[..^SignatureSuffix.Length])
+            : key;
+
     /// <summary>When the proof or the hold under this key was written, as its name says; nobody signed the name.</summary>
     public static DateTimeOffset? TimeOf(ObjectKey key) =>
         DateTimeOffset.TryParseExact(

@@ -27,7 +27,8 @@ internal sealed class ListCommand : DrCommand
     {
         var points = Points.Of(invocation, invocation.Value(_cluster));
         var listing = await invocation.WaitForAsync(points.Reader.Description, points.ListAsync(cancellationToken));
-        var view = ListView.Of(points.Layout.Cluster, points.Reader.Description, listing);
+        var holds = await KnownHolds.ReadAsync(points.Catalog, cancellationToken);
+        var view = ListView.Of(points.Layout.Cluster, points.Reader.Description, listing, holds);
         invocation.Write(view, screen => Show(screen, view, points.Layout.PointsPrefix, invocation.Clock.GetUtcNow()));
         return listing.Findings.Any(finding => finding.Severity == Severity.Critical) ? ErrorCode.Damaged : null;
     }
@@ -54,7 +55,7 @@ internal sealed class ListCommand : DrCommand
                     point.State.Word(),
                     HumanText.Size(point.StoredSize),
                     string.Join(", ", point.Sources),
-                    point.Degraded ? "degraded at capture" : ""
+                    string.Join("; ", Notes(point))
                 );
             }
 
@@ -68,5 +69,18 @@ internal sealed class ListCommand : DrCommand
         }
 
         screen.Findings(view.Findings);
+    }
+
+    private static IEnumerable<string> Notes(ListedPoint point)
+    {
+        if (point.Degraded)
+        {
+            yield return "degraded at capture";
+        }
+
+        if (point.Held)
+        {
+            yield return "held";
+        }
     }
 }

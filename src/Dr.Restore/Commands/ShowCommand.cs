@@ -34,7 +34,7 @@ internal sealed class ShowCommand : DrCommand
             points.Reader.Description,
             points.SelectAsync(invocation.Required(_point), cancellationToken)
         );
-        var view = PointView.Of(entry);
+        var view = PointView.Of(entry, await KnownHolds.ReadAsync(points.Catalog, cancellationToken));
         invocation.Write(view, screen => Show(screen, view, invocation.Clock.GetUtcNow()));
         return null;
     }
@@ -56,7 +56,13 @@ internal sealed class ShowCommand : DrCommand
         ShowSources(screen, view);
         ShowContainers(screen, view);
         ShowProofs(screen, view);
-        screen.Findings(manifest.Findings);
+        if (view.Holds.Count > 0)
+        {
+            screen.Heading("Holds");
+            screen.Facts([.. view.Holds.Select(hold => (HumanText.Time(hold.At), $"{hold.Who}: {hold.Because}"))]);
+        }
+
+        screen.Findings([.. manifest.Findings, .. view.Findings]);
         if (manifest.LeftOut.Count > 0)
         {
             screen.Heading("Left out");

@@ -55,7 +55,15 @@ internal sealed class VerifyCommand : DrCommand
             var report = await verifier.RunAsync(point, cancellationToken);
             var took = invocation.Clock.GetElapsedTime(began).TotalSeconds;
             var proof = recorder is null ? null : await recorder.RecordAsync(point, report, took, cancellationToken);
-            return new VerificationView(report, report.Passed, proof);
+            var ofProofs = await points.Catalog.CheckProofsAsync(point, cancellationToken);
+            return new VerificationView(
+                report with
+                {
+                    Findings = [.. report.Findings, .. ofProofs],
+                },
+                report.Passed,
+                proof
+            );
         });
         invocation.Write(view, screen => Show(screen, view));
         return view.Report.Code();

@@ -14,8 +14,14 @@ internal sealed record ListView(
     IReadOnlyList<Finding> Findings
 )
 {
-    public static ListView Of(ClusterName cluster, string store, CatalogListing listing) =>
-        new(cluster, store, [.. listing.Points.Select(ListedPoint.Of)], listing.Unfinished, listing.Findings);
+    public static ListView Of(ClusterName cluster, string store, CatalogListing listing, KnownHolds holds) =>
+        new(
+            cluster,
+            store,
+            [.. listing.Points.Select(entry => ListedPoint.Of(entry, holds))],
+            listing.Unfinished,
+            [.. listing.Findings, .. holds.Findings]
+        );
 }
 
 /// <summary>One line of it.</summary>
@@ -25,10 +31,11 @@ internal sealed record ListedPoint(
     PointState State,
     bool Degraded,
     long StoredSize,
-    IReadOnlyList<string> Sources
+    IReadOnlyList<string> Sources,
+    bool Held
 )
 {
-    public static ListedPoint Of(CatalogEntry entry) =>
+    public static ListedPoint Of(CatalogEntry entry, KnownHolds holds) =>
         new(
             entry.Point.Id,
             // why not that of the id: behind a point from the future it says nothing
@@ -36,7 +43,8 @@ internal sealed record ListedPoint(
             entry.State,
             entry.Point.IsDegraded,
             entry.Point.StoredSize,
-            [.. entry.Point.Sources.Where(source => source != KeyFacts.SourceName || HoldsKeys(entry.Point))]
+            [.. entry.Point.Sources.Where(source => source != KeyFacts.SourceName || HoldsKeys(entry.Point))],
+            holds.ByPoint.Contains(entry.Point.Id)
         );
 
     // why: they may all be kept elsewhere, or their machines were away that night. Whoever chooses a point for its keys must see that

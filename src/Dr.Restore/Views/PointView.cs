@@ -1,6 +1,8 @@
 using Dr.Catalogs;
+using Dr.Findings;
 using Dr.Manifests;
 using Dr.Proofs;
+using Dr.Retention;
 
 namespace Dr.Restore.Views;
 
@@ -9,14 +11,18 @@ internal sealed record PointView(
     PointState State,
     Digest ManifestDigest,
     Manifest Manifest,
-    IReadOnlyList<Proof> Proofs
+    IReadOnlyList<Proof> Proofs,
+    IReadOnlyList<Hold> Holds,
+    IReadOnlyList<Finding> Findings
 )
 {
-    public static PointView Of(CatalogEntry entry) =>
+    public static PointView Of(CatalogEntry entry, KnownHolds holds) =>
         new(
             entry.State,
             entry.Point.ManifestDigest,
             entry.Point.Manifest,
-            [.. entry.Proofs.OrderBy(proof => proof.At)]
+            [.. entry.Proofs.OrderBy(proof => proof.At)],
+            [.. holds.ByPoint[entry.Point.Id]],
+            [.. entry.DamagedProofs.Select(proof => proof.ToFinding(entry.Point, entry.Proofs)), .. holds.Findings]
         );
 }
