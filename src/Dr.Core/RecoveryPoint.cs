@@ -1,5 +1,6 @@
 using Dr.Keys;
 using Dr.Manifests;
+using Dr.Objects;
 
 namespace Dr;
 
@@ -27,7 +28,11 @@ public sealed class RecoveryPoint
             entry.Name.Source == KeyFacts.SourceName && manifest.Contents.Recipients.Except(entry.Recipients).Any()
         );
         // why: all points have the same few
-        Sources = manifest.Policy.Sources.Select(string.Intern).ToArray();
+        Sources = manifest.Policy.Sources.Where(manifest.Sources.ContainsKey).Select(string.Intern).ToArray();
+        Missing = manifest.Policy.Sources.Except(Sources).ToArray();
+        Gaps = manifest.Findings.Any(finding => finding.Code == ObjectsFacts.UnlistedCode)
+            ? [.. Missing, ObjectsFacts.SourceName]
+            : Missing;
         ManifestDigest = Digest.Of(signed);
         _model = ManifestModel.Of(signed);
         _packed = _model.Pack(signed);
@@ -54,8 +59,14 @@ public sealed class RecoveryPoint
     /// <summary>Whether it holds key material that not everybody opens who opens the point.</summary>
     internal bool HasKeysApart { get; }
 
-    /// <summary>Names of what was to be captured.</summary>
+    /// <summary>The sources that it holds.</summary>
     public IReadOnlyList<string> Sources { get; }
+
+    /// <summary>The sources that were configured and failed.</summary>
+    public IReadOnlyList<string> Missing { get; }
+
+    /// <summary>The sources that are <see cref="Missing"/> or incomplete. A point with a gap is partial.</summary>
+    public IReadOnlyList<string> Gaps { get; }
 
     /// <summary>Of the manifest's bytes; proofs name it.</summary>
     public Digest ManifestDigest { get; }

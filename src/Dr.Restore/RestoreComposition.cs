@@ -55,17 +55,19 @@ internal sealed class RestoreComposition(Invocation invocation) : IDisposable
     /// <param name="file">A file of stock tools; null where a point was named.</param>
     /// <param name="cluster">What the user wrote for the point's cluster, if anything.</param>
     /// <param name="target">The cluster of the inventory: the point's too, unless the user says otherwise.</param>
+    /// <param name="needed">The parts that <c>latest</c> and <c>latest-proven</c> must have.</param>
     /// <exception cref="DrException">Neither or both were named (<see cref="ErrorCode.Usage"/>).</exception>
     public async Task<RestoreSource> SourceAsync(
         string? point,
         string? file,
         string? cluster,
         ClusterName target,
+        IReadOnlyList<string> needed,
         CancellationToken cancellationToken
     ) =>
         (point, file) switch
         {
-            ({ } text, null) => await FromPointAsync(text, cluster, target, cancellationToken),
+            ({ } text, null) => await FromPointAsync(text, cluster, target, needed, cancellationToken),
             (null, { } path) => await _input.OpenAsync(path, cancellationToken),
             _ => throw new DrException(
                 ErrorCode.Usage,
@@ -80,6 +82,7 @@ internal sealed class RestoreComposition(Invocation invocation) : IDisposable
         string text,
         string? cluster,
         ClusterName target,
+        IReadOnlyList<string> needed,
         CancellationToken cancellationToken
     )
     {
@@ -89,11 +92,16 @@ internal sealed class RestoreComposition(Invocation invocation) : IDisposable
         var reader = points.Opening();
         try
         {
-            var point = await invocation.WaitForAsync(
+            var chosen = await invocation.WaitForAsync(
                 points.Reader.Description,
-                points.OpenForRestoreAsync(text, cancellationToken)
+                points.OpenForRestoreAsync(text, needed, cancellationToken)
             );
-            return new RestoreSource.FromPoint(point, reader) { Catalog = points.Catalog };
+            if (chosen.Note is { } note)
+            {
+                invocation.Warn(note);
+            }
+
+            return new RestoreSource.FromPoint(chosen.Point, reader) { Catalog = points.Catalog };
         }
         catch (DrException exception)
             when (exception.Code == ErrorCode.NoSuchPoint && cluster is null && configuration.Clusters.Count > 1)

@@ -31,14 +31,14 @@ public sealed class ObjectAccountTests(SharedObjects shared)
     }
 
     [Fact]
-    public async Task The_check_names_the_types_that_an_account_may_not_list_and_a_backup_fails()
+    public async Task An_account_that_may_list_nothing_fails_the_check_and_the_backup()
     {
         var server = await shared.GetAsync();
         await using var stage = ObjectStage.Create(server);
         stage.Read(server.KubeconfigOf("somebody"));
 
         var check = (await stage.Stage.Service("check", "--json").RunAsync(Stop)).EndedWith(1);
-        Assert.Contains("deployments.apps", check.Output, StringComparison.Ordinal);
+        Assert.Contains("403", check.Output, StringComparison.Ordinal);
         Assert.Contains("dr-service rbac", check.Output, StringComparison.Ordinal);
         (await stage.Stage.BackUpAsync(Stop)).ComplainsOf(1, "cannot list", "403", "dr-service rbac");
     }

@@ -17,11 +17,12 @@ public sealed class ObjectSecretTests
         await using var stage = ObjectStage.Create(server);
         stage.Stage.Environment["DR_DEBUG"] = "1";
 
+        stage.Read(server.Kubeconfig, "leaks: block");
         var refused = (await stage.Stage.BackUpAsync(Stop)).ComplainsOf(1, "like a secret", $"{Canaries.Space}/env");
         AssertClean(canaries, refused.Output + refused.Error);
         Assert.Empty(await StoreProof.HoldsOnlyWholePointsAsync(stage.Stage, Stop));
 
-        stage.Read(server.Kubeconfig, "leaks: redact");
+        stage.Read(server.Kubeconfig);
         var redacted = await stage.ExportAsync(Stop);
         AssertClean(canaries, redacted.Backup.Output + redacted.Backup.Error);
         AssertClean(canaries, redacted.Manifest.ToJsonString() + redacted.SealedContents.ToJsonString());

@@ -38,6 +38,56 @@ public sealed class PointCommandTests : IDisposable
     }
 
     [Fact]
+    public async Task List_and_show_mark_partial_and_held_points()
+    {
+        var point = await _lab.Points.PointAsync(Source, new FailingSource("mysql"));
+        await _lab.Points.Holds().HoldAsync(point.Id, "ticket-4711", "ada", CancellationToken.None);
+
+        var listed = (await RunAsync("list", "--json")).Json["points"]![0]!;
+
+        Assert.True((bool)listed["held"]!);
+        Assert.Equal("mysql", (string)Assert.Single(listed["gaps"]!.AsArray())!);
+        Assert.Matches("etcd +partial: no mysql; held", (await RunAsync("list")).Out);
+        Assert.Matches(
+            "(?s)partial: no mysql.*ticket-4711.*cannot reach mysql",
+            (await RunAsync("show", "latest")).Out
+        );
+    }
+
+    [Fact]
+    public async Task Verify_reports_a_damaged_proof()
+    {
+        await _lab.Points.PointAsync(Source);
+        File.WriteAllText(
+            Directory.GetFiles(_lab.PathOf("store"), "*-stored.json", SearchOption.AllDirectories).Single(),
+            "{"
+        );
+
+        var run = await RunAsync("verify", "latest");
+
+        Assert.Equal(3, run.ExitCode);
+        Assert.Contains("point.proof-damaged", run.Out, StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task Control_characters_are_printed_escaped(bool isTerminal)
+    {
+        await _lab.Points.PointAsync(
+            Source.Finding(new Finding(Severity.Warning, "etcd.member-down", "etcd\e]0;title\a", "is down"))
+        );
+        _lab.IsTerminal = isTerminal;
+
+        var shown = await RunAsync("show", "latest");
+        _lab.Reconfigure("state: state", "\"key\\e]0;title\\a\": 1");
+        var refused = await RunAsync("list");
+
+        Assert.Contains(@"etcd\x1b]0;title\x07", shown.Out, StringComparison.Ordinal);
+        Assert.Contains(@"key\x1b]0;title\x07", refused.Error, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task List_says_keys_only_of_a_point_that_holds_some()
     {
         await _lab.Points.PointAsync(Source, new BytesSource("keys", ("keys/pki.tar", [1])));

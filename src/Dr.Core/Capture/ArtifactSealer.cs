@@ -93,7 +93,10 @@ public sealed class ArtifactSealer(
             throw new IntegrityException(
                 $"{key} in {store.Description} reads back otherwise than it was sent: {size} bytes came, {sent.StoredSize} were sent",
                 "do not rely on this store before its operator has explained this; the point was not committed"
-            );
+            )
+            {
+                IsStoreFault = true,
+            };
         }
 
         progress.Report(new RunEvent(step, RunEventKind.Ended, $"{size} bytes read back, equal to what was sent"));

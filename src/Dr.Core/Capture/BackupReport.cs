@@ -11,7 +11,9 @@ public sealed record BackupReport(
     Digest ManifestDigest,
     double Seconds,
     IReadOnlyList<Finding> Findings,
-    IReadOnlyList<LeftOut> LeftOut
+    IReadOnlyList<LeftOut> LeftOut,
+    IReadOnlyList<string> Gaps,
+    IReadOnlyList<string> Missing
 )
 {
     public static BackupReport Of(RecoveryPoint point, TimeSpan took) =>
@@ -23,6 +25,8 @@ public sealed record BackupReport(
             point.ManifestDigest,
             took.TotalSeconds,
             point.Manifest.Findings,
-            point.Manifest.LeftOut
+            point.Manifest.LeftOut,
+            point.Gaps,
+            point.Missing
         );
 }

@@ -13,13 +13,14 @@ using Dr.Stores;
 
 namespace Dr.Capture;
 
-/// <summary>Captures one recovery point of one cluster: a whole one, or none.</summary>
+/// <summary>Captures one recovery point of one cluster, with the sources that succeed.</summary>
 /// <remarks>
 /// Dies it at any moment, no reader takes what it left for a point, and the next run is not disturbed. It does not promise that the
 /// point restores: that is what proofs are for.
 /// </remarks>
 /// <param name="recent">The points of the last days, newest first: the new one comes behind them, and is compared with them.</param>
-/// <param name="look">Called when nobody else is at work on the cluster, before the first capture. Throws where no point is wanted.</param>
+/// <param name="look">Called when nobody else is at work on the cluster, before the first capture. Throws where no point is wanted.
+/// Returns the sources that an earlier attempt missed, see <see cref="SourceCaptures"/>.</param>
 public sealed class BackupRun(
     IReadOnlyList<ISource> sources,
     IObjectStore store,
@@ -32,7 +33,7 @@ public sealed class BackupRun(
     TimeProvider clock,
     IRandomSource random,
     IProgress<RunEvent> progress,
-    Func<CancellationToken, Task>? look = null
+    Func<CancellationToken, Task<IReadOnlyList<string>>>? look = null
 )
 {
     public async Task<BackupReport> RunAsync(CancellationToken cancellationToken)
@@ -41,51 +42,15 @@ public sealed class BackupRun(
         var id = RecoveryPointId.New(startedAt, recent.FirstOrDefault()?.Id, random);
         await using var lease = await leases.AcquireAsync($"backup {id}", cancellationToken);
         var unswept = await new UnfinishedPutsSweep(store, layout).RunAsync(cancellationToken);
-        if (look is not null)
-        {
-            await look(cancellationToken);
-        }
-
-        var captured = new List<CapturedSource>();
-        foreach (var source in sources)
-        {
-            captured.Add(await CaptureAsync(id, source, cancellationToken));
-        }
-
-        var contents = await SealContentsAsync(id, captured, cancellationToken);
-        var manifest = ManifestOf(id, startedAt, captured, contents, unswept);
+        var captures = new SourceCaptures(id, sealer, look is null ? [] : await look(cancellationToken), progress);
+        await captures.RunAsync(sources, cancellationToken);
+        var contents = await SealContentsAsync(id, captures.Captured, cancellationToken);
+        var full = ManifestOf(id, startedAt, captures, contents, unswept);
+        var manifest = full with { Findings = [.. full.Findings.Select(finding => finding.Unsealed ?? finding)] };
         await RefuseIncompleteAsync(manifest, cancellationToken);
         var point = await CommitAsync(manifest, cancellationToken);
         await ProveStoredAsync(point, cancellationToken);
-        return BackupReport.Of(point, clock.GetUtcNow() - startedAt);
-    }
-
-    private async Task<CapturedSource> CaptureAsync(
-        RecoveryPointId id,
-        ISource source,
-        CancellationToken cancellationToken
-    )
-    {
-        await using var capture = await source.BeginAsync(cancellationToken);
-        var artifacts = await SealAllAsync(id, capture, cancellationToken);
-        return new CapturedSource(source.Name, artifacts, await capture.EndAsync(cancellationToken));
-    }
-
-    // The first failure ends the others, and is the one that is thrown.
-    private async Task<IReadOnlyList<SealedArtifact>> SealAllAsync(
-        RecoveryPointId id,
-        ICapture capture,
-        CancellationToken cancellationToken
-    )
-    {
-        var artifacts = new SealedArtifact[capture.Artifacts.Count];
-        await Parallel.ForAsync(
-            0,
-            artifacts.Length,
-            new ParallelOptions { MaxDegreeOfParallelism = capture.Parallelism, CancellationToken = cancellationToken },
-            async (index, stop) => artifacts[index] = await sealer.SealAsync(id, capture.Artifacts[index], stop)
-        );
-        return artifacts;
+        return BackupReport.Of(point, clock.GetUtcNow() - startedAt) with { Findings = full.Findings };
     }
 
     private async Task<SealedArtifact> SealContentsAsync(
@@ -117,11 +82,13 @@ public sealed class BackupRun(
     private Manifest ManifestOf(
         RecoveryPointId id,
         DateTimeOffset startedAt,
-        IReadOnlyList<CapturedSource> captured,
+        SourceCaptures captures,
         SealedArtifact contents,
         IReadOnlyList<Finding> unswept
     )
     {
+        var captured = captures.Captured;
+        var wanted = sources.Select(source => source.Name).ToList();
         var facts = new JsonObject(
             captured.Select(source => KeyValuePair.Create(source.Name, (JsonNode?)source.Report.Facts))
         );
@@ -138,13 +105,14 @@ public sealed class BackupRun(
             Artifacts = artifacts,
             Contents = contents.Entry,
             Sources = facts,
-            Policy = new BackupPolicy([.. captured.Select(source => source.Name)]),
+            Policy = new BackupPolicy(wanted),
             LeftOut = leftOut,
             Findings =
             [
+                .. captures.Failed.Select(failure => failure.ToFinding()),
                 .. ClockFindings(id, startedAt),
                 .. unswept,
-                .. Shrinkage.Since(recent, facts),
+                .. Shrinkage.Since(recent, facts, wanted),
                 .. LostKeys.Since(recent, facts, leftOut),
                 .. LostRecipients.Since(recent, [.. artifacts, contents.Entry]),
                 .. captured.SelectMany(source => source.Report.Findings),
@@ -219,6 +187,4 @@ public sealed class BackupRun(
             signingKey,
             cancellationToken
         );
-
-    private sealed record CapturedSource(string Name, IReadOnlyList<SealedArtifact> Artifacts, SourceReport Report);
 }

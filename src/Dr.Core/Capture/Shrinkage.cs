@@ -24,13 +24,17 @@ public static class Shrinkage
 
     /// <param name="recent">The points of that time.</param>
     /// <param name="sources">What is captured now, as the manifest will have it.</param>
-    internal static IEnumerable<Finding> Since(IReadOnlyList<RecoveryPoint> recent, JsonObject sources) =>
-        Missing(recent, sources).Concat(Shrunk(recent, sources));
+    /// <param name="wanted">The configured sources, including those that failed.</param>
+    internal static IEnumerable<Finding> Since(
+        IReadOnlyList<RecoveryPoint> recent,
+        JsonObject sources,
+        IReadOnlyList<string> wanted
+    ) => Missing(recent, wanted).Concat(Shrunk(recent, sources));
 
     // why: a section that was taken out of dr.yaml for a moment and forgotten fails no backup and no proof
-    private static IEnumerable<Finding> Missing(IReadOnlyList<RecoveryPoint> recent, JsonObject sources) =>
+    private static IEnumerable<Finding> Missing(IReadOnlyList<RecoveryPoint> recent, IReadOnlyList<string> wanted) =>
         from source in recent.SelectMany(point => point.Sources).Distinct()
-        where !sources.ContainsKey(source)
+        where !wanted.Contains(source)
         let last = recent.First(point => point.Sources.Contains(source))
         select new Finding(
             Severity.Warning,

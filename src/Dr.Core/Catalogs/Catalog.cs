@@ -86,7 +86,7 @@ public sealed class Catalog(IObjectReader reader, StoreLayout layout, IReadOnlyL
                 listed.Documents.Concat(said),
                 () => ReadAsync(id, said, cancellationToken)
             );
-            return look.Entry is { } entry && listed.SealedSize < entry.Point.StoredSize
+            return look.Entry is { } entry && listed.SealedSize != entry.Point.StoredSize
                 ? await CountAsync(look, entry, cancellationToken)
                 : look;
         }
@@ -224,7 +224,7 @@ public sealed class Catalog(IObjectReader reader, StoreLayout layout, IReadOnlyL
         }
     }
 
-    /// <summary>The same look at a point of which fewer bytes were listed than its manifest has: proofs say what was there when they were made.</summary>
+    /// <summary>The same look at a point of which other bytes were listed than its manifest has: proofs say what was there when they were made.</summary>
     private async Task<Look> CountAsync(Look look, CatalogEntry entry, CancellationToken cancellationToken)
     {
         var point = entry.Point;
@@ -232,7 +232,9 @@ public sealed class Catalog(IObjectReader reader, StoreLayout layout, IReadOnlyL
         var there = await reader
             .ListAsync($"{layout.PointsPrefix}{point.Id}/", cancellationToken)
             .ToListAsync(cancellationToken);
-        var lost = point.StoredSize - there.Where(ListedObjects.IsSealed).Sum(one => one.Size);
+        // why by key: a source that failed may have left artifacts, which must not make up for lost ones
+        var keys = point.Manifest.Objects().Select(one => layout.InPoint(point.Id, one.Key)).ToHashSet();
+        var lost = point.StoredSize - there.Where(one => keys.Contains(one.Key)).Sum(one => one.Size);
         // why: a prune takes the manifest first, and may have overtaken the listing
         return !there.Exists(one => one.Key == layout.Manifest(point.Id)) ? new Look(null, null, null)
             : lost > 0 ? look with { Entry = entry with { State = PointState.Suspect, LostSize = lost } }

@@ -2,4 +2,8 @@ namespace Dr.Errors;
 
 /// <summary>Bytes are not what they were: a digest, a signature, an authentication tag or a structure does not fit.</summary>
 public sealed class IntegrityException(string message, string hint, Exception? innerException = null)
-    : DrException(ErrorCode.Damaged, message, hint, innerException);
+    : DrException(ErrorCode.Damaged, message, hint, innerException)
+{
+    /// <summary>The store returned other bytes than were just written. The source is not at fault.</summary>
+    public bool IsStoreFault { get; init; }
+}

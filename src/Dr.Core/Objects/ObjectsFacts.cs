@@ -9,6 +9,9 @@ public sealed record ObjectsFacts
 {
     public const string SourceName = "objects";
 
+    /// <summary>Code of the finding that names a type or an API group whose objects could not be listed.</summary>
+    public const string UnlistedCode = "objects.type-unlisted";
+
     /// <summary>The one artifact: a tar, see <see cref="Archive.ObjectArchiveWriter"/>.</summary>
     public static ArtifactName Archive { get; } = ArtifactName.Parse("objects/objects.tar");
 

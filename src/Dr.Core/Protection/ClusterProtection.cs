@@ -38,7 +38,19 @@ public sealed record ClusterProtection
     public CatalogEntry? NewestProven => Past.FirstOrDefault(entry => entry.State == PointState.Proven);
 
     /// <summary>The measured RPO: what would be lost if the site burned down now.</summary>
-    public TimeSpan? ProvenAge => NewestProven is { } proven ? At - proven.Point.StartedAt : null;
+    public TimeSpan? ProvenAge => At - OldestSource?.Since;
+
+    /// <summary>
+    /// When the oldest data that a restore would use were captured. The source is null unless the newest proven point lacks one.
+    /// A source that no proven point holds counts from the oldest point.
+    /// </summary>
+    public (string? Source, DateTimeOffset Since)? OldestSource =>
+        NewestProven?.Point is { } newest
+            ? newest
+                .Missing.Select(source => (Source: (string?)source, Since: ProvenCopyOf(source)))
+                .DefaultIfEmpty((null, newest.StartedAt))
+                .MinBy(source => source.Item2)
+            : null;
 
     /// <summary>The predicted RTO; null where no restore was timed yet. See <see cref="RecoveryPrediction"/>.</summary>
     public TimeSpan? PredictedRecovery { get; private init; }
@@ -72,4 +84,12 @@ public sealed record ClusterProtection
         };
         return seen with { Findings = [.. ProtectionRules.Judge(seen).OrderByDescending(finding => finding.Severity)] };
     }
+
+    private DateTimeOffset ProvenCopyOf(string source) =>
+        (
+            Past.FirstOrDefault(entry => entry.State == PointState.Proven && entry.Point.Sources.Contains(source))
+            ?? Past.Last()
+        )
+            .Point
+            .StartedAt;
 }

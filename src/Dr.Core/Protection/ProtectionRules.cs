@@ -1,6 +1,8 @@
 using System.Globalization;
+using Dr.Capture;
 using Dr.Catalogs;
 using Dr.Findings;
+using Dr.Objects;
 using Dr.Proofs;
 
 namespace Dr.Protection;
@@ -43,15 +45,16 @@ internal static class ProtectionRules
 
         // why: where no new point came either there is nothing to prove, and most often somebody forgot a pause
         var isCaptureLate = seen.At - seen.Past.First().Point.StartedAt > seen.Objective.RecoveryPoint;
-        var text = seen.NewestProven is { } proven
-            ? $"the newest proven point, {proven.Point.Id}, is {Hours(age)} old"
+        var text =
+            seen.OldestSource?.Source is { } source ? $"no copy of {source} was proven in {Hours(age)}"
+            : seen.NewestProven is { } proven ? $"the newest proven point, {proven.Point.Id}, is {Hours(age)} old"
             : $"no point was proven in {Hours(age)}";
         yield return new Finding(
             Severity.Critical,
             "protection.rpo-missed",
             seen.Cluster.ToString(),
             $"{text}; at most {Hours(seen.Objective.RecoveryPoint)} are wanted",
-            isCaptureLate
+            isCaptureLate || seen.OldestSource?.Source is not null
                 ? $"see on the page of dr-service whether the cluster is paused; if not, run `dr-service backup {seen.Cluster}` and read what it says"
                 : $"see why the last proof failed or did not run: `dr-service prove {seen.Cluster}`"
         );
@@ -82,6 +85,20 @@ internal static class ProtectionRules
                 newest.Point.Id.ToString(),
                 $"the newest point did not pass its last check: {newest.WhySuspect()}",
                 $"look closer with `dr-restore verify {newest.Point.Id} --cluster {seen.Cluster} --depth opened`"
+            );
+        }
+
+        if (newest.Point.DescribeGaps() is { } gaps)
+        {
+            var cause = newest.Point.Manifest.Findings.FirstOrDefault(finding =>
+                finding.Code is SourceFailure.Code or ObjectsFacts.UnlistedCode
+            );
+            yield return new Finding(
+                Severity.Warning,
+                "protection.partial",
+                seen.Cluster.ToString(),
+                $"the newest point, {newest.Point.Id}, is {gaps}; {cause?.Subject} {cause?.Message}",
+                cause?.Hint ?? ""
             );
         }
 

@@ -13,4 +13,17 @@ public sealed record EtcdToolFacts(string Version, string Server, string Restore
         && System.Version.TryParse(serverVersion, out var theirs)
         && mine.Major == theirs.Major
         && Math.Abs(mine.Minor - theirs.Minor) <= 1;
+
+    /// <summary>From 3.6 on the data carry a storage version, and an older minor may use them only after etcd's downgrade procedure.</summary>
+    public bool IsTooOldFor(string serverVersion) =>
+        System.Version.TryParse(Version, out var mine)
+        && System.Version.TryParse(serverVersion, out var theirs)
+        && theirs is { Major: 3, Minor: >= 6 }
+        && mine.Minor < theirs.Minor;
+
+    /// <summary>etcd 3.6 removed <c>etcdctl snapshot restore</c>.</summary>
+    public bool LacksEtcdutl() =>
+        System.Version.TryParse(Version, out var mine)
+        && mine is { Major: 3, Minor: >= 6 }
+        && Path.GetFileName(Restorer) != "etcdutl";
 }

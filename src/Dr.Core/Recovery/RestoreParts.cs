@@ -35,6 +35,10 @@ public static class RestoreParts
     public static IReadOnlyList<string> HeldBy(Manifest manifest) =>
         [.. All.Where(part => manifest.Sources.ContainsKey(part) && (part != Keys || AreKeysWanted(manifest)))];
 
+    /// <summary>The parts that a restore would take from a point that holds everything.</summary>
+    public static IReadOnlyList<string> NeededBy(Inventory inventory, IReadOnlyList<string> only) =>
+        only.Count > 0 ? only : [.. inventory.Places.Where(part => part != Objects || inventory.Etcd is null)];
+
     /// <param name="held">What the point or the file holds.</param>
     /// <param name="placed">What the inventory has a place for.</param>
     /// <param name="only">What was asked for; empty: everything.</param>

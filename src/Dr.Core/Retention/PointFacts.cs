@@ -22,4 +22,11 @@ public sealed record PointFacts(
     long LostSize = 0,
     bool HasOpenedKeys = false,
     bool HasSecondOpener = false
-);
+)
+{
+    /// <inheritdoc cref="RecoveryPoint.Sources"/>
+    public IReadOnlyList<string> Sources { get; init; } = [];
+
+    /// <inheritdoc cref="RecoveryPoint.Missing"/>
+    public IReadOnlyList<string> Missing { get; init; } = [];
+}

@@ -53,7 +53,11 @@ internal sealed class RetentionReader(IObjectReader reader, Catalog catalog)
             entry.LostSize,
             entry.KeysOpenedAt is not null,
             entry.SecondOpenedAt is not null
-        );
+        )
+        {
+            Sources = entry.Point.Sources,
+            Missing = entry.Point.Missing,
+        };
 
     // Of each id under which something lies, the bytes of its sealed objects, and when the last object came.
     private async Task<Dictionary<RecoveryPointId, (long Size, DateTimeOffset? At)>> WrittenAsync(

@@ -13,6 +13,7 @@ internal static class RetentionRules
     {
         var past = points.Where(point => point.StartedAt <= now).ToList();
         return NewestProven(points)
+            .Concat(NewestOfMissingSources(points))
             .Concat(Newest(points, point => point.HasSecondOpener, "newest that a second identity opened"))
             .Concat(Newest(points, point => point.HasOpenedKeys, "newest whose keys were opened"))
             .Concat(points.Except(past).Select(Ahead))
@@ -37,6 +38,23 @@ internal static class RetentionRules
         {
             yield return new Verdict(whole.Id, true, "newest proven that is not degraded");
         }
+    }
+
+    // why: partial points must not push out the last copy of a source that keeps failing
+    private static IEnumerable<Verdict> NewestOfMissingSources(IEnumerable<PointFacts> points)
+    {
+        var usable = points
+            .Where(point => point.State != PointState.Suspect)
+            .OrderByDescending(point => point.Id)
+            .ToList();
+        var proven = usable.FindAll(point => point.State == PointState.Proven);
+        return from source in usable.Take(1).Concat(proven.Take(1)).SelectMany(point => point.Missing).Distinct()
+            from copy in proven.Concat(usable).Where(point => point.Sources.Contains(source)).Take(1)
+            select new Verdict(
+                copy.Id,
+                true,
+                $"newest {(copy.State == PointState.Proven ? "proven " : "")}copy of {source}"
+            );
     }
 
     // why: a wrong recipient in dr.yaml seals all later points, or their keys, to nobody. And the proof goes with its point: people gave it

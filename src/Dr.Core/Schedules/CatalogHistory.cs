@@ -15,11 +15,25 @@ public static class CatalogHistory
     // why no third: a store that damages whatever it is given must not be filled
     private const int Attempts = 2;
 
-    /// <summary>Whether a point was begun since then that is not damaged, or a second one after it.</summary>
+    /// <summary>Whether every source is in an undamaged point that was begun since then, or two such points are damaged.</summary>
     public static bool HasPointSince(this CatalogListing listing, DateTimeOffset since, DateTimeOffset now)
     {
-        var made = listing.Points.Where(entry => IsWithin(entry.Point.StartedAt, since, now)).ToList();
-        return made.Count >= Attempts || made.Exists(entry => entry.State != PointState.Suspect);
+        var made = MadeSince(listing, since, now).ToLookup(entry => entry.State == PointState.Suspect);
+        return made[true].Count() >= Attempts || (made[false].Any() && listing.MissingSince(since, now).Count == 0);
+    }
+
+    /// <summary>The sources that failed in every undamaged point that was begun since then.</summary>
+    public static IReadOnlyList<string> MissingSince(
+        this CatalogListing listing,
+        DateTimeOffset since,
+        DateTimeOffset now
+    )
+    {
+        var points = MadeSince(listing, since, now)
+            .Where(entry => entry.State != PointState.Suspect)
+            .Select(entry => entry.Point)
+            .ToList();
+        return [.. points.Take(1).SelectMany(point => point.Missing).Except(points.SelectMany(point => point.Sources))];
     }
 
     /// <summary>Whether the point that was the newest then, or one that came later, was checked in that way since, however it ended.</summary>
@@ -34,6 +48,12 @@ public static class CatalogHistory
         var later = listing.Points.Count(entry => entry.Point.CompletedAt > since);
         return listing.Points.Take(later + 1).Any(entry => IsProvenSince(entry, level, since, now));
     }
+
+    private static IEnumerable<CatalogEntry> MadeSince(
+        CatalogListing listing,
+        DateTimeOffset since,
+        DateTimeOffset now
+    ) => listing.Points.Where(entry => IsWithin(entry.Point.StartedAt, since, now));
 
     // A proof is never older than its point, whatever the clocks said that dated the two.
     private static bool IsProvenSince(CatalogEntry entry, ProofLevel level, DateTimeOffset since, DateTimeOffset now) =>

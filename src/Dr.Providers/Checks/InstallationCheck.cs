@@ -61,7 +61,9 @@ public sealed class InstallationCheck(
         _list.Find(OwnCertificates.EndingSoon(cluster, surroundings.Clock.GetUtcNow()));
         var newest = await FindNewestAsync();
         await new EtcdCheck(cluster, newest, surroundings.Clock, _list).RunAsync(cancellationToken);
-        await new ObjectCheck(cluster, newest, surroundings.Clock, _list).RunAsync(cancellationToken);
+        await new ObjectCheck(cluster, newest, configuration.State, surroundings.Clock, _list).RunAsync(
+            cancellationToken
+        );
         await new MySqlCheck(cluster, newest, surroundings.Variable, _list).RunAsync(cancellationToken);
         await new KeyCheck(cluster, surroundings.Clock, _list).RunAsync(cancellationToken);
 

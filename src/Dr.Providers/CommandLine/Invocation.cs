@@ -65,6 +65,9 @@ public sealed class Invocation(ParseResult parsed, Surroundings surroundings)
         return await answer;
     }
 
+    /// <summary>Prints a warning on stderr, also with <c>--quiet</c>.</summary>
+    public void Warn(string text) => surroundings.Error.WriteLine($"warning: {TerminalText.Escape(text)}");
+
     /// <summary>Prints the result: the document for programs, or the text for people.</summary>
     public void Write<T>(T document, Action<IAnsiConsole> text)
     {

@@ -49,11 +49,15 @@ public sealed class ConfiguredPoints : IDisposable
             ? await Catalog.OpenAsync(id, cancellationToken)
             : (await SelectAsync(text, cancellationToken)).Point;
 
-    /// <inheritdoc cref="PointSelector.SelectForRestore"/>
-    public async Task<RecoveryPoint> OpenForRestoreAsync(string text, CancellationToken cancellationToken) =>
+    /// <inheritdoc cref="ChosenPoint.Select"/>
+    public async Task<ChosenPoint> OpenForRestoreAsync(
+        string text,
+        IReadOnlyList<string> needed,
+        CancellationToken cancellationToken
+    ) =>
         RecoveryPointId.TryParse(text, out var id)
-            ? await Catalog.OpenAsync(id, cancellationToken)
-            : PointSelector.SelectForRestore(text, await Catalog.ListAsync(cancellationToken)).Point;
+            ? new ChosenPoint(await Catalog.OpenAsync(id, cancellationToken), [])
+            : ChosenPoint.Select(text, await Catalog.ListAsync(cancellationToken), needed);
 
     public IReadOnlyList<Identity> ReadIdentities() => _keys.ReadIdentities();
 

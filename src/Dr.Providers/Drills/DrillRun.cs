@@ -7,6 +7,7 @@ using Dr.Providers.CommandLine;
 using Dr.Providers.Configuration;
 using Dr.Providers.Proving;
 using Dr.Providers.Recovery;
+using Dr.Recovery;
 using Dr.Runs;
 using Dr.Verification;
 
@@ -37,18 +38,26 @@ public sealed class DrillRun : IDisposable
 
     /// <summary>The point to restore, with what opens it.</summary>
     /// <inheritdoc cref="PointSelector.SelectForRestore" path="/exception"/>
-    public async Task<RestoreSource.FromPoint> FindAsync(string point, CancellationToken cancellationToken) =>
-        new(await _points.OpenForRestoreAsync(point, cancellationToken), _points.Opening())
-        {
-            Catalog = _points.Catalog,
-        };
+    public async Task<RestoreSource.FromPoint> FindAsync(
+        string point,
+        IReadOnlyList<string> needed,
+        CancellationToken cancellationToken
+    )
+    {
+        var chosen = await _points.OpenForRestoreAsync(point, needed, cancellationToken);
+        return new(chosen.Point, _points.Opening()) { Catalog = _points.Catalog, Choice = chosen.Note };
+    }
 
     /// <summary>The point that the runbooks restore: the newest proven one, and where none is proven the newest.</summary>
     public async Task<RestoreSource.FromPoint> FindAsync(CancellationToken cancellationToken)
     {
         var listing = await _points.ListAsync(cancellationToken);
         var isProven = listing.Points.Any(entry => entry.State == PointState.Proven);
-        return await FindAsync(isProven ? PointSelector.LatestProven : PointSelector.Latest, cancellationToken);
+        return await FindAsync(
+            isProven ? PointSelector.LatestProven : PointSelector.Latest,
+            RestoreParts.All,
+            cancellationToken
+        );
     }
 
     /// <exception cref="LeaseHeldException">Another proof or restore is at work there; no drill was held.</exception>

@@ -35,7 +35,8 @@ internal sealed class ServedObjects(ApiClient client, TimeProvider clock)
         CancellationToken cancellationToken
     )
     {
-        var types = RegistryComparison.StoredHere(facts).ToList();
+        var absent = RegistryComparison.StoredHere(facts).Where(history.Lacks).Select(type => type.Type).ToList();
+        var types = RegistryComparison.StoredHere(facts).Where(type => !absent.Contains(type.Type)).ToList();
         await CountAsync(types, cancellationToken);
         var leaks = Enum.Parse<LeakPolicy>(facts.LeakPolicy, ignoreCase: true);
         var standings = new ObjectStandings();
@@ -63,6 +64,7 @@ internal sealed class ServedObjects(ApiClient client, TimeProvider clock)
             [
                 .. standings.Findings(HasSameRules && version == facts.ServerVersion),
                 .. unserved.Count == 0 ? [] : new[] { Unserved(unserved, version) },
+                .. absent.Count == 0 ? [] : new[] { RegistryComparison.NotInSnapshot(absent) },
                 .. _unread.Count == 0 ? [] : new[] { Unread() },
             ]
         );

@@ -14,6 +14,13 @@ internal sealed record SnapshotHistory(long Compacted, long Newest, IReadOnlyDic
     /// <summary>Of a snapshot that nobody has read.</summary>
     public static SnapshotHistory None { get; } = new(long.MaxValue, 0, new Dictionary<string, long>());
 
+    /// <summary>The places below <c>/registry/</c> that have any record; null if the snapshot was not read.</summary>
+    public IReadOnlySet<string>? Places { get; private init; }
+
+    /// <summary>Whether objects of this type were listed and the snapshot has no record of any.</summary>
+    public bool Lacks(ObjectTypeFacts type) =>
+        type.Listed > 0 && Places?.Overlaps(StoredType.Places(type.Type)) == false;
+
     /// <summary>Reads every record once.</summary>
     /// <param name="path">The snapshot.</param>
     /// <param name="objects">What is to be judged by it.</param>
@@ -24,20 +31,28 @@ internal sealed record SnapshotHistory(long Compacted, long Newest, IReadOnlyDic
         // why: what was deleted before the first list is in none; and an etcd that nobody compacts has not forgotten one of its deletions
         var first = RegistryComparison.Revisions(objects).DefaultIfEmpty(long.MaxValue).Min();
         var deleted = new Dictionary<string, long>(StringComparer.Ordinal);
+        var places = new HashSet<string>(StringComparer.Ordinal);
         var highest = 0L;
         file.ForEachRecord(
             (revision, _, record) =>
             {
                 highest = revision.Main;
-                if (revision.Main > first && revision.IsTombstone && IsObject(KeyValueRecord.Key(record)))
+                var key = KeyValueRecord.Key(record);
+                if (!IsObject(key))
                 {
-                    deleted[Encoding.UTF8.GetString(KeyValueRecord.Key(record))] = revision.Main;
+                    return;
+                }
+
+                places.Add(Encoding.UTF8.GetString(LiveKeyCounter.TypeOf(key["/registry/".Length..])));
+                if (revision.Main > first && revision.IsTombstone)
+                {
+                    deleted[Encoding.UTF8.GetString(key)] = revision.Main;
                 }
             },
             cancellationToken
         );
         var compaction = file.Compaction();
-        return new SnapshotHistory(compaction.Newest, compaction.RevisionOf(highest), deleted);
+        return new SnapshotHistory(compaction.Newest, compaction.RevisionOf(highest), deleted) { Places = places };
     }
 
     // why: events end by the thousand, and no point holds any

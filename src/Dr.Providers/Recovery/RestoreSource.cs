@@ -60,6 +60,9 @@ public abstract record RestoreSource
 
         public override IReadOnlyList<Finding> Findings => _manifest.Findings;
 
+        /// <inheritdoc cref="ChosenPoint.Note"/>
+        public string? Choice { get; init; }
+
         /// <summary>Of its cluster; null: nobody wants to know more than the point says.</summary>
         public Catalog? Catalog { get; init; }
 

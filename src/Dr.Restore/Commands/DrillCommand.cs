@@ -52,7 +52,16 @@ internal sealed class DrillCommand : DrCommand
         var inventory = invocation.PathOf(_inventory) is { } file ? InventoryFile.Read(file) : null;
         var cluster = configuration.Cluster(invocation.Value(_cluster) ?? inventory?.Cluster.ToString());
         using var run = new DrillRun(configuration, cluster, RestoreProgram.Name, invocation.Surroundings);
-        var source = await run.FindAsync(invocation.Required(_point), cancellationToken);
+        var source = await run.FindAsync(
+            invocation.Required(_point),
+            inventory is null ? RestoreParts.All : RestoreParts.NeededBy(inventory, []),
+            cancellationToken
+        );
+        if (source.Choice is { } choice)
+        {
+            invocation.Warn(choice);
+        }
+
         IDrillTrial trial = inventory is null
             ? new SandboxDrill(configuration, cluster, invocation.Surroundings)
             : await RehearseAsync(invocation, inventory, source, configuration.State, cancellationToken);

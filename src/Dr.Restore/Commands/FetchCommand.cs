@@ -40,6 +40,11 @@ internal sealed class FetchCommand : DrCommand
         var report = await invocation.WithProgressAsync(async progress =>
         {
             var point = await points.OpenAsync(invocation.Required(_point), cancellationToken);
+            if (point.DescribeGaps() is { } gaps)
+            {
+                invocation.Warn($"point {point.Id} is {gaps}");
+            }
+
             return await new PointFetch(reader, folder, progress).RunAsync(point, cancellationToken);
         });
         invocation.Write(report, screen => Show(screen, report));

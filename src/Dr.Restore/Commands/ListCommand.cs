@@ -75,7 +75,7 @@ internal sealed class ListCommand : DrCommand
     {
         if (point.Degraded)
         {
-            yield return "degraded at capture";
+            yield return PointGaps.Describe(point.Gaps, point.Missing) ?? "degraded at capture";
         }
 
         if (point.Held)

@@ -38,13 +38,21 @@ internal sealed class OriginOptions
         Invocation invocation,
         RestoreComposition composition,
         Inventory inventory,
+        IReadOnlyList<string> only,
         CancellationToken cancellationToken
     )
     {
         var (point, file) = (invocation.Value(_point), invocation.PathOf(_fromFile));
         return invocation.Value(_fromSurvivors)
             ? FromSurvivorsAsync(invocation, composition, inventory, point ?? file, cancellationToken)
-            : composition.SourceAsync(point, file, invocation.Value(_cluster), inventory.Cluster, cancellationToken);
+            : composition.SourceAsync(
+                point,
+                file,
+                invocation.Value(_cluster),
+                inventory.Cluster,
+                RestoreParts.NeededBy(inventory, only),
+                cancellationToken
+            );
     }
 
     /// <summary>The living members, which give these their data.</summary>

@@ -63,7 +63,13 @@ internal sealed class PlanCommand : DrCommand
         using var composition = new RestoreComposition(invocation);
         var source = invocation.Value(_replace) is { Count: > 0 } members
             ? _origin.Replacing(invocation, members)
-            : await _origin.ReadAsync(invocation, composition, inventory, cancellationToken);
+            : await _origin.ReadAsync(
+                invocation,
+                composition,
+                inventory,
+                invocation.Value(_only) ?? [],
+                cancellationToken
+            );
         var plan = await invocation.WithProgressAsync(progress =>
             composition
                 .Restoring(progress, inPlace: invocation.Value(_inPlace), isRehearsal: invocation.Value(_rehearsal))

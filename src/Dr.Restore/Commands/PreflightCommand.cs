@@ -2,6 +2,7 @@ using System.CommandLine;
 using Dr.Errors;
 using Dr.Providers.CommandLine;
 using Dr.Providers.Inventories;
+using Dr.Recovery;
 using Dr.Restore.Views;
 
 namespace Dr.Restore.Commands;
@@ -55,6 +56,7 @@ internal sealed class PreflightCommand : DrCommand
                 null,
                 invocation.Value(_cluster),
                 inventory.Cluster,
+                RestoreParts.NeededBy(inventory, invocation.Value(_only) ?? []),
                 cancellationToken
             )
             : null;

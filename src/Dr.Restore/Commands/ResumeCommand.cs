@@ -60,6 +60,7 @@ internal sealed class ResumeCommand : DrCommand
                     plan.Origin.File,
                     invocation.Value(_cluster),
                     plan.Inventory.Cluster,
+                    plan.Parts,
                     cancellationToken
                 );
             return await restoring.ResumeAsync(run, source, cancellationToken);

@@ -66,7 +66,13 @@ internal sealed class RunCommand : DrCommand
             invocation.Value(_select) ?? []
         );
         using var composition = new RestoreComposition(invocation);
-        var source = await _origin.ReadAsync(invocation, composition, inventory, cancellationToken);
+        var source = await _origin.ReadAsync(
+            invocation,
+            composition,
+            inventory,
+            invocation.Value(_only) ?? [],
+            cancellationToken
+        );
         var plan = await invocation.WithProgressAsync(progress =>
             composition
                 .Restoring(

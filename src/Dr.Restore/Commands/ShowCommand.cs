@@ -45,7 +45,15 @@ internal sealed class ShowCommand : DrCommand
         screen.Facts(
             ("point", $"{manifest.Id}"),
             ("cluster", $"{manifest.Cluster}"),
-            ("state", view.State.Word() + (manifest.IsDegraded() ? ", degraded at capture" : "")),
+            (
+                "state",
+                view.State.Word()
+                    + (
+                        manifest.IsDegraded()
+                            ? $", {PointGaps.Describe(view.Gaps, view.Missing) ?? "degraded at capture"}"
+                            : ""
+                    )
+            ),
             ("age", $"{HumanText.Age(now - manifest.StartedAt)} (begun {HumanText.Time(manifest.StartedAt)})"),
             ("captured in", HumanText.Duration(manifest.CompletedAt - manifest.StartedAt)),
             ("made by", $"{manifest.CreatedBy.Program} {manifest.CreatedBy.Version} on {manifest.CreatedBy.Host}"),

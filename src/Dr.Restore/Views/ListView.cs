@@ -32,7 +32,9 @@ internal sealed record ListedPoint(
     bool Degraded,
     long StoredSize,
     IReadOnlyList<string> Sources,
-    bool Held
+    bool Held,
+    IReadOnlyList<string> Gaps,
+    IReadOnlyList<string> Missing
 )
 {
     public static ListedPoint Of(CatalogEntry entry, KnownHolds holds) =>
@@ -44,7 +46,9 @@ internal sealed record ListedPoint(
             entry.Point.IsDegraded,
             entry.Point.StoredSize,
             [.. entry.Point.Sources.Where(source => source != KeyFacts.SourceName || HoldsKeys(entry.Point))],
-            holds.ByPoint.Contains(entry.Point.Id)
+            holds.ByPoint.Contains(entry.Point.Id),
+            entry.Point.Gaps,
+            entry.Point.Missing
         );
 
     // why: they may all be kept elsewhere, or their machines were away that night. Whoever chooses a point for its keys must see that

@@ -13,7 +13,9 @@ internal sealed record PointView(
     Manifest Manifest,
     IReadOnlyList<Proof> Proofs,
     IReadOnlyList<Hold> Holds,
-    IReadOnlyList<Finding> Findings
+    IReadOnlyList<Finding> Findings,
+    IReadOnlyList<string> Gaps,
+    IReadOnlyList<string> Missing
 )
 {
     public static PointView Of(CatalogEntry entry, KnownHolds holds) =>
@@ -23,6 +25,8 @@ internal sealed record PointView(
             entry.Point.Manifest,
             [.. entry.Proofs.OrderBy(proof => proof.At)],
             [.. holds.ByPoint[entry.Point.Id]],
-            [.. entry.DamagedProofs.Select(proof => proof.ToFinding(entry.Point, entry.Proofs)), .. holds.Findings]
+            [.. entry.DamagedProofs.Select(proof => proof.ToFinding(entry.Point, entry.Proofs)), .. holds.Findings],
+            entry.Point.Gaps,
+            entry.Point.Missing
         );
 }

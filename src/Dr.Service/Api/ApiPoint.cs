@@ -4,6 +4,7 @@ namespace Dr.Service.Api;
 
 /// <summary>A recovery point in one line.</summary>
 /// <param name="Held">Whether somebody wants it kept. Null where that is not known: beside a cluster, and while the store does not answer.</param>
+/// <param name="Gaps">The sources that are missing or incomplete; empty unless the point is partial.</param>
 internal sealed record ApiPoint(
     RecoveryPointId Id,
     DateTimeOffset StartedAt,
@@ -11,7 +12,8 @@ internal sealed record ApiPoint(
     long StoredSize,
     string State,
     bool Degraded,
-    bool? Held
+    bool? Held,
+    IReadOnlyList<string> Gaps
 )
 {
     public static ApiPoint Of(CatalogEntry entry, bool? held = null) =>
@@ -22,6 +24,7 @@ internal sealed record ApiPoint(
             entry.Point.StoredSize,
             entry.State.Word(),
             entry.Point.IsDegraded,
-            held
+            held,
+            entry.Point.Gaps
         );
 }

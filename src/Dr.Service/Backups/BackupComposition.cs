@@ -12,6 +12,7 @@ using Dr.Providers.Etcd.Capture;
 using Dr.Providers.Hosts;
 using Dr.Providers.Keys.Capture;
 using Dr.Providers.MySql.Capture;
+using Dr.Recovery;
 using Dr.Runs;
 using Dr.Signing;
 using Dr.Stores;
@@ -30,7 +31,6 @@ internal sealed class BackupComposition : IDisposable
     private readonly IReadOnlyList<Recipient> _recipients;
     private readonly IObjectStore _store;
     private readonly StoreLayout _layout;
-    private readonly ExportRules? _rules;
 
     /// <exception cref="KeyException">A key is missing.</exception>
     /// <exception cref="DrException">The cluster has nothing to capture (<see cref="ErrorCode.Usage"/>).</exception>
@@ -51,9 +51,6 @@ internal sealed class BackupComposition : IDisposable
         }
 
         (_configuration, _cluster, _surroundings, _pace) = (configuration, cluster, surroundings, pace);
-        cluster.Etcd?.RefuseOpenSecrets();
-        cluster.MySql?.RefuseOpenSecrets(surroundings.Variable);
-        _rules = cluster.Objects?.ReadRules();
         _recipients = ConfiguredKeys.ReadRecipients(cluster);
         var keys = new ConfiguredKeys(configuration, surroundings.Variable);
         _signingKey = keys.ReadSigningKey();
@@ -68,7 +65,7 @@ internal sealed class BackupComposition : IDisposable
 
     /// <param name="look">See <see cref="BackupRun"/>: none where a point is wanted in any case.</param>
     public async Task<BackupReport> RunAsync(
-        Func<CancellationToken, Task>? look,
+        Func<CancellationToken, Task<IReadOnlyList<string>>>? look,
         IProgress<RunEvent> progress,
         CancellationToken cancellationToken
     )
@@ -116,47 +113,66 @@ internal sealed class BackupComposition : IDisposable
 
     private IEnumerable<ISource> Sources(IReadOnlyList<RecoveryPoint> recent, IProgress<RunEvent> progress)
     {
-        var newest = recent.FirstOrDefault();
         // why: a snapshot of etcd that is taken afterwards still holds the moments at which objects were listed, and can prove them
         if (_cluster.Objects is { } objects)
         {
-            yield return new ObjectSource(
-                objects.Connection,
-                objects.Capture,
-                _rules!,
-                _cluster.Name,
-                Path.Combine(_configuration.State, ObjectsFacts.SourceName),
-                progress,
-                _surroundings.Clock
+            yield return new DeferredSource(
+                RestoreParts.Objects,
+                () =>
+                    new ObjectSource(
+                        objects.Connection,
+                        objects.Capture,
+                        objects.ReadRules(),
+                        _cluster.Name,
+                        Path.Combine(_configuration.State, ObjectsFacts.SourceName),
+                        progress,
+                        _surroundings.Clock
+                    )
             );
         }
 
         if (_cluster.Etcd is { } etcd)
         {
-            var previous = PreviousPosition.Of(newest?.Manifest);
+            var previous = PreviousPosition.Of(NewestWith(RestoreParts.Etcd)?.Manifest);
             // why a tenth: several clusters may be captured at once
             var options = etcd.Capture with
             {
                 TakenBytesPerSecond = _configuration.Store.Bandwidth / 10,
             };
-            yield return new EtcdSource(etcd.Connection, options, previous, progress, _surroundings.Clock);
+            yield return new DeferredSource(
+                RestoreParts.Etcd,
+                () =>
+                {
+                    etcd.RefuseOpenSecrets();
+                    return new EtcdSource(etcd.Connection, options, previous, progress, _surroundings.Clock);
+                }
+            );
         }
 
         if (_cluster.MySql is { } mysql)
         {
-            yield return new MySqlSource(
-                mysql.Connection,
-                mysql.Capture,
-                _surroundings.Variable,
-                progress,
-                _surroundings.Clock
+            yield return new DeferredSource(
+                RestoreParts.MySql,
+                () =>
+                {
+                    mysql.RefuseOpenSecrets(_surroundings.Variable);
+                    return new MySqlSource(
+                        mysql.Connection,
+                        mysql.Capture,
+                        _surroundings.Variable,
+                        progress,
+                        _surroundings.Clock
+                    );
+                }
             );
         }
 
         if (_cluster.Keys is { } keys)
         {
-            var previous = newest is null ? null : KeyFacts.TryOf(newest.Manifest);
+            var previous = NewestWith(RestoreParts.Keys) is { } newest ? KeyFacts.TryOf(newest.Manifest) : null;
             yield return new KeySource(keys, previous, progress, _surroundings.Clock);
         }
+
+        RecoveryPoint? NewestWith(string source) => recent.FirstOrDefault(point => !point.Missing.Contains(source));
     }
 }

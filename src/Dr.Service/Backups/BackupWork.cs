@@ -1,3 +1,4 @@
+using Dr.Capture;
 using Dr.Catalogs;
 using Dr.Errors;
 using Dr.Providers.CommandLine;
@@ -32,6 +33,16 @@ internal sealed class BackupWork(DrConfiguration configuration, Surroundings sur
             progress,
             cancellationToken
         );
+        // why a failure: the queue then tries again, and the next attempt commits a point only if it gains a source
+        if (report.Findings.FirstOrDefault(finding => finding.Code == SourceFailure.Code) is { } missing)
+        {
+            throw new DrException(
+                ErrorCode.Failed,
+                $"point {report.Id} is {PointGaps.Describe(report.Gaps, report.Missing)}; {missing.Subject} {missing.Message}",
+                missing.Hint
+            );
+        }
+
         var text = $"point {report.Id} of {HumanText.Size(report.StoredSize)}";
         var hint = $"`dr-restore show {report.Id} --cluster {cluster.Name}` lists what was not as it should be";
         var result = report.Degraded
@@ -51,7 +62,11 @@ internal sealed class BackupWork(DrConfiguration configuration, Surroundings sur
     }
 
     // why: another run may have committed its point after the store was last looked at, and before this one had the lease
-    private async Task RefuseMadeAsync(ClusterName cluster, DateTimeOffset dueAt, CancellationToken cancellationToken)
+    private async Task<IReadOnlyList<string>> RefuseMadeAsync(
+        ClusterName cluster,
+        DateTimeOffset dueAt,
+        CancellationToken cancellationToken
+    )
     {
         CatalogListing listing;
         try
@@ -61,12 +76,14 @@ internal sealed class BackupWork(DrConfiguration configuration, Surroundings sur
         catch (DrException)
         {
             // why: a store that tells nothing is no reason to make no point
-            return;
+            return [];
         }
 
         if (listing.HasPointSince(dueAt, surroundings.Clock.GetUtcNow()))
         {
             throw new LeaseHeldException($"another run has just backed up {cluster}", "nothing: its point is there");
         }
+
+        return listing.MissingSince(dueAt, surroundings.Clock.GetUtcNow());
     }
 }

@@ -13,7 +13,11 @@ internal sealed class BackupCommand : DrCommand
     private readonly Argument<string> _cluster;
 
     public BackupCommand(Surroundings surroundings)
-        : base(surroundings, "backup", "Captures one recovery point of a cluster: a whole one, or none.")
+        : base(
+            surroundings,
+            "backup",
+            "Captures one recovery point of a cluster. If a source fails, the point holds the others."
+        )
     {
         Arguments.Add(_cluster = ServiceArguments.Cluster(surroundings));
     }
@@ -45,7 +49,9 @@ internal sealed class BackupCommand : DrCommand
             ("cluster", $"{report.Cluster}"),
             (
                 "state",
-                report.Degraded ? "stored, degraded: see the findings" : "stored: read back and equal to what was sent"
+                report.Degraded
+                    ? $"stored, {PointGaps.Describe(report.Gaps, report.Missing) ?? "degraded"}; see the findings"
+                    : "stored: read back and equal to what was sent"
             ),
             ("size", HumanText.Size(report.StoredSize)),
             ("took", HumanText.Duration(TimeSpan.FromSeconds(report.Seconds))),

@@ -92,7 +92,7 @@ internal sealed class CheckCommand : DrCommand
     }
 
     private static string Verdict(CheckReport report) =>
-        !report.Passed ? "A backup would fail."
+        !report.Passed ? "A backup would fail, or lack a source."
         : report.Code() is null ? "A backup can be made."
         : "A backup can be made; not all is as it should be, see the findings.";
 }

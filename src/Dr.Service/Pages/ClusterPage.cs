@@ -66,7 +66,7 @@ internal static class ClusterPage
             )}</td>
             <td>{string.Join(
                 ", ",
-                new[] { point.IsDegraded ? "degraded" : "", held ? "held" : "" }.Where(word => word.Length > 0)
+                new[] { point.DescribeGaps() ?? (point.IsDegraded ? "degraded" : ""), held ? "held" : "" }.Where(word => word.Length > 0)
             )}</td></tr>
             """;
     }

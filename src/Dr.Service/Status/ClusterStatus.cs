@@ -65,5 +65,5 @@ internal sealed record ClusterStatus
     public bool IsRehearsed => RecoveryPrediction.IsRehearsed(Drills);
 
     /// <summary>What would be lost if the site burned down at this moment.</summary>
-    public TimeSpan? ProvenAge => NewestProven is { } proven ? At - proven.Point.StartedAt : null;
+    public TimeSpan? ProvenAge => At - Protection?.OldestSource?.Since;
 }

@@ -41,7 +41,16 @@ internal sealed class ServiceMetrics
 
     private void DescribePoints()
     {
-        Each("dr_recovery_point_age_seconds", "Age of the newest proven point", seen => Age(seen.NewestProven));
+        Each(
+            "dr_recovery_point_age_seconds",
+            "Age of the newest proven point; of the oldest source if it is partial",
+            seen => (_clock.GetUtcNow() - seen.OldestSource?.Since)?.TotalSeconds
+        );
+        Each(
+            "dr_newest_point_gaps",
+            "Sources that are missing or incomplete in the newest point",
+            seen => seen.Newest?.Point.Gaps.Count
+        );
         Each(
             "dr_stored_point_age_seconds",
             "Age of the newest point, proven or not",

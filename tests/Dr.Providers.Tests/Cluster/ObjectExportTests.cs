@@ -12,7 +12,11 @@ using Dr.Testing.Servers;
 namespace Dr.Providers.Tests.Cluster;
 
 /// <summary>What happens to an export of a real API server's objects while it is under way.</summary>
-public sealed class ObjectExportTests(SharedApiServer shared, BareServer bare) : IClassFixture<BareServer>, IDisposable
+/// <remarks>It has its own API server, because other classes change the shared one between two exports.</remarks>
+public sealed class ObjectExportTests(SharedApiServer shared, BareServer bare)
+    : IClassFixture<BareServer>,
+        IClassFixture<SharedApiServer>,
+        IDisposable
 {
     private readonly ExportLab _lab = new();
 
@@ -139,7 +143,7 @@ public sealed class ObjectExportTests(SharedApiServer shared, BareServer bare) :
     }
 
     [Fact]
-    public async Task An_api_whose_server_is_down_fails_discovery_and_the_export_which_name_it_and_holds_up_no_restore()
+    public async Task An_api_whose_server_is_down_is_named_by_the_export_and_holds_up_no_restore()
     {
         await using var server = await ApiServer.StartAsync(new ApiServerOptions { Controllers = [] }, Stop);
         using var client = await Clusters.ConnectAsync(server);
@@ -156,9 +160,7 @@ public sealed class ObjectExportTests(SharedApiServer shared, BareServer bare) :
             },
             Stop
         );
-        var failed = await Assert.ThrowsAsync<ClusterException>(() =>
-            _lab.ExportAsync(Clusters.Options(server.Kubeconfig))
-        );
+        var partial = await _lab.ExportAsync(Clusters.Options(server.Kubeconfig));
         var target = await TargetCluster.TypesAsync(client, Stop);
 
         Assert.Equal(Clusters.ConfigMaps, target.For(Clusters.ConfigMaps));
@@ -166,8 +168,8 @@ public sealed class ObjectExportTests(SharedApiServer shared, BareServer bare) :
         Assert.Contains("metrics.shop.example/v1beta1", down.Message, StringComparison.Ordinal);
         Assert.DoesNotContain("apps/v1", down.Message, StringComparison.Ordinal);
         Assert.Contains("APIService", down.Hint, StringComparison.Ordinal);
-        Assert.Equal(ClusterErrorKind.Unavailable, failed.Kind);
-        Assert.Contains("metrics.shop.example", failed.Message, StringComparison.Ordinal);
+        var gap = Assert.Single(partial.Report.Findings, finding => finding.IsDegrading);
+        Assert.Equal(("objects.type-unlisted", "metrics.shop.example/v1beta1"), (gap.Code, gap.Subject));
     }
 
     [Fact]

@@ -165,7 +165,7 @@ public sealed partial class DrConfigurationTests : IDisposable
     }
 
     [Theory]
-    [InlineData("leaks", "block")]
+    [InlineData("leaks", "redact")]
     [InlineData("inCluster", "false")]
     public void A_documented_default_of_objects_is_the_default(string key, string value)
     {

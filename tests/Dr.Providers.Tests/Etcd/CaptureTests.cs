@@ -15,6 +15,20 @@ public sealed class CaptureTests
     }
 
     [Theory]
+    [InlineData("3.4", Traits = [Tier.Name, Tier.Slow])]
+    [InlineData("3.5")]
+    public async Task A_cluster_that_was_compacted_to_its_newest_revision_is_captured(string number)
+    {
+        await using var cluster = await StartAsync(number == "3.4" ? EtcdVersion.V34 : EtcdVersion.V35, Security.Plain);
+        await cluster.Gateway.LoadAsync(KubernetesKeys.Generate(20));
+        (await cluster.ExecAsync(["compact", "--physical", $"{await cluster.Gateway.RevisionAsync()}"])).Succeeded();
+
+        var captured = await new CaptureScene(CaptureScene.ConnectionTo(cluster)).CaptureAsync();
+
+        Assert.Equal("5 of 5", (string)captured.Report.Facts["hashAgreement"]!);
+    }
+
+    [Theory]
     [InlineData("3.4", Security.Plain, Traits = [Tier.Name, Tier.Slow])]
     [InlineData("3.4", Security.Tls, Traits = [Tier.Name, Tier.Slow])]
     [InlineData("3.4", Security.Password, Traits = [Tier.Name, Tier.Slow])]

@@ -78,7 +78,7 @@ public abstract class S3RoleTests(S3RoleScene scene)
         using var run = new DrillRun(configuration, configuration.Clusters[0], "dr-restore", Surroundings.OfProcess());
 
         var held = await run.HoldAsync(
-            await run.FindAsync($"{made.Id}", Stop),
+            await run.FindAsync($"{made.Id}", [], Stop),
             new GoodTrial(),
             scene.Lab.Silent,
             Stop

@@ -42,6 +42,9 @@ public sealed class PointLab : IDisposable
 
     public IReadOnlyList<RecoveryPoint> Recent { get; set; } = [];
 
+    /// <summary>The sources that an earlier attempt missed.</summary>
+    public IReadOnlyList<string> Retried { get; set; } = [];
+
     public IProgress<RunEvent> Silent { get; } = new NoProgress();
 
     public Catalog Catalog => new(Store, Layout, [SigningKey.Public]);
@@ -75,7 +78,8 @@ public sealed class PointLab : IDisposable
             Recent,
             Clock,
             Random,
-            Silent
+            Silent,
+            _ => Task.FromResult(Retried)
         );
 
     public async Task<RecoveryPoint> PointAsync(params ISource[] sources)

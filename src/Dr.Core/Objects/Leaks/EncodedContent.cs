@@ -56,6 +56,10 @@ internal static class EncodedContent
         if (bytes is [0x1f, 0x8b, ..])
         {
             bytes = Expand(bytes);
+            if (IsChart(bytes))
+            {
+                return null;
+            }
         }
 
         if (DerKey.IsPrivate(bytes))
@@ -67,6 +71,10 @@ internal static class EncodedContent
         return ObjectScan.FindIn(text, depth + 1)
             ?? (TextScan.Find(text) is [var leak, ..] ? leak.Kind : Find(text.Trim(), depth + 1));
     }
+
+    // why: a packaged Helm chart is published code with example values, and redacting it would destroy the whole archive
+    private static bool IsChart(ReadOnlySpan<byte> tar) =>
+        tar.Length > 512 && tar[257..].StartsWith("ustar"u8) && tar.IndexOf("/Chart.yaml\0"u8) >= 0;
 
     private static string AsText(byte[] bytes)
     {

@@ -3,7 +3,7 @@ namespace Dr.Objects.Leaks;
 /// <summary>What becomes of an export in which something looks like a secret.</summary>
 public enum LeakPolicy
 {
-    /// <summary>The run fails and says where.</summary>
+    /// <summary>The export is withheld, and the error says where. Other sources are captured.</summary>
     Block,
 
     /// <summary>The value is replaced and the place is reported.</summary>

@@ -79,7 +79,14 @@ internal static partial class LiteralValue
     public static bool IsSecret(LeakKind kind, string value)
     {
         var text = value.Trim();
-        if (text.Length < 2 || s_words.Contains(text) || text == Redacted || Reference().IsMatch(text) || IsProse(text))
+        if (
+            text.Length < 2
+            || s_words.Contains(text)
+            || text == Redacted
+            || Reference().IsMatch(text)
+            || IsProse(text)
+            || SealedValue().IsMatch(text)
+        )
         {
             return false;
         }
@@ -115,12 +122,13 @@ internal static partial class LiteralValue
     private static bool IsProse(string text) => text.Contains(' ') && Prose().IsMatch(text);
 
     private static bool IsPlaceholder(string text) =>
-        text.Split('-', '_', ' ', '.').All(word => s_placeholderWords.Contains(word.ToLowerInvariant()));
+        Instruction().IsMatch(text)
+        || text.Split('-', '_', ' ', '.').All(word => s_placeholderWords.Contains(word.ToLowerInvariant()));
 
     // why: variables, templates, placeholders, encrypted values, paths, addresses in a store
     [GeneratedRegex(
         """
-            ^(\$[A-Za-z_]\w*$|%\w+%?$|%\(|<[^>]*>?$|@\w+@$|\*+$|[xX]{3,}$|\.\.\.|!\w+\ |`|/[\w.@/-]+$|\.{1,2}/|~/|sha\d+:|ENC[\[(]
+            ^(\$[A-Za-z_]\w*$|%\w+%?$|%\(|<[^>]*>?$|@\w+@$|\*+$|[xX]{3,}$|\.\.\.|!\w+\ |`|/[\w.@/-]+$|\.{1,2}/|~/|sha\d+:|ENC[\[(]|\{cipher\}|\$ANSIBLE_VAULT;|__\w+__$
             |(file|vault|env|ref|secret|arn|op|awssm|gcpsm)\+?:)|\$\{|\{\{|\$\(
             """,
         RegexOptions.IgnorePatternWhitespace
@@ -131,6 +139,14 @@ internal static partial class LiteralValue
         @"(?i)\b(the|your|a|an|is|are|must|should|for|to|of|if|not|use|used|enter|password|passphrase|token)\b"
     )]
     private static partial Regex Prose();
+
+    // Words that ask for a replacement: replace-default-auth, INSERT_PASSWORD_HERE.
+    [GeneratedRegex("(?i)^(replace|insert|placeholder)([-_][a-z]+)+$")]
+    private static partial Regex Instruction();
+
+    // Base64 of a SealedSecret's ciphertext, which begins with the size of an RSA block: 256, 384 or 512 as two bytes.
+    [GeneratedRegex("^(AQ[A-D]|AY[A-D]|Ag[A-D])[A-Za-z0-9+/]{360,}={0,2}$")]
+    private static partial Regex SealedValue();
 
     [GeneratedRegex("^[0-9a-fA-F]{8}(-[0-9a-fA-F]{4}){3}-[0-9a-fA-F]{12}$")]
     private static partial Regex Uuid();

@@ -24,7 +24,7 @@ public static class RestoreRules
 
     public static readonly LeftOutRule Order = new(
         "order",
-        "It has work done when it is made (a restore by Rancher's backup operator or Velero, a run of Tekton or Argo), which would be done a second time (`objects.jobs: all` takes it in)."
+        "It has work done when it is made (a restore by Rancher's backup operator or Velero, a run of Tekton or Argo, a certificate order of cert-manager), which would be done a second time (`objects.jobs: all` takes it in)."
     );
 
     public static readonly LeftOutRule LostVolume = new(
@@ -32,7 +32,13 @@ public static class RestoreRules
         "A persistent volume whose disk is taken for lost would bind claims to nothing (`objects.volumes: keep` takes it in)."
     );
 
-    public static IReadOnlyList<LeftOutRule> All { get; } = [NotSelected, ServersOwn, Finished, Order, LostVolume];
+    public static readonly LeftOutRule VolumeSnapshot = new(
+        "volume-snapshot",
+        "A CSI volume snapshot that is created again takes a new snapshot under the old name, or may delete the old one with it."
+    );
+
+    public static IReadOnlyList<LeftOutRule> All { get; } =
+    [NotSelected, ServersOwn, Finished, Order, LostVolume, VolumeSnapshot];
 
     // why: their operators know by the status that they are done, and a created object has none
     private static readonly HashSet<string> s_orders =
@@ -46,6 +52,11 @@ public static class RestoreRules
         "taskruns.tekton.dev",
         "customruns.tekton.dev",
         "workflows.argoproj.io",
+        "orders.acme.cert-manager.io",
+        "challenges.acme.cert-manager.io",
+        "certificaterequests.cert-manager.io",
+        "etcdbackups.management.cattle.io",
+        "clusterscans.cis.cattle.io",
     ];
 
     /// <summary>Null where the object is restored, as far as the selection has it.</summary>
@@ -56,6 +67,7 @@ public static class RestoreRules
         : isFinished && inventory.Jobs == JobMode.SkipFinished ? Finished
         : s_orders.Contains(name.Type.Name) && inventory.Jobs == JobMode.SkipFinished ? Order
         : name.Type.Name == "persistentvolumes" && inventory.Volumes == VolumeMode.Skip ? LostVolume
+        : IsVolumeSnapshot(name.Type) ? VolumeSnapshot
         : null;
 
     /// <summary>Whether every cluster makes it for itself: it is brought to what was captured even where existing objects are kept.</summary>
@@ -76,6 +88,10 @@ public static class RestoreRules
     private static bool HasOnlyKnown(ObjectName name, JsonObject found, string map) =>
         found.ObjectAt("metadata", map)?.All(entry => KnownKeys.Are(name.Type.Name, $"/metadata/{map}", entry.Key))
         != false;
+
+    private static bool IsVolumeSnapshot(ResourceType type) =>
+        type.Group is "snapshot.storage.k8s.io" or "groupsnapshot.storage.k8s.io"
+        && !type.Plural.EndsWith("classes", StringComparison.Ordinal);
 
     private static bool IsServersOwn(ObjectName name) =>
         name is { Namespace: "default", Name: "kubernetes" }

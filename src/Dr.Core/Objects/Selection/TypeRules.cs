@@ -13,6 +13,11 @@ public static class TypeRules
         "Secrets are never asked for; the inventory of references says which are needed, by whom and with which keys."
     );
 
+    public static readonly LeftOutRule Credentials = new(
+        "credential",
+        "Login and registration tokens of Rancher 2 and OpenShift are secrets under another name, and are never listed."
+    );
+
     public static readonly LeftOutRule NotListable = new(
         "not-listable",
         "The server cannot list it: it is a question that is answered once (reviews, bindings), not a stored object."
@@ -58,6 +63,14 @@ public static class TypeRules
     private static readonly Dictionary<string, LeftOutRule> s_byName = new(StringComparer.Ordinal)
     {
         ["secrets"] = Secrets,
+        ["tokens.management.cattle.io"] = Credentials,
+        ["samltokens.management.cattle.io"] = Credentials,
+        ["clusterregistrationtokens.management.cattle.io"] = Credentials,
+        ["clusterauthtokens.cluster.cattle.io"] = Credentials,
+        ["tokens.ext.cattle.io"] = Credentials,
+        ["kubeconfigs.ext.cattle.io"] = Credentials,
+        ["oauthaccesstokens.oauth.openshift.io"] = Credentials,
+        ["oauthauthorizetokens.oauth.openshift.io"] = Credentials,
         ["events"] = Events,
         ["events.events.k8s.io"] = Events,
         ["nodes"] = Nodes,
@@ -77,6 +90,7 @@ public static class TypeRules
     [
         Subresource,
         Secrets,
+        Credentials,
         NotListable,
         NotCreatable,
         Events,

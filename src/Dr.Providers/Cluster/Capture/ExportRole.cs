@@ -23,7 +23,7 @@ public static class ExportRole
     private const string ServiceAccount = "ServiceAccount";
 
     /// <summary>YAML documents for <c>kubectl apply -f -</c>.</summary>
-    /// <exception cref="ClusterException">The server cannot be asked; a group of its API that is down is named.</exception>
+    /// <exception cref="ClusterException">The server cannot be asked.</exception>
     public static async Task<string> PrintAsync(
         ClusterConnectionOptions connection,
         TimeProvider clock,
@@ -31,7 +31,11 @@ public static class ExportRole
     )
     {
         using var client = await ApiClient.ConnectAsync(connection, clock, cancellationToken);
-        return Print(TypePlan.Of(await new Discovery(client).ReadAsync(cancellationToken)).Types);
+        var plan = await TypePlan.DiscoverAsync(client, cancellationToken);
+        var down = plan.Down.Select(api =>
+            $"# {api} is down, so its types are not in this role. Print the role again when it is back.\n"
+        );
+        return string.Concat(down) + Print(plan.Types);
     }
 
     internal static string Print(IEnumerable<ResourceType> types)

@@ -3,6 +3,7 @@ using Dr.Findings;
 using Dr.Objects;
 using Dr.Objects.Leaks;
 using Dr.Objects.Secrets;
+using Dr.Providers.Cluster.Client;
 
 namespace Dr.Providers.Cluster.Capture;
 
@@ -27,6 +28,9 @@ internal sealed class ExportTally
     /// <summary>Leaks that forbid the export.</summary>
     public List<Leak> Blocking { get; } = [];
 
+    /// <summary>Types that the server refused to list.</summary>
+    public List<(ResourceType Type, ClusterException Refusal)> Refused { get; } = [];
+
     public IReadOnlyList<SecretNeed> Secrets => _secrets.ToNeeds();
 
     public int SecretsNeeded => _secrets.Count;
@@ -41,6 +45,12 @@ internal sealed class ExportTally
         if (export.IsGone)
         {
             _gone.Add(export.Type.Name);
+            return;
+        }
+
+        if (export.Refusal is { } refusal)
+        {
+            Refused.Add((export.Type, refusal));
             return;
         }
 
@@ -60,6 +70,7 @@ internal sealed class ExportTally
     /// <param name="apart">Objects that kustomize cannot carry.</param>
     public IEnumerable<Finding> Findings(int apart) =>
         [
+            .. Refused.Select(one => ExportGaps.OfType(one.Type, one.Refusal)),
             .. _gone.Select(Gone),
             .. Leaks
                 .OrderBy(leaks => leaks.Key.Kind.Code, StringComparer.Ordinal)

@@ -17,7 +17,7 @@ internal static class ListingRights
 {
     private const int AtOnce = 8;
 
-    /// <exception cref="ClusterException">The server cannot be asked, or refuses types; the message names all of them.</exception>
+    /// <exception cref="ClusterException">The server cannot be asked, or lists no type at all.</exception>
     public static async Task<AccessLook> RunAsync(
         ClusterConnectionOptions connection,
         TimeProvider clock,
@@ -25,34 +25,41 @@ internal static class ListingRights
     )
     {
         using var client = await ApiClient.ConnectAsync(connection, clock, cancellationToken);
-        var plan = TypePlan.Of(await new Discovery(client).ReadAsync(cancellationToken));
-        var refused = new ConcurrentBag<string>();
+        var plan = await TypePlan.DiscoverAsync(client, cancellationToken);
+        var refused = new ConcurrentBag<(ResourceType Type, ClusterException Refusal)>();
         await Parallel.ForEachAsync(
             plan.Types,
             new ParallelOptions { MaxDegreeOfParallelism = AtOnce, CancellationToken = cancellationToken },
             async (type, stop) =>
             {
-                if (!await MayListAsync(client, type, stop))
+                if (await TryListAsync(client, type, stop) is { } refusal)
                 {
-                    refused.Add(type.Name);
+                    refused.Add((type, refusal));
                 }
             }
         );
-        if (!refused.IsEmpty)
+        var ordered = refused.OrderBy(one => one.Type.Name, StringComparer.Ordinal).ToList();
+        if (ordered.Count > 0 && ordered.Count == plan.Types.Count)
         {
-            throw Refused(client, [.. refused.Order(StringComparer.Ordinal)]);
+            throw ordered[0].Refusal;
         }
 
         var maySecrets = await client.MayAsync("list", "", "secrets", null, cancellationToken);
         return new AccessLook(
             client.Capabilities.Text,
-            await KubeSystem.ReadUidAsync(client, cancellationToken),
+            ordered.Exists(one => one.Type.Name == "namespaces")
+                ? null
+                : await KubeSystem.ReadUidAsync(client, cancellationToken),
             plan.Types.Count,
-            maySecrets ? [MayReadSecrets(client)] : []
+            [
+                .. plan.Down.Select(ExportGaps.OfApi),
+                .. ordered.Select(one => ExportGaps.OfType(one.Type, one.Refusal)),
+                .. maySecrets ? [MayReadSecrets(client)] : Array.Empty<Finding>(),
+            ]
         );
     }
 
-    private static async Task<bool> MayListAsync(
+    private static async Task<ClusterException?> TryListAsync(
         ApiClient client,
         ResourceType type,
         CancellationToken cancellationToken
@@ -62,20 +69,13 @@ internal static class ListingRights
         {
             var path = ApiPath.With(ApiPath.Of(type, null), ("limit", "1"));
             await client.AnswerAsync(ApiRequest.Get($"list {type.Name}", path), cancellationToken);
-            return true;
+            return null;
         }
-        catch (ClusterException e) when (e.Kind == ClusterErrorKind.Forbidden)
+        catch (ClusterException e) when (ExportGaps.IsOfOneType(e))
         {
-            return false;
+            return e;
         }
     }
-
-    private static ClusterException Refused(ApiClient client, IReadOnlyList<string> types) =>
-        new(
-            ClusterErrorKind.Forbidden,
-            $"may not list {types.Count} types on {ClusterErrorMap.Name(client.Server)}: {string.Join(", ", types)}",
-            "apply what `dr-service rbac` prints; it names every type that the server serves now"
-        );
 
     private static Finding MayReadSecrets(ApiClient client) =>
         new(

@@ -62,6 +62,11 @@ internal sealed class ObjectArtifact(
             }
         }
 
+        if (Tally is { Types.Count: 0, Refused: [var (_, refusal), ..] })
+        {
+            throw refusal;
+        }
+
         RefuseLeaks();
         await writer.EndAsync(cancellationToken);
         await output.FlushAsync(cancellationToken);

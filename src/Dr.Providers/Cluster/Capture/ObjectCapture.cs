@@ -1,4 +1,5 @@
 using Dr.Capture;
+using Dr.Findings;
 using Dr.Objects;
 using Dr.Objects.Selection;
 using Dr.Providers.Cluster.Client;
@@ -18,6 +19,14 @@ internal sealed class ObjectCapture(
     DateTimeOffset startedAt
 ) : ICapture
 {
+    private static readonly Finding s_notCommitted = new(
+        Severity.Warning,
+        "objects.git-skipped",
+        "git",
+        "the export is incomplete, so the git trees were left unchanged",
+        "make every type listable; the next complete export is committed"
+    );
+
     public IReadOnlyList<IArtifactCapture> Artifacts => [artifact];
 
     public int Parallelism => 1;
@@ -26,10 +35,17 @@ internal sealed class ObjectCapture(
     {
         var tally = artifact.Tally;
         await RefuseUntoldAsync(cancellationToken);
-        var uncommitted = commits is null ? [] : await commits.CommitAsync(Message(), cancellationToken);
+        List<Finding> findings = [.. plan.Down.Select(ExportGaps.OfApi), .. tally.Findings(artifact.Apart)];
+        if (commits is not null)
+        {
+            // why: a commit would delete the objects that could not be listed, and a GitOps tool would then delete them in the cluster
+            var isPartial = findings.Exists(finding => finding.Code == ObjectsFacts.UnlistedCode);
+            findings.AddRange(isPartial ? [s_notCommitted] : await commits.CommitAsync(Message(), cancellationToken));
+        }
+
         return new SourceReport(
             Facts().ToJson(),
-            [.. tally.Findings(artifact.Apart), .. uncommitted],
+            findings,
             [.. plan.LeftOut.ToLeftOut(), .. tally.LeftOut],
             new ObjectsContents(tally.Secrets, tally.Places).ToJson()
         );

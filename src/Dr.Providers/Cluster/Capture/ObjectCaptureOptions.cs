@@ -6,8 +6,8 @@ namespace Dr.Providers.Cluster.Capture;
 /// <summary>What is captured of a cluster's objects, and within which bounds.</summary>
 public sealed record ObjectCaptureOptions
 {
-    /// <value>Block: the run fails where something looks like a secret.</value>
-    public LeakPolicy Leaks { get; init; } = LeakPolicy.Block;
+    /// <value>Redact: a value that looks like a secret is replaced.</value>
+    public LeakPolicy Leaks { get; init; } = LeakPolicy.Redact;
 
     /// <summary>The file that says what is deployment-specific; null: the built-in rules.</summary>
     public string? RulesFile { get; init; }

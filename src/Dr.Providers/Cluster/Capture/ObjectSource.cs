@@ -9,7 +9,7 @@ namespace Dr.Providers.Cluster.Capture;
 
 /// <summary>
 /// The objects of one cluster without its Secrets, which are never asked for: each type as it was at one moment of its own, divided
-/// among a generic tree and the deployment's. All or nothing: what cannot be listed fails the run.
+/// among a generic tree and the deployment's. A type that cannot be listed is named and left out.
 /// </summary>
 /// <param name="connection">How the API server is reached.</param>
 /// <param name="options">What is captured.</param>
@@ -52,7 +52,7 @@ public sealed class ObjectSource(
         var client = await ApiClient.ConnectAsync(connection, clock, cancellationToken);
         try
         {
-            return (client, TypePlan.Of(await new Discovery(client).ReadAsync(cancellationToken)));
+            return (client, await TypePlan.DiscoverAsync(client, cancellationToken));
         }
         catch
         {

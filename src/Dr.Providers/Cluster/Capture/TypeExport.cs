@@ -31,6 +31,9 @@ internal sealed class TypeExport(ResourceType type, ScratchStream scratch) : IDi
     /// <summary>The server no longer knows the type.</summary>
     public bool IsGone { get; private set; }
 
+    /// <summary>The server's error if it refused to list the type.</summary>
+    public ClusterException? Refusal { get; private set; }
+
     /// <summary>Forgets what came of an attempt that came to nothing.</summary>
     public void Begin(int attempt)
     {
@@ -41,6 +44,12 @@ internal sealed class TypeExport(ResourceType type, ScratchStream scratch) : IDi
     public void Vanish()
     {
         IsGone = true;
+        Clear();
+    }
+
+    public void Refuse(ClusterException refusal)
+    {
+        Refusal = refusal;
         Clear();
     }
 

@@ -16,6 +16,16 @@ internal sealed record TypePlan(
     IReadOnlySet<string> Told
 )
 {
+    /// <summary>Aggregated APIs that are down, as <c>group/version</c>. Their types are unknown.</summary>
+    public IReadOnlyList<string> Down { get; private init; } = [];
+
+    /// <exception cref="ClusterException">The API server itself cannot be asked.</exception>
+    public static async Task<TypePlan> DiscoverAsync(ApiClient client, CancellationToken cancellationToken)
+    {
+        var discovery = new Discovery(client, mayLack: true);
+        return Of(await discovery.ReadAsync(cancellationToken)) with { Down = discovery.Lacking };
+    }
+
     public static TypePlan Of(DiscoveredTypes discovered)
     {
         var leftOut = new LeftOutTally();

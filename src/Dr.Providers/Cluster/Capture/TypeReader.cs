@@ -6,7 +6,7 @@ namespace Dr.Providers.Cluster.Capture;
 /// <summary>Lists one type exactly and exports its objects.</summary>
 internal sealed class TypeReader(ApiClient client, ObjectExporter exporter, string scratch)
 {
-    /// <summary>Complete, or told to be gone.</summary>
+    /// <summary>Complete, gone, or refused by the server.</summary>
     /// <exception cref="ClusterException">The list cannot be had.</exception>
     /// <exception cref="Dr.Errors.IntegrityException">The server gave an object that is none.</exception>
     public async Task<TypeExport> ReadAsync(ResourceType type, CancellationToken cancellationToken)
@@ -19,6 +19,12 @@ internal sealed class TypeReader(ApiClient client, ObjectExporter exporter, stri
                 export.Vanish();
             }
 
+            return export;
+        }
+        catch (ClusterException refusal) when (ExportGaps.IsOfOneType(refusal))
+        {
+            export.Refuse(refusal);
+            exporter.Forget(type);
             return export;
         }
         catch

@@ -10,11 +10,12 @@ namespace Dr.Providers.Cluster.Client;
 /// </summary>
 /// <param name="client">Of the server.</param>
 /// <param name="mayLack">
-/// APIs that another server serves may be missing while that one is down: who writes needs the types of what is written, and no others.
+/// APIs that another server serves may be missing while that one is down. <see cref="Lacking"/> names them.
 /// </param>
 internal sealed class Discovery(ApiClient client, bool mayLack = false)
 {
     private const int AtOnce = 8;
+    private readonly ConcurrentDictionary<string, bool> _lacking = new(StringComparer.Ordinal);
 
     private static readonly ResourceType s_apiServices = new(
         "apiregistration.k8s.io",
@@ -23,6 +24,9 @@ internal sealed class Discovery(ApiClient client, bool mayLack = false)
         "apiservices",
         false
     );
+
+    /// <summary>The aggregated APIs that were down, as <c>group/version</c>.</summary>
+    public IReadOnlyList<string> Lacking => [.. _lacking.Keys.Order(StringComparer.Ordinal)];
 
     /// <exception cref="ClusterException"><see cref="ClusterErrorKind.Unavailable"/> where groups are down; the message names each.</exception>
     public async Task<DiscoveredTypes> ReadAsync(CancellationToken cancellationToken) =>
@@ -128,7 +132,13 @@ internal sealed class Discovery(ApiClient client, bool mayLack = false)
 
         var version = apiVersion[(apiVersion.IndexOf('/') + 1)..];
         var service = new ObjectName(s_apiServices, null, $"{version}.{ResourceType.GroupOf(apiVersion)}");
-        return (await client.FindAsync(service, cancellationToken))?["spec"]?["service"] is not null;
+        if ((await client.FindAsync(service, cancellationToken))?["spec"]?["service"] is null)
+        {
+            return false;
+        }
+
+        _lacking[apiVersion] = true;
+        return true;
     }
 
     private async Task<DiscoveredVersion> AskVersionAsync(

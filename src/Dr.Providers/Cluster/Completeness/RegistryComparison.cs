@@ -31,14 +31,30 @@ internal static class RegistryComparison
         var own = StoredHere(facts).ToList();
         var told = own.Where(type => RevisionOf(type.ResourceVersion) is { } revision && counts.ContainsKey(revision))
             .ToList();
-        var findings =
-            from type in told
-            let stored = StoredType.Count(type, counts[RevisionOf(type.ResourceVersion)!.Value])
-            where stored != type.Listed
-            select Differs(type, stored);
+        var differing = told.Select(type =>
+                (Type: type, Stored: StoredType.Count(type, counts[RevisionOf(type.ResourceVersion)!.Value]))
+            )
+            .Where(one => one.Stored != one.Type.Listed)
+            .ToLookup(one => one.Stored == 0);
         var untold = own.Except(told).Select(type => type.Type).ToList();
-        return [.. findings, .. untold.Count == 0 ? [] : new[] { Untold(untold, told.Count == 0) }];
+        var elsewhere = differing[true].Select(one => one.Type.Type).ToList();
+        return
+        [
+            .. differing[false].Select(one => Differs(one.Type, one.Stored)),
+            .. untold.Count == 0 ? [] : new[] { Untold(untold, told.Count == 0) },
+            .. elsewhere.Count == 0 ? [] : new[] { NotInSnapshot(elsewhere) },
+        ];
     }
+
+    /// <summary>Not damage: the API server has another <c>--etcd-prefix</c>, or keeps these types in another etcd.</summary>
+    public static Finding NotInSnapshot(IReadOnlyList<string> types) =>
+        new(
+            Severity.Warning,
+            "objects.not-in-snapshot",
+            types.Count == 1 ? types[0] : $"{types.Count} types",
+            $"the etcd snapshot has no key below /registry for these exported types, so they were not compared: {string.Join(", ", types)}",
+            "with another --etcd-prefix nothing is missing; with --etcd-servers-overrides only the export holds them; otherwise check that clusters[].etcd is this cluster's"
+        );
 
     private static Finding Differs(ObjectTypeFacts type, long stored) =>
         new(

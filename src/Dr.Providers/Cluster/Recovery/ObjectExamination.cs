@@ -45,6 +45,11 @@ internal sealed class ObjectExamination(
             return new ObjectVerdict(false, [], change);
         }
 
+        if (found["metadata"]?["deletionTimestamp"] is not null)
+        {
+            return new ObjectVerdict(false, [], change) { IsTerminating = true };
+        }
+
         var owners = OwnerReference.Of(found);
         Stripping.Strip(type, found);
         var differences = ObjectComparison.Between(type, wanted, found, schemas.Of(type));
@@ -62,7 +67,12 @@ internal sealed class ObjectExamination(
     {
         var isHeld = (verdict.Change & (ObjectChange.Held | ObjectChange.Suspended)) != ObjectChange.None;
         _held += isHeld && verdict.IsThere ? 1 : 0;
-        if (one.IsKept(inventory))
+        if (verdict.IsTerminating)
+        {
+            _missing++;
+            _findings.Add(Terminating(one));
+        }
+        else if (one.IsKept(inventory))
         {
             _kept++;
             Keep(one, verdict);
@@ -147,6 +157,15 @@ internal sealed class ObjectExamination(
         {
             IsDamage = true,
         };
+
+    private static Finding Terminating(StagedObject one) =>
+        new(
+            Severity.Critical,
+            "objects.terminating",
+            $"{one.Name}",
+            "is being deleted in the target and will disappear, so it is not restored",
+            "wait until it is gone (its metadata.finalizers say what holds it), then run the restore again"
+        );
 
     private static Finding HasMore(StagedObject one, ObjectVerdict verdict) =>
         new(

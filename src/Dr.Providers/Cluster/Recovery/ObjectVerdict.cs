@@ -8,6 +8,9 @@ namespace Dr.Providers.Cluster.Recovery;
 /// <param name="Change">What the inventory had changed of it.</param>
 internal sealed record ObjectVerdict(bool IsThere, IReadOnlyList<FieldDifference> Differences, ObjectChange Change)
 {
+    /// <summary>It is being deleted, and only a finalizer or a grace period keeps it.</summary>
+    public bool IsTerminating { get; init; }
+
     /// <summary>What is the verdict of nearly all, held once.</summary>
     public static ObjectVerdict AsCaptured { get; } = new(true, [], ObjectChange.None);
 }

@@ -1,5 +1,6 @@
 using System.Text.Json;
 using System.Text.Json.Nodes;
+using Dr.Findings;
 using Dr.Json;
 using Dr.Objects;
 using Dr.Objects.Archive;
@@ -24,6 +25,9 @@ internal sealed class StagedObjectsWriter(ObjectsInventory inventory)
 
     /// <summary>Selectors and namespaces that selected no object.</summary>
     public IEnumerable<string> Unmatched => _unmatched.Order(StringComparer.Ordinal);
+
+    /// <summary>See <see cref="RestoreCautions"/>.</summary>
+    public List<Finding> Cautions { get; } = [];
 
     /// <summary>How many were left out, by the code of the rule.</summary>
     public IReadOnlyDictionary<string, int> LeftOut => _leftOut;
@@ -74,6 +78,11 @@ internal sealed class StagedObjectsWriter(ObjectsInventory inventory)
     private void Put(IndexEntry entry, ObjectName name, JsonObject content, BufferedStream output, Stream notes)
     {
         var why = RestoreRules.Why(name, entry.Finished, inventory);
+        if (RestoreCautions.Of(name, content, inventory) is { } caution && _selection.Covers(name, content))
+        {
+            Cautions.Add(caution);
+        }
+
         var isSelected = why is null && _selection.Covers(name, content);
         if (why is not null || (!isSelected && !ObjectSelection.BringsAlong(name)))
         {

@@ -83,10 +83,36 @@ internal sealed class EtcdMember : IDisposable
     /// <param name="revision">The last revision that the hash covers; 0: all.</param>
     /// <param name="timeout">Hashing reads the whole keyspace: give it time by its size.</param>
     /// <param name="cancellationToken">Stops waiting; the member goes on.</param>
-    public Task<HashKVResponse> HashKvAsync(long revision, TimeSpan timeout, CancellationToken cancellationToken)
+    public async Task<HashKVResponse> HashKvAsync(long revision, TimeSpan timeout, CancellationToken cancellationToken)
     {
-        var request = new HashKVRequest { Revision = revision };
-        return _calls.AskAsync("hash the keyspace", _maintenance.HashKVAsync, request, cancellationToken, timeout);
+        try
+        {
+            return await AskAsync(revision);
+        }
+        catch (EtcdException exception) when (exception.Kind == EtcdErrorKind.Compacted)
+        {
+            // why: etcd 3.4 refuses the revision that it was compacted to. If that is the current one, revision 0 means the same
+            var status = await GetStatusAsync(cancellationToken);
+            if (
+                status.Header.Revision == revision
+                && await AskAsync(0) is var current
+                && current.Header.Revision == revision
+            )
+            {
+                return current;
+            }
+
+            throw;
+        }
+
+        Task<HashKVResponse> AskAsync(long at) =>
+            _calls.AskAsync(
+                "hash the keyspace",
+                _maintenance.HashKVAsync,
+                new HashKVRequest { Revision = at },
+                cancellationToken,
+                timeout
+            );
     }
 
     public Task<DefragmentResponse> DefragmentAsync(TimeSpan timeout, CancellationToken cancellationToken) =>

@@ -25,13 +25,19 @@ internal static class EtcdTools
     )
     {
         var result = await host.RunAsync(HostCommand.Shell(Script, binaries ?? ""), cancellationToken);
-        return
+        var tools =
             result.Succeeded
             && result.Output.Split('\n') is [{ Length: > 0 } version, var server, var restorer, var bump, ..]
-            ? new EtcdToolFacts(version.Trim(), server, restorer, bump.Trim() != "0")
-            : throw new HostException(
-                $"cannot use the etcd tools of {host.Name}: {result.LastLine}",
-                "install etcd with etcdutl (before 3.5: etcdctl) there, or set etcd.binaries in the inventory"
-            );
+                ? new EtcdToolFacts(version.Trim(), server, restorer, bump.Trim() != "0")
+                : throw new HostException(
+                    $"cannot use the etcd tools of {host.Name}: {result.LastLine}",
+                    "install etcd with etcdutl (before 3.5: etcdctl) there, or set etcd.binaries in the inventory"
+                );
+        return tools.LacksEtcdutl()
+            ? throw new HostException(
+                $"cannot use the etcd tools of {host.Name}: etcdctl of {tools.Version} cannot restore a snapshot, and there is no etcdutl",
+                "install etcdutl beside etcd there, or set etcd.binaries in the inventory"
+            )
+            : tools;
     }
 }

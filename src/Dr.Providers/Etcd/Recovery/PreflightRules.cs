@@ -94,13 +94,19 @@ internal static class PreflightRules
                 $"install etcd {s_oldest} or later there"
             );
         }
-        else if (source?.ServerVersion is { } version && survey.Tools is { } tools && !tools.Suits(version))
+        else if (
+            source?.ServerVersion is { } version
+            && survey.Tools is { } tools
+            && (!tools.Suits(version) || tools.IsTooOldFor(version))
+        )
         {
             yield return new Finding(
                 Severity.Critical,
                 "etcd.version-apart",
                 name,
-                $"etcd {tools.Version} on {name} is more than one minor version from the source's {version}",
+                tools.Suits(version)
+                    ? $"etcd {tools.Version} on {name} is older than the source's {version}, and a snapshot cannot be downgraded"
+                    : $"etcd {tools.Version} on {name} is more than one minor version from the source's {version}",
                 $"install etcd {version} there"
             );
         }

@@ -61,7 +61,7 @@ internal sealed class LiveKeyCounter
     }
 
     // why: types of a named group, and services, are filed one level deeper: apps.example.org/widgets, services/specs
-    private static ReadOnlySpan<byte> TypeOf(ReadOnlySpan<byte> path)
+    internal static ReadOnlySpan<byte> TypeOf(ReadOnlySpan<byte> path)
     {
         var first = path.IndexOf((byte)'/');
         if (first < 0)

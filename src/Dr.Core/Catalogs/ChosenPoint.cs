@@ -1,0 +1,39 @@
+using Dr.Proofs;
+
+namespace Dr.Catalogs;
+
+/// <summary>The point that a restore uses.</summary>
+/// <param name="PassedOver">Newer points that lack a source which the restore needs, newest first.</param>
+public sealed record ChosenPoint(RecoveryPoint Point, IReadOnlyList<RecoveryPoint> PassedOver)
+{
+    /// <summary>Explains why an older point was chosen; null if none was passed over.</summary>
+    public string? Note =>
+        PassedOver is [var newest, ..]
+            ? $"using {Point.Id}, because the newer point {newest.Id} is {newest.DescribeGaps()}; name its id to restore it anyway"
+            : null;
+
+    /// <summary>
+    /// As <see cref="PointSelector.SelectForRestore"/>, but <c>latest</c> and <c>latest-proven</c> pass over points that lack a needed
+    /// source, if an older point has it.
+    /// </summary>
+    public static ChosenPoint Select(string text, CatalogListing listing, IReadOnlyList<string> needed)
+    {
+        var candidates = listing
+            .Points.Where(entry =>
+                text == PointSelector.Latest || (text == PointSelector.LatestProven && entry.State == PointState.Proven)
+            )
+            .ToList();
+        var lacking = candidates.TakeWhile(entry => entry.Point.Missing.Intersect(needed).Any()).ToList();
+        var wanted = lacking.SelectMany(entry => entry.Point.Missing).Intersect(needed);
+        if (candidates.ElementAtOrDefault(lacking.Count) is not { } older || !wanted.All(older.Point.Sources.Contains))
+        {
+            lacking.Clear();
+        }
+
+        var rest = listing with { Points = [.. listing.Points.Except(lacking)] };
+        return new ChosenPoint(
+            PointSelector.SelectForRestore(text, rest).Point,
+            [.. lacking.Select(entry => entry.Point)]
+        );
+    }
+}

@@ -1,0 +1,36 @@
+using Dr.Findings;
+using Dr.Objects.Leaks;
+using Dr.Objects.Trees;
+using Dr.Providers.Cluster.Client;
+
+namespace Dr.Providers.Cluster.Capture;
+
+/// <summary>Finds the values that would withhold an export under <c>leaks: block</c>. Stores nothing.</summary>
+internal static class BlockingLeaks
+{
+    private const int MostReported = 50;
+
+    public static async Task<IReadOnlyList<Finding>> FindAsync(
+        ApiClient client,
+        ExportRules rules,
+        ClusterName cluster,
+        string scratch,
+        CancellationToken cancellationToken
+    )
+    {
+        var plan = await TypePlan.DiscoverAsync(client, cancellationToken);
+        var exporter = new ObjectExporter(rules.Rules, LeakPolicy.Block, new TreePaths(cluster));
+        var lists = new OrderedLists(new TypeReader(client, exporter, scratch), atOnce: 1);
+        var found = new List<Finding>();
+        await foreach (var export in lists.ReadAsync(plan.Types, cancellationToken))
+        {
+            using (export)
+            {
+                var blocking = export.Leaks.Where(leak => leak.Outcome == LeakOutcome.Blocks);
+                found.AddRange(blocking.Take(MostReported - found.Count).Select(leak => leak.ToFinding()));
+            }
+        }
+
+        return found;
+    }
+}

@@ -1,0 +1,52 @@
+using Dr.Findings;
+using Dr.Objects;
+using Dr.Providers.Cluster.Client;
+
+namespace Dr.Providers.Cluster.Capture;
+
+/// <summary>Findings for what an export cannot list.</summary>
+internal static class ExportGaps
+{
+    /// <summary>Whether the server answered and the error concerns one type: 403, a dead conversion webhook, a broken aggregated API.</summary>
+    public static bool IsOfOneType(ClusterException exception) =>
+        exception.Status is not null && exception.Kind != ClusterErrorKind.Unauthenticated;
+
+    public static Finding OfType(ResourceType type, ClusterException refusal)
+    {
+        var hint =
+            refusal.Kind == ClusterErrorKind.Forbidden
+                ? "apply what `dr-service rbac` prints; it names every type that the server serves now"
+                : $"run `kubectl get {type.Name} --all-namespaces`, and check the type's conversion webhook or APIService";
+        var plain = new Finding(
+            Severity.Warning,
+            ObjectsFacts.UnlistedCode,
+            type.Name,
+            $"cannot be listed (HTTP {refusal.Status?.Code}), so its objects are not exported",
+            hint
+        );
+        // why: the server's message may name an object, and the manifest is not encrypted
+        return plain with { Message = $"{plain.Message}: {refusal.Message}", Unsealed = plain };
+    }
+
+    /// <param name="api">As <c>group/version</c>.</param>
+    public static Finding OfApi(string api)
+    {
+        const string Hint =
+            "bring its server back (kubectl get apiservices), or delete its APIService if it is gone for good";
+        return ResourceType.GroupOf(api) is "metrics.k8s.io" or "custom.metrics.k8s.io" or "external.metrics.k8s.io"
+            ? new Finding(
+                Severity.Notice,
+                "objects.api-down",
+                api,
+                "is down; it stores nothing, so nothing is missing",
+                Hint
+            )
+            : new Finding(
+                Severity.Warning,
+                ObjectsFacts.UnlistedCode,
+                api,
+                "is down, so its objects are not exported",
+                Hint
+            );
+    }
+}

@@ -1,0 +1,155 @@
+using Dr.Capture;
+using Dr.Catalogs;
+using Dr.Errors;
+using Dr.Proofs;
+using Dr.Protection;
+using Dr.Retention;
+using Dr.Schedules;
+using Dr.Stores;
+using Dr.Testing.Points;
+
+namespace Dr.Core.Tests.Catalogs;
+
+public sealed class PartialPointTests : IDisposable
+{
+    private readonly PointLab _lab = new();
+
+    private static BytesSource Etcd => new("etcd", ("etcd/snapshot.db", [1, 2, 3]));
+
+    private static BytesSource MySql => new("mysql", ("mysql/rows.sql", [4]));
+
+    [Fact]
+    public async Task A_failed_source_is_named_and_the_others_are_committed()
+    {
+        var failure = new InvalidOperationException("first line\n  shop/private-name");
+
+        var report = await _lab.Backup(new FailingSource("objects", failure), Etcd).RunAsync(CancellationToken.None);
+
+        var point = Assert.Single((await _lab.ListAsync()).Points).Point;
+        Assert.Equal(["etcd"], point.Sources);
+        Assert.Equal(["objects"], point.Missing);
+        Assert.True(report.Degraded);
+        Assert.Contains("private-name", Assert.Single(report.Findings).Message, StringComparison.Ordinal);
+        var stored = Assert.Single(point.Manifest.Findings);
+        Assert.Equal((SourceFailure.Code, "objects"), (stored.Code, stored.Subject));
+        Assert.EndsWith("first line", stored.Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task Key_material_alone_makes_no_point()
+    {
+        var backup = _lab.Backup(new FailingSource("etcd"), new BytesSource("keys", ("keys/pki.tar", [1])));
+
+        await Assert.ThrowsAsync<SourceUnavailableException>(() => backup.RunAsync(CancellationToken.None));
+
+        Assert.Empty((await _lab.ListAsync()).Points);
+    }
+
+    [Fact]
+    public async Task A_failed_store_makes_no_point()
+    {
+        var backup = _lab.Backup(Etcd, new FailingSource("mysql", new StoreException(StoreErrorKind.Full, "full", "")));
+
+        await Assert.ThrowsAsync<StoreException>(() => backup.RunAsync(CancellationToken.None));
+
+        Assert.Empty((await _lab.ListAsync()).Points);
+    }
+
+    [Theory]
+    [InlineData(PointSelector.Latest)]
+    [InlineData(PointSelector.LatestProven)]
+    public async Task Latest_is_the_newest_point_with_the_needed_parts(string text)
+    {
+        var (whole, partial) = (await NightAsync(MySql), await NightAsync(new FailingSource("mysql")));
+        var listing = await _lab.ListAsync();
+
+        var forEtcd = ChosenPoint.Select(text, listing, ["etcd"]);
+        var forBoth = ChosenPoint.Select(text, listing, ["etcd", "mysql"]);
+
+        Assert.Equal((partial.Id, null), (forEtcd.Point.Id, forEtcd.Note));
+        Assert.Equal((whole.Id, partial.Id), (forBoth.Point.Id, Assert.Single(forBoth.PassedOver).Id));
+        Assert.Equal(partial.Id, ChosenPoint.Select($"{partial.Id}", listing, ["mysql"]).Point.Id);
+    }
+
+    [Fact]
+    public async Task The_rpo_goes_by_the_oldest_source()
+    {
+        await NightAsync(MySql);
+        for (var night = 0; night < 3; night++)
+        {
+            await NightAsync(new FailingSource("mysql"));
+        }
+
+        var seen = ClusterProtection.Of(
+            _lab.Layout.Cluster,
+            await _lab.ListAsync(),
+            [],
+            new Objective(TimeSpan.FromHours(26), TimeSpan.FromHours(4)),
+            _lab.Clock.GetUtcNow()
+        );
+
+        Assert.Equal(("mysql", 3), (seen.OldestSource?.Source, seen.ProvenAge?.Days));
+        Assert.Contains(seen.Findings, finding => finding.Code == "protection.rpo-missed");
+        Assert.Contains(seen.Findings, finding => finding.Code == "protection.partial");
+    }
+
+    [Fact]
+    public void Retention_keeps_the_newest_proven_copy_of_a_source_that_keeps_failing()
+    {
+        var now = _lab.Clock.GetUtcNow();
+        var points = Enumerable
+            .Range(0, 1500)
+            .Select(age => now.AddDays(-age))
+            .Select(
+                (time, age) =>
+                    new PointFacts(
+                        RecoveryPointId.New(time, null, _lab.Random),
+                        time,
+                        PointState.Proven,
+                        IsDegraded: true
+                    )
+                    {
+                        Sources = age < 1490 ? ["etcd"] : ["etcd", "mysql"],
+                        Missing = age < 1490 ? ["mysql"] : [],
+                    }
+            )
+            .ToList();
+        var facts = new RetentionFacts(points, [], [], Array.Empty<Hold>().ToLookup(hold => hold.Id));
+
+        var plan = RetentionPlanner.Plan(_lab.Layout.Cluster, new RetentionPolicy(), facts, now);
+
+        Assert.Equal(["newest proven copy of mysql"], plan.Decisions.Single(one => one.Id == points[1490].Id).Reasons);
+    }
+
+    [Fact]
+    public async Task A_backup_stays_due_until_every_source_is_in_a_point()
+    {
+        var due = (await NightAsync(new FailingSource("mysql"))).StartedAt;
+        Assert.False((await _lab.ListAsync()).HasPointSince(due, _lab.Clock.GetUtcNow()));
+
+        await _lab.PointAsync(new FailingSource("etcd"), MySql);
+
+        Assert.True((await _lab.ListAsync()).HasPointSince(due, _lab.Clock.GetUtcNow()));
+    }
+
+    [Fact]
+    public async Task A_retry_that_gains_no_source_commits_no_point()
+    {
+        _lab.Retried = ["mysql"];
+
+        await Assert.ThrowsAsync<SourceUnavailableException>(() => _lab.PointAsync(Etcd, new FailingSource("mysql")));
+
+        Assert.Empty((await _lab.ListAsync()).Points);
+        Assert.Equal(["etcd"], (await _lab.PointAsync(new FailingSource("etcd"), MySql)).Missing);
+    }
+
+    public void Dispose() => _lab.Dispose();
+
+    private async Task<RecoveryPoint> NightAsync(ISource database)
+    {
+        _lab.Clock.Advance(TimeSpan.FromDays(1));
+        var point = await _lab.PointAsync(Etcd, database);
+        await _lab.ProveAsync(point, ProofLevel.Proven, passed: true);
+        return point;
+    }
+}
