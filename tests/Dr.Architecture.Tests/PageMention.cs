@@ -75,6 +75,9 @@ internal sealed partial record PageMention(string Place, string Program, string 
         "--trusted-ca-file",
         "--peer-",
         "--enable-v2",
+        "--etcd-prefix",
+        "--etcd-servers-overrides",
+        "--compact",
         "--rm",
     ];
 

@@ -13,7 +13,8 @@ public sealed class FromFileTests(SharedMariaDb mariaDb, SharedSource source)
     {
         await using var stage = await source.StageAsync();
         var cluster = await source.GetAsync();
-        (await cluster.ExecAsync(["snapshot", "save", stage.File("snapshot")], Stop)).Succeeded();
+        string[] save = [$"--endpoints={cluster.Endpoints[0]}", "snapshot", "save", stage.File("snapshot")];
+        (await StockTools.RunAsync(EtcdVersion.V35.Binary("etcdctl"), save, cancellationToken: Stop)).Succeeded();
         string[] zip = ["-m", "zipfile", "-c", stage.File("snapshot.zip"), stage.File("snapshot")];
         (await StockTools.RunAsync(StockTools.Python, zip, cancellationToken: Stop)).Succeeded();
 

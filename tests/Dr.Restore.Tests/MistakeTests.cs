@@ -94,7 +94,8 @@ public sealed class MistakeTests : IDisposable
 
         var run = await list;
         Assert.Equal(1, run.ExitCode);
-        Assert.StartsWith("still waiting for s3://points at 127.0.0.1:1", run.Error, StringComparison.Ordinal);
+        Assert.Contains("still waiting for s3://points at 127.0.0.1:1", run.Error, StringComparison.Ordinal);
+        Assert.Contains("note store attempt 1 failed", run.Error, StringComparison.Ordinal);
     }
 
     [Fact]

@@ -32,7 +32,7 @@ public sealed class InstallationCheck(
         _list.Look("configuration", configuration.File, () => HumanText.Count(configuration.Clusters.Count, "cluster"));
         _list.Look("signing key", configuration.Signing.Key?.ToString() ?? "none", LookAtSigningKey);
         _list.Find(LookAtTrusted());
-        var store = ConfiguredStore.Open(configuration.Store, surroundings.Clock, surroundings.Random);
+        var store = ConfiguredStore.Open(configuration.Store, surroundings);
         using var connections = store as IDisposable;
         foreach (var cluster in clusters)
         {

@@ -40,7 +40,7 @@ public static class ConfiguredWords
     ) =>
         cluster =>
         {
-            var store = ConfiguredStore.Open(configuration.Store, surroundings.Clock, surroundings.Random);
+            var store = ConfiguredStore.Open(configuration.Store, surroundings);
             var layout = new StoreLayout(configuration.Store.Prefix, cluster.Name);
             return store
                 .ListAsync(layout.PointsPrefix, CancellationToken.None)

@@ -14,7 +14,7 @@ public sealed class Invocation(ParseResult parsed, Surroundings surroundings)
 {
     private static readonly TimeSpan s_patience = TimeSpan.FromSeconds(10);
 
-    public Surroundings Surroundings => surroundings;
+    public Surroundings Surroundings => Quiet ? surroundings : surroundings with { OnStoreRetry = NoteRetry };
 
     public TimeProvider Clock => surroundings.Clock;
 
@@ -88,4 +88,9 @@ public sealed class Invocation(ParseResult parsed, Surroundings surroundings)
     /// <exception cref="DrException">There is nobody to ask (<see cref="ErrorCode.Usage"/>), or the answer is another.</exception>
     public Task ConfirmAsync(Action<IAnsiConsole> consequences, string word, CancellationToken cancellationToken) =>
         new Confirmation(surroundings).AskAsync(consequences, word, cancellationToken);
+
+    private void NoteRetry(string text) =>
+        new LineProgress(surroundings.Error, surroundings.Clock).Report(
+            new RunEvent("store", RunEventKind.Progressed, text)
+        );
 }

@@ -32,6 +32,9 @@ public sealed record Surroundings
 
     public required IRandomSource Random { get; init; }
 
+    /// <summary>Receives one line before each retry of a request to the store.</summary>
+    public Action<string>? OnStoreRetry { get; init; }
+
     public static Surroundings OfProcess() =>
         new()
         {

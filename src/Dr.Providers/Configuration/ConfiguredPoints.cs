@@ -23,7 +23,7 @@ public sealed class ConfiguredPoints : IDisposable
         _state = configuration.State;
         _keys = new ConfiguredKeys(configuration, surroundings.Variable);
         Layout = new StoreLayout(configuration.Store.Prefix, cluster.Name);
-        Reader = ConfiguredStore.OpenReader(configuration.Store, surroundings.Clock, surroundings.Random);
+        Reader = ConfiguredStore.OpenReader(configuration.Store, surroundings);
         Trusted = _keys.ReadTrusted();
         Catalog = new Catalog(Reader, Layout, Trusted);
     }

@@ -1,6 +1,6 @@
+using Dr.Providers.CommandLine;
 using Dr.Providers.FileSystem;
 using Dr.Providers.S3;
-using Dr.Randomness;
 using Dr.Stores;
 
 namespace Dr.Providers.Configuration;
@@ -8,14 +8,22 @@ namespace Dr.Providers.Configuration;
 /// <summary>Opens the store that a configuration names. Nothing is asked of it yet.</summary>
 public static class ConfiguredStore
 {
-    public static IObjectStore Open(StoreOptions options, TimeProvider clock, IRandomSource random) =>
+    public static IObjectStore Open(StoreOptions options, Surroundings surroundings) =>
         options.S3 is { } s3
-            ? new S3ObjectStore(s3, clock, random)
-            : new FileSystemObjectStore(options.File!, clock, random);
+            ? new S3ObjectStore(
+                s3 with
+                {
+                    Ca = s3.Ca ?? surroundings.Variable("AWS_CA_BUNDLE"),
+                    Retry = s3.Retry with { OnRetry = surroundings.OnStoreRetry },
+                },
+                surroundings.Clock,
+                surroundings.Random
+            )
+            : new FileSystemObjectStore(options.File!, surroundings.Clock, surroundings.Random);
 
     /// <summary>The half that cannot change anything, also for whoever tries.</summary>
-    public static IObjectReader OpenReader(StoreOptions options, TimeProvider clock, IRandomSource random) =>
-        new ReaderHalf(Open(options, clock, random), options.Reading);
+    public static IObjectReader OpenReader(StoreOptions options, Surroundings surroundings) =>
+        new ReaderHalf(Open(options, surroundings), options.Reading);
 
     private sealed class ReaderHalf(IObjectReader store, Pace? pace) : IObjectReader, IDisposable
     {

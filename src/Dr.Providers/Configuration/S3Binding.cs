@@ -18,6 +18,8 @@ internal static class S3Binding
             Endpoint = section.Optional<Uri?>("endpoint", YamlValues.HttpUrl, null),
             PathStyle = section.Optional("pathStyle", YamlValues.Boolean, s_standard.PathStyle),
             Profile = section.OptionalText("profile"),
+            Ca = section.OptionalPath("ca"),
+            Encryption = section.Section("encryption", BindEncryption),
             ObjectLock = section.Section("objectLock", BindLock),
             RequestChecksums = section.Optional(
                 "requestChecksums",
@@ -42,6 +44,9 @@ internal static class S3Binding
 
         return options;
     }
+
+    private static S3Encryption BindEncryption(YamlSection section) =>
+        new(section.Required("mode", YamlValues.Word<S3EncryptionMode>), section.OptionalText("key"));
 
     private static S3ObjectLock BindLock(YamlSection section) =>
         new(section.Required("mode", YamlValues.Word<S3LockMode>), section.Required("days", YamlValues.WholeNumber));

@@ -24,7 +24,7 @@ public sealed class ProofRecorder : IDisposable
     {
         _clock = surroundings.Clock;
         SigningKey = new ConfiguredKeys(configuration, surroundings.Variable).ReadSigningKey();
-        Store = ConfiguredStore.Open(configuration.Store, surroundings.Clock, surroundings.Random);
+        Store = ConfiguredStore.Open(configuration.Store, surroundings);
         Layout = layout;
         By = ProgramIdentity.Of(program);
     }

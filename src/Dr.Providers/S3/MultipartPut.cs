@@ -1,3 +1,4 @@
+using Amazon.S3;
 using Amazon.S3.Model;
 using Dr.Stores;
 
@@ -52,6 +53,8 @@ internal sealed class MultipartPut(
         {
             BucketName = requests.Bucket,
             Key = key.ToString(),
+            ServerSideEncryptionMethod = requests.Encryption?.Method,
+            ServerSideEncryptionKeyManagementServiceKeyId = requests.Encryption?.Key,
             ContentType = "application/octet-stream",
             Metadata = { [S3Head.PutIdHeader] = putId },
         };
@@ -91,7 +94,7 @@ internal sealed class MultipartPut(
             await requests.SendAsync(
                 "complete the upload of",
                 key.ToString(),
-                (client, token) => client.CompleteMultipartUploadAsync(request, token),
+                (client, token) => CompleteOnceAsync(client, request, token),
                 cancellationToken
             );
         }
@@ -102,6 +105,28 @@ internal sealed class MultipartPut(
             {
                 throw;
             }
+        }
+    }
+
+    // why not retried: after this 409, S3 requires a new upload of all parts, and the content cannot be read again
+    private static async Task<CompleteMultipartUploadResponse> CompleteOnceAsync(
+        IAmazonS3 client,
+        CompleteMultipartUploadRequest request,
+        CancellationToken cancellationToken
+    )
+    {
+        try
+        {
+            return await client.CompleteMultipartUploadAsync(request, cancellationToken);
+        }
+        catch (AmazonS3Exception error) when (error.ErrorCode == "ConditionalRequestConflict")
+        {
+            throw new StoreException(
+                StoreErrorKind.Failed,
+                $"cannot put {request.Key} in bucket {request.BucketName}: another request changed this key during the upload",
+                "run the backup again, and check that one writer at a time works on a cluster",
+                error
+            );
         }
     }
 

@@ -10,6 +10,10 @@ internal static class PartPlan
     public const int MaxParts = 10_000;
 
     /// <param name="number">Of the part, from 1.</param>
+    public static long SizeOf(int number, S3StoreOptions options) =>
+        options.HasEqualParts ? options.PartSize : SizeOf(number, options.PartSize);
+
+    /// <param name="number">Of the part, from 1.</param>
     /// <param name="first">Size of the first part.</param>
     public static long SizeOf(int number, int first) =>
         number switch

@@ -51,7 +51,7 @@ internal sealed class PartSender(
         await SendAsync(1, first, stop);
         for (var (number, more) = (2, true); more; number++)
         {
-            var size = PartPlan.SizeOf(number, options.PartSize);
+            var size = PartPlan.SizeOf(number, options);
             await MakeRoomAsync(size);
             var part = new PartBuffer(blocks);
             try

@@ -26,8 +26,8 @@ internal static class S3ClientFactory
         Address(config, options);
         try
         {
-            return options.Profile is { } profile
-                ? new AmazonS3Client(CredentialsOf(profile), config)
+            return options.Profile is { } profile ? new AmazonS3Client(CredentialsOf(profile), config)
+                : TrimmedKeys() is { } keys ? new AmazonS3Client(keys, config)
                 : new AmazonS3Client(config);
         }
         // why: it looks for a region in all places of the AWS chain, and this is how it says that none has one
@@ -59,6 +59,20 @@ internal static class S3ClientFactory
         wanted == S3RequestChecksums.WhenSupported
             ? RequestChecksumCalculation.WHEN_SUPPORTED
             : RequestChecksumCalculation.WHEN_REQUIRED;
+
+    // why: a Secret made with `echo KEY | base64` ends with a line break, which the SDK would put into a header
+    private static AWSCredentials? TrimmedKeys()
+    {
+        string[] names = ["AWS_ACCESS_KEY_ID", "AWS_SECRET_ACCESS_KEY", "AWS_SESSION_TOKEN"];
+        var raw = names.Select(name => Environment.GetEnvironmentVariable(name) ?? "").ToList();
+        return raw.ConvertAll(value => value.Trim()) switch
+        {
+            var trimmed when trimmed.SequenceEqual(raw) => null,
+            [{ Length: > 0 } id, { Length: > 0 } secret, ""] => new BasicAWSCredentials(id, secret),
+            [{ Length: > 0 } id, { Length: > 0 } secret, var token] => new SessionAWSCredentials(id, secret, token),
+            _ => null,
+        };
+    }
 
     private static AWSCredentials CredentialsOf(string profile) =>
         new CredentialProfileStoreChain().TryGetAWSCredentials(profile, out var credentials)

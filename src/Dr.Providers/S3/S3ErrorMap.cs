@@ -39,7 +39,7 @@ internal sealed class S3ErrorMap(S3StoreOptions options, TimeProvider clock)
             _ when Find<AuthenticationException>(error) is { } tls => (
                 StoreErrorKind.Failed,
                 $"TLS failed: {tls.Message}",
-                "see that this machine's clock is right (`timedatectl`), that the endpoint's certificate is valid, and that its authority is trusted here"
+                "see that this machine's clock is right (`timedatectl`), that the endpoint's certificate is valid, and that its authority is trusted here (store.s3.ca or AWS_CA_BUNDLE)"
             ),
             _ when Find<StalledConnectionException>(error) is { } stall => (
                 StoreErrorKind.Unavailable,
@@ -50,6 +50,11 @@ internal sealed class S3ErrorMap(S3StoreOptions options, TimeProvider clock)
                 StoreErrorKind.Unavailable,
                 $"the connection failed: {socket.Message}",
                 $"see that {Where} is right and can be reached from here"
+            ),
+            _ when error.Causes().FirstOrDefault(IsOfCredentials) is { } refusal => (
+                StoreErrorKind.Denied,
+                $"no credentials could be had: {refusal.Message.Split('\n')[0].Trim()}",
+                "check the role, its trust policy and the token file; with SSO, run `aws sso login`"
             ),
             _ when Find<IOException>(error) is { } io => (
                 StoreErrorKind.Unavailable,
@@ -175,6 +180,19 @@ internal sealed class S3ErrorMap(S3StoreOptions options, TimeProvider clock)
             ? time - clock.GetUtcNow()
             : null;
     }
+
+    // A missing token file, or a refusal by STS or SSO.
+    private static bool IsOfCredentials(Exception error) =>
+        error
+            is FileNotFoundException
+                or DirectoryNotFoundException
+                or (
+                    AmazonServiceException
+                    {
+                        StatusCode: >= HttpStatusCode.BadRequest and < HttpStatusCode.TooManyRequests
+                    }
+                    and not (AmazonS3Exception or AmazonUnmarshallingException)
+                );
 
     private static T? Find<T>(Exception error)
         where T : Exception => error.Causes().OfType<T>().FirstOrDefault();

@@ -1,5 +1,6 @@
 using System.Net.Sockets;
 using Amazon.Runtime;
+using Dr.Providers.Tls;
 
 namespace Dr.Providers.S3;
 
@@ -22,6 +23,11 @@ internal sealed class S3HttpClientFactory : HttpClientFactory, IDisposable
             ConnectCallback = async (context, cancellationToken) =>
                 new WatchedConnection(await ConnectAsync(context, cancellationToken), options.StallTimeout, clock),
         };
+        if (options.Ca is { } ca)
+        {
+            sockets.SslOptions.CertificateChainPolicy = TrustedAuthorities.PolicyOf(AuthoritiesFile.Read(ca));
+        }
+
         _client = new HttpClient(sockets) { Timeout = Timeout.InfiniteTimeSpan };
     }
 

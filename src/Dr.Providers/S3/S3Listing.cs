@@ -12,26 +12,30 @@ internal sealed class S3Listing(S3Requests requests)
         [EnumeratorCancellation] CancellationToken cancellationToken
     )
     {
+        // why sorted here: SeaweedFS lists a bucket with versions in another order than S3, and callers rely on S3's
+        var all = new SortedDictionary<string, S3Object>(StringComparer.Ordinal);
         string? token = null;
-        var last = "";
         do
         {
             var page = await PageAsync(prefix, token, cancellationToken);
             foreach (var item in page.S3Objects ?? [])
             {
-                cancellationToken.ThrowIfCancellationRequested();
-                Refuse(string.CompareOrdinal(item.Key, last) <= 0, prefix, $"'{item.Key}' came after '{last}'");
-                last = item.Key;
-                if (ObjectKey.TryParse(item.Key, out var key))
-                {
-                    yield return new ObjectEntry(key, item.Size ?? 0, Utc(item.LastModified));
-                }
+                Refuse(!all.TryAdd(item.Key, item), prefix, $"'{item.Key}' came twice");
             }
 
             var more = page.IsTruncated == true;
             Refuse(more && string.IsNullOrEmpty(page.NextContinuationToken), prefix, "the store gave no way to go on");
             token = more ? page.NextContinuationToken : null;
         } while (token is not null);
+
+        foreach (var item in all.Values)
+        {
+            cancellationToken.ThrowIfCancellationRequested();
+            if (ObjectKey.TryParse(item.Key, out var key))
+            {
+                yield return new ObjectEntry(key, item.Size ?? 0, Utc(item.LastModified));
+            }
+        }
     }
 
     private Task<ListObjectsV2Response> PageAsync(string prefix, string? token, CancellationToken cancellationToken)
@@ -59,7 +63,7 @@ internal sealed class S3Listing(S3Requests requests)
             throw new StoreException(
                 StoreErrorKind.Failed,
                 $"cannot list {prefix}* in bucket {requests.Bucket}: the listing is not whole: {reason}",
-                "see that the server lists in the order of S3; nothing may be pruned until it does"
+                "have the operator of the store check its listings; nothing is pruned until they are whole"
             );
         }
     }

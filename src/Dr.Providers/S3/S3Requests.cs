@@ -9,6 +9,8 @@ internal sealed class S3Requests(IAmazonS3 client, S3StoreOptions options, Retry
 {
     public string Bucket => options.Bucket;
 
+    public S3Encryption? Encryption => options.Encryption;
+
     /// <summary>Signing bytes costs a SHA-256 of them; under TLS, with Content-MD5 beside them, that buys nothing.</summary>
     public bool DisablePayloadSigning => options.Endpoint is null or { Scheme: "https" };
 

@@ -3,7 +3,7 @@ using Dr.Stores.Retrying;
 namespace Dr.Providers.S3;
 
 /// <summary>A bucket and how to speak to it. Holds no secret: credentials come from the AWS chain.</summary>
-/// <remarks>The chain: environment, shared profile files, web identity, container and instance roles.</remarks>
+/// <remarks>The chain: environment, shared profile files, web identity, AssumeRole, SSO, container and instance roles.</remarks>
 public sealed record S3StoreOptions
 {
     public required string Bucket { get; init; }
@@ -19,6 +19,12 @@ public sealed record S3StoreOptions
 
     /// <summary>A named profile of the shared files; null (the default) for the whole chain.</summary>
     public string? Profile { get; init; }
+
+    /// <summary>PEM file with the only authorities to trust; null (the default) for <c>AWS_CA_BUNDLE</c>, or else the system's.</summary>
+    public string? Ca { get; init; }
+
+    /// <summary>Null (the default) leaves server-side encryption to the bucket.</summary>
+    public S3Encryption? Encryption { get; init; }
 
     /// <summary>Lock objects after Put; null (the default) leaves that to the bucket.</summary>
     public S3ObjectLock? ObjectLock { get; init; }
@@ -51,6 +57,10 @@ public sealed record S3StoreOptions
     internal S3ConditionalPuts EffectiveConditionalPuts =>
         ConditionalPuts ?? (Endpoint is null ? S3ConditionalPuts.All : S3ConditionalPuts.SmallObjects);
 
+    /// <summary>Cloudflare R2 requires all parts but the last to have the same size.</summary>
+    internal bool HasEqualParts =>
+        Endpoint?.Host.EndsWith(".r2.cloudflarestorage.com", StringComparison.Ordinal) == true;
+
     /// <summary>Everything that is wrong with the options, for the report of configuration errors.</summary>
     public IEnumerable<(string Key, string Message)> Problems()
     {
@@ -77,6 +87,11 @@ public sealed record S3StoreOptions
         if (ObjectLock is { RetainDays: < 1 or > 36500 })
         {
             yield return ("objectLock.days", "1 to 36500");
+        }
+
+        if (Encryption is { Mode: S3EncryptionMode.S3, Key: not null })
+        {
+            yield return ("encryption", "takes a key only with `mode: kms`");
         }
 
         if (StallTimeout < TimeSpan.FromSeconds(1))

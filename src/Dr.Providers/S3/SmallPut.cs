@@ -53,6 +53,8 @@ internal sealed class SmallPut(S3Requests requests, S3Head head, S3ConditionalPu
             DisablePayloadSigning = requests.DisablePayloadSigning,
             UseChunkEncoding = false,
             IfNoneMatch = conditional == S3ConditionalPuts.None ? null : "*",
+            ServerSideEncryptionMethod = requests.Encryption?.Method,
+            ServerSideEncryptionKeyManagementServiceKeyId = requests.Encryption?.Key,
             ContentType = "application/octet-stream",
             Metadata = { [S3Head.PutIdHeader] = putId },
         };

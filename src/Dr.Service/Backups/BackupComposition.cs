@@ -55,7 +55,7 @@ internal sealed class BackupComposition : IDisposable
         var keys = new ConfiguredKeys(configuration, surroundings.Variable);
         _signingKey = keys.ReadSigningKey();
         _trusted = [_signingKey.Public, .. TrustedBy(keys)];
-        _store = ConfiguredStore.Open(configuration.Store, surroundings.Clock, surroundings.Random);
+        _store = ConfiguredStore.Open(configuration.Store, surroundings);
         _layout = new StoreLayout(configuration.Store.Prefix, cluster.Name);
     }
 

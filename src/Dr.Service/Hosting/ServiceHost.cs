@@ -14,6 +14,7 @@ using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Hosting;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
+using Microsoft.Extensions.Logging;
 
 namespace Dr.Service.Hosting;
 
@@ -42,7 +43,13 @@ internal static class ServiceHost
         configuration = configuration.WithBoundedReading(surroundings.Clock);
         var builder = WebApplication.CreateSlimBuilder(s_ownFolderOnly);
         builder.WebHost.UseUrls(configuration.Service.Listen.ToString());
-        builder.Services.AddSingleton(configuration).AddSingleton(surroundings).AddSingleton(surroundings.Clock);
+        builder.Services.AddSingleton(configuration).AddSingleton(surroundings.Clock);
+        builder.Services.AddSingleton(services =>
+            surroundings with
+            {
+                OnStoreRetry = services.GetRequiredService<ILogger<Surroundings>>().StoreRetried,
+            }
+        );
         // why: the program has its own way with signals, and one of them is enough
         builder.Services.AddSingleton<IHostLifetime, NoLifetime>();
         builder.Logging.AddLines(configuration, surroundings);

@@ -27,6 +27,7 @@ internal static class EventIds
     public const int StoreUnreadable = 1200;
     public const int StoreReadable = 1201;
     public const int NightsForgotten = 1202;
+    public const int StoreRetried = 1203;
 
     // Alerts, 1300-1399
     public const int AlertTold = 1300;

@@ -94,6 +94,9 @@ internal static partial class Log
     [LoggerMessage(EventIds.StoreReadable, LogLevel.Information, "{Cluster}: its recovery points can be read again")]
     public static partial void StoreReadable(this ILogger logger, string cluster);
 
+    [LoggerMessage(EventIds.StoreRetried, LogLevel.Information, "store: {Retry}")]
+    public static partial void StoreRetried(this ILogger logger, string retry);
+
     [LoggerMessage(
         EventIds.NightsForgotten,
         LogLevel.Warning,

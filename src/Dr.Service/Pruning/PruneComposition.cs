@@ -21,11 +21,7 @@ internal sealed class PruneComposition(
 ) : IDisposable
 {
     private readonly ConfiguredKeys _keys = new(configuration, surroundings.Variable);
-    private readonly IObjectStore _store = ConfiguredStore.Open(
-        configuration.Store,
-        surroundings.Clock,
-        surroundings.Random
-    );
+    private readonly IObjectStore _store = ConfiguredStore.Open(configuration.Store, surroundings);
     private readonly StoreLayout _layout = new(configuration.Store.Prefix, cluster.Name);
 
     private Catalog? _catalog = catalog;

@@ -16,11 +16,7 @@ internal sealed class ClusterCatalogs(DrConfiguration configuration, Surrounding
     private static readonly TimeSpan s_patience = TimeSpan.FromSeconds(20);
 
     private readonly ConcurrentDictionary<ClusterName, (string Keys, Catalog Catalog)> _catalogs = new();
-    private readonly IObjectReader _reader = ConfiguredStore.OpenReader(
-        Impatient(configuration.Store),
-        surroundings.Clock,
-        surroundings.Random
-    );
+    private readonly IObjectReader _reader = ConfiguredStore.OpenReader(Impatient(configuration.Store), surroundings);
 
     /// <remarks>Keys that were replaced in their files count at once, as they do for whoever signs: its points would not be believed.</remarks>
     /// <exception cref="KeyException">No trusted key is configured, or one cannot be read.</exception>

@@ -30,7 +30,7 @@ internal static class FalsePoint
         var point = await points.OpenAsync("latest", cancellationToken);
         var sources = await ReadAsync(points, point, change, cancellationToken);
         using var key = new ConfiguredKeys(configuration, surroundings.Variable).ReadSigningKey();
-        var store = ConfiguredStore.Open(configuration.Store, surroundings.Clock, surroundings.Random);
+        var store = ConfiguredStore.Open(configuration.Store, surroundings);
         IReadOnlyList<Recipient> recipients = [.. points.ReadIdentities().Select(identity => identity.Recipient)];
         var silent = new Progress<RunEvent>();
         await new BackupRun(

@@ -6,7 +6,8 @@ using Dr.Testing.Servers;
 namespace Dr.Providers.Tests.Cluster;
 
 /// <summary>What a real server says it serves.</summary>
-public sealed class DiscoveryTests(SharedApiServer shared)
+/// <remarks>It has its own API server, because other classes add types to the shared one.</remarks>
+public sealed class DiscoveryTests(SharedApiServer shared) : IClassFixture<SharedApiServer>
 {
     private static CancellationToken Stop => TestContext.Current.CancellationToken;
 

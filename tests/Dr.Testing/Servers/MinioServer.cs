@@ -8,6 +8,9 @@ namespace Dr.Testing.Servers;
 /// </summary>
 public sealed class MinioServer : IAsyncDisposable
 {
+    /// <summary>The one key of its built-in KMS.</summary>
+    public const string KmsKey = "dr-test-key";
+
     // why not 9000, the usual one: it listens on 127.0.0.1 too, and would take a share of the requests to a MinIO that this machine has
     private const int Port = 9017;
     private readonly TestFolder _folder = TestFolder.Create("minio");
@@ -31,6 +34,7 @@ public sealed class MinioServer : IAsyncDisposable
             $"MINIO_ROOT_PASSWORD={RadosGateway.UserSecretKey}",
             "MINIO_BROWSER=off",
             "MINIO_UPDATE=off",
+            $"MINIO_KMS_SECRET_KEY={KmsKey}:{Convert.ToBase64String(new byte[32])}",
             Program("minio"),
             "server",
             "--quiet",

@@ -13,8 +13,8 @@ namespace Dr.Testing.Servers;
 public sealed class RadosGateway : IAsyncDisposable
 {
     public const int Port = 7480;
-    internal const string UserAccessKey = "DRTESTACCESSKEY00001";
-    internal const string UserSecretKey = "dr-test-secret-key-of-no-value-000000001";
+    public const string UserAccessKey = "DRTESTACCESSKEY00001";
+    public const string UserSecretKey = "dr-test-secret-key-of-no-value-000000001";
     private readonly ContainerRunner _container;
     private readonly TestFolder _folder;
     private readonly LoopbackSubnet _subnet;

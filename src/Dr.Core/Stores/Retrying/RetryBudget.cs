@@ -21,6 +21,11 @@ public sealed class RetryBudget(RetryOptions options, TimeProvider clock, IRando
             ExceptionDispatchInfo.Throw(failure);
         }
 
+        options.OnRetry?.Invoke(
+            FormattableString.Invariant(
+                $"attempt {_failures} failed, retrying in {delay.TotalSeconds:0.0} s: {failure.Message}"
+            )
+        );
         await Task.Delay(delay, clock, cancellationToken);
     }
 

@@ -14,4 +14,7 @@ public sealed record RetryOptions
 
     /// <summary>The longest wait that we choose ourselves; a store's <c>Retry-After</c> may ask for more. Default 20 s.</summary>
     public TimeSpan MaxDelay { get; init; } = TimeSpan.FromSeconds(20);
+
+    /// <summary>Receives one line before each retry.</summary>
+    public Action<string>? OnRetry { get; init; }
 }

@@ -36,7 +36,7 @@ internal sealed class StageAction(TargetCluster target, RestoreSource source) : 
             facts,
             [
                 .. facts.Objects == 0 ? [Nothing()] : Unmatched(writer),
-                .. writer.Cautions,
+                .. FindingList.Shorten(writer.Cautions),
                 .. Finalizers(writer),
                 .. quotas,
                 .. Cycles(writer),

@@ -1,4 +1,4 @@
-# an aggregated API whose server does not exist: discovery of everything fails while it is there
+# an aggregated API whose server does not exist
 apiVersion: apiregistration.k8s.io/v1
 kind: APIService
 metadata: {name: v1beta1.metrics.shop.example}

@@ -2,10 +2,10 @@ using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using Dr.Errors;
 
-namespace Dr.Service.Alerts.Channels;
+namespace Dr.Providers.Tls;
 
 /// <summary>Reads the certificates of authorities of the operator's own.</summary>
-internal static class AuthoritiesFile
+public static class AuthoritiesFile
 {
     /// <exception cref="KeyException">It cannot be read, or holds none.</exception>
     public static X509Certificate2Collection Read(string path)
