@@ -15,14 +15,14 @@ public static class CatalogHistory
     // why no third: a store that damages whatever it is given must not be filled
     private const int Attempts = 2;
 
-    /// <summary>Whether every source is in an undamaged point that was begun since then, or two such points are damaged.</summary>
+    /// <summary>Whether every source is in an undamaged point that was started since then, or two such points are damaged.</summary>
     public static bool HasPointSince(this CatalogListing listing, DateTimeOffset since, DateTimeOffset now)
     {
         var made = MadeSince(listing, since, now).ToLookup(entry => entry.State == PointState.Suspect);
         return made[true].Count() >= Attempts || (made[false].Any() && listing.MissingSince(since, now).Count == 0);
     }
 
-    /// <summary>The sources that failed in every undamaged point that was begun since then.</summary>
+    /// <summary>The sources that failed in every undamaged point that was started since then.</summary>
     public static IReadOnlyList<string> MissingSince(
         this CatalogListing listing,
         DateTimeOffset since,

@@ -4,7 +4,7 @@ using Dr.Recovery;
 
 namespace Dr.Objects.Recovery;
 
-/// <summary>Finds selected objects whose meaning a restore from manifests cannot bring back. Pure.</summary>
+/// <summary>Finds selected objects whose meaning a restore from manifests cannot recover. Pure.</summary>
 public static class RestoreCautions
 {
     /// <summary>Null for nearly every object.</summary>

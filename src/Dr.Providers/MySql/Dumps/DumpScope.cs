@@ -25,7 +25,7 @@ internal sealed class DumpScope(IReadOnlyList<SchemaPlan> schemas, bool isRename
         {
             throw new DrException(
                 ErrorCode.Usage,
-                $"Dr cannot tell what this {statement.Verb} statement changes outside the restored schemas",
+                $"Dr cannot determine what this {statement.Verb} statement changes outside the restored schemas",
                 "remove the statement from a copy of the file, or restore under the original name onto an empty server"
             );
         }

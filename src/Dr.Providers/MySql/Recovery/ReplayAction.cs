@@ -92,7 +92,7 @@ internal sealed class ReplayAction(TargetServer server, string path, TimeProvide
             Severity.Warning,
             "mysql.dump-may-be-truncated",
             Path.GetFileName(path),
-            "every statement was loaded, but the file has no end marker, so Dr cannot tell whether it is complete",
+            "every statement was loaded, but the file has no end marker, so Dr cannot determine whether it is complete",
             "compare the tables and row counts with the original; make dumps without --compact"
         );
 }
