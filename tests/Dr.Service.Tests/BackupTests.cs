@@ -1,7 +1,10 @@
 using System.Text.Json.Nodes;
+using Dr.Errors;
 using Dr.Leases;
 using Dr.Pipelines.Age;
 using Dr.Providers.Configuration;
+using Dr.Service.Backups;
+using Dr.Service.Watching;
 using Dr.Signing;
 using Dr.Testing;
 using Dr.Testing.CommandLine;
@@ -206,7 +209,35 @@ public sealed class BackupTests : IDisposable
             Assert.DoesNotContain("a-password", run.Out + run.Error, StringComparison.Ordinal);
         }
 
-        Assert.Empty(Files());
+        Assert.DoesNotContain(Files(), file => file.Contains("/points/", StringComparison.Ordinal));
+    }
+
+    [Fact]
+    public async Task The_service_fails_a_partial_backup_so_that_it_is_retried_and_the_retry_adds_no_useless_point()
+    {
+        await using var server = await MariaDbServer.StartAsync();
+        await server.ExecuteAsync("CREATE DATABASE cattle; CREATE TABLE cattle.one (id INT PRIMARY KEY)");
+        _lab.Write("open", "a-password");
+        File.SetUnixFileMode(_lab.PathOf("open"), (UnixFileMode)0x1A4); // 0644
+        _lab.Reconfigure(
+            "    recipients:",
+            $"      user: root\n      passwordFile: open\n    mysql: {{host: {server.Address}, user: root, passwordFile: {server.Root.PasswordFile}}}\n    recipients:"
+        );
+        var configuration = DrConfiguration.Read(_lab.PathOf("dr.yaml"), _ => null);
+        var surroundings = Unattended.At(_lab.Folder, TimeProvider.System);
+        using var catalogs = new ClusterCatalogs(configuration, surroundings);
+        var work = new BackupWork(configuration, surroundings, catalogs);
+        var dueAt = TimeProvider.System.GetUtcNow();
+
+        var first = await Assert.ThrowsAsync<DrException>(BackUpAsync);
+        await Assert.ThrowsAsync<KeyException>(BackUpAsync);
+
+        Assert.Equal(ErrorCode.Failed, first.Code);
+        var point = Assert.Single((await _lab.Points.Catalog.ListAsync(CancellationToken.None)).Points).Point;
+        Assert.Equal(("mysql", "etcd"), (Assert.Single(point.Sources), Assert.Single(point.Missing)));
+
+        Task BackUpAsync() =>
+            work.DoAsync(configuration.Clusters[0], dueAt, _lab.Points.Silent, CancellationToken.None);
     }
 
     [Fact]

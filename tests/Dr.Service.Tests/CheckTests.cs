@@ -41,7 +41,7 @@ public sealed class CheckTests : IDisposable
         Assert.Matches(@"(?m)^FAILED +signing key", run.Out);
         Assert.Matches(@"(?m)^FAILED +etcd ", run.Out);
         Assert.Matches(@"(?m)^ok +store ", run.Out);
-        Assert.Contains("A backup would fail.", run.Out, StringComparison.Ordinal);
+        Assert.Contains("A backup would fail", run.Out, StringComparison.Ordinal);
         // the reason stands there once
         Assert.Equal(2, run.Out.Split("there is no such file").Length);
         Assert.Empty(Directory.GetFiles(_lab.PathOf("store"), "*", SearchOption.AllDirectories));

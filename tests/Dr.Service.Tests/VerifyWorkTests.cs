@@ -176,9 +176,9 @@ public sealed class VerifyWorkTests : IDisposable
         Assert.Equal(PointState.Proven, await StateOfAsync(proven));
 
         // the turn is that of the newest point and of the oldest one, so nothing new is said of the one between them
-        Assert.Null((await NightAsync()).Code);
+        Assert.Equal("point.proof-damaged", Assert.Single((await NightAsync()).Findings).Code);
 
-        Assert.Equal(PointState.Stored, await StateOfAsync(proven));
+        Assert.Equal(PointState.Suspect, await StateOfAsync(proven));
     }
 
     /// <param name="hear">Is told of each step.</param>

@@ -28,6 +28,13 @@ public sealed class RegistryComparisonTests
         Assert.Empty(Compare(Facts(type, version, count)));
 
         var finding = Assert.Single(Compare(Facts(type, version, count + 1)));
+        if (count == 0)
+        {
+            // No key at all: the type may be below another prefix, or in another etcd.
+            Assert.Equal(("objects.not-in-snapshot", type, false), (finding.Code, finding.Subject, finding.IsDamage));
+            return;
+        }
+
         Assert.Equal(("objects.count-differs", type, true), (finding.Code, finding.Subject, finding.IsDamage));
         Assert.Contains($"{count + 1} were listed at revision 7", finding.Message, StringComparison.Ordinal);
         Assert.Contains($"has {count} then", finding.Message, StringComparison.Ordinal);

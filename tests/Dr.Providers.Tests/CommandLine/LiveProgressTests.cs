@@ -1,0 +1,41 @@
+using Dr.Providers.CommandLine.Progress;
+using Dr.Runs;
+using Dr.Testing.CommandLine;
+using Dr.Testing.Servers;
+using Microsoft.Extensions.Time.Testing;
+
+namespace Dr.Providers.Tests.CommandLine;
+
+public sealed class LiveProgressTests
+{
+    [Fact]
+    public async Task Title_and_figures_of_a_step_share_one_line_of_80_columns()
+    {
+        var clock = new FakeTimeProvider();
+        using var text = new StringWriter();
+        var screen = TextWriter.Synchronized(text);
+        var surroundings = Unattended.At("/", clock) with { Error = screen, IsErrorTerminal = true, Width = 80 };
+        await using var progress = await LiveProgress.CreateAsync(surroundings);
+
+        progress.Report(new RunEvent("seal", RunEventKind.Begun, "capture and seal etcd/snapshot.db", 0, 800L << 20));
+        clock.Advance(TimeSpan.FromSeconds(12));
+        progress.Report(new RunEvent("seal", RunEventKind.Progressed, "", 300L << 20));
+
+        await Waiting.UntilAsync(
+            "the figures are drawn",
+            Waiting.Patience,
+            _ => Task.FromResult(Drawn().Contains("300", StringComparison.Ordinal)),
+            CancellationToken.None
+        );
+        Assert.Matches("capture and seal etcd/snapshot.db.*300.* MiB of 800.* MiB", Drawn());
+
+        string Drawn()
+        {
+            // A synchronized writer locks itself.
+            lock (screen)
+            {
+                return text.ToString();
+            }
+        }
+    }
+}
