@@ -17,7 +17,15 @@ public sealed class LiveProgressTests
         var surroundings = Unattended.At("/", clock) with { Error = screen, IsErrorTerminal = true, Width = 80 };
         await using var progress = await LiveProgress.CreateAsync(surroundings);
 
-        progress.Report(new RunEvent("seal", RunEventKind.Begun, "capture and seal etcd/snapshot.db", 0, 800L << 20));
+        progress.Report(
+            new RunEvent(
+                "seal",
+                RunEventKind.Begun,
+                "read dr/production/points/20261122T020000Z-7f3a9c/etcd/snapshot.db back",
+                0,
+                800L << 20
+            )
+        );
         clock.Advance(TimeSpan.FromSeconds(12));
         progress.Report(new RunEvent("seal", RunEventKind.Progressed, "", 300L << 20));
 
@@ -27,7 +35,7 @@ public sealed class LiveProgressTests
             _ => Task.FromResult(Drawn().Contains("300", StringComparison.Ordinal)),
             CancellationToken.None
         );
-        Assert.Matches("capture and seal etcd/snapshot.db.*300.* MiB of 800.* MiB", Drawn());
+        Assert.Matches("read .*snapshot.db back.*300.* MiB of 800.* MiB", Drawn());
 
         string Drawn()
         {

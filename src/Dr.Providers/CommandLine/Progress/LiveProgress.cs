@@ -8,11 +8,15 @@ namespace Dr.Providers.CommandLine.Progress;
 /// <summary>Bars for the steps that are under way; a line above them for each that has ended, so that it can be scrolled to.</summary>
 internal sealed class LiveProgress : ProgressView
 {
-    // The figures take up to 42 columns and the bar 30. On a narrower terminal the bar would crowd out the step's title.
+    // The spinner and "300.0 MiB of 800.0 MiB  125.0 MiB/s  12.0 s".
+    private const int WidthOfFigures = 47;
+
+    // A narrower terminal has no room for a bar beside the title and the figures.
     private const int WidthForBars = 120;
 
     private readonly IAnsiConsole _screen;
     private readonly TimeProvider _clock;
+    private readonly int _titleWidth;
     private readonly Lock _lock = new();
 
     // why: whoever draws reads it under the screen's own lock, so it must not need ours
@@ -26,6 +30,7 @@ internal sealed class LiveProgress : ProgressView
     {
         _screen = Screens.ForProgress(surroundings);
         _clock = surroundings.Clock;
+        _titleWidth = Math.Max(surroundings.Width - WidthOfFigures, 12);
         _drawing = new SpectreProgress(_screen)
             .AutoClear(true)
             .HideCompleted(true)
@@ -88,7 +93,7 @@ internal sealed class LiveProgress : ProgressView
     private void Begin(RunEvent value)
     {
         var task = _context!.AddTask(
-            Markup.Escape(TerminalText.Escape(value.Text)),
+            Markup.Escape(Shorten(TerminalText.Escape(value.Text))),
             maxValue: Math.Max(value.Total ?? 1, 1)
         );
         task.IsIndeterminate = value.Total is null;
@@ -119,6 +124,12 @@ internal sealed class LiveProgress : ProgressView
         var title = step is null || step.Title == value.Text ? "" : $"{Markup.Escape(step.Title)}: ";
         _screen.MarkupLine($"{mark} [grey]{took, 9}[/]  {title}{Markup.Escape(value.Text)}");
     }
+
+    // why the middle: a title begins with its verb and ends with the name of a file
+    private string Shorten(string title) =>
+        title.Length <= _titleWidth
+            ? title
+            : $"{title[..(_titleWidth / 4)]}…{title[^(_titleWidth - (_titleWidth / 4) - 1)..]}";
 
     private LiveStep? StepOf(int task) => _steps.Values.FirstOrDefault(step => step.Task.Id == task);
 }
