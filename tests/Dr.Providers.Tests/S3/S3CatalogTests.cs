@@ -52,8 +52,8 @@ public sealed class S3CatalogTests(SharedRadosGateway shared)
         await direct.PutAsync(lab.Layout.Manifest(points[1].Id), new MemoryStream([1, 2, 3]), Cancellation);
         (var changed, documents) = await LookAsync();
         Assert.Equal([points[2].Id], changed.Points.Select(entry => entry.Point.Id));
-        Assert.Equal([points[0].Id], changed.Unfinished);
-        Assert.Equal([$"{points[1].Id}"], changed.Findings.Select(finding => finding.Subject));
+        Assert.Equal([points[0].Id], changed.Lost);
+        Assert.Equal([$"{points[1].Id}", $"{points[0].Id}"], changed.Findings.Select(finding => finding.Subject));
         Assert.Equal(2, documents);
 
         async Task<(CatalogListing Listing, int Documents)> LookAsync()

@@ -23,14 +23,14 @@ public sealed class MovedClusterTests(MovedCluster moved, SharedApiServer shared
         var report = moved.Report;
 
         Assert.Equal(
-            ["pods shop/on-the-host", "podsecuritypolicies.policy psp.flannel"],
+            ["podsecuritypolicies.policy psp.flannel"],
             report
                 .Findings.Where(finding => finding.Severity == Severity.Critical)
                 .Select(finding => finding.Subject)
                 .Order(StringComparer.Ordinal)
         );
-        Assert.Equal((0, 2), (report.Objects!.Different, report.Objects.Missing));
-        Assert.Equal(report.Objects.Objects - 2, report.Objects.Equal);
+        Assert.Equal((0, 1), (report.Objects!.Different, report.Objects.Missing));
+        Assert.Equal(report.Objects.Objects - 1, report.Objects.Equal);
         var remark = Assert.Single(
             report.Findings,
             finding => finding is { Code: "objects.remarked", Subject: "daemonsets.apps shop/log-shipper" }
