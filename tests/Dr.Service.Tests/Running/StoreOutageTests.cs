@@ -53,6 +53,7 @@ public sealed class StoreOutageTests
         Directory.Move(store, $"{store}.away");
         for (var night = 1; night <= 3; night++)
         {
+            await UntilAsync("no work is running", () => work.Running.Count == 0);
             points.Clock.Advance(TimeSpan.FromDays(1));
             // why: after a jump of a day the schedule's own time may be a moment late; of both there is one attempt
             service.GetRequiredService<WorkQueue>().RunNow(points.Layout.Cluster, WorkKind.Backup);
@@ -85,7 +86,9 @@ public sealed class StoreOutageTests
             [
                 .. chat
                     .Said.Where(said => said.Method == "POST")
-                    .Select(said => JsonNode.Parse(said.Body)!["text"]!.GetValue<string>().Split('\n')[0]),
+                    .Select(said => JsonNode.Parse(said.Body)!["text"]!.GetValue<string>().Split('\n')[0])
+                    // why: a retry that starts just before the clock jumps seems to have been silent for a day
+                    .Where(title => !title.Contains("work.backup-silent", StringComparison.Ordinal)),
             ];
     }
 
