@@ -20,6 +20,9 @@ internal static class RestoreProgram
         [
             new ListCommand(surroundings),
             new ShowCommand(surroundings),
+            new LsCommand(surroundings),
+            new GetCommand(surroundings),
+            new DiffCommand(surroundings),
             new VerifyCommand(surroundings),
             new FetchCommand(surroundings),
             new InventoryCommand(surroundings),

@@ -1,9 +1,11 @@
+using Dr.Infrastructure.Browsing;
 using Dr.Infrastructure.Modules;
 using Dr.Infrastructure.Restores;
 using Dr.Infrastructure.Topology;
 using Dr.Infrastructure.Yaml;
 using Dr.Manifests;
 using Dr.Recovery;
+using Dr.Sources.Etcd.Browsing;
 using Dr.Sources.Etcd.Capture;
 using Dr.Sources.Etcd.Planning;
 using Dr.Sources.Etcd.Recovery;
@@ -57,6 +59,8 @@ public sealed class EtcdModule : ISourceModule
         context.Untried.Add(Name, "etcd and its tools are not installed on this machine", SandboxMembers.Hint);
         return inventory;
     }
+
+    public IPartBrowser Browse(RestoreSource.FromPoint source, string scratch) => new KeyBrowser(source, scratch);
 
     public SourceVerdict? Judge(Manifest manifest, RestorePlan plan, RestoreReport report) =>
         report.Etcd is { } etcd

@@ -1,3 +1,4 @@
+using Dr.Infrastructure.Browsing;
 using Dr.Infrastructure.Modules;
 using Dr.Infrastructure.Restores;
 using Dr.Infrastructure.Topology;
@@ -25,6 +26,8 @@ public sealed class KeysModule : ISourceModule
         };
 
     public IReadOnlyList<IRestorePart> Parts(RestoreSetup setup) => [new KeysRestore(setup)];
+
+    public IPartBrowser Browse(RestoreSource.FromPoint source, string scratch) => new BundleBrowser(source, Name);
 
     public SourceVerdict? Judge(Manifest manifest, RestorePlan plan, RestoreReport report) =>
         report.Keys is { } keys

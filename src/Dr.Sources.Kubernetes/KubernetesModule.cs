@@ -1,10 +1,12 @@
 using Dr.Findings;
+using Dr.Infrastructure.Browsing;
 using Dr.Infrastructure.Modules;
 using Dr.Infrastructure.Restores;
 using Dr.Infrastructure.Topology;
 using Dr.Infrastructure.Yaml;
 using Dr.Manifests;
 using Dr.Recovery;
+using Dr.Sources.Kubernetes.Browsing;
 using Dr.Sources.Kubernetes.Capture;
 using Dr.Sources.Kubernetes.Comparison;
 using Dr.Sources.Kubernetes.Planning;
@@ -34,6 +36,8 @@ public sealed class KubernetesModule : ISourceModule
         };
 
     public IReadOnlyList<IRestorePart> Parts(RestoreSetup setup) => [new ObjectsRestore(setup)];
+
+    public IPartBrowser Browse(RestoreSource.FromPoint source, string scratch) => ObjectBrowser.Of(source, scratch);
 
     public SourceVerdict? Judge(Manifest manifest, RestorePlan plan, RestoreReport report)
     {
@@ -67,6 +71,7 @@ public sealed class KubernetesModule : ISourceModule
             .. Unless(objects.Kept, "kept as they were"),
             .. Unless(objects.Parked, "parked"),
             .. Unless(objects.Held, "held"),
+            .. Unless(objects.Secrets ?? 0, "Secrets restored"),
             .. Unless(objects.MissingSecrets, "Secrets missing"),
             (
                 "left out",

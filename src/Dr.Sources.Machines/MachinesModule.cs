@@ -1,3 +1,4 @@
+using Dr.Infrastructure.Browsing;
 using Dr.Infrastructure.Modules;
 using Dr.Infrastructure.Restores;
 using Dr.Infrastructure.Topology;
@@ -41,6 +42,8 @@ public sealed class MachinesModule : ISourceModule
 
     public IReadOnlyList<IRestorePart> Parts(RestoreSetup setup) =>
         [new KubeadmRestore(setup), new ServicesRestore(setup), new LoadBalancerRestore(setup)];
+
+    public IPartBrowser Browse(RestoreSource.FromPoint source, string scratch) => new BundleBrowser(source, Name);
 
     public SourceVerdict? Judge(Manifest manifest, RestorePlan plan, RestoreReport report) =>
         report.Kubeadm is { } kubeadm

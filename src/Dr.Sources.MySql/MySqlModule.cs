@@ -1,9 +1,11 @@
+using Dr.Infrastructure.Browsing;
 using Dr.Infrastructure.Modules;
 using Dr.Infrastructure.Restores;
 using Dr.Infrastructure.Topology;
 using Dr.Infrastructure.Yaml;
 using Dr.Manifests;
 using Dr.Recovery;
+using Dr.Sources.MySql.Browsing;
 using Dr.Sources.MySql.Capture;
 using Dr.Sources.MySql.Format;
 using Dr.Sources.MySql.Planning;
@@ -44,6 +46,8 @@ public sealed class MySqlModule : ISourceModule
         context.Untried.Add(Name, "there is no MariaDB or MySQL server on this machine", DatabasePrograms.Hint);
         return inventory;
     }
+
+    public IPartBrowser Browse(RestoreSource.FromPoint source, string scratch) => new TableBrowser(new PointScripts(source));
 
     public SourceVerdict? Judge(Manifest manifest, RestorePlan plan, RestoreReport report) =>
         report.MySql is { } mysql

@@ -17,7 +17,10 @@ public sealed class RunbookObjectTests(SharedObjects objects)
     {
         await using var server = await ApiServer.StartAsync(cancellationToken: Stop);
         await ObjectDataset.LoadAsync(server, Stop);
-        await using var stage = ObjectStage.Create(server);
+        await using var stage = ObjectStage.Create(server, withEtcd: true);
+        stage.Stage.CanProve(kubernetes: Path.GetDirectoryName(KubernetesVersion.V134.Binary("kube-apiserver")));
+        string[] secrets = ["-n", "shop", "get", "secrets", "--field-selector=type=Opaque", "-o", "jsonpath={.items[*].data}"];
+        var captured = (await server.KubectlAsync(secrets, Stop)).Succeeded().Output;
         (await stage.Stage.BackUpAsync(Stop)).EndedWith(0);
         await DeleteAsync(server);
         var desk = new Desk(stage.Stage);
@@ -32,6 +35,8 @@ public sealed class RunbookObjectTests(SharedObjects objects)
             Stop
         );
         Assert.Equal("3", replicas.Succeeded().Output);
+        Assert.NotEmpty(captured);
+        Assert.Equal(captured, (await server.KubectlAsync(secrets, Stop)).Succeeded().Output);
     }
 
     [Fact, Slow]

@@ -1,6 +1,7 @@
 using System.Text.Json.Nodes;
 using Dr.Bench.Comparisons;
 using Dr.Bench.Stages;
+using Dr.Infrastructure.FileSystem;
 using Dr.Infrastructure.KubernetesApi;
 using Dr.Sources.Kubernetes.Archive;
 using Dr.Sources.Kubernetes.Capture;

@@ -2,6 +2,7 @@ using Dr.Errors;
 using Dr.Infrastructure.CommandLine;
 using Dr.Infrastructure.Files;
 using Dr.Infrastructure.Modules;
+using Dr.Infrastructure.Wording;
 using Dr.Infrastructure.Yaml;
 using Dr.Manifests;
 using Dr.Runs;

@@ -18,6 +18,9 @@ internal sealed class SandboxApiServer(Sandbox sandbox, string program, Inventor
 
     private const string Name = "kube-apiserver";
 
+    /// <summary>The path of the cluster's file for encryption at rest; null to read only unencrypted objects.</summary>
+    public string? EncryptionConfiguration { get; init; }
+
     /// <returns>A client that may read everything.</returns>
     /// <exception cref="DrException">It does not answer.</exception>
     public async Task<ApiClient> StartAsync(CancellationToken cancellationToken)
@@ -81,6 +84,7 @@ internal sealed class SandboxApiServer(Sandbox sandbox, string program, Inventor
             "--service-cluster-ip-range=10.96.0.0/16",
             "--authorization-mode=RBAC",
             "--allow-privileged=true",
+            .. EncryptionConfiguration is { } keys ? [$"--encryption-provider-config={keys}"] : Array.Empty<string>(),
             // Its writes at startup would be sent to the webhooks of the real cluster. The other two plugins need controllers that issue
             // service account tokens and track quota usage.
             "--disable-admission-plugins=MutatingAdmissionWebhook,ValidatingAdmissionWebhook,ServiceAccount,ResourceQuota",

@@ -70,6 +70,45 @@ public sealed class Invocation(ParseResult parsed, Surroundings surroundings)
         Screens.WriteResult(surroundings, text);
     }
 
+    /// <summary>Prints a result that may have millions of lines. Each line is escaped for the terminal.</summary>
+    public async Task WriteLinesAsync<T>(T document, IEnumerable<string> lines, CancellationToken cancellationToken)
+    {
+        await using var writer = new StreamWriter(surroundings.RawOut, bufferSize: 1 << 16, leaveOpen: true);
+        if (Json)
+        {
+            await JsonSerializer.SerializeAsync(surroundings.RawOut, document, DrJson.Options, cancellationToken);
+        }
+
+        foreach (var line in Json ? [""] : lines)
+        {
+            await writer.WriteLineAsync(TerminalText.Escape(line).AsMemory(), cancellationToken);
+        }
+    }
+
+    /// <summary>Prints exact bytes. A terminal gets them as text with its control characters escaped.</summary>
+    /// <param name="document">Creates the JSON result from the bytes.</param>
+    public async Task WriteBytesAsync<T>(Stream content, Func<byte[], T> document, CancellationToken cancellationToken)
+    {
+        if (Json)
+        {
+            var bytes = new byte[content.Length];
+            await content.ReadExactlyAsync(bytes, cancellationToken);
+            await WriteLinesAsync(document(bytes), [], cancellationToken);
+        }
+        else if (surroundings.IsOutTerminal)
+        {
+            using var reader = new StreamReader(content, leaveOpen: true);
+            while (await reader.ReadLineAsync(cancellationToken) is { } line)
+            {
+                surroundings.Out.WriteLine(TerminalText.Escape(line));
+            }
+        }
+        else
+        {
+            await content.CopyToAsync(surroundings.RawOut, cancellationToken);
+        }
+    }
+
     /// <summary>Fails early if <see cref="ConfirmAsync"/> could not prompt.</summary>
     /// <exception cref="DrException">This is not a terminal (<see cref="ErrorCode.Usage"/>).</exception>
     public void EnsureCanConfirm() => new Confirmation(surroundings).EnsureSomebodyIsThere();

@@ -1,6 +1,6 @@
 using System.CommandLine;
 using Dr.Errors;
-using Dr.Infrastructure.Yaml;
+using Dr.Infrastructure.Wording;
 
 namespace Dr.Infrastructure.CommandLine;
 

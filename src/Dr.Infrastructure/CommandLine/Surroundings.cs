@@ -9,6 +9,9 @@ public sealed record Surroundings
     /// <summary>Results only.</summary>
     public required TextWriter Out { get; init; }
 
+    /// <summary>The same output as <see cref="Out"/>, for results that are not text or are too large for memory.</summary>
+    public required Stream RawOut { get; init; }
+
     /// <summary>Progress, prompts and errors.</summary>
     public required TextWriter Error { get; init; }
 
@@ -43,6 +46,7 @@ public sealed record Surroundings
         new()
         {
             Out = System.Console.Out,
+            RawOut = System.Console.OpenStandardOutput(),
             Error = new BrokenPipeTolerantWriter(System.Console.Error),
             In = System.Console.In,
             IsOutTerminal = !System.Console.IsOutputRedirected,

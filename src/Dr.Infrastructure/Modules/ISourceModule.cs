@@ -1,3 +1,4 @@
+using Dr.Infrastructure.Browsing;
 using Dr.Infrastructure.Restores;
 using Dr.Infrastructure.Yaml;
 using Dr.Manifests;
@@ -26,6 +27,10 @@ public interface ISourceModule
     /// <summary>Starts empty servers in the sandbox of a proof, and adds them to the inventory. Called only if the point holds the source.</summary>
     Task<Inventory> PrepareProofAsync(ProofContext context, Inventory inventory, CancellationToken cancellationToken) =>
         Task.FromResult(inventory);
+
+    /// <summary>Reads single items of this source from a point that holds it; null if the source has none.</summary>
+    /// <param name="scratch">A private folder for temporary files.</param>
+    IPartBrowser? Browse(RestoreSource.FromPoint source, string scratch) => null;
 
     /// <summary>What a restore shows about this source of the point; null if it was not restored.</summary>
     SourceVerdict? Judge(Manifest manifest, RestorePlan plan, RestoreReport report);

@@ -67,6 +67,23 @@ public abstract record RestoreSource
         /// <summary>Its cluster's catalog; null if only the point itself is needed.</summary>
         public Catalog? Catalog { get; init; }
 
+        /// <summary>Reads the Secrets in its etcd snapshot; null if the program cannot.</summary>
+        public ISnapshotSecrets? Secrets { get; init; }
+
+        /// <summary>Writes the plain bytes of an artifact. They are verified only when this returns.</summary>
+        /// <exception cref="IntegrityException">The bytes are not those that were captured.</exception>
+        public async Task CopyAsync(ArtifactName name, Stream output, CancellationToken cancellationToken)
+        {
+            await Reader.OpenArtifactAsync(
+                Point,
+                await Reader.ReadContentsAsync(Point, cancellationToken),
+                name,
+                (plain, stop) => plain.CopyToAsync(output, 1 << 20, stop),
+                cancellationToken
+            );
+            await output.FlushAsync(cancellationToken);
+        }
+
         internal override async Task<IReadOnlyList<DrillReport>> ReadDrillsAsync(
             TimeProvider clock,
             CancellationToken cancellationToken

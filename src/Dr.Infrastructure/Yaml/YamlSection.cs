@@ -1,5 +1,6 @@
 using Dr.Errors;
 using Dr.Infrastructure.Files;
+using Dr.Infrastructure.Wording;
 using YamlDotNet.RepresentationModel;
 
 namespace Dr.Infrastructure.Yaml;

@@ -12,8 +12,7 @@ internal sealed class PlanCommand : DrCommand
 {
     private readonly OriginOptions _origin;
     private readonly Option<string> _inventory = RestoreArguments.Inventory();
-    private readonly Option<IReadOnlyList<string>> _only;
-    private readonly Option<IReadOnlyList<string>> _select = RestoreArguments.Select();
+    private readonly ScopeOptions _scope;
     private readonly Option<bool> _inPlace = RestoreArguments.InPlace();
     private readonly Option<bool> _rehearsal = RestoreArguments.Rehearsal();
     private readonly Option<IReadOnlyList<string>> _replace = new("--replace")
@@ -34,8 +33,7 @@ internal sealed class PlanCommand : DrCommand
     {
         _origin = new OriginOptions(this, surroundings);
         Options.Add(_inventory);
-        Options.Add(_only = RestoreArguments.Only(surroundings));
-        Options.Add(_select);
+        _scope = new ScopeOptions(this, surroundings);
         Options.Add(_inPlace);
         Options.Add(_rehearsal);
         Options.Add(_replace);
@@ -55,11 +53,7 @@ internal sealed class PlanCommand : DrCommand
 
     protected override async Task<ErrorCode?> RunAsync(Invocation invocation, CancellationToken cancellationToken)
     {
-        var (inventory, only) = RestoreArguments.Apply(
-            InventoryFile.Read(invocation.PathOf(_inventory)!, invocation.Surroundings.Modules),
-            invocation.Value(_only) ?? [],
-            invocation.Value(_select) ?? []
-        );
+        var (inventory, only) = _scope.Apply(invocation, InventoryFile.Read(invocation.PathOf(_inventory)!, invocation.Surroundings.Modules));
         using var composition = new RestoreComposition(invocation);
         var source = invocation.Value(_replace) is { Count: > 0 } members
             ? _origin.Replacing(invocation, members)
@@ -67,7 +61,7 @@ internal sealed class PlanCommand : DrCommand
                 invocation,
                 composition,
                 inventory,
-                invocation.Value(_only) ?? [],
+                only,
                 cancellationToken
             );
         var plan = await invocation.WithProgressAsync(progress =>

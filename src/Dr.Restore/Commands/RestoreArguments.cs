@@ -2,10 +2,8 @@ using System.CommandLine;
 using System.CommandLine.Parsing;
 using Dr.Application.Configuration;
 using Dr.Catalogs;
-using Dr.Errors;
 using Dr.Infrastructure.CommandLine;
 using Dr.Infrastructure.Measurements;
-using Dr.Infrastructure.Topology;
 using Dr.Recovery;
 using Dr.Sources.Kubernetes.Comparison;
 using Dr.Sources.Kubernetes.Planning;
@@ -43,40 +41,6 @@ internal static class RestoreArguments
             DefaultValueFactory = _ => [],
             CustomParser = result => Parts(result, SourceModules.PartNames(surroundings)),
         };
-
-    /// <summary>Individual objects of a point; empty means all.</summary>
-    public static Option<IReadOnlyList<string>> Select() =>
-        new("--select")
-        {
-            Description =
-                "which objects: namespace/NAME, kind=KIND, label=KEY=VALUE, KIND/NAMESPACE/NAME or KIND/NAME; "
-                + "comma-separated terms must all match, and each further --select adds more objects; only objects are then restored",
-            HelpName = "WHAT",
-            DefaultValueFactory = _ => [],
-            CustomParser = Selections,
-        };
-
-    /// <summary>Replaces the inventory's object selection with the one from the command line.</summary>
-    /// <exception cref="DrException">The inventory has no objects section (<see cref="ErrorCode.Usage"/>).</exception>
-    public static (Inventory Inventory, IReadOnlyList<string> Only) Apply(
-        Inventory inventory,
-        IReadOnlyList<string> only,
-        IReadOnlyList<string> select
-    ) =>
-        select.Count == 0 ? (inventory, only)
-        : inventory.Objects is { } objects
-            ? (
-                inventory with
-                {
-                    Objects = objects with { Select = select },
-                },
-                only.Count == 0 ? [RestoreParts.Objects] : only
-            )
-        : throw new DrException(
-            ErrorCode.Usage,
-            "--select chooses cluster objects, but the inventory has no section for objects",
-            "describe the cluster under 'objects:' in the inventory"
-        );
 
     /// <summary>Consent to stop what runs on the machines.</summary>
     public static Option<bool> InPlace() =>
@@ -142,24 +106,6 @@ internal static class RestoreArguments
         }
 
         return words;
-    }
-
-    private static IReadOnlyList<string> Selections(ArgumentResult result)
-    {
-        var entries = result.Tokens.Select(token => token.Value).ToList();
-        foreach (var entry in entries)
-        {
-            try
-            {
-                ObjectSelection.Check(entry);
-            }
-            catch (FormatException exception)
-            {
-                result.AddError($"--select: {exception.Message}");
-            }
-        }
-
-        return entries;
     }
 
     private static IReadOnlyList<string> Parts(ArgumentResult result, IReadOnlyList<string> known)

@@ -1,5 +1,6 @@
 using Dr.Application.Configuration;
 using Dr.Application.InputFiles;
+using Dr.Application.Proving;
 using Dr.Application.Recovery;
 using Dr.Errors;
 using Dr.Infrastructure.CommandLine;
@@ -107,7 +108,12 @@ internal sealed class RestoreComposition(Invocation invocation) : IDisposable
                 invocation.Warn(note);
             }
 
-            return new RestoreSource.FromPoint(chosen.Point, reader) { Catalog = points.Catalog };
+            var options = configuration.Cluster($"{chosen.Point.Cluster}");
+            return new RestoreSource.FromPoint(chosen.Point, reader)
+            {
+                Catalog = points.Catalog,
+                Secrets = new SandboxSecrets(options.Proof, PointProof.SecretsFolderOf(configuration, options), invocation.Surroundings),
+            };
         }
         catch (DrException exception)
             when (exception.Code == ErrorCode.NoSuchPoint && cluster is null && configuration.Clusters.Count > 1)

@@ -9,8 +9,7 @@ internal sealed class RunCommand : DrCommand
 {
     private readonly OriginOptions _origin;
     private readonly Option<string> _inventory = RestoreArguments.Inventory();
-    private readonly Option<IReadOnlyList<string>> _only;
-    private readonly Option<IReadOnlyList<string>> _select = RestoreArguments.Select();
+    private readonly ScopeOptions _scope;
     private readonly Option<bool> _inPlace = RestoreArguments.InPlace();
     private readonly Option<bool> _rehearsal = RestoreArguments.Rehearsal();
     private readonly Option<IReadOnlyList<string>> _accept = RestoreArguments.Accept();
@@ -21,8 +20,7 @@ internal sealed class RunCommand : DrCommand
     {
         _origin = new OriginOptions(this, surroundings);
         Options.Add(_inventory);
-        Options.Add(_only = RestoreArguments.Only(surroundings));
-        Options.Add(_select);
+        _scope = new ScopeOptions(this, surroundings);
         _consent = new Consent(this);
         Options.Add(_accept);
         Options.Add(_inPlace);
@@ -38,6 +36,8 @@ internal sealed class RunCommand : DrCommand
                 "dr-restore run latest --inventory hosts.yaml --select namespace/shop",
                 "restore the objects of one namespace; also kind=ConfigMap, label=app=web, Deployment/shop/web"
             ),
+            new("dr-restore run latest --inventory hosts.yaml --select namespace/shop --with-secrets", "the same with its Secrets"),
+            new("dr-restore run latest --inventory hosts.yaml --table cattle.host", "restore one table"),
             new(
                 "dr-restore run latest --inventory hosts.yaml --accept host.disk-slow@node3",
                 "continue with a disk that fails the preflight; the report records this"
@@ -57,17 +57,13 @@ internal sealed class RunCommand : DrCommand
     protected override async Task<ErrorCode?> RunAsync(Invocation invocation, CancellationToken cancellationToken)
     {
         _consent.EnsurePossible(invocation);
-        var (inventory, only) = RestoreArguments.Apply(
-            InventoryFile.Read(invocation.PathOf(_inventory)!, invocation.Surroundings.Modules),
-            invocation.Value(_only) ?? [],
-            invocation.Value(_select) ?? []
-        );
+        var (inventory, only) = _scope.Apply(invocation, InventoryFile.Read(invocation.PathOf(_inventory)!, invocation.Surroundings.Modules));
         using var composition = new RestoreComposition(invocation);
         var source = await _origin.ReadAsync(
             invocation,
             composition,
             inventory,
-            invocation.Value(_only) ?? [],
+            only,
             cancellationToken
         );
         var plan = await invocation.WithProgressAsync(progress =>

@@ -1,5 +1,6 @@
 using Dr.Capture;
 using Dr.Errors;
+using Dr.Infrastructure.FileSystem;
 using Dr.Pipelines;
 using Dr.Runs;
 using Dr.Sources.Kubernetes.Archive;

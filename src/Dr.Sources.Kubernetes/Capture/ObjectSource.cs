@@ -1,4 +1,5 @@
 using Dr.Capture;
+using Dr.Infrastructure.FileSystem;
 using Dr.Infrastructure.KubernetesApi;
 using Dr.Runs;
 using Dr.Sources.Kubernetes.Git;

@@ -1,3 +1,4 @@
+using Dr.Infrastructure.FileSystem;
 using Dr.Infrastructure.KubernetesApi;
 using Dr.Sources.Kubernetes.Leaks;
 using Dr.Sources.Kubernetes.Model;

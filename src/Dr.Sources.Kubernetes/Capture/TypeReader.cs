@@ -1,3 +1,4 @@
+using Dr.Infrastructure.FileSystem;
 using Dr.Infrastructure.KubernetesApi;
 
 namespace Dr.Sources.Kubernetes.Capture;

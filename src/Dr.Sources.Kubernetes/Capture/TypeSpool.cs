@@ -1,6 +1,7 @@
 using System.Buffers;
 using System.Buffers.Binary;
 using System.Text;
+using Dr.Infrastructure.FileSystem;
 using Dr.Infrastructure.KubernetesApi;
 using Dr.Sources.Kubernetes.Archive;
 using Dr.Sources.Kubernetes.Trees;

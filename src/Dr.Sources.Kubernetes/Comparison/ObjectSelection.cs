@@ -85,7 +85,8 @@ public sealed class ObjectSelection
     private static Condition One(string kind, string? space, string name) =>
         (found, _) => found.Namespace == space && found.Name == name && Is(found.Type, kind);
 
-    private static bool Is(ResourceType type, string kind) =>
+    /// <summary>Whether a word names the type: its kind or plural in any case, with or without its group.</summary>
+    internal static bool Is(ResourceType type, string kind) =>
         kind.Equals(type.Kind, StringComparison.OrdinalIgnoreCase)
         || kind.Equals(type.Plural, StringComparison.OrdinalIgnoreCase)
         || kind.Equals(type.Name, StringComparison.OrdinalIgnoreCase)

@@ -1,3 +1,4 @@
+using System.Text.Json.Serialization;
 using Dr.Infrastructure.Topology;
 
 namespace Dr.Sources.Kubernetes.Planning;
@@ -19,6 +20,10 @@ public sealed record ObjectsInventory
 
     /// <summary>Selectors (see <see cref="Dr.Sources.Kubernetes.Comparison.ObjectSelection"/>), combined with OR. Empty selects everything.</summary>
     public IReadOnlyList<string> Select { get; init; } = [];
+
+    /// <summary>Whether Secrets are restored too, from the etcd snapshot. Set from the command line.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool WithSecrets { get; init; }
 
     public ExistingMode Existing { get; init; }
 

@@ -21,4 +21,8 @@ public sealed record ObjectsObservation(
     int Held,
     IReadOnlyDictionary<string, int> LeftOut,
     int MissingSecrets
-);
+)
+{
+    /// <summary>How many Secrets have the data of the point; null unless they were asked for.</summary>
+    public int? Secrets { get; init; }
+}

@@ -40,11 +40,9 @@ public static class ObjectsPlanner
                     "without a ready service, one rejects every write that it handles; the report lists those that wait"
                 )
                 : new("webhooks, aggregated APIs", "last, all of them", "objects.webhooks is write"),
-            new(
-                "Secrets",
-                "NOT restored",
-                "points contain no Secrets; the report lists the missing ones and what needs them"
-            ),
+            inventory.WithSecrets
+                ? new("Secrets", "restored from the etcd snapshot", "those that are selected, and those that selected objects refer to")
+                : new("Secrets", "NOT restored", "the export has none; --with-secrets takes them from the etcd snapshot"),
             .. StorageClasses(inventory),
         ];
 

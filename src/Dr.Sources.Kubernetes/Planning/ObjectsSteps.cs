@@ -9,6 +9,7 @@ public static class ObjectsSteps
     public const string Preflight = "objects/preflight";
     public const string Stage = "objects/stage";
     public const string Rehearse = "objects/rehearse";
+    public const string Secrets = "objects/secrets";
     public const string Types = "objects/crds";
     public const string Load = "objects/load";
     public const string Verify = "objects/verify";
@@ -33,12 +34,16 @@ public static class ObjectsSteps
             ).Needing(PlanBarrier.Isolated),
             new(Rehearse, $"try with dryRun=All: {Words(inventory.Rehearse)}", [Stage], OnlyLooks),
         ];
+        RestoreStep[] secrets = inventory.WithSecrets
+            ? [new RestoreStep(Secrets, "copy Secrets from the etcd snapshot, through a sandbox", [Rehearse], undo).Needing(PlanBarrier.Claimed)]
+            : [];
         return inventory.Rehearse == RehearsalMode.Only
             ? looking
             :
             [
                 .. looking,
-                new RestoreStep(Types, "write custom resource definitions and await them", [Rehearse], undo).Needing(
+                .. secrets,
+                new RestoreStep(Types, "write custom resource definitions and await them", [secrets is [] ? Rehearse : Secrets], undo).Needing(
                     PlanBarrier.Claimed
                 ),
                 new(Load, "write the objects in dependency order", [Types], undo),

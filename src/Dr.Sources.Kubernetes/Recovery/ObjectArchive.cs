@@ -44,7 +44,12 @@ internal sealed class ObjectArchive(string path)
 
     /// <summary>All objects with their lines.</summary>
     /// <exception cref="IntegrityException">The files do not match the index, or an object differs from the captured one.</exception>
-    public IEnumerable<(IndexEntry Entry, ObjectName Name, JsonObject Content)> ReadObjects()
+    public IEnumerable<(IndexEntry Entry, ObjectName Name, JsonObject Content)> ReadObjects() =>
+        ReadStored(_ => true).Select(one => (one.Entry, one.Name, one.Parse()));
+
+    /// <summary>The wanted objects, each parsed only on demand.</summary>
+    /// <inheritdoc cref="ReadObjects"/>
+    public IEnumerable<StoredObject> ReadStored(Func<IndexEntry, bool> isWanted)
     {
         using var tar = Open();
         var next = NextFile(tar);
@@ -58,17 +63,21 @@ internal sealed class ObjectArchive(string path)
             }
 
             var isGeneric = next.Name.StartsWith(TreePaths.Generic, StringComparison.Ordinal);
-            var main = Read(next);
+            var size = next.Length;
+            var main = isWanted(entry) ? Read(next) : null;
             next = NextFile(tar);
             StoredText? patch = null;
             if (isGeneric && next is not null && IsBelow(next.Name, "patches", below))
             {
-                patch = Read(next);
+                size += next.Length;
+                patch = main is null ? null : Read(next);
                 next = NextFile(tar);
             }
 
-            var content = Content(main, patch, name, entry.Sha256);
-            yield return (entry, name, content);
+            if (main is not null)
+            {
+                yield return new StoredObject(entry, name, size, () => Content(main, patch, name, entry.Sha256));
+            }
         }
 
         if (next is not null)
@@ -198,6 +207,10 @@ internal sealed class ObjectArchive(string path)
     private IntegrityException Broken(string why, Exception? cause = null) =>
         new($"cannot read the objects in {Path.GetFileName(path)}: {why}", Hint, cause);
 }
+
+/// <param name="Size">Bytes of its files.</param>
+/// <param name="Parse">Assembles the object and verifies its digest.</param>
+internal sealed record StoredObject(IndexEntry Entry, ObjectName Name, long Size, Func<JsonObject> Parse);
 
 /// <summary>A file of the trees.</summary>
 internal sealed record StoredText(string File, string Text)

@@ -29,6 +29,11 @@ internal sealed class ObjectsRestore(RestoreSetup setup) : IRestorePart
     )
     {
         var facts = RecordedObjects.Facts(source);
+        if (plan.Inventory.RequiredObjects.WithSecrets)
+        {
+            SecretsAction.Require(source);
+        }
+
         using var client = await Target(plan.Inventory).ConnectAsync(cancellationToken);
         var target = new ObjectsTargetFacts(ClusterErrorMap.Name(client.Server), client.Capabilities.Text);
         return ObjectsPlanner.Add(plan, facts, target);
@@ -42,6 +47,7 @@ internal sealed class ObjectsRestore(RestoreSetup setup) : IRestorePart
             new PreflightAction(target),
             new StageAction(target, source),
             new RehearseAction(target),
+            new SecretsAction(target, source),
             new TypesAction(target, setup.Clock),
             new LoadAction(target),
             new VerifyAction(target),
@@ -52,6 +58,7 @@ internal sealed class ObjectsRestore(RestoreSetup setup) : IRestorePart
     public RestoreReport Observe(RestoreReport report, RestorePlan plan, IReadOnlyList<JournalEntry> entries)
     {
         var seen = entries.FactsOf<ObjectsObservation>(ObjectsSteps.Verify);
+        seen = seen is null ? null : seen with { Secrets = entries.FactsOf<RestoredSecrets>(ObjectsSteps.Secrets)?.Secrets };
         var isReleased = plan.Inventory.RequiredObjects.Release;
         return report with { Objects = isReleased && seen is not null ? seen with { Held = 0 } : seen };
     }

@@ -28,15 +28,8 @@ internal static class RecordedObjects
 
         var point = source as RestoreSource.FromPoint ?? throw Holds(source);
         var path = TarIn(folder);
-        var contents = await point.Reader.ReadContentsAsync(point.Point, cancellationToken);
         await using var file = LocalFiles.Create(path);
-        await point.Reader.OpenArtifactAsync(
-            point.Point,
-            contents,
-            ObjectsFacts.Archive,
-            (plain, stop) => plain.CopyToAsync(file, stop),
-            cancellationToken
-        );
+        await point.CopyAsync(ObjectsFacts.Archive, file, cancellationToken);
         return path;
     }
 

@@ -104,7 +104,7 @@ internal sealed class SecretCheck(ApiClient client)
             isUnknown ? "objects.secret-unknown" : "objects.secret-missing",
             $"{need.Namespace ?? "?"}/{need.Name}",
             $"{(isUnknown ? "may be missing" : "is missing")}{keys}; needed by {consumers}{more}",
-            "restore it from where you keep Secrets; the workloads that need it then start automatically"
+            "run again with --with-secrets, or restore it from where you keep Secrets; the workloads that need it then start"
         );
     }
 }

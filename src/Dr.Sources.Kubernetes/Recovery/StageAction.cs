@@ -36,7 +36,7 @@ internal sealed class StageAction(TargetCluster target, RestoreSource source) : 
             text,
             facts,
             [
-                .. facts.Objects == 0 ? [Nothing()] : Unmatched(writer),
+                .. facts.Objects == 0 && !target.Inventory.Select.Any(IsOfSecrets) ? [Nothing()] : Unmatched(writer),
                 .. FindingList.Shorten(writer.Cautions),
                 .. Finalizers(writer),
                 .. quotas,
@@ -54,8 +54,11 @@ internal sealed class StageAction(TargetCluster target, RestoreSource source) : 
             SpellingHint
         );
 
-    private static IEnumerable<Finding> Unmatched(StagedObjectsWriter writer) =>
+    private bool IsOfSecrets(string selector) => target.Inventory.WithSecrets && SecretsAction.NamesSecrets(selector);
+
+    private IEnumerable<Finding> Unmatched(StagedObjectsWriter writer) =>
         from selector in writer.Unmatched
+        where !IsOfSecrets(selector)
         select new Finding(
             Severity.Warning,
             "objects.selector-unmatched",

@@ -12,5 +12,14 @@ public sealed record MySqlContents(IReadOnlyList<MySqlSchemaFacts> Schemas)
     public static MySqlContents? Of(Contents contents) =>
         SourceFacts.Read<MySqlContents>(contents.Sources, MySqlFacts.SourceName, $"the contents of {contents.Id}");
 
+    /// <param name="name">As <c>schema.table</c>. Both names may contain dots.</param>
+    public (MySqlSchemaFacts Schema, MySqlTableFacts Table)? FindTable(string name) =>
+        (
+            from schema in Schemas
+            from table in schema.Tables
+            where $"{schema.Name}.{table.Name}" == name
+            select ((MySqlSchemaFacts, MySqlTableFacts)?)(schema, table)
+        ).FirstOrDefault();
+
     public JsonObject ToJson() => SourceFacts.ToJson(this);
 }

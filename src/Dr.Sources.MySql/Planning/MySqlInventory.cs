@@ -27,6 +27,9 @@ public sealed record MySqlInventory
     /// <summary>Maps captured names to target names. Unlisted schemas keep their names.</summary>
     public IReadOnlyDictionary<string, string> Schemas { get; init; } = new Dictionary<string, string>();
 
+    /// <summary>The tables to restore, as <c>schema.table</c>; null for whole schemas. Set from the command line.</summary>
+    public IReadOnlyList<string>? Tables { get; init; }
+
     /// <summary>The number of Rancher servers that will use it; each needs 50 connections.</summary>
     public int RancherNodes { get; init; } = 3;
 

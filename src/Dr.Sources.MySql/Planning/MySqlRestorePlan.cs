@@ -9,7 +9,11 @@ public sealed record MySqlRestorePlan(
     MySqlSourceFacts Source,
     MySqlTargetFacts Target,
     IReadOnlyList<SchemaPlan> Schemas
-);
+)
+{
+    /// <summary>Null unless single tables are restored.</summary>
+    public IReadOnlyList<TablePlan>? Tables { get; init; }
+}
 
 /// <summary>One schema to restore.</summary>
 /// <param name="Name">As it was captured.</param>

@@ -6,6 +6,7 @@ using Dr.Sources.MySql.Planning;
 using Dr.Sources.MySql.Recovery.Definitions;
 using Dr.Sources.MySql.Recovery.Loading;
 using Dr.Sources.MySql.Recovery.Preflight;
+using Dr.Sources.MySql.Recovery.Tables;
 using Dr.Sources.MySql.Recovery.Verifying;
 using Dr.Sources.MySql.Schemas;
 
@@ -33,12 +34,18 @@ internal sealed class MySqlRestore(RestoreSetup setup) : IRestorePart
     )
     {
         var inventory = plan.Inventory.RequiredMySql;
-        var facts = await RecordedDatabase.FactsAsync(source, cancellationToken);
+        var tables = inventory.Tables is null ? null : TableRestore.Of(inventory, source);
+        var facts = await (tables?.FactsAsync(cancellationToken) ?? RecordedDatabase.FactsAsync(source, cancellationToken));
         var names = facts.Schemas.Select(schema => inventory.NameOf(schema.Name)).ToList();
         var server = new TargetServer(inventory);
         var state = await new TargetSurvey(server).RunAsync(names, cancellationToken);
         await RefuseClaimedAsync(server, state.Existing.Keys, plan.Run, cancellationToken);
         var target = new MySqlTargetFacts(state.Endpoint, $"{state.Flavour}", state.Existing);
+        if (tables is not null)
+        {
+            return await tables.PlanAsync(plan, facts, target, cancellationToken);
+        }
+
         plan = MySqlPlanner.Add(plan, facts, target);
         if (source is RestoreSource.FromDump dump)
         {
@@ -55,6 +62,7 @@ internal sealed class MySqlRestore(RestoreSetup setup) : IRestorePart
         var preflight = new PreflightAction(Preflight(plan.Inventory), source);
         IReadOnlyList<IStepAction> actions = source switch
         {
+            _ when inventory.Tables is not null => [preflight, .. TableRestore.Of(inventory, source).Actions()],
             RestoreSource.FromPoint point => [preflight, .. Actions(server, new PointScripts(point))],
             RestoreSource.FromDump dump =>
             [
@@ -76,7 +84,7 @@ internal sealed class MySqlRestore(RestoreSetup setup) : IRestorePart
                 {
                     Events = entries.FactsOf<MadeEvents>(MySqlSteps.Activate)?.Events ?? 0,
                 }
-                : null,
+                : entries.FactsOf<MySqlObservation>(TablePlanner.CheckKeys),
         };
 
     // An existing schema may belong to a run that can be resumed.

@@ -29,6 +29,14 @@ internal static class CodeText
         return text.Length == 0 ? null : SessionHeader.OfText(schema.Name) + text;
     }
 
+    /// <summary>A statement that has a body, between DELIMITER lines.</summary>
+    public static string Delimited(string sql)
+    {
+        var delimiter = DelimiterOutside(sql);
+        // The newline is needed because a body may end with a comment, which would hide the delimiter.
+        return $"DELIMITER {delimiter}\n{sql}\n{delimiter}\nDELIMITER ;\n";
+    }
+
     private static void AddBody(StringBuilder text, StoredObject item, string schemaCollation)
     {
         var moved = item.SchemaCollation is { } collation && collation != schemaCollation ? collation : null;
@@ -38,9 +46,7 @@ internal static class CodeText
         }
 
         AddSettings(text, item);
-        var delimiter = DelimiterOutside(item.Sql);
-        // The newline is needed because a body may end with a comment, which would hide the delimiter.
-        text.Append($"DELIMITER {delimiter}\n{item.Sql}\n{delimiter}\nDELIMITER ;\n");
+        text.Append(Delimited(item.Sql));
         if (moved is not null)
         {
             text.Append($"ALTER DATABASE COLLATE = {schemaCollation};\n");

@@ -1,3 +1,4 @@
+using System.Text;
 using Dr.Infrastructure.CommandLine;
 using Dr.Infrastructure.FileSystem;
 using Dr.Infrastructure.Modules;
@@ -92,10 +93,12 @@ public sealed class ProgramLab : IDisposable
     )
     {
         using var output = new StringWriter();
+        using var raw = new MemoryStream();
         using var error = new StringWriter();
         var surroundings = new Surroundings
         {
             Out = output,
+            RawOut = raw,
             Error = error,
             In = new StringReader(Typed),
             IsOutTerminal = IsTerminal,
@@ -109,7 +112,7 @@ public sealed class ProgramLab : IDisposable
             Random = new SystemRandomSource(),
         };
         var code = await program(arguments, surroundings);
-        return new ProgramRun(code, output.ToString(), error.ToString());
+        return new ProgramRun(code, output + Encoding.UTF8.GetString(raw.ToArray()), error.ToString());
     }
 
     public void Dispose()

@@ -11,6 +11,7 @@ public static class Unattended
         new()
         {
             Out = TextWriter.Null,
+            RawOut = Stream.Null,
             Error = TextWriter.Null,
             In = TextReader.Null,
             Directory = folder,

@@ -2,9 +2,7 @@ using System.Collections.Concurrent;
 using System.Globalization;
 using Dr.Findings;
 using Dr.Recovery.Running;
-using Dr.Sources.MySql.Capture;
 using Dr.Sources.MySql.Client;
-using Dr.Sources.MySql.Dumps;
 using Dr.Sources.MySql.Planning;
 using Dr.Sources.MySql.Recovery.Loading;
 
@@ -26,9 +24,7 @@ internal sealed class SchemaAction(TargetServer server, PointScripts scripts, Ti
         var contents = await scripts.ContentsAsync(cancellationToken);
         await new ScriptValidation(server, scripts).RunAsync(context, cancellationToken);
         await using var session = await server.OpenAsync(cancellationToken);
-        var (from, to) = (scripts.Flavour, session.Flavour);
-        var byDefault = await DefaultRowFormatAsync(session, cancellationToken);
-        var isGalera = await GaleraState.ReadAsync(session, cancellationToken) is not null;
+        var to = session.Flavour;
         var empty = new EmptySchema(session, context.Plan, new LockWait(context.Tell, clock));
         var findings = new List<Finding>();
         foreach (var schema in plan.Schemas)
@@ -37,9 +33,9 @@ internal sealed class SchemaAction(TargetServer server, PointScripts scripts, Ti
             var options = $"CHARACTER SET {facts.CharacterSet} COLLATE {facts.Collation}";
             await empty.MakeAsync(schema, options, cancellationToken);
             var script = await scripts.DefinitionsAsync(facts.Structure, cancellationToken);
-            var formats = facts.Tables.ToDictionary(table => table.Name, table => table.RowFormat);
+            var translate = await TableTranslation.OfAsync(session, scripts.Flavour, facts, cancellationToken);
             var statements = script
-                .Statements.Select(one => one with { Text = Translated(one.Text, formats) })
+                .Statements.Select(one => one with { Text = translate(one.Text) })
                 .ToList();
             findings.AddRange(script.Statements.SelectMany(one => PlaceClause.Findings(one.Text, schema.Target)));
             findings.AddRange(statements.SelectMany(one => SkippedClauses.Findings(one.Text, schema.Target, to)));
@@ -53,21 +49,6 @@ internal sealed class SchemaAction(TargetServer server, PointScripts scripts, Ti
 
         var count = contents.Schemas.Sum(schema => schema.Tables.Count);
         return StepOutcome.Of($"{count.ToString(CultureInfo.InvariantCulture)} tables, empty", findings);
-
-        string Translated(string definition, IReadOnlyDictionary<string, string> formats)
-        {
-            var text = FlavourTranslation.Of(PlaceClause.LeaveOut(definition), from, to);
-            text = CollationClause.Keep(RowFormatClause.Keep(text, formats, byDefault), to);
-            return isGalera ? SequenceClause.OfGalera(text) : text;
-        }
-    }
-
-    // Servers without this variable create COMPACT tables.
-    private static async Task<string> DefaultRowFormatAsync(MySqlSession session, CancellationToken cancellationToken)
-    {
-        const string Ask = "SHOW GLOBAL VARIABLES LIKE 'innodb_default_row_format'";
-        return (await session.FirstAsync(Ask, "read the default row format", cancellationToken))?.Text("Value")
-            ?? "compact";
     }
 
     /// <returns>Findings for clauses that the server rejected.</returns>

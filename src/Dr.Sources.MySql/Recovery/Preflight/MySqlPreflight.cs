@@ -31,9 +31,11 @@ internal sealed class MySqlPreflight(MySqlInventory inventory, DatabaseFreeSpace
             {
                 var scripts = new PointScripts(point);
                 var contents = await scripts.ContentsAsync(cancellationToken);
+                var selected = inventory.Tables is { } tables ? Only(tables, contents) : contents;
                 findings = findings
-                    .Concat(ContentsRules.Judge(state, contents, await scripts.SizesAsync(cancellationToken)))
-                    .Concat(await DefinitionsAsync(state, scripts, contents, cancellationToken));
+                    .Concat(ContentsRules.Judge(state, selected, await scripts.SizesAsync(cancellationToken)))
+                    // The server checks the definition of a single table when it is staged, before anything is dropped.
+                    .Concat(inventory.Tables is null ? await DefinitionsAsync(state, scripts, contents, cancellationToken) : []);
             }
 
             return new PreflightReport([], [.. findings], Measured(state));
@@ -55,6 +57,24 @@ internal sealed class MySqlPreflight(MySqlInventory inventory, DatabaseFreeSpace
             );
         }
     }
+
+    private static MySqlContents Only(IReadOnlyList<string> tables, MySqlContents contents) =>
+        new([
+            .. from schema in contents.Schemas
+            let triggers = schema.Triggers.Where(trigger => tables.Contains($"{schema.Name}.{trigger.Table}")).ToList()
+            let selected = schema.Tables.Where(table => tables.Contains($"{schema.Name}.{table.Name}")).ToList()
+            where selected.Count > 0
+            select schema with
+            {
+                Tables = selected,
+                Triggers = triggers,
+                Definers = [.. triggers.Select(trigger => trigger.Definer).OfType<string>().Distinct()],
+                Sequences = [],
+                Views = [],
+                Routines = [],
+                Events = [],
+            },
+        ]);
 
     private static async Task<IReadOnlyList<Finding>> DefinitionsAsync(
         TargetState state,

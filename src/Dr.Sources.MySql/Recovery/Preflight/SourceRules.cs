@@ -42,7 +42,7 @@ internal static class SourceRules
     private static IEnumerable<Finding> InTheWay(TargetState state, MySqlInventory inventory, string schema)
     {
         var name = inventory.NameOf(schema);
-        if (state.Existing.GetValueOrDefault(name) is > 0 and var objects)
+        if (inventory.Tables is null && state.Existing.GetValueOrDefault(name) is > 0 and var objects)
         {
             yield return inventory.Overwrite == OverwriteMode.Replace
                 ? new Finding(
@@ -80,7 +80,7 @@ internal static class SourceRules
     {
         var wanted = 2 * source.PlainSize;
         // The run frees space by dropping schemas first, and servers do not report a schema's exact size on disk.
-        var drops = inventory.Overwrite == OverwriteMode.Replace && state.Existing.Values.Any(objects => objects > 0);
+        var drops = inventory is { Overwrite: OverwriteMode.Replace, Tables: null } && state.Existing.Values.Any(objects => objects > 0);
         if (state.FreeBytes is null)
         {
             yield return new Finding(

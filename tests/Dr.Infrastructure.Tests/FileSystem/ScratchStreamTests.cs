@@ -1,8 +1,8 @@
 using Dr.Errors;
-using Dr.Sources.Kubernetes.Capture;
+using Dr.Infrastructure.FileSystem;
 using Dr.Testing.Servers;
 
-namespace Dr.Sources.Kubernetes.Tests;
+namespace Dr.Infrastructure.Tests.FileSystem;
 
 public sealed class ScratchStreamTests : IDisposable
 {

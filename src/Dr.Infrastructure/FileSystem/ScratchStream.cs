@@ -1,6 +1,4 @@
-using Dr.Infrastructure.FileSystem;
-
-namespace Dr.Sources.Kubernetes.Capture;
+namespace Dr.Infrastructure.FileSystem;
 
 /// <summary>
 /// Temporary storage. Small content stays in memory. Larger content moves to a file that is unlinked before the first write,

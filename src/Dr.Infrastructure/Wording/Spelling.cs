@@ -1,0 +1,65 @@
+namespace Dr.Infrastructure.Wording;
+
+/// <summary>Suggests the intended word for a typo.</summary>
+internal static class Spelling
+{
+    // The edit distance takes microseconds, and a keyspace may have millions of keys.
+    private const int MostCompared = 5000;
+    private const int MostSuggested = 5;
+
+    /// <summary>The nearest of the known words, or null when none is near: at most a third of its letters wrong.</summary>
+    public static string? Nearest(string word, IEnumerable<string> known) =>
+        known
+            .Select(candidate =>
+                (Word: candidate, Distance: Distance(word.ToUpperInvariant(), candidate.ToUpperInvariant()))
+            )
+            .Where(candidate => candidate.Distance <= Math.Max(1, candidate.Word.Length / 3))
+            .OrderBy(candidate => candidate.Distance)
+            .Select(candidate => candidate.Word)
+            .FirstOrDefault();
+
+    /// <summary>The names that are most like a text which is a mistyped name or prefix, best first.</summary>
+    public static IReadOnlyList<string> NearestNames(string text, IEnumerable<string> names)
+    {
+        var wanted = text.ToUpperInvariant();
+        return
+        [
+            .. names
+                .OrderByDescending(name => SharedEnds(text, name))
+                .Take(MostCompared)
+                .Select(name => (Name: name, Distances: Distances(wanted, name.ToUpperInvariant())))
+                .OrderBy(one => one.Distances.Min())
+                .ThenBy(one => one.Distances[^1])
+                .Take(MostSuggested)
+                .Select(one => one.Name),
+        ];
+    }
+
+    private static int SharedEnds(string left, string right) =>
+        left.AsSpan().CommonPrefixLength(right)
+        + Enumerable
+            .Range(1, Math.Min(left.Length, right.Length))
+            .TakeWhile(back => left[^back] == right[^back])
+            .Count();
+
+    private static int Distance(string left, string right) => Distances(left, right)[^1];
+
+    /// <summary>The edit distance of the left text to each prefix of the right one.</summary>
+    private static int[] Distances(string left, string right)
+    {
+        var row = Enumerable.Range(0, right.Length + 1).ToArray();
+        for (var l = 1; l <= left.Length; l++)
+        {
+            var diagonal = row[0];
+            row[0] = l;
+            for (var r = 1; r <= right.Length; r++)
+            {
+                var change = diagonal + (left[l - 1] == right[r - 1] ? 0 : 1);
+                diagonal = row[r];
+                row[r] = Math.Min(change, Math.Min(row[r], row[r - 1]) + 1);
+            }
+        }
+
+        return row;
+    }
+}

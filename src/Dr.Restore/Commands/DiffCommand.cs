@@ -1,0 +1,73 @@
+using System.CommandLine;
+using Dr.Application.Browsing;
+using Dr.Application.Configuration;
+using Dr.Errors;
+using Dr.Infrastructure.CommandLine;
+
+namespace Dr.Restore.Commands;
+
+internal sealed class DiffCommand : DrCommand
+{
+    private readonly Argument<string> _before;
+    private readonly Argument<string> _after;
+    private readonly Argument<string> _item;
+    private readonly BrowseOptions _browse;
+    private readonly Option<bool> _patch = new("--patch") { Description = "print a unified diff of each object" };
+
+    public DiffCommand(Surroundings surroundings)
+        : base(surroundings, "diff", "List what was added, removed and changed between two recovery points.")
+    {
+        Arguments.Add(_before = Side(surroundings, "A", "the earlier point"));
+        Arguments.Add(_after = Side(surroundings, "B", "the later point, or live for the objects of the running cluster"));
+        _after.CompletionSources.Add(PointDiff.Live);
+        Arguments.Add(_item = BrowseOptions.Item(surroundings, "PART[:PREFIX]", "what to compare; default: everything", ArgumentArity.ZeroOrOne));
+        Options.Add(_patch);
+        _browse = new BrowseOptions(this, surroundings);
+    }
+
+    public override IReadOnlyList<Example> Examples =>
+        [
+            new("dr-restore diff 2026-12-24 latest", "list what has changed since that day"),
+            new("dr-restore diff latest live objects:Deployment/shop --patch", "show how Deployments differ from the newest point"),
+        ];
+
+    protected override async Task<ErrorCode?> RunAsync(Invocation invocation, CancellationToken cancellationToken)
+    {
+        var diff = new PointDiff(
+            await _browse.OpenAsync(invocation, invocation.Required(_before), cancellationToken),
+            invocation.Value(_item) is { } text ? ItemPath.Parse(text) : null,
+            invocation.Value(_patch)
+        );
+        var after = invocation.Required(_after);
+        var report =
+            after == PointDiff.Live
+                ? await diff.WithLiveAsync(_browse.ClusterOf(invocation), BrowseOptions.ScratchOf(invocation), invocation.Clock, cancellationToken)
+                : await diff.WithPointAsync(await _browse.OpenAsync(invocation, after, cancellationToken), cancellationToken);
+        foreach (var gap in report.NotCompared)
+        {
+            invocation.Warn($"not compared: {gap}");
+        }
+
+        await invocation.WriteLinesAsync(report, report.Changes.SelectMany(Lines).Append(Summary(report)), cancellationToken);
+        return report.NotCompared.Count > 0 ? ErrorCode.Degraded : null;
+    }
+
+    private static Argument<string> Side(Surroundings surroundings, string name, string description)
+    {
+        var point = new Argument<string>(name) { Description = description, HelpName = name };
+        point.CompleteFromConfiguration(surroundings, ConfiguredWords.Points);
+        return point;
+    }
+
+    private static IEnumerable<string> Lines(ItemChange change)
+    {
+        var rows = (change.RowsBefore ?? change.RowsAfter) is null ? "" : $"  (rows: {change.RowsBefore ?? 0} -> {change.RowsAfter ?? 0})";
+        return [$"{change.Change.Word(),-8} {change.Part}:{change.Name}{rows}", .. change.Patch?.TrimEnd('\n').Split('\n') ?? []];
+    }
+
+    private static string Summary(DiffReport report)
+    {
+        var counts = Enum.GetValues<ChangeKind>().Select(kind => $"{report.Changes.Count(one => one.Change == kind)} {kind.Word()}");
+        return $"{string.Join(", ", counts)} from {report.From} to {report.To}; compared: {string.Join(", ", report.Compared.DefaultIfEmpty("nothing"))}";
+    }
+}

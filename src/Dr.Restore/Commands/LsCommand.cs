@@ -1,0 +1,48 @@
+using System.CommandLine;
+using Dr.Application.Browsing;
+using Dr.Errors;
+using Dr.Infrastructure.CommandLine;
+using Dr.Infrastructure.Wording;
+
+namespace Dr.Restore.Commands;
+
+internal sealed class LsCommand : DrCommand
+{
+    private readonly Argument<string> _point;
+    private readonly Argument<string> _item;
+    private readonly BrowseOptions _browse;
+
+    public LsCommand(Surroundings surroundings)
+        : base(surroundings, "ls", "List the objects, keys and tables in a recovery point.")
+    {
+        Arguments.Add(_point = RestoreArguments.Point(surroundings));
+        Arguments.Add(_item = BrowseOptions.Item(surroundings, "PART[:PREFIX]", "what to list; default: everything", ArgumentArity.ZeroOrOne));
+        _browse = new BrowseOptions(this, surroundings);
+    }
+
+    public override IReadOnlyList<Example> Examples =>
+        [
+            new("dr-restore ls latest objects:Deployment/shop", "list the Deployments of one namespace"),
+            new("dr-restore ls latest etcd:/registry/configmaps/", "list keys by prefix"),
+            new("dr-restore ls 2026-12-24 mysql", "list the tables with their row counts"),
+        ];
+
+    protected override async Task<ErrorCode?> RunAsync(Invocation invocation, CancellationToken cancellationToken)
+    {
+        var browser = await _browse.OpenAsync(invocation, invocation.Required(_point), cancellationToken);
+        var listing = await browser.ListAsync(invocation.Value(_item) is { } text ? ItemPath.Parse(text) : null, cancellationToken);
+        if (listing.NotOpened.Count > 0)
+        {
+            invocation.Warn($"{string.Join(" and ", listing.NotOpened)} not listed: no identity in dr.yaml opens the key material");
+        }
+
+        await invocation.WriteLinesAsync(listing, Lines(listing), cancellationToken);
+        return null;
+    }
+
+    // The name is last, because it may be long and may contain spaces.
+    private static IEnumerable<string> Lines(ItemListing listing) =>
+        listing
+            .Items.Select(item => $"{HumanText.Size(item.Size),10} {item.Rows,10}  {item.Part}:{item.Name}")
+            .Prepend($"{"SIZE",10} {"ROWS",10}  NAME");
+}

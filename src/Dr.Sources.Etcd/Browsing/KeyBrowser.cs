@@ -1,0 +1,73 @@
+using Dr.Infrastructure.Browsing;
+using Dr.Infrastructure.FileSystem;
+using Dr.Infrastructure.Restores;
+using Dr.Sources.Etcd.Capture;
+using Dr.Sources.Etcd.Snapshots;
+
+namespace Dr.Sources.Etcd.Browsing;
+
+/// <summary>The live keys of a point's snapshot. A prefix selects as <c>etcdctl get --prefix</c> does.</summary>
+internal sealed class KeyBrowser(RestoreSource.FromPoint source, string scratch) : IPartBrowser
+{
+    private AnonymousFile? _snapshot;
+
+    private delegate void KeyVisitor(string name, ReadOnlySpan<byte> value);
+
+    public async Task<List<PointItem>> ListAsync(string prefix, bool withSizes, CancellationToken cancellationToken)
+    {
+        var items = new List<PointItem>();
+        await VisitAsync(
+            prefix,
+            (name, value) => items.Add(new PointItem(name, value.Length, PointItem.FingerprintOf(value))),
+            cancellationToken
+        );
+        return items;
+    }
+
+    public async Task<WrittenItem?> WriteAsync(string name, Stream output, CancellationToken cancellationToken)
+    {
+        WrittenItem? written = null;
+        await VisitAsync(
+            name,
+            (found, value) =>
+            {
+                if (found == name)
+                {
+                    output.Write(value);
+                    written = new WrittenItem(KeyText.IsSecret(found, value));
+                }
+            },
+            cancellationToken
+        );
+        return written;
+    }
+
+    public void Dispose() => _snapshot?.Dispose();
+
+    private async Task VisitAsync(string prefix, KeyVisitor visitor, CancellationToken cancellationToken)
+    {
+        if (_snapshot is null)
+        {
+            _snapshot = AnonymousFile.Create(scratch, $"snapshot-{Environment.ProcessId}");
+            await source.CopyAsync(SnapshotArtifact.TheName, _snapshot.Content, cancellationToken);
+        }
+
+        using var file = KeyBucket.Open(_snapshot.Path);
+        var live = LiveRecords.Mark(file, long.MaxValue, ignoreEmptyKey: true, cancellationToken);
+        long ordinal = 0;
+        file.ForEachRecord(
+            (_, _, record) =>
+            {
+                if (
+                    live.Contains(ordinal++)
+                    && KeyText.Of(KeyValueRecord.Key(record)) is var name
+                    && name.StartsWith(prefix, StringComparison.Ordinal)
+                )
+                {
+                    visitor(name, KeyValueRecord.Value(record));
+                }
+            },
+            cancellationToken
+        );
+    }
+}

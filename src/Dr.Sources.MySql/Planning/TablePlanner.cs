@@ -1,0 +1,69 @@
+using Dr.Errors;
+using Dr.Recovery;
+
+namespace Dr.Sources.MySql.Planning;
+
+/// <summary>Plans the restore of single tables into schemas that are otherwise left alone. Pure.</summary>
+public static class TablePlanner
+{
+    public const string Stage = "mysql/stage-tables";
+    public const string Swap = "mysql/swap-tables";
+    public const string CheckKeys = "mysql/check-foreign-keys";
+
+    /// <exception cref="DrException">A table exists and may not be replaced.</exception>
+    public static RestorePlan Add(RestorePlan plan, MySqlSourceFacts source, MySqlTargetFacts target, IReadOnlyList<TablePlan> tables)
+    {
+        var inventory = plan.Inventory.RequiredMySql;
+        if (inventory.Overwrite != OverwriteMode.Replace && tables.FirstOrDefault(table => table.Exists) is { } taken)
+        {
+            throw new DrException(
+                ErrorCode.Failed,
+                $"will not restore {taken} on {target.Address}: the table exists",
+                $"set mysql.overwrite: replace in the inventory to replace it, or restore it beside it with mysql.schemas: {{{taken.Schema}: {taken.Schema}_restored}}"
+            );
+        }
+
+        var staged = string.Join(", ", tables.Select(table => $"{table.Target}.{table.Staging}"));
+        RestoreStep[] steps =
+        [
+            new RestoreStep(MySqlSteps.Preflight, $"run preflight checks on {target.Address}", [], "nothing: it only reads").HoldingUp(
+                PlanBarrier.Checked
+            ),
+            new RestoreStep(Stage, "load and verify the rows under temporary names", [MySqlSteps.Preflight], $"DROP TABLE {staged}").Needing(
+                PlanBarrier.Isolated,
+                PlanBarrier.Claimed
+            ),
+            new RestoreStep(Swap, "put the tables in place, with foreign keys and triggers", [Stage], "restore the tables from a newer point").Needing(
+                PlanBarrier.ServicesStopped
+            ),
+            new RestoreStep(CheckKeys, "find rows that are left without a parent", [Swap], "nothing: it only reads").HoldingUp(
+                PlanBarrier.DatabaseRestored,
+                PlanBarrier.Finished
+            ),
+        ];
+        var schemas = tables.Select(table => new SchemaPlan(table.Schema, table.Target)).Distinct().ToList();
+        return plan.With([.. tables.Select(Decide), new("other tables", "unchanged", "their rows may refer to rows that the point lacks; the report lists those")], steps) with
+        {
+            MySql = new MySqlRestorePlan(source, target, schemas) { Tables = tables },
+        };
+    }
+
+    private static Decision Decide(TablePlan table) =>
+        new(
+            $"table {table.Schema}.{table.Name}",
+            $"restored as {table}",
+            table.Exists
+                ? "mysql.overwrite is replace: the existing table is DROPPED once the restored rows are verified"
+                : "there is no table of that name on the server"
+        );
+}
+
+/// <summary>One table to restore.</summary>
+/// <param name="Schema">As it was captured.</param>
+/// <param name="Target">The schema that it is restored into.</param>
+/// <param name="Staging">The table's name while it is loaded.</param>
+/// <param name="Exists">Whether the target had a table of that name when the plan was made.</param>
+public sealed record TablePlan(string Schema, string Name, string Target, string Staging, bool Exists)
+{
+    public override string ToString() => $"{Target}.{Name}";
+}
