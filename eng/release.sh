@@ -34,7 +34,7 @@ release() {
   touch "$started"
   step "publishing both programs" "read the errors above; the .NET 10 SDK is needed: dotnet --version" publish_both
   # The network may be down during a disaster, when these pages are needed.
-  cp -R CHANGELOG.md docs runbooks deploy "$FOLDER/new/dr"
+  cp -R CHANGELOG.md LICENSE docs runbooks deploy "$FOLDER/new/dr"
   # docs/operations/install.md and links on installed machines use these paths.
   ln -s deploy/systemd "$FOLDER/new/dr/systemd"
   # The service does not run as root, so the mode must not depend on this machine's umask.

@@ -12,6 +12,7 @@ try
     var page = args[0] switch
     {
         "etcd" => await EtcdBench.RunAsync(settings, TimeProvider.System, stop.Token),
+        "browse" => await BrowseBench.RunAsync(settings, TimeProvider.System, stop.Token),
         "cluster" => await ClusterBench.RunAsync(settings, TimeProvider.System, stop.Token),
         "objects" => await ObjectsBench.RunAsync(settings, TimeProvider.System, stop.Token),
         "service" => await ServiceBench.RunAsync(settings, TimeProvider.System, stop.Token),

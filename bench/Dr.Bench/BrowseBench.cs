@@ -1,0 +1,64 @@
+using Dr.Bench.Comparisons;
+using Dr.Bench.Etcd;
+using Dr.Bench.Measuring;
+using Dr.Bench.Objects;
+using Dr.Bench.Results;
+using Dr.Sources.Kubernetes.Planning;
+
+namespace Dr.Bench;
+
+/// <summary>Measures <c>ls</c>, <c>get</c> and <c>diff</c>, beside the stock way to the same object.</summary>
+internal static class BrowseBench
+{
+    /// <returns>The table of results.</returns>
+    public static async Task<string> RunAsync(BenchSettings settings, TimeProvider clock, CancellationToken cancellationToken)
+    {
+        Directory.CreateDirectory(settings.Work);
+        var keyspace = new Surrounding(settings, CapturedMember.Source, new Dictionary<string, string>(), clock);
+        await keyspace.PrepareAsync(cancellationToken);
+        await using (await CapturedMember.StartAsync(settings, settings.LargeMiB, clock, cancellationToken))
+        {
+            await BackUpAsync(keyspace, cancellationToken);
+        }
+
+        var rows = await MeasureAsync(settings, keyspace, [Dr(settings, keyspace, "ls latest etcd"), Dr(settings, keyspace, "diff latest latest etcd")], cancellationToken);
+        var source = $"    objects:\n      kubeconfig: {KubernetesServer.Kubeconfig(settings)}";
+        var objects = new Surrounding(settings, source, new Dictionary<string, string>(), clock);
+        await objects.PrepareAsync(cancellationToken);
+        await using (await new StandingObjects(settings, clock).FullAsync(settings.Objects, cancellationToken))
+        {
+            await BackUpAsync(objects, cancellationToken);
+        }
+
+        // The last object of the archive is the slowest to find.
+        var last = (await OutputAsync(Dr(settings, objects, "ls latest objects"), cancellationToken)).Split(' ')[^1];
+        var stock = objects.Script("unpack-objects", "age, zstd and tar");
+        rows.AddRange(await MeasureAsync(settings, objects, [Dr(settings, objects, $"get latest {last}"), stock], cancellationToken));
+        objects.Clear();
+        return MarkdownTable.Of(["command", "median", "peak memory"], rows);
+    }
+
+    private static Command Dr(BenchSettings settings, Surrounding surrounding, string line) =>
+        new($"dr-restore {line}", line, [settings.Restore, .. line.Split(' '), "--config", surrounding.Configuration]);
+
+    private static Task<string> OutputAsync(Command command, CancellationToken cancellationToken) =>
+        Surrounding.OutputAsync(command.Line[0], [.. command.Line.Skip(1)], cancellationToken);
+
+    private static Task<string> BackUpAsync(Surrounding surrounding, CancellationToken cancellationToken) => OutputAsync(surrounding.Backup, cancellationToken);
+
+    private static async Task<List<string[]>> MeasureAsync(BenchSettings settings, Surrounding surrounding, Command[] commands, CancellationToken cancellationToken)
+    {
+        var runs = new List<(string Name, Measurement Result)>();
+        foreach (var command in Enumerable.Repeat(commands, settings.Rounds).SelectMany(round => round))
+        {
+            runs.Add((command.Name, await surrounding.Measured.RunAsync(command, surrounding.Environment, [], cancellationToken)));
+        }
+
+        return
+        [
+            .. from run in runs
+            group run.Result by run.Name into results
+            select new[] { results.Key, $"{Statistics.Median(results.Select(one => one.Wall)):0.00} s", $"{results.Max(one => one.PeakMiB):0} MiB" },
+        ];
+    }
+}
