@@ -70,9 +70,16 @@ public static class DrillPage
         {
             DrillOutcome.Passed => $"All of its data was restored and matches what was captured.",
             DrillOutcome.Incomplete => $"Not all of its data was tested and compared: see what is missing below.",
-            _ => $"<strong>That did not succeed.</strong> The findings say why, and what to do next.",
+            _ => $"<strong>The drill failed.</strong> The findings say why, and what to do next.",
         };
-        return $"The recovery point <code>{drill.Point}</code>, captured {Moment(drill.CapturedAt)}, was restored {place}. {outcome}";
+        Html point = $"recovery point <code>{drill.Point}</code>, captured {Moment(drill.CapturedAt)},";
+        return (drill.RestoreSeconds, drill.Outcome) switch
+        {
+            (null, _) => $"The restore of the {point} {place} did not finish. {outcome}",
+            // A restore that ended with an error has a time too.
+            (_, DrillOutcome.Failed) => $"Dr tried to restore the {point} {place}. {outcome}",
+            _ => $"The {point} was restored {place}. {outcome}",
+        };
     }
 
     private static Html Figures(DrillReport drill)

@@ -62,6 +62,18 @@ public sealed class DrillPageTests(Chromium chromium) : IClassFixture<Chromium>,
         Assert.All(asked, url => Assert.Equal(address, url));
     }
 
+    [Theory]
+    [InlineData(DrillOutcome.Passed, 60.0, "was restored onto")]
+    [InlineData(DrillOutcome.Incomplete, 60.0, "was restored onto")]
+    [InlineData(DrillOutcome.Failed, 60.0, "Dr tried to restore")]
+    [InlineData(DrillOutcome.Failed, null, "did not finish")]
+    public void The_summary_says_how_far_the_restore_got(DrillOutcome outcome, double? seconds, string expected)
+    {
+        var page = Encoding.UTF8.GetString(DrillPage.Render(Held(outcome) with { RestoreSeconds = seconds }, []));
+
+        Assert.Matches($"<p class=\"lead\">.*{expected}", page);
+    }
+
     public void Dispose() => _folder.Dispose();
 
     private static async Task JudgeAsync(IPage page, Media media, ColorScheme scheme)
