@@ -59,7 +59,24 @@ public sealed class PruneTests : IDisposable
         Assert.Equal([points[2], points[3]], await IdsAsync());
     }
 
+    [Fact]
+    public async Task A_point_is_held_and_released_by_date_or_suffix_even_if_it_is_gone()
+    {
+        var point = (await NightsAsync(2))[0];
+        var (date, suffix) = ($"{point.Time:yyyy-MM-dd}", $"{point}"[^6..]);
+
+        await RunAsync("hold", "production", suffix, "--because", "audit");
+        var byDate = await RunAsync("release", "production", date, "--json");
+        _lab.Points.Clock.Advance(TimeSpan.FromMinutes(1));
+        await RunAsync("hold", "production", date, "--because", "audit");
+        Directory.Delete(_lab.PathOf($"store/dr/production/points/{point}"), recursive: true);
+        var bySuffix = await RunAsync("release", "production", suffix, "--json");
+
+        Assert.All([byDate, bySuffix], run => Assert.Equal($"{point}", (string)run.Json["id"]!));
+    }
+
     [Theory]
+    [InlineData(2, "release", "production", "yesterday")]
     [InlineData(10, "hold", "production", "20200101T000000Z-000000", "--because", "x")]
     [InlineData(2, "hold", "production", "latest")]
     [InlineData(2, "release", "production", "20200101T000000Z-000000")]

@@ -1,5 +1,6 @@
 using Dr.Application.Verification;
 using Dr.Catalogs;
+using Dr.Errors;
 using Dr.Infrastructure.CommandLine;
 using Dr.Manifests;
 using Dr.Opening;
@@ -45,7 +46,7 @@ public sealed class ConfiguredPoints : IDisposable
     /// <summary>Only the point. An id is opened directly, without listing all points.</summary>
     public async Task<RecoveryPoint> OpenAsync(string text, CancellationToken cancellationToken) =>
         RecoveryPointId.TryParse(text, out var id)
-            ? await Catalog.OpenAsync(id, cancellationToken)
+            ? await OpenAsync(id, cancellationToken)
             : (await SelectAsync(text, cancellationToken)).Point;
 
     /// <inheritdoc cref="ChosenPoint.Select"/>
@@ -55,14 +56,14 @@ public sealed class ConfiguredPoints : IDisposable
         CancellationToken cancellationToken
     ) =>
         RecoveryPointId.TryParse(text, out var id)
-            ? new ChosenPoint(await Catalog.OpenAsync(id, cancellationToken), [])
+            ? new ChosenPoint(await OpenAsync(id, cancellationToken), [])
             : ChosenPoint.Select(text, await Catalog.ListAsync(cancellationToken), needed);
 
     public IReadOnlyList<Identity> ReadIdentities() => _keys.ReadIdentities();
 
     public PointReader Opening() => new(Reader, Layout, ReadIdentities());
 
-    /// <exception cref="Errors.KeyException">The depth requires an identity, and there is none.</exception>
+    /// <exception cref="KeyException">The depth requires an identity, and there is none.</exception>
     public PointVerification Verifying(VerificationDepth depth, IProgress<RunEvent> progress)
     {
         var identities = depth == VerificationDepth.Opened ? ReadIdentities() : [];
@@ -78,4 +79,36 @@ public sealed class ConfiguredPoints : IDisposable
     }
 
     public void Dispose() => (Reader as IDisposable)?.Dispose();
+
+    private async Task<RecoveryPoint> OpenAsync(RecoveryPointId id, CancellationToken cancellationToken)
+    {
+        try
+        {
+            return await Catalog.OpenAsync(id, cancellationToken);
+        }
+        catch (DrException missing) when (missing.Code == ErrorCode.NoSuchPoint)
+        {
+            var names = new PointNames(await ListIdsAsync(cancellationToken));
+            throw new DrException(missing.Code, missing.Message, names.Suggest($"{id}"), missing);
+        }
+    }
+
+    private async Task<IReadOnlyList<RecoveryPointId>> ListIdsAsync(CancellationToken cancellationToken)
+    {
+        try
+        {
+            return await Reader
+                .ListAsync(Layout.PointsPrefix, cancellationToken)
+                .Where(entry => Path.GetFileName($"{entry.Key}") == StoreLayout.ManifestName)
+                .Select(entry => StoreLayout.PointOf(Layout.PointsPrefix, entry.Key))
+                .Where(id => id is not null)
+                .Select(id => id!.Value)
+                .ToListAsync(cancellationToken);
+        }
+        catch (StoreException)
+        {
+            // The ids only improve a hint, so a failed listing must not replace the error.
+            return [];
+        }
+    }
 }

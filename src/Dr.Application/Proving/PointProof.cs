@@ -54,7 +54,7 @@ public sealed class PointProof : IDisposable
     /// <summary>Removes what a killed proof left in its folder, unless another proof is running there.</summary>
     public static Task SweepAsync(string folder, TimeProvider clock) => Sandbox.SweepAsync(folder, clock);
 
-    /// <param name="point">An id, <c>latest</c> or <c>latest-proven</c>.</param>
+    /// <param name="point">See <see cref="Catalogs.PointSelector"/>.</param>
     /// <param name="cancellationToken">Cancels the proof; nothing is left behind.</param>
     /// <exception cref="DrException">The result is inconclusive; nothing was recorded.</exception>
     public async Task<ProofReport> RunAsync(

@@ -18,6 +18,10 @@ public sealed record CatalogListing(
     /// <summary>Points that were committed and whose manifest is gone, newest first. Each has a finding.</summary>
     public IReadOnlyList<RecoveryPointId> Lost { get; init; } = [];
 
+    /// <summary>The ids of all points, including those that cannot be read or trusted.</summary>
+    public IEnumerable<RecoveryPointId> Ids =>
+        Points.Select(entry => entry.Point.Id).Union(Findings.Select(one => RecoveryPointId.Parse(one.Subject)));
+
     internal static Finding ManifestLost(RecoveryPointId id) =>
         new(
             Severity.Critical,

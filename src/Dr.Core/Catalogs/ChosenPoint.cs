@@ -14,14 +14,17 @@ public sealed record ChosenPoint(RecoveryPoint Point, IReadOnlyList<RecoveryPoin
             : null;
 
     /// <summary>
-    /// As <see cref="PointSelector.SelectForRestore"/>, but <c>latest</c> and <c>latest-proven</c> pass over points that lack a needed
-    /// source, if an older point has it.
+    /// As <see cref="PointSelector.SelectForRestore"/>, but <c>latest</c>, <c>latest-proven</c> and a date pass over points that lack a
+    /// needed source, if an older point has it. A date never selects a point of another day.
     /// </summary>
     public static ChosenPoint Select(string text, CatalogListing listing, IReadOnlyList<string> needed)
     {
+        var day = PointDay.Of(text);
         var candidates = listing
             .Points.Where(entry =>
-                text == PointSelector.Latest || (text == PointSelector.LatestProven && entry.State == PointState.Proven)
+                text == PointSelector.Latest
+                || (text == PointSelector.LatestProven && entry.State == PointState.Proven)
+                || day?.Contains(entry) == true
             )
             .ToList();
         var lacking = candidates.TakeWhile(entry => entry.Point.Missing.Intersect(needed).Any()).ToList();

@@ -3,16 +3,20 @@ using Dr.Proofs;
 
 namespace Dr.Catalogs;
 
-/// <summary>What a user writes for a point: an id, <c>latest</c> or <c>latest-proven</c>.</summary>
+/// <summary>What a user writes for a point: an id, a unique prefix or suffix of one, a date, <c>latest</c> or <c>latest-proven</c>.</summary>
 public static class PointSelector
 {
     public const string Latest = "latest";
     public const string LatestProven = "latest-proven";
 
+    /// <summary>The help text of an argument that takes a point.</summary>
+    public const string Help =
+        "an id or its unique prefix or suffix, a UTC date (2026-12-24), latest, or latest-proven";
+
     /// <summary>Finds the point that the text means.</summary>
     /// <remarks><c>latest</c> passes over manifests that cannot be trusted; the listing's findings say so and belong in the report.</remarks>
     /// <exception cref="DrException">
-    /// There is none (<see cref="ErrorCode.NoSuchPoint"/>), the text is invalid, or the store did not return the manifest or a proof of
+    /// There is none (<see cref="ErrorCode.NoSuchPoint"/>), the text matches none or several, or the store did not return the manifest or a proof of
     /// a candidate point.
     /// </exception>
     /// <exception cref="IntegrityException">It cannot be trusted, or none can.</exception>
@@ -22,7 +26,9 @@ public static class PointSelector
         {
             Latest => listing.Points.FirstOrDefault(),
             LatestProven => listing.Points.FirstOrDefault(entry => entry.State == PointState.Proven),
-            _ => ById(RecoveryPointId.Parse(text), listing),
+            _ when RecoveryPointId.TryParse(text, out var id) => ById(id, listing),
+            _ when PointDay.Of(text) is { } day => ByDay(text, day, listing),
+            _ => ById(new PointNames(listing.Ids).Match(text), listing),
         };
         if (text is Latest or LatestProven && listing.Refused is [var newest, ..] && !(newest < chosen?.Point.Id))
         {
@@ -53,29 +59,59 @@ public static class PointSelector
             ?? throw new DrException(
                 ErrorCode.NoSuchPoint,
                 $"there is no recovery point '{text}'",
-                "run `dr-restore list` to see the available points"
+                new PointNames(listing.Ids).Suggest(text)
             );
     }
 
-    /// <summary>The same for a restore: <c>latest</c> never means a point that is known to be bad, nor silently an older one.</summary>
+    /// <summary>The id that a date, prefix or suffix means. A prefix or suffix may also name a point that cannot be read.</summary>
+    /// <param name="others">Further ids that a prefix or suffix may match.</param>
+    /// <inheritdoc cref="Select" path="/exception"/>
+    public static RecoveryPointId Identify(string text, CatalogListing listing, IEnumerable<RecoveryPointId> others) =>
+        PointDay.Of(text) is { } day
+            ? ByDay(text, day, listing).Point.Id
+            : new PointNames(listing.Ids.Concat(others)).Match(text);
+
+    /// <summary>The same for a restore: <c>latest</c> or a date never means a point that is known to be bad, nor silently an older one.</summary>
     /// <exception cref="IntegrityException">The newest point cannot be trusted, or did not pass its last check.</exception>
     /// <exception cref="DrException">The store did not return a manifest or a proof that could change the choice.</exception>
     public static CatalogEntry SelectForRestore(string text, CatalogListing listing)
     {
         var chosen = Select(text, listing);
-        if (text == Latest && WhyBad(chosen, listing) is { } why)
+        var day = PointDay.Of(text);
+        var candidates = day?.Filter(listing) ?? listing;
+        if ((text == Latest || day is not null) && WhyBad(chosen, candidates) is { } why)
         {
             throw new IntegrityException(
-                $"the newest point is damaged: {why}",
+                $"the newest point{(day is null ? "" : $" of {text}")} is damaged: {why}",
                 "restore `latest-proven`, or an id from `dr-restore list`; a point named by id is used even if its checks failed"
             );
         }
 
         // why: that proof may say that the chosen point is bad, or that a newer one is proven
-        var unread = listing.Points.FirstOrDefault(entry => IsUnread(entry) && entry.Point.Id >= chosen.Point.Id);
-        return text is Latest or LatestProven && unread is not null
+        var unread = candidates.Points.FirstOrDefault(entry => IsUnread(entry) && entry.Point.Id >= chosen.Point.Id);
+        return (text is Latest or LatestProven || day is not null) && unread is not null
             ? throw InDoubt(text, $"a proof of {unread.Point.Id}")
             : chosen;
+    }
+
+    private static CatalogEntry ByDay(string text, PointDay day, CatalogListing listing)
+    {
+        var candidates = day.Filter(listing);
+        var chosen = candidates.Points.FirstOrDefault();
+        if (candidates.Refused is [var newest, ..] && !(newest < chosen?.Point.Id))
+        {
+            throw InDoubt(text, $"the manifest of {newest}");
+        }
+
+        var unreadable = candidates.Findings.FirstOrDefault(finding =>
+            chosen is null || RecoveryPointId.Parse(finding.Subject) > chosen.Point.Id
+        );
+        return unreadable is null
+            ? chosen ?? throw day.NoPoint(listing)
+            : throw new IntegrityException(
+                $"the newest point of {text} may be {unreadable.Subject}, which is damaged: {unreadable.Message}",
+                "name another point by its id; run `dr-restore list` to see the available points"
+            );
     }
 
     private static bool IsUnread(CatalogEntry entry) => entry.Refusal is not null;

@@ -17,11 +17,7 @@ internal static class RestoreArguments
 {
     public static Argument<string> Point(Surroundings surroundings)
     {
-        var point = new Argument<string>("POINT")
-        {
-            Description = "an id, latest, or latest-proven",
-            HelpName = "POINT",
-        };
+        var point = new Argument<string>("POINT") { Description = PointSelector.Help, HelpName = "POINT" };
         point.CompleteFromConfiguration(surroundings, ConfiguredWords.Points);
         return point;
     }

@@ -16,7 +16,7 @@ internal sealed class ProveCommand : DrCommand
     private readonly Argument<string> _cluster;
     private readonly Argument<string> _point = new("POINT")
     {
-        Description = "an id, latest, or latest-proven",
+        Description = PointSelector.Help,
         HelpName = "POINT",
         DefaultValueFactory = _ => PointSelector.Latest,
     };

@@ -11,7 +11,11 @@ namespace Dr.Service.Commands;
 internal sealed class ReleaseCommand : DrCommand
 {
     private readonly Argument<string> _cluster;
-    private readonly Argument<string> _point = new("POINT") { Description = "the point's id", HelpName = "POINT" };
+    private readonly Argument<string> _point = new("POINT")
+    {
+        Description = "an id or its unique prefix or suffix, or a UTC date (2026-12-24)",
+        HelpName = "POINT",
+    };
     private readonly Option<string> _because = ServiceArguments.Because(required: false);
 
     public ReleaseCommand(Surroundings surroundings)
@@ -34,8 +38,8 @@ internal sealed class ReleaseCommand : DrCommand
     {
         var configuration = invocation.ReadConfiguration();
         var cluster = configuration.Cluster(invocation.Required(_cluster));
-        var id = RecoveryPointId.Parse(invocation.Required(_point));
         using var composition = new PruneComposition(configuration, cluster, invocation.Surroundings);
+        var id = await composition.IdentifyAsync(invocation.Required(_point), cancellationToken);
         var ended = await composition.ReleaseAsync(
             id,
             invocation.Value(_because) ?? "no reason was given",

@@ -1,5 +1,6 @@
 using System.CommandLine;
 using Dr.Application.Configuration;
+using Dr.Catalogs;
 using Dr.Infrastructure.CommandLine;
 
 namespace Dr.Service.Commands;
@@ -16,11 +17,7 @@ internal static class ServiceArguments
 
     public static Argument<string> Point(Surroundings surroundings)
     {
-        var point = new Argument<string>("POINT")
-        {
-            Description = "an id, latest or latest-proven",
-            HelpName = "POINT",
-        };
+        var point = new Argument<string>("POINT") { Description = PointSelector.Help, HelpName = "POINT" };
         point.CompleteFromConfiguration(surroundings, ConfiguredWords.Points);
         return point;
     }

@@ -39,7 +39,7 @@ internal sealed class PruneComposition(
     public Task<ILookup<RecoveryPointId, Hold>> ReadHoldsAsync(CancellationToken cancellationToken) =>
         Catalog.ReadHoldsAsync(cancellationToken);
 
-    /// <param name="point">An id, <c>latest</c> or <c>latest-proven</c>.</param>
+    /// <param name="point">See <see cref="PointSelector"/>.</param>
     /// <param name="cancellationToken">Cancels the wait for a running prune. The hold may already exist by then.</param>
     /// <exception cref="DrException">There is no such point (<see cref="ErrorCode.NoSuchPoint"/>).</exception>
     public async Task<Hold> HoldAsync(string point, string because, string who, CancellationToken cancellationToken)
@@ -49,6 +49,16 @@ internal sealed class PruneComposition(
         using var signingKey = _keys.ReadSigningKey();
         return await Holds(signingKey).HoldAsync(id, because, who, cancellationToken);
     }
+
+    /// <summary>The id that the text means in a release. A hold can be released even if its point is damaged or gone.</summary>
+    public async Task<RecoveryPointId> IdentifyAsync(string point, CancellationToken cancellationToken) =>
+        RecoveryPointId.TryParse(point, out var id)
+            ? id
+            : PointSelector.Identify(
+                point,
+                await Catalog.ListAsync(cancellationToken),
+                (await ReadHoldsAsync(cancellationToken)).Select(holds => holds.Key)
+            );
 
     /// <returns>The released holds.</returns>
     /// <exception cref="DrException">The point is not held (<see cref="ErrorCode.Usage"/>).</exception>
