@@ -1,3 +1,4 @@
+using System.Buffers;
 using System.Diagnostics.CodeAnalysis;
 
 namespace Dr;
@@ -6,7 +7,9 @@ namespace Dr;
 public readonly record struct ObjectKey
 {
     public const int MaxLength = 512;
-    private const string Allowed = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789._-/";
+    private static readonly SearchValues<char> s_allowed = SearchValues.Create(
+        "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789._-/"
+    );
     private readonly string? _text;
 
     private ObjectKey(string text) => _text = text;
@@ -15,8 +18,8 @@ public readonly record struct ObjectKey
     {
         var valid =
             text is { Length: >= 1 and <= MaxLength }
-            && text.AsSpan().IndexOfAnyExcept(Allowed) < 0
-            && text.Split('/').All(segment => segment is not ("" or "." or ".."));
+            && text.AsSpan().IndexOfAnyExcept(s_allowed) < 0
+            && HasValidSegments(text);
         key = valid ? new ObjectKey(text!) : default;
         return valid;
     }
@@ -28,4 +31,18 @@ public readonly record struct ObjectKey
     public ObjectKey Append(string tail) => Parse($"{_text}/{tail}");
 
     public override string ToString() => _text ?? "";
+
+    // Does not allocate, because a listing parses every key of the store.
+    private static bool HasValidSegments(ReadOnlySpan<char> text)
+    {
+        foreach (var segment in text.Split('/'))
+        {
+            if (text[segment] is "" or "." or "..")
+            {
+                return false;
+            }
+        }
+
+        return true;
+    }
 }

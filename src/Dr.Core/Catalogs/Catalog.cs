@@ -41,6 +41,16 @@ public sealed class Catalog(IObjectReader reader, StoreLayout layout, IReadOnlyL
     {
         var documents = await ListedObjects.ReadAsync(reader, layout.PointsPrefix, cancellationToken);
         var proofs = await ListedObjects.ReadAsync(reader, layout.ProofsPrefix, cancellationToken);
+        return await ListAsync(documents, proofs, cancellationToken);
+    }
+
+    /// <summary>Reads the points in <paramref name="documents"/>, which were listed before <paramref name="proofs"/>.</summary>
+    internal async Task<CatalogListing> ListAsync(
+        Dictionary<RecoveryPointId, ListedObjects> documents,
+        Dictionary<RecoveryPointId, ListedObjects> proofs,
+        CancellationToken cancellationToken
+    )
+    {
         var committed = Committed(documents);
         _points.Keep(committed.ToHashSet());
         var found = new List<Look>();

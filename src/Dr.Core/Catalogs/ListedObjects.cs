@@ -1,3 +1,7 @@
+using System.Buffers.Binary;
+using System.Globalization;
+using System.Security.Cryptography;
+using System.Text;
 using Dr.Stores;
 
 namespace Dr.Catalogs;
@@ -19,14 +23,21 @@ internal sealed class ListedObjects
     )
     {
         var byPoint = new Dictionary<RecoveryPointId, ListedObjects>();
+        var (folder, known) = ("", default(ListedObjects));
         await foreach (var entry in reader.ListAsync(prefix, cancellationToken))
         {
-            if (StoreLayout.PointOf(prefix, entry.Key) is not { } id)
+            // The keys of a point are adjacent, so its id is parsed only once.
+            if (known is null || !entry.Key.ToString().StartsWith(folder, StringComparison.Ordinal))
             {
-                continue;
+                if (StoreLayout.PointOf(prefix, entry.Key) is not { } id)
+                {
+                    continue;
+                }
+
+                folder = $"{prefix}{id}/";
+                known = byPoint.TryGetValue(id, out var found) ? found : byPoint[id] = new ListedObjects();
             }
 
-            var known = byPoint.TryGetValue(id, out var found) ? found : byPoint[id] = new ListedObjects();
             if (IsSealed(entry))
             {
                 known.SealedSize += entry.Size;
@@ -42,4 +53,16 @@ internal sealed class ListedObjects
 
     public static bool IsSealed(ObjectEntry entry) =>
         entry.Key.ToString().EndsWith(StoreLayout.SealedSuffix, StringComparison.Ordinal);
+
+    // A replaced object has a different size or time. Half a digest detects that, in a tenth of the memory.
+    public static UInt128 DigestOf(IEnumerable<ObjectEntry> documents)
+    {
+        var text = new StringBuilder();
+        foreach (var (key, size, modifiedAt) in documents)
+        {
+            text.Append(CultureInfo.InvariantCulture, $"{key} {size} {modifiedAt.UtcTicks}\n");
+        }
+
+        return BinaryPrimitives.ReadUInt128BigEndian(SHA256.HashData(Encoding.UTF8.GetBytes(text.ToString())));
+    }
 }

@@ -1,8 +1,4 @@
-using System.Buffers.Binary;
 using System.Collections.Concurrent;
-using System.Globalization;
-using System.Security.Cryptography;
-using System.Text;
 using Dr.Stores;
 
 namespace Dr.Catalogs;
@@ -17,7 +13,7 @@ internal sealed class ReadOnce<TSubject, T>(Func<T, bool> isFinal)
     /// <param name="documents">All documents about the subject, from a current listing.</param>
     public async Task<T> ReadAsync(TSubject subject, IEnumerable<ObjectEntry> documents, Func<Task<T>> read)
     {
-        var listed = DigestOf(documents);
+        var listed = ListedObjects.DigestOf(documents);
         if (_known.TryGetValue(subject, out var known) && known.Listed == listed)
         {
             return known.Told;
@@ -51,17 +47,5 @@ internal sealed class ReadOnce<TSubject, T>(Func<T, bool> isFinal)
                 _known[subject] = (listed, known.Told);
             }
         }
-    }
-
-    // A replaced object has a different size or time. Half a digest detects that, in a tenth of the memory.
-    private static UInt128 DigestOf(IEnumerable<ObjectEntry> documents)
-    {
-        var text = new StringBuilder();
-        foreach (var (key, size, modifiedAt) in documents)
-        {
-            text.Append(CultureInfo.InvariantCulture, $"{key} {size} {modifiedAt.UtcTicks}\n");
-        }
-
-        return BinaryPrimitives.ReadUInt128BigEndian(SHA256.HashData(Encoding.UTF8.GetBytes(text.ToString())));
     }
 }

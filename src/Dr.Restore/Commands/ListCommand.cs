@@ -1,4 +1,5 @@
 using System.CommandLine;
+using Dr.Application.Configuration;
 using Dr.Errors;
 using Dr.Findings;
 using Dr.Infrastructure.CommandLine;
@@ -27,8 +28,11 @@ internal sealed class ListCommand : DrCommand
 
     protected override async Task<ErrorCode?> RunAsync(Invocation invocation, CancellationToken cancellationToken)
     {
-        var points = Points.Of(invocation, invocation.Value(_cluster));
-        var listing = await invocation.WaitForAsync(points.Reader.Description, points.ListAsync(cancellationToken));
+        var configuration = invocation.ReadConfiguration();
+        var cluster = configuration.Cluster(invocation.Value(_cluster));
+        using var points = new ConfiguredPoints(configuration, cluster, invocation.Surroundings);
+        var cache = new ListCache(configuration.State, points, invocation.Clock);
+        var listing = await invocation.WaitForAsync(points.Reader.Description, cache.ListAsync(cancellationToken));
         var holds = await KnownHolds.ReadAsync(points.Catalog, cancellationToken);
         var view = ListView.Of(points.Layout.Cluster, points.Reader.Description, listing, holds);
         invocation.Write(view, screen => Show(screen, view, points.Layout.PointsPrefix, invocation.Clock.GetUtcNow()));
@@ -48,20 +52,11 @@ internal sealed class ListCommand : DrCommand
         }
         else
         {
-            var table = Tables.Create("POINT", ">AGE", "STATE", ">SIZE", "HOLDS", "NOTES");
-            foreach (var point in view.Points)
-            {
-                table.Row(
-                    $"{point.Id}",
-                    HumanText.Age(now - point.Time),
-                    point.State.Word(),
-                    HumanText.Size(point.StoredSize),
-                    string.Join(", ", point.Sources),
-                    string.Join("; ", Notes(point))
-                );
-            }
-
-            screen.Write(table);
+            LongTable.Write(
+                screen,
+                ["POINT", ">AGE", "STATE", ">SIZE", "HOLDS", "NOTES"],
+                [.. view.Points.Select(point => Cells(point, now))]
+            );
         }
 
         if (view.Unfinished.Count > 0)
@@ -72,6 +67,16 @@ internal sealed class ListCommand : DrCommand
 
         screen.Findings(view.Findings);
     }
+
+    private static string[] Cells(ListedPoint point, DateTimeOffset now) =>
+        [
+            $"{point.Id}",
+            HumanText.Age(now - point.Time),
+            point.State.Word(),
+            HumanText.Size(point.StoredSize),
+            string.Join(", ", point.Sources),
+            string.Join("; ", Notes(point)),
+        ];
 
     private static IEnumerable<string> Notes(ListedPoint point)
     {

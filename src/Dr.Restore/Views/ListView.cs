@@ -1,7 +1,6 @@
 using Dr.Catalogs;
 using Dr.Findings;
 using Dr.Infrastructure.KeyMaterial;
-using Dr.Manifests;
 using Dr.Proofs;
 
 namespace Dr.Restore.Views;
@@ -15,11 +14,11 @@ internal sealed record ListView(
     IReadOnlyList<Finding> Findings
 )
 {
-    public static ListView Of(ClusterName cluster, string store, CatalogListing listing, KnownHolds holds) =>
+    public static ListView Of(ClusterName cluster, string store, SummaryListing listing, KnownHolds holds) =>
         new(
             cluster,
             store,
-            [.. listing.Points.Select(entry => ListedPoint.Of(entry, holds))],
+            [.. listing.Points.Select(point => ListedPoint.Of(point, holds))],
             listing.Unfinished,
             [.. listing.Findings, .. holds.Findings]
         );
@@ -37,21 +36,20 @@ internal sealed record ListedPoint(
     IReadOnlyList<string> Missing
 )
 {
-    public static ListedPoint Of(CatalogEntry entry, KnownHolds holds) =>
+    public static ListedPoint Of(PointSummary point, KnownHolds holds) =>
         new(
-            entry.Point.Id,
+            point.Id,
             // Not the id's time, which is meaningless after a point dated in the future.
-            entry.Point.StartedAt,
-            entry.State,
-            entry.Point.IsDegraded,
-            entry.Point.StoredSize,
-            [.. entry.Point.Sources.Where(source => source != KeyFacts.SourceName || HoldsKeys(entry.Point))],
-            holds.ByPoint.Contains(entry.Point.Id),
-            entry.Point.Gaps,
-            entry.Point.Missing
+            point.StartedAt,
+            point.State,
+            point.IsDegraded,
+            point.StoredSize,
+            [.. point.Sources.Where(source => source != KeyFacts.SourceName || HoldsKeys(point))],
+            holds.ByPoint.Contains(point.Id),
+            point.Gaps,
+            point.Missing
         );
 
     // All keys may be in escrow, or their hosts may have been down. The list must show this to a user who needs the keys.
-    private static bool HoldsKeys(RecoveryPoint point) =>
-        point.Manifest.Artifacts.Any(artifact => artifact.Name.Source == KeyFacts.SourceName);
+    private static bool HoldsKeys(PointSummary point) => point.SourcesWithArtifacts.Contains(KeyFacts.SourceName);
 }

@@ -1,0 +1,34 @@
+using Dr.Proofs;
+
+namespace Dr.Catalogs;
+
+/// <summary>What a list shows of a point. It may come from a cache, so it has no manifest and cannot be restored or pruned.</summary>
+/// <param name="SourcesWithArtifacts">Those of <paramref name="Sources"/> that stored at least one artifact.</param>
+public sealed record PointSummary(
+    RecoveryPointId Id,
+    DateTimeOffset StartedAt,
+    PointState State,
+    bool IsDegraded,
+    long StoredSize,
+    IReadOnlyList<string> Sources,
+    IReadOnlyList<string> SourcesWithArtifacts,
+    IReadOnlyList<string> Gaps,
+    IReadOnlyList<string> Missing
+)
+{
+    internal static PointSummary Of(CatalogEntry entry)
+    {
+        var point = entry.Point;
+        return new PointSummary(
+            point.Id,
+            point.StartedAt,
+            entry.State,
+            point.IsDegraded,
+            point.StoredSize,
+            point.Sources,
+            [.. point.Sources.Intersect(point.Manifest.Artifacts.Select(artifact => artifact.Name.Source))],
+            point.Gaps,
+            point.Missing
+        );
+    }
+}
