@@ -5,6 +5,7 @@
 #        bench/run.sh cluster [--quick] [--rounds N]        root: it boots the lab of deploy/lab
 #        bench/run.sh objects [--quick] [--rounds N] [--parts export,load,stages]
 #        bench/run.sh service [--quick] [--rounds N] [--parts year,fleet,page]
+#        bench/run.sh list [--quick] [--rounds N]
 #   --quick  64 MiB, or 2,000 objects, and two rounds: checks that the benchmark works, but gives no useful timings
 #   --parts  only these parts
 # Takes about half an hour at full size and needs 12 GiB of disk. Nothing else should run meanwhile.
@@ -14,8 +15,8 @@ source "$(dirname "${BASH_SOURCE[0]}")/../eng/lib.sh"
 
 BENCHMARK="${1:-}"
 case "$BENCHMARK" in
-  etcd | mysql | objects | cluster | service) shift ;;
-  *) fail "there is no benchmark called '$BENCHMARK'" "use: bench/run.sh etcd|mysql|objects|cluster|service [--quick]" ;;
+  etcd | mysql | objects | cluster | service | list) shift ;;
+  *) fail "there is no benchmark called '$BENCHMARK'" "use: bench/run.sh etcd|mysql|objects|cluster|service|list [--quick]" ;;
 esac
 # Checked here, because the lab would report it only after the build and the boot of its machines.
 [ "$BENCHMARK" != cluster ] || [ -e /sys/fs/cgroup/cpu/cpu.cfs_quota_us ] ||
@@ -68,4 +69,5 @@ say "benchmark of $(git -C "$DR_ROOT" describe --always --dirty 2>/dev/null || e
   --mariadb "$DR_CACHE/mariadb/10.11/bin" --cattle "$DR_ROOT/eng/quickstart" \
   --kube-apiserver "$KUBERNETES/kube-apiserver" --kubectl "$(command -v kubectl || echo "$KUBERNETES/kubectl")" \
   --service "$PUBLISHED/dr-service" --restore "$PUBLISHED/dr-restore" --lab "$DR_LAB" \
+  --site "$DR_ROOT/tests/released/e1ff0385/site" \
   --contenders "$DR_ROOT/bench/contenders" --work "$WORK" --results "$RESULTS" "$@" 8>&-

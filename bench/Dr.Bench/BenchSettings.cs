@@ -18,6 +18,9 @@ internal sealed record BenchSettings
     /// <summary>The stock <c>kubectl</c>.</summary>
     public string Kubectl { get; init; } = "";
 
+    /// <summary>Folder with a stored point of all sources, and the keys that open it.</summary>
+    public string Site { get; init; } = "";
+
     /// <summary>The name of the lab, if the benchmark uses lab machines.</summary>
     public string Lab { get; init; } = "";
 
@@ -100,6 +103,7 @@ internal sealed record BenchSettings
             Cattle = given.GetValueOrDefault("--cattle", ""),
             KubeApiServer = given.GetValueOrDefault("--kube-apiserver", ""),
             Kubectl = given.GetValueOrDefault("--kubectl", ""),
+            Site = given.GetValueOrDefault("--site", ""),
             Lab = given.GetValueOrDefault("--lab", ""),
             Service = Required(given, "--service"),
             Restore = Required(given, "--restore"),

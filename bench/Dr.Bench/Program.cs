@@ -15,6 +15,7 @@ try
         "cluster" => await ClusterBench.RunAsync(settings, TimeProvider.System, stop.Token),
         "objects" => await ObjectsBench.RunAsync(settings, TimeProvider.System, stop.Token),
         "service" => await ServiceBench.RunAsync(settings, TimeProvider.System, stop.Token),
+        "list" => await ListBench.RunAsync(settings, TimeProvider.System, stop.Token),
         "mysql" => await MySqlBench.RunAsync(settings, TimeProvider.System, stop.Token),
         _ => throw new BenchException($"unknown benchmark {args[0]}"),
     };
