@@ -27,9 +27,10 @@ internal static class ClusterPage
             {FindingList.Of(cluster.Protection?.Findings ?? [])}
             {WorkLines.Running(cluster.Running, cluster.At)}
             {actions}
+            {FailureLines.Section(cluster, all)}
             <section><h2>Recovery points</h2>
             <div class="trends">{Sizes(points)}{Durations(points)}</div>
-            {Points(all ? points : [.. points.Take(Few)], kept, cluster.At)}
+            {Points(points, all ? points.Count : Few, kept, cluster.At)}
             {(
                 all || points.Count <= Few
                     ? Html.None
@@ -43,22 +44,35 @@ internal static class ClusterPage
             """;
     }
 
-    private static Html Points(IReadOnlyList<CatalogEntry> points, IReadOnlyList<KeptPoint> kept, DateTimeOffset now) =>
+    private static Html Points(
+        IReadOnlyList<CatalogEntry> points,
+        int shown,
+        IReadOnlyList<KeptPoint> kept,
+        DateTimeOffset now
+    ) =>
         points.Count == 0
             ? (Html)$"<p>No recovery points yet.</p>"
             : $"""
                 <div class="wide" tabindex="0" role="region" aria-label="Recovery points"><table>
                 <thead><tr><th scope="col">Point</th><th scope="col">Captured</th><th scope="col">State</th>
                 <th scope="col" class="number">Size</th><th scope="col" class="number">Took</th><th scope="col">Remarks</th></tr></thead>
-                <tbody>{points.Select(entry => Row(entry, kept, now))}</tbody></table></div>
+                <tbody>{points.Take(shown).Select(
+                    (entry, index) => Row(entry, points.ElementAtOrDefault(index + 1), kept, now)
+                )}</tbody></table></div>
                 """;
 
-    private static Html Row(CatalogEntry entry, IReadOnlyList<KeptPoint> kept, DateTimeOffset now)
+    private static Html Row(
+        CatalogEntry entry,
+        CatalogEntry? previous,
+        IReadOnlyList<KeptPoint> kept,
+        DateTimeOffset now
+    )
     {
         var point = entry.Point;
         var held = kept.Any(hold => hold.Point == point.Id);
         return $"""
-            <tr><th scope="row"><a href="/clusters/{point.Cluster}/points/{point.Id}">{point.Id}</a></th>
+            <tr><th scope="row"><a href="/clusters/{point.Cluster}/points/{point.Id}">{point.Id}</a>
+            <p class="small holds">{PointContents.InBrief(point, previous?.Point)}</p></th>
             <td>{PageLabels.When(
                 point.StartedAt,
                 now

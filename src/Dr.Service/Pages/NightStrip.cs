@@ -7,6 +7,9 @@ namespace Dr.Service.Pages;
 /// <summary>One bar per night. Its height shows how far that night's point was checked.</summary>
 internal static class NightStrip
 {
+    // Divides the 30 bars of a row on a phone, and leaves room for a date between two ticks.
+    private const int DateEvery = 10;
+
     private static readonly NightState[] s_legend =
     [
         NightState.Proven,
@@ -21,7 +24,7 @@ internal static class NightStrip
         $"""
             <figure class="nights">
             <ol aria-label="The last {nights.Count} nights, oldest first">{nights.Select(Bar)}</ol>
-            <figcaption><span>{Day(nights[0])}</span><span>{Tally(nights)}</span><span>today</span></figcaption>
+            <figcaption><span>{Tally(nights)}</span><span>today</span></figcaption>
             </figure>
             """;
 
@@ -33,11 +36,12 @@ internal static class NightStrip
             )}</ul>
             """;
 
-    private static Html Bar(Night night)
+    private static Html Bar(Night night, int index)
     {
         var text = $"{Day(night)}: {PageLabels.Of(night.State)}{(night.Removed ? ", removed since" : "")}";
         // The text appears only once, because bars make up most of a page with many clusters. The style sheet exposes it to screen readers.
-        return $"""<li class="{night.State.Word()}" title="{text}"></li>""";
+        var date = index % DateEvery == 0 ? $"""<span aria-hidden="true">{Day(night)}</span>""" : Html.None;
+        return $"""<li class="{night.State.Word()}" title="{text}">{date}</li>""";
     }
 
     private static string Tally(IReadOnlyList<Night> nights)

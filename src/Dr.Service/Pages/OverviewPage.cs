@@ -38,6 +38,7 @@ internal static class OverviewPage
             {NightStrip.Of(cluster.Nights)}
             {WorkLines.Paused(cluster.Pause)}
             {Worst(cluster)}
+            {FailureLines.Current(cluster)}
             {WorkLines.Running(cluster.Running, cluster.At)}
             </article>
             """;

@@ -26,6 +26,7 @@ internal sealed class PageRoutes(
         routes.MapGet("/", Overview);
         routes.MapGet("/clusters/{cluster}", ClusterAsync);
         routes.MapGet("/clusters/{cluster}/points/{point}", PointAsync);
+        routes.MapGet("/clusters/{cluster}/failures/{number}", Failure);
         routes.MapGet("/work", Work);
         routes.MapGet("/runbooks/{name}", Runbook);
     }
@@ -59,6 +60,11 @@ internal sealed class PageRoutes(
             : Html.None;
         return frame.Show(context, point.ToString(), PointPage.Of(seen, entry, held, actions));
     }
+
+    private IResult Failure(HttpContext context, ClusterName cluster, int number) =>
+        status.Find(cluster) is { } seen && seen.Failures.FirstOrDefault(one => one.Number == number) is { } failure
+            ? frame.Show(context, "Failed backup", FailurePage.Of(seen, failure))
+            : Results.NotFound();
 
     private IResult Work(HttpContext context) =>
         frame.Show(context, "Work", WorkPage.Of(work, status, clock.GetUtcNow()));

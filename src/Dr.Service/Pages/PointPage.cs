@@ -31,8 +31,9 @@ internal static class PointPage
             <p>To restore it: <code>dr-restore plan {manifest.Id} --inventory FILE</code></p>
             {FindingList.Of(manifest.Findings)}
             {actions}
+            <section><h2>Contents</h2>{PointContents.InFull(entry.Point, cluster.Before(manifest.Id)?.Point)}</section>
             <section><h2>Proofs</h2>{Proofs(entry, cluster.At)}</section>
-            <section><h2>Contents</h2>{Artifacts(manifest)}</section>
+            <section><h2>Artifacts</h2>{Artifacts(manifest)}</section>
             """;
     }
 

@@ -3,6 +3,7 @@ using Dr.Drills;
 using Dr.Findings;
 using Dr.Proofs;
 using Dr.Protection;
+using Dr.Service.Watching;
 using Dr.Service.Work;
 
 namespace Dr.Service.Status;
@@ -25,6 +26,16 @@ internal sealed record ClusterStatus
 
     /// <summary>Oldest first.</summary>
     public required IReadOnlyList<Night> Nights { get; init; }
+
+    /// <summary>The failed backups of this instance, newest first.</summary>
+    public IReadOnlyList<FailedBackup> Failures { get; init; } = [];
+
+    /// <summary>The newest failed backup, unless a complete point was captured after it.</summary>
+    public FailedBackup? CurrentFailure =>
+        Failures is [var last, ..]
+        && !Points.Any(entry => entry.Point.Missing.Count == 0 && entry.Point.CompletedAt > last.EndedAt)
+            ? last
+            : null;
 
     public required IReadOnlyList<RunningWork> Running { get; init; }
 
@@ -49,6 +60,9 @@ internal sealed record ClusterStatus
             };
 
     public CatalogEntry? Find(RecoveryPointId point) => Points.FirstOrDefault(entry => entry.Point.Id == point);
+
+    /// <summary>The next older point that is still stored; null for the oldest.</summary>
+    public CatalogEntry? Before(RecoveryPointId point) => Points.FirstOrDefault(entry => entry.Point.Id < point);
 
     public CatalogEntry? NewestProven => Protection?.NewestProven;
 

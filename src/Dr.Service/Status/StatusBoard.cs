@@ -13,6 +13,7 @@ internal sealed class StatusBoard(
     DrConfiguration configuration,
     ProtectionBoard protection,
     NightHistory nights,
+    FailureHistory failures,
     WorkBoard work,
     AlertDispatcher alerts,
     TimeProvider clock,
@@ -52,7 +53,6 @@ internal sealed class StatusBoard(
     private ClusterStatus Of(ClusterOptions cluster)
     {
         var now = clock.GetUtcNow();
-        var today = Nights.DateOf(now);
         var seen = protection.Find(cluster.Name);
         return new ClusterStatus
         {
@@ -60,16 +60,29 @@ internal sealed class StatusBoard(
             At = now,
             Protection = seen,
             WhyUnknown = protection.WhyUnknown(cluster.Name),
-            Nights = Nights.Last(
-                seen is null ? new Dictionary<DateOnly, NightState>() : Nights.Of(seen.Listing, today),
-                nights.Of(cluster.Name),
-                today,
-                ShownNights
-            ),
+            Nights = NightsOf(cluster.Name, seen, Nights.DateOf(now)),
+            Failures = failures.Of(cluster.Name),
             Running = [.. work.Running.Where(running => running.Item.Cluster == cluster.Name)],
             Drills = protection.DrillsOf(cluster.Name),
             Next = schedule.Next(cluster.Name),
             Pause = schedule.PauseOf(cluster.Name),
         };
+    }
+
+    private List<Night> NightsOf(ClusterName cluster, ClusterProtection? seen, DateOnly today)
+    {
+        var stored = seen is null ? new Dictionary<DateOnly, NightState>() : Nights.Of(seen.Listing, today);
+        // A backup that fails early leaves nothing in the store.
+        var failed = failures.Of(cluster).Select(failure => Nights.DateOf(failure.BegunAt)).ToHashSet();
+        return
+        [
+            .. Nights
+                .Last(stored, nights.Of(cluster), today, ShownNights)
+                .Select(night =>
+                    night.State == NightState.None && failed.Contains(night.Date)
+                        ? new Night(night.Date, NightState.Failed)
+                        : night
+                ),
+        ];
     }
 }

@@ -1,5 +1,7 @@
 using System.Collections.Concurrent;
 using Dr.Application.Configuration;
+using Dr.Errors;
+using Dr.Runs;
 using Dr.Service.Alerts;
 using Dr.Service.Pruning;
 using Dr.Service.Watching;
@@ -71,6 +73,28 @@ internal sealed class PageLab : IAsyncDisposable
         _host.MapPages();
         await _host.StartAsync();
         await LookAsync();
+    }
+
+    /// <summary>Starts a new service with the same state directory.</summary>
+    public async Task RestartAsync()
+    {
+        await _host!.StopAsync();
+        await _host.DisposeAsync();
+        await StartAsync();
+    }
+
+    /// <summary>Moves the clock by a day without firing the timers of that day.</summary>
+    public void SkipDay() => Programs.Points.Clock.AdjustTime(Programs.Points.Clock.GetUtcNow().AddDays(1));
+
+    /// <summary>Reports a backup job that takes these steps and fails.</summary>
+    public void FailBackup(string cause, params RunEvent[] steps)
+    {
+        var clock = Programs.Points.Clock;
+        var work = Work.Begin(new(Programs.Points.Layout.Cluster, WorkKind.Backup, default), clock.GetUtcNow());
+        Array.ForEach(steps, work.Report);
+        var result = new WorkResult(ErrorCode.Failed, cause, "run `dr-service check`");
+        Work.End(new WorkOutcome(work.Item, work.BegunAt, clock.GetUtcNow(), result));
+        clock.Advance(TimeSpan.FromSeconds(1));
     }
 
     /// <summary>Has the service read the store now.</summary>
