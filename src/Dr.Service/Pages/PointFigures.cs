@@ -7,7 +7,7 @@ namespace Dr.Service.Pages;
 /// <remarks>Another release may have omitted a field or written a different type. Such a field yields no figure.</remarks>
 internal static class PointFigures
 {
-    // Enough to tell two certificates apart, and short enough for a phone.
+    // Enough to distinguish two certificates, and short enough for a phone.
     private const int FingerprintDigits = 8;
 
     public static IReadOnlyList<PointFigure> Of(Manifest manifest) =>
