@@ -19,6 +19,11 @@ public sealed class RunbookObjectTests(SharedObjects objects)
         await ObjectDataset.LoadAsync(server, Stop);
         await using var stage = ObjectStage.Create(server, withEtcd: true);
         stage.Stage.CanProve(kubernetes: Path.GetDirectoryName(KubernetesVersion.V134.Binary("kube-apiserver")));
+        foreach (var name in new[] { "db-login", "registry-login", "shop-tls", "web-env", "web-tls" })
+        {
+            (await server.KubectlAsync(["-n", "shop", "create", "secret", "generic", name, $"--from-literal=password={name}"], Stop)).Succeeded();
+        }
+
         string[] secrets = ["-n", "shop", "get", "secrets", "--field-selector=type=Opaque", "-o", "jsonpath={.items[*].data}"];
         var captured = (await server.KubectlAsync(secrets, Stop)).Succeeded().Output;
         (await stage.Stage.BackUpAsync(Stop)).EndedWith(0);
