@@ -1,6 +1,7 @@
 using System.Buffers;
 using System.Buffers.Binary;
 using System.Globalization;
+using System.Runtime.InteropServices;
 using System.Text;
 using MySqlConnector;
 
@@ -70,6 +71,7 @@ internal sealed class PublicApiRowReader(MySqlConnection connection) : IRowReade
         var bytes = value switch
         {
             byte[] binary => binary,
+            ReadOnlyMemory<float> vector => MemoryMarshal.AsBytes(vector.Span).ToArray(),
             string json => Encoding.UTF8.GetBytes(json),
             double real => Encoding.ASCII.GetBytes(real.ToString("R", CultureInfo.InvariantCulture)),
             _ => throw new InvalidOperationException($"cannot read a column of type {value.GetType().Name} as bytes"),
