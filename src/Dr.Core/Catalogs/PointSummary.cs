@@ -7,6 +7,7 @@ namespace Dr.Catalogs;
 public sealed record PointSummary(
     RecoveryPointId Id,
     DateTimeOffset StartedAt,
+    DateTimeOffset CompletedAt,
     PointState State,
     bool IsDegraded,
     long StoredSize,
@@ -22,6 +23,7 @@ public sealed record PointSummary(
         return new PointSummary(
             point.Id,
             point.StartedAt,
+            point.CompletedAt,
             entry.State,
             point.IsDegraded,
             point.StoredSize,

@@ -13,6 +13,7 @@ public static class RunbookPage
         ("api.", "whole-cluster-lost.md"),
         ("certificate.", "alerts.md#keys-and-certificates"),
         ("clock.", "alerts.md#work-failed"),
+        ("continuous.", "alerts.md#continuous-protection"),
         ("docker.", "whole-cluster-lost.md"),
         ("drill.", "drill.md"),
         ("etcd.", "alerts.md#etcd"),

@@ -1,3 +1,5 @@
+using Dr.Segments;
+
 namespace Dr.Recovery;
 
 /// <summary>
@@ -8,6 +10,14 @@ namespace Dr.Recovery;
 /// <param name="Replaced">The members that get their data from the others, with commas.</param>
 public sealed record RestoreOrigin(RecoveryPointId? Point = null, string? File = null, string? Replaced = null)
 {
+    /// <summary>The moment up to which changes are replayed on the point; null if none was asked for.</summary>
+    public DateTimeOffset? At { get; init; }
+
+    /// <summary>Where the replay of each source ends, as <c>etcd=42,mysql=10000000911</c>; null without <see cref="At"/>.</summary>
+    public string? Offsets { get; init; }
+
     public override string ToString() =>
-        Point?.ToString() ?? File ?? (Replaced is null ? "" : $"the running members, for {Replaced}");
+        At is { } at
+            ? $"{Point} with the changes up to {RestoreMoment.Text(at)}"
+            : Point?.ToString() ?? File ?? (Replaced is null ? "" : $"the running members, for {Replaced}");
 }

@@ -15,5 +15,8 @@ public sealed record PruneReport(
     IReadOnlyList<Finding> Findings
 )
 {
+    /// <summary>Expired segments of continuous protection.</summary>
+    public long RemovedSegments { get; init; }
+
     public ErrorCode? Code() => Findings.Any(finding => finding.IsDegrading) ? ErrorCode.Degraded : null;
 }

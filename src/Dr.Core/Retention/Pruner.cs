@@ -19,6 +19,9 @@ public sealed class Pruner(
 {
     internal const string Purpose = "prune";
 
+    /// <summary>Null if segments are neither considered nor removed.</summary>
+    public SegmentRetention? Segments { get; init; }
+
     /// <summary>Decides which points to keep and remove. Writes nothing.</summary>
     public async Task<PrunePlan> PlanAsync(CancellationToken cancellationToken) =>
         await PlanAsync(await ReadAsync(cancellationToken), clock.GetUtcNow(), cancellationToken);
@@ -46,7 +49,8 @@ public sealed class Pruner(
     public async Task<PruneReport> RunAsync(Func<PrunePlan, int> atMost, CancellationToken cancellationToken)
     {
         await using var lease = await leases.AcquireAsync(Purpose, cancellationToken);
-        var plan = await PlanAsync(cancellationToken);
+        var facts = await ReadAsync(cancellationToken);
+        var plan = await PlanAsync(facts, clock.GetUtcNow(), cancellationToken);
         var most = atMost(plan);
         var removed = new List<PruneDecision>();
         var refused = new List<Finding>();
@@ -69,17 +73,31 @@ public sealed class Pruner(
             }
         }
 
+        var (segments, stayed) = Segments is null
+            ? (0, [])
+            : await Segments.RemoveAsync(facts.Chains, cancellationToken);
         return new PruneReport(
             plan,
             [.. removed.Select(decision => decision.Id)],
             removed.Sum(decision => decision.StoredSize),
             Math.Max(0, plan.Going.Count() - most),
-            [.. plan.Findings, .. refused]
-        );
+            [.. plan.Findings, .. refused, .. stayed]
+        )
+        {
+            RemovedSegments = segments,
+        };
     }
 
-    private Task<RetentionFacts> ReadAsync(CancellationToken cancellationToken) =>
-        new RetentionReader(store, catalog).ReadAsync(cancellationToken);
+    private async Task<RetentionFacts> ReadAsync(CancellationToken cancellationToken)
+    {
+        var facts = await new RetentionReader(store, catalog).ReadAsync(cancellationToken);
+        return Segments is null
+            ? facts
+            : facts with
+            {
+                Chains = await Segments.PlanAsync(catalog, clock.GetUtcNow(), cancellationToken),
+            };
+    }
 
     private async Task<PrunePlan> PlanAsync(
         RetentionFacts facts,

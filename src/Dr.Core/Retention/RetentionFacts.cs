@@ -15,6 +15,9 @@ public sealed record RetentionFacts(
     ILookup<RecoveryPointId, Hold> Holds
 )
 {
+    /// <summary>What happens to each chain of segments.</summary>
+    public IReadOnlyList<ChainDecision> Chains { get; init; } = [];
+
     /// <summary>Until when the store refuses deletion. Queried only for ids that would otherwise be removed.</summary>
     public IReadOnlyDictionary<RecoveryPointId, DateTimeOffset> Locks { get; init; } =
         new Dictionary<RecoveryPointId, DateTimeOffset>();

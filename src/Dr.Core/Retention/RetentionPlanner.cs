@@ -51,6 +51,9 @@ public static class RetentionPlanner
         [
             .. byRule[true].Select(verdict => verdict.Reason),
             .. facts.Holds[point.Id].Select(hold => hold.ToString()),
+            .. facts
+                .Chains.Where(chain => chain.Base == point.Id)
+                .Select(chain => $"base of the stored changes of {chain.Chain.Source}"),
             .. Locked(point.Id, facts, now),
         ];
         return new PruneDecision(

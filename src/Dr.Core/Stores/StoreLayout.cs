@@ -1,4 +1,7 @@
 using System.Globalization;
+using Dr.Leases;
+using Dr.Manifests;
+using Dr.Proofs;
 
 namespace Dr.Stores;
 
@@ -12,6 +15,7 @@ public sealed record StoreLayout(string Prefix, ClusterName Cluster)
     public const string SignatureSuffix = ".sig";
     public const string ContentsName = "contents.json";
     public const string DrillSuffix = "-drill.json";
+    private const string SegmentSuffix = ".seg";
     private const string TimeFormat = "yyyyMMdd'T'HHmmssfff'Z'";
 
     public string PointsPrefix => $"{Root}points/";
@@ -23,6 +27,8 @@ public sealed record StoreLayout(string Prefix, ClusterName Cluster)
     public string DrillsPrefix => $"{Root}drills/";
 
     public string LeasesPrefix => $"{Root}leases/";
+
+    public string SegmentsPrefix => $"{Root}segments/";
 
     private string Root => Prefix.Length == 0 ? $"{Cluster}/" : $"{Prefix.Trim('/')}/{Cluster}/";
 
@@ -44,6 +50,18 @@ public sealed record StoreLayout(string Prefix, ClusterName Cluster)
     public ObjectKey DrillPage(DateTimeOffset time) => ObjectKey.Parse($"{DrillsPrefix}{Text(time)}-drill.html");
 
     public ObjectKey Lease(long number) => ObjectKey.Parse($"{LeasesPrefix}{number:D12}.json");
+
+    public ObjectKey Segment(string source, RecoveryPointId chain, long number) =>
+        ObjectKey.Parse($"{SegmentsPrefix}{source}/{chain}/{number:D12}{SegmentSuffix}");
+
+    /// <summary>The reverse of <see cref="Segment"/> for a key under <see cref="SegmentsPrefix"/>; null for any other key there.</summary>
+    public (string Source, RecoveryPointId Chain, long Number)? SegmentOf(ObjectKey key) =>
+        key.ToString()[SegmentsPrefix.Length..].Split('/') is [var source, var chain, { Length: 16 } name]
+        && RecoveryPointId.TryParse(chain, out var id)
+        && name.EndsWith(SegmentSuffix, StringComparison.Ordinal)
+        && long.TryParse(name.AsSpan(0, 12), NumberStyles.None, CultureInfo.InvariantCulture, out var number)
+            ? (source, id, number)
+            : null;
 
     /// <summary>A temporary object with which a check tests whether the store is writable.</summary>
     public ObjectKey Probe(string name) => ObjectKey.Parse($"{Root}probes/{name}");

@@ -6,7 +6,7 @@ namespace Dr.Infrastructure.FileSystem;
 /// </summary>
 /// <param name="folder">The file's folder. Created if missing, with access for the owner only.</param>
 /// <param name="mostInMemory">In bytes.</param>
-internal sealed class ScratchStream(string folder, int mostInMemory = ScratchStream.Few) : Stream
+public sealed class ScratchStream(string folder, int mostInMemory = ScratchStream.Few) : Stream
 {
     private const int Few = 2 << 20;
 

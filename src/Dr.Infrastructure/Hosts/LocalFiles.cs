@@ -23,6 +23,19 @@ internal static partial class LocalFiles
             }
         );
 
+    /// <summary>As <see cref="Create"/>, but buffered and also readable.</summary>
+    public static FileStream CreateReadable(string path) =>
+        new(
+            path,
+            new FileStreamOptions
+            {
+                Mode = FileMode.Create,
+                Access = FileAccess.ReadWrite,
+                BufferSize = 128 << 10,
+                UnixCreateMode = OwnerOnly,
+            }
+        );
+
     /// <summary>Makes the names in a folder survive a power cut.</summary>
     public static void SyncFolder(string folder)
     {

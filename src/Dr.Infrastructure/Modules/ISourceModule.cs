@@ -15,6 +15,9 @@ public interface ISourceModule
     /// <summary>Its key below <c>clusters[]</c> in dr.yaml, its name under <c>sources</c> of a manifest, and the first segment of its artifacts.</summary>
     string Name { get; }
 
+    /// <summary>Null if the source has no continuous protection.</summary>
+    IChangeLog? Changes => null;
+
     /// <summary>Reads its section of one cluster in dr.yaml; null if there is none.</summary>
     IConfiguredSource? Configure(YamlSection cluster);
 

@@ -1,3 +1,4 @@
+using Dr.Infrastructure.Sandboxes;
 using Dr.Manifests;
 using Dr.Randomness;
 using Dr.Runs;
@@ -23,6 +24,9 @@ public sealed record SourceContext(
 
     /// <summary>The names of all sources that are configured for the cluster.</summary>
     public IReadOnlyList<string> Sources { get; init; } = [];
+
+    /// <summary>Where the stock programs are installed.</summary>
+    public ProofOptions Programs { get; init; } = new();
 
     public RecoveryPoint? Newest => Recent.FirstOrDefault();
 

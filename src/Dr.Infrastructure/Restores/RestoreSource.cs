@@ -1,3 +1,4 @@
+using System.Globalization;
 using Dr.Catalogs;
 using Dr.Drills;
 using Dr.Errors;
@@ -7,6 +8,7 @@ using Dr.Infrastructure.Topology;
 using Dr.Manifests;
 using Dr.Opening;
 using Dr.Recovery;
+using Dr.Segments;
 
 namespace Dr.Infrastructure.Restores;
 
@@ -53,7 +55,29 @@ public abstract record RestoreSource
         // A restore needs the manifest for each artifact, and a point unpacks it again unless a reference is held.
         private readonly Manifest _manifest = Point.Manifest;
 
-        public override RestoreOrigin Origin => new(Point.Id, null);
+        public override RestoreOrigin Origin =>
+            new(Point.Id)
+            {
+                At = At,
+                Offsets = At is null
+                    ? null
+                    : string.Join(
+                        ',',
+                        Replays.Select(replay => $"{replay.Key}={replay.Value.End}").Order(StringComparer.Ordinal)
+                    ),
+            };
+
+        /// <inheritdoc cref="RestoreOrigin.At"/>
+        public DateTimeOffset? At { get; init; }
+
+        /// <summary>By source: the changes to replay on the point.</summary>
+        public IReadOnlyDictionary<string, ChangeReplay> Replays { get; init; } =
+            new Dictionary<string, ChangeReplay>();
+
+        /// <summary>Reads <see cref="RestoreOrigin.Offsets"/>.</summary>
+        public static IEnumerable<(string Source, long Offset)> OffsetsOf(RestoreOrigin origin) =>
+            from pair in (origin.Offsets ?? "").Split(',', StringSplitOptions.RemoveEmptyEntries)
+            select (pair.Split('=')[0], long.Parse(pair.Split('=')[1], CultureInfo.InvariantCulture));
 
         public override IReadOnlyList<string> Holds => RestoreParts.HeldBy(_manifest);
 

@@ -1,0 +1,119 @@
+using Dr.Catalogs;
+using Dr.Findings;
+using Dr.Manifests;
+using Dr.Proofs;
+using Dr.Segments;
+using Dr.Stores;
+
+namespace Dr.Retention;
+
+/// <summary>Decides which segments are still needed and which points they need, and removes the other segments.</summary>
+/// <param name="positionOf">The position of a source in a point; null if the point has none.</param>
+public sealed class SegmentRetention(
+    IObjectStore store,
+    StoreLayout layout,
+    SegmentReader segments,
+    Func<string, Manifest, LogPosition?> positionOf
+)
+{
+    /// <summary>
+    /// A chain is kept from the newest usable point that is at least <c>keep</c> old, or else from its oldest point. A chain that ended before
+    /// then goes entirely. A chain that cannot be read is left alone.
+    /// </summary>
+    public async Task<IReadOnlyList<ChainDecision>> PlanAsync(
+        Catalog catalog,
+        DateTimeOffset now,
+        CancellationToken cancellationToken
+    )
+    {
+        var decisions = new List<ChainDecision>();
+        CatalogListing? listing = null;
+        foreach (var chain in await segments.ListAsync(null, cancellationToken))
+        {
+            if (await segments.FirstIntactAsync(chain, chain.Numbers.Reverse(), cancellationToken) is not { } last)
+            {
+                continue;
+            }
+
+            listing ??= await catalog.ListAsync(cancellationToken);
+            var oldest = now - TimeSpan.FromSeconds(last.KeepSeconds);
+            decisions.Add(
+                last.WrittenAt < oldest
+                    ? new ChainDecision(chain, null, long.MaxValue)
+                    : await DecideAsync(chain, last, listing, oldest, cancellationToken)
+            );
+        }
+
+        return decisions;
+    }
+
+    /// <summary>Removes the oldest first, so that an interrupted prune leaves a whole chain.</summary>
+    /// <returns>How many were removed, and a finding for each chain whose segments the store refused to delete.</returns>
+    public async Task<(long Removed, IReadOnlyList<Finding> Findings)> RemoveAsync(
+        IReadOnlyList<ChainDecision> decisions,
+        CancellationToken cancellationToken
+    )
+    {
+        var (removed, findings) = (0L, new List<Finding>());
+        foreach (var (chain, _, firstKept) in decisions)
+        {
+            try
+            {
+                foreach (var number in chain.Numbers.TakeWhile(number => number < firstKept))
+                {
+                    await store.DeleteAsync(layout.Segment(chain.Source, chain.Id, number), cancellationToken);
+                    removed++;
+                }
+            }
+            catch (StoreException exception)
+            {
+                findings.Add(
+                    new Finding(
+                        Severity.Warning,
+                        "continuous.not-pruned",
+                        chain.Source,
+                        $"expired segments were not removed: {exception.Message}",
+                        exception.Hint
+                    )
+                );
+            }
+        }
+
+        return (removed, findings);
+    }
+
+    private async Task<ChainDecision> DecideAsync(
+        SegmentChain chain,
+        SegmentHeader last,
+        CatalogListing listing,
+        DateTimeOffset oldest,
+        CancellationToken cancellationToken
+    )
+    {
+        var first = (await segments.FirstIntactAsync(chain, chain.Numbers, cancellationToken))!;
+        var bases = (
+            from entry in listing.Points
+            where entry.State != PointState.Suspect && entry.Point.Id >= chain.Id
+            where entry.Point.Id == chain.Id || entry.Point.StartedAt <= last.Until
+            let position = positionOf(chain.Source, entry.Point.Manifest)
+            where position?.Log == first.From.Log && position.Offset >= first.From.Offset
+            select (entry.Point, position.Offset)
+        ).ToList();
+        if (bases.Count == 0)
+        {
+            return new ChainDecision(chain, null, 0);
+        }
+
+        var (point, offset) = bases.FirstOrDefault(one => one.Point.CompletedAt <= oldest, bases[^1]);
+        var needed = await segments.SeekAsync(
+            chain,
+            header => header.To.Offset > offset || header.Until >= point.StartedAt,
+            cancellationToken
+        );
+        return new ChainDecision(chain, point.Id, (needed ?? last).Number);
+    }
+}
+
+/// <param name="Base">The point that the kept segments need; null if there is none.</param>
+/// <param name="FirstKept">Segments with lower numbers are removed.</param>
+public sealed record ChainDecision(SegmentChain Chain, RecoveryPointId? Base, long FirstKept);

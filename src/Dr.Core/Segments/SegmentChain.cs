@@ -1,0 +1,6 @@
+namespace Dr.Segments;
+
+/// <summary>The segments of one source that follow each other without a gap, as the store lists them.</summary>
+/// <param name="Id">The point at which it begins.</param>
+/// <param name="Numbers">Ascending, and never empty. The first ones may have been pruned.</param>
+public sealed record SegmentChain(string Source, RecoveryPointId Id, IReadOnlyList<long> Numbers);

@@ -1,0 +1,66 @@
+using System.Text.Json.Serialization;
+using Dr.Leases;
+
+namespace Dr.Segments;
+
+/// <summary>The signed first line of a segment. docs/design/recovery-point-format.md has every field.</summary>
+public sealed record SegmentHeader
+{
+    public const string FormatName = "dr-segment";
+
+    public string Format { get; init; } = FormatName;
+
+    public string Version { get; init; } = "1.0";
+
+    public required ClusterName Cluster { get; init; }
+
+    public required string Source { get; init; }
+
+    /// <summary>The point at which its chain begins.</summary>
+    public required RecoveryPointId Chain { get; init; }
+
+    /// <summary>From 1 in each chain.</summary>
+    public required long Number { get; init; }
+
+    /// <summary>The digest of the previous header; null for the first.</summary>
+    public Digest? Previous { get; init; }
+
+    public required LogPosition From { get; init; }
+
+    public required LogPosition To { get; init; }
+
+    /// <summary>The previous segment's <see cref="Until"/>, or the start of the chain's point.</summary>
+    public required DateTimeOffset Since { get; init; }
+
+    /// <summary>The chain holds every transaction that was committed by this time.</summary>
+    public required DateTimeOffset Until { get; init; }
+
+    /// <summary>The time of its last change; null if it has none.</summary>
+    public DateTimeOffset? LastChange { get; init; }
+
+    /// <summary>Dr was not connected for some of its time, and read those changes later.</summary>
+    public bool Resumed { get; init; }
+
+    /// <summary>Why the chain ends here; null if it may continue.</summary>
+    public string? Gap { get; init; }
+
+    public required DateTimeOffset WrittenAt { get; init; }
+
+    public required LeaseHolder By { get; init; }
+
+    /// <summary>How long its changes are to be restorable.</summary>
+    public required long KeepSeconds { get; init; }
+
+    public long PlainSize { get; init; }
+
+    /// <summary>Of the sealed data; null if there is none.</summary>
+    public Digest? StoredDigest { get; init; }
+
+    /// <summary>Of this line as it is stored.</summary>
+    [JsonIgnore]
+    public Digest OwnDigest { get; init; }
+
+    /// <summary>Where the sealed data begins in the object.</summary>
+    [JsonIgnore]
+    public long DataOffset { get; init; }
+}

@@ -1,0 +1,291 @@
+using System.Runtime.CompilerServices;
+using System.Security.Cryptography;
+using System.Text;
+using Dr.Capture;
+using Dr.Errors;
+using Dr.Json;
+using Dr.Pipelines;
+using Dr.Pipelines.Age;
+using Dr.Signing;
+using Dr.Stores;
+
+namespace Dr.Segments;
+
+/// <summary>Lists and verifies the segments of one cluster. Read-only.</summary>
+public sealed class SegmentReader(IObjectReader reader, StoreLayout layout, IReadOnlyList<TrustedKey> trusted)
+{
+    // A header has about 800 bytes.
+    private const int LongestHead = 16 << 10;
+
+    // A day has 8,640 segments, and each request to a remote store takes tens of milliseconds.
+    private const int AtOnce = 16;
+
+    /// <summary>The chains of one source or of all, oldest first for each.</summary>
+    public async Task<IReadOnlyList<SegmentChain>> ListAsync(string? source, CancellationToken cancellationToken)
+    {
+        var chains = new Dictionary<(string Source, RecoveryPointId Id), List<long>>();
+        await foreach (
+            var entry in reader.ListAsync(
+                layout.SegmentsPrefix + (source is null ? "" : $"{source}/"),
+                cancellationToken
+            )
+        )
+        {
+            if (layout.SegmentOf(entry.Key) is var (name, id, number))
+            {
+                (chains.TryGetValue((name, id), out var numbers) ? numbers : chains[(name, id)] = []).Add(number);
+            }
+        }
+
+        return [.. chains.Select(chain => new SegmentChain(chain.Key.Source, chain.Key.Id, chain.Value))];
+    }
+
+    /// <exception cref="IntegrityException">The segment is missing, changed, or belongs elsewhere.</exception>
+    public async Task<SegmentHeader> ReadAsync(SegmentChain chain, long number, CancellationToken cancellationToken)
+    {
+        var key = layout.Segment(chain.Source, chain.Id, number);
+        var head = new byte[LongestHead];
+        await using var stored = await OpenAsync(key, 0, LongestHead, cancellationToken);
+        var length = await stored.ReadAtLeastAsync(head, LongestHead, throwOnEndOfStream: false, cancellationToken);
+        var header = Parse(head.AsSpan(0, length), key);
+        return
+            (header.Cluster, header.Source, header.Chain, header.Number)
+            == (layout.Cluster, chain.Source, chain.Id, number)
+            ? header
+            : throw Damaged(
+                key,
+                $"holds segment {header.Number} of chain {header.Chain} of {header.Cluster}/{header.Source}"
+            );
+    }
+
+    /// <summary>The first intact segment among those numbers; null if there is none.</summary>
+    public async Task<SegmentHeader?> FirstIntactAsync(
+        SegmentChain chain,
+        IEnumerable<long> numbers,
+        CancellationToken cancellationToken
+    )
+    {
+        foreach (var number in numbers)
+        {
+            try
+            {
+                return await ReadAsync(chain, number, cancellationToken);
+            }
+            catch (IntegrityException)
+            {
+                // Damage is reported by whatever needs this segment.
+            }
+        }
+
+        return null;
+    }
+
+    /// <summary>The first intact segment that meets a condition, which must also hold for all later ones.</summary>
+    public async Task<SegmentHeader?> SeekAsync(
+        SegmentChain chain,
+        Func<SegmentHeader, bool> isReached,
+        CancellationToken cancellationToken
+    )
+    {
+        var (low, high, found) = (0, chain.Numbers.Count, (SegmentHeader?)null);
+        while (low < high)
+        {
+            var middle = (low + high) / 2;
+            var header = await FirstIntactAsync(chain, chain.Numbers.Take(middle..high), cancellationToken);
+            if (header is null || isReached(header))
+            {
+                (high, found) = (middle, header ?? found);
+            }
+            else
+            {
+                low = middle + 1;
+            }
+        }
+
+        return found;
+    }
+
+    /// <summary>A segment and those after it, to the end of the chain.</summary>
+    /// <exception cref="IntegrityException">The next one is missing or damaged, or does not follow its predecessor.</exception>
+    public async IAsyncEnumerable<SegmentHeader> ReadOnAsync(
+        SegmentChain chain,
+        SegmentHeader first,
+        [EnumeratorCancellation] CancellationToken cancellationToken
+    )
+    {
+        yield return first;
+        var previous = first;
+        var numbers = Enumerable
+            .InfiniteSequence(first.Number + 1, 1L)
+            .TakeWhile(number => number <= chain.Numbers[^1]);
+        await foreach (
+            var header in InOrderAsync(numbers, number => ReadAsync(chain, number, cancellationToken), AtOnce)
+        )
+        {
+            yield return previous =
+                header.Previous == previous.OwnDigest
+                    ? header
+                    : throw Damaged(
+                        layout.Segment(chain.Source, chain.Id, header.Number),
+                        "does not follow the segment before it"
+                    );
+        }
+    }
+
+    /// <summary>The records of segments. Each segment is verified before any of its records is returned.</summary>
+    /// <param name="scratch">Creates an empty temporary stream.</param>
+    /// <exception cref="IntegrityException">The data of a segment is damaged.</exception>
+    public async IAsyncEnumerable<ChangeRecord> ReadRecordsAsync(
+        IEnumerable<SegmentHeader> segments,
+        IReadOnlyList<Identity> identities,
+        Func<Stream> scratch,
+        [EnumeratorCancellation] CancellationToken cancellationToken
+    )
+    {
+        var withData = segments.Where(header => header.StoredDigest is not null);
+        await foreach (
+            var data in InOrderAsync(
+                withData,
+                header => OpenDataAsync(header, identities, scratch(), cancellationToken),
+                AtOnce / 2
+            )
+        )
+        {
+            await using (data)
+            {
+                foreach (var record in ChangeRecord.ReadAll(data))
+                {
+                    yield return record;
+                }
+            }
+        }
+    }
+
+    // Reads ahead, and reports a failure only when its turn comes: damage further on must not stop a reader that ends before it.
+    private static async IAsyncEnumerable<TResult> InOrderAsync<T, TResult>(
+        IEnumerable<T> items,
+        Func<T, Task<TResult>> read,
+        int atOnce
+    )
+    {
+        var started = new Queue<Task<TResult>>();
+        using var next = items.GetEnumerator();
+        try
+        {
+            while (true)
+            {
+                while (started.Count < atOnce && next.MoveNext())
+                {
+                    started.Enqueue(read(next.Current));
+                }
+
+                if (!started.TryDequeue(out var first))
+                {
+                    yield break;
+                }
+
+                yield return await first;
+            }
+        }
+        finally
+        {
+            await ((Task)Task.WhenAll(started)).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            foreach (var unused in started.Where(task => task.IsCompletedSuccessfully))
+            {
+                (await unused as IDisposable)?.Dispose();
+            }
+        }
+    }
+
+    private async Task<Stream> OpenDataAsync(
+        SegmentHeader header,
+        IReadOnlyList<Identity> identities,
+        Stream plain,
+        CancellationToken cancellationToken
+    )
+    {
+        var key = layout.Segment(header.Source, header.Chain, header.Number);
+        try
+        {
+            await using var stored = await OpenAsync(key, header.DataOffset, null, cancellationToken);
+            var expected = new ExpectedDigests(header.StoredDigest, header.PlainSize, null);
+            await Sealing
+                .With(identities)
+                .OpenAsync(
+                    $"{key}",
+                    stored,
+                    expected,
+                    (bytes, stop) => bytes.CopyToAsync(plain, stop),
+                    cancellationToken
+                );
+            plain.Position = 0;
+            return plain;
+        }
+        catch (Exception exception)
+        {
+            await plain.DisposeAsync();
+            // A damaged age header looks like one for another recipient.
+            if (
+                exception is IntegrityException
+                || (exception is KeyException && !await HasDigestAsync(key, header, cancellationToken))
+            )
+            {
+                throw new IntegrityException(
+                    $"the segment {key} is damaged: {exception.Message}",
+                    $"restore a moment up to {RestoreMoment.Text(header.Since)}, or one after the next recovery point",
+                    exception
+                );
+            }
+
+            throw;
+        }
+    }
+
+    private async Task<bool> HasDigestAsync(ObjectKey key, SegmentHeader header, CancellationToken cancellationToken)
+    {
+        await using var stored = await OpenAsync(key, header.DataOffset, null, cancellationToken);
+        return Digest.FromHash(await SHA256.HashDataAsync(stored, cancellationToken)) == header.StoredDigest;
+    }
+
+    private async Task<Stream> OpenAsync(ObjectKey key, long offset, long? count, CancellationToken cancellationToken)
+    {
+        try
+        {
+            return await reader.OpenAsync(key, offset, count, cancellationToken);
+        }
+        catch (StoreException exception) when (exception.Kind == StoreErrorKind.NotFound)
+        {
+            throw Damaged(key, "is missing");
+        }
+    }
+
+    private SegmentHeader Parse(ReadOnlySpan<byte> head, ObjectKey key)
+    {
+        var end = head.IndexOf((byte)'\n');
+        var signatureLength = end < 0 ? -1 : head[(end + 1)..].IndexOf((byte)'\n');
+        var signature = new byte[64];
+        if (
+            signatureLength < 0
+            || !Convert.TryFromBase64String(
+                Encoding.ASCII.GetString(head.Slice(end + 1, signatureLength)),
+                signature,
+                out _
+            )
+        )
+        {
+            throw Damaged(key, "has no header with a signature");
+        }
+
+        var line = head[..end].ToArray();
+        return trusted.Any(one => one.Verifies(line, signature))
+            ? DocumentFormat.Parse<SegmentHeader>(line, SegmentHeader.FormatName, $"the segment {key}") with
+            {
+                OwnDigest = Digest.Of(line),
+                DataOffset = end + signatureLength + 2,
+            }
+            : throw Damaged(key, "was changed, or was signed by a key that is not trusted");
+    }
+
+    private static IntegrityException Damaged(ObjectKey key, string why) =>
+        new($"the segment {key} {why}", "restore a moment before it, or one after the next recovery point");
+}
