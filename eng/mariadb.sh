@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # Fetches stock MariaDB 10.11 and the dump tools that Dr is compared with into $DR_CACHE/mariadb/10.11/, without root and without
 # changing this machine's packages; nothing is started. bin/ holds mariadbd, mariadb, mariadb-dump, mariadb-admin,
-# mariadb-install-db, mydumper and myloader.
+# mariadb-binlog, mariadb-install-db, mydumper and myloader.
 # Usage: eng/mariadb.sh    Skips the download if they are cached.
 
 # shellcheck source=eng/lib.sh
@@ -40,7 +40,7 @@ programs() {
   LIBRARIES="$(cd "$1/root/usr/lib" && echo ./*-linux-gnu)"
   LIBRARIES="${LIBRARIES#./}"
   mkdir -p "$1/bin"
-  for name in mariadb mariadb-admin mariadb-dump mydumper myloader; do
+  for name in mariadb mariadb-admin mariadb-binlog mariadb-dump mydumper myloader; do
     program "$1/bin/$name" "usr/bin/$name" ""
   done
   program "$1/bin/mariadb-install-db" usr/bin/mariadb-install-db "--no-defaults --basedir=\"\$root/usr\" "
@@ -51,7 +51,7 @@ programs() {
 install_mariadb() {
   if [ -x "$TARGET/bin/mariadbd" ]; then
     # A cache from an earlier release has outdated wrappers.
-    grep -q "shift" "$TARGET/bin/mariadbd" || programs "$TARGET"
+    [ -x "$TARGET/bin/mariadb-binlog" ] || programs "$TARGET"
     return
   fi
   say "mariadb 10.11: fetching the packages of bookworm"

@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Fetches older stock MySQL releases into $DR_CACHE/mysql/<version>/, without root and without changing this machine's
-# packages; nothing is started. bin/ holds mysqld and mysql.
+# packages; nothing is started. bin/ holds mysqld, mysql and mysqlbinlog.
 # Usage: eng/mysql.sh [VERSION...]    default: 5.7.20, 8.0.33 and 8.4.2. Cached versions are skipped.
 
 # shellcheck source=eng/lib.sh
@@ -18,7 +18,7 @@ packages_of() {
 
 install_mysql() {
   local version="$1" target="$DR_CACHE/mysql/$1" packages work
-  [ -x "$target/bin/mysqld" ] && return
+  [ -x "$target/bin/mysqlbinlog" ] && return
   packages="$(packages_of "$version")"
   say "mysql $version: fetching it"
   mkdir -p "$DR_CACHE/mysql"
@@ -28,11 +28,11 @@ install_mysql() {
   # shellcheck disable=SC2086 # the list must be split into words
   fetch_conda "MySQL $version" "$work/all" $packages
   mkdir -p "$work"/whole/{bin,lib,share}
-  cp "$work"/all/bin/{mysqld,mysql} "$work/whole/bin/"
+  cp "$work"/all/bin/{mysqld,mysql,mysqlbinlog} "$work/whole/bin/"
   cp -R "$work/all/share/mysql" "$work/whole/share/"
   cp -R "$work/all/lib/plugin" "$work/whole/lib/"
   # Most of the other libraries are needed only for development.
-  ldd "$work"/all/bin/{mysqld,mysql} | sed -n 's#.*=> \([^ ]*/all/[^ ]*\) .*#\1#p' | sort -u | xargs cp -t "$work/whole/lib/"
+  ldd "$work"/all/bin/{mysqld,mysql,mysqlbinlog} | sed -n 's#.*=> \([^ ]*/all/[^ ]*\) .*#\1#p' | sort -u | xargs cp -t "$work/whole/lib/"
   # The rename is atomic, so an interrupted run leaves no partial version.
   rm -rf "$target"
   mv "$work/whole" "$target"

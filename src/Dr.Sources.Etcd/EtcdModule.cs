@@ -7,6 +7,7 @@ using Dr.Manifests;
 using Dr.Recovery;
 using Dr.Sources.Etcd.Browsing;
 using Dr.Sources.Etcd.Capture;
+using Dr.Sources.Etcd.Changes;
 using Dr.Sources.Etcd.Planning;
 using Dr.Sources.Etcd.Recovery;
 using Dr.Sources.Etcd.Replacement;
@@ -17,6 +18,8 @@ namespace Dr.Sources.Etcd;
 public sealed class EtcdModule : ISourceModule
 {
     public string Name => RestoreParts.Etcd;
+
+    public IChangeLog Changes { get; } = new EtcdChangeLog();
 
     public IConfiguredSource? Configure(YamlSection cluster) => cluster.Section(Name, EtcdOptions.Bind);
 

@@ -2,11 +2,13 @@ using Dr.Infrastructure.Browsing;
 using Dr.Infrastructure.Modules;
 using Dr.Infrastructure.Restores;
 using Dr.Infrastructure.Topology;
+using Dr.Infrastructure.Wording;
 using Dr.Infrastructure.Yaml;
 using Dr.Manifests;
 using Dr.Recovery;
 using Dr.Sources.MySql.Browsing;
 using Dr.Sources.MySql.Capture;
+using Dr.Sources.MySql.Changes;
 using Dr.Sources.MySql.Format;
 using Dr.Sources.MySql.Planning;
 using Dr.Sources.MySql.Recovery;
@@ -17,6 +19,8 @@ namespace Dr.Sources.MySql;
 public sealed class MySqlModule : ISourceModule
 {
     public string Name => RestoreParts.MySql;
+
+    public IChangeLog Changes { get; } = new MySqlChangeLog();
 
     public IConfiguredSource? Configure(YamlSection cluster) => cluster.Section(Name, MySqlOptions.Bind);
 
@@ -47,7 +51,8 @@ public sealed class MySqlModule : ISourceModule
         return inventory;
     }
 
-    public IPartBrowser Browse(RestoreSource.FromPoint source, string scratch) => new TableBrowser(new PointScripts(source));
+    public IPartBrowser Browse(RestoreSource.FromPoint source, string scratch) =>
+        new TableBrowser(new PointScripts(source));
 
     public SourceVerdict? Judge(Manifest manifest, RestorePlan plan, RestoreReport report) =>
         report.MySql is { } mysql
@@ -88,5 +93,8 @@ public sealed class MySqlModule : ISourceModule
                 $"{mysql.Views} views, {mysql.Routines} routines, {mysql.Triggers} triggers, {mysql.Events} events"
             ),
             ("check table", $"{mysql.Sound} of {mysql.Tables} sound"),
+            .. mysql.Replayed is { } count
+                ? [("then replayed", HumanText.Count(count, "transaction"))]
+                : Array.Empty<(string, string)>(),
         ];
 }

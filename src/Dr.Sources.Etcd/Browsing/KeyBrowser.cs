@@ -1,7 +1,7 @@
 using Dr.Infrastructure.Browsing;
 using Dr.Infrastructure.FileSystem;
 using Dr.Infrastructure.Restores;
-using Dr.Sources.Etcd.Capture;
+using Dr.Sources.Etcd.Changes;
 using Dr.Sources.Etcd.Snapshots;
 
 namespace Dr.Sources.Etcd.Browsing;
@@ -49,7 +49,7 @@ internal sealed class KeyBrowser(RestoreSource.FromPoint source, string scratch)
         if (_snapshot is null)
         {
             _snapshot = AnonymousFile.Create(scratch, $"snapshot-{Environment.ProcessId}");
-            await source.CopyAsync(SnapshotArtifact.TheName, _snapshot.Content, cancellationToken);
+            await SnapshotReplay.WriteAsync(source, _snapshot.Content, scratch, cancellationToken);
         }
 
         using var file = KeyBucket.Open(_snapshot.Path);

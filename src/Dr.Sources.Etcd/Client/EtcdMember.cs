@@ -1,5 +1,4 @@
 using Dr.Sources.Etcd.Client.Wire;
-using Google.Protobuf;
 using Grpc.Net.Client;
 using ClusterClient = Dr.Sources.Etcd.Client.Wire.Cluster.ClusterClient;
 
@@ -193,20 +192,27 @@ internal sealed class EtcdMember : IDisposable
         }
     }
 
-    /// <summary>Watches one key from a revision on. The first answer says whether the watch was created or refused.</summary>
+    /// <summary>The time to live that a lease was granted; 0 in the response if the lease is gone.</summary>
+    public Task<LeaseTimeToLiveResponse> ReadLeaseAsync(long id, CancellationToken cancellationToken) =>
+        _calls.AskAsync(
+            "read a lease",
+            new Wire.Lease.LeaseClient(_channel).LeaseTimeToLiveAsync,
+            new LeaseTimeToLiveRequest { ID = id },
+            cancellationToken
+        );
+
+    /// <summary>The first answer says whether the watch was created or refused.</summary>
     public async IAsyncEnumerable<WatchResponse> WatchAsync(
-        ByteString key,
-        long startRevision,
+        WatchCreateRequest create,
         [System.Runtime.CompilerServices.EnumeratorCancellation] CancellationToken cancellationToken
     )
     {
-        var headers = await _calls.TokenAsync("watch a key", cancellationToken);
+        var headers = await _calls.TokenAsync("watch keys", cancellationToken);
         using var call = _watch.Watch(headers, cancellationToken: cancellationToken);
-        var create = new WatchCreateRequest { Key = key, StartRevision = startRevision };
         await call.RequestStream.WriteAsync(new WatchRequest { CreateRequest = create }, cancellationToken);
         while (
             await _transport.GuardAsync(
-                "watch a key",
+                "watch keys",
                 () => call.ResponseStream.MoveNext(cancellationToken),
                 cancellationToken
             )

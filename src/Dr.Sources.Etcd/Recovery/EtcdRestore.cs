@@ -134,10 +134,28 @@ internal sealed class EtcdRestore(RestoreSetup setup) : IRestorePart
     private static EtcdSourceFacts Facts(RestoreSource source, CancellationToken cancellationToken) =>
         source switch
         {
-            RestoreSource.FromPoint point => EtcdSourceFacts.Of(point.Point.Manifest),
+            RestoreSource.FromPoint point => Facts(point),
             RestoreSource.FromFile file => Facts(file, cancellationToken),
             _ => throw new InvalidOperationException($"{source.Origin} holds no etcd"),
         };
+
+    private static EtcdSourceFacts Facts(RestoreSource.FromPoint point)
+    {
+        var facts = EtcdSourceFacts.Of(point.Point.Manifest);
+        if (!point.Replays.TryGetValue(RestoreParts.Etcd, out var replay))
+        {
+            return facts;
+        }
+
+        // An estimate: compaction removes most of a long history, and the size is known only after the replay.
+        var growth = Math.Min(replay.PlainSize, Math.Max(facts.DbSize, 1L << 30));
+        return facts with
+        {
+            Revision = replay.End,
+            DbSize = facts.DbSize + growth,
+            SnapshotSize = facts.SnapshotSize + growth,
+        };
+    }
 
     private static EtcdSourceFacts Facts(RestoreSource.FromFile file, CancellationToken cancellationToken)
     {

@@ -36,7 +36,12 @@ internal sealed class OldWatch(RestorePlan plan, ExpectedState expected, Restore
         var key = ByteString.CopyFromUtf8("/registry/");
         try
         {
-            await foreach (var answer in member.Connection.WatchAsync(key, expected.Revision + 1, stop.Token))
+            await foreach (
+                var answer in member.Connection.WatchAsync(
+                    new() { Key = key, StartRevision = expected.Revision + 1 },
+                    stop.Token
+                )
+            )
             {
                 if (answer.Canceled)
                 {

@@ -7,6 +7,7 @@ using Dr.Pipelines;
 using Dr.Recovery;
 using Dr.Recovery.Running;
 using Dr.Sources.Etcd.Capture;
+using Dr.Sources.Etcd.Changes;
 using Dr.Sources.Etcd.Planning;
 using Dr.Sources.Etcd.Snapshots;
 
@@ -53,6 +54,18 @@ internal sealed class StageAction(HostSet hosts, RestoreSource source) : IStepAc
             Path.Combine(context.Folder, "snapshot.db"),
             Path.Combine(context.Folder, "snapshot.part")
         );
+        if (source.Replays.ContainsKey(RestoreParts.Etcd))
+        {
+            context.Tell("replaying the changes into the snapshot");
+            await using (var replayed = LocalFiles.CreateReadable(partial))
+            {
+                await SnapshotReplay.WriteAsync(source, replayed, context.Folder, cancellationToken);
+            }
+
+            File.Move(partial, path, overwrite: true);
+            return path;
+        }
+
         var contents = await source.Reader.ReadContentsAsync(source.Point, cancellationToken);
         var snapshot = contents.Artifacts.First(artifact => artifact.Name == SnapshotArtifact.TheName);
         // An earlier process may have opened it and then failed while copying it to a host.

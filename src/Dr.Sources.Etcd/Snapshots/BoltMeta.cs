@@ -42,6 +42,23 @@ internal sealed record BoltMeta(int PageSize, ulong Root, ulong PageCount, ulong
             );
     }
 
+    /// <param name="page">Zeroed.</param>
+    public void Write(Span<byte> page, ulong id, ulong freeList)
+    {
+        const ushort MetaFlag = 0x04;
+        BinaryPrimitives.WriteUInt64LittleEndian(page, id);
+        BinaryPrimitives.WriteUInt16LittleEndian(page[8..], MetaFlag);
+        var body = page.Slice(BoltPage.HeaderSize, BodySize);
+        BinaryPrimitives.WriteUInt32LittleEndian(body, Magic);
+        BinaryPrimitives.WriteUInt32LittleEndian(body[4..], Version);
+        BinaryPrimitives.WriteInt32LittleEndian(body[8..], PageSize);
+        BinaryPrimitives.WriteUInt64LittleEndian(body[16..], Root);
+        BinaryPrimitives.WriteUInt64LittleEndian(body[32..], freeList);
+        BinaryPrimitives.WriteUInt64LittleEndian(body[40..], PageCount);
+        BinaryPrimitives.WriteUInt64LittleEndian(body[48..], TransactionId);
+        BinaryPrimitives.WriteUInt64LittleEndian(body[ChecksumAt..], Fnv64A(body[..ChecksumAt]));
+    }
+
     private static ulong Fnv64A(ReadOnlySpan<byte> bytes)
     {
         var hash = 0xCBF29CE484222325;

@@ -19,6 +19,14 @@ internal readonly record struct KeyRevision(long Main, bool IsTombstone)
             : throw new BoltFormatException("the bucket 'key' holds a record whose key is not a revision");
     }
 
+    /// <summary>Encodes the key of one of the transaction's records.</summary>
+    public byte[] KeyOf(int index)
+    {
+        var key = Write(Main);
+        BinaryPrimitives.WriteInt64BigEndian(key.AsSpan(9), index);
+        return IsTombstone ? [.. key, (byte)'t'] : key;
+    }
+
     /// <summary>Encodes the key of a revision's first record.</summary>
     public static byte[] Write(long main)
     {

@@ -24,10 +24,13 @@ internal sealed class LiveRecords
         long atRevision,
         bool ignoreEmptyKey,
         CancellationToken cancellationToken
-    )
+    ) => Mark(visitor => file.ForEachRecord(visitor, cancellationToken), atRevision, ignoreEmptyKey);
+
+    /// <param name="records">Visits the records in order.</param>
+    public static LiveRecords Mark(Action<KeyBucketVisitor> records, long atRevision, bool ignoreEmptyKey)
     {
         var marked = new LiveRecords();
-        file.ForEachRecord(
+        records(
             (revision, _, value) =>
             {
                 var key = KeyValueRecord.Key(value);
@@ -37,8 +40,7 @@ internal sealed class LiveRecords
                     revision.IsTombstone,
                     counts: revision.Main <= atRevision && !(ignoreEmptyKey && key.IsEmpty)
                 );
-            },
-            cancellationToken
+            }
         );
         return marked;
     }

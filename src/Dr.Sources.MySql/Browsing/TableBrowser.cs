@@ -12,14 +12,21 @@ internal sealed class TableBrowser(PointScripts scripts) : IPartBrowser
 {
     public async Task<List<PointItem>> ListAsync(string prefix, bool withSizes, CancellationToken cancellationToken)
     {
+        scripts.RefuseReplay();
         var items = new List<PointItem>();
         foreach (var schema in (await scripts.ContentsAsync(cancellationToken)).Schemas)
         {
-            var tables = schema.Tables.Where(table => PointItem.IsBelow($"{schema.Name}.{table.Name}", prefix, '.')).ToList();
-            var sizes = withSizes ? await MeasureAsync(schema, [.. tables.Select(table => table.Name)], cancellationToken) : null;
+            var tables = schema
+                .Tables.Where(table => PointItem.IsBelow($"{schema.Name}.{table.Name}", prefix, '.'))
+                .ToList();
+            var sizes = withSizes
+                ? await MeasureAsync(schema, [.. tables.Select(table => table.Name)], cancellationToken)
+                : null;
             items.AddRange(
                 from table in tables
-                let fingerprint = PointItem.FingerprintOf(Encoding.ASCII.GetBytes($"{table.Content} {table.Definition}"))
+                let fingerprint = PointItem.FingerprintOf(
+                    Encoding.ASCII.GetBytes($"{table.Content} {table.Definition}")
+                )
                 select new PointItem($"{schema.Name}.{table.Name}", sizes?.GetValueOrDefault(table.Name), fingerprint)
                 {
                     Rows = table.Content.Rows,
@@ -33,13 +40,16 @@ internal sealed class TableBrowser(PointScripts scripts) : IPartBrowser
     // There is neither USE nor DROP TABLE: the user chooses the schema, and an existing table is never replaced by accident.
     public async Task<WrittenItem?> WriteAsync(string name, Stream output, CancellationToken cancellationToken)
     {
+        scripts.RefuseReplay();
         if ((await scripts.ContentsAsync(cancellationToken)).FindTable(name) is not var (schema, table))
         {
             return null;
         }
 
         var script = await TableScript.ReadAsync(scripts, schema, table.Name, cancellationToken);
-        Write($"{SessionHeader.Settings("utf8mb4")}{script.Create};\n{SessionHeader.WithUniqueChecks(SessionHeader.Settings("binary"))}");
+        Write(
+            $"{SessionHeader.Settings("utf8mb4")}{script.Create};\n{SessionHeader.WithUniqueChecks(SessionHeader.Settings("binary"))}"
+        );
         foreach (var data in TableScript.DataOf(schema, table.Name))
         {
             await TableScript.CopyRowsAsync(scripts, data, (table.Name, table.Name), output, cancellationToken);
@@ -65,7 +75,11 @@ internal sealed class TableBrowser(PointScripts scripts) : IPartBrowser
     {
         var recorded = await scripts.SizesAsync(cancellationToken);
         var sizes = new Dictionary<string, long>(StringComparer.Ordinal);
-        foreach (var data in schema.Data.Where(data => data.Parts.Any(part => part.Content.Rows > 0 && tables.Contains(part.Table))))
+        foreach (
+            var data in schema.Data.Where(data =>
+                data.Parts.Any(part => part.Content.Rows > 0 && tables.Contains(part.Table))
+            )
+        )
         {
             if (data.Parts is [var only])
             {
@@ -73,7 +87,12 @@ internal sealed class TableBrowser(PointScripts scripts) : IPartBrowser
             }
             else
             {
-                await TableScript.VisitRowsAsync(scripts, data, (table, statement) => Add(table, statement.Length), cancellationToken);
+                await TableScript.VisitRowsAsync(
+                    scripts,
+                    data,
+                    (table, statement) => Add(table, statement.Length),
+                    cancellationToken
+                );
             }
         }
 

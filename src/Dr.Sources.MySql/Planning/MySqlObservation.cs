@@ -19,4 +19,8 @@ public sealed record MySqlObservation(
     int Events,
     int Sound,
     int? Equal = null
-);
+)
+{
+    /// <summary>Transactions that were replayed after the point was verified; null if none were asked for.</summary>
+    public long? Replayed { get; init; }
+}

@@ -10,7 +10,12 @@ public static class MySqlPlanner
 {
     /// <param name="plan">Its origin determines whether a point or a plain dump is restored.</param>
     /// <exception cref="DrException">A schema exists and may not be replaced, or two would get the same name.</exception>
-    public static RestorePlan Add(RestorePlan plan, MySqlSourceFacts source, MySqlTargetFacts target)
+    public static RestorePlan Add(
+        RestorePlan plan,
+        MySqlSourceFacts source,
+        MySqlTargetFacts target,
+        bool hasChanges = false
+    )
     {
         var inventory = plan.Inventory.RequiredMySql;
         RefuseRealAgents(plan);
@@ -21,7 +26,7 @@ public static class MySqlPlanner
         RefuseEqualNames(schemas);
         var mysql = new MySqlRestorePlan(source, target, schemas);
         var fromPoint = plan.Origin.Point is not null;
-        var steps = fromPoint ? MySqlSteps.ForPoint(mysql, plan.Run) : MySqlSteps.ForDump(mysql, plan.Run);
+        var steps = fromPoint ? MySqlSteps.ForPoint(mysql, plan.Run, hasChanges) : MySqlSteps.ForDump(mysql, plan.Run);
         IEnumerable<Decision> how = fromPoint ? Loading(inventory, source) : Replaying(source, schemas);
         return plan.With([.. schemas.Select(Place), .. how], steps) with { MySql = mysql };
     }

@@ -11,6 +11,7 @@ public static class MySqlSteps
     public const string Indexes = "mysql/indexes";
     public const string Code = "mysql/code";
     public const string Verify = "mysql/verify";
+    public const string Changes = "mysql/changes";
     public const string Activate = "mysql/activate";
 
     /// <summary>Loads a plain dump from stock tools: one script that creates objects in its own order.</summary>
@@ -19,7 +20,7 @@ public static class MySqlSteps
     /// <summary>The table that marks a schema as claimed by a run, until the run finishes.</summary>
     public const string JournalTable = "dr_restore_journal";
 
-    internal static IReadOnlyList<RestoreStep> ForPoint(MySqlRestorePlan plan, RunId run)
+    internal static IReadOnlyList<RestoreStep> ForPoint(MySqlRestorePlan plan, RunId run, bool hasChanges)
     {
         var (where, drop) = (Names(plan), Undo(plan, run));
         return
@@ -39,10 +40,15 @@ public static class MySqlSteps
             new(Indexes, "add secondary indexes and foreign keys", [Load], drop),
             new(Code, "add views, routines and triggers", [Indexes], drop),
             new(Verify, "verify the restored data", [Code], "nothing: it only reads"),
-            new RestoreStep(Activate, "create events, drop the journal table", [Verify], drop).HoldingUp(
-                PlanBarrier.DatabaseRestored,
-                PlanBarrier.Finished
-            ),
+            .. hasChanges
+                ? [new RestoreStep(Changes, "replay the transactions after the point", [Verify], drop)]
+                : Array.Empty<RestoreStep>(),
+            new RestoreStep(
+                Activate,
+                "create events, drop the journal table",
+                [hasChanges ? Changes : Verify],
+                drop
+            ).HoldingUp(PlanBarrier.DatabaseRestored, PlanBarrier.Finished),
         ];
     }
 

@@ -35,7 +35,9 @@ internal sealed class MySqlRestore(RestoreSetup setup) : IRestorePart
     {
         var inventory = plan.Inventory.RequiredMySql;
         var tables = inventory.Tables is null ? null : TableRestore.Of(inventory, source);
-        var facts = await (tables?.FactsAsync(cancellationToken) ?? RecordedDatabase.FactsAsync(source, cancellationToken));
+        var facts = await (
+            tables?.FactsAsync(cancellationToken) ?? RecordedDatabase.FactsAsync(source, cancellationToken)
+        );
         var names = facts.Schemas.Select(schema => inventory.NameOf(schema.Name)).ToList();
         var server = new TargetServer(inventory);
         var state = await new TargetSurvey(server).RunAsync(names, cancellationToken);
@@ -46,7 +48,16 @@ internal sealed class MySqlRestore(RestoreSetup setup) : IRestorePart
             return await tables.PlanAsync(plan, facts, target, cancellationToken);
         }
 
-        plan = MySqlPlanner.Add(plan, facts, target);
+        var changes =
+            source is RestoreSource.FromPoint point && new PointScripts(point) is { Replay: not null } scripts
+                ? scripts
+                : null;
+        if (changes is not null)
+        {
+            ChangesAction.RefuseUnable(state, changes.Flavour);
+        }
+
+        plan = MySqlPlanner.Add(plan, facts, target, changes is not null);
         if (source is RestoreSource.FromDump dump)
         {
             await new DumpCheck(server, plan.RequiredMySql).RunAsync(dump, cancellationToken);
@@ -83,6 +94,7 @@ internal sealed class MySqlRestore(RestoreSetup setup) : IRestorePart
                 ? seen with
                 {
                     Events = entries.FactsOf<MadeEvents>(MySqlSteps.Activate)?.Events ?? 0,
+                    Replayed = entries.FactsOf<ReplayedChanges>(MySqlSteps.Changes)?.Transactions,
                 }
                 : entries.FactsOf<MySqlObservation>(TablePlanner.CheckKeys),
         };
@@ -113,6 +125,7 @@ internal sealed class MySqlRestore(RestoreSetup setup) : IRestorePart
             new IndexAction(server, scripts, setup.Clock),
             new CodeAction(server, scripts),
             new VerifyAction(server, scripts),
+            .. scripts.Replay is { } replay ? [new ChangesAction(server, scripts, replay)] : Array.Empty<IStepAction>(),
             new ActivateAction(server, new PointEvents(scripts)),
         ];
 }

@@ -15,6 +15,7 @@ internal sealed class RestoreJournal(SchemaPlan schema, RunId run)
 {
     // The server counts whole seconds. Anything wrongly considered lost is just loaded again.
     private const int Inexact = 2;
+    private const string Replayed = "replayed";
 
     private readonly string _table = Sql.Name(schema.Target, JournalTable.Name);
     private readonly string _keeping = $"access the run's journal in {schema.Target}";
@@ -100,6 +101,24 @@ internal sealed class RestoreJournal(SchemaPlan schema, RunId run)
     public Task AddAsync(MySqlSession session, string what, long rows, CancellationToken cancellationToken) =>
         session.ExecuteAsync(
             $"INSERT INTO {_table} (what, run_id, loaded_rows) VALUES ({Sql.Text(what)}, {Sql.Text($"{run}")}, {rows})",
+            _keeping,
+            cancellationToken
+        );
+
+    /// <summary>How many transactions after the point have been replayed; negative if that is unknown.</summary>
+    public async Task<long> ReplayedAsync(MySqlSession session, CancellationToken cancellationToken) =>
+        (
+            await session.FirstAsync(
+                $"SELECT loaded_rows FROM {_table} WHERE what = '{Replayed}'",
+                _keeping,
+                cancellationToken
+            )
+        )?.Number("loaded_rows") ?? 0;
+
+    /// <summary>Sets <see cref="ReplayedAsync"/>, in the session's transaction.</summary>
+    public Task SetReplayedAsync(MySqlSession session, long count, CancellationToken cancellationToken) =>
+        session.ExecuteAsync(
+            $"REPLACE INTO {_table} (what, run_id, loaded_rows) VALUES ('{Replayed}', {Sql.Text($"{run}")}, {count})",
             _keeping,
             cancellationToken
         );

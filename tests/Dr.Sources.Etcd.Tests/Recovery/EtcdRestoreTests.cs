@@ -212,7 +212,9 @@ public sealed class EtcdRestoreTests(EtcdSourceFixture source)
     )
     {
         var everything = ByteString.CopyFromUtf8("/registry/new");
-        await foreach (var answer in client.WatchAsync(everything, revision, Cancellation))
+        await foreach (
+            var answer in client.WatchAsync(new() { Key = everything, StartRevision = revision }, Cancellation)
+        )
         {
             if (wanted?.Invoke(answer) ?? answer.Canceled)
             {

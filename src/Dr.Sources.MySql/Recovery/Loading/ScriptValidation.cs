@@ -39,6 +39,10 @@ internal sealed class ScriptValidation(TargetServer server, PointScripts scripts
                     stop
                 )
         );
+        if (scripts.Replay is { } replay)
+        {
+            await replay.ReadAsync(cancellationToken).LongCountAsync(cancellationToken);
+        }
     }
 
     /// <summary>Whether a schema that the plan replaces still holds data which no restore has claimed.</summary>

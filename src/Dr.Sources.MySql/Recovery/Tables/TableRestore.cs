@@ -24,13 +24,18 @@ internal sealed class TableRestore(MySqlInventory inventory, RestoreSource.FromP
         new(
             inventory,
             source as RestoreSource.FromPoint
-                ?? throw new DrException(ErrorCode.Usage, "--table restores tables of a point, not of a file", "give a POINT instead of --from-file")
+                ?? throw new DrException(
+                    ErrorCode.Usage,
+                    "--table restores tables of a point, not of a file",
+                    "give a POINT instead of --from-file"
+                )
         );
 
     /// <summary>The facts of the selected tables only.</summary>
     /// <exception cref="DrException">The point has no table of one of the names (<see cref="ErrorCode.Usage"/>).</exception>
     public async Task<MySqlSourceFacts> FactsAsync(CancellationToken cancellationToken)
     {
+        _scripts.RefuseReplay();
         var whole = await RecordedDatabase.FactsAsync(source, cancellationToken);
         var sizes = await _scripts.SizesAsync(cancellationToken);
         var schemas =
@@ -38,7 +43,10 @@ internal sealed class TableRestore(MySqlInventory inventory, RestoreSource.FromP
             group one.Table by one.Schema into tables
             select new SourceSchema(
                 tables.Key.Name,
-                tables.SelectMany(table => TableScript.DataOf(tables.Key, table.Name)).Distinct().Sum(data => sizes[data.Name]),
+                tables
+                    .SelectMany(table => TableScript.DataOf(tables.Key, table.Name))
+                    .Distinct()
+                    .Sum(data => sizes[data.Name]),
                 tables.Count(),
                 tables.Sum(table => table.Content.Rows)
             );
@@ -58,33 +66,60 @@ internal sealed class TableRestore(MySqlInventory inventory, RestoreSource.FromP
         {
             var into = inventory.NameOf(schema.Name);
             var staging = $"dr_restore_{$"{plan.Run}"[^6..]}_{tables.Count + 1}";
-            tables.Add(new TablePlan(schema.Name, table.Name, into, staging, await ExistsAsync(session, into, table.Name, cancellationToken)));
+            tables.Add(
+                new TablePlan(
+                    schema.Name,
+                    table.Name,
+                    into,
+                    staging,
+                    await ExistsAsync(session, into, table.Name, cancellationToken)
+                )
+            );
         }
 
         return TablePlanner.Add(plan, facts, target, tables);
     }
 
     public IEnumerable<IStepAction> Actions() =>
-        [new StageTablesAction(_server, _scripts), new SwapTablesAction(_server, _scripts), new CheckForeignKeysAction(_server)];
+        [
+            new StageTablesAction(_server, _scripts),
+            new SwapTablesAction(_server, _scripts),
+            new CheckForeignKeysAction(_server),
+        ];
 
     /// <summary>Whether a table or view of that name exists.</summary>
-    public static async Task<bool> ExistsAsync(MySqlSession session, string schema, string table, CancellationToken cancellationToken)
+    public static async Task<bool> ExistsAsync(
+        MySqlSession session,
+        string schema,
+        string table,
+        CancellationToken cancellationToken
+    )
     {
         try
         {
-            await session.RowsAsync($"SELECT 1 FROM {Sql.Name(schema, table)} LIMIT 0", $"look for {schema}.{table}", cancellationToken);
+            await session.RowsAsync(
+                $"SELECT 1 FROM {Sql.Name(schema, table)} LIMIT 0",
+                $"look for {schema}.{table}",
+                cancellationToken
+            );
             return true;
         }
-        catch (DatabaseException exception) when (exception.Number is MySqlErrorCode.NoSuchTable or MySqlErrorCode.UnknownDatabase)
+        catch (DatabaseException exception)
+            when (exception.Number is MySqlErrorCode.NoSuchTable or MySqlErrorCode.UnknownDatabase)
         {
             return false;
         }
     }
 
-    private async Task<List<(MySqlSchemaFacts Schema, MySqlTableFacts Table)>> SelectAsync(CancellationToken cancellationToken)
+    private async Task<List<(MySqlSchemaFacts Schema, MySqlTableFacts Table)>> SelectAsync(
+        CancellationToken cancellationToken
+    )
     {
         var contents = await _scripts.ContentsAsync(cancellationToken);
-        return [.. inventory.Tables!.Distinct().Select(name => contents.FindTable(name) ?? throw Unknown(name, contents))];
+        return
+        [
+            .. inventory.Tables!.Distinct().Select(name => contents.FindTable(name) ?? throw Unknown(name, contents)),
+        ];
     }
 
     private DrException Unknown(string name, MySqlContents contents)

@@ -1,0 +1,119 @@
+using Dr.Infrastructure.Modules;
+using Dr.Infrastructure.Restores;
+using Dr.Infrastructure.Topology;
+using Dr.Manifests;
+using Dr.Recovery;
+using Dr.Segments;
+using Dr.Sources.MySql.Binlog;
+using Dr.Sources.MySql.Capture;
+using Dr.Sources.MySql.Format;
+using Dr.Sources.MySql.Planning;
+using Dr.Sources.MySql.Recovery;
+using Dr.Sources.MySql.Recovery.Verifying;
+using Dr.Sources.MySql.Schemas;
+
+namespace Dr.Sources.MySql.Changes;
+
+/// <summary>Continuous protection of the database: its row-based binary log, replayed on the restored server.</summary>
+internal sealed class MySqlChangeLog : IChangeLog
+{
+    public ArtifactName Output { get; } = ArtifactName.Parse("mysql/changes.sql");
+
+    public LogPosition? PositionOf(Manifest manifest) =>
+        MySqlFacts.Of(manifest)
+            is { Position: { BinlogFile: { } file, BinlogOffset: { } offset }, Schemas: var schemas } facts
+            ? BinlogRecords.PositionOf(file, offset, schemas) with
+            {
+                Mark = $"{facts.EndedAt.ToUnixTimeSeconds()}",
+            }
+            : null;
+
+    public IChangeFeed CreateFeed(IConfiguredSource source, SourceContext context) =>
+        new BinlogFeed((MySqlOptions)source, context);
+
+    public Decision Describe(ChangeReplay replay)
+    {
+        var (file, offset) = BinlogRecords.Split(replay.End);
+        return new Decision(
+            "moment of mysql",
+            $"offset {offset} of binary log {file}, as of {RestoreMoment.Text(replay.Reached)}",
+            replay.DisconnectedSince is null
+                ? "whole transactions; those of the last second may be left out, and none is later"
+                : "whole transactions; Dr was not connected then, so their times are whole seconds of the server's clock"
+        );
+    }
+
+    public async Task WriteAsync(
+        RestoreSource.FromPoint source,
+        Stream output,
+        string scratch,
+        CancellationToken cancellationToken
+    )
+    {
+        var schemas = MySqlFacts.Of(source.Point.Manifest)!.Schemas;
+        var script = new ReplayScript(schemas.ToDictionary(name => name), new PointScripts(source).Flavour.IsMariaDb);
+        await using var text = new StreamWriter(output, leaveOpen: true);
+        await text.WriteAsync("-- Load this after all other scripts of the point.\nSET NAMES utf8mb4;\n");
+        await foreach (var record in source.Replays[RestoreParts.MySql].ReadAsync(cancellationToken))
+        {
+            await text.WriteAsync(
+                record.Kind switch
+                {
+                    BinlogRecords.Format => string.Concat(
+                        script.OfFormat(record).Prepend("COMMIT").Append("START TRANSACTION").Select(one => $"{one};\n")
+                    ),
+                    BinlogRecords.Definition => string.Concat(
+                        script
+                            .OfDefinition(record)
+                            .Statements.Select(one =>
+                                one.StartsWith("USE ", StringComparison.Ordinal) ? $"{one};\n" : CodeText.Delimited(one)
+                            )
+                    ),
+                    _ => $"{script.OfChange(record)};\n",
+                }
+            );
+        }
+
+        await text.WriteAsync("COMMIT;\n");
+    }
+
+    public async Task<IReadOnlyList<string>?> CompareAsync(
+        ReplayProofContext context,
+        CancellationToken cancellationToken
+    )
+    {
+        if (await context.RestoreAsync(cancellationToken) is not { MySql: { } sandbox })
+        {
+            return null;
+        }
+
+        var (server, differences) = (new TargetServer(sandbox), new List<string>());
+        await using var session = await server.OpenAsync(cancellationToken);
+        foreach (var schema in (await new PointScripts(context.Later).ContentsAsync(cancellationToken)).Schemas)
+        {
+            var model = await new SchemaReader(session) { TriesViews = false }.ReadAsync(
+                schema.Name,
+                cancellationToken
+            );
+            var (replayed, captured) = (
+                model.Tables.Select(table => table.Name).ToList(),
+                schema.Tables.Select(table => table.Name).ToList()
+            );
+            var (_, findings) = await new SchemaExamination(server, model, schema).RunAsync(
+                sandbox.Connections,
+                cancellationToken
+            );
+            differences.AddRange(
+                replayed
+                    .Except(captured)
+                    .Concat(captured.Except(replayed))
+                    .Select(table => $"{schema.Name}.{table} exists on one side only")
+            );
+            differences.AddRange(
+                findings.Where(finding => finding.IsDamage).Select(finding => $"{finding.Subject} {finding.Message}")
+            );
+        }
+
+        return differences;
+    }
+}
