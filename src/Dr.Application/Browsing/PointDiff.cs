@@ -25,7 +25,7 @@ public sealed class PointDiff(PointBrowser before, ItemPath? path, bool withPatc
     /// <exception cref="DrException">The path matches nothing in either point (<see cref="ErrorCode.Usage"/>).</exception>
     public async Task<DiffReport> WithPointAsync(PointBrowser after, CancellationToken cancellationToken)
     {
-        var to = $"{after.Source.Point.Id}";
+        var to = $"{after.Source.Origin}";
         foreach (var part in path is null ? before.Parts.Union(after.Parts) : [path.Part])
         {
             if (path is null && !(before.Parts.Contains(part) && after.Parts.Contains(part)))
@@ -43,7 +43,12 @@ public sealed class PointDiff(PointBrowser before, ItemPath? path, bool withPatc
     }
 
     /// <exception cref="DrException">The path is not of objects, or the cluster has no <c>objects</c> (<see cref="ErrorCode.Usage"/>).</exception>
-    public async Task<DiffReport> WithLiveAsync(ClusterOptions cluster, string scratch, TimeProvider clock, CancellationToken cancellationToken)
+    public async Task<DiffReport> WithLiveAsync(
+        ClusterOptions cluster,
+        string scratch,
+        TimeProvider clock,
+        CancellationToken cancellationToken
+    )
     {
         if (path is { Part: not RestoreParts.Objects })
         {
@@ -78,19 +83,34 @@ public sealed class PointDiff(PointBrowser before, ItemPath? path, bool withPatc
         if (left.Count + right.Count == 0 && path is { Name.Length: > 0 })
         {
             var names = await PointBrowser.NamesAsync(older, "", cancellationToken);
-            throw path.Unknown($"{From} or {to}", names.Union(await PointBrowser.NamesAsync(newer, "", cancellationToken)));
+            throw path.Unknown(
+                $"{From} or {to}",
+                names.Union(await PointBrowser.NamesAsync(newer, "", cancellationToken))
+            );
         }
 
-        var pairs = Differing(left, right).Where(pair => !older.IsInGap(pair.Item) && !newer.IsInGap(pair.Item)).ToList();
+        var pairs = Differing(left, right)
+            .Where(pair => !older.IsInGap(pair.Item) && !newer.IsInGap(pair.Item))
+            .ToList();
         var keys = withPatches ? pairs.Select(pair => pair.Item.Key).ToHashSet() : [];
-        var texts = keys.Count == 0 ? default : (Old: await older.ReadTextsAsync(keys, cancellationToken), New: await newer.ReadTextsAsync(keys, cancellationToken));
+        var texts =
+            keys.Count == 0
+                ? default
+                : (
+                    Old: await older.ReadTextsAsync(keys, cancellationToken),
+                    New: await newer.ReadTextsAsync(keys, cancellationToken)
+                );
         _compared.Add(part);
         _notCompared.AddRange(older.Gaps.Select(gap => $"{part}:{gap} could not be listed for {From}"));
         _notCompared.AddRange(newer.Gaps.Select(gap => $"{part}:{gap} could not be listed for {to}"));
         _changes.AddRange(
             from pair in pairs.OrderBy(pair => pair.Item.Name, StringComparer.Ordinal)
             let name = pair.Item.Name
-            let patch = Patch(texts.Old?.GetValueOrDefault(pair.Item.Key), texts.New?.GetValueOrDefault(pair.Item.Key), name)
+            let patch = Patch(
+                texts.Old?.GetValueOrDefault(pair.Item.Key),
+                texts.New?.GetValueOrDefault(pair.Item.Key),
+                name
+            )
             select new ItemChange(part, name, pair.Kind, pair.Before?.Rows, pair.After?.Rows, patch)
         );
     }

@@ -1,4 +1,5 @@
 using Dr.Application.Configuration;
+using Dr.Application.Continuous;
 using Dr.Catalogs;
 using Dr.Errors;
 using Dr.Findings;
@@ -66,7 +67,19 @@ public sealed class InstallationCheck(
             await source.CheckAsync(context, _list, cancellationToken);
         }
 
+        foreach (var source in FollowedSource.Of(cluster, SourceModules.Of(surroundings), context))
+        {
+            await _list.LookAsync("continuous", source.Name, () => CheckFeedAsync(source));
+        }
+
         _list.Find(_list.Tokens.Judge());
+
+        async Task<string> CheckFeedAsync(FollowedSource source)
+        {
+            var obstacle = await source.Feed.CheckAsync(cancellationToken);
+            _list.Find(obstacle is null ? [] : [obstacle]);
+            return obstacle is null ? "its changes can be followed" : "its changes cannot be followed";
+        }
 
         async Task<IReadOnlyList<RecoveryPoint>> FindNewestAsync()
         {

@@ -32,6 +32,9 @@ public sealed record ClusterOptions
     /// <summary>When <c>dr-service run</c> runs its jobs.</summary>
     public SchedulePolicy Schedule { get; init; } = SchedulePolicy.Default;
 
+    /// <summary>Null if changes between points are not stored.</summary>
+    public ContinuousOptions? Continuous { get; init; }
+
     public RetentionPolicy Retention { get; init; } = new();
 
     /// <summary>How its points are proven on this machine.</summary>
@@ -54,6 +57,7 @@ public sealed record ClusterOptions
             RecipientsFile = section.OptionalPath("recipientsFile"),
             Objective = ObjectiveBinding.Bind(section.SectionOrEmpty("objective")),
             Schedule = ScheduleBinding.Bind(section.SectionOrEmpty("schedule"), schedule),
+            Continuous = section.Section("continuous", ContinuousOptions.Bind),
             Retention = RetentionBinding.Bind(section.SectionOrEmpty("retention")),
             Proof = ProofOptions.Bind(section.SectionOrEmpty("proof")),
         };

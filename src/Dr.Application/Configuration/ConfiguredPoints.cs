@@ -6,6 +6,7 @@ using Dr.Manifests;
 using Dr.Opening;
 using Dr.Pipelines.Age;
 using Dr.Runs;
+using Dr.Segments;
 using Dr.Signing;
 using Dr.Sources.Kubernetes.Model;
 using Dr.Stores;
@@ -36,6 +37,8 @@ public sealed class ConfiguredPoints : IDisposable
     public IReadOnlyList<TrustedKey> Trusted { get; }
 
     public Catalog Catalog { get; }
+
+    public SegmentReader Segments => new(Reader, Layout, Trusted);
 
     public Task<CatalogListing> ListAsync(CancellationToken cancellationToken) => Catalog.ListAsync(cancellationToken);
 

@@ -44,6 +44,7 @@ public sealed record DrConfiguration
         new(cluster.Name, recent, State, surroundings.Clock, surroundings.Random, surroundings.Variable, progress)
         {
             Bandwidth = Store.Bandwidth,
+            Programs = cluster.Proof,
             Sources = [.. cluster.Sources.Select(source => source.Name)],
         };
 

@@ -1,4 +1,6 @@
+using System.Security.Cryptography;
 using Dr.Errors;
+using Dr.Infrastructure.Hosts;
 using Dr.Manifests;
 using Dr.Opening;
 using Dr.Pipelines;
@@ -16,18 +18,37 @@ public sealed class PointFetch(PointReader reader, string folder, IProgress<RunE
     private const string PartSuffix = ".part";
     private const UnixFileMode OwnerOnly = UnixFileMode.UserRead | UnixFileMode.UserWrite;
 
+    /// <summary>Files that are computed instead of read from the point. Each replaces the artifact of its name, if there is one.</summary>
+    public IReadOnlyDictionary<ArtifactName, Func<Stream, CancellationToken, Task>> Computed { get; init; } =
+        new Dictionary<ArtifactName, Func<Stream, CancellationToken, Task>>();
+
     /// <exception cref="DrException">A file exists (<see cref="ErrorCode.Usage"/>), or the folder cannot be written.</exception>
     /// <exception cref="IntegrityException">An artifact is damaged: it was not written, those before it were.</exception>
     public async Task<FetchReport> RunAsync(RecoveryPoint point, CancellationToken cancellationToken)
     {
-        RefuseExisting(point.Manifest.Artifacts);
+        RefuseExisting(point.Manifest.Artifacts.Select(artifact => artifact.Name).Union(Computed.Keys));
         var contents = await reader.ReadContentsAsync(point, cancellationToken);
         var files = new List<FetchedFile>();
         // Few identities can open key material, and the rest is useful without it.
         var notOpened = point.Manifest.Artifacts.Where(IsForOthers).Select(entry => entry.Name).ToList();
-        foreach (var artifact in contents.Artifacts.Where(artifact => !notOpened.Contains(artifact.Name)))
+        foreach (
+            var artifact in contents.Artifacts.Where(artifact =>
+                !notOpened.Contains(artifact.Name) && !Computed.ContainsKey(artifact.Name)
+            )
+        )
         {
-            files.Add(await FetchAsync(point, contents, artifact, cancellationToken));
+            files.Add(
+                await FetchAsync(
+                    artifact.Name,
+                    artifact.PlainSize,
+                    (file, step) => CopyAsync(point, contents, artifact, file, step, cancellationToken)
+                )
+            );
+        }
+
+        foreach (var (name, write) in Computed)
+        {
+            files.Add(await FetchAsync(name, null, (file, _) => ComputeAsync(write, file, cancellationToken)));
         }
 
         return new FetchReport(point.Id, folder, files, notOpened);
@@ -35,20 +56,23 @@ public sealed class PointFetch(PointReader reader, string folder, IProgress<RunE
 
     private bool IsForOthers(ArtifactEntry entry) => entry.Name.IsKeyMaterial && !reader.CanOpen(entry);
 
-    private async Task<FetchedFile> FetchAsync(
-        RecoveryPoint point,
-        Contents contents,
-        ContentsEntry artifact,
-        CancellationToken cancellationToken
-    )
+    private async Task<FetchedFile> FetchAsync(ArtifactName name, long? size, Func<Stream, string, Task<Digest>> write)
     {
-        var path = PathOf(artifact.Name);
-        var step = $"fetch/{artifact.Name}";
-        progress.Report(new RunEvent(step, RunEventKind.Begun, $"fetch {artifact.Name}", 0, artifact.PlainSize));
+        var (path, step) = (PathOf(name), $"fetch/{name}");
+        progress.Report(new RunEvent(step, RunEventKind.Begun, $"fetch {name}", 0, size));
         try
         {
             Directory.CreateDirectory(Path.GetDirectoryName(path)!, OwnerOnly | UnixFileMode.UserExecute);
-            await WriteAsync(point, contents, artifact, path, step, cancellationToken);
+            var digest = await WriteAsync(path, file => write(file, step));
+            var written = new FileInfo(path).Length;
+            progress.Report(
+                new RunEvent(
+                    step,
+                    RunEventKind.Ended,
+                    $"{written} bytes, {(size is null ? "with the changes" : "digest as captured")}"
+                )
+            );
+            return new FetchedFile(name, path, written, digest);
         }
         catch (Exception exception) when (exception is IOException or UnauthorizedAccessException)
         {
@@ -59,37 +83,23 @@ public sealed class PointFetch(PointReader reader, string folder, IProgress<RunE
                 exception
             );
         }
-
-        progress.Report(new RunEvent(step, RunEventKind.Ended, $"{artifact.PlainSize} bytes, digest as captured"));
-        return new FetchedFile(artifact.Name, path, artifact.PlainSize, artifact.PlainDigest);
     }
 
-    private async Task WriteAsync(
-        RecoveryPoint point,
-        Contents contents,
-        ContentsEntry artifact,
-        string path,
-        string step,
-        CancellationToken cancellationToken
-    )
+    private static async Task<Digest> WriteAsync(string path, Func<Stream, Task<Digest>> write)
     {
+        // A partial file left by a killed run is overwritten.
         var part = path + PartSuffix;
         try
         {
-            await using (var file = Create(part))
+            Digest digest;
+            await using (var file = LocalFiles.CreateReadable(part))
             {
-                await reader.OpenArtifactAsync(
-                    point,
-                    contents,
-                    artifact.Name,
-                    (source, stop) =>
-                        new ProgressStream(source, step, artifact.PlainSize, progress).CopyToAsync(file, Buffer, stop),
-                    cancellationToken
-                );
+                digest = await write(file);
                 file.Flush(flushToDisk: true);
             }
 
             File.Move(part, path, overwrite: false);
+            return digest;
         }
         catch
         {
@@ -98,9 +108,40 @@ public sealed class PointFetch(PointReader reader, string folder, IProgress<RunE
         }
     }
 
-    private void RefuseExisting(IEnumerable<ArtifactEntry> artifacts)
+    private async Task<Digest> CopyAsync(
+        RecoveryPoint point,
+        Contents contents,
+        ContentsEntry artifact,
+        Stream file,
+        string step,
+        CancellationToken cancellationToken
+    )
     {
-        var existing = artifacts.Select(artifact => PathOf(artifact.Name)).Where(Path.Exists).ToList();
+        await reader.OpenArtifactAsync(
+            point,
+            contents,
+            artifact.Name,
+            (source, stop) =>
+                new ProgressStream(source, step, artifact.PlainSize, progress).CopyToAsync(file, Buffer, stop),
+            cancellationToken
+        );
+        return artifact.PlainDigest;
+    }
+
+    private static async Task<Digest> ComputeAsync(
+        Func<Stream, CancellationToken, Task> write,
+        Stream file,
+        CancellationToken cancellationToken
+    )
+    {
+        await write(file, cancellationToken);
+        file.Position = 0;
+        return Digest.FromHash(await SHA256.HashDataAsync(file, cancellationToken));
+    }
+
+    private void RefuseExisting(IEnumerable<ArtifactName> names)
+    {
+        var existing = names.Select(PathOf).Where(Path.Exists).ToList();
         if (existing.Count > 0)
         {
             throw new DrException(
@@ -110,20 +151,6 @@ public sealed class PointFetch(PointReader reader, string folder, IProgress<RunE
             );
         }
     }
-
-    private static FileStream Create(string path) =>
-        new(
-            path,
-            new FileStreamOptions
-            {
-                // A partial file left by a killed run can be overwritten.
-                Mode = FileMode.Create,
-                Access = FileAccess.Write,
-                Options = FileOptions.Asynchronous,
-                UnixCreateMode = OwnerOnly,
-                BufferSize = 0,
-            }
-        );
 
     private string PathOf(ArtifactName name) => Path.Combine(folder, name.ToString());
 }

@@ -72,7 +72,18 @@ public sealed class PointProof : IDisposable
             .Of(_cluster, _configuration, _surroundings, progress)
             .RunAsync(new RestoreSource.FromPoint(opened, _points.Opening()), cancellationToken);
         var proof = await _recorder.RecordAsync(opened, trial, cancellationToken);
-        return new ProofReport(opened.Id, _cluster.Name, trial, proof);
+        var changes = new ChangesProof(
+            _points,
+            _cluster.Proof,
+            FolderOf(_configuration, _cluster),
+            _surroundings,
+            progress
+        );
+        return new ProofReport(opened.Id, _cluster.Name, trial, proof)
+        {
+            // A damaged point is no measure for the changes that lead to it.
+            Changes = trial.Passed is false ? null : await changes.RunAsync(opened, cancellationToken),
+        };
     }
 
     public void Dispose()

@@ -1,7 +1,21 @@
+using System.Text.Json.Serialization;
+using Dr.Errors;
+using Dr.Findings;
 using Dr.Proofs;
 
 namespace Dr.Application.Proving;
 
 /// <summary>The result of a proof.</summary>
 /// <param name="Proof">The recorded proof; null if the trial was inconclusive.</param>
-public sealed record ProofReport(RecoveryPointId Id, ClusterName Cluster, TrialReport Trial, Proof? Proof);
+public sealed record ProofReport(RecoveryPointId Id, ClusterName Cluster, TrialReport Trial, Proof? Proof)
+{
+    /// <summary>Null without continuous protection.</summary>
+    public ChangesReport? Changes { get; init; }
+
+    [JsonIgnore]
+    public ErrorCode? Outcome =>
+        Changes?.Outcome == ErrorCode.Damaged ? ErrorCode.Damaged : Trial.Outcome ?? Changes?.Outcome;
+
+    [JsonIgnore]
+    public IReadOnlyList<Finding> Findings => [.. Trial.Findings, .. Changes?.Findings ?? []];
+}

@@ -81,7 +81,13 @@ public sealed class ClusterRestore(RestoreSetup setup, IReadOnlyList<ISourceModu
         // Decided last: the etcd addresses in the key material depend on whether this run restores etcd.
         IReadOnlyList<Decision> moved = plan.Keys is null ? [] : [KeyAddresses.Decide(plan)];
         plan = plan.With(
-            [.. moved, .. left, .. OfAnother(source, inventory), .. Decision.OfCapture(source.Findings)],
+            [
+                .. MomentDecisions.Of(source, names, Modules),
+                .. moved,
+                .. left,
+                .. OfAnother(source, inventory),
+                .. Decision.OfCapture(source.Findings),
+            ],
             []
         );
         return StepEstimates.Apply(

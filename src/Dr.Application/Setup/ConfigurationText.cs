@@ -35,7 +35,10 @@ internal sealed record ConfigurationText(
                 objects:
                   kubeconfig: {Kubeconfig}
 
-                # Who can open the recovery points.
+                # `dr-service run` stores every change, so that `dr-restore run --at TIME` can restore any moment.
+            continuous: {"{every: 10s, keep: 7d}"}
+
+            # Who can open the recovery points.
                 recipients:
                   - {Recovery}    # {RecoveryIdentity}
                   - {Prover}    # {ProverIdentity}

@@ -3,7 +3,7 @@ using Dr.Application.Browsing;
 using Dr.Application.Configuration;
 using Dr.Infrastructure.CommandLine;
 using Dr.Infrastructure.Restores;
-using Dr.Manifests;
+using Dr.Infrastructure.Topology;
 
 namespace Dr.Restore.Commands;
 
@@ -12,31 +12,60 @@ internal sealed class BrowseOptions
 {
     private readonly Option<string> _cluster;
 
-    public BrowseOptions(Command command, Surroundings surroundings) =>
+    private readonly MomentOptions _moment;
+
+    public BrowseOptions(Command command, Surroundings surroundings)
+    {
         command.Options.Add(_cluster = RestoreArguments.Cluster(surroundings));
+        _moment = new MomentOptions(command);
+    }
+
+    public bool HasMoment(Invocation invocation) => _moment.Read(invocation) is not null;
 
     /// <summary>Only the parts are completed, because the names of items are encrypted.</summary>
     public static Argument<string> Item(Surroundings surroundings, string name, string description, ArgumentArity arity)
     {
-        var item = new Argument<string>(name) { Description = description, HelpName = name, Arity = arity };
+        var item = new Argument<string>(name)
+        {
+            Description = description,
+            HelpName = name,
+            Arity = arity,
+        };
         item.CompletionSources.Add([.. SourceModules.Of(surroundings).Select(module => $"{module.Name}:")]);
         return item;
     }
 
-    public static string ScratchOf(Invocation invocation) => Path.Combine(invocation.ReadConfiguration().State, "scratch");
+    public static string ScratchOf(Invocation invocation) =>
+        Path.Combine(invocation.ReadConfiguration().State, "scratch");
 
-    public ClusterOptions ClusterOf(Invocation invocation) => invocation.ReadConfiguration().Cluster(invocation.Value(_cluster));
+    public ClusterOptions ClusterOf(Invocation invocation) =>
+        invocation.ReadConfiguration().Cluster(invocation.Value(_cluster));
 
-    public async Task<PointBrowser> OpenAsync(Invocation invocation, string text, CancellationToken cancellationToken)
+    /// <param name="path">What will be read; null for everything.</param>
+    /// <param name="atMoment">Whether <c>--at</c> applies to this point.</param>
+    public async Task<PointBrowser> OpenAsync(
+        Invocation invocation,
+        string text,
+        ItemPath? path,
+        bool atMoment,
+        CancellationToken cancellationToken
+    )
     {
-        var points = Points.Of(invocation, invocation.Value(_cluster));
-        var reader = points.Opening();
-        var point = await invocation.WaitForAsync(points.Reader.Description, points.OpenAsync(text, cancellationToken));
-        if (point.DescribeGaps() is { } gaps)
+        var modules = SourceModules.Of(invocation.Surroundings);
+        // Tables are replayed only by a server, so a listing of everything has those of the point.
+        IReadOnlyList<string> parts = path is null ? [RestoreParts.Etcd, RestoreParts.Objects] : [path.Part];
+        var source = await _moment.OpenAsync(
+            invocation,
+            Points.Of(invocation, invocation.Value(_cluster)),
+            text,
+            atMoment ? parts : null,
+            cancellationToken
+        );
+        if (path is null && source.At is not null && source.Holds.Contains(RestoreParts.MySql))
         {
-            invocation.Warn($"point {point.Id} is {gaps}");
+            invocation.Warn($"the tables are those of point {source.Point.Id}, not of the moment");
         }
 
-        return new PointBrowser(new RestoreSource.FromPoint(point, reader), SourceModules.Of(invocation.Surroundings), ScratchOf(invocation));
+        return new PointBrowser(source, modules, ScratchOf(invocation));
     }
 }

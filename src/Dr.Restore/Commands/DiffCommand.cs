@@ -18,9 +18,18 @@ internal sealed class DiffCommand : DrCommand
         : base(surroundings, "diff", "List what was added, removed and changed between two recovery points.")
     {
         Arguments.Add(_before = Side(surroundings, "A", "the earlier point"));
-        Arguments.Add(_after = Side(surroundings, "B", "the later point, or live for the objects of the running cluster"));
+        Arguments.Add(
+            _after = Side(surroundings, "B", "the later point, or live for the objects of the running cluster")
+        );
         _after.CompletionSources.Add(PointDiff.Live);
-        Arguments.Add(_item = BrowseOptions.Item(surroundings, "PART[:PREFIX]", "what to compare; default: everything", ArgumentArity.ZeroOrOne));
+        Arguments.Add(
+            _item = BrowseOptions.Item(
+                surroundings,
+                "PART[:PREFIX]",
+                "what to compare; default: everything",
+                ArgumentArity.ZeroOrOne
+            )
+        );
         Options.Add(_patch);
         _browse = new BrowseOptions(this, surroundings);
     }
@@ -28,27 +37,57 @@ internal sealed class DiffCommand : DrCommand
     public override IReadOnlyList<Example> Examples =>
         [
             new("dr-restore diff 2026-12-24 latest", "list what has changed since that day"),
-            new("dr-restore diff latest live objects:Deployment/shop --patch", "show how Deployments differ from the newest point"),
+            new(
+                "dr-restore diff latest live objects:Deployment/shop --patch",
+                "show how Deployments differ from the newest point"
+            ),
         ];
 
     protected override async Task<ErrorCode?> RunAsync(Invocation invocation, CancellationToken cancellationToken)
     {
-        var diff = new PointDiff(
-            await _browse.OpenAsync(invocation, invocation.Required(_before), cancellationToken),
+        var (path, after) = (
             invocation.Value(_item) is { } text ? ItemPath.Parse(text) : null,
-            invocation.Value(_patch)
+            invocation.Required(_after)
         );
-        var after = invocation.Required(_after);
+        if (after == PointDiff.Live && _browse.HasMoment(invocation))
+        {
+            throw new DrException(
+                ErrorCode.Usage,
+                "--at and --at-revision apply to B, which cannot be `live` then",
+                "write `latest` for B"
+            );
+        }
+
+        var before = await _browse.OpenAsync(
+            invocation,
+            invocation.Required(_before),
+            path,
+            atMoment: false,
+            cancellationToken
+        );
+        var diff = new PointDiff(before, path, invocation.Value(_patch));
         var report =
             after == PointDiff.Live
-                ? await diff.WithLiveAsync(_browse.ClusterOf(invocation), BrowseOptions.ScratchOf(invocation), invocation.Clock, cancellationToken)
-                : await diff.WithPointAsync(await _browse.OpenAsync(invocation, after, cancellationToken), cancellationToken);
+                ? await diff.WithLiveAsync(
+                    _browse.ClusterOf(invocation),
+                    BrowseOptions.ScratchOf(invocation),
+                    invocation.Clock,
+                    cancellationToken
+                )
+                : await diff.WithPointAsync(
+                    await _browse.OpenAsync(invocation, after, path, atMoment: true, cancellationToken),
+                    cancellationToken
+                );
         foreach (var gap in report.NotCompared)
         {
             invocation.Warn($"not compared: {gap}");
         }
 
-        await invocation.WriteLinesAsync(report, report.Changes.SelectMany(Lines).Append(Summary(report)), cancellationToken);
+        await invocation.WriteLinesAsync(
+            report,
+            report.Changes.SelectMany(Lines).Append(Summary(report)),
+            cancellationToken
+        );
         return report.NotCompared.Count > 0 ? ErrorCode.Degraded : null;
     }
 
@@ -61,13 +100,20 @@ internal sealed class DiffCommand : DrCommand
 
     private static IEnumerable<string> Lines(ItemChange change)
     {
-        var rows = (change.RowsBefore ?? change.RowsAfter) is null ? "" : $"  (rows: {change.RowsBefore ?? 0} -> {change.RowsAfter ?? 0})";
-        return [$"{change.Change.Word(),-8} {change.Part}:{change.Name}{rows}", .. change.Patch?.TrimEnd('\n').Split('\n') ?? []];
+        var rows = (change.RowsBefore ?? change.RowsAfter) is null
+            ? ""
+            : $"  (rows: {change.RowsBefore ?? 0} -> {change.RowsAfter ?? 0})";
+        return
+        [
+            $"{change.Change.Word(), -8} {change.Part}:{change.Name}{rows}",
+            .. change.Patch?.TrimEnd('\n').Split('\n') ?? [],
+        ];
     }
 
     private static string Summary(DiffReport report)
     {
-        var counts = Enum.GetValues<ChangeKind>().Select(kind => $"{report.Changes.Count(one => one.Change == kind)} {kind.Word()}");
+        var counts = Enum.GetValues<ChangeKind>()
+            .Select(kind => $"{report.Changes.Count(one => one.Change == kind)} {kind.Word()}");
         return $"{string.Join(", ", counts)} from {report.From} to {report.To}; compared: {string.Join(", ", report.Compared.DefaultIfEmpty("nothing"))}";
     }
 }

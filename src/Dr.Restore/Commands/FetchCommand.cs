@@ -1,9 +1,9 @@
 using System.CommandLine;
+using Dr.Application.Configuration;
 using Dr.Application.Fetching;
 using Dr.Errors;
 using Dr.Infrastructure.CommandLine;
 using Dr.Infrastructure.Wording;
-using Dr.Manifests;
 using Spectre.Console;
 
 namespace Dr.Restore.Commands;
@@ -12,6 +12,7 @@ internal sealed class FetchCommand : DrCommand
 {
     private readonly Argument<string> _point;
     private readonly Option<string> _cluster;
+    private readonly MomentOptions _moment;
 
     private readonly Option<string> _to = new("--to")
     {
@@ -26,6 +27,7 @@ internal sealed class FetchCommand : DrCommand
         Arguments.Add(_point = RestoreArguments.Point(surroundings));
         Options.Add(_to);
         Options.Add(_cluster = RestoreArguments.Cluster(surroundings));
+        _moment = new MomentOptions(this);
     }
 
     public override IReadOnlyList<Example> Examples =>
@@ -40,18 +42,28 @@ internal sealed class FetchCommand : DrCommand
     protected override async Task<ErrorCode?> RunAsync(Invocation invocation, CancellationToken cancellationToken)
     {
         var points = Points.Of(invocation, invocation.Value(_cluster));
-        var reader = points.Opening();
-        var folder = invocation.PathOf(_to)!;
-        var report = await invocation.WithProgressAsync(async progress =>
-        {
-            var point = await points.OpenAsync(invocation.Required(_point), cancellationToken);
-            if (point.DescribeGaps() is { } gaps)
-            {
-                invocation.Warn($"point {point.Id} is {gaps}");
-            }
-
-            return await new PointFetch(reader, folder, progress).RunAsync(point, cancellationToken);
-        });
+        var modules = SourceModules.Of(invocation.Surroundings);
+        var source = await _moment.OpenAsync(
+            invocation,
+            points,
+            invocation.Required(_point),
+            [.. modules.Select(module => module.Name)],
+            cancellationToken
+        );
+        var computed = modules
+            .Where(module => source.Replays.ContainsKey(module.Name))
+            .Select(module => module.Changes!)
+            .ToDictionary(
+                log => log.Output,
+                Func<Stream, CancellationToken, Task> (log) =>
+                    (file, stop) => log.WriteAsync(source, file, BrowseOptions.ScratchOf(invocation), stop)
+            );
+        var report = await invocation.WithProgressAsync(progress =>
+            new PointFetch(source.Reader, invocation.PathOf(_to)!, progress) { Computed = computed }.RunAsync(
+                source.Point,
+                cancellationToken
+            )
+        );
         invocation.Write(report, screen => Show(screen, report));
         return report.NotOpened.Count > 0 ? ErrorCode.Degraded : null;
     }

@@ -20,7 +20,14 @@ internal sealed class GetCommand : DrCommand
         : base(surroundings, "get", "Write one object, key or table of a recovery point to stdout.")
     {
         Arguments.Add(_point = RestoreArguments.Point(surroundings));
-        Arguments.Add(_item = BrowseOptions.Item(surroundings, "PART:NAME", "the item, as `ls` names it", ArgumentArity.ExactlyOne));
+        Arguments.Add(
+            _item = BrowseOptions.Item(
+                surroundings,
+                "PART:NAME",
+                "the item, as `ls` names it",
+                ArgumentArity.ExactlyOne
+            )
+        );
         Options.Add(_showSecrets);
         _browse = new BrowseOptions(this, surroundings);
     }
@@ -34,8 +41,14 @@ internal sealed class GetCommand : DrCommand
 
     protected override async Task<ErrorCode?> RunAsync(Invocation invocation, CancellationToken cancellationToken)
     {
-        var browser = await _browse.OpenAsync(invocation, invocation.Required(_point), cancellationToken);
         var path = ItemPath.Parse(invocation.Required(_item));
+        var browser = await _browse.OpenAsync(
+            invocation,
+            invocation.Required(_point),
+            path,
+            atMoment: true,
+            cancellationToken
+        );
         var (content, warning) = await browser.GetAsync(path, invocation.Value(_showSecrets), cancellationToken);
         await using (content)
         {
@@ -44,7 +57,11 @@ internal sealed class GetCommand : DrCommand
                 invocation.Warn(warning);
             }
 
-            await invocation.WriteBytesAsync(content, bytes => ItemView.Of(browser.Source.Point.Id, path, bytes), cancellationToken);
+            await invocation.WriteBytesAsync(
+                content,
+                bytes => ItemView.Of(browser.Source.Point.Id, path, bytes),
+                cancellationToken
+            );
         }
 
         return null;

@@ -5,7 +5,9 @@ using Dr.Findings;
 using Dr.Infrastructure.CommandLine;
 using Dr.Infrastructure.Wording;
 using Dr.Manifests;
+using Dr.Proofs;
 using Dr.Restore.Views;
+using Dr.Segments;
 using Spectre.Console;
 
 namespace Dr.Restore.Commands;
@@ -34,7 +36,18 @@ internal sealed class ListCommand : DrCommand
         var cache = new ListCache(configuration.State, points, invocation.Clock);
         var listing = await invocation.WaitForAsync(points.Reader.Description, cache.ListAsync(cancellationToken));
         var holds = await KnownHolds.ReadAsync(points.Catalog, cancellationToken);
-        var view = ListView.Of(points.Layout.Cluster, points.Reader.Description, listing, holds);
+        var view = ListView.Of(points.Layout.Cluster, points.Reader.Description, listing, holds) with
+        {
+            Covered = await CoveredWindow.ReadAsync(
+                points.Segments,
+                [
+                    .. listing
+                        .Points.Where(point => point.State != PointState.Suspect)
+                        .Select(point => (point.Id, point.CompletedAt)),
+                ],
+                cancellationToken
+            ),
+        };
         invocation.Write(view, screen => Show(screen, view, points.Layout.PointsPrefix, invocation.Clock.GetUtcNow()));
         return listing.Findings.Any(finding => finding.Severity == Severity.Critical) ? ErrorCode.Damaged : null;
     }
@@ -57,6 +70,19 @@ internal sealed class ListCommand : DrCommand
                 ["POINT", ">AGE", "STATE", ">SIZE", "HOLDS", "NOTES"],
                 [.. view.Points.Select(point => Cells(point, now))]
             );
+        }
+
+        if (view.Covered.Count > 0)
+        {
+            screen.Heading("Moments that --at can restore");
+            screen.Facts([
+                .. view.Covered.Select(window =>
+                    (
+                        window.Source,
+                        $"{window}; {(window.Gap is { } gap ? $"then {gap}" : $"lag {HumanText.Duration(now - window.Until)}")}"
+                    )
+                ),
+            ]);
         }
 
         if (view.Unfinished.Count > 0)

@@ -16,7 +16,14 @@ internal sealed class LsCommand : DrCommand
         : base(surroundings, "ls", "List the objects, keys and tables in a recovery point.")
     {
         Arguments.Add(_point = RestoreArguments.Point(surroundings));
-        Arguments.Add(_item = BrowseOptions.Item(surroundings, "PART[:PREFIX]", "what to list; default: everything", ArgumentArity.ZeroOrOne));
+        Arguments.Add(
+            _item = BrowseOptions.Item(
+                surroundings,
+                "PART[:PREFIX]",
+                "what to list; default: everything",
+                ArgumentArity.ZeroOrOne
+            )
+        );
         _browse = new BrowseOptions(this, surroundings);
     }
 
@@ -29,11 +36,20 @@ internal sealed class LsCommand : DrCommand
 
     protected override async Task<ErrorCode?> RunAsync(Invocation invocation, CancellationToken cancellationToken)
     {
-        var browser = await _browse.OpenAsync(invocation, invocation.Required(_point), cancellationToken);
-        var listing = await browser.ListAsync(invocation.Value(_item) is { } text ? ItemPath.Parse(text) : null, cancellationToken);
+        var path = invocation.Value(_item) is { } text ? ItemPath.Parse(text) : null;
+        var browser = await _browse.OpenAsync(
+            invocation,
+            invocation.Required(_point),
+            path,
+            atMoment: true,
+            cancellationToken
+        );
+        var listing = await browser.ListAsync(path, cancellationToken);
         if (listing.NotOpened.Count > 0)
         {
-            invocation.Warn($"{string.Join(" and ", listing.NotOpened)} not listed: no identity in dr.yaml opens the key material");
+            invocation.Warn(
+                $"{string.Join(" and ", listing.NotOpened)} not listed: no identity in dr.yaml opens the key material"
+            );
         }
 
         await invocation.WriteLinesAsync(listing, Lines(listing), cancellationToken);
@@ -43,6 +59,6 @@ internal sealed class LsCommand : DrCommand
     // The name is last, because it may be long and may contain spaces.
     private static IEnumerable<string> Lines(ItemListing listing) =>
         listing
-            .Items.Select(item => $"{HumanText.Size(item.Size),10} {item.Rows,10}  {item.Part}:{item.Name}")
-            .Prepend($"{"SIZE",10} {"ROWS",10}  NAME");
+            .Items.Select(item => $"{HumanText.Size(item.Size), 10} {item.Rows, 10}  {item.Part}:{item.Name}")
+            .Prepend($"{"SIZE", 10} {"ROWS", 10}  NAME");
 }

@@ -4,6 +4,7 @@ using Dr.Infrastructure.CommandLine;
 using Dr.Infrastructure.Restores;
 using Dr.Infrastructure.Topology;
 using Dr.Recovery;
+using Dr.Segments;
 using Dr.Sources.Etcd.Planning;
 using Dr.Sources.Etcd.Recovery;
 using Dr.Sources.Machines.Planning;
@@ -15,6 +16,7 @@ internal sealed class OriginOptions
 {
     private readonly Argument<string> _point;
     private readonly Option<string> _cluster;
+    private readonly MomentOptions _moment;
     private readonly Option<string> _fromFile = new("--from-file")
     {
         Description =
@@ -34,6 +36,7 @@ internal sealed class OriginOptions
         command.Options.Add(_fromFile);
         command.Options.Add(_fromSurvivors);
         command.Options.Add(_cluster = RestoreArguments.Cluster(surroundings));
+        _moment = new MomentOptions(command);
     }
 
     /// <exception cref="DrException">None or several were given (<see cref="ErrorCode.Usage"/>), or the origin is unavailable.</exception>
@@ -46,6 +49,7 @@ internal sealed class OriginOptions
     )
     {
         var (point, file) = (invocation.Value(_point), invocation.PathOf(_fromFile));
+        var moment = ReadMoment(invocation);
         return invocation.Value(_fromSurvivors)
             ? FromSurvivorsAsync(invocation, composition, inventory, point ?? file, cancellationToken)
             : composition.SourceAsync(
@@ -54,6 +58,10 @@ internal sealed class OriginOptions
                 invocation.Value(_cluster),
                 inventory.Cluster,
                 RestoreParts.NeededBy(inventory, only),
+                moment is null
+                    ? null
+                    : (choice, _) =>
+                        choice.ChooseAsync(point!, moment, RestoreParts.NeededBy(inventory, only), cancellationToken),
                 cancellationToken
             );
     }
@@ -62,6 +70,7 @@ internal sealed class OriginOptions
     /// <exception cref="DrException">Another origin was named too (<see cref="ErrorCode.Usage"/>).</exception>
     public RestoreSource Replacing(Invocation invocation, IReadOnlyList<string> members)
     {
+        ReadMoment(invocation);
         var other = invocation.Value(_point) ?? invocation.PathOf(_fromFile);
         return other is null && !invocation.Value(_fromSurvivors)
             ? new RestoreSource.FromMembers(members)
@@ -71,6 +80,15 @@ internal sealed class OriginOptions
                 "remove one of them: a replaced member gets its data from the healthy members"
             );
     }
+
+    private RestoreMoment? ReadMoment(Invocation invocation) =>
+        _moment.Read(invocation) is var moment && (moment is null || invocation.Value(_point) is not null)
+            ? moment
+            : throw new DrException(
+                ErrorCode.Usage,
+                "--at and --at-revision need a POINT",
+                "write `latest`, which chooses the newest point before that moment"
+            );
 
     private static async Task<RestoreSource> FromSurvivorsAsync(
         Invocation invocation,

@@ -57,6 +57,7 @@ internal sealed class PreflightCommand : DrCommand
                 invocation.Value(_cluster),
                 inventory.Cluster,
                 RestoreParts.NeededBy(inventory, invocation.Value(_only) ?? []),
+                atMoment: null,
                 cancellationToken
             )
             : null;

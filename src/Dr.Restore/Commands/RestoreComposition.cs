@@ -1,4 +1,5 @@
 using Dr.Application.Configuration;
+using Dr.Application.Continuous;
 using Dr.Application.InputFiles;
 using Dr.Application.Proving;
 using Dr.Application.Recovery;
@@ -15,6 +16,9 @@ namespace Dr.Restore.Commands;
 internal sealed class RestoreComposition(Invocation invocation) : IDisposable
 {
     public const string ProgramName = "dr-restore";
+
+    /// <summary>Opens a point with the changes that are to be replayed on it.</summary>
+    public delegate Task<RestoreSource.FromPoint> AtMoment(MomentChoice choice, ConfiguredPoints points);
 
     private readonly InputFile _input = new(() => Path.Combine(StateFolderPath(invocation), "unpacked"));
 
@@ -70,11 +74,12 @@ internal sealed class RestoreComposition(Invocation invocation) : IDisposable
         string? cluster,
         ClusterName target,
         IReadOnlyList<string> needed,
+        AtMoment? atMoment,
         CancellationToken cancellationToken
     ) =>
         (point, file) switch
         {
-            ({ } text, null) => await FromPointAsync(text, cluster, target, needed, cancellationToken),
+            ({ } text, null) => await FromPointAsync(text, cluster, target, needed, atMoment, cancellationToken),
             (null, { } path) => await _input.OpenAsync(path, cancellationToken),
             _ => throw new DrException(
                 ErrorCode.Usage,
@@ -90,29 +95,28 @@ internal sealed class RestoreComposition(Invocation invocation) : IDisposable
         string? cluster,
         ClusterName target,
         IReadOnlyList<string> needed,
+        AtMoment? atMoment,
         CancellationToken cancellationToken
     )
     {
         var configuration = invocation.ReadConfiguration();
         var isTarget = configuration.Clusters.Any(known => known.Name == target);
         var points = Points.Of(invocation, cluster ?? (isTarget ? target.ToString() : null));
-        var reader = points.Opening();
         try
         {
-            var chosen = await invocation.WaitForAsync(
-                points.Reader.Description,
-                points.OpenForRestoreAsync(text, needed, cancellationToken)
+            var source = await (
+                atMoment?.Invoke(MomentOptions.ChoiceOf(invocation, points), points)
+                ?? OpenAsync(points, text, needed, cancellationToken)
             );
-            if (chosen.Note is { } note)
-            {
-                invocation.Warn(note);
-            }
-
-            var options = configuration.Cluster($"{chosen.Point.Cluster}");
-            return new RestoreSource.FromPoint(chosen.Point, reader)
+            var options = configuration.Cluster($"{source.Point.Cluster}");
+            return source with
             {
                 Catalog = points.Catalog,
-                Secrets = new SandboxSecrets(options.Proof, PointProof.SecretsFolderOf(configuration, options), invocation.Surroundings),
+                Secrets = new SandboxSecrets(
+                    options.Proof,
+                    PointProof.SecretsFolderOf(configuration, options),
+                    invocation.Surroundings
+                ),
             };
         }
         catch (DrException exception)
@@ -126,6 +130,26 @@ internal sealed class RestoreComposition(Invocation invocation) : IDisposable
                 exception
             );
         }
+    }
+
+    private async Task<RestoreSource.FromPoint> OpenAsync(
+        ConfiguredPoints points,
+        string text,
+        IReadOnlyList<string> needed,
+        CancellationToken cancellationToken
+    )
+    {
+        var reader = points.Opening();
+        var chosen = await invocation.WaitForAsync(
+            points.Reader.Description,
+            points.OpenForRestoreAsync(text, needed, cancellationToken)
+        );
+        if (chosen.Note is { } note)
+        {
+            invocation.Warn(note);
+        }
+
+        return new RestoreSource.FromPoint(chosen.Point, reader);
     }
 
     // A user with only a file and a few machines may have no dr.yaml.

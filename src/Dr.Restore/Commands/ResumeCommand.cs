@@ -65,6 +65,14 @@ internal sealed class ResumeCommand : DrCommand
                     invocation.Value(_cluster),
                     plan.Inventory.Cluster,
                     plan.Parts,
+                    plan.Origin.At is null
+                        ? null
+                        : async (choice, points) =>
+                            await choice.RepeatAsync(
+                                await points.OpenAsync($"{plan.Origin.Point}", cancellationToken),
+                                plan.Origin,
+                                cancellationToken
+                            ),
                     cancellationToken
                 );
             return await restoring.ResumeAsync(run, source, cancellationToken);

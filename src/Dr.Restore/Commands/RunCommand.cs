@@ -31,12 +31,19 @@ internal sealed class RunCommand : DrCommand
         [
             new("dr-restore run latest --inventory hosts.yaml", "restore the newest point; asks once"),
             new("dr-restore run latest --inventory hosts.yaml --yes --json", "the same from a script"),
+            new(
+                "dr-restore run latest --inventory hosts.yaml --at now",
+                "restore the newest point and all changes since"
+            ),
             new("dr-restore run latest --inventory hosts.yaml --only mysql", "restore only the Rancher database"),
             new(
                 "dr-restore run latest --inventory hosts.yaml --select namespace/shop",
                 "restore the objects of one namespace; also kind=ConfigMap, label=app=web, Deployment/shop/web"
             ),
-            new("dr-restore run latest --inventory hosts.yaml --select namespace/shop --with-secrets", "the same with its Secrets"),
+            new(
+                "dr-restore run latest --inventory hosts.yaml --select namespace/shop --with-secrets",
+                "the same with its Secrets"
+            ),
             new("dr-restore run latest --inventory hosts.yaml --table cattle.host", "restore one table"),
             new(
                 "dr-restore run latest --inventory hosts.yaml --accept host.disk-slow@node3",
@@ -57,15 +64,12 @@ internal sealed class RunCommand : DrCommand
     protected override async Task<ErrorCode?> RunAsync(Invocation invocation, CancellationToken cancellationToken)
     {
         _consent.EnsurePossible(invocation);
-        var (inventory, only) = _scope.Apply(invocation, InventoryFile.Read(invocation.PathOf(_inventory)!, invocation.Surroundings.Modules));
-        using var composition = new RestoreComposition(invocation);
-        var source = await _origin.ReadAsync(
+        var (inventory, only) = _scope.Apply(
             invocation,
-            composition,
-            inventory,
-            only,
-            cancellationToken
+            InventoryFile.Read(invocation.PathOf(_inventory)!, invocation.Surroundings.Modules)
         );
+        using var composition = new RestoreComposition(invocation);
+        var source = await _origin.ReadAsync(invocation, composition, inventory, only, cancellationToken);
         var plan = await invocation.WithProgressAsync(progress =>
             composition
                 .Restoring(

@@ -2,6 +2,7 @@ using Dr.Catalogs;
 using Dr.Findings;
 using Dr.Infrastructure.KeyMaterial;
 using Dr.Proofs;
+using Dr.Segments;
 
 namespace Dr.Restore.Views;
 
@@ -14,6 +15,9 @@ internal sealed record ListView(
     IReadOnlyList<Finding> Findings
 )
 {
+    /// <summary>The times in which any moment can be restored.</summary>
+    public IReadOnlyList<CoveredWindow> Covered { get; init; } = [];
+
     public static ListView Of(ClusterName cluster, string store, SummaryListing listing, KnownHolds holds) =>
         new(
             cluster,

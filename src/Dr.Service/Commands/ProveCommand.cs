@@ -48,7 +48,7 @@ internal sealed class ProveCommand : DrCommand
             proof.RunAsync(invocation.Required(_point), progress, cancellationToken)
         );
         invocation.Write(report, screen => Show(screen, report));
-        return report.Trial.Outcome;
+        return report.Outcome;
     }
 
     private static void Show(IAnsiConsole screen, ProofReport report)
@@ -62,9 +62,10 @@ internal sealed class ProveCommand : DrCommand
                 : Array.Empty<(string, string)>(),
             .. trial.Covered.Select(part => (part.Part, part.Text)),
             .. trial.NotCovered.Select(part => (part.What, $"not tried: {part.Why}")),
+            .. (report.Changes?.Covered ?? []).Select(part => ($"changes of {part.Part}", part.Text)),
             ("outcome", Outcome(trial.Passed)),
         ]);
-        screen.Findings(trial.Findings);
+        screen.Findings(report.Findings);
     }
 
     private static string Outcome(bool? passed) =>

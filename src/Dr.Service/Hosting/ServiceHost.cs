@@ -2,6 +2,7 @@ using Dr.Application.Configuration;
 using Dr.Infrastructure.CommandLine;
 using Dr.Service.Alerts;
 using Dr.Service.Execution;
+using Dr.Service.Following;
 using Dr.Service.Logging;
 using Dr.Service.Proving;
 using Dr.Service.Pruning;
@@ -63,6 +64,8 @@ internal static class ServiceHost
             .AddPruning()
             .AddProving()
             .AddAlerts(database)
+            .AddSingleton<FollowBoard>()
+            .AddHostedService<FollowService>()
             .AddHostedService<SystemdNotifier>();
         builder.AddPages(configuration);
         change?.Invoke(builder.Services);

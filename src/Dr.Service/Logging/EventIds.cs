@@ -44,4 +44,9 @@ internal static class EventIds
     public const int CertificateKept = 1405;
     public const int RequestsRefused = 1406;
     public const int PageKeyUnusable = 1407;
+
+    // Continuous protection, 1500-1599
+    public const int ChangesFollowed = 1500;
+    public const int ChangesNotFollowed = 1501;
+    public const int ChangesGap = 1502;
 }

@@ -168,4 +168,17 @@ internal static partial class Log
 
     [LoggerMessage(EventIds.PageKeyUnusable, LogLevel.Warning, "{Reason}; {Hint}")]
     public static partial void PageKeyUnusable(this ILogger logger, string reason, string hint);
+
+    [LoggerMessage(
+        EventIds.ChangesFollowed,
+        LogLevel.Information,
+        "following {Source} of {Cluster} in the chain of point {Point}"
+    )]
+    public static partial void ChangesFollowed(this ILogger logger, string source, string cluster, string point);
+
+    [LoggerMessage(EventIds.ChangesNotFollowed, LogLevel.Warning, "not following {Source} of {Cluster}: {Reason}")]
+    public static partial void ChangesNotFollowed(this ILogger logger, string source, string cluster, string reason);
+
+    [LoggerMessage(EventIds.ChangesGap, LogLevel.Warning, "gap in the changes of {Source} of {Cluster}: {Reason}")]
+    public static partial void ChangesGap(this ILogger logger, string source, string cluster, string reason);
 }

@@ -25,6 +25,7 @@ internal static class ClusterPage
             {ClusterFacts.Of(cluster)}
             {NightStrip.Of(cluster.Nights)}{NightStrip.Legend()}
             {FindingList.Of(cluster.Protection?.Findings ?? [])}
+            {FollowLines.Of(cluster.Followed, cluster.At)}
             {WorkLines.Running(cluster.Running, cluster.At)}
             {actions}
             {FailureLines.Section(cluster, all)}

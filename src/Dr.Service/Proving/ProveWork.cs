@@ -23,10 +23,12 @@ internal sealed class ProveWork(DrConfiguration configuration, Surroundings surr
         var report = await proof.RunAsync(PointSelector.Latest, progress, cancellationToken);
         var text = report.Trial.Passed switch
         {
+            true when report.Changes?.Outcome is not null =>
+                $"{report.Id} matches the backup, but the changes before it were not proven",
             true => $"{report.Id} was restored and matches the backup",
             false => $"the data restored from {report.Id} differs from the backup",
             null => $"not all of {report.Id} could be restored and compared on this machine",
         };
-        return WorkResult.Of(report.Trial.Outcome, text, report.Trial.Findings) with { Point = report.Id };
+        return WorkResult.Of(report.Outcome, text, report.Findings) with { Point = report.Id };
     }
 }

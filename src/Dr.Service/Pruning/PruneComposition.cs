@@ -6,6 +6,7 @@ using Dr.Infrastructure.Hosts;
 using Dr.Leases;
 using Dr.Retention;
 using Dr.Runs;
+using Dr.Segments;
 using Dr.Service.Work;
 using Dr.Signing;
 using Dr.Stores;
@@ -33,7 +34,19 @@ internal sealed class PruneComposition(
 
     /// <exception cref="KeyException">No trusted key is configured, or one cannot be read.</exception>
     public Pruner Pruner(IProgress<RunEvent> progress) =>
-        new(_store, Catalog, cluster.Retention, Leases, surroundings.Clock, progress);
+        new(_store, Catalog, cluster.Retention, Leases, surroundings.Clock, progress)
+        {
+            Segments = new SegmentRetention(
+                _store,
+                _layout,
+                new SegmentReader(_store, _layout, _keys.ReadTrusted()),
+                (source, manifest) =>
+                    SourceModules
+                        .Of(surroundings)
+                        .FirstOrDefault(module => module.Name == source)
+                        ?.Changes?.PositionOf(manifest)
+            ),
+        };
 
     /// <summary>The active holds.</summary>
     public Task<ILookup<RecoveryPointId, Hold>> ReadHoldsAsync(CancellationToken cancellationToken) =>

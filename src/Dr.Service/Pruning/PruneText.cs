@@ -28,7 +28,9 @@ internal static class PruneText
     public static string Summary(PruneReport report)
     {
         var left = report.Plan.Decisions.Count - report.Removed.Count;
-        var removed = $"removed {HumanText.Count(report.Removed.Count, "point")}, {HumanText.Size(report.RemovedSize)}";
+        var removed =
+            $"removed {HumanText.Count(report.Removed.Count, "point")}, {HumanText.Size(report.RemovedSize)}"
+            + (report.RemovedSegments > 0 ? $", and {HumanText.Count(report.RemovedSegments, "segment")}" : "");
         return report.Postponed > 0
             ? $"{removed}; {left} left, of which {report.Postponed} will be removed later"
             : $"{removed}; {left} left";

@@ -1,8 +1,10 @@
 using Dr.Catalogs;
 using Dr.Drills;
 using Dr.Findings;
+using Dr.Infrastructure.KubernetesApi;
 using Dr.Proofs;
 using Dr.Protection;
+using Dr.Service.Following;
 using Dr.Service.Watching;
 using Dr.Service.Work;
 
@@ -26,6 +28,9 @@ internal sealed record ClusterStatus
 
     /// <summary>Oldest first.</summary>
     public required IReadOnlyList<Night> Nights { get; init; }
+
+    /// <summary>The sources that have continuous protection.</summary>
+    public IReadOnlyList<FollowStatus> Followed { get; init; } = [];
 
     /// <summary>The failed backups of this instance, newest first.</summary>
     public IReadOnlyList<FailedBackup> Failures { get; init; } = [];

@@ -3,6 +3,7 @@ using Dr.Drills;
 using Dr.Findings;
 using Dr.Protection;
 using Dr.Service.Alerts;
+using Dr.Service.Following;
 using Dr.Service.Watching;
 using Dr.Service.Work;
 
@@ -14,6 +15,7 @@ internal sealed class StatusBoard(
     ProtectionBoard protection,
     NightHistory nights,
     FailureHistory failures,
+    FollowBoard followed,
     WorkBoard work,
     AlertDispatcher alerts,
     TimeProvider clock,
@@ -61,6 +63,7 @@ internal sealed class StatusBoard(
             Protection = seen,
             WhyUnknown = protection.WhyUnknown(cluster.Name),
             Nights = NightsOf(cluster.Name, seen, Nights.DateOf(now)),
+            Followed = followed.Of(cluster.Name),
             Failures = failures.Of(cluster.Name),
             Running = [.. work.Running.Where(running => running.Item.Cluster == cluster.Name)],
             Drills = protection.DrillsOf(cluster.Name),

@@ -5,6 +5,7 @@ using Dr.Infrastructure.CommandLine;
 using Dr.Proofs;
 using Dr.Protection;
 using Dr.Service.Alerts;
+using Dr.Service.Following;
 using Dr.Service.Watching;
 using Dr.Service.Work;
 
@@ -26,6 +27,7 @@ internal sealed class ServiceMetrics
         TimeProvider clock,
         ProtectionBoard protections,
         WorkBoard work,
+        FollowBoard followed,
         AlertDispatcher alerts,
         AlertSender deliveries,
         IWorkSchedule schedule
@@ -37,6 +39,7 @@ internal sealed class ServiceMetrics
         DescribePoints();
         DescribeWork(work, alerts, schedule);
         DescribeAlerts(alerts, deliveries);
+        DescribeChanges(followed);
     }
 
     private void DescribePoints()
@@ -142,6 +145,30 @@ internal sealed class ServiceMetrics
                     new KeyValuePair<string, object?>("channel", entry.Key)
                 ))
         );
+    }
+
+    private void DescribeChanges(FollowBoard followed)
+    {
+        Gauge(
+            "dr_continuous_lag_seconds",
+            "Time since the newest moment that can be restored",
+            () =>
+                from status in followed.All
+                where status is not { IsBlocked: true, Newest: null }
+                select new Measurement<double>(status.Lag(_clock.GetUtcNow()).TotalSeconds, TagsOf(status))
+        );
+        Gauge(
+            "dr_continuous_window_seconds",
+            "Length of the newest time without a gap in which any moment can be restored",
+            () =>
+                followed.All.Select(status => new Measurement<double>(
+                    (status.Since - status.CoveredFrom)?.TotalSeconds ?? 0,
+                    TagsOf(status)
+                ))
+        );
+
+        static KeyValuePair<string, object?>[] TagsOf(FollowStatus status) =>
+            [.. Tags.Of(status.Cluster), new("source", status.Source)];
     }
 
     private void Gauge(string name, string text, Func<IEnumerable<Measurement<double>>> measure) =>

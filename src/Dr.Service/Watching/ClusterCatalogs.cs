@@ -4,6 +4,7 @@ using Dr.Catalogs;
 using Dr.Drills;
 using Dr.Errors;
 using Dr.Infrastructure.CommandLine;
+using Dr.Segments;
 using Dr.Signing;
 using Dr.Stores;
 
@@ -33,6 +34,14 @@ internal sealed class ClusterCatalogs(DrConfiguration configuration, Surrounding
         _catalogs[cluster] = (keys, catalog);
         return catalog;
     }
+
+    /// <exception cref="KeyException">No trusted key is configured, or one cannot be read.</exception>
+    public SegmentReader SegmentsOf(ClusterName cluster) =>
+        new(
+            _reader,
+            new StoreLayout(configuration.Store.Prefix, cluster),
+            new ConfiguredKeys(configuration, surroundings.Variable).ReadTrusted()
+        );
 
     /// <summary>The signed HTML report of a drill.</summary>
     /// <exception cref="DrException">It cannot be read, or no trusted key signed it.</exception>

@@ -32,6 +32,9 @@ internal sealed record Settings
     /// <summary>Lines below <c>store:</c>.</summary>
     public IReadOnlyList<string> Store { get; init; } = ["file: { directory: store }"];
 
+    /// <summary>Lines below <c>continuous:</c>; none: there is no such part.</summary>
+    public IReadOnlyList<string> Continuous { get; init; } = [];
+
     public string Rest { get; init; } = "";
 
     /// <summary>A bucket, with as few and quick attempts as a test of failures wants.</summary>
@@ -63,6 +66,7 @@ internal sealed record Settings
             {Part("mysql", MySql)}
             {Part("keys", Keys)}
             {Part("proof", Proof)}
+            {Part("continuous", Continuous)}
             store:
             {Lines(Store, 2)}
             signing:

@@ -1,0 +1,20 @@
+using Dr.Infrastructure.Yaml;
+
+namespace Dr.Application.Configuration;
+
+/// <summary><c>clusters[].continuous</c>: how changes between points are stored.</summary>
+/// <param name="Every">How often a segment is stored, and so the most that a disaster loses.</param>
+/// <param name="Keep">How far back a moment can be restored.</param>
+public sealed record ContinuousOptions(TimeSpan Every, TimeSpan Keep)
+{
+    internal static ContinuousOptions Bind(YamlSection section) =>
+        new(
+            section.Optional("every", Interval, TimeSpan.FromSeconds(10)),
+            section.Optional("keep", YamlValues.Duration, TimeSpan.FromDays(7))
+        );
+
+    private static TimeSpan Interval(string text) =>
+        YamlValues.Duration(text) is var time && time >= TimeSpan.FromSeconds(1) && time <= TimeSpan.FromHours(1)
+            ? time
+            : throw new FormatException($"'{text}' must be between 1s and 1h");
+}

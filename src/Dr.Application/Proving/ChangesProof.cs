@@ -1,0 +1,198 @@
+using Dr.Application.Configuration;
+using Dr.Application.Continuous;
+using Dr.Errors;
+using Dr.Findings;
+using Dr.Infrastructure.CommandLine;
+using Dr.Infrastructure.Modules;
+using Dr.Infrastructure.Restores;
+using Dr.Infrastructure.Sandboxes;
+using Dr.Infrastructure.Topology;
+using Dr.Manifests;
+using Dr.Proofs;
+using Dr.Recovery;
+using Dr.Runs;
+
+namespace Dr.Application.Proving;
+
+/// <summary>Replays the changes since the previous point onto that point, and compares the result with the new one.</summary>
+/// <param name="folder">The folder of the sandbox.</param>
+internal sealed class ChangesProof(
+    ConfiguredPoints points,
+    ProofOptions options,
+    string folder,
+    Surroundings surroundings,
+    IProgress<RunEvent> progress
+)
+{
+    private readonly IReadOnlyList<ISourceModule> _modules = SourceModules.Of(surroundings);
+
+    /// <returns>Null if no source of the cluster has segments.</returns>
+    public async Task<ChangesReport?> RunAsync(RecoveryPoint point, CancellationToken cancellationToken)
+    {
+        var followed = (await points.Segments.ListAsync(null, cancellationToken))
+            .Select(chain => chain.Source)
+            .Intersect(point.Sources)
+            .ToList();
+        if (followed.Count == 0)
+        {
+            return null;
+        }
+
+        var older = (await points.ListAsync(cancellationToken)).Points.Where(entry =>
+            entry.Point.Id < point.Id && entry.State != PointState.Suspect
+        );
+        var (covered, findings) = (new List<CoveredPart>(), new List<Finding>());
+        foreach (var module in _modules.Where(module => module.Changes is not null && followed.Contains(module.Name)))
+        {
+            if (older.FirstOrDefault(entry => entry.Point.Sources.Contains(module.Name))?.Point is not { } earlier)
+            {
+                continue;
+            }
+
+            var found = await progress.StepAsync(
+                $"proof/changes/{module.Name}",
+                $"replay the changes since {earlier.Id}",
+                () => JudgeAsync(module, earlier, point, cancellationToken),
+                result => result.FirstOrDefault()?.Message ?? "equal to the point"
+            );
+            findings.AddRange(found);
+            covered.AddRange(
+                found.Count == 0
+                    ? [new CoveredPart(module.Name, $"{earlier.Id} with the changes since equals this point")]
+                    : []
+            );
+        }
+
+        return new ChangesReport(covered, findings);
+    }
+
+    private async Task<IReadOnlyList<Finding>> JudgeAsync(
+        ISourceModule module,
+        RecoveryPoint earlier,
+        RecoveryPoint later,
+        CancellationToken cancellationToken
+    )
+    {
+        const string Hint = "moments after the new point are not affected; do not rely on those between the two points";
+        using var late = new CancellationTokenSource(options.Deadline, surroundings.Clock);
+        using var stop = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, late.Token);
+        try
+        {
+            await using var sandbox = await Sandbox.OpenAsync(folder, surroundings.Clock);
+            var source = await new MomentChoice(points, _modules, sandbox.Folder, surroundings.Clock).BetweenAsync(
+                module.Name,
+                earlier,
+                later,
+                stop.Token
+            );
+            var differences = source is null
+                ? null
+                : await module.Changes!.CompareAsync(
+                    new ReplayProofContext(
+                        source,
+                        new RestoreSource.FromPoint(later, source.Reader),
+                        sandbox.Folder,
+                        token => RestoreAsync(module, sandbox, source, token)
+                    ),
+                    stop.Token
+                );
+            return differences is null
+                ?
+                [
+                    NotProven(
+                        Severity.Notice,
+                        module,
+                        source is null
+                            ? "the segments do not reach from one point to the other"
+                            : "nothing to compare with is available here",
+                        ""
+                    ),
+                ]
+                :
+                [
+                    .. differences.Select(text => new Finding(
+                        Severity.Critical,
+                        "continuous.differs",
+                        module.Name,
+                        $"after the changes since {earlier.Id}, {text}",
+                        Hint
+                    )
+                    {
+                        IsDamage = true,
+                    }),
+                ];
+        }
+        catch (DrException exception) when (exception.Code == ErrorCode.Damaged)
+        {
+            return
+            [
+                new Finding(Severity.Critical, "continuous.damaged", module.Name, exception.Message, exception.Hint)
+                {
+                    IsDamage = true,
+                },
+            ];
+        }
+        catch (Exception exception)
+            when (exception is DrException or OperationCanceledException && !cancellationToken.IsCancellationRequested)
+        {
+            // The point's own proof stands, whatever happens to this one.
+            return
+            [
+                NotProven(
+                    Severity.Warning,
+                    module,
+                    exception.Message,
+                    "fix the cause, then run `dr-service prove` again"
+                ),
+            ];
+        }
+    }
+
+    private async Task<Inventory?> RestoreAsync(
+        ISourceModule module,
+        Sandbox sandbox,
+        RestoreSource.FromPoint source,
+        CancellationToken cancellationToken
+    )
+    {
+        var manifest = source.Point.Manifest;
+        var untried = new UntriedParts(manifest, options.Parts, [module.Name]);
+        var context = new ProofContext(
+            manifest,
+            sandbox,
+            options,
+            new ServerPrograms(surroundings.Variable("PATH")),
+            untried,
+            surroundings.Random
+        );
+        var inventory = new Inventory(manifest.Cluster, []);
+        inventory = untried.AreWithout(module.Name)
+            ? await module.PrepareProofAsync(context, inventory, cancellationToken)
+            : inventory;
+        if (inventory.Places.Count == 0)
+        {
+            return null;
+        }
+
+        await new SandboxRestore(sandbox, surroundings, progress).RunAsync(inventory, source, cancellationToken);
+        return inventory;
+    }
+
+    private static Finding NotProven(Severity severity, ISourceModule module, string why, string hint) =>
+        new(
+            severity,
+            "continuous.not-proven",
+            module.Name,
+            $"the changes since the previous point were not proven: {why}",
+            hint
+        );
+}
+
+/// <summary>The result of proving the changes that lead to a point. It does not affect the point's state.</summary>
+public sealed record ChangesReport(IReadOnlyList<CoveredPart> Covered, IReadOnlyList<Finding> Findings)
+{
+    public ErrorCode? Outcome =>
+        Findings.Any(finding => finding.IsDamage) ? ErrorCode.Damaged
+        : Findings.Any(finding => finding.IsDegrading) ? ErrorCode.Degraded
+        : null;
+}

@@ -1,0 +1,100 @@
+using System.CommandLine;
+using Dr.Application.Configuration;
+using Dr.Application.Continuous;
+using Dr.Application.Recovery;
+using Dr.Errors;
+using Dr.Infrastructure.CommandLine;
+using Dr.Infrastructure.Restores;
+using Dr.Manifests;
+using Dr.Segments;
+
+namespace Dr.Restore.Commands;
+
+/// <summary><c>--at</c> and <c>--at-revision</c>.</summary>
+internal sealed class MomentOptions
+{
+    private readonly Option<string> _at = new("--at")
+    {
+        Description =
+            "replay changes up to this time: RFC 3339 such as 2026-12-24T14:32:00Z, or now for all that are stored",
+        HelpName = "TIME",
+    };
+
+    private readonly Option<long?> _revision = new("--at-revision")
+    {
+        Description = "replay changes up to this revision of etcd",
+        HelpName = "N",
+    };
+
+    public MomentOptions(Command command)
+    {
+        _at.CompletionSources.Add(RestoreMoment.Now);
+        command.Options.Add(_at);
+        command.Options.Add(_revision);
+    }
+
+    public static MomentChoice ChoiceOf(Invocation invocation, ConfiguredPoints points) =>
+        new(points, SourceModules.Of(invocation.Surroundings), BrowseOptions.ScratchOf(invocation), invocation.Clock);
+
+    /// <summary>Null if neither option is given.</summary>
+    /// <exception cref="DrException">Both are given, or a value is invalid (<see cref="ErrorCode.Usage"/>).</exception>
+    public RestoreMoment? Read(Invocation invocation) =>
+        (invocation.Value(_at), invocation.Value(_revision)) switch
+        {
+            (null, null) => null,
+            (null, > 0 and var revision) => new RestoreMoment(Offset: revision),
+            (null, _) => throw new DrException(
+                ErrorCode.Usage,
+                "--at-revision must be 1 or more",
+                "a Kubernetes resourceVersion is such a revision"
+            ),
+            ({ } text, null) => RestoreMoment.TryParse(text)
+                ?? throw new DrException(
+                    ErrorCode.Usage,
+                    $"--at: '{text}' is not a time with a time zone",
+                    "write it as 2026-12-24T14:32:00Z or 2026-12-24T15:32:00+01:00, or use `now`"
+                ),
+            _ => throw new DrException(
+                ErrorCode.Usage,
+                "--at and --at-revision cannot be used together",
+                "remove one of them"
+            ),
+        };
+
+    /// <summary>Opens a point for reading, with the replays that the options ask for. Says on stderr which moments they reach.</summary>
+    /// <param name="parts">The parts to replay; null to ignore the options.</param>
+    public async Task<RestoreSource.FromPoint> OpenAsync(
+        Invocation invocation,
+        ConfiguredPoints points,
+        string text,
+        IReadOnlyList<string>? parts,
+        CancellationToken cancellationToken
+    )
+    {
+        var reader = points.Opening();
+        var source =
+            parts is not null && Read(invocation) is { } moment
+                ? await ChoiceOf(invocation, points).ChooseAsync(text, moment, parts, cancellationToken)
+                : new RestoreSource.FromPoint(
+                    await invocation.WaitForAsync(points.Reader.Description, points.OpenAsync(text, cancellationToken)),
+                    reader
+                );
+        if (source.Point.DescribeGaps() is { } gaps)
+        {
+            invocation.Warn($"point {source.Point.Id} is {gaps}");
+        }
+
+        foreach (
+            var decision in MomentDecisions.Of(
+                source,
+                [.. source.Holds.Intersect(parts ?? [])],
+                SourceModules.Of(invocation.Surroundings)
+            )
+        )
+        {
+            invocation.Surroundings.Error.WriteLine($"{decision.What}: {decision.Value}; {decision.Why}");
+        }
+
+        return source;
+    }
+}

@@ -1,0 +1,171 @@
+using System.Collections.Concurrent;
+using Dr.Application.Configuration;
+using Dr.Application.Continuous;
+using Dr.Errors;
+using Dr.Infrastructure.CommandLine;
+using Dr.Infrastructure.FileSystem;
+using Dr.Infrastructure.Hosts;
+using Dr.Runs;
+using Dr.Segments;
+using Dr.Service.Alerts;
+using Dr.Service.Queues;
+using Dr.Service.Watching;
+using Dr.Service.Work;
+using Dr.Stores;
+using Microsoft.Extensions.Hosting;
+using Microsoft.Extensions.Logging;
+
+namespace Dr.Service.Following;
+
+/// <summary>Follows the sources of every cluster that has continuous protection, and keeps their alerts current.</summary>
+internal sealed class FollowService(
+    DrConfiguration configuration,
+    Surroundings surroundings,
+    ClusterCatalogs catalogs,
+    FollowBoard board,
+    AlertDispatcher alerts,
+    WorkQueue queue,
+    IWorkSchedule schedule,
+    ILogger<FollowService> logger
+) : BackgroundService
+{
+    private static readonly TimeSpan s_alertEvery = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan s_pollEvery = TimeSpan.FromMinutes(5);
+    private static readonly TimeSpan s_retryAfter = TimeSpan.FromSeconds(30);
+
+    private readonly ConcurrentDictionary<ClusterName, DateTimeOffset> _polled = new();
+
+    private TimeProvider Clock => surroundings.Clock;
+
+    protected override Task ExecuteAsync(CancellationToken stoppingToken) =>
+        Task.WhenAll(
+            configuration
+                .Clusters.Where(cluster => cluster.Continuous is not null)
+                .Select(cluster => ProtectAsync(cluster, stoppingToken))
+        );
+
+    private Task ProtectAsync(ClusterOptions cluster, CancellationToken cancellationToken)
+    {
+        var context = configuration.ContextOf(cluster, [], surroundings, new Progress<RunEvent>());
+        var sources = FollowedSource.Of(cluster, SourceModules.Of(surroundings), context).ToList();
+        sources.ForEach(source => board.Add(new FollowStatus(cluster.Name, source.Name, Clock.GetUtcNow())));
+        return Task.WhenAll([
+            .. sources.Select(source =>
+                Task.Run(() => FollowAsync(cluster, source, cancellationToken), cancellationToken)
+            ),
+            RepeatAsync(() => AlertAsync(cluster), cancellationToken),
+            RepeatAsync(() => PollAsync(cluster.Name, cancellationToken), cancellationToken),
+        ]);
+    }
+
+    private async Task FollowAsync(ClusterOptions cluster, FollowedSource source, CancellationToken cancellationToken)
+    {
+        var observer = new FollowObserver(
+            cluster.Name,
+            source.Name,
+            board,
+            () => RequestPoint(cluster.Name),
+            () => _polled.TryRemove(cluster.Name, out _),
+            Clock,
+            logger
+        );
+        while (true)
+        {
+            try
+            {
+                var keys = new ConfiguredKeys(configuration, surroundings.Variable);
+                using var signingKey = keys.ReadSigningKey();
+                var store = ConfiguredStore.Open(configuration.Store, surroundings);
+                using var connections = store as IDisposable;
+                var layout = new StoreLayout(configuration.Store.Prefix, cluster.Name);
+                var signer = new SegmentSigner(
+                    store,
+                    layout,
+                    signingKey,
+                    ConfiguredKeys.ReadRecipients(cluster),
+                    surroundings.Random,
+                    () => new ScratchStream(Path.Combine(configuration.State, "scratch"))
+                );
+                var segments = new SegmentStore(
+                    new SegmentReader(store, layout, [signingKey.Public, .. keys.ReadTrusted()]),
+                    signer,
+                    stop => catalogs.Of(cluster.Name).ListAsync(stop),
+                    new LinuxLeaseHolders()
+                );
+                await new SourceFollower(source, segments, observer, Clock).RunAsync(cancellationToken);
+            }
+            catch (DrException exception) when (!cancellationToken.IsCancellationRequested)
+            {
+                // A missing key must not end the service.
+                observer.Failed(exception);
+                await Task.Delay(s_retryAfter, Clock, cancellationToken);
+            }
+        }
+    }
+
+    private void RequestPoint(ClusterName cluster)
+    {
+        if (schedule.PauseOf(cluster) is null)
+        {
+            queue.RunNow(cluster, WorkKind.Backup);
+        }
+    }
+
+    private async Task RepeatAsync(Func<Task> work, CancellationToken cancellationToken)
+    {
+        using var timer = new PeriodicTimer(s_alertEvery, Clock);
+        while (await timer.WaitForNextTickAsync(cancellationToken))
+        {
+            await work();
+        }
+    }
+
+    private Task AlertAsync(ClusterOptions cluster)
+    {
+        var findings = board
+            .Of(cluster.Name)
+            .SelectMany(status => FollowFindings.Of(status, cluster.Continuous!, Clock.GetUtcNow()));
+        var current = Alert.Of($"{cluster.Name}", findings).ToList();
+        current.ForEach(alerts.Found);
+        foreach (
+            var code in new[] { FollowFindings.LagCode, FollowFindings.GapCode }.Except(
+                current.Select(alert => alert.Code)
+            )
+        )
+        {
+            alerts.Over(code, $"{cluster.Name}");
+        }
+
+        return Task.CompletedTask;
+    }
+
+    private async Task PollAsync(ClusterName cluster, CancellationToken cancellationToken)
+    {
+        if (Clock.GetUtcNow() - _polled.GetValueOrDefault(cluster) < s_pollEvery)
+        {
+            return;
+        }
+
+        _polled[cluster] = Clock.GetUtcNow();
+        try
+        {
+            var windows = await CoveredWindow.ReadAsync(
+                catalogs.SegmentsOf(cluster),
+                await catalogs.Of(cluster).ListAsync(cancellationToken),
+                cancellationToken
+            );
+            foreach (var source in board.Of(cluster).Select(status => status.Source))
+            {
+                board.Change(
+                    cluster,
+                    source,
+                    status => status with { Windows = [.. windows.Where(window => window.Source == source)] }
+                );
+            }
+        }
+        catch (DrException)
+        {
+            // The poll of the points reports a store that cannot be read.
+        }
+    }
+}

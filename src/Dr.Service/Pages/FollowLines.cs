@@ -1,0 +1,32 @@
+using Dr.Infrastructure.WebMarkup;
+using Dr.Infrastructure.Wording;
+using Dr.Service.Following;
+
+namespace Dr.Service.Pages;
+
+/// <summary>The moments to which a cluster can be restored, and how far behind its changes are stored.</summary>
+internal static class FollowLines
+{
+    public static Html Of(IReadOnlyList<FollowStatus> sources, DateTimeOffset now) =>
+        sources.Count == 0
+            ? Html.None
+            : $"""
+                <section><h2>Continuous protection</h2>
+                <dl class="pairs">{sources.Select(source => Line(source, now))}</dl></section>
+                """;
+
+    private static Html Line(FollowStatus source, DateTimeOffset now)
+    {
+        var current = source.CoveredFrom is { } from
+            ? $"Any moment from {HumanText.Time(from)} to {HumanText.Time(source.Since)}. Lag: {HumanText.Duration(source.Lag(now))}."
+            : "No current moment is covered.";
+        var ended = source.Windows.Where(window => window.Gap is not null).Reverse();
+        return $"""
+            <div><dt>{source.Source}</dt><dd>{current}{(source.Problem is { } why ? $" Not followed now: {why}." : "")}
+            {ended.Select(window =>
+                (Html)
+                    $"<br>Earlier: {HumanText.Time(window.From)} to {HumanText.Time(window.Until)}, when {window.Gap}."
+            )}</dd></div>
+            """;
+    }
+}

@@ -1,0 +1,137 @@
+using System.Text.Json.Nodes;
+using Dr.EndToEnd.Tests.Kit;
+using Dr.EndToEnd.Tests.Kit.Runbooks;
+using Dr.Segments;
+using Dr.Testing.Servers;
+
+namespace Dr.EndToEnd.Tests;
+
+/// <summary>The service follows a real API server and MariaDB under steady writes, is killed, and the runbook undoes two deletions.</summary>
+public sealed class RunbookUndoTests
+{
+    private static CancellationToken Stop => TestContext.Current.CancellationToken;
+
+    [Fact]
+    public async Task A_deleted_namespace_and_a_dropped_table_come_back_with_all_earlier_writes_and_no_later_one()
+    {
+        await using var database = await MariaDbServer.StartAsync(
+            new SqlServerOptions { Variables = new Dictionary<string, string> { ["binlog_format"] = "ROW" } },
+            Stop
+        );
+        await using var server = await ApiServer.StartAsync(new ApiServerOptions { Controllers = ["namespace"] }, Stop);
+        await using var objects = ObjectStage.Create(server, withEtcd: true);
+        var (stage, schema) = (objects.Stage, await database.CreateSchemaAsync(cancellationToken: Stop));
+        await database.ExecuteAsync(
+            "CREATE TABLE host (id INT PRIMARY KEY); CREATE TABLE journal (id INT PRIMARY KEY)",
+            schema,
+            Stop
+        );
+        stage.CanProve();
+        stage.Configure(settings =>
+            settings with
+            {
+                MySql = [.. DatabaseStage.Access(database, database.Root), $"schemas: [{schema}]"],
+                Continuous = ["every: 1s"],
+                Rest =
+                    "service: {listen: \"http://127.0.0.1:0\"}\nschedule: {proof: never, prune: never, check: never, drill: never}",
+            }
+        );
+        (await stage.BackUpAsync(Stop)).EndedWith(0);
+        var desk = new Desk(stage);
+        await desk.ProveAsync(Stop);
+        (await server.KubectlAsync(["create", "namespace", "shop"], Stop)).Succeeded();
+        await database.ExecuteAsync("INSERT INTO host VALUES (7)", schema, Stop);
+        var written = new List<(DateTimeOffset Began, DateTimeOffset Ended)>();
+        async Task WriteUntilStoredAsync()
+        {
+            var until = TimeProvider.System.GetUtcNow().AddSeconds(2);
+            await Waiting.UntilAsync(
+                "the writes are stored",
+                Waiting.Patience,
+                async _ => await WriteAsync() && IsStored(stage, until),
+                Stop
+            );
+        }
+
+        async Task<bool> WriteAsync()
+        {
+            var began = TimeProvider.System.GetUtcNow();
+            await server.Etcd.Gateway.PutAsync($"/journal/{written.Count}", "-", Stop);
+            await database.ExecuteAsync($"INSERT INTO journal VALUES ({written.Count})", schema, Stop);
+            written.Add((began, TimeProvider.System.GetUtcNow()));
+            return true;
+        }
+
+        using (var killed = RunningProgram.Start(stage.Service("run")))
+        {
+            await WriteUntilStoredAsync();
+            await killed.KillAsync(Stop);
+        }
+
+        await WriteAsync();
+        using var service = RunningProgram.Start(stage.Service("run"));
+        await WriteUntilStoredAsync();
+        var earlier = written.Count;
+        await WriteUntilStoredAsync();
+        var moment = TimeProvider.System.GetUtcNow();
+        await database.ExecuteAsync("DROP TABLE host", schema, Stop);
+        (await server.KubectlAsync(["delete", "namespace", "shop", "--wait=false"], Stop)).Succeeded();
+        await WriteUntilStoredAsync();
+        await service.KillAsync(Stop);
+        await server.KillAsync(Stop);
+        await server.Etcd.DestroyAsync(Stop);
+        stage.Machines.HasHosts = true;
+        stage.Machines.Database = [.. DatabaseStage.Access(database, database.Root), "overwrite: replace"];
+        stage.Machines.Write();
+        desk.Write(
+            "cluster.yaml",
+            (await File.ReadAllTextAsync(stage.Machines.Inventory, Stop)).Replace(
+                "directory: ",
+                "directory: machines/",
+                StringComparison.Ordinal
+            )
+        );
+        stage.Environment["MOMENT"] = RestoreMoment.Text(moment);
+
+        await PageRun.FollowAsync("undo-a-change", desk, Stop);
+
+        var before = written.Count(write => write.Began < moment);
+        var rows = (await database.RowsAsync("SELECT id FROM journal ORDER BY id", schema, Stop))
+            .Select(row => int.Parse(row[0]!))
+            .ToList();
+        var keys = (await EtcdctlAsync(stage, "/journal/", "--prefix", "--keys-only")).Split(
+            '\n',
+            StringSplitOptions.RemoveEmptyEntries
+        );
+        foreach (var restored in new[] { rows, [.. keys.Select(key => int.Parse(key["/journal/".Length..])).Order()] })
+        {
+            // A write just before the moment may be dated just after it.
+            Assert.InRange(restored.Count, earlier, before);
+            Assert.Equal(Enumerable.Range(0, restored.Count), restored);
+        }
+
+        Assert.True(written.Count > before);
+        Assert.Equal("7", await database.ScalarAsync("SELECT id FROM host", schema, Stop));
+        Assert.Contains("Active", await EtcdctlAsync(stage, "/registry/namespaces/shop"), StringComparison.Ordinal);
+    }
+
+    private static bool IsStored(Stage stage, DateTimeOffset time) =>
+        new[] { "etcd", "mysql" }.All(source =>
+            Path.Combine(stage.Store, Stage.Cluster, "segments", source) is var folder
+            && Directory.Exists(folder)
+            && Directory.GetFiles(folder, "*.seg", SearchOption.AllDirectories).Max(StringComparer.Ordinal)
+                is { } newest
+            && (DateTimeOffset)JsonNode.Parse(File.ReadLines(newest).First())!["until"]! > time
+        );
+
+    private static async Task<string> EtcdctlAsync(Stage stage, params string[] key) =>
+        (
+            await StockTools.RunAsync(
+                StockTools.Etcdctl(Machines.Version),
+                ["--endpoints", stage.Machines.Endpoints[0], "get", .. key],
+                cancellationToken: Stop
+            )
+        )
+            .Succeeded()
+            .Output;
+}

@@ -1,0 +1,144 @@
+using Dr.Testing;
+using Dr.Testing.Servers;
+
+namespace Dr.Restore.Tests;
+
+/// <summary>Following a real server's binary log, and replaying it beside the original.</summary>
+public sealed class ContinuousDatabaseTests(SharedMariaDb shared)
+{
+    private const string Rows = "SELECT GROUP_CONCAT(id, name, note ORDER BY id) FROM host";
+
+    private static readonly SqlServerOptions s_rows = new()
+    {
+        Variables = new Dictionary<string, string> { ["binlog_format"] = "ROW" },
+    };
+
+    private static CancellationToken Stop => TestContext.Current.CancellationToken;
+
+    private static string MariaDbPrograms => Path.GetDirectoryName(StockTools.MariaDb("mariadb-binlog"))!;
+
+    [Fact]
+    public async Task MariaDb_is_restored_to_the_moment_before_a_table_was_dropped()
+    {
+        await using var server = await MariaDbServer.StartAsync(s_rows, Stop);
+        await RestoreBeforeDropAsync(server, MariaDbPrograms);
+    }
+
+    [Fact, Slow]
+    public async Task MySql_8_4_is_restored_to_the_moment_before_a_table_was_dropped()
+    {
+        await using var server = await MySqlServer.StartAsync(MySqlVersion.V84, s_rows, Stop);
+        await RestoreBeforeDropAsync(
+            server,
+            Path.GetDirectoryName(TestCache.Require("mysql/8.4.2/bin/mysqlbinlog", "eng/mysql.sh"))
+        );
+    }
+
+    [Fact]
+    public async Task A_server_without_a_row_based_log_is_a_finding()
+    {
+        var server = await shared.GetAsync();
+        await using var lab = Lab(server, await server.CreateSchemaAsync(cancellationToken: Stop), MariaDbPrograms);
+
+        lab.Follow();
+
+        await lab.UntilAsync("the obstacle is reported", () => lab.Obstacle is not null);
+        Assert.Equal("mysql.not-followed", lab.Obstacle!.Code);
+    }
+
+    private static FollowLab Lab(SqlServer server, string schema, string? programs) =>
+        new(
+            $"mysql: {{host: {server.Address}, user: {server.Root.User}, passwordFile: {server.Root.PasswordFile}, schemas: [{schema}]}}",
+            $"proof: {{binaries: {{mysql: {programs}}}}}"
+        );
+
+    private static async Task RestoreBeforeDropAsync(SqlServer server, string? programs)
+    {
+        var (schema, other) = (
+            await server.CreateSchemaAsync(cancellationToken: Stop),
+            await server.CreateSchemaAsync(cancellationToken: Stop)
+        );
+        await using var lab = Lab(server, schema, programs);
+        await server.ExecuteAsync(
+            $"""
+            CREATE TABLE host (id INT PRIMARY KEY, name VARCHAR(20)); CREATE TABLE {other}.audit (id INT); CREATE TABLE old (id INT);
+            CREATE TABLE label (host INT, FOREIGN KEY (host) REFERENCES host (id) ON DELETE CASCADE);
+            INSERT INTO host VALUES (1, 'one'), (2, 'two'); INSERT INTO label VALUES (1), (2);
+            CREATE TRIGGER audited AFTER UPDATE ON host FOR EACH ROW INSERT INTO {other}.audit VALUES (NEW.id)
+            """,
+            schema,
+            Stop
+        );
+        await lab.BackUpAsync();
+        lab.Follow();
+        await server.ExecuteAsync(
+            $"""
+            UPDATE host SET name = 'größe' WHERE id = 1; DELETE FROM host WHERE id = 2; FLUSH BINARY LOGS;
+            ALTER TABLE {schema}.host ADD note CHAR(3) NOT NULL DEFAULT 'ü'; CREATE TABLE {other}.foreign_table (id INT); CREATE USER someone;
+            START TRANSACTION; INSERT INTO host (id, name) VALUES (3, 'three'); SAVEPOINT s; INSERT INTO host (id, name) VALUES (4, 'no');
+            ROLLBACK TO s; COMMIT;
+            CREATE TABLE large (id INT PRIMARY KEY, data LONGBLOB); INSERT INTO large SELECT id, REPEAT('x', 700000) FROM host;
+            INSERT INTO large SELECT id + 10, data FROM large; USE {other}; DROP TABLE {schema}.old; USE {schema}; CREATE TABLE old (newer INT)
+            """,
+            schema,
+            Stop
+        );
+        var (moment, expected) = (await lab.CaughtUpAsync(), await server.ScalarAsync(Rows, schema, Stop));
+        await server.ExecuteAsync("INSERT INTO host (id, name) VALUES (5, 'later'); DROP TABLE label", schema, Stop);
+        var second = await lab.BackUpAsync();
+        await lab.CaughtUpAsync();
+        var copy = $"{schema}_restored";
+        lab.Lab.Write(
+            "hosts.yaml",
+            $"cluster: production\nmysql: {{host: {server.Address}, user: {server.Root.User}, passwordFile: {server.Root.PasswordFile}, schemas: {{{schema}: {copy}}}}}\n"
+        );
+
+        var run = await lab.Lab.RunAsync(
+            RestoreProgram.RunAsync,
+            "run",
+            "latest",
+            "--inventory",
+            "hosts.yaml",
+            "--at",
+            moment,
+            "--yes",
+            "--json"
+        );
+
+        Assert.True(run.ExitCode is 0 or 3, $"{run}");
+        Assert.Equal(("1größeü,3threeü", "1größeü,3threeü"), (expected, await server.ScalarAsync(Rows, copy, Stop)));
+        Assert.Equal(
+            "1 2800000 0",
+            await server.ScalarAsync(
+                "SELECT CONCAT_WS(' ', (SELECT GROUP_CONCAT(host) FROM label), (SELECT SUM(LENGTH(data)) FROM large), (SELECT COUNT(newer) FROM old))",
+                copy,
+                Stop
+            )
+        );
+        // The replay touched neither the original nor the schema that is not protected.
+        Assert.Equal(
+            "1 0",
+            await server.ScalarAsync(
+                $"SELECT CONCAT_WS(' ', (SELECT COUNT(*) FROM {other}.audit), (SELECT COUNT(newer) FROM old))",
+                schema,
+                Stop
+            )
+        );
+        var proof = await lab.ProveAsync(second);
+        Assert.Empty(proof.Findings);
+        Assert.Single(proof.Covered);
+
+        await server.ExecuteAsync(
+            "SET SESSION sql_log_bin = 0; UPDATE host SET name = 'unlogged' WHERE id = 5; SET SESSION sql_log_bin = 1; TRUNCATE large",
+            schema,
+            Stop
+        );
+        var third = await lab.BackUpAsync();
+        await lab.CaughtUpAsync();
+        Assert.Equal("continuous.differs", Assert.Single((await lab.ProveAsync(third)).Findings).Code);
+
+        await server.ExecuteAsync("SET SESSION binlog_format = STATEMENT; DELETE FROM host", schema, Stop);
+        await lab.UntilAsync("the chain ends", () => lab.Newest.Gap is not null);
+        Assert.Contains("as a statement", lab.Newest.Gap, StringComparison.Ordinal);
+    }
+}

@@ -1,0 +1,234 @@
+using Dr.Leases;
+using Dr.Manifests;
+using Dr.Retention;
+using Dr.Segments;
+using Dr.Sources.Etcd;
+using Dr.Sources.Etcd.Client;
+using Dr.Sources.Etcd.Client.Wire;
+using Dr.Sources.Etcd.Snapshots;
+using Dr.Testing.Servers;
+using Google.Protobuf;
+using EtcdClient = Dr.Sources.Etcd.Client.EtcdMember;
+
+namespace Dr.Restore.Tests;
+
+/// <summary>Following a real etcd, and reading it back at a moment.</summary>
+public sealed class ContinuousEtcdTests
+{
+    private static CancellationToken Stop => TestContext.Current.CancellationToken;
+
+    [Fact]
+    public async Task A_replayed_snapshot_has_the_hash_of_the_cluster_and_stock_etcdutl_restores_it()
+    {
+        await using var etcd = await StartAsync(1);
+        await using var lab = Lab(etcd);
+        using var client = Connect(etcd);
+        await etcd.Gateway.PutAsync("/old", "in the point", Stop);
+        await lab.BackUpAsync();
+        // Written before the watch starts, these arrive as one response in several fragments.
+        for (var number = 0; number < 4; number++)
+        {
+            await client.TransactAsync(
+                new TxnRequest { Success = { Put($"/large/{number}a", 600_000), Put($"/large/{number}b", 600_000) } },
+                Stop
+            );
+        }
+
+        await client.CompactAsync(2, Stop);
+        lab.Follow();
+        var lease = (await etcd.ExecAsync(["lease", "grant", "3600"], Stop)).Succeeded().Output.Split(' ')[1];
+        (await etcd.ExecAsync(["put", "/leased", "yes", $"--lease={lease}"], Stop)).Succeeded();
+        (await etcd.ExecAsync(["del", "--prefix", "/large/1"], Stop)).Succeeded();
+        await client.TransactAsync(
+            new TxnRequest { Success = { Enumerable.Range(0, 100).Select(number => Put($"/small/{number}", 12_000)) } },
+            Stop
+        );
+        await etcd.Gateway.PutAsync("/old", "changed", Stop);
+        var revision = await etcd.Gateway.RevisionAsync(Stop);
+        await lab.CaughtUpAsync();
+        await etcd.Gateway.DeleteAsync("/old", Stop);
+        await lab.CaughtUpAsync();
+
+        await lab.RestoreAsync(0, "fetch", "latest", "--at-revision", $"{revision}", "--to", "out");
+
+        var file = lab.Lab.PathOf("out/etcd/snapshot.db");
+        var live = await client.HashKvAsync(revision, Waiting.Patience, Stop);
+        Assert.Equal(live.Hash, SnapshotHash.OfSource(file, revision, live.CompactRevision, Stop).Hash);
+        var facts = SnapshotInspector.Inspect(file, Stop);
+        Assert.Equal((revision, 108, 1), (facts.Revision, facts.LiveKeys, facts.Leases));
+        var etcdutl = StockTools.Etcdutl(EtcdVersion.V35);
+        (await StockTools.RunAsync(etcdutl, ["snapshot", "status", file], cancellationToken: Stop)).Succeeded();
+        (
+            await StockTools.RunAsync(
+                etcdutl,
+                ["snapshot", "restore", file, "--data-dir", lab.Lab.PathOf("data")],
+                cancellationToken: Stop
+            )
+        ).Succeeded();
+        var report = await lab.ProveAsync(await BackUpAndFollowOnAsync(lab));
+        Assert.Empty(report.Findings);
+        Assert.Single(report.Covered);
+    }
+
+    [Fact]
+    public async Task Nothing_is_lost_to_a_leader_change_a_store_outage_or_a_takeover()
+    {
+        await using var etcd = await StartAsync(3);
+        await using var lab = Lab(etcd);
+        await lab.BackUpAsync();
+        lab.Follow(new Instance("one"));
+        var before = await PutAsync(lab, etcd, "before");
+        lab.Follow(new Instance("two"));
+
+        // Each member goes down once: the leader, and the one that Dr watches.
+        for (var member = 0; member < 3; member++)
+        {
+            await etcd.KillMemberAsync(member, Stop);
+            await lab.CaughtUpAsync();
+            await etcd.StartMemberAsync(member, cancellationToken: Stop);
+            await PutAsync(lab, etcd, $"member-{member}");
+        }
+
+        Assert.Equal("one", lab.Newest.By.Host);
+        lab.IsStoreDown = true;
+        await etcd.Gateway.PutAsync("/k/outage", "-", Stop);
+        await lab.UntilAsync("a write fails", () => lab.Failures.Any(failure => failure is IOException));
+        lab.IsStoreDown = false;
+        await lab.StopAsync(1);
+        await PutAsync(lab, etcd, "takeover");
+
+        Assert.Equal("two", lab.Newest.By.Host);
+        Assert.Equal(["before"], await KeysAsync(lab, before));
+        Assert.Equal(["before", "member-0", "member-1", "member-2", "outage", "takeover"], await KeysAsync(lab, "now"));
+    }
+
+    [Fact]
+    public async Task A_compaction_is_a_gap_whose_moments_are_refused_and_expired_segments_are_pruned()
+    {
+        await using var etcd = await StartAsync(1);
+        await using var lab = Lab(etcd);
+        using var client = Connect(etcd);
+        var first = await lab.BackUpAsync();
+        lab.Follow();
+        var before = await PutAsync(lab, etcd, "before");
+        await lab.StopAsync();
+        await etcd.Gateway.PutAsync("/k/missed", "1", Stop);
+        await etcd.Gateway.PutAsync("/k/missed", "2", Stop);
+        var missed = RestoreMoment.Text(TimeProvider.System.GetUtcNow());
+        await client.CompactAsync(await etcd.Gateway.RevisionAsync(Stop), Stop);
+
+        lab.Follow();
+        await lab.UntilAsync("a point is requested", () => lab.WantsPoint);
+        Assert.Contains("compacted", lab.Newest.Gap, StringComparison.Ordinal);
+        var second = await lab.BackUpAsync();
+        var after = await PutAsync(lab, etcd, "after");
+        await lab.StopAsync();
+
+        Assert.Contains(
+            ", and ",
+            (await lab.RestoreAsync(10, "ls", "latest", "etcd", "--at", missed)).Error,
+            StringComparison.Ordinal
+        );
+        Assert.Equal(["before"], await KeysAsync(lab, before));
+        Assert.Equal(["after", "before", "missed"], await KeysAsync(lab, after));
+        Assert.Equal(2, (await lab.RestoreAsync(0, "list", "--json")).Json["covered"]!.AsArray().Count);
+
+        var points = lab.Lab.Points;
+        var retention = new SegmentRetention(
+            points.Store,
+            points.Layout,
+            new SegmentReader(points.Store, points.Layout, [points.SigningKey.Public]),
+            (_, manifest) => new EtcdModule().Changes.PositionOf(manifest)
+        );
+        var young = await retention.PlanAsync(points.Catalog, second.StartedAt, Stop);
+        Assert.Equal([(first.Id, 1L), (second.Id, 1L)], young.Select(chain => (chain.Base!.Value, chain.FirstKept)));
+        await retention.RemoveAsync(
+            await retention.PlanAsync(points.Catalog, second.StartedAt.AddHours(1), Stop),
+            Stop
+        );
+        await lab.RestoreAsync(10, "ls", "latest", "etcd", "--at", before);
+        Assert.Equal(["after", "before", "missed"], await KeysAsync(lab, after));
+    }
+
+    [Fact]
+    public async Task A_changed_missing_or_reordered_segment_is_damage_and_earlier_moments_still_restore()
+    {
+        await using var etcd = await StartAsync(1);
+        await using var lab = Lab(etcd);
+        var first = await lab.BackUpAsync();
+        lab.Follow();
+        var before = await PutAsync(lab, etcd, "before");
+        await lab.CaughtUpAsync();
+        var intact = lab.Segments().Length;
+        var after = await PutAsync(lab, etcd, "after");
+        var second = await BackUpAndFollowOnAsync(lab);
+        await lab.StopAsync();
+        var segment = lab.Segments().Skip(intact).MaxBy(path => new FileInfo(path).Length)!;
+        var bytes = await File.ReadAllBytesAsync(segment, Stop);
+        byte[]?[] damages =
+        [
+            [.. bytes[..^1], (byte)(bytes[^1] ^ 1)],
+            [.. bytes[..30], (byte)(bytes[30] ^ 1), .. bytes[31..]],
+            await File.ReadAllBytesAsync(lab.Segments()[^1], Stop),
+            null,
+        ];
+
+        foreach (var damage in damages)
+        {
+            File.Delete(segment);
+            await (damage is null ? Task.CompletedTask : File.WriteAllBytesAsync(segment, damage, Stop));
+
+            await lab.RestoreAsync(4, "ls", $"{first.Id}", "etcd", "--at", after);
+            Assert.Equal(["before"], await KeysAsync(lab, before));
+            Assert.Equal("continuous.damaged", Assert.Single((await lab.ProveAsync(second)).Findings).Code);
+        }
+    }
+
+    private static Task<EtcdCluster> StartAsync(int members) =>
+        EtcdCluster.StartAsync(new EtcdClusterOptions { Members = members }, Stop);
+
+    private static FollowLab Lab(EtcdCluster etcd) =>
+        new($"etcd: {{endpoints: [{string.Join(", ", etcd.Endpoints)}]}}");
+
+    private static EtcdClient Connect(EtcdCluster etcd) =>
+        new(
+            new Uri(etcd.Endpoints[0]),
+            new EtcdConnectionOptions { Endpoints = [], CallTimeout = Waiting.Patience },
+            TimeProvider.System
+        );
+
+    private static RequestOp Put(string key, int size) =>
+        new()
+        {
+            RequestPut = new PutRequest
+            {
+                Key = ByteString.CopyFromUtf8(key),
+                Value = ByteString.CopyFrom(new byte[size]),
+            },
+        };
+
+    private static async Task<string> PutAsync(FollowLab lab, EtcdCluster etcd, string name)
+    {
+        await etcd.Gateway.PutAsync($"/k/{name}", "-", Stop);
+        return await lab.CaughtUpAsync();
+    }
+
+    private static async Task<RecoveryPoint> BackUpAndFollowOnAsync(FollowLab lab)
+    {
+        var point = await lab.BackUpAsync();
+        await lab.CaughtUpAsync();
+        return point;
+    }
+
+    private static async Task<IEnumerable<string>> KeysAsync(FollowLab lab, string moment) =>
+        (await lab.RestoreAsync(0, "ls", "latest", "etcd:/k/", "--at", moment, "--json")).Json["items"]!
+            .AsArray()
+            .Select(item => $"{item!["name"]}"[3..]);
+
+    private sealed class Instance(string host) : ILeaseHolders
+    {
+        public LeaseHolder Current => new(host, "", 1, 1);
+
+        public bool IsCertainlyDead(LeaseHolder holder) => false;
+    }
+}

@@ -1,0 +1,204 @@
+using System.Collections.Concurrent;
+using Dr.Application.Configuration;
+using Dr.Application.Continuous;
+using Dr.Application.Proving;
+using Dr.Findings;
+using Dr.Infrastructure.CommandLine;
+using Dr.Infrastructure.Hosts;
+using Dr.Infrastructure.Modules;
+using Dr.Leases;
+using Dr.Manifests;
+using Dr.Segments;
+using Dr.Stores;
+using Dr.Testing.CommandLine;
+using Dr.Testing.Servers;
+
+namespace Dr.Restore.Tests;
+
+/// <summary>An installation whose followers run in this process, on a store that can be cut off.</summary>
+internal sealed class FollowLab : IFollowerObserver, IAsyncDisposable
+{
+    private readonly List<(Task Running, CancellationTokenSource Stop)> _followers = [];
+    private readonly CutStore _store;
+    private volatile SegmentHeader? _newest;
+
+    /// <param name="source">The lines of dr.yaml below the cluster.</param>
+    public FollowLab(params string[] source)
+    {
+        Lab.Variables["PATH"] = Environment.GetEnvironmentVariable("PATH")!;
+        Lab.Reconfigure(
+            "etcd:\n      endpoints: [http://127.0.0.1:1]",
+            string.Join("\n    ", source.Append("continuous: {every: 1s, keep: 1h}"))
+        );
+        _store = new CutStore(Lab.Points.Store);
+    }
+
+    public ProgramLab Lab { get; } = new("follow") { Clock = TimeProvider.System };
+
+    public bool IsStoreDown
+    {
+        set => _store.IsDown = value;
+    }
+
+    public bool WantsPoint { get; private set; }
+
+    public Finding? Obstacle { get; private set; }
+
+    public ConcurrentQueue<Exception> Failures { get; } = new();
+
+    public SegmentHeader Newest => _newest!;
+
+    private static CancellationToken Stop => TestContext.Current.CancellationToken;
+
+    private DrConfiguration Configuration => DrConfiguration.Read(Lab.PathOf("dr.yaml"), _ => null);
+
+    private Surroundings Surroundings =>
+        Unattended.At(Lab.Folder, TimeProvider.System) with
+        {
+            Variable = Lab.Variables.GetValueOrDefault,
+        };
+
+    private SourceContext Context =>
+        Configuration.ContextOf(Configuration.Clusters[0], [], Surroundings, Lab.Points.Silent);
+
+    public async Task<RecoveryPoint> BackUpAsync()
+    {
+        var (clock, source) = (Lab.Points.Clock, Configuration.Clusters[0].Sources[0].CreateSource(Context));
+        clock.SetUtcNow(TimeProvider.System.GetUtcNow());
+        var point = await Lab.Points.PointAsync(source);
+        (Lab.Points.Recent, WantsPoint) = ([point], false);
+        return point;
+    }
+
+    /// <param name="holders">The process that it claims to be; this one by default.</param>
+    public void Follow(ILeaseHolders? holders = null)
+    {
+        var points = Lab.Points;
+        var store = new SegmentStore(
+            new SegmentReader(_store, points.Layout, [points.SigningKey.Public]),
+            new SegmentSigner(
+                _store,
+                points.Layout,
+                points.SigningKey,
+                [points.Identity.Recipient],
+                points.Random,
+                () => new MemoryStream()
+            ),
+            points.Catalog.ListAsync,
+            holders ?? new LinuxLeaseHolders()
+        );
+        var source = FollowedSource.Of(Configuration.Clusters[0], SourceModules.BuiltIn, Context).Single();
+        var stop = new CancellationTokenSource();
+        _followers.Add(
+            (Task.Run(() => new SourceFollower(source, store, this, TimeProvider.System).RunAsync(stop.Token)), stop)
+        );
+    }
+
+    public async Task StopAsync(int count = int.MaxValue)
+    {
+        foreach (var follower in _followers.Take(count).ToList())
+        {
+            await follower.Stop.CancelAsync();
+            await follower.Running.ConfigureAwait(
+                ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ContinueOnCapturedContext
+            );
+            follower.Stop.Dispose();
+            _followers.Remove(follower);
+        }
+    }
+
+    /// <summary>Waits until everything so far is stored.</summary>
+    /// <returns>A covered moment after all earlier writes, and before all later ones.</returns>
+    public async Task<string> CaughtUpAsync()
+    {
+        // The second wait is for the time that the last write was dated with.
+        for (var round = 0; round < 2; round++)
+        {
+            var now = TimeProvider.System.GetUtcNow();
+            await UntilAsync("the changes are stored", () => _newest is { Gap: null } newest && newest.Until > now);
+        }
+
+        return RestoreMoment.Text(Newest.Until);
+    }
+
+    public async Task UntilAsync(string what, Func<bool> condition)
+    {
+        try
+        {
+            await Waiting.UntilAsync(what, TimeSpan.FromMinutes(2), _ => Task.FromResult(condition()), Stop);
+        }
+        catch (TimeoutException late)
+        {
+            throw new TimeoutException($"{late.Message}; {Obstacle}; {_newest?.Gap}; {Failures.LastOrDefault()}", late);
+        }
+    }
+
+    public async Task<ProgramRun> RestoreAsync(int exitCode, params string[] arguments)
+    {
+        var run = await Lab.RunAsync(RestoreProgram.RunAsync, arguments);
+        Assert.True(run.ExitCode == exitCode, $"{run}");
+        return run;
+    }
+
+    public async Task<ChangesReport> ProveAsync(RecoveryPoint point)
+    {
+        var cluster = Configuration.Clusters[0];
+        using var points = new ConfiguredPoints(Configuration, cluster, Surroundings);
+        return (
+            await new ChangesProof(
+                points,
+                cluster.Proof,
+                Lab.PathOf("sandbox"),
+                Surroundings,
+                Lab.Points.Silent
+            ).RunAsync(point, Stop)
+        )!;
+    }
+
+    public string[] Segments() =>
+        [
+            .. Directory
+                .GetFiles(Lab.PathOf("store"), "*.seg", SearchOption.AllDirectories)
+                .Order(StringComparer.Ordinal),
+        ];
+
+    public void Seen(SegmentHeader header, bool isOwn) => _newest = isOwn ? header : _newest;
+
+    public void NeedsPoint() => WantsPoint = true;
+
+    public void Blocked(Finding obstacle) => Obstacle = obstacle;
+
+    public void Failed(Exception exception) => Failures.Enqueue(exception);
+
+    public async ValueTask DisposeAsync()
+    {
+        await StopAsync();
+        Lab.Dispose();
+    }
+
+    private sealed class CutStore(IObjectStore inner) : IObjectStore
+    {
+        public bool IsDown { get; set; }
+
+        public string Description => inner.Description;
+
+        public StoreCapabilities Capabilities => inner.Capabilities;
+
+        private IObjectStore Reached => IsDown ? throw new IOException("the store is cut off") : inner;
+
+        public Task PutAsync(ObjectKey key, Stream content, CancellationToken cancellationToken) =>
+            Reached.PutAsync(key, content, cancellationToken);
+
+        public Task DeleteAsync(ObjectKey key, CancellationToken cancellationToken) =>
+            Reached.DeleteAsync(key, cancellationToken);
+
+        public Task<Stream> OpenAsync(ObjectKey key, long offset, long? count, CancellationToken cancellationToken) =>
+            Reached.OpenAsync(key, offset, count, cancellationToken);
+
+        public Task<ObjectEntry?> FindAsync(ObjectKey key, CancellationToken cancellationToken) =>
+            Reached.FindAsync(key, cancellationToken);
+
+        public IAsyncEnumerable<ObjectEntry> ListAsync(string prefix, CancellationToken cancellationToken) =>
+            Reached.ListAsync(prefix, cancellationToken);
+    }
+}
