@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # The main job on a small stage: a Kubernetes 1.34 API server on five etcd members, and a MariaDB, are backed up, destroyed, restored and compared.
-# Then dr-service takes over: it proves the point by itself, and shows a page. Takes about three minutes.
+# Then dr-service takes over: it proves the point by itself, stores every change, and shows a page. Takes about four minutes.
 # Needs the .NET 10 SDK and micromamba.
 # Usage: ./quickstart.sh            everything it makes lies in .quickstart/; only the report stays there. Downloads stay in ~/.cache/dr
 #        ./quickstart.sh --objects  restores the objects into a second, empty cluster, from their manifests instead of etcd's snapshot
@@ -126,6 +126,7 @@ clusters:
       escrow: [{what: keys of the kube-apiserver, where: .quickstart/kubernetes, proven: $(date -u +%F)}]
     proof:
       binaries: {etcd: $ETCD, mysql: $MARIADB/bin, kubernetes: $(dirname "$API_SERVER")}
+    continuous: {every: 2s}
     recipients: [$(sed -n 's/^recipient *\(age1[a-z0-9]*\).*/\1/p' "$STAGE/keygen.txt")]
 store:
   file:
@@ -242,6 +243,9 @@ say "\$ dr-service run &"
 start_service
 say "it reads the point back, opens it, and restores it into a sandbox"
 await_proof
+
+chapter "undo a change"
+undo_a_change
 run "$PROGRAMS/dr-restore" list
 offer_page
 end_service

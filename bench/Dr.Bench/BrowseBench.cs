@@ -3,7 +3,6 @@ using Dr.Bench.Etcd;
 using Dr.Bench.Measuring;
 using Dr.Bench.Objects;
 using Dr.Bench.Results;
-using Dr.Sources.Kubernetes.Planning;
 
 namespace Dr.Bench;
 

@@ -93,6 +93,15 @@ groups:
           description: find the slowest step of the last drill
           runbook: alerts.md#an-objective-is-missed
 
+      - alert: DrChangesNotStored
+        expr: min by (cluster, source) (dr_continuous_lag_seconds) > 600
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: "{{ $labels.cluster }}: no change of {{ $labels.source }} has been stored for {{ $value | humanizeDuration }}."
+          description: run dr-service check
+          runbook: alerts.md#continuous-protection
+
       - alert: DrDrillOverdue
         expr: dr_drill_age_seconds > 100 * 86400
         for: 1h

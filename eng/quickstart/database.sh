@@ -28,7 +28,7 @@ start_database() {
     "$MARIADB/bin/mariadb-install-db" "${flags[@]}" --skip-test-db --auth-root-authentication-method=normal
   setsid "$MARIADB/bin/mariadbd" "${flags[@]}" --bind-address="$DATABASE_ADDRESS" --socket="$STAGE/database/socket" \
     --pid-file="$STAGE/database/server.pid" --skip-name-resolve --character-set-server=utf8mb3 --max-allowed-packet=64M \
-    --max-connections=200 --innodb-buffer-pool-size=256M >"$STAGE/database/log" 2>&1 </dev/null &
+    --log-bin=binlog --binlog-format=ROW --max-connections=200 --innodb-buffer-pool-size=256M >"$STAGE/database/log" 2>&1 </dev/null &
   echo $! >"$STAGE/database/pid"
   disown # otherwise the shell reports the kill, which is part of the demo
   for _ in $(seq 150); do

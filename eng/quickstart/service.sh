@@ -28,6 +28,30 @@ await_proof() {
   fail "dr-service has not proven the point" "read $STAGE/service.log"
 }
 
+await_covered() { # TIME: waits until the service has stored the changes of etcd up to it
+  for _ in $(seq 150); do
+    "$PROGRAMS/dr-restore" ls latest etcd:/quickstart/ --at "$1" >/dev/null 2>&1 && return
+    sleep 2
+  done
+  fail "dr-service has not stored the changes" "read $STAGE/service.log"
+}
+
+undo_a_change() {
+  local moment
+  etcdctl put /quickstart/ready yes >/dev/null
+  # The restore has ended the old cluster's history, so the service first takes a new point.
+  await_covered now
+  say "\$ etcdctl put /quickstart/motto 'written after the last point'"
+  etcdctl put /quickstart/motto 'written after the last point'
+  sleep 1
+  moment="$(date -u +%FT%T.%3NZ)"
+  say "\$ etcdctl del /quickstart/motto"
+  etcdctl del /quickstart/motto
+  await_covered "$moment"
+  run "$PROGRAMS/dr-restore" get latest etcd:/quickstart/motto --at "$moment"
+  echo
+}
+
 ask_page() { # PATH: prints the response; prints nothing if the service does not answer
   {
     exec 3<>"/dev/tcp/${PAGE/://}"
