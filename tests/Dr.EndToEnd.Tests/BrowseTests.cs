@@ -119,7 +119,7 @@ public sealed class BrowseTests(SharedMariaDb databases)
         await File.WriteAllLinesAsync(stage.File("same.yaml"), [$"cluster: {Stage.Cluster}", $"objects: {{kubeconfig: {server.Kubeconfig}}}"], Stop);
         string[] run = ["run", "latest", "--inventory", "same.yaml", "--select", "Secret/default/db", "--with-secrets", "--yes", "--json"];
 
-        (await RunAsync(stage, run)).ComplainsOf(7, "encrypted with lab");
+        (await RunAsync(stage, run)).ComplainsOf(12, "encrypted with lab");
         stage.Configure(settings => settings with { Identity = $"{settings.Identity}, escrow/identity.age" });
         var restored = (await RunAsync(stage, run)).EndedWith(0);
 

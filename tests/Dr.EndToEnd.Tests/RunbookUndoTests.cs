@@ -18,7 +18,7 @@ public sealed class RunbookUndoTests
             new SqlServerOptions { Variables = new Dictionary<string, string> { ["binlog_format"] = "ROW" } },
             Stop
         );
-        await using var server = await ApiServer.StartAsync(new ApiServerOptions { Controllers = ["namespace"] }, Stop);
+        await using var server = await ApiServer.StartAsync(cancellationToken: Stop);
         await using var objects = ObjectStage.Create(server, withEtcd: true);
         var (stage, schema) = (objects.Stage, await database.CreateSchemaAsync(cancellationToken: Stop));
         await database.ExecuteAsync(

@@ -173,7 +173,7 @@ public sealed class MomentChoice(
         CancellationToken cancellationToken
     )
     {
-        var windows = (await CoveredWindow.ReadAsync(points.Segments, listing, cancellationToken))
+        var windows = (await CoveredWindow.ReadAsync(points.Segments, listing.UsableSince(), cancellationToken))
             .Where(window => (part ?? window.Source) == window.Source)
             .ToList();
         var before = windows.FindLast(window => !(window.From > moment.Time));

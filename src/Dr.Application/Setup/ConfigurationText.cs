@@ -35,7 +35,7 @@ internal sealed record ConfigurationText(
                 objects:
                   kubeconfig: {Kubeconfig}
 
-                # `dr-service run` stores every change, so that `dr-restore run --at TIME` can restore any moment.
+                # `dr-service run` stores every change, so that any moment can be restored: docs/operations/continuous.md
             continuous: {"{every: 10s, keep: 7d}"}
 
             # Who can open the recovery points.

@@ -1,4 +1,5 @@
 using Dr.Findings;
+using Dr.Proofs;
 
 namespace Dr.Catalogs;
 
@@ -17,6 +18,10 @@ public sealed record CatalogListing(
 
     /// <summary>Points that were committed and whose manifest is gone, newest first. Each has a finding.</summary>
     public IReadOnlyList<RecoveryPointId> Lost { get; init; } = [];
+
+    /// <summary>When each point that is not suspect was completed.</summary>
+    public IReadOnlyList<(RecoveryPointId Id, DateTimeOffset Time)> UsableSince() =>
+        [.. Points.Where(entry => entry.State != PointState.Suspect).Select(entry => (entry.Point.Id, entry.Point.CompletedAt))];
 
     /// <summary>The ids of all points, including those that cannot be read or trusted.</summary>
     public IEnumerable<RecoveryPointId> Ids =>

@@ -1,6 +1,3 @@
-using Dr.Catalogs;
-using Dr.Proofs;
-
 namespace Dr.Segments;
 
 /// <summary>The time in which one source can be restored to any moment.</summary>
@@ -38,22 +35,6 @@ public sealed record CoveredWindow(
 
         return windows;
     }
-
-    /// <inheritdoc cref="ReadAsync(SegmentReader, IReadOnlyList{ValueTuple{RecoveryPointId, DateTimeOffset}}, CancellationToken)"/>
-    public static Task<IReadOnlyList<CoveredWindow>> ReadAsync(
-        SegmentReader segments,
-        CatalogListing listing,
-        CancellationToken cancellationToken
-    ) =>
-        ReadAsync(
-            segments,
-            [
-                .. listing
-                    .Points.Where(entry => entry.State != PointState.Suspect)
-                    .Select(entry => (entry.Point.Id, entry.Point.CompletedAt)),
-            ],
-            cancellationToken
-        );
 
     // The start is rounded up, so that both printed times are inside the window.
     public override string ToString() =>

@@ -36,7 +36,7 @@ internal static class FollowFindings
                 LagCode,
                 status.Source,
                 $"no change of {status.Source} has been stored since {HumanText.Time(status.Since)}{(status.Problem is { } why ? $": {why}" : "")}",
-                $"run `dr-service check {status.Cluster}`"
+                "run `dr-service check`"
             );
         }
     }

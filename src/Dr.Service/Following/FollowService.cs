@@ -151,7 +151,7 @@ internal sealed class FollowService(
         {
             var windows = await CoveredWindow.ReadAsync(
                 catalogs.SegmentsOf(cluster),
-                await catalogs.Of(cluster).ListAsync(cancellationToken),
+                (await catalogs.Of(cluster).ListAsync(cancellationToken)).UsableSince(),
                 cancellationToken
             );
             foreach (var source in board.Of(cluster).Select(status => status.Source))
