@@ -28,7 +28,12 @@ public sealed class BrowseTests(SharedMariaDb databases)
             schema,
             Stop
         );
-        stage.Configure(settings => settings with { MySql = [.. DatabaseStage.Access(database, database.Root), $"schemas: [{schema}]"] });
+        stage.Configure(settings =>
+            settings with
+            {
+                MySql = [.. DatabaseStage.Access(database, database.Root), $"schemas: [{schema}]"],
+            }
+        );
         await KubectlAsync(server, "create namespace shop");
         await KubectlAsync(server, "-n shop create configmap settings --from-literal=colour=red");
         await KubectlAsync(server, "-n shop create configmap settings-2 --from-literal=colour=red");
@@ -56,7 +61,11 @@ public sealed class BrowseTests(SharedMariaDb databases)
             ],
             Changes(diff).Where(change => !change.Contains("leases/", StringComparison.Ordinal))
         );
-        Assert.Contains("-  colour: red\n+  colour: blue\n", (string)diff.Json["changes"]!.AsArray()[^1]!["patch"]!, StringComparison.Ordinal);
+        Assert.Contains(
+            "-  colour: red\n+  colour: blue\n",
+            (string)diff.Json["changes"]!.AsArray()[^1]!["patch"]!,
+            StringComparison.Ordinal
+        );
         Assert.DoesNotContain(Password, diff.Output, StringComparison.Ordinal);
 
         var yaml = (await RunAsync(stage, "get", first, "objects:ConfigMap/shop/settings")).EndedWith(0).Output;
@@ -70,18 +79,55 @@ public sealed class BrowseTests(SharedMariaDb databases)
         Assert.Equal("old\n\u0001", (await RunAsync(stage, "get", first, "etcd:/app/flag")).EndedWith(0).Output);
 
         var copy = await database.CreateSchemaAsync(cancellationToken: Stop);
-        await File.WriteAllTextAsync(stage.File("host.sql"), (await RunAsync(stage, "get", first, $"mysql:{schema}.host")).EndedWith(0).Output, Stop);
+        await File.WriteAllTextAsync(
+            stage.File("host.sql"),
+            (await RunAsync(stage, "get", first, $"mysql:{schema}.host")).EndedWith(0).Output,
+            Stop
+        );
         await database.LoadAsync(stage.File("host.sql"), copy, Stop);
-        Assert.Equal("größe;\nFF00|two", await database.ScalarAsync("SELECT GROUP_CONCAT(name, COALESCE(HEX(data), '') ORDER BY id SEPARATOR '|') FROM host", copy, Stop));
-        Assert.Equal("host", await database.ScalarAsync("SELECT GROUP_CONCAT(TABLE_NAME) FROM information_schema.TABLES WHERE TABLE_SCHEMA = DATABASE()", copy, Stop));
+        Assert.Equal(
+            "größe;\nFF00|two",
+            await database.ScalarAsync(
+                "SELECT GROUP_CONCAT(name, COALESCE(HEX(data), '') ORDER BY id SEPARATOR '|') FROM host",
+                copy,
+                Stop
+            )
+        );
+        Assert.Equal(
+            "host",
+            await database.ScalarAsync(
+                "SELECT GROUP_CONCAT(TABLE_NAME) FROM information_schema.TABLES WHERE TABLE_SCHEMA = DATABASE()",
+                copy,
+                Stop
+            )
+        );
 
-        var table = Assert.Single((await RunAsync(stage, "ls", first, $"mysql:{schema}.host", "--json")).EndedWith(0).Json["items"]!.AsArray())!;
+        var table = Assert.Single(
+            (await RunAsync(stage, "ls", first, $"mysql:{schema}.host", "--json")).EndedWith(0).Json["items"]!.AsArray()
+        )!;
         Assert.Equal(2, (int)table["rows"]!);
         Assert.InRange((int)table["size"]!, 50, 200);
-        Assert.EndsWith("objects:ConfigMap/shop/settings\n", (await RunAsync(stage, "ls", first, "objects:configmaps/shop/settings")).EndedWith(0).Output, StringComparison.Ordinal);
-        (await RunAsync(stage, "get", first, "objects:ConfigMap/shop/setings")).ComplainsOf(2, "objects:ConfigMap/shop/settings,");
-        Assert.Empty((await RunAsync(stage, "get", first, "etcd:/registry/secrets/shop/db")).ComplainsOf(2, "--show-secrets").Output);
-        Assert.Contains(Password, (await RunAsync(stage, "get", first, "etcd:/registry/secrets/shop/db", "--show-secrets")).EndedWith(0).Output, StringComparison.Ordinal);
+        Assert.EndsWith(
+            "objects:ConfigMap/shop/settings\n",
+            (await RunAsync(stage, "ls", first, "objects:configmaps/shop/settings")).EndedWith(0).Output,
+            StringComparison.Ordinal
+        );
+        (await RunAsync(stage, "get", first, "objects:ConfigMap/shop/setings")).ComplainsOf(
+            2,
+            "objects:ConfigMap/shop/settings,"
+        );
+        Assert.Empty(
+            (await RunAsync(stage, "get", first, "etcd:/registry/secrets/shop/db"))
+                .ComplainsOf(2, "--show-secrets")
+                .Output
+        );
+        Assert.Contains(
+            Password,
+            (await RunAsync(stage, "get", first, "etcd:/registry/secrets/shop/db", "--show-secrets"))
+                .EndedWith(0)
+                .Output,
+            StringComparison.Ordinal
+        );
     }
 
     [Fact, Slow]
@@ -99,7 +145,11 @@ public sealed class BrowseTests(SharedMariaDb databases)
             Stop
         );
         await using var server = await ApiServer.StartAsync(
-            new ApiServerOptions { Controllers = [], ExtraFlags = [$"--encryption-provider-config={folder.File("encryption.yaml")}"] },
+            new ApiServerOptions
+            {
+                Controllers = [],
+                ExtraFlags = [$"--encryption-provider-config={folder.File("encryption.yaml")}"],
+            },
             Stop
         );
         await using var objects = ObjectStage.Create(server, withEtcd: true);
@@ -116,8 +166,23 @@ public sealed class BrowseTests(SharedMariaDb databases)
         await KubectlAsync(server, "create secret generic other --from-literal=password=other");
         (await stage.BackUpAsync(Stop)).EndedWith(0);
         await KubectlAsync(server, "delete secret db other");
-        await File.WriteAllLinesAsync(stage.File("same.yaml"), [$"cluster: {Stage.Cluster}", $"objects: {{kubeconfig: {server.Kubeconfig}}}"], Stop);
-        string[] run = ["run", "latest", "--inventory", "same.yaml", "--select", "Secret/default/db", "--with-secrets", "--yes", "--json"];
+        await File.WriteAllLinesAsync(
+            stage.File("same.yaml"),
+            [$"cluster: {Stage.Cluster}", $"objects: {{kubeconfig: {server.Kubeconfig}}}"],
+            Stop
+        );
+        string[] run =
+        [
+            "run",
+            "latest",
+            "--inventory",
+            "same.yaml",
+            "--select",
+            "Secret/default/db",
+            "--with-secrets",
+            "--yes",
+            "--json",
+        ];
 
         (await RunAsync(stage, run)).ComplainsOf(12, "encrypted with lab");
         stage.Configure(settings => settings with { Identity = $"{settings.Identity}, escrow/identity.age" });
@@ -127,15 +192,27 @@ public sealed class BrowseTests(SharedMariaDb databases)
         var encoded = Convert.ToBase64String(Encoding.UTF8.GetBytes(Password));
         Assert.Equal(encoded, await KubectlAsync(server, "get secrets -o jsonpath={.items[*].data.password}"));
         Assert.All(
-            Directory.GetFiles(stage.Folder, "*", SearchOption.AllDirectories).Select(File.ReadAllText).Append(restored.Output + restored.Error),
-            text => Assert.False(text.Contains(encoded, StringComparison.Ordinal) || text.Contains(Password, StringComparison.Ordinal))
+            Directory
+                .GetFiles(stage.Folder, "*", SearchOption.AllDirectories)
+                .Select(File.ReadAllText)
+                .Append(restored.Output + restored.Error),
+            text =>
+                Assert.False(
+                    text.Contains(encoded, StringComparison.Ordinal)
+                        || text.Contains(Password, StringComparison.Ordinal)
+                )
         );
         var name = $"keys:api{folder.File("encryption.yaml")}";
         (await RunAsync(stage, "get", "latest", name)).ComplainsOf(2, "--show-secrets");
-        Assert.Contains(key, (await RunAsync(stage, "get", "latest", name, "--show-secrets")).EndedWith(0).Output, StringComparison.Ordinal);
+        Assert.Contains(
+            key,
+            (await RunAsync(stage, "get", "latest", name, "--show-secrets")).EndedWith(0).Output,
+            StringComparison.Ordinal
+        );
     }
 
-    private static Task<ProgramResult> RunAsync(Stage stage, params string[] arguments) => stage.Restore(arguments).RunAsync(Stop);
+    private static Task<ProgramResult> RunAsync(Stage stage, params string[] arguments) =>
+        stage.Restore(arguments).RunAsync(Stop);
 
     private static async Task<string> KubectlAsync(ApiServer server, string line) =>
         (await server.KubectlAsync(line.Split(' '), Stop)).Succeeded().Output;

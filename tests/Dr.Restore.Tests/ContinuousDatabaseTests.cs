@@ -76,7 +76,15 @@ public sealed class ContinuousDatabaseTests(SharedMariaDb shared)
             UPDATE host SET name = 'größe' WHERE id = 1; DELETE FROM host WHERE id = 2; FLUSH BINARY LOGS;
             ALTER TABLE {schema}.host ADD note CHAR(3) NOT NULL DEFAULT 'ü'; CREATE TABLE {other}.foreign_table (id INT); CREATE USER someone;
             START TRANSACTION; INSERT INTO host (id, name) VALUES (3, 'three'); SAVEPOINT s; INSERT INTO host (id, name) VALUES (4, 'no');
-            ROLLBACK TO s; COMMIT;
+            ROLLBACK TO s; COMMIT
+            """,
+            schema,
+            Stop
+        );
+        await lab.CaughtUpAsync();
+        var intact = lab.Segments().Length;
+        await server.ExecuteAsync(
+            $"""
             CREATE TABLE large (id INT PRIMARY KEY, data LONGBLOB); INSERT INTO large SELECT id, REPEAT('x', 700000) FROM host;
             INSERT INTO large SELECT id + 10, data FROM large; USE {other}; DROP TABLE {schema}.old; USE {schema}; CREATE TABLE old (newer INT)
             """,
@@ -93,16 +101,20 @@ public sealed class ContinuousDatabaseTests(SharedMariaDb shared)
             $"cluster: production\nmysql: {{host: {server.Address}, user: {server.Root.User}, passwordFile: {server.Root.PasswordFile}, schemas: {{{schema}: {copy}}}}}\n"
         );
 
+        // A damaged segment stops the replay halfway. Once it is repaired, a resume applies nothing twice.
+        var segment = lab.Segments()
+            .Skip(intact)
+            .First(path => File.ReadLines(path).First().Contains("storedDigest", StringComparison.Ordinal));
+        var bytes = await File.ReadAllBytesAsync(segment, Stop);
+        File.Delete(segment);
+        await File.WriteAllBytesAsync(segment, bytes[..^1], Stop);
+        await lab.RestoreAsync(4, "run", "latest", "--inventory", "hosts.yaml", "--at", moment, "--yes");
+        await File.WriteAllBytesAsync(segment, bytes, Stop);
+
         var run = await lab.Lab.RunAsync(
             RestoreProgram.RunAsync,
-            "run",
-            "latest",
-            "--inventory",
-            "hosts.yaml",
-            "--at",
-            moment,
-            "--yes",
-            "--json"
+            "resume",
+            Path.GetFileName(Directory.GetDirectories(lab.Lab.PathOf("state/runs")).Single())
         );
 
         Assert.True(run.ExitCode is 0 or 3, $"{run}");
@@ -140,5 +152,15 @@ public sealed class ContinuousDatabaseTests(SharedMariaDb shared)
         await server.ExecuteAsync("SET SESSION binlog_format = STATEMENT; DELETE FROM host", schema, Stop);
         await lab.UntilAsync("the chain ends", () => lab.Newest.Gap is not null);
         Assert.Contains("as a statement", lab.Newest.Gap, StringComparison.Ordinal);
+
+        await lab.RestoreAsync(0, "fetch", "latest", "--at", moment, "--to", "out");
+        await server.ExecuteAsync($"DROP DATABASE {schema}", cancellationToken: Stop);
+        var scripts = Directory.GetFiles(lab.Lab.PathOf($"out/mysql/{schema}")).Order(StringComparer.Ordinal);
+        foreach (var script in scripts.Append(lab.Lab.PathOf("out/mysql/changes.sql")))
+        {
+            await server.LoadAsync(script, cancellationToken: Stop);
+        }
+
+        Assert.Equal(expected, await server.ScalarAsync(Rows, schema, Stop));
     }
 }

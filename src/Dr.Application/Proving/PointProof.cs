@@ -81,7 +81,7 @@ public sealed class PointProof : IDisposable
         );
         return new ProofReport(opened.Id, _cluster.Name, trial, proof)
         {
-            // A damaged point is no measure for the changes that lead to it.
+            // Replayed changes cannot be compared with a damaged point.
             Changes = trial.Passed is false ? null : await changes.RunAsync(opened, cancellationToken),
         };
     }

@@ -21,7 +21,11 @@ public sealed record CatalogListing(
 
     /// <summary>When each point that is not suspect was completed.</summary>
     public IReadOnlyList<(RecoveryPointId Id, DateTimeOffset Time)> UsableSince() =>
-        [.. Points.Where(entry => entry.State != PointState.Suspect).Select(entry => (entry.Point.Id, entry.Point.CompletedAt))];
+        [
+            .. Points
+                .Where(entry => entry.State != PointState.Suspect)
+                .Select(entry => (entry.Point.Id, entry.Point.CompletedAt)),
+        ];
 
     /// <summary>The ids of all points, including those that cannot be read or trusted.</summary>
     public IEnumerable<RecoveryPointId> Ids =>

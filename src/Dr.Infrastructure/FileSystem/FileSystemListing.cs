@@ -56,7 +56,14 @@ internal sealed class FileSystemListing(FileSystemRoot root, string prefix)
                 .Select(entry => (Key: folder + entry.Name + (entry is DirectoryInfo ? "/" : ""), Entry: entry))
                 .Where(child => child.Key.StartsWith(prefix, StringComparison.Ordinal) || IsAbovePrefix(child.Key))
                 .ToList();
-            children.ForEach(child => FileSystemRoot.RefuseLink(child.Entry));
+            // The attributes come with the size, so that only a link costs another system call.
+            foreach (
+                var (_, link) in children.Where(child => child.Entry.Attributes.HasFlag(FileAttributes.ReparsePoint))
+            )
+            {
+                FileSystemRoot.RefuseLink(link);
+            }
+
             children.Sort((left, right) => string.CompareOrdinal(left.Key, right.Key));
             return children;
         }

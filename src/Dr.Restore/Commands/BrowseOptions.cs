@@ -35,8 +35,8 @@ internal sealed class BrowseOptions
         return item;
     }
 
-    public static string ScratchOf(Invocation invocation) =>
-        Path.Combine(invocation.ReadConfiguration().State, "scratch");
+    // Scratch files have no name. A folder for them would belong to whichever user ran Dr first.
+    public static string ScratchOf(Invocation invocation) => invocation.ReadConfiguration().State;
 
     public ClusterOptions ClusterOf(Invocation invocation) =>
         invocation.ReadConfiguration().Cluster(invocation.Value(_cluster));

@@ -1,5 +1,6 @@
 using System.CommandLine;
 using Dr.Application.Configuration;
+using Dr.Catalogs;
 using Dr.Errors;
 using Dr.Findings;
 using Dr.Infrastructure.CommandLine;
@@ -8,6 +9,7 @@ using Dr.Manifests;
 using Dr.Proofs;
 using Dr.Restore.Views;
 using Dr.Segments;
+using Dr.Sources.Machines.Kubeadm;
 using Spectre.Console;
 
 namespace Dr.Restore.Commands;
@@ -38,18 +40,32 @@ internal sealed class ListCommand : DrCommand
         var holds = await KnownHolds.ReadAsync(points.Catalog, cancellationToken);
         var view = ListView.Of(points.Layout.Cluster, points.Reader.Description, listing, holds) with
         {
-            Covered = await CoveredWindow.ReadAsync(
-                points.Segments,
-                [
-                    .. listing
-                        .Points.Where(point => point.State != PointState.Suspect)
-                        .Select(point => (point.Id, point.CompletedAt)),
-                ],
-                cancellationToken
-            ),
+            Covered = await CoveredAsync(invocation, points, listing, cancellationToken),
         };
         invocation.Write(view, screen => Show(screen, view, points.Layout.PointsPrefix, invocation.Clock.GetUtcNow()));
         return listing.Findings.Any(finding => finding.Severity == Severity.Critical) ? ErrorCode.Damaged : null;
+    }
+
+    // An unreadable segment must not hide the points.
+    private static async Task<IReadOnlyList<CoveredWindow>> CoveredAsync(
+        Invocation invocation,
+        ConfiguredPoints points,
+        SummaryListing listing,
+        CancellationToken cancellationToken
+    )
+    {
+        var usable = listing
+            .Points.Where(point => point.State != PointState.Suspect)
+            .Select(point => (point.Id, point.CompletedAt));
+        try
+        {
+            return await CoveredWindow.ReadAsync(points.Segments, [.. usable], cancellationToken);
+        }
+        catch (DrException exception)
+        {
+            invocation.Warn($"cannot determine which moments are covered: {exception.Message}");
+            return [];
+        }
     }
 
     private static void Show(IAnsiConsole screen, ListView view, string folder, DateTimeOffset now)

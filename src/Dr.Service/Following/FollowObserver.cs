@@ -8,13 +8,13 @@ namespace Dr.Service.Following;
 
 /// <summary>Shows and logs what happens to one followed source, and asks for a point when it needs one.</summary>
 /// <param name="requestPoint">Queues a backup of the cluster.</param>
-/// <param name="begun">Called when a new chain is seen.</param>
+/// <param name="chainStarted">Called when a new chain is seen.</param>
 internal sealed class FollowObserver(
     ClusterName cluster,
     string source,
     FollowBoard board,
     Action requestPoint,
-    Action begun,
+    Action chainStarted,
     TimeProvider clock,
     ILogger logger
 ) : IFollowerObserver
@@ -54,7 +54,7 @@ internal sealed class FollowObserver(
         _isWriting = isOwn && header.Gap is null;
         if (header.Gap is null && before.CoveredFrom is null)
         {
-            begun();
+            chainStarted();
         }
     }
 

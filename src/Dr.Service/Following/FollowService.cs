@@ -84,7 +84,7 @@ internal sealed class FollowService(
                     signingKey,
                     ConfiguredKeys.ReadRecipients(cluster),
                     surroundings.Random,
-                    () => new ScratchStream(Path.Combine(configuration.State, "scratch"))
+                    () => new ScratchStream(configuration.State)
                 );
                 var segments = new SegmentStore(
                     new SegmentReader(store, layout, [signingKey.Public, .. keys.ReadTrusted()]),

@@ -20,7 +20,7 @@ internal sealed class TransactionFilter(BinlogEvent format, IReadOnlySet<string>
     private bool _hasBegun;
     private bool _hasRecords;
 
-    /// <summary>Whether a transaction has begun and not ended.</summary>
+    /// <summary>Whether a transaction has started and not ended.</summary>
     public bool IsOpen { get; private set; }
 
     /// <exception cref="GapException">The event changes the schemas in a way that cannot be replayed.</exception>
