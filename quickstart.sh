@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # The main job on a small stage: a Kubernetes 1.34 API server on five etcd members, and a MariaDB, are backed up, destroyed, restored and compared.
-# Then dr-service takes over: it proves the point by itself, stores every change, and shows a page. Takes about four minutes.
+# Then dr-service takes over: it proves the point by itself, stores every change, and shows a page. Takes about three minutes.
 # Needs the .NET 10 SDK and micromamba.
 # Usage: ./quickstart.sh            everything it makes lies in .quickstart/; only the report stays there. Downloads stay in ~/.cache/dr
 #        ./quickstart.sh --objects  restores the objects into a second, empty cluster, from their manifests instead of etcd's snapshot
