@@ -10,7 +10,11 @@ namespace Dr.Bench;
 internal static class BrowseBench
 {
     /// <returns>The table of results.</returns>
-    public static async Task<string> RunAsync(BenchSettings settings, TimeProvider clock, CancellationToken cancellationToken)
+    public static async Task<string> RunAsync(
+        BenchSettings settings,
+        TimeProvider clock,
+        CancellationToken cancellationToken
+    )
     {
         Directory.CreateDirectory(settings.Work);
         var keyspace = new Surrounding(settings, CapturedMember.Source, new Dictionary<string, string>(), clock);
@@ -20,7 +24,12 @@ internal static class BrowseBench
             await BackUpAsync(keyspace, cancellationToken);
         }
 
-        var rows = await MeasureAsync(settings, keyspace, [Dr(settings, keyspace, "ls latest etcd"), Dr(settings, keyspace, "diff latest latest etcd")], cancellationToken);
+        var rows = await MeasureAsync(
+            settings,
+            keyspace,
+            [Dr(settings, keyspace, "ls latest etcd"), Dr(settings, keyspace, "diff latest latest etcd")],
+            cancellationToken
+        );
         var source = $"    objects:\n      kubeconfig: {KubernetesServer.Kubeconfig(settings)}";
         var objects = new Surrounding(settings, source, new Dictionary<string, string>(), clock);
         await objects.PrepareAsync(cancellationToken);
@@ -32,7 +41,14 @@ internal static class BrowseBench
         // The last object of the archive is the slowest to find.
         var last = (await OutputAsync(Dr(settings, objects, "ls latest objects"), cancellationToken)).Split(' ')[^1];
         var stock = objects.Script("unpack-objects", "age, zstd and tar");
-        rows.AddRange(await MeasureAsync(settings, objects, [Dr(settings, objects, $"get latest {last}"), stock], cancellationToken));
+        rows.AddRange(
+            await MeasureAsync(
+                settings,
+                objects,
+                [Dr(settings, objects, $"get latest {last}"), stock],
+                cancellationToken
+            )
+        );
         objects.Clear();
         return MarkdownTable.Of(["command", "median", "peak memory"], rows);
     }
@@ -43,21 +59,37 @@ internal static class BrowseBench
     private static Task<string> OutputAsync(Command command, CancellationToken cancellationToken) =>
         Surrounding.OutputAsync(command.Line[0], [.. command.Line.Skip(1)], cancellationToken);
 
-    private static Task<string> BackUpAsync(Surrounding surrounding, CancellationToken cancellationToken) => OutputAsync(surrounding.Backup, cancellationToken);
+    private static Task<string> BackUpAsync(Surrounding surrounding, CancellationToken cancellationToken) =>
+        OutputAsync(surrounding.Backup, cancellationToken);
 
-    private static async Task<List<string[]>> MeasureAsync(BenchSettings settings, Surrounding surrounding, Command[] commands, CancellationToken cancellationToken)
+    private static async Task<List<string[]>> MeasureAsync(
+        BenchSettings settings,
+        Surrounding surrounding,
+        Command[] commands,
+        CancellationToken cancellationToken
+    )
     {
         var runs = new List<(string Name, Measurement Result)>();
         foreach (var command in Enumerable.Repeat(commands, settings.Rounds).SelectMany(round => round))
         {
-            runs.Add((command.Name, await surrounding.Measured.RunAsync(command, surrounding.Environment, [], cancellationToken)));
+            runs.Add(
+                (
+                    command.Name,
+                    await surrounding.Measured.RunAsync(command, surrounding.Environment, [], cancellationToken)
+                )
+            );
         }
 
         return
         [
             .. from run in runs
             group run.Result by run.Name into results
-            select new[] { results.Key, $"{Statistics.Median(results.Select(one => one.Wall)):0.00} s", $"{results.Max(one => one.PeakMiB):0} MiB" },
+            select new[]
+            {
+                results.Key,
+                $"{Statistics.Median(results.Select(one => one.Wall)):0.00} s",
+                $"{results.Max(one => one.PeakMiB):0} MiB",
+            },
         ];
     }
 }

@@ -21,10 +21,24 @@ public sealed class RunbookObjectTests(SharedObjects objects)
         stage.Stage.CanProve(kubernetes: Path.GetDirectoryName(KubernetesVersion.V134.Binary("kube-apiserver")));
         foreach (var name in new[] { "db-login", "registry-login", "shop-tls", "web-env", "web-tls" })
         {
-            (await server.KubectlAsync(["-n", "shop", "create", "secret", "generic", name, $"--from-literal=password={name}"], Stop)).Succeeded();
+            (
+                await server.KubectlAsync(
+                    ["-n", "shop", "create", "secret", "generic", name, $"--from-literal=password={name}"],
+                    Stop
+                )
+            ).Succeeded();
         }
 
-        string[] secrets = ["-n", "shop", "get", "secrets", "--field-selector=type=Opaque", "-o", "jsonpath={.items[*].data}"];
+        string[] secrets =
+        [
+            "-n",
+            "shop",
+            "get",
+            "secrets",
+            "--field-selector=type=Opaque",
+            "-o",
+            "jsonpath={.items[*].data}",
+        ];
         var captured = (await server.KubectlAsync(secrets, Stop)).Succeeded().Output;
         (await stage.Stage.BackUpAsync(Stop)).EndedWith(0);
         await DeleteAsync(server);

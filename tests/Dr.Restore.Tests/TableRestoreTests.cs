@@ -17,7 +17,8 @@ public sealed class TableRestoreTests(SharedMariaDb mariaDb) : IDisposable
     private static CancellationToken Stop => TestContext.Current.CancellationToken;
 
     [Fact]
-    public async Task A_table_is_replaced_alone_and_rows_without_a_parent_are_reported() => await ReplaceAsync(await mariaDb.GetAsync());
+    public async Task A_table_is_replaced_alone_and_rows_without_a_parent_are_reported() =>
+        await ReplaceAsync(await mariaDb.GetAsync());
 
     [Fact, Slow]
     public async Task MySql_replaces_a_table_too()
@@ -53,7 +54,10 @@ public sealed class TableRestoreTests(SharedMariaDb mariaDb) : IDisposable
         Assert.Equal(4, (await RunAsync("overwrite: replace", "host")).ExitCode);
 
         Assert.Equal("changed,new", await AskAsync("SELECT GROUP_CONCAT(name ORDER BY id) FROM host"));
-        Assert.Equal("3", await AskAsync("SELECT COUNT(*) FROM information_schema.TABLES WHERE TABLE_SCHEMA = DATABASE()"));
+        Assert.Equal(
+            "3",
+            await AskAsync("SELECT COUNT(*) FROM information_schema.TABLES WHERE TABLE_SCHEMA = DATABASE()")
+        );
     }
 
     public void Dispose() => _lab.Dispose();
@@ -65,7 +69,10 @@ public sealed class TableRestoreTests(SharedMariaDb mariaDb) : IDisposable
         var run = await RunAsync("overwrite: replace", "host");
 
         Assert.True(run.ExitCode == 3, $"{run}");
-        var orphans = Assert.Single(run.Json["findings"]!.AsArray(), finding => (string)finding!["code"]! == "mysql.orphans")!;
+        var orphans = Assert.Single(
+            run.Json["findings"]!.AsArray(),
+            finding => (string)finding!["code"]! == "mysql.orphans"
+        )!;
         Assert.Equal($"{_schema}.instance", (string)orphans["subject"]!);
         Assert.Equal("one", await AskAsync("SELECT GROUP_CONCAT(name) FROM host"));
         Assert.Equal("1,2", await AskAsync("SELECT GROUP_CONCAT(host_id ORDER BY id) FROM instance"));
@@ -80,7 +87,9 @@ public sealed class TableRestoreTests(SharedMariaDb mariaDb) : IDisposable
         ];
         foreach (var violation in violations)
         {
-            await Assert.ThrowsAsync<MySqlConnector.MySqlException>(() => _server.ExecuteAsync(violation, _schema, Stop));
+            await Assert.ThrowsAsync<MySqlConnector.MySqlException>(() =>
+                _server.ExecuteAsync(violation, _schema, Stop)
+            );
         }
 
         await _server.ExecuteAsync("INSERT INTO instance VALUES (9, 3)", _schema, Stop);
@@ -108,7 +117,15 @@ public sealed class TableRestoreTests(SharedMariaDb mariaDb) : IDisposable
             User = server.Root.User,
             Password = SecretReference.Parse(server.Root.PasswordFile, server.Root.PasswordFile),
         };
-        await _lab.Points.PointAsync(new MySqlSource(connection, new MySqlCaptureOptions { Schemas = [_schema] }, _ => null, _lab.Points.Silent, TimeProvider.System));
+        await _lab.Points.PointAsync(
+            new MySqlSource(
+                connection,
+                new MySqlCaptureOptions { Schemas = [_schema] },
+                _ => null,
+                _lab.Points.Silent,
+                TimeProvider.System
+            )
+        );
         await server.ExecuteAsync(
             "INSERT INTO host VALUES (2, '-', 1); UPDATE host SET name = IF(id = 1, 'changed', 'new'); INSERT INTO instance VALUES (2, 2)",
             _schema,
@@ -118,10 +135,21 @@ public sealed class TableRestoreTests(SharedMariaDb mariaDb) : IDisposable
 
     private Task<ProgramRun> RunAsync(string setting, params string[] tables)
     {
-        _lab.Write("hosts.yaml", $"cluster: production\nmysql:\n  host: {_server.Address}\n  user: {_server.Root.User}\n  passwordFile: {_server.Root.PasswordFile}\n  {setting}\n");
+        _lab.Write(
+            "hosts.yaml",
+            $"cluster: production\nmysql:\n  host: {_server.Address}\n  user: {_server.Root.User}\n  passwordFile: {_server.Root.PasswordFile}\n  {setting}\n"
+        );
         return _lab.RunAsync(
             RestoreProgram.RunAsync,
-            ["run", "latest", "--inventory", "hosts.yaml", "--yes", "--json", .. tables.SelectMany(table => new[] { "--table", $"{_schema}.{table}" })]
+            [
+                "run",
+                "latest",
+                "--inventory",
+                "hosts.yaml",
+                "--yes",
+                "--json",
+                .. tables.SelectMany(table => new[] { "--table", $"{_schema}.{table}" }),
+            ]
         );
     }
 

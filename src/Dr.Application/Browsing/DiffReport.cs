@@ -14,7 +14,14 @@ public sealed record DiffReport(
 
 /// <param name="RowsBefore">Null unless it was a table.</param>
 /// <param name="Patch">A unified diff; only for objects, and only on request.</param>
-public sealed record ItemChange(string Part, string Name, ChangeKind Change, long? RowsBefore, long? RowsAfter, string? Patch);
+public sealed record ItemChange(
+    string Part,
+    string Name,
+    ChangeKind Change,
+    long? RowsBefore,
+    long? RowsAfter,
+    string? Patch
+);
 
 public enum ChangeKind
 {

@@ -21,7 +21,9 @@ public sealed class PointBrowser(RestoreSource.FromPoint source, IReadOnlyList<I
 
     /// <summary>Whether the identities open a part. Key material has recipients of its own.</summary>
     public bool CanOpen(string part) =>
-        source.Point.Manifest.Artifacts.All(entry => entry.Name.Source != part || !entry.Name.IsKeyMaterial || source.Reader.CanOpen(entry));
+        source.Point.Manifest.Artifacts.All(entry =>
+            entry.Name.Source != part || !entry.Name.IsKeyMaterial || source.Reader.CanOpen(entry)
+        );
 
     /// <exception cref="DrException">The point has no such part (<see cref="ErrorCode.Usage"/>).</exception>
     public IPartBrowser Open(string part) =>
@@ -57,14 +59,19 @@ public sealed class PointBrowser(RestoreSource.FromPoint source, IReadOnlyList<I
 
     /// <summary>Reads one item completely and verifies it. The caller disposes the content.</summary>
     /// <exception cref="DrException">There is no such item, or it is a secret that may not be shown (<see cref="ErrorCode.Usage"/>).</exception>
-    public async Task<(Stream Content, string? Warning)> GetAsync(ItemPath path, bool showSecrets, CancellationToken cancellationToken)
+    public async Task<(Stream Content, string? Warning)> GetAsync(
+        ItemPath path,
+        bool showSecrets,
+        CancellationToken cancellationToken
+    )
     {
         using var browser = Open(path.Part);
         var content = new ScratchStream(scratch);
         try
         {
             var written =
-                await browser.WriteAsync(path.Name, content, cancellationToken) ?? throw await NotOneAsync(browser, path, cancellationToken);
+                await browser.WriteAsync(path.Name, content, cancellationToken)
+                ?? throw await NotOneAsync(browser, path, cancellationToken);
             content.Position = 0;
             return showSecrets || !written.IsSecret
                 ? (content, written.Warning)
@@ -81,8 +88,11 @@ public sealed class PointBrowser(RestoreSource.FromPoint source, IReadOnlyList<I
         }
     }
 
-    internal static async Task<List<string>> NamesAsync(IPartBrowser browser, string prefix, CancellationToken cancellationToken) =>
-        [.. (await browser.ListAsync(prefix, withSizes: false, cancellationToken)).Select(item => item.Name)];
+    internal static async Task<List<string>> NamesAsync(
+        IPartBrowser browser,
+        string prefix,
+        CancellationToken cancellationToken
+    ) => [.. (await browser.ListAsync(prefix, withSizes: false, cancellationToken)).Select(item => item.Name)];
 
     private static bool CanBrowse(ISourceModule module, RestoreSource.FromPoint source, string scratch)
     {
@@ -90,7 +100,11 @@ public sealed class PointBrowser(RestoreSource.FromPoint source, IReadOnlyList<I
         return browser is not null;
     }
 
-    private async Task<DrException> NotOneAsync(IPartBrowser browser, ItemPath path, CancellationToken cancellationToken) =>
+    private async Task<DrException> NotOneAsync(
+        IPartBrowser browser,
+        ItemPath path,
+        CancellationToken cancellationToken
+    ) =>
         await NamesAsync(browser, path.Name, cancellationToken) is { Count: > 0 } below
             ? new DrException(
                 ErrorCode.Usage,

@@ -28,8 +28,10 @@ public sealed class SandboxSecrets(ProofOptions options, string folder, Surround
     public void EnsurePossible(RestoreSource.FromPoint source)
     {
         var (why, hint) =
-            !source.Holds.Contains(RestoreParts.Etcd) ? ("it holds no etcd snapshot", "choose a point that holds etcd, or leave out --with-secrets")
-            : _programs.Find(options.EtcdBinaries, "etcd") is null ? ("etcd is not installed on this machine", SandboxMembers.Hint)
+            !source.Holds.Contains(RestoreParts.Etcd)
+                ? ("it holds no etcd snapshot", "choose a point that holds etcd, or leave out --with-secrets")
+            : _programs.Find(options.EtcdBinaries, "etcd") is null
+                ? ("etcd is not installed on this machine", SandboxMembers.Hint)
             : ApiServer is null ? ("there is no kube-apiserver on this machine", SandboxApiServer.Hint)
             : default;
         if (why is not null)
@@ -46,16 +48,32 @@ public sealed class SandboxSecrets(ProofOptions options, string folder, Surround
     )
     {
         await using var sandbox = await Sandbox.OpenAsync(folder, surroundings.Clock);
-        var inventory = SandboxMembers.Add(new Inventory(source.Point.Cluster, []), sandbox, options.EtcdBinaries, surroundings.Random, count: 1);
+        var inventory = SandboxMembers.Add(
+            new Inventory(source.Point.Cluster, []),
+            sandbox,
+            options.EtcdBinaries,
+            surroundings.Random,
+            count: 1
+        );
         var encryption = await WriteEncryptionAsync(sandbox, source, cancellationToken);
         await new SandboxRestore(sandbox, surroundings, progress).RunAsync(inventory, source, cancellationToken);
-        using var client = await new SandboxApiServer(sandbox, ApiServer!, inventory) { EncryptionConfiguration = encryption }.StartAsync(cancellationToken);
-        var secrets = await new ObjectList(client, s_secrets).SelectAsync(secret => isWanted(secret) ? secret : null, cancellationToken);
+        using var client = await new SandboxApiServer(sandbox, ApiServer!, inventory)
+        {
+            EncryptionConfiguration = encryption,
+        }.StartAsync(cancellationToken);
+        var secrets = await new ObjectList(client, s_secrets).SelectAsync(
+            secret => isWanted(secret) ? secret : null,
+            cancellationToken
+        );
         return [.. secrets.OfType<JsonObject>()];
     }
 
     /// <returns>The path of the captured EncryptionConfiguration; null if the Secrets are not encrypted.</returns>
-    private static async Task<string?> WriteEncryptionAsync(Sandbox sandbox, RestoreSource.FromPoint source, CancellationToken cancellationToken)
+    private static async Task<string?> WriteEncryptionAsync(
+        Sandbox sandbox,
+        RestoreSource.FromPoint source,
+        CancellationToken cancellationToken
+    )
     {
         using var snapshot = AnonymousFile.Create(sandbox.Folder, "snapshot");
         await source.CopyAsync(SnapshotArtifact.TheName, snapshot.Content, cancellationToken);
@@ -65,7 +83,11 @@ public sealed class SandboxSecrets(ProofOptions options, string folder, Surround
             return null;
         }
 
-        foreach (var entry in source.Point.Manifest.Artifacts.Where(entry => entry.Name.IsKeyMaterial && source.Reader.CanOpen(entry)))
+        foreach (
+            var entry in source.Point.Manifest.Artifacts.Where(entry =>
+                entry.Name.IsKeyMaterial && source.Reader.CanOpen(entry)
+            )
+        )
         {
             using var tar = new MemoryStream();
             await source.CopyAsync(entry.Name, tar, cancellationToken);

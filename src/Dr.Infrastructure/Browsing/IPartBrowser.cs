@@ -19,6 +19,8 @@ public interface IPartBrowser : IDisposable
     Task<WrittenItem?> WriteAsync(string name, Stream output, CancellationToken cancellationToken);
 
     /// <summary>The text of those items that can be shown in a patch, by <see cref="PointItem.Key"/>. Never includes a secret.</summary>
-    Task<IReadOnlyDictionary<string, string>> ReadTextsAsync(IReadOnlySet<string> keys, CancellationToken cancellationToken) =>
-        Task.FromResult<IReadOnlyDictionary<string, string>>(new Dictionary<string, string>());
+    Task<IReadOnlyDictionary<string, string>> ReadTextsAsync(
+        IReadOnlySet<string> keys,
+        CancellationToken cancellationToken
+    ) => Task.FromResult<IReadOnlyDictionary<string, string>>(new Dictionary<string, string>());
 }

@@ -19,5 +19,10 @@ public sealed record PointItem(string Name, long? Size, UInt128 Fingerprint)
     /// <summary>Whether a name is the prefix itself or continues it after a separator. An empty prefix covers every name.</summary>
     public static bool IsBelow(string name, string prefix, char separator) =>
         name.StartsWith(prefix, StringComparison.Ordinal)
-        && (prefix.Length == 0 || name.Length == prefix.Length || prefix[^1] == separator || name[prefix.Length] == separator);
+        && (
+            prefix.Length == 0
+            || name.Length == prefix.Length
+            || prefix[^1] == separator
+            || name[prefix.Length] == separator
+        );
 }

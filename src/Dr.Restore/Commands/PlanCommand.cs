@@ -53,17 +53,14 @@ internal sealed class PlanCommand : DrCommand
 
     protected override async Task<ErrorCode?> RunAsync(Invocation invocation, CancellationToken cancellationToken)
     {
-        var (inventory, only) = _scope.Apply(invocation, InventoryFile.Read(invocation.PathOf(_inventory)!, invocation.Surroundings.Modules));
+        var (inventory, only) = _scope.Apply(
+            invocation,
+            InventoryFile.Read(invocation.PathOf(_inventory)!, invocation.Surroundings.Modules)
+        );
         using var composition = new RestoreComposition(invocation);
         var source = invocation.Value(_replace) is { Count: > 0 } members
             ? _origin.Replacing(invocation, members)
-            : await _origin.ReadAsync(
-                invocation,
-                composition,
-                inventory,
-                only,
-                cancellationToken
-            );
+            : await _origin.ReadAsync(invocation, composition, inventory, only, cancellationToken);
         var plan = await invocation.WithProgressAsync(progress =>
             composition
                 .Restoring(progress, inPlace: invocation.Value(_inPlace), isRehearsal: invocation.Value(_rehearsal))

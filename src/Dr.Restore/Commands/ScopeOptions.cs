@@ -27,7 +27,8 @@ internal sealed class ScopeOptions
 
     private readonly Option<bool> _withSecrets = new("--with-secrets")
     {
-        Description = "restore objects with their Secrets, which are read from the point's etcd snapshot; needs etcd and kube-apiserver on this machine",
+        Description =
+            "restore objects with their Secrets, which are read from the point's etcd snapshot; needs etcd and kube-apiserver on this machine",
     };
 
     private readonly Option<IReadOnlyList<string>> _table = new("--table")
@@ -51,21 +52,33 @@ internal sealed class ScopeOptions
     /// <exception cref="DrException">An option selects from a part that would not be restored (<see cref="ErrorCode.Usage"/>).</exception>
     public (Inventory Inventory, IReadOnlyList<string> Only) Apply(Invocation invocation, Inventory inventory)
     {
-        var (only, select, tables) = (invocation.Value(_only) ?? [], invocation.Value(_select) ?? [], invocation.Value(_table) ?? []);
+        var (only, select, tables) = (
+            invocation.Value(_only) ?? [],
+            invocation.Value(_select) ?? [],
+            invocation.Value(_table) ?? []
+        );
         var implied = new List<string>();
         if (select.Count > 0 || invocation.Value(_withSecrets))
         {
-            var objects = inventory.Objects ?? throw NoSection(select.Count > 0 ? _select : _withSecrets, RestoreParts.Objects);
+            var objects =
+                inventory.Objects ?? throw NoSection(select.Count > 0 ? _select : _withSecrets, RestoreParts.Objects);
             inventory = inventory with
             {
-                Objects = objects with { Select = select.Count > 0 ? select : objects.Select, WithSecrets = invocation.Value(_withSecrets) },
+                Objects = objects with
+                {
+                    Select = select.Count > 0 ? select : objects.Select,
+                    WithSecrets = invocation.Value(_withSecrets),
+                },
             };
             implied.Add(RestoreParts.Objects);
         }
 
         if (tables.Count > 0)
         {
-            inventory = inventory with { MySql = (inventory.MySql ?? throw NoSection(_table, RestoreParts.MySql)) with { Tables = tables } };
+            inventory = inventory with
+            {
+                MySql = (inventory.MySql ?? throw NoSection(_table, RestoreParts.MySql)) with { Tables = tables },
+            };
             implied.Add(RestoreParts.MySql);
         }
 
@@ -78,12 +91,20 @@ internal sealed class ScopeOptions
     {
         if (isGiven && only.Count > 0 && !only.Contains(part))
         {
-            throw new DrException(ErrorCode.Usage, $"{option.Name} applies to {part}, which --only leaves out", "remove --only");
+            throw new DrException(
+                ErrorCode.Usage,
+                $"{option.Name} applies to {part}, which --only leaves out",
+                "remove --only"
+            );
         }
     }
 
     private static DrException NoSection(Option option, string part) =>
-        new(ErrorCode.Usage, $"{option.Name} applies to {part}, but the inventory has no section for {part}", $"describe the target under '{part}:' in the inventory");
+        new(
+            ErrorCode.Usage,
+            $"{option.Name} applies to {part}, but the inventory has no section for {part}",
+            $"describe the target under '{part}:' in the inventory"
+        );
 
     private static IReadOnlyList<string> Selections(ArgumentResult result)
     {

@@ -40,7 +40,9 @@ internal static class PlanText
             .. plan.Etcd is { } held ? [Held(held.Source)] : Array.Empty<(string, string)>(),
             .. plan.MySql is { } database ? [Held(database.Source)] : Array.Empty<(string, string)>(),
             .. plan.Objects is { } objects ? Held(objects) : [],
-            .. plan.MySql is { Tables: not null, Target: var server } ? [("into", $"{server.Server} at {server.Address}")] : Array.Empty<(string, string)>(),
+            .. plan.MySql is { Tables: not null, Target: var server }
+                ? [("into", $"{server.Server} at {server.Address}")]
+                : Array.Empty<(string, string)>(),
             ("run", $"{plan.Run}"),
             ("takes", About(plan.EstimatedSeconds) ?? AtLeast(plan.LeastSeconds)),
         ]);

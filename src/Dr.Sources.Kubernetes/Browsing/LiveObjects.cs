@@ -20,7 +20,11 @@ public sealed class LiveObjects(ObjectOptions options, ClusterName cluster, stri
     {
         var rules = options.ReadRules();
         var isReported = ObjectsFacts.Of(point)?.LeakPolicy == LeakPolicy.Report.Word();
-        var exporter = new ObjectExporter(rules.Rules, isReported ? LeakPolicy.Report : LeakPolicy.Redact, new TreePaths(cluster));
+        var exporter = new ObjectExporter(
+            rules.Rules,
+            isReported ? LeakPolicy.Report : LeakPolicy.Redact,
+            new TreePaths(cluster)
+        );
         using var client = await ApiClient.ConnectAsync(options.Connection, clock, cancellationToken);
         var plan = await TypePlan.DiscoverAsync(client, cancellationToken);
         var names = new ObjectNames(plan.Types);
@@ -28,7 +32,12 @@ public sealed class LiveObjects(ObjectOptions options, ClusterName cluster, stri
         var types = plan.Types.Where(type => wanted.Contains(type.Name) || ObjectExporter.ComesFirst(type)).ToList();
         var lists = new OrderedLists(new TypeReader(client, exporter, scratch), options.Capture.Lists);
         var gaps = plan.Down.Where(api => ExportGaps.OfApi(api).IsDegrading).ToList();
-        var browser = new ObjectBrowser(names, gaps, (tar, stop) => WriteAsync(lists.ReadAsync(types, stop), tar, gaps, stop), scratch);
+        var browser = new ObjectBrowser(
+            names,
+            gaps,
+            (tar, stop) => WriteAsync(lists.ReadAsync(types, stop), tar, gaps, stop),
+            scratch
+        );
         try
         {
             await browser.OpenAsync(cancellationToken);

@@ -68,7 +68,10 @@ internal sealed class ObjectBrowser(
     ) =>
         (await OpenAsync(cancellationToken))
             .ReadStored(entry => keys.Contains(ObjectNames.KeyOf(entry)))
-            .ToDictionary(one => ObjectNames.KeyOf(one.Entry), one => Encoding.UTF8.GetString(ObjectYaml.ToUtf8(one.Parse())));
+            .ToDictionary(
+                one => ObjectNames.KeyOf(one.Entry),
+                one => Encoding.UTF8.GetString(ObjectYaml.ToUtf8(one.Parse()))
+            );
 
     public void Dispose() => _tar?.Dispose();
 

@@ -50,5 +50,6 @@ internal sealed class ObjectNames(IReadOnlyList<ResourceType> types)
 
     private static string PathOf(string name) => name.Split('/', 2).ElementAtOrDefault(1) ?? "";
 
-    private static string PathOf(IndexEntry entry) => entry.Namespace is { } space ? $"{space}/{entry.Name}" : entry.Name;
+    private static string PathOf(IndexEntry entry) =>
+        entry.Namespace is { } space ? $"{space}/{entry.Name}" : entry.Name;
 }

@@ -41,8 +41,16 @@ public static class ObjectsPlanner
                 )
                 : new("webhooks, aggregated APIs", "last, all of them", "objects.webhooks is write"),
             inventory.WithSecrets
-                ? new("Secrets", "restored from the etcd snapshot", "those that are selected, and those that selected objects refer to")
-                : new("Secrets", "NOT restored", "the export has none; --with-secrets takes them from the etcd snapshot"),
+                ? new(
+                    "Secrets",
+                    "restored from the etcd snapshot",
+                    "those that are selected, and those that selected objects refer to"
+                )
+                : new(
+                    "Secrets",
+                    "NOT restored",
+                    "the export has none; --with-secrets takes them from the etcd snapshot"
+                ),
             .. StorageClasses(inventory),
         ];
 

@@ -35,7 +35,15 @@ public static class ObjectsSteps
             new(Rehearse, $"try with dryRun=All: {Words(inventory.Rehearse)}", [Stage], OnlyLooks),
         ];
         RestoreStep[] secrets = inventory.WithSecrets
-            ? [new RestoreStep(Secrets, "copy Secrets from the etcd snapshot, through a sandbox", [Rehearse], undo).Needing(PlanBarrier.Claimed)]
+            ?
+            [
+                new RestoreStep(
+                    Secrets,
+                    "copy Secrets from the etcd snapshot, through a sandbox",
+                    [Rehearse],
+                    undo
+                ).Needing(PlanBarrier.Claimed),
+            ]
             : [];
         return inventory.Rehearse == RehearsalMode.Only
             ? looking
@@ -43,9 +51,12 @@ public static class ObjectsSteps
             [
                 .. looking,
                 .. secrets,
-                new RestoreStep(Types, "write custom resource definitions and await them", [secrets is [] ? Rehearse : Secrets], undo).Needing(
-                    PlanBarrier.Claimed
-                ),
+                new RestoreStep(
+                    Types,
+                    "write custom resource definitions and await them",
+                    [secrets is [] ? Rehearse : Secrets],
+                    undo
+                ).Needing(PlanBarrier.Claimed),
                 new(Load, "write the objects in dependency order", [Types], undo),
                 new(Verify, "read every object back and compare it", [Load], OnlyLooks),
                 new RestoreStep(

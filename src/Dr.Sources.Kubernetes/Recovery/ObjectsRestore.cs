@@ -58,7 +58,12 @@ internal sealed class ObjectsRestore(RestoreSetup setup) : IRestorePart
     public RestoreReport Observe(RestoreReport report, RestorePlan plan, IReadOnlyList<JournalEntry> entries)
     {
         var seen = entries.FactsOf<ObjectsObservation>(ObjectsSteps.Verify);
-        seen = seen is null ? null : seen with { Secrets = entries.FactsOf<RestoredSecrets>(ObjectsSteps.Secrets)?.Secrets };
+        seen = seen is null
+            ? null
+            : seen with
+            {
+                Secrets = entries.FactsOf<RestoredSecrets>(ObjectsSteps.Secrets)?.Secrets,
+            };
         var isReleased = plan.Inventory.RequiredObjects.Release;
         return report with { Objects = isReleased && seen is not null ? seen with { Held = 0 } : seen };
     }

@@ -32,7 +32,11 @@ internal sealed class SecretsAction(TargetCluster target, RestoreSource source) 
     {
         if (source is not RestoreSource.FromPoint { Secrets: { } secrets } point)
         {
-            throw new DrException(ErrorCode.Usage, $"cannot restore Secrets from {source.Origin}: an export has none", "give a POINT that holds etcd");
+            throw new DrException(
+                ErrorCode.Usage,
+                $"cannot restore Secrets from {source.Origin}: an export has none",
+                "give a POINT that holds etcd"
+            );
         }
 
         secrets.EnsurePossible(point);
@@ -42,7 +46,12 @@ internal sealed class SecretsAction(TargetCluster target, RestoreSource source) 
     public async Task<StepOutcome> ExecuteAsync(StepContext context, CancellationToken cancellationToken)
     {
         var point = Require(source);
-        var found = await point.Secrets!.ReadAsync(point, Wanted(context), new InnerProgress(context), cancellationToken);
+        var found = await point.Secrets!.ReadAsync(
+            point,
+            Wanted(context),
+            new InnerProgress(context),
+            cancellationToken
+        );
         using var client = await target.ConnectAsync(cancellationToken);
         await WriteNamespacesAsync(client, context.Folder, cancellationToken);
         var (written, findings) = (0, new List<Finding>());
@@ -51,7 +60,11 @@ internal sealed class SecretsAction(TargetCluster target, RestoreSource source) 
             var name = ObjectName.Of(s_secrets, secret);
             var finding =
                 secret.TextAt("type") == TokenType
-                    ? Skipped(name, "is a service account token, which is not valid for the recreated account", "create a new token if one is needed")
+                    ? Skipped(
+                        name,
+                        "is a service account token, which is not valid for the recreated account",
+                        "create a new token if one is needed"
+                    )
                     : await WriteAsync(client, name, secret, cancellationToken);
             written += finding is null or { Code: "objects.secret-unowned" } ? 1 : 0;
             findings.AddRange(finding is null ? [] : [finding]);
@@ -59,39 +72,81 @@ internal sealed class SecretsAction(TargetCluster target, RestoreSource source) 
 
         if (found.Count == 0 && target.Inventory.Select.FirstOrDefault(NamesSecrets) is { } selector)
         {
-            findings.Add(new Finding(Severity.Warning, "objects.selector-unmatched", selector, "this selector matches no Secret", "`dr-restore ls POINT etcd:/registry/secrets/` lists them"));
+            findings.Add(
+                new Finding(
+                    Severity.Warning,
+                    "objects.selector-unmatched",
+                    selector,
+                    "this selector matches no Secret",
+                    "`dr-restore ls POINT etcd:/registry/secrets/` lists them"
+                )
+            );
         }
 
-        return StepOutcome.With($"{written} of {HumanText.Count(found.Count, "Secret")} restored", new RestoredSecrets(written), FindingList.Shorten(findings));
+        return StepOutcome.With(
+            $"{written} of {HumanText.Count(found.Count, "Secret")} restored",
+            new RestoredSecrets(written),
+            FindingList.Shorten(findings)
+        );
     }
 
     /// <summary>Whether a selector asks for Secrets by their kind, so that it matches nothing in the export.</summary>
     public static bool NamesSecrets(string selector) =>
-        selector.Split(',').Any(term => ObjectSelection.Is(s_secrets, term.Trim().Replace("kind=", "", StringComparison.Ordinal).Split('/')[0]));
+        selector
+            .Split(',')
+            .Any(term =>
+                ObjectSelection.Is(s_secrets, term.Trim().Replace("kind=", "", StringComparison.Ordinal).Split('/')[0])
+            );
 
     private Func<JsonObject, bool> Wanted(StepContext context)
     {
         var selection = new ObjectSelection(target.Inventory.Namespaces, target.Inventory.Select);
-        var needed = context.Facts<StageFacts>(ObjectsSteps.Stage).Secrets.Select(need => (need.Namespace, need.Name)).ToHashSet();
-        return secret => ObjectName.Of(s_secrets, secret) is var name && (selection.Covers(name, secret) || needed.Contains((name.Namespace, name.Name)));
+        var needed = context
+            .Facts<StageFacts>(ObjectsSteps.Stage)
+            .Secrets.Select(need => (need.Namespace, need.Name))
+            .ToHashSet();
+        return secret =>
+            ObjectName.Of(s_secrets, secret) is var name
+            && (selection.Covers(name, secret) || needed.Contains((name.Namespace, name.Name)));
     }
 
     // The load writes them again, which changes nothing, and reports those that the server rejects.
     private async Task WriteNamespacesAsync(ApiClient client, string folder, CancellationToken cancellationToken)
     {
         using var staged = StagedObjects.Open(folder);
-        var load = new ObjectLoad(client, await TargetCluster.TypesAsync(client, cancellationToken), staged, target.Inventory);
-        await load.WriteAsync("namespaces", [.. staged.Objects.Where(one => one.Name.Type.Name == "namespaces")], _ => { }, cancellationToken);
+        var load = new ObjectLoad(
+            client,
+            await TargetCluster.TypesAsync(client, cancellationToken),
+            staged,
+            target.Inventory
+        );
+        await load.WriteAsync(
+            "namespaces",
+            [.. staged.Objects.Where(one => one.Name.Type.Name == "namespaces")],
+            _ => { },
+            cancellationToken
+        );
     }
 
-    private async Task<Finding?> WriteAsync(ApiClient client, ObjectName name, JsonObject served, CancellationToken cancellationToken)
+    private async Task<Finding?> WriteAsync(
+        ApiClient client,
+        ObjectName name,
+        JsonObject served,
+        CancellationToken cancellationToken
+    )
     {
         var secret = Portable(served);
         try
         {
             if (await client.FindAsync(name, cancellationToken) is not { } existing)
             {
-                await client.CreateAsync(s_secrets, name.Namespace, JsonSerializer.SerializeToUtf8Bytes(secret), ApiWrite.Plain, cancellationToken);
+                await client.CreateAsync(
+                    s_secrets,
+                    name.Namespace,
+                    JsonSerializer.SerializeToUtf8Bytes(secret),
+                    ApiWrite.Plain,
+                    cancellationToken
+                );
                 return served.ListAt("metadata", "ownerReferences").Any() ? Unowned(name) : null;
             }
 
@@ -102,7 +157,11 @@ internal sealed class SecretsAction(TargetCluster target, RestoreSource source) 
 
             if (target.Inventory.Existing == ExistingMode.Keep)
             {
-                return Skipped(name, "exists with other data, and was left unchanged", "set objects.existing: replace in the inventory to replace its data");
+                return Skipped(
+                    name,
+                    "exists with other data, and was left unchanged",
+                    "set objects.existing: replace in the inventory to replace its data"
+                );
             }
 
             existing["data"] = secret["data"]?.DeepClone();
@@ -128,7 +187,12 @@ internal sealed class SecretsAction(TargetCluster target, RestoreSource source) 
         var secret = served.DeepClone().AsObject();
         (secret["apiVersion"], secret["kind"]) = (s_secrets.ApiVersion, s_secrets.Kind);
         var metadata = secret["metadata"]!.AsObject();
-        foreach (var key in metadata.Select(field => field.Key).Except(["name", "namespace", "labels", "annotations"]).ToList())
+        foreach (
+            var key in metadata
+                .Select(field => field.Key)
+                .Except(["name", "namespace", "labels", "annotations"])
+                .ToList()
+        )
         {
             metadata.Remove(key);
         }

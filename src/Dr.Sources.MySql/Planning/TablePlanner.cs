@@ -11,7 +11,12 @@ public static class TablePlanner
     public const string CheckKeys = "mysql/check-foreign-keys";
 
     /// <exception cref="DrException">A table exists and may not be replaced.</exception>
-    public static RestorePlan Add(RestorePlan plan, MySqlSourceFacts source, MySqlTargetFacts target, IReadOnlyList<TablePlan> tables)
+    public static RestorePlan Add(
+        RestorePlan plan,
+        MySqlSourceFacts source,
+        MySqlTargetFacts target,
+        IReadOnlyList<TablePlan> tables
+    )
     {
         var inventory = plan.Inventory.RequiredMySql;
         if (inventory.Overwrite != OverwriteMode.Replace && tables.FirstOrDefault(table => table.Exists) is { } taken)
@@ -26,23 +31,43 @@ public static class TablePlanner
         var staged = string.Join(", ", tables.Select(table => $"{table.Target}.{table.Staging}"));
         RestoreStep[] steps =
         [
-            new RestoreStep(MySqlSteps.Preflight, $"run preflight checks on {target.Address}", [], "nothing: it only reads").HoldingUp(
-                PlanBarrier.Checked
-            ),
-            new RestoreStep(Stage, "load and verify the rows under temporary names", [MySqlSteps.Preflight], $"DROP TABLE {staged}").Needing(
-                PlanBarrier.Isolated,
-                PlanBarrier.Claimed
-            ),
-            new RestoreStep(Swap, "put the tables in place, with foreign keys and triggers", [Stage], "restore the tables from a newer point").Needing(
-                PlanBarrier.ServicesStopped
-            ),
-            new RestoreStep(CheckKeys, "find rows that are left without a parent", [Swap], "nothing: it only reads").HoldingUp(
-                PlanBarrier.DatabaseRestored,
-                PlanBarrier.Finished
-            ),
+            new RestoreStep(
+                MySqlSteps.Preflight,
+                $"run preflight checks on {target.Address}",
+                [],
+                "nothing: it only reads"
+            ).HoldingUp(PlanBarrier.Checked),
+            new RestoreStep(
+                Stage,
+                "load and verify the rows under temporary names",
+                [MySqlSteps.Preflight],
+                $"DROP TABLE {staged}"
+            ).Needing(PlanBarrier.Isolated, PlanBarrier.Claimed),
+            new RestoreStep(
+                Swap,
+                "put the tables in place, with foreign keys and triggers",
+                [Stage],
+                "restore the tables from a newer point"
+            ).Needing(PlanBarrier.ServicesStopped),
+            new RestoreStep(
+                CheckKeys,
+                "find rows that are left without a parent",
+                [Swap],
+                "nothing: it only reads"
+            ).HoldingUp(PlanBarrier.DatabaseRestored, PlanBarrier.Finished),
         ];
         var schemas = tables.Select(table => new SchemaPlan(table.Schema, table.Target)).Distinct().ToList();
-        return plan.With([.. tables.Select(Decide), new("other tables", "unchanged", "their rows may refer to rows that the point lacks; the report lists those")], steps) with
+        return plan.With(
+            [
+                .. tables.Select(Decide),
+                new(
+                    "other tables",
+                    "unchanged",
+                    "their rows may refer to rows that the point lacks; the report lists those"
+                ),
+            ],
+            steps
+        ) with
         {
             MySql = new MySqlRestorePlan(source, target, schemas) { Tables = tables },
         };

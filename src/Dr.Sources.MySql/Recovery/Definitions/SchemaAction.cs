@@ -34,9 +34,7 @@ internal sealed class SchemaAction(TargetServer server, PointScripts scripts, Ti
             await empty.MakeAsync(schema, options, cancellationToken);
             var script = await scripts.DefinitionsAsync(facts.Structure, cancellationToken);
             var translate = await TableTranslation.OfAsync(session, scripts.Flavour, facts, cancellationToken);
-            var statements = script
-                .Statements.Select(one => one with { Text = translate(one.Text) })
-                .ToList();
+            var statements = script.Statements.Select(one => one with { Text = translate(one.Text) }).ToList();
             findings.AddRange(script.Statements.SelectMany(one => PlaceClause.Findings(one.Text, schema.Target)));
             findings.AddRange(statements.SelectMany(one => SkippedClauses.Findings(one.Text, schema.Target, to)));
             // A table's default may use a sequence. Tables do not depend on each other, because foreign keys come last.

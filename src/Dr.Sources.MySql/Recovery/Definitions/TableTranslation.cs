@@ -19,7 +19,9 @@ internal static class TableTranslation
     {
         const string Ask = "SHOW GLOBAL VARIABLES LIKE 'innodb_default_row_format'";
         // Servers without this variable create COMPACT tables.
-        var byDefault = (await target.FirstAsync(Ask, "read the default row format", cancellationToken))?.Text("Value") ?? "compact";
+        var byDefault =
+            (await target.FirstAsync(Ask, "read the default row format", cancellationToken))?.Text("Value")
+            ?? "compact";
         var isGalera = await GaleraState.ReadAsync(target, cancellationToken) is not null;
         var formats = schema.Tables.ToDictionary(table => table.Name, table => table.RowFormat);
         return definition =>

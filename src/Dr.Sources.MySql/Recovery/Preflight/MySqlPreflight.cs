@@ -35,7 +35,11 @@ internal sealed class MySqlPreflight(MySqlInventory inventory, DatabaseFreeSpace
                 findings = findings
                     .Concat(ContentsRules.Judge(state, selected, await scripts.SizesAsync(cancellationToken)))
                     // The server checks the definition of a single table when it is staged, before anything is dropped.
-                    .Concat(inventory.Tables is null ? await DefinitionsAsync(state, scripts, contents, cancellationToken) : []);
+                    .Concat(
+                        inventory.Tables is null
+                            ? await DefinitionsAsync(state, scripts, contents, cancellationToken)
+                            : []
+                    );
             }
 
             return new PreflightReport([], [.. findings], Measured(state));

@@ -80,7 +80,9 @@ internal static class SourceRules
     {
         var wanted = 2 * source.PlainSize;
         // The run frees space by dropping schemas first, and servers do not report a schema's exact size on disk.
-        var drops = inventory is { Overwrite: OverwriteMode.Replace, Tables: null } && state.Existing.Values.Any(objects => objects > 0);
+        var drops =
+            inventory is { Overwrite: OverwriteMode.Replace, Tables: null }
+            && state.Existing.Values.Any(objects => objects > 0);
         if (state.FreeBytes is null)
         {
             yield return new Finding(

@@ -21,17 +21,24 @@ internal sealed class CheckForeignKeysAction(TargetServer server) : IStepAction
         var restored = context.Plan.RequiredMySql.Tables!.Select(table => (table.Target, table.Name)).ToHashSet();
         await using var session = await server.OpenAsync(cancellationToken);
         var (keys, orphans, findings) = (0, 0L, new List<Finding>());
-        foreach (var schema in await SchemasAsync(session, [.. restored.Select(table => table.Target)], cancellationToken))
+        foreach (
+            var schema in await SchemasAsync(session, [.. restored.Select(table => table.Target)], cancellationToken)
+        )
         {
             var concerned =
                 from table in await new ForeignKeyReader(session).ReadAsync(schema, cancellationToken)
                 from key in table
-                where restored.Contains((schema, table.Key)) || restored.Contains((key.ReferencedSchema, key.ReferencedTable))
+                where
+                    restored.Contains((schema, table.Key))
+                    || restored.Contains((key.ReferencedSchema, key.ReferencedTable))
                 select (Table: table.Key, Key: key);
             foreach (var (table, key) in concerned)
             {
                 keys++;
-                if (await new OrphanCheck(schema, table, key).FindAsync(session, cancellationToken) is var (count, finding))
+                if (
+                    await new OrphanCheck(schema, table, key).FindAsync(session, cancellationToken)
+                    is var (count, finding)
+                )
                 {
                     orphans += count;
                     findings.Add(Explain(finding, count, key));
@@ -45,10 +52,14 @@ internal sealed class CheckForeignKeysAction(TargetServer server) : IStepAction
 
     private static Finding Explain(Finding finding, long orphans, MySqlForeignKeyFacts key) =>
         orphans == 0
-            ? finding with { Hint = $"restore {key.ReferencedTable} too with another --table, or drop the foreign key" }
+            ? finding with
+            {
+                Hint = $"restore {key.ReferencedTable} too with another --table, or drop the foreign key",
+            }
             : finding with
             {
-                Message = $"{orphans} rows have no parent in {key.ReferencedTable} ({key.Name}): the two tables are from different times",
+                Message =
+                    $"{orphans} rows have no parent in {key.ReferencedTable} ({key.Name}): the two tables are from different times",
                 Hint = "restore the other table from the same point with --table, or delete these rows",
             };
 

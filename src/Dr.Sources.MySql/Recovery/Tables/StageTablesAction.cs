@@ -62,11 +62,19 @@ internal sealed class StageTablesAction(TargetServer server, PointScripts script
             Sound: count,
             Equal: count
         );
-        return StepOutcome.With($"{rows} rows in {HumanText.Count(count, "table")}, with the captured digest", seen, findings);
+        return StepOutcome.With(
+            $"{rows} rows in {HumanText.Count(count, "table")}, with the captured digest",
+            seen,
+            findings
+        );
     }
 
     private static Task<long> DropAsync(MySqlSession session, TablePlan table, CancellationToken cancellationToken) =>
-        session.ExecuteAsync($"DROP TABLE IF EXISTS {Sql.Name(table.Staging)}", $"drop {table.Staging}", cancellationToken);
+        session.ExecuteAsync(
+            $"DROP TABLE IF EXISTS {Sql.Name(table.Staging)}",
+            $"drop {table.Staging}",
+            cancellationToken
+        );
 
     private async Task CreateSchemaAsync(TablePlan table, MySqlSchemaFacts schema, CancellationToken cancellationToken)
     {
@@ -102,18 +110,35 @@ internal sealed class StageTablesAction(TargetServer server, PointScripts script
             rows.Write(Encoding.UTF8.GetBytes(SessionHeader.WithUniqueChecks(SessionHeader.Settings("binary"))));
             await TableScript.CopyRowsAsync(scripts, data, (table.Name, table.Staging), rows, cancellationToken);
             rows.Position = 0;
-            await new ScriptRunner(session) { LeavesRowsAlone = true }.RunAsync(rows, $"{data.Name}", cancellationToken);
+            await new ScriptRunner(session) { LeavesRowsAlone = true }.RunAsync(
+                rows,
+                $"{data.Name}",
+                cancellationToken
+            );
         }
 
         var indexes = script.Indexes.Select(index =>
-            FlavourTranslation.Of(DefinitionStatement.Of(table.Staging) + index[DefinitionStatement.Of(table.Name).Length..], scripts.Flavour, session.Flavour)
+            FlavourTranslation.Of(
+                DefinitionStatement.Of(table.Staging) + index[DefinitionStatement.Of(table.Name).Length..],
+                scripts.Flavour,
+                session.Flavour
+            )
         );
         await DefineAsync(session, indexes, table, cancellationToken);
-        return [.. PlaceClause.Findings(script.Create, table.Target), .. SkippedClauses.Findings(translate(script.Create), table.Target, session.Flavour)];
+        return
+        [
+            .. PlaceClause.Findings(script.Create, table.Target),
+            .. SkippedClauses.Findings(translate(script.Create), table.Target, session.Flavour),
+        ];
     }
 
     /// <summary>Runs DDL statements with the settings of the point's scripts.</summary>
-    public static async Task DefineAsync(MySqlSession session, IEnumerable<string> statements, TablePlan table, CancellationToken cancellationToken)
+    public static async Task DefineAsync(
+        MySqlSession session,
+        IEnumerable<string> statements,
+        TablePlan table,
+        CancellationToken cancellationToken
+    )
     {
         foreach (var statement in statements.Prepend(SessionHeader.Settings("utf8mb4").TrimEnd()))
         {
@@ -129,7 +154,10 @@ internal sealed class StageTablesAction(TargetServer server, PointScripts script
         var facts = schema with
         {
             Tables = [schema.Tables.Single(one => one.Name == table.Name) with { Name = table.Staging }],
-            Data = [new MySqlDataFacts(schema.Structure, [.. parts.Select(part => part with { Table = table.Staging })])],
+            Data =
+            [
+                new MySqlDataFacts(schema.Structure, [.. parts.Select(part => part with { Table = table.Staging })]),
+            ],
         };
         var staged = model with { Tables = [model.Tables.Single(one => one.Name == table.Staging)] };
         var (seen, findings) = await new SchemaExamination(server, staged, facts).RunAsync(1, cancellationToken);

@@ -44,7 +44,10 @@ internal sealed class SwapTablesAction(TargetServer server, PointScripts scripts
             await CompleteAsync(table, script, context.Plan.Inventory.RequiredMySql, cancellationToken);
         }
 
-        var seen = context.Facts<MySqlObservation>(TablePlanner.Stage) with { Triggers = tables.Sum(one => one.Script.Triggers.Count) };
+        var seen = context.Facts<MySqlObservation>(TablePlanner.Stage) with
+        {
+            Triggers = tables.Sum(one => one.Script.Triggers.Count),
+        };
         return StepOutcome.With(string.Join(", ", tables.Select(one => one.Plan)), seen, []);
     }
 
@@ -60,7 +63,11 @@ internal sealed class SwapTablesAction(TargetServer server, PointScripts scripts
                 return;
             }
 
-            throw new DrException(ErrorCode.Failed, $"cannot restore {table}: another client dropped its copy {table.Staging}", "start a new run");
+            throw new DrException(
+                ErrorCode.Failed,
+                $"cannot restore {table}: another client dropped its copy {table.Staging}",
+                "start a new run"
+            );
         }
 
         var (name, staging) = (Sql.Name(table.Name), Sql.Name(table.Staging));
@@ -70,20 +77,39 @@ internal sealed class SwapTablesAction(TargetServer server, PointScripts scripts
         {
             // A lower counter would give new rows the ids of removed ones, and with them their orphaned children.
             var counter = await CounterAsync(session, table.Name, cancellationToken);
-            statements.AddRange(counter > await CounterAsync(session, table.Staging, cancellationToken) ? [$"ALTER TABLE {staging} AUTO_INCREMENT={counter}"] : []);
+            statements.AddRange(
+                counter > await CounterAsync(session, table.Staging, cancellationToken)
+                    ? [$"ALTER TABLE {staging} AUTO_INCREMENT={counter}"]
+                    : []
+            );
             statements.Add($"DROP TABLE {name}");
         }
 
-        await StageTablesAction.DefineAsync(session, [.. statements, $"RENAME TABLE {staging} TO {name}"], table, cancellationToken);
+        await StageTablesAction.DefineAsync(
+            session,
+            [.. statements, $"RENAME TABLE {staging} TO {name}"],
+            table,
+            cancellationToken
+        );
     }
 
-    private async Task CompleteAsync(TablePlan table, TableScript script, MySqlInventory inventory, CancellationToken cancellationToken)
+    private async Task CompleteAsync(
+        TablePlan table,
+        TableScript script,
+        MySqlInventory inventory,
+        CancellationToken cancellationToken
+    )
     {
         await using var session = await server.OpenAsync(table.Target, cancellationToken);
         var existing = await new ForeignKeyReader(session).ReadAsync(table.Target, cancellationToken);
         if (script.ForeignKeys is { } keys && !existing[table.Name].Any())
         {
-            await StageTablesAction.DefineAsync(session, [References.Rename(keys, inventory.Schemas)], table, cancellationToken);
+            await StageTablesAction.DefineAsync(
+                session,
+                [References.Rename(keys, inventory.Schemas)],
+                table,
+                cancellationToken
+            );
         }
 
         var create = TableText.Parse(FlavourTranslation.Of(script.Create, scripts.Flavour, session.Flavour));
@@ -91,7 +117,12 @@ internal sealed class SwapTablesAction(TargetServer server, PointScripts scripts
         {
             try
             {
-                await StageTablesAction.DefineAsync(session, [$"ALTER TABLE {Sql.Name(table.Name)} ADD {check}"], table, cancellationToken);
+                await StageTablesAction.DefineAsync(
+                    session,
+                    [$"ALTER TABLE {Sql.Name(table.Name)} ADD {check}"],
+                    table,
+                    cancellationToken
+                );
             }
             catch (DatabaseException exception) when ((int)exception.Number == DuplicateCheck)
             {
@@ -109,9 +140,17 @@ internal sealed class SwapTablesAction(TargetServer server, PointScripts scripts
         await new ScriptRunner(session).RunAsync(triggers, $"the triggers of {table}", cancellationToken);
     }
 
-    private static async Task<ulong> CounterAsync(MySqlSession session, string table, CancellationToken cancellationToken)
+    private static async Task<ulong> CounterAsync(
+        MySqlSession session,
+        string table,
+        CancellationToken cancellationToken
+    )
     {
-        var shown = await session.FirstAsync($"SHOW CREATE TABLE {Sql.Name(table)}", $"read the definition of {table}", cancellationToken);
+        var shown = await session.FirstAsync(
+            $"SHOW CREATE TABLE {Sql.Name(table)}",
+            $"read the definition of {table}",
+            cancellationToken
+        );
         var options = TableText.Of(shown!.Values[1]!)?.Tail ?? "";
         return TableDefinition.Counter().Match(SqlMask.Of(options)) is { Success: true } counter
             ? ulong.Parse(counter.Value.Split('=')[1], CultureInfo.InvariantCulture)

@@ -34,8 +34,12 @@ internal sealed partial record TableScript(
     )
     {
         var structure = await scripts.DefinitionsAsync(schema.Structure, cancellationToken);
-        var later = schema.Indexes is { } name ? (await scripts.DefinitionsAsync(name, cancellationToken)).Statements : [];
-        var own = later.Where(one => one.Text.StartsWith($"{DefinitionStatement.Of(table)}\n", StringComparison.Ordinal)).ToList();
+        var later = schema.Indexes is { } name
+            ? (await scripts.DefinitionsAsync(name, cancellationToken)).Statements
+            : [];
+        var own = later
+            .Where(one => one.Text.StartsWith($"{DefinitionStatement.Of(table)}\n", StringComparison.Ordinal))
+            .ToList();
         return new TableScript(
             structure.Statements.First(one => TableText.Of(one.Text)?.Name == table).Text,
             [.. own.Where(one => !one.MakesForeignKeys).Select(one => one.Text)],
