@@ -1,7 +1,4 @@
 using System.Globalization;
-using Dr.Leases;
-using Dr.Manifests;
-using Dr.Proofs;
 
 namespace Dr.Stores;
 

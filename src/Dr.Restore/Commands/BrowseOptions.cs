@@ -2,7 +2,6 @@ using System.CommandLine;
 using Dr.Application.Browsing;
 using Dr.Application.Configuration;
 using Dr.Infrastructure.CommandLine;
-using Dr.Infrastructure.Restores;
 using Dr.Infrastructure.Topology;
 
 namespace Dr.Restore.Commands;

@@ -9,7 +9,6 @@ using Dr.Manifests;
 using Dr.Proofs;
 using Dr.Restore.Views;
 using Dr.Segments;
-using Dr.Sources.Machines.Kubeadm;
 using Spectre.Console;
 
 namespace Dr.Restore.Commands;

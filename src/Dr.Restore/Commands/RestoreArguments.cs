@@ -4,8 +4,6 @@ using Dr.Application.Configuration;
 using Dr.Catalogs;
 using Dr.Infrastructure.CommandLine;
 using Dr.Infrastructure.Measurements;
-using Dr.Sources.Kubernetes.Comparison;
-using Dr.Sources.Kubernetes.Planning;
 
 namespace Dr.Restore.Commands;
 

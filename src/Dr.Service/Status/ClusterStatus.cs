@@ -1,7 +1,6 @@
 using Dr.Catalogs;
 using Dr.Drills;
 using Dr.Findings;
-using Dr.Infrastructure.KubernetesApi;
 using Dr.Proofs;
 using Dr.Protection;
 using Dr.Service.Following;
