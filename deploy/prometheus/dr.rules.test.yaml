@@ -163,3 +163,17 @@ tests:
               summary: "alerts cannot be delivered through pager."
               description: run dr-service check to see the cause
               runbook: alerts.md#alerts-do-not-arrive
+
+  - interval: 5m
+    input_series:
+      - { series: 'dr_continuous_lag_seconds{cluster="production",source="etcd"}', values: "5x30" }
+      - { series: 'dr_continuous_lag_seconds{cluster="production",source="mysql"}', values: "900x30" }
+    alert_rule_test:
+      - eval_time: 1h
+        alertname: DrChangesNotStored
+        exp_alerts:
+          - exp_labels: { severity: warning, cluster: production, source: mysql }
+            exp_annotations:
+              summary: "production: no change of mysql has been stored for 15m 0s."
+              description: run dr-service check
+              runbook: alerts.md#continuous-protection

@@ -11,6 +11,9 @@ public sealed class HelpTests : IDisposable
         [
             "list",
             "show",
+            "ls",
+            "get",
+            "diff",
             "verify",
             "fetch",
             "inventory",

@@ -36,9 +36,9 @@ internal sealed record ConfigurationText(
                   kubeconfig: {Kubeconfig}
 
                 # `dr-service run` stores every change, so that any moment can be restored: docs/operations/continuous.md
-            continuous: {"{every: 10s, keep: 7d}"}
+                continuous: {"{every: 10s, keep: 7d}"}
 
-            # Who can open the recovery points.
+                # Who can open the recovery points.
                 recipients:
                   - {Recovery}    # {RecoveryIdentity}
                   - {Prover}    # {ProverIdentity}

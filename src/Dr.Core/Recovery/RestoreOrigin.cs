@@ -1,5 +1,3 @@
-using Dr.Segments;
-
 namespace Dr.Recovery;
 
 /// <summary>
@@ -18,6 +16,6 @@ public sealed record RestoreOrigin(RecoveryPointId? Point = null, string? File =
 
     public override string ToString() =>
         At is { } at
-            ? $"{Point} with the changes up to {RestoreMoment.Text(at)}"
+            ? $"{Point} with the changes up to {at.UtcDateTime:yyyy-MM-dd'T'HH:mm:ss.fff'Z'}"
             : Point?.ToString() ?? File ?? (Replaced is null ? "" : $"the running members, for {Replaced}");
 }

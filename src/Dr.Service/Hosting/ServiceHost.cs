@@ -64,7 +64,6 @@ internal static class ServiceHost
             .AddPruning()
             .AddProving()
             .AddAlerts(database)
-            .AddSingleton<FollowBoard>()
             .AddHostedService<FollowService>()
             .AddHostedService<SystemdNotifier>();
         builder.AddPages(configuration);

@@ -1,5 +1,6 @@
 using Dr.Application.Configuration;
 using Dr.Service.Api;
+using Dr.Service.Following;
 using Dr.Service.Http;
 using Dr.Service.Logins;
 using Dr.Service.Pages;
@@ -45,6 +46,7 @@ internal static class WebServerServices
             .Services.AddLogins(configuration)
             .AddApi()
             .AddOutputCache(cache => (cache.DefaultExpirationTimeSpan, cache.SizeLimit) = (s_fresh, LargestCache))
+            .AddSingleton<FollowBoard>()
             .AddSingleton<StatusBoard>()
             .AddSingleton<OperatorActions>()
             .AddSingleton<PageFrame>()
