@@ -144,7 +144,7 @@ public sealed class MomentChoice(
 
         if (text is not (PointSelector.Latest or PointSelector.LatestProven))
         {
-            var named = PointSelector.Select(text, listing).Point;
+            var named = ChosenPoint.Select(text, listing, needed).Point;
             return IsLater(named)
                 ? throw new DrException(
                     ErrorCode.Usage,
