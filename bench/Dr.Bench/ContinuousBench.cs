@@ -174,8 +174,23 @@ internal sealed class ContinuousBench(BenchSettings settings, TimeProvider clock
     private SegmentHeader? Newest() =>
         Directory.Exists(Segments)
         && Directory.GetFiles(Segments, "*.seg", SearchOption.AllDirectories).Max(StringComparer.Ordinal) is { } file
-            ? JsonSerializer.Deserialize<SegmentHeader>(File.ReadLines(file).First(), DrJson.Line)
+            ? JsonSerializer.Deserialize<SegmentHeader>(FirstLine(file), DrJson.Line)
             : null;
+
+    private static string FirstLine(string file)
+    {
+        while (true)
+        {
+            try
+            {
+                return File.ReadLines(file).First();
+            }
+            catch (IOException) when (File.Exists(file))
+            {
+                // The writer holds its lock until the folder is flushed.
+            }
+        }
+    }
 
     private async Task<double> FetchAsync(string[] moment, CancellationToken cancellationToken)
     {
