@@ -177,3 +177,17 @@ tests:
               summary: "production: no change of mysql has been stored for 15m 0s."
               description: run dr-service check
               runbook: alerts.md#continuous-protection
+
+  - interval: 5m
+    input_series:
+      - { series: 'dr_copy_lag_seconds{cluster="production",copy="near"}', values: "5x30" }
+      - { series: 'dr_copy_lag_seconds{cluster="production",copy="offsite"}', values: "7200x30" }
+    alert_rule_test:
+      - eval_time: 1h
+        alertname: DrCopyBehind
+        exp_alerts:
+          - exp_labels: { severity: warning, cluster: production, copy: offsite }
+            exp_annotations:
+              summary: "production: the copy offsite is 2h 0m 0s behind."
+              description: run dr-service copy to see the cause
+              runbook: alerts.md#copies

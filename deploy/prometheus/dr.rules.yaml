@@ -102,6 +102,15 @@ groups:
           description: run dr-service check
           runbook: alerts.md#continuous-protection
 
+      - alert: DrCopyBehind
+        expr: min by (cluster, copy) (dr_copy_lag_seconds) > 3600
+        for: 15m
+        labels: { severity: warning }
+        annotations:
+          summary: "{{ $labels.cluster }}: the copy {{ $labels.copy }} is {{ $value | humanizeDuration }} behind."
+          description: run dr-service copy to see the cause
+          runbook: alerts.md#copies
+
       - alert: DrDrillOverdue
         expr: dr_drill_age_seconds > 100 * 86400
         for: 1h

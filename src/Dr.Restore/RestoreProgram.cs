@@ -1,4 +1,5 @@
 using System.CommandLine;
+using Dr.Application.Configuration;
 using Dr.Infrastructure.CommandLine;
 using Dr.Restore.Commands;
 
@@ -10,13 +11,24 @@ internal static class RestoreProgram
     private const string Description = "List, verify and restore the recovery points of a cluster.";
 
     public static Task<int> RunAsync(IReadOnlyList<string> arguments, Surroundings surroundings) =>
-        CommandLineProgram.RunAsync(Name, Description, Commands(surroundings), arguments, surroundings);
+        CommandLineProgram.RunAsync(
+            Name,
+            Description,
+            Commands(surroundings),
+            arguments,
+            surroundings,
+            Store(surroundings)
+        );
 
     /// <summary>The command tree, for checking command lines without running them.</summary>
     public static RootCommand Root(Surroundings surroundings) =>
-        CommandLineProgram.Root(Name, Description, Commands(surroundings), surroundings);
+        CommandLineProgram.Root(Name, Description, Commands(surroundings), surroundings, Store(surroundings));
 
-    private static DrCommand[] Commands(Surroundings surroundings) =>
+    private static StoreOption Store(Surroundings surroundings) => new(surroundings) { Recursive = true };
+
+    private static DrCommand[] Commands(Surroundings surroundings)
+    {
+        DrCommand[] commands =
         [
             new ListCommand(surroundings),
             new ShowCommand(surroundings),
@@ -33,4 +45,7 @@ internal static class RestoreProgram
             new ResumeCommand(surroundings),
             new DrillCommand(surroundings),
         ];
+        Array.ForEach(commands, command => command.Wrapper = CopyHint.RunAsync);
+        return commands;
+    }
 }

@@ -22,6 +22,7 @@ internal static class ServiceProgram
             new InitCommand(surroundings),
             new RunCommand(surroundings),
             new BackupCommand(surroundings),
+            new CopyCommand(surroundings),
             new PruneCommand(surroundings),
             new HoldCommand(surroundings),
             new ReleaseCommand(surroundings),

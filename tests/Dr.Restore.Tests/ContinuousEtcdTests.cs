@@ -1,3 +1,4 @@
+using System.Globalization;
 using Dr.Leases;
 using Dr.Manifests;
 using Dr.Retention;
@@ -135,7 +136,6 @@ public sealed class ContinuousEtcdTests
 
         var points = lab.Lab.Points;
         var retention = new SegmentRetention(
-            points.Store,
             points.Layout,
             new SegmentReader(points.Store, points.Layout, [points.SigningKey.Public]),
             (_, manifest) => new EtcdModule().Changes.PositionOf(manifest)
@@ -143,7 +143,9 @@ public sealed class ContinuousEtcdTests
         var young = await retention.PlanAsync(points.Catalog, second.StartedAt, Stop);
         Assert.Equal([(first.Id, 1L), (second.Id, 1L)], young.Select(chain => (chain.Base!.Value, chain.FirstKept)));
         await retention.RemoveAsync(
+            points.Store,
             await retention.PlanAsync(points.Catalog, second.StartedAt.AddHours(1), Stop),
+            second.StartedAt,
             Stop
         );
         await lab.RestoreAsync(10, "ls", "latest", "etcd", "--at", before);
@@ -182,6 +184,28 @@ public sealed class ContinuousEtcdTests
             Assert.Equal(["before"], await KeysAsync(lab, before));
             Assert.Equal("continuous.damaged", Assert.Single((await lab.ProveAsync(second)).Findings).Code);
         }
+    }
+
+    [Fact]
+    public async Task A_chain_without_an_intact_segment_is_a_gap_and_a_date_does_not_select_a_suspect_base()
+    {
+        await using var etcd = await StartAsync(1);
+        await using var lab = Lab(etcd);
+        var point = await lab.BackUpAsync();
+        lab.Follow();
+        await lab.CaughtUpAsync();
+        await lab.StopAsync();
+        Array.ForEach(lab.Segments(), segment => File.WriteAllText(segment, "overwritten"));
+
+        lab.Follow();
+        await lab.UntilAsync("a point is requested", () => lab.WantsPoint);
+        Assert.Contains("damaged", lab.Found?.Gap, StringComparison.Ordinal);
+
+        var points = lab.Lab.Points;
+        await points.Store.DeleteAsync(points.Layout.InPoint(point.Id, point.Manifest.Contents.Key), Stop);
+        var day = point.StartedAt.ToString("yyyy-MM-dd", CultureInfo.InvariantCulture);
+        var refused = await lab.RestoreAsync(4, "ls", day, "etcd", "--at", "now");
+        Assert.Contains("did not pass its last check", refused.Error, StringComparison.Ordinal);
     }
 
     private static Task<EtcdCluster> StartAsync(int members) =>

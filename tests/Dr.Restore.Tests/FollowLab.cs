@@ -48,6 +48,9 @@ internal sealed class FollowLab : IFollowerObserver, IAsyncDisposable
 
     public SegmentHeader Newest => _newest!;
 
+    /// <summary>The last segment that a follower found in the store.</summary>
+    public SegmentHeader? Found { get; private set; }
+
     private static CancellationToken Stop => TestContext.Current.CancellationToken;
 
     private DrConfiguration Configuration => DrConfiguration.Read(Lab.PathOf("dr.yaml"), _ => null);
@@ -162,7 +165,8 @@ internal sealed class FollowLab : IFollowerObserver, IAsyncDisposable
                 .Order(StringComparer.Ordinal),
         ];
 
-    public void Seen(SegmentHeader header, bool isOwn) => _newest = isOwn ? header : _newest;
+    public void Seen(SegmentHeader header, bool isOwn) =>
+        (_newest, Found) = isOwn ? (header, Found) : (_newest, header);
 
     public void NeedsPoint() => WantsPoint = true;
 

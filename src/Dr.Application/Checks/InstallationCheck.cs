@@ -1,6 +1,7 @@
 using Dr.Application.Configuration;
 using Dr.Application.Continuous;
 using Dr.Catalogs;
+using Dr.Copies;
 using Dr.Errors;
 using Dr.Findings;
 using Dr.Infrastructure.Checks;
@@ -59,6 +60,11 @@ public sealed class InstallationCheck(
             await _list.LookAsync("lease", name, () => LookAtLeaseAsync(store, layout, cancellationToken));
         }
 
+        foreach (var copy in configuration.Copies)
+        {
+            await CheckCopyAsync(copy, cluster, cancellationToken);
+        }
+
         await _list.LookAsync("sources", name, () => LookAtSources(cluster));
         _list.Find(OwnCertificates.EndingSoon(cluster, surroundings.Clock.GetUtcNow()));
         var context = configuration.ContextOf(cluster, await FindNewestAsync(), surroundings, progress);
@@ -93,6 +99,23 @@ public sealed class InstallationCheck(
                 // Problems with the store or the keys are reported by their own checks.
                 return [];
             }
+        }
+    }
+
+    // Only a warning: a copy that is down never prevents a backup.
+    private async Task CheckCopyAsync(CopyOptions copy, ClusterOptions cluster, CancellationToken cancellationToken)
+    {
+        var store = ConfiguredStore.Open(copy.Store, surroundings);
+        using var connections = store as IDisposable;
+        try
+        {
+            var probe = new StoreProbe(store, new StoreLayout(copy.Store.Prefix, cluster.Name), surroundings.Random);
+            _list.Add(new CheckItem("copy", copy.Name, true, await probe.RunAsync(cancellationToken), "", null));
+        }
+        catch (DrException exception) when (exception.Code != ErrorCode.Cancelled)
+        {
+            var message = $"the copy '{copy.Name}' cannot be used: {exception.Message}";
+            _list.Find([new Finding(Severity.Warning, CopyReport.FailedCode, copy.Name, message, exception.Hint)]);
         }
     }
 

@@ -24,6 +24,9 @@ public static class ConfiguredWords
     public static IEnumerable<string> Clusters(DrConfiguration configuration, Surroundings surroundings) =>
         configuration.Clusters.Select(cluster => cluster.Name.ToString());
 
+    public static IEnumerable<string> Stores(DrConfiguration configuration, Surroundings surroundings) =>
+        configuration.Copies.Select(copy => copy.Name).Prepend(CopyOptions.Primary);
+
     /// <summary>Ids are listed only from a file store, so that completion never waits for the network.</summary>
     public static IEnumerable<string> Points(DrConfiguration configuration, Surroundings surroundings) =>
         [

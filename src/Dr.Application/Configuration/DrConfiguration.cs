@@ -24,7 +24,17 @@ public sealed record DrConfiguration
     /// <summary>At least one; names are unique.</summary>
     public required IReadOnlyList<ClusterOptions> Clusters { get; init; }
 
+    /// <summary>The primary store, unless <see cref="Using"/> has selected a copy.</summary>
     public required StoreOptions Store { get; init; }
+
+    /// <summary>The name of <see cref="Store"/>.</summary>
+    public string StoreName { get; private init; } = CopyOptions.Primary;
+
+    /// <summary>Further stores to which the service copies everything.</summary>
+    public IReadOnlyList<CopyOptions> Copies { get; init; } = [];
+
+    /// <summary>The configuration as it was read, if <see cref="Using"/> has selected a copy; otherwise null.</summary>
+    public DrConfiguration? Original { get; private init; }
 
     public required SigningOptions Signing { get; init; }
 
@@ -33,6 +43,9 @@ public sealed record DrConfiguration
 
     /// <summary>The folder for journals and reports of runs.</summary>
     public required string State { get; init; }
+
+    /// <summary>The folder for state that describes <see cref="Store"/>.</summary>
+    public string StoreState => Original is null ? State : Path.Combine(State, "copies", StoreName);
 
     /// <summary>The context that a cluster's sources get for a capture or a check.</summary>
     public SourceContext ContextOf(
@@ -100,6 +113,34 @@ public sealed record DrConfiguration
             );
     }
 
+    /// <summary>The same configuration with another store and that store's retention. Null means the primary.</summary>
+    /// <exception cref="DrException">There is no store of that name (<see cref="ErrorCode.Usage"/>).</exception>
+    public DrConfiguration Using(string? store)
+    {
+        var original = Original ?? this;
+        if (store is null or CopyOptions.Primary)
+        {
+            return original;
+        }
+
+        var copy =
+            Copies.FirstOrDefault(one => one.Name == store)
+            ?? throw new DrException(
+                ErrorCode.Usage,
+                $"{File} has no store '{store}'",
+                Copies.Count == 0
+                    ? "add it under `copies`; see docs/operations/copies.md"
+                    : $"it has {string.Join(", ", Copies.Select(one => one.Name).Prepend(CopyOptions.Primary))}"
+            );
+        return original with
+        {
+            Store = copy.Store,
+            StoreName = copy.Name,
+            Original = original,
+            Clusters = [.. original.Clusters.Select(one => one with { Retention = copy.Retention(one.Retention) })],
+        };
+    }
+
     private static DrConfiguration Bind(
         YamlSection root,
         string path,
@@ -123,6 +164,7 @@ public sealed record DrConfiguration
             Service = ServiceOptions.Bind(root.SectionOrEmpty("service")),
             Alerts = AlertOptions.Bind(root.SectionOrEmpty("alerts")),
         };
+        configuration = configuration with { Copies = CopyOptions.BindAll(root, configuration.Store) };
         if (!root.Has("clusters"))
         {
             root.Problem("clusters", "is missing: the list of what is protected");

@@ -9,14 +9,16 @@ public static class InvocationConfiguration
     /// <exception cref="ConfigurationException">The file has errors; all are reported together.</exception>
     /// <exception cref="DrException">There is no configuration file (<see cref="ErrorCode.Usage"/>).</exception>
     public static DrConfiguration ReadConfiguration(this Invocation invocation) =>
-        Read(ConfigurationFile.Find(invocation.ConfigurationFile, invocation.Surroundings), invocation.Surroundings);
+        Read(ConfigurationFile.Find(invocation.ConfigurationFile, invocation.Surroundings), invocation);
 
     /// <summary>The same, or null if there is no file and none was named.</summary>
     public static DrConfiguration? FindConfiguration(this Invocation invocation) =>
         ConfigurationFile.TryFind(invocation.ConfigurationFile, invocation.Surroundings) is { } file
-            ? Read(file, invocation.Surroundings)
+            ? Read(file, invocation)
             : null;
 
-    private static DrConfiguration Read(string file, Surroundings surroundings) =>
-        DrConfiguration.Read(file, surroundings.Variable, surroundings.Modules);
+    private static DrConfiguration Read(string file, Invocation invocation) =>
+        DrConfiguration
+            .Read(file, invocation.Surroundings.Variable, invocation.Surroundings.Modules)
+            .Using(invocation.Options.OfType<StoreOption>().Select(invocation.Value).FirstOrDefault());
 }

@@ -3,22 +3,33 @@ using Dr.Retention;
 
 namespace Dr.Application.Configuration;
 
-/// <summary>Reads <c>clusters[].retention</c>.</summary>
+/// <summary>Reads <c>clusters[].retention</c> and <c>copies[].retention</c>.</summary>
 internal static class RetentionBinding
 {
-    private static readonly RetentionPolicy s_standard = new();
+    public static RetentionPolicy Bind(YamlSection section) => BindOver(section)(new RetentionPolicy());
 
-    public static RetentionPolicy Bind(YamlSection section) =>
-        new()
+    /// <returns>Replaces those rules of a policy that the section has.</returns>
+    public static Func<RetentionPolicy, RetentionPolicy> BindOver(YamlSection section)
+    {
+        var atLeast = section.Optional<int?>("atLeast", text => AtLeastOne(text), null);
+        var (daily, weekly) = (OptionalCount(section, "daily"), OptionalCount(section, "weekly"));
+        var (monthly, yearly) = (OptionalCount(section, "monthly"), OptionalCount(section, "yearly"));
+        var unattended = section.Optional<bool?>("unattended", text => YamlValues.Boolean(text), null);
+        var timeZone = section.Optional<TimeZoneInfo?>("timeZone", YamlValues.TimeZone, null);
+        return policy => new RetentionPolicy
         {
-            AtLeast = section.Optional("atLeast", AtLeastOne, s_standard.AtLeast),
-            Daily = section.Optional("daily", Count, s_standard.Daily),
-            Weekly = section.Optional("weekly", Count, s_standard.Weekly),
-            Monthly = section.Optional("monthly", Count, s_standard.Monthly),
-            Yearly = section.Optional("yearly", Count, s_standard.Yearly),
-            Unattended = section.Optional("unattended", YamlValues.Boolean, s_standard.Unattended),
-            TimeZone = section.Optional("timeZone", YamlValues.TimeZone, s_standard.TimeZone),
+            AtLeast = atLeast ?? policy.AtLeast,
+            Daily = daily ?? policy.Daily,
+            Weekly = weekly ?? policy.Weekly,
+            Monthly = monthly ?? policy.Monthly,
+            Yearly = yearly ?? policy.Yearly,
+            Unattended = unattended ?? policy.Unattended,
+            TimeZone = timeZone ?? policy.TimeZone,
         };
+    }
+
+    private static int? OptionalCount(YamlSection section, string key) =>
+        section.Optional<int?>(key, text => Count(text), null);
 
     private static int AtLeastOne(string text) =>
         Count(text) > 0 ? Count(text) : throw new FormatException("must be 1 or more: the newest point is always kept");

@@ -24,7 +24,14 @@ public sealed record StoreOptions
     /// <summary>The rate limit for reading points. Only <c>dr-service</c> sets it; a restore is never throttled.</summary>
     public Pace? Reading { get; init; }
 
-    internal static StoreOptions Bind(YamlSection section)
+    /// <summary>Equal for two stores that are evidently the same; null if it is not configured correctly.</summary>
+    internal string? Location =>
+        S3 is { } s3 ? $"{s3.Endpoint} {s3.Bucket}/{Prefix}"
+        : File is { Root: [_, ..] root } ? Path.TrimEndingDirectorySeparator(Path.GetFullPath(Path.Join(root, Prefix)))
+        : null;
+
+    /// <param name="what">The section, for errors.</param>
+    internal static StoreOptions Bind(YamlSection section, string what = "'store'")
     {
         var options = new StoreOptions
         {
@@ -35,7 +42,7 @@ public sealed record StoreOptions
         };
         if (options.File is null == options.S3 is null)
         {
-            section.Problem("'store' must hold exactly one of 'file' and 's3'");
+            section.Problem($"{what} must hold exactly one of 'file' and 's3'");
         }
 
         return options;

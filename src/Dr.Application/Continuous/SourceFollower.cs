@@ -95,21 +95,19 @@ public sealed class SourceFollower(
 
     /// <summary>Waits while another process is appending to the chain.</summary>
     /// <returns>The last segment. If that is damaged, a stand-in that ends the chain.</returns>
-    private async Task<SegmentHeader?> AwaitTurnAsync(SegmentChain chain, CancellationToken cancellationToken)
+    private async Task<SegmentHeader> AwaitTurnAsync(SegmentChain chain, CancellationToken cancellationToken)
     {
         var last = await store.Reader.FirstIntactAsync(chain, chain.Numbers.Reverse(), cancellationToken);
         if (last?.Number != chain.Numbers[^1])
         {
-            last = last is null
-                ? null
-                : last with
-                {
-                    Gap = $"segment {chain.Numbers[^1]} is damaged",
-                    WrittenAt = clock.GetUtcNow(),
-                };
+            last = (last ?? FirstOf(chain.Id, chain.Id.Time, new LogPosition("", 0))) with
+            {
+                Gap = $"segment {chain.Numbers[^1]} is damaged",
+                WrittenAt = clock.GetUtcNow(),
+            };
         }
 
-        for (var idle = TimeSpan.Zero; last is not null; idle += Every)
+        for (var idle = TimeSpan.Zero; ; idle += Every)
         {
             observer.Seen(last, isOwn: false);
             var isOthers =
@@ -119,7 +117,7 @@ public sealed class SourceFollower(
                 || new[] { idle, clock.GetUtcNow() - last.WrittenAt }.Max() > (MissedIntervals * Every) + s_grace
             )
             {
-                break;
+                return last;
             }
 
             await Task.Delay(Every, clock, cancellationToken);
@@ -128,11 +126,9 @@ public sealed class SourceFollower(
                 (last, idle) = (newer, TimeSpan.Zero);
             }
         }
-
-        return last;
     }
 
-    /// <summary>The first header of a chain at the newest point; null if there is no point after the gap.</summary>
+    /// <summary>The first header of a chain at the newest point; null if no point was taken after the gap.</summary>
     private async Task<SegmentHeader?> BeginChainAsync(
         SegmentChain? ended,
         SegmentHeader? last,
@@ -144,23 +140,24 @@ public sealed class SourceFollower(
             .Where(entry => ended is null || (entry.Point.Id > ended.Id && !(entry.Point.StartedAt <= last?.Until)))
             .Select(entry => (entry.Point, source.Log.PositionOf(entry.Point.Manifest)))
             .FirstOrDefault();
-        return position is null
-            ? null
-            : new SegmentHeader
-            {
-                Cluster = point.Cluster,
-                Source = source.Name,
-                Chain = point.Id,
-                Number = 1,
-                From = position,
-                To = position,
-                Since = point.StartedAt,
-                Until = point.StartedAt,
-                WrittenAt = point.StartedAt,
-                By = store.Holders.Current,
-                KeepSeconds = 0,
-            };
+        return position is null ? null : FirstOf(point.Id, point.StartedAt, position);
     }
+
+    private SegmentHeader FirstOf(RecoveryPointId point, DateTimeOffset time, LogPosition position) =>
+        new()
+        {
+            Cluster = store.Reader.Cluster,
+            Source = source.Name,
+            Chain = point,
+            Number = 1,
+            From = position,
+            To = position,
+            Since = time,
+            Until = time,
+            WrittenAt = time,
+            By = store.Holders.Current,
+            KeepSeconds = 0,
+        };
 }
 
 /// <summary>A source whose changes are followed.</summary>

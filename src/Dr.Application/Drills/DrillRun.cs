@@ -11,6 +11,7 @@ using Dr.Infrastructure.Wording;
 using Dr.Manifests;
 using Dr.Proofs;
 using Dr.Runs;
+using Dr.Stores;
 using Dr.Verification;
 
 namespace Dr.Application.Drills;
@@ -24,12 +25,14 @@ public sealed class DrillRun : IDisposable
     private readonly TimeProvider _clock;
     private readonly ConfiguredPoints _points;
     private readonly ProofRecorder _recorder;
+    private readonly DrConfiguration _configuration;
+    private readonly Surroundings _surroundings;
 
     /// <param name="program">The program name that is recorded in the signed documents.</param>
     /// <exception cref="KeyException">A key is missing: signing key, trusted key or identity.</exception>
     public DrillRun(DrConfiguration configuration, ClusterOptions cluster, string program, Surroundings surroundings)
     {
-        (_cluster, _clock) = (cluster, surroundings.Clock);
+        (_configuration, _cluster, _surroundings, _clock) = (configuration, cluster, surroundings, surroundings.Clock);
         _points = new ConfiguredPoints(configuration, cluster, surroundings);
         _points.ReadIdentities();
         _recorder = new ProofRecorder(configuration, _points.Layout, program, surroundings);
@@ -60,7 +63,7 @@ public sealed class DrillRun : IDisposable
     }
 
     /// <exception cref="LeaseHeldException">Another proof or restore holds the lock; no drill was run.</exception>
-    /// <exception cref="Stores.StoreException">The report could not be stored.</exception>
+    /// <exception cref="StoreException">The report could not be stored.</exception>
     public async Task<HeldDrill> HoldAsync(
         RestoreSource.FromPoint source,
         IDrillTrial trial,
@@ -84,7 +87,10 @@ public sealed class DrillRun : IDisposable
             _recorder.SigningKey,
             cancellationToken
         );
-        return new HeldDrill(report, page, key);
+        return new HeldDrill(report, page, key)
+        {
+            NotInPrimary = await StoreInPrimaryAsync(report, page, cancellationToken),
+        };
     }
 
     public void Dispose()
@@ -92,6 +98,51 @@ public sealed class DrillRun : IDisposable
         _recorder.Dispose();
         _points.Dispose();
     }
+
+    // The service reads drills from the primary, and would otherwise take a drill from a copy for missed.
+    private async Task<Finding?> StoreInPrimaryAsync(
+        DrillReport report,
+        byte[] page,
+        CancellationToken cancellationToken
+    )
+    {
+        if (_configuration.Original?.Store is not { } primary)
+        {
+            return null;
+        }
+
+        var store = ConfiguredStore.Open(primary, _surroundings);
+        using var connections = store as IDisposable;
+        try
+        {
+            var log = new DrillLog(new StoreLayout(primary.Prefix, _cluster.Name), _points.Trusted);
+            await log.AppendAsync(store, report, page, _recorder.SigningKey, cancellationToken);
+            return null;
+        }
+        catch (StoreException exception)
+        {
+            return new Finding(
+                Severity.Warning,
+                "copy.drill-not-recorded",
+                _configuration.StoreName,
+                $"the drill's report is in the copy only: {exception.Message}",
+                $"run `dr-service copy {_cluster.Name} --from {_configuration.StoreName}` once the primary store works"
+            );
+        }
+    }
+
+    private IEnumerable<Finding> Origin() =>
+        _configuration.Original is null
+            ? []
+            :
+            [
+                new Finding(
+                    Severity.Notice,
+                    "copy.drilled",
+                    _configuration.StoreName,
+                    $"the point was read from the copy '{_configuration.StoreName}', {_points.Reader.Description}"
+                ),
+            ];
 
     private async Task<TrialReport> TryAsync(
         RestoreSource.FromPoint source,
@@ -179,7 +230,7 @@ public sealed class DrillRun : IDisposable
             Covered = seen.Covered,
             NotCovered = seen.NotCovered,
             Versions = DrillVersions.Of(point.Manifest, seen),
-            Findings = [.. seen.Findings.Select(finding => finding.Unsealed ?? finding)],
+            Findings = [.. seen.Findings.Select(finding => finding.Unsealed ?? finding), .. Origin()],
             Before = DrillComparison.Of(steps, past.FirstOrDefault(drill => drill.Place == trial.Place)),
         };
     }
@@ -188,4 +239,8 @@ public sealed class DrillRun : IDisposable
 /// <summary>A completed drill.</summary>
 /// <param name="Page">The report as one HTML file.</param>
 /// <param name="Key">The key of the report in the store; the page is stored next to it.</param>
-public sealed record HeldDrill(DrillReport Report, byte[] Page, ObjectKey Key);
+public sealed record HeldDrill(DrillReport Report, byte[] Page, ObjectKey Key)
+{
+    /// <summary>Why the report of a drill from a copy could not be stored in the primary too; otherwise null.</summary>
+    public Finding? NotInPrimary { get; init; }
+}

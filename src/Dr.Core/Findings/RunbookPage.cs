@@ -14,6 +14,7 @@ public static class RunbookPage
         ("certificate.", "alerts.md#keys-and-certificates"),
         ("clock.", "alerts.md#work-failed"),
         ("continuous.", "alerts.md#continuous-protection"),
+        ("copy.", "alerts.md#copies"),
         ("docker.", "whole-cluster-lost.md"),
         ("drill.", "drill.md"),
         ("etcd.", "alerts.md#etcd"),

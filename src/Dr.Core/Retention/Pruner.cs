@@ -75,7 +75,7 @@ public sealed class Pruner(
 
         var (segments, stayed) = Segments is null
             ? (0, [])
-            : await Segments.RemoveAsync(facts.Chains, cancellationToken);
+            : await Segments.RemoveAsync(store, facts.Chains, clock.GetUtcNow(), cancellationToken);
         return new PruneReport(
             plan,
             [.. removed.Select(decision => decision.Id)],

@@ -44,7 +44,7 @@ internal sealed class RetentionReader(IObjectReader reader, Catalog catalog)
         );
     }
 
-    private static PointFacts FactsOf(CatalogEntry entry) =>
+    public static PointFacts FactsOf(CatalogEntry entry) =>
         new(
             entry.Point.Id,
             entry.Point.StartedAt,

@@ -10,7 +10,6 @@ namespace Dr.Retention;
 /// <summary>Decides which segments are still needed and which points they need, and removes the other segments.</summary>
 /// <param name="positionOf">The position of a source in a point; null if the point has none.</param>
 public sealed class SegmentRetention(
-    IObjectStore store,
     StoreLayout layout,
     SegmentReader segments,
     Func<string, Manifest, LogPosition?> positionOf
@@ -47,10 +46,12 @@ public sealed class SegmentRetention(
         return decisions;
     }
 
-    /// <summary>Removes the oldest first, so that an interrupted prune leaves a whole chain.</summary>
+    /// <summary>Removes the oldest first, so that an interrupted prune leaves a whole chain. Locked segments stay.</summary>
     /// <returns>How many were removed, and a finding for each chain whose segments the store refused to delete.</returns>
     public async Task<(long Removed, IReadOnlyList<Finding> Findings)> RemoveAsync(
+        IObjectStore store,
         IReadOnlyList<ChainDecision> decisions,
+        DateTimeOffset now,
         CancellationToken cancellationToken
     )
     {
@@ -59,9 +60,20 @@ public sealed class SegmentRetention(
         {
             try
             {
-                foreach (var number in chain.Numbers.TakeWhile(number => number < firstKept))
+                var keys = chain
+                    .Numbers.TakeWhile(number => number < firstKept)
+                    .Select(number => layout.Segment(chain.Source, chain.Id, number))
+                    .ToList();
+                // Locks expire in the order of the segments, so one query is usually enough.
+                var hasLocked = keys.Count > 0 && await IsLockedAsync(keys[^1]);
+                foreach (var key in keys)
                 {
-                    await store.DeleteAsync(layout.Segment(chain.Source, chain.Id, number), cancellationToken);
+                    if (hasLocked && await IsLockedAsync(key))
+                    {
+                        break;
+                    }
+
+                    await store.DeleteAsync(key, cancellationToken);
                     removed++;
                 }
             }
@@ -80,6 +92,10 @@ public sealed class SegmentRetention(
         }
 
         return (removed, findings);
+
+        async Task<bool> IsLockedAsync(ObjectKey key) =>
+            store is IGuardedObjects guarded
+            && (await guarded.FindGuardAsync(key, cancellationToken)).LockedUntil > now;
     }
 
     private async Task<ChainDecision> DecideAsync(

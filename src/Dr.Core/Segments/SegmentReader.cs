@@ -20,6 +20,8 @@ public sealed class SegmentReader(IObjectReader reader, StoreLayout layout, IRea
     // A day has 8,640 segments, and each request to a remote store takes tens of milliseconds.
     private const int AtOnce = 16;
 
+    public ClusterName Cluster => layout.Cluster;
+
     /// <summary>The chains of one source or of all, oldest first for each.</summary>
     public async Task<IReadOnlyList<SegmentChain>> ListAsync(string? source, CancellationToken cancellationToken)
     {
@@ -56,6 +58,48 @@ public sealed class SegmentReader(IObjectReader reader, StoreLayout layout, IRea
                 key,
                 $"holds segment {header.Number} of chain {header.Chain} of {header.Cluster}/{header.Source}"
             );
+    }
+
+    /// <summary>Verifies the header and the sealed data of a segment. Needs no identity.</summary>
+    /// <returns>The header, and the digest of the whole object.</returns>
+    /// <inheritdoc cref="ReadAsync" path="/exception"/>
+    internal async Task<(SegmentHeader Header, Digest Digest)> VerifyAsync(
+        SegmentChain chain,
+        long number,
+        CancellationToken cancellationToken
+    )
+    {
+        var (key, header) = (
+            layout.Segment(chain.Source, chain.Id, number),
+            await ReadAsync(chain, number, cancellationToken)
+        );
+        using var whole = new DigestTap();
+        await using var stored = await OpenAsync(key, 0, null, cancellationToken);
+        await using var tapped = new TapStream(stored, whole);
+        var head = new byte[header.DataOffset];
+        var length = await tapped.ReadAtLeastAsync(head, head.Length, throwOnEndOfStream: false, cancellationToken);
+        var data = Digest.FromHash(await SHA256.HashDataAsync(tapped, cancellationToken));
+        return Parse(head.AsSpan(0, length), key) == header && data == (header.StoredDigest ?? Digest.Of([]))
+            ? (header, whole.Current())
+            : throw Damaged(key, "has other data than its header records");
+    }
+
+    /// <summary>By source, the last intact segment of its newest chain.</summary>
+    public async Task<Dictionary<string, SegmentHeader>> NewestAsync(
+        IEnumerable<SegmentChain> chains,
+        CancellationToken cancellationToken
+    )
+    {
+        var newest = new Dictionary<string, SegmentHeader>(StringComparer.Ordinal);
+        foreach (var chain in chains.OrderByDescending(chain => chain.Id).DistinctBy(chain => chain.Source))
+        {
+            if (await FirstIntactAsync(chain, chain.Numbers.Reverse(), cancellationToken) is { } last)
+            {
+                newest[chain.Source] = last;
+            }
+        }
+
+        return newest;
     }
 
     /// <summary>The first intact segment among those numbers; null if there is none.</summary>
@@ -119,7 +163,7 @@ public sealed class SegmentReader(IObjectReader reader, StoreLayout layout, IRea
             .InfiniteSequence(first.Number + 1, 1L)
             .TakeWhile(number => number <= chain.Numbers[^1]);
         await foreach (
-            var header in InOrderAsync(numbers, number => ReadAsync(chain, number, cancellationToken), AtOnce)
+            var header in ReadAhead.InOrderAsync(numbers, number => ReadAsync(chain, number, cancellationToken), AtOnce)
         )
         {
             yield return previous =
@@ -144,7 +188,7 @@ public sealed class SegmentReader(IObjectReader reader, StoreLayout layout, IRea
     {
         var withData = segments.Where(header => header.StoredDigest is not null);
         await foreach (
-            var data in InOrderAsync(
+            var data in ReadAhead.InOrderAsync(
                 withData,
                 header => OpenDataAsync(header, identities, scratch(), cancellationToken),
                 AtOnce / 2
@@ -157,42 +201,6 @@ public sealed class SegmentReader(IObjectReader reader, StoreLayout layout, IRea
                 {
                     yield return record;
                 }
-            }
-        }
-    }
-
-    // Reads ahead, and reports a failure only when its turn comes: damage further on must not stop a reader that ends before it.
-    private static async IAsyncEnumerable<TResult> InOrderAsync<T, TResult>(
-        IEnumerable<T> items,
-        Func<T, Task<TResult>> read,
-        int atOnce
-    )
-    {
-        var started = new Queue<Task<TResult>>();
-        using var next = items.GetEnumerator();
-        try
-        {
-            while (true)
-            {
-                while (started.Count < atOnce && next.MoveNext())
-                {
-                    started.Enqueue(read(next.Current));
-                }
-
-                if (!started.TryDequeue(out var first))
-                {
-                    yield break;
-                }
-
-                yield return await first;
-            }
-        }
-        finally
-        {
-            await ((Task)Task.WhenAll(started)).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-            foreach (var unused in started.Where(task => task.IsCompletedSuccessfully))
-            {
-                (await unused as IDisposable)?.Dispose();
             }
         }
     }

@@ -39,6 +39,14 @@ public static class SignedDocuments
         ObjectKey key,
         IReadOnlyList<TrustedKey> trusted,
         CancellationToken cancellationToken
+    ) => (await ReadWithSignatureAsync(reader, key, trusted, cancellationToken)).Content;
+
+    /// <inheritdoc cref="ReadAsync" path="/exception"/>
+    internal static async Task<SignedDocument> ReadWithSignatureAsync(
+        IObjectReader reader,
+        ObjectKey key,
+        IReadOnlyList<TrustedKey> trusted,
+        CancellationToken cancellationToken
     )
     {
         if (trusted.Count == 0)
@@ -52,7 +60,7 @@ public static class SignedDocuments
         var content = await ReadWholeAsync(reader, key, cancellationToken);
         var signature = await ReadSignatureAsync(reader, key, cancellationToken);
         return trusted.Any(trustedKey => trustedKey.Verifies(content, signature))
-            ? content
+            ? new SignedDocument(content, signature)
             : throw new IntegrityException(
                 $"{key} in {reader.Description} was changed, or was signed by a key that is not trusted: its signature matches none of "
                     + $"the {trusted.Count} trusted keys ({string.Join(", ", trusted.Select(trustedKey => trustedKey.Id))})",

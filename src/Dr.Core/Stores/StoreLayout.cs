@@ -63,6 +63,12 @@ public sealed record StoreLayout(string Prefix, ClusterName Cluster)
     /// <summary>A temporary object with which a check tests whether the store is writable.</summary>
     public ObjectKey Probe(string name) => ObjectKey.Parse($"{Root}probes/{name}");
 
+    /// <summary>A prefix of this layout as it is in another store.</summary>
+    public string In(StoreLayout other, string prefix) => other.Root + prefix[Root.Length..];
+
+    /// <summary>A key of this layout as it is in another store.</summary>
+    public ObjectKey In(StoreLayout other, ObjectKey key) => ObjectKey.Parse(In(other, key.ToString()));
+
     public static ObjectKey SignatureOf(ObjectKey key) => ObjectKey.Parse(key + SignatureSuffix);
 
     /// <summary>The document that a signature belongs to; any other key is returned unchanged.</summary>

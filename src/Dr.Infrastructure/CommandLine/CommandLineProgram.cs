@@ -13,7 +13,8 @@ public static class CommandLineProgram
         string description,
         IReadOnlyList<DrCommand> commands,
         IReadOnlyList<string> arguments,
-        Surroundings surroundings
+        Surroundings surroundings,
+        params IEnumerable<Option> shared
     )
     {
         var json = arguments.Contains(CommonOptions.Json);
@@ -23,7 +24,7 @@ public static class CommandLineProgram
         using var hangUp = PosixSignalRegistration.Create(PosixSignal.SIGHUP, signal => Cancel(signal, stop));
         try
         {
-            var parsed = Root(name, description, commands, surroundings)
+            var parsed = Root(name, description, commands, surroundings, shared)
                 .Parse(arguments.Count == 0 ? ["--help"] : arguments, new ParserConfiguration());
             ParseErrors.ThrowIfAny(parsed, name);
             if (parsed.CommandResult.Command is DrCommand { EndsWithTerminal: false })
@@ -51,17 +52,19 @@ public static class CommandLineProgram
     }
 
     /// <summary>The command tree. Parsing with it runs nothing.</summary>
+    /// <param name="shared">Further options that every command has.</param>
     public static RootCommand Root(
         string name,
         string description,
         IReadOnlyList<DrCommand> commands,
-        Surroundings surroundings
+        Surroundings surroundings,
+        params IEnumerable<Option> shared
     )
     {
         var root = new RootCommand(description);
         var help = root.Options.OfType<HelpOption>().Single();
         help.Action = new HelpText(new HelpAction { MaxWidth = surroundings.Width });
-        foreach (var option in CommonOptions.Create())
+        foreach (var option in CommonOptions.Create().Concat(shared))
         {
             root.Options.Add(option);
         }

@@ -16,9 +16,18 @@ public abstract class DrCommand : Command
         _surroundings = surroundings;
         SetAction(
             async (parsed, cancellationToken) =>
-                ExitCodes.Of(await RunAsync(new Invocation(parsed, _surroundings), cancellationToken))
+            {
+                var invocation = new Invocation(parsed, _surroundings);
+                return ExitCodes.Of(
+                    await Wrapper(invocation, () => RunAsync(invocation, cancellationToken), cancellationToken)
+                );
+            }
         );
     }
+
+    /// <summary>Runs the command. A program replaces it to handle the outcomes of all its commands in one place.</summary>
+    public Func<Invocation, Func<Task<ErrorCode?>>, CancellationToken, Task<ErrorCode?>> Wrapper { get; set; } =
+        (_, run, _) => run();
 
     /// <summary>Example command lines for the help.</summary>
     public abstract IReadOnlyList<Example> Examples { get; }

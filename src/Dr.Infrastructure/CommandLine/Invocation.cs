@@ -20,6 +20,12 @@ public sealed class Invocation(ParseResult parsed, Surroundings surroundings)
     /// <summary>The value of <c>--config</c>.</summary>
     public string? ConfigurationFile => parsed.GetValue<string>(CommonOptions.Config);
 
+    /// <summary>The options of the command and of its program.</summary>
+    public IEnumerable<Option> Options =>
+        parsed.CommandResult.Command.Options.Concat(parsed.RootCommandResult.Command.Options);
+
+    public Command Command => parsed.CommandResult.Command;
+
     private bool Json => parsed.GetValue<bool>(CommonOptions.Json);
 
     private bool Quiet => parsed.GetValue<bool>(CommonOptions.Quiet);

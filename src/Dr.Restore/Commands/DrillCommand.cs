@@ -71,6 +71,11 @@ internal sealed class DrillCommand : DrCommand
         var held = await invocation.WithProgressAsync(progress =>
             run.HoldAsync(source, trial, progress, cancellationToken)
         );
+        if (held.NotInPrimary is { } finding)
+        {
+            invocation.Warn($"{finding.Message}; {finding.Hint}");
+        }
+
         var page = WritePage(invocation.PathOf(_to)!, held);
         var view = new DrillView(held.Report, $"{held.Key}", page);
         invocation.Write(view, screen => DrillText.Write(screen, view));

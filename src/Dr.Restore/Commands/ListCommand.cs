@@ -1,6 +1,5 @@
 using System.CommandLine;
 using Dr.Application.Configuration;
-using Dr.Catalogs;
 using Dr.Errors;
 using Dr.Findings;
 using Dr.Infrastructure.CommandLine;
@@ -34,12 +33,27 @@ internal sealed class ListCommand : DrCommand
         var configuration = invocation.ReadConfiguration();
         var cluster = configuration.Cluster(invocation.Value(_cluster));
         using var points = new ConfiguredPoints(configuration, cluster, invocation.Surroundings);
-        var cache = new ListCache(configuration.State, points, invocation.Clock);
+        var cache = new ListCache(configuration.StoreState, points, invocation.Clock);
         var listing = await invocation.WaitForAsync(points.Reader.Description, cache.ListAsync(cancellationToken));
         var holds = await KnownHolds.ReadAsync(points.Catalog, cancellationToken);
+        List<(RecoveryPointId, DateTimeOffset)> usable =
+        [
+            .. listing
+                .Points.Where(point => point.State != PointState.Suspect)
+                .Select(point => (point.Id, point.CompletedAt)),
+        ];
+        var covered = await CoveredAsync(invocation, points, usable, cancellationToken);
         var view = ListView.Of(points.Layout.Cluster, points.Reader.Description, listing, holds) with
         {
-            Covered = await CoveredAsync(invocation, points, listing, cancellationToken),
+            Covered = covered,
+            Copies = await ListedCopies.ReadAsync(
+                invocation,
+                configuration,
+                cluster,
+                usable,
+                covered,
+                cancellationToken
+            ),
         };
         invocation.Write(view, screen => Show(screen, view, points.Layout.PointsPrefix, invocation.Clock.GetUtcNow()));
         return listing.Findings.Any(finding => finding.Severity == Severity.Critical) ? ErrorCode.Damaged : null;
@@ -49,16 +63,13 @@ internal sealed class ListCommand : DrCommand
     private static async Task<IReadOnlyList<CoveredWindow>> CoveredAsync(
         Invocation invocation,
         ConfiguredPoints points,
-        SummaryListing listing,
+        IReadOnlyList<(RecoveryPointId, DateTimeOffset)> usable,
         CancellationToken cancellationToken
     )
     {
-        var usable = listing
-            .Points.Where(point => point.State != PointState.Suspect)
-            .Select(point => (point.Id, point.CompletedAt));
         try
         {
-            return await CoveredWindow.ReadAsync(points.Segments, [.. usable], cancellationToken);
+            return await CoveredWindow.ReadAsync(points.Segments, usable, cancellationToken);
         }
         catch (DrException exception)
         {
@@ -100,6 +111,12 @@ internal sealed class ListCommand : DrCommand
             ]);
         }
 
+        if (view.Copies.Count > 0)
+        {
+            screen.Heading("Copies");
+            screen.Facts([.. view.Copies.Select(copy => (copy.Name, Describe(copy)))]);
+        }
+
         if (view.Unfinished.Count > 0)
         {
             screen.WriteLine();
@@ -108,6 +125,11 @@ internal sealed class ListCommand : DrCommand
 
         screen.Findings(view.Findings);
     }
+
+    private static string Describe(ListedCopy copy) =>
+        copy.LagSeconds is not { } lag
+            ? $"cannot be read: {copy.Problem}"
+            : $"{(lag == 0 ? "up to date" : $"lag {HumanText.Duration(TimeSpan.FromSeconds(lag))}")}; {(copy.Newest is { } id ? $"newest point {id}" : "no points")}";
 
     private static string[] Cells(ListedPoint point, DateTimeOffset now) =>
         [

@@ -18,6 +18,9 @@ internal sealed record ListView(
     /// <summary>The times in which any moment can be restored.</summary>
     public IReadOnlyList<CoveredWindow> Covered { get; init; } = [];
 
+    /// <summary>How far each copy is behind this store.</summary>
+    public IReadOnlyList<ListedCopy> Copies { get; init; } = [];
+
     public static ListView Of(ClusterName cluster, string store, SummaryListing listing, KnownHolds holds) =>
         new(
             cluster,
@@ -27,6 +30,10 @@ internal sealed record ListView(
             [.. listing.Findings, .. holds.Findings]
         );
 }
+
+/// <param name="Newest">Its newest point.</param>
+/// <param name="Problem">Why it cannot be read, in which case the lag is unknown.</param>
+internal sealed record ListedCopy(string Name, RecoveryPointId? Newest, double? LagSeconds, string? Problem);
 
 internal sealed record ListedPoint(
     RecoveryPointId Id,

@@ -101,6 +101,17 @@ internal sealed class AlertDispatcher(
     /// <summary>Resolves an alert of this process without a restart.</summary>
     public void Over(string code, string subject = "") => _found.TryRemove($"{subject}/{code}", out _);
 
+    /// <summary>Raises the alerts for these findings, and resolves those with any other of the codes.</summary>
+    public void Replace(string subject, IEnumerable<string> codes, IEnumerable<Finding> findings)
+    {
+        var current = Alert.Of(subject, findings).ToList();
+        current.ForEach(Found);
+        foreach (var code in codes.Except(current.Select(alert => alert.Code)))
+        {
+            Over(code, subject);
+        }
+    }
+
     /// <summary>Applies the queued updates, sends the notifications that are due, and saves the state.</summary>
     public Task TurnAsync(CancellationToken cancellationToken)
     {

@@ -19,6 +19,7 @@ internal sealed class HoldCommand : DrCommand
         Arguments.Add(_cluster = ServiceArguments.Cluster(surroundings));
         Arguments.Add(_point = ServiceArguments.Point(surroundings));
         Options.Add(_because);
+        Options.Add(new StoreOption(surroundings));
     }
 
     public override IReadOnlyList<Example> Examples =>

@@ -30,6 +30,7 @@ internal sealed class ProveCommand : DrCommand
     {
         Arguments.Add(_cluster = ServiceArguments.Cluster(surroundings));
         Arguments.Add(_point);
+        Options.Add(new StoreOption(surroundings));
         _point.CompleteFromConfiguration(surroundings, ConfiguredWords.Points);
     }
 

@@ -26,6 +26,7 @@ internal sealed class PruneCommand : DrCommand
         Arguments.Add(_cluster = ServiceArguments.Cluster(surroundings));
         Options.Add(_dryRun);
         Options.Add(_unattended);
+        Options.Add(new StoreOption(surroundings));
     }
 
     public override IReadOnlyList<Example> Examples =>
@@ -47,7 +48,7 @@ internal sealed class PruneCommand : DrCommand
         // Since yesterday, because cron runs once a night however many points expired during the day.
         Task<PruneReport> RemoveAsync(Pruner pruner) =>
             invocation.Value(_unattended)
-                ? new UnattendedPrune(configuration.State).RunAsync(
+                ? new UnattendedPrune(configuration.StoreState).RunAsync(
                     pruner,
                     cluster,
                     last: invocation.Clock.GetUtcNow().AddDays(-1),

@@ -24,6 +24,7 @@ internal sealed class ReleaseCommand : DrCommand
         Arguments.Add(_cluster = ServiceArguments.Cluster(surroundings));
         Arguments.Add(_point);
         Options.Add(_because);
+        Options.Add(new StoreOption(surroundings));
     }
 
     public override IReadOnlyList<Example> Examples =>

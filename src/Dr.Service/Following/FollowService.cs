@@ -125,17 +125,7 @@ internal sealed class FollowService(
         var findings = board
             .Of(cluster.Name)
             .SelectMany(status => FollowFindings.Of(status, cluster.Continuous!, Clock.GetUtcNow()));
-        var current = Alert.Of($"{cluster.Name}", findings).ToList();
-        current.ForEach(alerts.Found);
-        foreach (
-            var code in new[] { FollowFindings.LagCode, FollowFindings.GapCode }.Except(
-                current.Select(alert => alert.Code)
-            )
-        )
-        {
-            alerts.Over(code, $"{cluster.Name}");
-        }
-
+        alerts.Replace($"{cluster.Name}", [FollowFindings.LagCode, FollowFindings.GapCode], findings);
         return Task.CompletedTask;
     }
 

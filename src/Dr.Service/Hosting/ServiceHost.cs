@@ -1,6 +1,7 @@
 using Dr.Application.Configuration;
 using Dr.Infrastructure.CommandLine;
 using Dr.Service.Alerts;
+using Dr.Service.Copying;
 using Dr.Service.Execution;
 using Dr.Service.Following;
 using Dr.Service.Logging;
@@ -63,6 +64,7 @@ internal static class ServiceHost
             .AddWatching()
             .AddPruning()
             .AddProving()
+            .AddCopying()
             .AddAlerts(database)
             .AddHostedService<FollowService>()
             .AddHostedService<SystemdNotifier>();

@@ -49,4 +49,8 @@ internal static class EventIds
     public const int ChangesFollowed = 1500;
     public const int ChangesNotFollowed = 1501;
     public const int ChangesGap = 1502;
+
+    // Copies, 1600-1699
+    public const int PointCopied = 1600;
+    public const int CopyFailed = 1601;
 }

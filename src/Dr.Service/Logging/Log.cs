@@ -181,4 +181,10 @@ internal static partial class Log
 
     [LoggerMessage(EventIds.ChangesGap, LogLevel.Warning, "gap in the changes of {Source} of {Cluster}: {Reason}")]
     public static partial void ChangesGap(this ILogger logger, string source, string cluster, string reason);
+
+    [LoggerMessage(EventIds.PointCopied, LogLevel.Information, "copied point {Point} of {Cluster} to {Copy}")]
+    public static partial void PointCopied(this ILogger logger, string point, string cluster, string copy);
+
+    [LoggerMessage(EventIds.CopyFailed, LogLevel.Warning, "cannot copy {Cluster} to {Copy}: {Reason}")]
+    public static partial void CopyFailed(this ILogger logger, string cluster, string copy, string reason);
 }

@@ -26,6 +26,7 @@ internal static class ClusterPage
             {NightStrip.Of(cluster.Nights)}{NightStrip.Legend()}
             {FindingList.Of(cluster.Protection?.Findings ?? [])}
             {FollowLines.Of(cluster.Followed, cluster.At)}
+            {CopyLines.Of(cluster.Copies)}
             {WorkLines.Running(cluster.Running, cluster.At)}
             {actions}
             {FailureLines.Section(cluster, all)}

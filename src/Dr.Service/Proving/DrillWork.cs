@@ -1,5 +1,6 @@
 using Dr.Application.Configuration;
 using Dr.Application.Drills;
+using Dr.Findings;
 using Dr.Infrastructure.CommandLine;
 using Dr.Runs;
 using Dr.Service.Work;
@@ -18,11 +19,17 @@ internal sealed class DrillWork(DrConfiguration configuration, Surroundings surr
         CancellationToken cancellationToken
     )
     {
-        using var run = new DrillRun(configuration, cluster, ServiceIdentity.Name, surroundings);
+        var from = configuration.Using(configuration.Copies.FirstOrDefault(copy => copy.Drill)?.Name);
+        using var run = new DrillRun(from, cluster, ServiceIdentity.Name, surroundings);
         var source = await run.FindAsync(cancellationToken);
-        var trial = new SandboxDrill(configuration, cluster, surroundings);
+        var trial = new SandboxDrill(from, cluster, surroundings);
         var held = await run.HoldAsync(source, trial, progress, cancellationToken);
         var text = $"drill {held.Report.Outcome.Word()}; its evidence is {held.Key}";
-        return WorkResult.Of(held.Report.Code, text, held.Report.Findings) with { Point = held.Report.Point };
+        IReadOnlyList<Finding> findings =
+        [
+            .. held.Report.Findings,
+            .. held.NotInPrimary is { } lost ? [lost] : Array.Empty<Finding>(),
+        ];
+        return WorkResult.Of(held.Report.Code, text, findings) with { Point = held.Report.Point };
     }
 }

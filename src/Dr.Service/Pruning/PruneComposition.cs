@@ -36,17 +36,24 @@ internal sealed class PruneComposition(
     public Pruner Pruner(IProgress<RunEvent> progress) =>
         new(_store, Catalog, cluster.Retention, Leases, surroundings.Clock, progress)
         {
-            Segments = new SegmentRetention(
-                _store,
-                _layout,
-                new SegmentReader(_store, _layout, _keys.ReadTrusted()),
-                (source, manifest) =>
-                    SourceModules
-                        .Of(surroundings)
-                        .FirstOrDefault(module => module.Name == source)
-                        ?.Changes?.PositionOf(manifest)
-            ),
+            Segments = SegmentRetentionOf(_store, _layout, _keys.ReadTrusted(), surroundings),
         };
+
+    public static SegmentRetention SegmentRetentionOf(
+        IObjectReader reader,
+        StoreLayout layout,
+        IReadOnlyList<TrustedKey> trusted,
+        Surroundings surroundings
+    ) =>
+        new(
+            layout,
+            new SegmentReader(reader, layout, trusted),
+            (source, manifest) =>
+                SourceModules
+                    .Of(surroundings)
+                    .FirstOrDefault(module => module.Name == source)
+                    ?.Changes?.PositionOf(manifest)
+        );
 
     /// <summary>The active holds.</summary>
     public Task<ILookup<RecoveryPointId, Hold>> ReadHoldsAsync(CancellationToken cancellationToken) =>

@@ -36,11 +36,14 @@ internal sealed class PruneWork(DrConfiguration configuration, Surroundings surr
             return Left(await pruner.PlanAsync(surroundings.Clock.GetUtcNow() - s_surelyLate, cancellationToken));
         }
 
-        // One second earlier, or the result would be this prune's own due time.
-        var last = ClusterTimes.Of(cluster).Prune?.Last(dueAt - TimeSpan.FromSeconds(1));
-        var report = await _prune.RunAsync(pruner, cluster, last, cancellationToken);
+        var report = await _prune.RunAsync(pruner, cluster, Previous(cluster, dueAt), cancellationToken);
         return WorkResult.Of(report.Code(), PruneText.Summary(report), report.Findings);
     }
+
+    /// <summary>When the prune before the one at that time was due; null if a prune follows each new point.</summary>
+    public static DateTimeOffset? Previous(ClusterOptions cluster, DateTimeOffset dueAt) =>
+        // One second earlier, or the result would be this prune's own due time.
+        ClusterTimes.Of(cluster).Prune?.Last(dueAt - TimeSpan.FromSeconds(1));
 
     /// <param name="late">The points that should have been removed by now.</param>
     private static WorkResult Left(PrunePlan late)

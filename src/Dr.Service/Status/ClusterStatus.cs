@@ -3,6 +3,7 @@ using Dr.Drills;
 using Dr.Findings;
 using Dr.Proofs;
 using Dr.Protection;
+using Dr.Service.Copying;
 using Dr.Service.Following;
 using Dr.Service.Watching;
 using Dr.Service.Work;
@@ -30,6 +31,8 @@ internal sealed record ClusterStatus
 
     /// <summary>The sources that have continuous protection.</summary>
     public IReadOnlyList<FollowStatus> Followed { get; init; } = [];
+
+    public IReadOnlyList<CopyStatus> Copies { get; init; } = [];
 
     /// <summary>The failed backups of this instance, newest first.</summary>
     public IReadOnlyList<FailedBackup> Failures { get; init; } = [];

@@ -3,6 +3,7 @@ using Dr.Drills;
 using Dr.Findings;
 using Dr.Protection;
 using Dr.Service.Alerts;
+using Dr.Service.Copying;
 using Dr.Service.Following;
 using Dr.Service.Watching;
 using Dr.Service.Work;
@@ -16,6 +17,7 @@ internal sealed class StatusBoard(
     NightHistory nights,
     FailureHistory failures,
     FollowBoard followed,
+    CopyBoard copies,
     WorkBoard work,
     AlertDispatcher alerts,
     TimeProvider clock,
@@ -64,6 +66,7 @@ internal sealed class StatusBoard(
             WhyUnknown = protection.WhyUnknown(cluster.Name),
             Nights = NightsOf(cluster.Name, seen, Nights.DateOf(now)),
             Followed = followed.Of(cluster.Name),
+            Copies = copies.Of(cluster.Name),
             Failures = failures.Of(cluster.Name),
             Running = [.. work.Running.Where(running => running.Item.Cluster == cluster.Name)],
             Drills = protection.DrillsOf(cluster.Name),

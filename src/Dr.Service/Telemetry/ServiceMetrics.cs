@@ -5,6 +5,7 @@ using Dr.Infrastructure.CommandLine;
 using Dr.Proofs;
 using Dr.Protection;
 using Dr.Service.Alerts;
+using Dr.Service.Copying;
 using Dr.Service.Following;
 using Dr.Service.Watching;
 using Dr.Service.Work;
@@ -28,6 +29,7 @@ internal sealed class ServiceMetrics
         ProtectionBoard protections,
         WorkBoard work,
         FollowBoard followed,
+        CopyBoard copies,
         AlertDispatcher alerts,
         AlertSender deliveries,
         IWorkSchedule schedule
@@ -40,6 +42,7 @@ internal sealed class ServiceMetrics
         DescribeWork(work, alerts, schedule);
         DescribeAlerts(alerts, deliveries);
         DescribeChanges(followed);
+        DescribeCopies(copies);
     }
 
     private void DescribePoints()
@@ -169,6 +172,23 @@ internal sealed class ServiceMetrics
 
         static KeyValuePair<string, object?>[] TagsOf(FollowStatus status) =>
             [.. Tags.Of(status.Cluster), new("source", status.Source)];
+    }
+
+    private void DescribeCopies(CopyBoard copies)
+    {
+        Gauge(
+            "dr_copy_lag_seconds",
+            "How far a copy is behind the primary store",
+            () => copies.All.Select(copy => new Measurement<double>(copy.Lag.TotalSeconds, TagsOf(copy)))
+        );
+        Gauge(
+            "dr_copy_failing",
+            "1 if the last attempt to copy to it failed",
+            () => copies.All.Select(copy => new Measurement<double>(copy.Failure is null ? 0 : 1, TagsOf(copy)))
+        );
+
+        static KeyValuePair<string, object?>[] TagsOf(CopyStatus copy) =>
+            [.. Tags.Of(copy.Cluster), new("copy", copy.Name)];
     }
 
     private void Gauge(string name, string text, Func<IEnumerable<Measurement<double>>> measure) =>

@@ -1,5 +1,6 @@
 using Dr.Application.Configuration;
 using Dr.Service.Api;
+using Dr.Service.Copying;
 using Dr.Service.Following;
 using Dr.Service.Http;
 using Dr.Service.Logins;
@@ -47,6 +48,7 @@ internal static class WebServerServices
             .AddApi()
             .AddOutputCache(cache => (cache.DefaultExpirationTimeSpan, cache.SizeLimit) = (s_fresh, LargestCache))
             .AddSingleton<FollowBoard>()
+            .AddSingleton<CopyBoard>()
             .AddSingleton<StatusBoard>()
             .AddSingleton<OperatorActions>()
             .AddSingleton<PageFrame>()

@@ -1,0 +1,58 @@
+using Dr.Errors;
+using Dr.Findings;
+
+namespace Dr.Copies;
+
+/// <summary>What one run copied, and what it refused to copy.</summary>
+public sealed record CopyReport
+{
+    public const string DamagedCode = "copy.damaged";
+    public const string DiffersCode = "copy.differs";
+    public const string FailedCode = "copy.failed";
+
+    /// <summary>The points that were committed in the target, newest first.</summary>
+    public IReadOnlyList<RecoveryPointId> Points { get; init; } = [];
+
+    /// <summary>Points that were not copied because the target's retention would remove them.</summary>
+    public int Expired { get; init; }
+
+    public long Segments { get; init; }
+
+    /// <summary>Bytes of artifacts, segments and shared objects that were written.</summary>
+    public long Bytes { get; init; }
+
+    public IReadOnlyList<Finding> Findings { get; init; } = [];
+
+    public CopyReport Add(CopyReport other) =>
+        new()
+        {
+            Points = [.. Points, .. other.Points],
+            Expired = Expired + other.Expired,
+            Segments = Segments + other.Segments,
+            Bytes = Bytes + other.Bytes,
+            Findings = [.. Findings, .. other.Findings],
+        };
+
+    internal static CopyReport Of(string subject, IntegrityException damage) =>
+        new()
+        {
+            Findings =
+            [
+                damage.IsStoreFault
+                    ? Differs(subject, damage.Message, damage.Hint)
+                    : new Finding(
+                        Severity.Warning,
+                        DamagedCode,
+                        subject,
+                        $"not copied: {damage.Message}",
+                        "find out what changed the original, then take a new backup"
+                    )
+                    {
+                        IsDamage = true,
+                    },
+            ],
+        };
+
+    internal static Finding Differs(string subject, string message, string hint) =>
+        new(Severity.Warning, DiffersCode, subject, message, hint) { IsDamage = true };
+}

@@ -1,0 +1,50 @@
+using Dr.Application.Configuration;
+using Dr.Errors;
+using Dr.Infrastructure.CommandLine;
+
+namespace Dr.Restore.Commands;
+
+/// <summary>Reads from a store that the command does not depend on, and that must therefore neither fail nor delay it much.</summary>
+internal static class CopyQuery
+{
+    private static readonly TimeSpan s_timeout = TimeSpan.FromSeconds(20);
+
+    /// <returns>The answer, or why there is none.</returns>
+    public static async Task<(T? Answer, string? Problem)> AskAsync<T>(
+        DrConfiguration copy,
+        ClusterOptions cluster,
+        Surroundings surroundings,
+        Func<ConfiguredPoints, CancellationToken, Task<T?>> ask,
+        CancellationToken cancellationToken
+    )
+        where T : class
+    {
+        var store = copy.Store.S3 is { } s3
+            ? copy.Store with
+            {
+                S3 = s3 with { Retry = s3.Retry with { MaxAttempts = 1 } },
+            }
+            : copy.Store;
+        try
+        {
+            // On its own thread, because a file system that hangs cannot be cancelled.
+            var answer = Task.Run(
+                async () =>
+                {
+                    using var points = new ConfiguredPoints(copy with { Store = store }, cluster, surroundings);
+                    return await ask(points, cancellationToken);
+                },
+                cancellationToken
+            );
+            return (await answer.WaitAsync(s_timeout, surroundings.Clock, cancellationToken), null);
+        }
+        catch (DrException exception)
+        {
+            return (null, exception.Message);
+        }
+        catch (TimeoutException)
+        {
+            return (null, $"no answer within {s_timeout.TotalSeconds} s");
+        }
+    }
+}

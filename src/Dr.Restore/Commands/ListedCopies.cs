@@ -1,0 +1,51 @@
+using Dr.Application.Configuration;
+using Dr.Copies;
+using Dr.Infrastructure.CommandLine;
+using Dr.Restore.Views;
+using Dr.Segments;
+
+namespace Dr.Restore.Commands;
+
+/// <summary>Determines how far each copy is behind the primary store, for <c>list</c>.</summary>
+internal static class ListedCopies
+{
+    /// <param name="usable">When each usable point of the primary was completed.</param>
+    /// <returns>Empty if a copy is being listed, because the primary may be gone.</returns>
+    public static async Task<IReadOnlyList<ListedCopy>> ReadAsync(
+        Invocation invocation,
+        DrConfiguration configuration,
+        ClusterOptions cluster,
+        IReadOnlyList<(RecoveryPointId Id, DateTimeOffset Time)> usable,
+        IReadOnlyList<CoveredWindow> covered,
+        CancellationToken cancellationToken
+    )
+    {
+        return configuration.Original is null ? await Task.WhenAll(configuration.Copies.Select(ReadOneAsync)) : [];
+
+        async Task<ListedCopy> ReadOneAsync(CopyOptions copy)
+        {
+            var (listed, problem) = await CopyQuery.AskAsync<ListedCopy>(
+                configuration.Using(copy.Name),
+                cluster,
+                invocation.Surroundings,
+                async (points, stop) =>
+                {
+                    var now = invocation.Clock.GetUtcNow();
+                    var recent = await points.Catalog.ReadRecentAsync(DateTimeOffset.MaxValue, stop);
+                    RecoveryPointId? newest = recent.Count > 0 ? recent[0].Id : null;
+                    var segments = await points.Segments.NewestAsync(await points.Segments.ListAsync(null, stop), stop);
+                    var lag = CopyLag.Of(
+                        usable,
+                        newest,
+                        covered.Select(window => (window.Source, window.Chain, window.Until)),
+                        segments,
+                        now
+                    );
+                    return new ListedCopy(copy.Name, newest, Math.Round(lag.TotalSeconds, 3), null);
+                },
+                cancellationToken
+            );
+            return listed ?? new ListedCopy(copy.Name, null, null, problem);
+        }
+    }
+}

@@ -1,0 +1,61 @@
+using Dr.Application.Configuration;
+using Dr.Copies;
+using Dr.Infrastructure.CommandLine;
+using Dr.Infrastructure.Hosts;
+using Dr.Leases;
+using Dr.Runs;
+using Dr.Service.Pruning;
+using Dr.Signing;
+using Dr.Stores;
+
+namespace Dr.Service.Copying;
+
+/// <summary>Assembles the copying of one cluster from one store to another.</summary>
+internal sealed class CopyComposition : IDisposable
+{
+    private readonly IObjectReader _source;
+    private readonly IObjectStore _target;
+    private readonly ConfiguredKeys _keys;
+    private readonly IReadOnlyList<TrustedKey> _trusted;
+
+    /// <param name="from">The configuration whose store is read.</param>
+    /// <param name="to">The configuration whose store is written.</param>
+    /// <param name="pace">Limits uploads; null for no limit.</param>
+    /// <exception cref="Errors.KeyException">No trusted key is configured, or one cannot be read.</exception>
+    public CopyComposition(
+        DrConfiguration from,
+        DrConfiguration to,
+        ClusterName cluster,
+        Surroundings surroundings,
+        IProgress<RunEvent> progress,
+        Pace? pace
+    )
+    {
+        _keys = new ConfiguredKeys(from, surroundings.Variable);
+        _trusted = _keys.ReadTrusted();
+        _source = ConfiguredStore.OpenReader(from.Store, surroundings);
+        _target = ConfiguredStore.Open(to.Store, surroundings);
+        var (read, written) = (new StoreLayout(from.Store.Prefix, cluster), new StoreLayout(to.Store.Prefix, cluster));
+        var objects = new ObjectCopier(_source, read, _target, written, _trusted, progress, pace);
+        var leases = new StoreLeases(_target, written, new LinuxLeaseHolders(), surroundings.Clock);
+        Points = new PointCopier(objects, to.Cluster($"{cluster}").Retention, leases, surroundings.Clock)
+        {
+            Segments = PruneComposition.SegmentRetentionOf(_source, read, _trusted, surroundings),
+        };
+        Segments = new SegmentCopier(objects, surroundings.Clock);
+    }
+
+    public PointCopier Points { get; }
+
+    public SegmentCopier Segments { get; }
+
+    /// <summary>False if the file of a trusted key was replaced, so that new points would not be trusted.</summary>
+    public bool HasCurrentKeys() =>
+        _keys.ReadTrusted().Select(key => key.Id).SequenceEqual(_trusted.Select(key => key.Id));
+
+    public void Dispose()
+    {
+        (_source as IDisposable)?.Dispose();
+        (_target as IDisposable)?.Dispose();
+    }
+}

@@ -1,0 +1,193 @@
+using Dr.Copies;
+using Dr.Manifests;
+using Dr.Proofs;
+using Dr.Retention;
+using Dr.Stores;
+using Dr.Testing.Stores;
+
+namespace Dr.Core.Tests.Copies;
+
+public sealed class PointCopierTests : IDisposable
+{
+    private readonly CopyLab _lab = new();
+
+    private static CancellationToken Stop => TestContext.Current.CancellationToken;
+
+    [Fact]
+    public async Task The_copy_gets_every_object_once_and_keeps_what_the_primary_loses()
+    {
+        var (first, second) = (await _lab.PointAsync(), await _lab.PointAsync());
+        await _lab.Points.Holds().HoldAsync(first.Id, "an audit", "a test", Stop);
+
+        Assert.Equal([second.Id, first.Id], (await _lab.CopyAsync()).Points);
+        await _lab.ProveAsync(second, ProofLevel.Proven, passed: true);
+        var again = await _lab.CopyAsync();
+
+        Assert.Equal((0, 0), (again.Points.Count, again.Bytes));
+        var all = await CopyLab.ContentsAsync(_lab.Source);
+        Assert.Equal(all, await CopyLab.ContentsAsync(_lab.Target));
+
+        foreach (var key in await _lab.Source.KeysAsync("", Stop))
+        {
+            await _lab.Source.DeleteAsync(ObjectKey.Parse(key), Stop);
+        }
+
+        await _lab.CopyAsync();
+        Assert.Equal(all, await CopyLab.ContentsAsync(_lab.Target));
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task A_run_that_stops_at_any_write_leaves_no_incomplete_point_and_the_next_completes_it(bool arrives)
+    {
+        // Three sealed objects, and a hold, a manifest and a proof with their signatures.
+        for (var write = 1; write <= 9; write++)
+        {
+            using var lab = new CopyLab();
+            var point = await lab.PointAsync();
+            await lab.Points.Holds().HoldAsync(point.Id, "an audit", "a test", Stop);
+            var script = new FaultScript();
+            var fault = script.On(StoreVerb.Put, write);
+            (arrives ? (Action)fault.LoseAnswer : () => fault.Fail())();
+
+            await Assert.ThrowsAsync<StoreException>(() => lab.CopyAsync(new FaultyObjectStore(lab.Target, script)));
+
+            var listing = await lab.Copied.ListAsync(Stop);
+            Assert.Empty(listing.Findings);
+            Assert.All(listing.Points, entry => Assert.Equal(0, entry.LostSize));
+            Assert.True(listing.Points.Count == 0 || (await lab.Copied.ReadHoldsAsync(Stop)).Contains(point.Id));
+            await lab.CopyAsync();
+            Assert.Equal(await CopyLab.ContentsAsync(lab.Source), await CopyLab.ContentsAsync(lab.Target));
+        }
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task A_damaged_or_missing_artifact_is_not_copied_and_costs_no_other_point(bool isMissing)
+    {
+        var (intact, damaged) = (await _lab.PointAsync(), await _lab.PointAsync());
+        var key = Artifact(_lab.Points.Layout, damaged);
+        await (isMissing ? _lab.Source.DeleteAsync(key, Stop) : CopyLab.FlipAsync(_lab.Source, key));
+
+        var finding = Assert.Single((await _lab.CopyAsync()).Findings);
+
+        Assert.Equal(("copy.damaged", $"{damaged.Id}"), (finding.Code, finding.Subject));
+        Assert.Equal([(intact.Id, PointState.Stored)], await _lab.CopiedAsync());
+        Assert.Null(await _lab.Target.FindAsync(Artifact(_lab.To, damaged), Stop));
+    }
+
+    [Fact]
+    public async Task A_point_is_not_committed_over_an_object_that_differs_in_the_copy()
+    {
+        var point = await _lab.PointAsync();
+        _lab.Target.Overwrite(Artifact(_lab.To, point), [1]);
+
+        Assert.Equal("copy.differs", Assert.Single((await _lab.CopyAsync()).Findings).Code);
+        Assert.Empty(await _lab.CopiedAsync());
+    }
+
+    [Fact]
+    public async Task An_artifact_that_the_copy_has_lost_is_copied_again()
+    {
+        var point = await _lab.PointAsync();
+        await _lab.CopyAsync();
+        await _lab.Target.DeleteAsync(Artifact(_lab.To, point), Stop);
+
+        await _lab.CopyAsync();
+
+        Assert.Equal(await CopyLab.ContentsAsync(_lab.Source), await CopyLab.ContentsAsync(_lab.Target));
+    }
+
+    [Fact]
+    public async Task A_failed_proof_follows_the_point_unless_only_the_original_is_damaged()
+    {
+        var (bad, rotten) = (await _lab.PointAsync(), await _lab.PointAsync());
+        await _lab.CopyAsync();
+        await CopyLab.FlipAsync(_lab.Source, Artifact(_lab.Points.Layout, rotten));
+        await _lab.ProveAsync(bad, ProofLevel.Proven, passed: false);
+        await _lab.ProveAsync(rotten, ProofLevel.Opened, passed: false);
+
+        await _lab.CopyAsync();
+
+        Assert.Equal([(rotten.Id, PointState.Stored), (bad.Id, PointState.Suspect)], await _lab.CopiedAsync());
+    }
+
+    [Fact]
+    public async Task A_later_proof_of_the_original_does_not_hide_that_the_copy_failed_a_check()
+    {
+        var point = await _lab.PointAsync();
+        await _lab.CopyAsync();
+        await _lab.ProveAsync(point, ProofLevel.Opened, passed: false, inCopy: true);
+        await _lab.ProveAsync(point, ProofLevel.Opened, passed: true);
+
+        Assert.Equal("copy.differs", Assert.Single((await _lab.CopyAsync()).Findings).Code);
+        Assert.Equal([(point.Id, PointState.Suspect)], await _lab.CopiedAsync());
+    }
+
+    [Fact]
+    public async Task A_copy_with_a_shorter_retention_receives_each_point_once_and_keeps_held_ones()
+    {
+        _lab.Policy = new RetentionPolicy
+        {
+            AtLeast = 1,
+            Daily = 2,
+            Weekly = 0,
+            Monthly = 0,
+            Yearly = 0,
+        };
+        var points = new List<RecoveryPointId>();
+        for (var night = 0; night < 6; night++)
+        {
+            points.Add((await _lab.PointAsync()).Id);
+            Assert.Equal([points[^1]], (await _lab.CopyAsync()).Points);
+            await _lab.PruneCopyAsync();
+        }
+
+        await _lab.Points.Holds().HoldAsync(points[0], "an audit", "a test", Stop);
+        Assert.Equal(3, (await _lab.CopyAsync()).Expired);
+        await _lab.PruneCopyAsync();
+
+        Assert.Equal([points[5], points[4], points[0]], (await _lab.CopiedAsync()).Select(point => point.Item1));
+    }
+
+    [Fact]
+    public async Task Shared_objects_stop_at_damage_and_no_proof_vouches_for_the_point_until_they_are_complete()
+    {
+        _lab.Shared = [new NamedByDigest()];
+        var point = await _lab.PointAsync();
+        await _lab.ProveAsync(point, ProofLevel.Proven, passed: true);
+        var keys = Enumerable.Range(0, 3).Select(number => $"{Digest.Of([(byte)number])}"[7..]).ToList();
+        var stored = keys.Select((key, number) => ObjectKey.Parse($"dr/production/shared/{number}/{key}")).ToList();
+        stored.ForEach(key => _lab.Source.Overwrite(key, [(byte)stored.IndexOf(key)]));
+        await CopyLab.FlipAsync(_lab.Source, stored[1]);
+
+        Assert.Equal("copy.damaged", Assert.Single((await _lab.CopyAsync()).Findings).Code);
+        Assert.Single(await _lab.Target.KeysAsync("far/away/production/shared/", Stop));
+        Assert.Equal([(point.Id, PointState.Stored)], await _lab.CopiedAsync());
+
+        await CopyLab.FlipAsync(_lab.Source, stored[1]);
+        await _lab.CopyAsync();
+        Assert.Equal(await CopyLab.ContentsAsync(_lab.Source), await CopyLab.ContentsAsync(_lab.Target));
+    }
+
+    public void Dispose() => _lab.Dispose();
+
+    private static ObjectKey Artifact(StoreLayout layout, RecoveryPoint point) =>
+        layout.InPoint(point.Id, point.Manifest.Artifacts[0].Key);
+
+    private sealed class NamedByDigest : ISharedObjects
+    {
+        public async Task<IReadOnlyList<SharedObject>> ListAsync(
+            IObjectReader store,
+            StoreLayout layout,
+            CancellationToken cancellationToken
+        ) =>
+            [
+                .. (await store.KeysAsync($"{layout.Prefix}/production/shared/", cancellationToken)).Select(
+                    key => new SharedObject(ObjectKey.Parse(key), Digest.FromHash(Convert.FromHexString(key[^64..])))
+                ),
+            ];
+    }
+}

@@ -1,0 +1,124 @@
+using Dr.Copies;
+using Dr.Errors;
+using Dr.Segments;
+using Dr.Stores;
+
+namespace Dr.Core.Tests.Copies;
+
+public sealed class SegmentCopierTests : IDisposable
+{
+    private static readonly RecoveryPointId s_chain = RecoveryPointId.Parse("20261122T020000Z-7f3a9c");
+    private readonly CopyLab _lab = new();
+    private readonly SegmentCopier _copier;
+    private SegmentHeader? _last;
+
+    public SegmentCopierTests() => _copier = new SegmentCopier(_lab.Objects(), _lab.Points.Clock);
+
+    private static CancellationToken Stop => TestContext.Current.CancellationToken;
+
+    [Fact]
+    public async Task Segments_are_copied_by_listing_and_then_appended_and_the_lag_follows()
+    {
+        await WriteAsync(2);
+        Assert.Null(await _copier.AppendAsync(_last!, Stop));
+        Assert.Equal(2, (await _copier.RunAsync(Stop)).Segments);
+        await WriteAsync(3);
+        Assert.Equal(TimeSpan.FromSeconds(30), Lag());
+
+        Assert.Equal(3, (await _copier.AppendAsync(_last!, Stop))!.Segments);
+
+        Assert.Equal(TimeSpan.Zero, Lag());
+        Assert.Equal(await CopyLab.ContentsAsync(_lab.Source), await CopyLab.ContentsAsync(_lab.Target));
+    }
+
+    [Fact]
+    public async Task A_damaged_segment_is_left_out_and_later_ones_are_copied()
+    {
+        await WriteAsync(3);
+        await CopyLab.FlipAsync(_lab.Source, Key(_lab.Points.Layout, 2));
+
+        var report = await _copier.RunAsync(Stop);
+
+        Assert.Equal((2, "copy.damaged"), (report.Segments, Assert.Single(report.Findings).Code));
+        Assert.Null(await _lab.Target.FindAsync(Key(_lab.To, 2), Stop));
+    }
+
+    [Fact]
+    public async Task What_the_prune_of_the_copy_has_removed_is_not_copied_again()
+    {
+        await WriteAsync(2);
+        await _copier.RunAsync(Stop);
+        await _lab.Target.DeleteAsync(Key(_lab.To, 1), Stop);
+        Assert.Equal(0, (await _copier.RunAsync(Stop)).Segments);
+
+        _lab.Points.Clock.Advance(TimeSpan.FromHours(2));
+        await _lab.Target.DeleteAsync(Key(_lab.To, 2), Stop);
+        Assert.Equal(0, (await _copier.RunAsync(Stop)).Segments);
+    }
+
+    [Fact]
+    public async Task A_segment_that_follows_another_history_is_neither_appended_nor_replayed()
+    {
+        await WriteAsync(1);
+        var first = _last!;
+        await WriteAsync(1);
+        await _copier.RunAsync(Stop);
+        await _lab.Source.DeleteAsync(Key(_lab.Points.Layout, 2), Stop);
+        _last = first;
+        await WriteAsync(2);
+
+        var report = await _copier.RunAsync(Stop);
+        Assert.Equal((0, "copy.differs"), (report.Segments, Assert.Single(report.Findings).Code));
+
+        await using var third = await _lab.Source.OpenAsync(Key(_lab.Points.Layout, 3), 0, null, Stop);
+        await _lab.Target.PutAsync(Key(_lab.To, 3), third, Stop);
+        var reader = new SegmentReader(_lab.Target, _lab.To, [_lab.Points.SigningKey.Public]);
+        var chain = Assert.Single(await reader.ListAsync(null, Stop));
+        await Assert.ThrowsAsync<IntegrityException>(async () =>
+            await reader.ReadOnAsync(chain, first, Stop).ToListAsync(Stop)
+        );
+    }
+
+    public void Dispose() => _lab.Dispose();
+
+    private static ObjectKey Key(StoreLayout layout, long number) => layout.Segment("etcd", s_chain, number);
+
+    private TimeSpan Lag() =>
+        CopyLag.Of([], null, [("etcd", s_chain, _last!.Until)], _copier.Newest, _lab.Points.Clock.GetUtcNow());
+
+    private async Task WriteAsync(int count)
+    {
+        var (points, clock) = (_lab.Points, _lab.Points.Clock);
+        var signer = new SegmentSigner(
+            points.Store,
+            points.Layout,
+            points.SigningKey,
+            [points.Identity.Recipient],
+            points.Random,
+            () => new MemoryStream()
+        );
+        var first = new SegmentHeader
+        {
+            Cluster = points.Layout.Cluster,
+            Source = "etcd",
+            Chain = s_chain,
+            Number = 1,
+            From = new LogPosition("a", 1),
+            To = new LogPosition("a", 1),
+            Since = clock.GetUtcNow(),
+            Until = clock.GetUtcNow(),
+            WrittenAt = clock.GetUtcNow(),
+            By = _lab.Current,
+            KeepSeconds = 3600,
+        };
+        var next = _last is null ? first : SegmentWriter.After(_last);
+        using var writer = new SegmentWriter(signer, next, clock, stored => _last = stored);
+        for (var written = 0; written < count; written++)
+        {
+            clock.Advance(TimeSpan.FromSeconds(10));
+            writer.Add(new ChangeRecord('P', clock.GetUtcNow(), writer.Position.Offset, new byte[100]));
+            await writer.CommitAsync(writer.Position with { Offset = writer.Position.Offset + 1 }, Stop);
+            await writer.ConfirmAsync(clock.GetUtcNow(), Stop);
+        }
+    }
+}
