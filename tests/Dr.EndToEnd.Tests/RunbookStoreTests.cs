@@ -12,14 +12,20 @@ public sealed class RunbookStoreTests(SharedSource source, SharedPoint point)
     public async Task A_store_that_an_attacker_encrypted_is_replaced_by_its_page()
     {
         await using var stage = await BackedUpAsync();
-        CopyStore(stage, "second-copy");
+        Directory.CreateDirectory(stage.File("second-copy"));
+        stage.Configure(settings =>
+            settings with
+            {
+                Rest = "copies: [{name: offsite, file: {directory: second-copy}}]",
+            }
+        );
+        (await stage.Service("copy", Stage.Cluster).RunAsync(Stop)).EndedWith(0);
         Directory.CreateDirectory(stage.File("new-store"));
         foreach (var file in Directory.GetFiles(stage.Store, "*.age", SearchOption.AllDirectories))
         {
             Bits.Flip(file);
         }
 
-        Write(stage, "dr-copy.yaml", settings => settings with { Store = ["file: { directory: second-copy }"] });
         Write(stage, "dr-new.yaml", settings => settings with { Store = ["file: { directory: new-store }"] });
 
         await PageRun.FollowAsync("store-lost", new Desk(stage), Stop);
@@ -69,14 +75,4 @@ public sealed class RunbookStoreTests(SharedSource source, SharedPoint point)
 
     private static void Write(Stage stage, string name, Func<Settings, Settings> change) =>
         File.WriteAllText(stage.File(name), change(stage.Settings).Text());
-
-    private static void CopyStore(Stage stage, string name)
-    {
-        foreach (var file in Directory.GetFiles(stage.Store, "*", SearchOption.AllDirectories))
-        {
-            var copy = Path.Combine(stage.File(name), Path.GetRelativePath(stage.Store, file));
-            Directory.CreateDirectory(Path.GetDirectoryName(copy)!);
-            File.Copy(file, copy);
-        }
-    }
 }

@@ -1,4 +1,3 @@
-using System.Text.Json.Nodes;
 using Dr.EndToEnd.Tests.Kit;
 using Dr.EndToEnd.Tests.Kit.Runbooks;
 using Dr.Segments;
@@ -48,7 +47,7 @@ public sealed class RunbookUndoTests
             await Waiting.UntilAsync(
                 "the writes are stored",
                 Waiting.Patience,
-                async _ => await WriteAsync() && IsStored(stage, until),
+                async _ => await WriteAsync() && await IsStoredAsync(stage, until),
                 Stop
             );
         }
@@ -115,14 +114,13 @@ public sealed class RunbookUndoTests
         Assert.Contains("Active", await EtcdctlAsync(stage, "/registry/namespaces/shop"), StringComparison.Ordinal);
     }
 
-    private static bool IsStored(Stage stage, DateTimeOffset time) =>
-        new[] { "etcd", "mysql" }.All(source =>
-            Path.Combine(stage.Store, Stage.Cluster, "segments", source) is var folder
-            && Directory.Exists(folder)
-            && Directory.GetFiles(folder, "*.seg", SearchOption.AllDirectories).Max(StringComparer.Ordinal)
-                is { } newest
-            && (DateTimeOffset)JsonNode.Parse(File.ReadLines(newest).First())!["until"]! > time
-        );
+    // Through the store: .NET's file API refuses a segment that its writer has published but not yet unlocked.
+    private static async Task<bool> IsStoredAsync(Stage stage, DateTimeOffset time)
+    {
+        using var points = stage.Points();
+        var newest = await points.Segments.NewestAsync(await points.Segments.ListAsync(null, Stop), Stop);
+        return newest.Count == 2 && newest.Values.All(segment => segment.Until > time);
+    }
 
     private static async Task<string> EtcdctlAsync(Stage stage, params string[] key) =>
         (

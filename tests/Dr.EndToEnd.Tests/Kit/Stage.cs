@@ -82,10 +82,10 @@ internal sealed class Stage : IAsyncDisposable
             .Identity!.Recipient;
 
     /// <summary>What it has stored, read without a program: what only a program sees, such as a disk of its own, is not there.</summary>
-    public ConfiguredPoints Points()
+    public ConfiguredPoints Points(string? store = null)
     {
         var surroundings = Surroundings.OfProcess();
-        var configuration = DrConfiguration.Read(File("dr.yaml"), surroundings.Variable);
+        var configuration = DrConfiguration.Read(File("dr.yaml"), surroundings.Variable).Using(store);
         return new ConfiguredPoints(configuration, configuration.Clusters[0], surroundings);
     }
 

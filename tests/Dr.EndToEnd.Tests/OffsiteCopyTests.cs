@@ -1,0 +1,132 @@
+using Dr.EndToEnd.Tests.Kit;
+using Dr.Infrastructure.S3;
+using Dr.Retention;
+using Dr.Segments;
+using Dr.Testing;
+using Dr.Testing.Servers;
+using Dr.Testing.Stores;
+
+namespace Dr.EndToEnd.Tests;
+
+/// <summary>The primary store is a directory, and its copy is a bucket.</summary>
+public sealed class OffsiteCopyTests(SharedMinio minio, SharedSource shared)
+{
+    private static CancellationToken Stop => TestContext.Current.CancellationToken;
+
+    [Fact]
+    public async Task After_the_site_is_lost_the_copy_restores_the_cluster_to_a_moment()
+    {
+        await using var source = await EtcdCluster.StartAsync(new EtcdClusterOptions { Members = 1 }, Stop);
+        await using var stage = Stage.Create(source.Endpoints);
+        var bucket = await AddCopyAsync(stage, "every: 1s");
+        await source.Gateway.PutAsync("/k/in-the-point", "-", Stop);
+        var point = (string)(await stage.BackUpAsync(Stop)).Json["id"]!;
+        using var service = RunningProgram.Start(stage.Service("run"));
+        await source.Gateway.PutAsync("/k/before", "-", Stop);
+        await CopiedAsync(stage);
+        var moment = await CopiedAsync(stage);
+        await source.Gateway.PutAsync("/k/after", "-", Stop);
+        await CopiedAsync(stage);
+        await service.KillAsync(Stop);
+        var copy = (await stage.Restore("list", "--json").RunAsync(Stop)).EndedWith(0).Json["copies"]![0]!;
+        Assert.Equal(point, (string?)copy["newest"]);
+        await LockedSegmentsStayAsync(stage, bucket);
+        await SourceClusters.LoseAsync(source, Stop);
+        Directory.Delete(stage.Store, recursive: true);
+        Directory.Delete(stage.File("state"), recursive: true);
+        string[] run = ["run", "latest", "--inventory", stage.Machines.Inventory, "--yes", "--at", moment];
+
+        (await stage.Restore(run).RunAsync(Stop)).ComplainsOf(1, point, "--store offsite");
+        (await stage.Restore([.. run, "--store", "offsite"]).RunAsync(Stop)).EndedWith(0);
+
+        var keys = await StockTools.RunAsync(
+            StockTools.Etcdctl(Machines.Version),
+            [$"--endpoints={stage.Machines.Endpoints[0]}", "get", "/k/", "--prefix", "--keys-only"],
+            cancellationToken: Stop
+        );
+        Assert.Equal(
+            ["/k/before", "/k/in-the-point"],
+            keys.Succeeded().Output.Split('\n', StringSplitOptions.RemoveEmptyEntries)
+        );
+    }
+
+    [Fact]
+    [Slow]
+    public async Task A_drill_from_the_copy_says_so_and_is_recorded_in_both_stores()
+    {
+        await using var stage = await shared.StageAsync();
+        stage.CanProve();
+        await AddCopyAsync(stage);
+        (await stage.BackUpAsync(Stop)).EndedWith(0);
+        (await stage.Service("copy", Stage.Cluster).RunAsync(Stop)).EndedWith(0);
+        Directory.Delete(Path.Combine(stage.Store, Stage.Cluster, "points"), recursive: true);
+
+        var drill = await stage.Restore("drill", "--store", "offsite", "--json").RunAsync(Stop);
+
+        Assert.Contains(
+            drill.EndedWith(0).Json["report"]!["findings"]!.AsArray(),
+            finding => (string?)finding!["code"] == "copy.drilled"
+        );
+        foreach (var store in new[] { "primary", "offsite" })
+        {
+            using var points = stage.Points(store);
+            Assert.Single(await points.Catalog.ReadDrillsAsync(Stop));
+        }
+    }
+
+    private async Task<S3StoreOptions> AddCopyAsync(Stage stage, params string[] continuous)
+    {
+        var bucket = await S3TestStores.BucketAsync(await minio.GetAsync(), objectLock: true, Stop);
+        stage.Configure(settings =>
+            settings with
+            {
+                Continuous = continuous,
+                Rest = $$"""
+                    service: {listen: "http://127.0.0.1:0"}
+                    schedule: {proof: never, prune: never, check: never, drill: never}
+                    copies:
+                      - name: offsite
+                        prefix: dr
+                        s3:
+                          bucket: {{bucket.Bucket}}
+                          endpoint: "{{bucket.Endpoint}}"
+                          pathStyle: true
+                          region: us-east-1
+                          objectLock: {mode: governance, days: 1}
+                    """,
+            }
+        );
+        return bucket with { ObjectLock = new S3ObjectLock(S3LockMode.Governance, 1) };
+    }
+
+    private static async Task LockedSegmentsStayAsync(Stage stage, S3StoreOptions bucket)
+    {
+        using var copy = stage.Points("offsite");
+        using var store = S3TestStores.Open(bucket);
+        var expired = new ChainDecision(Assert.Single(await copy.Segments.ListAsync(null, Stop)), null, long.MaxValue);
+        var (removed, findings) = await new SegmentRetention(copy.Layout, copy.Segments, (_, _) => null).RemoveAsync(
+            store,
+            [expired],
+            TimeProvider.System.GetUtcNow(),
+            Stop
+        );
+        Assert.Equal((0, 0), (removed, findings.Count));
+    }
+
+    /// <returns>A moment after everything so far, which the copy covers.</returns>
+    private static async Task<string> CopiedAsync(Stage stage)
+    {
+        var (now, until) = (TimeProvider.System.GetUtcNow(), default(DateTimeOffset));
+        using var copy = stage.Points("offsite");
+        await Waiting.UntilAsync(
+            "the changes are in the copy",
+            Waiting.Patience,
+            async stop =>
+                await CoveredWindow.ReadAsync(copy.Segments, (await copy.ListAsync(stop)).UsableSince(), stop)
+                    is [.., var window]
+                && (until = window.Until) > now,
+            Stop
+        );
+        return RestoreMoment.Text(until);
+    }
+}
