@@ -71,6 +71,7 @@ prepare_tools() {
   eng/etcd.sh 3.5.16
   eng/mariadb.sh
   eng/kubernetes.sh 1.34.3
+  eng/restic.sh
   eng/telling.sh
   eng/mermaid.sh
   eng/s3.sh minio

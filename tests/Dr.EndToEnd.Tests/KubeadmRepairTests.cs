@@ -16,6 +16,7 @@ public sealed class KubeadmRepairTests : IAsyncDisposable
         await _site.ProtectAsync("3");
 
         await RollBackAsync();
+        await RestoreVolumeAsync();
         await ReplaceAsync();
         await _site.LabAsync("up", "4");
         await _site.LabAsync("join", "4", "--control-plane");
@@ -47,10 +48,29 @@ public sealed class KubeadmRepairTests : IAsyncDisposable
             .EndedWith(3)
             .Json;
 
-        Assert.Equal(["kubeadm.volume-not-restored data"], KubeadmSite.Problems(report));
+        Assert.Equal(
+            ["kubeadm.volume-not-restored data", "volumes.kept default/data-db-0"],
+            KubeadmSite.Problems(report).Order(StringComparer.Ordinal)
+        );
         Assert.Equal("", await _site.KubectlAsync("get", "configmap", "later", "--ignore-not-found"));
         Assert.Equal("node1 node2 node3 node6", await _site.NodesAsync());
         await _site.AssertWorkloadAnswersAsync();
+    }
+
+    private async Task RestoreVolumeAsync()
+    {
+        const string Restore =
+            "dr-restore run latest --inventory same.yaml --only volumes --select PersistentVolumeClaim/default/data-db-0 --yes";
+        var captured = await _site.VolumeAsync(1);
+        await _site.LabAsync("ssh", "1", "echo later >/srv/data/files/random");
+        (await _site.RunAsync(Restore)).ComplainsOf(1, "default/db-0");
+        await _site.KubectlAsync("scale", "statefulset/db", "--replicas=0");
+        await _site.KubectlAsync("wait", "--for=delete", "pod/db-0", "--timeout=300s");
+
+        (await _site.RunAsync(Restore)).EndedWith(0);
+
+        Assert.Equal(captured, await _site.VolumeAsync(1));
+        Assert.Equal("later", await _site.LabAsync("ssh", "1", "cat /srv/data.before-*/files/random"));
     }
 
     private async Task ReplaceAsync()

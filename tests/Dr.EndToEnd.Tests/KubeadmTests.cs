@@ -6,6 +6,10 @@ namespace Dr.EndToEnd.Tests;
 public sealed class KubeadmTests : IAsyncDisposable
 {
     private const string Encryption = "/etc/kubernetes/encryption/config.yaml";
+    private const string Hook = """
+        {labels: {app: db}, before: [sh, -c, 'echo before $HOSTNAME >>/data/hooks'], after: [sh, -c, 'echo "$0" >>/data/hooks', "after '$x'"]}
+        """;
+
     private readonly KubeadmSite _site = new();
 
     [Fact]
@@ -13,6 +17,8 @@ public sealed class KubeadmTests : IAsyncDisposable
     {
         await _site.ProtectAsync("1", "--no-endpoint", "--encrypt-in-manifest");
         (await _site.RunAsync("dr-service check")).EndedWith(0);
+        var volume = await _site.VolumeAsync(1);
+        await AssertKilledBackupEndsItsHookAsync();
         await AssertSystemdPathIsRefusedAsync();
         await AssertMissingFileIsNoticedAsync();
 
@@ -29,17 +35,19 @@ public sealed class KubeadmTests : IAsyncDisposable
         );
         File.Move(_site.File("safe.age"), _site.File("keys/recovery.age"));
         var report = (await _site.RunAsync("dr-restore run latest --inventory inventory.yaml --yes --json"))
-            .EndedWith(3)
+            .EndedWith(0)
             .Json;
 
         Assert.Equal("10.78.0.12:6443", (string?)inventory.Json["endpoint"]);
-        // The volume is pinned to the lost machine.
-        Assert.Equal(
-            ["kubeadm.workload-not-ready StatefulSet/default/db", "kubeadm.volume-not-restored data"],
-            KubeadmSite.Problems(report)
+        Assert.Empty(KubeadmSite.Problems(report));
+        Assert.Equal(volume, await _site.VolumeAsync(2));
+        // The pod has started once on each machine, and found its files on the second.
+        Assert.Matches(
+            @"^[^\n]+\n[^\n]+ files hooks starts$",
+            await _site.KubectlAsync("exec", "db-0", "--", "cat", "/data/starts")
         );
         Assert.Equal(
-            ("passed", 4, 3),
+            ("passed", 4, 4),
             (
                 (string?)report["kubeadm"]!["probe"],
                 (int)report["kubeadm"]!["controlPlanePods"]!["ready"]!,
@@ -68,6 +76,39 @@ public sealed class KubeadmTests : IAsyncDisposable
     }
 
     public ValueTask DisposeAsync() => _site.DisposeAsync();
+
+    private async Task AssertKilledBackupEndsItsHookAsync()
+    {
+        var stop = TestContext.Current.CancellationToken;
+        var configuration = (await File.ReadAllTextAsync(_site.File("dr.yaml"), stop)).Replace(
+            "    volumes:\n",
+            $"    volumes:\n      hooks: [{Hook}]\n",
+            StringComparison.Ordinal
+        );
+        await File.WriteAllTextAsync(_site.File("dr.yaml"), configuration, stop);
+        await File.WriteAllTextAsync(
+            _site.File("slow.yaml"),
+            configuration.Replace("\nstore:\n", "\nstore:\n  bandwidth: 2MiB\n", StringComparison.Ordinal),
+            stop
+        );
+        await _site.LabAsync("ssh", "1", "head -c 100M /dev/urandom >/srv/data/large");
+
+        using (var backup = RunningProgram.Start(_site.Call("dr-service backup prod --config slow.yaml")))
+        {
+            await _site.EventuallyAsync("ssh", "1", "pgrep -x restic");
+            await backup.KillAsync(stop);
+        }
+
+        await _site.EventuallyAsync(
+            "ssh",
+            "1",
+            "! pgrep -x restic && grep after /srv/data/hooks && [ \"$(ls -A /var/lib/dr)\" = restic ]"
+        );
+        await _site.LabAsync("ssh", "1", "rm /srv/data/large");
+        (await _site.RunAsync("dr-service backup prod")).EndedWith(0);
+        var captured = await _site.RunAsync("dr-restore get latest volumes:default/data-db-0/hooks");
+        Assert.Equal("before db-0\nafter '$x'\nbefore db-0", captured.EndedWith(0).Output.Trim());
+    }
 
     private async Task AssertSystemdPathIsRefusedAsync()
     {

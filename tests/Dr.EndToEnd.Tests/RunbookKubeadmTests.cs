@@ -58,12 +58,10 @@ public sealed class RunbookKubeadmTests(RunbookKubeadmTests.LostCluster lost)
         var resume =
             $"dr-restore resume {Path.GetFileName(Directory.GetDirectories(site.File("state/dr/runs")).Max(StringComparer.Ordinal))} --json";
         await KillAsync(site.Call(resume), "end", "kubeadm/join@");
-        var report = (await site.RunAsync(resume)).EndedWith(3).Json;
+        var report = (await site.RunAsync(resume)).EndedWith(0).Json;
 
-        Assert.Equal(
-            ["kubeadm.workload-not-ready StatefulSet/default/db", "kubeadm.volume-not-restored data"],
-            KubeadmSite.Problems(report)
-        );
+        Assert.Empty(KubeadmSite.Problems(report));
+        Assert.Equal(lost.Volume, await site.VolumeAsync(11));
         Assert.Equal(
             (5, 20),
             ((int)report["etcd"]!["healthy"]!, (int)report["kubeadm"]!["controlPlanePods"]!["ready"]!)
@@ -89,6 +87,8 @@ public sealed class RunbookKubeadmTests(RunbookKubeadmTests.LostCluster lost)
         private readonly KubeadmSite _site = new();
         private Task? _protected;
 
+        internal string Volume { get; private set; } = "";
+
         internal async Task<KubeadmSite> OnEmptyAsync(params int[] machines)
         {
             await (_protected ??= ProtectAsync());
@@ -101,6 +101,7 @@ public sealed class RunbookKubeadmTests(RunbookKubeadmTests.LostCluster lost)
         private async Task ProtectAsync()
         {
             await _site.ProtectAsync("5", "--encrypt");
+            Volume = await _site.VolumeAsync(1);
             await _site.LabAsync(["wipe", .. s_machines]);
             // The nightly proof must work while the recovery identity is in the safe.
             File.Move(_site.File("keys/recovery.age"), _site.File("safe.age"));

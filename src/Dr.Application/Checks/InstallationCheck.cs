@@ -61,7 +61,10 @@ public sealed class InstallationCheck(
 
         await _list.LookAsync("sources", name, () => LookAtSources(cluster));
         _list.Find(OwnCertificates.EndingSoon(cluster, surroundings.Clock.GetUtcNow()));
-        var context = configuration.ContextOf(cluster, await FindNewestAsync(), surroundings, progress);
+        var context = configuration.ContextOf(cluster, await FindNewestAsync(), surroundings, progress) with
+        {
+            Storage = ConfiguredStorage.Of(store, layout, configuration, surroundings),
+        };
         foreach (var source in cluster.Sources.OrderBy(source => source.Name, StringComparer.Ordinal))
         {
             await source.CheckAsync(context, _list, cancellationToken);

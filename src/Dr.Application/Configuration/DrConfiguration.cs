@@ -45,6 +45,7 @@ public sealed record DrConfiguration
         {
             Bandwidth = Store.Bandwidth,
             Programs = cluster.Proof,
+            Configured = cluster.Sources,
             Sources = [.. cluster.Sources.Select(source => source.Name)],
         };
 

@@ -6,6 +6,7 @@ using Dr.Sources.Keys;
 using Dr.Sources.Kubernetes;
 using Dr.Sources.Machines;
 using Dr.Sources.MySql;
+using Dr.Sources.Volumes;
 
 namespace Dr.Application.Configuration;
 
@@ -14,7 +15,14 @@ public static class SourceModules
 {
     /// <summary>In the order of capture. Objects come first: an etcd snapshot that is taken afterwards can prove what was listed.</summary>
     public static IReadOnlyList<ISourceModule> BuiltIn { get; } =
-    [new KubernetesModule(), new EtcdModule(), new MySqlModule(), new MachinesModule(), new KeysModule()];
+    [
+        new KubernetesModule(),
+        new EtcdModule(),
+        new MySqlModule(),
+        new MachinesModule(),
+        new KeysModule(),
+        new VolumesModule(),
+    ];
 
     public static IReadOnlyList<ISourceModule> Of(Surroundings surroundings) => surroundings.Modules ?? BuiltIn;
 

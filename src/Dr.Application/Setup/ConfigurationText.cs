@@ -35,6 +35,10 @@ internal sealed record ConfigurationText(
                 objects:
                   kubeconfig: {Kubeconfig}
 
+                # The files on hostPath and local PersistentVolumes, copied by restic over SSH: docs/operations/volumes.md
+                volumes:
+                  ssh: {YamlQuoting.Ssh(Ssh)}
+
                 # `dr-service run` stores every change, so that any moment can be restored: docs/operations/continuous.md
                 continuous: {"{every: 10s, keep: 7d}"}
 

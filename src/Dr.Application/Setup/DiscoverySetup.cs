@@ -8,6 +8,7 @@ using Dr.Infrastructure.KubernetesApi;
 using Dr.Infrastructure.Sandboxes;
 using Dr.Pipelines.Age;
 using Dr.Recovery;
+using Dr.Sources.Volumes.Restic;
 
 namespace Dr.Application.Setup;
 
@@ -92,17 +93,26 @@ public sealed class DiscoverySetup(
         }
     }
 
-    private DiscoveredCluster WithLocalGaps(DiscoveredCluster cluster) =>
-        cluster.Etcd is null || new ServerPrograms(surroundings.Variable("PATH")).Find(null, "etcd") is not null
-            ? cluster
-            : cluster with
-            {
-                NotDiscovered =
-                [
-                    .. cluster.NotDiscovered,
-                    "etcd on this machine. Backups work without it, but proofs need it: install etcd and etcdutl here, or set `proof.binaries.etcd`.",
-                ],
-            };
+    private DiscoveredCluster WithLocalGaps(DiscoveredCluster cluster)
+    {
+        var (programs, gaps) = (new ServerPrograms(surroundings.Variable("PATH")), cluster.NotDiscovered.ToList());
+        if (cluster.Etcd is not null && programs.Find(null, "etcd") is null)
+        {
+            gaps.Add(
+                "etcd on this machine. Backups work without it, but proofs need it: install etcd and etcdutl here, or set `proof.binaries.etcd`."
+            );
+        }
+
+        if (programs.Find(null, "restic") is null)
+        {
+            gaps.Add($"restic on this machine. Volumes are not backed up without it: {VolumeTools.InstallHint}.");
+        }
+
+        return cluster with
+        {
+            NotDiscovered = gaps,
+        };
+    }
 
     private void MakeFolders()
     {

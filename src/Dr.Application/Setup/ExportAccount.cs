@@ -4,6 +4,7 @@ using Dr.Infrastructure.KubernetesApi;
 using Dr.Json;
 using Dr.Sources.Kubernetes.Capture;
 using Dr.Sources.Machines.Kubeadm;
+using Dr.Sources.Volumes.Cluster;
 
 namespace Dr.Application.Setup;
 
@@ -25,7 +26,7 @@ internal static class ExportAccount
     public static async Task<string> CreateAsync(ApiClient api, CancellationToken cancellationToken)
     {
         var plan = await TypePlan.DiscoverAsync(api, cancellationToken);
-        foreach (var document in ExportRole.Documents(plan.Types))
+        foreach (var document in ExportRole.Documents(plan.Types.UnionBy(ClusterStorage.Types, type => type.Name)))
         {
             var (apiVersion, kind) = (document.TextAt("apiVersion")!, document.TextAt("kind")!);
             var type = new ResourceType(

@@ -1,7 +1,9 @@
 using Dr.Infrastructure.Topology;
+using Dr.Infrastructure.Wording;
 using Dr.Manifests;
 using Dr.Recovery;
 using Dr.Sources.Machines.Kubeadm;
+using Dr.Sources.Volumes.Format;
 using static Dr.Application.Setup.YamlQuoting;
 
 namespace Dr.Application.Setup;
@@ -35,7 +37,7 @@ internal static class InventoryText
             hosts:
             {{string.Join('\n', machines.Select(Host))}}
 
-            kubeadm:
+            {{Volumes(point, renamed)}}kubeadm:
               # Every node must reach the control planes at this address.
               endpoint: {{Text($"{endpoint}")}}
               dataDirectory: {{Text(cluster.DataDirectory!)}}
@@ -97,6 +99,20 @@ internal static class InventoryText
             : old;
     }
 
+    private static string Volumes(RecoveryPoint point, IEnumerable<NewMachine> renamed) =>
+        point.Sources.Concat(point.Missing).Contains(VolumesFacts.Source)
+            ? $$"""
+                volumes:
+                  # Lost node: the new node that gets its volumes. docs/operations/volumes.md
+                  nodes: {{{string.Join(
+                    ", ",
+                    renamed.Select(machine => $"{Text(machine.Replaces!)}: {Text(machine.Name)}")
+                )}}}
+
+
+                """
+            : "";
+
     private static string Host(NewMachine machine) =>
         $"  - {{name: {Text(machine.Name)}, address: {Text(machine.Address)}, roles: [{(machine.IsControlPlane ? "master, etcd" : "worker")}]"
         + (machine.SshAddress is { } name ? $", ssh: {{address: {Text(name)}}}}}" : "}");
@@ -135,6 +151,15 @@ internal static class InventoryText
         if (cluster.StaticPods.Count > 0)
         {
             yield return $"These static pods are restored unchanged, with any old addresses in them: {string.Join(", ", cluster.StaticPods)}.";
+        }
+
+        foreach (var volumes in VolumesFacts.Of(point.Manifest).Snapshots.GroupBy(snapshot => snapshot.Node))
+        {
+            var subject =
+                $"The volumes of {volumes.Key} ({volumes.Count()}, {HumanText.Size(volumes.Sum(snapshot => snapshot.Bytes))})";
+            yield return machines.FirstOrDefault(machine => machine.Replaces == volumes.Key) is { } target
+                ? $"{subject} are restored onto {target.Name}."
+                : $"{subject} are not restored. If that node is lost, name its replacement under `volumes.nodes`.";
         }
 
         if (point.Sources.Contains(RestoreParts.MySql))

@@ -17,7 +17,7 @@ public static class Shrinkage
     private const long Few = 100;
 
     // A source records how much it holds in one of these fields of its facts.
-    private static readonly string[] s_counts = ["keys", "objects", "rows"];
+    private static readonly string[] s_counts = ["keys", "objects", "rows", "files"];
 
     /// <param name="sources">What is captured now, as the manifest will have it.</param>
     /// <param name="wanted">The configured sources, including those that failed.</param>

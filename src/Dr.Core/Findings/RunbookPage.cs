@@ -40,6 +40,7 @@ public static class RunbookPage
         ("services.", "whole-cluster-lost.md"),
         ("signing.", "alerts.md#keys-and-certificates"),
         ("store.", "alerts.md#the-store"),
+        ("volumes.", "alerts.md#volumes"),
         ("work.", "alerts.md#work-failed"),
     ];
 

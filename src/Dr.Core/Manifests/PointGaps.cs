@@ -11,9 +11,9 @@ public static class PointGaps
             ? null
             : $"partial: {string.Join(", ", gaps.Select(source => missing.Contains(source) ? $"no {source}" : $"{source} incomplete"))}";
 
-    /// <summary>The source that a finding <c>SOURCE.type-unlisted</c> reports as captured in part; null for other findings.</summary>
+    /// <summary>The source that a finding <c>SOURCE.type-unlisted</c> or <c>SOURCE.not-captured</c> reports as captured in part; null for other findings.</summary>
     public static string? IncompleteSource(Finding finding) =>
-        finding.Code.Split('.') is [var source, "type-unlisted"] ? source : null;
+        finding.Code.Split('.') is [var source, "type-unlisted" or "not-captured"] ? source : null;
 
     /// <inheritdoc cref="Describe"/>
     public static string? DescribeGaps(this RecoveryPoint point) => Describe(point.Gaps, point.Missing);

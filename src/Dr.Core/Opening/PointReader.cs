@@ -10,6 +10,11 @@ namespace Dr.Opening;
 /// <summary>Decrypts the objects of a point with the given identities. Read-only.</summary>
 public sealed class PointReader(IObjectReader reader, StoreLayout layout, IReadOnlyList<Identity> identities)
 {
+    /// <summary>For data that a source keeps outside the points.</summary>
+    public IObjectReader Store => reader;
+
+    public StoreLayout Layout => layout;
+
     /// <summary>Whether one of the identities is among those that an object was sealed to, as its manifest says.</summary>
     public bool CanOpen(ArtifactEntry entry) =>
         identities.Any(identity => entry.Recipients.Contains(identity.Recipient.ToString()));

@@ -37,6 +37,18 @@ public sealed record PlanBarrier(string Name, string? Host = null)
     /// <summary>The database is restored. It may take hours, so only its own clients wait for it.</summary>
     public static PlanBarrier DatabaseRestored { get; } = new("database restored");
 
+    /// <summary>The API of the restored cluster answers.</summary>
+    public static PlanBarrier ApiReady { get; } = new("API ready");
+
+    /// <summary>The workloads of lost nodes may be scheduled on other nodes.</summary>
+    public static PlanBarrier ReadyToReschedule { get; } = new("ready to reschedule");
+
+    /// <summary>The new nodes have joined, and the lost ones are removed.</summary>
+    public static PlanBarrier NodesReplaced { get; } = new("nodes replaced");
+
+    /// <summary>The workloads have what they need to start.</summary>
+    public static PlanBarrier WorkloadsCanStart { get; } = new("workloads can start");
+
     /// <summary>All work is done, and the hosts can be released.</summary>
     public static PlanBarrier Finished { get; } = new("finished");
 

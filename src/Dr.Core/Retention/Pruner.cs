@@ -22,6 +22,9 @@ public sealed class Pruner(
     /// <summary>Null if segments are neither considered nor removed.</summary>
     public SegmentRetention? Segments { get; init; }
 
+    /// <summary>Pruned after the points.</summary>
+    public IReadOnlyList<ISharedData> Shared { get; init; } = [];
+
     /// <summary>Decides which points to keep and remove. Writes nothing.</summary>
     public async Task<PrunePlan> PlanAsync(CancellationToken cancellationToken) =>
         await PlanAsync(await ReadAsync(cancellationToken), clock.GetUtcNow(), cancellationToken);
@@ -71,6 +74,11 @@ public sealed class Pruner(
             {
                 removed.Add(decision);
             }
+        }
+
+        foreach (var data in Shared)
+        {
+            refused.AddRange(await data.PruneAsync(lease, cancellationToken));
         }
 
         var (segments, stayed) = Segments is null

@@ -1,3 +1,4 @@
+using System.Security.Cryptography;
 using System.Text;
 using Dr.Errors;
 using Dr.Randomness;
@@ -50,6 +51,11 @@ public sealed class SigningKey : IDisposable
 
     /// <returns>64 bytes.</returns>
     public byte[] Sign(ReadOnlySpan<byte> content) => SignatureAlgorithm.Ed25519.Sign(_key, content);
+
+    /// <summary>32 secret bytes that depend only on this key and the purpose, and reveal nothing about the key.</summary>
+    /// <remarks>Ed25519 signatures are deterministic. This one is never published, because every signed document is JSON.</remarks>
+    public byte[] DeriveSecret(string purpose) =>
+        SHA256.HashData(Sign(Encoding.UTF8.GetBytes($"dr secret: {purpose}")));
 
     public void Dispose() => _key.Dispose();
 

@@ -27,6 +27,9 @@ public sealed record StoreLayout(string Prefix, ClusterName Cluster)
 
     public string SegmentsPrefix => $"{Root}segments/";
 
+    /// <summary>Where a source keeps what several points share.</summary>
+    public string SharedPrefix(string source) => $"{Root}{source}/";
+
     private string Root => Prefix.Length == 0 ? $"{Cluster}/" : $"{Prefix.Trim('/')}/{Cluster}/";
 
     public ObjectKey Manifest(RecoveryPointId id) => InPoint(id, ManifestName);

@@ -17,6 +17,12 @@ internal sealed class ChildProcess(IReadOnlyList<string> arguments, TimeProvider
     /// <summary>Standard input. If the stream fails, the process is killed and the error is rethrown.</summary>
     public Stream Input { get; init; } = Stream.Null;
 
+    /// <inheritdoc cref="HostCommand.Grace"/>
+    public TimeSpan? Grace { get; init; }
+
+    /// <summary>If set, receives all of standard output, and the result has none.</summary>
+    public Stream? Output { get; init; }
+
     /// <summary>The working directory.</summary>
     public string Folder { get; init; } = "/";
 
@@ -36,19 +42,25 @@ internal sealed class ChildProcess(IReadOnlyList<string> arguments, TimeProvider
         using var late = new CancellationTokenSource(Timeout, clock);
         using var stop = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, late.Token);
         var (output, error) = (new BoundedText(OutputLimit), new BoundedText(OutputLimit));
-        var results = output.ReadAsync(process.StandardOutput.BaseStream);
+        var results = Output is null
+            ? output.ReadAsync(process.StandardOutput.BaseStream)
+            : process.StandardOutput.BaseStream.CopyToAsync(Output, stop.Token);
         var complaints = error.ReadAsync(process.StandardError.BaseStream);
         try
         {
             await FeedAsync(process, stop.Token);
-            await process.WaitForExitAsync(stop.Token);
             // The output is parsed, so wait for all of it, however slow this machine is.
             await results.WaitAsync(stop.Token);
+            await process.WaitForExitAsync(stop.Token);
         }
         catch (OperationCanceledException) when (stop.IsCancellationRequested)
         {
-            await beforeEnding(error.ToString);
-            await EndAsync(process);
+            if (!await ExitsByItselfAsync(process))
+            {
+                await beforeEnding(error.ToString);
+                await EndAsync(process);
+            }
+
             cancellationToken.ThrowIfCancellationRequested();
             return null;
         }
@@ -57,6 +69,10 @@ internal sealed class ChildProcess(IReadOnlyList<string> arguments, TimeProvider
             await beforeEnding(error.ToString);
             await EndAsync(process);
             throw;
+        }
+        finally
+        {
+            await CloseInputAsync(process);
         }
 
         await Task.WhenAny(complaints, Task.Delay(s_lastWords, clock, CancellationToken.None));
@@ -93,12 +109,31 @@ internal sealed class ChildProcess(IReadOnlyList<string> arguments, TimeProvider
             }
         }
 
-        await TryAsync(() =>
+        if (Grace is null)
+        {
+            await CloseInputAsync(process);
+        }
+    }
+
+    private async Task<bool> ExitsByItselfAsync(Process process)
+    {
+        if (Grace is not { } grace)
+        {
+            return false;
+        }
+
+        await CloseInputAsync(process);
+        using var late = new CancellationTokenSource(grace, clock);
+        await process.WaitForExitAsync(late.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        return process.HasExited;
+    }
+
+    private static ValueTask<bool> CloseInputAsync(Process process) =>
+        TryAsync(() =>
         {
             process.StandardInput.Close();
             return ValueTask.CompletedTask;
         });
-    }
 
     private static async ValueTask<bool> TryAsync(Func<ValueTask> feed)
     {

@@ -18,6 +18,15 @@ public sealed record HostCommand(IReadOnlyList<string> Arguments)
     /// <value>1 MiB.</value>
     public int OutputLimit { get; init; } = 1 << 20;
 
+    /// <summary>
+    /// If set, the input stays open while the command runs. It ends on cancellation or when Dr dies, and the command must then exit
+    /// by itself. It is killed only if it still runs this long after a cancellation.
+    /// </summary>
+    public TimeSpan? Grace { get; init; }
+
+    /// <summary>While the command runs on an SSH host, that loopback port there leads to this loopback port here.</summary>
+    public (int There, int Here)? Forward { get; init; }
+
     /// <summary>A POSIX shell script; its parameters are <c>$1</c>, <c>$2</c>, … and need no quoting.</summary>
     public static HostCommand Shell(string script, params IReadOnlyList<string> parameters) =>
         new(["/bin/sh", "-c", script, "sh", .. parameters]);
@@ -35,6 +44,7 @@ public sealed record HostCommand(IReadOnlyList<string> Arguments)
             Input = new MemoryStream(Encoding.UTF8.GetBytes(Input)),
             OutputLimit = OutputLimit,
             Timeout = Timeout,
+            Grace = Grace,
         };
 
     internal HostException Late(string host) =>

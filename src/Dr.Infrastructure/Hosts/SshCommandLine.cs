@@ -23,15 +23,37 @@ internal sealed class SshCommandLine(string name, SshAccess access, string progr
     private const UnixFileMode Private = UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute;
 
     /// <param name="arguments">The remote command; each argument arrives unchanged.</param>
-    public IReadOnlyList<string> Of(IReadOnlyList<string> arguments)
+    /// <param name="forward">See <see cref="HostCommand.Forward"/>.</param>
+    public IReadOnlyList<string> Of(IReadOnlyList<string> arguments, (int There, int Here)? forward = null)
     {
         string[] root = access.Sudo ? ["sudo", "-n", "--"] : [];
         string[] remote = [.. root, "/bin/sh", "-c", Wrapper, "sh", .. arguments];
-        return [program, .. Options(), "--", access.Address, $"exec {string.Join(' ', remote.Select(Quote))}"];
+        return
+        [
+            program,
+            .. Forwarding(forward),
+            .. Options(),
+            "--",
+            access.Address,
+            $"exec {string.Join(' ', remote.Select(Quote))}",
+        ];
     }
 
     /// <summary>Kills a process group on the host.</summary>
     public IReadOnlyList<string> Ending(string group) => Of(["kill", "-KILL", $"-{group}"]);
+
+    // ssh takes the first value of each option. The connection is not shared, because the forward must end with the command.
+    private static string[] Forwarding((int There, int Here)? forward) =>
+        forward is var (there, here)
+            ?
+            [
+                "-oControlMaster=no",
+                "-oControlPath=none",
+                "-oClearAllForwardings=no",
+                "-oExitOnForwardFailure=yes",
+                $"-R127.0.0.1:{there}:127.0.0.1:{here}",
+            ]
+            : [];
 
     private IEnumerable<string> Options() =>
         [
@@ -108,5 +130,5 @@ internal sealed class SshCommandLine(string name, SshAccess access, string progr
     private static string Digest(string text) =>
         Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(text)))[..12];
 
-    private static string Quote(string text) => $"'{text.Replace("'", "'\\''", StringComparison.Ordinal)}'";
+    internal static string Quote(string text) => $"'{text.Replace("'", "'\\''", StringComparison.Ordinal)}'";
 }

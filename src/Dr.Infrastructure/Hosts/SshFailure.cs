@@ -5,6 +5,8 @@ namespace Dr.Infrastructure.Hosts;
 /// <summary>Turns the output of a failed <c>ssh</c> into an error with a hint.</summary>
 internal static class SshFailure
 {
+    public const string ForwardRefused = "remote port forwarding failed";
+
     private const string Nameless = "Could not resolve";
 
     // Order matters: ssh reports an unreadable key even if the login succeeded with another key.
@@ -17,6 +19,10 @@ internal static class SshFailure
         (
             "Host key verification failed",
             "compare its key on its console, then add it to known_hosts or as `hostKey` to the inventory"
+        ),
+        (
+            ForwardRefused,
+            "allow it for this user: `AllowTcpForwarding remote` in sshd_config, and no `restrict` or `no-port-forwarding` in authorized_keys"
         ),
         ("must have a tty", "remove `Defaults requiretty` from the host's sudoers (`visudo`), or log in as root"),
         ("a password is required", "allow that user to run sudo without a password, or log in as root"),

@@ -57,7 +57,7 @@ public sealed partial class SshHost(string name, SshAccess access, TimeProvider 
     public async Task<HostResult> RunAsync(HostCommand command, CancellationToken cancellationToken)
     {
         var marked = command with { OutputLimit = command.OutputLimit + MarkSize };
-        var child = marked.AsChild(_line.Of(command.Arguments), clock);
+        var child = marked.AsChild(_line.Of(command.Arguments, command.Forward), clock);
         var result = await RunAsync(child, cancellationToken) ?? throw command.Late(name);
         return result.Error.StartsWith($"{Mark}{Absent}\n", StringComparison.Ordinal)
             ? throw command.NotThere(name, null)

@@ -1,6 +1,8 @@
 using Dr.Capture;
 using Dr.Infrastructure.Checks;
+using Dr.Infrastructure.KubernetesApi;
 using Dr.Pipelines.Age;
+using Dr.Recovery;
 
 namespace Dr.Infrastructure.Modules;
 
@@ -12,6 +14,15 @@ public interface IConfiguredSource
 
     /// <summary>The file with the client certificate that Dr logs in with, or a kubeconfig; its expiry is checked.</summary>
     string? LoginFile => null;
+
+    /// <summary>How it reaches the cluster's API server; null if it does not.</summary>
+    ClusterConnectionOptions? Api => null;
+
+    /// <summary>What it lists through the <see cref="Api"/> of another source, for <c>dr-service rbac</c>.</summary>
+    IReadOnlyList<ResourceType> ListedTypes => [];
+
+    /// <summary>How it logs in to the cluster's nodes, apart from the address; null if it does not.</summary>
+    SshAccess? NodeLogin => null;
 
     /// <summary>Who may open its key material; empty if it has none.</summary>
     IReadOnlyList<Recipient> KeyRecipients => [];

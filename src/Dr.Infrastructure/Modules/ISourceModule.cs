@@ -3,6 +3,7 @@ using Dr.Infrastructure.Restores;
 using Dr.Infrastructure.Yaml;
 using Dr.Manifests;
 using Dr.Recovery;
+using Dr.Retention;
 
 namespace Dr.Infrastructure.Modules;
 
@@ -23,6 +24,12 @@ public interface ISourceModule
 
     /// <summary>Adds its sections of the inventory file. The hosts have been read.</summary>
     Inventory ReadInventory(YamlSection root, Inventory inventory);
+
+    /// <summary>Limits its section of the inventory to the entries of <c>--select</c>; null if the source has no such selection.</summary>
+    Inventory? Narrow(Inventory inventory, IReadOnlyList<string> selection) => null;
+
+    /// <summary>What it keeps in that store outside the points; null if it never keeps anything there.</summary>
+    ISharedData? SharedData(SourceStorage storage) => null;
 
     /// <summary>What it adds to a restore: preflight, plan, step actions and report section.</summary>
     IReadOnlyList<IRestorePart> Parts(RestoreSetup setup);

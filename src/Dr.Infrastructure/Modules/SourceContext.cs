@@ -25,6 +25,12 @@ public sealed record SourceContext(
     /// <summary>The names of all sources that are configured for the cluster.</summary>
     public IReadOnlyList<string> Sources { get; init; } = [];
 
+    /// <summary>Those sources themselves, so that one can use the logins of another.</summary>
+    public IReadOnlyList<IConfiguredSource> Configured { get; init; } = [];
+
+    /// <summary>Set for a capture and a check.</summary>
+    public SourceStorage? Storage { get; init; }
+
     /// <summary>Where the stock programs are installed.</summary>
     public ProofOptions Programs { get; init; } = new();
 

@@ -44,6 +44,10 @@ internal sealed class RunCommand : DrCommand
                 "dr-restore run latest --inventory hosts.yaml --select namespace/shop --with-secrets",
                 "the same with its Secrets"
             ),
+            new(
+                "dr-restore run latest --inventory hosts.yaml --only volumes --select PersistentVolumeClaim/shop/data",
+                "restore the files of one volume; the old ones are kept beside it"
+            ),
             new("dr-restore run latest --inventory hosts.yaml --table cattle.host", "restore one table"),
             new(
                 "dr-restore run latest --inventory hosts.yaml --accept host.disk-slow@node3",

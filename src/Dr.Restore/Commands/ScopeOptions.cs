@@ -1,5 +1,6 @@
 using System.CommandLine;
 using System.CommandLine.Parsing;
+using Dr.Application.Configuration;
 using Dr.Errors;
 using Dr.Infrastructure.CommandLine;
 using Dr.Infrastructure.Topology;
@@ -19,7 +20,7 @@ internal sealed class ScopeOptions
     {
         Description =
             "which objects: namespace/NAME, kind=KIND, label=KEY=VALUE, KIND/NAMESPACE/NAME or KIND/NAME; "
-            + "comma-separated terms must all match, and each further --select adds more objects; only objects are then restored",
+            + "comma-separated terms must all match, and each further --select adds more objects; only objects are then restored, or with --only volumes the data of the selected claims",
         HelpName = "WHAT",
         DefaultValueFactory = _ => [],
         CustomParser = Selections,
@@ -58,6 +59,7 @@ internal sealed class ScopeOptions
             invocation.Value(_table) ?? []
         );
         var implied = new List<string>();
+        (inventory, select) = Narrow(invocation, inventory, only, select);
         if (select.Count > 0 || invocation.Value(_withSecrets))
         {
             var objects =
@@ -85,6 +87,30 @@ internal sealed class ScopeOptions
         RefuseExcluded(only, tables.Count > 0, _table, RestoreParts.MySql);
         RefuseExcluded(only, invocation.Value(_withSecrets), _withSecrets, RestoreParts.Objects);
         return (inventory, only.Count == 0 ? implied : only);
+    }
+
+    /// <summary>Applies the selection to the other sources that --only names. Returns it again if it is also meant for objects.</summary>
+    private static (Inventory, IReadOnlyList<string>) Narrow(
+        Invocation invocation,
+        Inventory inventory,
+        IReadOnlyList<string> only,
+        IReadOnlyList<string> select
+    )
+    {
+        var isTaken = false;
+        foreach (
+            var module in SourceModules
+                .Of(invocation.Surroundings)
+                .Where(module => select.Count > 0 && only.Contains(module.Name))
+        )
+        {
+            if (module.Narrow(inventory, select) is { } narrowed)
+            {
+                (inventory, isTaken) = (narrowed, true);
+            }
+        }
+
+        return (inventory, isTaken && !only.Contains(RestoreParts.Objects) ? [] : select);
     }
 
     private static void RefuseExcluded(IReadOnlyList<string> only, bool isGiven, Option option, string part)

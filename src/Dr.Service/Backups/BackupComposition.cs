@@ -68,7 +68,10 @@ internal sealed class BackupComposition : IDisposable
         var random = _surroundings.Random;
         var catalog = new Catalog(_store, _layout, _trusted);
         var recent = await catalog.ReadRecentAsync(clock.GetUtcNow() - Shrinkage.Memory, cancellationToken);
-        var context = _configuration.ContextOf(_cluster, recent, _surroundings, progress);
+        var context = _configuration.ContextOf(_cluster, recent, _surroundings, progress) with
+        {
+            Storage = ConfiguredStorage.Of(_store, _layout, _configuration, _surroundings) with { Pace = _pace },
+        };
         var run = new BackupRun(
             [.. _cluster.Sources.Select(source => new DeferredSource(source.Name, () => source.CreateSource(context)))],
             _store,

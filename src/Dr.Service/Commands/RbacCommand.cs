@@ -41,7 +41,12 @@ internal sealed class RbacCommand : DrCommand
             );
         // If there is no kubeconfig yet, this error explains how to get one.
         objects.ReadRules();
-        var yaml = await ExportRole.PrintAsync(objects.Connection, invocation.Clock, cancellationToken);
+        var yaml = await ExportRole.PrintAsync(
+            objects.Connection,
+            cluster.Sources.SelectMany(source => source.ListedTypes),
+            invocation.Clock,
+            cancellationToken
+        );
         invocation.Write(new Printed(yaml), screen => screen.Profile.Out.Writer.Write(yaml));
         return null;
     }

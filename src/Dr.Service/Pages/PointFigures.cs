@@ -44,6 +44,19 @@ internal static class PointFigures
                 new(source, "rows") { Number = Number(facts["rows"]), Headline = "row" },
                 Version(source, facts),
             ],
+            "volumes" =>
+            [
+                new(source, "volumes") { Number = Number(facts["volumes"]), Headline = "volume" },
+                new(source, "not protected") { Number = Number(facts["notProtected"]) },
+                new(source, "files") { Number = Number(facts["files"]) },
+                .. Items(facts["snapshots"])
+                    .Select(snapshot => new PointFigure(source, Text(snapshot["name"]))
+                    {
+                        Number = Number(snapshot["bytes"]),
+                        IsSize = true,
+                        IsItem = true,
+                    }),
+            ],
             _ => KeyFiles(source, [.. Items(facts["bundles"]), .. new[] { facts["keyMaterial"] }.OfType<JsonObject>()]),
         };
 

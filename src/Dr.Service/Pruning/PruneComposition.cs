@@ -36,6 +36,7 @@ internal sealed class PruneComposition(
     public Pruner Pruner(IProgress<RunEvent> progress) =>
         new(_store, Catalog, cluster.Retention, Leases, surroundings.Clock, progress)
         {
+            Shared = ConfiguredStorage.SharedData(_store, _layout, configuration, surroundings),
             Segments = new SegmentRetention(
                 _store,
                 _layout,

@@ -23,8 +23,17 @@ public static class ExportRole
 
     /// <summary>YAML documents for <c>kubectl apply -f -</c>.</summary>
     /// <exception cref="ClusterException">The server cannot be queried.</exception>
+    public static Task<string> PrintAsync(
+        ClusterConnectionOptions connection,
+        TimeProvider clock,
+        CancellationToken cancellationToken
+    ) => PrintAsync(connection, [], clock, cancellationToken);
+
+    /// <inheritdoc cref="PrintAsync(ClusterConnectionOptions, TimeProvider, CancellationToken)"/>
+    /// <param name="others">Types that other sources list with the same account.</param>
     public static async Task<string> PrintAsync(
         ClusterConnectionOptions connection,
+        IEnumerable<ResourceType> others,
         TimeProvider clock,
         CancellationToken cancellationToken
     )
@@ -34,7 +43,7 @@ public static class ExportRole
         var down = plan.Down.Select(api =>
             $"# {api} is down, so its types are not in this role. Print the role again when it is back.\n"
         );
-        return string.Concat(down) + Print(plan.Types);
+        return string.Concat(down) + Print(plan.Types.UnionBy(others, type => type.Name));
     }
 
     internal static string Print(IEnumerable<ResourceType> types)

@@ -40,6 +40,8 @@ public sealed record ObjectOptions(ClusterConnectionOptions Connection, ObjectCa
 
     public string Name => RestoreParts.Objects;
 
+    ClusterConnectionOptions IConfiguredSource.Api => Connection;
+
     public string? LoginFile => Connection.Kubeconfig;
 
     public ISource CreateSource(SourceContext context) =>

@@ -73,18 +73,31 @@ public static class KubeadmSteps
                     )
                     .Needing(PlanBarrier.StateRestored)
             ),
-            new(ApiServers, "wait for the API servers", Each(ControlPlane, planes), ReadOnly),
+            new RestoreStep(ApiServers, "wait for the API servers", Each(ControlPlane, planes), ReadOnly).HoldingUp(
+                PlanBarrier.ApiReady
+            ),
             new(Reconfigure, "record the new endpoint and data directory", [ApiServers], RestoreAgain),
             .. nodes.Select(host =>
-                RestoreStep.On(host.Name, Join, "join the node", [Reconfigure], $"`kubectl delete node {host.Name}`")
+                RestoreStep
+                    .On(host.Name, Join, "join the node", [Reconfigure], $"`kubectl delete node {host.Name}`")
+                    .HoldingUp(PlanBarrier.NodesReplaced)
             ),
-            new(RemoveNodes, "remove nodes that no longer exist", [Reconfigure], "restart the kubelet of such a node"),
+            new RestoreStep(
+                RemoveNodes,
+                "remove nodes that no longer exist",
+                [Reconfigure],
+                "restart the kubelet of such a node"
+            )
+                .Needing(PlanBarrier.ReadyToReschedule)
+                .HoldingUp(PlanBarrier.NodesReplaced),
             new RestoreStep(
                 Verify,
                 "verify that the cluster works",
                 [RemoveNodes, .. Each(Join, nodes)],
                 "delete the pod dr-probe-* in kube-system, if it is there"
-            ).HoldingUp(PlanBarrier.Finished),
+            )
+                .Needing(PlanBarrier.WorkloadsCanStart)
+                .HoldingUp(PlanBarrier.Finished),
         ];
     }
 

@@ -6,6 +6,13 @@ namespace Dr.EndToEnd.Tests.Kit;
 /// <summary>A kubeadm cluster in <c>deploy/lab/kubeadm</c>, and the folder from which an engineer protects and rebuilds it.</summary>
 internal sealed class KubeadmSite : IAsyncDisposable
 {
+    // The StatefulSet's volume. Its pod logs each start, and what it found, in files of its own.
+    private const string Fill = """
+        set -e; cd /srv/data; mkdir files; head -c 3000000 /dev/urandom >files/random; echo word >'files/a b'
+        ln files/random files/hard; ln -s random files/soft; mkfifo files/pipe
+        chown -R 1234:2345 files; chmod 2750 files; chmod 600 files/random; chown 999:999 .; chmod 770 .
+        """;
+
     private static int s_sites;
     private readonly string _name =
         $"dr-lab-{System.Environment.ProcessId}-{Interlocked.Increment(ref s_sites)}{Lab.KubeadmSuffix}";
@@ -20,7 +27,8 @@ internal sealed class KubeadmSite : IAsyncDisposable
         new()
         {
             ["DR_LAB"] = _name,
-            ["PATH"] = $"{File("bin")}:{EtcdVersion.V35.Folder}:{System.Environment.GetEnvironmentVariable("PATH")}",
+            ["PATH"] =
+                $"{File("bin")}:{EtcdVersion.V35.Folder}:{Path.GetDirectoryName(StockTools.Restic)}:{System.Environment.GetEnvironmentVariable("PATH")}",
             ["XDG_STATE_HOME"] = File("state"),
             ["XDG_RUNTIME_DIR"] = $"{Lab.Labs}/{_name}/ssh",
         };
@@ -44,6 +52,7 @@ internal sealed class KubeadmSite : IAsyncDisposable
             Stop
         );
         System.IO.File.SetUnixFileMode(File("admin.conf"), UnixFileMode.UserRead | UnixFileMode.UserWrite);
+        await LabAsync("ssh", "1", Fill);
         await KubectlAsync("label", "node", "node1", "example.org/tier=gold");
         (
             await RunAsync(
@@ -87,6 +96,14 @@ internal sealed class KubeadmSite : IAsyncDisposable
 
     public Task<string> NodesAsync() => KubectlAsync("get", "nodes", "-o", "jsonpath={.items[*].metadata.name}");
 
+    /// <summary>The owner and mode of the StatefulSet's volume, and a digest of its files with all their metadata.</summary>
+    public Task<string> VolumeAsync(int machine) =>
+        LabAsync(
+            "ssh",
+            $"{machine}",
+            "cd /srv/data && stat -c '%u:%g %a' . && set -o pipefail && tar --sort=name --numeric-owner -c files | sha256sum"
+        );
+
     /// <summary>Fetches the workload's page, which shows the value of its Secret, through DNS and its Service.</summary>
     public async Task AssertWorkloadAnswersAsync() =>
         Assert.EndsWith(" lab-word", await LabAsync("check"), StringComparison.Ordinal);
@@ -112,7 +129,8 @@ internal sealed class KubeadmSite : IAsyncDisposable
             .. report["findings"]!
                 .AsArray()
                 .Where(finding =>
-                    $"{finding!["severity"]}" != "notice" && $"{finding["code"]}".Split('.')[0] is "kubeadm" or "etcd"
+                    $"{finding!["severity"]}" != "notice"
+                    && $"{finding["code"]}".Split('.')[0] is "kubeadm" or "etcd" or "volumes"
                 )
                 .Select(finding => $"{finding!["code"]} {finding["subject"]}"),
         ];

@@ -25,6 +25,8 @@ public static class StockTools
     /// <summary>The kubectl that matches the default API server of the tests.</summary>
     public static string Kubectl => KubernetesVersion.V134.Binary("kubectl");
 
+    public static string Restic => TestCache.Require(Path.Combine("restic", "bin", "restic"), "eng/restic.sh");
+
     public static string Etcdctl(EtcdVersion version) => version.Binary("etcdctl");
 
     /// <summary>The offline tool of etcd 3.5; 3.4 has none, there <c>etcdctl snapshot</c> does its work.</summary>

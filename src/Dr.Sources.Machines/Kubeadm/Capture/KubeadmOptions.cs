@@ -20,6 +20,8 @@ public sealed record KubeadmOptions(IReadOnlyList<SshAccess> ControlPlanes, IRea
 
     public string Name => RestoreParts.Kubeadm;
 
+    SshAccess IConfiguredSource.NodeLogin => ControlPlanes[0] with { HostKey = null };
+
     public IReadOnlyList<Recipient> KeyRecipients => Recipients;
 
     public ISource CreateSource(SourceContext context) =>

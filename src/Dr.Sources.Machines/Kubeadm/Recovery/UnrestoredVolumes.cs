@@ -1,20 +1,22 @@
 using System.Text.Json.Nodes;
 using Dr.Findings;
 using Dr.Infrastructure.KubernetesApi;
-using Dr.Recovery;
+using Dr.Infrastructure.Restores;
+using Dr.Recovery.Running;
 using Dr.Sources.Machines.Planning;
 
 namespace Dr.Sources.Machines.Kubeadm.Recovery;
 
-/// <summary>Lists the PersistentVolumes whose data the run did not restore. A point holds no volume data.</summary>
+/// <summary>Lists the PersistentVolumes whose data the run did not restore.</summary>
 internal static class UnrestoredVolumes
 {
     public static async Task<IReadOnlyList<Finding>> ListAsync(
         ApiClient api,
-        RestorePlan plan,
+        StepContext context,
         CancellationToken cancellationToken
     )
     {
+        var (plan, restored) = (context.Plan, RestoredVolumes.In(context));
         var replaced = KubeadmSteps
             .NodesOf(plan)
             .Select(host => plan.Inventory.RequiredKubeadm.PredecessorOf(host.Name))
@@ -26,7 +28,7 @@ internal static class UnrestoredVolumes
                 plan.Origin.Replaced is null || NodesOf(volume).Intersect(replaced).Any() ? Describe(volume) : null,
             cancellationToken
         );
-        return [.. findings.OfType<Finding>()];
+        return [.. findings.OfType<Finding>().ExceptBy(restored, finding => finding.Subject)];
     }
 
     private static Finding Describe(JsonObject volume)
@@ -48,7 +50,7 @@ internal static class UnrestoredVolumes
                 ),
             path is null
                 ? "check that its storage still exists, or restore it from its own backup"
-                : "if that machine was lost, restore the data from its own backup; a pod finds an empty directory, or stays Pending"
+                : "if that machine was lost, restore the data with `--only volumes` or from its own backup; a pod finds an empty directory, or stays Pending"
         );
     }
 

@@ -32,7 +32,7 @@ internal sealed class VerifyClusterAction(KubeadmSession session) : IStepAction
             [.. readyNodes],
             cancellationToken
         );
-        var volumes = await UnrestoredVolumes.ListAsync(api, context.Plan, cancellationToken);
+        var volumes = await UnrestoredVolumes.ListAsync(api, context, cancellationToken);
         var observation = new KubeadmObservation(
             ClusterHealth.Count(health.ControlPlanePods),
             ClusterHealth.Count(health.Nodes),

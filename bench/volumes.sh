@@ -1,0 +1,90 @@
+#!/usr/bin/env bash
+# Times the backup of one volume with 1 GiB in 10,000 files in the kubeadm lab: Dr against plain restic on the node.
+# Plain restic writes to another machine over SFTP, and to the node's own disk. Each first backup includes creating the repository.
+# Usage: bench/volumes.sh [ROUNDS]    default 3; needs root. Nothing else should run meanwhile.
+# DR_PROGRAMS names a folder with both programs; without it the release is built.
+
+# shellcheck source=eng/lib.sh
+source "$(dirname "${BASH_SOURCE[0]}")/../eng/lib.sh"
+
+ROUNDS="${1:-3}"
+[[ "$ROUNDS" =~ ^[1-9][0-9]*$ ]] || fail "'$ROUNDS' is not a number of rounds" "use: bench/volumes.sh [ROUNDS]"
+"$DR_ROOT/eng/restic.sh"
+[ -n "${DR_PROGRAMS:-}" ] || "$DR_ROOT/eng/release.sh"
+PROGRAMS="${DR_PROGRAMS:-$DR_ROOT/artifacts/release/dr}"
+WORK="$DR_ROOT/bench/work/volumes"
+LAB="$DR_ROOT/deploy/lab/kubeadm/lab"
+FILE_BYTES=107374
+export DR_LAB=dr-bench-volumes PATH="$DR_CACHE/restic/bin:$PATH"
+export XDG_STATE_HOME="$WORK/state" XDG_RUNTIME_DIR="/var/lib/$DR_LAB/ssh" AWS_EC2_METADATA_DISABLED=true
+
+dr() { step "dr-$*" "read the error above" "$LAB" exec "$PROGRAMS/dr-$1" "${@:2}"; }
+on() { step "'$2' on machine $1" "read the error above" "$LAB" ssh "$@"; }
+plain() { on 1 "export RESTIC_PASSWORD=bench RESTIC_REPOSITORY=$1; /var/lib/dr/restic init && /var/lib/dr/restic backup --quiet /srv/data"; }
+
+with_dr() { dr service backup prod; }
+over_sftp() { plain sftp:10.78.0.12:/srv/repository; }
+on_disk() { plain /srv/repository; }
+
+# Prints the seconds of a command.
+timed() {
+  local started
+  sync
+  started="$EPOCHREALTIME"
+  "$@" >&2
+  awk -v from="$started" -v to="$EPOCHREALTIME" 'BEGIN { printf "%.1f", to - from }'
+}
+
+clear_all() {
+  rm -rf store/prod
+  on 1 'rm -rf /srv/repository /root/.cache/restic'
+  on 2 'rm -rf /srv/repository'
+}
+
+stored() { du -sb store/prod | cut -f1; }
+
+trap '"$LAB" down' EXIT
+"$LAB" down
+rm -rf "$WORK"
+mkdir -p "$WORK"
+cd "$WORK"
+"$LAB" cluster 1 >&2
+"$LAB" up 2
+"$LAB" ssh 1 'umask 077; cat >/root/.ssh/id_ed25519; echo StrictHostKeyChecking accept-new >/root/.ssh/config' <"/var/lib/$DR_LAB/ssh/id"
+(umask 077 && "$LAB" ssh 1 cat /etc/kubernetes/admin.conf >admin.conf)
+dr service init --discover --kubeconfig admin.conf --name prod --store-directory "$WORK/store" --yes
+# Only the volumes are captured.
+cat >dr.yaml <<END
+clusters:
+  - {name: prod, volumes: {kubeconfig: keys/export.kubeconfig}, recipients: [$(age-keygen -y keys/prover.age)]}
+store: {file: {directory: store}}
+signing: {key: keys/signing.key, trusted: [keys/signing.pub.pem]}
+identities: [keys/prover.age, keys/recovery.age]
+END
+on 1 "for d in \$(seq 100); do mkdir /srv/data/\$d; head -c $((100 * FILE_BYTES)) /dev/urandom | split -b $FILE_BYTES -d - /srv/data/\$d/; done"
+# This also puts restic on the node, for all contenders.
+with_dr
+
+declare -A took
+contenders=(with_dr over_sftp on_disk)
+printf '| round | Dr | restic over SFTP | ratio | restic to local disk | ratio |\n| --- | --- | --- | --- | --- | --- |\n'
+for round in $(seq "$ROUNDS"); do
+  for turn in 0 1 2; do
+    contender="${contenders[(round + turn) % 3]}"
+    clear_all
+    took[$contender]="$(timed "$contender")"
+  done
+  awk -v round="$round" -v dr="${took[with_dr]}" -v sftp="${took[over_sftp]}" -v disk="${took[on_disk]}" \
+    'BEGIN { printf "| %d | %.1f s | %.1f s | %.2f | %.1f s | %.2f |\n", round, dr, sftp, dr / sftp, disk, dr / disk }'
+done
+
+clear_all
+with_dr
+first="$(stored)"
+on 1 "for d in \$(seq 100); do head -c $FILE_BYTES /dev/urandom >/srv/data/\$d/42; done"
+seconds="$(timed with_dr)"
+awk -v first="$first" -v second="$(stored)" -v seconds="$seconds" 'BEGIN {
+  printf "\nAfter one file in each of the 100 directories was replaced, the second backup took %.1f s and stored %.1f MiB: %.2f %% of the first.\n",
+    seconds, (second - first) / 2 ^ 20, 100 * (second - first) / first
+}'
+dr service prove prod

@@ -1,0 +1,45 @@
+using Dr.Catalogs;
+using Dr.Infrastructure.CommandLine;
+using Dr.Infrastructure.Modules;
+using Dr.Opening;
+using Dr.Retention;
+using Dr.Stores;
+
+namespace Dr.Application.Configuration;
+
+/// <summary>Gives sources access to any store, with the keys of dr.yaml.</summary>
+public static class ConfiguredStorage
+{
+    public static SourceStorage Of(
+        IObjectStore store,
+        StoreLayout layout,
+        DrConfiguration configuration,
+        Surroundings surroundings
+    )
+    {
+        var keys = new ConfiguredKeys(configuration, surroundings.Variable);
+        return new SourceStorage(
+            store,
+            layout,
+            () => new Catalog(store, layout, keys.ReadTrusted()),
+            () => new PointReader(store, layout, keys.ReadIdentities()),
+            purpose =>
+            {
+                using var key = keys.ReadSigningKey();
+                return key.DeriveSecret(purpose);
+            }
+        );
+    }
+
+    /// <summary>The value for <see cref="Pruner.Shared"/>. It does not depend on which sources the cluster has today.</summary>
+    public static IReadOnlyList<ISharedData> SharedData(
+        IObjectStore store,
+        StoreLayout layout,
+        DrConfiguration configuration,
+        Surroundings surroundings
+    )
+    {
+        var storage = Of(store, layout, configuration, surroundings);
+        return [.. SourceModules.Of(surroundings).Select(module => module.SharedData(storage)).OfType<ISharedData>()];
+    }
+}

@@ -1,0 +1,21 @@
+using Dr.Catalogs;
+using Dr.Opening;
+using Dr.Stores;
+
+namespace Dr.Infrastructure.Modules;
+
+/// <summary>What a source needs to keep data in a store outside the points. Each function reads its keys when it is called.</summary>
+/// <param name="Catalog">The cluster's points in this store.</param>
+/// <param name="Opening">Opens those points with the identities of this machine.</param>
+/// <param name="DeriveSecret">See <see cref="Signing.SigningKey.DeriveSecret"/>.</param>
+public sealed record SourceStorage(
+    IObjectStore Store,
+    StoreLayout Layout,
+    Func<Catalog> Catalog,
+    Func<PointReader> Opening,
+    Func<string, byte[]> DeriveSecret
+)
+{
+    /// <summary>Limits uploads; null if there is no limit.</summary>
+    public Pace? Pace { get; init; }
+}

@@ -1,0 +1,88 @@
+using System.Text;
+using Dr.Infrastructure.Browsing;
+using Dr.Infrastructure.Restores;
+using Dr.Infrastructure.Wording;
+using Dr.Manifests;
+using Dr.Sources.Volumes.Format;
+using Dr.Sources.Volumes.Restic;
+
+namespace Dr.Sources.Volumes.Browsing;
+
+/// <summary>The volumes of a point as <c>NAMESPACE/CLAIM</c>. Their files are listed only if the prefix names one volume.</summary>
+internal sealed class VolumeBrowser(VolumeTools tools, RestoreSource.FromPoint source, string scratch) : IPartBrowser
+{
+    private IReadOnlyList<VolumeSnapshot> Snapshots => VolumesFacts.Of(source.Point.Manifest).Snapshots;
+
+    public IReadOnlyList<string> Gaps =>
+        [
+            .. source
+                .Findings.Where(finding => PointGaps.IncompleteSource(finding) == VolumesFacts.Source)
+                .Select(finding => finding.Subject),
+        ];
+
+    public bool IsInGap(PointItem item) => Gaps.Any(gap => PointItem.IsBelow(item.Name, gap, '/'));
+
+    public async Task<List<PointItem>> ListAsync(string prefix, bool withSizes, CancellationToken cancellationToken)
+    {
+        if (Split(prefix) is not var (snapshot, path))
+        {
+            // An unchanged volume keeps its snapshot.
+            return
+            [
+                .. Snapshots
+                    .Where(one => PointItem.IsBelow(one.Name, prefix, '/'))
+                    .Select(one => Item(one.Name, one.Bytes, one.Snapshot)),
+            ];
+        }
+
+        var restic = await LocalRestic.OpenAsync(tools, source, cancellationToken);
+        var files = await SnapshotListing.ReadAsync(restic, snapshot, path, scratch, cancellationToken);
+        return
+        [
+            .. files.Select(file => Item($"{snapshot.Name}/{file.Path}", file.Size, $"{file.Size} {file.Metadata}")),
+        ];
+    }
+
+    public async Task<WrittenItem?> WriteAsync(string name, Stream output, CancellationToken cancellationToken)
+    {
+        if (Split(name) is not ({ } snapshot, { Length: > 0 } path))
+        {
+            return null;
+        }
+
+        // restic would write a directory as a tar archive.
+        var restic = await LocalRestic.OpenAsync(tools, source, cancellationToken);
+        if (
+            !(await SnapshotListing.ReadAsync(restic, snapshot, path, scratch, cancellationToken)).Exists(file =>
+                file.Path == path
+            )
+        )
+        {
+            return null;
+        }
+
+        var result = await restic.ReadAsync(
+            ["dump", $"{snapshot.Snapshot}:{snapshot.SnapshotPath}", $"/{path}"],
+            output,
+            cancellationToken
+        );
+        return result.Succeeded
+            ? new WrittenItem(
+                IsSecret: false,
+                snapshot.IsStale
+                    ? $"{snapshot.Name} was not copied for this point; the file is from {HumanText.Time(snapshot.CapturedAt)}"
+                    : null
+            )
+            : throw restic.Failure($"read {name}", result);
+    }
+
+    public void Dispose() { }
+
+    private static PointItem Item(string name, long size, string version) =>
+        new(name, size, PointItem.FingerprintOf(Encoding.UTF8.GetBytes(version)));
+
+    private (VolumeSnapshot Snapshot, string Path)? Split(string name) =>
+        Snapshots.FirstOrDefault(snapshot => PointItem.IsBelow(name, snapshot.Name, '/')) is { } found
+            ? (found, name[found.Name.Length..].Trim('/'))
+            : null;
+}

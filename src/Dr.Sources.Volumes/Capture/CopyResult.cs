@@ -1,0 +1,75 @@
+using Dr.Errors;
+using Dr.Findings;
+using Dr.Infrastructure.KubernetesApi;
+using Dr.Infrastructure.Wording;
+using Dr.Sources.Volumes.Format;
+
+namespace Dr.Sources.Volumes.Capture;
+
+/// <summary>How the copy of one volume ended, and what the point says about it. Pure.</summary>
+/// <param name="Fresh">Null if no snapshot was made.</param>
+/// <param name="Problem">Why the snapshot is missing or incomplete.</param>
+internal sealed record CopyResult(WantedVolume Wanted, VolumeSnapshot? Fresh, DrException? Problem)
+{
+    /// <summary>How the command after the copy failed; null if it did not.</summary>
+    public string? AfterFailure { get; init; }
+
+    /// <summary>The volume's directory does not exist.</summary>
+    public bool IsAbsent { get; init; }
+
+    /// <summary>No claim has used the volume yet, so it has no data to lose.</summary>
+    public bool IsUnused =>
+        Wanted is { Volume.Claim: null, Earlier: null }
+        && (IsAbsent || Wanted.Node is null)
+        && Wanted.Volume.Content.TextAt("spec", "claimRef", "uid") is null;
+
+    /// <summary>The last snapshot takes the place of a missing one, so that pruning never removes the last copy of a lost node's volume.</summary>
+    public VolumeSnapshot? Snapshot =>
+        Fresh
+        ?? (
+            Wanted.Earlier is { } earlier
+                ? earlier with
+                {
+                    Name = Wanted.Volume.Name,
+                    IsStale = true,
+                    AddedBytes = 0,
+                }
+                : null
+        );
+
+    public IEnumerable<Finding> Findings()
+    {
+        var name = Wanted.Volume.Name;
+        if (Problem is not null && !IsUnused)
+        {
+            var state =
+                Fresh is not null ? "is incomplete in this point"
+                : Snapshot is { } stale
+                    ? $"was not copied, so this point has its snapshot of {HumanText.Time(stale.CapturedAt)}"
+                : "is not in this point";
+            yield return FirstLineUnsealed(
+                new(Severity.Warning, "volumes.not-captured", name, $"{state}: {Problem.Message}", Problem.Hint)
+            );
+        }
+
+        if (AfterFailure is not null)
+        {
+            yield return FirstLineUnsealed(
+                new(
+                    Severity.Critical,
+                    "volumes.hook-failed",
+                    name,
+                    $"the command after the copy failed, so the application may still be paused\n{AfterFailure}",
+                    $"check the pod now, and correct {Wanted.Hook?.Key} in dr.yaml"
+                )
+            );
+        }
+    }
+
+    private static Finding FirstLineUnsealed(Finding finding) =>
+        finding with
+        {
+            Message = finding.Message.Replace("\n", ": ", StringComparison.Ordinal),
+            Unsealed = finding with { Message = finding.Message.Split('\n')[0] },
+        };
+}

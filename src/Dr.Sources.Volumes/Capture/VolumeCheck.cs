@@ -1,0 +1,107 @@
+using Dr.Infrastructure.Checks;
+using Dr.Infrastructure.Hosts;
+using Dr.Infrastructure.Modules;
+using Dr.Infrastructure.Wording;
+using Dr.Sources.Volumes.Gateway;
+using Dr.Sources.Volumes.Restic;
+
+namespace Dr.Sources.Volumes.Capture;
+
+/// <summary>Checks what a backup of the volumes needs. It sends restic to the nodes, and neither copies a volume nor runs a hook.</summary>
+internal sealed class VolumeCheck(VolumeOptions options, SourceContext context, CheckList list)
+{
+    // An empty repository answers 10, and a wrong password 12. Both show that the node reaches the gateway.
+    private const string Script = """
+        for path in "$@"; do [ -d "$path" ] && [ -r "$path" ] || { printf '%s is not a readable directory\n' "$path" >&2; exit 1; }; done
+        stock --no-lock cat config >/dev/null || [ $code = 10 ] || [ $code = 12 ]
+        """;
+
+    private static readonly TimeSpan s_timeout = TimeSpan.FromMinutes(2);
+
+    public async Task RunAsync(CancellationToken cancellationToken)
+    {
+        VolumeSurvey? survey = null;
+        LocalRestic? restic = null;
+        await list.LookAsync(options.Name, $"{context.Cluster}", SurveyAsync);
+        if (survey is not { Wanted.Count: > 0 } || !await list.LookAsync("restic", $"{context.Cluster}", OpenAsync))
+        {
+            return;
+        }
+
+        foreach (
+            var volumes in survey
+                .Wanted.Where(one => one.Node is not null || one.Volume.Claim is not null)
+                .GroupBy(one => one.Node)
+        )
+        {
+            var subject = volumes.Key ?? string.Join(", ", volumes.Select(one => one.Volume.Name));
+            await list.LookAsync(
+                "volume node",
+                subject,
+                () => LookAtNodeAsync(survey, restic!, volumes, cancellationToken)
+            );
+        }
+
+        async Task<string> SurveyAsync()
+        {
+            survey = await VolumeSurvey.ReadAsync(options, context, cancellationToken);
+            list.Find(survey.Findings);
+            return $"{survey.Wanted.Count} to copy, {survey.NotProtected} not protected, {survey.LeftOut.Count} left out";
+        }
+
+        async Task<string> OpenAsync()
+        {
+            var storage = context.Storage ?? throw new InvalidOperationException("a check needs the store");
+            var (program, version) = await options.Tools.RequireAsync(cancellationToken);
+            restic = new LocalRestic(
+                options.Tools,
+                program,
+                new ResticFiles(storage.Store, storage.Layout),
+                ResticPassword.Derive(storage)
+            );
+            var state =
+                await restic.Files.FindSizeAsync(ResticFile.Configuration, cancellationToken) is null
+                    ? "the first backup creates the repository"
+                : await new ResticSetup(options.Tools, storage, restic).FindOldPasswordAsync(cancellationToken) is null
+                    ? "it opens the repository"
+                : "the next backup adds the password of the new signing key";
+            return $"{program} is version {version}; {state}";
+        }
+    }
+
+    private async Task<string> LookAtNodeAsync(
+        VolumeSurvey survey,
+        LocalRestic restic,
+        IGrouping<string?, WantedVolume> volumes,
+        CancellationToken cancellationToken
+    )
+    {
+        var node = new NodeRestic(
+            await survey.ConnectAsync(volumes.Key, cancellationToken),
+            options.Directory,
+            restic,
+            context.Random
+        );
+        await node.InstallAsync(cancellationToken);
+        foreach (var wanted in volumes)
+        {
+            wanted.Hook?.ContainerIn([.. survey.Cluster.PodsOf(wanted.Volume).Where(pod => pod.Node == wanted.Node)]);
+        }
+
+        var paths = volumes.Where(one => one.Volume.Claim is not null).Select(one => one.Volume.Path!);
+        var result = await node.RunAsync(
+            GatewayRights.Read,
+            Script,
+            [.. paths],
+            s_timeout,
+            s_timeout,
+            cancellationToken
+        );
+        return result.Succeeded
+            ? $"restic reaches the store; {HumanText.Count(volumes.Count(), "volume")}"
+            : throw new HostException(
+                $"cannot copy the volumes of {volumes.Key}: {result.LastLine}",
+                "check the node's disk and that Dr logs in as root or with sudo, or list the volume under volumes.exclude in dr.yaml"
+            );
+    }
+}

@@ -1,0 +1,136 @@
+using System.Text;
+using Dr.Errors;
+using Dr.Infrastructure.Hosts;
+using Dr.Infrastructure.KubernetesApi;
+using Dr.Sources.Volumes.Cluster;
+using Dr.Sources.Volumes.Format;
+using Dr.Sources.Volumes.Gateway;
+using Dr.Sources.Volumes.Restic;
+
+namespace Dr.Sources.Volumes.Capture;
+
+/// <summary>Copies the volumes of one node, one at a time.</summary>
+internal sealed class VolumeCopy(
+    NodeRestic restic,
+    GatewayRights rights,
+    ClusterStorage cluster,
+    TimeSpan timeout,
+    TimeProvider clock
+)
+{
+    private const int NoDirectory = 90;
+    private const int BeforeFailed = 91;
+    private const string AfterFailed = "after failed: ";
+
+    // The hooks run from the node, so that the second one also runs if Dr is killed or loses the connection. Dr has quoted their words.
+    private const string Script = """
+        path=$(readlink -e -- "$1") && [ -d "$path" ] && [ "$path" != / ] || exit 90
+        container=$2 seconds=$3 before=$4 after=$5; shift 5
+        hook() {
+          [ -n "$1" ] || return 0
+          eval "set -- $1"
+          id=${container#*://}; PATH=$PATH:/var/lib/rancher/rke2/bin
+          [ ! -S /run/k3s/containerd/containerd.sock ] || export CONTAINERD_ADDRESS=/run/k3s/containerd/containerd.sock
+          case $container in
+            (containerd:*) timeout "$seconds" ctr -n k8s.io tasks exec --exec-id "dr-$$-$(date +%N)" "$id" "$@" ;;
+            (docker:*) timeout "$seconds" docker exec "$id" "$@" ;;
+            (*) timeout "$seconds" crictl exec "$id" "$@" ;;
+          esac >/dev/null 2>"$work/hook" 3<&- && return 0
+          why="exit code $? $(tail -n 1 "$work/hook")"
+          return 1
+        }
+        printf '%s' "$path" | base64 -w 0; echo
+        if hook "$before"; then stock backup --json "$@" -- "$path"; status=$?; else printf '%s\n' "$why" >&2; status=91; fi
+        hook "$after" || printf 'after failed: %s\n' "$why"
+        exit $status
+        """;
+
+    private static readonly TimeSpan s_cleanup = TimeSpan.FromSeconds(10);
+
+    /// <exception cref="HostException">The node cannot be reached, or the time is over.</exception>
+    /// <exception cref="SourceUnavailableException">The hook cannot run.</exception>
+    public async Task<CopyResult> RunAsync(WantedVolume wanted, CancellationToken cancellationToken)
+    {
+        var (volume, startedAt) = (wanted.Volume, clock.GetUtcNow());
+        var container = wanted.Hook?.ContainerIn([.. cluster.PodsOf(volume).Where(pod => pod.Node == wanted.Node)]);
+        var hook = container is null ? null : wanted.Hook;
+        var parent = wanted.Earlier is { } earlier && earlier.Node == wanted.Node ? earlier.Snapshot : null;
+        var patience = hook?.Timeout ?? TimeSpan.Zero;
+        var result = await restic.RunAsync(
+            rights,
+            Script,
+            [
+                volume.Path!,
+                container ?? "",
+                $"{(long)patience.TotalSeconds}",
+                Words(hook?.Before),
+                Words(hook?.After),
+                $"--host={wanted.Node}",
+                $"--tag={volume.Name}",
+                "--no-scan",
+                // A restore onto a mount point keeps the old data inside it.
+                "--exclude=.dr-before-*",
+                "--exclude=.dr-restore-*",
+                .. parent is null ? (string[])["--force"] : [$"--parent={parent}", "--skip-if-unchanged"],
+            ],
+            timeout,
+            (2 * patience) + s_cleanup,
+            cancellationToken
+        );
+        var lines = result.Output.Split('\n');
+        var summary = lines.Select(ResticOutput.Parse).LastOrDefault(line => line.TextAt("message_type") == "summary");
+        var snapshot =
+            result.ExitCode is 0 or ResticOutput.SomeFilesUnread
+            && summary is not null
+            && (summary.TextAt("snapshot_id") ?? parent) is { } id
+                ? new VolumeSnapshot
+                {
+                    Name = volume.Name,
+                    Volume = volume.Volume,
+                    Uid = volume.Uid,
+                    Node = wanted.Node!,
+                    IsPinned = cluster.IsPinned(volume),
+                    Path = volume.Path!,
+                    SnapshotPath = Encoding.UTF8.GetString(Convert.FromBase64String(lines[0])),
+                    Snapshot = id,
+                    CapturedAt = startedAt,
+                    Files = (long?)summary["total_files_processed"] ?? 0,
+                    Bytes = (long?)summary["total_bytes_processed"] ?? 0,
+                    AddedBytes = (long?)summary["data_added_packed"] ?? 0,
+                    IsIncomplete = !result.Succeeded,
+                }
+                : null;
+        return new CopyResult(wanted, snapshot, snapshot is { IsIncomplete: false } ? null : Problem(wanted, result))
+        {
+            AfterFailure = lines
+                .FirstOrDefault(line => line.StartsWith(AfterFailed, StringComparison.Ordinal))
+                ?[AfterFailed.Length..],
+            IsAbsent = result.ExitCode == NoDirectory,
+        };
+    }
+
+    private static string Words(IReadOnlyList<string>? command) =>
+        string.Join(' ', (command ?? []).Select(SshCommandLine.Quote));
+
+    // Only the first line goes into the manifest. The second may name files, or quote the pod.
+    private static SourceUnavailableException Problem(WantedVolume wanted, HostResult result) =>
+        result.ExitCode switch
+        {
+            NoDirectory => new(
+                $"{wanted.Volume.Path} on {wanted.Node} is missing, is not a directory, or is the root directory",
+                "check the node's disk and that Dr logs in as root or with sudo, or list the volume under volumes.exclude in dr.yaml"
+            ),
+            BeforeFailed => new(
+                $"the command before the copy failed\n{result.LastLine}",
+                $"try the command with `kubectl exec`, and correct {wanted.Hook?.Key} in dr.yaml"
+            ),
+            ResticOutput.SomeFilesUnread => new(
+                $"restic could not read some files on {wanted.Node}\n{ResticOutput.Reason(result)}",
+                "check the node's disk, and that Dr logs in as root or with sudo"
+            ),
+            _ => new(
+                $"restic failed on {wanted.Node} with exit code {result.ExitCode}\n{ResticOutput.Reason(result)}",
+                "run `dr-service backup` in a terminal to see restic's error"
+            ),
+        };
+}

@@ -1,0 +1,91 @@
+using Dr.Capture;
+using Dr.Infrastructure.Checks;
+using Dr.Infrastructure.KubernetesApi;
+using Dr.Infrastructure.Modules;
+using Dr.Infrastructure.Yaml;
+using Dr.Recovery;
+using Dr.Sources.Volumes.Cluster;
+using Dr.Sources.Volumes.Format;
+using Dr.Sources.Volumes.Restic;
+
+namespace Dr.Sources.Volumes.Capture;
+
+/// <summary>The <c>volumes:</c> section of a cluster in dr.yaml.</summary>
+internal sealed record VolumeOptions(VolumeTools Tools) : IConfiguredSource
+{
+    /// <summary>Null to use the connection of another source.</summary>
+    public ClusterConnectionOptions? Connection { get; init; }
+
+    /// <summary>Null to use the login of another source.</summary>
+    public SshAccess? Ssh { get; init; }
+
+    /// <summary>By node: the address for SSH, if it is not the node's own.</summary>
+    public IReadOnlyDictionary<string, string> Addresses { get; init; } = new Dictionary<string, string>();
+
+    /// <summary>Where restic is kept on the nodes.</summary>
+    public string Directory { get; init; } = "/var/lib/dr";
+
+    /// <summary>For the copy of one volume. The point is committed only after the last copy has ended.</summary>
+    public TimeSpan CopyTimeout { get; init; } = TimeSpan.FromHours(6);
+
+    /// <summary>Empty for all volumes.</summary>
+    public IReadOnlyList<VolumeSelector> Include { get; init; } = [];
+
+    public IReadOnlyList<VolumeSelector> Exclude { get; init; } = [];
+
+    /// <summary>Volumes of other types that the user knows to be unprotected.</summary>
+    public IReadOnlyList<VolumeSelector> Acknowledged { get; init; } = [];
+
+    /// <summary>The first that matches a volume applies.</summary>
+    public IReadOnlyList<VolumeHook> Hooks { get; init; } = [];
+
+    public string Name => VolumesFacts.Source;
+
+    public string? LoginFile => Connection?.Kubeconfig;
+
+    public IReadOnlyList<ResourceType> ListedTypes => Connection is null ? ClusterStorage.Types : [];
+
+    public ISource CreateSource(SourceContext context) => new VolumeSource(this, context);
+
+    public Task CheckAsync(SourceContext context, CheckList list, CancellationToken cancellationToken) =>
+        new VolumeCheck(this, context, list).RunAsync(cancellationToken);
+
+    public static TimeSpan Timeout(string text) =>
+        YamlValues.Duration(text) is var time && time >= TimeSpan.FromSeconds(1) && time <= TimeSpan.FromDays(7)
+            ? time
+            : throw new FormatException($"'{text}' must be 1s to 7d");
+
+    public static VolumeOptions Bind(YamlSection section, bool hasObjects, VolumeTools tools)
+    {
+        var (standard, addresses) = (new VolumeOptions(tools), section.SectionOrEmpty("addresses"));
+        var kubeconfig = section.OptionalPath("kubeconfig");
+        if (kubeconfig is null && !hasObjects)
+        {
+            section.Problem(
+                $"'{section.Name}' needs 'kubeconfig', or 'objects' beside it: Dr finds the volumes through the API"
+            );
+        }
+
+        var ssh = section.Section("ssh") is { } login ? SshSection.Read("", login, new SshAccess("")) : null;
+        if (ssh is { Address.Length: > 0 } or { HostKey: not null })
+        {
+            section.Problem(
+                "ssh",
+                "applies to all nodes, so it cannot hold 'address' or 'hostKey'; use 'addresses' and known_hosts"
+            );
+        }
+
+        return standard with
+        {
+            Connection = kubeconfig is null ? null : new ClusterConnectionOptions { Kubeconfig = kubeconfig },
+            Ssh = ssh,
+            Addresses = addresses.Keys.ToDictionary(node => node, addresses.RequiredText),
+            Directory = section.Optional("directory", YamlValues.AbsolutePath, standard.Directory),
+            CopyTimeout = section.Optional("timeout", Timeout, standard.CopyTimeout),
+            Include = section.List("include", VolumeSelector.Bind),
+            Exclude = section.List("exclude", VolumeSelector.Bind),
+            Acknowledged = section.List("acknowledgeUnprotected", VolumeSelector.Bind),
+            Hooks = section.List("hooks", VolumeHook.Bind),
+        };
+    }
+}

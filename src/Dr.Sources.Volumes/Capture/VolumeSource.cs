@@ -1,0 +1,201 @@
+using System.Collections.Concurrent;
+using System.Text;
+using Dr.Capture;
+using Dr.Errors;
+using Dr.Infrastructure.Hosts;
+using Dr.Infrastructure.Modules;
+using Dr.Infrastructure.Wording;
+using Dr.Manifests;
+using Dr.Runs;
+using Dr.Sources.Volumes.Format;
+using Dr.Sources.Volumes.Gateway;
+using Dr.Sources.Volumes.Restic;
+
+namespace Dr.Sources.Volumes.Capture;
+
+/// <summary>Copies a cluster's node-local volumes into its restic repository. A volume that fails never costs another.</summary>
+internal sealed class VolumeSource(VolumeOptions options, SourceContext context) : ISource
+{
+    // Each node uploads up to five packs at a time, and an S3 store buffers their parts.
+    private const int NodesAtOnce = 4;
+
+    private readonly SourceStorage _storage =
+        context.Storage ?? throw new InvalidOperationException("a capture needs the store");
+
+    public string Name => options.Name;
+
+    public async Task<ICapture> BeginAsync(CancellationToken cancellationToken)
+    {
+        var survey = await context.Progress.StepAsync(
+            "volumes/find",
+            "find the volumes and their nodes",
+            () => VolumeSurvey.ReadAsync(options, context, cancellationToken),
+            found => $"{found.Wanted.Count} of {HumanText.Count(found.Cluster.Volumes.Count, "volume")} to copy"
+        );
+        if (survey.Wanted.Count == 0)
+        {
+            return new Captured(survey, [], null);
+        }
+
+        var files = new ResticFiles(_storage.Store, _storage.Layout);
+        var restic = new LocalRestic(
+            options.Tools,
+            (await options.Tools.RequireAsync(cancellationToken)).Program,
+            files,
+            ResticPassword.Derive(_storage)
+        );
+        var stored = await files.ListAsync(null, cancellationToken);
+        await new ResticSetup(options.Tools, _storage, restic).RunAsync(stored.Keys, survey.Earlier, cancellationToken);
+        var writer = new ResticWriter(_storage.Store, files, _storage.Pace);
+        var results = new ConcurrentBag<CopyResult>();
+        await Parallel.ForEachAsync(
+            survey
+                .Wanted.Select(one =>
+                    one.Earlier is { } earlier && stored.ContainsKey(new(ResticFile.Snapshots, earlier.Snapshot))
+                        ? one
+                        : one with
+                        {
+                            Earlier = null,
+                        }
+                )
+                .GroupBy(one => one.Node),
+            new ParallelOptions { MaxDegreeOfParallelism = NodesAtOnce, CancellationToken = cancellationToken },
+            async (volumes, stop) => (await CopyAsync(survey, restic, writer, volumes, stop)).ForEach(results.Add)
+        );
+        await RefuseRemovedAsync(files, stored.Concat(writer.Written), results, cancellationToken);
+        var captured = results.OrderBy(result => result.Wanted.Volume.Name, StringComparer.Ordinal).ToList();
+        return captured.Exists(result => result.Snapshot is not null) ? new Captured(survey, captured, restic.Password)
+            : captured.Find(result => !result.IsUnused) is { } failed
+            && captured.TrueForAll(result => result.AfterFailure is null)
+                ? throw new SourceUnavailableException(
+                    $"no volume could be copied; {failed.Wanted.Volume.Name}: {failed.Problem!.Message}",
+                    failed.Problem.Hint
+                )
+            : new Captured(survey, captured, null);
+    }
+
+    // New snapshots share packs with old ones. A prune that ran meanwhile, after this run lost its lease, may have removed them.
+    private static async Task RefuseRemovedAsync(
+        ResticFiles files,
+        IEnumerable<KeyValuePair<ResticFile, long>> expected,
+        IEnumerable<CopyResult> results,
+        CancellationToken cancellationToken
+    )
+    {
+        var now = await files.ListAsync(null, cancellationToken);
+        var lost = expected
+            .Where(file => now.GetValueOrDefault(file.Key, -1) != file.Value)
+            .Select(file => file.Key)
+            .Concat(
+                results
+                    .Select(result => result.Snapshot)
+                    .OfType<VolumeSnapshot>()
+                    .Select(snapshot => new ResticFile(ResticFile.Snapshots, snapshot.Snapshot))
+                    .Except(now.Keys)
+            )
+            .ToList();
+        if (lost.Count > 0)
+        {
+            throw new SourceUnavailableException(
+                $"{lost[0]} disappeared from {files.Description} during the backup",
+                "find out what deletes objects there: a prune, a bucket lifecycle rule or a user; then run the backup again"
+            );
+        }
+    }
+
+    private async Task<List<CopyResult>> CopyAsync(
+        VolumeSurvey survey,
+        LocalRestic restic,
+        ResticWriter writer,
+        IGrouping<string?, WantedVolume> volumes,
+        CancellationToken cancellationToken
+    )
+    {
+        var (results, preparing) = (new List<CopyResult>(), (Task<VolumeCopy>?)null);
+        foreach (var wanted in volumes)
+        {
+            var step = $"volumes/{wanted.Volume.Name}";
+            context.Progress.Report(
+                new RunEvent(step, RunEventKind.Begun, $"copy {wanted.Volume.Name} from {wanted.Node ?? "its node"}")
+            );
+            try
+            {
+                // A node that is down is tried once, not once for each volume.
+                results.Add(await (await (preparing ??= PrepareAsync())).RunAsync(wanted, cancellationToken));
+            }
+            catch (DrException exception) when (exception is HostException or SourceUnavailableException)
+            {
+                results.Add(new CopyResult(wanted, null, exception));
+            }
+
+            context.Progress.Report(
+                results[^1] switch
+                {
+                    { IsUnused: true } => new RunEvent(step, RunEventKind.Ended, "not used yet"),
+                    { Problem: null, Fresh: { } fresh } => new RunEvent(
+                        step,
+                        RunEventKind.Ended,
+                        $"{HumanText.Count(fresh.Files, "file")}, {HumanText.Size(fresh.Bytes)}, {HumanText.Size(fresh.AddedBytes)} added"
+                    ),
+                    var failed => new RunEvent(
+                        step,
+                        RunEventKind.Failed,
+                        failed.Problem!.Message.Replace("\n", ": ", StringComparison.Ordinal)
+                    ),
+                }
+            );
+        }
+
+        return results;
+
+        async Task<VolumeCopy> PrepareAsync()
+        {
+            var node = new NodeRestic(
+                await survey.ConnectAsync(volumes.Key, cancellationToken),
+                options.Directory,
+                restic,
+                context.Random
+            );
+            await node.InstallAsync(cancellationToken);
+            return new VolumeCopy(
+                node,
+                GatewayRights.Append(writer),
+                survey.Cluster,
+                options.CopyTimeout,
+                context.Clock
+            );
+        }
+    }
+
+    /// <param name="password">Null if there is no snapshot.</param>
+    private sealed class Captured(VolumeSurvey survey, IReadOnlyList<CopyResult> results, string? password) : ICapture
+    {
+        public IReadOnlyList<IArtifactCapture> Artifacts { get; } =
+            password is null
+                ? []
+                : [new DocumentCapture(VolumesFacts.PasswordArtifact, Encoding.ASCII.GetBytes($"{password}\n"))];
+
+        public int Parallelism => 1;
+
+        public Task<SourceReport> EndAsync(CancellationToken cancellationToken)
+        {
+            var facts = new VolumesFacts(
+                [.. results.Select(result => result.Snapshot).OfType<VolumeSnapshot>()],
+                survey.NotProtected,
+                password is null ? null : ResticPassword.IdOf(password)
+            );
+            var unused = results
+                .Where(result => result.IsUnused)
+                .Select(result => new LeftOut($"volumes/{result.Wanted.Volume.Name}", "no claim has used it yet"));
+            return Task.FromResult(
+                new SourceReport(
+                    SourceFacts.ToJson(facts),
+                    [.. results.SelectMany(result => result.Findings()), .. survey.Findings],
+                    [.. survey.LeftOut, .. unused]
+                )
+            );
+        }
+
+        public ValueTask DisposeAsync() => ValueTask.CompletedTask;
+    }
+}

@@ -1,0 +1,158 @@
+using Dr.Errors;
+using Dr.Findings;
+using Dr.Infrastructure.Hosts;
+using Dr.Infrastructure.KubernetesApi;
+using Dr.Infrastructure.Modules;
+using Dr.Manifests;
+using Dr.Recovery;
+using Dr.Sources.Volumes.Cluster;
+using Dr.Sources.Volumes.Format;
+
+namespace Dr.Sources.Volumes.Capture;
+
+/// <summary>Which volumes a backup copies, from which nodes, and which it does not.</summary>
+internal sealed class VolumeSurvey
+{
+    private readonly VolumeOptions _options;
+    private readonly SshAccess _login;
+
+    private VolumeSurvey(VolumeOptions options, SourceContext context, ClusterStorage cluster)
+    {
+        (_options, Cluster) = (options, cluster);
+        _login =
+            options.Ssh
+            ?? context.Configured.Select(source => source.NodeLogin).FirstOrDefault(login => login is not null)
+            ?? new SshAccess("");
+        Earlier = context.NewestWith(options.Name) is { } point ? VolumesFacts.Of(point.Manifest) : new([], 0);
+        foreach (var volume in cluster.Volumes)
+        {
+            Add(volume);
+        }
+
+        Findings.AddRange(options.Hooks.Where(hook => !Wanted.Exists(one => one.Hook == hook)).Select(Unused));
+    }
+
+    public ClusterStorage Cluster { get; }
+
+    /// <summary>Of the last backup.</summary>
+    public VolumesFacts Earlier { get; }
+
+    public List<WantedVolume> Wanted { get; } = [];
+
+    public List<Finding> Findings { get; } = [];
+
+    public List<LeftOut> LeftOut { get; } = [];
+
+    public int NotProtected { get; private set; }
+
+    /// <exception cref="ClusterException">The API server cannot be reached, or refuses.</exception>
+    public static async Task<VolumeSurvey> ReadAsync(
+        VolumeOptions options,
+        SourceContext context,
+        CancellationToken cancellationToken
+    )
+    {
+        var connection =
+            options.Connection ?? context.Configured.Select(source => source.Api).First(api => api is not null)!;
+        using var api = await ApiClient.ConnectAsync(connection, context.Clock, cancellationToken);
+        return new VolumeSurvey(options, context, await ClusterStorage.ReadAsync(api, cancellationToken));
+    }
+
+    /// <summary>Logs in to the node of some volumes.</summary>
+    /// <exception cref="DrException">The node is unknown, or cannot be reached.</exception>
+    public async Task<IHost> ConnectAsync(string? node, CancellationToken cancellationToken)
+    {
+        if (node is null || !Cluster.Nodes.ContainsKey(node))
+        {
+            throw node is null
+                ? new SourceUnavailableException(
+                    "its node is unknown: neither its node affinity nor its pods name exactly one node",
+                    "recreate the PersistentVolume with a node affinity, or list it under volumes.exclude in dr.yaml"
+                )
+                : new SourceUnavailableException(
+                    $"its node {node} is no longer in the cluster",
+                    "restore the volume onto another node with `--only volumes`, or delete the PersistentVolume"
+                );
+        }
+
+        var address = _options.Addresses.GetValueOrDefault(node) ?? Cluster.AddressOf(node);
+        try
+        {
+            return await LogInAsync(node, address, cancellationToken);
+        }
+        catch (HostException refusal)
+            when (!refusal.IsUnreachable && address != node && !_options.Addresses.ContainsKey(node))
+        {
+            // why the name too: the user's SSH configuration and known hosts may have only that
+            var byName = LogInAsync(node, node, cancellationToken);
+            await ((Task)byName).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            if (byName.IsFaulted)
+            {
+                throw;
+            }
+
+            return await byName;
+        }
+    }
+
+    private static Finding Unused(VolumeHook hook) =>
+        new(
+            Severity.Warning,
+            "volumes.hook-unused",
+            hook.Key,
+            "applies to no volume that is backed up",
+            "correct its selector in dr.yaml, or remove it"
+        );
+
+    private async Task<IHost> LogInAsync(string node, string address, CancellationToken cancellationToken)
+    {
+        var host = _options.Tools.Connect(node, _login with { Address = address });
+        await host.RequireAsync("log in", new HostCommand(["true"]), cancellationToken);
+        return host;
+    }
+
+    private void Add(ClusterVolume volume)
+    {
+        bool IsIn(IReadOnlyList<VolumeSelector> selectors) => selectors.Any(selector => selector.Matches(volume));
+
+        if ((_options.Include.Count > 0 && !IsIn(_options.Include)) || IsIn(_options.Exclude))
+        {
+            LeftOut.Add(new($"volumes/{volume.Name}", "dr.yaml excludes it"));
+        }
+        else if (volume.Path is not null)
+        {
+            var earlier = Earlier.Snapshots.FirstOrDefault(snapshot => snapshot.Uid == volume.Uid);
+            Wanted.Add(
+                new WantedVolume(
+                    volume,
+                    Cluster.NodeOf(volume, earlier?.Node),
+                    earlier,
+                    _options.Hooks.FirstOrDefault(hook => hook.Selector.Matches(volume))
+                )
+            );
+        }
+        else if (IsIn(_options.Acknowledged))
+        {
+            LeftOut.Add(
+                new($"volumes/{volume.Name}", $"not protected, as acknowledged in dr.yaml: its type is {volume.Type}")
+            );
+        }
+        else
+        {
+            NotProtected++;
+            Findings.Add(
+                new Finding(
+                    Severity.Warning,
+                    "volumes.not-protected",
+                    volume.Name,
+                    $"the data of the PersistentVolume {volume.Volume} is not protected: its type is {volume.Type}, and Dr copies only hostPath and local directories",
+                    "back it up with another tool, then list it under volumes.acknowledgeUnprotected in dr.yaml"
+                )
+            );
+        }
+    }
+}
+
+/// <param name="Node">Null if it is unknown.</param>
+/// <param name="Earlier">Its snapshot in the last backup.</param>
+internal sealed record WantedVolume(ClusterVolume Volume, string? Node, VolumeSnapshot? Earlier, VolumeHook? Hook);

@@ -1,0 +1,46 @@
+using System.Text.Json.Nodes;
+using Dr.Infrastructure.KubernetesApi;
+
+namespace Dr.Sources.Volumes.Cluster;
+
+/// <summary>A pod that uses claims and has not finished.</summary>
+/// <param name="Name"><c>NAMESPACE/NAME</c>.</param>
+/// <param name="Node">Null until it is scheduled.</param>
+/// <param name="Claims">Each as <c>NAMESPACE/CLAIM</c>.</param>
+internal sealed record ClusterPod(
+    string Name,
+    string? Node,
+    IReadOnlyList<string> Claims,
+    IReadOnlyList<PodContainer> Containers
+)
+{
+    /// <summary>Null for any other pod.</summary>
+    public static ClusterPod? Of(JsonObject pod)
+    {
+        var name = $"{pod.TextAt("metadata", "namespace")}/{pod.TextAt("metadata", "name")}";
+        var claims = (
+            from volume in pod.ListAt("spec", "volumes")
+            let claim = volume.TextAt("persistentVolumeClaim", "claimName") is { } named
+                ? $"{pod.TextAt("metadata", "namespace")}/{named}"
+            : volume.At("ephemeral") is null ? null
+            : $"{name}-{volume.TextAt("name")}"
+            where claim is not null
+            select claim
+        ).ToList();
+        var running = pod.ListAt("status", "containerStatuses")
+            .Where(status => status.At("state", "running") is not null)
+            .ToDictionary(status => status.TextAt("name")!, status => status.TextAt("containerID"));
+        var containers = pod.ListAt("spec", "containers").Select(container => container.TextAt("name")!);
+        return claims.Count == 0 || pod.TextAt("status", "phase") is "Succeeded" or "Failed"
+            ? null
+            : new ClusterPod(
+                name,
+                pod.TextAt("spec", "nodeName"),
+                claims,
+                [.. containers.Select(one => new PodContainer(one, running.GetValueOrDefault(one)))]
+            );
+    }
+}
+
+/// <param name="Id"><c>RUNTIME://ID</c>; null unless it is running.</param>
+internal sealed record PodContainer(string Name, string? Id);

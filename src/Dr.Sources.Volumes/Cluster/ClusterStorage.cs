@@ -1,0 +1,99 @@
+using System.Text.Json.Nodes;
+using Dr.Infrastructure.KubernetesApi;
+
+namespace Dr.Sources.Volumes.Cluster;
+
+/// <summary>A cluster's PersistentVolumes, and the nodes and pods that decide where their data is.</summary>
+/// <param name="Nodes">By name.</param>
+internal sealed record ClusterStorage(
+    IReadOnlyList<ClusterVolume> Volumes,
+    IReadOnlyDictionary<string, JsonObject> Nodes,
+    IReadOnlyList<ClusterPod> Pods
+)
+{
+    public static readonly ResourceType VolumeType = new("", "v1", "PersistentVolume", "persistentvolumes", false);
+    public static readonly ResourceType ClaimType = new(
+        "",
+        "v1",
+        "PersistentVolumeClaim",
+        "persistentvolumeclaims",
+        true
+    );
+    public static readonly ResourceType NodeType = new("", "v1", "Node", "nodes", false);
+
+    private static readonly ResourceType s_pods = new("", "v1", "Pod", "pods", true);
+
+    /// <summary>What an account must be allowed to list.</summary>
+    public static IReadOnlyList<ResourceType> Types => [VolumeType, ClaimType, NodeType, s_pods];
+
+    /// <exception cref="ClusterException">The API server cannot be reached, or refuses.</exception>
+    public static async Task<ClusterStorage> ReadAsync(ApiClient api, CancellationToken cancellationToken)
+    {
+        var volumes = await new ObjectList(api, VolumeType).SelectAsync(volume => volume, cancellationToken);
+        if (volumes.Count == 0)
+        {
+            return new ClusterStorage([], new Dictionary<string, JsonObject>(), []);
+        }
+
+        var claims = (await new ObjectList(api, ClaimType).SelectAsync(claim => claim, cancellationToken)).ToLookup(
+            claim => claim.TextAt("spec", "volumeName")
+        );
+        var nodes = await new ObjectList(api, NodeType).SelectAsync(node => node, cancellationToken);
+        return new ClusterStorage(
+            [.. volumes.Select(volume => Bind(volume, claims[volume.TextAt("metadata", "name")]))],
+            nodes.ToDictionary(node => node.TextAt("metadata", "name")!),
+            await ReadPodsAsync(api, cancellationToken)
+        );
+    }
+
+    public static async Task<IReadOnlyList<ClusterPod>> ReadPodsAsync(
+        ApiClient api,
+        CancellationToken cancellationToken
+    ) => [.. (await new ObjectList(api, s_pods).SelectAsync(ClusterPod.Of, cancellationToken)).OfType<ClusterPod>()];
+
+    public IEnumerable<ClusterPod> PodsOf(ClusterVolume volume) => Pods.Where(pod => pod.Claims.Contains(volume.Name));
+
+    /// <summary>Whether its affinity allows one node only. Without an affinity, a pod finds an empty directory on another node.</summary>
+    public bool IsPinned(ClusterVolume volume) => volume.HasAffinity && Nodes.Values.Count(volume.Allows) <= 1;
+
+    /// <summary>The node that has the data; null if that cannot be determined. It may no longer exist.</summary>
+    /// <param name="earlier">Where the data was at the last backup, if that is known.</param>
+    public string? NodeOf(ClusterVolume volume, string? earlier)
+    {
+        var allowed = Nodes.Where(node => volume.Allows(node.Value)).Select(node => node.Key).ToList();
+        var used = PodsOf(volume).Select(pod => pod.Node).OfType<string>().Distinct().ToList();
+        return (allowed, used) switch
+        {
+            ([], _) => volume.NamedNode ?? earlier,
+            ([var only], _) => only,
+            (_, [var only]) => only,
+            (_, []) => earlier,
+            _ => null,
+        };
+    }
+
+    /// <summary>The node's internal address, or else its name.</summary>
+    public string AddressOf(string node) =>
+        Nodes[node]
+            .ListAt("status", "addresses")
+            .FirstOrDefault(address => address.TextAt("type") == "InternalIP")
+            .TextAt("address")
+        ?? node;
+
+    // A released volume still names its claim, and a new claim may have that name.
+    private static ClusterVolume Bind(JsonObject volume, IEnumerable<JsonObject> claims)
+    {
+        var wanted = volume.At("spec", "claimRef");
+        var claim = claims.FirstOrDefault(one =>
+            one.TextAt("metadata", "namespace") == wanted.TextAt("namespace")
+            && one.TextAt("metadata", "name") == wanted.TextAt("name")
+            && (wanted.TextAt("uid") is not { } uid || uid == one.TextAt("metadata", "uid"))
+        );
+        var labels = new[] { claim, volume }.SelectMany(owner => owner.ObjectAt("metadata", "labels") ?? []);
+        return new ClusterVolume(volume)
+        {
+            Claim = claim is null ? null : $"{wanted.TextAt("namespace")}/{wanted.TextAt("name")}",
+            Labels = labels.DistinctBy(label => label.Key).ToDictionary(label => label.Key, label => $"{label.Value}"),
+        };
+    }
+}

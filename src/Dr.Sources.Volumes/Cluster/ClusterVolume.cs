@@ -1,0 +1,86 @@
+using System.Text.Json.Nodes;
+using Dr.Infrastructure.KubernetesApi;
+using Dr.Sources.Volumes.Format;
+
+namespace Dr.Sources.Volumes.Cluster;
+
+/// <summary>A PersistentVolume.</summary>
+internal sealed record ClusterVolume(JsonObject Content)
+{
+    public const string HostnameLabel = "kubernetes.io/hostname";
+
+    private static readonly string[] s_settings =
+    [
+        "accessModes",
+        "capacity",
+        "claimRef",
+        "mountOptions",
+        "nodeAffinity",
+        "persistentVolumeReclaimPolicy",
+        "storageClassName",
+        "volumeAttributesClassName",
+        "volumeMode",
+    ];
+
+    public string Volume => Content.TextAt("metadata", "name")!;
+
+    public string Uid => Content.TextAt("metadata", "uid")!;
+
+    /// <summary><c>NAMESPACE/CLAIM</c>; null unless a claim is bound to it.</summary>
+    public string? Claim { get; init; }
+
+    /// <summary>Its own labels, and those of its claim.</summary>
+    public IReadOnlyDictionary<string, string> Labels { get; init; } = new Dictionary<string, string>();
+
+    /// <inheritdoc cref="VolumeSnapshot.Name"/>
+    public string Name => Claim ?? $"{VolumeSnapshot.Unbound}/{Volume}";
+
+    /// <summary>Its directory on a node; null if it is of another type.</summary>
+    public string? Path => Type is "hostPath" or "local" ? Content.TextAt("spec", Type, "path") : null;
+
+    /// <summary>For example <c>local</c>, <c>nfs</c> or <c>csi ebs.csi.aws.com</c>.</summary>
+    public string Type =>
+        Content.TextAt("spec", "volumeMode") == "Block" ? "block device"
+        : Content.TextAt("spec", "csi", "driver") is { } driver ? $"csi {driver}"
+        : Content.TextAt("spec", "hostPath", "type") is { Length: > 0 } kind
+        && !kind.StartsWith("Directory", StringComparison.Ordinal)
+            ? $"hostPath {kind}"
+        : Content.ObjectAt("spec")!.Select(member => member.Key).Except(s_settings).FirstOrDefault("unknown");
+
+    public bool HasAffinity => Terms.Count > 0;
+
+    private IList<JsonNode?> Terms => Content.ListAt("spec", "nodeAffinity", "required", "nodeSelectorTerms");
+
+    /// <summary>The one node that its affinity names, whether or not that node exists.</summary>
+    public string? NamedNode =>
+        (
+            from term in Terms
+            from match in term.ListAt("matchExpressions").Concat(term.ListAt("matchFields"))
+            where match.TextAt("key") is HostnameLabel or "metadata.name" && match.TextAt("operator") == "In"
+            from value in match.ListAt("values")
+            select value.AsText()
+        )
+            .Distinct()
+            .ToList()
+            is [var only]
+            ? only
+            : null;
+
+    /// <summary>Whether its node affinity allows that node.</summary>
+    public bool Allows(JsonObject node) =>
+        !HasAffinity
+        || Terms.Any(term =>
+            term.ListAt("matchExpressions").All(match => Matches(match, node.Label(match.TextAt("key")!)))
+            && term.ListAt("matchFields").All(match => Matches(match, node.TextAt("metadata", "name")))
+        );
+
+    // Gt and Lt compare numbers, and select no single node in practice.
+    private static bool Matches(JsonNode? match, string? value) =>
+        match.TextAt("operator") switch
+        {
+            "In" => match.ListAt("values").Any(one => one.AsText() == value),
+            "NotIn" => match.ListAt("values").All(one => one.AsText() != value),
+            "DoesNotExist" => value is null,
+            _ => value is not null,
+        };
+}

@@ -1,0 +1,45 @@
+namespace Dr.Sources.Volumes.Format;
+
+/// <summary>The restic snapshot of one PersistentVolume.</summary>
+public sealed record VolumeSnapshot
+{
+    /// <summary>Stands for the namespace in the name of a volume that is bound to no claim.</summary>
+    public const string Unbound = "_";
+
+    /// <summary><c>NAMESPACE/CLAIM</c>, or <c>_/VOLUME</c>.</summary>
+    public required string Name { get; init; }
+
+    /// <summary>The name of the PersistentVolume.</summary>
+    public required string Volume { get; init; }
+
+    public required string Uid { get; init; }
+
+    public required string Node { get; init; }
+
+    /// <summary>Whether its node affinity allows no other node.</summary>
+    public required bool IsPinned { get; init; }
+
+    /// <summary>As the PersistentVolume names it.</summary>
+    public required string Path { get; init; }
+
+    /// <summary>The directory in the snapshot: the path with its symbolic links resolved.</summary>
+    public required string SnapshotPath { get; init; }
+
+    /// <summary>restic's id, which is the SHA-256 of the snapshot file.</summary>
+    public required string Snapshot { get; init; }
+
+    public required DateTimeOffset CapturedAt { get; init; }
+
+    public required long Files { get; init; }
+
+    public required long Bytes { get; init; }
+
+    /// <summary>What this backup added to the repository.</summary>
+    public required long AddedBytes { get; init; }
+
+    /// <summary>The volume could not be copied, so this is the snapshot of an earlier point.</summary>
+    public bool IsStale { get; init; }
+
+    /// <summary>Some files could not be read.</summary>
+    public bool IsIncomplete { get; init; }
+}

@@ -1,0 +1,29 @@
+using Dr.Manifests;
+
+namespace Dr.Sources.Volumes.Format;
+
+/// <summary><c>sources.volumes</c> of the manifest. It holds no secret.</summary>
+/// <param name="PasswordId">Identifies the repository password; null if the point has no snapshot.</param>
+/// <param name="NotProtected">How many volumes are of a type that Dr cannot copy, and are not acknowledged.</param>
+internal sealed record VolumesFacts(
+    IReadOnlyList<VolumeSnapshot> Snapshots,
+    int NotProtected,
+    string? PasswordId = null
+)
+{
+    public const string Source = "volumes";
+
+    /// <summary>The password of the restic repository, as one line.</summary>
+    public static ArtifactName PasswordArtifact { get; } = ArtifactName.Parse("volumes/password");
+
+    public int Volumes => Snapshots.Count;
+
+    public long Files => Snapshots.Sum(snapshot => snapshot.Files);
+
+    public long Bytes => Snapshots.Sum(snapshot => snapshot.Bytes);
+
+    /// <summary>Without snapshots if the point lacks the source.</summary>
+    /// <exception cref="Errors.IntegrityException">The facts cannot be read.</exception>
+    public static VolumesFacts Of(Manifest manifest) =>
+        SourceFacts.Read<VolumesFacts>(manifest.Sources, Source, $"the manifest of {manifest.Id}") ?? new([], 0);
+}

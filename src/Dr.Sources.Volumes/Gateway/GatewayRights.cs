@@ -1,0 +1,18 @@
+namespace Dr.Sources.Volumes.Gateway;
+
+/// <summary>What the client of a gateway may do besides reading.</summary>
+/// <param name="Types">The types of files that it may add.</param>
+internal sealed record GatewayRights(ResticWriter? Writer, IReadOnlyList<string> Types)
+{
+    public static GatewayRights Read { get; } = new(null, []);
+
+    /// <summary>Null if it may delete nothing.</summary>
+    public Func<ResticFile, CancellationToken, Task>? DeleteAsync { get; init; }
+
+    /// <summary>Enough for a backup.</summary>
+    public static GatewayRights Append(ResticWriter writer) =>
+        new(writer, [ResticFile.Data, ResticFile.Index, ResticFile.Snapshots]);
+
+    /// <summary>Enough to create the repository, or to add a password.</summary>
+    public static GatewayRights Initialize(ResticWriter writer) => new(writer, [ResticFile.Config, ResticFile.Keys]);
+}

@@ -1,0 +1,102 @@
+using System.Collections.Concurrent;
+using System.IO.Hashing;
+using System.Runtime.ExceptionServices;
+using System.Security.Cryptography;
+using Dr.Errors;
+using Dr.Pipelines;
+using Dr.Stores;
+
+namespace Dr.Sources.Volumes.Gateway;
+
+/// <summary>Adds files to a repository. A file is stored only if it matches its name, and is then read back. Safe for concurrent use.</summary>
+internal sealed class ResticWriter(IObjectStore store, ResticFiles files, Pace? pace)
+{
+    private const int CopySize = 1 << 17;
+
+    private readonly ConcurrentDictionary<ResticFile, long> _written = new();
+
+    /// <summary>The size of each file that was added.</summary>
+    public IReadOnlyDictionary<ResticFile, long> Written => _written;
+
+    /// <exception cref="InvalidDataException">The content does not match the name. Nothing was stored.</exception>
+    /// <exception cref="IOException">The content ended early. Nothing was stored.</exception>
+    /// <exception cref="DrException">The store failed, or returned other bytes.</exception>
+    public async Task PutAsync(ResticFile file, Stream content, CancellationToken cancellationToken)
+    {
+        await using var upload = new Upload(file, pace?.Slow(content) ?? content);
+        try
+        {
+            await store.PutAsync(files.KeyOf(file), upload, cancellationToken);
+        }
+        catch (StoreException) when (upload.Failure is { } failure)
+        {
+            // A broken connection to one node must not count as a failure of the store.
+            ExceptionDispatchInfo.Throw(failure);
+        }
+        catch (StoreException exception) when (exception.Kind == StoreErrorKind.AlreadyExists)
+        {
+            // restic repeats an upload whose response was lost.
+            await upload.CopyToAsync(Stream.Null, CopySize, cancellationToken);
+        }
+
+        await using var stored = await store.OpenAsync(files.KeyOf(file), 0, null, cancellationToken);
+        await using var readBack = new Upload(ResticFile.Configuration, stored);
+        await readBack.CopyToAsync(Stream.Null, CopySize, cancellationToken);
+        _written[file] =
+            readBack.Fingerprint == upload.Fingerprint
+                ? upload.Size
+                : throw new IntegrityException(
+                    $"cannot store {file} in {files.Description}: the store returns other bytes than were sent",
+                    "check the store's disks, then run the command again"
+                )
+                {
+                    IsStoreFault = true,
+                };
+    }
+
+    /// <summary>Fails at its end if the content does not match the name, so that the store discards the object.</summary>
+    private sealed class Upload(ResticFile file, Stream content) : ForwardReadStream
+    {
+        private readonly IncrementalHash? _digest =
+            file.Id.Length == 0 ? null : IncrementalHash.CreateHash(HashAlgorithmName.SHA256);
+        private readonly XxHash128 _fingerprint = new();
+
+        public long Size { get; private set; }
+
+        public UInt128 Fingerprint => _fingerprint.GetCurrentHashAsUInt128();
+
+        public Exception? Failure { get; private set; }
+
+        public override async ValueTask<int> ReadAsync(
+            Memory<byte> buffer,
+            CancellationToken cancellationToken = default
+        )
+        {
+            try
+            {
+                var read = await content.ReadAsync(buffer, cancellationToken);
+                _digest?.AppendData(buffer.Span[..read]);
+                _fingerprint.Append(buffer.Span[..read]);
+                Size += read;
+                return
+                    read > 0
+                    || buffer.IsEmpty
+                    || _digest is null
+                    || Convert.ToHexStringLower(_digest.GetCurrentHash()) == file.Id
+                    ? read
+                    : throw new InvalidDataException($"the content of {file} does not match its name");
+            }
+            catch (Exception exception) when (exception is IOException or InvalidDataException)
+            {
+                Failure = exception;
+                throw;
+            }
+        }
+
+        protected override void Dispose(bool disposing)
+        {
+            _digest?.Dispose();
+            base.Dispose(disposing);
+        }
+    }
+}

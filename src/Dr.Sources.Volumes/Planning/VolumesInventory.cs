@@ -1,0 +1,40 @@
+using Dr.Infrastructure.Yaml;
+using Dr.Recovery;
+
+namespace Dr.Sources.Volumes.Planning;
+
+/// <summary>The <c>volumes:</c> section of an inventory.</summary>
+public sealed record VolumesInventory
+{
+    /// <summary>By node: the host that gets its volumes. A host of the same name needs no entry.</summary>
+    public IReadOnlyDictionary<string, string> Nodes { get; init; } = new Dictionary<string, string>();
+
+    /// <summary>Null to use the administrator's kubeconfig of a kubeadm control plane.</summary>
+    public string? Kubeconfig { get; init; }
+
+    /// <summary>The entries of <c>--select</c>; empty for all volumes.</summary>
+    public IReadOnlyList<string> Select { get; init; } = [];
+
+    /// <summary>Volumes that are not restored, each as <c>NAMESPACE/CLAIM</c>.</summary>
+    public IReadOnlyList<string> Exclude { get; init; } = [];
+
+    /// <summary>Set by a proof: the repository is checked, and a sample is restored into the run's folder.</summary>
+    public bool? IsSample { get; init; }
+
+    internal static VolumesInventory Bind(YamlSection section, IReadOnlyList<HostEntry> hosts)
+    {
+        var nodes = section.SectionOrEmpty("nodes");
+        var inventory = new VolumesInventory
+        {
+            Nodes = nodes.Keys.ToDictionary(node => node, nodes.RequiredText),
+            Kubeconfig = section.OptionalPath("kubeconfig"),
+            Exclude = section.Values("exclude", YamlValues.Text),
+        };
+        foreach (var (node, host) in inventory.Nodes.Where(pair => hosts.All(host => host.Name != pair.Value)))
+        {
+            nodes.Problem(node, $"names {host}, which is not a host of this inventory");
+        }
+
+        return inventory;
+    }
+}

@@ -1,0 +1,23 @@
+using System.Text.Json.Serialization;
+using Dr.Sources.Volumes.Format;
+
+namespace Dr.Sources.Volumes.Planning;
+
+/// <summary>Where each volume is restored.</summary>
+/// <param name="IsRebuild">The run restores the cluster too. Otherwise the cluster is running.</param>
+/// <param name="Homeless">Volumes whose node has no host in the inventory.</param>
+public sealed record VolumesRestorePlan(
+    bool IsRebuild,
+    IReadOnlyList<VolumeTarget> Targets,
+    IReadOnlyList<VolumeSnapshot> Homeless
+);
+
+/// <summary>One snapshot and its destination.</summary>
+/// <param name="Volume">The PersistentVolume that gets the data. A claim that was created again has another one than was captured.</param>
+/// <param name="Node">The node that the volume belongs to before the run.</param>
+/// <param name="Host">The node that it belongs to afterwards.</param>
+public sealed record VolumeTarget(VolumeSnapshot Snapshot, string Volume, string Path, string Node, string Host)
+{
+    [JsonIgnore]
+    public bool Moves => Node != Host;
+}

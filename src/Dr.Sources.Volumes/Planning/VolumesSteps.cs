@@ -1,0 +1,71 @@
+using Dr.Recovery;
+
+namespace Dr.Sources.Volumes.Planning;
+
+/// <summary>The order of a restore of volumes. Pure.</summary>
+internal static class VolumesSteps
+{
+    public const string Stage = "volumes/stage";
+    public const string Place = "volumes/place";
+    public const string Pin = "volumes/pin";
+    public const string Finish = "volumes/finish";
+    public const string Prove = "volumes/prove";
+
+    private const string MoveBack = "recreate each PersistentVolume from its file in the run's folder";
+
+    public static RestoreStep Proving { get; } =
+        new(Prove, "check the restic repository and restore a sample", [], "nothing to undo: it only reads");
+
+    public static IEnumerable<RestoreStep> For(RestorePlan plan, VolumesRestorePlan volumes)
+    {
+        var hosts = volumes.Targets.Select(target => target.Host).Distinct().ToList();
+        foreach (var host in hosts)
+        {
+            yield return RestoreStep
+                .On(
+                    host,
+                    Stage,
+                    "restore and verify the files beside each volume",
+                    [],
+                    $"remove the directories .dr-restore-{plan.Run}* there"
+                )
+                .Needing(PlanBarrier.Claimed)
+                .HoldingUp(PlanBarrier.Staged);
+            // No API server runs before the state is restored, so no kubelet starts a pod.
+            yield return RestoreStep
+                .On(
+                    host,
+                    Place,
+                    "put the files in place",
+                    [RestoreStep.IdOn(host, Stage)],
+                    $"stop the pod, and move the old data back from PATH.before-{plan.Run}"
+                )
+                .Needing(PlanBarrier.Staged, PlanBarrier.ServicesStopped, PlanBarrier.Fenced)
+                .HoldingUp(PlanBarrier.StateRestored);
+        }
+
+        List<string> after = [.. hosts.Select(host => RestoreStep.IdOn(host, Place))];
+        // Without an affinity, the pod would be scheduled on any node as soon as its old node is removed.
+        if (volumes.IsRebuild && volumes.Targets.Any(target => target is { Moves: true, Snapshot.IsPinned: false }))
+        {
+            yield return new RestoreStep(
+                Pin,
+                "give a node affinity to moved volumes that have none",
+                [.. after],
+                MoveBack
+            )
+                .Needing(PlanBarrier.StateRestored, PlanBarrier.ApiReady)
+                .HoldingUp(PlanBarrier.ReadyToReschedule);
+            after.Add(Pin);
+        }
+
+        yield return new RestoreStep(
+            Finish,
+            "point the node affinity of moved volumes at their new nodes",
+            after,
+            MoveBack
+        )
+            .Needing(PlanBarrier.StateRestored, PlanBarrier.ApiReady, PlanBarrier.NodesReplaced)
+            .HoldingUp(PlanBarrier.WorkloadsCanStart, PlanBarrier.Finished);
+    }
+}

@@ -1,0 +1,49 @@
+using Dr.Sources.Volumes.Format;
+using Dr.Sources.Volumes.Restic;
+
+namespace Dr.Sources.Volumes.Proving;
+
+/// <summary>What the proof of one day reads and restores. Pure.</summary>
+/// <param name="Day">Any number that grows by one each day.</param>
+internal sealed record ProofRotation(long Day)
+{
+    private const long ReadBytes = 1L << 30;
+    private const int LongestCycle = 30;
+    private const int SampleVolumes = 3;
+    private const int SampleFiles = 200;
+    private const long SampleBytes = 256L << 20;
+
+    /// <summary>For <c>--read-data-subset</c>: about 1 GiB, or more so that everything is read within 30 days.</summary>
+    public string PartOf(long storedBytes)
+    {
+        var parts = Math.Clamp((storedBytes + ReadBytes - 1) / ReadBytes, 1, LongestCycle);
+        return $"{(Day % parts) + 1}/{parts}";
+    }
+
+    public IEnumerable<VolumeSnapshot> Volumes(IReadOnlyList<VolumeSnapshot> snapshots) =>
+        Window(snapshots, SampleVolumes);
+
+    /// <summary>A file that exceeds the limit is left to the check. So is one whose name is not valid UTF-8 or is very long.</summary>
+    public List<SnapshotFile> Files(IReadOnlyList<SnapshotFile> files)
+    {
+        var (sample, bytes) = (new List<SnapshotFile>(), 0L);
+        foreach (
+            var file in Window(files, SampleFiles)
+                .Where(file => !file.Path.Contains('\uFFFD') && file.Path.Length <= 1024)
+        )
+        {
+            if (bytes + file.Size <= SampleBytes)
+            {
+                bytes += file.Size;
+                sample.Add(file);
+            }
+        }
+
+        return sample;
+    }
+
+    private IEnumerable<T> Window<T>(IReadOnlyList<T> items, int size) =>
+        Enumerable
+            .Range(0, Math.Min(size, items.Count))
+            .Select(index => items[(int)(((Day * size) + index) % items.Count)]);
+}

@@ -1,0 +1,189 @@
+using System.Text.RegularExpressions;
+using Dr.Errors;
+using Dr.Findings;
+using Dr.Infrastructure.Hosts;
+using Dr.Infrastructure.Restores;
+using Dr.Infrastructure.Wording;
+using Dr.Recovery.Running;
+using Dr.Sources.Volumes.Format;
+using Dr.Sources.Volumes.Gateway;
+using Dr.Sources.Volumes.Planning;
+using Dr.Sources.Volumes.Restic;
+
+namespace Dr.Sources.Volumes.Proving;
+
+/// <summary>Checks the structure of the repository, reads a part of its data, and restores a sample of the point's files.</summary>
+internal sealed partial class ProveAction(VolumeTools tools, RestoreSource.FromPoint source, TimeProvider clock)
+    : IStepAction
+{
+    // restic's exit code for errors that it found. It has others if it crashes, or is killed for lack of memory.
+    private const int FoundErrors = 1;
+    private const string RepairHint = "follow \"Repair the repository\" in docs/operations/volumes.md";
+
+    public string Name => VolumesSteps.Prove;
+
+    public bool RunsAgain => true;
+
+    public async Task<StepOutcome> ExecuteAsync(StepContext context, CancellationToken cancellationToken)
+    {
+        var snapshots = VolumesFacts.Of(source.Point.Manifest).Snapshots;
+        if (snapshots.Count == 0)
+        {
+            return StepOutcome.With("the point has no volume", new VolumesObservation([], 0, 0), []);
+        }
+
+        var restic = await LocalRestic.OpenAsync(tools, source, cancellationToken);
+        var rotation = new ProofRotation(clock.GetUtcNow().UtcTicks / TimeSpan.TicksPerDay);
+        var stored = await restic.Files.ListAsync(null, cancellationToken);
+        var part = rotation.PartOf(stored.Values.Sum());
+        if (await FindDamageAsync(restic, stored, part, cancellationToken) is { } damage)
+        {
+            await RefusePrunedAsync(restic, stored.Keys, cancellationToken);
+            return StepOutcome.Of("damaged", Damaged($"{restic.Files.Description} is damaged", damage));
+        }
+
+        var (volumes, files) = (rotation.Volumes(snapshots).ToList(), new List<SnapshotFile>());
+        foreach (var snapshot in volumes)
+        {
+            var sample = rotation.Files(
+                await SnapshotListing.ReadAsync(restic, snapshot, "", context.Folder, cancellationToken)
+            );
+            await RestoreAsync(restic, snapshot, sample, Path.Combine(context.Folder, "sample"), cancellationToken);
+            files.AddRange(sample);
+        }
+
+        var observation = new VolumesObservation(
+            [.. volumes.Select(snapshot => snapshot.Volume)],
+            files.Count,
+            files.Sum(file => file.Size)
+        )
+        {
+            CheckedPart = part,
+        };
+        return StepOutcome.With(
+            $"part {part} of the data read, {HumanText.Count(files.Count, "file")} restored",
+            observation,
+            []
+        );
+    }
+
+    // restic's errors may name files, and a proof is not encrypted.
+    private static Finding Damaged(string message, string detail)
+    {
+        var finding = new Finding(Severity.Critical, "volumes.damaged", VolumesFacts.Source, message, RepairHint)
+        {
+            IsDamage = true,
+        };
+        return finding with { Message = $"{message}: {detail}", Unsealed = finding };
+    }
+
+    private async Task<string?> FindDamageAsync(
+        LocalRestic restic,
+        Dictionary<ResticFile, long> stored,
+        string part,
+        CancellationToken cancellationToken
+    )
+    {
+        var needed = VolumesFacts
+            .Of(source.Point.Manifest)
+            .Snapshots.Select(snapshot => new ResticFile(ResticFile.Snapshots, snapshot.Snapshot))
+            .Prepend(ResticFile.Configuration);
+        if (needed.Except(stored.Keys).ToList() is [var missing, ..])
+        {
+            return $"{missing} is missing";
+        }
+
+        var result = await restic.ReadAsync(["check", $"--read-data-subset={part}"], null, cancellationToken);
+        return result.ExitCode switch
+        {
+            0 => null,
+            FoundErrors or ResticOutput.WrongPassword => ResticOutput.Reason(result),
+            _ => throw restic.Failure("check the data", result),
+        };
+    }
+
+    // A proof takes no lease, so a prune may remove files that the check has listed.
+    private async Task RefusePrunedAsync(
+        LocalRestic restic,
+        IEnumerable<ResticFile> before,
+        CancellationToken cancellationToken
+    )
+    {
+        if (
+            before.Except((await restic.Files.ListAsync(null, cancellationToken)).Keys).Any()
+            || await source.Reader.Store.FindAsync(source.Reader.Layout.Manifest(source.Point.Id), cancellationToken)
+                is null
+        )
+        {
+            throw new DrException(
+                ErrorCode.Failed,
+                $"cannot check {restic.Files.Description}: a prune changed it meanwhile",
+                "prove the point again"
+            );
+        }
+    }
+
+    private async Task RestoreAsync(
+        LocalRestic restic,
+        VolumeSnapshot snapshot,
+        List<SnapshotFile> sample,
+        string folder,
+        CancellationToken cancellationToken
+    )
+    {
+        if (sample.Count == 0)
+        {
+            return;
+        }
+
+        try
+        {
+            // Only root may set every extended attribute.
+            var result = await restic.ReadAsync(
+                [
+                    "restore",
+                    $"{snapshot.Snapshot}:{snapshot.SnapshotPath}",
+                    "--target",
+                    folder,
+                    "--exclude-xattr=*",
+                    .. sample.Select(file => $"--include=/{PatternCharacter().Replace(file.Path, "\\$0")}"),
+                ],
+                null,
+                cancellationToken
+            );
+            await OpenUpAsync(folder);
+            if (
+                !result.Succeeded
+                || !sample.TrueForAll(file =>
+                    new FileInfo(Path.Combine(folder, file.Path)) is { Exists: true } restored
+                    && restored.Length == file.Size
+                )
+            )
+            {
+                // The check did not read these packs today. A damaged one must not wait for its turn.
+                throw result.Error.Contains("decrypting blob", StringComparison.Ordinal)
+                || result.Error.Contains("ciphertext verification failed", StringComparison.Ordinal)
+                    ? new IntegrityException(
+                        $"the volume {snapshot.Name} does not restore: a pack in {restic.Files.Description} is damaged",
+                        RepairHint
+                    )
+                    : restic.Failure($"restore a sample of {snapshot.Name}", result);
+            }
+        }
+        finally
+        {
+            await OpenUpAsync(folder);
+            await new HostFiles(new LocalHost("this machine", clock)).RemoveAsync(folder, CancellationToken.None);
+        }
+    }
+
+    // A restored directory may deny access even to its owner.
+    private Task<HostResult> OpenUpAsync(string folder) =>
+        new LocalHost("this machine", clock).RunAsync(
+            new HostCommand(["chmod", "-R", "u+rwX", "--", folder]),
+            CancellationToken.None
+        );
+
+    [GeneratedRegex(@"[\\\[\]*?]")]
+    private static partial Regex PatternCharacter();
+}

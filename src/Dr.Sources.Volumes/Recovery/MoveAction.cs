@@ -1,0 +1,81 @@
+using Dr.Findings;
+using Dr.Infrastructure.Wording;
+using Dr.Recovery;
+using Dr.Recovery.Running;
+using Dr.Sources.Volumes.Format;
+using Dr.Sources.Volumes.Planning;
+
+namespace Dr.Sources.Volumes.Recovery;
+
+/// <summary>Points moved volumes at their new nodes, and reports what was restored.</summary>
+/// <param name="name"><see cref="VolumesSteps.Pin"/> takes only the volumes without an affinity, and <see cref="VolumesSteps.Finish"/> all.</param>
+internal sealed class MoveAction(string name, TargetApi api, TimeProvider clock) : IStepAction
+{
+    public string Name => name;
+
+    public bool RunsAgain => true;
+
+    public async Task<StepOutcome> ExecuteAsync(StepContext context, CancellationToken cancellationToken)
+    {
+        var volumes = context.Plan.RequiredVolumes;
+        var placed = volumes
+            .Targets.Select(target => target.Host)
+            .Distinct()
+            .Select(host => context.Facts<PlacedVolumes>(RestoreStep.IdOn(host, VolumesSteps.Place)))
+            .ToList();
+        var restored = volumes
+            .Targets.Where(target => placed.Exists(one => one.Volumes.Contains(target.Volume)))
+            .ToList();
+        var moving = restored.FindAll(target =>
+            target.Moves && (name == VolumesSteps.Finish || !target.Snapshot.IsPinned)
+        );
+        var findings = new List<Finding>();
+        using var client = moving.Count == 0 || !api.IsKnown ? null : await api.ConnectAsync(cancellationToken);
+        foreach (var target in moving)
+        {
+            var obstacle = client is null
+                ? "this run cannot reach the API server"
+                : await new AffinityChange(client, context.Folder, clock).RunAsync(
+                    target,
+                    volumes.IsRebuild && target.Snapshot.IsPinned,
+                    cancellationToken
+                );
+            if (obstacle is not null)
+            {
+                findings.Add(NotMoved(target, obstacle));
+                restored.Remove(target);
+            }
+        }
+
+        var text = $"{HumanText.Count(moving.Count - findings.Count, "volume")} moved";
+        var observation = new VolumesObservation(
+            [.. restored.Select(target => target.Volume)],
+            restored.Sum(target => target.Snapshot.Files),
+            restored.Sum(target => target.Snapshot.Bytes)
+        )
+        {
+            OldData = [.. placed.SelectMany(one => one.OldData)],
+        };
+        return name == VolumesSteps.Pin
+            ? StepOutcome.Of(text)
+            : StepOutcome.With(text, observation, [.. findings, .. volumes.Homeless.Select(Homeless)]);
+    }
+
+    private static Finding NotMoved(VolumeTarget target, string why) =>
+        new(
+            Severity.Warning,
+            "volumes.not-moved",
+            target.Snapshot.Name,
+            $"its files are in {target.Path} on {target.Host}, but the PersistentVolume {target.Volume} does not point there: {why}",
+            $"to use these files, stop its pod and restore it with `--only volumes --select PersistentVolume/{target.Volume}`"
+        );
+
+    private static Finding Homeless(VolumeSnapshot snapshot) =>
+        new(
+            Severity.Warning,
+            "volumes.not-restored",
+            snapshot.Name,
+            $"was not restored: no host of the inventory replaces its node {snapshot.Node}",
+            $"if that node is lost, name its replacement under volumes.nodes, and restore with `--only volumes --select PersistentVolume/{snapshot.Volume}`"
+        );
+}

@@ -1,0 +1,85 @@
+using Dr.Findings;
+using Dr.Infrastructure.Hosts;
+using Dr.Infrastructure.Wording;
+using Dr.Recovery;
+using Dr.Recovery.Running;
+using Dr.Sources.Volumes.Cluster;
+using Dr.Sources.Volumes.Format;
+using Dr.Sources.Volumes.Planning;
+
+namespace Dr.Sources.Volumes.Recovery;
+
+/// <summary>Exchanges the volumes of one host for their staged directories, and keeps the old data.</summary>
+internal sealed class PlaceAction(HostSet hosts, TargetApi api) : IStepAction
+{
+    public string Name => VolumesSteps.Place;
+
+    public bool RunsAgain => true;
+
+    public async Task<StepOutcome> ExecuteAsync(StepContext context, CancellationToken cancellationToken)
+    {
+        var (plan, host) = (context.Plan, context.Step.Host!);
+        var states = context.Facts<StagedVolumes>(RestoreStep.IdOn(host, VolumesSteps.Stage)).States;
+        var (placed, old, findings) = (new List<string>(), new List<string>(), new List<Finding>());
+        foreach (var target in plan.RequiredVolumes.Targets.Where(target => states.ContainsKey(target.Volume)))
+        {
+            if (states[target.Volume] == VolumeScripts.Kept)
+            {
+                findings.Add(Kept(target));
+                continue;
+            }
+
+            // A pod may have started while the files were restored.
+            if (!plan.RequiredVolumes.IsRebuild && states[target.Volume] == VolumeScripts.Staged)
+            {
+                using var client = await api.ConnectAsync(cancellationToken);
+                VolumesPlanner.RefuseUsed(
+                    target.Snapshot.Name,
+                    await ClusterStorage.ReadPodsAsync(client, cancellationToken)
+                );
+            }
+
+            var output = await hosts[host]
+                .RequireAsync(
+                    $"put the files of {target.Snapshot.Name} into {target.Path}",
+                    VolumeScripts.Placing(plan, target),
+                    cancellationToken
+                );
+            placed.Add(target.Volume);
+            old.AddRange(output.Split('\n', StringSplitOptions.RemoveEmptyEntries).Select(path => $"{host}:{path}"));
+            findings.AddRange(
+                target.Snapshot is { IsStale: false, IsIncomplete: false } ? [] : [Partial(target.Snapshot)]
+            );
+        }
+
+        return StepOutcome.With(
+            $"{HumanText.Count(placed.Count, "volume")} in place",
+            new PlacedVolumes(placed, old),
+            findings
+        );
+    }
+
+    private static Finding Kept(VolumeTarget target) =>
+        new(
+            Severity.Warning,
+            "volumes.kept",
+            target.Snapshot.Name,
+            $"was not restored: {target.Path} on {target.Host} holds data, which may be newer than the point",
+            $"to replace it, stop its pod and restore it with `--only volumes --select PersistentVolume/{target.Volume}`"
+        );
+
+    private static Finding Partial(VolumeSnapshot snapshot) =>
+        new(
+            Severity.Warning,
+            "volumes.partial",
+            snapshot.Name,
+            snapshot.IsIncomplete
+                ? "lacks the files that the backup could not read"
+                : $"has the data of {HumanText.Time(snapshot.CapturedAt)}, because it could not be copied for this point",
+            "check the application's data; `dr-restore list` shows other points"
+        );
+}
+
+/// <param name="Volumes">Names of PersistentVolumes.</param>
+/// <param name="OldData">Each as <c>HOST:PATH</c>.</param>
+internal sealed record PlacedVolumes(IReadOnlyList<string> Volumes, IReadOnlyList<string> OldData);

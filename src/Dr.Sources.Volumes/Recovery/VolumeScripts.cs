@@ -1,0 +1,78 @@
+using Dr.Infrastructure.Hosts;
+using Dr.Recovery;
+using Dr.Sources.Volumes.Planning;
+
+namespace Dr.Sources.Volumes.Recovery;
+
+/// <summary>The scripts that restore one volume on its node. They keep their state on the node, so each can be killed and repeated.</summary>
+internal static class VolumeScripts
+{
+    public const string Staged = "staged";
+    public const string Placed = "placed";
+    public const string Kept = "kept";
+
+    // The files are staged on the volume's own file system, so that putting them in place is a rename.
+    private const string Places = """
+        path=$(readlink -m -- "$1") run=$2 marker=$3 name=$4; shift 4
+        [ "$path" != / ] || { echo 'the volume is the root directory' >&2; exit 1; }
+        if mountpoint -q "$path"; then mounted=yes stage="$path/.dr-restore-$run" old="$path/.dr-before-$run"
+        else mounted= stage="${path%/*}/.dr-restore-$run-${path##*/}" old="$path.before-$run"; fi
+        new="$stage/files/$name"
+        entries() { from=$1; shift; find "$from" -mindepth 1 -maxdepth 1 ! -name '.dr-restore-*' ! -name '.dr-before-*' "$@"; }
+        used() { [ -e "$path" ] && { [ ! -d "$path" ] || [ -n "$(entries "$path" ! -name lost+found -print -quit)" ]; }; }
+
+        """;
+
+    /// <summary>Further parameters: <c>SNAPSHOT:PARENT</c>, and <c>keep</c> to leave a directory that holds data.</summary>
+    public const string Stage =
+        Places
+        + """
+            [ ! -e "$marker" ] || { echo 'placed'; exit; }
+            [ ! -e "$stage/staged" ] || { echo 'staged'; exit; }
+            if [ "$2" = keep ] && used; then rm -rf "$stage"; echo 'kept'; exit; fi
+            (umask 022; mkdir -p "${stage%/*}/" && umask 077 && mkdir -p "$stage") || exit 1
+            stock restore "$1" --target "$stage/files" --sparse --verify >/dev/null && [ -d "$new" ] && { sync -f "$stage" 2>/dev/null || sync; } &&
+              true >"$stage/staged" || { rm -rf "$stage"; exit 1; }
+            echo 'staged'
+            """;
+
+    /// <summary>Prints where the old data is, if there was any.</summary>
+    public const string Place =
+        Places
+        + """
+            set -e; umask 077
+            if [ ! -e "$marker" ]; then
+              [ -e "$stage/staged" ] || { echo "the restored files are no longer in $stage" >&2; exit 1; }
+              if [ -n "$mounted" ]; then
+                if [ ! -e "$stage/cleared" ]; then
+                  [ ! -e "$new/lost+found" ] || rmdir "$path/lost+found" 2>/dev/null || true
+                  if used || { [ -e "$new/lost+found" ] && [ -e "$path/lost+found" ]; }; then
+                    mkdir -p "$old"; entries "$path" -exec mv -t "$old" -- {} +
+                  fi
+                  true >"$stage/cleared"
+                fi
+                entries "$new" -exec mv -t "$path" -- {} +
+                cp -a "$new/." "$path/"
+              elif [ -e "$new" ]; then
+                [ ! -e "$path" ] || rmdir "$path" 2>/dev/null || mv -T -- "$path" "$old"
+                mv -T -- "$new" "$path"
+              fi
+              sync -f "$path" 2>/dev/null || sync
+              mkdir -p "${marker%/*}"; true >"$marker"; sync "$marker" 2>/dev/null || sync
+            fi
+            rm -rf "$stage"
+            [ ! -e "$old" ] || printf '%s\n' "$old"
+            """;
+
+    /// <summary>The first parameters of both scripts.</summary>
+    public static IReadOnlyList<string> Parameters(RestorePlan plan, VolumeTarget target) =>
+        [
+            target.Path,
+            $"{plan.Run}",
+            $"{plan.Inventory.Host(target.Host).Directory}/restored-volumes/{plan.Run}/{target.Volume}",
+            Path.GetFileName(target.Snapshot.SnapshotPath),
+        ];
+
+    public static HostCommand Placing(RestorePlan plan, VolumeTarget target) =>
+        HostCommand.Syncing(Place, Parameters(plan, target));
+}

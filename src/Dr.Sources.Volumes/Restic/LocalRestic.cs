@@ -1,0 +1,96 @@
+using System.Text;
+using Dr.Errors;
+using Dr.Infrastructure.Hosts;
+using Dr.Infrastructure.Restores;
+using Dr.Infrastructure.Wording;
+using Dr.Sources.Volumes.Gateway;
+
+namespace Dr.Sources.Volumes.Restic;
+
+/// <summary>Runs restic on this machine, on one repository. It keeps no cache and leaves no file.</summary>
+internal sealed class LocalRestic(VolumeTools tools, string program, ResticFiles files, string password)
+{
+    // Callers have deadlines of their own, and restic gives up on a request after 15 minutes.
+    private static readonly TimeSpan s_timeout = TimeSpan.FromDays(2);
+
+    public ResticFiles Files => files;
+
+    public string Password => password;
+
+    public string Program => program;
+
+    /// <summary>Opens the repository of a point that has snapshots.</summary>
+    /// <exception cref="DrException">restic is missing, or the password cannot be opened.</exception>
+    public static async Task<LocalRestic> OpenAsync(
+        VolumeTools tools,
+        RestoreSource.FromPoint source,
+        CancellationToken cancellationToken
+    ) =>
+        new(
+            tools,
+            (await tools.RequireAsync(cancellationToken)).Program,
+            new ResticFiles(source.Reader.Store, source.Reader.Layout),
+            await ResticPassword.OpenAsync(source, cancellationToken)
+        );
+
+    /// <summary>Runs a command that only reads.</summary>
+    /// <param name="output">Takes standard output; null to return it.</param>
+    /// <exception cref="DrException">The store failed.</exception>
+    public Task<HostResult> ReadAsync(
+        IReadOnlyList<string> arguments,
+        Stream? output,
+        CancellationToken cancellationToken
+    ) => RunAsync(GatewayRights.Read, ["--no-lock", .. arguments], "", output, cancellationToken);
+
+    /// <exception cref="DrException">The store failed.</exception>
+    public Task<HostResult> WriteAsync(
+        GatewayRights rights,
+        IReadOnlyList<string> arguments,
+        string input,
+        CancellationToken cancellationToken
+    ) => RunAsync(rights, arguments, input, null, cancellationToken);
+
+    /// <param name="attempt">For the message: <c>list shop/data</c>.</param>
+    public DrException Failure(string attempt, HostResult result) =>
+        new(
+            ErrorCode.Failed,
+            $"cannot {attempt} in {files.Description}: {ResticOutput.Reason(result)}",
+            "if a prune was running, try again; otherwise follow \"Repair the repository\" in docs/operations/volumes.md"
+        );
+
+    private async Task<HostResult> RunAsync(
+        GatewayRights rights,
+        IReadOnlyList<string> arguments,
+        string input,
+        Stream? output,
+        CancellationToken cancellationToken
+    )
+    {
+        await using var gateway = new ResticGateway(files, rights, tools.Random);
+        // The user's own settings for restic must not select another repository or password.
+        var variables = Environment
+            .GetEnvironmentVariables()
+            .Keys.Cast<string>()
+            .Where(name => name.StartsWith("RESTIC_", StringComparison.Ordinal))
+            .ToDictionary(name => name, _ => "");
+        variables["RESTIC_REPOSITORY"] = ResticGateway.UrlOf(gateway.Port);
+        variables["RESTIC_PASSWORD"] = password;
+        variables["RESTIC_REST_USERNAME"] = ResticGateway.User;
+        variables["RESTIC_REST_PASSWORD"] = gateway.Token;
+        var child = new ChildProcess([program, "--no-cache", "--quiet", .. arguments], tools.Clock)
+        {
+            Timeout = s_timeout,
+            Variables = variables,
+            Input = new MemoryStream(Encoding.UTF8.GetBytes(input)),
+            Output = output,
+        };
+        var result = await child.RunAsync(cancellationToken);
+        gateway.ThrowIfFailed();
+        return result
+            ?? throw new DrException(
+                ErrorCode.Failed,
+                $"restic did not finish in {files.Description} within {HumanText.Duration(s_timeout)}",
+                "check the speed of the store"
+            );
+    }
+}

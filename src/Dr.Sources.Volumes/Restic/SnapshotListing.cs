@@ -1,0 +1,54 @@
+using Dr.Infrastructure.FileSystem;
+using Dr.Infrastructure.KubernetesApi;
+using Dr.Sources.Volumes.Format;
+
+namespace Dr.Sources.Volumes.Restic;
+
+/// <summary>Lists the regular files of a snapshot.</summary>
+internal static class SnapshotListing
+{
+    /// <param name="below">A file or a directory, relative to the volume; empty for all files.</param>
+    /// <param name="scratch">A private folder for temporary files.</param>
+    public static async Task<List<SnapshotFile>> ReadAsync(
+        LocalRestic restic,
+        VolumeSnapshot snapshot,
+        string below,
+        string scratch,
+        CancellationToken cancellationToken
+    )
+    {
+        await using var output = new ScratchStream(scratch);
+        var result = await restic.ReadAsync(
+            ["ls", "--json", "--recursive", $"{snapshot.Snapshot}:{snapshot.SnapshotPath}", $"/{below}"],
+            output,
+            cancellationToken
+        );
+        if (!result.Succeeded)
+        {
+            throw restic.Failure($"list the files of {snapshot.Name}", result);
+        }
+
+        output.Position = 0;
+        using var lines = new StreamReader(output);
+        var files = new List<SnapshotFile>();
+        while (await lines.ReadLineAsync(cancellationToken) is { } line)
+        {
+            if (ResticOutput.Parse(line) is { } node && node.TextAt("type") == "file")
+            {
+                files.Add(
+                    new SnapshotFile(
+                        node.TextAt("path")![1..],
+                        (long?)node["size"] ?? 0,
+                        $"{node["mtime"]} {node["mode"]} {node["uid"]} {node["gid"]}"
+                    )
+                );
+            }
+        }
+
+        return files;
+    }
+}
+
+/// <param name="Path">Relative to the volume.</param>
+/// <param name="Metadata">Its modification time, mode and owner.</param>
+internal sealed record SnapshotFile(string Path, long Size, string Metadata);

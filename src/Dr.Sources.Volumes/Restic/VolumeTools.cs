@@ -1,0 +1,53 @@
+using Dr.Errors;
+using Dr.Infrastructure.Hosts;
+using Dr.Infrastructure.Sandboxes;
+using Dr.Randomness;
+using Dr.Recovery;
+
+namespace Dr.Sources.Volumes.Restic;
+
+/// <summary>How the module finds restic and reaches a node.</summary>
+/// <param name="Path">The folders in which restic is looked for, as in PATH.</param>
+internal sealed record VolumeTools(string? Path, TimeProvider Clock, IRandomSource Random)
+{
+    public const string InstallHint =
+        "install restic 0.18 or later on this machine, as a static binary on the PATH: the release from restic.net, or the conda-forge package restic";
+
+    private static readonly Version s_oldest = new(0, 18);
+
+    public static VolumeTools Standard =>
+        new(Environment.GetEnvironmentVariable("PATH"), TimeProvider.System, new SystemRandomSource());
+
+    /// <summary>The host of a node that is backed up, by its name.</summary>
+    public Func<string, SshAccess, IHost> Connect { get; init; } = (name, access) => new SshHost(name, access, Clock);
+
+    /// <summary>Null if restic is not installed.</summary>
+    public string? Program => new ServerPrograms(Path).Find(null, "restic");
+
+    /// <summary>The path and the version of a usable restic.</summary>
+    /// <exception cref="DrException">It is missing or too old.</exception>
+    public async Task<(string Program, Version Version)> RequireAsync(CancellationToken cancellationToken)
+    {
+        var program =
+            Program
+            ?? throw new DrException(
+                ErrorCode.Failed,
+                "cannot read or copy volumes: restic is not installed on this machine",
+                InstallHint
+            );
+        var result = await new LocalHost("this machine", Clock).RunAsync(
+            new HostCommand([program, "version"]),
+            cancellationToken
+        );
+        return
+            result.Output.Split(' ', '-') is ["restic", var text, ..]
+            && Version.TryParse(text, out var version)
+            && version >= s_oldest
+            ? (program, version)
+            : throw new DrException(
+                ErrorCode.Failed,
+                $"cannot use {program}: it is not restic {s_oldest} or later: {result.LastLine}",
+                InstallHint
+            );
+    }
+}

@@ -1,0 +1,84 @@
+using System.Text.Json;
+using Dr.Leases;
+using Dr.Sources.Volumes.Gateway;
+using Dr.Sources.Volumes.Restic;
+using Dr.Stores;
+
+namespace Dr.Sources.Volumes.Retention;
+
+/// <summary>Removes files of a repository under the cluster's lease. What Object Lock protects is left for a later prune.</summary>
+internal sealed class GuardedRemoval(IObjectStore store, LocalRestic restic, Lease lease, TimeProvider clock)
+{
+    private readonly HashSet<ResticFile> _lockedIndexes = [];
+    private readonly Lock _lock = new();
+    private Task<HashSet<string>>? _listedPacks;
+
+    /// <summary>Call it before restic prunes.</summary>
+    /// <returns>Whether there are any.</returns>
+    public async Task<bool> FindLockedIndexesAsync(CancellationToken cancellationToken)
+    {
+        foreach (var index in (await restic.Files.ListAsync(ResticFile.Index, cancellationToken)).Keys)
+        {
+            if (await IsLockedAsync(index, cancellationToken))
+            {
+                _lockedIndexes.Add(index);
+            }
+        }
+
+        return _lockedIndexes.Count > 0;
+    }
+
+    /// <exception cref="Errors.LeaseHeldException">The lease is lost, so a backup may be running.</exception>
+    public async Task RemoveAsync(ResticFile file, CancellationToken cancellationToken)
+    {
+        // An index that stays must keep its packs, or a later backup would refer to data that is gone.
+        var stays = file.Type switch
+        {
+            ResticFile.Index => _lockedIndexes.Contains(file),
+            ResticFile.Data => await IsLockedAsync(file, cancellationToken)
+                || (await ListedPacksAsync(cancellationToken)).Contains(file.Id),
+            _ => await IsLockedAsync(file, cancellationToken),
+        };
+        if (!stays)
+        {
+            await lease.RefuseLostAsync(cancellationToken);
+            await store.DeleteAsync(restic.Files.KeyOf(file), cancellationToken);
+        }
+    }
+
+    private async Task<bool> IsLockedAsync(ResticFile file, CancellationToken cancellationToken) =>
+        store is IGuardedObjects guarded
+        && (await guarded.FindGuardAsync(restic.Files.KeyOf(file), cancellationToken)).LockedUntil > clock.GetUtcNow();
+
+    private Task<HashSet<string>> ListedPacksAsync(CancellationToken cancellationToken)
+    {
+        lock (_lock)
+        {
+            return _listedPacks ??= ReadListedPacksAsync(cancellationToken);
+        }
+    }
+
+    private async Task<HashSet<string>> ReadListedPacksAsync(CancellationToken cancellationToken)
+    {
+        var packs = new HashSet<string>(StringComparer.Ordinal);
+        foreach (var index in _lockedIndexes)
+        {
+            using var json = new MemoryStream();
+            if (
+                await restic.ReadAsync(["cat", "index", index.Id], json, cancellationToken) is
+                { Succeeded: false } result
+            )
+            {
+                throw restic.Failure($"read {index}", result);
+            }
+
+            using var document = JsonDocument.Parse(json.GetBuffer().AsMemory(0, (int)json.Length));
+            if (document.RootElement.GetProperty("packs") is { ValueKind: JsonValueKind.Array } listed)
+            {
+                packs.UnionWith(listed.EnumerateArray().Select(pack => pack.GetProperty("id").GetString()!));
+            }
+        }
+
+        return packs;
+    }
+}

@@ -1,0 +1,131 @@
+using Dr.Errors;
+using Dr.Findings;
+using Dr.Infrastructure.Hosts;
+using Dr.Infrastructure.Modules;
+using Dr.Leases;
+using Dr.Manifests;
+using Dr.Retention;
+using Dr.Sources.Volumes.Format;
+using Dr.Sources.Volumes.Gateway;
+using Dr.Sources.Volumes.Restic;
+
+namespace Dr.Sources.Volumes.Retention;
+
+/// <summary>Forgets the snapshots that no point in a store names, and removes the data that only they used.</summary>
+internal sealed class SnapshotPruning(VolumeTools tools, SourceStorage storage) : ISharedData
+{
+    private readonly ResticFiles _files = new(storage.Store, storage.Layout);
+
+    public async Task<IReadOnlyList<Finding>> PruneAsync(Lease lease, CancellationToken cancellationToken)
+    {
+        try
+        {
+            if (await _files.FindSizeAsync(ResticFile.Configuration, cancellationToken) is not null)
+            {
+                await RunAsync(lease, cancellationToken);
+            }
+
+            return [];
+        }
+        catch (DrException exception) when (exception is not LeaseHeldException)
+        {
+            return
+            [
+                new Finding(
+                    Severity.Warning,
+                    "volumes.not-pruned",
+                    $"{storage.Layout.Cluster}",
+                    $"the data of removed points may remain in the store: {exception.Message}",
+                    exception.Hint
+                ),
+            ];
+        }
+    }
+
+    private async Task RunAsync(Lease lease, CancellationToken cancellationToken)
+    {
+        // Listed before the points, so that the snapshot of a point that is committed meanwhile is not taken for a leftover.
+        var snapshots = await _files.ListAsync(ResticFile.Snapshots, cancellationToken);
+        var points = await ReadPointsAsync(cancellationToken);
+        // Until a first backup has finished, the next attempt reuses what is there.
+        if (points.Count == 0)
+        {
+            return;
+        }
+
+        var named = points
+            .SelectMany(point => VolumesFacts.Of(point.Manifest).Snapshots)
+            .Select(snapshot => new ResticFile(ResticFile.Snapshots, snapshot.Snapshot))
+            .ToHashSet();
+        // An interrupted copy of the store may lack a snapshot file, and still hold the only copy of its data.
+        if (named.Except(snapshots.Keys).ToList() is [var missing, ..])
+        {
+            throw new IntegrityException(
+                $"a point names {missing}, which is not in {_files.Description}",
+                "put that file back from a copy of the store; otherwise pruning continues when the point has expired"
+            );
+        }
+
+        var restic = new LocalRestic(
+            tools,
+            (await tools.RequireAsync(cancellationToken)).Program,
+            _files,
+            await FindPasswordAsync(points, cancellationToken)
+        );
+        var removal = new GuardedRemoval(storage.Store, restic, lease, tools.Clock);
+        foreach (var snapshot in snapshots.Keys.Except(named))
+        {
+            await removal.RemoveAsync(snapshot, cancellationToken);
+        }
+
+        var rights = new GatewayRights(
+            new ResticWriter(storage.Store, _files, storage.Pace),
+            [ResticFile.Data, ResticFile.Index]
+        )
+        {
+            DeleteAsync = removal.RemoveAsync,
+        };
+        // Repacking would write new locked packs while the old ones cannot be removed.
+        string[] repacking = await removal.FindLockedIndexesAsync(cancellationToken) ? ["--max-repack-size=0"] : [];
+        if (
+            await restic.WriteAsync(rights, ["prune", .. repacking], "", cancellationToken) is
+            { Succeeded: false } result
+        )
+        {
+            throw restic.Failure("remove unused data", result);
+        }
+    }
+
+    private async Task<List<RecoveryPoint>> ReadPointsAsync(CancellationToken cancellationToken)
+    {
+        var listing = await storage.Catalog().ListAsync(cancellationToken);
+        var points = listing.Points.Select(entry => entry.Point).ToList();
+        return listing.Ids.Concat(listing.Refused).Except(points.Select(point => point.Id)).ToList() is [var unread, ..]
+            ? throw new DrException(
+                ErrorCode.Failed,
+                $"the manifest of {unread} cannot be read, so its snapshots are unknown",
+                "run `dr-restore list` to see the cause, and fix it"
+            )
+            : points;
+    }
+
+    // A machine that only prunes has no signing key, and one that only takes backups has no identity.
+    private async Task<string> FindPasswordAsync(
+        IReadOnlyList<RecoveryPoint> points,
+        CancellationToken cancellationToken
+    )
+    {
+        try
+        {
+            return await ResticPassword.FindAsync(storage, points, cancellationToken) ?? ResticPassword.Derive(storage);
+        }
+        catch (KeyException exception)
+        {
+            throw new KeyException(
+                $"cannot open {_files.Description}: this machine has neither the signing key nor an identity of the points",
+                "add an identity under identities in dr.yaml",
+                exception
+            );
+        }
+    }
+}

@@ -1,0 +1,95 @@
+using Dr.Errors;
+using Dr.Infrastructure.Browsing;
+using Dr.Infrastructure.Hosts;
+using Dr.Infrastructure.Modules;
+using Dr.Infrastructure.Restores;
+using Dr.Infrastructure.Topology;
+using Dr.Infrastructure.Wording;
+using Dr.Infrastructure.Yaml;
+using Dr.Manifests;
+using Dr.Recovery;
+using Dr.Retention;
+using Dr.Sources.Volumes.Browsing;
+using Dr.Sources.Volumes.Capture;
+using Dr.Sources.Volumes.Format;
+using Dr.Sources.Volumes.Planning;
+using Dr.Sources.Volumes.Recovery;
+using Dr.Sources.Volumes.Restic;
+using Dr.Sources.Volumes.Retention;
+
+namespace Dr.Sources.Volumes;
+
+/// <summary>The files on hostPath and local PersistentVolumes, copied by stock restic into one repository for each cluster.</summary>
+public sealed class VolumesModule : ISourceModule
+{
+    private readonly VolumeTools _tools;
+
+    public VolumesModule()
+        : this(VolumeTools.Standard) { }
+
+    internal VolumesModule(VolumeTools tools) => _tools = tools;
+
+    public string Name => VolumesFacts.Source;
+
+    public IConfiguredSource? Configure(YamlSection cluster) =>
+        cluster.Section(Name, section => VolumeOptions.Bind(section, cluster.Has(RestoreParts.Objects), _tools));
+
+    public Inventory ReadInventory(YamlSection root, Inventory inventory) =>
+        inventory with
+        {
+            Volumes = root.Section(Name, section => VolumesInventory.Bind(section, inventory.Hosts)),
+        };
+
+    /// <remarks>An inventory without the section is left as it is, and is refused later.</remarks>
+    public Inventory Narrow(Inventory inventory, IReadOnlyList<string> selection) =>
+        inventory.Volumes is { } volumes ? inventory with { Volumes = volumes with { Select = selection } } : inventory;
+
+    public ISharedData SharedData(SourceStorage storage) => new SnapshotPruning(_tools, storage);
+
+    public IReadOnlyList<IRestorePart> Parts(RestoreSetup setup) => [new VolumesRestore(_tools, setup)];
+
+    public async Task<Inventory> PrepareProofAsync(
+        ProofContext context,
+        Inventory inventory,
+        CancellationToken cancellationToken
+    )
+    {
+        try
+        {
+            if (VolumesFacts.Of(context.Manifest).Volumes > 0)
+            {
+                await _tools.RequireAsync(cancellationToken);
+            }
+
+            return inventory with
+            {
+                Volumes = new VolumesInventory { IsSample = true },
+            };
+        }
+        catch (DrException exception) when (exception is not IntegrityException)
+        {
+            context.Untried.Add(Name, exception.Message, exception.Hint);
+            return inventory;
+        }
+    }
+
+    public IPartBrowser Browse(RestoreSource.FromPoint source, string scratch) =>
+        new VolumeBrowser(_tools, source, scratch);
+
+    public SourceVerdict? Judge(Manifest manifest, RestorePlan plan, RestoreReport report) =>
+        report.Volumes is { } volumes
+            ? new SourceVerdict(
+                Summary(volumes),
+                volumes.CheckedPart is not null || volumes.RestoredVolumes.Count == VolumesFacts.Of(manifest).Volumes
+            )
+            : null;
+
+    public IEnumerable<ReportLines> Describe(RestoreReport report) =>
+        report.Volumes is { } volumes
+            ? [new(Name, [("volumes", Summary(volumes)), .. volumes.OldData.Select(place => ("old data", place))])]
+            : [];
+
+    private static string Summary(VolumesObservation volumes) =>
+        (volumes.CheckedPart is { } part ? $"repository checked, part {part} of its data read; a sample of " : "")
+        + $"{HumanText.Count(volumes.RestoredVolumes.Count, "volume")} restored: {HumanText.Count(volumes.Files, "file")}, {HumanText.Size(volumes.Bytes)}";
+}

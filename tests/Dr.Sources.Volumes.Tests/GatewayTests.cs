@@ -1,0 +1,99 @@
+using System.Net;
+using System.Security.Cryptography;
+using System.Text;
+using Dr.Errors;
+using Dr.Randomness;
+using Dr.Sources.Volumes.Gateway;
+using Dr.Stores;
+using Dr.Testing.Stores;
+
+namespace Dr.Sources.Volumes.Tests;
+
+public sealed class GatewayTests : IAsyncDisposable
+{
+    private static readonly byte[] s_content = [1, 2, 3, 4];
+    private static readonly string s_id = Convert.ToHexStringLower(SHA256.HashData(s_content));
+
+    private readonly InMemoryObjectStore _store = new();
+    private readonly HttpClient _client = new(new SocketsHttpHandler { UseProxy = false });
+    private readonly List<ResticGateway> _gateways = [];
+
+    private static CancellationToken Stop => TestContext.Current.CancellationToken;
+
+    [Fact]
+    public async Task A_node_can_add_and_read_data_and_cannot_delete_or_replace_anything()
+    {
+        var gateway = Open(_store, GatewayRights.Append);
+
+        Assert.Equal(HttpStatusCode.OK, await SendAsync(gateway, HttpMethod.Post, $"data/{s_id}", s_content));
+        Assert.Equal(HttpStatusCode.OK, await SendAsync(gateway, HttpMethod.Post, $"data/{s_id}", s_content));
+        Assert.Equal(HttpStatusCode.OK, await SendAsync(gateway, HttpMethod.Get, $"data/{s_id}"));
+        Assert.Equal(HttpStatusCode.Forbidden, await SendAsync(gateway, HttpMethod.Delete, $"data/{s_id}"));
+        Assert.Equal(HttpStatusCode.Forbidden, await SendAsync(gateway, HttpMethod.Post, $"data/{s_id}", [9]));
+        Assert.Equal(HttpStatusCode.Forbidden, await SendAsync(gateway, HttpMethod.Post, $"index/{s_id}", [9]));
+        Assert.Equal(HttpStatusCode.Forbidden, await SendAsync(gateway, HttpMethod.Post, $"keys/{s_id}", s_content));
+        Assert.Equal(HttpStatusCode.Forbidden, await SendAsync(gateway, HttpMethod.Post, "config", s_content));
+        Assert.Equal(HttpStatusCode.NotFound, await SendAsync(gateway, HttpMethod.Post, $"points/{s_id}", s_content));
+        Assert.Equal(HttpStatusCode.OK, await SendAsync(gateway, HttpMethod.Post, $"locks/{s_id}", s_content));
+
+        gateway.ThrowIfFailed();
+        var stored = Assert.Single(await _store.ListAsync("", Stop).ToListAsync(Stop));
+        Assert.Equal(($"dr/prod/volumes/data/{s_id[..2]}/{s_id}", 4), ($"{stored.Key}", stored.Size));
+    }
+
+    [Fact]
+    public async Task A_reader_cannot_write_and_its_credential_opens_no_other_gateway()
+    {
+        var (reading, writing) = (Open(_store, _ => GatewayRights.Read), Open(_store, GatewayRights.Append));
+
+        Assert.Equal(HttpStatusCode.Forbidden, await SendAsync(reading, HttpMethod.Post, $"data/{s_id}", s_content));
+        Assert.Equal(
+            HttpStatusCode.Unauthorized,
+            await SendAsync(writing, HttpMethod.Post, $"data/{s_id}", s_content, reading.Token)
+        );
+        Assert.Empty(await _store.ListAsync("", Stop).ToListAsync(Stop));
+    }
+
+    [Fact]
+    public async Task A_store_that_returns_other_bytes_than_were_sent_fails_the_run()
+    {
+        _store.Overwrite(ObjectKey.Parse($"dr/prod/volumes/index/{s_id}"), [1, 2, 3, 5]);
+        var gateway = Open(_store, GatewayRights.Append);
+
+        Assert.Equal(HttpStatusCode.Forbidden, await SendAsync(gateway, HttpMethod.Post, $"index/{s_id}", s_content));
+        Assert.True(Assert.Throws<IntegrityException>(gateway.ThrowIfFailed).IsStoreFault);
+    }
+
+    public async ValueTask DisposeAsync()
+    {
+        _client.Dispose();
+        await Task.WhenAll(_gateways.Select(gateway => gateway.DisposeAsync().AsTask()));
+    }
+
+    private ResticGateway Open(IObjectStore store, Func<ResticWriter, GatewayRights> rights)
+    {
+        var files = new ResticFiles(store, new StoreLayout("dr", ClusterName.Parse("prod")));
+        _gateways.Add(new ResticGateway(files, rights(new ResticWriter(store, files, null)), new SystemRandomSource()));
+        return _gateways[^1];
+    }
+
+    private async Task<HttpStatusCode> SendAsync(
+        ResticGateway gateway,
+        HttpMethod method,
+        string path,
+        byte[]? body = null,
+        string? token = null
+    )
+    {
+        using var request = new HttpRequestMessage(method, $"http://127.0.0.1:{gateway.Port}/{path}")
+        {
+            Content = body is null ? null : new ByteArrayContent(body),
+        };
+        request.Headers.Authorization = new(
+            "Basic",
+            Convert.ToBase64String(Encoding.ASCII.GetBytes($"dr:{token ?? gateway.Token}"))
+        );
+        using var response = await _client.SendAsync(request, Stop);
+        return response.StatusCode;
+    }
+}

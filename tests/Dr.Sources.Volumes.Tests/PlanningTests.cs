@@ -1,0 +1,127 @@
+using Dr.Errors;
+using Dr.Randomness;
+using Dr.Recovery;
+using Dr.Sources.Volumes.Format;
+using Dr.Sources.Volumes.Planning;
+using Dr.Sources.Volumes.Proving;
+
+namespace Dr.Sources.Volumes.Tests;
+
+public sealed class PlanningTests
+{
+    private static readonly Inventory s_inventory = new(
+        ClusterName.Parse("prod"),
+        [new HostEntry("new", "192.0.2.1", HostEntry.OverSsh, "/var/lib/dr")]
+    )
+    {
+        Volumes = new VolumesInventory { Nodes = new Dictionary<string, string> { ["old"] = "new" } },
+    };
+
+    [Fact]
+    public void A_rebuild_moves_the_volumes_of_a_replaced_node_keeps_data_on_a_surviving_one_and_names_the_rest()
+    {
+        var plan = VolumesPlanner.ForRebuild(
+            s_inventory,
+            [Snapshot("a", "old"), Snapshot("b", "new"), Snapshot("c", "other")]
+        );
+
+        Assert.Equal(
+            [("a", "new", false), ("b", "new", true)],
+            plan.Targets.Select(target => (target.Volume, target.Host, plan.KeepsExisting(target)))
+        );
+        Assert.Equal("c", Assert.Single(plan.Homeless).Volume);
+    }
+
+    [Theory]
+    [InlineData("/srv/a")]
+    [InlineData("/srv/a/inner")]
+    public void Two_volumes_are_never_restored_over_each_other(string path) =>
+        Assert.Equal(
+            ErrorCode.Usage,
+            Assert
+                .Throws<DrException>(() =>
+                    VolumesPlanner.ForRebuild(
+                        s_inventory,
+                        [Snapshot("a", "old"), Snapshot("b", "new") with { Path = path }]
+                    )
+                )
+                .Code
+        );
+
+    [Theory]
+    [InlineData("PersistentVolumeClaim/shop/a", "a")]
+    [InlineData("PersistentVolume/b", "b")]
+    [InlineData("namespace/shop", "ab")]
+    public void A_selection_names_claims_volumes_or_a_namespace(string entry, string expected) =>
+        Assert.Equal(
+            expected,
+            string.Concat(
+                VolumesPlanner
+                    .Choose(new() { Select = [entry] }, [Snapshot("a", "old"), Snapshot("b", "old")])
+                    .Select(one => one.Volume)
+            )
+        );
+
+    [Fact]
+    public void A_selection_that_matches_nothing_is_refused() =>
+        Assert.Equal(
+            ErrorCode.Usage,
+            Assert
+                .Throws<DrException>(() =>
+                    VolumesPlanner.Choose(new() { Select = ["kind=ConfigMap"] }, [Snapshot("a", "old")])
+                )
+                .Code
+        );
+
+    [Fact]
+    public void A_moved_volume_without_an_affinity_gets_one_before_its_pod_can_be_scheduled_elsewhere()
+    {
+        var plan = RestorePlan.Begin(
+            RunId.New(TimeProvider.System, new SystemRandomSource()),
+            new RestoreOrigin(null),
+            s_inventory,
+            DateTimeOffset.UnixEpoch
+        );
+
+        var steps = VolumesSteps.For(
+            plan,
+            VolumesPlanner.ForRebuild(s_inventory, [Snapshot("a", "old") with { IsPinned = false }])
+        );
+
+        Assert.Equal(
+            VolumesSteps.Pin,
+            Assert.Single(steps, step => step.HoldsUp.Contains(PlanBarrier.ReadyToReschedule)).Id
+        );
+    }
+
+    [Fact]
+    public void Daily_proofs_read_all_data_within_30_days_and_restore_from_every_volume()
+    {
+        var days = Enumerable.Range(1000, 30).Select(day => new ProofRotation(day)).ToList();
+        var snapshots = Enumerable.Range(0, 90).Select(number => Snapshot($"{number}", "old")).ToList();
+
+        Assert.Equal(
+            Enumerable.Range(1, 30).Select(part => $"{part}/30").ToHashSet(),
+            days.Select(day => day.PartOf(1L << 40)).ToHashSet()
+        );
+        Assert.Equal(90, days.SelectMany(day => day.Volumes(snapshots)).Distinct().Count());
+        Assert.Equal("1/1", days[0].PartOf(1 << 20));
+    }
+
+    private static VolumeSnapshot Snapshot(string name, string node) =>
+        new()
+        {
+            Name = $"shop/{name}",
+            Volume = name,
+            Uid = name,
+            Node = node,
+            IsPinned = true,
+            Path = $"/srv/{name}",
+            SnapshotPath = $"/srv/{name}",
+            Snapshot = new string('0', 64),
+            CapturedAt = DateTimeOffset.UnixEpoch,
+            Files = 1,
+            Bytes = 1,
+            AddedBytes = 1,
+        };
+}

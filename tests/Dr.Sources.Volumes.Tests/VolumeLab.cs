@@ -1,0 +1,178 @@
+using System.Security.Cryptography;
+using System.Text.Json.Nodes;
+using Dr.Application.Configuration;
+using Dr.Infrastructure.Hosts;
+using Dr.Randomness;
+using Dr.Restore;
+using Dr.Service;
+using Dr.Sources.Volumes.Restic;
+using Dr.Testing.CommandLine;
+using Dr.Testing.Servers;
+
+namespace Dr.Sources.Volumes.Tests;
+
+/// <summary>
+/// Both programs with a real API server and stock restic. The nodes are this machine; the kubeadm tests cover SSH. Each lab has a
+/// namespace and nodes of its own.
+/// </summary>
+internal sealed class VolumeLab : IDisposable
+{
+    private static int s_labs;
+
+    private readonly ApiServer _server;
+
+    private VolumeLab(ApiServer server, string resticFolder)
+    {
+        _server = server;
+        var tools = new VolumeTools(resticFolder, TimeProvider.System, new SystemRandomSource())
+        {
+            Connect = (name, access) =>
+                Down.Contains(name)
+                    ? new SshHost(name, access, TimeProvider.System)
+                    : new LocalHost(name, TimeProvider.System),
+        };
+        Programs = new ProgramLab("volumes")
+        {
+            Clock = TimeProvider.System,
+            Modules = [.. SourceModules.BuiltIn.Where(module => module is not VolumesModule), new VolumesModule(tools)],
+        };
+        Programs.Reconfigure(
+            "etcd:\n      endpoints: [http://127.0.0.1:1]",
+            $$"""
+            retention: {atLeast: 1, daily: 0, weekly: 0, monthly: 0, yearly: 0}
+                volumes:
+                  kubeconfig: {{server.Kubeconfig}}
+                  directory: {{PathOf("node")}}
+                  ssh: {port: 1}
+                  include: [{namespace: {{Space}}}]
+            """
+        );
+        Programs.Write(
+            "inventory.yaml",
+            $$"""
+            cluster: production
+            hosts:
+              - {name: {{Space}}-a, address: 127.0.0.1, roles: [worker], directory: {{PathOf("host-a")}}}
+              - {name: {{Space}}-c, address: 127.0.0.2, roles: [worker], directory: {{PathOf("host-c")}}}
+            volumes:
+              kubeconfig: {{server.Kubeconfig}}
+              nodes: { {{Space}}-b: {{Space}}-c }
+
+            """
+        );
+    }
+
+    public static CancellationToken Stop => TestContext.Current.CancellationToken;
+
+    public string Space { get; } = $"lab{Interlocked.Increment(ref s_labs)}";
+
+    public ProgramLab Programs { get; }
+
+    /// <summary>Nodes on which nothing listens for SSH.</summary>
+    public HashSet<string> Down { get; } = [];
+
+    /// <summary>The folder of the restic repository.</summary>
+    public string Stored => PathOf("store/dr/production/volumes");
+
+    /// <summary>With the nodes SPACE-a, SPACE-b and SPACE-c.</summary>
+    public static async Task<VolumeLab> StartAsync(SharedApiServer servers, string? resticFolder = null)
+    {
+        var lab = new VolumeLab(await servers.GetAsync(), resticFolder ?? Path.GetDirectoryName(StockTools.Restic)!);
+        await lab.ApplyAsync([
+            $"kind: Namespace, metadata: {{name: {lab.Space}}}",
+            $"kind: ServiceAccount, metadata: {{name: user, namespace: {lab.Space}}}",
+            .. "abc".Select(node =>
+                $$"""kind: Node, metadata: {name: {{lab.Space}}-{{node}}, labels: {kubernetes.io/hostname: {{lab.Space}}-{{node}} } }, status: {addresses: [{type: InternalIP, address: 127.0.0.1}]}"""
+            ),
+        ]);
+        return lab;
+    }
+
+    public static string[] Codes(JsonNode? report) =>
+        [.. report!["findings"]!.AsArray().Select(finding => $"{finding!["code"]} {finding["subject"]}")];
+
+    public string PathOf(string name) => Programs.PathOf(name);
+
+    /// <summary>Adds a claim and its volume, whose directory is named like the claim and has a file <c>random</c>.</summary>
+    /// <param name="source">The type of the volume; null for <c>local</c>.</param>
+    public async Task AddAsync(string claim, string node = "a", string? source = null)
+    {
+        Directory.CreateDirectory(PathOf(claim));
+        Change(claim);
+        await ApplyAsync(
+            $$"""
+            kind: PersistentVolume, metadata: {name: {{Space}}-{{claim}} }, spec: {capacity: {storage: 1Gi}, accessModes: [ReadWriteOnce],
+              {{source ?? $"local: {{path: {PathOf(claim)}}}"}}, claimRef: {namespace: {{Space}}, name: {{claim}} },
+              nodeAffinity: {required: {nodeSelectorTerms: [{matchExpressions: [{key: kubernetes.io/hostname, operator: In, values: [{{Space}}-{{node}}]}]}] } } }
+            """,
+            $$"""
+            kind: PersistentVolumeClaim, metadata: {name: {{claim}}, namespace: {{Space}} },
+              spec: {accessModes: [ReadWriteOnce], volumeName: {{Space}}-{{claim}}, resources: {requests: {storage: 1Gi} } }
+            """
+        );
+    }
+
+    /// <summary>Adds the pod <c>user</c>, which never runs.</summary>
+    public Task UseAsync(string claim) =>
+        ApplyAsync(
+            $$"""
+            kind: Pod, metadata: {name: user, namespace: {{Space}} },
+              spec: {serviceAccountName: user, nodeName: {{Space}}-a, containers: [{name: main, image: none}], volumes: [{name: data, persistentVolumeClaim: {claimName: {{claim}} } }]}
+            """
+        );
+
+    /// <summary>Replaces the file <c>random</c> with 1 MiB of other bytes.</summary>
+    public void Change(string claim) =>
+        File.WriteAllBytes(PathOf($"{claim}/random"), RandomNumberGenerator.GetBytes(1 << 20));
+
+    public void Configure(string line) => Programs.Reconfigure("      include:", $"      {line}\n      include:");
+
+    public async Task<string> KubectlAsync(string line) =>
+        (await _server.KubectlAsync(line.Split(' '), Stop)).Succeeded().Output;
+
+    /// <summary>Runs a script in the lab's folder, with stock restic on the PATH.</summary>
+    public async Task<string> ShellAsync(string script) =>
+        (
+            await StockTools.RunAsync(
+                "bash",
+                ["-euo", "pipefail", "-c", $"PATH={Path.GetDirectoryName(StockTools.Restic)}:$PATH; {script}"],
+                folder: Programs.Folder,
+                cancellationToken: Stop
+            )
+        )
+            .Succeeded()
+            .Output.Trim();
+
+    /// <summary>Of a directory with all its files, owners, modes, times, links and extended attributes.</summary>
+    public Task<string> DigestAsync(string folder) =>
+        ShellAsync(
+            $"tar -C '{folder}' --sort=name --numeric-owner --xattrs --pax-option=exthdr.name=x,delete=atime,delete=ctime -c . | sha256sum"
+        );
+
+    /// <param name="line">A command line without quoting.</param>
+    public async Task<ProgramRun> RunAsync(int exitCode, string line)
+    {
+        var words = line.Split(' ');
+        var run = await Programs.RunAsync(
+            words[0] == "dr-service" ? ServiceProgram.RunAsync : RestoreProgram.RunAsync,
+            words[1..]
+        );
+        Assert.True(run.ExitCode == exitCode, $"{line}: {run}");
+        return run;
+    }
+
+    /// <returns>The id of the point.</returns>
+    public async Task<string> BackUpAsync() =>
+        $"{(await RunAsync(0, "dr-service backup production --json")).Json["id"]}";
+
+    public Task<ProgramRun> RestoreAsync(int exitCode, string claim, string point = "latest") =>
+        RunAsync(
+            exitCode,
+            $"dr-restore run {point} --inventory inventory.yaml --only volumes --select PersistentVolumeClaim/{Space}/{claim} --yes --json"
+        );
+
+    public void Dispose() => Programs.Dispose();
+
+    private Task ApplyAsync(params IEnumerable<string> objects) =>
+        _server.ApplyAsync(string.Concat(objects.Select(members => $"---\n{{apiVersion: v1, {members}}}\n")), Stop);
+}
