@@ -1,6 +1,5 @@
 using Dr.Errors;
 using Dr.Infrastructure.Browsing;
-using Dr.Infrastructure.Hosts;
 using Dr.Infrastructure.Modules;
 using Dr.Infrastructure.Restores;
 using Dr.Infrastructure.Topology;

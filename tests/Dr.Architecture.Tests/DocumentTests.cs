@@ -64,6 +64,7 @@ public sealed partial class DocumentTests
     [InlineData("etcd")]
     [InlineData("mysql")]
     [InlineData("objects")]
+    [InlineData("volumes")]
     public void Every_code_of_a_finding_of_a_source_is_explained_and_no_other(string source)
     {
         var page = File.ReadAllText(Path.Combine(House.Root, $"docs/operations/{source}.md"));

@@ -10,6 +10,8 @@ public sealed partial class HostScriptTests
 
     private const string OfKubeadmShell = "phase quiet";
 
+    private const string OfNodeRestic = "stock";
+
     // why: every distribution with systemd has them, as coreutils, diffutils, findutils, grep, sed, tar, util-linux, and with its C library
     private const string OfEveryHost =
         "base64 cat chmod chown cmp cp cut date dd df dirname find flock getconf getent grep head id install journalctl ln ls mkdir mountpoint mv readlink rm rmdir sed seq setsid sha256sum sleep sort stat sync systemctl tail tar timeout tr true uname wc";
@@ -30,6 +32,10 @@ public sealed partial class HostScriptTests
         "docker in ContainerPreflight",
         "docker in HostProbe",
         "docker in ServiceTool",
+        // only for the hook of a volume, and only the one for the runtime of its pod; a missing one fails the hook
+        "crictl in VolumeCopy",
+        "ctr in VolumeCopy",
+        "docker in VolumeCopy",
         "nc in LinkProbe",
         "nc in SourceReach",
         // only quicker than sha256sum
@@ -65,6 +71,7 @@ public sealed partial class HostScriptTests
             .. OfShell.Split(' '),
             .. OfEveryHost.Split(' '),
             .. OfKubeadmShell.Split(' '),
+            OfNodeRestic,
             .. Function().Matches(source).Select(match => match.Groups[1].Value),
         ];
         return Scripts(source)
@@ -77,6 +84,7 @@ public sealed partial class HostScriptTests
     private static IEnumerable<string> Scripts(string source) =>
         source.Contains("HostCommand", StringComparison.Ordinal)
         || source.Contains("KubeadmShell", StringComparison.Ordinal)
+        || source.Contains("NodeRestic", StringComparison.Ordinal)
             ? Script()
                 .Matches(source)
                 .Select(match => Noise().Replace(match.Groups[1].Value + match.Groups[2].Value, "_"))

@@ -4,6 +4,7 @@ using Dr.Recovery;
 using Dr.Sources.Volumes.Format;
 using Dr.Sources.Volumes.Planning;
 using Dr.Sources.Volumes.Proving;
+using Dr.Sources.Volumes.Restic;
 
 namespace Dr.Sources.Volumes.Tests;
 
@@ -106,6 +107,19 @@ public sealed class PlanningTests
         );
         Assert.Equal(90, days.SelectMany(day => day.Volumes(snapshots)).Distinct().Count());
         Assert.Equal("1/1", days[0].PartOf(1 << 20));
+    }
+
+    [Theory]
+    [InlineData("parts of /srv/a not found in the repository index; storing the file again", true)]
+    [InlineData("read /srv/a: input/output error", false)]
+    public void A_snapshot_is_incomplete_if_restic_could_not_read_a_file(string error, bool isComplete)
+    {
+        var output = $$"""
+            {"message_type":"error","error":{"message":"{{error}}"},"during":"archival","item":"/srv/a"}
+            {"message_type":"exit_error","code":3,"message":"Warning: at least one source file could not be read"}
+            """;
+
+        Assert.Equal(isComplete, ResticOutput.IsComplete(new(ResticOutput.SomeFilesUnread, "", output)));
     }
 
     private static VolumeSnapshot Snapshot(string name, string node) =>

@@ -40,7 +40,7 @@ public sealed class BackupRun(
         var startedAt = clock.GetUtcNow();
         var id = RecoveryPointId.New(startedAt, recent.FirstOrDefault()?.Id, random);
         await using var lease = await leases.AcquireAsync($"backup {id}", cancellationToken);
-        var unswept = await new UnfinishedPutsSweep(store, layout).RunAsync(cancellationToken);
+        var unswept = await new UnfinishedPutsSweep(store, layout.PointsPrefix).RunAsync(cancellationToken);
         var captures = new SourceCaptures(id, sealer, look is null ? [] : await look(cancellationToken), progress);
         await captures.RunAsync(sources, cancellationToken);
         var contents = await SealContentsAsync(id, captures.Captured, cancellationToken);

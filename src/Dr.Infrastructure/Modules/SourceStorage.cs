@@ -16,6 +16,6 @@ public sealed record SourceStorage(
     Func<string, byte[]> DeriveSecret
 )
 {
-    /// <summary>Limits uploads; null if there is no limit.</summary>
+    /// <summary>Limits uploads; null if they are unlimited.</summary>
     public Pace? Pace { get; init; }
 }

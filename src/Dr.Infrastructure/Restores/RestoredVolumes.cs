@@ -4,7 +4,7 @@ using Dr.Recovery.Running;
 
 namespace Dr.Infrastructure.Restores;
 
-/// <summary>Tells a part that verifies the cluster which PersistentVolumes another part has restored.</summary>
+/// <summary>The PersistentVolumes that one part has restored, for the part that verifies the cluster.</summary>
 internal static class RestoredVolumes
 {
     // A step reports the names in this member of its facts.

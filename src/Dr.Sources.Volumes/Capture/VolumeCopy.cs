@@ -36,7 +36,7 @@ internal sealed class VolumeCopy(
             (docker:*) timeout "$seconds" docker exec "$id" "$@" ;;
             (*) timeout "$seconds" crictl exec "$id" "$@" ;;
           esac >/dev/null 2>"$work/hook" 3<&- && return 0
-          why="exit code $? $(tail -n 1 "$work/hook")"
+          why=$(printf 'exit code %s %s' $? "$(tail -n 1 "$work/hook")")
           return 1
         }
         printf '%s' "$path" | base64 -w 0; echo
@@ -97,7 +97,7 @@ internal sealed class VolumeCopy(
                     Files = (long?)summary["total_files_processed"] ?? 0,
                     Bytes = (long?)summary["total_bytes_processed"] ?? 0,
                     AddedBytes = (long?)summary["data_added_packed"] ?? 0,
-                    IsIncomplete = !result.Succeeded,
+                    IsIncomplete = !ResticOutput.IsComplete(result),
                 }
                 : null;
         return new CopyResult(wanted, snapshot, snapshot is { IsIncomplete: false } ? null : Problem(wanted, result))

@@ -44,6 +44,11 @@ internal sealed class VolumeSource(VolumeOptions options, SourceContext context)
             files,
             ResticPassword.Derive(_storage)
         );
+        survey.Findings.AddRange(
+            await new UnfinishedPutsSweep(_storage.Store, _storage.Layout.SharedPrefix(Name)).RunAsync(
+                cancellationToken
+            )
+        );
         var stored = await files.ListAsync(null, cancellationToken);
         await new ResticSetup(options.Tools, _storage, restic).RunAsync(stored.Keys, survey.Earlier, cancellationToken);
         var writer = new ResticWriter(_storage.Store, files, _storage.Pace);
@@ -167,7 +172,7 @@ internal sealed class VolumeSource(VolumeOptions options, SourceContext context)
         }
     }
 
-    /// <param name="password">Null if there is no snapshot.</param>
+    /// <param name="password">Null if the point has no snapshot.</param>
     private sealed class Captured(VolumeSurvey survey, IReadOnlyList<CopyResult> results, string? password) : ICapture
     {
         public IReadOnlyList<IArtifactCapture> Artifacts { get; } =

@@ -1,5 +1,4 @@
 using System.Globalization;
-using System.Text;
 
 namespace Dr.Sources.Volumes.Gateway;
 
@@ -16,9 +15,7 @@ internal sealed record HttpRequestHead(string Method, string Path, long Length, 
             .Skip(1)
             .Select(line => line.Split(':', 2, StringSplitOptions.TrimEntries))
             .ToLookup(pair => pair[0], pair => pair[^1], StringComparer.OrdinalIgnoreCase);
-        return
-            lines[0].Split(' ') is [var method, var target, "HTTP/1.1"]
-            && LengthOf(target, headers) is { } length
+        return lines[0].Split(' ') is [var method, var target, "HTTP/1.1"] && LengthOf(target, headers) is { } length
             ? new(
                 method,
                 target.Split('?')[0],

@@ -3,7 +3,6 @@ using System.IO.Hashing;
 using System.Runtime.ExceptionServices;
 using System.Security.Cryptography;
 using Dr.Errors;
-using Dr.Pipelines;
 using Dr.Stores;
 
 namespace Dr.Sources.Volumes.Gateway;

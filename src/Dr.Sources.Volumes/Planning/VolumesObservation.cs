@@ -1,5 +1,3 @@
-using Dr.Infrastructure.Restores;
-
 namespace Dr.Sources.Volumes.Planning;
 
 /// <summary>What a run restored of the volumes.</summary>

@@ -26,6 +26,23 @@ internal static class ResticOutput
         }
     }
 
+    /// <summary>Whether a backup has all files. restic also exits with an error if it stored files again that a repair had removed.</summary>
+    public static bool IsComplete(HostResult result) =>
+        result.Succeeded
+        || (
+            result.Error.Split('\n', StringSplitOptions.RemoveEmptyEntries).Select(Parse).ToArray()
+                is [_, .., var last] lines
+            && last.TextAt("message_type") == "exit_error"
+            && lines[..^1]
+                .All(line =>
+                    line.TextAt("error", "message")
+                        ?.EndsWith(
+                            " not found in the repository index; storing the file again",
+                            StringComparison.Ordinal
+                        ) == true
+                )
+        );
+
     /// <summary>The first and the last error. They may name files.</summary>
     public static string Reason(HostResult result)
     {

@@ -1,6 +1,5 @@
 using Dr.Errors;
 using Dr.Findings;
-using Dr.Infrastructure.Hosts;
 using Dr.Infrastructure.Modules;
 using Dr.Leases;
 using Dr.Manifests;
