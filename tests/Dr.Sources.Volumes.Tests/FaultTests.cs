@@ -108,6 +108,21 @@ public sealed class FaultTests(SharedApiServer servers)
     }
 
     [Fact]
+    [Slow]
+    public async Task A_backup_fails_if_a_pack_that_it_may_share_is_removed_while_it_runs()
+    {
+        using var lab = await VolumeLab.StartAsync(servers);
+        await lab.AddAsync("data");
+        await lab.BackUpAsync();
+        var pack = Packs(lab).MaxBy(file => file.Length)!;
+        lab.BeforeCopy = pack.Delete;
+
+        var backup = await lab.RunAsync(1, "dr-service backup production");
+
+        Assert.Contains(pack.Name, backup.Error, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task Other_volumes_are_reported_until_they_are_acknowledged()
     {
         using var lab = await VolumeLab.StartAsync(servers);

@@ -27,9 +27,12 @@ internal sealed class VolumeLab : IDisposable
         var tools = new VolumeTools(resticFolder, TimeProvider.System, new SystemRandomSource())
         {
             Connect = (name, access) =>
-                Down.Contains(name)
+            {
+                BeforeCopy();
+                return Down.Contains(name)
                     ? new SshHost(name, access, TimeProvider.System)
-                    : new LocalHost(name, TimeProvider.System),
+                    : new LocalHost(name, TimeProvider.System);
+            },
         };
         Programs = new ProgramLab("volumes")
         {
@@ -70,6 +73,9 @@ internal sealed class VolumeLab : IDisposable
 
     /// <summary>Nodes on which nothing listens for SSH.</summary>
     public HashSet<string> Down { get; } = [];
+
+    /// <summary>Called when a backup has opened the repository, and logs in to a node.</summary>
+    public Action BeforeCopy { get; set; } = () => { };
 
     /// <summary>The folder of the restic repository.</summary>
     public string Stored => PathOf("store/dr/production/volumes");
