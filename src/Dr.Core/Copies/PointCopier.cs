@@ -90,7 +90,7 @@ public sealed class PointCopier(ObjectCopier objects, RetentionPolicy policy, St
         if (lease is not null)
         {
             // The sweep only saves space, and the target's account may lack the permission.
-            await new UnfinishedPutsSweep(objects.Target, objects.To).RunAsync(cancellationToken);
+            await new UnfinishedPutsSweep(objects.Target, objects.To.Root).RunAsync(cancellationToken);
             foreach (var shared in Shared)
             {
                 report = report.Add(await new SharedCopier(objects, shared).RunAsync(cancellationToken));

@@ -27,7 +27,11 @@ public sealed record StoreLayout(string Prefix, ClusterName Cluster)
 
     public string SegmentsPrefix => $"{Root}segments/";
 
-    private string Root => Prefix.Length == 0 ? $"{Cluster}/" : $"{Prefix.Trim('/')}/{Cluster}/";
+    /// <summary>Where a source keeps what several points share.</summary>
+    public string SharedPrefix(string source) => $"{Root}{source}/";
+
+    /// <summary>The prefix of all keys of the cluster.</summary>
+    internal string Root => Prefix.Length == 0 ? $"{Cluster}/" : $"{Prefix.Trim('/')}/{Cluster}/";
 
     public ObjectKey Manifest(RecoveryPointId id) => InPoint(id, ManifestName);
 
