@@ -1,3 +1,4 @@
+using Dr.Copies;
 using Dr.Errors;
 using Dr.Infrastructure.Browsing;
 using Dr.Infrastructure.Modules;
@@ -44,6 +45,8 @@ public sealed class VolumesModule : ISourceModule
         inventory.Volumes is { } volumes ? inventory with { Volumes = volumes with { Select = selection } } : inventory;
 
     public ISharedData SharedData(SourceStorage storage) => new SnapshotPruning(_tools, storage);
+
+    public ISharedObjects SharedObjects { get; } = new RepositoryObjects();
 
     public IReadOnlyList<IRestorePart> Parts(RestoreSetup setup) => [new VolumesRestore(_tools, setup)];
 

@@ -1,4 +1,5 @@
 using Dr.Catalogs;
+using Dr.Copies;
 using Dr.Infrastructure.CommandLine;
 using Dr.Infrastructure.Modules;
 using Dr.Opening;
@@ -39,7 +40,30 @@ public static class ConfiguredStorage
         Surroundings surroundings
     )
     {
-        var storage = Of(store, layout, configuration, surroundings);
+        var storage = Of(store, layout, configuration, surroundings) with { ListPrimaryAsync = ListPrimaryAsync };
         return [.. SourceModules.Of(surroundings).Select(module => module.SharedData(storage)).OfType<ISharedData>()];
+
+        async Task<IReadOnlyList<SharedObject>> ListPrimaryAsync(
+            ISharedObjects shared,
+            CancellationToken cancellationToken
+        )
+        {
+            if (configuration.Original?.Store is not { } primary)
+            {
+                return [];
+            }
+
+            var reader = ConfiguredStore.OpenReader(primary, surroundings);
+            using var connections = reader as IDisposable;
+            try
+            {
+                return await shared.ListAsync(reader, layout with { Prefix = primary.Prefix }, cancellationToken);
+            }
+            catch (StoreException)
+            {
+                // The answer only saves transfers, and a copy must be prunable without the primary.
+                return [];
+            }
+        }
     }
 }

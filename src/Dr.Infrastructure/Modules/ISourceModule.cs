@@ -1,3 +1,4 @@
+using Dr.Copies;
 using Dr.Infrastructure.Browsing;
 using Dr.Infrastructure.Restores;
 using Dr.Infrastructure.Yaml;
@@ -30,6 +31,9 @@ public interface ISourceModule
 
     /// <summary>What it keeps in that store outside the points; null if it never keeps anything there.</summary>
     ISharedData? SharedData(SourceStorage storage) => null;
+
+    /// <summary>The objects of that data, for copying them to another store; null if it has none.</summary>
+    ISharedObjects? SharedObjects => null;
 
     /// <summary>What it adds to a restore: preflight, plan, step actions and report section.</summary>
     IReadOnlyList<IRestorePart> Parts(RestoreSetup setup);

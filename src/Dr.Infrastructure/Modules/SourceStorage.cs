@@ -1,4 +1,5 @@
 using Dr.Catalogs;
+using Dr.Copies;
 using Dr.Opening;
 using Dr.Stores;
 
@@ -18,4 +19,8 @@ public sealed record SourceStorage(
 {
     /// <summary>Limits uploads; null if they are unlimited.</summary>
     public Pace? Pace { get; init; }
+
+    /// <summary>If this store is a copy, lists the objects in the primary. Empty for the primary itself, and if that cannot be read.</summary>
+    public Func<ISharedObjects, CancellationToken, Task<IReadOnlyList<SharedObject>>> ListPrimaryAsync { get; init; } =
+        (_, _) => Task.FromResult<IReadOnlyList<SharedObject>>([]);
 }

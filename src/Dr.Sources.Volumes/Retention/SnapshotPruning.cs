@@ -72,7 +72,15 @@ internal sealed class SnapshotPruning(VolumeTools tools, SourceStorage storage) 
             await FindPasswordAsync(points, cancellationToken)
         );
         var removal = new GuardedRemoval(storage.Store, restic, lease, tools.Clock);
-        foreach (var snapshot in snapshots.Keys.Except(named))
+        // What the primary still has would be copied here again.
+        var inPrimary = (await storage.ListPrimaryAsync(new RepositoryObjects(), cancellationToken))
+            .Select(one => one.Digest)
+            .ToHashSet();
+        foreach (
+            var snapshot in snapshots
+                .Keys.Except(named)
+                .Where(one => !inPrimary.Contains(RepositoryObjects.DigestOf(one)))
+        )
         {
             await removal.RemoveAsync(snapshot, cancellationToken);
         }
