@@ -30,6 +30,9 @@ step() {
   fail "$what failed" "$hint"
 }
 
+# The tag and commit that the programs take their version from. Empty in a source tree without git.
+revision() { [ ! -e "$DR_ROOT/.git" ] || git -C "$DR_ROOT" describe --tags --match 'v*' --always --long --abbrev=40; }
+
 is_root() { [ "$(id -u)" -eq 0 ]; }
 
 # locked NAME COMMAND...: holds a lock, so that concurrent runs build each cached item only once.

@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Publishes dr-restore as one file that needs no .NET on the machine: artifacts/single-file/dr-restore
-# Takes about a minute; skipped if no source is newer than the file.
+# Takes about a minute; skipped if the sources and the commit are unchanged.
 # Usage: eng/single-file.sh
 
 # shellcheck source=eng/lib.sh
@@ -9,15 +9,15 @@ cd "$DR_ROOT"
 FOLDER="$DR_ROOT/artifacts/single-file"
 
 is_fresh() {
-  [ -x "$FOLDER/dr-restore" ] &&
-    [ -z "$(find src/Dr.Core src/Dr.Infrastructure src/Dr.Sources.* src/Dr.Application src/Dr.Restore deploy/hardware eng/single-file.sh Directory.*.props Directory.*.targets \
-      -type f -newer "$FOLDER/dr-restore" -print -quit)" ]
+  [ -x "$FOLDER/dr-restore" ] && [ "$(cat "$FOLDER/.revision" 2>/dev/null)" = "$(revision)" ] &&
+    [ -z "$(find src/Dr.Core src/Dr.Infrastructure src/Dr.Sources.* src/Dr.Application src/Dr.Restore src/Program.props \
+      deploy/hardware docs/reference/schema eng/single-file.sh Directory.*.props Directory.*.targets -type f -newer "$FOLDER/dr-restore" -print -quit)" ]
 }
 
 publish() {
   is_fresh && return
   mkdir -p "$FOLDER"
-  touch "$FOLDER/started"
+  revision >"$FOLDER/started"
   # Uses a separate build folder, so that a concurrent test build is not disturbed. The compiler settings match
   # eng/release.sh, so its build output is reused.
   step "publishing src/Dr.Restore as one file" "read the errors above; the .NET 10 SDK is needed: dotnet --version" \
@@ -26,6 +26,7 @@ publish() {
   # A source that changed during the build must count as newer than the result.
   touch -r "$FOLDER/started" "$FOLDER/new/dr-restore"
   mv "$FOLDER/new/dr-restore" "$FOLDER/dr-restore"
+  mv "$FOLDER/started" "$FOLDER/.revision"
   rm -rf "$FOLDER/new"
 }
 

@@ -8,8 +8,10 @@ public static class ProgramIdentity
 {
     public static CreatedBy Of(string program) => new(program, Version, Environment.MachineName);
 
+    // Only the programs have a version; the libraries do not.
     private static string Version { get; } =
-        typeof(ProgramIdentity)
-            .Assembly.GetCustomAttribute<AssemblyInformationalVersionAttribute>()!
+        Assembly
+            .GetEntryAssembly()!
+            .GetCustomAttribute<AssemblyInformationalVersionAttribute>()!
             .InformationalVersion.Split('+')[0];
 }
