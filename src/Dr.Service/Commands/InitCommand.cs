@@ -51,7 +51,8 @@ internal sealed class InitCommand : DrCommand
             return null;
         }
 
-        NewFile.Write(file, Assets.Read(Template)!);
+        NewFile.Write(file, $"{EditorSchema.Configuration.Line}\n{Assets.Read(Template)}");
+        EditorSchema.Configuration.WriteBeside(file, typeof(InitCommand).Assembly);
         invocation.Write(new Written(file), screen => Show(screen, file));
         return null;
     }
