@@ -1,8 +1,9 @@
 #!/usr/bin/env bash
 # Installs the distribution packages that are missing, and only those.
-# Usage: eng/packages.sh quickstart | tests
+# Usage: eng/packages.sh quickstart | tests | lintian
 #   quickstart: almost nothing; stock etcd, MariaDB and Kubernetes are fetched without installing them
 #   tests:      the container engine, the tools that build the lab, and the stock tools and servers that Dr must work with
+#   lintian:    the checker for the Debian package, which only the slow tier needs
 # Dr itself needs none of them.
 
 # shellcheck source=eng/lib.sh
@@ -12,7 +13,8 @@ packages_for() {
   case "$1" in
     quickstart) echo "ca-certificates" ;;
     tests) echo "ca-certificates curl jq docker.io debootstrap age zstd bzip2 xz-utils openssl s3cmd python3-jsonschema systemd-container iproute2 openssh-client postgresql prometheus-alertmanager chromium shellcheck" ;;
-    *) fail "there is no list of packages called '$1'" "use: eng/packages.sh quickstart | tests" ;;
+    lintian) echo "lintian" ;;
+    *) fail "there is no list of packages called '$1'" "use: eng/packages.sh quickstart | tests | lintian" ;;
   esac
 }
 

@@ -1,17 +1,24 @@
 #!/usr/bin/env bash
-# Builds the Linux x64 archive for machines without .NET: both programs, and all pages and files that their hints refer to.
-# Result: artifacts/release/dr, and the same folder in dr-linux-x64.tar.gz. Takes about a minute; skipped if no source has changed.
+# Builds the packages of a release in artifacts/release/. Takes a few minutes; skipped if the sources and the commit are unchanged.
+#   dr/, dr-linux-x64.tar.gz   both programs for machines without .NET, and all pages and files that their hints refer to
+#   dr-linux-x64.deb           the same as a Debian package; left out if this machine has no dpkg-deb
+#   dr-*.nupkg                 both programs as .NET tools
+#   SHA256SUMS                 the checksums of these files
 # Usage: eng/release.sh
 
 # shellcheck source=eng/lib.sh
 source "$(dirname "${BASH_SOURCE[0]}")/lib.sh"
 cd "$DR_ROOT"
 FOLDER="$DR_ROOT/artifacts/release"
-ARCHIVE="$FOLDER/dr-linux-x64.tar.gz"
+SUMS="$FOLDER/SHA256SUMS"
+BUILD=(-c Release -p:RunAnalyzers=false -p:DebugType=none -p:GenerateDocumentationFile=false
+  --artifacts-path "$DR_ROOT/artifacts/single-file/build" -nologo -v q)
+HINT="read the errors above; the .NET 10 SDK is needed: dotnet --version"
 
 is_fresh() {
-  [ -f "$ARCHIVE" ] &&
-    [ -z "$(find src CHANGELOG.md docs runbooks deploy eng/release.sh Directory.*.props Directory.*.targets -type f -newer "$ARCHIVE" -print -quit)" ]
+  [ -f "$SUMS" ] && [ "$(cat "$FOLDER/.revision")" = "$(revision)" ] &&
+    [ -z "$(find src CHANGELOG.md docs runbooks deploy eng/{release,deb,man-page}.sh Directory.*.props Directory.*.targets \
+      -type f -newer "$SUMS" -print -quit)" ]
 }
 
 # Both programs share one runtime in one folder. The service is copied last, because its framework has the newer shared files.
@@ -19,31 +26,53 @@ is_fresh() {
 publish_both() {
   local project
   for project in Dr.Restore Dr.Service; do
-    dotnet publish "src/$project" -c Release -r linux-x64 --self-contained -p:RunAnalyzers=false -p:DebugType=none \
-      -p:GenerateDocumentationFile=false --artifacts-path "$DR_ROOT/artifacts/single-file/build" -o "$FOLDER/new/$project" -nologo -v q || return
+    dotnet publish "src/$project" -r linux-x64 --self-contained "${BUILD[@]}" -o "$FOLDER/new/$project" || return
     mkdir -p "$FOLDER/new/dr"
     cp -R "$FOLDER/new/$project/." "$FOLDER/new/dr"
   done
 }
 
-release() {
-  is_fresh && return
-  local started="$FOLDER/started"
-  rm -rf "$FOLDER"
-  mkdir -p "$FOLDER/new"
-  touch "$started"
-  step "publishing both programs" "read the errors above; the .NET 10 SDK is needed: dotnet --version" publish_both
+pack_tools() {
+  local project
+  for project in Dr.Restore Dr.Service; do
+    dotnet pack "src/$project" "${BUILD[@]}" -o "$FOLDER/new" || return
+  done
+}
+
+pack_archive() {
   # The network may be down during a disaster, when these pages are needed.
   cp -R CHANGELOG.md LICENSE docs runbooks deploy "$FOLDER/new/dr"
   # docs/operations/install.md and links on installed machines use these paths.
   ln -s deploy/systemd "$FOLDER/new/dr/systemd"
   # The service does not run as root, so the mode must not depend on this machine's umask.
-  tar -C "$FOLDER/new" --owner=0 --group=0 --mode=go+rX,go-w -czf "$ARCHIVE.new" dr
+  tar -C "$FOLDER/new" --owner=0 --group=0 --mode=go+rX,go-w -czf "$FOLDER/new/dr-linux-x64.tar.gz" dr
+}
+
+pack_deb() {
+  if command -v dpkg-deb >/dev/null; then
+    step "building the Debian package" "read the errors above" eng/deb.sh "$FOLDER/new/dr" "$FOLDER/new/dr-linux-x64.deb"
+  else
+    say "warning: the Debian package is left out, because this machine has no dpkg-deb"
+  fi
+}
+
+release() {
+  is_fresh && return
+  rm -rf "$FOLDER"
+  mkdir -p "$FOLDER/new"
+  revision >"$FOLDER/.revision"
+  step "publishing both programs" "$HINT" publish_both
+  step "packing the .NET tools" "$HINT" pack_tools
+  pack_archive
+  pack_deb
+  (cd "$FOLDER/new" && sha256sum dr-* >SHA256SUMS)
   # A source that changed during the build must count as newer than the result.
-  touch -r "$started" "$ARCHIVE.new"
-  mv "$FOLDER/new/dr" "$FOLDER/dr"
-  mv "$ARCHIVE.new" "$ARCHIVE"
-  rm -rf "$FOLDER/new" "$started"
+  touch -r "$FOLDER/.revision" "$FOLDER/new/SHA256SUMS"
+  # The folder is the build context of deploy/container, which needs only the archive.
+  printf '*\n!dr-linux-x64.tar.gz\n' >"$FOLDER/.dockerignore"
+  # The checksums come last, because they mark the release as complete.
+  mv "$FOLDER"/new/{dr,dr-*,SHA256SUMS} "$FOLDER"
+  rm -rf "$FOLDER/new"
 }
 
 # Uses the same lock as eng/single-file.sh, because they share build output.
