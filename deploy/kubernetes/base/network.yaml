@@ -1,17 +1,21 @@
+# Generated from deploy/helm by eng/manifests.sh.
+---
 # Allows only the traffic listed here, to and from the service. The kubelet's probes are always allowed.
 apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy
 metadata:
   name: dr-service
+  namespace: dr-system
 spec:
   podSelector:
     matchLabels: {app: dr-service}
   policyTypes: [Ingress, Egress]
   ingress:
-    # your ingress controller and your Prometheus: label their namespaces with dr-access=yes
+    # your ingress controller and your Prometheus: give their namespaces these labels
     - from:
         - namespaceSelector:
-            matchLabels: {dr-access: "yes"}
+            matchLabels:
+              dr-access: "yes"
       ports:
         - {port: http}
   egress:
@@ -24,7 +28,7 @@ spec:
         - {port: 6443}    # the API server itself
         - {port: 2379}    # etcd
         - {port: 3306}    # Rancher's database
-        - {port: 5432}    # the schedule's database, with ../several
+        - {port: 5432}    # the schedule's database, for several instances
         - {port: 22}      # machines whose keys are captured
         - {port: 25}      # SMTP, for alerts by mail
         - {port: 587}     # SMTP with authentication

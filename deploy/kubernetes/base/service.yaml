@@ -1,7 +1,21 @@
+# Generated from deploy/helm by eng/manifests.sh.
+---
+apiVersion: v1
+kind: Service
+metadata:
+  name: dr-service
+  namespace: dr-system
+  labels: {app: dr-service}
+spec:
+  selector: {app: dr-service}
+  ports:
+    - {name: http, port: 80, targetPort: http, protocol: TCP}
+---
 apiVersion: apps/v1
 kind: Deployment
 metadata:
   name: dr-service
+  namespace: dr-system
   labels: {app: dr-service}
 spec:
   replicas: 1
@@ -22,7 +36,7 @@ spec:
         seccompProfile: {type: RuntimeDefault}
       containers:
         - name: dr-service
-          image: dr
+          image: "dr:latest"
           args: [run, --config, /etc/dr/dr.yaml]
           env:
             # only this pod uses the secrets folder, and its group may read the files
@@ -31,15 +45,15 @@ spec:
           ports:
             - {name: http, containerPort: 8420, protocol: TCP}
           startupProbe:
-            httpGet: {path: /healthz, port: http}
+            httpGet: {path: /healthz, port: http, scheme: HTTP}
             failureThreshold: 30
             periodSeconds: 2
           livenessProbe:
-            httpGet: {path: /healthz, port: http}
+            httpGet: {path: /healthz, port: http, scheme: HTTP}
             periodSeconds: 30
             timeoutSeconds: 5
           readinessProbe:
-            httpGet: {path: /readyz, port: http}
+            httpGet: {path: /readyz, port: http, scheme: HTTP}
             periodSeconds: 10
             timeoutSeconds: 5
           securityContext:
@@ -47,8 +61,11 @@ spec:
             readOnlyRootFilesystem: true
             capabilities: {drop: [ALL]}
           resources:
-            requests: {cpu: 100m, memory: 256Mi}
-            limits: {memory: 4Gi}    # the nightly proof starts a whole cluster next to the service
+            limits:
+              memory: 4Gi
+            requests:
+              cpu: 100m
+              memory: 256Mi
           volumeMounts:
             - {name: configuration, mountPath: /etc/dr/dr.yaml, subPath: dr.yaml, readOnly: true}
             - {name: keys, mountPath: /etc/dr/keys, readOnly: true}
@@ -63,12 +80,3 @@ spec:
           persistentVolumeClaim: {claimName: dr-state}
         - name: temporary
           emptyDir: {}
----
-apiVersion: v1
-kind: Service
-metadata:
-  name: dr-service
-spec:
-  selector: {app: dr-service}
-  ports:
-    - {name: http, port: 80, targetPort: http, protocol: TCP}

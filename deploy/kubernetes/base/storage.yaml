@@ -1,9 +1,12 @@
+# Generated from deploy/helm by eng/manifests.sh.
+---
 apiVersion: v1
 kind: PersistentVolumeClaim
 metadata:
   name: dr-state
+  namespace: dr-system
 spec:
   accessModes: [ReadWriteOnce]
   resources:
     requests:
-      storage: 20Gi    # a proof takes 17 times the etcd database, and 15 times the stored SQL
+      storage: 20Gi

@@ -1,0 +1,1 @@
+../../prometheus/dr.rules.yaml

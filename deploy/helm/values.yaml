@@ -1,0 +1,78 @@
+# README.md describes the installation. Objects are named after the release: dr-service, dr-export and dr-state for the release `dr`.
+
+# The image that you built from deploy/container and pushed. The tag is required.
+image:
+  repository: dr
+  tag: ""
+  # Default: as Kubernetes decides.
+  pullPolicy: ""
+imagePullSecrets: []
+
+# The content of dr.yaml: docs/operations/configuration.md. Add `clusters` and `store`. keys/NAME is the key NAME of the Secret.
+config:
+  signing:
+    key: keys/signing.key
+    trusted: [keys/signing.pub.pem]
+  identities: [keys/prover.age]
+  service:
+    # With `service.tls`, use https://0.0.0.0:8420. The probes and the ServiceMonitor follow this scheme.
+    listen: http://0.0.0.0:8420
+    login:
+      tokenFile: keys/page.token
+  state: /var/lib/dr
+
+# A ConfigMap with the key dr.yaml, to use instead of `config`.
+existingConfigMap: ""
+
+# The Secret with the keys. The chart never creates it, so that no key is stored in a Helm release. Default: RELEASE-keys
+existingSecret: ""
+
+# More than one instance needs `config.service.database`. Each then runs on its own node, without a persistent volume.
+replicas: 1
+
+serviceAccount:
+  create: true
+  # Default: RELEASE-export
+  name: ""
+  annotations: {}
+
+rbac:
+  # Lets the account get and list the built-in types, except Secrets. Turn it off unless a cluster has `objects.inCluster: true`.
+  create: true
+  # Your custom types, as `dr-service rbac` lists them: [{apiGroups: [cert-manager.io], resources: [certificates]}]
+  extraRules: []
+
+persistence:
+  # A proof needs 17 times the etcd database, 15 times the stored SQL, and 512 MiB.
+  size: 20Gi
+  # Default: the cluster's default class.
+  storageClass: ""
+
+resources:
+  requests: {cpu: 100m, memory: 256Mi}
+  # The nightly proof starts a whole cluster next to the service.
+  limits: {memory: 4Gi}
+
+networkPolicy:
+  enabled: true
+  # The namespaces that may reach the web interface and the metrics, such as those of your ingress controller and Prometheus.
+  namespaceLabels: {dr-access: "yes"}
+  # More ports that the service may connect to: [{port: 8333}]. For a server in the cluster, use its pod port.
+  extraEgressPorts: []
+
+# These two need the Prometheus operator. Set `labels` to what your Prometheus selects.
+serviceMonitor:
+  enabled: false
+  labels: {}
+  interval: 1m
+  tlsConfig: {}
+prometheusRule:
+  enabled: false
+  labels: {}
+
+nodeSelector: {}
+tolerations: []
+extraEnv: []
+# For a store in a directory, or for other versions of the servers that proofs use.
+extraVolumes: []
+extraVolumeMounts: []
