@@ -11,7 +11,7 @@ program="${1:-}"
 case "$program" in
   helm) package=kubernetes-helm=4.2.0 ;;
   actionlint) package=actionlint=1.7.12 ;;
-  *) fail "there is no tool called '$program'" "use: eng/conda-tool.sh helm | actionlint" ;;
+  *) fail "'$program' is not a supported tool" "use: eng/conda-tool.sh helm | actionlint" ;;
 esac
 shift
 TARGET="$DR_CACHE/tools/${package/=/-}/$program"

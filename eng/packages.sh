@@ -14,7 +14,7 @@ packages_for() {
     quickstart) echo "ca-certificates" ;;
     tests) echo "ca-certificates curl jq docker.io debootstrap age zstd bzip2 xz-utils openssl s3cmd python3-jsonschema systemd-container iproute2 openssh-client postgresql prometheus-alertmanager chromium shellcheck" ;;
     lintian) echo "lintian" ;;
-    *) fail "there is no list of packages called '$1'" "use: eng/packages.sh quickstart | tests | lintian" ;;
+    *) fail "'$1' is not a valid package list" "use: eng/packages.sh quickstart | tests | lintian" ;;
   esac
 }
 
