@@ -28,6 +28,8 @@ public sealed class KubeadmTests : IAsyncDisposable
                 $"dr-restore inventory latest --control-planes {KubeadmSite.Addresses(2)} --to inventory.yaml --json"
             )
         ).EndedWith(0);
+        AssertSchemaIsBeside("dr");
+        AssertSchemaIsBeside("inventory");
         File.Move(_site.File("keys/recovery.age"), _site.File("safe.age"));
         (await _site.RunAsync("dr-restore run latest --inventory inventory.yaml --yes")).ComplainsOf(
             12,
@@ -123,6 +125,13 @@ public sealed class KubeadmTests : IAsyncDisposable
             "/etc/kubernetes/manifests/etcd.yaml",
             "dr-restore inventory"
         );
+    }
+
+    private void AssertSchemaIsBeside(string name)
+    {
+        var schema = $"{name}.schema.json";
+        Assert.Equal($"# yaml-language-server: $schema=./{schema}", File.ReadLines(_site.File($"{name}.yaml")).First());
+        Assert.Contains("properties", File.ReadAllText(_site.File(schema)), StringComparison.Ordinal);
     }
 
     // This leaves a newer, partial point, which `latest` must pass over.

@@ -1,3 +1,4 @@
+using Dr.Application.Configuration;
 using Dr.Recovery;
 using static Dr.Application.Setup.YamlQuoting;
 
@@ -24,6 +25,7 @@ internal sealed record ConfigurationText(
 
     public override string ToString() =>
         $"""
+            {EditorSchema.Configuration.Line}
             # What Dr protects, and where it stores it. dr-service and dr-restore both read this file.
             # Paths are relative to this file. All keys: docs/operations/configuration.md
             {string.Concat(Cluster.NotDiscovered.Select(gap => $"# Not discovered: {gap.ReplaceLineEndings(" ")}\n"))}

@@ -83,7 +83,8 @@ internal sealed class InventoryCommand : DrCommand
         var file = invocation.PathOf(_to)!;
         // Report an invalid node name now, not during the restore.
         InventoryFile.Parse(generated.Text, file);
-        NewFile.Write(file, generated.Text);
+        NewFile.Write(file, $"{EditorSchema.Inventory.Line}\n{generated.Text}");
+        EditorSchema.Inventory.WriteBeside(file, typeof(InventoryCommand).Assembly);
         var written = new Written(file, chosen.Point.Id, generated.Endpoint, generated.Machines, generated.Notes);
         invocation.Write(written, screen => Show(screen, written));
         return null;

@@ -48,6 +48,7 @@ internal sealed class InitCommand : DrCommand
         if (_discovery.IsWanted(invocation))
         {
             await _discovery.RunAsync(invocation, file, cancellationToken);
+            EditorSchema.Configuration.WriteBeside(file, typeof(InitCommand).Assembly);
             return null;
         }
 
