@@ -32,9 +32,12 @@ internal sealed class VolumeCopy(
           id=${container#*://}; PATH=$PATH:/var/lib/rancher/rke2/bin
           [ ! -S /run/k3s/containerd/containerd.sock ] || export CONTAINERD_ADDRESS=/run/k3s/containerd/containerd.sock
           case $container in
-            (containerd:*) timeout "$seconds" ctr -n k8s.io tasks exec --exec-id "dr-$$-$(date +%N)" "$id" "$@" ;;
-            (docker:*) timeout "$seconds" docker exec "$id" "$@" ;;
-            (*) timeout "$seconds" crictl exec "$id" "$@" ;;
+            (containerd:*)
+              timeout "$seconds" ctr -n k8s.io tasks exec --exec-id "dr-$$-$(date +%N)" "$id" "$@" ;;
+            (docker:*)
+              timeout "$seconds" docker exec "$id" "$@" ;;
+            (*)
+              timeout "$seconds" crictl exec "$id" "$@" ;;
           esac >/dev/null 2>"$work/hook" 3<&- && return 0
           why=$(printf 'exit code %s %s' $? "$(tail -n 1 "$work/hook")")
           return 1
