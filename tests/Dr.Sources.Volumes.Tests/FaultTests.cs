@@ -123,6 +123,26 @@ public sealed class FaultTests(SharedApiServer servers)
     }
 
     [Fact]
+    [Slow]
+    public async Task A_copy_that_exceeds_its_timeout_is_stopped_leaves_nothing_on_the_node_and_does_not_block_the_next()
+    {
+        using var lab = await VolumeLab.StartAsync(servers);
+        await lab.AddAsync("data");
+        await lab.ShellAsync("head -c 60M /dev/urandom >data/large");
+        lab.Configure("timeout: 3s");
+        lab.Programs.Reconfigure("  prefix: dr", "  prefix: dr\n  bandwidth: 1MiB");
+
+        var late = await lab.RunAsync(1, "dr-service backup production");
+
+        Assert.Contains("volumes.timeout", late.Error, StringComparison.Ordinal);
+        Assert.Equal("restic", await lab.ShellAsync("ls -A node"));
+        lab.Programs.Reconfigure("timeout: 3s", "timeout: 1h");
+        lab.Programs.Reconfigure("bandwidth: 1MiB", "bandwidth: 1GiB");
+        await lab.BackUpAsync();
+        await lab.RunAsync(0, "dr-service prove production");
+    }
+
+    [Fact]
     public async Task Other_volumes_are_reported_until_they_are_acknowledged()
     {
         using var lab = await VolumeLab.StartAsync(servers);

@@ -1,5 +1,6 @@
 using System.Security.Cryptography;
 using Dr.Infrastructure.Hosts;
+using Dr.Infrastructure.Wording;
 using Dr.Randomness;
 using Dr.Sources.Volumes.Gateway;
 
@@ -115,6 +116,14 @@ internal sealed class NodeRestic(IHost host, string folder, LocalRestic local, I
                 )
             {
                 // The port may be in use. The script has not started, or gets no answer from the gateway.
+            }
+            catch (HostException exception) when (exception.Message == command.Late(host.Name).Message)
+            {
+                // That message has all arguments, including the commands of a hook.
+                throw new HostException(
+                    $"restic on {host.Name} did not end within {HumanText.Duration(timeout)}",
+                    "check the node's disk and the speed of the store; for a backup, volumes.timeout in dr.yaml sets this time"
+                );
             }
         }
     }
