@@ -132,6 +132,7 @@ public sealed class FaultProxyTests(SharedRadosGateway shared)
         var total = 0;
         try
         {
+            await client.GetStream().WriteAsync(new byte[1], Cancellation);
             while (await client.GetStream().ReadAsync(buffer, Cancellation) is var count and > 0)
             {
                 total += count;
@@ -145,7 +146,7 @@ public sealed class FaultProxyTests(SharedRadosGateway shared)
         return total;
     }
 
-    /// <summary>Sends so many bytes to whoever connects.</summary>
+    /// <summary>Sends so many bytes to each client that has sent one.</summary>
     private sealed class ByteServer : IAsyncDisposable
     {
         private readonly TcpListener _listener = new(IPAddress.Loopback, 0);
@@ -174,6 +175,8 @@ public sealed class FaultProxyTests(SharedRadosGateway shared)
                 try
                 {
                     using var client = await _listener.AcceptSocketAsync();
+                    // A cut before the client has seen its connection complete would fail the connect call instead.
+                    await client.ReceiveAsync(new byte[1]);
                     await client.SendAsync(new byte[bytes]);
                 }
                 catch (SocketException) when (!_closed)
