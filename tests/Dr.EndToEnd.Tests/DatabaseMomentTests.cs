@@ -40,7 +40,8 @@ public sealed class DatabaseMomentTests(SharedMariaDb mariaDb, SharedMySql mySql
         await Waiting.UntilAsync(
             "the statement has completed or waits for a lock",
             Waiting.Patience,
-            async _ => changing.IsCompleted || await WaitsAsync(source, stage.Schema),
+            // Any statement may wait briefly for a lock of the server's own, such as that of the purge.
+            async _ => changing.IsCompleted || (waits && await WaitsAsync(source, stage.Schema)),
             Stop
         );
         Assert.Equal(waits, !changing.IsCompleted);
