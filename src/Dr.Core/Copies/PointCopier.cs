@@ -24,7 +24,7 @@ public sealed class PointCopier(ObjectCopier objects, RetentionPolicy policy, St
 
     public IReadOnlyList<ISharedObjects> Shared { get; init; } = [];
 
-    /// <summary>Tells which points the source's segments start from; null if there are none.</summary>
+    /// <summary>Determines the points that the segments of the source start from; null if there are none.</summary>
     public SegmentRetention? Segments { get; init; }
 
     /// <summary>The newest point that the target was seen to have; null before the first listing, or if it has none.</summary>
