@@ -41,7 +41,8 @@ public sealed class DatabaseMomentTests(SharedMariaDb mariaDb, SharedMySql mySql
             "the statement has completed or waits for a lock",
             Waiting.Patience,
             // Any statement may wait briefly for a lock of the server's own, such as that of the purge.
-            async _ => changing.IsCompleted || (waits && await WaitsAsync(source, stage.Schema)),
+            async _ =>
+                changing.IsCompleted || (waits && await WaitsAsync(source, stage.Schema)),
             Stop
         );
         Assert.Equal(waits, !changing.IsCompleted);
