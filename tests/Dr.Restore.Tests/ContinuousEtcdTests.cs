@@ -7,6 +7,7 @@ using Dr.Sources.Etcd;
 using Dr.Sources.Etcd.Client;
 using Dr.Sources.Etcd.Client.Wire;
 using Dr.Sources.Etcd.Snapshots;
+using Dr.Testing.Points;
 using Dr.Testing.Servers;
 using Google.Protobuf;
 using EtcdClient = Dr.Sources.Etcd.Client.EtcdMember;
@@ -206,6 +207,27 @@ public sealed class ContinuousEtcdTests
         var day = point.StartedAt.ToString("yyyy-MM-dd", CultureInfo.InvariantCulture);
         var refused = await lab.RestoreAsync(4, "ls", day, "etcd", "--at", "now");
         Assert.Contains("did not pass its last check", refused.Error, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task A_newer_point_without_etcd_is_passed_over_with_a_warning()
+    {
+        await using var etcd = await StartAsync(1);
+        await using var lab = Lab(etcd);
+        var whole = await lab.BackUpAsync();
+        lab.Follow();
+        await PutAsync(lab, etcd, "before");
+        lab.Lab.Points.Clock.SetUtcNow(TimeProvider.System.GetUtcNow());
+        var partial = await lab.Lab.Points.PointAsync(
+            new FailingSource("etcd"),
+            new BytesSource("files", ("files/one", [1]))
+        );
+        await lab.CaughtUpAsync();
+
+        var run = await lab.RestoreAsync(0, "ls", "latest", "etcd", "--at", "now");
+
+        Assert.Contains($"using {whole.Id}, because the newer point {partial.Id}", run.Error, StringComparison.Ordinal);
+        Assert.Contains("/k/before", run.Out, StringComparison.Ordinal);
     }
 
     private static Task<EtcdCluster> StartAsync(int members) =>

@@ -34,9 +34,10 @@ public sealed class MomentChoice(
     {
         var listing = await points.ListAsync(cancellationToken);
         var chains = (await points.Segments.ListAsync(null, cancellationToken)).ToLookup(chain => chain.Source);
-        var point =
+        var chosen =
             (chains.Count > 0 ? Base(text, moment, listing, needed) : null)
             ?? throw await NotCoveredAsync(moment, null, listing, cancellationToken);
+        var point = chosen.Point;
         var replays = new Dictionary<string, ChangeReplay>(StringComparer.Ordinal);
         var wanted = moment.Offset is null ? needed : [.. needed.Prepend(RestoreParts.Etcd).Distinct()];
         foreach (
@@ -61,11 +62,8 @@ public sealed class MomentChoice(
             moment = moment.Offset is null ? moment : new RestoreMoment(replay!.Reached);
         }
 
-        return Source(
-            point,
-            replays,
-            moment.Time ?? replays.Values.Select(replay => replay.Reached).Append(point.CompletedAt).Max()
-        );
+        var at = moment.Time ?? replays.Values.Select(replay => replay.Reached).Append(point.CompletedAt).Max();
+        return Source(point, replays, at) with { Choice = chosen.Note };
     }
 
     /// <summary>The same replays as those of an earlier process.</summary>
@@ -137,18 +135,18 @@ public sealed class MomentChoice(
             ).PlanAsync(chains, point, start, moment, cancellationToken)
             : null;
 
-    private RecoveryPoint? Base(string text, RestoreMoment moment, CatalogListing listing, IReadOnlyList<string> needed)
+    private ChosenPoint? Base(string text, RestoreMoment moment, CatalogListing listing, IReadOnlyList<string> needed)
     {
         bool IsLater(RecoveryPoint point) =>
             point.CompletedAt > moment.Time || PositionOf(RestoreParts.Etcd, point)?.Offset > moment.Offset;
 
         if (text is not (PointSelector.Latest or PointSelector.LatestProven))
         {
-            var named = ChosenPoint.Select(text, listing, needed).Point;
-            return IsLater(named)
+            var named = ChosenPoint.Select(text, listing, needed);
+            return IsLater(named.Point)
                 ? throw new DrException(
                     ErrorCode.Usage,
-                    $"point {named.Id} is later than {moment}",
+                    $"point {named.Point.Id} is later than {moment}",
                     "use `latest`, which chooses the newest point before that moment"
                 )
                 : named;
@@ -162,8 +160,8 @@ public sealed class MomentChoice(
             Findings = [.. listing.Findings.Where(finding => IsEarlier(RecoveryPointId.Parse(finding.Subject)))],
             Refused = [.. listing.Refused.Where(IsEarlier)],
         };
-        var chosen = earlier.Points.Count == 0 ? null : ChosenPoint.Select(text, earlier, needed).Point;
-        return chosen is null || IsLater(chosen) ? null : chosen;
+        var chosen = earlier.Points.Count == 0 ? null : ChosenPoint.Select(text, earlier, needed);
+        return chosen is null || IsLater(chosen.Point) ? null : chosen;
     }
 
     private async Task<DrException> NotCoveredAsync(

@@ -79,6 +79,11 @@ internal sealed class MomentOptions
                     await invocation.WaitForAsync(points.Reader.Description, points.OpenAsync(text, cancellationToken)),
                     reader
                 );
+        if (source.Choice is { } choice)
+        {
+            invocation.Warn(choice);
+        }
+
         if (source.Point.DescribeGaps() is { } gaps)
         {
             invocation.Warn($"point {source.Point.Id} is {gaps}");

@@ -108,6 +108,11 @@ internal sealed class RestoreComposition(Invocation invocation) : IDisposable
                 atMoment?.Invoke(MomentOptions.ChoiceOf(invocation, points), points)
                 ?? OpenAsync(points, text, needed, cancellationToken)
             );
+            if (source.Choice is { } choice)
+            {
+                invocation.Warn(choice);
+            }
+
             var options = configuration.Cluster($"{source.Point.Cluster}");
             return source with
             {
@@ -144,12 +149,7 @@ internal sealed class RestoreComposition(Invocation invocation) : IDisposable
             points.Reader.Description,
             points.OpenForRestoreAsync(text, needed, cancellationToken)
         );
-        if (chosen.Note is { } note)
-        {
-            invocation.Warn(note);
-        }
-
-        return new RestoreSource.FromPoint(chosen.Point, reader);
+        return new RestoreSource.FromPoint(chosen.Point, reader) { Choice = chosen.Note };
     }
 
     // A user with only a file and a few machines may have no dr.yaml.
