@@ -1,3 +1,4 @@
+using Dr.Segments;
 using Dr.Testing;
 using Dr.Testing.Servers;
 
@@ -17,6 +18,9 @@ public sealed class ContinuousDatabaseTests(SharedMariaDb shared)
 
     private static string MariaDbPrograms => Path.GetDirectoryName(StockTools.MariaDb("mariadb-binlog"))!;
 
+    private static string MySqlPrograms =>
+        Path.GetDirectoryName(TestCache.Require("mysql/8.4.2/bin/mysqlbinlog", "eng/mysql.sh"))!;
+
     [Fact]
     public async Task MariaDb_is_restored_to_the_moment_before_a_table_was_dropped()
     {
@@ -28,10 +32,7 @@ public sealed class ContinuousDatabaseTests(SharedMariaDb shared)
     public async Task MySql_8_4_is_restored_to_the_moment_before_a_table_was_dropped()
     {
         await using var server = await MySqlServer.StartAsync(MySqlVersion.V84, s_rows, Stop);
-        await RestoreBeforeDropAsync(
-            server,
-            Path.GetDirectoryName(TestCache.Require("mysql/8.4.2/bin/mysqlbinlog", "eng/mysql.sh"))
-        );
+        await RestoreBeforeDropAsync(server, MySqlPrograms);
     }
 
     [Fact]
@@ -46,9 +47,78 @@ public sealed class ContinuousDatabaseTests(SharedMariaDb shared)
         Assert.Equal("mysql.not-followed", lab.Obstacle!.Code);
     }
 
-    private static FollowLab Lab(SqlServer server, string schema, string? programs) =>
+    [Fact]
+    public async Task A_purged_log_is_a_gap_and_a_new_point_ends_it()
+    {
+        await using var server = await MariaDbServer.StartAsync(s_rows, Stop);
+        var schema = await server.CreateSchemaAsync(cancellationToken: Stop);
+        await using var lab = Lab(server, schema, MariaDbPrograms);
+        await server.ExecuteAsync("CREATE TABLE host (id INT PRIMARY KEY)", schema, Stop);
+        await lab.BackUpAsync();
+        lab.Follow();
+        var before = await lab.CaughtUpAsync();
+        await lab.StopAsync();
+        var read = await server.ScalarAsync("SHOW MASTER STATUS", schema, Stop);
+        await server.ExecuteAsync("INSERT INTO host VALUES (1); FLUSH BINARY LOGS", schema, Stop);
+        var missed = RestoreMoment.Text(TimeProvider.System.GetUtcNow());
+        // The server keeps a file until its transactions are checkpointed.
+        await Waiting.UntilAsync(
+            "the log is purged",
+            Waiting.Patience,
+            async stop =>
+            {
+                await server.ExecuteAsync("PURGE BINARY LOGS BEFORE NOW() + INTERVAL 1 DAY", schema, stop);
+                return string.CompareOrdinal(await server.ScalarAsync("SHOW BINARY LOGS", schema, stop), read) > 0;
+            },
+            Stop
+        );
+
+        lab.Follow();
+        await lab.UntilAsync("a point is requested", () => lab.WantsPoint);
+        Assert.Contains("purged", lab.Newest.Gap, StringComparison.Ordinal);
+        await lab.BackUpAsync();
+        var after = await lab.CaughtUpAsync();
+
+        await lab.RestoreAsync(10, "fetch", "latest", "--at", missed, "--to", "missed");
+        await lab.RestoreAsync(0, "fetch", "latest", "--at", before, "--to", "before");
+        await lab.RestoreAsync(0, "fetch", "latest", "--at", after, "--to", "after");
+    }
+
+    [Theory, Slow]
+    [InlineData(true, true)]
+    [InlineData(true, false)]
+    [InlineData(false, true)]
+    [InlineData(false, false)]
+    public async Task A_server_that_requires_TLS_and_a_client_certificate_is_followed(bool isMariaDb, bool verifyName)
+    {
+        var options = s_rows with { Tls = true };
+        await using SqlServer server = isMariaDb
+            ? await MariaDbServer.StartAsync(options, Stop)
+            : await MySqlServer.StartAsync(MySqlVersion.V84, options, Stop);
+        var (schema, files) = (await server.CreateSchemaAsync(cancellationToken: Stop), server.Certificates!);
+        var account = await server.CreateUserAsync("certified", ["ALL PRIVILEGES ON *.*"], cancellationToken: Stop);
+        await server.ExecuteAsync("ALTER USER certified REQUIRE X509; CREATE TABLE old (id INT)", schema, Stop);
+        File.SetUnixFileMode(files.KeyFile, UnixFileMode.UserRead | UnixFileMode.UserWrite);
+        var tls = $"ca: {files.AuthorityFile}, certificate: {files.CertificateFile}, key: {files.KeyFile}";
+        await using var lab = Lab(
+            server,
+            schema,
+            isMariaDb ? MariaDbPrograms : MySqlPrograms,
+            $"user: {account.User}, passwordFile: {account.PasswordFile}, tls: {{{tls}, verifyName: {(verifyName ? "true" : "false")}}}"
+        );
+        await lab.BackUpAsync();
+        lab.Follow();
+
+        await server.ExecuteAsync("CREATE TABLE newer (id INT)", schema, Stop);
+
+        await lab.RestoreAsync(0, "fetch", "latest", "--at", await lab.CaughtUpAsync(), "--to", "out");
+        var changes = await File.ReadAllTextAsync(lab.Lab.PathOf("out/mysql/changes.sql"), Stop);
+        Assert.Contains("CREATE TABLE newer", changes, StringComparison.Ordinal);
+    }
+
+    private static FollowLab Lab(SqlServer server, string schema, string? programs, string? login = null) =>
         new(
-            $"mysql: {{host: {server.Address}, user: {server.Root.User}, passwordFile: {server.Root.PasswordFile}, schemas: [{schema}]}}",
+            $"mysql: {{host: {server.Address}, {login ?? $"user: {server.Root.User}, passwordFile: {server.Root.PasswordFile}"}, schemas: [{schema}]}}",
             $"proof: {{binaries: {{mysql: {programs}}}}}"
         );
 
