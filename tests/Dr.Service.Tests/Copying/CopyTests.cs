@@ -1,7 +1,9 @@
 using Dr.Catalogs;
 using Dr.Infrastructure.FileSystem;
 using Dr.Proofs;
+using Dr.Service.Alerts;
 using Dr.Service.Copying;
+using Dr.Service.Tests.Alerts;
 using Dr.Service.Tests.Running;
 using Dr.Service.Work;
 using Dr.Testing.CommandLine;
@@ -86,6 +88,41 @@ public sealed class CopyTests : IDisposable
 
         Assert.Equal([point], await _lab.ListAsync());
         Assert.True((await _lab.Points.Catalog.ReadHoldsAsync(Stop)).Contains(point));
+    }
+
+    [Fact]
+    public async Task Check_tries_every_copy()
+    {
+        var run = await _lab.Programs.RunAsync(ServiceProgram.RunAsync, "check");
+
+        Assert.Matches("(?m)^ok +copy +near", run.Out);
+        Assert.Matches(@"copy\.failed +down", run.Out);
+    }
+
+    [Fact]
+    public async Task Damage_that_copying_finds_is_sent_to_the_alert_channel()
+    {
+        await using var chat = await HttpRecorder.StartAsync();
+        _lab.Programs.WriteSecret("chat", $"{chat.Url}/services/x");
+        _lab.Programs.Reconfigure(
+            "signing:",
+            "alerts: {patience: 0s, channels: [{name: chat, slack: {urlFile: chat}}]}\nsigning:"
+        );
+        await _lab.BackupAsync(TimeProvider.System, Stop);
+        var artifact = Directory.GetFiles(_lab.Programs.PathOf("store"), "snapshot.db*", SearchOption.AllDirectories)[
+            0
+        ];
+        var bytes = await File.ReadAllBytesAsync(artifact, Stop);
+        File.Delete(artifact);
+        await File.WriteAllBytesAsync(artifact, [.. bytes[..^1], (byte)(bytes[^1] ^ 1)], Stop);
+
+        await using var service = await RunningService.StartAsync(_lab.Programs, _lab.Works);
+        var alerts = service.Get<AlertDispatcher>();
+        await service.UntilAsync("it is raised", _ => alerts.Troubles.Any(trouble => trouble.Code == "copy.damaged"));
+        await alerts.TurnAsync(Stop);
+
+        Assert.Contains(chat.Said, said => said.Body.Contains("not copied", StringComparison.Ordinal));
+        Assert.Empty((await Near().ListAsync(Stop)).Points);
     }
 
     [Theory]

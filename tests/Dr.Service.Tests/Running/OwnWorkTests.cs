@@ -4,6 +4,7 @@ using Dr.Proofs;
 using Dr.Service.Queues;
 using Dr.Service.Watching;
 using Dr.Service.Work;
+using Dr.Testing;
 using Dr.Testing.CommandLine;
 using Dr.Testing.Points;
 using Dr.Testing.Servers;
@@ -48,6 +49,41 @@ public sealed class OwnWorkTests : IDisposable
         var seen = service.Get<ProtectionBoard>().Find(name)!;
         Assert.Equal(PointState.Proven, seen.Newest!.State);
         Assert.Contains("proof.secrets-locked", seen.Findings.Select(finding => finding.Code));
+    }
+
+    [Fact, Slow]
+    public async Task The_scheduled_drill_restores_from_the_copy_that_is_marked_for_it()
+    {
+        await using var cluster = await EtcdCluster.StartAsync(new EtcdClusterOptions { Members = 1 });
+        await cluster.Gateway.PutAsync("/registry/namespaces/default", "something to come back");
+        Directory.CreateDirectory(_lab.PathOf("offsite"));
+        _lab.Clock = TimeProvider.System;
+        _lab.Reconfigure("http://127.0.0.1:1", cluster.Endpoints[0]);
+        _lab.Reconfigure(
+            "    recipients:",
+            $"    proof: {{binaries: {{etcd: {EtcdVersion.V35.Folder}}}}}\n    recipients:"
+        );
+        _lab.Reconfigure(
+            "state: state",
+            """
+            state: state
+            service: {listen: 'http://127.0.0.1:0'}
+            schedule: {backup: never, proof: never, check: never, drill: never}
+            copies: [{name: offsite, file: {directory: offsite}, drill: true}]
+            """
+        );
+        Assert.Equal(0, (await RunAsync("backup", "production")).ExitCode);
+        Assert.Equal(0, (await RunAsync("copy", "production")).ExitCode);
+        Directory.Delete(_lab.PathOf("store/dr"), recursive: true);
+        var name = _lab.Points.Layout.Cluster;
+        await using var service = await RunningService.StartWholeAsync(_lab);
+
+        service.Get<WorkQueue>().RunNow(name, WorkKind.Drill);
+        await service.UntilAsync("its report was read", one => one.Get<ProtectionBoard>().DrillsOf(name).Count > 0);
+
+        var report = service.Get<ProtectionBoard>().DrillsOf(name)[0];
+        Assert.Equal(DrillOutcome.Passed, report.Outcome);
+        Assert.Contains("copy.drilled", report.Findings.Select(finding => finding.Code));
     }
 
     [Fact]
