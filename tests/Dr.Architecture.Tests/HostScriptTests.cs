@@ -53,15 +53,53 @@ public sealed partial class HostScriptTests
             House.SourceFiles("src").SelectMany(Calls).Distinct().Order(StringComparer.Ordinal)
         );
 
-    /// <summary>A hardened machine takes rights from all that is made there, and a service could not enter the folder of its keys.</summary>
+    /// <summary>With the umask of a hardened host, a service could not enter the folder of its keys.</summary>
     [Fact]
-    public void Whoever_makes_a_folder_on_a_host_says_who_may_enter_it() =>
-        Assert.DoesNotContain(
-            House.SourceFiles("src").SelectMany(file => Scripts(File.ReadAllText(file))),
-            script =>
-                script.Contains("mkdir", StringComparison.Ordinal)
-                && !script.Contains("umask", StringComparison.Ordinal)
-        );
+    public void Every_mkdir_on_a_host_has_a_mode_or_a_umask()
+    {
+        var scripts = House
+            .SourceFiles("src")
+            .SelectMany(file => Scripts(File.ReadAllText(file)))
+            .Where(script => script.Contains("mkdir", StringComparison.Ordinal))
+            .ToList();
+
+        Assert.NotEmpty(scripts);
+        Assert.All(scripts, script => Assert.False(InheritsUmask(script), script));
+    }
+
+    [Theory]
+    [InlineData("mkdir a", true)]
+    [InlineData("mkdir a; umask 077", true)]
+    [InlineData("(umask 077; mkdir $(dirname a)); mkdir b", true)]
+    [InlineData("(umask 077; mkdir $(dirname a); mkdir b)", false)]
+    [InlineData("umask 022; (mkdir a); mkdir b", false)]
+    [InlineData("mkdir -m 700 a", false)]
+    public void A_umask_applies_only_to_later_commands_of_its_subshell(string script, bool inherits) =>
+        Assert.Equal(inherits, InheritsUmask(script));
+
+    private static bool InheritsUmask(string script)
+    {
+        var (isSet, outer) = (false, new Stack<bool>());
+        foreach (var token in Regex.Matches(script, @"[()]|\bumask(?= \d)|\bmkdir(?! -m)").Select(match => match.Value))
+        {
+            switch (token)
+            {
+                case "(":
+                    outer.Push(isSet);
+                    break;
+                case ")" when outer.Count > 0:
+                    isSet = outer.Pop();
+                    break;
+                case "umask":
+                    isSet = true;
+                    break;
+                case "mkdir" when !isSet:
+                    return true;
+            }
+        }
+
+        return false;
+    }
 
     private static IEnumerable<string> Calls(string file)
     {

@@ -1,9 +1,7 @@
 using System.Text.Json.Nodes;
 using Dr.EndToEnd.Tests.Kit;
 using Dr.Infrastructure.KubernetesApi;
-using Dr.Infrastructure.Yaml;
 using Dr.Sources.Kubernetes.Model;
-using Dr.Sources.Kubernetes.Selection;
 using Dr.Testing;
 using Dr.Testing.Servers;
 
@@ -20,23 +18,24 @@ public sealed class ObjectStockToolsTests(SharedObjects shared)
     private static CancellationToken Stop => TestContext.Current.CancellationToken;
 
     [Fact]
-    public async Task What_kubectl_shows_of_an_object_is_what_was_exported_but_for_what_is_taken_off()
+    public async Task The_export_equals_the_output_of_kubectl_without_the_documented_fields()
     {
         var server = await shared.GetAsync();
         await using var stage = ObjectStage.Create(server);
         var export = await stage.ExportAsync(Stop);
-        var types = export.Index.DistinctBy(entry => entry.Type).ToDictionary(entry => entry.Type, TypeOf);
+        var types = export.Index.DistinctBy(entry => entry.Type).Select(TypeOf);
 
-        var byKey = await ShownAsync(server, export, types);
+        var byKey = await ShownAsync(server, types);
 
+        Assert.True(export.Index.Count > 80, $"{export.Index.Count} objects only");
         Assert.All(
             export.Index,
             entry =>
-            {
-                var one = byKey[ObjectExport.KeyOf(entry)];
-                Stripping.Strip(types[entry.Type], one);
-                AssertSame(ObjectExport.KeyOf(entry), export.Read(entry), one);
-            }
+                AssertSame(
+                    ObjectExport.KeyOf(entry),
+                    ExpectedExport.Of(byKey[ObjectExport.KeyOf(entry)]),
+                    export.Read(entry)
+                )
         );
     }
 
@@ -60,37 +59,15 @@ public sealed class ObjectStockToolsTests(SharedObjects shared)
         Assert.True(diff.ExitCode == 0, $"{diff.ExitCode}: {diff.Output} {diff.Error}");
     }
 
-    /// <summary>All exported objects as kubectl shows them in YAML, by their keys; those that its YAML does not take in JSON.</summary>
+    /// <summary>All objects of these types as kubectl shows them, by their keys.</summary>
     private static async Task<Dictionary<string, JsonObject>> ShownAsync(
         ApiServer server,
-        ObjectExport export,
-        Dictionary<string, ResourceType> types
+        IEnumerable<ResourceType> types
     )
     {
-        var apart = export.Index.Where(export.LiesApart).ToList();
-        var all = string.Join(',', types.Values.Select(Asked));
-        var others = string.Join(',', apart.Select(entry => $"metadata.name!={entry.Name}"));
-        string[] get = ["get", all, "-A", "-o", "yaml", $"--field-selector={others}"];
-        var yaml = (await server.KubectlAsync(get, Stop)).Succeeded().Output;
-        var shown = YamlJson.ReadAll(new StringReader(yaml), "kubectl").Single()!["items"]!.AsArray();
-        var byKey = shown.Cast<JsonObject>().ToDictionary(KeyOf);
-        foreach (var entry in apart)
-        {
-            string[] one =
-            [
-                "get",
-                Asked(types[entry.Type]),
-                entry.Name,
-                "-n",
-                entry.Namespace ?? "default",
-                "-o",
-                "json",
-            ];
-            var json = (await server.KubectlAsync(one, Stop)).Succeeded().Output;
-            byKey.Add(ObjectExport.KeyOf(entry), JsonNode.Parse(json)!.AsObject());
-        }
-
-        return byKey;
+        string[] get = ["get", string.Join(',', types.Select(Asked)), "-A", "-o", "json"];
+        var shown = JsonNode.Parse((await server.KubectlAsync(get, Stop)).Succeeded().Output)!;
+        return shown["items"]!.AsArray().Cast<JsonObject>().ToDictionary(KeyOf);
     }
 
     private static string Asked(ResourceType type) =>

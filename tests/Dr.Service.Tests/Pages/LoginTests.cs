@@ -75,15 +75,16 @@ public sealed partial class LoginTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Whoever_looks_at_a_page_with_a_form_leaves_no_warning_in_the_log()
+    public async Task A_page_with_a_form_logs_no_warning()
     {
         await _lab.StartAsync();
         using var visitor = _lab.Visitor();
         using var login = await LogInAsync(visitor, PageLab.Token);
+        _lab.Log.Clear();
 
-        await visitor.GetStringAsync("/clusters/production");
+        Assert.NotEmpty(await FormTokenAsync(visitor, "/clusters/production"));
 
-        Assert.DoesNotContain(_lab.Log, line => line.Contains("uses antiforgery", StringComparison.Ordinal));
+        Assert.All(_lab.Log, line => Assert.StartsWith("Information ", line, StringComparison.Ordinal));
     }
 
     [Fact]

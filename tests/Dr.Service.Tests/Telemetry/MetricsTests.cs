@@ -69,7 +69,7 @@ public sealed partial class MetricsTests
     }
 
     [Fact]
-    public async Task Every_outcome_of_every_work_of_many_clusters_keeps_its_labels()
+    public async Task Each_cluster_job_kind_and_outcome_has_its_own_series_with_100_clusters()
     {
         await using var lab = new HostLab("metrics-many");
         await lab.StartAsync(clusters: 99);
@@ -84,7 +84,14 @@ public sealed partial class MetricsTests
             runs.Ended(outcome);
         }
 
-        Assert.DoesNotContain("overflow", await lab.MetricsAsync(), StringComparison.Ordinal);
+        var series = Line()
+            .Matches(await lab.MetricsAsync())
+            .Where(line => line.Groups[2].Value.Contains("cluster=", StringComparison.Ordinal))
+            .ToLookup(line => line.Groups[1].Value, line => line.Groups[3].Value);
+
+        var jobs = 100 * Enum.GetValues<WorkKind>().Length;
+        Assert.Equal(Enumerable.Repeat("1", jobs * 4), series["dr_runs_total"]);
+        Assert.Equal(jobs, series["dr_run_duration_seconds"].Count());
     }
 
     [Fact]
