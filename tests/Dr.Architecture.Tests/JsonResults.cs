@@ -1,4 +1,5 @@
 using System.Reflection;
+using Dr.Application.Browsing;
 using Dr.Application.Fetching;
 using Dr.Application.Proving;
 using Dr.Application.Setup;
@@ -8,11 +9,14 @@ using Dr.Infrastructure.Checks;
 using Dr.Infrastructure.KeyMaterial;
 using Dr.Infrastructure.Restores;
 using Dr.Recovery;
+using Dr.Restore.Commands;
 using Dr.Restore.Views;
 using Dr.Retention;
 using Dr.Service.Commands;
 using Dr.Sources.Kubernetes.Model;
+using Dr.Sources.Machines.Kubeadm.Capture;
 using Dr.Sources.MySql.Format;
+using Dr.Sources.Volumes.Format;
 
 namespace Dr.Architecture.Tests;
 
@@ -23,12 +27,18 @@ internal static class JsonResults
     [
         ("backup", typeof(BackupReport)),
         ("check", typeof(CheckReport)),
+        ("copy", Nested<CopyCommand>("CopyView")),
+        ("diff", typeof(DiffReport)),
         ("drill", typeof(DrillView)),
         ("fetch", typeof(FetchReport)),
+        ("get", typeof(ItemView)),
         ("hold", typeof(Hold)),
         ("init", Nested<InitCommand>("Written")),
+        ("init --discover", typeof(SetupReport)),
+        ("inventory", Nested<InventoryCommand>("Written")),
         ("keygen", typeof(NewKeys)),
         ("list", typeof(ListView)),
+        ("ls", typeof(ItemListing)),
         ("plan", typeof(RestorePlan)),
         ("preflight", typeof(PreflightReport)),
         ("prove", typeof(ProofReport)),
@@ -40,8 +50,10 @@ internal static class JsonResults
         ("show", typeof(PointView)),
         ("verify", typeof(VerificationView)),
         ("sources.keys", typeof(KeyFacts)),
+        ("sources.kubeadm", typeof(KubeadmFacts)),
         ("sources.mysql", typeof(MySqlFacts)),
         ("sources.objects", typeof(ObjectsFacts)),
+        ("sources.volumes", typeof(VolumesFacts)),
     ];
 
     private static Type Nested<T>(string name) => typeof(T).GetNestedType(name, BindingFlags.NonPublic)!;

@@ -57,7 +57,7 @@ public sealed class ReleasedPointTests(SharedMariaDb mariaDb, SharedSource sourc
         string[] run = ["run", "latest", "--inventory", stage.Machines.Inventory, "--only", "etcd,mysql", "--yes"];
         (await stage.Restore([.. run, "--cluster", "lab"]).RunAsync(Stop)).EndedWith(0);
 
-        string[] compare = ["--check", Path.Combine(Release.Site, "fetched.sha256")];
+        string[] compare = ["--check", Path.Combine(Release.Site(Release.First), "fetched.sha256")];
         (
             await StockTools.RunAsync("sha256sum", compare, folder: stage.File("fetched"), cancellationToken: Stop)
         ).Succeeded();
@@ -86,11 +86,11 @@ public sealed class ReleasedPointTests(SharedMariaDb mariaDb, SharedSource sourc
     }
 
     private static JsonObject Printed(string command) =>
-        JsonNode.Parse(File.ReadAllText(Path.Combine(Release.Site, $"{command}.json")))!.AsObject();
+        JsonNode.Parse(File.ReadAllText(Path.Combine(Release.Site(Release.First), $"{command}.json")))!.AsObject();
 
     private static Stage Released()
     {
-        var stage = Stage.OfFrozen(Release.Site);
+        var stage = Stage.OfFrozen(Release.Site(Release.First));
         // why another key: the private half of the released one was discarded, and releasing a hold is signed
         stage.MakeKeys("own");
         File.WriteAllText(

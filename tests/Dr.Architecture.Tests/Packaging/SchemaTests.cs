@@ -49,7 +49,7 @@ public sealed class SchemaTests
     [InlineData(Configuration, "configuration-keys")]
     [InlineData(Inventory, "inventory-keys")]
     public void The_schema_has_every_released_key(string schema, string list) =>
-        Release.AssertKept(list, KeysOf(Generate(schema), ""));
+        Release.AssertKept(list, KeysOf(Generate(schema), "").Where(path => !Regex.IsMatch(path, @"^$|\[\]$|\.a$")));
 
     [Theory]
     [InlineData(Configuration, "configuration.md")]

@@ -109,7 +109,9 @@ public sealed class PointContentsTests(Chromium chromium) : IClassFixture<Chromi
 
     private Task<RecoveryPoint> PointAsync(Action<JsonNode> change)
     {
-        var file = Directory.GetFiles(Release.Site, "manifest.json", SearchOption.AllDirectories).Single();
+        var file = Directory
+            .GetFiles(Release.Site(Release.First), "manifest.json", SearchOption.AllDirectories)
+            .Single();
         var facts = JsonNode.Parse(File.ReadAllText(file))!["sources"]!.AsObject();
         change(facts);
         _lab.Programs.Points.Clock.Advance(TimeSpan.FromDays(1));

@@ -16,7 +16,7 @@ public sealed class ReleasedJobTests
     [Fact]
     public void The_job_type_in_the_released_Quartz_database_loads()
     {
-        var file = new Uri(Path.Combine(Release.Site, "state", "schedule.db"));
+        var file = new Uri(Path.Combine(Release.Site(Release.First), "state", "schedule.db"));
         using var database = new SqliteConnection($"Data Source={file.AbsoluteUri}?immutable=1;Pooling=false");
         database.Open();
         using var query = database.CreateCommand();

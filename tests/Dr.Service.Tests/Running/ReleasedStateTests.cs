@@ -14,28 +14,20 @@ using Microsoft.Extensions.Logging.Abstractions;
 
 namespace Dr.Service.Tests.Running;
 
-/// <summary>The state directory that the released commit wrote.</summary>
-public sealed class ReleasedStateTests : IAsyncLifetime
+/// <summary>The state directories that the released commits wrote.</summary>
+public sealed class ReleasedStateTests : IDisposable
 {
     private static readonly ClusterName s_cluster = ClusterName.Parse("lab");
     private readonly ProgramLab _lab = new("released-state");
 
     private string Runs => _lab.PathOf("state/runs");
 
-    public async ValueTask InitializeAsync() =>
-        (
-            await StockTools.RunAsync("cp", ["-rT", Path.Combine(Release.Site, "state"), _lab.PathOf("state")])
-        ).Succeeded();
-
-    public ValueTask DisposeAsync()
-    {
-        _lab.Dispose();
-        return ValueTask.CompletedTask;
-    }
+    public void Dispose() => _lab.Dispose();
 
     [Fact]
     public async Task The_service_keeps_the_pause_from_the_Quartz_database_and_the_record_of_nights()
     {
+        await CopyStateAsync(Release.First);
         RunningService.Configure(_lab, "check: never, drill: never", [s_cluster]);
         var nights = new NightHistory(
             DrConfiguration.Read(_lab.PathOf("dr.yaml"), _ => null),
@@ -49,9 +41,12 @@ public sealed class ReleasedStateTests : IAsyncLifetime
         Assert.Equal("the login token", pause?.Who);
     }
 
-    [Fact]
-    public async Task The_alert_memory_is_read_whole()
+    [Theory]
+    [InlineData(Release.First)]
+    [InlineData(Release.Second)]
+    public async Task The_alert_memory_is_read_whole(string release)
     {
+        await CopyStateAsync(release);
         var file = _lab.PathOf("state/alerts.json");
         var stored = await File.ReadAllTextAsync(file);
 
@@ -63,9 +58,12 @@ public sealed class ReleasedStateTests : IAsyncLifetime
         AssertWhole(stored, memory);
     }
 
-    [Fact]
-    public void The_plans_and_journals_of_runs_are_read_whole()
+    [Theory]
+    [InlineData(Release.First)]
+    [InlineData(Release.Second)]
+    public async Task The_plans_and_journals_of_runs_are_read_whole(string release)
     {
+        await CopyStateAsync(release);
         var runs = Directory.GetDirectories(Runs).Select(folder => RunId.Parse(Path.GetFileName(folder))).ToList();
 
         Assert.Equal(2, runs.Count);
@@ -79,13 +77,24 @@ public sealed class ReleasedStateTests : IAsyncLifetime
         }
     }
 
-    [Fact]
-    public void The_report_of_the_finished_run_is_read_whole()
+    [Theory]
+    [InlineData(Release.First)]
+    [InlineData(Release.Second)]
+    public async Task The_reports_of_finished_runs_are_read_whole(string release)
     {
-        var stored = File.ReadAllText(Directory.GetFiles(Runs, "report.json", SearchOption.AllDirectories).Single());
+        await CopyStateAsync(release);
 
-        AssertWhole(stored, Assert.Single(RunFolder.Past(Runs)).Report);
+        var reports = RunFolder.Past(Runs).Select(run => run.Report).ToList();
+
+        Assert.NotEmpty(reports);
+        Assert.Equal(Directory.GetFiles(Runs, "report.json", SearchOption.AllDirectories).Length, reports.Count);
+        Assert.All(reports, report => AssertWhole(File.ReadAllText($"{Runs}/{report.Run}/report.json"), report));
     }
+
+    private async Task CopyStateAsync(string release) =>
+        (
+            await StockTools.RunAsync("cp", ["-rT", Path.Combine(Release.Site(release), "state"), _lab.PathOf("state")])
+        ).Succeeded();
 
     /// <summary>Every stored value is still there after it was read and written again.</summary>
     private static void AssertWhole<T>(string stored, T read) =>
