@@ -3,6 +3,8 @@
 # Usage: ./test.sh [PROJECT...]          the default tier; all test projects if none is named
 #        ./test.sh --all [PROJECT...]    the default tier and the slow tier
 #        ./test.sh --slow [PROJECT...]   the slow tier only
+#        ./test.sh --shard NAME          one part of the slow tier (tests/shards.txt)
+#        ./test.sh --shards              the names of the shards
 #        Arguments after -- go to xUnit: ./test.sh Dr.Core.Tests -- -method '*RetryPolicyTests.Attempts_are_bounded'
 # Downloads and images are cached below $DR_CACHE (default ~/.cache/dr).
 
@@ -20,7 +22,12 @@ export DR_TEST_TIER=default
 RESULTS="$DR_ROOT/artifacts/test-results"
 passed=0 failed=0 skipped=0 broken=0
 
-projects=()
+shards() { awk '/^[a-z]/ && !seen[$1]++ { print $1 }' tests/shards.txt; }
+
+# classes_of SHARD: its class patterns. Each starts with the name of a test project.
+classes_of() { awk -v shard="$1" '$1 == shard { print $2 }' tests/shards.txt; }
+
+projects=() shard=""
 while [ $# -gt 0 ] && [ "$1" != -- ]; do
   case "$1" in
     -h | --help)
@@ -28,6 +35,16 @@ while [ $# -gt 0 ] && [ "$1" != -- ]; do
       exit
       ;;
     --all | --slow) DR_TEST_TIER="${1#--}" ;;
+    --shards)
+      shards
+      exit
+      ;;
+    --shard)
+      [ -z "$shard" ] || fail "--shard is given twice" "run one shard at a time, or all with --slow"
+      shard="${2:-}"
+      grep -qxF -e "$shard" <<<"$(shards)" || fail "there is no shard '$shard'" "use one of: $(shards | xargs)"
+      shift
+      ;;
     *)
       [ -f "tests/$1/$1.csproj" ] || fail "there is no test project '$1'" "see ./test.sh --help, and the folders below tests/"
       projects+=("$1")
@@ -38,6 +55,11 @@ done
 [ $# -eq 0 ] || shift
 # Theories are enumerated first, because a single row can be in the slow tier.
 runner_arguments=(-preEnumerateTheories "$@")
+if [ -n "$shard" ]; then
+  DR_TEST_TIER=slow
+  RESULTS+="/$shard"
+  while read -r class; do runner_arguments+=(-class "$class"); done < <(classes_of "$shard")
+fi
 case "$DR_TEST_TIER" in
   default) runner_arguments+=(-trait- tier=slow) ;;
   slow) runner_arguments+=(-trait tier=slow) ;;
@@ -52,7 +74,8 @@ timed() {
 
 # Two projects run at a time. The longest start first, so that none runs alone at the end.
 all_projects() {
-  local first=(Dr.EndToEnd.Tests Dr.Sources.Etcd.Tests Dr.Sources.MySql.Tests Dr.Sources.Kubernetes.Tests Dr.Service.Tests)
+  local first=(Dr.EndToEnd.Tests Dr.Sources.Etcd.Tests Dr.Sources.MySql.Tests Dr.Sources.Kubernetes.Tests Dr.Service.Tests Dr.Restore.Tests
+    Dr.Infrastructure.Tests Dr.Sources.Volumes.Tests)
   printf '%s\n' "${first[@]}"
   basename -s .csproj tests/*.Tests/*.csproj | grep -vxF "$(printf '%s\n' "${first[@]}")"
 }
@@ -200,19 +223,25 @@ scope=some
 if [ ${#projects[@]} -eq 0 ]; then
   scope=all
   mapfile -t projects < <(all_projects)
+  [ -z "$shard" ] || mapfile -t projects < <(all_projects | grep -xF "$(classes_of "$shard" | sed 's/\.Tests\..*/.Tests/')")
 fi
 mkdir -p "$RESULTS"
 timed "tools" prepare_tools
 if needs_servers; then
   timed "servers" prepare_servers
 fi
-timed "format" check_format
-timed "shellcheck" eng/shellcheck.sh
+if [ -z "$shard" ]; then
+  timed "format" check_format
+  timed "shellcheck" eng/shellcheck.sh
+fi
 timed "build" build "$scope"
 published=""
 if [ "$DR_TEST_TIER" = default ]; then
   # why: publishing takes minutes, so the default tier runs the programs that were just built
   export DR_PROGRAMS="$DR_ROOT/artifacts/programs"
+  # Half of this tier's CPU time is .NET starting and compiling. The slow tier keeps the programs' own settings.
+  export DOTNET_EnableWriteXorExecute=0 DOTNET_TC_CallCountThreshold=0x2000 DOTNET_TC_CallCountingDelayMs=0x64
+  export DOTNET_GCgen0MaxBudget=0x1000000 DOTNET_gcConcurrent=0 DOTNET_ThreadPool_UnfairSemaphoreSpinLimit=0
   mkdir -p "$DR_PROGRAMS"
   ln -sf ../bin/Dr.Service/debug/dr-service ../bin/Dr.Restore/debug/dr-restore "$DR_PROGRAMS"
 elif [[ " ${projects[*]} " == *" Dr.EndToEnd.Tests "* ]]; then

@@ -5,12 +5,38 @@ on:
     branches: [main]
     tags: ["v*"]
   pull_request:
+  schedule:
+    - cron: "17 1 * * *"
+  workflow_dispatch:
 
 permissions:
   contents: read
 
 jobs:
+  plan:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 5
+    outputs:
+      parts: ${{ steps.list.outputs.parts }}
+    steps:
+      - uses: actions/checkout@v4
+        with:
+          persist-credentials: false
+      - name: List the default tier, and the shards for a release, a nightly run or a manual run
+        id: list
+        env:
+          WITH_SHARDS: ${{ github.ref_type == 'tag' || github.event_name == 'schedule' || github.event_name == 'workflow_dispatch' }}
+        run: |
+          echo default >parts
+          if [ "$WITH_SHARDS" = true ]; then ./test.sh --shards >>parts; fi
+          echo "parts=$(jq -Rnc '[inputs]' parts)" >>"$GITHUB_OUTPUT"
+
   test:
+    needs: plan
+    strategy:
+      fail-fast: false
+      matrix:
+        part: ${{ fromJSON(needs.plan.outputs.parts) }}
     runs-on: ubuntu-24.04
     timeout-minutes: 90
     # The tests need Debian 12 and root. They start their own container engine and systemd-nspawn machines.
@@ -24,7 +50,7 @@ jobs:
       - name: Install what the actions and the .NET SDK need
         run: |
           apt-get update -q
-          apt-get install -y -q --no-install-recommends bzip2 ca-certificates curl git libicu72 procps tzdata
+          apt-get install -y -q --no-install-recommends bzip2 ca-certificates curl git libicu72 procps tzdata zstd
           git config --system --add safe.directory "$GITHUB_WORKSPACE"
       - uses: actions/checkout@v4
         with:
@@ -39,7 +65,20 @@ jobs:
       - uses: mamba-org/setup-micromamba@v2
         with:
           init-shell: none
-      - run: ./test.sh
+      - uses: actions/cache@v4
+        with:
+          # The engine loads its images from the cached tarballs.
+          path: |
+            ${{ env.DR_CACHE }}/*
+            !${{ env.DR_CACHE }}/docker*
+          # All shards share one entry, because a repository may cache only 10 GB.
+          key: dr-${{ matrix.part == 'default' && 'default' || 'slow' }}-${{ hashFiles('eng/*.sh', 'deploy/lab/**', 'tests/images/**') }}
+      - if: matrix.part == 'default'
+        run: ./test.sh
+      - if: matrix.part != 'default'
+        env:
+          SHARD: ${{ matrix.part }}
+        run: ./test.sh --shard "$SHARD"
 
   packages:
     if: github.ref_type == 'tag'

@@ -32,9 +32,9 @@ internal static class House
 
     public static readonly Assembly[] Assemblies = [.. Layers.SelectMany(layer => layer)];
 
-    public static readonly ArchUnitNET.Domain.Architecture Architecture = new ArchLoader()
-        .LoadAssemblies(Assemblies)
-        .Build();
+    // Loading takes seconds, and most tests do not need it.
+    public static ArchUnitNET.Domain.Architecture Architecture =>
+        field ??= new ArchLoader().LoadAssemblies(Assemblies).Build();
 
     public static string Root { get; } = FindRoot();
 

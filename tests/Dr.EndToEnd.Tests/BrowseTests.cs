@@ -13,7 +13,7 @@ public sealed class BrowseTests(SharedMariaDb databases)
 
     private static CancellationToken Stop => TestContext.Current.CancellationToken;
 
-    [Fact]
+    [Fact, Slow]
     public async Task Diff_shows_exactly_what_changed_and_get_returns_the_old_values_to_the_stock_tools()
     {
         await using var server = await ApiServer.StartAsync(new ApiServerOptions { Controllers = [] }, Stop);

@@ -45,7 +45,7 @@ public sealed class DatabaseRoundTripTests(SharedMariaDb mariaDb, SharedMySql my
         Assert.Equal(await SumsAsync(maria, origin), await SumsAsync(maria, back));
     }
 
-    [Fact]
+    [Fact, Slow]
     public async Task A_target_of_another_charset_mode_and_packet_size_gets_the_same_schema()
     {
         var source = await mariaDb.GetAsync();

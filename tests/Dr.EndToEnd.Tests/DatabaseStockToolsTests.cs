@@ -81,7 +81,7 @@ public sealed class DatabaseStockToolsTests(SharedMariaDb mariaDb, TargetMariaDb
         );
     }
 
-    [Fact]
+    [Fact, Slow]
     public async Task A_file_of_mariadb_dump_that_hurts_becomes_what_the_stock_client_makes_of_it()
     {
         var source = await mariaDb.GetAsync();

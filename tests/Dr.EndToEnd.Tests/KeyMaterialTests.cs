@@ -1,4 +1,5 @@
 using Dr.EndToEnd.Tests.Kit;
+using Dr.Testing;
 using Dr.Testing.Servers;
 
 namespace Dr.EndToEnd.Tests;
@@ -92,7 +93,7 @@ public sealed class KeyMaterialTests
         Assert.DoesNotContain("older.crt", report.Output, StringComparison.Ordinal);
     }
 
-    [Fact]
+    [Fact, Slow]
     public async Task A_file_with_another_key_than_last_night_is_named_once()
     {
         await using var stage = KeyStage.Create();
@@ -111,7 +112,7 @@ public sealed class KeyMaterialTests
         Assert.DoesNotContain("keys.changed", same.EndedWith(0).Output, StringComparison.Ordinal);
     }
 
-    [Fact]
+    [Fact, Slow]
     public async Task What_is_kept_elsewhere_is_listed_with_its_last_proof_and_where_it_is_only_to_those_who_can_open_the_point()
     {
         await using var stage = KeyStage.Create();
@@ -146,7 +147,7 @@ public sealed class KeyMaterialTests
         Assert.Contains("keys/pki.tar.zst.age", shown.Output, StringComparison.Ordinal);
     }
 
-    [Fact]
+    [Fact, Slow]
     public async Task A_container_s_image_is_told_and_its_options_come_back_with_the_keys_alone()
     {
         const string Image = "dr-test/mariadb:10.11";

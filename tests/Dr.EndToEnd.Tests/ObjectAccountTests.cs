@@ -1,5 +1,6 @@
 using Dr.EndToEnd.Tests.Kit;
 using Dr.Sources.Kubernetes.Capture;
+using Dr.Testing;
 using Dr.Testing.Servers;
 
 namespace Dr.EndToEnd.Tests;
@@ -10,7 +11,7 @@ public sealed class ObjectAccountTests(SharedObjects shared)
 {
     private static CancellationToken Stop => TestContext.Current.CancellationToken;
 
-    [Fact]
+    [Fact, Slow]
     public async Task The_printed_account_passes_the_check_exports_everything_and_is_denied_secrets()
     {
         var server = await shared.GetAsync();

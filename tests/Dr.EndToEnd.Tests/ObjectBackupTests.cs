@@ -1,6 +1,7 @@
 using System.Text.Json.Nodes;
 using Dr.EndToEnd.Tests.Kit;
 using Dr.Sources.Kubernetes.Model;
+using Dr.Testing;
 
 namespace Dr.EndToEnd.Tests;
 
@@ -72,7 +73,7 @@ public sealed class ObjectBackupTests(SharedObjects shared)
         );
     }
 
-    [Fact]
+    [Fact, Slow]
     public async Task Two_nights_without_a_change_give_the_same_bytes()
     {
         await using var stage = ObjectStage.Create(await shared.GetAsync());

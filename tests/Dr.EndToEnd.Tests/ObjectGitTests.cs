@@ -50,7 +50,7 @@ public sealed class ObjectGitTests(SharedObjects shared)
         Assert.Contains("replicas: 3", built.Succeeded().Output, StringComparison.Ordinal);
     }
 
-    [Fact]
+    [Fact, Slow]
     public async Task A_folder_that_is_no_work_tree_is_told_and_the_point_is_made()
     {
         var server = await shared.GetAsync();

@@ -11,7 +11,7 @@ public sealed class ProofOfObjectsTests(SharedObjects shared, SharedMariaDb data
 {
     private static CancellationToken Stop => TestContext.Current.CancellationToken;
 
-    [Fact]
+    [Fact, Slow]
     public async Task A_drill_restores_all_of_a_whole_point_and_its_evidence_says_what_an_API_server_then_serves()
     {
         await using var objects = ObjectStage.Create(await shared.GetAsync(), withEtcd: true);

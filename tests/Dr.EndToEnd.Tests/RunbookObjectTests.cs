@@ -12,7 +12,7 @@ public sealed class RunbookObjectTests(SharedObjects objects)
 {
     private static CancellationToken Stop => TestContext.Current.CancellationToken;
 
-    [Fact]
+    [Fact, Slow]
     public async Task A_deleted_namespace_comes_back_by_its_page()
     {
         await using var server = await ApiServer.StartAsync(cancellationToken: Stop);

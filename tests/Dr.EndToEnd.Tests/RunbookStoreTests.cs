@@ -1,5 +1,6 @@
 using Dr.EndToEnd.Tests.Kit;
 using Dr.EndToEnd.Tests.Kit.Runbooks;
+using Dr.Testing;
 
 namespace Dr.EndToEnd.Tests;
 
@@ -8,7 +9,7 @@ public sealed class RunbookStoreTests(SharedSource source, SharedPoint point)
 {
     private static CancellationToken Stop => TestContext.Current.CancellationToken;
 
-    [Fact]
+    [Fact, Slow]
     public async Task A_store_that_an_attacker_encrypted_is_replaced_by_its_page()
     {
         await using var stage = await BackedUpAsync();
@@ -31,7 +32,7 @@ public sealed class RunbookStoreTests(SharedSource source, SharedPoint point)
         await PageRun.FollowAsync("store-lost", new Desk(stage), Stop);
     }
 
-    [Fact]
+    [Fact, Slow]
     public async Task A_lost_identity_is_fetched_from_escrow_or_made_anew_by_its_page()
     {
         await using var stage = await BackedUpAsync();
@@ -45,7 +46,7 @@ public sealed class RunbookStoreTests(SharedSource source, SharedPoint point)
         await PageRun.FollowAsync("identity-lost", new Desk(stage), Stop);
     }
 
-    [Fact]
+    [Fact, Slow]
     public async Task The_list_for_afterwards_makes_a_point_that_can_be_opened()
     {
         await using var stage = await source.StageAsync();

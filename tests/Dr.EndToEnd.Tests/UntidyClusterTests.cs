@@ -106,7 +106,7 @@ public sealed class UntidyClusterTests(SharedMariaDb databases)
         Assert.Equal(PointState.Proven, await objects.Stage.StateAsync(Stop));
     }
 
-    [Fact]
+    [Fact, Slow]
     public async Task A_restore_names_what_it_cannot_bring_back()
     {
         await using var server = await ApiServer.StartAsync(cancellationToken: Stop);

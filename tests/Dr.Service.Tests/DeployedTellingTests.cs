@@ -6,6 +6,7 @@ using Dr.Service.Tests.Pages;
 using Dr.Service.Tests.Running;
 using Dr.Service.Tests.Telemetry;
 using Dr.Service.Work;
+using Dr.Testing;
 using Dr.Testing.Servers;
 
 namespace Dr.Service.Tests;
@@ -17,7 +18,7 @@ public sealed partial class DeployedTellingTests
     private static readonly string s_dashboard = Path.Combine(MetricsPage.Root, "deploy/grafana/dr.json");
     private static readonly HashSet<string> s_metrics = [.. MetricsPage.Rows.Select(row => row.Name)];
 
-    [Fact]
+    [Fact, Slow]
     public async Task Every_rule_fires_when_it_is_to_and_only_then()
     {
         var promtool = TestCache.Require("telling/bin/promtool", "eng/telling.sh");

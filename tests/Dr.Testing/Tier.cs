@@ -1,7 +1,7 @@
 namespace Dr.Testing;
 
 /// <summary>
-/// The trait that puts a test into the slow tier, which only <c>./test.sh --all</c> runs. Mark a class or a method with
+/// The trait that puts a test into the slow tier, which <c>tests/shards.txt</c> divides into shards. Mark a class or a method with
 /// <see cref="SlowAttribute"/>, and one row of a theory with <c>Traits = [Tier.Name, Tier.Slow]</c>.
 /// </summary>
 public static class Tier

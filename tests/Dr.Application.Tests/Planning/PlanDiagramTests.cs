@@ -1,4 +1,5 @@
 using Dr.Recovery;
+using Dr.Testing;
 
 namespace Dr.Application.Tests.Planning;
 
@@ -57,7 +58,7 @@ public sealed class PlanDiagramTests
         }
     }
 
-    [Fact]
+    [Fact, Slow]
     public async Task A_hundred_machines_that_wait_for_a_hundred_are_no_more_arrows_than_mermaid_draws()
     {
         IReadOnlyList<RestoreStep> stops =

@@ -7,6 +7,7 @@ using Dr.Manifests;
 using Dr.Protection;
 using Dr.Runs;
 using Dr.Service.Work;
+using Dr.Testing;
 using Dr.Testing.Points;
 using Dr.Testing.Servers;
 using Microsoft.Playwright;
@@ -47,7 +48,7 @@ public sealed class BrowserTests(Chromium chromium) : IClassFixture<Chromium>, I
         await _lab.DisposeAsync();
     }
 
-    [Fact]
+    [Fact, Slow]
     public async Task Every_page_is_readable_in_light_and_dark_on_a_phone_and_on_a_wall()
     {
         string[] withForms = ["/clusters/production", $"/clusters/production/points/{_point.Id}"];
@@ -104,7 +105,7 @@ public sealed class BrowserTests(Chromium chromium) : IClassFixture<Chromium>, I
         Assert.DoesNotContain(_complaints, text => text.Contains("inline style", StringComparison.Ordinal));
     }
 
-    [Fact]
+    [Fact, Slow]
     public async Task Whoever_has_a_keyboard_only_gets_everywhere_and_sees_where_they_are()
     {
         var page = await OpenAsync(ColorScheme.Light);

@@ -2,6 +2,7 @@ using System.IO.Compression;
 using System.Text;
 using System.Text.Json.Nodes;
 using Dr.Sources.Kubernetes.Leaks;
+using Dr.Testing;
 
 namespace Dr.Sources.Kubernetes.Tests.Model;
 
@@ -170,7 +171,7 @@ public sealed class LeakTests
     }
 
     // A scan that is quadratic in the length of these texts takes hours, so the test run does not finish.
-    [Fact]
+    [Fact, Slow]
     public void A_credential_is_found_after_megabytes_of_text_that_almost_matches()
     {
         string[] texts =

@@ -46,6 +46,8 @@ internal sealed class EtcdMemberFactory(EtcdClusterOptions options, TestFolder f
             $"--initial-cluster-state={state}",
             $"--initial-cluster-token={_token}",
             "--logger=zap",
+            // The page cache survives a kill. tmpfs would be slower, because it has to allocate each 64 MB WAL file.
+            "--unsafe-no-fsync",
         ];
         // why: the cost of a password's hash is no concern of these tests, and the usual one makes every call slow
         string[] cheapPasswords = options.Authentication ? ["--bcrypt-cost=4"] : [];
