@@ -1,4 +1,5 @@
 using Dr.EndToEnd.Tests.Kit;
+using Dr.Testing;
 
 namespace Dr.EndToEnd.Tests;
 
@@ -12,15 +13,22 @@ public sealed class KubeadmTests : IAsyncDisposable
 
     private readonly KubeadmSite _site = new();
 
-    [Fact]
-    public async Task Four_commands_rebuild_it_on_another_machine_with_the_encryption_that_was_added_by_hand()
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true, Traits = [Tier.Name, Tier.Slow])]
+    public async Task Four_commands_rebuild_it_on_another_machine_with_the_encryption_that_was_added_by_hand(
+        bool afterFailures
+    )
     {
         await _site.ProtectAsync("1", "--no-endpoint", "--encrypt-in-manifest");
         (await _site.RunAsync("dr-service check")).EndedWith(0);
         var volume = await _site.VolumeAsync(1);
-        await AssertKilledBackupEndsItsHookAsync();
-        await AssertSystemdPathIsRefusedAsync();
-        await AssertMissingFileIsNoticedAsync();
+        if (afterFailures)
+        {
+            await AssertKilledBackupEndsItsHookAsync();
+            await AssertSystemdPathIsRefusedAsync();
+            await AssertMissingFileIsNoticedAsync();
+        }
 
         await _site.LoseAsync(2);
         var inventory = (
@@ -45,7 +53,7 @@ public sealed class KubeadmTests : IAsyncDisposable
         Assert.Equal(volume, await _site.VolumeAsync(2));
         // The pod has started once on each machine, and found its files on the second.
         Assert.Matches(
-            @"^[^\n]+\n[^\n]+ files hooks starts$",
+            $@"^[^\n]+\n[^\n]+ files {(afterFailures ? "hooks " : "")}starts$",
             await _site.KubectlAsync("exec", "db-0", "--", "cat", "/data/starts")
         );
         Assert.Equal(

@@ -31,7 +31,7 @@ public sealed class ObjectAccountTests(SharedObjects shared)
         Assert.Equal("no", (await server.KubectlAsync(secrets, Stop)).Output.Trim());
     }
 
-    [Fact]
+    [Fact, Slow]
     public async Task An_account_that_may_list_nothing_fails_the_check_and_the_backup()
     {
         var server = await shared.GetAsync();

@@ -14,9 +14,7 @@ public sealed class ObjectBackupTests(SharedObjects shared)
     [Fact]
     public async Task What_stock_kubectl_builds_of_the_overlay_is_what_was_exported()
     {
-        await using var stage = ObjectStage.Create(await shared.GetAsync());
-
-        var export = await stage.ExportAsync(Stop);
+        var export = await shared.ExportAsync();
         var built = await export.BuildAsync(Stop);
 
         var carried = export.Index.Where(entry => !export.LiesApart(entry)).ToList();
@@ -43,7 +41,7 @@ public sealed class ObjectBackupTests(SharedObjects shared)
         Assert.True(export.Index.Count > 80, $"{export.Index.Count} objects only");
     }
 
-    [Fact]
+    [Fact, Slow]
     public async Task Every_object_that_the_server_lists_is_exported_or_counted_with_a_reason()
     {
         var server = await shared.GetAsync();
@@ -87,10 +85,7 @@ public sealed class ObjectBackupTests(SharedObjects shared)
     [Fact]
     public async Task The_point_says_which_secrets_are_needed_and_holds_none()
     {
-        var server = await shared.GetAsync();
-        await using var stage = ObjectStage.Create(server);
-
-        var export = await stage.ExportAsync(Stop);
+        var export = await shared.ExportAsync();
 
         Assert.DoesNotContain(export.Index, entry => entry.Kind == "Secret");
         var needs = export.Contents["secrets"]!.AsArray();
@@ -105,9 +100,7 @@ public sealed class ObjectBackupTests(SharedObjects shared)
     [Fact]
     public async Task What_a_restore_cannot_learn_elsewhere_stands_in_the_index_and_the_status()
     {
-        await using var stage = ObjectStage.Create(await shared.GetAsync());
-
-        var export = await stage.ExportAsync(Stop);
+        var export = await shared.ExportAsync();
 
         Assert.All(export.Index, entry => Assert.NotEqual("", entry.Uid + entry.ResourceVersion));
         Assert.Equal(

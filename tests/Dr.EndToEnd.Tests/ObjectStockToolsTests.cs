@@ -21,8 +21,7 @@ public sealed class ObjectStockToolsTests(SharedObjects shared)
     public async Task The_export_equals_the_output_of_kubectl_without_the_documented_fields()
     {
         var server = await shared.GetAsync();
-        await using var stage = ObjectStage.Create(server);
-        var export = await stage.ExportAsync(Stop);
+        var export = await shared.ExportAsync();
         var types = export.Index.DistinctBy(entry => entry.Type).Select(TypeOf);
 
         var byKey = await ShownAsync(server, types);

@@ -25,7 +25,7 @@ public sealed class UntidyClusterTests(SharedMariaDb databases)
 
     private static CancellationToken Stop => TestContext.Current.CancellationToken;
 
-    [Fact]
+    [Fact, Slow]
     public async Task A_dead_metrics_api_a_forbidden_type_and_a_leak_cost_neither_etcd_nor_the_database()
     {
         await using var server = await ApiServer.StartAsync(cancellationToken: Stop);

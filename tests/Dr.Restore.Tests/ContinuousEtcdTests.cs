@@ -7,6 +7,7 @@ using Dr.Sources.Etcd;
 using Dr.Sources.Etcd.Client;
 using Dr.Sources.Etcd.Client.Wire;
 using Dr.Sources.Etcd.Snapshots;
+using Dr.Testing;
 using Dr.Testing.Points;
 using Dr.Testing.Servers;
 using Google.Protobuf;
@@ -72,7 +73,7 @@ public sealed class ContinuousEtcdTests
         Assert.Single(report.Covered);
     }
 
-    [Fact]
+    [Fact, Slow]
     public async Task Nothing_is_lost_to_a_leader_change_a_store_outage_or_a_takeover()
     {
         await using var etcd = await StartAsync(3);

@@ -44,7 +44,7 @@ public sealed partial class DeployedTellingTests
         );
     }
 
-    [Fact]
+    [Fact, Slow]
     public async Task A_Prometheus_that_is_set_up_as_its_page_says_evaluates_every_rule_and_fills_every_panel()
     {
         await using var chat = await HttpRecorder.StartAsync();

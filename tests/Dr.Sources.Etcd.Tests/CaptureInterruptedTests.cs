@@ -14,7 +14,7 @@ public sealed class CaptureInterruptedTests(LargeKeyspace keyspace) : IClassFixt
 
     private EtcdCluster Cluster => keyspace.Cluster;
 
-    [Fact]
+    [Fact, Slow]
     public async Task A_member_that_freezes_in_mid_stream_is_given_up_and_the_next_is_used()
     {
         var (scene, frozen) = (Scene(), -1);

@@ -5,6 +5,7 @@ using Dr.Infrastructure.KubernetesApi;
 using Dr.Sources.Kubernetes.Capture;
 using Dr.Sources.Kubernetes.Leaks;
 using Dr.Sources.Kubernetes.Recovery;
+using Dr.Testing;
 using Dr.Testing.Datasets;
 using Dr.Testing.Servers;
 
@@ -58,7 +59,7 @@ public sealed class ObjectExportTests(SharedApiServer shared, BareServer bare)
         Assert.True(exported.Facts.Traffic.Outages > 0);
     }
 
-    [Fact]
+    [Fact, Slow]
     public async Task A_token_that_ends_in_mid_run_is_replaced_by_the_one_that_lies_in_its_file_now()
     {
         var server = bare.Server;

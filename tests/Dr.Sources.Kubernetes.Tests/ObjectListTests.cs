@@ -102,7 +102,7 @@ public sealed class ObjectListTests(SharedApiServer shared, BareServer bare) : I
         Assert.Equal((1, 4), (found.End.Pages, found.Begun.Count));
     }
 
-    [Fact]
+    [Fact, Slow]
     public async Task A_server_that_is_killed_in_mid_list_and_comes_back_gives_the_exact_list()
     {
         var server = bare.Server;
@@ -127,7 +127,7 @@ public sealed class ObjectListTests(SharedApiServer shared, BareServer bare) : I
         Assert.True(client.Traffic.Outages > 0);
     }
 
-    [Fact]
+    [Fact, Slow]
     public async Task A_list_that_a_limited_account_takes_survives_a_restart_too()
     {
         var server = bare.Server;

@@ -7,11 +7,25 @@ namespace Dr.EndToEnd.Tests.Kit;
 public sealed class SharedObjects : IAsyncDisposable
 {
     private readonly Lazy<Task<ApiServer>> _server = new(StartAsync);
+    private ObjectStage? _stage;
+    private ObjectExport? _export;
 
     public Task<ApiServer> GetAsync() => _server.Value;
 
+    /// <summary>One export of the dataset, for tests that do not change its files. The tests of a lane run one at a time.</summary>
+    internal async Task<ObjectExport> ExportAsync()
+    {
+        _stage ??= ObjectStage.Create(await GetAsync());
+        return _export ??= await _stage.ExportAsync(TestContext.Current.CancellationToken);
+    }
+
     public async ValueTask DisposeAsync()
     {
+        if (_stage is not null)
+        {
+            await _stage.DisposeAsync();
+        }
+
         if (_server is { IsValueCreated: true, Value.IsCompletedSuccessfully: true })
         {
             await (await _server.Value).DisposeAsync();

@@ -67,7 +67,7 @@ public sealed class BrowserTests(Chromium chromium) : IClassFixture<Chromium>, I
         Assert.Empty(_complaints);
     }
 
-    [Fact]
+    [Fact, Slow]
     public async Task What_is_wrong_or_unknown_is_as_readable_as_what_is_well()
     {
         var page = await OpenAsync(ColorScheme.Light);
@@ -136,7 +136,7 @@ public sealed class BrowserTests(Chromium chromium) : IClassFixture<Chromium>, I
         Assert.Empty(_complaints);
     }
 
-    [Fact]
+    [Fact, Slow]
     public async Task Work_moves_on_without_a_touch_and_a_service_that_is_gone_is_not_hidden()
     {
         var item = new WorkItem(_point.Manifest.Cluster, WorkKind.Backup, default);
@@ -161,7 +161,7 @@ public sealed class BrowserTests(Chromium chromium) : IClassFixture<Chromium>, I
         await JudgeLightAndDarkAsync(page);
     }
 
-    [Fact]
+    [Fact, Slow]
     public async Task When_the_session_has_ended_the_page_asks_for_a_login_and_shows_nothing_old()
     {
         await using var lab = new PageLab();
@@ -220,7 +220,7 @@ public sealed class BrowserTests(Chromium chromium) : IClassFixture<Chromium>, I
         }
     }
 
-    [Fact]
+    [Fact, Slow]
     public async Task The_rescue_card_is_printed_on_one_sheet()
     {
         var page = await OpenAsync(ColorScheme.Light);

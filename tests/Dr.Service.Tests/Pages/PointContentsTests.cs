@@ -4,6 +4,7 @@ using System.Text.RegularExpressions;
 using Dr.Capture;
 using Dr.Manifests;
 using Dr.Runs;
+using Dr.Testing;
 using Dr.Testing.Compatibility;
 using Dr.Testing.Points;
 
@@ -54,7 +55,7 @@ public sealed class PointContentsTests(Chromium chromium) : IClassFixture<Chromi
         Assert.Contains($"{whole.Id} 11 objects · 192 etcd keys · 2 tables · 3 rows ·", await TextAsync(Cluster));
     }
 
-    [Fact]
+    [Fact, Slow]
     public async Task Contents_failures_and_dates_are_readable_on_a_phone_and_a_desktop()
     {
         await PointAsync(_ => { });

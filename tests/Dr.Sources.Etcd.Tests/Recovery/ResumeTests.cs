@@ -8,6 +8,7 @@ using Dr.Runs;
 using Dr.Sources.Etcd.Client.Wire;
 using Dr.Sources.Etcd.Planning;
 using Dr.Sources.Etcd.Recovery;
+using Dr.Testing;
 using Dr.Testing.Servers;
 using Google.Protobuf;
 
@@ -37,7 +38,7 @@ public sealed class ResumeTests(EtcdSourceFixture source)
 
     private RestoreSource File35 => new RestoreSource.FromFile(source.File35);
 
-    [Fact]
+    [Fact, Slow]
     public async Task Stopped_at_any_step_a_run_has_started_no_member_on_half_its_data_and_resumes_bring_it_to_its_end()
     {
         await using var lab = new RestoreLab(EtcdVersion.V35);
@@ -123,7 +124,7 @@ public sealed class ResumeTests(EtcdSourceFixture source)
         EtcdRestoreTests.AssertWhole(report);
     }
 
-    [Fact]
+    [Fact, Slow]
     public async Task An_old_site_that_has_its_power_back_once_members_were_started_is_told_and_these_run_on()
     {
         await using var old = await EtcdCluster.StartAsync(new EtcdClusterOptions { Members = 1 }, Cancellation);
@@ -151,7 +152,7 @@ public sealed class ResumeTests(EtcdSourceFixture source)
         EtcdRestoreTests.AssertWhole(report);
     }
 
-    [Fact]
+    [Fact, Slow]
     public async Task Members_that_died_after_a_run_are_started_again_by_its_resume_and_stay_proven_though_they_were_used()
     {
         await using var lab = new RestoreLab(EtcdVersion.V35);

@@ -9,6 +9,7 @@ using Dr.Runs;
 using Dr.Sources.Etcd.Planning;
 using Dr.Sources.Kubernetes.Planning;
 using Dr.Sources.MySql.Planning;
+using Dr.Testing;
 using Dr.Testing.Servers;
 
 namespace Dr.Sources.Etcd.Tests.Recovery;
@@ -46,7 +47,7 @@ public sealed class TakeoverTests(EtcdSourceFixture source) : IAsyncDisposable
         );
     }
 
-    [Fact]
+    [Fact, Slow]
     public async Task The_copy_with_the_longest_journal_counts_and_hosts_without_a_whole_one_do_not_matter()
     {
         var run = await StoppedAsync();
@@ -78,7 +79,7 @@ public sealed class TakeoverTests(EtcdSourceFixture source) : IAsyncDisposable
         Assert.Equal(5, (await _lab.ResumeAsync(run, File35, Cancellation)).Etcd!.Healthy);
     }
 
-    [Fact]
+    [Fact, Slow]
     public async Task A_machine_whose_run_was_taken_over_stops()
     {
         var held = _lab.File("held");
@@ -97,7 +98,7 @@ public sealed class TakeoverTests(EtcdSourceFixture source) : IAsyncDisposable
         Assert.Contains("taken", stopped.Message, StringComparison.Ordinal);
     }
 
-    [Fact]
+    [Fact, Slow]
     public async Task A_machine_whose_run_was_taken_over_does_not_take_it_back_unasked()
     {
         var run = await StoppedAsync();
@@ -120,7 +121,7 @@ public sealed class TakeoverTests(EtcdSourceFixture source) : IAsyncDisposable
         Assert.Equal(ServiceState.Stopped, await _lab.StateAsync(0));
     }
 
-    [Fact]
+    [Fact, Slow]
     public async Task A_container_goes_on_with_its_run_though_it_has_another_name_by_now()
     {
         var run = await StoppedAsync(EtcdSteps.Fence);
@@ -131,7 +132,7 @@ public sealed class TakeoverTests(EtcdSourceFixture source) : IAsyncDisposable
         Assert.Equal(5, report.Etcd!.Healthy);
     }
 
-    [Fact]
+    [Fact, Slow]
     public async Task A_run_from_a_file_stays_with_its_machine_until_the_other_one_has_that_file_too()
     {
         var (given, keys) = (_lab.File("given.db"), _lab.File("v2-keys.json"));
@@ -172,7 +173,7 @@ public sealed class TakeoverTests(EtcdSourceFixture source) : IAsyncDisposable
         Assert.Equal(ErrorCode.Usage, refused.Code);
     }
 
-    [Fact]
+    [Fact, Slow]
     public async Task A_run_that_is_taken_over_keeps_to_its_plan_and_takes_only_ways_and_paths_from_the_inventory()
     {
         var told = new Uri("http://rehearsed:8080");

@@ -99,7 +99,7 @@ public sealed class ObjectsRestoreTests(CapturedDataset dataset) : IClassFixture
         Assert.Equal(report.Objects!.Objects, report.Objects!.Equal);
     }
 
-    [Fact]
+    [Fact, Slow]
     public async Task Without_being_told_otherwise_nothing_that_could_do_harm_comes_back_and_the_report_says_what_is_missing()
     {
         await using var target = await ApiServer.StartAsync(cancellationToken: Stop);
@@ -126,7 +126,7 @@ public sealed class ObjectsRestoreTests(CapturedDataset dataset) : IClassFixture
         );
     }
 
-    [Fact]
+    [Fact, Slow]
     public async Task Held_workloads_have_no_replicas_until_they_are_released()
     {
         await using var target = await ApiServer.StartAsync(cancellationToken: Stop);
