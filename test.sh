@@ -42,7 +42,7 @@ while [ $# -gt 0 ] && [ "$1" != -- ]; do
     --shard)
       [ -z "$shard" ] || fail "--shard is given twice" "run one shard at a time, or all with --slow"
       shard="${2:-}"
-      grep -qxF -e "$shard" <<<"$(shards)" || fail "there is no shard '$shard'" "use one of: $(shards | xargs)"
+      grep -qxF -e "$shard" <<<"$(shards)" || fail "'$shard' is not a valid shard" "use one of: $(shards | xargs)"
       shift
       ;;
     *)
@@ -239,7 +239,7 @@ published=""
 if [ "$DR_TEST_TIER" = default ]; then
   # why: publishing takes minutes, so the default tier runs the programs that were just built
   export DR_PROGRAMS="$DR_ROOT/artifacts/programs"
-  # Half of this tier's CPU time is .NET starting and compiling. The slow tier keeps the programs' own settings.
+  # Short-lived .NET processes spend much of their CPU time compiling. The slow tier keeps the programs' own settings.
   export DOTNET_EnableWriteXorExecute=0 DOTNET_TC_CallCountThreshold=0x2000 DOTNET_TC_CallCountingDelayMs=0x64
   export DOTNET_GCgen0MaxBudget=0x1000000 DOTNET_gcConcurrent=0 DOTNET_ThreadPool_UnfairSemaphoreSpinLimit=0
   mkdir -p "$DR_PROGRAMS"
