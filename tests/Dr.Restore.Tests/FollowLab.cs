@@ -124,6 +124,16 @@ internal sealed class FollowLab : IFollowerObserver, IAsyncDisposable
         return RestoreMoment.Text(Newest.Until);
     }
 
+    /// <summary>Stops following once everything so far is stored, or the chain has ended.</summary>
+    /// <returns>The gap; null if there is none.</returns>
+    public async Task<string?> StopAtEndAsync()
+    {
+        var now = TimeProvider.System.GetUtcNow();
+        await UntilAsync("the changes are stored", () => WantsPoint || _newest?.Until > now);
+        await StopAsync();
+        return Newest.Gap;
+    }
+
     public async Task UntilAsync(string what, Func<bool> condition)
     {
         try

@@ -20,6 +20,8 @@ public sealed class SegmentSigner(
     Func<Stream> scratch
 )
 {
+    internal ChangeFingerprints Fingerprints { get; } = new(signingKey);
+
     internal Stream NewScratch() => scratch();
 
     /// <param name="data">Plain records, from the start of the stream.</param>

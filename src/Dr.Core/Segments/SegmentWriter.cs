@@ -29,6 +29,8 @@ public sealed class SegmentWriter : IDisposable
     /// <inheritdoc cref="SegmentHeader.Until"/>
     public DateTimeOffset Until => _next.Until;
 
+    public ChangeFingerprints Fingerprints => _signer.Fingerprints;
+
     /// <summary>The header of an empty segment that follows another.</summary>
     public static SegmentHeader After(SegmentHeader previous) =>
         previous with

@@ -19,7 +19,11 @@ internal sealed class EtcdChangeLog : IChangeLog
         manifest.Sources[RestoreParts.Etcd] is { } facts
         && (string?)facts["clusterId"] is { } cluster
         && (long?)facts["revision"] is { } revision
-            ? new LogPosition(cluster, revision, facts["raftTerm"]?.ToJsonString())
+            ? new LogPosition(
+                cluster,
+                revision,
+                HistoryCheck.MarkOfPoint(facts["raftTerm"]?.ToJsonString() ?? "0", HashOf(manifest))
+            )
             : null;
 
     public IChangeFeed CreateFeed(IConfiguredSource source, SourceContext context) =>

@@ -1,4 +1,3 @@
-using System.Globalization;
 using Dr.Segments;
 using Dr.Sources.Etcd.Client;
 using Dr.Sources.Etcd.Client.Wire;
@@ -17,9 +16,10 @@ internal sealed class WatchSession(EtcdMember member, WatchInbox inbox, SegmentW
     // For a lease that expired before it was looked up. The deletion of its keys follows in the watch.
     private const long ExpiredLeaseSeconds = 60;
 
-    private static readonly TimeSpan s_stall = TimeSpan.FromSeconds(30);
-    private static readonly TimeSpan s_hashTimeout = TimeSpan.FromMinutes(5);
+    public static readonly TimeSpan StallTimeout = TimeSpan.FromSeconds(30);
+    public static readonly TimeSpan HashTimeout = TimeSpan.FromMinutes(5);
 
+    private readonly HistoryCheck _history = new(member, writer, clock);
     private readonly HashSet<long> _leases = [];
     private WatchResponse _open = new();
     private Task<KeyspaceHash?>? _hashing;
@@ -40,17 +40,28 @@ internal sealed class WatchSession(EtcdMember member, WatchInbox inbox, SegmentW
         {
             var (began, now) = (clock.GetTimestamp(), clock.GetUtcNow());
             var header = await ReadHeaderAsync(member, cancellationToken);
-            RefuseOtherHistory(header);
+            _history.CheckHeader(header);
+            if (round == 0)
+            {
+                await _history.CheckDataAsync(cancellationToken);
+            }
+
             while (writer.Position.Offset < header.Revision)
             {
                 await TakeAsync(
-                    await inbox.ReadAsync(s_stall, cancellationToken) ?? throw Stalled(),
+                    await inbox.ReadAsync(StallTimeout, cancellationToken) ?? throw Stalled(),
                     cancellationToken
                 );
             }
 
             await NoteHashAsync(round % IntervalsPerHash == 0, cancellationToken);
-            await writer.CommitAsync(writer.Position with { Mark = $"{header.RaftTerm}" }, cancellationToken);
+            await writer.CommitAsync(
+                writer.Position with
+                {
+                    Mark = _history.MarkWithTerm(header.RaftTerm),
+                },
+                cancellationToken
+            );
             await writer.ConfirmAsync(now, cancellationToken);
             while (
                 every - clock.GetElapsedTime(began) is { Ticks: > 0 } left
@@ -59,22 +70,6 @@ internal sealed class WatchSession(EtcdMember member, WatchInbox inbox, SegmentW
             {
                 await TakeAsync(next, cancellationToken);
             }
-        }
-    }
-
-    // A restore starts again with a low raft term, and usually with another cluster ID.
-    private void RefuseOtherHistory(ResponseHeader header)
-    {
-        var (cluster, revision, term) = writer.Position;
-        if (
-            $"{header.ClusterId:x16}" != cluster
-            || header.Revision < revision
-            || (ulong.TryParse(term, CultureInfo.InvariantCulture, out var known) && header.RaftTerm < known)
-        )
-        {
-            throw new GapException(
-                $"etcd was restored or replaced: cluster {cluster} was at revision {revision}, and cluster {header.ClusterId:x16} is at revision {header.Revision}"
-            );
         }
     }
 
@@ -129,9 +124,17 @@ internal sealed class WatchSession(EtcdMember member, WatchInbox inbox, SegmentW
             writer.Add(new ChangeRecord(EtcdRecords.Lease, time, after, stored.ToByteArray()));
         }
 
-        writer.Add(new ChangeRecord(EtcdRecords.Transaction, time, after, _open.ToByteArray()));
+        var transaction = _open.ToByteArray();
+        writer.Add(new ChangeRecord(EtcdRecords.Transaction, time, after, transaction));
         _open = new WatchResponse();
-        await writer.CommitAsync(writer.Position with { Offset = revision }, cancellationToken);
+        await writer.CommitAsync(
+            writer.Position with
+            {
+                Offset = revision,
+                Mark = _history.MarkAfter(transaction),
+            },
+            cancellationToken
+        );
     }
 
     private bool IsNew(long lease)
@@ -168,7 +171,7 @@ internal sealed class WatchSession(EtcdMember member, WatchInbox inbox, SegmentW
     {
         try
         {
-            var answer = await member.HashKvAsync(revision, s_hashTimeout, cancellationToken);
+            var answer = await member.HashKvAsync(revision, HashTimeout, cancellationToken);
             return new KeyspaceHash(answer.Hash, revision, answer.CompactRevision);
         }
         catch (EtcdException)

@@ -1,0 +1,75 @@
+using Dr.Testing;
+using Dr.Testing.Servers;
+
+namespace Dr.Restore.Tests;
+
+/// <summary>Recognizing etcd's history after Dr was not connected.</summary>
+public sealed class EtcdHistoryTests
+{
+    private static CancellationToken Cancellation => TestContext.Current.CancellationToken;
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false, Traits = [Tier.Name, Tier.Slow])]
+    public async Task A_restored_cluster_with_the_same_id_and_a_higher_revision_is_a_gap(bool hasChangeAfterPoint)
+    {
+        const string Token = "--initial-cluster-token=same";
+        await using var etcd = await EtcdCluster.StartAsync(new() { Members = 1, ExtraFlags = [Token] }, Cancellation);
+        await using var follower = new FollowLab($"etcd: {{endpoints: [{etcd.Endpoints[0]}]}}");
+        var (member, snapshot) = (etcd.Members[0], follower.Lab.PathOf("older.db"));
+        (await etcd.ExecAsync(["snapshot", "save", snapshot], Cancellation)).Succeeded();
+        await etcd.Gateway.PutAsync("/key", "old", Cancellation);
+        await follower.BackUpAsync();
+        await (hasChangeAfterPoint ? etcd.Gateway.PutAsync("/key", "old", Cancellation) : Task.CompletedTask);
+        follower.Follow();
+        Assert.Null(await follower.StopAtEndAsync());
+
+        await etcd.KillMemberAsync(0, Cancellation);
+        Directory.Delete(member.DataDirectory, recursive: true);
+        string[] restore =
+        [
+            "snapshot",
+            "restore",
+            snapshot,
+            Token,
+            $"--name={member.Name}",
+            $"--data-dir={member.DataDirectory}",
+            $"--initial-cluster={member.Name}={member.PeerUrl}",
+            $"--initial-advertise-peer-urls={member.PeerUrl}",
+        ];
+        (
+            await StockTools.RunAsync(StockTools.Etcdutl(EtcdVersion.V35), restore, cancellationToken: Cancellation)
+        ).Succeeded();
+        await etcd.StartMemberAsync(0, cancellationToken: Cancellation);
+        for (var count = 0; count < 3; count++)
+        {
+            await etcd.Gateway.PutAsync("/key", "new", Cancellation);
+        }
+
+        follower.Follow();
+        Assert.Contains("differs", await follower.StopAtEndAsync(), StringComparison.Ordinal);
+    }
+
+    [Theory, Slow]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task A_restart_or_a_compaction_up_to_the_followed_revision_is_not_a_gap(bool isOlder)
+    {
+        var options = new EtcdClusterOptions { Members = 1, Version = isOlder ? EtcdVersion.V34 : EtcdVersion.V35 };
+        await using var etcd = await EtcdCluster.StartAsync(options, Cancellation);
+        await using var follower = new FollowLab($"etcd: {{endpoints: [{etcd.Endpoints[0]}]}}");
+        await etcd.Gateway.PutAsync("/a", "1", Cancellation);
+        await etcd.Gateway.PutAsync("/a", "2", Cancellation);
+        await follower.BackUpAsync();
+
+        string[] commands = ["get /a", "compact 2", "compact 3", "put /b 1", "del --prefix /", "get /a", "compact 5"];
+        foreach (var command in commands)
+        {
+            (await etcd.ExecAsync(command.Split(' '), Cancellation)).Succeeded();
+            await etcd.StopMemberAsync(0, Cancellation);
+            await etcd.StartMemberAsync(0, cancellationToken: Cancellation);
+            follower.Follow();
+            Assert.Null(await follower.StopAtEndAsync());
+        }
+    }
+}
