@@ -13,6 +13,9 @@ internal sealed record BinlogEvent(byte[] Bytes, bool HasChecksum)
     private const int ChecksumSize = 4;
     private const int SizeAt = 9;
 
+    // In a format description, after the versions of the log and the server.
+    private const int CreatedAt = 52;
+
     // A table map and a rows event begin with a table ID of six bytes and two bytes of flags.
     private const int TableIdSize = 6;
     private const int SchemaAt = TableIdSize + 2;
@@ -37,6 +40,9 @@ internal sealed record BinlogEvent(byte[] Bytes, bool HasChecksum)
 
     /// <summary>Written, updated and deleted rows: versions 1 and 2, MySQL's partial JSON updates, and MariaDB's compressed ones.</summary>
     public bool IsRows => (byte)Type is (>= 23 and <= 25) or (>= 30 and <= 32) or 39 or (>= 166 and <= 171);
+
+    /// <summary>Of a format description that was read from the start of its file: the server created the file when it started.</summary>
+    public bool IsOfStartup => BinaryPrimitives.ReadUInt32LittleEndian(Body[CreatedAt..]) != 0;
 
     /// <summary>Of a table map or a rows event.</summary>
     public long TableId => BinaryPrimitives.ReadInt64LittleEndian(Body) & ((1L << (8 * TableIdSize)) - 1);

@@ -1,4 +1,3 @@
-using System.Globalization;
 using Dr.Errors;
 using Dr.Segments;
 using Dr.Sources.MySql.Binlog;
@@ -8,6 +7,7 @@ namespace Dr.Sources.MySql.Changes;
 /// <summary>Writes the transactions of one downloaded file, up to the newest sample of the log's end.</summary>
 internal sealed class BinlogCopy(SegmentWriter writer, CommitTimes times, IReadOnlySet<string> schemas)
 {
+    /// <param name="events">From <see cref="BinlogMark.LastSize"/> bytes before the position of the writer.</param>
     /// <returns>Whether the sample was reached; false if the file ends before it.</returns>
     /// <exception cref="GapException">It is another file than before, or a transaction cannot be replayed.</exception>
     public async Task<bool> RunAsync(Stream events, CancellationToken cancellationToken)
@@ -17,21 +17,8 @@ internal sealed class BinlogCopy(SegmentWriter writer, CommitTimes times, IReadO
             .SkipWhile(one => one.Type != BinlogEventType.Format)
             .GetEnumerator();
         var format = all.MoveNext() ? all.Current : throw Unreadable();
-        var (file, mark) = (
-            BinlogRecords.Split(writer.Position.Offset).File,
-            $"server {format.ServerId} at {format.Time.ToUnixTimeSeconds()}"
-        );
-        // A point does not identify the file. Its mark is its own time, and the file must be older.
-        var known = writer.Position.Mark ?? mark;
-        if (
-            long.TryParse(known, CultureInfo.InvariantCulture, out var taken)
-                ? format.Time.ToUnixTimeSeconds() > taken
-                : known != mark
-        )
-        {
-            throw new GapException($"binary log {file} was replaced: the log was reset, or another server answers");
-        }
-
+        var file = BinlogRecords.Split(writer.Position.Offset).File;
+        var mark = CheckHistory(format, all, file);
         var time = default(DateTimeOffset);
         var filter = new TransactionFilter(
             format,
@@ -42,9 +29,15 @@ internal sealed class BinlogCopy(SegmentWriter writer, CommitTimes times, IReadO
         while (writer.Position.Offset < times.Newest.End && all.MoveNext())
         {
             time = filter.IsOpen ? time : times.Of(writer.Position.Offset, all.Current.Time);
+            var isInTransaction = filter.IsOpen;
             await TakeAsync(filter, all.Current, cancellationToken);
             if (!filter.IsOpen)
             {
+                var last = all.Current.Bytes;
+                mark =
+                    isInTransaction ? new(mark.File, last.Length, writer.Fingerprints.Of(last))
+                    : BinlogRecords.Join(file, all.Current.End) > writer.Position.Offset ? new(mark.File)
+                    : mark;
                 await CommitAsync(all.Current);
             }
         }
@@ -56,10 +49,53 @@ internal sealed class BinlogCopy(SegmentWriter writer, CommitTimes times, IReadO
                 writer.Position with
                 {
                     Offset = Math.Max(writer.Position.Offset, BinlogRecords.Join(file, last.End)),
-                    Mark = mark,
+                    Mark = $"{mark}",
                 },
                 cancellationToken
             );
+    }
+
+    /// <summary>Reads up to the position of the writer.</summary>
+    private BinlogMark CheckHistory(BinlogEvent format, IEnumerator<BinlogEvent> events, long file)
+    {
+        var mark = BinlogMark.Of(writer);
+        if (mark.File is null && format.IsOfStartup)
+        {
+            throw new GapException(
+                "the database server was restarted, and its binary log cannot show whether the data was replaced meanwhile"
+            );
+        }
+
+        if (!mark.Matches(format))
+        {
+            throw new GapException($"binary log {file} was replaced: the log was reset, or another server answers");
+        }
+
+        if (mark.LastSize > 0 && ReadLastFingerprint(events, file) != mark.LastFingerprint)
+        {
+            throw new GapException(
+                $"binary log {file} no longer has the last transaction that Dr read: the server was reverted or replaced"
+            );
+        }
+
+        return mark with
+        {
+            File = BinlogMark.FileOf(format),
+        };
+    }
+
+    // The server may first send events that describe the file.
+    private string? ReadLastFingerprint(IEnumerator<BinlogEvent> events, long file)
+    {
+        while (events.MoveNext())
+        {
+            if (BinlogRecords.Join(file, events.Current.End) >= writer.Position.Offset)
+            {
+                return writer.Fingerprints.Of(events.Current.Bytes);
+            }
+        }
+
+        return null;
     }
 
     private async Task TakeAsync(TransactionFilter filter, BinlogEvent next, CancellationToken cancellationToken)

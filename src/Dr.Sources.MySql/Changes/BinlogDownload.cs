@@ -30,6 +30,7 @@ internal sealed class BinlogDownload(
         "position > file size",
         "first log file name",
         "in the middle of event",
+        "did not pass crc check",
         "exceeded max_allowed_packet",
     ];
 

@@ -67,11 +67,15 @@ internal sealed class BinlogFeed(MySqlOptions options, SourceContext context) : 
             folder
         );
         var times = new CommitTimes(writer.Until, writer.Position.Offset);
+        // The first download is needed even if the log has not grown: another log can end at the same offset.
+        var isChecked = false;
         while (true)
         {
             var began = _clock.GetTimestamp();
-            times.Add(await SampleAsync(session, writer.Position, cancellationToken));
-            while (writer.Position.Offset < times.Newest.End)
+            times.Add(
+                await SampleAsync(session, writer.Position with { Offset = times.Newest.End }, cancellationToken)
+            );
+            for (; !isChecked || writer.Position.Offset < times.Newest.End; isChecked = true)
             {
                 await ReadFileAsync(
                     session,
@@ -86,7 +90,9 @@ internal sealed class BinlogFeed(MySqlOptions options, SourceContext context) : 
             times.ForgetOlder();
             while (_clock.GetElapsedTime(began) + s_sampleEvery < every)
             {
-                times.Add(await SampleAsync(session, writer.Position, cancellationToken));
+                times.Add(
+                    await SampleAsync(session, writer.Position with { Offset = times.Newest.End }, cancellationToken)
+                );
                 await Task.Delay(s_sampleEvery, _clock, cancellationToken);
             }
         }
@@ -131,7 +137,11 @@ internal sealed class BinlogFeed(MySqlOptions options, SourceContext context) : 
                 .Select(row => row.Values[0]!)
                 .FirstOrDefault(name => BinlogRecords.PositionOf(name, offset, Schemas).Offset == before)
             ?? throw new GapException($"binary log {number} was purged before Dr had read all of it");
-        await using var events = await download.OpenAsync(file, offset, cancellationToken);
+        await using var events = await download.OpenAsync(
+            file,
+            offset - BinlogMark.Of(writer).LastSize,
+            cancellationToken
+        );
         if (await copy.RunAsync(events, cancellationToken))
         {
             return;
