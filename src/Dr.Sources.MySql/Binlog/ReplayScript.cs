@@ -6,9 +6,21 @@ namespace Dr.Sources.MySql.Binlog;
 
 /// <summary>Turns records into statements for a server: rows into <c>BINLOG</c> statements, as the stock tools do.</summary>
 /// <param name="targets">The name of each captured schema on the server.</param>
-internal sealed class ReplayScript(IReadOnlyDictionary<string, string> targets, bool isMariaDb)
+/// <param name="captured">The source's global variables, as the point has them.</param>
+/// <param name="packetLimit">The server's <c>max_allowed_packet</c>.</param>
+internal sealed class ReplayScript(
+    IReadOnlyDictionary<string, string> targets,
+    IReadOnlyDictionary<string, string> captured,
+    ServerFlavour server,
+    long packetLimit
+)
 {
+    /// <summary>An upper bound for the bytes of a packet that are not its statement.</summary>
+    public const int PacketOverhead = 16;
+
     private BinlogEvent? _format;
+
+    public long PacketLimit => packetLimit;
 
     /// <summary>Statements that must run outside a transaction; none if the format is the current one.</summary>
     public IReadOnlyList<string> OfFormat(ChangeRecord record)
@@ -17,43 +29,73 @@ internal sealed class ReplayScript(IReadOnlyDictionary<string, string> targets, 
         _format = next;
         // After a format description, MySQL expects the GTIDs of the source.
         return before is not null && before.Body.SequenceEqual(next.Body) && before.HasChecksum == next.HasChecksum ? []
-            : isMariaDb ? [Binlog([next])]
+            : server.IsMariaDb ? [Binlog([next])]
             : [Binlog([next]), "SET SESSION gtid_next = 'AUTOMATIC'"];
     }
 
-    /// <summary>The statement for rows or a savepoint.</summary>
-    public string OfChange(ChangeRecord record) =>
-        record.Kind == BinlogRecords.Savepoint
-            ? QueryEvent.Of(Events(record).Single()).Text
-            : Binlog(
-                Events(record)
-                    .Select(one =>
-                        one.Type == BinlogEventType.TableMap
-                            ? one.InSchema(TargetOf(one.Table.Schema) ?? throw Foreign())
-                            : one
-                    )
-            );
+    /// <summary>The statements for rows or a savepoint. They exceed the packet limit only if they cannot be split further.</summary>
+    public IReadOnlyList<string> OfChange(ChangeRecord record)
+    {
+        var events = Events(record);
+        if (record.Kind == BinlogRecords.Savepoint)
+        {
+            return [QueryEvent.Of(events.Single()).Text];
+        }
 
-    /// <summary>DDL between the statements that set up and reset its session.</summary>
-    public (IReadOnlyList<string> Statements, bool IsOfEvent) OfDefinition(ChangeRecord record)
+        var maps = events
+            .Where(map => !map.IsRows)
+            .Select(map => map.InSchema(TargetOf(map.Table.Schema) ?? throw Foreign()))
+            .ToList();
+        var changes = events.FindAll(rows => rows.IsRows);
+        var whole = Binlog([.. maps, .. changes]);
+        return Fits(whole) ? [whole] : [.. changes.SelectMany(rows => Fragments([.. maps, rows.EndingStatement()]))];
+    }
+
+    public ReplayedDefinition OfDefinition(ChangeRecord record)
     {
         var query = QueryEvent.Of(Events(record).Single());
         var statement = new LoggedStatement(query);
-        // With a default schema that is not protected, the statement qualifies every name that it changes.
-        return (
-            [
-                $"USE {Sql.Name(TargetOf(query.Schema) ?? targets.Values.First())}",
-                $"SET SESSION {string.Join(", ", query.Settings)}",
-                statement.Renamed(TargetOf),
-                "SET NAMES utf8mb4",
-                "SET SESSION timestamp = DEFAULT, sql_mode = ''",
-            ],
-            statement.IsOfEvent
+        var settings = query.Session.SettingsFor(server).ToList();
+        // The log does not have it.
+        if (captured.TryGetValue("default_storage_engine", out var engine))
+        {
+            settings.Add($"default_storage_engine = {Sql.Text(engine)}");
+        }
+
+        // A default schema that is not protected may not exist here. A statement that depends on it is a gap.
+        return new ReplayedDefinition(
+            statement,
+            $"USE {Sql.Name(TargetOf(query.Schema) ?? targets.Values.First())}",
+            $"SET SESSION {string.Join(", ", settings)}",
+            statement.Renamed(TargetOf),
+            "SET NAMES utf8mb4, SESSION timestamp = DEFAULT, sql_mode = '', time_zone = '+00:00' /*M!100201 , check_constraint_checks = 0 */"
         );
     }
 
-    private static string Binlog(IEnumerable<BinlogEvent> events) =>
-        $"BINLOG '\n{string.Join('\n', events.Select(one => Convert.ToBase64String(one.Bytes)))}\n'";
+    private bool Fits(string statement) => statement.Length + PacketOverhead <= packetLimit;
+
+    // MariaDB joins exactly two variables, and the result may exceed the limit. MySQL has no such form.
+    private string[] Fragments(List<BinlogEvent> events)
+    {
+        var whole = Binlog(events);
+        if (Fits(whole) || !server.IsMariaDb || server.Version < new Version(10, 3, 13))
+        {
+            return [whole];
+        }
+
+        var text = Base64(events);
+        return
+        [
+            $"SET @binlog_fragment_0 = '{text.AsSpan(0, text.Length / 2)}'",
+            $"SET @binlog_fragment_1 = '{text.AsSpan(text.Length / 2)}'",
+            "BINLOG @binlog_fragment_0, @binlog_fragment_1",
+        ];
+    }
+
+    private static string Binlog(IEnumerable<BinlogEvent> events) => $"BINLOG '{Base64(events)}'";
+
+    private static string Base64(IEnumerable<BinlogEvent> events) =>
+        $"\n{string.Join('\n', events.Select(logged => Convert.ToBase64String(logged.Bytes)))}\n";
 
     private static IntegrityException Foreign() =>
         new(

@@ -61,7 +61,8 @@ internal sealed class TransactionFilter(BinlogEvent format, IReadOnlySet<string>
     private void TakeStatement(BinlogEvent next)
     {
         var query = QueryEvent.Of(next);
-        switch (new LoggedStatement(query).EffectOn(schemas))
+        var statement = new LoggedStatement(query);
+        switch (statement.EffectOn(schemas))
         {
             case Effect.Begin:
                 (IsOpen, _hasBegun) = (true, true);
@@ -75,6 +76,8 @@ internal sealed class TransactionFilter(BinlogEvent format, IReadOnlySet<string>
                 _savepoints.Add(next);
                 KeepSavepoints();
                 break;
+            case Effect.Definition when statement.FindUnrepeatable(schemas) is { } reason:
+                throw new GapException($"a DDL statement cannot be replayed exactly: it {reason}");
             case Effect.Definition when query.IsText:
                 Keep(BinlogRecords.Definition, next.Bytes);
                 break;
@@ -86,7 +89,9 @@ internal sealed class TransactionFilter(BinlogEvent format, IReadOnlySet<string>
                 throw new GapException("one statement changed both protected and unprotected schemas");
             case Effect.Unknown:
                 throw new GapException(
-                    "a session logged a change as a statement instead of rows: check its binlog_format"
+                    statement.IsDataChange
+                        ? "a session logged a change as a statement instead of rows: check its binlog_format"
+                        : "the binary log has a statement that Dr does not recognize"
                 );
         }
 

@@ -17,6 +17,9 @@ namespace Dr.Sources.MySql.Changes;
 /// <summary>Continuous protection of the database: its row-based binary log, replayed on the restored server.</summary>
 internal sealed class MySqlChangeLog : IChangeLog
 {
+    // The default max_allowed_packet of the stock clients, and of MariaDB.
+    private const long ClientPacketLimit = 16 << 20;
+
     public ArtifactName Output { get; } = ArtifactName.Parse("mysql/changes.sql");
 
     public LogPosition? PositionOf(Manifest manifest) =>
@@ -50,8 +53,13 @@ internal sealed class MySqlChangeLog : IChangeLog
         CancellationToken cancellationToken
     )
     {
-        var schemas = MySqlFacts.Of(source.Point.Manifest)!.Schemas;
-        var script = new ReplayScript(schemas.ToDictionary(name => name), new PointScripts(source).Flavour.IsMariaDb);
+        var scripts = new PointScripts(source);
+        var script = new ReplayScript(
+            scripts.Facts.Schemas.ToDictionary(name => name),
+            scripts.Facts.Settings,
+            scripts.Flavour,
+            ClientPacketLimit
+        );
         await using var text = new StreamWriter(output, leaveOpen: true);
         await text.WriteAsync("-- Load this after all other scripts of the point.\nSET NAMES utf8mb4;\n");
         await foreach (var record in source.Replays[RestoreParts.MySql].ReadAsync(cancellationToken))
@@ -69,7 +77,7 @@ internal sealed class MySqlChangeLog : IChangeLog
                                 one.StartsWith("USE ", StringComparison.Ordinal) ? $"{one};\n" : CodeText.Delimited(one)
                             )
                     ),
-                    _ => $"{script.OfChange(record)};\n",
+                    _ => string.Concat(script.OfChange(record).Select(statement => $"{statement};\n")),
                 }
             );
         }

@@ -58,6 +58,11 @@ internal sealed class MySqlRestore(RestoreSetup setup) : IRestorePart
         }
 
         plan = MySqlPlanner.Add(plan, facts, target, changes is not null);
+        if (changes is { Replay: { } replay } && plan.RequiredMySql.Schemas.Any(schema => schema.Replaced > 0))
+        {
+            await new ReplayCheck(server, state, changes).RunAsync(plan.RequiredMySql, replay, cancellationToken);
+        }
+
         if (source is RestoreSource.FromDump dump)
         {
             await new DumpCheck(server, plan.RequiredMySql).RunAsync(dump, cancellationToken);

@@ -32,13 +32,14 @@ internal sealed class PointScripts(RestoreSource.FromPoint source)
     }
 
     /// <summary>The server that was captured.</summary>
-    public ServerFlavour Flavour =>
-        MySqlFacts.Of(source.Point.Manifest) is { } facts
-            ? ServerFlavour.Parse(facts.ServerVersion, facts.Flavour)
-            : throw new IntegrityException(
-                $"the manifest of {source.Point.Id} has no database section",
-                "restore from another point, and report this"
-            );
+    public ServerFlavour Flavour => ServerFlavour.Parse(Facts.ServerVersion, Facts.Flavour);
+
+    public MySqlFacts Facts =>
+        MySqlFacts.Of(source.Point.Manifest)
+        ?? throw new IntegrityException(
+            $"the manifest of {source.Point.Id} has no database section",
+            "restore from another point, and report this"
+        );
 
     /// <exception cref="IntegrityException">The contents lack the database that the manifest lists.</exception>
     public async Task<MySqlContents> ContentsAsync(CancellationToken cancellationToken)

@@ -1,5 +1,4 @@
 using Dr.Sources.MySql.Binlog;
-using Dr.Sources.MySql.Format.Scripts;
 
 namespace Dr.Sources.MySql.Tests.Binlog;
 
@@ -29,6 +28,9 @@ public sealed class LoggedStatementTests
     [InlineData("cattle", "UPDATE host SET a = 1", "Unknown")]
     [InlineData("other", "DELETE FROM cattle.host", "Unknown")]
     [InlineData("cattle", "ROLLBACK TO `s`", "Savepoint")]
+    [InlineData("cattle", "SET STATEMENT lock_wait_timeout=5 FOR ALTER TABLE host ADD a INT", "Definition")]
+    [InlineData("cattle", "SET STATEMENT lock_wait_timeout=5 FOR ANALYZE TABLE host", "None")]
+    [InlineData("cattle", "SET STATEMENT binlog_format=STATEMENT FOR DELETE FROM host", "Unknown")]
     public void A_statement_is_judged_by_the_objects_that_it_changes(string schema, string text, string effect) =>
         Assert.Equal(effect, $"{Of(schema, text).EffectOn(new HashSet<string> { "cattle" })}");
 
@@ -39,9 +41,49 @@ public sealed class LoggedStatementTests
         "CREATE TABLE cattle (a CHAR(9) DEFAULT 'cattle.a') START TRANSACTION",
         "CREATE TABLE cattle (a CHAR(9) DEFAULT 'cattle.a') "
     )]
+    [InlineData(
+        "SET STATEMENT max_statement_time=1, a=IF(1,2,3) FOR DROP TABLE cattle.a",
+        "SET STATEMENT a=IF(1,2,3) FOR DROP TABLE IF EXISTS `new`.a"
+    )]
     public void A_renamed_statement_cannot_reach_the_original_schema(string text, string renamed) =>
         Assert.Equal(renamed, Of("cattle", text).Renamed(name => name == "cattle" ? "new" : null));
 
+    [Theory]
+    [InlineData("cattle", "ALTER TABLE host ADD a CHAR(36) DEFAULT UUID()", false)]
+    [InlineData("cattle", "ALTER TABLE host ADD (a INT DEFAULT 1, b INT DEFAULT (IF(a, 1, rand())))", false)]
+    [InlineData("cattle", "ALTER TABLE host DROP b, ADD a INT DEFAULT NEXT VALUE FOR s", false)]
+    [InlineData("cattle", "ALTER TABLE host ADD a TEXT DEFAULT CURRENT_USER", false)]
+    [InlineData("cattle", "ALTER TABLE host ADD a INT DEFAULT (@v)", false)]
+    [InlineData("cattle", "ALTER TABLE host ADD a INT AUTO_INCREMENT KEY", false)]
+    [InlineData("cattle", "ALTER TABLE host ADD a SERIAL", false)]
+    [InlineData("cattle", "ALTER TABLE host IMPORT TABLESPACE", false)]
+    [InlineData("cattle", "ALTER TABLE host ADD FOREIGN KEY (a) REFERENCES other.t (id)", false)]
+    [InlineData("cattle", "ALTER IGNORE TABLE host ADD UNIQUE (a)", false)]
+    [InlineData("cattle", "CREATE TABLE t SELECT UUID()", false)]
+    [InlineData("cattle", "CREATE TABLE t LIKE other.t", false)]
+    [InlineData("cattle", "SET STATEMENT time_zone=@v FOR ALTER TABLE host FORCE", false)]
+    [InlineData("cattle", "SET STATEMENT sql_mode='' FOR ALTER TABLE host ADD a INT DEFAULT (1 || 2)", false)]
+    [InlineData("other", "CREATE TABLE cattle.t LIKE host", false)]
+    [InlineData("other", "CREATE VIEW cattle.v AS SELECT * FROM host", false)]
+    [InlineData("cattle", "ALTER TABLE host ADD a DATETIME DEFAULT NOW()", true)]
+    [InlineData("cattle", "ALTER TABLE host ADD uuid CHAR(36) DEFAULT 'uuid()', ADD KEY uuid (uuid)", true)]
+    [InlineData("cattle", "ALTER TABLE host ADD a INT DEFAULT 0 REFERENCES user (id)", true)]
+    [InlineData("cattle", "ALTER TABLE host ADD b INT, ALTER a SET DEFAULT (UUID())", true)]
+    [InlineData("cattle", "ALTER TABLE host ADD serial INT, AUTO_INCREMENT = 5", true)]
+    [InlineData("cattle", "CREATE TABLE t (id SERIAL, a CHAR(36) DEFAULT UUID())", true)]
+    [InlineData("cattle", "CREATE VIEW v AS SELECT h.id, UUID() FROM host h JOIN t ON h.id = t.id", true)]
+    [InlineData("other", "CREATE TABLE cattle.t LIKE cattle.host", true)]
+    public void DDL_is_repeatable_only_if_the_log_determines_its_result(string schema, string text, bool expected) =>
+        Assert.Equal(expected, Of(schema, text).FindUnrepeatable(new HashSet<string> { "cattle" }) is null);
+
+    [Fact]
+    public void DDL_that_failed_partway_is_not_repeatable()
+    {
+        var query = new QueryEvent("cattle", "DROP VIEW a, b", new LoggedSession(default, []), true) { Error = 1051 };
+
+        Assert.NotNull(new LoggedStatement(query).FindUnrepeatable(new HashSet<string> { "cattle" }));
+    }
+
     private static LoggedStatement Of(string schema, string text) =>
-        new(new QueryEvent(schema, text, [], SqlQuoting.Default, IsText: true));
+        new(new QueryEvent(schema, text, new LoggedSession(default, []), IsText: true));
 }

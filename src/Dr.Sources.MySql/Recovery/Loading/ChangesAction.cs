@@ -47,6 +47,26 @@ internal sealed class ChangesAction(TargetServer server, PointScripts scripts, C
         }
     }
 
+    public static async Task<ReplayScript> CreateScriptAsync(
+        MySqlSession session,
+        MySqlRestorePlan plan,
+        PointScripts scripts,
+        CancellationToken cancellationToken
+    )
+    {
+        var row = await session.FirstAsync(
+            "SELECT @@SESSION.max_allowed_packet AS size",
+            "read max_allowed_packet",
+            cancellationToken
+        );
+        return new ReplayScript(
+            plan.Schemas.ToDictionary(schema => schema.Name, schema => schema.Target),
+            scripts.Facts.Settings,
+            session.Flavour,
+            row!.Number("size")!.Value
+        );
+    }
+
     public async Task<StepOutcome> ExecuteAsync(StepContext context, CancellationToken cancellationToken)
     {
         var schemas = context.Plan.RequiredMySql.Schemas;
@@ -66,41 +86,39 @@ internal sealed class ChangesAction(TargetServer server, PointScripts scripts, C
             );
         }
 
-        var script = new ReplayScript(
-            schemas.ToDictionary(schema => schema.Name, schema => schema.Target),
-            session.Flavour.IsMariaDb
-        );
-        var batch = new Batch(session, journal, isTransactional) { Done = done };
-        var (count, skipped) = (0L, 0);
+        var script = await CreateScriptAsync(session, context.Plan.RequiredMySql, scripts, cancellationToken);
+        var batch = new Batch(session, journal, isTransactional, script.PacketLimit) { Done = done };
+        var zone = await session.ValueAsync("SELECT @@system_time_zone", "read the time zone", cancellationToken);
+        var warnings = new DefinitionWarnings(scripts.Facts.Schemas, scripts.Facts.Settings, zone);
+        return await ReplayAsync(script, batch, warnings, cancellationToken);
+    }
+
+    private async Task<StepOutcome> ReplayAsync(
+        ReplayScript script,
+        Batch batch,
+        DefinitionWarnings warnings,
+        CancellationToken cancellationToken
+    )
+    {
+        var (count, skipped, findings) = (0L, 0, new List<Finding>());
         await foreach (var record in replay.ReadAsync(cancellationToken))
         {
             if (record.Kind == BinlogRecords.Format)
             {
                 await batch.NextAsync(count++, script.OfFormat(record), cancellationToken);
             }
-            else if (
-                record.Kind == BinlogRecords.Definition
-                && script.OfDefinition(record) is var (statements, isOfEvent)
-            )
+            else if (record.Kind == BinlogRecords.Definition)
             {
-                skipped += isOfEvent ? 1 : 0;
-                await batch.RunAsync(
-                    count,
-                    isOfEvent ? [] : statements,
-                    isDefinition: true,
-                    record.Time,
-                    cancellationToken
-                );
+                var definition = script.OfDefinition(record);
+                var statements = definition.Logged.IsOfEvent ? [] : definition.Statements;
+                skipped += definition.Logged.IsOfEvent ? 1 : 0;
+                findings.AddRange(statements.Count == 0 ? [] : warnings.Of(definition.Logged, record.Time));
+                await batch.RunAsync(count, statements, isDefinition: true, record.Time, cancellationToken);
             }
             else
             {
-                await batch.RunAsync(
-                    count,
-                    [script.OfChange(record)],
-                    isDefinition: false,
-                    record.Time,
-                    cancellationToken
-                );
+                var statements = script.OfChange(record);
+                await batch.RunAsync(count, statements, isDefinition: false, record.Time, cancellationToken);
             }
         }
 
@@ -108,7 +126,7 @@ internal sealed class ChangesAction(TargetServer server, PointScripts scripts, C
         return StepOutcome.With(
             HumanText.Count(count, "transaction"),
             new ReplayedChanges(count),
-            skipped == 0 ? [] : [Skipped(skipped)]
+            skipped == 0 ? [.. findings] : [.. findings, Skipped(skipped)]
         );
     }
 
@@ -122,7 +140,7 @@ internal sealed class ChangesAction(TargetServer server, PointScripts scripts, C
         );
 
     /// <summary>One transaction on the target, for many of the source.</summary>
-    private sealed class Batch(MySqlSession session, RestoreJournal journal, bool isTransactional)
+    private sealed class Batch(MySqlSession session, RestoreJournal journal, bool isTransactional, long packetLimit)
     {
         private long _size;
         private bool _isOpen;
@@ -158,6 +176,7 @@ internal sealed class ChangesAction(TargetServer server, PointScripts scripts, C
                 return;
             }
 
+            ReplayCheck.RefuseOversized(ReplayCheck.LargestOf(statements), packetLimit, session.Endpoint);
             if (!_isOpen)
             {
                 await session.ExecuteAsync("START TRANSACTION", "begin the replay", cancellationToken);

@@ -20,7 +20,8 @@ internal static class ContentsRules
                 .Concat(Sequences(state, schema))
                 .Concat(Collations(state, schema))
                 .Concat(DefinerRules.Judge(state, schema))
-                .Concat(Code(state, schema))
+                .Concat(HasFunctions(schema) ? FunctionCreators(state, schema.Name) : [])
+                .Concat(Events(state, schema))
         );
 
     // Depending on its sql_mode, a server silently substitutes another engine for a missing one.
@@ -105,12 +106,11 @@ internal static class ContentsRules
                 "restore onto a server of the captured flavour and version, or a newer one"
             ));
 
-    private static IEnumerable<Finding> Code(TargetState state, MySqlSchemaFacts schema)
+    /// <param name="owner">The schema or change that has functions or triggers.</param>
+    public static IEnumerable<Finding> FunctionCreators(TargetState state, string owner)
     {
-        var functions = schema.Routines.Any(routine => routine.Kind == "function") || schema.Triggers.Count > 0;
         if (
-            functions
-            && state.IsOn("log_bin") == true
+            state.IsOn("log_bin") == true
             && state.IsOn("log_bin_trust_function_creators") == false
             && !state.Survey.Grants.HasGlobal("SUPER")
         )
@@ -119,11 +119,17 @@ internal static class ContentsRules
                 Severity.Critical,
                 "mysql.function-creators",
                 state.Endpoint,
-                $"{schema.Name} has functions or triggers, and creating them requires SUPER while the binary log is on",
+                $"{owner} has functions or triggers, and creating them requires SUPER while the binary log is on",
                 "SET GLOBAL log_bin_trust_function_creators = ON for the duration of the restore"
             );
         }
+    }
 
+    private static bool HasFunctions(MySqlSchemaFacts schema) =>
+        schema.Routines.Any(routine => routine.Kind == "function") || schema.Triggers.Count > 0;
+
+    private static IEnumerable<Finding> Events(TargetState state, MySqlSchemaFacts schema)
+    {
         if (schema.Events.Any(item => item.Enabled == true) && state.IsOn("event_scheduler") == false)
         {
             yield return new Finding(

@@ -47,7 +47,7 @@ internal static class DefinerRules
                 ),
             ];
 
-    private static IEnumerable<Finding> Naming(TargetState state, string schema, IReadOnlyList<string> others)
+    public static IEnumerable<Finding> Naming(TargetState state, string schema, IReadOnlyList<string> others)
     {
         // Privileges from roles are not visible, and a provider's admin account often has all its privileges through a role.
         var severity = state.HasRoles ? Severity.Warning : Severity.Critical;
