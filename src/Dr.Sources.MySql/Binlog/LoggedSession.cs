@@ -162,10 +162,7 @@ internal sealed class LoggedSession
                 "explicit_defaults_for_timestamp",
                 HasSessionExplicitDefaults(target.Version) ? Flag(ExplicitDefaults) : null
             ),
-            (
-                "character_set_collations",
-                target.HasNewerCollations ? $"'{string.Join(',', DefaultCollations())}'" : null
-            ),
+            ("character_set_collations", target.HasNewerCollations ? DefaultCollations() : null),
             // Not logged, but the only other value makes the statement fail.
             ("system_versioning_alter_history", target.Version >= new Version(10, 3, 4) ? "'KEEP'" : null),
         ];
@@ -180,9 +177,16 @@ internal sealed class LoggedSession
             ),
         ];
 
-    private IEnumerable<string> DefaultCollations() =>
-        from pair in Enumerable.Range(0, (int)(Number(Code.DefaultCollations, 0, 1) ?? 0))
-        select $"{Number(Code.DefaultCollations, 1 + (4 * pair), 2)}={Number(Code.DefaultCollations, 3 + (4 * pair), 2)}";
+    // The log has a count and pairs of IDs, for a character set and its collation. The variable takes names.
+    private string DefaultCollations()
+    {
+        var count = (int)(Number(Code.DefaultCollations, 0, 1) ?? 0);
+        var ids = Enumerable.Range(0, count).Select(pair => Number(Code.DefaultCollations, 3 + (4 * pair), 2));
+        return count == 0
+            ? "''"
+            : "(SELECT GROUP_CONCAT(character_set_name, '=', full_collation_name) "
+                + $"FROM information_schema.collation_character_set_applicability WHERE id IN ({string.Join(',', ids)}))";
+    }
 
     private ulong Flag(int bit) => ((Number(Code.Flags) ?? 0) >> bit) & 1;
 
