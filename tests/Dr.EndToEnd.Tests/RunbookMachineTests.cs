@@ -101,7 +101,11 @@ public sealed class RunbookMachineTests(SharedLab labs, SharedSource sources, Sh
         await servers.StartDatabaseAsync(Stop);
 
         // a Rancher that cannot start keeps nobody else off, and the next resume tries it again
-        await machines.ShellAsync(Lab.Servers, $"chmod -x {LabRancher.Program}", Stop);
+        await machines.ShellAsync(
+            Lab.Servers,
+            $"chmod -x {LabRancher.Program}; systemctl stop {LabRancher.Name}",
+            Stop
+        );
         using (var without = machines.Start(stage.Restore(next)))
         {
             var groups = (await without.EndAsync(Stop)).EndedWith(3).Json["services"]!["groups"]!.AsArray();
