@@ -1,5 +1,6 @@
-using Dr.Copies;
+using Dr.Catalogs;
 using Dr.Errors;
+using Dr.Findings;
 using Dr.Infrastructure.Browsing;
 using Dr.Infrastructure.Modules;
 using Dr.Infrastructure.Restores;
@@ -48,6 +49,30 @@ public sealed class VolumesModule : ISourceModule
 
     public ISharedObjects SharedObjects { get; } = new RepositoryObjects();
 
+    public async Task<IReadOnlyList<Finding>> CheckSharedAsync(
+        RestoreSource.FromPoint source,
+        CancellationToken cancellationToken
+    ) =>
+        _tools.Program is null
+            ?
+            [
+                new Finding(
+                    Severity.Warning,
+                    "volumes.no-restic",
+                    "restic",
+                    "the volume data was not opened: restic is not installed on this machine",
+                    VolumeTools.InstallHint
+                ),
+            ]
+        : await ResticCheck.RunAsync(
+            await LocalRestic.OpenAsync(_tools, source, cancellationToken),
+            null,
+            cancellationToken
+        )
+            is { } damage
+            ? [damage]
+        : [];
+
     public IReadOnlyList<IRestorePart> Parts(RestoreSetup setup) => [new VolumesRestore(_tools, setup)];
 
     public async Task<Inventory> PrepareProofAsync(
@@ -82,8 +107,15 @@ public sealed class VolumesModule : ISourceModule
         report.Volumes is { } volumes
             ? new SourceVerdict(
                 Summary(volumes),
-                volumes.CheckedPart is not null || volumes.RestoredVolumes.Count == VolumesFacts.Of(manifest).Volumes
+                volumes.CheckedPart is not null
+                    || volumes.RestoredVolumes.Count
+                        == VolumesFacts.Of(manifest).Volumes - (plan.Volumes?.Superseded ?? 0)
             )
+            {
+                IsEmpty = VolumesFacts.Of(manifest).Files == 0,
+                MayBeEmpty = true,
+                IsOnlyRead = volumes.Files == 0,
+            }
             : null;
 
     public IEnumerable<ReportLines> Describe(RestoreReport report) =>

@@ -86,6 +86,9 @@ internal sealed class NotesModule : ISourceModule
         public IReadOnlyList<IStepAction> Actions(RestorePlan plan, RestoreSource source) =>
             [new WriteAction((RestoreSource.FromPoint)source)];
 
+        public IEnumerable<RestoreItem> Rows(RestorePlan plan, RestoreReport report) =>
+            report.Notes is null ? [] : [new(Name, Name)];
+
         public RestoreReport Observe(RestoreReport report, RestorePlan plan, IReadOnlyList<JournalEntry> entries) =>
             report with
             {

@@ -89,17 +89,24 @@ public sealed class ProofTests(SharedPoint point, WholePoint whole) : IClassFixt
     }
 
     [Fact, Slow]
-    public async Task What_a_killed_proof_left_is_removed_by_the_next_which_is_as_good_as_any()
+    public async Task A_killed_proof_leaves_no_server_running_and_the_next_removes_its_files()
     {
         await using var stage = (await point.GetAsync()).Stage.Copy();
         stage.CanProve();
         using (var killed = RunningProgram.Start(stage.Prove()))
         {
             Assert.True(await killed.ReachesAsync("end etcd/quorum", Stop));
+            Assert.NotEmpty(Machines.Processes(stage.Sandbox()));
             await killed.KillAsync(Stop);
         }
 
-        Assert.NotEmpty(Machines.Processes(stage.Sandbox()));
+        await Waiting.UntilAsync(
+            "the servers have ended",
+            Waiting.Patience,
+            _ => Task.FromResult(Machines.Processes(stage.Sandbox()).Count == 0),
+            Stop
+        );
+        Assert.True(Directory.Exists(stage.Sandbox()));
 
         (await stage.Prove().RunAsync(Stop)).EndedWith(0);
 

@@ -66,9 +66,10 @@ internal sealed class FollowLab : IFollowerObserver, IAsyncDisposable
 
     public async Task<RecoveryPoint> BackUpAsync()
     {
-        var (clock, source) = (Lab.Points.Clock, Configuration.Clusters[0].Sources[0].CreateSource(Context));
-        clock.SetUtcNow(TimeProvider.System.GetUtcNow());
-        var point = await Lab.Points.PointAsync(source);
+        Lab.Points.Clock.SetUtcNow(TimeProvider.System.GetUtcNow());
+        var point = await Lab.Points.PointAsync([
+            .. Configuration.Clusters[0].Sources.Select(source => source.CreateSource(Context)),
+        ]);
         (Lab.Points.Recent, WantsPoint) = ([point], false);
         return point;
     }
@@ -90,7 +91,7 @@ internal sealed class FollowLab : IFollowerObserver, IAsyncDisposable
             points.Catalog.ListAsync,
             holders ?? new LinuxLeaseHolders()
         );
-        var source = FollowedSource.Of(Configuration.Clusters[0], SourceModules.BuiltIn, Context).Single();
+        var source = FollowedSource.Of(Configuration.Clusters[0], SourceModules.BuiltIn, Context).First();
         var stop = new CancellationTokenSource();
         _followers.Add(
             (Task.Run(() => new SourceFollower(source, store, this, TimeProvider.System).RunAsync(stop.Token)), stop)

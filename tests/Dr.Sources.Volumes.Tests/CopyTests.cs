@@ -8,8 +8,7 @@ public sealed class CopyTests(SharedApiServer servers)
     public async Task A_volume_restores_from_a_pruned_copy_and_a_new_repository_is_not_mixed_into_it()
     {
         using var lab = await VolumeLab.StartAsync(servers);
-        Directory.CreateDirectory(lab.PathOf("far"));
-        lab.Programs.Reconfigure("signing:", "copies: [{name: far, file: {directory: far}}]\nsigning:");
+        lab.AddCopy();
         await lab.AddAsync("data");
         await lab.BackUpAsync();
         await lab.RunAsync(0, "dr-service copy production");

@@ -15,7 +15,10 @@ public sealed class FaultTests(SharedApiServer servers)
         // Both nodes are this machine, and must not write the same file at once.
         await lab.ShellAsync($"mkdir node; cp {StockTools.Restic} node");
         var captured = await lab.DigestAsync("lost");
-        var first = await lab.BackUpAsync();
+        // The first point is partial too, or it would be kept as the last complete one.
+        await lab.AddAsync("absent", source: $"local: {{path: {lab.PathOf("nowhere")}}}");
+        var first = $"{(await lab.RunAsync(3, "dr-service backup production --json")).Json["id"]}";
+        lab.Configure("exclude: [{claim: absent}]");
         lab.Down.Add($"{lab.Space}-b");
         Directory.Delete(lab.PathOf("lost"), recursive: true);
         lab.Change("alive");
@@ -41,7 +44,7 @@ public sealed class FaultTests(SharedApiServer servers)
     }
 
     [Fact]
-    public async Task A_damaged_pack_fails_the_proof_and_a_restore_leaves_the_volume_as_it_is()
+    public async Task A_damaged_pack_fails_the_proof_and_a_restore_leaves_the_volume_as_it_is_and_its_host_unclaimed()
     {
         using var lab = await VolumeLab.StartAsync(servers);
         await lab.AddAsync("data");
@@ -52,10 +55,12 @@ public sealed class FaultTests(SharedApiServer servers)
 
         var proof = await lab.RunAsync(4, "dr-service prove production");
         await lab.RestoreAsync(1, "data", point);
+        await lab.RunAsync(4, "dr-restore verify latest");
 
         Assert.Contains("volumes.damaged", $"{proof}", StringComparison.Ordinal);
         Assert.Equal(current, await lab.DigestAsync("data"));
         Assert.Empty(Directory.GetDirectories(lab.Programs.Folder, ".dr-restore-*"));
+        Assert.Empty(Directory.GetFiles(lab.Programs.Folder, "claim.json", SearchOption.AllDirectories));
     }
 
     // The commands of "Repair the repository" in docs/operations/volumes.md.
@@ -156,8 +161,9 @@ public sealed class FaultTests(SharedApiServer servers)
         var shown = await lab.RunAsync(0, "dr-restore show latest --json");
         lab.Programs.Reconfigure("{claim: share}", $"{{namespace: {lab.Space}}}");
         await lab.BackUpAsync();
-        await lab.RunAsync(0, "dr-service prove production");
+        var proof = await lab.RunAsync(3, "dr-service prove production --json");
 
+        Assert.Equal(["volumes empty"], VolumeLab.Rows(proof));
         Assert.Equal(
             expected,
             VolumeLab.Codes(check.Json).Where(code => code.StartsWith("volumes", StringComparison.Ordinal))

@@ -49,6 +49,16 @@ public sealed class PlanningTests
                 .Code
         );
 
+    [Fact]
+    public void A_released_volume_does_not_block_the_one_that_has_taken_its_directory()
+    {
+        var bound = Snapshot("a", "old");
+
+        var plan = VolumesPlanner.ForRebuild(s_inventory, [bound with { Name = "_/former", Volume = "former" }, bound]);
+
+        Assert.Equal(bound, Assert.Single(plan.Targets).Snapshot);
+    }
+
     [Theory]
     [InlineData("PersistentVolumeClaim/shop/a", "a")]
     [InlineData("PersistentVolume/b", "b")]

@@ -97,19 +97,24 @@ internal sealed class VolumeLab : IDisposable
     public static string[] Codes(JsonNode? report) =>
         [.. report!["findings"]!.AsArray().Select(finding => $"{finding!["code"]} {finding["subject"]}")];
 
+    public static string[] Rows(ProgramRun run) =>
+        [.. run.Json["rows"]!.AsArray().Select(row => $"{row!["name"] ?? row["source"]} {row["state"]}")];
+
     public string PathOf(string name) => Programs.PathOf(name);
 
     /// <summary>Adds a claim and its volume, whose directory is named like the claim and has a file <c>random</c>.</summary>
+    /// <param name="node">A letter for each node that its affinity allows.</param>
     /// <param name="source">The type of the volume; null for <c>local</c>.</param>
     public async Task AddAsync(string claim, string node = "a", string? source = null)
     {
         Directory.CreateDirectory(PathOf(claim));
         Change(claim);
+        var nodes = string.Join(", ", node.Select(letter => $"{Space}-{letter}"));
         await ApplyAsync(
             $$"""
             kind: PersistentVolume, metadata: {name: {{Space}}-{{claim}} }, spec: {capacity: {storage: 1Gi}, accessModes: [ReadWriteOnce],
               {{source ?? $"local: {{path: {PathOf(claim)}}}"}}, claimRef: {namespace: {{Space}}, name: {{claim}} },
-              nodeAffinity: {required: {nodeSelectorTerms: [{matchExpressions: [{key: kubernetes.io/hostname, operator: In, values: [{{Space}}-{{node}}]}]}] } } }
+              nodeAffinity: {required: {nodeSelectorTerms: [{matchExpressions: [{key: kubernetes.io/hostname, operator: In, values: [{{nodes}}]}]}] } } }
             """,
             $$"""
             kind: PersistentVolumeClaim, metadata: {name: {{claim}}, namespace: {{Space}} },
@@ -118,12 +123,12 @@ internal sealed class VolumeLab : IDisposable
         );
     }
 
-    /// <summary>Adds the pod <c>user</c>, which never runs.</summary>
-    public Task UseAsync(string claim) =>
+    /// <summary>Adds a pod that never runs.</summary>
+    public Task UseAsync(string claim, string node = "a", string pod = "user") =>
         ApplyAsync(
             $$"""
-            kind: Pod, metadata: {name: user, namespace: {{Space}} },
-              spec: {serviceAccountName: user, nodeName: {{Space}}-a, containers: [{name: main, image: none}], volumes: [{name: data, persistentVolumeClaim: {claimName: {{claim}} } }]}
+            kind: Pod, metadata: {name: {{pod}}, namespace: {{Space}} },
+              spec: {serviceAccountName: user, nodeName: {{Space}}-{{node}}, containers: [{name: main, image: none}], volumes: [{name: data, persistentVolumeClaim: {claimName: {{claim}} } }]}
             """
         );
 
@@ -135,6 +140,28 @@ internal sealed class VolumeLab : IDisposable
 
     public async Task<string> KubectlAsync(string line) =>
         (await _server.KubectlAsync(line.Split(' '), Stop)).Succeeded().Output;
+
+    /// <summary>Deletes an object, and removes its finalizers as the controllers would.</summary>
+    public async Task DeleteAsync(string name)
+    {
+        await KubectlAsync($"-n {Space} patch {name} --type=merge -p {{\"metadata\":{{\"finalizers\":null}}}}");
+        await KubectlAsync($"-n {Space} delete {name} --force");
+    }
+
+    /// <summary>The state of each point, newest first.</summary>
+    public async Task<string> StatesAsync(string options = "") =>
+        string.Join(
+            ' ',
+            (await RunAsync(0, $"dr-restore list --json {options}".Trim())).Json["points"]!
+                .AsArray()
+                .Select(point => point!["state"])
+        );
+
+    public void AddCopy()
+    {
+        Directory.CreateDirectory(PathOf("far"));
+        Programs.Reconfigure("signing:", "copies: [{name: far, file: {directory: far}}]\nsigning:");
+    }
 
     /// <summary>Runs a script in the lab's folder, with stock restic on the PATH.</summary>
     public async Task<string> ShellAsync(string script) =>

@@ -19,6 +19,7 @@ public sealed class ConfiguredPoints : IDisposable
 {
     private readonly ConfiguredKeys _keys;
     private readonly string _state;
+    private readonly SharedVerification _shared;
 
     public ConfiguredPoints(DrConfiguration configuration, ClusterOptions cluster, Surroundings surroundings)
     {
@@ -27,7 +28,8 @@ public sealed class ConfiguredPoints : IDisposable
         Layout = new StoreLayout(configuration.Store.Prefix, cluster.Name);
         Reader = ConfiguredStore.OpenReader(configuration.Store, surroundings);
         Trusted = _keys.ReadTrusted();
-        Catalog = new Catalog(Reader, Layout, Trusted);
+        Catalog = new Catalog(Reader, Layout, Trusted, SourceModules.SharedObjects(surroundings));
+        _shared = new SharedVerification(SourceModules.Of(surroundings));
     }
 
     public StoreLayout Layout { get; }
@@ -77,6 +79,8 @@ public sealed class ConfiguredPoints : IDisposable
                 Path.Combine(_state, ObjectsFacts.SourceName),
                 progress
             ),
+            _shared,
+            new PointReader(Reader, Layout, identities),
             depth
         );
     }

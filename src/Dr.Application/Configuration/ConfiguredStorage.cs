@@ -1,5 +1,4 @@
 using Dr.Catalogs;
-using Dr.Copies;
 using Dr.Infrastructure.CommandLine;
 using Dr.Infrastructure.Modules;
 using Dr.Opening;
@@ -29,7 +28,10 @@ public static class ConfiguredStorage
                 using var key = keys.ReadSigningKey();
                 return key.DeriveSecret(purpose);
             }
-        );
+        )
+        {
+            Copies = [.. configuration.Copies.Select(copy => copy.Name)],
+        };
     }
 
     /// <summary>The value for <see cref="Pruner.Shared"/>. It does not depend on which sources the cluster has today.</summary>

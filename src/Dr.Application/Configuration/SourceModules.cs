@@ -1,3 +1,4 @@
+using Dr.Catalogs;
 using Dr.Infrastructure.CommandLine;
 using Dr.Infrastructure.Modules;
 using Dr.Infrastructure.Topology;
@@ -25,6 +26,9 @@ public static class SourceModules
     ];
 
     public static IReadOnlyList<ISourceModule> Of(Surroundings surroundings) => surroundings.Modules ?? BuiltIn;
+
+    public static IReadOnlyList<ISharedObjects> SharedObjects(Surroundings surroundings) =>
+        [.. Of(surroundings).Select(module => module.SharedObjects).OfType<ISharedObjects>()];
 
     /// <summary>The names that <c>--only</c> takes.</summary>
     public static IReadOnlyList<string> PartNames(Surroundings surroundings) =>

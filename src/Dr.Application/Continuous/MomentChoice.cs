@@ -6,6 +6,7 @@ using Dr.Infrastructure.Modules;
 using Dr.Infrastructure.Restores;
 using Dr.Infrastructure.Topology;
 using Dr.Manifests;
+using Dr.Proofs;
 using Dr.Recovery;
 using Dr.Segments;
 
@@ -39,6 +40,7 @@ public sealed class MomentChoice(
             ?? throw await NotCoveredAsync(moment, null, listing, cancellationToken);
         var point = chosen.Point;
         var replays = new Dictionary<string, ChangeReplay>(StringComparer.Ordinal);
+        var replayed = new Dictionary<string, DateTimeOffset?>(StringComparer.Ordinal);
         var wanted = moment.Offset is null ? needed : [.. needed.Prepend(RestoreParts.Etcd).Distinct()];
         foreach (
             var part in wanted.Where(part =>
@@ -52,6 +54,9 @@ public sealed class MomentChoice(
                 throw await NotCoveredAsync(moment, part, listing, cancellationToken);
             }
 
+            replayed[part] = replay is null
+                ? null
+                : modules.First(module => module.Name == part).Changes!.CompleteUntil(replay);
             // Without changes after it, the point itself is the end of what is covered.
             if (replay is not null && (moment != new RestoreMoment() || replay.End > replay.Start))
             {
@@ -63,8 +68,40 @@ public sealed class MomentChoice(
         }
 
         var at = moment.Time ?? replays.Values.Select(replay => replay.Reached).Append(point.CompletedAt).Max();
-        return Source(point, replays, at) with { Choice = chosen.Note };
+        var ends = moment.Time is null
+            ? await points.Segments.NewestAsync(chains.SelectMany(source => source), cancellationToken)
+            : [];
+        return Source(point, replays, at) with
+        {
+            Choice = chosen.Note,
+            IsExactMoment = moment.Time is not null,
+            Moments = point.Sources.Intersect(wanted).ToDictionary(source => source, MomentOf),
+        };
+
+        SourceMoment MomentOf(string source) =>
+            moment.Time is { } time
+                ? SourceMoment.ForTime(point, replayed.GetValueOrDefault(source), time)
+                : SourceMoment.ForNow(
+                    source,
+                    point,
+                    replayed.GetValueOrDefault(source),
+                    ends,
+                    listing
+                        .Points.FirstOrDefault(entry =>
+                            entry.OwnState != PointState.Suspect && entry.Point.HasUsable(source)
+                        )
+                        ?.Point
+                );
     }
+
+    /// <inheritdoc cref="RestoreSource.FromPoint.NewerChanges"/>
+    public async Task<Dictionary<string, DateTimeOffset>> FindNewerChangesAsync(
+        RecoveryPoint point,
+        CancellationToken cancellationToken
+    ) =>
+        (await points.Segments.NewestAsync(await points.Segments.ListAsync(null, cancellationToken), cancellationToken))
+            .Values.Where(end => end.Until > point.CompletedAt)
+            .ToDictionary(end => end.Source, end => end.Until);
 
     /// <summary>The same replays as those of an earlier process.</summary>
     /// <exception cref="DrException">Their segments are gone.</exception>

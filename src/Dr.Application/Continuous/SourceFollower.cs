@@ -136,7 +136,7 @@ public sealed class SourceFollower(
     )
     {
         var (point, position) = (await store.ListPointsAsync(cancellationToken))
-            .Points.Where(entry => entry.State != PointState.Suspect && entry.Point.Sources.Contains(source.Name))
+            .Points.Where(entry => entry.OwnState != PointState.Suspect && entry.Point.HasUsable(source.Name))
             .Where(entry => ended is null || (entry.Point.Id > ended.Id && !(entry.Point.StartedAt <= last?.Until)))
             .Select(entry => (entry.Point, source.Log.PositionOf(entry.Point.Manifest)))
             .FirstOrDefault();

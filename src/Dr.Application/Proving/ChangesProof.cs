@@ -31,7 +31,8 @@ internal sealed class ChangesProof(
     {
         var followed = (await points.Segments.ListAsync(null, cancellationToken))
             .Select(chain => chain.Source)
-            .Intersect(point.Sources)
+            .Distinct()
+            .Where(point.HasUsable)
             .ToList();
         if (followed.Count == 0)
         {
@@ -39,12 +40,12 @@ internal sealed class ChangesProof(
         }
 
         var older = (await points.ListAsync(cancellationToken)).Points.Where(entry =>
-            entry.Point.Id < point.Id && entry.State != PointState.Suspect
+            entry.Point.Id < point.Id && entry.OwnState != PointState.Suspect
         );
         var (covered, findings) = (new List<CoveredPart>(), new List<Finding>());
         foreach (var module in _modules.Where(module => module.Changes is not null && followed.Contains(module.Name)))
         {
-            if (older.FirstOrDefault(entry => entry.Point.Sources.Contains(module.Name))?.Point is not { } earlier)
+            if (older.FirstOrDefault(entry => entry.Point.HasUsable(module.Name))?.Point is not { } earlier)
             {
                 continue;
             }

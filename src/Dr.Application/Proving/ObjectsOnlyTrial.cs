@@ -30,8 +30,8 @@ internal sealed class ObjectsOnlyTrial(
 
     private const string RedactedCode = "objects.redacted";
 
-    // An empty cluster has no Secrets and no webhook backends. Neither changes how an object is restored.
-    private static readonly string[] s_expected = ["objects.secret-missing", "objects.parked"];
+    // An empty cluster has no Secrets, webhook backends or disks. None of that changes how an object is restored.
+    private static readonly string[] s_expected = ["objects.secret-missing", "objects.parked", ClaimCheck.EmptyCode];
 
     /// <exception cref="IntegrityException">An object differs from what was captured, or cannot be read.</exception>
     public async Task<ObjectsReport> TryAsync(RestoreSource.FromPoint source, CancellationToken cancellationToken)
@@ -107,7 +107,10 @@ internal sealed class ObjectsOnlyTrial(
                         Unsealed = NotRestored("an empty cluster did not accept all objects unchanged", Drill),
                     },
             ]
-        );
+        )
+        {
+            State = SourceProofState.OnlyRead,
+        };
     }
 
     /// <summary>Reports restored objects with a value that was redacted at capture and exists nowhere else in the point. Pure.</summary>

@@ -12,10 +12,15 @@ public sealed record ProofReport(RecoveryPointId Id, ClusterName Cluster, TrialR
     /// <summary>Null without continuous protection.</summary>
     public ChangesReport? Changes { get; init; }
 
+    public IReadOnlyList<ProofRow> Rows => Trial.Rows;
+
+    public string Headline => Result.Headline;
+
     [JsonIgnore]
-    public ErrorCode? Outcome =>
-        Changes?.Outcome == ErrorCode.Damaged ? ErrorCode.Damaged : Trial.Outcome ?? Changes?.Outcome;
+    public ErrorCode? Outcome => Result.Code;
 
     [JsonIgnore]
     public IReadOnlyList<Finding> Findings => [.. Trial.Findings, .. Changes?.Findings ?? []];
+
+    private ProofOutcome Result => ProofOutcome.Of(Rows, Trial.Passed is false, Changes?.Outcome);
 }

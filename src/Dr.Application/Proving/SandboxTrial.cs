@@ -132,13 +132,25 @@ public sealed class SandboxTrial(
         var trial =
             inventory.Places.Count > 0
                 ? await CompareAsync(sandbox, source, inventory, restoring, objects, cancellationToken)
-                : (await objects.AskAsync(source, inventory, SnapshotHistory.None, cancellationToken))?.ToTrial()
-                    ?? new TrialReport { Passed = null };
+                : TrialVerdict.WithoutRestore(
+                    manifest,
+                    await objects.AskAsync(source, inventory, SnapshotHistory.None, cancellationToken),
+                    SourceModules.Of(surroundings)
+                );
         return trial.Passed is false && SandboxFreeSpace.IsFull(folder)
             ? throw SandboxFreeSpace.RanFull(folder)
             : trial with
             {
                 NotCovered = untried.All,
+                Rows =
+                [
+                    .. trial.Rows.Select(row =>
+                        row with
+                        {
+                            Text = untried.All.FirstOrDefault(part => part.What == row.Source)?.Why ?? row.Text,
+                        }
+                    ),
+                ],
                 Findings = [.. trial.Findings, .. untried.Findings],
             };
     }
@@ -167,7 +179,8 @@ public sealed class SandboxTrial(
             report,
             asked?.Covered,
             [.. recorded, .. kubeadm, .. asked?.Findings ?? []],
-            surroundings.Modules
+            surroundings.Modules,
+            asked?.State ?? SourceProofState.NotTried
         );
     }
 

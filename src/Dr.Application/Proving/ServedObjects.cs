@@ -171,13 +171,5 @@ internal sealed record ObjectsReport(CoveredPart Covered, IReadOnlyList<Finding>
     /// <summary>The verdict on the point if its objects were all restored on their own.</summary>
     public TrialReport? Trial { get; init; }
 
-    /// <summary>The verdict if no other part could be tested. Objects that were only read do not prove a point.</summary>
-    public TrialReport ToTrial() =>
-        Trial
-        ?? new TrialReport
-        {
-            Passed = null,
-            Covered = [Covered],
-            Findings = Findings,
-        };
+    public SourceProofState State { get; init; } = SourceProofState.Compared;
 }

@@ -36,7 +36,8 @@ public static class TrialVerdict
         RestoreReport report,
         CoveredPart? asked,
         IReadOnlyList<Finding> findings,
-        IReadOnlyList<ISourceModule>? modules = null
+        IReadOnlyList<ISourceModule>? modules = null,
+        SourceProofState askedState = SourceProofState.Compared
     )
     {
         modules ??= SourceModules.BuiltIn;
@@ -48,25 +49,39 @@ public static class TrialVerdict
         List<Finding> hollow =
         [
             .. parts
-                .Where(part => verdicts.GetValueOrDefault(part)?.IsEmpty == true || HasNoObjects(part, manifest))
+                .Where(part =>
+                    verdicts.GetValueOrDefault(part) is { IsEmpty: true, MayBeEmpty: false }
+                    || HasNoObjects(part, manifest)
+                )
                 .Select(Empty),
             .. verdicts.Values.Select(verdict => verdict.Objection).OfType<Finding>(),
         ];
-        var isWhole =
-            parts.Count > 0
-            && hollow.Count == 0
-            && parts.All(part => part == asked?.Part || verdicts.GetValueOrDefault(part)?.IsEqual == true);
+
         // Database findings do not count: such problems were captured with the data, and the digests show that it was restored exactly.
-        var isDoubtful = report
+        var doubts = report
             .Judged.Where(finding => finding.Code.Split('.')[0] is RestoreParts.Etcd or RestoreParts.Kubeadm)
             .Concat(findings)
-            .Any(finding => finding.Severity == Severity.Critical);
+            .Where(finding => finding.Severity == Severity.Critical);
+        var rows = Rows(
+            manifest,
+            parts,
+            [
+                .. verdicts.Select(pair => RowOf(pair.Key, pair.Value, parts.Contains(pair.Key))),
+                .. asked is null
+                    ? Array.Empty<ProofRow>()
+                    : [new(asked.Part, askedState, parts.Contains(asked.Part), asked.Text)],
+                .. doubts.Select(doubt => new ProofRow(
+                    doubt.Code.Split('.')[0],
+                    SourceProofState.Failed,
+                    true,
+                    doubt.Message
+                )),
+            ]
+        );
         return new TrialReport
         {
-            Passed =
-                report.Damaged || findings.Any(finding => finding.IsDamage) ? false
-                : isWhole && !isDoubtful ? true
-                : null,
+            Passed = ProofOutcome.Of(rows, report.Damaged || findings.Any(finding => finding.IsDamage)).Passed,
+            Rows = rows,
             Restore = report,
             Covered =
             [
@@ -78,7 +93,12 @@ public static class TrialVerdict
                 .Where(part => verdicts[part].Server is not null)
                 .ToDictionary(part => part, part => verdicts[part].Server!),
             Sizes = Sizes(plan),
-            Findings = [.. report.Findings.Union(findings), .. hollow],
+            Findings =
+            [
+                .. report.Findings.Union(findings),
+                .. hollow,
+                .. manifest.Findings.Where(finding => PointGaps.AbnormalSource(finding) is not null),
+            ],
         };
     }
 
@@ -102,6 +122,68 @@ public static class TrialVerdict
                 },
             ],
         };
+
+    /// <summary>The verdict if no source but the objects could be tested.</summary>
+    internal static TrialReport WithoutRestore(
+        Manifest manifest,
+        ObjectsReport? objects,
+        IReadOnlyList<ISourceModule> modules
+    )
+    {
+        var rows = Rows(
+            manifest,
+            DataParts(manifest, modules),
+            objects is null ? [] : [new(objects.Covered.Part, objects.State, true, objects.Covered.Text)]
+        );
+        return objects?.Trial
+            ?? new TrialReport
+            {
+                Passed = ProofOutcome.Of(rows, isDamaged: false).Passed,
+                Rows = rows,
+                Covered = objects is null ? [] : [objects.Covered],
+                Findings = objects?.Findings ?? [],
+            };
+    }
+
+    /// <summary>The worst result of each source. One without a result was not tried.</summary>
+    private static List<ProofRow> Rows(Manifest manifest, IReadOnlyList<string> data, List<ProofRow> results)
+    {
+        results.AddRange(
+            data.Where(part => HasNoObjects(part, manifest))
+                .Select(part => new ProofRow(part, SourceProofState.Empty, true, "no objects"))
+        );
+        results.AddRange(
+            from finding in manifest.Findings
+            let source = PointGaps.AbnormalSource(finding)
+            where source is not null
+            select new ProofRow(source, SourceProofState.Abnormal, true, $"{finding.Subject}: {finding.Message}")
+        );
+        return
+        [
+            .. RestoreParts
+                .InOrder(manifest.Policy.Sources.Union(data).Union(results.Select(row => row.Source)))
+                .Select(source =>
+                    results.Where(row => row.Source == source).MaxBy(row => row.State)
+                    ?? new ProofRow(
+                        source,
+                        SourceProofState.NotTried,
+                        data.Contains(source),
+                        manifest.Sources.ContainsKey(source) ? "not restored here" : "not in this point"
+                    )
+                ),
+        ];
+    }
+
+    private static ProofRow RowOf(string source, SourceVerdict verdict, bool isData) =>
+        new(
+            source,
+            verdict.IsEmpty ? SourceProofState.Empty
+                : !verdict.IsEqual || verdict.Objection is not null ? SourceProofState.Failed
+                : verdict.IsOnlyRead ? SourceProofState.OnlyRead
+                : SourceProofState.Compared,
+            isData && verdict is not { IsEmpty: true, MayBeEmpty: true },
+            verdict.Covered
+        );
 
     private static Dictionary<string, long> Sizes(RestorePlan plan)
     {

@@ -71,6 +71,7 @@ public sealed class ClusterRestore(RestoreSetup setup, IReadOnlyList<ISourceModu
         CancellationToken cancellationToken
     )
     {
+        var requested = RestoreParts.NeededBy(inventory, only);
         (inventory, var names, var left) = RestoreScope.Of(source.Holds, inventory, only, setup.InPlace);
         var plan = Begin(source.Origin, await AuthorizeAsync(inventory, source, names, cancellationToken));
         foreach (var part in Parts(names))
@@ -78,6 +79,7 @@ public sealed class ClusterRestore(RestoreSetup setup, IReadOnlyList<ISourceModu
             plan = await AddAsync(part, plan, source, names, cancellationToken);
         }
 
+        plan = RequestedItems.Add(plan, source, Parts(names), requested);
         // Decided last: the etcd addresses in the key material depend on whether this run restores etcd.
         IReadOnlyList<Decision> moved = plan.Keys is null ? [] : [KeyAddresses.Decide(plan)];
         plan = plan.With(
@@ -210,6 +212,7 @@ public sealed class ClusterRestore(RestoreSetup setup, IReadOnlyList<ISourceModu
     {
         plan = plan with { Inventory = await AuthorizeAsync(plan.Inventory, source, plan.Parts, cancellationToken) };
         var parts = Parts(plan.Parts).ToList();
+        plan = plan.Items.Count == 0 ? RequestedItems.Add(plan, source, parts, []) : plan;
         var hosts = HostSet.Of(plan.Inventory, setup.Clock);
         List<IStepAction> actions =
         [
@@ -218,45 +221,16 @@ public sealed class ClusterRestore(RestoreSetup setup, IReadOnlyList<ISourceModu
             new RehearsalPreflightAction(hosts, source),
             .. parts.SelectMany(part => part.Actions(plan, source)),
         ];
-        var entries = await ExecuteStepsAsync(plan, folder, actions, cancellationToken);
+        var entries = await new RunExecution(plan, folder, setup).ExecuteAsync(actions, cancellationToken);
         var report = parts.Aggregate(
             RestoreReports.Of(plan, entries),
             (seen, part) => part.Observe(seen, plan, entries)
         );
+        report = report.WithRows(
+            RestoreOutcome.Rows(plan.Items, [.. parts.SelectMany(part => part.Rows(plan, report))])
+        );
         folder.Write(report);
         return report;
-    }
-
-    private async Task<IReadOnlyList<JournalEntry>> ExecuteStepsAsync(
-        RestorePlan plan,
-        RunFolder folder,
-        IReadOnlyList<IStepAction> actions,
-        CancellationToken cancellationToken
-    )
-    {
-        await using var copies = new RunCopies(plan, folder, setup, cancellationToken);
-        try
-        {
-            var entries = await new RestoreRun(actions, setup.Clock, copies).ExecuteAsync(plan, folder, copies.Token);
-            await copies.RemoveAsync(cancellationToken);
-            return entries;
-        }
-        catch (DrException exception) when (copies.TakenOver)
-        {
-            throw new LeaseHeldException(
-                $"another machine has taken {plan.Run} over; this one has stopped",
-                $"continue there; {exception.Hint}"
-            );
-        }
-        catch (DrException exception) when (copies.IsCutOff)
-        {
-            throw new DrException(
-                ErrorCode.Failed,
-                $"no host of {plan.Run} can be reached, so another machine may take it over: this one has stopped\n{exception.Message}",
-                exception.Hint,
-                exception
-            );
-        }
     }
 
     private async Task<Inventory> AuthorizeAsync(

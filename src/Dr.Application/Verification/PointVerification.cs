@@ -1,14 +1,39 @@
+using Dr.Infrastructure.Restores;
 using Dr.Manifests;
+using Dr.Opening;
 using Dr.Verification;
 
 namespace Dr.Application.Verification;
 
 /// <summary>Reads every stored object of a point and, if it opens them, compares its parts with each other.</summary>
-public sealed class PointVerification(Verifier verifier, CompletenessCheck completeness, VerificationDepth depth)
+public sealed class PointVerification(
+    Verifier verifier,
+    CompletenessCheck completeness,
+    SharedVerification shared,
+    PointReader reader,
+    VerificationDepth depth
+)
 {
-    public async Task<VerificationReport> RunAsync(RecoveryPoint point, CancellationToken cancellationToken)
+    public Task<VerificationReport> RunAsync(RecoveryPoint point, CancellationToken cancellationToken) =>
+        RunAsync(point, readsSharedData: true, cancellationToken);
+
+    /// <param name="readsSharedData">False to check only that the shared objects exist.</param>
+    public async Task<VerificationReport> RunAsync(
+        RecoveryPoint point,
+        bool readsSharedData,
+        CancellationToken cancellationToken
+    )
     {
         var report = await verifier.VerifyAsync(point, depth, cancellationToken);
+        if (point.HasSharedData)
+        {
+            report = await shared.AddAsync(
+                report,
+                new RestoreSource.FromPoint(point, reader),
+                readsSharedData,
+                cancellationToken
+            );
+        }
         if (depth != VerificationDepth.Opened || !report.Passed)
         {
             return report;

@@ -1,3 +1,5 @@
+using System.Text.Json.Serialization;
+using Dr.Errors;
 using Dr.Findings;
 using Dr.Manifests;
 
@@ -9,6 +11,7 @@ public sealed record BackupReport(
     ClusterName Cluster,
     bool Degraded,
     long StoredSize,
+    long Size,
     Digest ManifestDigest,
     double Seconds,
     IReadOnlyList<Finding> Findings,
@@ -17,12 +20,20 @@ public sealed record BackupReport(
     IReadOnlyList<string> Missing
 )
 {
+    /// <summary>Null for exit code 0.</summary>
+    [JsonIgnore]
+    public ErrorCode? Outcome =>
+        Findings.Any(finding => finding.IsDamage) ? ErrorCode.Damaged
+        : Degraded ? ErrorCode.Degraded
+        : null;
+
     public static BackupReport Of(RecoveryPoint point, TimeSpan took) =>
         new(
             point.Id,
             point.Cluster,
             point.IsDegraded,
             point.StoredSize,
+            point.Size,
             point.ManifestDigest,
             took.TotalSeconds,
             point.Manifest.Findings,

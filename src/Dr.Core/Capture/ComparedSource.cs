@@ -16,6 +16,8 @@ public sealed class ComparedSource(ISource source, Func<SourceReport, IEnumerabl
 
         public int Parallelism => capture.Parallelism;
 
+        public Finding? UnfinishedRestore => capture.UnfinishedRestore;
+
         public async Task<SourceReport> EndAsync(CancellationToken cancellationToken)
         {
             var report = await capture.EndAsync(cancellationToken);

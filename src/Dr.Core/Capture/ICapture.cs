@@ -1,3 +1,5 @@
+using Dr.Findings;
+
 namespace Dr.Capture;
 
 /// <summary>One source while it is being captured.</summary>
@@ -8,6 +10,9 @@ public interface ICapture : IAsyncDisposable
 
     /// <summary>How many of the artifacts may be written at the same time; at least 1.</summary>
     int Parallelism { get; }
+
+    /// <summary>The finding for a restore into the source that has not finished; null if there is none.</summary>
+    Finding? UnfinishedRestore => null;
 
     /// <summary>Called once after all artifacts were written: what was observed.</summary>
     Task<SourceReport> EndAsync(CancellationToken cancellationToken);

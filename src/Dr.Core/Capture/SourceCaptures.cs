@@ -1,4 +1,5 @@
 using System.Runtime.ExceptionServices;
+using Dr.Errors;
 using Dr.Runs;
 
 namespace Dr.Capture;
@@ -60,6 +61,14 @@ internal sealed class SourceCaptures(
     private async Task<CapturedSource> CaptureAsync(ISource source, CancellationToken cancellationToken)
     {
         await using var capture = await source.BeginAsync(cancellationToken);
+        // A retry is worth a point only if it gains a usable source.
+        if (retried.Contains(source.Name) && capture.UnfinishedRestore is { } restore)
+        {
+            throw new SourceUnavailableException(
+                $"will not capture {restore.Subject}: {restore.Message}",
+                restore.Hint
+            );
+        }
         var artifacts = new SealedArtifact[capture.Artifacts.Count];
         // The first failure ends the other artifacts, and is the one that is thrown.
         await Parallel.ForAsync(

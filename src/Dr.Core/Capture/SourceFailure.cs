@@ -16,7 +16,17 @@ public sealed record SourceFailure(string Source, Exception Cause)
     internal Finding ToFinding()
     {
         var hint = Cause is DrException known ? known.Hint : "see the output of the backup, then run it again";
-        var finding = new Finding(Severity.Warning, Code, Source, $"is not in this point: {Cause.Message}", hint);
+        var isDamage = Cause is DrException { Code: ErrorCode.Damaged };
+        var finding = new Finding(
+            isDamage ? Severity.Critical : Severity.Warning,
+            Code,
+            Source,
+            $"is not in this point: {Cause.Message}",
+            hint
+        )
+        {
+            IsDamage = isDamage,
+        };
         // why: further lines name objects, and the manifest is not encrypted
         return finding with { Unsealed = finding with { Message = finding.Message.Split('\n')[0] } };
     }

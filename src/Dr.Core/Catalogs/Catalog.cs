@@ -13,7 +13,12 @@ namespace Dr.Catalogs;
 /// Every call lists the store again and so sees recent changes by other instances. Repeated calls cost only that listing: documents
 /// that were already read and verified are cached.
 /// </remarks>
-public sealed class Catalog(IObjectReader reader, StoreLayout layout, IReadOnlyList<TrustedKey> trusted)
+public sealed class Catalog(
+    IObjectReader reader,
+    StoreLayout layout,
+    IReadOnlyList<TrustedKey> trusted,
+    IReadOnlyList<ISharedObjects>? shared = null
+)
 {
     // Each point and each proof takes two round trips. With this concurrency, a year of points lists in seconds from a remote store.
     private const int AtOnce = 8;
@@ -77,7 +82,7 @@ public sealed class Catalog(IObjectReader reader, StoreLayout layout, IReadOnlyL
             .ToAsyncEnumerable()
             .Where(async (id, stop) => !await HasManifestAsync(id, stop))
             .ToListAsync(cancellationToken);
-        return new CatalogListing(
+        var listing = new CatalogListing(
             [.. found.Select(look => look.Entry).OfType<CatalogEntry>()],
             [.. documents.Keys.Except(committed).Except(lost).OrderDescending()],
             [.. found.Select(look => look.Finding).OfType<Finding>(), .. lost.Select(CatalogListing.ManifestLost)]
@@ -86,6 +91,7 @@ public sealed class Catalog(IObjectReader reader, StoreLayout layout, IReadOnlyL
             Lost = lost,
             Refused = [.. committed.Zip(found).Where(one => one.Second.Refusal is not null).Select(one => one.First)],
         };
+        return await new SharedDataCheck(reader, layout, shared ?? []).ApplyAsync(listing, cancellationToken);
 
         async Task<Look> LookAsync(RecoveryPointId id)
         {
@@ -246,21 +252,12 @@ public sealed class Catalog(IObjectReader reader, StoreLayout layout, IReadOnlyL
         var lost = point.StoredSize - there.Where(one => keys.Contains(one.Key)).Sum(one => one.Size);
         // A prune removes the manifest first, and may have started since the listing.
         return !there.Exists(one => one.Key == layout.Manifest(point.Id)) ? new Look(null, null, null)
-            : lost > 0 ? look with { Entry = entry with { State = PointState.Suspect, LostSize = lost } }
+            : lost > 0 ? look with { Entry = entry with { OwnState = PointState.Suspect, LostSize = lost } }
             : look;
     }
 
     private static bool SaysTheSame(Look one, Look other) =>
-        one.Entry is { } before
-        && other.Entry is { } now
-        && before.Point.ManifestDigest == now.Point.ManifestDigest
-        && before.DamagedProofs.SequenceEqual(now.DamagedProofs)
-        && before.Proofs.Count == now.Proofs.Count
-        && before.Proofs.Zip(now.Proofs).All(proofs => SaysTheSame(proofs.First, proofs.Second));
-
-    // Findings are compared separately because lists use reference equality.
-    private static bool SaysTheSame(Proof one, Proof other) =>
-        one == (other with { Findings = one.Findings }) && one.Findings.SequenceEqual(other.Findings);
+        one.Entry is { } before && other.Entry is { } now && before.HasSameDocuments(now);
 
     private static IEnumerable<StoreException> RefusalsOf(IEnumerable<Look> looks) =>
         looks.Select(look => look.Refusal ?? look.Entry?.Refusal).OfType<StoreException>();

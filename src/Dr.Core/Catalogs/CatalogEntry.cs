@@ -1,3 +1,4 @@
+using Dr.Findings;
 using Dr.Manifests;
 using Dr.Proofs;
 using Dr.Stores;
@@ -6,8 +7,21 @@ using Dr.Verification;
 namespace Dr.Catalogs;
 
 /// <summary>A point and what is known of it.</summary>
-public sealed record CatalogEntry(RecoveryPoint Point, PointState State, IReadOnlyList<Proof> Proofs)
+/// <param name="OwnState">According to its proofs and its own objects.</param>
+public sealed record CatalogEntry(RecoveryPoint Point, PointState OwnState, IReadOnlyList<Proof> Proofs)
 {
+    // An earlier release may have proven a point that was captured in an abnormal state.
+    public PointState State =>
+        MissingShared.Count > 0 ? PointState.Suspect
+        : OwnState == PointState.Proven && Point.IsAbnormal ? PointState.Verified
+        : OwnState;
+
+    /// <summary>The shared data that it needs and the store lacks. The subject of each finding is the source.</summary>
+    public IReadOnlyList<Finding> MissingShared { get; init; } = [];
+
+    /// <summary>Whether the store has all its objects and all the shared data that it needs.</summary>
+    public bool IsComplete => LostSize == 0 && MissingShared.Count == 0;
+
     /// <summary>The store's error if it did not return one of the proofs. The state may then be wrong.</summary>
     public StoreException? Refusal { get; init; }
 
@@ -23,7 +37,7 @@ public sealed record CatalogEntry(RecoveryPoint Point, PointState State, IReadOn
     /// <summary>Whether the point itself is known to be bad, not only one of its proofs.</summary>
     internal bool HasFailed =>
         State == PointState.Suspect
-        && (LostSize > 0 || OpenDamage is null || PointStates.Of(Proofs) == PointState.Suspect);
+        && (!IsComplete || OpenDamage is null || PointStates.Of(Proofs) == PointState.Suspect);
 
     /// <summary>When separately sealed key material was last opened, according to the proofs; null if never, or if there is none.</summary>
     internal DateTimeOffset? KeysOpenedAt =>
@@ -38,9 +52,29 @@ public sealed record CatalogEntry(RecoveryPoint Point, PointState State, IReadOn
             .OrderDescending()
             .ElementAtOrDefault(1);
 
+    /// <summary>This entry for a use that needs only these sources. The shared data of others does not count.</summary>
+    public CatalogEntry For(IEnumerable<string> sources) =>
+        this with
+        {
+            MissingShared = [.. MissingShared.Where(missing => sources.Contains(missing.Subject))],
+        };
+
+    // Findings are compared separately because lists use reference equality.
+    internal bool HasSameDocuments(CatalogEntry other) =>
+        Point.ManifestDigest == other.Point.ManifestDigest
+        && DamagedProofs.SequenceEqual(other.DamagedProofs)
+        && Proofs.Count == other.Proofs.Count
+        && Proofs
+            .Zip(other.Proofs)
+            .All(pair =>
+                pair.First == (pair.Second with { Findings = pair.First.Findings })
+                && pair.First.Findings.SequenceEqual(pair.Second.Findings)
+            );
+
     /// <summary>Why it is suspect, in a few words.</summary>
     internal string WhySuspect() =>
         LostSize > 0 ? $"{LostSize} bytes that its manifest lists are not in the store"
+        : MissingShared is [var missing, ..] ? missing.Message
         : !HasFailed && OpenDamage is { } damage ? $"the outcome of {damage.Key} cannot be read"
         : Proofs
             .Where(proof => !proof.Passed)

@@ -19,11 +19,14 @@ public sealed record CatalogListing(
     /// <summary>Points that were committed and whose manifest is gone, newest first. Each has a finding.</summary>
     public IReadOnlyList<RecoveryPointId> Lost { get; init; } = [];
 
-    /// <summary>When each point that is not suspect was completed.</summary>
+    /// <summary>Stored bytes of the data that the points share.</summary>
+    public long SharedSize { get; init; }
+
+    /// <summary>When each point was completed whose own objects are not suspect.</summary>
     public IReadOnlyList<(RecoveryPointId Id, DateTimeOffset Time)> UsableSince() =>
         [
             .. Points
-                .Where(entry => entry.State != PointState.Suspect)
+                .Where(entry => entry.OwnState != PointState.Suspect)
                 .Select(entry => (entry.Point.Id, entry.Point.CompletedAt)),
         ];
 

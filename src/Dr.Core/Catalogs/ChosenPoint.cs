@@ -19,6 +19,7 @@ public sealed record ChosenPoint(RecoveryPoint Point, IReadOnlyList<RecoveryPoin
     /// </summary>
     public static ChosenPoint Select(string text, CatalogListing listing, IReadOnlyList<string> needed)
     {
+        listing = listing with { Points = [.. listing.Points.Select(entry => entry.For(needed))] };
         var day = PointDay.Of(text);
         var candidates = listing
             .Points.Where(entry =>
@@ -27,9 +28,9 @@ public sealed record ChosenPoint(RecoveryPoint Point, IReadOnlyList<RecoveryPoin
                 || day?.Contains(entry) == true
             )
             .ToList();
-        var lacking = candidates.TakeWhile(entry => entry.Point.Missing.Intersect(needed).Any()).ToList();
-        var wanted = lacking.SelectMany(entry => entry.Point.Missing).Intersect(needed);
-        if (candidates.ElementAtOrDefault(lacking.Count) is not { } older || !wanted.All(older.Point.Sources.Contains))
+        var lacking = candidates.TakeWhile(entry => entry.Point.Unusable.Intersect(needed).Any()).ToList();
+        var wanted = lacking.SelectMany(entry => entry.Point.Unusable).Intersect(needed);
+        if (candidates.ElementAtOrDefault(lacking.Count) is not { } older || !wanted.All(older.Point.HasUsable))
         {
             lacking.Clear();
         }

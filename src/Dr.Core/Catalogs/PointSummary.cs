@@ -1,3 +1,4 @@
+using Dr.Findings;
 using Dr.Proofs;
 
 namespace Dr.Catalogs;
@@ -11,10 +12,12 @@ public sealed record PointSummary(
     PointState State,
     bool IsDegraded,
     long StoredSize,
+    long Size,
     IReadOnlyList<string> Sources,
     IReadOnlyList<string> SourcesWithArtifacts,
     IReadOnlyList<string> Gaps,
-    IReadOnlyList<string> Missing
+    IReadOnlyList<string> Missing,
+    IReadOnlyList<Finding> MissingShared
 )
 {
     internal static PointSummary Of(CatalogEntry entry)
@@ -27,10 +30,12 @@ public sealed record PointSummary(
             entry.State,
             point.IsDegraded,
             point.StoredSize,
+            point.Size,
             point.Sources,
             [.. point.Sources.Intersect(point.Manifest.Artifacts.Select(artifact => artifact.Name.Source))],
             point.Gaps,
-            point.Missing
+            point.Missing,
+            entry.MissingShared
         );
     }
 }

@@ -68,6 +68,8 @@ public sealed record SummaryListing(
     }
 
     // A point with a problem is read every time: the problem may be transient, and its finding is not part of the summary.
+    // So is one with files, whose shared data the fingerprint does not cover.
     private static bool IsIntact(CatalogEntry entry, ListedObjects listed) =>
-        entry is { Refusal: null, DamagedProofs.Count: 0 } && listed.SealedSize == entry.Point.StoredSize;
+        entry is { Refusal: null, DamagedProofs.Count: 0, Point.HasSharedData: false }
+        && listed.SealedSize == entry.Point.StoredSize;
 }

@@ -1,3 +1,4 @@
+using Dr.Catalogs;
 using Dr.Errors;
 using Dr.Findings;
 
@@ -52,6 +53,16 @@ public sealed record CopyReport
                     },
             ],
         };
+
+    /// <summary>A finding for the newest point of the target that lacks shared data, if there is one.</summary>
+    internal static IEnumerable<Finding> OfIncomplete(CatalogListing target) =>
+        target
+            .Points.SelectMany(entry =>
+                entry.MissingShared.Select(missing =>
+                    Differs($"{entry.Point.Id}", $"{entry.Point.Id} is incomplete: {missing.Message}", missing.Hint)
+                )
+            )
+            .Take(1);
 
     internal static Finding Differs(string subject, string message, string hint) =>
         new(Severity.Warning, DiffersCode, subject, message, hint) { IsDamage = true };

@@ -18,7 +18,7 @@ namespace Dr.Copies;
 public sealed class PointCopier(ObjectCopier objects, RetentionPolicy policy, StoreLeases leases, TimeProvider clock)
 {
     private readonly Catalog _source = new(objects.Source, objects.From, objects.Trusted);
-    private readonly Catalog _target = new(objects.Target, objects.To, objects.Trusted);
+
     private readonly RecordCopier _records = new(objects);
     private readonly OriginalCheck _originals = new(objects, clock);
 
@@ -30,12 +30,14 @@ public sealed class PointCopier(ObjectCopier objects, RetentionPolicy policy, St
     /// <summary>The newest point that the target was seen to have; null before the first listing, or if it has none.</summary>
     public RecoveryPointId? Newest { get; private set; }
 
+    private Catalog Target => field ??= new(objects.Target, objects.To, objects.Trusted, Shared);
+
     /// <exception cref="StoreException">One of the stores failed.</exception>
     /// <exception cref="LeaseHeldException">Another run holds the target's lease.</exception>
     public async Task<CopyReport> RunAsync(CancellationToken cancellationToken)
     {
-        var target = await _target.ListAsync(cancellationToken);
-        Newest = target.Points.FirstOrDefault(entry => entry.LostSize == 0)?.Point.Id;
+        var target = await Target.ListAsync(cancellationToken);
+        Newest = target.Points.FirstOrDefault(entry => entry.IsComplete)?.Point.Id;
         // Listed before the shared objects, which therefore include all that these points need.
         var source = await _source.ListAsync(cancellationToken);
         var missing = CopySelection.Missing(source, target);
@@ -50,9 +52,13 @@ public sealed class PointCopier(ObjectCopier objects, RetentionPolicy policy, St
             report = report.Add(await TryCopyAsync(point, lease!, mayVouch, cancellationToken));
         }
 
+        // What counts is what the target has now, not what was sent.
+        target = lease is null ? target : await Target.ListAsync(cancellationToken);
+        Newest = target.Points.FirstOrDefault(entry => entry.IsComplete)?.Point.Id;
         return report with
         {
             Expired = missing.Count - wanted.Count,
+            Findings = [.. report.Findings, .. CopyReport.OfIncomplete(target)],
         };
     }
 
@@ -139,7 +145,7 @@ public sealed class PointCopier(ObjectCopier objects, RetentionPolicy policy, St
             (await _records.MissingAsync(prefix, cancellationToken)).ToLookup(key => StoreLayout.PointOf(prefix, key));
     }
 
-    // A failed proof applies to the copy too, unless the cause is damage to the original's bytes.
+    // A failed proof applies to the copy too, unless the cause is damage to the original's bytes or to its shared data.
     private Task CopyProofsAsync(
         RecoveryPoint point,
         IEnumerable<ObjectKey> keys,
@@ -151,9 +157,15 @@ public sealed class PointCopier(ObjectCopier objects, RetentionPolicy policy, St
             async content =>
                 Proof.Parse(content, $"a proof of {point.Id}") is var proof && proof.Passed
                     ? mayVouch
-                    : proof.Level != ProofLevel.Stored && await _originals.IsIntactAsync(point, cancellationToken),
+                    : proof.Level != ProofLevel.Stored
+                        && !IsFailureOfSharedData(proof)
+                        && await _originals.IsIntactAsync(point, cancellationToken),
             cancellationToken
         );
+
+    private bool IsFailureOfSharedData(Proof proof) =>
+        proof.Findings.Where(finding => finding.IsDamage).ToList() is [_, ..] damage
+        && damage.TrueForAll(finding => Shared.Any(shared => shared.Source == finding.Subject));
 
     private async Task<CopyReport> TryCopyAsync(
         RecoveryPoint point,
@@ -219,7 +231,7 @@ public sealed class PointCopier(ObjectCopier objects, RetentionPolicy policy, St
         await _records.CopyAsync(holds, null, cancellationToken);
         await lease.RefuseLostAsync(cancellationToken);
         await objects.PutSignedAsync(from.Manifest(point.Id), manifest, cancellationToken);
-        Newest = Newest > point.Id ? Newest : point.Id;
+        Newest = Newest > point.Id || !mayVouch ? Newest : point.Id;
         var proofs = await _records.MissingAsync($"{from.ProofsPrefix}{point.Id}/", cancellationToken);
         await CopyProofsAsync(point, proofs, mayVouch, cancellationToken);
         return new CopyReport { Points = [point.Id], Bytes = bytes };

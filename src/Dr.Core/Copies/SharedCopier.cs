@@ -1,3 +1,4 @@
+using Dr.Catalogs;
 using Dr.Errors;
 using Dr.Stores;
 
@@ -6,9 +7,12 @@ namespace Dr.Copies;
 /// <summary>Copies the objects that points share.</summary>
 internal sealed class SharedCopier(ObjectCopier objects, ISharedObjects shared)
 {
+    private readonly HashSet<ObjectKey> _copied = [];
+
     public async Task<List<SharedObject>> MissingAsync(CancellationToken cancellationToken)
     {
         var there = (await shared.ListAsync(objects.Target, objects.To, cancellationToken)).ToHashSet();
+        _copied.UnionWith(there.Select(copy => copy.Key));
         return
         [
             .. (await shared.ListAsync(objects.Source, objects.From, cancellationToken)).Where(one =>
@@ -17,7 +21,7 @@ internal sealed class SharedCopier(ObjectCopier objects, ISharedObjects shared)
         ];
     }
 
-    /// <summary>Stops at the first damaged object, because those after it may refer to it.</summary>
+    /// <summary>Stops at the first object that is damaged or lacks what it refers to, because those after it may refer to it.</summary>
     /// <exception cref="StoreException">A store failed, or a prune removed an object meanwhile.</exception>
     public async Task<CopyReport> RunAsync(CancellationToken cancellationToken)
     {
@@ -26,7 +30,9 @@ internal sealed class SharedCopier(ObjectCopier objects, ISharedObjects shared)
         {
             try
             {
+                await RequireReferencesAsync(key, cancellationToken);
                 bytes += await objects.CopyAsync(key, digest, cancellationToken);
+                _copied.Add(objects.From.In(objects.To, key));
             }
             catch (IntegrityException damage)
             {
@@ -35,5 +41,20 @@ internal sealed class SharedCopier(ObjectCopier objects, ISharedObjects shared)
         }
 
         return new CopyReport { Bytes = bytes };
+    }
+
+    // The copy's intact points must not start to depend on data that it lacks.
+    private async Task RequireReferencesAsync(ObjectKey key, CancellationToken cancellationToken)
+    {
+        foreach (var needed in await shared.ReferencesAsync(objects.Source, objects.From, key, cancellationToken))
+        {
+            if (!_copied.Contains(objects.From.In(objects.To, needed)))
+            {
+                throw new IntegrityException(
+                    $"it needs {needed}, which is missing from {objects.Source.Description}",
+                    ""
+                );
+            }
+        }
     }
 }

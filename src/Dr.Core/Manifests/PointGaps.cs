@@ -11,9 +11,17 @@ public static class PointGaps
             ? null
             : $"partial: {string.Join(", ", gaps.Select(source => missing.Contains(source) ? $"no {source}" : $"{source} incomplete"))}";
 
-    /// <summary>The source that a finding <c>SOURCE.type-unlisted</c> or <c>SOURCE.not-captured</c> reports as captured in part; null for other findings.</summary>
+    /// <summary>The source that a finding reports as captured in part or in an abnormal state; null for other findings.</summary>
     public static string? IncompleteSource(Finding finding) =>
-        finding.Code.Split('.') is [var source, "type-unlisted" or "not-captured"] ? source : null;
+        finding.Code.Split('.') is [var source, "type-unlisted" or "not-captured"] ? source : AbnormalSource(finding);
+
+    /// <summary>The source that a finding reports as being in a state that is not a good backup; null for other findings.</summary>
+    public static string? AbnormalSource(Finding finding) =>
+        finding.Code.Split('.') is [var source, "abnormal"] ? source : HalfRestoredSource(finding);
+
+    /// <summary>The source that a finding reports as captured during a restore; null for other findings.</summary>
+    public static string? HalfRestoredSource(Finding finding) =>
+        finding.Code.Split('.') is [var source, "restore-unfinished"] ? source : null;
 
     /// <inheritdoc cref="Describe"/>
     public static string? DescribeGaps(this RecoveryPoint point) => Describe(point.Gaps, point.Missing);

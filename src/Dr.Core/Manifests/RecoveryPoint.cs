@@ -29,6 +29,10 @@ public sealed class RecoveryPoint
             is [_, ..] incomplete
             ? [.. Missing, .. incomplete]
             : Missing;
+        Unusable = Missing.Union(manifest.Findings.Select(PointGaps.HalfRestoredSource).OfType<string>()).ToArray();
+        IsAbnormal = manifest.Findings.Any(finding => PointGaps.AbnormalSource(finding) is not null);
+        var fileSizes = manifest.Sources.Select(source => SourceFacts.FilesSize(source.Value)).OfType<long>().ToList();
+        (HasSharedData, FilesSize) = (fileSizes.Count > 0, fileSizes.Sum());
         ManifestDigest = Digest.Of(signed);
         _model = ManifestModel.Of(signed);
         _packed = _model.Pack(signed);
@@ -46,6 +50,18 @@ public sealed class RecoveryPoint
     /// <summary>Bytes of all its sealed objects.</summary>
     public long StoredSize { get; }
 
+    /// <summary>Whether it needs data that is stored outside of its folder.</summary>
+    public bool HasSharedData { get; }
+
+    /// <summary>Bytes of the files that it keeps in shared data, before deduplication and compression.</summary>
+    public long FilesSize { get; }
+
+    /// <summary>Bytes of its sealed objects and its files.</summary>
+    public long Size => StoredSize + FilesSize;
+
+    /// <summary>A source was in an abnormal state. Such a point is never proven.</summary>
+    public bool IsAbnormal { get; }
+
     /// <inheritdoc cref="Manifest.IsDegraded"/>
     public bool IsDegraded { get; }
 
@@ -60,6 +76,9 @@ public sealed class RecoveryPoint
 
     /// <summary>The sources that were configured and failed.</summary>
     public IReadOnlyList<string> Missing { get; }
+
+    /// <summary>The sources that are <see cref="Missing"/>, or were captured during a restore.</summary>
+    public IReadOnlyList<string> Unusable { get; }
 
     /// <summary>The sources that are <see cref="Missing"/> or incomplete. A point with a gap is partial.</summary>
     public IReadOnlyList<string> Gaps { get; }
@@ -81,4 +100,6 @@ public sealed class RecoveryPoint
             return manifest;
         }
     }
+
+    public bool HasUsable(string source) => Sources.Contains(source) && !Unusable.Contains(source);
 }

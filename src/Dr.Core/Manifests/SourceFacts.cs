@@ -10,6 +10,15 @@ public static class SourceFacts
 {
     public static JsonObject ToJson<T>(T facts) => JsonSerializer.SerializeToNode(facts, DrJson.Options)!.AsObject();
 
+    /// <summary>A source that keeps files in shared data names its <c>snapshots</c>, and their size as <c>bytes</c>. Otherwise null.</summary>
+    public static long? FilesSize(JsonNode? facts) =>
+        facts is JsonObject members
+        && members["snapshots"] is JsonArray { Count: > 0 }
+        && members["bytes"] is JsonValue bytes
+        && bytes.TryGetValue<long>(out var size)
+            ? size
+            : null;
+
     /// <summary>Null if the source is absent.</summary>
     /// <exception cref="IntegrityException">It is there and cannot be read.</exception>
     public static T? Read<T>(JsonObject? sources, string name, string what)

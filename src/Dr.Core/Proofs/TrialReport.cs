@@ -1,3 +1,4 @@
+using System.Text.Json.Serialization;
 using Dr.Errors;
 using Dr.Findings;
 using Dr.Manifests;
@@ -13,6 +14,10 @@ public sealed record TrialReport
 
     /// <summary>True if all data of the point was tested and matches the capture, false if it differs, null if that is unknown.</summary>
     public required bool? Passed { get; init; }
+
+    /// <summary>One for each source. Empty if the restore stopped because it found damage.</summary>
+    [JsonIgnore]
+    public IReadOnlyList<ProofRow> Rows { get; init; } = [];
 
     /// <summary>Null if the restore stopped because it found damage.</summary>
     public RestoreReport? Restore { get; init; }
@@ -36,13 +41,7 @@ public sealed record TrialReport
         Restore is null ? Findings : Findings.Except(Restore.Findings.Except(Restore.Judged));
 
     /// <summary>Null if the point is proven.</summary>
-    public ErrorCode? Outcome =>
-        Passed switch
-        {
-            true => null,
-            false => ErrorCode.Damaged,
-            null => ErrorCode.Degraded,
-        };
+    public ErrorCode? Outcome => ProofOutcome.Of(Rows, Passed is false).Code;
 }
 
 /// <summary>A part of a point that was tested.</summary>

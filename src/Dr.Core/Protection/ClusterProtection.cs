@@ -40,13 +40,13 @@ public sealed record ClusterProtection
     public TimeSpan? ProvenAge => At - OldestSource?.Since;
 
     /// <summary>
-    /// When the oldest data that a restore would use were captured. The source is null unless the newest proven point lacks one.
-    /// A source that no proven point holds counts from the oldest point.
+    /// When the oldest data that a restore would use were captured. The source is null unless the newest proven point has a gap.
+    /// A source that no proven point holds completely counts from the oldest point.
     /// </summary>
     public (string? Source, DateTimeOffset Since)? OldestSource =>
         NewestProven?.Point is { } newest
             ? newest
-                .Missing.Select(source => (Source: (string?)source, Since: ProvenCopyOf(source)))
+                .Gaps.Select(source => (Source: (string?)source, Since: ProvenCopyOf(source)))
                 .DefaultIfEmpty((null, newest.StartedAt))
                 .MinBy(source => source.Item2)
             : null;
@@ -86,8 +86,11 @@ public sealed record ClusterProtection
 
     private DateTimeOffset ProvenCopyOf(string source) =>
         (
-            Past.FirstOrDefault(entry => entry.State == PointState.Proven && entry.Point.Sources.Contains(source))
-            ?? Past.Last()
+            Past.FirstOrDefault(entry =>
+                entry.State == PointState.Proven
+                && entry.Point.Sources.Contains(source)
+                && !entry.Point.Gaps.Contains(source)
+            ) ?? Past.Last()
         )
             .Point
             .StartedAt;

@@ -46,7 +46,7 @@ internal static class ProtectionRules
         // If there is no new point either, there is nothing to prove. The usual cause is a forgotten pause.
         var isCaptureLate = seen.At - seen.Past.First().Point.StartedAt > seen.Objective.RecoveryPoint;
         var text =
-            seen.OldestSource?.Source is { } source ? $"no copy of {source} was proven in {Hours(age)}"
+            seen.OldestSource?.Source is { } source ? $"no complete copy of {source} was proven in {Hours(age)}"
             : seen.NewestProven is { } proven ? $"the newest proven point, {proven.Point.Id}, is {Hours(age)} old"
             : $"no point was proven in {Hours(age)}";
         yield return new Finding(

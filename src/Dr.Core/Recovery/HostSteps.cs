@@ -7,6 +7,9 @@ public static class HostSteps
     public const string Claim = "etcd/claim";
     public const string Release = "hosts/release";
 
+    /// <summary>Not a step, but a line of the journal: the run failed before its first change and released its hosts.</summary>
+    public const string Reset = "hosts/reset";
+
     /// <summary>The file that says which run holds a host.</summary>
     public static string ClaimFile(HostEntry host) => $"{host.Directory}/.dr/claim.json";
 

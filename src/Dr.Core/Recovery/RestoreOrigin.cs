@@ -15,7 +15,7 @@ public sealed record RestoreOrigin(RecoveryPointId? Point = null, string? File =
     public string? Offsets { get; init; }
 
     public override string ToString() =>
-        At is { } at
+        At is { } at && Offsets is not ""
             ? $"{Point} with the changes up to {at.UtcDateTime:yyyy-MM-dd'T'HH:mm:ss.fff'Z'}"
             : Point?.ToString() ?? File ?? (Replaced is null ? "" : $"the running members, for {Replaced}");
 }

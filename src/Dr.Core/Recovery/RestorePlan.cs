@@ -1,4 +1,5 @@
 using System.Text.Json.Serialization;
+using Dr.Findings;
 using Dr.Json;
 
 namespace Dr.Recovery;
@@ -39,6 +40,15 @@ public sealed record RestorePlan : Sectioned
     /// The real cluster is running and must not be touched: no machine of this plan may reach it, and its members need not be stopped.
     /// </summary>
     public bool IsRehearsal { get; init; }
+
+    /// <summary>The request, resolved into items. Empty in a plan of an earlier release.</summary>
+    public IReadOnlyList<RestoreItem> Items { get; init; } = [];
+
+    /// <summary>Shown with the plan, and again with the report.</summary>
+    public IReadOnlyList<Finding> Notices { get; init; } = [];
+
+    /// <summary>The names of the hosts that the run changes; null if that may be any of the inventory.</summary>
+    public IReadOnlyList<string>? ChangedHosts { get; init; }
 
     public required IReadOnlyList<Decision> Decisions { get; init; }
 

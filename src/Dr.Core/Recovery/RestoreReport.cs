@@ -14,18 +14,20 @@ public sealed record RestoreReport : Sectioned
 
     public required RestoreOrigin Origin { get; init; }
 
-    /// <summary>The run completed with warnings: exit code 3. Preflight findings do not count.</summary>
-    public required bool Degraded { get; init; }
+    /// <summary>What became of each item of the request. Empty in a report of an earlier release.</summary>
+    public IReadOnlyList<RestoreItem> Rows { get; init; } = [];
+
+    public string Headline { get; init; } = "";
+
+    /// <summary>An item was not reached, or there are warnings: exit code 3. Preflight findings do not count.</summary>
+    public bool Degraded { get; init; }
 
     /// <summary>The restored data differs from what was captured: exit code 4.</summary>
-    public required bool Damaged { get; init; }
+    public bool Damaged { get; init; }
 
     /// <summary>Null if the run succeeded without warnings.</summary>
     [JsonIgnore]
-    public ErrorCode? Outcome =>
-        Damaged ? ErrorCode.Damaged
-        : Degraded ? ErrorCode.Degraded
-        : null;
+    public ErrorCode? Outcome => RestoreOutcome.Of(Rows, Judged).Code;
 
     /// <summary>In the order of the plan, those that ended.</summary>
     public required IReadOnlyList<StepTime> Steps { get; init; }
@@ -44,6 +46,19 @@ public sealed record RestoreReport : Sectioned
 
     /// <summary>Components that hold revisions of the old cluster and must be restarted; empty if they detect the restore themselves.</summary>
     public IReadOnlyList<string> MustBeRestarted { get; init; } = [];
+
+    /// <summary>This report with its rows, and the fields that follow from them.</summary>
+    public RestoreReport WithRows(IReadOnlyList<RestoreItem> rows)
+    {
+        var (code, headline) = RestoreOutcome.Of(rows, Judged);
+        return this with
+        {
+            Rows = rows,
+            Headline = headline,
+            Degraded = code is not null,
+            Damaged = code == ErrorCode.Damaged,
+        };
+    }
 }
 
 /// <summary>How long a step took. If several processes of the run executed it, the longest time.</summary>

@@ -27,4 +27,7 @@ public sealed record PointFacts(
 
     /// <inheritdoc cref="RecoveryPoint.Missing"/>
     public IReadOnlyList<string> Missing { get; init; } = [];
+
+    /// <summary>The sources that it holds only in part, or that were in an abnormal state.</summary>
+    public IReadOnlyList<string> Incomplete { get; init; } = [];
 }

@@ -44,13 +44,14 @@ internal sealed class RetentionReader(IObjectReader reader, Catalog catalog)
         );
     }
 
+    // A point that lacks shared data is still a good copy of its other sources.
     public static PointFacts FactsOf(CatalogEntry entry) =>
         new(
             entry.Point.Id,
             entry.Point.StartedAt,
-            entry.State,
+            entry.For([]).State,
             entry.Point.StoredSize - entry.LostSize,
-            entry.Point.IsDegraded,
+            entry.Point.IsDegraded || entry.MissingShared.Count > 0,
             entry.LostSize,
             entry.KeysOpenedAt is not null,
             entry.SecondOpenedAt is not null
@@ -58,6 +59,12 @@ internal sealed class RetentionReader(IObjectReader reader, Catalog catalog)
         {
             Sources = entry.Point.Sources,
             Missing = entry.Point.Missing,
+            Incomplete =
+            [
+                .. entry
+                    .Point.Gaps.Except(entry.Point.Missing)
+                    .Union(entry.MissingShared.Select(missing => missing.Subject)),
+            ],
         };
 
     // For each id that has objects: the size of the sealed ones, and when the last object was written.

@@ -12,8 +12,11 @@ internal static class RetentionRules
     )
     {
         var past = points.Where(point => point.StartedAt <= now).ToList();
+        var copies = NewestCopies(points, point => point.Missing, "copy").ToList();
+        var completeCopies = NewestCopies(points, point => point.Missing.Concat(point.Incomplete), "complete copy");
         return NewestProven(points)
-            .Concat(NewestOfMissingSources(points))
+            .Concat(copies)
+            .Concat(completeCopies.ExceptBy(copies.Select(verdict => verdict.Id), verdict => verdict.Id))
             .Concat(Newest(points, point => point.HasSecondOpener, "newest that a second identity opened"))
             .Concat(Newest(points, point => point.HasOpenedKeys, "newest whose keys were opened"))
             .Concat(points.Except(past).Select(Ahead))
@@ -41,19 +44,26 @@ internal static class RetentionRules
     }
 
     // why: partial points must not push out the last copy of a source that keeps failing
-    private static IEnumerable<Verdict> NewestOfMissingSources(IEnumerable<PointFacts> points)
+    private static IEnumerable<Verdict> NewestCopies(
+        IEnumerable<PointFacts> points,
+        Func<PointFacts, IEnumerable<string>> gaps,
+        string what
+    )
     {
         var usable = points
             .Where(point => point.State != PointState.Suspect)
             .OrderByDescending(point => point.Id)
             .ToList();
         var proven = usable.FindAll(point => point.State == PointState.Proven);
-        return from source in usable.Take(1).Concat(proven.Take(1)).SelectMany(point => point.Missing).Distinct()
-            from copy in proven.Concat(usable).Where(point => point.Sources.Contains(source)).Take(1)
+        return from source in usable.Take(1).Concat(proven.Take(1)).SelectMany(gaps).Distinct()
+            from copy in proven
+                .Concat(usable)
+                .Where(point => point.Sources.Except(gaps(point)).Contains(source))
+                .Take(1)
             select new Verdict(
                 copy.Id,
                 true,
-                $"newest {(copy.State == PointState.Proven ? "proven " : "")}copy of {source}"
+                $"newest {(copy.State == PointState.Proven ? "proven " : "")}{what} of {source}"
             );
     }
 

@@ -22,7 +22,7 @@ public static class CatalogHistory
         return made[true].Count() >= Attempts || (made[false].Any() && listing.MissingSince(since, now).Count == 0);
     }
 
-    /// <summary>The sources that failed in every undamaged point that was started since then.</summary>
+    /// <summary>The sources that failed, or were being restored, in every undamaged point that was started since then.</summary>
     public static IReadOnlyList<string> MissingSince(
         this CatalogListing listing,
         DateTimeOffset since,
@@ -33,7 +33,13 @@ public static class CatalogHistory
             .Where(entry => entry.State != PointState.Suspect)
             .Select(entry => entry.Point)
             .ToList();
-        return [.. points.Take(1).SelectMany(point => point.Missing).Except(points.SelectMany(point => point.Sources))];
+        return
+        [
+            .. points
+                .Take(1)
+                .SelectMany(point => point.Unusable)
+                .Where(source => !points.Exists(point => point.HasUsable(source))),
+        ];
     }
 
     /// <summary>Whether the then newest point, or a later one, has been checked at that level since then, with any outcome.</summary>

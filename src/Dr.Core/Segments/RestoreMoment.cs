@@ -8,12 +8,16 @@ public sealed partial record RestoreMoment(DateTimeOffset? Time = null, long? Of
 {
     public const string Now = "now";
 
-    /// <summary>Reads <c>now</c> or an RFC 3339 time. The time zone is required, because a wrong guess would restore the wrong data.</summary>
+    /// <summary>Reads <c>now</c> or an ISO 8601 time. The time zone is required, because a wrong guess would restore the wrong data.</summary>
     /// <returns>Null if it is neither.</returns>
     public static RestoreMoment? TryParse(string text) =>
         text == Now ? new RestoreMoment()
-        : Rfc3339().IsMatch(text)
-        && DateTimeOffset.TryParse(text.ToUpperInvariant(), CultureInfo.InvariantCulture, out var time)
+        : ZonedTime().IsMatch(text)
+        && DateTimeOffset.TryParse(
+            text.ToUpperInvariant().Replace("UTC", "Z", StringComparison.Ordinal).Replace(',', '.'),
+            CultureInfo.InvariantCulture,
+            out var time
+        )
             ? new RestoreMoment(time.ToUniversalTime())
         : null;
 
@@ -27,9 +31,9 @@ public sealed partial record RestoreMoment(DateTimeOffset? Time = null, long? Of
         : Now;
 
     [GeneratedRegex(
-        @"^\d{4}-\d\d-\d\d[Tt ]\d\d:\d\d:\d\d(\.\d+)?([Zz]|[+-]\d\d:\d\d)$",
+        @"^\d{4}-\d\d-\d\d[Tt ]\d\d:\d\d(:\d\d([.,]\d+)?)? ?([Zz]|UTC|GMT|[+-]\d\d(:?\d\d)?)$",
         RegexOptions.ExplicitCapture,
         1000
     )]
-    private static partial Regex Rfc3339();
+    private static partial Regex ZonedTime();
 }

@@ -20,6 +20,9 @@ public interface IChangeLog
     /// <summary>Which moment a replay reaches, and how exact that is.</summary>
     Decision Describe(ChangeReplay replay);
 
+    /// <summary>The time up to which a replay has every change.</summary>
+    DateTimeOffset CompleteUntil(ChangeReplay replay) => replay.Reached;
+
     /// <summary>Writes <see cref="Output"/> for the source's replay.</summary>
     /// <param name="output">Empty, seekable and readable.</param>
     /// <param name="scratch">A private folder for temporary files.</param>

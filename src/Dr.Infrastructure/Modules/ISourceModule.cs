@@ -1,4 +1,5 @@
-using Dr.Copies;
+using Dr.Catalogs;
+using Dr.Findings;
 using Dr.Infrastructure.Browsing;
 using Dr.Infrastructure.Restores;
 using Dr.Infrastructure.Yaml;
@@ -32,8 +33,14 @@ public interface ISourceModule
     /// <summary>What it keeps in that store outside the points; null if it never keeps anything there.</summary>
     ISharedData? SharedData(SourceStorage storage) => null;
 
-    /// <summary>The objects of that data, for copying them to another store; null if it has none.</summary>
+    /// <summary>The objects of that data, for checking and copying them; null if it has none.</summary>
     ISharedObjects? SharedObjects => null;
+
+    /// <summary>Opens that data with the point's keys, and checks that it has all that the point needs.</summary>
+    Task<IReadOnlyList<Finding>> CheckSharedAsync(
+        RestoreSource.FromPoint source,
+        CancellationToken cancellationToken
+    ) => Task.FromResult<IReadOnlyList<Finding>>([]);
 
     /// <summary>What it adds to a restore: preflight, plan, step actions and report section.</summary>
     IReadOnlyList<IRestorePart> Parts(RestoreSetup setup);

@@ -34,6 +34,9 @@ public sealed record SourceContext(
     /// <summary>Where the stock programs are installed.</summary>
     public ProofOptions Programs { get; init; } = new();
 
+    /// <summary>What the user accepts in its present state, each as <c>SOURCE</c> or <c>SOURCE:NAME</c>.</summary>
+    public IReadOnlyList<string> Accepted { get; init; } = [];
+
     public RecoveryPoint? Newest => Recent.FirstOrDefault();
 
     /// <summary>The newest point in which that source did not fail.</summary>

@@ -1,5 +1,4 @@
 using Dr.Catalogs;
-using Dr.Copies;
 using Dr.Opening;
 using Dr.Stores;
 
@@ -17,6 +16,9 @@ public sealed record SourceStorage(
     Func<string, byte[]> DeriveSecret
 )
 {
+    /// <summary>The names of the configured copies.</summary>
+    public IReadOnlyList<string> Copies { get; init; } = [];
+
     /// <summary>Limits uploads; null if they are unlimited.</summary>
     public Pace? Pace { get; init; }
 

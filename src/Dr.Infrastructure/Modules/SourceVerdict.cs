@@ -10,6 +10,12 @@ public sealed record SourceVerdict(string Covered, bool IsEqual)
     /// <summary>Nothing was captured, so that an equal restore proves nothing.</summary>
     public bool IsEmpty { get; init; }
 
+    /// <summary>A healthy cluster may have none of this data, so that being empty does not prevent a proof by other sources.</summary>
+    public bool MayBeEmpty { get; init; }
+
+    /// <summary>Its stored data was checked, and none of it was restored.</summary>
+    public bool IsOnlyRead { get; init; }
+
     /// <summary>The version of the server that it was restored into.</summary>
     public string? Server { get; init; }
 

@@ -29,9 +29,15 @@ public interface IRestorePart
     /// <exception cref="DrException">The restore cannot work.</exception>
     Task<RestorePlan> PlanAsync(RestorePlan plan, RestoreSource source, CancellationToken cancellationToken);
 
+    /// <summary>What the request means for this part, including what the source lacks. Data has the moment of its capture. Pure.</summary>
+    IEnumerable<RestoreItem> Items(RestorePlan plan, RestoreSource source) => [new(Name, Name)];
+
     /// <summary>The actions for the steps that this part added to the plan.</summary>
     IReadOnlyList<IStepAction> Actions(RestorePlan plan, RestoreSource source);
 
     /// <summary>The report with what this part observed in it.</summary>
     RestoreReport Observe(RestoreReport report, RestorePlan plan, IReadOnlyList<JournalEntry> entries);
+
+    /// <summary>The state of its items according to those observations. An item without a row counts as not restored. Pure.</summary>
+    IEnumerable<RestoreItem> Rows(RestorePlan plan, RestoreReport report);
 }

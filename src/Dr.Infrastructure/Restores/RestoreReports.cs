@@ -17,8 +17,7 @@ internal static class RestoreReports
             Run = plan.Run,
             Cluster = plan.Inventory.Cluster,
             Origin = plan.Origin,
-            Degraded = judged.Exists(finding => finding.IsDegrading),
-            Damaged = judged.Exists(finding => finding.IsDamage),
+
             Steps =
             [
                 .. entries.Select(entry => new StepTime(entry.Step, steps[entry.Step].Title, entry.Seconds, entry.Text)
@@ -28,7 +27,7 @@ internal static class RestoreReports
             ],
             Seconds = Span(entries),
             EstimatedSeconds = plan.EstimatedSeconds,
-            Findings = [.. entries.SelectMany(entry => entry.Outcome?.Findings ?? []).Distinct()],
+            Findings = [.. entries.SelectMany(entry => entry.Outcome?.Findings ?? []).Distinct(), .. plan.Notices],
             Judged = [.. judged.Distinct()],
         };
     }

@@ -37,6 +37,9 @@ public abstract record RestoreSource
     /// <summary>Public facts about its key material; null if it holds none.</summary>
     public virtual KeyFacts? Keys => null;
 
+    /// <summary>When its capture started; null for a file.</summary>
+    public DateTimeOffset? CapturedAt => (this as FromPoint)?.Point.StartedAt;
+
     /// <summary>What its capture found.</summary>
     public virtual IReadOnlyList<Finding> Findings => [];
 
@@ -73,6 +76,17 @@ public abstract record RestoreSource
         /// <summary>By source: the changes to replay on the point.</summary>
         public IReadOnlyDictionary<string, ChangeReplay> Replays { get; init; } =
             new Dictionary<string, ChangeReplay>();
+
+        /// <summary>By source: how far it gets towards the requested moment. Empty if none was requested.</summary>
+        public IReadOnlyDictionary<string, SourceMoment> Moments { get; init; } =
+            new Dictionary<string, SourceMoment>();
+
+        /// <summary>A time or a revision was requested, not `now`.</summary>
+        public bool IsExactMoment { get; init; }
+
+        /// <summary>By source: until when changes after the point are stored. Empty if a moment was requested.</summary>
+        public IReadOnlyDictionary<string, DateTimeOffset> NewerChanges { get; init; } =
+            new Dictionary<string, DateTimeOffset>();
 
         /// <summary>Reads <see cref="RestoreOrigin.Offsets"/>.</summary>
         public static IEnumerable<(string Source, long Offset)> OffsetsOf(RestoreOrigin origin) =>

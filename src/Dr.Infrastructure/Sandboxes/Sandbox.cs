@@ -19,6 +19,7 @@ public sealed class Sandbox : IAsyncDisposable
     // An API server waits for its etcd, and a database first creates its files.
     private static readonly TimeSpan s_ready = TimeSpan.FromMinutes(5);
     private readonly FileStream _alone;
+    private SandboxWatchdog? _watchdog;
 
     private Sandbox(string folder, FileStream alone, TimeProvider clock)
     {
@@ -41,6 +42,7 @@ public sealed class Sandbox : IAsyncDisposable
         {
             await sandbox.ClearAsync();
             Directory.CreateDirectory(folder, OwnerOnly);
+            sandbox._watchdog = new SandboxWatchdog(folder);
             return sandbox;
         }
         catch
@@ -121,6 +123,7 @@ public sealed class Sandbox : IAsyncDisposable
         }
         finally
         {
+            await (_watchdog?.DisposeAsync() ?? ValueTask.CompletedTask);
             await _alone.DisposeAsync();
         }
     }

@@ -30,8 +30,8 @@ public static class RestoreParts
     /// <summary>In the order of plans and reports.</summary>
     public static IReadOnlyList<string> All { get; } = [Keys, Etcd, Kubeadm, MySql, Objects, Services, LoadBalancer];
 
-    // These are never in a point, so an inventory section is enough.
-    private static readonly string[] s_unheld = [Services, LoadBalancer];
+    /// <summary>These are never in a point, so an inventory section is enough.</summary>
+    public static IReadOnlyList<string> OfInventory { get; } = [Services, LoadBalancer];
 
     /// <summary>What a point holds, or should hold. Keys are not expected if all are declared to be in escrow.</summary>
     public static IReadOnlyList<string> HeldBy(Manifest manifest) =>
@@ -70,7 +70,7 @@ public static class RestoreParts
                 : throw Refused("the inventory has no place for etcd", "describe the members under 'etcd:' there");
         }
 
-        held = [.. held, .. s_unheld.Where(placed.Contains)];
+        held = [.. held, .. OfInventory.Where(placed.Contains)];
         only = WithKubeadm(held, placed, only);
         RefuseImpossible(held, placed, only);
         var parts = InOrder(held.Distinct())
@@ -84,7 +84,7 @@ public static class RestoreParts
         // Objects are written through an API server, which these parts would stop.
         if (parts.Contains(Objects))
         {
-            parts.RemoveAll(s_unheld.Contains);
+            parts.RemoveAll(OfInventory.Contains);
         }
 
         // The user expects every described part to be restored, unless the etcd snapshot covers it.
@@ -161,7 +161,7 @@ public static class RestoreParts
             !held.Contains(part) ? "the inventory has a place for it, and the point or file holds none"
                 : !placed.Contains(part) ? "the inventory has no place for it"
                 : only.Count > 0 && !only.Contains(part) ? "it was not asked for"
-                : s_unheld.Contains(part) ? "objects are written through the API server, which must keep running"
+                : OfInventory.Contains(part) ? "objects are written through the API server, which must keep running"
                 : "the etcd snapshot contains every object; --only objects is the alternative"
         );
 

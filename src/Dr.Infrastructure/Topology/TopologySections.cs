@@ -36,7 +36,7 @@ public static class TopologySections
         /// <summary>The hosts that the run claims. A replacement claims only those with a member: any other may be dead too.</summary>
         public IReadOnlyList<HostEntry> Hosts =>
             plan.Origin.Replaced is null && !plan.Parts.Contains(RestoreParts.Member)
-                ? plan.Inventory.Hosts
+                ? [.. plan.Inventory.Hosts.Where(host => plan.ChangedHosts?.Contains(host.Name) != false)]
                 :
                 [
                     .. plan.Inventory.Hosts.Where(host =>

@@ -58,26 +58,29 @@ internal sealed class DiffCommand : DrCommand
             );
         }
 
+        var later =
+            after == PointDiff.Live
+                ? null
+                : await _browse.OpenAsync(invocation, after, path, atMoment: true, cancellationToken);
+        // With --at, `latest` is the newest point before that moment. The same word on both sides must mean the same point.
         var before = await _browse.OpenAsync(
             invocation,
-            invocation.Required(_before),
+            later is not null && invocation.Required(_before) == after
+                ? $"{later.Source.Point.Id}"
+                : invocation.Required(_before),
             path,
             atMoment: false,
             cancellationToken
         );
         var diff = new PointDiff(before, path, invocation.Value(_patch));
-        var report =
-            after == PointDiff.Live
-                ? await diff.WithLiveAsync(
-                    _browse.ClusterOf(invocation),
-                    BrowseOptions.ScratchOf(invocation),
-                    invocation.Clock,
-                    cancellationToken
-                )
-                : await diff.WithPointAsync(
-                    await _browse.OpenAsync(invocation, after, path, atMoment: true, cancellationToken),
-                    cancellationToken
-                );
+        var report = later is null
+            ? await diff.WithLiveAsync(
+                _browse.ClusterOf(invocation),
+                BrowseOptions.ScratchOf(invocation),
+                invocation.Clock,
+                cancellationToken
+            )
+            : await diff.WithPointAsync(later, cancellationToken);
         foreach (var gap in report.NotCompared)
         {
             invocation.Warn($"not compared: {gap}");
@@ -88,7 +91,8 @@ internal sealed class DiffCommand : DrCommand
             report.Changes.SelectMany(Lines).Append(Summary(report)),
             cancellationToken
         );
-        return report.NotCompared.Count > 0 ? ErrorCode.Degraded : null;
+        var older = later is null ? null : MomentOptions.ReportOlder(invocation, later.Source, report.Compared);
+        return report.NotCompared.Count > 0 ? ErrorCode.Degraded : older;
     }
 
     private static Argument<string> Side(Surroundings surroundings, string name, string description)

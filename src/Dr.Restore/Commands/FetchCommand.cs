@@ -65,7 +65,12 @@ internal sealed class FetchCommand : DrCommand
             )
         );
         invocation.Write(report, screen => Show(screen, report));
-        return report.NotOpened.Count > 0 ? ErrorCode.Degraded : null;
+        var older = MomentOptions.ReportOlder(
+            invocation,
+            source,
+            modules.Where(module => module.Changes is not null).Select(module => module.Name)
+        );
+        return report.NotOpened.Count > 0 ? ErrorCode.Degraded : older;
     }
 
     private static void Show(IAnsiConsole screen, FetchReport report)

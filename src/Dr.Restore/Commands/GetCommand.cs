@@ -64,6 +64,6 @@ internal sealed class GetCommand : DrCommand
             );
         }
 
-        return null;
+        return MomentOptions.ReportOlder(invocation, browser.Source, [path.Part]);
     }
 }

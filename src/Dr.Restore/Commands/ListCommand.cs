@@ -39,7 +39,7 @@ internal sealed class ListCommand : DrCommand
         List<(RecoveryPointId, DateTimeOffset)> usable =
         [
             .. listing
-                .Points.Where(point => point.State != PointState.Suspect)
+                .Points.Where(point => point.State != PointState.Suspect || point.MissingShared.Count > 0)
                 .Select(point => (point.Id, point.CompletedAt)),
         ];
         var covered = await CoveredAsync(invocation, points, usable, cancellationToken);
@@ -127,16 +127,16 @@ internal sealed class ListCommand : DrCommand
     }
 
     private static string Describe(ListedCopy copy) =>
-        copy.LagSeconds is not { } lag
-            ? $"cannot be read: {copy.Problem}"
-            : $"{(lag == 0 ? "up to date" : $"lag {HumanText.Duration(TimeSpan.FromSeconds(lag))}")}; {(copy.Newest is { } id ? $"newest point {id}" : "no points")}";
+        copy.LagSeconds is not { } lag ? $"cannot be read: {copy.Problem}"
+        : copy.Problem is not null ? $"INCOMPLETE: {copy.Problem}"
+        : $"{(lag == 0 ? "up to date" : $"lag {HumanText.Duration(TimeSpan.FromSeconds(lag))}")}; {(copy.Newest is { } id ? $"newest point {id}" : "no points")}";
 
     private static string[] Cells(ListedPoint point, DateTimeOffset now) =>
         [
             $"{point.Id}",
             HumanText.Age(now - point.Time),
             point.State.Word(),
-            HumanText.Size(point.StoredSize),
+            HumanText.Size(point.Size),
             string.Join(", ", point.Sources),
             string.Join("; ", Notes(point)),
         ];

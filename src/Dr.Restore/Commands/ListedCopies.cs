@@ -31,8 +31,11 @@ internal static class ListedCopies
                 async (points, stop) =>
                 {
                     var now = invocation.Clock.GetUtcNow();
-                    var recent = await points.Catalog.ReadRecentAsync(DateTimeOffset.MaxValue, stop);
-                    RecoveryPointId? newest = recent.Count > 0 ? recent[0].Id : null;
+                    var copied = (await points.ListAsync(stop)).Points;
+                    var newest = copied.FirstOrDefault(entry => entry.IsComplete)?.Point.Id;
+                    var loss = copied.FirstOrDefault(entry => !entry.IsComplete) is { } damaged
+                        ? $"it lacks data of {damaged.Point.Id}; see `dr-restore list --store {copy.Name}`"
+                        : null;
                     var segments = await points.Segments.NewestAsync(await points.Segments.ListAsync(null, stop), stop);
                     var lag = CopyLag.Of(
                         usable,
@@ -41,7 +44,7 @@ internal static class ListedCopies
                         segments,
                         now
                     );
-                    return new ListedCopy(copy.Name, newest, Math.Round(lag.TotalSeconds, 3), null);
+                    return new ListedCopy(copy.Name, newest, Math.Round(lag.TotalSeconds, 3), loss);
                 },
                 cancellationToken
             );

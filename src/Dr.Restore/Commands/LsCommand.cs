@@ -53,7 +53,7 @@ internal sealed class LsCommand : DrCommand
         }
 
         await invocation.WriteLinesAsync(listing, Lines(listing), cancellationToken);
-        return null;
+        return MomentOptions.ReportOlder(invocation, browser.Source, path is null ? browser.Source.Holds : [path.Part]);
     }
 
     // The name is last, because it may be long and may contain spaces.

@@ -36,6 +36,24 @@ internal sealed class MomentOptions
     public static MomentChoice ChoiceOf(Invocation invocation, ConfiguredPoints points) =>
         new(points, SourceModules.Of(invocation.Surroundings), BrowseOptions.ScratchOf(invocation), invocation.Clock);
 
+    /// <summary>Warns of each of these parts that does not reach the requested moment.</summary>
+    /// <returns>The exit code of a command that reads them.</returns>
+    public static ErrorCode? ReportOlder(
+        Invocation invocation,
+        RestoreSource.FromPoint source,
+        IEnumerable<string> parts
+    )
+    {
+        var older = source.Moments.Where(part => part.Value.Shortfall is not null && parts.Contains(part.Key)).ToList();
+        foreach (var (part, moment) in older)
+        {
+            invocation.Warn(
+                $"{part} is older than requested, as of {RestoreMoment.Text(moment.Reached)}: {moment.Shortfall}"
+            );
+        }
+        return older.Count > 0 ? ErrorCode.Degraded : null;
+    }
+
     /// <summary>Null if neither option is given.</summary>
     /// <exception cref="DrException">Both are given, or a value is invalid (<see cref="ErrorCode.Usage"/>).</exception>
     public RestoreMoment? Read(Invocation invocation) =>
@@ -51,7 +69,7 @@ internal sealed class MomentOptions
             ({ } text, null) => RestoreMoment.TryParse(text)
                 ?? throw new DrException(
                     ErrorCode.Usage,
-                    $"--at: '{text}' is not a time with a time zone",
+                    $"--at: '{text}' is not a valid date and time, or has no time zone",
                     "write it as 2026-12-24T14:32:00Z or 2026-12-24T15:32:00+01:00, or use `now`"
                 ),
             _ => throw new DrException(

@@ -149,7 +149,22 @@ internal sealed class RestoreComposition(Invocation invocation) : IDisposable
             points.Reader.Description,
             points.OpenForRestoreAsync(text, needed, cancellationToken)
         );
-        return new RestoreSource.FromPoint(chosen.Point, reader) { Choice = chosen.Note };
+        var source = new RestoreSource.FromPoint(chosen.Point, reader) { Choice = chosen.Note };
+        try
+        {
+            return source with
+            {
+                NewerChanges = await MomentOptions
+                    .ChoiceOf(invocation, points)
+                    .FindNewerChangesAsync(chosen.Point, cancellationToken),
+            };
+        }
+        catch (DrException exception)
+        {
+            // The point does not depend on the segments.
+            invocation.Warn($"cannot determine whether newer changes are stored for --at: {exception.Message}");
+            return source;
+        }
     }
 
     // A user with only a file and a few machines may have no dr.yaml.

@@ -27,12 +27,16 @@ internal sealed record ListView(
             store,
             [.. listing.Points.Select(point => ListedPoint.Of(point, holds))],
             listing.Unfinished,
-            [.. listing.Findings, .. holds.Findings]
+            [
+                .. listing.Findings,
+                .. listing.Points.SelectMany(point => point.MissingShared).Distinct(),
+                .. holds.Findings,
+            ]
         );
 }
 
 /// <param name="Newest">Its newest point.</param>
-/// <param name="Problem">Why it cannot be read, in which case the lag is unknown.</param>
+/// <param name="Problem">What it has lost; or why it cannot be read, in which case the lag is unknown.</param>
 internal sealed record ListedCopy(string Name, RecoveryPointId? Newest, double? LagSeconds, string? Problem);
 
 internal sealed record ListedPoint(
@@ -41,6 +45,7 @@ internal sealed record ListedPoint(
     PointState State,
     bool Degraded,
     long StoredSize,
+    long Size,
     IReadOnlyList<string> Sources,
     bool Held,
     IReadOnlyList<string> Gaps,
@@ -55,6 +60,7 @@ internal sealed record ListedPoint(
             point.State,
             point.IsDegraded,
             point.StoredSize,
+            point.Size,
             [.. point.Sources.Where(source => source != KeyFacts.SourceName || HoldsKeys(point))],
             holds.ByPoint.Contains(point.Id),
             point.Gaps,

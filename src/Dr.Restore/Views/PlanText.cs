@@ -36,7 +36,7 @@ internal static class PlanText
             : "";
         screen.Facts([
             ("cluster", $"{plan.Inventory.Cluster}"),
-            ("from", $"{plan.Origin}{captured}"),
+            ("from", $"{ItemsText.Origin(plan.Origin, plan.Items)}{captured}"),
             .. plan.Etcd is { } held ? [Held(held.Source)] : Array.Empty<(string, string)>(),
             .. plan.MySql is { } database ? [Held(database.Source)] : Array.Empty<(string, string)>(),
             .. plan.Objects is { } objects ? Held(objects) : [],
@@ -62,6 +62,8 @@ internal static class PlanText
             screen.MarkupLine($"[bold]{Markup.Escape(decision.What)}[/]: {Markup.Escape(decision.Value)}");
             screen.MarkupLine($"  [grey]{Markup.Escape(decision.Why)}[/]");
         }
+        ItemsText.Write(screen, plan.Items, "can be reached");
+        screen.Findings(plan.Notices);
     }
 
     private static string? About(double? seconds) =>

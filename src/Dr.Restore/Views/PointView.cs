@@ -24,7 +24,11 @@ internal sealed record PointView(
             entry.Point.Manifest,
             [.. entry.Proofs.OrderBy(proof => proof.At)],
             [.. holds.ByPoint[entry.Point.Id]],
-            [.. entry.DamagedProofs.Select(proof => proof.ToFinding(entry.Point, entry.Proofs)), .. holds.Findings],
+            [
+                .. entry.DamagedProofs.Select(proof => proof.ToFinding(entry.Point, entry.Proofs)),
+                .. entry.MissingShared,
+                .. holds.Findings,
+            ],
             entry.Point.Gaps,
             entry.Point.Missing
         );

@@ -1,4 +1,3 @@
-using Dr.Errors;
 using Dr.Infrastructure.CommandLine;
 using Dr.Infrastructure.Modules;
 using Dr.Infrastructure.Topology;
@@ -20,17 +19,18 @@ internal static class RestoreText
         }
 
         screen.Write(steps);
+        ItemsText.Write(screen, report.Rows, "reached");
         screen.WriteLine();
         screen.Facts([
             ("cluster", $"{report.Cluster}"),
-            ("from", $"{report.Origin}"),
+            ("from", ItemsText.Origin(report.Origin, report.Rows)),
             ("run", $"{report.Run}"),
             ("took", Took(report)),
             .. modules
                 .SelectMany(module => module.Describe(report))
                 .OrderBy(section => RestoreParts.Position(section.Part))
                 .SelectMany(section => section.Lines),
-            ("outcome", Outcome(report.Outcome)),
+            ("outcome", report.Headline),
         ]);
         screen.Findings(report.Findings);
         if (report.MustBeRestarted.Count > 0)
@@ -50,12 +50,4 @@ internal static class RestoreText
             ? $"{took}; the plan said {HumanText.Duration(TimeSpan.FromSeconds(said))}"
             : took;
     }
-
-    private static string Outcome(ErrorCode? code) =>
-        code switch
-        {
-            null => "restored and verified",
-            ErrorCode.Damaged => "DAMAGED: this is not what was captured, see the findings",
-            _ => "DEGRADED: see the findings",
-        };
 }

@@ -4,6 +4,7 @@ using Dr.Catalogs;
 using Dr.Errors;
 using Dr.Infrastructure.CommandLine;
 using Dr.Infrastructure.Hosts;
+using Dr.Infrastructure.Modules;
 using Dr.Leases;
 using Dr.Pipelines.Age;
 using Dr.Runs;
@@ -53,6 +54,9 @@ internal sealed class BackupComposition : IDisposable
         _layout = new StoreLayout(configuration.Store.Prefix, cluster.Name);
     }
 
+    /// <inheritdoc cref="SourceContext.Accepted"/>
+    public IReadOnlyList<string> Accepted { get; init; } = [];
+
     /// <summary>The rate limiter for uploads. Backups of several clusters must share one.</summary>
     public static Pace? PaceOf(DrConfiguration configuration, Surroundings surroundings) =>
         configuration.Store.Bandwidth is { } bandwidth ? new Pace(bandwidth, surroundings.Clock) : null;
@@ -70,6 +74,7 @@ internal sealed class BackupComposition : IDisposable
         var recent = await catalog.ReadRecentAsync(clock.GetUtcNow() - Shrinkage.Memory, cancellationToken);
         var context = _configuration.ContextOf(_cluster, recent, _surroundings, progress) with
         {
+            Accepted = Accepted,
             Storage = ConfiguredStorage.Of(_store, _layout, _configuration, _surroundings) with { Pace = _pace },
         };
         var run = new BackupRun(

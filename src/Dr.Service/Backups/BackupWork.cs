@@ -36,7 +36,12 @@ internal sealed class BackupWork(DrConfiguration configuration, Surroundings sur
             cancellationToken
         );
         // Fails so that the queue retries. The next attempt commits a point only if it gains a source.
-        if (report.Findings.FirstOrDefault(finding => finding.Code == SourceFailure.Code) is { } missing)
+        if (
+            report.Findings.FirstOrDefault(finding =>
+                finding.Code == SourceFailure.Code || PointGaps.HalfRestoredSource(finding) is not null
+            ) is
+            { } missing
+        )
         {
             throw new DrException(
                 ErrorCode.Failed,
@@ -45,10 +50,10 @@ internal sealed class BackupWork(DrConfiguration configuration, Surroundings sur
             );
         }
 
-        var text = $"point {report.Id} of {HumanText.Size(report.StoredSize)}";
+        var text = $"point {report.Id} of {HumanText.Size(report.Size)}";
         var hint = $"run `dr-restore show {report.Id} --cluster {cluster.Name}` to list the findings";
         var result = report.Degraded
-            ? new WorkResult(ErrorCode.Degraded, $"{text} is degraded", hint)
+            ? new WorkResult(report.Outcome, $"{text} is degraded", hint)
             : new WorkResult(null, text);
         return result with { Point = report.Id, Findings = report.Findings };
     }

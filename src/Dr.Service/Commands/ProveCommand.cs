@@ -64,16 +64,8 @@ internal sealed class ProveCommand : DrCommand
             .. trial.Covered.Select(part => (part.Part, part.Text)),
             .. trial.NotCovered.Select(part => (part.What, $"not tried: {part.Why}")),
             .. (report.Changes?.Covered ?? []).Select(part => ($"changes of {part.Part}", part.Text)),
-            ("outcome", Outcome(trial.Passed)),
+            ("outcome", report.Headline),
         ]);
         screen.Findings(report.Findings);
     }
-
-    private static string Outcome(bool? passed) =>
-        passed switch
-        {
-            true => "PROVEN: the restored data matches the backup",
-            false => "DAMAGED: the restored data differs from the backup",
-            null => "NOT PROVEN: not all of its data could be restored and compared here",
-        };
 }

@@ -40,10 +40,7 @@ internal sealed class CopyComposition : IDisposable
         var leases = new StoreLeases(_target, written, new LinuxLeaseHolders(), surroundings.Clock);
         Points = new PointCopier(objects, to.Cluster($"{cluster}").Retention, leases, surroundings.Clock)
         {
-            Shared =
-            [
-                .. SourceModules.Of(surroundings).Select(module => module.SharedObjects).OfType<ISharedObjects>(),
-            ],
+            Shared = SourceModules.SharedObjects(surroundings),
             Segments = PruneComposition.SegmentRetentionOf(_source, read, _trusted, surroundings),
         };
         Segments = new SegmentCopier(objects, surroundings.Clock);

@@ -124,7 +124,7 @@ internal static class ClusterPage
             seconds => PageLabels.Rough(TimeSpan.FromSeconds(seconds))
         );
 
-    private static double SizeOf(CatalogEntry entry) => entry.Point.StoredSize;
+    private static double SizeOf(CatalogEntry entry) => entry.Point.Size;
 
     private static double SecondsOf(CatalogEntry entry) =>
         (entry.Point.CompletedAt - entry.Point.StartedAt).TotalSeconds;

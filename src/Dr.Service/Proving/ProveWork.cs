@@ -21,14 +21,10 @@ internal sealed class ProveWork(DrConfiguration configuration, Surroundings surr
     {
         using var proof = new PointProof(configuration, cluster, ServiceIdentity.Name, surroundings);
         var report = await proof.RunAsync(PointSelector.Latest, progress, cancellationToken);
-        var text = report.Trial.Passed switch
+
+        return WorkResult.Of(report.Outcome, $"{report.Id} is {report.Headline}", report.Findings) with
         {
-            true when report.Changes?.Outcome is not null =>
-                $"{report.Id} matches the backup, but the changes before it were not proven",
-            true => $"{report.Id} was restored and matches the backup",
-            false => $"the data restored from {report.Id} differs from the backup",
-            null => $"not all of {report.Id} could be restored and compared on this machine",
+            Point = report.Id,
         };
-        return WorkResult.Of(report.Outcome, text, report.Findings) with { Point = report.Id };
     }
 }

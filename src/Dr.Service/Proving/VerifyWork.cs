@@ -5,6 +5,7 @@ using Dr.Errors;
 using Dr.Findings;
 using Dr.Infrastructure.CommandLine;
 using Dr.Infrastructure.Wording;
+using Dr.Proofs;
 using Dr.Runs;
 using Dr.Service.Watching;
 using Dr.Service.Work;
@@ -53,7 +54,11 @@ internal sealed class VerifyWork(DrConfiguration configuration, Surroundings sur
             var began = surroundings.Clock.GetTimestamp();
             try
             {
-                reports.Add(await points.Verifying(depth, progress).RunAsync(entry.Point, cancellationToken));
+                // Proofs read the shared data in rotation. Only a full read may clear an earlier failure.
+                var readsSharedData = entry.State == PointState.Suspect;
+                reports.Add(
+                    await points.Verifying(depth, progress).RunAsync(entry.Point, readsSharedData, cancellationToken)
+                );
                 var seconds = surroundings.Clock.GetElapsedTime(began).TotalSeconds;
                 await recorder.RecordAsync(entry.Point, reports[^1], seconds, cancellationToken);
             }

@@ -28,7 +28,8 @@ internal sealed class PruneComposition(
 
     private Catalog? _catalog = catalog;
 
-    private Catalog Catalog => _catalog ??= new Catalog(_store, _layout, _keys.ReadTrusted());
+    private Catalog Catalog =>
+        _catalog ??= new Catalog(_store, _layout, _keys.ReadTrusted(), SourceModules.SharedObjects(surroundings));
 
     private StoreLeases Leases => new(_store, _layout, new LinuxLeaseHolders(), surroundings.Clock);
 

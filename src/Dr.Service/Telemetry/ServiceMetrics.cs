@@ -72,7 +72,7 @@ internal sealed class ServiceMetrics
             "Time since the last drill, or since the oldest point if there was no drill",
             SinceDrill
         );
-        Each("dr_stored_bytes", "Bytes of all points in the store", StoredBytes);
+        Each("dr_stored_bytes", "Bytes of all points in the store, with the data that they share", StoredBytes);
         Each(
             "dr_store_read_age_seconds",
             "Time since the store was read",
@@ -230,7 +230,7 @@ internal sealed class ServiceMetrics
     }
 
     private static double? StoredBytes(ClusterProtection seen) =>
-        seen.Listing.Points.Sum(entry => (double)entry.Point.StoredSize);
+        seen.Listing.Points.Sum(entry => (double)entry.Point.StoredSize) + seen.Listing.SharedSize;
 
     private static IEnumerable<Measurement<double>> ByState(ClusterProtection seen) =>
         Enum.GetValues<PointState>()

@@ -30,7 +30,12 @@ internal sealed class ClusterCatalogs(DrConfiguration configuration, Surrounding
             return known.Catalog;
         }
 
-        var catalog = new Catalog(_reader, new StoreLayout(configuration.Store.Prefix, cluster), trusted);
+        var catalog = new Catalog(
+            _reader,
+            new StoreLayout(configuration.Store.Prefix, cluster),
+            trusted,
+            SourceModules.SharedObjects(surroundings)
+        );
         _catalogs[cluster] = (keys, catalog);
         return catalog;
     }

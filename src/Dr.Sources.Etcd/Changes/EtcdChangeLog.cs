@@ -29,6 +29,8 @@ internal sealed class EtcdChangeLog : IChangeLog
     public IChangeFeed CreateFeed(IConfiguredSource source, SourceContext context) =>
         new EtcdFeed((EtcdOptions)source, context.Clock);
 
+    public DateTimeOffset CompleteUntil(ChangeReplay replay) => replay.DisconnectedSince ?? replay.Reached;
+
     public Decision Describe(ChangeReplay replay) =>
         new(
             "moment of etcd",

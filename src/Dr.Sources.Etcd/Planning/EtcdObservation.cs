@@ -1,3 +1,5 @@
+using Dr.Recovery;
+
 namespace Dr.Sources.Etcd.Planning;
 
 /// <summary>The result of verifying a restored etcd cluster.</summary>
@@ -15,4 +17,10 @@ public sealed record EtcdObservation(
     string? Leader = null,
     uint? Hash = null,
     long? Keys = null
-);
+)
+{
+    internal RestoreItem ToRow(string part) =>
+        new RestoreItem(part, part)
+            .Require(Healthy == Members, $"only {Healthy} of {Members} members are healthy")
+            .AtBest(Hash is null ? ItemState.NotChecked : ItemState.Reached, "the hash of its keys was not confirmed");
+}

@@ -105,6 +105,21 @@ internal sealed class EtcdRestore(RestoreSetup setup) : IRestorePart
         ];
     }
 
+    public IEnumerable<RestoreItem> Items(RestorePlan plan, RestoreSource source) =>
+        [new(Name, Name) { Moment = source.CapturedAt }];
+
+    public IEnumerable<RestoreItem> Rows(RestorePlan plan, RestoreReport report) =>
+        report.Etcd is { } etcd
+            ?
+            [
+                etcd.ToRow(Name)
+                    .Require(
+                        plan.Etcd is not { Source.HasV2Keys: true, ServesV2: false },
+                        "this version of etcd does not serve the v2 keys"
+                    ),
+            ]
+            : [];
+
     public RestoreReport Observe(RestoreReport report, RestorePlan plan, IReadOnlyList<JournalEntry> entries) =>
         report with
         {

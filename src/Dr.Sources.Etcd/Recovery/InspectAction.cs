@@ -12,6 +12,8 @@ internal sealed class InspectAction : IStepAction
 
     public bool RunsAgain => false;
 
+    public bool IsPreparation => true;
+
     public Task<StepOutcome> ExecuteAsync(StepContext context, CancellationToken cancellationToken)
     {
         var plan = context.Plan.RequiredEtcd;

@@ -20,6 +20,8 @@ internal sealed class StageAction(HostSet hosts, RestoreSource source) : IStepAc
 
     public bool RunsAgain => false;
 
+    public bool IsPreparation => true;
+
     /// <summary>
     /// Whether this process has verified the staged file against the recorded digest. A check made before a resume does not count,
     /// because a power failure may have lost unsynced data.

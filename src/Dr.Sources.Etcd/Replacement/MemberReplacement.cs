@@ -75,6 +75,9 @@ internal sealed class MemberReplacement(RestoreSetup setup) : IRestorePart
         ];
     }
 
+    public IEnumerable<RestoreItem> Rows(RestorePlan plan, RestoreReport report) =>
+        report.Etcd is { } etcd ? [etcd.ToRow(Name)] : [];
+
     public RestoreReport Observe(RestoreReport report, RestorePlan plan, IReadOnlyList<JournalEntry> entries) =>
         report with
         {

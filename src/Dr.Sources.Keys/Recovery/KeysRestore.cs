@@ -44,6 +44,14 @@ internal sealed class KeysRestore(RestoreSetup setup) : IRestorePart
         return [new OpenAction(bundles), new WithoutDeadWorkers(place)];
     }
 
+    public IEnumerable<RestoreItem> Rows(RestorePlan plan, RestoreReport report) =>
+        [
+            new RestoreItem(Name, Name).Require(
+                report.Keys?.Hosts == plan.Steps.Count(step => step.Action == KeysSteps.Place),
+                "some hosts did not get their files"
+            ),
+        ];
+
     public RestoreReport Observe(RestoreReport report, RestorePlan plan, IReadOnlyList<JournalEntry> entries)
     {
         var placed = entries

@@ -10,6 +10,8 @@ internal sealed class OpenAction(OpenedBundles bundles) : IStepAction
 
     public bool RunsAgain => false;
 
+    public bool IsPreparation => true;
+
     public async Task<StepOutcome> ExecuteAsync(StepContext context, CancellationToken cancellationToken)
     {
         var fitted = await bundles.FitAsync(context.Plan, cancellationToken);

@@ -44,6 +44,14 @@ public sealed class ObjectSelection
     public static bool BringsAlong(ObjectName name) =>
         name.Type.Name is "namespaces" or "customresourcedefinitions.apiextensions.k8s.io";
 
+    /// <summary>Whether an entry is limited to one of these types.</summary>
+    internal static bool NamesTypeAmong(string entry, IReadOnlyList<ResourceType> types) =>
+        entry
+            .Split(',', StringSplitOptions.TrimEntries)
+            .Where(term => !term.StartsWith("namespace/", StringComparison.Ordinal))
+            .Select(term => term.StartsWith("kind=", StringComparison.Ordinal) ? term[5..] : term.Split('/')[0])
+            .Any(kind => types.Any(type => Is(type, kind)));
+
     private IEnumerable<string> EntriesMatching(ObjectName name, JsonObject content) =>
         from entry in _entries
         where entry.Conditions.All(condition => condition(name, content))

@@ -50,10 +50,14 @@ internal sealed class ObjectsRestore(RestoreSetup setup) : IRestorePart
             new SecretsAction(target, source),
             new TypesAction(target, setup.Clock),
             new LoadAction(target),
-            new VerifyAction(target),
+            new VerifyAction(target, source),
             new ReleaseAction(target),
         ];
     }
+
+    public IEnumerable<RestoreItem> Items(RestorePlan plan, RestoreSource source) => ObjectItems.Plan(plan, source);
+
+    public IEnumerable<RestoreItem> Rows(RestorePlan plan, RestoreReport report) => ObjectItems.Rows(plan, report);
 
     public RestoreReport Observe(RestoreReport report, RestorePlan plan, IReadOnlyList<JournalEntry> entries)
     {

@@ -15,6 +15,8 @@ internal sealed class StageAction(TargetCluster target, RestoreSource source) : 
 
     public bool RunsAgain => false;
 
+    public bool IsPreparation => true;
+
     public async Task<StepOutcome> ExecuteAsync(StepContext context, CancellationToken cancellationToken)
     {
         var folder = context.Folder;

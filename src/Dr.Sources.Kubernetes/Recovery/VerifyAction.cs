@@ -1,10 +1,11 @@
+using Dr.Infrastructure.Restores;
 using Dr.Recovery.Running;
 using Dr.Sources.Kubernetes.Planning;
 
 namespace Dr.Sources.Kubernetes.Recovery;
 
 /// <summary>Reads every object back and compares it with the expected one. A mismatch is a finding and does not stop the step.</summary>
-internal sealed class VerifyAction(TargetCluster target) : IStepAction
+internal sealed class VerifyAction(TargetCluster target, RestoreSource source) : IStepAction
 {
     public string Name => ObjectsSteps.Verify;
 
@@ -27,12 +28,13 @@ internal sealed class VerifyAction(TargetCluster target) : IStepAction
         }
 
         var secrets = await new SecretCheck(client).RunAsync(facts.Secrets, cancellationToken);
+        var claims = await new ClaimCheck(client, target.Inventory, source).RunAsync(staged, cancellationToken);
         var seen = examination.ToObservation(TargetCluster.Words(client), facts.LeftOut) with
         {
             MissingSecrets = secrets.Count,
         };
         var text =
             $"{seen.Equal} of {seen.Objects} as captured, {seen.Different} different, {seen.Missing} missing, {seen.MissingSecrets} Secrets missing";
-        return StepOutcome.With(text, seen, FindingList.Shorten([.. examination.Findings, .. secrets]));
+        return StepOutcome.With(text, seen, FindingList.Shorten([.. examination.Findings, .. secrets, .. claims]));
     }
 }

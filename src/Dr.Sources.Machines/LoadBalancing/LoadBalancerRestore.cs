@@ -66,6 +66,17 @@ internal sealed class LoadBalancerRestore(RestoreSetup setup) : IRestorePart
     public IReadOnlyList<IStepAction> Actions(RestorePlan plan, RestoreSource source) =>
         [new VerifyLoadBalancerAction(HostSet.Of(plan.Inventory, setup.Clock), setup.Clock)];
 
+    public IEnumerable<RestoreItem> Rows(RestorePlan plan, RestoreReport report) =>
+        report.LoadBalancer is { } balancer
+            ?
+            [
+                new RestoreItem(Name, Name).AtBest(
+                    balancer.Proven == balancer.Routes ? ItemState.Reached : ItemState.NotChecked,
+                    $"{balancer.Proven} of {balancer.Routes} routes are proven"
+                ),
+            ]
+            : [];
+
     public RestoreReport Observe(RestoreReport report, RestorePlan plan, IReadOnlyList<JournalEntry> entries) =>
         report with
         {

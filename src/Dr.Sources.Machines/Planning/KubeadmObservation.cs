@@ -1,3 +1,6 @@
+using Dr.Infrastructure.Topology;
+using Dr.Recovery;
+
 namespace Dr.Sources.Machines.Planning;
 
 /// <summary>The state of a kubeadm cluster at the end of a run.</summary>
@@ -14,7 +17,27 @@ public sealed record KubeadmObservation(
     int? Secrets,
     ProbeResult Probe,
     IReadOnlyList<string> VolumesNotRestored
-);
+)
+{
+    internal IEnumerable<RestoreItem> ToRows() =>
+        [
+            new RestoreItem(RestoreParts.Kubeadm, RestoreParts.Kubeadm)
+                .Require(
+                    ControlPlanePods.Ready == ControlPlanePods.Total,
+                    $"{ControlPlanePods} control plane pods are ready"
+                )
+                .Require(Secrets is not null, "the API server cannot read the Secrets")
+                .Require(Probe != ProbeResult.Failed, "a new pod did not reach a Service")
+                .AtBest(
+                    Probe == ProbeResult.NotChecked ? ItemState.NotChecked : ItemState.Reached,
+                    "no pod tested the network"
+                ),
+            new RestoreItem(RestoreParts.Kubeadm, "nodes").Require(Nodes.Ready == Nodes.Total, $"{Nodes} are ready"),
+            new RestoreItem(RestoreParts.Kubeadm, "workloads")
+                .Require(Workloads.Ready == Workloads.Total, $"{Workloads} are ready")
+                .Require(VolumesNotRestored.Count == 0, "the data of some volumes was not restored"),
+        ];
+}
 
 public sealed record ReadyCount(int Ready, int Total)
 {

@@ -33,6 +33,15 @@ internal sealed class ServicesRestore(RestoreSetup setup) : IRestorePart
         ];
     }
 
+    public IEnumerable<RestoreItem> Rows(RestorePlan plan, RestoreReport report) =>
+        [
+            new RestoreItem(Name, Name).Require(
+                report.Services?.Groups.Sum(group => group.Hosts.Count)
+                    == plan.Steps.Count(step => step.Action == ServicesSteps.Start),
+                "they are not ready on every host"
+            ),
+        ];
+
     public RestoreReport Observe(RestoreReport report, RestorePlan plan, IReadOnlyList<JournalEntry> entries)
     {
         var ended = entries

@@ -40,7 +40,7 @@ internal static class ModelFindings
             Severity.Warning,
             "mysql.restore-unfinished",
             Sql.Name(schema),
-            $"{run} started a restore into it and did not finish: indexes, foreign keys, code or events may be missing, here and in every point",
+            $"{run} started a restore into it and has not finished: rows, indexes, foreign keys, code or events may be missing, so no point is proven until it ends",
             run == JournalTable.Unnamed
                 ? drop
                 : $"if the schema has not been used since, run `dr-restore resume {run}`; if Rancher uses it, {drop}"

@@ -59,6 +59,11 @@ internal sealed class MySqlCapture : ICapture
 
     public int Parallelism => _view.Snapshot.Connections;
 
+    public Finding? UnfinishedRestore =>
+        _view.Schemas.FirstOrDefault(schema => schema.UnfinishedRun is not null) is { } schema
+            ? ModelFindings.Unfinished(schema.Name, schema.UnfinishedRun!)
+            : null;
+
     public static async Task<MySqlCapture> BeginAsync(
         CaptureView view,
         MySqlCaptureOptions options,

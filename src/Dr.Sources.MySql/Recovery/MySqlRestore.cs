@@ -2,6 +2,7 @@ using Dr.Infrastructure.Restores;
 using Dr.Infrastructure.Topology;
 using Dr.Recovery;
 using Dr.Recovery.Running;
+using Dr.Sources.MySql.Binlog;
 using Dr.Sources.MySql.Planning;
 using Dr.Sources.MySql.Recovery.Definitions;
 using Dr.Sources.MySql.Recovery.Loading;
@@ -91,6 +92,32 @@ internal sealed class MySqlRestore(RestoreSetup setup) : IRestorePart
         };
         return [.. actions.Select(action => new ServerWatch(action, server, setup.Clock))];
     }
+
+    public IEnumerable<RestoreItem> Items(RestorePlan plan, RestoreSource source) =>
+        (
+            plan.RequiredMySql.Tables?.Select(table => $"{table}")
+            ?? plan.RequiredMySql.Schemas.Select(schema => schema.Target)
+        ).Select(name => new RestoreItem(Name, name) { Moment = source.CapturedAt });
+
+    public IEnumerable<RestoreItem> Rows(RestorePlan plan, RestoreReport report) =>
+        from item in plan.Items
+        where item.Part == Name && report.MySql is not null
+        let mysql = report.MySql!
+        select item.Require(
+                (mysql.Equal ?? mysql.Tables) == mysql.Tables,
+                "some restored tables differ from the captured ones"
+            )
+            .Require(
+                mysql.Replayed is not null
+                    || RestoreSource.FromPoint.OffsetsOf(plan.Origin).All(end => end.Source != Name),
+                "the changes after the point were not replayed"
+            )
+            .AtBest(
+                report.Judged.Any(finding => finding.Code == DefinitionWarnings.Code)
+                    ? ItemState.NotChecked
+                    : ItemState.Reached,
+                "the log does not determine the result of a replayed statement"
+            );
 
     public RestoreReport Observe(RestoreReport report, RestorePlan plan, IReadOnlyList<JournalEntry> entries) =>
         report with

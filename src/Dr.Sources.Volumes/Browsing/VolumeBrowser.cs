@@ -11,7 +11,7 @@ namespace Dr.Sources.Volumes.Browsing;
 /// <summary>The volumes of a point as <c>NAMESPACE/CLAIM</c>. Their files are listed only if the prefix names one volume.</summary>
 internal sealed class VolumeBrowser(VolumeTools tools, RestoreSource.FromPoint source, string scratch) : IPartBrowser
 {
-    private IReadOnlyList<VolumeSnapshot> Snapshots => VolumesFacts.Of(source.Point.Manifest).Snapshots;
+    private IReadOnlyList<VolumeSnapshot> Snapshots => VolumesFacts.Of(source.Point.Manifest).AllSnapshots();
 
     public IReadOnlyList<string> Gaps =>
         [

@@ -14,7 +14,7 @@ internal sealed record CopyResult(WantedVolume Wanted, VolumeSnapshot? Fresh, Dr
     /// <summary>How the command after the copy failed; null if it did not.</summary>
     public string? AfterFailure { get; init; }
 
-    /// <summary>The volume's directory does not exist.</summary>
+    /// <summary>The volume's directory or node does not exist.</summary>
     public bool IsAbsent { get; init; }
 
     /// <summary>No claim has used the volume yet, so it has no data to lose.</summary>
@@ -23,9 +23,15 @@ internal sealed record CopyResult(WantedVolume Wanted, VolumeSnapshot? Fresh, Dr
         && (IsAbsent || Wanted.Node is null)
         && Wanted.Volume.Content.TextAt("spec", "claimRef", "uid") is null;
 
+    /// <summary>Its claim was deleted, and then its directory or node. Nothing is left to copy.</summary>
+    public bool IsRemoved => IsAbsent && Wanted.Volume.Claim is null;
+
+    /// <summary>The new snapshot if the volume is in an abnormal state; otherwise null.</summary>
+    public VolumeSnapshot? Unaccepted => Anomaly is null ? null : Fresh! with { Name = $"{Fresh.Name}@found" };
+
     /// <summary>The last snapshot takes the place of a missing one, so that pruning never removes the last copy of a lost node's volume.</summary>
     public VolumeSnapshot? Snapshot =>
-        Fresh
+        (Anomaly is null ? Fresh : null)
         ?? (
             Wanted.Earlier is { } earlier
                 ? earlier with
@@ -37,10 +43,22 @@ internal sealed record CopyResult(WantedVolume Wanted, VolumeSnapshot? Fresh, Dr
                 : null
         );
 
-    public IEnumerable<Finding> Findings()
+    private string? Anomaly => Fresh is null ? null : Wanted.AnomalyOf(Fresh);
+
+    public IEnumerable<Finding> Findings(ClusterName cluster)
     {
         var name = Wanted.Volume.Name;
-        if (Problem is not null && !IsUnused)
+        if (Anomaly is { } anomaly)
+        {
+            yield return new Finding(
+                Severity.Warning,
+                "volumes.abnormal",
+                name,
+                $"{anomaly}; this point keeps its snapshot of {HumanText.Time(Wanted.Earlier!.CapturedAt)}",
+                $"mount its disk or restore its files; if the change is intended, run `dr-service backup {cluster} --accept volumes:{name}`"
+            );
+        }
+        else if (Problem is not null && !IsUnused && !IsRemoved)
         {
             var state =
                 Fresh is not null ? "is incomplete in this point"

@@ -58,6 +58,7 @@ internal sealed class VolumeCopy(
         var container = wanted.Hook?.ContainerIn([.. cluster.PodsOf(volume).Where(pod => pod.Node == wanted.Node)]);
         var hook = container is null ? null : wanted.Hook;
         var parent = wanted.Earlier is { } earlier && earlier.Node == wanted.Node ? earlier.Snapshot : null;
+        var directories = await NodeDirectories.ReadAsync(restic.Host, [volume.Path!], cancellationToken);
         var patience = hook?.Timeout ?? TimeSpan.Zero;
         var result = await restic.RunAsync(
             rights,
@@ -100,7 +101,9 @@ internal sealed class VolumeCopy(
                     Files = (long?)summary["total_files_processed"] ?? 0,
                     Bytes = (long?)summary["total_bytes_processed"] ?? 0,
                     AddedBytes = (long?)summary["data_added_packed"] ?? 0,
-                    IsIncomplete = !ResticOutput.IsComplete(result),
+                    IsIncomplete = !ResticOutput.IsComplete(result) || wanted.UnsharedNodes.Count > 0,
+                    Mounts = directories.MountsOf(volume.Path!),
+                    DirectoryId = directories.Directories[volume.Path!].Id,
                 }
                 : null;
         return new CopyResult(wanted, snapshot, snapshot is { IsIncomplete: false } ? null : Problem(wanted, result))
@@ -119,6 +122,10 @@ internal sealed class VolumeCopy(
     private static SourceUnavailableException Problem(WantedVolume wanted, HostResult result) =>
         result.ExitCode switch
         {
+            0 when wanted.UnsharedNodes.Count > 0 => new(
+                $"only the files on {wanted.Node} were copied; its pods on {string.Join(", ", wanted.UnsharedNodes)} use another directory",
+                $"mount a shared file system at {wanted.Volume.Path} on these nodes, or give each pod its own claim"
+            ),
             NoDirectory => new(
                 $"{wanted.Volume.Path} on {wanted.Node} is missing, is not a directory, or is the root directory",
                 "check the node's disk and that Dr logs in as root or with sudo, or list the volume under volumes.exclude in dr.yaml"

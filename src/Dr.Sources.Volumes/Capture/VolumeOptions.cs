@@ -36,6 +36,9 @@ internal sealed record VolumeOptions(VolumeTools Tools) : IConfiguredSource
     /// <summary>Volumes of other types that the user knows to be unprotected.</summary>
     public IReadOnlyList<VolumeSelector> Acknowledged { get; init; } = [];
 
+    /// <summary>Volumes that are empty at times, such as a queue.</summary>
+    public IReadOnlyList<VolumeSelector> MayBeEmpty { get; init; } = [];
+
     /// <summary>The first that matches a volume applies.</summary>
     public IReadOnlyList<VolumeHook> Hooks { get; init; } = [];
 
@@ -85,6 +88,7 @@ internal sealed record VolumeOptions(VolumeTools Tools) : IConfiguredSource
             Include = section.List("include", VolumeSelector.Bind),
             Exclude = section.List("exclude", VolumeSelector.Bind),
             Acknowledged = section.List("acknowledgeUnprotected", VolumeSelector.Bind),
+            MayBeEmpty = section.List("mayBeEmpty", VolumeSelector.Bind),
             Hooks = section.List("hooks", VolumeHook.Bind),
         };
     }

@@ -1,11 +1,10 @@
 using System.Collections.Concurrent;
-using System.Text;
 using Dr.Capture;
 using Dr.Errors;
+using Dr.Findings;
 using Dr.Infrastructure.Hosts;
 using Dr.Infrastructure.Modules;
 using Dr.Infrastructure.Wording;
-using Dr.Manifests;
 using Dr.Runs;
 using Dr.Sources.Volumes.Format;
 using Dr.Sources.Volumes.Gateway;
@@ -34,7 +33,7 @@ internal sealed class VolumeSource(VolumeOptions options, SourceContext context)
         );
         if (survey.Wanted.Count == 0)
         {
-            return new Captured(survey, [], null);
+            return new VolumesCapture(context.Cluster, survey, [], null);
         }
 
         var files = new ResticFiles(_storage.Store, _storage.Layout);
@@ -50,6 +49,10 @@ internal sealed class VolumeSource(VolumeOptions options, SourceContext context)
             )
         );
         var stored = await files.ListAsync(null, cancellationToken);
+        var health = new ResticHealth(restic, _storage);
+        var loss = health.FindLostSnapshots(stored, survey.Earlier, context.Accepted.Contains(Name));
+        DateTimeOffset? replacedAt =
+            loss is not null && !stored.ContainsKey(ResticFile.Configuration) ? context.Clock.GetUtcNow() : null;
         await new ResticSetup(options.Tools, _storage, restic).RunAsync(stored.Keys, survey.Earlier, cancellationToken);
         var writer = new ResticWriter(_storage.Store, files, _storage.Pace);
         var results = new ConcurrentBag<CopyResult>();
@@ -69,14 +72,25 @@ internal sealed class VolumeSource(VolumeOptions options, SourceContext context)
         );
         await RefuseRemovedAsync(files, stored.Concat(writer.Written), results, cancellationToken);
         var captured = results.OrderBy(result => result.Wanted.Volume.Name, StringComparer.Ordinal).ToList();
-        return captured.Exists(result => result.Snapshot is not null) ? new Captured(survey, captured, restic.Password)
-            : captured.Find(result => !result.IsUnused) is { } failed
+        var hasSnapshots = captured.Exists(result => result.Snapshot is not null);
+        if (
+            !hasSnapshots
+            && captured.Find(result => !result.IsUnused && !result.IsRemoved) is { } failed
             && captured.TrueForAll(result => result.AfterFailure is null)
-                ? throw new SourceUnavailableException(
-                    $"no volume could be copied; {failed.Wanted.Volume.Name}: {failed.Problem!.Message}",
-                    failed.Problem.Hint
-                )
-            : new Captured(survey, captured, null);
+        )
+        {
+            throw new SourceUnavailableException(
+                $"no volume could be copied; {failed.Wanted.Volume.Name}: {failed.Problem!.Message}",
+                failed.Problem.Hint
+            );
+        }
+        survey.Findings.AddRange(
+            new[] { loss, hasSnapshots ? await health.CheckAsync(cancellationToken) : null }.OfType<Finding>()
+        );
+        return new VolumesCapture(context.Cluster, survey, captured, hasSnapshots ? restic.Password : null)
+        {
+            ReplacedAt = replacedAt,
+        };
     }
 
     // New snapshots share packs with old ones. A prune that ran meanwhile, after this run lost its lease, may have removed them.
@@ -130,13 +144,19 @@ internal sealed class VolumeSource(VolumeOptions options, SourceContext context)
             }
             catch (DrException exception) when (exception is HostException or SourceUnavailableException)
             {
-                results.Add(new CopyResult(wanted, null, exception));
+                results.Add(
+                    new CopyResult(wanted, null, exception)
+                    {
+                        IsAbsent = wanted.Node is not null && !survey.Cluster.Nodes.ContainsKey(wanted.Node),
+                    }
+                );
             }
 
             context.Progress.Report(
                 results[^1] switch
                 {
                     { IsUnused: true } => new RunEvent(step, RunEventKind.Ended, "not used yet"),
+                    { IsRemoved: true } => new RunEvent(step, RunEventKind.Ended, "released and removed"),
                     { Problem: null, Fresh: { } fresh } => new RunEvent(
                         step,
                         RunEventKind.Ended,
@@ -170,37 +190,5 @@ internal sealed class VolumeSource(VolumeOptions options, SourceContext context)
                 context.Clock
             );
         }
-    }
-
-    /// <param name="password">Null if the point has no snapshot.</param>
-    private sealed class Captured(VolumeSurvey survey, IReadOnlyList<CopyResult> results, string? password) : ICapture
-    {
-        public IReadOnlyList<IArtifactCapture> Artifacts { get; } =
-            password is null
-                ? []
-                : [new DocumentCapture(VolumesFacts.PasswordArtifact, Encoding.ASCII.GetBytes($"{password}\n"))];
-
-        public int Parallelism => 1;
-
-        public Task<SourceReport> EndAsync(CancellationToken cancellationToken)
-        {
-            var facts = new VolumesFacts(
-                [.. results.Select(result => result.Snapshot).OfType<VolumeSnapshot>()],
-                survey.NotProtected,
-                password is null ? null : ResticPassword.IdOf(password)
-            );
-            var unused = results
-                .Where(result => result.IsUnused)
-                .Select(result => new LeftOut($"volumes/{result.Wanted.Volume.Name}", "no claim has used it yet"));
-            return Task.FromResult(
-                new SourceReport(
-                    SourceFacts.ToJson(facts),
-                    [.. results.SelectMany(result => result.Findings()), .. survey.Findings],
-                    [.. survey.LeftOut, .. unused]
-                )
-            );
-        }
-
-        public ValueTask DisposeAsync() => ValueTask.CompletedTask;
     }
 }

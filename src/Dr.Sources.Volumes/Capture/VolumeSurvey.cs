@@ -15,15 +15,16 @@ internal sealed class VolumeSurvey
 {
     private readonly VolumeOptions _options;
     private readonly SshAccess _login;
+    private readonly IReadOnlyList<string> _accepted;
 
-    private VolumeSurvey(VolumeOptions options, SourceContext context, ClusterStorage cluster)
+    private VolumeSurvey(VolumeOptions options, SourceContext context, ClusterStorage cluster, VolumesFacts earlier)
     {
         (_options, Cluster) = (options, cluster);
         _login =
             options.Ssh
             ?? context.Configured.Select(source => source.NodeLogin).FirstOrDefault(login => login is not null)
             ?? new SshAccess("");
-        Earlier = context.NewestWith(options.Name) is { } point ? VolumesFacts.Of(point.Manifest) : new([], 0);
+        (Earlier, _accepted) = (earlier, context.Accepted);
         foreach (var volume in cluster.Volumes)
         {
             Add(volume);
@@ -55,7 +56,17 @@ internal sealed class VolumeSurvey
         var connection =
             options.Connection ?? context.Configured.Select(source => source.Api).First(api => api is not null)!;
         using var api = await ApiClient.ConnectAsync(connection, context.Clock, cancellationToken);
-        return new VolumeSurvey(options, context, await ClusterStorage.ReadAsync(api, cancellationToken));
+        var survey = new VolumeSurvey(
+            options,
+            context,
+            await ClusterStorage.ReadAsync(api, cancellationToken),
+            await ReadEarlierAsync(context, cancellationToken)
+        );
+        for (var index = 0; index < survey.Wanted.Count; index++)
+        {
+            survey.Wanted[index] = await survey.ChooseNodeAsync(survey.Wanted[index], cancellationToken);
+        }
+        return survey;
     }
 
     /// <summary>Logs in to the node of some volumes.</summary>
@@ -66,7 +77,7 @@ internal sealed class VolumeSurvey
         {
             throw node is null
                 ? new SourceUnavailableException(
-                    "its node is unknown: neither its node affinity nor its pods name exactly one node",
+                    "its node is unknown: neither its node affinity nor its pods name a node",
                     "recreate the PersistentVolume with a node affinity, or list it under volumes.exclude in dr.yaml"
                 )
                 : new SourceUnavailableException(
@@ -95,6 +106,71 @@ internal sealed class VolumeSurvey
         }
     }
 
+    // The source may have failed for longer than the recent points reach.
+    private static async Task<VolumesFacts> ReadEarlierAsync(SourceContext context, CancellationToken cancellationToken)
+    {
+        var point = context.NewestWith(VolumesFacts.Source);
+        if (point is null && context is { Recent.Count: > 0, Storage: { } storage })
+        {
+            var all = await storage.Catalog().ReadRecentAsync(DateTimeOffset.MinValue, cancellationToken);
+            point = all.FirstOrDefault(older => older.Sources.Contains(VolumesFacts.Source));
+        }
+        return point is null ? new([], 0) : VolumesFacts.Of(point.Manifest);
+    }
+
+    /// <summary>If pods on several nodes use a volume, takes a node that answers, and checks that the others have the same directory.</summary>
+    private async Task<WantedVolume> ChooseNodeAsync(WantedVolume wanted, CancellationToken cancellationToken)
+    {
+        var (nodes, path) = (Cluster.NodesUsing(wanted.Volume), wanted.Volume.Path!);
+        var found = new List<(string Node, string Id)>();
+        foreach (var node in nodes.Where(_ => nodes.Count > 1).OrderBy(node => node != wanted.Node))
+        {
+            try
+            {
+                var directories = await NodeDirectories.ReadAsync(
+                    await ConnectAsync(node, cancellationToken),
+                    [path],
+                    cancellationToken
+                );
+                found.Add((node, directories.Directories[path].Id));
+            }
+            catch (DrException exception) when (exception is HostException or SourceUnavailableException)
+            {
+                // If no node answers, the copy reports it.
+            }
+        }
+        return found is [var first, ..]
+            ? wanted with
+            {
+                Node = first.Node,
+                UnsharedNodes =
+                [
+                    .. found.Where(other => other.Id != first.Id && other.Id.Length > 0).Select(other => other.Node),
+                ],
+            }
+            : wanted;
+    }
+
+    // A claim that was created again has a new volume. Its last snapshot applies to that, unless the old volume still exists.
+    private VolumeSnapshot? EarlierOf(ClusterVolume volume) =>
+        Earlier.Snapshots.FirstOrDefault(snapshot => snapshot.Uid == volume.Uid)
+        ?? Earlier
+            .Snapshots.Where(snapshot =>
+                snapshot.Name == volume.Name && Cluster.Volumes.All(other => other.Uid != snapshot.Uid)
+            )
+            .Select(snapshot =>
+                snapshot with
+                {
+                    Volume = volume.Volume,
+                    Uid = volume.Uid,
+                    Path = volume.Path!,
+                    Node = Cluster.NodeOf(volume, null) ?? snapshot.Node,
+                    IsPinned = Cluster.IsPinned(volume),
+                    Mounts = null,
+                }
+            )
+            .FirstOrDefault();
+
     private static Finding Unused(VolumeHook hook) =>
         new(
             Severity.Warning,
@@ -121,7 +197,7 @@ internal sealed class VolumeSurvey
         }
         else if (volume.Path is not null)
         {
-            var earlier = Earlier.Snapshots.FirstOrDefault(snapshot => snapshot.Uid == volume.Uid);
+            var earlier = EarlierOf(volume);
             Wanted.Add(
                 new WantedVolume(
                     volume,
@@ -129,6 +205,10 @@ internal sealed class VolumeSurvey
                     earlier,
                     _options.Hooks.FirstOrDefault(hook => hook.Selector.Matches(volume))
                 )
+                {
+                    MayBeEmpty = IsIn(_options.MayBeEmpty),
+                    IsAccepted = _accepted.Contains($"{_options.Name}:{volume.Name}"),
+                }
             );
         }
         else if (IsIn(_options.Acknowledged))
@@ -152,7 +232,3 @@ internal sealed class VolumeSurvey
         }
     }
 }
-
-/// <param name="Node">Null if it is unknown.</param>
-/// <param name="Earlier">Its snapshot in the last backup.</param>
-internal sealed record WantedVolume(ClusterVolume Volume, string? Node, VolumeSnapshot? Earlier, VolumeHook? Hook);

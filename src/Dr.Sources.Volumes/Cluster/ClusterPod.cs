@@ -3,7 +3,7 @@ using Dr.Infrastructure.KubernetesApi;
 
 namespace Dr.Sources.Volumes.Cluster;
 
-/// <summary>A pod that uses claims and has not finished.</summary>
+/// <summary>A pod that uses claims or host paths and has not finished.</summary>
 /// <param name="Name"><c>NAMESPACE/NAME</c>.</param>
 /// <param name="Node">Null until it is scheduled.</param>
 /// <param name="Claims">Each as <c>NAMESPACE/CLAIM</c>.</param>
@@ -14,6 +14,9 @@ internal sealed record ClusterPod(
     IReadOnlyList<PodContainer> Containers
 )
 {
+    /// <summary>The paths that it mounts from its node without a claim.</summary>
+    public IReadOnlyList<string> HostPaths { get; init; } = [];
+
     /// <summary>Null for any other pod.</summary>
     public static ClusterPod? Of(JsonObject pod)
     {
@@ -31,14 +34,21 @@ internal sealed record ClusterPod(
             .Where(status => status.At("state", "running") is not null)
             .ToDictionary(status => status.TextAt("name")!, status => status.TextAt("containerID"));
         var containers = pod.ListAt("spec", "containers").Select(container => container.TextAt("name")!);
-        return claims.Count == 0 || pod.TextAt("status", "phase") is "Succeeded" or "Failed"
+        var paths = pod.ListAt("spec", "volumes")
+            .Select(volume => volume.TextAt("hostPath", "path"))
+            .OfType<string>()
+            .ToList();
+        return claims.Count + paths.Count == 0 || pod.TextAt("status", "phase") is "Succeeded" or "Failed"
             ? null
             : new ClusterPod(
                 name,
                 pod.TextAt("spec", "nodeName"),
                 claims,
                 [.. containers.Select(one => new PodContainer(one, running.GetValueOrDefault(one)))]
-            );
+            )
+            {
+                HostPaths = paths,
+            };
     }
 }
 

@@ -53,6 +53,9 @@ internal sealed record ClusterStorage(
 
     public IEnumerable<ClusterPod> PodsOf(ClusterVolume volume) => Pods.Where(pod => pod.Claims.Contains(volume.Name));
 
+    public List<string> NodesUsing(ClusterVolume volume) =>
+        [.. PodsOf(volume).Select(pod => pod.Node).OfType<string>().Distinct()];
+
     /// <summary>Whether its affinity allows one node only. Without an affinity, a pod finds an empty directory on another node.</summary>
     public bool IsPinned(ClusterVolume volume) => volume.HasAffinity && Nodes.Values.Count(volume.Allows) <= 1;
 
@@ -61,14 +64,14 @@ internal sealed record ClusterStorage(
     public string? NodeOf(ClusterVolume volume, string? earlier)
     {
         var allowed = Nodes.Where(node => volume.Allows(node.Value)).Select(node => node.Key).ToList();
-        var used = PodsOf(volume).Select(pod => pod.Node).OfType<string>().Distinct().ToList();
+        var used = NodesUsing(volume);
         return (allowed, used) switch
         {
             ([], _) => volume.NamedNode ?? earlier,
             ([var only], _) => only,
-            (_, [var only]) => only,
+
             (_, []) => earlier,
-            _ => null,
+            _ => used.Find(node => node == earlier) ?? used[0],
         };
     }
 

@@ -37,9 +37,17 @@ public sealed record VolumeSnapshot
     /// <summary>What this backup added to the repository.</summary>
     public required long AddedBytes { get; init; }
 
-    /// <summary>The volume could not be copied, so this is the snapshot of an earlier point.</summary>
+    /// <summary>The mount points at, above and inside its directory, except the root. Null if they were not recorded.</summary>
+    public IReadOnlyList<string>? Mounts { get; init; }
+
+    /// <summary>The same on all nodes that share its directory. Null if it was not recorded.</summary>
+    public string? DirectoryId { get; init; }
+
+    /// <summary>The volume could not be copied or was in an abnormal state, so this is the snapshot of an earlier point.</summary>
     public bool IsStale { get; init; }
 
     /// <summary>Some files could not be read.</summary>
     public bool IsIncomplete { get; init; }
+
+    public bool IsUnbound() => Name.Split('/')[0] == Unbound;
 }

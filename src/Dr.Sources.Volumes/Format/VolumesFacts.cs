@@ -16,11 +16,19 @@ internal sealed record VolumesFacts(
     /// <summary>The password of the restic repository, as one line.</summary>
     public static ArtifactName PasswordArtifact { get; } = ArtifactName.Parse("volumes/password");
 
+    /// <summary>What was found in each volume that is in an abnormal state; null if there is none. A restore does not use these.</summary>
+    public IReadOnlyList<VolumeSnapshot>? Unaccepted { get; init; }
+
+    /// <summary>When a backup replaced a lost repository with an empty one; null if none has.</summary>
+    public DateTimeOffset? ReplacedAt { get; init; }
+
     public int Volumes => Snapshots.Count;
 
     public long Files => Snapshots.Sum(snapshot => snapshot.Files);
 
     public long Bytes => Snapshots.Sum(snapshot => snapshot.Bytes);
+
+    public IReadOnlyList<VolumeSnapshot> AllSnapshots() => [.. Snapshots, .. Unaccepted ?? []];
 
     /// <summary>Without snapshots if the point lacks the source.</summary>
     /// <exception cref="Errors.IntegrityException">The facts cannot be read.</exception>

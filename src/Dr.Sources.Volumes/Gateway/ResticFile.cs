@@ -8,11 +8,17 @@ internal readonly record struct ResticFile(string Type, string Id)
     public const string Config = "config";
     public const string Data = "data";
     public const string Index = "index";
+
+    /// <summary>Dr's own file beside an index, see <see cref="PackList"/>. Its id is that of the index, a dot, and its own SHA-256.</summary>
+    public const string Packs = "packs";
     public const string Keys = "keys";
     public const string Locks = "locks";
     public const string Snapshots = "snapshots";
 
     public static ResticFile Configuration { get; } = new(Config, "");
+
+    /// <summary>What its bytes must have. The configuration has none.</summary>
+    public Digest Digest => Digest.FromHash(Convert.FromHexString(Id[^64..]));
 
     public static bool IsFolder(string type) => type is Data or Index or Keys or Locks or Snapshots;
 
@@ -26,11 +32,18 @@ internal readonly record struct ResticFile(string Type, string Id)
             _ => null,
         };
 
+    /// <summary>As <see cref="Parse"/>, and also a pack list, which the REST protocol does not serve.</summary>
+    public static ResticFile? ParseStored(string path) =>
+        path.Split('/', '.') is [Index, var index, var digest, Packs] && IsId(index) && IsId(digest)
+            ? new ResticFile(Packs, $"{index}.{digest}")
+            : Parse(path);
+
     /// <summary>Its path in the repository.</summary>
     public override string ToString() =>
         Type switch
         {
             Config => Config,
+            Packs => $"{Index}/{Id}.{Packs}",
             Data => $"{Data}/{Id[..2]}/{Id}",
             _ => $"{Type}/{Id}",
         };

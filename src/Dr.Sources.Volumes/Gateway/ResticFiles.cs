@@ -16,16 +16,22 @@ internal sealed class ResticFiles(IObjectReader reader, StoreLayout layout)
 
     public ObjectKey KeyOf(ResticFile file) => ObjectKey.Parse($"{_prefix}{file}");
 
+    public ResticFile? FileOf(ObjectKey key) => ResticFile.ParseStored($"{key}"[_prefix.Length..]);
+
     /// <summary>The size of each file.</summary>
     /// <param name="type">Null for all files.</param>
     public async Task<Dictionary<ResticFile, long>> ListAsync(string? type, CancellationToken cancellationToken)
     {
         var files = new Dictionary<ResticFile, long>();
-        await foreach (var entry in reader.ListAsync(type is null ? _prefix : $"{_prefix}{type}/", cancellationToken))
+        var folder = type == ResticFile.Packs ? ResticFile.Index : type;
+        await foreach (
+            var entry in reader.ListAsync(folder is null ? _prefix : $"{_prefix}{folder}/", cancellationToken)
+        )
         {
             if (
-                ResticFile.Parse($"{entry.Key}"[_prefix.Length..]) is { Type: not ResticFile.Locks } file
+                FileOf(entry.Key) is { Type: not ResticFile.Locks } file
                 && KeyOf(file) == entry.Key
+                && (type ?? file.Type) == file.Type
             )
             {
                 files[file] = entry.Size;
@@ -35,12 +41,16 @@ internal sealed class ResticFiles(IObjectReader reader, StoreLayout layout)
         return files;
     }
 
+    /// <summary>Whether one of these indexes is gone. A reader holds no lease, so a prune may move the data that it is reading.</summary>
+    public async Task<bool> WasPrunedAsync(IEnumerable<ResticFile> indexes, CancellationToken cancellationToken) =>
+        indexes.Except((await ListAsync(ResticFile.Index, cancellationToken)).Keys).Any();
+
     /// <summary>Null if there is no such file.</summary>
     public async Task<long?> FindSizeAsync(ResticFile file, CancellationToken cancellationToken) =>
         _sizes.TryGetValue(file, out var size) ? size
         : await reader.FindAsync(KeyOf(file), cancellationToken) is { } entry ? _sizes[file] = entry.Size
         : null;
 
-    public Task<Stream> OpenAsync(ResticFile file, long offset, long count, CancellationToken cancellationToken) =>
+    public Task<Stream> OpenAsync(ResticFile file, long offset, long? count, CancellationToken cancellationToken) =>
         reader.OpenAsync(KeyOf(file), offset, count, cancellationToken);
 }

@@ -81,7 +81,7 @@ internal sealed class ResticWriter(IObjectStore store, ResticFiles files, Pace? 
                     read > 0
                     || buffer.IsEmpty
                     || _digest is null
-                    || Convert.ToHexStringLower(_digest.GetCurrentHash()) == file.Id
+                    || Digest.FromHash(_digest.GetCurrentHash()) == file.Digest
                     ? read
                     : throw new InvalidDataException($"the content of {file} does not match its name");
             }

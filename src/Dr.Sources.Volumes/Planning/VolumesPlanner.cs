@@ -1,5 +1,5 @@
 using Dr.Errors;
-using Dr.Infrastructure.Browsing;
+using Dr.Findings;
 using Dr.Infrastructure.Wording;
 using Dr.Recovery;
 using Dr.Sources.Volumes.Cluster;
@@ -16,24 +16,22 @@ internal static class VolumesPlanner
         VolumesInventory inventory,
         IReadOnlyList<VolumeSnapshot> snapshots
     ) =>
-        inventory.Select.FirstOrDefault(entry => !snapshots.Any(snapshot => Matches(entry, snapshot))) is { } unknown
+        inventory.Select.FirstOrDefault(entry =>
+            !snapshots.Any(snapshot => Matches(entry, snapshot.Name, snapshot.Volume))
+        )
+            is { } unknown
             ? throw new DrException(
                 ErrorCode.Usage,
                 $"--select {unknown} matches no volume of this point",
                 "write PersistentVolumeClaim/NAMESPACE/NAME, PersistentVolume/NAME or namespace/NAME; `dr-restore ls POINT volumes` lists the volumes"
             )
-            :
-            [
-                .. snapshots.Where(snapshot =>
-                    !inventory.Exclude.Contains(snapshot.Name)
-                    && (inventory.Select.Count == 0 || inventory.Select.Any(entry => Matches(entry, snapshot)))
-                ),
-            ];
+            : [.. snapshots.Where(snapshot => IsRequested(inventory, snapshot.Name, snapshot.Volume))];
 
     /// <summary>The restored etcd has the PersistentVolumes as they were captured.</summary>
     public static VolumesRestorePlan ForRebuild(Inventory inventory, IReadOnlyList<VolumeSnapshot> snapshots)
     {
-        var byHost = snapshots.ToLookup(snapshot => HostOf(inventory, snapshot.Node) is not null);
+        var current = WithoutSuperseded(snapshots);
+        var byHost = current.ToLookup(snapshot => HostOf(inventory, snapshot.Node) is not null);
         return Checked(
             new(
                 true,
@@ -49,16 +47,51 @@ internal static class VolumesPlanner
                 ],
                 [.. byHost[false]]
             )
+            {
+                Superseded = snapshots.Count - current.Count,
+            }
         );
     }
 
     /// <summary>The data goes to the volume that the claim is bound to now.</summary>
-    /// <exception cref="DrException">A volume is in use, or has no place.</exception>
+    /// <exception cref="DrException">A volume is in use, or none has a place.</exception>
     public static VolumesRestorePlan ForRunning(
         Inventory inventory,
         IReadOnlyList<VolumeSnapshot> snapshots,
         ClusterStorage cluster
-    ) => Checked(new(false, [.. snapshots.Select(snapshot => TargetIn(cluster, inventory, snapshot))], []));
+    )
+    {
+        var (targets, failures) = (new List<VolumeTarget>(), new List<(VolumeSnapshot Snapshot, DrException Error)>());
+        foreach (var snapshot in WithoutSuperseded(snapshots))
+        {
+            RefuseUsed(snapshot.Name, cluster.Pods);
+            try
+            {
+                targets.Add(TargetIn(cluster, inventory, snapshot));
+            }
+            catch (DrException exception)
+            {
+                failures.Add((snapshot, exception));
+            }
+        }
+        return targets.Count == 0
+            ? throw failures[0].Error
+            : Checked(
+                new(false, targets, [])
+                {
+                    Skipped = [.. failures.Select(failure => Skip(failure.Snapshot, failure.Error))],
+                }
+            );
+    }
+
+    public static Finding Skip(VolumeSnapshot snapshot, DrException cause) =>
+        new(Severity.Warning, "volumes.not-restored", snapshot.Name, cause.Message, cause.Hint);
+
+    /// <summary>Whether the inventory asks for a volume.</summary>
+    /// <param name="volume">The name of its PersistentVolume, if that is known.</param>
+    public static bool IsRequested(VolumesInventory inventory, string name, string? volume) =>
+        !inventory.Exclude.Contains(name)
+        && (inventory.Select.Count == 0 || inventory.Select.Any(entry => Matches(entry, name, volume)));
 
     /// <exception cref="DrException">One of the pods uses the claim.</exception>
     public static void RefuseUsed(string claim, IEnumerable<ClusterPod> pods)
@@ -104,9 +137,20 @@ internal static class VolumesPlanner
     public static bool KeepsExisting(this VolumesRestorePlan volumes, VolumeTarget target) =>
         volumes.IsRebuild && !target.Moves;
 
+    // A released volume often stays in the cluster after a new one has taken its directory.
+    private static List<VolumeSnapshot> WithoutSuperseded(IReadOnlyList<VolumeSnapshot> snapshots) =>
+        [
+            .. snapshots
+                .GroupBy(snapshot => (snapshot.Node, snapshot.SnapshotPath))
+                .SelectMany(same => same.Where(snapshot => !snapshot.IsUnbound()).DefaultIfEmpty(same.First())),
+        ];
+
     private static VolumeTarget TargetIn(ClusterStorage cluster, Inventory inventory, VolumeSnapshot snapshot)
     {
-        var volume = cluster.Volumes.FirstOrDefault(one => one.Name == snapshot.Name);
+        // If the claim was deleted, the volume that it released still takes the data.
+        var volume =
+            cluster.Volumes.FirstOrDefault(bound => bound.Name == snapshot.Name)
+            ?? cluster.Volumes.FirstOrDefault(released => released.Claim is null && released.Volume == snapshot.Volume);
         if (volume?.Path is null)
         {
             throw new DrException(
@@ -116,7 +160,6 @@ internal static class VolumesPlanner
             );
         }
 
-        RefuseUsed(volume.Name, cluster.Pods);
         var node = cluster.NodeOf(volume, snapshot.Node) ?? snapshot.Node;
         var host =
             HostOf(inventory, node)
@@ -140,10 +183,7 @@ internal static class VolumesPlanner
         var clashes =
             from one in plan.Targets
             from other in plan.Targets
-            where
-                one != other
-                && one.Host == other.Host
-                && PointItem.IsBelow(other.Path.TrimEnd('/'), one.Path.TrimEnd('/'), '/')
+            where one != other && one.Host == other.Host && NodeDirectories.IsWithin(other.Path, one.Path)
             select $"cannot restore both {one.Snapshot.Name} and {other.Snapshot.Name} onto {one.Host}: both use {other.Path}";
         return clashes.FirstOrDefault() is { } clash
             ? throw new DrException(
@@ -159,16 +199,16 @@ internal static class VolumesPlanner
             .Hosts.FirstOrDefault(host => host.Name == inventory.RequiredVolumes.Nodes.GetValueOrDefault(node, node))
             ?.Name;
 
-    private static bool Matches(string entry, VolumeSnapshot snapshot) =>
+    private static bool Matches(string entry, string claim, string? volume) =>
         entry
             .Split(',', StringSplitOptions.TrimEntries)
             .All(term =>
                 (term.Split('/')[0].ToUpperInvariant(), term.Split('/')[1..]) switch
                 {
-                    ("PERSISTENTVOLUMECLAIM" or "PERSISTENTVOLUMECLAIMS" or "PVC", [var space, var name]) =>
-                        snapshot.Name == $"{space}/{name}",
-                    ("PERSISTENTVOLUME" or "PERSISTENTVOLUMES" or "PV", [var name]) => snapshot.Volume == name,
-                    ("NAMESPACE", [var space]) => snapshot.Name.Split('/')[0] == space,
+                    ("PERSISTENTVOLUMECLAIM" or "PERSISTENTVOLUMECLAIMS" or "PVC", [var space, var name]) => claim
+                        == $"{space}/{name}",
+                    ("PERSISTENTVOLUME" or "PERSISTENTVOLUMES" or "PV", [var name]) => volume == name,
+                    ("NAMESPACE", [var space]) => claim.Split('/')[0] == space,
                     _ => false,
                 }
             );

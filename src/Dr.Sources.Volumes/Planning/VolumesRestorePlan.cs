@@ -1,4 +1,5 @@
 using System.Text.Json.Serialization;
+using Dr.Findings;
 using Dr.Sources.Volumes.Format;
 
 namespace Dr.Sources.Volumes.Planning;
@@ -10,7 +11,14 @@ public sealed record VolumesRestorePlan(
     bool IsRebuild,
     IReadOnlyList<VolumeTarget> Targets,
     IReadOnlyList<VolumeSnapshot> Homeless
-);
+)
+{
+    /// <summary>Volumes that were asked for and cannot be restored. The subject of each finding is the volume.</summary>
+    public IReadOnlyList<Finding> Skipped { get; init; } = [];
+
+    /// <summary>How many released volumes are left out because another volume has their directory.</summary>
+    public int Superseded { get; init; }
+}
 
 /// <summary>One snapshot and its destination.</summary>
 /// <param name="Volume">The PersistentVolume that gets the data. A claim that was created again has another one than was captured.</param>

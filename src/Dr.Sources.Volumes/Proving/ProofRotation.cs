@@ -21,7 +21,7 @@ internal sealed record ProofRotation(long Day)
     }
 
     public IEnumerable<VolumeSnapshot> Volumes(IReadOnlyList<VolumeSnapshot> snapshots) =>
-        Window(snapshots, SampleVolumes);
+        Window([.. snapshots.Where(snapshot => snapshot.Files > 0)], SampleVolumes);
 
     /// <summary>A file that exceeds the limit is left to the check. So is one whose name is not valid UTF-8 or is very long.</summary>
     public List<SnapshotFile> Files(IReadOnlyList<SnapshotFile> files)

@@ -16,10 +16,6 @@ namespace Dr.Sources.Volumes.Proving;
 internal sealed partial class ProveAction(VolumeTools tools, RestoreSource.FromPoint source, TimeProvider clock)
     : IStepAction
 {
-    // restic's exit code for errors that it found. It has others if it crashes, or is killed for lack of memory.
-    private const int FoundErrors = 1;
-    private const string RepairHint = "follow \"Repair the repository\" in docs/operations/volumes.md";
-
     public string Name => VolumesSteps.Prove;
 
     public bool RunsAgain => true;
@@ -39,7 +35,7 @@ internal sealed partial class ProveAction(VolumeTools tools, RestoreSource.FromP
         if (await FindDamageAsync(restic, stored, part, cancellationToken) is { } damage)
         {
             await RefusePrunedAsync(restic, stored.Keys, cancellationToken);
-            return StepOutcome.Of("damaged", Damaged($"{restic.Files.Description} is damaged", damage));
+            return StepOutcome.Of("damaged", damage);
         }
 
         var (volumes, files) = (rotation.Volumes(snapshots).ToList(), new List<SnapshotFile>());
@@ -67,17 +63,7 @@ internal sealed partial class ProveAction(VolumeTools tools, RestoreSource.FromP
         );
     }
 
-    // restic's errors may name files, and a proof is not encrypted.
-    private static Finding Damaged(string message, string detail)
-    {
-        var finding = new Finding(Severity.Critical, "volumes.damaged", VolumesFacts.Source, message, RepairHint)
-        {
-            IsDamage = true,
-        };
-        return finding with { Message = $"{message}: {detail}", Unsealed = finding };
-    }
-
-    private async Task<string?> FindDamageAsync(
+    private async Task<Finding?> FindDamageAsync(
         LocalRestic restic,
         Dictionary<ResticFile, long> stored,
         string part,
@@ -88,18 +74,9 @@ internal sealed partial class ProveAction(VolumeTools tools, RestoreSource.FromP
             .Of(source.Point.Manifest)
             .Snapshots.Select(snapshot => new ResticFile(ResticFile.Snapshots, snapshot.Snapshot))
             .Prepend(ResticFile.Configuration);
-        if (needed.Except(stored.Keys).ToList() is [var missing, ..])
-        {
-            return $"{missing} is missing";
-        }
-
-        var result = await restic.ReadAsync(["check", $"--read-data-subset={part}"], null, cancellationToken);
-        return result.ExitCode switch
-        {
-            0 => null,
-            FoundErrors or ResticOutput.WrongPassword => ResticOutput.Reason(result),
-            _ => throw restic.Failure("check the data", result),
-        };
+        return needed.Except(stored.Keys).ToList() is [var missing, ..]
+            ? ResticCheck.Damaged(restic.Files, $"{missing} is missing")
+            : await ResticCheck.RunAsync(restic, part, cancellationToken);
     }
 
     // A proof takes no lease, so a prune may remove files that the check has listed.
@@ -165,7 +142,7 @@ internal sealed partial class ProveAction(VolumeTools tools, RestoreSource.FromP
                 || result.Error.Contains("ciphertext verification failed", StringComparison.Ordinal)
                     ? new IntegrityException(
                         $"the volume {snapshot.Name} does not restore: a pack in {restic.Files.Description} is damaged",
-                        RepairHint
+                        ResticCheck.RepairHint
                     )
                     : restic.Failure($"restore a sample of {snapshot.Name}", result);
             }

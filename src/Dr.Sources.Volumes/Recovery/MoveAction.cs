@@ -58,7 +58,11 @@ internal sealed class MoveAction(string name, TargetApi api, TimeProvider clock)
         };
         return name == VolumesSteps.Pin
             ? StepOutcome.Of(text)
-            : StepOutcome.With(text, observation, [.. findings, .. volumes.Homeless.Select(Homeless)]);
+            : StepOutcome.With(
+                text,
+                observation,
+                [.. findings, .. volumes.Homeless.Select(Homeless), .. volumes.Skipped]
+            );
     }
 
     private static Finding NotMoved(VolumeTarget target, string why) =>

@@ -3,14 +3,13 @@ using Dr.Infrastructure.Hosts;
 using Dr.Infrastructure.Wording;
 using Dr.Recovery;
 using Dr.Recovery.Running;
-using Dr.Sources.Volumes.Cluster;
 using Dr.Sources.Volumes.Format;
 using Dr.Sources.Volumes.Planning;
 
 namespace Dr.Sources.Volumes.Recovery;
 
 /// <summary>Exchanges the volumes of one host for their staged directories, and keeps the old data.</summary>
-internal sealed class PlaceAction(HostSet hosts, TargetApi api) : IStepAction
+internal sealed class PlaceAction(HostSet hosts, TargetCheck check) : IStepAction
 {
     public string Name => VolumesSteps.Place;
 
@@ -19,7 +18,10 @@ internal sealed class PlaceAction(HostSet hosts, TargetApi api) : IStepAction
     public async Task<StepOutcome> ExecuteAsync(StepContext context, CancellationToken cancellationToken)
     {
         var (plan, host) = (context.Plan, context.Step.Host!);
-        var states = context.Facts<StagedVolumes>(RestoreStep.IdOn(host, VolumesSteps.Stage)).States;
+        var staged = context.Facts<StagedVolumes>(RestoreStep.IdOn(host, VolumesSteps.Stage));
+        var states = staged.States;
+        // A pod may have started while other hosts were staging.
+        await check.RunAsync(plan.RequiredVolumes, staged.Pending(plan.RequiredVolumes), cancellationToken);
         var (placed, old, findings) = (new List<string>(), new List<string>(), new List<Finding>());
         foreach (var target in plan.RequiredVolumes.Targets.Where(target => states.ContainsKey(target.Volume)))
         {
@@ -27,16 +29,6 @@ internal sealed class PlaceAction(HostSet hosts, TargetApi api) : IStepAction
             {
                 findings.Add(Kept(target));
                 continue;
-            }
-
-            // A pod may have started while the files were restored.
-            if (!plan.RequiredVolumes.IsRebuild && states[target.Volume] == VolumeScripts.Staged)
-            {
-                using var client = await api.ConnectAsync(cancellationToken);
-                VolumesPlanner.RefuseUsed(
-                    target.Snapshot.Name,
-                    await ClusterStorage.ReadPodsAsync(client, cancellationToken)
-                );
             }
 
             var output = await hosts[host]
@@ -75,7 +67,7 @@ internal sealed class PlaceAction(HostSet hosts, TargetApi api) : IStepAction
             snapshot.Name,
             snapshot.IsIncomplete
                 ? "lacks the files that the backup could not read"
-                : $"has the data of {HumanText.Time(snapshot.CapturedAt)}, because it could not be copied for this point",
+                : $"has the data of {HumanText.Time(snapshot.CapturedAt)}, because it could not be copied for this point or was in an abnormal state",
             "check the application's data; `dr-restore list` shows other points"
         );
 }

@@ -11,8 +11,11 @@ using Dr.Sources.Volumes.Restic;
 namespace Dr.Sources.Volumes.Recovery;
 
 /// <summary>Restores the volumes of one host into directories beside them, and verifies the files. Changes no volume.</summary>
-internal sealed class StageAction(VolumeTools tools, HostSet hosts, RestoreSource.FromPoint source) : IStepAction
+internal sealed class StageAction(VolumeTools tools, HostSet hosts, RestoreSource.FromPoint source, TargetCheck check)
+    : IStepAction
 {
+    private const int MaxAttempts = 3;
+
     private static readonly TimeSpan s_timeout = TimeSpan.FromDays(7);
 
     // To remove what was restored so far.
@@ -21,6 +24,8 @@ internal sealed class StageAction(VolumeTools tools, HostSet hosts, RestoreSourc
     public string Name => VolumesSteps.Stage;
 
     public bool RunsAgain => true;
+
+    public bool IsPreparation => true;
 
     public async Task<StepOutcome> ExecuteAsync(StepContext context, CancellationToken cancellationToken)
     {
@@ -42,7 +47,7 @@ internal sealed class StageAction(VolumeTools tools, HostSet hosts, RestoreSourc
             {
                 await installing;
                 context.Tell($"{target.Snapshot.Name}, {HumanText.Size(target.Snapshot.Bytes)}");
-                states[target.Volume] = await StageAsync(node, plan, target, cancellationToken);
+                states[target.Volume] = await StageWithRetriesAsync(node, plan, target, cancellationToken);
             }
             // The rest of the cluster is restored if the pod cannot start without its data: its volume is not moved, or its node is down.
             catch (HostException exception)
@@ -64,11 +69,41 @@ internal sealed class StageAction(VolumeTools tools, HostSet hosts, RestoreSourc
             }
         }
 
+        var staged = new StagedVolumes(states);
+        findings.AddRange(
+            await check.RunAsync(plan.RequiredVolumes, staged.Pending(plan.RequiredVolumes), cancellationToken)
+        );
         return StepOutcome.With(
-            $"{HumanText.Count(states.Values.Count(state => state != VolumeScripts.Kept), "volume")} restored and verified",
-            new StagedVolumes(states),
+            $"{HumanText.Count(states.Values.Count(state => state != VolumeScripts.Kept), "volume")} staged and checked",
+            staged,
             findings
         );
+    }
+
+    // A restore may have no write access to the store, so it cannot keep a prune from repacking the data.
+    private async Task<string> StageWithRetriesAsync(
+        NodeRestic node,
+        RestorePlan plan,
+        VolumeTarget target,
+        CancellationToken cancellationToken
+    )
+    {
+        var files = new ResticFiles(source.Reader.Store, source.Reader.Layout);
+        for (var attempt = 1; ; attempt++)
+        {
+            var indexes = await files.ListAsync(ResticFile.Index, cancellationToken);
+            try
+            {
+                return await StageAsync(node, plan, target, cancellationToken);
+            }
+            catch (HostException) when (attempt < MaxAttempts)
+            {
+                if (!await files.WasPrunedAsync(indexes.Keys, cancellationToken))
+                {
+                    throw;
+                }
+            }
+        }
     }
 
     private static async Task<string> StageAsync(
@@ -98,4 +133,9 @@ internal sealed class StageAction(VolumeTools tools, HostSet hosts, RestoreSourc
 }
 
 /// <param name="States">By PersistentVolume: a constant of <see cref="VolumeScripts"/>. A volume that failed is absent.</param>
-internal sealed record StagedVolumes(IReadOnlyDictionary<string, string> States);
+internal sealed record StagedVolumes(IReadOnlyDictionary<string, string> States)
+{
+    /// <summary>The volumes that are staged, and not yet in place.</summary>
+    public IReadOnlyList<VolumeTarget> Pending(VolumesRestorePlan plan) =>
+        [.. plan.Targets.Where(target => States.GetValueOrDefault(target.Volume) == VolumeScripts.Staged)];
+}

@@ -8,6 +8,7 @@ using Dr.Infrastructure.KubernetesApi;
 using Dr.Infrastructure.Topology;
 using Dr.Infrastructure.Yaml;
 using Dr.Recovery;
+using Dr.Sources.Volumes.Cluster;
 using Dr.Sources.Volumes.Planning;
 
 namespace Dr.Sources.Volumes.Recovery;
@@ -53,6 +54,13 @@ internal sealed class TargetApi(Inventory inventory, HostSet hosts, TimeProvider
                 "cannot restore volumes into a running cluster: the inventory does not say how to reach its API server",
                 "set volumes.kubeconfig in the inventory to an administrator's kubeconfig"
             );
+    }
+
+    /// <inheritdoc cref="ConnectAsync(CancellationToken)"/>
+    public async Task<ClusterStorage> ReadClusterAsync(CancellationToken cancellationToken)
+    {
+        using var client = await ConnectAsync(cancellationToken);
+        return await ClusterStorage.ReadAsync(client, cancellationToken);
     }
 
     private async Task<ApiClient> ConnectAsync(HostEntry entry, CancellationToken cancellationToken)

@@ -5,7 +5,6 @@ using Dr.Infrastructure.Restores;
 using Dr.Infrastructure.Topology;
 using Dr.Recovery;
 using Dr.Recovery.Running;
-using Dr.Sources.Volumes.Cluster;
 using Dr.Sources.Volumes.Format;
 using Dr.Sources.Volumes.Planning;
 using Dr.Sources.Volumes.Proving;
@@ -67,10 +66,17 @@ internal sealed class VolumesRestore(VolumeTools tools, RestoreSetup setup) : IR
             inventory.RequiredVolumes,
             VolumesFacts.Of(point.Point.Manifest).Snapshots
         );
+        var hosts = HostSet.Of(inventory, setup.Clock);
+        var api = new TargetApi(inventory, hosts, setup.Clock);
         var volumes =
             plan.Parts.Contains(RestoreParts.Etcd) || snapshots.Count == 0
                 ? VolumesPlanner.ForRebuild(inventory, snapshots)
-                : VolumesPlanner.ForRunning(inventory, snapshots, await ReadClusterAsync(inventory, cancellationToken));
+                : VolumesPlanner.ForRunning(inventory, snapshots, await api.ReadClusterAsync(cancellationToken));
+        volumes = await CheckTargetsAsync(
+            volumes,
+            new TargetCheck(hosts, api, VolumesFacts.Of(point.Point.Manifest).Snapshots),
+            cancellationToken
+        );
         if (volumes.Targets.Count > 0)
         {
             await tools.RequireAsync(cancellationToken);
@@ -79,6 +85,11 @@ internal sealed class VolumesRestore(VolumeTools tools, RestoreSetup setup) : IR
         return plan.With([.. VolumesPlanner.Decisions(plan, volumes)], [.. VolumesSteps.For(plan, volumes)]) with
         {
             Volumes = volumes,
+            // Any other node may be down.
+            ChangedHosts =
+                plan.Steps.Any(step => step.Host is not null) || plan.Parts.Contains(RestoreParts.LoadBalancer)
+                    ? null
+                    : [.. volumes.Targets.Select(target => target.Host).Distinct()],
         };
     }
 
@@ -86,10 +97,11 @@ internal sealed class VolumesRestore(VolumeTools tools, RestoreSetup setup) : IR
     {
         var (hosts, point) = (HostSet.Of(plan.Inventory, setup.Clock), (RestoreSource.FromPoint)source);
         var api = new TargetApi(plan.Inventory, hosts, setup.Clock);
+        var check = new TargetCheck(hosts, api, VolumesFacts.Of(point.Point.Manifest).Snapshots);
         return
         [
-            new StageAction(tools, hosts, point),
-            new PlaceAction(hosts, api),
+            new StageAction(tools, hosts, point, check),
+            new PlaceAction(hosts, check),
             new MoveAction(VolumesSteps.Pin, api, setup.Clock),
             new MoveAction(VolumesSteps.Finish, api, setup.Clock),
             new ProveAction(tools, point, setup.Clock),
@@ -104,11 +116,43 @@ internal sealed class VolumesRestore(VolumeTools tools, RestoreSetup setup) : IR
                 ?? entries.FactsOf<VolumesObservation>(VolumesSteps.Prove),
         };
 
-    private async Task<ClusterStorage> ReadClusterAsync(Inventory inventory, CancellationToken cancellationToken)
+    public IEnumerable<RestoreItem> Items(RestorePlan plan, RestoreSource source) =>
+        VolumeItems.Plan(plan, (RestoreSource.FromPoint)source);
+
+    public IEnumerable<RestoreItem> Rows(RestorePlan plan, RestoreReport report) => VolumeItems.Rows(plan, report);
+
+    /// <summary>The plan without the volumes of nodes that are down. In a rebuild, the preflight deals with such a node.</summary>
+    private static async Task<VolumesRestorePlan> CheckTargetsAsync(
+        VolumesRestorePlan volumes,
+        TargetCheck check,
+        CancellationToken cancellationToken
+    )
     {
-        using var api = await new TargetApi(inventory, HostSet.Of(inventory, setup.Clock), setup.Clock).ConnectAsync(
-            cancellationToken
-        );
-        return await ClusterStorage.ReadAsync(api, cancellationToken);
+        foreach (
+            var targets in volumes
+                .Targets.Where(target => !volumes.KeepsExisting(target))
+                .GroupBy(target => target.Host)
+        )
+        {
+            try
+            {
+                await check.RunAsync(volumes, [.. targets], cancellationToken);
+            }
+            catch (HostException exception) when (volumes.IsRebuild || volumes.Targets.Except(targets).Any())
+            {
+                volumes = volumes.IsRebuild
+                    ? volumes
+                    : volumes with
+                    {
+                        Targets = [.. volumes.Targets.Except(targets)],
+                        Skipped =
+                        [
+                            .. volumes.Skipped,
+                            .. targets.Select(target => VolumesPlanner.Skip(target.Snapshot, exception)),
+                        ],
+                    };
+            }
+        }
+        return volumes;
     }
 }

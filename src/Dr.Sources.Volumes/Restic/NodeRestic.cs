@@ -46,6 +46,8 @@ internal sealed class NodeRestic(IHost host, string folder, LocalRestic local, I
 
     private const string StartScript = """chmod 700 "$1/restic" && "$1/restic" version""";
 
+    public IHost Host => host;
+
     /// <summary>Sends this machine's restic, unless the node has the same one.</summary>
     /// <exception cref="HostException">The node cannot be reached, or cannot run it.</exception>
     public async Task InstallAsync(CancellationToken cancellationToken)

@@ -1,4 +1,3 @@
-using System.Text.Json;
 using Dr.Leases;
 using Dr.Sources.Volumes.Gateway;
 using Dr.Sources.Volumes.Restic;
@@ -10,6 +9,7 @@ namespace Dr.Sources.Volumes.Retention;
 internal sealed class GuardedRemoval(IObjectStore store, LocalRestic restic, Lease lease, TimeProvider clock)
 {
     private readonly HashSet<ResticFile> _lockedIndexes = [];
+    private readonly List<ResticFile> _packLists = [];
     private readonly Lock _lock = new();
     private Task<HashSet<string>>? _listedPacks;
 
@@ -17,6 +17,7 @@ internal sealed class GuardedRemoval(IObjectStore store, LocalRestic restic, Lea
     /// <returns>Whether there are any.</returns>
     public async Task<bool> FindLockedIndexesAsync(CancellationToken cancellationToken)
     {
+        _packLists.AddRange((await restic.Files.ListAsync(ResticFile.Packs, cancellationToken)).Keys);
         foreach (var index in (await restic.Files.ListAsync(ResticFile.Index, cancellationToken)).Keys)
         {
             if (await IsLockedAsync(index, cancellationToken))
@@ -42,6 +43,11 @@ internal sealed class GuardedRemoval(IObjectStore store, LocalRestic restic, Lea
         if (!stays)
         {
             await lease.RefuseLostAsync(cancellationToken);
+            // A list without its index would count as a loss.
+            foreach (var list in _packLists.Where(list => PackList.IndexOf(list) == file))
+            {
+                await store.DeleteAsync(restic.Files.KeyOf(list), cancellationToken);
+            }
             await store.DeleteAsync(restic.Files.KeyOf(file), cancellationToken);
         }
     }
@@ -63,20 +69,7 @@ internal sealed class GuardedRemoval(IObjectStore store, LocalRestic restic, Lea
         var packs = new HashSet<string>(StringComparer.Ordinal);
         foreach (var index in _lockedIndexes)
         {
-            using var json = new MemoryStream();
-            if (
-                await restic.ReadAsync(["cat", "index", index.Id], json, cancellationToken) is
-                { Succeeded: false } result
-            )
-            {
-                throw restic.Failure($"read {index}", result);
-            }
-
-            using var document = JsonDocument.Parse(json.GetBuffer().AsMemory(0, (int)json.Length));
-            if (document.RootElement.GetProperty("packs") is { ValueKind: JsonValueKind.Array } listed)
-            {
-                packs.UnionWith(listed.EnumerateArray().Select(pack => pack.GetProperty("id").GetString()!));
-            }
+            packs.UnionWith((await new PackListing(restic, store).ReadIndexAsync(index, cancellationToken)).Keys);
         }
 
         return packs;

@@ -52,12 +52,14 @@ internal sealed class SnapshotPruning(VolumeTools tools, SourceStorage storage) 
             return;
         }
 
-        var named = points
-            .SelectMany(point => VolumesFacts.Of(point.Manifest).Snapshots)
-            .Select(snapshot => new ResticFile(ResticFile.Snapshots, snapshot.Snapshot))
-            .ToHashSet();
+        var named = points.SelectMany(RepositoryObjects.SnapshotsOf).ToHashSet();
+        // The snapshots of a repository that was lost and replaced cannot be recovered.
+        var replacedAt = points.Max(point => VolumesFacts.Of(point.Manifest).ReplacedAt);
+        var expected = points
+            .Where(point => !(point.CompletedAt < replacedAt))
+            .SelectMany(RepositoryObjects.SnapshotsOf);
         // An interrupted copy of the store may lack a snapshot file, and still hold the only copy of its data.
-        if (named.Except(snapshots.Keys).ToList() is [var missing, ..])
+        if (expected.Except(snapshots.Keys).ToList() is [var missing, ..])
         {
             throw new IntegrityException(
                 $"a point names {missing}, which is not in {_files.Description}",
@@ -76,11 +78,7 @@ internal sealed class SnapshotPruning(VolumeTools tools, SourceStorage storage) 
         var inPrimary = (await storage.ListPrimaryAsync(new RepositoryObjects(), cancellationToken))
             .Select(one => one.Digest)
             .ToHashSet();
-        foreach (
-            var snapshot in snapshots
-                .Keys.Except(named)
-                .Where(one => !inPrimary.Contains(RepositoryObjects.DigestOf(one)))
-        )
+        foreach (var snapshot in snapshots.Keys.Except(named).Where(one => !inPrimary.Contains(one.Digest)))
         {
             await removal.RemoveAsync(snapshot, cancellationToken);
         }
@@ -101,6 +99,9 @@ internal sealed class SnapshotPruning(VolumeTools tools, SourceStorage storage) 
         {
             throw restic.Failure("remove unused data", result);
         }
+        var lists = new PackListing(restic, storage.Store);
+        await lists.AddMissingAsync(cancellationToken);
+        await lists.RemoveObsoleteAsync(cancellationToken);
     }
 
     private async Task<List<RecoveryPoint>> ReadPointsAsync(CancellationToken cancellationToken)

@@ -1,6 +1,7 @@
 using Dr.Capture;
 using Dr.Catalogs;
 using Dr.Errors;
+using Dr.Findings;
 using Dr.Manifests;
 using Dr.Proofs;
 using Dr.Protection;
@@ -142,6 +143,56 @@ public sealed class PartialPointTests : IDisposable
 
         Assert.Empty((await _lab.ListAsync()).Points);
         Assert.Equal(["etcd"], (await _lab.PointAsync(new FailingSource("etcd"), MySql)).Missing);
+    }
+
+    [Fact]
+    public async Task A_damaged_source_gives_exit_code_4_although_another_succeeds()
+    {
+        var backup = _lab.Backup(
+            new FailingSource("etcd", new DrException(ErrorCode.Damaged, "members differ", "")),
+            MySql
+        );
+
+        Assert.Equal(ErrorCode.Damaged, (await backup.RunAsync(CancellationToken.None)).Outcome);
+    }
+
+    [Theory]
+    [InlineData("type-unlisted")]
+    [InlineData("restore-unfinished")]
+    public async Task An_incomplete_source_does_not_count_for_the_rpo_and_its_last_complete_copy_is_kept(string code)
+    {
+        var complete = await NightAsync(MySql.Finding(new(Severity.Warning, "mysql.other", "", "")));
+        await NightAsync(MySql.Finding(new(Severity.Warning, $"mysql.{code}", "", "")));
+        var (listing, now) = (await _lab.ListAsync(), _lab.Clock.GetUtcNow());
+
+        var protection = ClusterProtection.Of(
+            _lab.Layout.Cluster,
+            listing,
+            [],
+            new Objective(TimeSpan.FromHours(26), TimeSpan.FromHours(4)),
+            now
+        );
+        var verdicts = RetentionRules.Judge(
+            new RetentionPolicy(),
+            [.. listing.Points.Select(RetentionReader.FactsOf)],
+            now
+        );
+
+        Assert.Equal(complete.StartedAt, protection.OldestSource?.Since);
+        Assert.Contains(new Verdict(complete.Id, true, "newest proven complete copy of mysql"), verdicts[complete.Id]);
+    }
+
+    [Fact]
+    public async Task A_point_taken_during_a_restore_is_never_proven_or_latest_and_the_backup_stays_due()
+    {
+        var good = await NightAsync(MySql);
+        var during = await NightAsync(MySql.Finding(new(Severity.Warning, "mysql.restore-unfinished", "cattle", "")));
+        var listing = await _lab.ListAsync();
+
+        Assert.Equal(PointState.Verified, listing.Points[0].State);
+        Assert.Equal(good.Id, ChosenPoint.Select("latest", listing, ["mysql"]).Point.Id);
+        Assert.Equal(during.Id, ChosenPoint.Select("latest", listing, ["etcd"]).Point.Id);
+        Assert.False(listing.HasPointSince(during.StartedAt, _lab.Clock.GetUtcNow()));
     }
 
     public void Dispose() => _lab.Dispose();

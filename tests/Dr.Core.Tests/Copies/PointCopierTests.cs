@@ -1,4 +1,5 @@
-using Dr.Copies;
+using Dr.Catalogs;
+using Dr.Findings;
 using Dr.Manifests;
 using Dr.Proofs;
 using Dr.Retention;
@@ -179,6 +180,22 @@ public sealed class PointCopierTests : IDisposable
 
     private sealed class NamedByDigest : ISharedObjects
     {
+        public string Source => "shared";
+
+        public Task<IReadOnlyList<ObjectKey>> ReferencesAsync(
+            IObjectReader store,
+            StoreLayout layout,
+            ObjectKey key,
+            CancellationToken cancellationToken
+        ) => Task.FromResult<IReadOnlyList<ObjectKey>>([]);
+
+        public Task<SharedStatus> FindMissingAsync(
+            IObjectReader store,
+            StoreLayout layout,
+            IReadOnlyList<RecoveryPoint> points,
+            CancellationToken cancellationToken
+        ) => Task.FromResult(new SharedStatus(0, new Dictionary<RecoveryPointId, Finding>()));
+
         public async Task<IReadOnlyList<SharedObject>> ListAsync(
             IObjectReader store,
             StoreLayout layout,

@@ -70,7 +70,7 @@ internal sealed class SimulatedStore(ClusterName cluster)
             Findings = [],
         };
         IReadOnlyList<Proof> proofs = [.. entry.Proofs, proof];
-        _points[0] = entry with { Proofs = proofs, State = PointStates.Of(proofs) };
+        _points[0] = entry with { Proofs = proofs, OwnState = PointStates.Of(proofs) };
         _made[^1] = _made[^1] with { State = _points[0].State };
     }
 

@@ -34,7 +34,7 @@ public sealed class UnfinishedRestoreTests(SharedMariaDb mariaDb, SharedSamples 
         var look = await LookAsync(server, used);
         var report = await _lab.RunAsync(server, used, back, point, Cancellation);
 
-        Assert.False(report.Degraded, string.Join("\n", report.Findings));
+        Assert.Equal(ItemState.NotChecked, Assert.Single(report.Rows).State);
         Assert.Equal(report.MySql!.Tables, report.MySql!.Equal);
         AssertNames(run, point.Point.Manifest.Findings);
         AssertNames(run, look.Findings);

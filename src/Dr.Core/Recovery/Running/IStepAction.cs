@@ -12,6 +12,9 @@ public interface IStepAction
     /// </summary>
     bool RunsAgain { get; }
 
+    /// <summary>True if it only reads or writes temporary files. A run that fails before any other step begins releases its hosts.</summary>
+    bool IsPreparation => false;
+
     /// <exception cref="Dr.Errors.DrException">It could not be done; the run stops here and can be resumed.</exception>
     Task<StepOutcome> ExecuteAsync(StepContext context, CancellationToken cancellationToken);
 }

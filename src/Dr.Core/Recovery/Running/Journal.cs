@@ -17,7 +17,8 @@ public sealed class Journal : IDisposable
     private Journal(FileStream alone, FileStream file, IReadOnlyList<JournalEntry> earlier)
     {
         (_alone, _file) = (alone, file);
-        Earlier = earlier;
+        // Another run may have used the hosts after a reset, so all steps before it are void.
+        Earlier = [.. earlier.Skip(earlier.ToList().FindLastIndex(entry => entry.Step == HostSteps.Reset))];
     }
 
     /// <summary>What earlier processes wrote.</summary>

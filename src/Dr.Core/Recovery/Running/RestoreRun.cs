@@ -11,6 +11,9 @@ public sealed class RestoreRun(IReadOnlyList<IStepAction> actions, TimeProvider 
 {
     private readonly Dictionary<string, IStepAction> _actions = actions.ToDictionary(action => action.Name);
 
+    /// <summary>Called if the run fails with its hosts claimed and unchanged. Returns whether it released them.</summary>
+    public Func<Task<bool>> ReleaseHostsAsync { get; init; } = () => Task.FromResult(false);
+
     /// <returns>The journal of every step that has ended, in the order of the plan.</returns>
     /// <exception cref="DrException">Steps failed; the message names them, and the hint says how to resume or undo them.</exception>
     /// <exception cref="LeaseHeldException">Another process works on this run.</exception>
@@ -47,7 +50,22 @@ public sealed class RestoreRun(IReadOnlyList<IStepAction> actions, TimeProvider 
             }
         }
 
-        return failures.Any ? throw failures.ToError(state) : state.Ended();
+        return failures.Any ? throw failures.ToError(state, await TryResetAsync(state, journal)) : state.Ended();
+    }
+
+    private async Task<bool> TryResetAsync(RunState state, Journal journal)
+    {
+        var isReset =
+            state.Outcomes.ContainsKey(HostSteps.Claim)
+            && state.Changing.All(step => _actions[step.Action].IsPreparation)
+            && await ReleaseHostsAsync();
+        if (isReset)
+        {
+            journal.Append(
+                new JournalEntry(clock.GetUtcNow(), HostSteps.Reset, RunEventKind.Failed, "nothing was changed", 0)
+            );
+        }
+        return isReset;
     }
 
     private async Task ExecuteAsync(

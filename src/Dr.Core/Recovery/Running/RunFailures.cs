@@ -22,7 +22,8 @@ internal sealed class RunFailures(RestorePlan plan)
         }
     }
 
-    public Exception ToError(RunState state)
+    /// <param name="isReset">The run has changed nothing, and has released its hosts.</param>
+    public Exception ToError(RunState state, bool isReset = false)
     {
         var errors = _all.Select(one => one.Error).ToList();
         // A bug is rethrown as it is, because its message alone is not enough.
@@ -45,7 +46,7 @@ internal sealed class RunFailures(RestorePlan plan)
             .Distinct()
             .ToList();
         var hints = string.Join("; ", known.Select(error => error.Hint).Where(hint => hint.Length > 0).Distinct());
-        var next = Next(changing.Count == 0);
+        var next = isReset ? AfterReset(state) : Next(changing.Count == 0);
         return new DrException(
             CodeOf(known, found),
             string.Join('\n', known.Select(error => error.Message).Concat(found.Select(TextOf))),
@@ -69,6 +70,16 @@ internal sealed class RunFailures(RestorePlan plan)
 
     private static string TextOf(Finding finding) =>
         finding.Hint.Length == 0 ? finding.Message : $"{finding.Message}; hint: {finding.Hint}";
+
+    // An in-place run that does not hold its hosts cannot be resumed.
+    private string AfterReset(RunState state)
+    {
+        var staged = state
+            .Changing.Where(step => step.Host is not null)
+            .Select(step => $"; to free space on {step.Host}, {step.Undo}");
+        return $"start a new run{(plan.InPlace ? "" : $", or run `dr-restore resume {plan.Run}`")}: nothing was changed, and the reachable hosts are released"
+            + string.Concat(staged);
+    }
 
     // A plan keeps its options and inventory, and these often need fixing when a run fails before its first change.
     private string Next(bool hasChangedNothing)

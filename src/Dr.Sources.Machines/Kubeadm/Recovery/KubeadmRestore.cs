@@ -72,6 +72,8 @@ internal sealed class KubeadmRestore(RestoreSetup setup) : IRestorePart
             new VerifyClusterAction(Session),
         ];
 
+    public IEnumerable<RestoreItem> Rows(RestorePlan plan, RestoreReport report) => report.Kubeadm?.ToRows() ?? [];
+
     public RestoreReport Observe(RestoreReport report, RestorePlan plan, IReadOnlyList<JournalEntry> entries) =>
         report with
         {

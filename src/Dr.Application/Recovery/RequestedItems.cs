@@ -1,0 +1,92 @@
+using Dr.Errors;
+using Dr.Findings;
+using Dr.Infrastructure.Restores;
+using Dr.Infrastructure.Topology;
+using Dr.Recovery;
+using Dr.Segments;
+
+namespace Dr.Application.Recovery;
+
+/// <summary>Resolves the request of a restore into the items of its plan. Pure.</summary>
+internal static class RequestedItems
+{
+    /// <param name="parts">Those of the plan.</param>
+    /// <param name="requested">The parts that the inventory and the options ask for, whether or not the source holds them.</param>
+    /// <exception cref="DrException">Nothing that was asked for can be reached.</exception>
+    public static RestorePlan Add(
+        RestorePlan plan,
+        RestoreSource source,
+        IEnumerable<IRestorePart> parts,
+        IEnumerable<string> requested
+    )
+    {
+        var items = parts.SelectMany(part => part.Items(plan, source)).ToList();
+        if (source is not RestoreSource.FromPoint point)
+        {
+            return plan with { Items = items };
+        }
+        items =
+        [
+            .. items.Select(item => AtMoment(item, point)),
+            .. requested
+                .Except(point.Holds)
+                .Except(RestoreParts.OfInventory)
+                .Select(part =>
+                    new RestoreItem(part, part).AtBest(ItemState.NotRestored, "the point does not hold it")
+                ),
+        ];
+        RefuseUnreachable(items, point);
+        return plan with { Items = items, Notices = [.. NewerChanges(plan, point)] };
+    }
+
+    private static RestoreItem AtMoment(RestoreItem item, RestoreSource.FromPoint source)
+    {
+        if (item.Moment is not null && source.Moments.TryGetValue(item.Part, out var moment))
+        {
+            item = item.State == ItemState.Older ? item : item with { Moment = moment.Reached };
+            item = moment.Shortfall is null ? item : item.AtBest(ItemState.Older, moment.Shortfall);
+        }
+        return source.Point.Unusable.Contains(item.Part)
+            ? item.AtBest(
+                ItemState.NotChecked,
+                "the point was taken during an unfinished restore, so data may be missing"
+            )
+            : item;
+    }
+
+    private static void RefuseUnreachable(List<RestoreItem> items, RestoreSource.FromPoint source)
+    {
+        if (items.Count > 0 && items.TrueForAll(item => item.State == ItemState.NotRestored))
+        {
+            throw new DrException(
+                ErrorCode.Failed,
+                $"cannot restore {items[0]}: {items[0].Reason}",
+                "run `dr-restore list`, and choose another point"
+            );
+        }
+        var data = items.Where(item => item.Moment is not null).Select(item => item.Part).Distinct().ToList();
+        if (
+            source.IsExactMoment
+            && data.Count > 0
+            && data.TrueForAll(part => !source.Replays.ContainsKey(part) && source.Moments[part].Shortfall is not null)
+        )
+        {
+            throw new DrException(
+                ErrorCode.NoSuchPoint,
+                $"cannot restore {string.Join(" and ", data)} to {RestoreMoment.Text(source.At!.Value)}: {source.Moments[data[0]].Shortfall}",
+                $"for the data of {RestoreMoment.Text(source.Point.StartedAt)}, restore the point {source.Point.Id} without --at"
+            );
+        }
+    }
+
+    private static IEnumerable<Finding> NewerChanges(RestorePlan plan, RestoreSource.FromPoint source) =>
+        from newer in source.NewerChanges
+        where plan.Parts.Contains(newer.Key)
+        select new Finding(
+            Severity.Notice,
+            "continuous.newer-changes",
+            newer.Key,
+            $"the store has changes up to {RestoreMoment.Text(newer.Value)}, which this run does not restore",
+            "to include them, restore `latest` with `--at now`"
+        );
+}

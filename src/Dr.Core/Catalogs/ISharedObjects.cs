@@ -1,0 +1,41 @@
+using Dr.Findings;
+using Dr.Manifests;
+using Dr.Stores;
+
+namespace Dr.Catalogs;
+
+/// <summary>Objects that a source keeps outside of the points, and that several points share.</summary>
+public interface ISharedObjects
+{
+    string Source { get; }
+
+    /// <returns>Every object after those that it refers to.</returns>
+    Task<IReadOnlyList<SharedObject>> ListAsync(
+        IObjectReader store,
+        StoreLayout layout,
+        CancellationToken cancellationToken
+    );
+
+    /// <summary>The objects that a store must have before it gets this one, as far as that is known without a key.</summary>
+    Task<IReadOnlyList<ObjectKey>> ReferencesAsync(
+        IObjectReader store,
+        StoreLayout layout,
+        ObjectKey key,
+        CancellationToken cancellationToken
+    );
+
+    /// <summary>Finds the points that need an object which the store lacks. Needs no key, and reads no data.</summary>
+    Task<SharedStatus> FindMissingAsync(
+        IObjectReader store,
+        StoreLayout layout,
+        IReadOnlyList<RecoveryPoint> points,
+        CancellationToken cancellationToken
+    );
+}
+
+/// <param name="Digest">What its bytes must have.</param>
+public sealed record SharedObject(ObjectKey Key, Digest Digest);
+
+/// <param name="Size">Stored bytes of all shared objects; 0 if none of the points needs any.</param>
+/// <param name="Missing">By point: what it lacks. The subject of each finding is the source.</param>
+public sealed record SharedStatus(long Size, IReadOnlyDictionary<RecoveryPointId, Finding> Missing);

@@ -1,0 +1,30 @@
+using Dr.Infrastructure.Wording;
+using Dr.Sources.Volumes.Cluster;
+using Dr.Sources.Volumes.Format;
+
+namespace Dr.Sources.Volumes.Capture;
+
+/// <summary>A volume that a backup is to copy.</summary>
+/// <param name="Node">Null if it is unknown.</param>
+/// <param name="Earlier">Its snapshot in the last backup, which is its last good state.</param>
+internal sealed record WantedVolume(ClusterVolume Volume, string? Node, VolumeSnapshot? Earlier, VolumeHook? Hook)
+{
+    public bool MayBeEmpty { get; init; }
+
+    /// <summary>The user has declared its present state to be good.</summary>
+    public bool IsAccepted { get; init; }
+
+    /// <summary>Other nodes on which its pods use a different directory of the same path.</summary>
+    public IReadOnlyList<string> UnsharedNodes { get; init; } = [];
+
+    /// <summary>Why a new snapshot must not replace the earlier one; null if it may.</summary>
+    public string? AnomalyOf(VolumeSnapshot fresh) =>
+        IsAccepted || Earlier is null ? null
+        : Earlier.Files > 0 && fresh.Node != Earlier.Node && fresh.DirectoryId != Earlier.DirectoryId
+            ? $"moved from {Earlier.Node} to another directory on {fresh.Node}"
+        : fresh.Node == Earlier.Node && Earlier.Mounts?.Except(fresh.Mounts ?? []).FirstOrDefault() is { } mount
+            ? $"has lost a disk: {mount} on {fresh.Node} is no longer a mount point"
+        : Earlier.Files > 0 && fresh.Files == 0 && !MayBeEmpty
+            ? $"is empty, and had {HumanText.Count(Earlier.Files, "file")}"
+        : null;
+}

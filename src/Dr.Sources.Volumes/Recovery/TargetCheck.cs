@@ -1,0 +1,145 @@
+using Dr.Errors;
+using Dr.Findings;
+using Dr.Infrastructure.Hosts;
+using Dr.Sources.Volumes.Cluster;
+using Dr.Sources.Volumes.Format;
+using Dr.Sources.Volumes.Planning;
+
+namespace Dr.Sources.Volumes.Recovery;
+
+/// <summary>Refuses to replace a directory that another volume, a pod or a mount on its node uses.</summary>
+/// <param name="captured">All volumes of the point.</param>
+internal sealed class TargetCheck(HostSet hosts, TargetApi api, IReadOnlyList<VolumeSnapshot> captured)
+{
+    private const string OverlapHint =
+        "bind the claim to a volume with a directory of its own, or choose another node under volumes.nodes in the inventory";
+
+    /// <param name="targets">All on one host.</param>
+    /// <returns>Warnings that do not prevent the restore.</returns>
+    /// <exception cref="DrException">A target is refused, or its host cannot be reached.</exception>
+    public async Task<IReadOnlyList<Finding>> RunAsync(
+        VolumesRestorePlan plan,
+        IReadOnlyList<VolumeTarget> targets,
+        CancellationToken cancellationToken
+    )
+    {
+        if (targets is not [{ Host: var host }, ..])
+        {
+            return [];
+        }
+        var cluster = plan.IsRebuild ? null : await api.ReadClusterAsync(cancellationToken);
+        var users = UsersOf(host, plan, cluster);
+        var node = await NodeDirectories.ReadAsync(hosts[host], users.Select(user => user.Path), cancellationToken);
+        foreach (var target in targets)
+        {
+            VolumesPlanner.RefuseUsed(target.Snapshot.Name, cluster?.Pods ?? []);
+            if (
+                cluster?.Volumes.FirstOrDefault(volume => volume.Volume == target.Volume)?.Claim is { } claim
+                && claim != target.Snapshot.Name
+            )
+            {
+                throw Refusal(target, $"now belongs to the claim {claim}", OverlapHint);
+            }
+            if (users.Find(user => Conflicts(target, user, node)) is { } other)
+            {
+                throw Refusal(
+                    target,
+                    $"overlaps {other.Path} of {other.Description}",
+                    other.Volume is null ? "stop that pod" : OverlapHint
+                );
+            }
+            RefuseMounts(target, node);
+        }
+        return [.. targets.SelectMany(target => Unmounted(target, node))];
+    }
+
+    // In a rebuild there is no API server yet, so the point says which volumes the node has.
+    private List<DirectoryUser> UsersOf(string host, VolumesRestorePlan plan, ClusterStorage? cluster) =>
+        [
+            .. plan
+                .Targets.Where(target => target.Host == host)
+                .Select(target => new DirectoryUser($"the volume {target.Snapshot.Name}", target.Path, target.Volume)),
+            .. from snapshot in cluster is null ? captured : []
+            where snapshot.Node == host
+            select new DirectoryUser(
+                $"the volume {snapshot.Name}",
+                snapshot.Path,
+                snapshot.Volume,
+                snapshot.IsUnbound()
+            ),
+            .. from volume in cluster?.Volumes ?? []
+            let earlier = captured.FirstOrDefault(snapshot => snapshot.Uid == volume.Uid)?.Node
+            where
+                volume.Path is not (null or "/")
+                && ((cluster!.NodeOf(volume, earlier) ?? host) == host || cluster.NodesUsing(volume).Contains(host))
+            select new DirectoryUser($"the volume {volume.Name}", volume.Path!, volume.Volume, volume.Claim is null),
+            .. from pod in cluster?.Pods ?? []
+            where pod.Node == host
+            from path in pod.HostPaths
+            select new DirectoryUser($"the pod {pod.Name}", path, null),
+        ];
+
+    private static bool Conflicts(VolumeTarget target, DirectoryUser user, NodeDirectories node)
+    {
+        var (own, other) = (node.LocationOf(target.Path), node.LocationOf(user.Path));
+        // Monitoring pods mount the directories above all volumes. A released volume has handed its directory over to its successor.
+        return user.Volume is null
+            ? NodeDirectories.IsWithin(other, own)
+            : user.Volume != target.Volume
+                && !(user.IsUnbound && !target.Moves && own == other)
+                && (
+                    NodeDirectories.Overlap(own, other)
+                    || NodeDirectories.Overlap(
+                        node.Directories[target.Path].Resolved,
+                        node.Directories[user.Path].Resolved
+                    )
+                );
+    }
+
+    // A mount would follow the old data when that is renamed. If the volume itself is a mount point, only its entries are renamed.
+    private static void RefuseMounts(VolumeTarget target, NodeDirectories node)
+    {
+        var (path, location) = (node.Directories[target.Path].Resolved, node.LocationOf(target.Path));
+        var isMountPoint = node.Mounts.Any(mount => mount.Point == path);
+        foreach (var mount in node.Mounts.Where(mount => mount.Point != path))
+        {
+            if (NodeDirectories.IsWithin(mount.Point, path))
+            {
+                throw Refusal(
+                    target,
+                    $"contains the mount point {mount.Point}",
+                    "unmount it and restore the volume; then move the restored files of that directory onto the disk, and mount it again"
+                );
+            }
+            if (NodeDirectories.IsWithin(mount.Location, location) && !(isMountPoint && mount.Location == location))
+            {
+                throw Refusal(
+                    target,
+                    $"is in use through the mount {mount.Point}",
+                    "wait until the kubelet has removed that mount, or unmount it"
+                );
+            }
+        }
+    }
+
+    private static IEnumerable<Finding> Unmounted(VolumeTarget target, NodeDirectories node) =>
+        from mount in (target.Snapshot.Mounts ?? []).Except(node.MountsOf(target.Path))
+        where target.Host == target.Snapshot.Node && target.Path == target.Snapshot.Path
+        select new Finding(
+            Severity.Warning,
+            "volumes.not-mounted",
+            target.Snapshot.Name,
+            $"{mount} on {target.Host} was a mount point at the backup, and is not now: mounting its disk will hide the restored files",
+            "if the volume still has a disk of its own, mount it and restore again"
+        );
+
+    private static DrException Refusal(VolumeTarget target, string why, string hint) =>
+        new(
+            ErrorCode.Failed,
+            $"will not restore the volume {target.Snapshot.Name}: {target.Path} on {target.Host} {why}",
+            hint
+        );
+
+    /// <param name="Volume">The name of the PersistentVolume; null for a pod's own hostPath.</param>
+    private sealed record DirectoryUser(string Description, string Path, string? Volume, bool IsUnbound = false);
+}

@@ -1,0 +1,53 @@
+using Dr.Errors;
+using Dr.Findings;
+using Dr.Sources.Volumes.Format;
+using Dr.Sources.Volumes.Gateway;
+
+namespace Dr.Sources.Volumes.Restic;
+
+/// <summary>Runs <c>restic check</c>, and reports damage to the repository.</summary>
+internal static class ResticCheck
+{
+    public const string RepairHint = "follow \"Repair the repository\" in docs/operations/volumes.md";
+
+    // restic's exit code for errors that it found. It has others if it crashes, or is killed for lack of memory.
+    private const int FoundErrors = 1;
+
+    /// <param name="part">For <c>--read-data-subset</c>; null to check only the structure.</param>
+    /// <returns>Null if the repository is intact.</returns>
+    /// <exception cref="DrException">The result is unknown.</exception>
+    public static async Task<Finding?> RunAsync(LocalRestic restic, string? part, CancellationToken cancellationToken)
+    {
+        var before = await restic.Files.ListAsync(ResticFile.Index, cancellationToken);
+        var result = await restic.ReadAsync(
+            part is null ? ["check"] : ["check", $"--read-data-subset={part}"],
+            null,
+            cancellationToken
+        );
+        if (result.Succeeded)
+        {
+            return null;
+        }
+        // restic's errors may name files, and a proof is not encrypted.
+        return
+            result.ExitCode is FoundErrors or ResticOutput.WrongPassword
+            && !await restic.Files.WasPrunedAsync(before.Keys, cancellationToken)
+            ? Damaged(restic.Files, ResticOutput.Reason(result)) with
+            {
+                Unsealed = Damaged(restic.Files, "restic check failed"),
+            }
+            : throw restic.Failure("check the data", result);
+    }
+
+    public static Finding Damaged(ResticFiles files, string detail) =>
+        new(
+            Severity.Critical,
+            "volumes.damaged",
+            VolumesFacts.Source,
+            $"{files.Description} is damaged: {detail}",
+            RepairHint
+        )
+        {
+            IsDamage = true,
+        };
+}

@@ -1,0 +1,110 @@
+using Dr.Segments;
+using Dr.Testing.CommandLine;
+using Dr.Testing.Servers;
+
+namespace Dr.Restore.Tests;
+
+public sealed class RequestedMomentTests(SharedMariaDb shared)
+{
+    private static CancellationToken Cancellation => TestContext.Current.CancellationToken;
+
+    [Theory]
+    [InlineData("2026-03-04T15:32:00+0100")]
+    [InlineData("2026-03-04 15:32:00 +01")]
+    [InlineData("2026-03-04 14:32:00 UTC")]
+    [InlineData("2026-03-04T14:32Z")]
+    [InlineData("2026-03-04T14:32:00,000000000+00:00")]
+    public void A_time_is_read_as_common_tools_print_it(string text) =>
+        Assert.Equal("2026-03-04T14:32:00.000Z", $"{RestoreMoment.TryParse(text)}");
+
+    [Fact]
+    public async Task A_restore_names_the_changes_that_it_leaves_out_and_a_gap_before_now()
+    {
+        await using var server = await MariaDbServer.StartAsync(
+            new() { Variables = new Dictionary<string, string> { ["binlog_format"] = "ROW" } },
+            Cancellation
+        );
+        var schema = await server.CreateSchemaAsync(cancellationToken: Cancellation);
+        await using var fixture = await PrepareAsync(server, schema);
+        await fixture.BackUpAsync();
+        fixture.Follow();
+        await server.ExecuteAsync("INSERT INTO host VALUES (2)", schema, Cancellation);
+        await fixture.CaughtUpAsync();
+
+        var pointOnly = await RestoreAsync(fixture, 0);
+        var current = await RestoreAsync(fixture, 0, "--at", "now");
+        await server.ExecuteAsync(
+            "SET SESSION binlog_format = STATEMENT; INSERT INTO host VALUES (3)",
+            schema,
+            Cancellation
+        );
+        await fixture.UntilAsync("the chain ends", () => fixture.Newest.Gap is not null);
+        var cut = await RestoreAsync(fixture, 3, "--at", "now");
+
+        Assert.Contains(
+            pointOnly.Json["findings"]!.AsArray(),
+            finding => $"{finding!["code"]}" == "continuous.newer-changes"
+        );
+        Assert.Equal(["reached"], States(current));
+        Assert.Equal(["older"], States(cut));
+        Assert.Equal(
+            "1,2",
+            await server.ScalarAsync("SELECT GROUP_CONCAT(id) FROM host", $"{schema}_copy", Cancellation)
+        );
+    }
+
+    [Fact]
+    public async Task A_source_that_is_not_followed_is_refused_for_a_time_and_is_older_for_now()
+    {
+        await using var etcd = await EtcdCluster.StartAsync(new() { Members = 1 }, Cancellation);
+        var server = await shared.GetAsync();
+        await using var fixture = await PrepareAsync(
+            server,
+            await server.CreateSchemaAsync(cancellationToken: Cancellation),
+            $"etcd: {{endpoints: [{etcd.Endpoints[0]}]}}"
+        );
+        await fixture.BackUpAsync();
+        fixture.Follow();
+        await etcd.Gateway.PutAsync("/before", "1", Cancellation);
+        var moment = await fixture.CaughtUpAsync();
+
+        await RestoreAsync(fixture, 10, "--at", moment);
+        Assert.Equal(["older"], States(await RestoreAsync(fixture, 3, "--at", "now")));
+        await fixture.RestoreAsync(3, "ls", "latest", "mysql", "--at", moment);
+
+        // Step 2 of the runbook for undoing a change, once a newer point exists.
+        await etcd.Gateway.PutAsync("/after", "1", Cancellation);
+        await fixture.BackUpAsync();
+        var diff = await fixture.RestoreAsync(0, "diff", "latest", "latest", "etcd", "--at", moment, "--json");
+        Assert.Equal(
+            ["added /before"],
+            diff.Json["changes"]!.AsArray().Select(change => $"{change!["change"]} {change["name"]}")
+        );
+    }
+
+    private static async Task<FollowLab> PrepareAsync(SqlServer server, string schema, params string[] sources)
+    {
+        await server.ExecuteAsync(
+            "CREATE TABLE host (id INT PRIMARY KEY); INSERT INTO host VALUES (1)",
+            schema,
+            Cancellation
+        );
+        var login = $"host: {server.Address}, user: {server.Root.User}, passwordFile: {server.Root.PasswordFile}";
+        var fixture = new FollowLab([
+            .. sources,
+            $"mysql: {{{login}, schemas: [{schema}]}}",
+            $"proof: {{binaries: {{mysql: {Path.GetDirectoryName(StockTools.MariaDb("mariadb-binlog"))}}}}}",
+        ]);
+        fixture.Lab.Write(
+            "hosts.yaml",
+            $"cluster: production\nmysql: {{{login}, overwrite: replace, schemas: {{{schema}: {schema}_copy}}}}\n"
+        );
+        return fixture;
+    }
+
+    private static Task<ProgramRun> RestoreAsync(FollowLab fixture, int exitCode, params string[] options) =>
+        fixture.RestoreAsync(exitCode, ["run", "latest", "--inventory", "hosts.yaml", "--yes", "--json", .. options]);
+
+    private static IEnumerable<string> States(ProgramRun run) =>
+        run.Json["rows"]!.AsArray().Select(row => $"{row!["state"]}");
+}
