@@ -56,7 +56,8 @@ internal sealed partial record PageMention(string Place, string Program, string 
 
     private static PageMention Of(string place, Match match, string block)
     {
-        var words = match.Groups[2].Value.Trim();
+        // The runbooks set AT to this option if changes are stored.
+        var words = match.Groups[2].Value.Trim().Replace("$AT", "--at=now", StringComparison.Ordinal);
         var isWhole =
             block.StartsWith("sh ", StringComparison.Ordinal) && !words.Contains('…', StringComparison.Ordinal);
         return new PageMention(place, match.Groups[1].Value, words, isWhole);
