@@ -24,6 +24,7 @@ public sealed class ObjectChanges(ObjectsInventory inventory)
                 "services" => new ServiceChanges(inventory).Apply(spec),
                 "persistentvolumeclaims" => Claim(content, spec),
                 "persistentvolumes" => Class(spec),
+                "pods" when !isLiving => Priority(spec),
                 "statefulsets.apps" => Hold(spec, isLiving) | Templates(spec),
                 "cronjobs.batch" => Suspend(spec, isLiving),
                 "customresourcedefinitions.apiextensions.k8s.io" => DefinitionChanges.Apply(content),
@@ -45,6 +46,13 @@ public sealed class ObjectChanges(ObjectsInventory inventory)
     /// <summary>Whether objects of that type can be held at all.</summary>
     public static bool Holds(ResourceType type) =>
         IsScaled(type) || type.Name is "statefulsets.apps" or "cronjobs.batch";
+
+    // Admission rejects any priority but the one that it computes, which depends on the cluster's default class.
+    private static ObjectChange Priority(JsonObject spec)
+    {
+        spec.Remove("priority");
+        return ObjectChange.None;
+    }
 
     private static JsonObject Patch(string member, JsonNode value) =>
         new() { ["spec"] = new JsonObject { [member] = value.DeepClone() } };

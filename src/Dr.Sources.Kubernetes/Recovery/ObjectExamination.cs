@@ -109,10 +109,14 @@ internal sealed class ObjectExamination(
         }
     }
 
-    // An update keeps the fields that it does not set, and a newer target adds fields of its own.
+    // An update keeps the fields that it does not set, and a newer target adds fields of its own. A pod gets the default priority class.
     private static bool IsAllThere(StagedObject one, ObjectVerdict verdict) =>
         verdict.Differences.All(difference =>
             difference.Kind == DifferenceKind.Unknown
+            || (
+                one.Name.Type.Name == "pods"
+                && difference is { Kind: DifferenceKind.Added, Pointer: "/spec/priorityClassName" }
+            )
             || (difference.Kind == DifferenceKind.Added && (one.WasThere || RestoreRules.IsEveryClusters(one.Name)))
         );
 

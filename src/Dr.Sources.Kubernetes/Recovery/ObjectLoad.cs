@@ -161,6 +161,21 @@ internal sealed class ObjectLoad(ApiClient client, TypeMatch types, StagedObject
             await LinkAsync(one, content["metadata"]!.AsObject(), tally, cancellationToken);
         }
 
+        await staged.RequiredStatus.WriteAsync(
+            one.Name,
+            content,
+            () => SendAsync(one, target, content, tally, cancellationToken)
+        );
+    }
+
+    private async Task SendAsync(
+        StagedObject one,
+        ObjectName target,
+        JsonObject content,
+        WaveTally tally,
+        CancellationToken cancellationToken
+    )
+    {
         var answer =
             !one.WasThere ? await _writer.CreateAsync(target, content, cancellationToken)
             : inventory.Existing == ExistingMode.Replace

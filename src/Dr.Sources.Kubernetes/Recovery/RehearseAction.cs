@@ -122,7 +122,11 @@ internal sealed class RehearseAction(TargetCluster target) : IStepAction
 
         try
         {
-            await new ObjectWriter(client).RehearseAsync(name, content, one.WasThere, cancellationToken);
+            await staged.RequiredStatus.WriteAsync(
+                one.Name,
+                content,
+                () => new ObjectWriter(client).RehearseAsync(name, content, one.WasThere, cancellationToken)
+            );
             return null;
         }
         // Accounts and quotas belong to the namespace, which does not exist yet.

@@ -27,6 +27,8 @@ internal sealed class StagedObjects : IDisposable
 
     public IReadOnlyList<StagedWave> Waves { get; }
 
+    public required RequiredStatus RequiredStatus { get; init; }
+
     public static string FileIn(string folder) => Path.Combine(folder, "staged.objects");
 
     /// <summary>One <see cref="StagedEntry"/> a line.</summary>
@@ -67,7 +69,10 @@ internal sealed class StagedObjects : IDisposable
             objects[int.Parse(number, CultureInfo.InvariantCulture)].WasThere = true;
         }
 
-        return new StagedObjects(File.OpenHandle(FileIn(folder)), objects, waves);
+        return new StagedObjects(File.OpenHandle(FileIn(folder)), objects, waves)
+        {
+            RequiredStatus = new(StatusIn(folder)),
+        };
     }
 
     /// <summary>The object as it was captured, without owners. Safe for concurrent use.</summary>

@@ -253,6 +253,38 @@ public sealed class RestoreSettingsTests(SharedApiServer shared) : IDisposable
           "conditions": [{"type": "SuccessCriteriaMet", "status": "True"}, {"type": "Complete", "status": "True"}]}
         """;
 
+    [Fact]
+    public async Task An_object_that_requires_a_status_and_a_pod_with_an_outdated_priority_are_restored()
+    {
+        const string Space = "set-required";
+        var (server, definition) = (await shared.GetAsync(), Definition("required.example"));
+        var version = definition.Item2["spec"]!["versions"]![0]!.AsObject();
+        version.Remove("subresources");
+        version["schema"]!["openAPIV3Schema"]!["required"] = new JsonArray("status");
+        await WriteAsync(
+            definition,
+            Made.Space(Space),
+            Made.Object(
+                new("required.example", "v1", "Widget", "widgets", true),
+                Space,
+                "one",
+                """ "status": {"phase": "Filled"} """
+            ),
+            Made.Object(new("", "v1", "ServiceAccount", "serviceaccounts", true), Space, "app"),
+            Made.Object(
+                new("", "v1", "Pod", "pods", true),
+                Space,
+                "old",
+                """ "spec": {"priority": 7, "serviceAccountName": "app", "containers": [{"name": "app", "image": "app"}]} """
+            )
+        );
+
+        await RunAsync(server, objects => objects);
+
+        Assert.Equal("Filled", await AskAsync(server, Space, "widgets.required.example/one", "{.status.phase}"));
+        Assert.Equal("0", await AskAsync(server, Space, "pod/old", "{.spec.priority}"));
+    }
+
     private static (ResourceType, JsonObject) Definition(string group) =>
         Made.Object(
             Made.Definitions,
