@@ -40,6 +40,8 @@ public sealed class AbnormalStateTests(SharedApiServer servers)
         }
 
         await lab.RunAsync(3, "dr-service backup production");
+        await lab.DeleteAsync($"pv/{lab.Space}-data");
+        await lab.AddAsync("data");
         await lab.RunAsync(3, "dr-service backup production");
         await lab.RunAsync(0, "dr-service prune production");
         var found = await lab.RunAsync(0, $"dr-restore get latest volumes:{lab.Space}/data@found/content");

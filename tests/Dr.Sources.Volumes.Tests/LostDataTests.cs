@@ -30,6 +30,28 @@ public sealed class LostDataTests(SharedApiServer servers)
     }
 
     [Fact, Slow]
+    public async Task An_older_copy_survives_the_loss_of_the_newest_pack_or_snapshot()
+    {
+        using var lab = await VolumeLab.StartAsync(servers);
+        await lab.AddAsync("data");
+        var captured = await lab.DigestAsync("data");
+        await lab.BackUpAsync();
+        await lab.ShellAsync("touch first");
+        lab.Change("data");
+        await lab.BackUpAsync();
+        var pack = await lab.ShellAsync($"find {lab.Stored}/data -type f -size +500k -newer first");
+
+        File.Move(pack, lab.PathOf("aside"));
+        Assert.Empty((await lab.RunAsync(3, "dr-service prune production --json")).Json["removed"]!.AsArray());
+        File.Move(lab.PathOf("aside"), pack);
+        await lab.ShellAsync($"find {lab.Stored}/snapshots -type f -newer first -delete; rm data/*");
+        await lab.RunAsync(3, "dr-service backup production");
+        await lab.RestoreAsync(3, "data");
+
+        Assert.Equal(captured, await lab.DigestAsync("data"));
+    }
+
+    [Fact, Slow]
     public async Task A_pack_that_the_primary_lost_does_not_spoil_the_older_points_of_a_copy()
     {
         using var lab = await VolumeLab.StartAsync(servers);

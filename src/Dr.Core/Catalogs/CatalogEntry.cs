@@ -19,6 +19,9 @@ public sealed record CatalogEntry(RecoveryPoint Point, PointState OwnState, IRea
     /// <summary>The shared data that it needs and the store lacks. The subject of each finding is the source.</summary>
     public IReadOnlyList<Finding> MissingShared { get; init; } = [];
 
+    /// <summary>The missing shared data may belong to other points only.</summary>
+    public bool MayBeIntact { get; init; }
+
     /// <summary>Whether the store has all its objects and all the shared data that it needs.</summary>
     public bool IsComplete => LostSize == 0 && MissingShared.Count == 0;
 

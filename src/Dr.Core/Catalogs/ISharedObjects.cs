@@ -38,4 +38,8 @@ public sealed record SharedObject(ObjectKey Key, Digest Digest);
 
 /// <param name="Size">Stored bytes of all shared objects; 0 if none of the points needs any.</param>
 /// <param name="Missing">By point: what it lacks. The subject of each finding is the source.</param>
-public sealed record SharedStatus(long Size, IReadOnlyDictionary<RecoveryPointId, Finding> Missing);
+public sealed record SharedStatus(long Size, IReadOnlyDictionary<RecoveryPointId, Finding> Missing)
+{
+    /// <summary>Data is lost, and it is not known which of these points need it.</summary>
+    public bool IsUnattributed { get; init; }
+}

@@ -25,7 +25,13 @@ internal sealed class SharedDataCheck(IObjectReader reader, StoreLayout layout, 
                 // A prune may have removed the point, and then its data, since the listing.
                 else if (await reader.FindAsync(layout.Manifest(entry.Point.Id), cancellationToken) is not null)
                 {
-                    points.Add(entry with { MissingShared = [.. entry.MissingShared, missing] });
+                    points.Add(
+                        entry with
+                        {
+                            MissingShared = [.. entry.MissingShared, missing],
+                            MayBeIntact = status.IsUnattributed,
+                        }
+                    );
                 }
             }
             listing = listing with { Points = points, SharedSize = listing.SharedSize + status.Size };

@@ -30,4 +30,9 @@ public sealed record PointFacts(
 
     /// <summary>The sources that it holds only in part, or that were in an abnormal state.</summary>
     public IReadOnlyList<string> Incomplete { get; init; } = [];
+
+    public bool LacksSharedData { get; init; }
+
+    /// <inheritdoc cref="Catalogs.CatalogEntry.MayBeIntact"/>
+    public bool MayBeIntact { get; init; }
 }

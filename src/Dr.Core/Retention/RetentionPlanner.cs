@@ -58,7 +58,7 @@ public static class RetentionPlanner
         ];
         return new PruneDecision(
             point.Id,
-            point.State,
+            point.LacksSharedData ? PointState.Suspect : point.State,
             keep.Count > 0,
             keep.Count > 0 ? keep : Verdict.Against(byRule[false]),
             point.StoredSize

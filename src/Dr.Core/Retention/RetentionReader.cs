@@ -59,6 +59,8 @@ internal sealed class RetentionReader(IObjectReader reader, Catalog catalog)
         {
             Sources = entry.Point.Sources,
             Missing = entry.Point.Missing,
+            LacksSharedData = entry.MissingShared.Count > 0,
+            MayBeIntact = entry.MayBeIntact,
             Incomplete =
             [
                 .. entry

@@ -16,6 +16,15 @@ internal static class RetentionRules
         var completeCopies = NewestCopies(points, point => point.Missing.Concat(point.Incomplete), "complete copy");
         return NewestProven(points)
             .Concat(copies)
+            .Concat(
+                points
+                    .Where(point => point.MayBeIntact)
+                    .Select(point => new Verdict(
+                        point.Id,
+                        true,
+                        "may be the last intact point until the shared data is repaired"
+                    ))
+            )
             .Concat(completeCopies.ExceptBy(copies.Select(verdict => verdict.Id), verdict => verdict.Id))
             .Concat(Newest(points, point => point.HasSecondOpener, "newest that a second identity opened"))
             .Concat(Newest(points, point => point.HasOpenedKeys, "newest whose keys were opened"))

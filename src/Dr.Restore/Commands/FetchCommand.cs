@@ -70,7 +70,8 @@ internal sealed class FetchCommand : DrCommand
             source,
             modules.Where(module => module.Changes is not null).Select(module => module.Name)
         );
-        return report.NotOpened.Count > 0 ? ErrorCode.Degraded : older;
+        var isHalfRestored = source.Point.Unusable.Except(source.Point.Missing).Any();
+        return report.NotOpened.Count > 0 || isHalfRestored ? ErrorCode.Degraded : older;
     }
 
     private static void Show(IAnsiConsole screen, FetchReport report)

@@ -55,7 +55,7 @@ internal sealed record CopyResult(WantedVolume Wanted, VolumeSnapshot? Fresh, Dr
                 "volumes.abnormal",
                 name,
                 $"{anomaly}; this point keeps its snapshot of {HumanText.Time(Wanted.Earlier!.CapturedAt)}",
-                $"mount its disk or restore its files; if the change is intended, run `dr-service backup {cluster} --accept volumes:{name}`"
+                $"put its disk or its files back; if the change is intended, run `dr-service backup {cluster} --accept volumes:{name}`"
             );
         }
         else if (Problem is not null && !IsUnused && !IsRemoved)

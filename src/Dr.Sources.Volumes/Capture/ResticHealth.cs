@@ -45,6 +45,28 @@ internal sealed class ResticHealth(LocalRestic restic, SourceStorage storage)
             );
     }
 
+    /// <summary>If the last snapshot of a volume is lost, the newest one that is left is its last good state.</summary>
+    public async Task<IEnumerable<WantedVolume>> WithStoredSnapshotsAsync(
+        List<WantedVolume> volumes,
+        Dictionary<ResticFile, long> stored,
+        CancellationToken cancellationToken
+    )
+    {
+        bool IsLost(VolumeSnapshot? snapshot) =>
+            snapshot is not null && !stored.ContainsKey(new(ResticFile.Snapshots, snapshot.Snapshot));
+
+        var points = volumes.Exists(volume => IsLost(volume.Earlier))
+            ? await storage.Catalog().ReadRecentAsync(DateTimeOffset.MinValue, cancellationToken)
+            : [];
+        var left = points
+            .SelectMany(point => VolumesFacts.Of(point.Manifest).Snapshots)
+            .Where(snapshot => !IsLost(snapshot))
+            .ToLookup(snapshot => snapshot.Uid);
+        return volumes.Select(volume =>
+            IsLost(volume.Earlier) ? volume with { Earlier = left[volume.Volume.Uid].FirstOrDefault() } : volume
+        );
+    }
+
     /// <summary>Records the packs of the new indexes. New snapshots may share any older pack, so all must exist.</summary>
     /// <returns>Null if they do.</returns>
     public async Task<Finding?> CheckAsync(CancellationToken cancellationToken)

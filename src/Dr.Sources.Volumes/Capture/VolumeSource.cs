@@ -57,16 +57,7 @@ internal sealed class VolumeSource(VolumeOptions options, SourceContext context)
         var writer = new ResticWriter(_storage.Store, files, _storage.Pace);
         var results = new ConcurrentBag<CopyResult>();
         await Parallel.ForEachAsync(
-            survey
-                .Wanted.Select(one =>
-                    one.Earlier is { } earlier && stored.ContainsKey(new(ResticFile.Snapshots, earlier.Snapshot))
-                        ? one
-                        : one with
-                        {
-                            Earlier = null,
-                        }
-                )
-                .GroupBy(one => one.Node),
+            (await health.WithStoredSnapshotsAsync(survey.Wanted, stored, cancellationToken)).GroupBy(one => one.Node),
             new ParallelOptions { MaxDegreeOfParallelism = NodesAtOnce, CancellationToken = cancellationToken },
             async (volumes, stop) => (await CopyAsync(survey, restic, writer, volumes, stop)).ForEach(results.Add)
         );

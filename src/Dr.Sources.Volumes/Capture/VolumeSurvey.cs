@@ -151,13 +151,11 @@ internal sealed class VolumeSurvey
             : wanted;
     }
 
-    // A claim that was created again has a new volume. Its last snapshot applies to that, unless the old volume still exists.
+    // A claim that was created again has a new volume. Its last snapshot applies to that.
     private VolumeSnapshot? EarlierOf(ClusterVolume volume) =>
         Earlier.Snapshots.FirstOrDefault(snapshot => snapshot.Uid == volume.Uid)
         ?? Earlier
-            .Snapshots.Where(snapshot =>
-                snapshot.Name == volume.Name && Cluster.Volumes.All(other => other.Uid != snapshot.Uid)
-            )
+            .Snapshots.Where(snapshot => snapshot.Name == volume.Name)
             .Select(snapshot =>
                 snapshot with
                 {
@@ -166,7 +164,10 @@ internal sealed class VolumeSurvey
                     Path = volume.Path!,
                     Node = Cluster.NodeOf(volume, null) ?? snapshot.Node,
                     IsPinned = Cluster.IsPinned(volume),
-                    Mounts = null,
+                    Mounts =
+                        volume.Path == snapshot.Path && (Cluster.NodeOf(volume, null) ?? snapshot.Node) == snapshot.Node
+                            ? snapshot.Mounts
+                            : null,
                 }
             )
             .FirstOrDefault();

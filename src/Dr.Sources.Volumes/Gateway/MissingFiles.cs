@@ -15,7 +15,7 @@ internal static class MissingFiles
     ];
 
     /// <param name="stored">A listing of a repository that has held a snapshot.</param>
-    /// <returns>The first loss; null if there is none.</returns>
+    /// <returns>The first loss, beginning with the path of the file; null if there is none.</returns>
     public static async Task<string?> FindAsync(
         ResticFiles files,
         Dictionary<ResticFile, long> stored,
@@ -53,7 +53,7 @@ internal static class MissingFiles
         try
         {
             foreach (
-                var (file, size) in (await PackList.ReadAsync(files, list, cancellationToken)).Append(
+                var (file, size) in (await PackList.ReadAsync(files, list, cancellationToken)).Prepend(
                     (PackList.IndexOf(list), 1)
                 )
             )

@@ -141,7 +141,7 @@ internal static class VolumesPlanner
     private static List<VolumeSnapshot> WithoutSuperseded(IReadOnlyList<VolumeSnapshot> snapshots) =>
         [
             .. snapshots
-                .GroupBy(snapshot => (snapshot.Node, snapshot.SnapshotPath))
+                .GroupBy(snapshot => (snapshot.Node, snapshot.Path.TrimEnd('/')))
                 .SelectMany(same => same.Where(snapshot => !snapshot.IsUnbound()).DefaultIfEmpty(same.First())),
         ];
 

@@ -125,7 +125,10 @@ internal sealed class RepositoryObjects : ISharedObjects
                 missing[point.Id] = ResticCheck.Damaged(files, detail);
             }
         }
-        return new SharedStatus(stored.Values.Sum(), missing);
+        return new SharedStatus(stored.Values.Sum(), missing)
+        {
+            IsUnattributed = loss?.StartsWith($"{ResticFile.Data}/", StringComparison.Ordinal) == true,
+        };
     }
 
     private async Task<string?> FindLossAsync(
