@@ -86,4 +86,18 @@ public sealed class AbnormalStateTests(SharedApiServer servers)
         lab.Configure("mayBeEmpty: [{claim: data}]");
         await lab.BackUpAsync();
     }
+
+    [Fact, Slow]
+    public async Task A_volume_in_the_middle_of_a_restore_is_abnormal()
+    {
+        using var lab = await VolumeLab.StartAsync(servers);
+        await lab.AddAsync("data");
+        await lab.ShellAsync("mkdir data/.dr-restore-run; touch data/.dr-restore-run/staged");
+        await lab.BackUpAsync();
+        await lab.ShellAsync("mkdir data/.dr-before-run");
+
+        var backup = await lab.RunAsync(3, "dr-service backup production --json");
+
+        Assert.Equal([$"volumes.abnormal {lab.Space}/data"], VolumeLab.Codes(backup.Json));
+    }
 }

@@ -112,6 +112,10 @@ internal sealed class MySqlRestore(RestoreSetup setup) : IRestorePart
                     || RestoreSource.FromPoint.OffsetsOf(plan.Origin).All(end => end.Source != Name),
                 "the changes after the point were not replayed"
             )
+            .Require(
+                mysql.Replayed > 0 || !ReplacesWithNothing(plan.RequiredMySql, item.Name),
+                "it is empty in the point, and has replaced a schema with tables"
+            )
             .AtBest(
                 report.Judged.Any(finding => finding.Code == DefinitionWarnings.Code)
                     ? ItemState.NotChecked
@@ -130,6 +134,13 @@ internal sealed class MySqlRestore(RestoreSetup setup) : IRestorePart
                 }
                 : entries.FactsOf<MySqlObservation>(TablePlanner.CheckKeys),
         };
+
+    private static bool ReplacesWithNothing(MySqlRestorePlan plan, string target) =>
+        plan.Schemas.Any(schema =>
+            schema.Target == target
+            && schema.Replaced > 0
+            && plan.Source.Schemas.Any(source => source.Name == schema.Name && source.Tables == 0)
+        );
 
     // An existing schema may belong to a run that can be resumed.
     private static async Task RefuseClaimedAsync(

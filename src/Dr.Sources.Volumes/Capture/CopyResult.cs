@@ -17,6 +17,9 @@ internal sealed record CopyResult(WantedVolume Wanted, VolumeSnapshot? Fresh, Dr
     /// <summary>The volume's directory or node does not exist.</summary>
     public bool IsAbsent { get; init; }
 
+    /// <summary>A restore has started to exchange the entries of this mount point, and has not finished.</summary>
+    public bool IsHalfRestored { get; init; }
+
     /// <summary>No claim has used the volume yet, so it has no data to lose.</summary>
     public bool IsUnused =>
         Wanted is { Volume.Claim: null, Earlier: null }
@@ -43,7 +46,7 @@ internal sealed record CopyResult(WantedVolume Wanted, VolumeSnapshot? Fresh, Dr
                 : null
         );
 
-    private string? Anomaly => Fresh is null ? null : Wanted.AnomalyOf(Fresh);
+    private string? Anomaly => Fresh is null ? null : Wanted.AnomalyOf(Fresh, IsHalfRestored);
 
     public IEnumerable<Finding> Findings(ClusterName cluster)
     {

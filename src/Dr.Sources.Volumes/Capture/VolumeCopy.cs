@@ -43,6 +43,9 @@ internal sealed class VolumeCopy(
           return 1
         }
         printf '%s' "$path" | base64 -w 0; echo
+        for stage in "$path"/.dr-restore-*; do
+          if [ -e "$stage/cleared" ] || { [ -e "$stage/staged" ] && [ -e "$path/.dr-before-${stage##*/.dr-restore-}" ]; }; then echo 'half restored'; fi
+        done
         if hook "$before"; then stock backup --json "$@" -- "$path"; status=$?; else printf '%s\n' "$why" >&2; status=91; fi
         hook "$after" || printf 'after failed: %s\n' "$why"
         exit $status
@@ -111,6 +114,7 @@ internal sealed class VolumeCopy(
             AfterFailure = lines
                 .FirstOrDefault(line => line.StartsWith(AfterFailed, StringComparison.Ordinal))
                 ?[AfterFailed.Length..],
+            IsHalfRestored = lines.Contains("half restored"),
             IsAbsent = result.ExitCode == NoDirectory,
         };
     }

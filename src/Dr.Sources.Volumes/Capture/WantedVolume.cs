@@ -18,8 +18,10 @@ internal sealed record WantedVolume(ClusterVolume Volume, string? Node, VolumeSn
     public IReadOnlyList<string> UnsharedNodes { get; init; } = [];
 
     /// <summary>Why a new snapshot must not replace the earlier one; null if it may.</summary>
-    public string? AnomalyOf(VolumeSnapshot fresh) =>
+    public string? AnomalyOf(VolumeSnapshot fresh, bool isHalfRestored) =>
         IsAccepted || Earlier is null ? null
+        : isHalfRestored
+            ? "is half restored: resume the run that its directory .dr-restore-RUN names, or remove that directory"
         : Earlier.Files > 0 && fresh.Node != Earlier.Node && fresh.DirectoryId != Earlier.DirectoryId
             ? $"moved from {Earlier.Node} to another directory on {fresh.Node}"
         : fresh.Node == Earlier.Node && Earlier.Mounts?.Except(fresh.Mounts ?? []).FirstOrDefault() is { } mount
