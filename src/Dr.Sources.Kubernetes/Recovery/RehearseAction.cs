@@ -135,6 +135,17 @@ internal sealed class RehearseAction(TargetCluster target) : IStepAction
         {
             return s_untried;
         }
+        // Its priority class is among the restored objects.
+        catch (ClusterException e)
+            when (e.Status?.Message.Contains("no PriorityClass with name", StringComparison.Ordinal) == true
+                && staged.Objects.Any(other =>
+                    other.Name.Type.Kind == "PriorityClass"
+                    && other.Name.Name == content.TextAt("spec", "priorityClassName")
+                )
+            )
+        {
+            return s_untried;
+        }
         // The range that contains its address is among the restored objects.
         catch (ClusterException e)
             when (Refusals.IsOfRange(e) && staged.Objects.Any(other => other.Name.Type.Name == AddressRanges))
