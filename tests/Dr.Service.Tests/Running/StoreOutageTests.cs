@@ -1,4 +1,5 @@
 using System.Text.Json.Nodes;
+using System.Text.RegularExpressions;
 using Dr.Application.Configuration;
 using Dr.Proofs;
 using Dr.Service.Queues;
@@ -71,7 +72,7 @@ public sealed class StoreOutageTests
         await lab.PassUntilAsync("people hear that it is over", () => Task.FromResult(Told().Count > 1));
 
         Assert.Equal([.. s_night, .. s_night], Done());
-        Assert.Equal(["[dr] critical: store.unreadable", "[dr] over: store.unreadable"], Told());
+        Assert.Equal(["CRITICAL store.unreadable", "OVER store.unreadable"], Told());
         Assert.Equal(2, (await points.Catalog.ListAsync(CancellationToken.None)).Points.Count);
 
         IReadOnlyList<WorkKind> Done() =>
@@ -86,7 +87,10 @@ public sealed class StoreOutageTests
             [
                 .. chat
                     .Said.Where(said => said.Method == "POST")
-                    .Select(said => JsonNode.Parse(said.Body)!["text"]!.GetValue<string>().Split('\n')[0])
+                    .Select(said => JsonNode.Parse(said.Body)!["text"]!.GetValue<string>())
+                    // One message can hold several alerts.
+                    .SelectMany(text => Regex.Matches(text, @"(CRITICAL|WARNING|OVER) since .* UTC: (.*)"))
+                    .Select(match => $"{match.Groups[1]} {match.Groups[2]}")
                     // why: a retry that starts just before the clock jumps seems to have been silent for a day
                     .Where(title => !title.Contains("work.backup-silent", StringComparison.Ordinal)),
             ];
