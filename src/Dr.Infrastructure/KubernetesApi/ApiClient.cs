@@ -180,7 +180,7 @@ internal sealed class ApiClient : IDisposable
         }
     }
 
-    private async Task<JsonObject> AskAsync(ApiRequest request, CancellationToken cancellationToken)
+    public async Task<JsonObject> AskAsync(ApiRequest request, CancellationToken cancellationToken)
     {
         var answer = await AnswerAsync(request, cancellationToken);
         try

@@ -20,6 +20,8 @@ internal sealed record PodState(
     bool IsStuck
 )
 {
+    public string? Uid { get; init; }
+
     public static PodState Of(JsonObject pod)
     {
         var containers = pod.ListAt("status", "initContainerStatuses")
@@ -49,6 +51,9 @@ internal sealed record PodState(
             containers.Min(container => Heartbeats.TimeOf(container.TextAt("state", "running", "startedAt"))),
             pod.Condition("Ready").TextAt("status") == "True" ? null : reason,
             unscheduled is not null || cause.TextAt("reason") == "ErrImageNeverPull"
-        );
+        )
+        {
+            Uid = pod.TextAt("metadata", "uid"),
+        };
     }
 }

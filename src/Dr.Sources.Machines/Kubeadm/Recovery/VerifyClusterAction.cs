@@ -54,10 +54,10 @@ internal sealed class VerifyClusterAction(KubeadmSession session) : IStepAction
         CancellationToken cancellationToken
     )
     {
-        var expected = Expect(context);
+        var (expected, running) = (Expect(context), new RunningPods(api));
         var (changed, told) = (session.Clock.GetTimestamp(), "");
         return await session.PollAsync(
-            () => ReadAsync(api, context.Plan, expected, cancellationToken),
+            () => ReadAsync(api, context.Plan, expected, running, cancellationToken),
             IsFinal,
             session.Settings.ReadyTimeout,
             cancellationToken
@@ -92,6 +92,7 @@ internal sealed class VerifyClusterAction(KubeadmSession session) : IStepAction
         ApiClient api,
         RestorePlan plan,
         ExpectedCluster expected,
+        RunningPods running,
         CancellationToken cancellationToken
     )
     {
@@ -106,11 +107,22 @@ internal sealed class VerifyClusterAction(KubeadmSession session) : IStepAction
                 ),
             cancellationToken
         );
+        var heartbeats = await Heartbeats.ReadAsync(api, plan, cancellationToken);
+        var pods = await running.CheckAsync(
+            await api.ListAsync(CoreApi.Pods, PodState.Of, cancellationToken),
+            pod =>
+                expected.Workloads.Contains(pod.Owner)
+                && pod.Node is { } node
+                && heartbeats.Contains(node)
+                && !expected.NewNodes.Contains(node)
+                && !(pod.StartedAt >= expected.RestartedAfter),
+            cancellationToken
+        );
         return new ClusterHealth(
             expected,
             nodes.ToDictionary(),
-            await Heartbeats.ReadAsync(api, plan, cancellationToken),
-            await api.ListAsync(CoreApi.Pods, PodState.Of, cancellationToken),
+            heartbeats,
+            pods,
             await api.ListWorkloadsAsync(cancellationToken)
         );
     }
