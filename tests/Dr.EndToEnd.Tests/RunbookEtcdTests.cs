@@ -6,13 +6,13 @@ using Dr.Testing.Servers;
 
 namespace Dr.EndToEnd.Tests;
 
-/// <summary>The pages for etcd in place, typed as they stand, on machines that boot. Their members speak TLS alone, as in production.</summary>
+/// <summary>The etcd runbooks, on machines that boot and on a cluster that Dr did not install.</summary>
 [Collection(Lanes.Machines)]
 [Slow]
-public sealed class RunbookEtcdTests(SharedLab labs, SharedPoint point)
+public sealed class RunbookEtcdTests(SharedLab labs)
 {
     private const string FromDisk = "No survivor answers";
-    private const string Folder = "/var/lib/dr/etcd";
+
     private const string Slow = "host.disk-slow";
 
     // member/add and hosts/release come while the machine is still off: behind member/remove, and behind member/verify
@@ -33,54 +33,67 @@ public sealed class RunbookEtcdTests(SharedLab labs, SharedPoint point)
     {
         await using var machines = await RealMachines.OfAsync(await labs.GetAsync(), Stop);
         await using var members = LabCluster.Prepare(machines);
-        machines.Write([.. members.Tls]);
-        var lost = await point.GetAsync();
-        await using var stage = lost.Stage.Copy();
+        await using var site = new SiteEtcd(machines);
+        var keyspace = members.Keyspace;
+        await site.InstallAsync(keyspace);
+        string[] kept = ["node1", "node2", "node4"];
+        var configuration = await Task.WhenAll(kept.Select(site.ConfigurationAsync));
+        await using var plane = await ControlPlane.StartAsync(machines.Lab, members, null, Stop);
+        (
+            await plane.KubectlAsync(
+                "node1",
+                ["create", "secret", "generic", "letter", "--from-literal=text=kept"],
+                Stop
+            )
+        ).Succeeded();
+        // The pages require that, and the keys can then be compared. The unit stays enabled.
+        await machines.ShellAsync("node1", "systemctl stop kube-apiserver", Stop);
+        await using var stage = await members.CaptureAsync(plane, null, Stop);
+        var captured = await keyspace.KeysAsync(Stop);
         await LastNight.ProveAsync(stage, Stop);
         await using var untouched = await Mount.ReadOnlyAsync(stage.Store, Stop);
-        var keyspace = members.Keyspace;
+        machines.Write([.. members.Tls]);
         var desk = At(stage, machines, keyspace);
 
         // from here on no disk is good enough, but for the pages: they have an inventory of their own
         machines.AskTooMuch();
-        var made = (await machines.CallAsync(stage, Stop, "run", "latest", "--yes", "--accept", Slow)).EndedWith(0);
-        Assert.Contains("(accepted)", made.Output, StringComparison.Ordinal);
-        const string CallItself = $"""
-            cd {LabCluster.Pki}; export ETCDCTL_API=3 ETCDCTL_CACERT=ca.crt ETCDCTL_CERT=server.crt ETCDCTL_KEY=server.key
-            etcdctl --endpoints=https://127.0.0.1:2379 endpoint health 2>&1
-            """;
-        Assert.Contains("is healthy", await machines.ShellAsync("node1", CallItself, Stop), StringComparison.Ordinal);
-
-        var keys = await LoseAsync(machines, keyspace, "node4", "node5");
-        Assert.Equal(lost.Keys.Count + 1, keys.Count);
+        await Task.WhenAll(site.LoseDiskAsync("node4"), site.LoseMachineAsync("node5"));
+        var keys = await WriteAsync(keyspace);
+        Assert.Equal(captured.Count + 1, keys.Count);
         await ReplaceThroughPowerCutAsync(machines, stage, keyspace with { Endpoints = [keyspace.Endpoints[0]] });
         await RestoredProof.HoldsAsync(keyspace, keys, Stop);
 
-        keys = await LoseAsync(machines, keyspace, "node4");
+        await site.LoseDiskAsync("node4");
+        keys = await WriteAsync(keyspace);
         await IsRefusedBehindFirewallAsync(machines, stage);
         await PageRun.FollowAsync("one-member-lost", desk, Stop);
         await RestoredProof.HoldsAsync(keyspace, keys, Stop);
 
-        await LoseQuorumAsync(machines);
+        await LoseQuorumAsync(site);
         await PageRun.FollowAsync("etcd-quorum-lost", desk, Stop, FromDisk);
         await RestoredProof.HoldsAsync(keyspace, keys, Stop);
 
-        await ComeBackFromDiskAsync(machines, stage, desk);
+        await ComeBackFromDiskAsync(machines, site, stage, desk);
         await RestoredProof.HoldsAsync(keyspace, keys, Stop);
 
-        string[] back = ["run", "latest", "--in-place", "--yes", "--accept", $"{Slow}@node2"];
+        string[] back = ["run", "latest", "--only", "etcd", "--in-place", "--yes", "--accept", $"{Slow}@node2"];
         var refused = await machines.CallAsync(stage, Stop, back);
         refused.ComplainsOf(1, "node1", "node3", "node4", "node5", $"--accept {Slow}");
         Assert.DoesNotContain("node2", refused.Complaint, StringComparison.Ordinal);
         await RestoredProof.HoldsAsync(keyspace, keys, Stop);
 
-        // without that line the unit is somebody else's, and is kept beside as the data are
-        await TypeAsync(machines, "sed -i '/^# Written by Dr/d' /etc/systemd/system/etcd.service");
         await PageRun.FollowAsync("data-rolled-back", desk, Stop);
-        await RestoredProof.HoldsAsync(keyspace, lost.Keys, Stop);
+        await RestoredProof.HoldsAsync(keyspace, captured, Stop);
 
         await GoBackAsync(machines, keyspace, Path.GetFileName(stage.NewestRun));
         await RestoredProof.HoldsAsync(keyspace, keys, Stop);
+
+        await site.PowerCycleAsync(keyspace);
+        await site.AssertSettingsAsync(keyspace);
+        Assert.Equal(configuration, await Task.WhenAll(kept.Select(site.ConfigurationAsync)));
+        await plane.AwaitReadyAsync("node1", Stop);
+        var letter = await plane.KubectlAsync("node1", ["get", "secret/letter", "-o", "jsonpath={.data.text}"], Stop);
+        Assert.Equal(Convert.ToBase64String("kept"u8), letter.Succeeded().Output);
     }
 
     /// <summary>Where the pages are followed: the inventory is called as they call it.</summary>
@@ -98,15 +111,10 @@ public sealed class RunbookEtcdTests(SharedLab labs, SharedPoint point)
         return desk;
     }
 
-    /// <summary>These members die, and the others take a write meanwhile.</summary>
-    /// <returns>All keys that the others have then.</returns>
-    private static async Task<IReadOnlyList<string>> LoseAsync(
-        RealMachines machines,
-        Keyspace keyspace,
-        params string[] nodes
-    )
+    /// <summary>The surviving members take a write.</summary>
+    /// <returns>All keys that they have then.</returns>
+    private static async Task<IReadOnlyList<string>> WriteAsync(Keyspace keyspace)
     {
-        await Task.WhenAll(nodes.Select(node => machines.LoseAsync(node, Stop)));
         var living = keyspace with { Endpoints = [keyspace.Endpoints[0]] };
         await living.PutAsync("/registry/meanwhile", Stop);
         return await living.KeysAsync(Stop);
@@ -151,7 +159,11 @@ public sealed class RunbookEtcdTests(SharedLab labs, SharedPoint point)
                 ended.UnionWith(left.Progress.Where(line => line.Word == "end").Select(line => line.Step));
             }
 
-            (await machines.ResumeAsync(stage, Stop)).EndedWith(0);
+            Assert.Contains(
+                "(accepted)",
+                (await machines.ResumeAsync(stage, Stop)).EndedWith(0).Output,
+                StringComparison.Ordinal
+            );
         }
     }
 
@@ -185,17 +197,17 @@ public sealed class RunbookEtcdTests(SharedLab labs, SharedPoint point)
         Assert.Empty(await machines.ShellAsync("node4", Look, Stop));
     }
 
-    private static Task LoseQuorumAsync(RealMachines machines) =>
-        Task.WhenAll(new[] { "node1", "node3", "node5" }.Select(node => machines.LoseAsync(node, Stop)));
+    private static Task LoseQuorumAsync(SiteEtcd site) =>
+        Task.WhenAll(site.LoseDiskAsync("node1"), site.LoseMachineAsync("node3"), site.LoseDiskAsync("node5"));
 
     /// <summary>From two survivors that answer nobody any more, by the part of the page that is about them.</summary>
-    private static async Task ComeBackFromDiskAsync(RealMachines machines, Stage stage, Desk desk)
+    private static async Task ComeBackFromDiskAsync(RealMachines machines, SiteEtcd site, Stage stage, Desk desk)
     {
         await TypeAsync(machines, RealMachines.Kill("etcd"));
-        var database = $"{machines.Lab.Disk("node2")}{Folder}/data/member/snap/db";
+        var database = $"{machines.Lab.Disk("node2")}{SiteEtcd.Data}/member/snap/db";
         var survivor = await File.ReadAllBytesAsync(database, Stop);
         await File.WriteAllBytesAsync(stage.File("survivor.db"), survivor, Stop);
-        await LoseQuorumAsync(machines);
+        await LoseQuorumAsync(site);
 
         await PageRun.FollowPartAsync("etcd-quorum-lost", FromDisk, desk, Stop);
 
@@ -203,24 +215,20 @@ public sealed class RunbookEtcdTests(SharedLab labs, SharedPoint point)
         Assert.True(left.AsSpan().SequenceEqual(survivor), "the only copy of the data was changed");
     }
 
-    /// <summary>To the old data and the old unit, by hand, as docs/operations/restore.md says it.</summary>
+    /// <summary>To the old data, by hand, as docs/operations/restore.md says it.</summary>
     private static async Task GoBackAsync(RealMachines machines, Keyspace keyspace, string run)
     {
         await TypeAsync(machines, "systemctl stop etcd");
         await TypeAsync(
             machines,
             $"""
-            set -e; cd {Folder}; mv data data.restored; mv -T data.before-{run} data
-            cd /etc/systemd/system; mv etcd.service.before-dr etcd.service; systemctl daemon-reload
+            for directory in {SiteEtcd.Data} {SiteEtcd.Wal} /var/lib/dr/etcd/data; do
+              [ ! -e $directory.before-{run} ] || (mv $directory $directory.restored; mv -T $directory.before-{run} $directory)
+            done
             systemctl enable -q --now etcd
             """
         );
-        await Waiting.UntilAsync(
-            "the old members serve",
-            Waiting.Patience,
-            async token => await keyspace.HealthyAsync(token) == 5,
-            Stop
-        );
+        await SiteEtcd.AwaitHealthAsync(keyspace);
     }
 
     /// <summary>The same on every machine.</summary>

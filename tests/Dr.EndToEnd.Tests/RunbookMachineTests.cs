@@ -146,6 +146,10 @@ public sealed class RunbookMachineTests(SharedLab labs, SharedSource sources, Sh
         await ReadsLetterAsync(plane, "node2");
         var kubeconfig = await File.ReadAllTextAsync(lab.Disk(Lab.Spare) + LabWorker.Kubeconfig, Stop);
         Assert.Contains(Lab.Address("node2"), kubeconfig, StringComparison.Ordinal);
+
+        await machines.PowerCycleAsync(Stop);
+        await plane.AwaitReadyAsync("node2", Stop);
+        await ReadsLetterAsync(plane, "node2");
     }
 
     [Fact]

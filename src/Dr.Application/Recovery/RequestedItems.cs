@@ -36,7 +36,7 @@ internal static class RequestedItems
                 ),
         ];
         RefuseUnreachable(items, point);
-        return plan with { Items = items, Notices = [.. NewerChanges(plan, point)] };
+        return plan with { Items = items, Notices = [.. plan.Notices, .. NewerChanges(plan, point)] };
     }
 
     private static RestoreItem AtMoment(RestoreItem item, RestoreSource.FromPoint source)

@@ -75,7 +75,7 @@ internal sealed class RunTakeover(Inventory inventory, RestoreSetup setup)
             Services = own.Services,
             Objects = own.Objects,
         };
-        if (!DrJson.ToBytes(own).SequenceEqual(DrJson.ToBytes(kept)))
+        if (!DrJson.ToBytes(own with { Etcd = own.Etcd?.AsDeclared() }).SequenceEqual(DrJson.ToBytes(kept)))
         {
             throw new DrException(
                 ErrorCode.Usage,
@@ -169,7 +169,7 @@ internal sealed class RunTakeover(Inventory inventory, RestoreSetup setup)
         var same =
             startedAt.Cluster == inventory.Cluster
             && startedAt.Hosts.Select(Place).SequenceEqual(hosts.Select(Place))
-            && (startedAt.Etcd?.Members ?? []).SequenceEqual(inventory.Etcd?.Members ?? [])
+            && (startedAt.Etcd?.AsDeclared().Members ?? []).SequenceEqual(inventory.Etcd?.Members ?? [])
             && !startedAt.Places.Except(inventory.Places).Any()
             && IsSameServer(startedAt.MySql, inventory.MySql);
         if (!same)

@@ -11,7 +11,7 @@ using Dr.Sources.Machines.Kubeadm.Recovery;
 
 namespace Dr.Application.Setup;
 
-/// <summary>Writes the inventory for a kubeadm cluster from a point and the addresses of the new machines.</summary>
+/// <summary>Writes the inventory for a kubeadm or etcd cluster from a point and the addresses of the new machines.</summary>
 /// <param name="ssh">The user and sudo for all machines.</param>
 public sealed class InventoryGenerator(SshAccess ssh, TimeProvider clock)
 {
@@ -30,23 +30,40 @@ public sealed class InventoryGenerator(SshAccess ssh, TimeProvider clock)
             throw new DrException(
                 ErrorCode.Usage,
                 $"point {point.Id} holds no kubeadm control plane",
-                "write the inventory by hand: docs/operations/inventory.md"
+                "name the machines of its etcd members with --etcd, or write the inventory by hand: docs/operations/inventory.md"
             );
         }
 
         var cluster = await KubeadmMaterial.OpenClusterAsync(point, reader, cancellationToken);
         KubeadmSession.RefuseExternalEtcd(cluster);
+        return InventoryText.Of(point, cluster, await IdentifyAsync(controlPlanes, workers, cancellationToken), ssh);
+    }
+
+    /// <summary>For members that run as systemd units.</summary>
+    /// <exception cref="DrException">The point holds no etcd, or a machine does not answer.</exception>
+    public async Task<GeneratedInventory> GenerateEtcdAsync(
+        RecoveryPoint point,
+        IReadOnlyList<string> members,
+        CancellationToken cancellationToken
+    ) => EtcdInventoryText.Of(point, await IdentifyAsync([], members, cancellationToken), ssh);
+
+    private async Task<NewMachine[]> IdentifyAsync(
+        IReadOnlyList<string> controlPlanes,
+        IReadOnlyList<string> others,
+        CancellationToken cancellationToken
+    )
+    {
         var machines = await Task.WhenAll(
             controlPlanes
                 .Select(text => IdentifyAsync(text, true, cancellationToken))
-                .Concat(workers.Select(text => IdentifyAsync(text, false, cancellationToken)))
+                .Concat(others.Select(text => IdentifyAsync(text, false, cancellationToken)))
         );
         var twice = machines
             .SelectMany(machine => new[] { machine.Name, machine.Address }.Distinct())
             .GroupBy(text => text)
             .FirstOrDefault(same => same.Count() > 1);
         return twice is null
-            ? InventoryText.Of(point, cluster, machines, ssh)
+            ? machines
             : throw new DrException(
                 ErrorCode.Usage,
                 $"{twice.Count()} of the machines have the name or address {twice.Key}",
@@ -111,7 +128,7 @@ public sealed record NewMachine(string Name, string Address, bool IsControlPlane
 }
 
 /// <param name="Text">The content of the file.</param>
-/// <param name="Endpoint">The control-plane endpoint of the new cluster.</param>
+/// <param name="Endpoint">The control-plane endpoint of the new cluster, or the client URLs of its etcd members.</param>
 /// <param name="Notes">What the user must do or know before the restore.</param>
 public sealed record GeneratedInventory(
     string Text,

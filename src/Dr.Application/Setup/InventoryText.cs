@@ -22,20 +22,10 @@ internal static class InventoryText
         var endpoint = EndpointFor(cluster, machines);
         var renamed = machines.Where(machine => machine.Replaces is not null && machine.Replaces != machine.Name);
         var text = $$"""
-            # The machines for the cluster {{point.Cluster}}, written from the point {{point.Id}}.
-            # All keys: docs/operations/kubeadm.md and docs/operations/inventory.md
-            cluster: {{Text($"{point.Cluster}")}}
-
-            # The lowest hardware profile. small, medium and large refuse weaker machines: deploy/hardware/README.md
-            hardware: poc
-
-            defaults:
-              kind: ssh
-              ssh: {{Ssh(ssh)}}
-
+            {{Header(point, "docs/operations/kubeadm.md and docs/operations/inventory.md", ssh)}}
             # The name of a host becomes the name of its node.
             hosts:
-            {{string.Join('\n', machines.Select(Host))}}
+            {{string.Join('\n', machines.Select(machine => Host(machine, machine.IsControlPlane ? "master, etcd" : "worker")))}}
 
             {{Volumes(point, renamed)}}kubeadm:
               # Every node must reach the control planes at this address.
@@ -53,14 +43,32 @@ internal static class InventoryText
         return new GeneratedInventory(text, machines, $"{endpoint}", [.. Notes(point, cluster, machines, endpoint)]);
     }
 
+    /// <param name="pages">Those that describe the keys of the file.</param>
+    internal static string Header(RecoveryPoint point, string pages, SshAccess ssh) =>
+        $"""
+            # The machines for the cluster {point.Cluster}, written from the point {point.Id}.
+            # All keys: {pages}
+            cluster: {Text($"{point.Cluster}")}
+            # The lowest hardware profile. small, medium and large refuse weaker machines: deploy/hardware/README.md
+            hardware: poc
+            defaults:
+              kind: ssh
+              ssh: {Ssh(ssh)}
+            """;
+
     /// <summary>Gives each machine a captured node of the same role: first by name, then by address, then in order.</summary>
     internal static IReadOnlyList<NewMachine> Match(
         IReadOnlyList<ClusterNode> nodes,
         IReadOnlyList<NewMachine> machines
+    ) => Match([.. nodes.Select(node => (node.Name, node.Address, node.IsControlPlane))], machines);
+
+    internal static IReadOnlyList<NewMachine> Match(
+        IReadOnlyList<(string Name, string? Address, bool IsControlPlane)> nodes,
+        IReadOnlyList<NewMachine> machines
     )
     {
         var (free, matched) = (nodes.ToList(), machines.ToArray());
-        Func<NewMachine, ClusterNode, bool>[] rules =
+        Func<NewMachine, (string Name, string? Address, bool IsControlPlane), bool>[] rules =
         [
             (machine, node) => machine.Name == node.Name,
             (machine, node) => machine.Address == node.Address && machine.IsControlPlane == node.IsControlPlane,
@@ -70,7 +78,7 @@ internal static class InventoryText
         {
             foreach (var (index, machine) in matched.Index().Where(one => one.Item.Replaces is null))
             {
-                if (free.Find(node => rule(machine, node)) is { } found)
+                if (free.Find(node => rule(machine, node)) is { Name: not null } found)
                 {
                     free.Remove(found);
                     matched[index] = machine with { Replaces = found.Name };
@@ -113,8 +121,8 @@ internal static class InventoryText
                 """
             : "";
 
-    private static string Host(NewMachine machine) =>
-        $"  - {{name: {Text(machine.Name)}, address: {Text(machine.Address)}, roles: [{(machine.IsControlPlane ? "master, etcd" : "worker")}]"
+    internal static string Host(NewMachine machine, string roles) =>
+        $"  - {{name: {Text(machine.Name)}, address: {Text(machine.Address)}, roles: [{roles}]"
         + (machine.SshAddress is { } name ? $", ssh: {{address: {Text(name)}}}}}" : "}");
 
     private static IEnumerable<string> Notes(

@@ -89,6 +89,14 @@ public sealed class HostFiles(IHost host)
             cancellationToken
         );
 
+    /// <summary>Creates a folder through which other accounts can reach their own files, but which they cannot list.</summary>
+    public Task MakeParentAsync(string folder, CancellationToken cancellationToken) =>
+        host.RequireAsync(
+            $"make {folder}",
+            HostCommand.Shell("""umask 066; mkdir -p -- "$1" """, folder),
+            cancellationToken
+        );
+
     /// <summary>Atomically renames a file or folder within one file system. The new name must be free, or an empty folder.</summary>
     public Task RenameAsync(string from, string to, CancellationToken cancellationToken) =>
         host.RequireAsync($"rename {from} to {to}", HostCommand.Syncing(RenameScript, from, to), cancellationToken);

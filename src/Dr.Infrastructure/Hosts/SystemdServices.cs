@@ -26,9 +26,12 @@ public sealed class SystemdServices(IHost host) : IHostServices
         """;
 
     // A unit that does not exist is not running. The unit is disabled so that a reboot during the restore does not restart it.
+    // Disabling also removes the link to a unit file in another directory, so that link is put back.
     private const string StopScript = """
         systemctl cat "$1.service" >/dev/null 2>&1 || exit 0
+        unit=/etc/systemd/system/$1.service; linked=$(readlink "$unit")
         systemctl disable -q "$1.service" 2>/dev/null || :
+        [ -z "$linked" ] || [ -L "$unit" ] || { ln -s "$linked" "$unit" && systemctl daemon-reload; } || exit 1
         systemctl stop "$1.service" || exit 1
         systemctl reset-failed "$1.service" 2>/dev/null || :
         """;
@@ -46,11 +49,21 @@ public sealed class SystemdServices(IHost host) : IHostServices
     public async Task<ServiceState> StateAsync(ServiceDefinition service, CancellationToken cancellationToken)
     {
         var result = await host.RunAsync(
-            new HostCommand(["systemctl", "is-active", $"{service.Name}.service"]),
+            new HostCommand(["systemctl", "show", "--property=ActiveState,SubState,Job", $"{service.Name}.service"]),
             cancellationToken
         );
-        return result.Output.Trim() == "active" ? ServiceState.Running : ServiceState.Stopped;
+        return StateOf(result.Output.Split('\n'));
     }
+
+    // A unit that waits for a mount or for another unit is inactive, but has a job.
+    private static ServiceState StateOf(string[] properties) =>
+        properties.Any(line => line.StartsWith("SubState=auto-restart", StringComparison.Ordinal))
+            ? ServiceState.Restarting
+        : properties.Any(line =>
+            line.Split('=', 2) is ["ActiveState", not ("inactive" or "failed")] or ["Job", not ("" or "0")]
+        )
+            ? ServiceState.Running
+        : ServiceState.Stopped;
 
     public Task StopAsync(ServiceDefinition service, CancellationToken cancellationToken) =>
         host.RequireAsync(

@@ -24,6 +24,9 @@ public interface IConfiguredSource
     /// <summary>How it logs in to the cluster's nodes, apart from the address; null if it does not.</summary>
     SshAccess? NodeLogin => null;
 
+    /// <summary>The machines that it logs in to, by name.</summary>
+    IEnumerable<(string Name, SshAccess Ssh)> HostLogins => [];
+
     /// <summary>Who may open its key material; empty if it has none.</summary>
     IReadOnlyList<Recipient> KeyRecipients => [];
 

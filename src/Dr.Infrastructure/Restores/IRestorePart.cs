@@ -14,7 +14,7 @@ public interface IRestorePart
     /// <summary>As <see cref="RestoreParts"/> calls it.</summary>
     string Name { get; }
 
-    /// <summary>Adds what other parts need and the plan must not store, such as credentials. Called first, once in each process.</summary>
+    /// <summary>Completes the inventory for all parts, for example with credentials. Called first, before planning and before each execution.</summary>
     Task<Inventory> AuthorizeAsync(Inventory inventory, RestoreSource? source, CancellationToken cancellationToken) =>
         Task.FromResult(inventory);
 

@@ -27,7 +27,7 @@ internal static class RestoreReports
             ],
             Seconds = Span(entries),
             EstimatedSeconds = plan.EstimatedSeconds,
-            Findings = [.. entries.SelectMany(entry => entry.Outcome?.Findings ?? []).Distinct(), .. plan.Notices],
+            Findings = [.. entries.SelectMany(entry => entry.Outcome?.Findings ?? []).Union(plan.Notices)],
             Judged = [.. judged.Distinct()],
         };
     }

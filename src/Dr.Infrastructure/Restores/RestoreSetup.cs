@@ -37,7 +37,8 @@ public sealed record RestoreSetup(
 
     /// <summary>A static pod needs longer than a unit: the kubelet starts first, and may have to pull the sandbox image.</summary>
     internal TimeSpan ReadyWithinFor(RestorePlan plan) =>
-        plan.Inventory.Etcd?.Runtime is not null ? 3 * ReadyWithin : ReadyWithin;
+        (plan.Inventory.Etcd?.Runtime is not null ? 3 * ReadyWithin : ReadyWithin)
+        + (plan.Inventory.Etcd?.ElectionDelay ?? TimeSpan.Zero);
 }
 
 /// <param name="origin">Says which keys the hosts get; null if that is not known.</param>

@@ -22,7 +22,11 @@ public sealed record OldCluster(
     string Version,
     IReadOnlyList<RecordedMember> Members,
     long? QuotaBytes
-);
+)
+{
+    /// <inheritdoc cref="EtcdSourceFacts.ClientCertAuth"/>
+    public bool? ClientCertAuth { get; init; }
+}
 
 /// <summary>The data that a restore reads.</summary>
 public abstract record RestoreSource
@@ -158,6 +162,9 @@ public abstract record RestoreSource
 
         /// <summary>Further facts about the cluster if the snapshot was just taken; otherwise null.</summary>
         public OldCluster? Old { get; init; }
+
+        /// <summary>What the store has of that cluster; null if the snapshot is not to be compared with it.</summary>
+        public StoredRevisions? Stored { get; init; }
     }
 
     /// <summary>The healthy members of the inventory's cluster, from which the replaced ones get their data.</summary>

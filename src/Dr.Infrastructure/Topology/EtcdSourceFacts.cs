@@ -33,6 +33,9 @@ public sealed record EtcdSourceFacts
 
     public bool? AuthEnabled { get; init; }
 
+    /// <summary>Whether its client port required certificates; null without TLS, too.</summary>
+    public bool? ClientCertAuth { get; init; }
+
     public IReadOnlyList<RecordedMember> Members { get; init; } = [];
 
     /// <summary>Whether keys of the v2 store were captured beside the snapshot, see <c>V2Rule</c>.</summary>
@@ -84,4 +87,7 @@ public sealed record RecordedMember(string Name, IReadOnlyList<Uri> ClientUrls)
 
     /// <summary>The 99th percentile of its WAL fsync, in seconds.</summary>
     public double? WalFsyncP99 { get; init; }
+
+    /// <summary>How it ran; null if that was not recorded.</summary>
+    public MemberService? Service { get; init; }
 }

@@ -66,6 +66,17 @@ internal static class InventoryRules
         );
         foreach (var member in members)
         {
+            if (
+                member.WalDirectory is { } wal
+                && (Within(member.DataDirectory, wal) || Within(wal, $"{member.DataDirectory}/member"))
+            )
+            {
+                root.Problem(
+                    "etcd",
+                    $"gives {member.Name} a walDirectory that overlaps its data; leave it out, or name a separate directory"
+                );
+            }
+
             // On a remote host, a member may keep its data anywhere.
             var directory = hosts
                 .FirstOrDefault(host => host is { Kind: HostEntry.Local } && host.Name == member.Host)

@@ -16,14 +16,13 @@ internal sealed class InventoryCommand : DrCommand
     private readonly SshOptions _ssh = new();
     private readonly Option<IReadOnlyList<string>> _controlPlanes = Machines(
         "--control-planes",
-        "the new control planes",
-        isRequired: true
+        "the new control planes of a kubeadm cluster"
     );
-    private readonly Option<IReadOnlyList<string>> _workers = Machines(
-        "--workers",
-        "the new workers",
-        isRequired: false
+    private readonly Option<IReadOnlyList<string>> _etcd = Machines(
+        "--etcd",
+        "instead of control planes: the new machines of etcd members that run as systemd units"
     );
+    private readonly Option<IReadOnlyList<string>> _workers = Machines("--workers", "the new workers");
     private readonly Option<string> _to = new("--to")
     {
         Description = "the file to write",
@@ -35,13 +34,13 @@ internal sealed class InventoryCommand : DrCommand
         : base(
             surroundings,
             "inventory",
-            "Generate the inventory for a kubeadm cluster from a point and the new addresses."
+            "Generate the inventory for a kubeadm or etcd cluster from a point and the new addresses."
         )
     {
         Arguments.Add(_point = RestoreArguments.Point(surroundings));
         foreach (
             var option in (Option[])
-                [_controlPlanes, _workers, _to, .. _ssh.All, _cluster = RestoreArguments.Cluster(surroundings)]
+                [_controlPlanes, _workers, _etcd, _to, .. _ssh.All, _cluster = RestoreArguments.Cluster(surroundings)]
         )
         {
             Options.Add(option);
@@ -58,27 +57,48 @@ internal sealed class InventoryCommand : DrCommand
                 "dr-restore inventory latest --control-planes cp1=10.0.1.11 --ssh-user ops --sudo",
                 "choose the node name and the SSH account"
             ),
+            new(
+                "dr-restore inventory latest --etcd 10.0.1.11,10.0.1.12,10.0.1.13",
+                "rebuild an etcd cluster with its captured settings"
+            ),
         ];
 
     protected override async Task<ErrorCode?> RunAsync(Invocation invocation, CancellationToken cancellationToken)
     {
+        var (controlPlanes, workers, etcd) = (
+            invocation.Value(_controlPlanes) ?? [],
+            invocation.Value(_workers) ?? [],
+            invocation.Value(_etcd) ?? []
+        );
+        if (etcd.Count == 0 ? controlPlanes.Count == 0 : controlPlanes.Count + workers.Count > 0)
+        {
+            throw new DrException(
+                ErrorCode.Usage,
+                "the inventory needs the addresses of either --control-planes or --etcd",
+                "use --control-planes and --workers for a kubeadm cluster, and --etcd alone for members that run as systemd units"
+            );
+        }
+
         using var points = Points.Of(invocation, invocation.Value(_cluster));
         var text = invocation.Required(_point);
         var chosen = await invocation.WaitForAsync(
             points.Reader.Description,
-            points.OpenForRestoreAsync(text, [RestoreParts.Etcd, RestoreParts.Kubeadm], cancellationToken)
+            points.OpenForRestoreAsync(
+                text,
+                etcd.Count > 0 ? [RestoreParts.Etcd] : [RestoreParts.Etcd, RestoreParts.Kubeadm],
+                cancellationToken
+            )
         );
         if (chosen.Note is { } note)
         {
             invocation.Warn(note);
         }
 
-        var generated = await new InventoryGenerator(_ssh.Read(invocation), invocation.Clock).GenerateAsync(
-            chosen.Point,
-            points.Opening(),
-            invocation.Value(_controlPlanes)!,
-            invocation.Value(_workers) ?? [],
-            cancellationToken
+        var generator = new InventoryGenerator(_ssh.Read(invocation), invocation.Clock);
+        var generated = await (
+            etcd.Count > 0
+                ? generator.GenerateEtcdAsync(chosen.Point, etcd, cancellationToken)
+                : generator.GenerateAsync(chosen.Point, points.Opening(), controlPlanes, workers, cancellationToken)
         );
         var file = invocation.PathOf(_to)!;
         // Report an invalid node name now, not during the restore.
@@ -86,33 +106,24 @@ internal sealed class InventoryCommand : DrCommand
         NewFile.Write(file, $"{EditorSchema.Inventory.Line}\n{generated.Text}");
         EditorSchema.Inventory.WriteBeside(file, typeof(InventoryCommand).Assembly);
         var written = new Written(file, chosen.Point.Id, generated.Endpoint, generated.Machines, generated.Notes);
-        invocation.Write(written, screen => Show(screen, written));
+        invocation.Write(written, screen => Show(screen, written, etcd.Count > 0 ? "etcd" : "worker"));
         return null;
     }
 
-    private static Option<IReadOnlyList<string>> Machines(string name, string what, bool isRequired) =>
+    private static Option<IReadOnlyList<string>> Machines(string name, string what) =>
         new(name)
         {
             Description = $"{what}, comma-separated: each ADDRESS or NAME=ADDRESS",
             HelpName = "ADDRESSES",
-            Required = isRequired,
             CustomParser = result =>
-            {
-                var machines = result
-                    .Tokens.SelectMany(token =>
+                [
+                    .. result.Tokens.SelectMany(token =>
                         token.Value.Split(',', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries)
-                    )
-                    .ToList();
-                if (isRequired && machines.Count == 0)
-                {
-                    result.AddError($"{name} needs at least one address");
-                }
-
-                return machines;
-            },
+                    ),
+                ],
         };
 
-    private static void Show(IAnsiConsole screen, Written written)
+    private static void Show(IAnsiConsole screen, Written written, string otherRole)
     {
         var table = Tables.Create("NODE", "ADDRESS", "ROLE", "REPLACES");
         foreach (var machine in written.Machines)
@@ -120,7 +131,7 @@ internal sealed class InventoryCommand : DrCommand
             table.Row(
                 machine.Name,
                 machine.Address,
-                machine.IsControlPlane ? "control plane" : "worker",
+                machine.IsControlPlane ? "control plane" : otherRole,
                 machine.Replaces ?? "-"
             );
         }

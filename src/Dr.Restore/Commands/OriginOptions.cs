@@ -39,8 +39,30 @@ internal sealed class OriginOptions
         _moment = new MomentOptions(command);
     }
 
+    /// <param name="inPlace">A snapshot file may then come from a survivor's disk, so it is compared with the store too.</param>
     /// <exception cref="DrException">None or several were given (<see cref="ErrorCode.Usage"/>), or the origin is unavailable.</exception>
-    public Task<RestoreSource> ReadAsync(
+    public async Task<RestoreSource> ReadAsync(
+        Invocation invocation,
+        RestoreComposition composition,
+        Inventory inventory,
+        IReadOnlyList<string> only,
+        bool inPlace,
+        CancellationToken cancellationToken
+    )
+    {
+        var source = await OpenAsync(invocation, composition, inventory, only, cancellationToken);
+        return source is RestoreSource.FromFile file && (inPlace || file.Old is not null)
+            ? file with
+            {
+                Stored = await composition.FindStoredRevisionsAsync(
+                    invocation.Value(_cluster) ?? $"{inventory.Cluster}",
+                    cancellationToken
+                ),
+            }
+            : source;
+    }
+
+    private Task<RestoreSource> OpenAsync(
         Invocation invocation,
         RestoreComposition composition,
         Inventory inventory,
@@ -103,7 +125,7 @@ internal sealed class OriginOptions
             throw new DrException(
                 ErrorCode.Usage,
                 $"--from-survivors and {other} cannot be used together",
-                "remove one of them: survivors have newer data, a point is older but complete"
+                "remove one of them; the plan for --from-survivors shows whether a point has newer data"
             );
         }
 

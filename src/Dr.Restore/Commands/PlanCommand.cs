@@ -60,7 +60,14 @@ internal sealed class PlanCommand : DrCommand
         using var composition = new RestoreComposition(invocation);
         var source = invocation.Value(_replace) is { Count: > 0 } members
             ? _origin.Replacing(invocation, members)
-            : await _origin.ReadAsync(invocation, composition, inventory, only, cancellationToken);
+            : await _origin.ReadAsync(
+                invocation,
+                composition,
+                inventory,
+                only,
+                invocation.Value(_inPlace),
+                cancellationToken
+            );
         var plan = await invocation.WithProgressAsync(progress =>
             composition
                 .Restoring(progress, inPlace: invocation.Value(_inPlace), isRehearsal: invocation.Value(_rehearsal))

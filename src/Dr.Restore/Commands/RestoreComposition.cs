@@ -6,6 +6,7 @@ using Dr.Application.Recovery;
 using Dr.Errors;
 using Dr.Infrastructure.CommandLine;
 using Dr.Infrastructure.Restores;
+using Dr.Infrastructure.Topology;
 using Dr.Recovery;
 using Dr.Restore.Views;
 using Dr.Runs;
@@ -19,6 +20,9 @@ internal sealed class RestoreComposition(Invocation invocation) : IDisposable
 
     /// <summary>Opens a point with the changes that are to be replayed on it.</summary>
     public delegate Task<RestoreSource.FromPoint> AtMoment(MomentChoice choice, ConfiguredPoints points);
+
+    // The cluster is down meanwhile, and the store may have been lost with it.
+    private static readonly TimeSpan s_storeTimeout = TimeSpan.FromSeconds(30);
 
     private readonly InputFile _input = new(() => Path.Combine(StateFolderPath(invocation), "unpacked"));
 
@@ -87,6 +91,27 @@ internal sealed class RestoreComposition(Invocation invocation) : IDisposable
                 "give a point (`latest`), a snapshot or dump with --from-file FILE, or use the surviving members with --from-survivors"
             ),
         };
+
+    /// <summary>Does not fail, because a restore from a snapshot needs neither the store nor dr.yaml.</summary>
+    public async Task<StoredRevisions> FindStoredRevisionsAsync(string cluster, CancellationToken cancellationToken)
+    {
+        using var timeout = new CancellationTokenSource(s_storeTimeout, invocation.Clock);
+        using var either = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, cancellationToken);
+        try
+        {
+            using var points = Points.Of(invocation, cluster);
+            return await StoredEtcd.ReadAsync(points, either.Token).WaitAsync(either.Token);
+        }
+        catch (DrException exception) when (!either.IsCancellationRequested)
+        {
+            return new StoredRevisions([], exception.Message);
+        }
+        catch (Exception exception)
+            when (exception is DrException or OperationCanceledException && !cancellationToken.IsCancellationRequested)
+        {
+            return new StoredRevisions([], $"the store did not respond within {s_storeTimeout.TotalSeconds:0} s");
+        }
+    }
 
     public void Dispose() => _input.Dispose();
 

@@ -73,7 +73,14 @@ internal sealed class RunCommand : DrCommand
             InventoryFile.Read(invocation.PathOf(_inventory)!, invocation.Surroundings.Modules)
         );
         using var composition = new RestoreComposition(invocation);
-        var source = await _origin.ReadAsync(invocation, composition, inventory, only, cancellationToken);
+        var source = await _origin.ReadAsync(
+            invocation,
+            composition,
+            inventory,
+            only,
+            invocation.Value(_inPlace),
+            cancellationToken
+        );
         var plan = await invocation.WithProgressAsync(progress =>
             composition
                 .Restoring(

@@ -15,7 +15,8 @@ internal sealed record CaptureView(
     DateTimeOffset Begun,
     PreviousPosition? Previous,
     IReadOnlyList<Finding> Findings,
-    LeftOut? V2LeftOut
+    LeftOut? V2LeftOut,
+    CapturedServices Services
 );
 
 /// <summary>A capture of one etcd cluster in progress. Holds connections, but no resources on the members.</summary>

@@ -31,6 +31,12 @@ internal sealed class EtcdCheck(SourceContext context, CheckList list)
         list.Find([
             .. SurveyFindings.Of(survey, verdict, etcd.Capture),
             .. unhashed,
+            .. (
+                await new ServiceCapture(connections, etcd.Logins(context), context.Clock).ReadAsync(
+                    survey,
+                    cancellationToken
+                )
+            ).Findings,
             .. EtcdOptions.Identity.Compare(context.Cluster, here, context.Newest),
             .. !context.Sources.Any(source => source is RestoreParts.Keys or RestoreParts.Kubeadm)
             && (await KeysAsync(UnprotectedKeys.Trace)).Contains(UnprotectedKeys.Trace)

@@ -1,4 +1,6 @@
+using System.Text.Json;
 using System.Text.Json.Nodes;
+using Dr.Json;
 using Dr.Sources.Etcd.Client.Wire;
 
 namespace Dr.Sources.Etcd.Capture;
@@ -37,6 +39,7 @@ internal static class EtcdFacts
         AddKnown(facts, "keys", keys);
         AddKnown(facts, "quotaBytes", taken.Before.Metrics.QuotaBytes);
         AddKnown(facts, "authEnabled", view.Survey.AuthEnabled);
+        AddKnown(facts, "clientCertAuth", view.Services.ClientCertAuth);
         return facts;
     }
 
@@ -61,6 +64,10 @@ internal static class EtcdFacts
             AddKnown(facts, "quotaBytes", status.Metrics.QuotaBytes);
             AddKnown(facts, "walFsyncP99", status.Metrics.WalFsyncP99);
             AddKnown(facts, "backendCommitP99", status.Metrics.BackendCommitP99);
+        }
+        if (view.Services.ByMember.TryGetValue(member.Id, out var service))
+        {
+            facts["service"] = JsonSerializer.SerializeToNode(service, DrJson.Options);
         }
         AddKnown(facts, "hash", view.Verdict.Hashes.FirstOrDefault(h => h.MemberId == member.Id)?.Hash);
         return facts;

@@ -6,6 +6,7 @@ using Dr.Infrastructure.Files;
 using Dr.Infrastructure.Modules;
 using Dr.Infrastructure.Topology;
 using Dr.Infrastructure.Yaml;
+using Dr.Recovery;
 using Dr.Sources.Etcd.Client;
 
 namespace Dr.Sources.Etcd.Capture;
@@ -32,6 +33,18 @@ public sealed record EtcdOptions(EtcdConnectionOptions Connection, EtcdCaptureOp
 
     public string Name => RestoreParts.Etcd;
 
+    /// <summary>The login for the members' machines, without an address; null if there is none.</summary>
+    public SshAccess? Ssh { get; init; }
+
+    // The kubeadm source captures the manifests of its members.
+    internal MemberLogins Logins(SourceContext context) =>
+        new(
+            Ssh,
+            context.Sources.Contains(RestoreParts.Kubeadm)
+                ? []
+                : [.. context.Configured.SelectMany(source => source.HostLogins)]
+        );
+
     public string? LoginFile => Connection.Tls?.CertificateFile;
 
     public ISource CreateSource(SourceContext context)
@@ -44,7 +57,7 @@ public sealed record EtcdOptions(EtcdConnectionOptions Connection, EtcdCaptureOp
             TakenBytesPerSecond = context.Bandwidth / 10,
         };
         return Identity.Watch(
-            new EtcdSource(Connection, options, previous, context.Progress, context.Clock),
+            new EtcdSource(Connection, options, previous, context.Progress, context.Clock) { Logins = Logins(context) },
             context.Cluster,
             context.Recent
         );
@@ -74,7 +87,10 @@ public sealed record EtcdOptions(EtcdConnectionOptions Connection, EtcdCaptureOp
                 CallTimeout = section.Optional("callTimeout", YamlValues.Duration, DefaultConnection.CallTimeout),
             },
             BindCapture(section)
-        );
+        )
+        {
+            Ssh = section.Section("ssh", ssh => SshSection.Read("", ssh, new SshAccess(""))),
+        };
         Check(section, endpoints);
         return options;
     }

@@ -20,6 +20,8 @@ public sealed class EtcdSource(
 {
     public string Name => "etcd";
 
+    public MemberLogins Logins { get; init; } = MemberLogins.None;
+
     public async Task<ICapture> BeginAsync(CancellationToken cancellationToken)
     {
         var connections = new MemberConnections(connection, clock);
@@ -37,6 +39,7 @@ public sealed class EtcdSource(
     private async Task<EtcdCapture> BeginAsync(MemberConnections connections, CancellationToken cancellationToken)
     {
         var survey = await SurveyAsync(connections, cancellationToken);
+        var services = await new ServiceCapture(connections, Logins, clock).ReadAsync(survey, cancellationToken);
         var started = clock.GetUtcNow();
         var (verdict, unhashed) = await CompareAsync(survey, connections, cancellationToken);
         var ranked = MemberChoice.Of(survey, verdict, options);
@@ -45,10 +48,11 @@ public sealed class EtcdSource(
         [
             .. SurveyFindings.Of(survey, verdict, options),
             .. unhashed,
+            .. services.Findings,
             .. look.Finding is null ? [] : new[] { look.Finding },
         ];
         return new EtcdCapture(
-            new CaptureView(survey, verdict, started, previous, findings, look.LeftOut),
+            new CaptureView(survey, verdict, started, previous, findings, look.LeftOut, services),
             ranked,
             connections,
             options,

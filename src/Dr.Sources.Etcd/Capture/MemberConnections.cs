@@ -9,6 +9,8 @@ internal sealed class MemberConnections(EtcdConnectionOptions options, TimeProvi
 
     public IReadOnlyList<Uri> Configured => options.Endpoints;
 
+    public EtcdConnectionOptions Options => options;
+
     public EtcdMember At(Uri endpoint)
     {
         lock (_members)

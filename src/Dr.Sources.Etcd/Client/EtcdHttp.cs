@@ -1,4 +1,5 @@
 using System.Net;
+using System.Text.Json;
 
 namespace Dr.Sources.Etcd.Client;
 
@@ -16,6 +17,26 @@ internal sealed class EtcdHttp(EtcdTransport transport, TimeSpan timeout)
             ? PrometheusText.Parse(await response.Content.ReadAsStringAsync(late.Token))
             : null;
     }
+
+    /// <summary>The command line of the member's process; null if the member does not serve it.</summary>
+    public async Task<IReadOnlyList<string>?> FindCommandLineAsync(CancellationToken cancellationToken)
+    {
+        try
+        {
+            return await FindAsync("/debug/vars", cancellationToken) is { } text
+                ? JsonSerializer.Deserialize<DebugVariables>(text, JsonSerializerOptions.Web)?.Cmdline
+                : null;
+        }
+        catch (JsonException)
+        {
+            // A proxy may respond in its place.
+            return null;
+        }
+    }
+
+    /// <summary>Whether the member accepts this connection.</summary>
+    public async Task<bool> RespondsAsync(CancellationToken cancellationToken) =>
+        await FindAsync("/version", cancellationToken) is not null;
 
     /// <summary>Reads from the v2 store. The caller checks the status and disposes of the response.</summary>
     /// <exception cref="EtcdException">The request failed.</exception>
@@ -44,6 +65,25 @@ internal sealed class EtcdHttp(EtcdTransport transport, TimeSpan timeout)
         using var request = Request(HttpMethod.Put, "/v2/keys" + path);
         request.Content = form;
         return await SendAsync("write the v2 keys", request, cancellationToken, cancellationToken);
+    }
+
+    private async Task<string?> FindAsync(string path, CancellationToken cancellationToken)
+    {
+        using var late = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
+        late.CancelAfter(timeout);
+        try
+        {
+            using var response = await GetAsync($"read {path}", path, late.Token, cancellationToken);
+            return response.IsSuccessStatusCode ? await response.Content.ReadAsStringAsync(late.Token) : null;
+        }
+        catch (Exception exception)
+            when (exception is EtcdException or HttpRequestException or IOException or OperationCanceledException
+                && !cancellationToken.IsCancellationRequested
+            )
+        {
+            // These endpoints are optional: k3s, for example, serves only gRPC.
+            return null;
+        }
     }
 
     private async Task<HttpResponseMessage> GetAsync(
@@ -84,4 +124,6 @@ internal sealed class EtcdHttp(EtcdTransport transport, TimeSpan timeout)
             throw EtcdErrorMap.OfStatus(question, transport.Endpoint, Grpc.Core.StatusCode.DeadlineExceeded, "", e);
         }
     }
+
+    private sealed record DebugVariables(string[]? Cmdline);
 }

@@ -19,6 +19,12 @@ public sealed record EtcdObservation(
     long? Keys = null
 )
 {
+    /// <summary>How the members differ from what they were; null if none was compared.</summary>
+    public IReadOnlyList<MemberComparison>? Settings { get; init; }
+
+    internal IEnumerable<RestoreItem> SettingsRows(string part) =>
+        (Settings ?? []).Select(member => member.ToRow(part));
+
     internal RestoreItem ToRow(string part) =>
         new RestoreItem(part, part)
             .Require(Healthy == Members, $"only {Healthy} of {Members} members are healthy")

@@ -7,21 +7,36 @@ namespace Dr.Sources.Etcd.Planning;
 /// <summary>The <c>etcd:</c> part of an inventory. Without <c>members</c> every host of the role gets one with the usual ports.</summary>
 internal static class EtcdSection
 {
+    // Without these keys, a member has the values of the unit on its host.
+    private static readonly string[] s_memberKeys = ["clientUrl", "peerUrl", "dataDirectory"];
+
     public static EtcdInventory Read(YamlSection? section, YamlSection root, IReadOnlyList<HostEntry> hosts)
     {
         if (section is null)
         {
-            return new EtcdInventory { Members = [.. hosts.Select(host => EtcdMemberEntry.On(host, "http"))] };
+            return new EtcdInventory
+            {
+                Members = [.. hosts.Select(host => EtcdMemberEntry.On(host, "http"))],
+                MemberKeys = Array.Empty<string>().ToLookup(key => key),
+            };
         }
 
         var tls = section.Section("tls") is { } tlsSection ? Files(tlsSection) : null;
         var peer = section.Section("peerTls") is { } peerSection ? Files(peerSection) : tls;
-        var client = section.Section("clientTls") is { } clientSection ? Files(clientSection) : tls;
+        var client = section.Section("clientTls") is { } clientSection ? ClientFiles(clientSection) : tls?.ForClient();
         var scheme = tls is null ? "http" : "https";
-        var members = section.List("members", member => ReadMember(member, root, hosts, scheme));
+        var members = section.List(
+            "members",
+            member => (Entry: ReadMember(member, root, hosts, scheme), Keys: s_memberKeys.Where(member.Has).ToList())
+        );
         var etcd = new EtcdInventory
         {
-            Members = section.Has("members") ? members : [.. hosts.Select(host => EtcdMemberEntry.On(host, scheme))],
+            MemberKeys = members
+                .SelectMany(member => member.Keys, (member, key) => (member.Entry.Name, key))
+                .ToLookup(pair => pair.Name, pair => pair.key),
+            Members = section.Has("members")
+                ? [.. members.Select(member => member.Entry)]
+                : [.. hosts.Select(host => EtcdMemberEntry.On(host, scheme))],
             Binaries = section.OptionalPath("binaries"),
             Unit = section.Optional("unit", Unit, EtcdInventory.UsualUnit),
             QuotaBytes = section.Optional<long?>("quotaBytes", text => YamlValues.Bytes(text), null),
@@ -29,6 +44,8 @@ internal static class EtcdSection
             Tls = tls,
             PeerTls = peer,
             ClientTls = client,
+            ClientCertAuth = section.Optional<bool?>("clientCertAuth", text => YamlValues.Boolean(text), null),
+            RunAs = section.Optional<string?>("runAs", Account, null),
             ExtraArguments = section.Values("extraArguments", ExtraArgument),
             User = section.OptionalText("user"),
             PasswordFile = section.OptionalPath("passwordFile"),
@@ -63,8 +80,16 @@ internal static class EtcdSection
             on,
             Url(member, "clientUrl", otherwise.ClientUrl),
             Url(member, "peerUrl", otherwise.PeerUrl),
-            member.OptionalPath("dataDirectory") ?? otherwise.DataDirectory
-        );
+            Directory(member, "dataDirectory") ?? otherwise.DataDirectory
+        )
+        {
+            WalDirectory = Directory(member, "walDirectory"),
+            Tls = member.Section("tls", Files),
+            PeerTls = member.Section("peerTls", Files),
+        };
+
+        static string? Directory(YamlSection member, string key) =>
+            member.OptionalPath(key) is { } path ? Path.TrimEndingDirectorySeparator(path) : null;
 
         static Uri Url(YamlSection member, string key, Uri otherwise) =>
             member.Optional(key, YamlValues.HttpUrl, otherwise) ?? otherwise;
@@ -76,6 +101,17 @@ internal static class EtcdSection
     private static TlsFiles Files(YamlSection section) =>
         new(section.RequiredPath("ca"), section.RequiredPath("certificate"), section.RequiredPath("key"));
 
+    private static ClientTlsFiles ClientFiles(YamlSection section)
+    {
+        section.RefuseHalf("certificate", "key");
+        return new(section.RequiredPath("ca"), section.OptionalPath("certificate"), section.OptionalPath("key"));
+    }
+
+    private static string Account(string text) =>
+        text is [not '-', ..] && text.All(letter => char.IsAsciiLetterOrDigit(letter) || letter is '_' or '-' or '.')
+            ? text
+            : throw new FormatException($"'{text}' is not a valid account name");
+
     // These flags set the members' identity and data location. Overriding them would contradict the plan.
     private static string ExtraArgument(string text)
     {
@@ -84,8 +120,10 @@ internal static class EtcdSection
             "--name",
             "--data-dir",
             "--wal-dir",
-            "--initial-",
-            "--listen-",
+            "--initial-cluster",
+            "--initial-advertise-",
+            "--listen-client-",
+            "--listen-peer-",
             "--advertise-",
             "--quota-backend-bytes",
         ];

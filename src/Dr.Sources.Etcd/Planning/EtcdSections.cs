@@ -24,6 +24,13 @@ public static class EtcdSections
 
         public MemberPlan RequiredMember => plan.Required<MemberPlan>("Member");
 
+        /// <summary>For each member that the run starts. Null for static pods, in a sandbox, and in a plan of an earlier release.</summary>
+        public IReadOnlyList<MemberSetup>? MemberSetups
+        {
+            get => plan.Section<IReadOnlyList<MemberSetup>>();
+            set => plan.SetSection(value);
+        }
+
         /// <summary>Whether the snapshot was taken from a surviving member for this run. No other file source records the old members.</summary>
         public bool IsFromSurvivors => plan.Origin.File is not null && plan.Etcd is { Source.Members.Count: > 0 };
     }

@@ -111,7 +111,12 @@ public static class EtcdSteps
                 Fence,
                 "stop the old cluster and move its data aside",
                 [Stage],
-                $"on each host that has DATADIR.before-{plan.Run}: stop etcd, move DATADIR away if it is there, `mv -T DATADIR.before-{plan.Run} DATADIR`; "
+                $"on each host that has DATADIR.before-{plan.Run}: stop etcd, move DATADIR away if it is there, `mv -T DATADIR.before-{plan.Run} DATADIR`"
+                    + (
+                        plan.Inventory.RequiredEtcd.Members.Any(member => member.WalDirectory is not null)
+                            ? ", and the same for the WAL directory; "
+                            : "; "
+                    )
                     + $"then {StartAgain(plan.Inventory)}"
             )
             : new(Fence, "make sure that the old cluster is down", [Stage], StartAgain(plan.Inventory));

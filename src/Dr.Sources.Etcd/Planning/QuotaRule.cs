@@ -11,10 +11,13 @@ public static class QuotaRule
     /// <summary>What etcd uses when none is set.</summary>
     public const long EtcdDefault = 2L << 30;
 
+    /// <summary>The quota that leaves a database of this size enough space to grow.</summary>
+    public static long Needed(long size) => size + (size / 2);
+
     /// <summary>The minimum quota of a restored member: max(source quota, 1.5 × database).</summary>
     public static (long Bytes, string Why) Least(EtcdSourceFacts source)
     {
-        var roomy = source.LargestSize + (source.LargestSize / 2);
+        var roomy = Needed(source.LargestSize);
         var had = source.QuotaBytes is > 0 and var recorded ? recorded : EtcdDefault;
         return roomy > had
             ? (

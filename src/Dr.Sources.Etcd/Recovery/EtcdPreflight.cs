@@ -61,7 +61,7 @@ internal sealed class EtcdPreflight(HostSet hosts, RestoreSetup setup, RestoreSo
     {
         // The fence is about to stop these, and checks all members again afterwards.
         var toBeStopped = surveys
-            .Where(survey => setup.InPlace && survey.Service == ServiceState.Running)
+            .Where(survey => setup.InPlace && survey.Service != ServiceState.Stopped)
             .Select(survey => survey.Member.ClientUrl);
         return new OldMembers(inventory.RequiredEtcd, source, setup.Clock).FindAsync(
             [.. toBeStopped],

@@ -29,6 +29,19 @@ internal sealed class EtcdRestore(RestoreSetup setup) : IRestorePart
 
     public string Name => RestoreParts.Etcd;
 
+    public Task<Inventory> AuthorizeAsync(
+        Inventory inventory,
+        RestoreSource? source,
+        CancellationToken cancellationToken
+    ) =>
+        new InstalledMembers(setup.InPlace, setup.Clock).ResolveAsync(
+            inventory,
+            source is RestoreSource.FromPoint point
+                ? Facts(point).Members
+                : (source as RestoreSource.FromFile)?.Old?.Members ?? [],
+            cancellationToken
+        );
+
     public Task<PreflightReport> PreflightAsync(
         Inventory inventory,
         RestoreSource? source,
@@ -69,8 +82,21 @@ internal sealed class EtcdRestore(RestoreSetup setup) : IRestorePart
             setup,
             cancellationToken
         );
-        plan = EtcdPlanner.Add(plan, facts, byHost, await seen);
-        return plan with { Etcd = plan.RequiredEtcd with { SendBytesPerSecond = speed } };
+        var stored = (source as RestoreSource.FromFile)?.Stored;
+        var highest = (stored?.Revisions ?? []).Select(entry => (long?)entry.Revision).Append(await seen).Max();
+        plan = await SetupPlanner.AddAsync(
+            EtcdPlanner.Add(plan, facts, byHost, highest),
+            etcd.Members,
+            facts,
+            hosts,
+            cancellationToken
+        );
+        var newer = stored is null ? null : NewerDataRule.Check(facts.Revision, stored, plan.IsFromSurvivors);
+        return plan with
+        {
+            Etcd = plan.RequiredEtcd with { SendBytesPerSecond = speed },
+            Notices = newer is null ? plan.Notices : [.. plan.Notices, newer],
+        };
     }
 
     public IReadOnlyList<IStepAction> Actions(RestorePlan plan, RestoreSource source)
@@ -105,8 +131,12 @@ internal sealed class EtcdRestore(RestoreSetup setup) : IRestorePart
         ];
     }
 
-    public IEnumerable<RestoreItem> Items(RestorePlan plan, RestoreSource source) =>
-        [new(Name, Name) { Moment = source.CapturedAt }];
+    public IEnumerable<RestoreItem> Items(RestorePlan plan, RestoreSource source)
+    {
+        var data = new RestoreItem(Name, Name) { Moment = source.CapturedAt };
+        var newer = plan.Notices.FirstOrDefault(notice => notice is { Code: NewerDataRule.Code, IsDegrading: true });
+        return [newer is null ? data : data.AtBest(ItemState.Older, newer.Message), .. SetupPlanner.Items(plan, Name)];
+    }
 
     public IEnumerable<RestoreItem> Rows(RestorePlan plan, RestoreReport report) =>
         report.Etcd is { } etcd
@@ -117,6 +147,7 @@ internal sealed class EtcdRestore(RestoreSetup setup) : IRestorePart
                         plan.Etcd is not { Source.HasV2Keys: true, ServesV2: false },
                         "this version of etcd does not serve the v2 keys"
                     ),
+                .. etcd.SettingsRows(Name),
             ]
             : [];
 
@@ -186,6 +217,7 @@ internal sealed class EtcdRestore(RestoreSetup setup) : IRestorePart
                 ServerVersion = old.Version,
                 Members = old.Members,
                 QuotaBytes = old.QuotaBytes,
+                ClientCertAuth = old.ClientCertAuth,
             };
     }
 }

@@ -49,7 +49,7 @@ internal sealed class FenceAction(HostSet hosts, TimeProvider clock) : IStepActi
         // The preflight found no etcd. Without --in-place, the user has not agreed to stop one that was started since.
         if (
             !plan.InPlace
-            && await runner.StateAsync(service, cancellationToken) == ServiceState.Running
+            && await runner.StateAsync(service, cancellationToken) != ServiceState.Stopped
             && !await RestoredData.AreInPlaceAsync(new HostFiles(host), member, plan.Run, cancellationToken)
         )
         {

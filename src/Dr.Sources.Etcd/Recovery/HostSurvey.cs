@@ -32,6 +32,10 @@ internal sealed record HostSurvey(EtcdMemberEntry Member, string Machine)
     /// <summary>Whether the data directory cannot be renamed, see <see cref="HostFiles.IsMountedAsync"/>.</summary>
     public bool IsMounted { get; init; }
 
+    public bool HasWal { get; init; }
+
+    public bool IsWalMounted { get; init; }
+
     public ServiceState Service { get; init; }
 
     /// <summary>The program that listens on 127.0.0.1 at the member's client port; null if there is none or it is unknown.</summary>
@@ -91,6 +95,9 @@ internal sealed record HostSurvey(EtcdMemberEntry Member, string Machine)
             Staging = await staging,
             HasData = await data,
             IsMounted = await mounted,
+            HasWal = member.WalDirectory is { } wal && await AskAsync(() => files.HoldsAsync(wal, cancellationToken)),
+            IsWalMounted =
+                member.WalDirectory is { } log && await AskAsync(() => files.IsMountedAsync(log, cancellationToken)),
             HasSecondUnit = await second,
             Service = await service,
             // The format is users:(("haproxy",pid=1,fd=3))

@@ -23,27 +23,44 @@ internal static class KeptData
         CancellationToken cancellationToken
     )
     {
-        var (files, beside) = (new HostFiles(host), member.KeptBeside(run));
-        var wasMoved = await files.HoldsAsync(beside, cancellationToken);
-        if (
-            !await files.HoldsAsync(member.DataDirectory, cancellationToken)
-            || await RestoredData.AreInPlaceAsync(files, member, run, cancellationToken)
-        )
+        var files = new HostFiles(host);
+        var isRestored = await RestoredData.AreInPlaceAsync(files, member, run, cancellationToken);
+        var kept = new List<string>();
+        // A log inside the data directory moves with it.
+        foreach (var directory in new[] { member.DataDirectory, member.WalDirectory }.OfType<string>())
         {
-            return wasMoved ? Kept(member, beside) : null;
+            var beside = directory + EtcdMemberEntry.KeptSuffix(run);
+            var wasMoved = await files.HoldsAsync(beside, cancellationToken);
+            var holdsData = !isRestored && await files.HoldsAsync(directory, cancellationToken);
+            if (wasMoved && holdsData)
+            {
+                throw new DrException(
+                    ErrorCode.Failed,
+                    $"the data of {member.Name} on {member.Host} was moved to {beside}, but {directory} holds data again",
+                    "find out what started etcd there, stop it, and move one of the two away"
+                );
+            }
+
+            if (holdsData)
+            {
+                await files.RenameAsync(directory, beside, cancellationToken);
+            }
+
+            if (wasMoved || holdsData)
+            {
+                kept.Add($"the old content of {directory} is kept as {beside}");
+            }
         }
 
-        if (wasMoved)
-        {
-            throw new DrException(
-                ErrorCode.Failed,
-                $"the data of {member.Name} on {member.Host} was moved to {beside}, but {member.DataDirectory} holds data again",
-                "find out what started etcd there, stop it, and move one of the two away"
+        return kept.Count == 0
+            ? null
+            : new Finding(
+                Severity.Notice,
+                Code,
+                member.Host,
+                string.Join(", and ", kept),
+                "remove it when you no longer need the old data"
             );
-        }
-
-        await files.RenameAsync(member.DataDirectory, beside, cancellationToken);
-        return Kept(member, beside);
     }
 
     /// <summary>Whether data that this run moved aside has been moved back.</summary>
@@ -59,13 +76,4 @@ internal static class KeptData
             .Any(finding => finding.Code == Code && finding.Subject == member.Host)
         && !await files.HoldsAsync(member.KeptBeside(context.Plan.Run), cancellationToken)
         && await files.HoldsAsync(member.DataDirectory, cancellationToken);
-
-    private static Finding Kept(EtcdMemberEntry member, string beside) =>
-        new(
-            Severity.Notice,
-            Code,
-            member.Host,
-            $"the old content of {member.DataDirectory} is kept as {beside}",
-            "remove it when you no longer need the old data"
-        );
 }

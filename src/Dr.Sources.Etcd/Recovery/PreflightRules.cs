@@ -1,6 +1,5 @@
 using Dr.Errors;
 using Dr.Findings;
-using Dr.Infrastructure.Hosts;
 using Dr.Infrastructure.Topology;
 using Dr.Infrastructure.Wording;
 using Dr.Recovery;
@@ -45,40 +44,61 @@ internal static class PreflightRules
         bool inPlace
     ) =>
         [
-            .. Data(survey, inPlace),
+            .. Data(
+                survey.Member.Host,
+                "dataDirectory",
+                survey.Member.DataDirectory,
+                survey.IsMounted,
+                survey.HasData,
+                inPlace
+            ),
+            .. Data(
+                survey.Member.Host,
+                "walDirectory",
+                survey.Member.WalDirectory,
+                survey.IsWalMounted,
+                survey.HasWal,
+                inPlace
+            ),
             .. Versions(survey, source),
             .. SecondUnit(inventory, survey),
-            .. Ports(inventory, survey, inPlace),
+            .. PortRules.Check(inventory, survey, inPlace),
         ];
 
-    private static IEnumerable<Finding> Data(HostSurvey survey, bool inPlace)
+    private static IEnumerable<Finding> Data(
+        string name,
+        string key,
+        string? directory,
+        bool isMounted,
+        bool hasData,
+        bool inPlace
+    )
     {
-        var name = survey.Member.Host;
-        if (survey.IsMounted)
+        if (isMounted)
         {
             yield return new Finding(
                 Severity.Critical,
                 DataMounted,
                 name,
-                $"{survey.Member.DataDirectory} on {name} is a mount or a link, or contains a mount, but a restore must rename that directory",
-                "set dataDirectory in the inventory to a subfolder, or to a folder that contains no mount"
+                $"{directory} on {name} is a mount or a link, or contains a mount, but a restore must rename that directory",
+                $"set {key} in the inventory to a subfolder, or to a folder that contains no mount"
             );
         }
 
-        if (survey.HasData)
+        if (hasData)
         {
             yield return inPlace
                 ? new Finding(
                     Severity.Notice,
                     KeptData.Code,
                     name,
-                    $"{survey.Member.DataDirectory} on {name} holds data, which will be kept as {survey.Member.DataDirectory}.before-RUN"
+                    $"{directory} on {name} holds data, which will be kept as {directory}.before-RUN"
                 )
                 : new Finding(
                     Severity.Critical,
                     DataPresent,
                     name,
-                    $"{survey.Member.DataDirectory} on {name} holds data already",
+                    $"{directory} on {name} holds data already",
                     "use `--in-place` to stop etcd there and move its data aside, or choose other hosts"
                 );
         }
@@ -128,64 +148,6 @@ internal static class PreflightRules
             );
         }
     }
-
-    private static IEnumerable<Finding> Ports(Inventory inventory, HostSurvey survey, bool inPlace)
-    {
-        var clients = EtcdServiceDefinition.ClientListeners(inventory, survey.Member);
-        if (survey.Service == ServiceState.Running)
-        {
-            // It may belong to another cluster, with data in a directory that was not checked.
-            yield return inPlace
-                ? new Finding(
-                    Severity.Notice,
-                    "etcd.service-runs",
-                    survey.Member.Host,
-                    $"an old {survey.Member.Name} is running on {survey.Member.Host}; fencing will stop it"
-                )
-                : new Finding(
-                    Severity.Critical,
-                    "etcd.service-runs",
-                    survey.Member.Host,
-                    $"etcd is already running on {survey.Member.Host}, as the service that {survey.Member.Name} would use",
-                    "use `--in-place` to stop it and move its data aside; or stop it yourself, or choose other hosts"
-                );
-            // A proxy for local clients keeps running after the member behind it stops.
-            if (
-                survey.OnLoopback is { } program
-                && !IsOfMember(program)
-                && clients.Any(url => url.Host is "127.0.0.1" or "0.0.0.0")
-            )
-            {
-                yield return Taken(survey, program, $"127.0.0.1:{survey.Member.ClientUrl.Port}", "clientUrl");
-            }
-
-            yield break;
-        }
-
-        var peers = EtcdServiceDefinition.PeerListener(survey.Member);
-        foreach (
-            var url in clients
-                .Append(peers)
-                .Where(url => survey.Facts?.Listens(url.IdnHost, url.Port) == true)
-                .DistinctBy(url => url.Port)
-        )
-        {
-            yield return Taken(survey, "something", $"{url.Host}:{url.Port}", url == peers ? "peerUrl" : "clientUrl");
-        }
-    }
-
-    // The binary's name may include its version, and for a container it is Docker that listens.
-    private static bool IsOfMember(string program) =>
-        program == "docker-proxy" || program.StartsWith("etcd", StringComparison.Ordinal);
-
-    private static Finding Taken(HostSurvey survey, string who, string address, string key) =>
-        new(
-            Severity.Critical,
-            "host.port-taken",
-            survey.Member.Host,
-            $"{who} listens on {address} of {survey.Member.Host} already",
-            $"stop it (`ss -ltnp` on the host shows it), or give {survey.Member.Name} another port in its `{key}` in the inventory"
-        );
 
     // Members on one machine share its resources, as in a sandbox.
     private static IEnumerable<Finding> Machine(IReadOnlyList<HostSurvey> members, EtcdSourceFacts? source)
@@ -239,7 +201,10 @@ internal static class PreflightRules
 
     private static IEnumerable<Finding> Source(Inventory inventory, EtcdSourceFacts source)
     {
-        if (source.AuthEnabled == true && inventory.RequiredEtcd is { User: null, ClientTls: null, Credentials: null })
+        if (
+            source.AuthEnabled == true
+            && inventory.RequiredEtcd is { User: null, ClientTls: null or { Certificate: null }, Credentials: null }
+        )
         {
             yield return new Finding(
                 Severity.Critical,

@@ -40,7 +40,7 @@ internal sealed class RestoreAction(HostSet hosts, StageAction stage) : IStepAct
         // Each attempt has its own folder, because the tool started by a killed process may still be writing.
         var unfinished = $"{member.DataDirectory}.restoring-{context.Plan.Run}-{context.Attempt}";
         await files.RemoveAsync(unfinished, cancellationToken);
-        await files.MakeFolderAsync(Path.GetDirectoryName(unfinished)!, cancellationToken);
+        await files.MakeParentAsync(Path.GetDirectoryName(unfinished)!, cancellationToken);
         await RestoreAsync(context, member, host, unfinished, cancellationToken);
         await RestoredData.MarkAsync(files, unfinished, context.Plan.Run, cancellationToken);
         await files.RenameAsync(unfinished, member.DataDirectory, cancellationToken);

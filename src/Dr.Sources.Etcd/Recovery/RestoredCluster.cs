@@ -167,7 +167,7 @@ internal sealed class RestoredCluster : IDisposable
             var state = await EtcdServiceDefinition
                 .RunnerOn(_hosts[member.Entry.Host], _inventory)
                 .StateAsync(service, cancellationToken);
-            return state == ServiceState.Stopped ? "its process has ended" : null;
+            return state != ServiceState.Running ? "its process has ended" : null;
         }
         catch (HostException exception)
         {

@@ -57,7 +57,7 @@ internal static class SandboxMembers
                 Binaries = binaries,
                 Tls = files.Server,
                 PeerTls = files.Server,
-                ClientTls = files.Client,
+                ClientTls = files.Client.ForClient(),
                 // The real members keep serving while their point is proven. They and the sandbox are isolated from each other.
                 OldEndpoints = [],
             },

@@ -19,10 +19,7 @@ internal sealed class StartAction(HostSet hosts) : IStepAction
         var member = context.Plan.Inventory.RequiredEtcd.MemberOn(context.Step.Host!);
         try
         {
-            var service = EtcdServiceDefinition.Of(context.Plan, member);
-            await EtcdServiceDefinition
-                .RunnerOn(hosts[member.Host], context.Plan.Inventory)
-                .StartAsync(service, cancellationToken);
+            await MemberLaunch.StartAsync(context.Plan, member, hosts[member.Host], null, cancellationToken);
             return StepOutcome.Of($"{member.Name} serves {EtcdPlanner.Text(member.ClientUrl)}");
         }
         catch (HostException exception)

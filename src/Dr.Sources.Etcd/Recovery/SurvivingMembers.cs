@@ -11,8 +11,8 @@ using Dr.Sources.Etcd.Planning;
 namespace Dr.Sources.Etcd.Recovery;
 
 /// <summary>
-/// The remaining members of a cluster that has lost quorum. It accepts no more writes, so the most advanced member is newer than any
-/// recovery point. That member may lack the last writes before the failure, which only the dead members had.
+/// The remaining members of a cluster that has lost quorum. It accepts no more writes, so the most advanced member has the newest data
+/// that is left on the hosts. That member lacks the writes that only the dead members had: many, if it was cut off before they failed.
 /// </summary>
 public sealed class SurvivingMembers(IProgress<RunEvent> progress, TimeProvider clock)
 {
@@ -32,11 +32,16 @@ public sealed class SurvivingMembers(IProgress<RunEvent> progress, TimeProvider 
         CancellationToken cancellationToken
     )
     {
+        inventory = await new InstalledMembers(isRunningCluster: true, clock).ResolveAsync(
+            inventory,
+            [],
+            cancellationToken
+        );
         var etcd = inventory.RequiredEtcd;
         var endpoints = etcd.Members.Select(member => member.ClientUrl).Union(etcd.OldEndpoints ?? []);
         var connection = EtcdConnections.Options(etcd, s_patience) with { Endpoints = [.. endpoints] };
         using var connections = new MemberConnections(connection, clock);
-        var survey = await LookAsync(connections, inventory, folder, cancellationToken);
+        var (survey, services) = await LookAsync(connections, inventory, folder, cancellationToken);
         var (verdict, unhashed) = await new HashComparison(connections, s_options, clock).RunAsync(
             survey,
             cancellationToken
@@ -58,10 +63,10 @@ public sealed class SurvivingMembers(IProgress<RunEvent> progress, TimeProvider 
             await SaveAsync(keys, V2KeysSource.Beside(path), cancellationToken);
         }
 
-        return new RestoreSource.FromFile(path) { Old = Recorded(survey, snapshot.Taken!) };
+        return new RestoreSource.FromFile(path) { Old = Recorded(survey, services, snapshot.Taken!) };
     }
 
-    private async Task<Survey> LookAsync(
+    private async Task<(Survey, CapturedServices)> LookAsync(
         MemberConnections connections,
         Inventory inventory,
         string folder,
@@ -70,7 +75,20 @@ public sealed class SurvivingMembers(IProgress<RunEvent> progress, TimeProvider 
     {
         try
         {
-            return await WithoutLeaderAsync(new ClusterSurvey(connections, clock), cancellationToken);
+            var cluster = new ClusterSurvey(connections, clock);
+            var survey = await cluster.RunAsync(cancellationToken);
+            var services = await new ServiceCapture(connections, MemberLogins.None, clock).ReadAsync(
+                survey,
+                cancellationToken
+            );
+            var etcd = inventory.RequiredEtcd with
+            {
+                ElectionTimeout = InstalledMembers.ElectionTimeout(inventory.RequiredEtcd, services.ByMember.Values),
+            };
+            return (
+                await WithoutLeaderAsync(cluster, survey, s_forgetting + etcd.ElectionDelay, cancellationToken),
+                services
+            );
         }
         catch (SourceUnavailableException silent)
         {
@@ -100,19 +118,23 @@ public sealed class SurvivingMembers(IProgress<RunEvent> progress, TimeProvider 
 
     // A member that has lost quorum drops its leader within a few election timeouts. If it still has one after that, it forms a working
     // cluster with members that are unreachable from here.
-    private async Task<Survey> WithoutLeaderAsync(ClusterSurvey cluster, CancellationToken cancellationToken)
+    private async Task<Survey> WithoutLeaderAsync(
+        ClusterSurvey cluster,
+        Survey survey,
+        TimeSpan timeout,
+        CancellationToken cancellationToken
+    )
     {
         var began = clock.GetTimestamp();
         while (true)
         {
-            var survey = await cluster.RunAsync(cancellationToken);
             RefuseQuorum(survey);
             if (survey.AnsweringVoters.All(member => member.Status!.LeaderId == 0))
             {
                 return survey;
             }
 
-            if (clock.GetElapsedTime(began) > s_forgetting)
+            if (clock.GetElapsedTime(began) > timeout)
             {
                 throw new DrException(
                     ErrorCode.Usage,
@@ -122,6 +144,7 @@ public sealed class SurvivingMembers(IProgress<RunEvent> progress, TimeProvider 
             }
 
             await Task.Delay(TimeSpan.FromSeconds(1), clock, cancellationToken);
+            survey = await cluster.RunAsync(cancellationToken);
         }
     }
 
@@ -164,7 +187,7 @@ public sealed class SurvivingMembers(IProgress<RunEvent> progress, TimeProvider 
         }
     }
 
-    private static OldCluster Recorded(Survey survey, SnapshotTaken taken) =>
+    private static OldCluster Recorded(Survey survey, CapturedServices services, SnapshotTaken taken) =>
         new(
             taken.Before.ClusterId.ToString("x16"),
             taken.Before.Version,
@@ -172,8 +195,15 @@ public sealed class SurvivingMembers(IProgress<RunEvent> progress, TimeProvider 
                 .. survey.Members.Select(member => new RecordedMember(
                     member.Label,
                     [.. member.ClientUrls.Select(url => new Uri(url))]
-                )),
+                )
+                {
+                    PeerUrls = [.. member.PeerUrls.Select(url => new Uri(url))],
+                    Service = services.ByMember.GetValueOrDefault(member.Id),
+                }),
             ],
             taken.Before.Metrics.QuotaBytes
-        );
+        )
+        {
+            ClientCertAuth = services.ClientCertAuth,
+        };
 }

@@ -34,7 +34,9 @@ internal sealed class VerifyAction(HostSet hosts, RestoreSetup setup) : IStepAct
         {
             Proven = ProvenBefore(context, id),
         };
-        var observation = await examination.RunAsync(cancellationToken);
+        var settings = await SettingsCheck.RunAsync(plan, healthy, hosts, cancellationToken);
+        var observation = await examination.RunAsync(cancellationToken) with { Settings = settings };
+        findings.AddRange(SettingsComparison.Findings(settings ?? []));
         var outcome = StepOutcome.With(Describe(observation), observation, findings);
         outcome.Facts![ClusterId] = id;
         return outcome;

@@ -21,17 +21,19 @@ internal sealed class JoinAction(HostSet hosts, TimeProvider clock) : IStepActio
         var entry = plan.Inventory.RequiredEtcd.MemberOn(context.Step.Host!);
         using var running = RunningMembers.Of(plan, clock);
         var added = AddedMember.Of(context);
-        var peers = (await running.ListAsync(cancellationToken)).SelectMany(member =>
-            member.PeerURLs.Select(url => $"{NameOf(member, entry, added)}={url}")
-        );
-        var service = EtcdServiceDefinition.Joining(plan, entry, string.Join(',', peers));
-        await EtcdServiceDefinition.RunnerOn(hosts[entry.Host], plan.Inventory).StartAsync(service, cancellationToken);
+        var listed = await running.ListAsync(cancellationToken);
+        string InitialCluster(string name) =>
+            string.Join(
+                ',',
+                listed.SelectMany(member => member.PeerURLs.Select(url => $"{NameOf(member, name, added)}={url}"))
+            );
+        await MemberLaunch.StartAsync(plan, entry, hosts[entry.Host], InitialCluster, cancellationToken);
         return StepOutcome.Of($"{entry.Name} joins {EtcdPlanner.Text(entry.PeerUrl)}");
     }
 
     // A member that never started has no name, but --initial-cluster requires one.
-    private static string NameOf(Member member, EtcdMemberEntry entry, AddedMember added) =>
-        member.ID == added.Number ? entry.Name
+    private static string NameOf(Member member, string name, AddedMember added) =>
+        member.ID == added.Number ? name
         : member.Name.Length > 0 ? member.Name
         : $"{member.ID:x16}";
 }

@@ -14,6 +14,12 @@ internal sealed class MemberReplacement(RestoreSetup setup) : IRestorePart
 {
     public string Name => RestoreParts.Member;
 
+    public Task<Inventory> AuthorizeAsync(
+        Inventory inventory,
+        RestoreSource? source,
+        CancellationToken cancellationToken
+    ) => new InstalledMembers(isRunningCluster: true, setup.Clock).ResolveAsync(inventory, [], cancellationToken);
+
     public Task<PreflightReport> PreflightAsync(
         Inventory inventory,
         RestoreSource? source,
@@ -51,12 +57,13 @@ internal sealed class MemberReplacement(RestoreSetup setup) : IRestorePart
                 EtcdTools.FindAsync(hosts[member.Host], plan.Inventory, look.Source, cancellationToken)
             )
         );
-        return MemberPlanner.Add(
+        plan = MemberPlanner.Add(
             plan,
             members,
             look,
             members.Zip(tools).ToDictionary(pair => pair.First.Host, pair => pair.Second)
         );
+        return await SetupPlanner.AddAsync(plan, members, look.Source, hosts, cancellationToken);
     }
 
     public IReadOnlyList<IStepAction> Actions(RestorePlan plan, RestoreSource source)
@@ -75,8 +82,11 @@ internal sealed class MemberReplacement(RestoreSetup setup) : IRestorePart
         ];
     }
 
+    public IEnumerable<RestoreItem> Items(RestorePlan plan, RestoreSource source) =>
+        [new(Name, Name), .. SetupPlanner.Items(plan, Name)];
+
     public IEnumerable<RestoreItem> Rows(RestorePlan plan, RestoreReport report) =>
-        report.Etcd is { } etcd ? [etcd.ToRow(Name)] : [];
+        report.Etcd is { } etcd ? [etcd.ToRow(Name), .. etcd.SettingsRows(Name)] : [];
 
     public RestoreReport Observe(RestoreReport report, RestorePlan plan, IReadOnlyList<JournalEntry> entries) =>
         report with

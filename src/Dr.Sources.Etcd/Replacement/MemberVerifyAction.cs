@@ -33,6 +33,8 @@ internal sealed class MemberVerifyAction(HostSet hosts, RestoreSetup setup) : IS
         await new CanaryWrite(plan.Run, healthy, setup.Clock).RunAsync(Alarms(survey), findings, cancellationToken);
         var leader = survey.Members.FirstOrDefault(member => member.Id == survey.LeaderId)?.Label;
         var agree = findings.Count == 0;
+        var settings = await SettingsCheck.RunAsync(plan, healthy, hosts, cancellationToken);
+        findings.AddRange(SettingsComparison.Findings(settings ?? []));
         var observation = new EtcdObservation(
             cluster.Members.Count,
             healthy.Count,
@@ -40,7 +42,10 @@ internal sealed class MemberVerifyAction(HostSet hosts, RestoreSetup setup) : IS
             survey.AnsweringVoters.Max(member => member.Status!.Revision),
             leader,
             agree ? verdict.Agreed.Hash : null
-        );
+        )
+        {
+            Settings = settings,
+        };
         return StepOutcome.With(
             $"{healthy.Count}/{cluster.Members.Count} healthy, leader {leader ?? "unknown"}"
                 + (agree ? $", hash {verdict.Agreed.Hash} on all" : ""),

@@ -17,9 +17,23 @@ internal sealed class PromoteAction(HostSet hosts, RestoreSetup setup) : IStepAc
 
     public string Name => MemberSteps.Promote;
 
-    public bool RunsAgain => false;
+    // The start step runs again too, and writes the flags that this step removes.
+    public bool RunsAgain => true;
 
     public async Task<StepOutcome> ExecuteAsync(StepContext context, CancellationToken cancellationToken)
+    {
+        var outcome = await PromoteAsync(context, cancellationToken);
+        var (inventory, host) = (context.Plan.Inventory, context.Step.Host!);
+        await MemberLaunch.EndJoinAsync(
+            inventory,
+            inventory.RequiredEtcd.MemberOn(host),
+            hosts[host],
+            cancellationToken
+        );
+        return outcome;
+    }
+
+    private async Task<StepOutcome> PromoteAsync(StepContext context, CancellationToken cancellationToken)
     {
         var (plan, id) = (context.Plan, AddedMember.Of(context).Number);
         using var running = RunningMembers.Of(plan, setup.Clock);
@@ -61,7 +75,7 @@ internal sealed class PromoteAction(HostSet hosts, RestoreSetup setup) : IStepAc
             EtcdServiceDefinition.RunnerOn(hosts[entry.Host], inventory),
             EtcdServiceDefinition.Named(inventory, entry)
         );
-        if (await services.StateAsync(service, cancellationToken) == ServiceState.Stopped)
+        if (await services.StateAsync(service, cancellationToken) != ServiceState.Running)
         {
             var words = (await services.LogEndAsync(service, 1, cancellationToken)).Trim();
             throw new DrException(

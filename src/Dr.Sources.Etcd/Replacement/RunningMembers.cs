@@ -24,13 +24,14 @@ internal sealed class RunningMembers : IDisposable
     private readonly IReadOnlyList<EtcdMemberEntry> _replaced;
     private readonly MemberConnections _connections;
     private readonly TimeProvider _clock;
+    private readonly TimeSpan _electionDelay;
 
     public RunningMembers(Inventory inventory, IEnumerable<string> replaced, TimeProvider clock)
     {
         var etcd = inventory.RequiredEtcd;
         _known = etcd.Members;
         _replaced = [.. replaced.Select(etcd.Required)];
-        _clock = clock;
+        (_clock, _electionDelay) = (clock, etcd.ElectionDelay);
         var others = etcd.Members.Except(_replaced).Select(member => member.ClientUrl);
         var options = EtcdConnections.Options(etcd, s_patience) with { Endpoints = [.. others] };
         _connections = new MemberConnections(options, clock);
@@ -40,8 +41,25 @@ internal sealed class RunningMembers : IDisposable
         new(plan.Inventory, plan.RequiredMember.Members.Select(member => member.Name), clock);
 
     /// <exception cref="DrException">No member responds, or they belong to different clusters.</exception>
-    public Task<Survey> SurveyAsync(CancellationToken cancellationToken) =>
-        new ClusterSurvey(_connections, _clock).RunAsync(cancellationToken);
+    public async Task<Survey> SurveyAsync(CancellationToken cancellationToken)
+    {
+        var started = _clock.GetTimestamp();
+        while (true)
+        {
+            // If the leader has just failed, a majority responds, and will elect another when its election timeout ends.
+            var survey = await new ClusterSurvey(_connections, _clock).RunAsync(cancellationToken);
+            if (
+                survey.AnsweringVoters.Count() < survey.Majority
+                || (survey.HasQuorum && survey.AnsweringVoters.Any(member => member.Id == survey.LeaderId))
+                || _clock.GetElapsedTime(started) > _electionDelay
+            )
+            {
+                return survey;
+            }
+
+            await Task.Delay(s_pause, _clock, cancellationToken);
+        }
+    }
 
     /// <summary>What a plan needs to know.</summary>
     public async Task<LivingCluster> LookAsync(CancellationToken cancellationToken)
@@ -98,7 +116,8 @@ internal sealed class RunningMembers : IDisposable
             return await Retry.RunAsync(
                 async () => await change(await LeaderAsync(cancellationToken)),
                 failed =>
-                    failed.Error is EtcdException { Kind: EtcdErrorKind.NoQuorum } && failed.Elapsed < s_settling
+                    failed.Error is EtcdException { Kind: EtcdErrorKind.NoQuorum }
+                    && failed.Elapsed < s_settling + _electionDelay
                         ? s_pause
                         : null,
                 _clock,

@@ -29,6 +29,9 @@ public sealed record KeyCaptureOptions : IConfiguredSource
 
     public IReadOnlyList<Recipient> KeyRecipients => Recipients;
 
+    IEnumerable<(string Name, SshAccess Ssh)> IConfiguredSource.HostLogins =>
+        Hosts.Where(host => host.Ssh is not null).Select(host => (host.Name, host.Ssh!));
+
     public ISource CreateSource(SourceContext context)
     {
         var previous = context.NewestWith(Name) is { } newest ? KeyFacts.TryOf(newest.Manifest) : null;

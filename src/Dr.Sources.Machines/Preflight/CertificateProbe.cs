@@ -24,7 +24,7 @@ internal sealed class CertificateProbe(IHost host)
         )
         {
             var shown = await ReadAsync(files.Certificate, names, cancellationToken);
-            var forPeers = etcd.PeerTls?.For(member.Name);
+            var forPeers = etcd.PeerTlsOf(member);
             var isRefused = files == forPeers && shown.MissingNames.Contains(member.PeerUrl.IdnHost);
             seen.Add(shown with { IsRefusedByPeers = isRefused });
             seen.Add(await ReadAsync(files.Ca, [], cancellationToken));
@@ -40,14 +40,14 @@ internal sealed class CertificateProbe(IHost host)
 
     private static IEnumerable<(TlsFiles Files, string Name)> Uses(EtcdInventory etcd, EtcdMemberEntry member)
     {
-        if (etcd.Tls is { } client)
+        if (etcd.TlsOf(member) is { } client)
         {
-            yield return (client.For(member.Name), member.ClientUrl.IdnHost);
+            yield return (client, member.ClientUrl.IdnHost);
         }
 
-        if (etcd.PeerTls is { } peer)
+        if (etcd.PeerTlsOf(member) is { } peer)
         {
-            yield return (peer.For(member.Name), member.PeerUrl.IdnHost);
+            yield return (peer, member.PeerUrl.IdnHost);
         }
     }
 

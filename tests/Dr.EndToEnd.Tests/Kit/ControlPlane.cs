@@ -100,14 +100,17 @@ internal sealed class ControlPlane : IAsyncDisposable
             $"systemctl daemon-reload; systemctl enable -q --now {Server}",
             cancellationToken
         );
-        await Waiting.UntilAsync(
-            "the API server of node1 is ready",
-            Waiting.Patience,
-            async token => (await plane.KubectlAsync("node1", ["get", "--raw", "/readyz"], token)).ExitCode == 0,
-            cancellationToken
-        );
+        await plane.AwaitReadyAsync("node1", cancellationToken);
         return plane;
     }
+
+    public Task AwaitReadyAsync(string node, CancellationToken cancellationToken) =>
+        Waiting.UntilAsync(
+            $"the API server of {node} is ready",
+            Waiting.Patience,
+            async token => (await KubectlAsync(node, ["get", "--raw", "/readyz"], token)).ExitCode == 0,
+            cancellationToken
+        );
 
     /// <summary>Writes the inventory anew, for a new cluster with members of etcd on these machines.</summary>
     /// <param name="nodes">Those.</param>

@@ -56,7 +56,7 @@ internal sealed class LabCluster : IAsyncDisposable
             $"clientTls: {{{Client}}}",
         ];
 
-    private string Client =>
+    public string Client =>
         $"ca: {Certificates.AuthorityFile}, certificate: {Certificates.CertificateFile}, key: {Certificates.KeyFile}";
 
     /// <summary>Its certificates alone, on five machines that are to get members.</summary>

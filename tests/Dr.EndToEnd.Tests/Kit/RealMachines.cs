@@ -69,10 +69,6 @@ internal sealed class RealMachines : IAsyncDisposable
         File.WriteAllLines(Inventory, lines);
     }
 
-    /// <summary>Ends the member of a machine, and its disk with it.</summary>
-    public Task LoseAsync(string node, CancellationToken cancellationToken) =>
-        ShellAsync(node, $"{Kill("etcd")}; rm -r /var/lib/dr/etcd", cancellationToken);
-
     /// <summary>
     /// Ends units as a fire does, in words for a shell: a member that is asked to stop looks for a successor, which takes seconds where all
     /// of them stop.
@@ -176,6 +172,13 @@ internal sealed class RealMachines : IAsyncDisposable
         await FirewallAsync("-D", node, cancellationToken);
         await Lab.DoAsync("power-on", node, cancellationToken);
         await SharedLab.AwaitBootAsync(Lab, node, cancellationToken);
+    }
+
+    /// <summary>Cuts the power of the five machines, and boots them.</summary>
+    public async Task PowerCycleAsync(CancellationToken cancellationToken)
+    {
+        await Task.WhenAll(Lab.Nodes.Select(node => Lab.DoAsync("power-off", node, cancellationToken)));
+        await Task.WhenAll(Lab.Nodes.Select(node => PowerOnAsync(node, cancellationToken)));
     }
 
     /// <summary>Every action of the plan of the only run, in order of their names.</summary>

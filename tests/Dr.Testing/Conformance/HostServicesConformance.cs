@@ -36,7 +36,7 @@ public abstract class HostServicesConformance
     }
 
     [Fact]
-    public async Task A_service_that_ends_by_itself_is_stopped_and_its_last_words_are_kept()
+    public async Task A_service_that_exits_is_not_running_and_its_log_is_kept()
     {
         var service = Service("echo no such luck >&2; exit 1", "unlucky");
         await Services.StartAsync(service, Cancellation);
@@ -44,7 +44,7 @@ public abstract class HostServicesConformance
         await Waiting.UntilAsync(
             "the service has ended",
             Waiting.Patience,
-            async token => await Services.StateAsync(service, token) == ServiceState.Stopped,
+            async token => await Services.StateAsync(service, token) != ServiceState.Running,
             Cancellation
         );
         await SaysAsync(service, "no such luck\n");
