@@ -97,6 +97,7 @@ internal sealed class SiteEtcd(RealMachines machines) : IAsyncDisposable
             $"initial-cluster={string.Join(',', Lab.Nodes.Select(other => $"etcd{other[^1]}=https://{Lab.Address(other)}:2380"))}",
             "initial-cluster-state=new",
             $"listen-metrics-urls=http://{address}:2381",
+            "auto-compaction-mode=periodic",
             "auto-compaction-retention=8h",
             "max-request-bytes=4000000",
             "enable-v2=true",
