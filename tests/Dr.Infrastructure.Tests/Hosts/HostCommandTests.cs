@@ -21,7 +21,7 @@ public sealed partial class HostCommandTests
         Assert.All(
             scripts,
             script =>
-                Assert.Matches($@"(HostCommand\.Syncing\(|KubeadmShell\.Script\([^;]*?){script.Name}", script.Source)
+                Assert.Matches($@"(HostCommand\.Syncing\(\s*|KubeadmShell\.Script\([^;]*?){script.Name}", script.Source)
         );
     }
 
