@@ -231,7 +231,17 @@ public sealed class RefusalTests(EtcdSourceFixture source)
     {
         await using var lab = new RestoreLab(EtcdVersion.V35);
         using var points = new PointLab();
-        var point = await points.PointAsync(new BytesSource("etcd", ("etcd/snapshot.db", [1])));
+        var point = await points.PointAsync(
+            new BytesSource("etcd", ("etcd/snapshot.db", [1]))
+            {
+                Facts = new()
+                {
+                    ["revision"] = 42,
+                    ["dbSize"] = 1,
+                    ["snapshotSize"] = 1,
+                },
+            }
+        );
         var stranger = new PointReader(points.Store, points.Layout, []);
 
         await Assert.ThrowsAsync<KeyException>(() =>
