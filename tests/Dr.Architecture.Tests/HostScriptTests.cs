@@ -14,7 +14,7 @@ public sealed partial class HostScriptTests
 
     // why: every distribution with systemd has them, as coreutils, diffutils, findutils, grep, sed, tar, util-linux, and with its C library
     private const string OfEveryHost =
-        "base64 cat chmod chown chroot cmp cp cut date dd df dirname find flock getconf getent grep head id install journalctl ln ls mkdir mountpoint mv readlink rm rmdir sed seq setsid sha256sum sleep sort stat sync systemctl tail tar timeout tr true uname wc";
+        "base64 cat chmod chown chroot cmp cp cut date dd df dirname find findmnt flock getconf getent grep head id install journalctl ln ls mkdir mountpoint mv readlink rm rmdir sed seq setsid sha256sum sleep sort stat sync systemctl systemd-escape tail tar timeout tr true uname wc";
 
     /// <summary>What a host may lack, and where. Whoever adds a line makes sure that there is another way, or that its absence is told.</summary>
     private static readonly string[] s_optional =

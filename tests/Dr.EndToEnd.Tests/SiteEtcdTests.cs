@@ -77,6 +77,14 @@ public sealed class SiteEtcdTests(SharedLab labs)
         machines.Write();
         (await machines.CallAsync(stage, Cancellation, "plan", "latest", "--in-place")).ComplainsOf(1, "etcd.tls");
         machines.Write([.. members.Tls, "maxRequestBytes: 5000000"]);
+        await machines.ShellAsync(
+            "node3",
+            "echo '/disk /var/lib/etcd none bind,nofail 0 0' >>/etc/fstab",
+            Cancellation
+        );
+        var refused = await machines.CallAsync(stage, Cancellation, "run", "--from-survivors", "--in-place", "--yes");
+        await machines.ShellAsync("node3", "sed -i '$d' /etc/fstab", Cancellation);
+        refused.ComplainsOf(1, "/var/lib/etcd is not mounted on node3");
 
         var report = (await machines.CallAsync(stage, Cancellation, "run", "--from-survivors", "--in-place", "--yes"))
             .EndedWith(3)

@@ -61,7 +61,7 @@ internal static class SetupRule
         ?? captured.FirstOrDefault(old => old.ClientUrls.Any(url => url.Host == member.ClientUrl.Host))
         ?? captured.FirstOrDefault(old => old.ClientUrls.Count > 0);
 
-    // The members of a cluster are set up alike, so one that is known stands in for one that is not.
+    // The members of a cluster are set up alike, so the settings of a known member apply to an unknown one.
     private static MemberService? Reference(
         EtcdInventory etcd,
         EtcdMemberEntry member,

@@ -73,6 +73,7 @@ internal sealed record HostSurvey(EtcdMemberEntry Member, string Machine)
         var pod = isUnit
             ? AskAsync(() => StaticPodConflict.FindAsync(host, inventory.Host(member.Host), cancellationToken))
             : Task.FromResult<Finding?>(null);
+        var disk = AskAsync(() => UnmountedDisk.FindAsync(host, member, inventory, cancellationToken));
         var data = AskAsync(() => files.HoldsAsync(member.DataDirectory, cancellationToken));
         var mounted = AskAsync(() => files.IsMountedAsync(member.DataDirectory, cancellationToken));
         var staging =
@@ -102,7 +103,7 @@ internal sealed record HostSurvey(EtcdMemberEntry Member, string Machine)
             Service = await service,
             // The format is users:(("haproxy",pid=1,fd=3))
             OnLoopback = (await loopback)?.Split('"').ElementAtOrDefault(1),
-            Failures = await pod is { } conflict ? [conflict, .. failures] : failures,
+            Failures = [.. (await Task.WhenAll(pod, disk)).OfType<Finding>(), .. failures],
         };
 
         Task<T?> AskAsync<T>(Func<Task<T>> ask, string code = "host.unmeasured") => TryAsync(failures, code, host, ask);

@@ -1,3 +1,4 @@
+using Dr.Errors;
 using Dr.Infrastructure.Hosts;
 using Dr.Infrastructure.Topology;
 using Dr.Recovery;
@@ -58,6 +59,12 @@ internal static class MemberFiles
         )
         {
             return;
+        }
+
+        // The machine may have rebooted since the preflight.
+        if (await UnmountedDisk.FindAsync(host, member, plan.Inventory, cancellationToken) is { } disk)
+        {
+            throw new DrException(ErrorCode.Failed, $"will not start {member.Name}: {disk.Message}", disk.Hint);
         }
 
         await host.RequireAsync(

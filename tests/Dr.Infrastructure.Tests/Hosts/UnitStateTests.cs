@@ -34,6 +34,34 @@ public sealed class UnitStateTests(LabFixture lab)
         Assert.NotNull(await unit.FindAsync(Cancellation));
     }
 
+    [Theory]
+    [InlineData(
+        "fstab",
+        "printf '%s\\n' 'tmpfs /srv/fstab\\040disk/ tmpfs nofail 0 0' >>/etc/fstab",
+        "mount '/srv/fstab disk'"
+    )]
+    [InlineData(
+        "unit",
+        "printf '[Mount]\\nWhat=tmpfs\\nWhere=/srv/unit disk\\nType=tmpfs\\n' >'/run/systemd/system/srv-unit\\x20disk.mount'; systemctl daemon-reload",
+        "systemctl start '/srv/unit disk'"
+    )]
+    public async Task A_disk_above_a_path_is_found_while_it_is_configured_and_not_mounted(
+        string name,
+        string configure,
+        string mount
+    )
+    {
+        await RunAsync($"mkdir -p '/srv/{name} disk'; ln -s '/srv/{name} disk' /srv/{name}-link");
+        var path = $"/srv/{name}-link/etcd/data";
+        Assert.Null(await InactiveMount.FindAsync(Host, path, Cancellation));
+
+        await RunAsync(configure);
+        Assert.Equal($"/srv/{name} disk", await InactiveMount.FindAsync(Host, path, Cancellation));
+
+        await RunAsync(mount);
+        Assert.Null(await InactiveMount.FindAsync(Host, path, Cancellation));
+    }
+
     [Fact]
     public async Task A_service_does_not_start_before_its_data_is_there()
     {

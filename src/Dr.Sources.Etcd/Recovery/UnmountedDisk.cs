@@ -1,0 +1,38 @@
+using Dr.Findings;
+using Dr.Infrastructure.Hosts;
+using Dr.Infrastructure.Topology;
+using Dr.Recovery;
+
+namespace Dr.Sources.Etcd.Recovery;
+
+/// <summary>A member that is restored below a disk that is not mounted returns to its old data at the next boot.</summary>
+internal static class UnmountedDisk
+{
+    /// <returns>Null if the disks of its data and its log are mounted.</returns>
+    public static async Task<Finding?> FindAsync(
+        IHost host,
+        EtcdMemberEntry member,
+        Inventory inventory,
+        CancellationToken cancellationToken
+    )
+    {
+        // Local members are processes that do not outlive a reboot.
+        string?[] directories =
+            inventory.Host(member.Host).Kind == HostEntry.OverSsh ? [member.DataDirectory, member.WalDirectory] : [];
+        foreach (var directory in directories.OfType<string>())
+        {
+            if (await InactiveMount.FindAsync(host, directory, cancellationToken) is { } mount)
+            {
+                return new Finding(
+                    Severity.Critical,
+                    "host.disk-not-mounted",
+                    host.Name,
+                    $"{mount} is not mounted on {host.Name}, and would hide the restored files in {directory} once it is",
+                    $"run `mount {mount}` there; if that disk is gone, remove its line in /etc/fstab or its mount unit, and run `systemctl daemon-reload`"
+                );
+            }
+        }
+
+        return null;
+    }
+}
