@@ -51,7 +51,30 @@ public abstract class ReplicaPair : IAsyncLifetime
     }
 
     /// <summary>From now on the replica applies nothing of what its source does.</summary>
-    public Task HoldUpAsync() => StartWithAsync(delay: 3600);
+    public async Task HoldUpAsync()
+    {
+        await StartWithAsync(delay: 3600);
+        // why: CHANGE MASTER resets MariaDB's offset in the source's log, until the replica has connected again
+        var end = long.Parse((await Source.RowsAsync(SourceLog, null, Stop))[0][1]!);
+        await Waiting.UntilAsync(
+            "the replica knows its position",
+            Waiting.Patience,
+            async _ => await StatusAsync("Exec_Master_Log_Pos") == end,
+            Stop
+        );
+    }
+
+    /// <summary>A number of the replica's status, by its column name in MariaDB; 0 for NULL.</summary>
+    public async Task<long> StatusAsync(string column)
+    {
+        await using var connection = await Replica.OpenAsync(cancellationToken: Stop);
+        await using var command = connection.CreateCommand();
+        command.CommandText = $"SHOW {Word} STATUS";
+        await using var reader = await command.ExecuteReaderAsync(Stop);
+        await reader.ReadAsync(Stop);
+        var value = reader[Word == "SLAVE" ? column : column.Replace("Master", "Source", StringComparison.Ordinal)];
+        return value is DBNull ? 0 : Convert.ToInt64(value, System.Globalization.CultureInfo.InvariantCulture);
+    }
 
     /// <summary>Returns when the replica has applied everything.</summary>
     public async Task CatchUpAsync()

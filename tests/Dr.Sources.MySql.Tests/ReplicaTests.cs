@@ -105,17 +105,7 @@ public abstract class ReplicaTests : IAsyncLifetime
         return new MySqlPosition(Gtid: gtid, SourceBinlogFile: log[0], SourceBinlogOffset: long.Parse(log[1]!));
     }
 
-    /// <summary>How many seconds, as the replica says it.</summary>
-    private async Task<long> LagAsync()
-    {
-        await using var connection = await Pair.Replica.OpenAsync(cancellationToken: Stop);
-        await using var command = connection.CreateCommand();
-        command.CommandText = $"SHOW {Pair.Word} STATUS";
-        await using var reader = await command.ExecuteReaderAsync(Stop);
-        await reader.ReadAsync(Stop);
-        var lag = reader[Pair.Word == "SLAVE" ? "Seconds_Behind_Master" : "Seconds_Behind_Source"];
-        return lag is DBNull ? 0 : Convert.ToInt64(lag, System.Globalization.CultureInfo.InvariantCulture);
-    }
+    private Task<long> LagAsync() => Pair.StatusAsync("Seconds_Behind_Master");
 }
 
 public sealed class MariaDbReplicaTests(MariaDbReplicaPair pair) : ReplicaTests, IClassFixture<MariaDbReplicaPair>
