@@ -59,6 +59,8 @@ networkPolicy:
   namespaceLabels: {dr-access: "yes"}
   # More ports that the service may connect to: [{port: 8333}]. For a server in the cluster, use its pod port.
   extraEgressPorts: []
+  # Allows the link-local endpoint that gives the pod its AWS credentials: none, podIdentity (EKS Pod Identity) or instanceRole.
+  awsCredentials: none
 
 # These two need the Prometheus operator. Set `labels` to what your Prometheus selects.
 serviceMonitor:

@@ -35,4 +35,14 @@ spec:
         - {port: 4317}    # an OpenTelemetry collector, over gRPC
         - {port: 4318}    # an OpenTelemetry collector, over HTTP
         {{- with .Values.networkPolicy.extraEgressPorts }}{{ toYaml . | nindent 8 }}{{ end }}
+    {{- $blocks := dict "podIdentity" (list "169.254.170.23/32" "fd00:ec2::23/128") "instanceRole" (list "169.254.169.254/32" "fd00:ec2::254/128") }}
+    {{- with get $blocks .Values.networkPolicy.awsCredentials }}
+    # AWS credentials for the store
+    - to:
+        {{- range . }}
+        - ipBlock: {cidr: {{ quote . }}}
+        {{- end }}
+      ports:
+        - {port: 80}
+    {{- end }}
 {{- end }}

@@ -125,6 +125,23 @@ public sealed class ChartTests
         Assert.Contains(named, result.Error);
     }
 
+    [Theory]
+    [InlineData("none", "")]
+    [InlineData("podIdentity", "169.254.170.23/32 fd00:ec2::23/128")]
+    [InlineData("instanceRole", "169.254.169.254/32 fd00:ec2::254/128")]
+    public async Task The_network_policy_opens_only_the_chosen_source_of_AWS_credentials(string source, string blocks)
+    {
+        var egress = (await RenderAsync($"networkPolicy.awsCredentials={source}"))["NetworkPolicy"]["spec"]![
+            "egress"
+        ]!.AsArray();
+
+        var toPort80 = egress.Where(rule => rule!["ports"]!.AsArray().Any(port => $"{port!["port"]}" == "80"));
+        Assert.Equal(
+            blocks,
+            string.Join(' ', toPort80.SelectMany(rule => rule!["to"]!.AsArray()).Select(to => to!["ipBlock"]!["cidr"]))
+        );
+    }
+
     private static void AssertEqual(JsonNode? expected, JsonNode? actual) =>
         Assert.True(expected is not null && JsonNode.DeepEquals(expected, actual), $"{expected}\nis not\n{actual}");
 
