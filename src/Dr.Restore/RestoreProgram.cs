@@ -24,7 +24,8 @@ internal static class RestoreProgram
     public static RootCommand Root(Surroundings surroundings) =>
         CommandLineProgram.Root(Name, Description, Commands(surroundings), surroundings, Store(surroundings));
 
-    private static StoreOption Store(Surroundings surroundings) => new(surroundings) { Recursive = true };
+    private static Option[] Store(Surroundings surroundings) =>
+        [new StoreOption(surroundings) { Recursive = true }, new StoreAsOfOption { Recursive = true }];
 
     private static DrCommand[] Commands(Surroundings surroundings)
     {

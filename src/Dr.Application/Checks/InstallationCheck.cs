@@ -7,6 +7,7 @@ using Dr.Findings;
 using Dr.Infrastructure.Checks;
 using Dr.Infrastructure.CommandLine;
 using Dr.Infrastructure.Hosts;
+using Dr.Infrastructure.S3;
 using Dr.Infrastructure.Topology;
 using Dr.Infrastructure.Wording;
 using Dr.Leases;
@@ -58,6 +59,7 @@ public sealed class InstallationCheck(
         if (isUsable)
         {
             await _list.LookAsync("lease", name, () => LookAtLeaseAsync(store, layout, cancellationToken));
+            await CheckRulesAsync(store, layout, cancellationToken);
         }
 
         foreach (var copy in configuration.Copies)
@@ -112,8 +114,10 @@ public sealed class InstallationCheck(
         using var connections = store as IDisposable;
         try
         {
-            var probe = new StoreProbe(store, new StoreLayout(copy.Store.Prefix, cluster.Name), surroundings.Random);
+            var layout = new StoreLayout(copy.Store.Prefix, cluster.Name);
+            var probe = new StoreProbe(store, layout, surroundings.Random);
             _list.Add(new CheckItem("copy", copy.Name, true, await probe.RunAsync(cancellationToken), "", null));
+            await CheckRulesAsync(store, layout, cancellationToken);
         }
         catch (DrException exception) when (exception.Code != ErrorCode.Cancelled)
         {
@@ -121,6 +125,9 @@ public sealed class InstallationCheck(
             _list.Find([new Finding(Severity.Warning, CopyReport.FailedCode, copy.Name, message, exception.Hint)]);
         }
     }
+
+    private async Task CheckRulesAsync(IObjectStore store, StoreLayout layout, CancellationToken cancellationToken) =>
+        _list.Find(store is S3ObjectStore bucket ? await bucket.CheckRulesAsync(layout, cancellationToken) : []);
 
     private static Task<string> LookAtSources(ClusterOptions cluster) =>
         cluster.HasSource

@@ -1,4 +1,5 @@
 using Dr.Errors;
+using Dr.Infrastructure.S3;
 using Dr.Randomness;
 using Dr.Stores;
 
@@ -11,10 +12,25 @@ internal sealed class StoreProbe(IObjectStore store, StoreLayout layout, IRandom
 
     public async Task<string> RunAsync(CancellationToken cancellationToken)
     {
+        var result = await ProbeAsync(store.PutAsync, cancellationToken);
+        if (store is not S3ObjectStore bucket)
+        {
+            return result;
+        }
+
+        await ProbeAsync((key, content, stop) => bucket.PutAsync(key, content, inParts: true, stop), cancellationToken);
+        return $"{result}, also as a multipart upload";
+    }
+
+    private async Task<string> ProbeAsync(
+        Func<ObjectKey, Stream, CancellationToken, Task> put,
+        CancellationToken cancellationToken
+    )
+    {
         var content = new byte[Size];
         random.Fill(content);
         var key = layout.Probe(Convert.ToHexStringLower(content.AsSpan(0, 8)));
-        await store.PutAsync(key, new MemoryStream(content), cancellationToken);
+        await put(key, new MemoryStream(content), cancellationToken);
         try
         {
             await RefuseOverwriteAsync(key, content, cancellationToken);

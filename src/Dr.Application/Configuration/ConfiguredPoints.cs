@@ -2,6 +2,7 @@ using Dr.Application.Verification;
 using Dr.Catalogs;
 using Dr.Errors;
 using Dr.Infrastructure.CommandLine;
+using Dr.Locks;
 using Dr.Manifests;
 using Dr.Opening;
 using Dr.Pipelines.Age;
@@ -29,6 +30,10 @@ public sealed class ConfiguredPoints : IDisposable
         Reader = ConfiguredStore.OpenReader(configuration.Store, surroundings);
         Trusted = _keys.ReadTrusted();
         Catalog = new Catalog(Reader, Layout, Trusted, SourceModules.SharedObjects(surroundings));
+        Locks = new LockCheck(Reader, Layout, SourceModules.SharedObjects(surroundings), surroundings.Clock)
+        {
+            IsCopy = configuration.Original is not null,
+        };
         _shared = new SharedVerification(SourceModules.Of(surroundings));
     }
 
@@ -39,6 +44,8 @@ public sealed class ConfiguredPoints : IDisposable
     public IReadOnlyList<TrustedKey> Trusted { get; }
 
     public Catalog Catalog { get; }
+
+    public LockCheck Locks { get; }
 
     public SegmentReader Segments => new(Reader, Layout, Trusted);
 

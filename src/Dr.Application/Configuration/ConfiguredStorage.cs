@@ -31,6 +31,7 @@ public static class ConfiguredStorage
         )
         {
             Copies = [.. configuration.Copies.Select(copy => copy.Name)],
+            IsCopy = configuration.Original is not null,
         };
     }
 

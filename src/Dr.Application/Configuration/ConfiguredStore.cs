@@ -25,9 +25,14 @@ public static class ConfiguredStore
     public static IObjectReader OpenReader(StoreOptions options, Surroundings surroundings) =>
         new ReaderHalf(Open(options, surroundings), options.Reading);
 
-    private sealed class ReaderHalf(IObjectReader store, Pace? pace) : IObjectReader, IDisposable
+    private sealed class ReaderHalf(IObjectReader store, Pace? pace) : IObjectReader, ILockReader, IDisposable
     {
         public string Description => store.Description;
+
+        public TimeSpan? LockPeriod => (store as ILockReader)?.LockPeriod;
+
+        public Task<DateTimeOffset?> FindLockAsync(ObjectKey key, CancellationToken cancellationToken) =>
+            ((ILockReader)store).FindLockAsync(key, cancellationToken);
 
         public async Task<Stream> OpenAsync(
             ObjectKey key,

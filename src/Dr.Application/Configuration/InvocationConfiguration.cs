@@ -17,8 +17,21 @@ public static class InvocationConfiguration
             ? Read(file, invocation)
             : null;
 
-    private static DrConfiguration Read(string file, Invocation invocation) =>
-        DrConfiguration
-            .Read(file, invocation.Surroundings.Variable, invocation.Surroundings.Modules)
-            .Using(invocation.Options.OfType<StoreOption>().Select(invocation.Value).FirstOrDefault());
+    // A command without --store, such as copy, selects its stores itself.
+    private static DrConfiguration Read(string file, Invocation invocation)
+    {
+        var configuration = DrConfiguration.Read(
+            file,
+            invocation.Surroundings.Variable,
+            invocation.Surroundings.Modules
+        );
+        if (invocation.Options.OfType<StoreOption>().FirstOrDefault() is not { } store)
+        {
+            return configuration;
+        }
+
+        configuration = configuration.Using(invocation.Value(store));
+        return invocation.Options.OfType<StoreAsOfOption>().FirstOrDefault()?.Apply(configuration, invocation)
+            ?? configuration;
+    }
 }

@@ -21,6 +21,7 @@ public sealed class ProofRecorder : IDisposable
     {
         _clock = surroundings.Clock;
         SigningKey = new ConfiguredKeys(configuration, surroundings.Variable).ReadSigningKey();
+        StoreAsOfOption.Refuse(configuration, "recording a proof");
         Store = ConfiguredStore.Open(configuration.Store, surroundings);
         Layout = layout;
         By = ProgramIdentity.Of(program);

@@ -35,6 +35,15 @@ public sealed class BackupRun(
     Func<CancellationToken, Task<IReadOnlyList<string>>>? look = null
 )
 {
+    /// <summary>The points with which the sources are compared, newest first; null for the recent ones.</summary>
+    public IReadOnlyList<RecoveryPoint>? Compared { get; init; }
+
+    /// <inheritdoc cref="Manifest.Accepted"/>
+    public IReadOnlyList<string> Accepted { get; init; } = [];
+
+    /// <summary>Locks what the point needs, just before the commit. Returns a finding if that failed.</summary>
+    public Func<Manifest, CancellationToken, Task<Finding?>>? LockAsync { get; init; }
+
     public async Task<BackupReport> RunAsync(CancellationToken cancellationToken)
     {
         var startedAt = clock.GetUtcNow();
@@ -44,9 +53,15 @@ public sealed class BackupRun(
         var captures = new SourceCaptures(id, sealer, look is null ? [] : await look(cancellationToken), progress);
         await captures.RunAsync(sources, cancellationToken);
         var contents = await SealContentsAsync(id, captures.Captured, cancellationToken);
-        var full = ManifestOf(id, startedAt, captures, contents, unswept);
+        var full = Shrinkage.Compare(ManifestOf(id, startedAt, captures, contents, unswept), Compared ?? recent);
+        await RefuseIncompleteAsync(full, cancellationToken);
+        if (LockAsync is not null && await LockAsync(full, cancellationToken) is { } unlocked)
+        {
+            full = full with { Findings = [.. full.Findings, unlocked] };
+        }
+
         var manifest = full with { Findings = [.. full.Findings.Select(finding => finding.Unsealed ?? finding)] };
-        await RefuseIncompleteAsync(manifest, cancellationToken);
+
         var point = await CommitAsync(manifest, cancellationToken);
         await ProveStoredAsync(point, cancellationToken);
         return BackupReport.Of(point, clock.GetUtcNow() - startedAt) with { Findings = full.Findings };
@@ -106,12 +121,12 @@ public sealed class BackupRun(
             Sources = facts,
             Policy = new BackupPolicy(wanted),
             LeftOut = leftOut,
+            Accepted = Accepted.Count == 0 ? null : Accepted,
             Findings =
             [
                 .. captures.Failed.Select(failure => failure.ToFinding()),
                 .. ClockFindings(id, startedAt),
                 .. unswept,
-                .. Shrinkage.Since(recent, facts, wanted),
                 .. LostRecipients.Since(recent, [.. artifacts, contents.Entry]),
                 .. captured.SelectMany(source => source.Report.Findings),
             ],

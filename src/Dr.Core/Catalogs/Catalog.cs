@@ -91,6 +91,7 @@ public sealed class Catalog(
             Lost = lost,
             Refused = [.. committed.Zip(found).Where(one => one.Second.Refusal is not null).Select(one => one.First)],
         };
+        listing = await ArchivedObjects.MarkAsync(reader, listing, documents, cancellationToken);
         return await new SharedDataCheck(reader, layout, shared ?? []).ApplyAsync(listing, cancellationToken);
 
         async Task<Look> LookAsync(RecoveryPointId id)

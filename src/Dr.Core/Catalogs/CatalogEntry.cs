@@ -22,6 +22,9 @@ public sealed record CatalogEntry(RecoveryPoint Point, PointState OwnState, IRea
     /// <summary>The missing shared data may belong to other points only.</summary>
     public bool MayBeIntact { get; init; }
 
+    /// <summary>An object that it needs and that must be retrieved from an archive first; null if there is none.</summary>
+    public ObjectKey? Archived { get; init; }
+
     /// <summary>Whether the store has all its objects and all the shared data that it needs.</summary>
     public bool IsComplete => LostSize == 0 && MissingShared.Count == 0;
 

@@ -16,6 +16,16 @@ public interface ISharedObjects
         CancellationToken cancellationToken
     );
 
+    /// <summary>The objects that any point may need. Excludes those that a prune has given up, and those of <see cref="KeysOf"/>.</summary>
+    Task<IReadOnlyList<ObjectKey>> ListInUseAsync(
+        IObjectReader store,
+        StoreLayout layout,
+        CancellationToken cancellationToken
+    );
+
+    /// <summary>The objects that this point names.</summary>
+    IEnumerable<ObjectKey> KeysOf(StoreLayout layout, Manifest manifest);
+
     /// <summary>The objects that a store must have before it gets this one, as far as that is known without a key.</summary>
     Task<IReadOnlyList<ObjectKey>> ReferencesAsync(
         IObjectReader store,
@@ -42,4 +52,7 @@ public sealed record SharedStatus(long Size, IReadOnlyDictionary<RecoveryPointId
 {
     /// <summary>Data is lost, and it is not known which of these points need it.</summary>
     public bool IsUnattributed { get; init; }
+
+    /// <summary>A shared object that must be retrieved from an archive before it can be read; null if there is none.</summary>
+    public ObjectKey? Archived { get; init; }
 }

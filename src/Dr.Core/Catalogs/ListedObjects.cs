@@ -15,6 +15,9 @@ internal sealed class ListedObjects
     /// <summary>Bytes of everything that is sealed.</summary>
     public long SealedSize { get; private set; }
 
+    /// <inheritdoc cref="ObjectEntry.IsInArchiveClass"/>
+    public List<ObjectKey> InArchiveClass { get; } = [];
+
     /// <summary>Lists a prefix and groups the objects by point.</summary>
     public static async Task<Dictionary<RecoveryPointId, ListedObjects>> ReadAsync(
         IObjectReader reader,
@@ -41,6 +44,7 @@ internal sealed class ListedObjects
             if (IsSealed(entry))
             {
                 known.SealedSize += entry.Size;
+                known.InArchiveClass.AddRange(entry.IsInArchiveClass ? [entry.Key] : []);
             }
             else
             {

@@ -20,6 +20,9 @@ public sealed record PointSummary(
     IReadOnlyList<Finding> MissingShared
 )
 {
+    /// <inheritdoc cref="CatalogEntry.Archived"/>
+    public ObjectKey? Archived { get; init; }
+
     internal static PointSummary Of(CatalogEntry entry)
     {
         var point = entry.Point;
@@ -36,6 +39,9 @@ public sealed record PointSummary(
             point.Gaps,
             point.Missing,
             entry.MissingShared
-        );
+        )
+        {
+            Archived = entry.Archived,
+        };
     }
 }

@@ -20,7 +20,8 @@ internal sealed class SharedDataCheck(IObjectReader reader, StoreLayout layout, 
             {
                 if (!status.Missing.TryGetValue(entry.Point.Id, out var missing))
                 {
-                    points.Add(entry);
+                    var isArchived = status.Archived is not null && entry.Point.Sources.Contains(shared.Source);
+                    points.Add(isArchived ? entry with { Archived = status.Archived } : entry);
                 }
                 // A prune may have removed the point, and then its data, since the listing.
                 else if (await reader.FindAsync(layout.Manifest(entry.Point.Id), cancellationToken) is not null)

@@ -29,7 +29,10 @@ public sealed record SummaryListing(
         var (documents, proofs) = (listed[0], listed[1]);
         // The newest is read again. It is the likeliest to be restored, and shows whether the store still returns objects at all.
         var unchanged = cached
-            .Where(one => documents.ContainsKey(one.Summary.Id) && one.Fingerprint == FingerprintOf(one.Summary.Id))
+            .Where(one =>
+                documents.GetValueOrDefault(one.Summary.Id) is { InArchiveClass: [] }
+                && one.Fingerprint == FingerprintOf(one.Summary.Id)
+            )
             .OrderByDescending(one => one.Summary.Id)
             .Skip(1)
             .ToList();
@@ -70,6 +73,6 @@ public sealed record SummaryListing(
     // A point with a problem is read every time: the problem may be transient, and its finding is not part of the summary.
     // So is one with files, whose shared data the fingerprint does not cover.
     private static bool IsIntact(CatalogEntry entry, ListedObjects listed) =>
-        entry is { Refusal: null, DamagedProofs.Count: 0, Point.HasSharedData: false }
+        entry is { Refusal: null, Archived: null, DamagedProofs.Count: 0, Point.HasSharedData: false }
         && listed.SealedSize == entry.Point.StoredSize;
 }

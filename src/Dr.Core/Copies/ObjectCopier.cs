@@ -19,6 +19,8 @@ public sealed record ObjectCopier(
     Pace? Pace = null
 )
 {
+    public TimeProvider Clock { get; init; } = TimeProvider.System;
+
     /// <summary>Writes the object unless the target has it, and reads it back in either case.</summary>
     /// <param name="key">In the source.</param>
     /// <returns>The number of bytes written.</returns>
@@ -88,6 +90,12 @@ public sealed record ObjectCopier(
     {
         if (await DigestOfAsync(Target, copy, cancellationToken) == digest)
         {
+            // The run that wrote it may have ended before it was locked, or days ago.
+            if (!isOwn && Target is ILockingStore { LockPeriod: { } period } locking)
+            {
+                await locking.ExtendLockAsync(copy, Clock.GetUtcNow() + period, cancellationToken);
+            }
+
             return;
         }
 

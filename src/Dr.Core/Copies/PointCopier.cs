@@ -3,6 +3,7 @@ using Dr.Catalogs;
 using Dr.Errors;
 using Dr.Findings;
 using Dr.Leases;
+using Dr.Locks;
 using Dr.Manifests;
 using Dr.Proofs;
 using Dr.Retention;
@@ -30,16 +31,34 @@ public sealed class PointCopier(ObjectCopier objects, RetentionPolicy policy, St
     /// <summary>The newest point that the target was seen to have; null before the first listing, or if it has none.</summary>
     public RecoveryPointId? Newest { get; private set; }
 
+    /// <summary>Null if points that disappear from the target are not reported.</summary>
+    public KnownPoints? Known { get; init; }
+
+    /// <summary>The points that have disappeared from the target, also if the run has failed since; null if there are none.</summary>
+    public Finding? Vanished { get; private set; }
+
+    /// <summary>The points of the source that were not copied, because their manifest is damaged or lost.</summary>
+    public IReadOnlyList<Finding> Unreadable { get; private set; } = [];
+
+    /// <summary>Whether <see cref="Vanished"/> is known.</summary>
+    public bool HasListed { get; private set; }
+
     private Catalog Target => field ??= new(objects.Target, objects.To, objects.Trusted, Shared);
 
     /// <exception cref="StoreException">One of the stores failed.</exception>
     /// <exception cref="LeaseHeldException">Another run holds the target's lease.</exception>
     public async Task<CopyReport> RunAsync(CancellationToken cancellationToken)
     {
-        var target = await Target.ListAsync(cancellationToken);
-        Newest = target.Points.FirstOrDefault(entry => entry.IsComplete)?.Point.Id;
+        var target = await ListTargetAsync(cancellationToken);
         // Listed before the shared objects, which therefore include all that these points need.
         var source = await _source.ListAsync(cancellationToken);
+        Unreadable =
+        [
+            .. source.Findings.Where(finding =>
+                finding.Severity == Severity.Critical
+                && !source.Ids.Concat(target.Ids).Any(id => $"{id}" == finding.Subject)
+            ),
+        ];
         var missing = CopySelection.Missing(source, target);
         var wanted = missing.Count == 0 ? [] : await WantedAsync(missing, source, target, cancellationToken);
         await using var lease = await AcquireAsync(wanted.Count > 0, cancellationToken);
@@ -53,13 +72,26 @@ public sealed class PointCopier(ObjectCopier objects, RetentionPolicy policy, St
         }
 
         // What counts is what the target has now, not what was sent.
-        target = lease is null ? target : await Target.ListAsync(cancellationToken);
-        Newest = target.Points.FirstOrDefault(entry => entry.IsComplete)?.Point.Id;
+        target = lease is null ? target : await ListTargetAsync(cancellationToken);
         return report with
         {
             Expired = missing.Count - wanted.Count,
-            Findings = [.. report.Findings, .. CopyReport.OfIncomplete(target)],
+            Findings =
+            [
+                .. report.Findings,
+                .. CopyReport.OfIncomplete(target),
+                .. ArchivedObjects.Findings(target.Points.Select(entry => (entry.Point.Id, entry.Archived))),
+            ],
         };
+    }
+
+    private async Task<CatalogListing> ListTargetAsync(CancellationToken cancellationToken)
+    {
+        var target = await Target.ListAsync(cancellationToken);
+        Newest = target.Points.FirstOrDefault(entry => entry.IsComplete)?.Point.Id;
+        Vanished = Known is null ? null : await Known.CheckAsync(target.Ids, cancellationToken);
+        HasListed = true;
+        return target;
     }
 
     private async Task<List<RecoveryPoint>> WantedAsync(
@@ -183,7 +215,7 @@ public sealed class PointCopier(ObjectCopier objects, RetentionPolicy policy, St
         objects.Progress.Report(new RunEvent(step, RunEventKind.Begun, $"copy {point.Id}"));
         var report = await CopyOrReportAsync();
         objects.Progress.Report(
-            report.Findings is [var finding]
+            report is { Points: [], Findings: [var finding] }
                 ? new RunEvent(step, RunEventKind.Failed, finding.Message)
                 : new RunEvent(step, RunEventKind.Ended, report.Points.Count > 0 ? "copied" : "pruned meanwhile")
         );
@@ -229,12 +261,19 @@ public sealed class PointCopier(ObjectCopier objects, RetentionPolicy policy, St
         // Holds come before the manifest, so that no prune sees the point without them.
         var holds = await _records.MissingAsync($"{from.HoldsPrefix}{point.Id}/", cancellationToken);
         await _records.CopyAsync(holds, null, cancellationToken);
+        var locks = new PointLocks(objects.Target, objects.To, Shared, clock) { Original = (objects.Source, from) };
+        var unlocked = await locks.LockAsync(point.Manifest, cancellationToken);
         await lease.RefuseLostAsync(cancellationToken);
         await objects.PutSignedAsync(from.Manifest(point.Id), manifest, cancellationToken);
         Newest = Newest > point.Id || !mayVouch ? Newest : point.Id;
         var proofs = await _records.MissingAsync($"{from.ProofsPrefix}{point.Id}/", cancellationToken);
         await CopyProofsAsync(point, proofs, mayVouch, cancellationToken);
-        return new CopyReport { Points = [point.Id], Bytes = bytes };
+        return new CopyReport
+        {
+            Points = [point.Id],
+            Bytes = bytes,
+            Findings = unlocked is null ? [] : [unlocked],
+        };
     }
 
     private Finding FailedInTarget(CatalogEntry copy) =>

@@ -30,6 +30,8 @@ public static class RunbookPage
         ("network.", "whole-cluster-lost.md"),
         ("objects.", "alerts.md#cluster-objects"),
         ("point.", "alerts.md#a-point-did-not-pass"),
+        ("point.archived", "alerts.md#the-store"),
+        ("point.not-locked", "alerts.md#the-store"),
         ("point.shrunk", "alerts.md#a-point-is-much-smaller"),
         ("proof.", "alerts.md#a-point-did-not-pass"),
         ("protection.", "alerts.md#an-objective-is-missed"),

@@ -42,6 +42,12 @@ public sealed record Manifest
 
     public required IReadOnlyList<Finding> Findings { get; init; }
 
+    /// <summary>For each source that shrank, failed or is no longer captured; null if there is none.</summary>
+    public IReadOnlyList<LastGoodState>? LastGood { get; init; }
+
+    /// <summary>The sources whose present state the user accepted, so that older points are no longer compared; null if there is none.</summary>
+    public IReadOnlyList<string>? Accepted { get; init; }
+
     /// <summary>Whether the capture had warnings. The point can still be restored.</summary>
     public bool IsDegraded() => Findings.Any(finding => finding.IsDegrading);
 

@@ -30,6 +30,7 @@ public sealed class RecoveryPoint
             ? [.. Missing, .. incomplete]
             : Missing;
         Unusable = Missing.Union(manifest.Findings.Select(PointGaps.HalfRestoredSource).OfType<string>()).ToArray();
+        Shrunk = manifest.LastGood?.Where(state => state.IsLost).ToArray() ?? [];
         IsAbnormal = manifest.Findings.Any(finding => PointGaps.AbnormalSource(finding) is not null);
         var fileSizes = manifest.Sources.Select(source => SourceFacts.FilesSize(source.Value)).OfType<long>().ToList();
         (HasSharedData, FilesSize) = (fileSizes.Count > 0, fileSizes.Sum());
@@ -82,6 +83,9 @@ public sealed class RecoveryPoint
 
     /// <summary>The sources that are <see cref="Missing"/> or incomplete. A point with a gap is partial.</summary>
     public IReadOnlyList<string> Gaps { get; }
+
+    /// <summary>The last good state of each source that has lost its content.</summary>
+    public IReadOnlyList<LastGoodState> Shrunk { get; }
 
     /// <summary>Of the manifest's bytes; proofs name it.</summary>
     public Digest ManifestDigest { get; }

@@ -84,6 +84,9 @@ public sealed record ClusterProtection
         return seen with { Findings = [.. ProtectionRules.Judge(seen).OrderByDescending(finding => finding.Severity)] };
     }
 
+    /// <summary>Adds a critical finding that the listing alone does not show.</summary>
+    public ClusterProtection With(Finding? loss) => loss is null ? this : this with { Findings = [loss, .. Findings] };
+
     private DateTimeOffset ProvenCopyOf(string source) =>
         (
             Past.FirstOrDefault(entry =>

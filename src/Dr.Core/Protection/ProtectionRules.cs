@@ -20,6 +20,7 @@ internal static class ProtectionRules
                 .. RecoveryTime(seen),
                 .. NewestPoint(seen),
                 .. OlderPoints(seen),
+                .. ArchivedObjects.Findings(seen.Listing.Points.Select(entry => (entry.Point.Id, entry.Archived))),
                 .. LastProof(seen),
                 .. Unchecked(seen),
                 .. OfflineIdentities.Judge(seen),
@@ -90,15 +91,18 @@ internal static class ProtectionRules
 
         if (newest.Point.DescribeGaps() is { } gaps)
         {
-            var cause = newest.Point.Manifest.Findings.FirstOrDefault(finding =>
-                finding.Code == SourceFailure.Code || PointGaps.IncompleteSource(finding) is not null
-            );
+            var causes = newest
+                .Point.Manifest.Findings.Where(finding =>
+                    finding.Code == SourceFailure.Code || PointGaps.IncompleteSource(finding) is not null
+                )
+                .DistinctBy(finding => PointGaps.IncompleteSource(finding) ?? finding.Subject)
+                .ToList();
             yield return new Finding(
                 Severity.Warning,
                 "protection.partial",
                 seen.Cluster.ToString(),
-                $"the newest point, {newest.Point.Id}, is {gaps}; {cause?.Subject} {cause?.Message}",
-                cause?.Hint ?? ""
+                $"the newest point, {newest.Point.Id}, is {gaps}; {string.Join("; ", causes.Select(cause => $"{cause.Subject} {cause.Message}"))}",
+                causes.FirstOrDefault()?.Hint ?? ""
             );
         }
 

@@ -31,6 +31,9 @@ public sealed record PointFacts(
     /// <summary>The sources that it holds only in part, or that were in an abnormal state.</summary>
     public IReadOnlyList<string> Incomplete { get; init; } = [];
 
+    /// <inheritdoc cref="RecoveryPoint.Shrunk"/>
+    public IReadOnlyList<LastGoodState> Shrunk { get; init; } = [];
+
     public bool LacksSharedData { get; init; }
 
     /// <inheritdoc cref="Catalogs.CatalogEntry.MayBeIntact"/>

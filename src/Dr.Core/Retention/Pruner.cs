@@ -51,7 +51,7 @@ public sealed class Pruner(
     /// <exception cref="Errors.LeaseHeldException">Another run holds the lease, or has taken it over.</exception>
     public async Task<PruneReport> RunAsync(Func<PrunePlan, int> atMost, CancellationToken cancellationToken)
     {
-        await using var lease = await leases.AcquireAsync(Purpose, cancellationToken);
+        await using var lease = await PruneLease.AcquireAsync(leases, store, catalog.Layout, cancellationToken);
         var facts = await ReadAsync(cancellationToken);
         var plan = await PlanAsync(facts, clock.GetUtcNow(), cancellationToken);
         var most = atMost(plan);
@@ -59,11 +59,16 @@ public sealed class Pruner(
         var refused = new List<Finding>();
         foreach (var decision in plan.Going.Take(most))
         {
-            await lease.RefuseLostAsync(cancellationToken);
+            await lease.CheckAsync(cancellationToken);
             // With clock skew, a process that adds a hold may treat this prune as crashed and not wait for it.
             if ((await catalog.ReadHoldsAsync(cancellationToken)).Contains(decision.Id))
             {
                 continue;
+            }
+
+            if (decision.State is not null)
+            {
+                await lease.AnnounceAsync(decision.Id, cancellationToken);
             }
 
             if (await RemoveAsync(decision, cancellationToken) is { } finding)
@@ -76,14 +81,23 @@ public sealed class Pruner(
             }
         }
 
-        foreach (var data in Shared)
-        {
-            refused.AddRange(await data.PruneAsync(lease, cancellationToken));
-        }
-
         var (segments, stayed) = Segments is null
             ? (0, [])
             : await Segments.RemoveAsync(store, facts.Chains, clock.GetUtcNow(), cancellationToken);
+        var held = await lease.RequireAsync(cancellationToken);
+        foreach (var data in Shared)
+        {
+            refused.AddRange(await data.PruneAsync(held, cancellationToken));
+        }
+
+        if (removed.Count > 0)
+        {
+            await (await StoreMarkers.ReadAsync(store, catalog.Layout, cancellationToken)).RemoveExpiredAsync(
+                store,
+                cancellationToken
+            );
+        }
+
         return new PruneReport(
             plan,
             [.. removed.Select(decision => decision.Id)],

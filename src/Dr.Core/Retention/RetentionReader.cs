@@ -59,13 +59,15 @@ internal sealed class RetentionReader(IObjectReader reader, Catalog catalog)
         {
             Sources = entry.Point.Sources,
             Missing = entry.Point.Missing,
+            Shrunk = entry.Point.Shrunk,
             LacksSharedData = entry.MissingShared.Count > 0,
             MayBeIntact = entry.MayBeIntact,
             Incomplete =
             [
                 .. entry
                     .Point.Gaps.Except(entry.Point.Missing)
-                    .Union(entry.MissingShared.Select(missing => missing.Subject)),
+                    .Union(entry.MissingShared.Select(missing => missing.Subject))
+                    .Union(entry.Point.Shrunk.Select(state => state.Source)),
             ],
         };
 

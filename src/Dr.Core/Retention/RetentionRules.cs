@@ -17,6 +17,13 @@ internal static class RetentionRules
         return NewestProven(points)
             .Concat(copies)
             .Concat(
+                (points.MaxBy(point => point.Id)?.Shrunk ?? []).Select(state => new Verdict(
+                    state.Point,
+                    true,
+                    $"last good state of {state.Source}"
+                ))
+            )
+            .Concat(
                 points
                     .Where(point => point.MayBeIntact)
                     .Select(point => new Verdict(

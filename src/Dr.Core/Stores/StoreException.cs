@@ -11,6 +11,9 @@ public sealed class StoreException(StoreErrorKind kind, string message, string h
     /// <summary>The retry delay that the store requested, if any.</summary>
     public TimeSpan? RetryAfter { get; init; }
 
+    /// <summary>The object must be retrieved from an archive before it can be read.</summary>
+    public bool IsArchived { get; init; }
+
     /// <summary>Whether trying again later can help.</summary>
     public bool IsTransient => Kind == StoreErrorKind.Unavailable;
 }

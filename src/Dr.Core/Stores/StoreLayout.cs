@@ -31,7 +31,7 @@ public sealed record StoreLayout(string Prefix, ClusterName Cluster)
     public string SharedPrefix(string source) => $"{Root}{source}/";
 
     /// <summary>The prefix of all keys of the cluster.</summary>
-    internal string Root => Prefix.Length == 0 ? $"{Cluster}/" : $"{Prefix.Trim('/')}/{Cluster}/";
+    public string Root => Prefix.Length == 0 ? $"{Cluster}/" : $"{Prefix.Trim('/')}/{Cluster}/";
 
     public ObjectKey Manifest(RecoveryPointId id) => InPoint(id, ManifestName);
 
@@ -66,6 +66,9 @@ public sealed record StoreLayout(string Prefix, ClusterName Cluster)
 
     /// <summary>A temporary object with which a check tests whether the store is writable.</summary>
     public ObjectKey Probe(string name) => ObjectKey.Parse($"{Root}probes/{name}");
+
+    /// <summary>Whether the key is a lease, a marker or a probe. Dr deletes those routinely.</summary>
+    public bool IsTemporary(ObjectKey key) => $"{key}"[Root.Length..].Split('/')[0] is "leases" or "probes";
 
     /// <summary>A prefix of this layout as it is in another store.</summary>
     public string In(StoreLayout other, string prefix) => other.Root + prefix[Root.Length..];

@@ -19,6 +19,9 @@ public sealed record SourceStorage(
     /// <summary>The names of the configured copies.</summary>
     public IReadOnlyList<string> Copies { get; init; } = [];
 
+    /// <summary>Whether this store is one of them.</summary>
+    public bool IsCopy { get; init; }
+
     /// <summary>Limits uploads; null if they are unlimited.</summary>
     public Pace? Pace { get; init; }
 

@@ -116,7 +116,15 @@ internal sealed class MultipartPut(
     {
         try
         {
-            return await client.CompleteMultipartUploadAsync(request, cancellationToken);
+            // S3 sends 200 before it has assembled the parts, so a response that is cut short looks like a success.
+            var response = await client.CompleteMultipartUploadAsync(request, cancellationToken);
+            return !string.IsNullOrEmpty(response.ETag ?? response.Key)
+                ? response
+                : throw new StoreException(
+                    StoreErrorKind.Unavailable,
+                    $"cannot complete the upload of {request.Key} in bucket {request.BucketName}: the response has no result",
+                    "try again later; if the error persists, check the store's status"
+                );
         }
         catch (AmazonS3Exception error) when (error.ErrorCode == "ConditionalRequestConflict")
         {
@@ -129,7 +137,8 @@ internal sealed class MultipartPut(
         }
     }
 
-    /// <summary>Checks that the finished object is from this put, and has the length and checksum that were sent.</summary>
+    /// <summary>Checks that the finished object is from this put, and has the length that was sent.</summary>
+    /// <remarks>Servers compute the ETag of a multipart object in different ways. Each part has its checksum, and callers read the object back.</remarks>
     private async Task<string?> BelieveAsync(
         ObjectKey key,
         IReadOnlyList<SentPart> parts,
@@ -145,15 +154,11 @@ internal sealed class MultipartPut(
                 "make sure that the cluster has only one writer at a time"
             );
         var length = parts.Sum(part => part.Length);
-        var expected = SentPart.CombinedETag(parts);
-        if (
-            found.ContentLength != length
-            || (SentPart.IsMd5(found.ServerSideEncryptionMethod) && found.ETag.Trim('"') != expected)
-        )
+        if (found.ContentLength != length)
         {
             throw new StoreException(
                 StoreErrorKind.Failed,
-                $"cannot put {key} in bucket {requests.Bucket}: {length} bytes ({expected}) were sent, {found.ContentLength} ({found.ETag}) are stored",
+                $"cannot put {key} in bucket {requests.Bucket}: {length} bytes were sent, {found.ContentLength} are stored",
                 "report this together with the version of the server"
             );
         }

@@ -144,9 +144,8 @@ internal sealed class PartSender(
             UseChunkEncoding = false,
         };
         var answer = await UploadAsync(client, request, cancellationToken);
-        return
-            !SentPart.IsMd5(answer.ServerSideEncryptionMethod) || answer.ETag.Trim('"') == Convert.ToHexStringLower(md5)
-            ? new SentPart(number, part.Length, answer.ETag, md5)
+        return !SentPart.Contradicts(answer.ETag, answer.ServerSideEncryptionMethod, md5)
+            ? new SentPart(number, part.Length, answer.ETag)
             : throw new StoreException(
                 StoreErrorKind.Unavailable,
                 $"cannot put part {number} of {key}: {Convert.ToHexStringLower(md5)} was sent, {answer.ETag} arrived",

@@ -2,6 +2,7 @@ using System.Globalization;
 using System.Net;
 using System.Net.Sockets;
 using System.Security.Authentication;
+using System.Xml;
 using Amazon.Runtime;
 using Amazon.Runtime.Internal;
 using Amazon.S3;
@@ -29,6 +30,7 @@ internal sealed class S3ErrorMap(S3StoreOptions options, TimeProvider clock)
         )
         {
             RetryAfter = RetryAfterOf(error),
+            IsArchived = error is AmazonS3Exception { ErrorCode: "InvalidObjectState" },
         };
     }
 
@@ -61,7 +63,11 @@ internal sealed class S3ErrorMap(S3StoreOptions options, TimeProvider clock)
                 $"the connection broke: {io.Message}",
                 "check that the store and the network to it are up"
             ),
-            HttpRequestException or OperationCanceledException or AmazonUnmarshallingException or AmazonS3Exception => (
+            HttpRequestException
+            or OperationCanceledException
+            or AmazonUnmarshallingException
+            or XmlException
+            or AmazonS3Exception => (
                 StoreErrorKind.Unavailable,
                 $"the request was interrupted: {error.Message}",
                 "check that the store and the network to it are up"

@@ -1,4 +1,5 @@
 using System.Runtime.CompilerServices;
+using Amazon.S3;
 using Amazon.S3.Model;
 using Dr.Stores;
 
@@ -33,7 +34,10 @@ internal sealed class S3Listing(S3Requests requests)
             cancellationToken.ThrowIfCancellationRequested();
             if (ObjectKey.TryParse(item.Key, out var key))
             {
-                yield return new ObjectEntry(key, item.Size ?? 0, Utc(item.LastModified));
+                yield return new ObjectEntry(key, item.Size ?? 0, Utc(item.LastModified))
+                {
+                    IsInArchiveClass = IsArchiveClass(item.StorageClass),
+                };
             }
         }
     }
@@ -54,7 +58,11 @@ internal sealed class S3Listing(S3Requests requests)
         );
     }
 
-    private static DateTimeOffset Utc(DateTime? time) => new((time ?? default).ToUniversalTime());
+    // GLACIER_IR can be read at once. Intelligent-Tiering does not show its archive tiers in a listing.
+    public static bool IsArchiveClass(S3StorageClass? storageClass) =>
+        storageClass?.Value is "GLACIER" or "DEEP_ARCHIVE";
+
+    public static DateTimeOffset Utc(DateTime? time) => new((time ?? default).ToUniversalTime());
 
     private void Refuse(bool broken, string prefix, string reason)
     {

@@ -4,13 +4,21 @@ using Dr.Stores;
 
 namespace Dr.Infrastructure.S3;
 
-/// <summary>Locks objects after Put, and reads the lock back to confirm it.</summary>
-/// <remarks>RADOS Gateway silently drops the retention headers of multipart uploads, so they are never used.</remarks>
+/// <summary>Locks objects, and reads each lock back to confirm it.</summary>
+/// <remarks>RADOS Gateway silently drops the retention headers of multipart uploads, so those are locked afterwards.</remarks>
 internal sealed class S3Locking(S3Requests requests, S3ObjectLock rule, TimeProvider clock)
 {
     // why: stores keep whole seconds
     private static readonly TimeSpan Rounding = TimeSpan.FromSeconds(1);
     private volatile bool _bucketCanLock;
+    private volatile bool _hasDefaultRetention;
+
+    /// <summary>The lock to send with a new object, so that an interrupted put leaves none unlocked. Null if the bucket sets one itself.</summary>
+    public ObjectLockRetention? ForNewObject =>
+        _hasDefaultRetention ? null : new() { Mode = Mode, RetainUntilDate = (Until + Rounding).UtcDateTime };
+
+    /// <summary>The end of a lock that starts now.</summary>
+    public DateTimeOffset Until => clock.GetUtcNow().AddDays(rule.RetainDays);
 
     private ObjectLockRetentionMode Mode =>
         rule.Mode == S3LockMode.Compliance ? ObjectLockRetentionMode.Compliance : ObjectLockRetentionMode.Governance;
@@ -26,12 +34,14 @@ internal sealed class S3Locking(S3Requests requests, S3ObjectLock rule, TimeProv
         var request = new GetObjectLockConfigurationRequest { BucketName = requests.Bucket };
         try
         {
-            await requests.SendAsync(
+            var response = await requests.SendAsync(
                 "read the lock configuration of",
                 "the store",
                 (client, token) => client.GetObjectLockConfigurationAsync(request, token),
                 cancellationToken
             );
+            _hasDefaultRetention =
+                response.ObjectLockConfiguration?.Rule?.DefaultRetention is { Days: > 0 } or { Years: > 0 };
         }
         catch (StoreException error) when (error.Kind == StoreErrorKind.NotFound)
         {
@@ -41,17 +51,32 @@ internal sealed class S3Locking(S3Requests requests, S3ObjectLock rule, TimeProv
         _bucketCanLock = true;
     }
 
-    public async Task LockAsync(string key, string? version, CancellationToken cancellationToken)
+    public async Task<DateTimeOffset?> FindAsync(string key, CancellationToken cancellationToken) =>
+        EndOf(await ReadAsync(key, null, cancellationToken));
+
+    /// <param name="version">Null for the current one.</param>
+    /// <param name="keepsMode">Whether a governance lock stays one. Changing its mode takes a permission that Dr's accounts lack.</param>
+    public async Task LockAsync(
+        string key,
+        string? version,
+        DateTimeOffset until,
+        bool keepsMode,
+        CancellationToken cancellationToken
+    )
     {
-        var until = clock.GetUtcNow().AddDays(rule.RetainDays);
-        if (!IsEnough(await ReadAsync(key, version, cancellationToken), until))
+        var before = await ReadAsync(key, version, cancellationToken);
+        var mode =
+            EndOf(before) > clock.GetUtcNow() && (keepsMode || before!.Mode == ObjectLockRetentionMode.Compliance)
+                ? before!.Mode
+                : Mode;
+        if (!IsEnough(before, mode, until))
         {
-            await WriteAsync(key, version, until, cancellationToken);
+            await WriteAsync(key, version, mode, until, cancellationToken);
             var found = await ReadAsync(key, version, cancellationToken);
-            if (!IsEnough(found, until))
+            if (!IsEnough(found, mode, until))
             {
                 throw NotLocked(
-                    $"{key} is {found?.Mode?.Value ?? "not locked"} until {found?.RetainUntilDate:u}, expected {Mode} until {until:u}"
+                    $"{key} is {found?.Mode?.Value ?? "not locked"} until {found?.RetainUntilDate:u}, expected {mode} until {until:u}"
                 );
             }
         }
@@ -60,6 +85,7 @@ internal sealed class S3Locking(S3Requests requests, S3ObjectLock rule, TimeProv
     private Task<PutObjectRetentionResponse> WriteAsync(
         string key,
         string? version,
+        ObjectLockRetentionMode mode,
         DateTimeOffset until,
         CancellationToken cancellationToken
     )
@@ -69,7 +95,7 @@ internal sealed class S3Locking(S3Requests requests, S3ObjectLock rule, TimeProv
             BucketName = requests.Bucket,
             Key = key,
             VersionId = version,
-            Retention = new ObjectLockRetention { Mode = Mode, RetainUntilDate = until.UtcDateTime },
+            Retention = new ObjectLockRetention { Mode = mode, RetainUntilDate = until.UtcDateTime },
         };
         return requests.SendAsync(
             "lock",
@@ -104,10 +130,11 @@ internal sealed class S3Locking(S3Requests requests, S3ObjectLock rule, TimeProv
         }
     }
 
-    private bool IsEnough(ObjectLockRetention? found, DateTimeOffset until) =>
-        found?.RetainUntilDate is { } date
-        && new DateTimeOffset(date.ToUniversalTime()) >= until - Rounding
-        && (found.Mode == Mode || found.Mode == ObjectLockRetentionMode.Compliance);
+    private static DateTimeOffset? EndOf(ObjectLockRetention? retention) =>
+        retention?.RetainUntilDate is { } date ? new DateTimeOffset(date.ToUniversalTime()) : null;
+
+    private static bool IsEnough(ObjectLockRetention? found, ObjectLockRetentionMode mode, DateTimeOffset until) =>
+        EndOf(found) >= until - Rounding && (found!.Mode == mode || found.Mode == ObjectLockRetentionMode.Compliance);
 
     private StoreException NotLocked(string reason, Exception? error = null) =>
         new(

@@ -1,7 +1,10 @@
 using Amazon.S3;
 using Amazon.S3.Model;
+using Dr.Errors;
+using Dr.Findings;
 using Dr.Infrastructure.Retrying;
 using Dr.Randomness;
+using Dr.Segments;
 using Dr.Stores;
 
 namespace Dr.Infrastructure.S3;
@@ -13,7 +16,7 @@ namespace Dr.Infrastructure.S3;
 /// On a server without conditional completion (<see cref="S3ConditionalPuts"/>) two large puts of one key at once may both
 /// be accepted; the overwritten put fails if that can be detected.
 /// </remarks>
-public sealed class S3ObjectStore : IObjectStore, IUnfinishedPuts, IGuardedObjects, IDisposable
+public sealed class S3ObjectStore : IObjectStore, IUnfinishedPuts, IGuardedObjects, ILockingStore, IDisposable
 {
     private static readonly TimeSpan UndoTime = TimeSpan.FromSeconds(20);
     private readonly S3StoreOptions _options;
@@ -28,6 +31,7 @@ public sealed class S3ObjectStore : IObjectStore, IUnfinishedPuts, IGuardedObjec
     private readonly S3Reader _reader;
     private readonly S3Locking? _locking;
     private readonly S3Guards _guards;
+    private readonly S3BucketAsOf? _asOf;
 
     /// <exception cref="StoreException">The named profile does not exist. Nothing is sent yet.</exception>
     public S3ObjectStore(S3StoreOptions options, TimeProvider clock, IRandomSource random)
@@ -42,12 +46,16 @@ public sealed class S3ObjectStore : IObjectStore, IUnfinishedPuts, IGuardedObjec
         _reader = new S3Reader(_requests, _head, policy);
         _locking = options.ObjectLock is { } rule ? new S3Locking(_requests, rule, clock) : null;
         _guards = new S3Guards(_requests, _head, deletesVersions: _locking is not null);
+        _asOf = options.AsOf is { } time ? new S3BucketAsOf(_requests, _reader, time) : null;
     }
 
     public string Description =>
-        _options.Endpoint is { } endpoint
-            ? $"s3://{_options.Bucket} at {endpoint.Authority}"
-            : $"s3://{_options.Bucket}";
+        $"s3://{_options.Bucket}"
+        + (_options.Endpoint is { } endpoint ? $" at {endpoint.Authority}" : "")
+        + (_options.AsOf is { } time ? $" as of {RestoreMoment.Text(time)}" : "");
+
+    public TimeSpan? LockPeriod =>
+        _asOf is null && _options.ObjectLock is { } rule ? TimeSpan.FromDays(rule.RetainDays) : null;
 
     public StoreCapabilities Capabilities =>
         _options.EffectiveConditionalPuts switch
@@ -57,9 +65,14 @@ public sealed class S3ObjectStore : IObjectStore, IUnfinishedPuts, IGuardedObjec
             _ => StoreCapabilities.None,
         } | (_locking is null ? StoreCapabilities.None : StoreCapabilities.ObjectLock);
 
-    public async Task PutAsync(ObjectKey key, Stream content, CancellationToken cancellationToken)
+    public Task PutAsync(ObjectKey key, Stream content, CancellationToken cancellationToken) =>
+        PutAsync(key, content, inParts: false, cancellationToken);
+
+    /// <param name="inParts">Use a multipart upload for a small object too, in order to test it.</param>
+    public async Task PutAsync(ObjectKey key, Stream content, bool inParts, CancellationToken cancellationToken)
     {
         cancellationToken.ThrowIfCancellationRequested();
+        RefuseChange(key);
         if (_locking is not null)
         {
             await _locking.EnsureBucketCanLockAsync(cancellationToken);
@@ -68,10 +81,11 @@ public sealed class S3ObjectStore : IObjectStore, IUnfinishedPuts, IGuardedObjec
         var mark = NewMark();
         try
         {
-            var version = await PutAsync(key, content, mark, cancellationToken);
+            var until = _locking?.Until ?? default;
+            var version = await PutAsync(key, content, mark, inParts, cancellationToken);
             if (_locking is not null)
             {
-                await _locking.LockAsync(key.ToString(), version, cancellationToken);
+                await _locking.LockAsync(key.ToString(), version, until, keepsMode: false, cancellationToken);
             }
         }
         catch (Exception error)
@@ -84,6 +98,8 @@ public sealed class S3ObjectStore : IObjectStore, IUnfinishedPuts, IGuardedObjec
 
     public async Task DeleteAsync(ObjectKey key, CancellationToken cancellationToken)
     {
+        RefuseChange(key);
+
         // In a versioned bucket a plain delete only hides the object, and succeeds even if it is locked.
         var version = _locking is null ? null : (await _head.FindAsync(key, cancellationToken))?.VersionId;
         await DeleteAsync(key, version, cancellationToken);
@@ -92,26 +108,45 @@ public sealed class S3ObjectStore : IObjectStore, IUnfinishedPuts, IGuardedObjec
     public Task<Stream> OpenAsync(ObjectKey key, long offset, long? count, CancellationToken cancellationToken)
     {
         ArgumentOutOfRangeException.ThrowIfNegative(offset);
-        return _reader.OpenAsync(key, offset, count, cancellationToken);
+        return _asOf?.OpenAsync(key, offset, count, cancellationToken)
+            ?? _reader.OpenAsync(key, null, offset, count, cancellationToken);
     }
 
     public async Task<ObjectEntry?> FindAsync(ObjectKey key, CancellationToken cancellationToken) =>
-        await _head.FindAsync(key, cancellationToken) is { } found
+        _asOf is not null ? await _asOf.FindAsync(key, cancellationToken)
+        : await _head.FindAsync(key, cancellationToken) is { } found
             ? new ObjectEntry(
                 key,
                 found.ContentLength,
                 new DateTimeOffset((found.LastModified ?? default).ToUniversalTime())
             )
-            : null;
+        : null;
 
     public IAsyncEnumerable<ObjectEntry> ListAsync(string prefix, CancellationToken cancellationToken) =>
-        new S3Listing(_requests).EntriesAsync(prefix, cancellationToken);
+        _asOf?.ListAsync(prefix, cancellationToken) ?? new S3Listing(_requests).EntriesAsync(prefix, cancellationToken);
 
     public Task<int> SweepUnfinishedPutsAsync(string prefix, TimeSpan olderThan, CancellationToken cancellationToken) =>
         new S3UnfinishedUploads(_requests).AbortAsync(prefix, _clock.GetUtcNow() - olderThan, cancellationToken);
 
     public Task<ObjectGuard> FindGuardAsync(ObjectKey key, CancellationToken cancellationToken) =>
         _guards.FindAsync(key, cancellationToken);
+
+    public Task<DateTimeOffset?> FindLockAsync(ObjectKey key, CancellationToken cancellationToken) =>
+        _locking!.FindAsync($"{key}", cancellationToken);
+
+    public Task ExtendLockAsync(ObjectKey key, DateTimeOffset until, CancellationToken cancellationToken) =>
+        _locking!.LockAsync($"{key}", null, until, keepsMode: true, cancellationToken);
+
+    /// <inheritdoc cref="HiddenPoints.FindAsync" path="/returns"/>
+    public Task<HiddenPoints?> FindHiddenAsync(
+        StoreLayout layout,
+        Func<RecoveryPointId, bool> isWanted,
+        CancellationToken cancellationToken
+    ) => HiddenPoints.FindAsync(new S3Versions(_requests), layout, _locking is not null, isWanted, cancellationToken);
+
+    /// <inheritdoc cref="S3BucketRules"/>
+    public Task<IReadOnlyList<Finding>> CheckRulesAsync(StoreLayout layout, CancellationToken cancellationToken) =>
+        new S3BucketRules(_requests, _options.ObjectLock).CheckAsync(layout.Root, cancellationToken);
 
     public void Dispose()
     {
@@ -124,19 +159,20 @@ public sealed class S3ObjectStore : IObjectStore, IUnfinishedPuts, IGuardedObjec
         ObjectKey key,
         Stream content,
         PutMark mark,
+        bool inParts,
         CancellationToken cancellationToken
     )
     {
         using var first = new PartBuffer(_blocks);
         var more = await first.FillAsync(content, _options.PartSize, cancellationToken);
         cancellationToken.ThrowIfCancellationRequested();
-        if (more)
+        if (more || inParts)
         {
             var put = new MultipartPut(_requests, _head, _options, _blocks, _budget, _clock);
             return await put.RunAsync(key, first, content, mark, cancellationToken);
         }
 
-        var small = new SmallPut(_requests, _head, _options.EffectiveConditionalPuts);
+        var small = new SmallPut(_requests, _head, _options.EffectiveConditionalPuts, _locking?.ForNewObject);
         return await small.RunAsync(key, first, mark, cancellationToken);
     }
 
@@ -171,6 +207,18 @@ public sealed class S3ObjectStore : IObjectStore, IUnfinishedPuts, IGuardedObjec
             (client, token) => client.DeleteObjectAsync(request, token),
             cancellationToken
         );
+    }
+
+    private void RefuseChange(ObjectKey key)
+    {
+        if (_asOf is not null)
+        {
+            throw new DrException(
+                ErrorCode.Usage,
+                $"cannot change {key}: {Description} is read-only",
+                "run the command without --store-as-of"
+            );
+        }
     }
 
     private PutMark NewMark()

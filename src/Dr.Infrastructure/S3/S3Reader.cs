@@ -9,24 +9,31 @@ namespace Dr.Infrastructure.S3;
 /// <summary>Reads ranges of objects. An interrupted response is resumed on the same version of the object.</summary>
 internal sealed class S3Reader(S3Requests requests, S3Head head, RetryPolicy policy)
 {
-    public async Task<Stream> OpenAsync(ObjectKey key, long offset, long? count, CancellationToken cancellationToken)
+    /// <param name="version">Null for the current one.</param>
+    public async Task<Stream> OpenAsync(
+        ObjectKey key,
+        string? version,
+        long offset,
+        long? count,
+        CancellationToken cancellationToken
+    )
     {
         if (count == 0)
         {
-            return await OpenNothingAsync(key, cancellationToken);
+            return version is not null ? Stream.Null : await OpenNothingAsync(key, cancellationToken);
         }
 
         var name = key.ToString();
         var first = await requests.SendAsync(
             "open",
             name,
-            (client, token) => GetAsync(client, name, offset, count, null, token),
+            (client, token) => GetAsync(client, name, version, offset, count, null, token),
             cancellationToken
         );
         return first is null
             ? Stream.Null
             : new ResumingReadStream(
-                (done, token) => ReopenAsync(name, offset + done, count - done, first.ETag, token),
+                (done, token) => ReopenAsync(name, version, offset + done, count - done, first.ETag, token),
                 new S3BodyStream(requests, name, first),
                 policy,
                 cancellationToken
@@ -44,6 +51,7 @@ internal sealed class S3Reader(S3Requests requests, S3Head head, RetryPolicy pol
 
     private async Task<Stream> ReopenAsync(
         string name,
+        string? version,
         long offset,
         long? count,
         string etag,
@@ -53,7 +61,7 @@ internal sealed class S3Reader(S3Requests requests, S3Head head, RetryPolicy pol
         var answer = await requests.SendOnceAsync(
             "resume reading",
             name,
-            (client, token) => GetAsync(client, name, offset, count, etag, token),
+            (client, token) => GetAsync(client, name, version, offset, count, etag, token),
             cancellationToken
         );
         return answer is not null
@@ -69,6 +77,7 @@ internal sealed class S3Reader(S3Requests requests, S3Head head, RetryPolicy pol
     private async Task<GetObjectResponse?> GetAsync(
         IAmazonS3 client,
         string name,
+        string? version,
         long offset,
         long? count,
         string? etag,
@@ -79,6 +88,7 @@ internal sealed class S3Reader(S3Requests requests, S3Head head, RetryPolicy pol
         {
             BucketName = requests.Bucket,
             Key = name,
+            VersionId = version,
             EtagToMatch = etag,
             // Always set a range. Without one, the SDK checks an MD5 when the stream is closed, and its exception would hide Dr's damage report.
             ByteRange = new ByteRange(

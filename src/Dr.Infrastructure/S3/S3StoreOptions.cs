@@ -54,6 +54,9 @@ public sealed record S3StoreOptions
 
     public RetryOptions Retry { get; init; } = new();
 
+    /// <summary>Read a versioned bucket as it was at this time, and write nothing; null (the default) for its current state.</summary>
+    public DateTimeOffset? AsOf { get; init; }
+
     internal S3ConditionalPuts EffectiveConditionalPuts =>
         ConditionalPuts ?? (Endpoint is null ? S3ConditionalPuts.All : S3ConditionalPuts.SmallObjects);
 

@@ -1,10 +1,17 @@
+using Amazon.S3;
 using Amazon.S3.Model;
 using Dr.Stores;
 
 namespace Dr.Infrastructure.S3;
 
 /// <summary>Puts an object of at most one part with a single request.</summary>
-internal sealed class SmallPut(S3Requests requests, S3Head head, S3ConditionalPuts conditional)
+/// <param name="retention">The lock to set with the same request; null for none.</param>
+internal sealed class SmallPut(
+    S3Requests requests,
+    S3Head head,
+    S3ConditionalPuts conditional,
+    ObjectLockRetention? retention
+)
 {
     /// <returns>The version that the store gave the object, if it keeps versions.</returns>
     public async Task<string?> RunAsync(
@@ -55,6 +62,8 @@ internal sealed class SmallPut(S3Requests requests, S3Head head, S3ConditionalPu
             IfNoneMatch = conditional == S3ConditionalPuts.None ? null : "*",
             ServerSideEncryptionMethod = requests.Encryption?.Method,
             ServerSideEncryptionKeyManagementServiceKeyId = requests.Encryption?.Key,
+            ObjectLockMode = retention is null ? null : ObjectLockMode.FindValue(retention.Mode.Value),
+            ObjectLockRetainUntilDate = retention?.RetainUntilDate,
             ContentType = "application/octet-stream",
             Metadata = { [S3Head.PutIdHeader] = putId },
         };

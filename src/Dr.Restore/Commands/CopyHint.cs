@@ -2,12 +2,13 @@ using System.CommandLine;
 using Dr.Application.Configuration;
 using Dr.Catalogs;
 using Dr.Errors;
+using Dr.Findings;
 using Dr.Infrastructure.CommandLine;
 using Dr.Stores;
 
 namespace Dr.Restore.Commands;
 
-/// <summary>If a command fails because of its store, names another store that has the point.</summary>
+/// <summary>If a command fails because of its store, names another store or an earlier time that has the point.</summary>
 internal static class CopyHint
 {
     public static async Task<ErrorCode?> RunAsync(
@@ -16,6 +17,7 @@ internal static class CopyHint
         CancellationToken cancellationToken
     )
     {
+        await RefuseHiddenLatestAsync(invocation, cancellationToken);
         try
         {
             var code = await run();
@@ -40,6 +42,43 @@ internal static class CopyHint
         }
     }
 
+    // Otherwise `latest` would silently mean an older point.
+    private static async Task RefuseHiddenLatestAsync(Invocation invocation, CancellationToken cancellationToken)
+    {
+        if (
+            invocation.Command is ListCommand or ResumeCommand
+            || PointOf(invocation) is not ("latest" or "latest-proven")
+            || TryRead(invocation) is not { } configuration
+        )
+        {
+            return;
+        }
+
+        var named = ClusterOf(invocation);
+        foreach (var cluster in configuration.Clusters.Where(cluster => named is null || $"{cluster.Name}" == named))
+        {
+            if (
+                await HiddenPointsCheck.RunAsync(
+                    configuration,
+                    cluster.Name,
+                    invocation.Surroundings,
+                    _ => true,
+                    cancellationToken,
+                    newestOnly: true
+                ) is
+                { Severity: Severity.Critical } hidden
+            )
+            {
+                throw new DrException(ErrorCode.Damaged, hidden.Message, $"{hidden.Hint}, or name a point by its id");
+            }
+        }
+    }
+
+    private static string? ClusterOf(Invocation invocation) =>
+        invocation.Options.OfType<Option<string>>().FirstOrDefault(option => option.Name == "--cluster") is { } option
+            ? invocation.Value(option)
+            : null;
+
     private static async Task<string?> FindAsync(Invocation invocation, CancellationToken cancellationToken)
     {
         var point = PointOf(invocation);
@@ -48,34 +87,64 @@ internal static class CopyHint
             return null;
         }
 
-        var cluster = invocation.Options.OfType<Option<string>>().FirstOrDefault(option => option.Name == "--cluster");
-        var others = configuration.Copies.Select(copy => copy.Name).Where(name => name != configuration.StoreName);
-        foreach (var name in others)
+        var named = ClusterOf(invocation);
+        var isId = RecoveryPointId.TryParse(point, out var wanted);
+
+        // A run takes its cluster from the inventory. Only an id identifies a point among several clusters.
+        var clusters = configuration
+            .Clusters.Where(one => named is null ? configuration.Clusters.Count == 1 || isId : $"{one.Name}" == named)
+            .ToList();
+        var hints = new List<string?>();
+        foreach (var one in clusters)
         {
-            var other = configuration.Using(name);
-            var named = cluster is null ? null : invocation.Value(cluster);
-            // A run takes its cluster from the inventory. Only an id identifies a point among several clusters.
-            var clusters = other.Clusters.Where(one =>
-                named is null
-                    ? other.Clusters.Count == 1 || RecoveryPointId.TryParse(point, out _)
-                    : $"{one.Name}" == named
-            );
-            foreach (var one in clusters)
-            {
-                var (id, _) = await CopyQuery.AskAsync(
-                    other,
-                    one,
+            hints.Add(await FindCopyAsync(invocation, configuration, one, point, cancellationToken));
+
+            // list reports hidden points itself.
+            if (
+                invocation.Command is not ListCommand
+                && await HiddenPointsCheck.RunAsync(
+                    configuration,
+                    one.Name,
                     invocation.Surroundings,
-                    async (points, stop) =>
-                        await points.SelectAsync(point, stop) is { State: not Proofs.PointState.Suspect } entry
-                            ? $"{entry.Point.Id}"
-                            : null,
+                    id => !isId || id == wanted,
                     cancellationToken
-                );
-                if (id is not null)
-                {
-                    return $"the copy '{name}' has point {id}: run the command with `--store {name}`";
-                }
+                )
+                    is { } hidden
+            )
+            {
+                hints.Add($"{hidden.Message}; {hidden.Hint}");
+            }
+        }
+
+        return string.Join(". Alternatively, ", hints.OfType<string>()) is [_, ..] text ? text : null;
+    }
+
+    private static async Task<string?> FindCopyAsync(
+        Invocation invocation,
+        DrConfiguration configuration,
+        ClusterOptions cluster,
+        string point,
+        CancellationToken cancellationToken
+    )
+    {
+        foreach (
+            var name in configuration.Copies.Select(copy => copy.Name).Where(name => name != configuration.StoreName)
+        )
+        {
+            var (id, _) = await CopyQuery.AskAsync(
+                configuration.Using(name),
+                cluster,
+                invocation.Surroundings,
+                async (points, stop) =>
+                    await points.SelectAsync(point, stop)
+                        is { State: not Proofs.PointState.Suspect, Archived: null } entry
+                        ? $"{entry.Point.Id}"
+                        : null,
+                cancellationToken
+            );
+            if (id is not null)
+            {
+                return $"the copy '{name}' has point {id}: run the command with `--store {name}`";
             }
         }
 

@@ -55,8 +55,30 @@ internal sealed class ListCommand : DrCommand
                 cancellationToken
             ),
         };
+        // Without Object Lock, Dr's own prunes hide points too, so only a store without an intact point is examined.
+        var intact = listing
+            .Points.Where(point => point.State != PointState.Suspect)
+            .Select(point => point.Id)
+            .ToHashSet();
+        var hidden =
+            intact.Count == 0 || configuration.Store.S3?.ObjectLock is not null
+                ? await HiddenPointsCheck.RunAsync(
+                    configuration,
+                    cluster.Name,
+                    invocation.Surroundings,
+                    id => !intact.Contains(id),
+                    cancellationToken
+                )
+                : null;
+        if (hidden is not null && (intact.Count == 0 || hidden.Code == HiddenPointsCheck.Code))
+        {
+            view = view with { Findings = [hidden, .. view.Findings] };
+        }
+
         invocation.Write(view, screen => Show(screen, view, points.Layout.PointsPrefix, invocation.Clock.GetUtcNow()));
-        return listing.Findings.Any(finding => finding.Severity == Severity.Critical) ? ErrorCode.Damaged : null;
+        return listing.Findings.Append(hidden).Any(finding => finding?.Severity == Severity.Critical)
+            ? ErrorCode.Damaged
+            : null;
     }
 
     // An unreadable segment must not hide the points.
@@ -83,7 +105,7 @@ internal sealed class ListCommand : DrCommand
         if (view.Points.Count == 0)
         {
             screen.WriteLine(
-                view.Findings.Count > 0
+                view.Findings.Any(finding => finding.IsDegrading)
                     ? $"No recovery point of cluster {view.Cluster} in {view.Store} can be trusted or read."
                     // With a different name or prefix in dr.yaml, a full store looks empty.
                     : $"Cluster {view.Cluster} has no recovery points in {view.Store} under {folder}. If you expected some, check whether `name` or `prefix` in dr.yaml has changed since they were created."
@@ -128,14 +150,14 @@ internal sealed class ListCommand : DrCommand
 
     private static string Describe(ListedCopy copy) =>
         copy.LagSeconds is not { } lag ? $"cannot be read: {copy.Problem}"
-        : copy.Problem is not null ? $"INCOMPLETE: {copy.Problem}"
+        : copy.Problem is not null ? $"{(copy.Archived ? "ARCHIVED" : "INCOMPLETE")}: {copy.Problem}"
         : $"{(lag == 0 ? "up to date" : $"lag {HumanText.Duration(TimeSpan.FromSeconds(lag))}")}; {(copy.Newest is { } id ? $"newest point {id}" : "no points")}";
 
     private static string[] Cells(ListedPoint point, DateTimeOffset now) =>
         [
             $"{point.Id}",
             HumanText.Age(now - point.Time),
-            point.State.Word(),
+            point.Archived && point.State != PointState.Suspect ? "archived" : point.State.Word(),
             HumanText.Size(point.Size),
             string.Join(", ", point.Sources),
             string.Join("; ", Notes(point)),

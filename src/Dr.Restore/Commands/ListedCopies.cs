@@ -44,7 +44,11 @@ internal static class ListedCopies
                         segments,
                         now
                     );
-                    return new ListedCopy(copy.Name, newest, Math.Round(lag.TotalSeconds, 3), loss);
+                    var isArchived = copied is [{ Archived: not null }, ..];
+                    loss ??= isArchived
+                        ? $"its newest point must be retrieved first; see `dr-restore list --store {copy.Name}`"
+                        : null;
+                    return new ListedCopy(copy.Name, newest, Math.Round(lag.TotalSeconds, 3), loss, isArchived);
                 },
                 cancellationToken
             );

@@ -57,10 +57,13 @@ internal sealed class VerifyCommand : DrCommand
             var took = invocation.Clock.GetElapsedTime(began).TotalSeconds;
             var proof = recorder is null ? null : await recorder.RecordAsync(point, report, took, cancellationToken);
             var ofProofs = await points.Catalog.CheckProofsAsync(point, cancellationToken);
+            var ofLocks = report.Passed
+                ? await points.Locks.RunAsync(point, checksAllShared: true, cancellationToken)
+                : [];
             return new VerificationView(
                 report with
                 {
-                    Findings = [.. report.Findings, .. ofProofs],
+                    Findings = [.. report.Findings, .. ofProofs, .. ofLocks],
                 },
                 report.Passed,
                 proof

@@ -30,14 +30,22 @@ internal sealed record ListView(
             [
                 .. listing.Findings,
                 .. listing.Points.SelectMany(point => point.MissingShared).Distinct(),
+                .. ArchivedObjects.Findings(listing.Points.Select(point => (point.Id, point.Archived))),
                 .. holds.Findings,
             ]
         );
 }
 
 /// <param name="Newest">Its newest point.</param>
+/// <param name="Archived">Its newest point must be retrieved from an archive before it can be read.</param>
 /// <param name="Problem">What it has lost; or why it cannot be read, in which case the lag is unknown.</param>
-internal sealed record ListedCopy(string Name, RecoveryPointId? Newest, double? LagSeconds, string? Problem);
+internal sealed record ListedCopy(
+    string Name,
+    RecoveryPointId? Newest,
+    double? LagSeconds,
+    string? Problem,
+    bool Archived = false
+);
 
 internal sealed record ListedPoint(
     RecoveryPointId Id,
@@ -49,7 +57,8 @@ internal sealed record ListedPoint(
     IReadOnlyList<string> Sources,
     bool Held,
     IReadOnlyList<string> Gaps,
-    IReadOnlyList<string> Missing
+    IReadOnlyList<string> Missing,
+    bool Archived
 )
 {
     public static ListedPoint Of(PointSummary point, KnownHolds holds) =>
@@ -64,7 +73,8 @@ internal sealed record ListedPoint(
             [.. point.Sources.Where(source => source != KeyFacts.SourceName || HoldsKeys(point))],
             holds.ByPoint.Contains(point.Id),
             point.Gaps,
-            point.Missing
+            point.Missing,
+            point.Archived is not null
         );
 
     // All keys may be in escrow, or their hosts may have been down. The list must show this to a user who needs the keys.

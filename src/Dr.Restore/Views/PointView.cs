@@ -27,6 +27,7 @@ internal sealed record PointView(
             [
                 .. entry.DamagedProofs.Select(proof => proof.ToFinding(entry.Point, entry.Proofs)),
                 .. entry.MissingShared,
+                .. ArchivedObjects.Findings([(entry.Point.Id, entry.Archived)]),
                 .. holds.Findings,
             ],
             entry.Point.Gaps,

@@ -17,22 +17,49 @@ internal sealed record Alert(
     int Count = 1
 )
 {
+    private const int MaxShown = 10;
+    private const int MaxHints = 3;
+
     /// <summary>Identifies the alert for deduplication.</summary>
     [JsonIgnore]
     public string Key => $"{Subject}/{Code}";
 
+    /// <summary>What its findings are about, one on each line. Points are left out, because every night has a new one.</summary>
+    public string? About { get; init; }
+
     public static IEnumerable<Alert> Of(string subject, IEnumerable<Finding> findings) =>
         from finding in findings
         where finding.IsDegrading
+        orderby finding.Severity descending
         group finding by finding.Code into same
-        let worst = same.MaxBy(finding => finding.Severity)!
-        let count = same.Count()
-        select new Alert(
-            worst.Severity,
-            same.Key,
-            subject,
-            count > 1 ? $"{worst.Message} (and {count - 1} more)" : worst.Message,
-            worst.Hint,
-            count
+        select Combine(subject, [.. same]);
+
+    private static Alert Combine(string cluster, IReadOnlyList<Finding> findings)
+    {
+        // One for each subject first, so that many findings about one source do not displace another source.
+        var shown = findings.DistinctBy(finding => finding.Subject).Union(findings).Take(MaxShown).ToList();
+        var lines = shown.Select(finding =>
+            finding.Subject == cluster || finding.Message.Contains(finding.Subject, StringComparison.Ordinal)
+                ? finding.Message
+                : $"{finding.Subject}: {finding.Message}"
         );
+        var about = shown
+            .Select(finding => finding.Subject)
+            .Where(name => name != cluster && !RecoveryPointId.TryParse(name, out _))
+            .Distinct();
+        return new Alert(
+            findings[0].Severity,
+            findings[0].Code,
+            cluster,
+            string.Join('\n', lines) + (findings.Count > MaxShown ? $"\nand {findings.Count - shown.Count} more" : ""),
+            string.Join(
+                '\n',
+                shown.Select(finding => finding.Hint).Where(hint => hint.Length > 0).Distinct().Take(MaxHints)
+            ),
+            findings.Count
+        )
+        {
+            About = string.Join('\n', about) is [_, ..] text ? text : null,
+        };
+    }
 }

@@ -1,4 +1,6 @@
 using System.Collections.Concurrent;
+using System.Threading.Channels;
+using Dr.Catalogs;
 using Dr.Findings;
 using Dr.Protection;
 using Dr.Runs;
@@ -36,6 +38,13 @@ internal sealed class AlertDispatcher(
 
     // Problems of this process, or problems that only it detected, by Alert.Key.
     private readonly ConcurrentDictionary<string, Alert> _found = new();
+
+    // The first poll of a cluster starts a cycle at once. A service that is killed within each minute would otherwise never alert.
+    private readonly ConcurrentDictionary<ClusterName, bool> _polled = new();
+    private readonly Channel<bool> _wake = Channel.CreateBounded<bool>(
+        new BoundedChannelOptions(1) { FullMode = BoundedChannelFullMode.DropWrite }
+    );
+
     private volatile AlertState _memory = new();
 
     /// <summary>The state after the last cycle.</summary>
@@ -47,8 +56,8 @@ internal sealed class AlertDispatcher(
             // _found comes first, so that a user who reloads the service sees the result before the next cycle.
             .. _found
                 .Values.Concat(OpenOfService)
-                // Each cluster reports this one itself.
-                .Where(alert => alert.Code != AlertRules.StoreCode)
+                // Each cluster reports these itself.
+                .Where(alert => alert.Code is not (AlertRules.StoreCode or KnownPoints.Code))
                 .DistinctBy(alert => alert.Key)
                 .Select(alert => new Finding(
                     alert.Severity,
@@ -83,7 +92,15 @@ internal sealed class AlertDispatcher(
     {
         _restores[protection.Cluster] = protection.PredictedRecovery ?? protection.Objective.RecoveryTime;
         Over(AlertRules.StoreCode, $"{protection.Cluster}");
+
+        // Also recorded per process, because another instance may never have seen those points.
+        Replace(
+            $"{protection.Cluster}",
+            [KnownPoints.Code],
+            protection.Findings.Where(finding => finding.Code == KnownPoints.Code)
+        );
         _notes.Enqueue(memory => memory.With(protection));
+        WakeOnce(protection.Cluster);
     }
 
     public void Unknown(ClusterName cluster, Exception reason)
@@ -93,6 +110,7 @@ internal sealed class AlertDispatcher(
         // Also recorded per process, because a successful poll by another instance ends the shared outage.
         var here = new AlertState().With(cluster, reason, now);
         _found[$"{cluster}/{AlertRules.StoreCode}"] = AlertRules.Store(here).Single();
+        WakeOnce(cluster);
     }
 
     /// <summary>Raises an alert for this process. It lasts until <see cref="Over"/>, a restart or a reload of dr.yaml.</summary>
@@ -136,11 +154,19 @@ internal sealed class AlertDispatcher(
 
     protected override async Task ExecuteAsync(CancellationToken stoppingToken)
     {
-        using var timer = new PeriodicTimer(s_every, clock);
+        await using var timer = clock.CreateTimer(_ => _wake.Writer.TryWrite(true), null, s_every, s_every);
         do
         {
             await TurnAsync(stoppingToken);
-        } while (await timer.WaitForNextTickAsync(stoppingToken));
+        } while (await _wake.Reader.ReadAsync(stoppingToken));
+    }
+
+    private void WakeOnce(ClusterName cluster)
+    {
+        if (_polled.TryAdd(cluster, true))
+        {
+            _wake.Writer.TryWrite(true);
+        }
     }
 
     private void NoteSilence(DateTimeOffset now)

@@ -20,7 +20,7 @@ internal static class AlertRules
                 )
                 .Where(alert => !IsSummary(memory, alert))
                 .GroupBy(alert => alert.Key)
-                .Select(same => same.MaxBy(alert => alert.Severity)!),
+                .Select(same => same.MaxBy(alert => (alert.Severity, alert.Count, alert.Message.Length))!),
         ];
 
     /// <summary>One alert for all clusters in the store.</summary>
@@ -54,6 +54,7 @@ internal static class AlertRules
         )
         || (
             (source == $"{alert.Subject}/verify" || source == $"{alert.Subject}/prove")
+            && alert.Severity == Severity.Critical
             && Tells(memory, alert.Subject, "protection.suspect")
         );
 

@@ -1,3 +1,4 @@
+using Dr.Capture;
 using Dr.Errors;
 using Dr.Protection;
 using Dr.Service.Work;
@@ -59,7 +60,14 @@ internal sealed record AlertState
             // Without this limit, repeated short outages would suppress the alert indefinitely.
             && protection.At - lateSince < Outage.CatchingUp
             && before?.Alerts.Any(alert => alert.Code == Late) != true;
-        var alerts = Alert.Of(cluster, protection.Findings).Where(alert => !isExcused || alert.Code != Late);
+
+        // The findings of the newest point come from the store, because its backup may have failed in part or run elsewhere.
+        var ofPoint = protection.Newest?.Point is { IsDegraded: true } newest
+            ? newest.Manifest.Findings.Where(finding => finding.Code != SourceFailure.Code)
+            : [];
+        var alerts = Alert
+            .Of(cluster, protection.Findings.Concat(ofPoint))
+            .Where(alert => !isExcused || alert.Code != Late);
         var look = new Observation(protection.At, [.. alerts]) { LateSince = lateSince };
         return this with { Outages = outages, Seen = seen.With(cluster, look) };
     }

@@ -59,7 +59,10 @@ internal sealed class AlertTracker(TimeSpan patience)
             {
                 Told = notice.IsOver
                     ? entry.Told.Without(channel)
-                    : entry.Told.With(channel, new SentNotice(now, alert.Severity, alert.Count)),
+                    : entry.Told.With(
+                        channel,
+                        new SentNotice(now, alert.Severity, alert.Count) { About = alert.About }
+                    ),
             };
         }
 

@@ -21,6 +21,20 @@ internal sealed record Observation(DateTimeOffset At, IReadOnlyList<Alert> Alert
     /// <summary>Removes failures of jobs that the store shows as done, and all alerts of drills before the latest one.</summary>
     /// <param name="seen">The polled cluster, which may differ from the source's.</param>
     public Observation After(string source, ClusterProtection seen) =>
+        WithoutOlderFindings(source, seen).WithoutSettled(source, seen);
+
+    // A later backup, such as one that accepts a change, replaces the findings of this one.
+    private Observation WithoutOlderFindings(string source, ClusterProtection seen) =>
+        source == AlertState.SourceOf(seen.Cluster, WorkKind.Backup)
+        && seen.Past.FirstOrDefault()?.Point is { Missing: [] } newest
+        && newest.StartedAt > At
+            ? this with
+            {
+                Alerts = [.. Alerts.Where(alert => WorkAlerts.IsFailure(alert) || alert.Code == AlertRules.LateCode)],
+            }
+            : this;
+
+    private Observation WithoutSettled(string source, ClusterProtection seen) =>
         source.Split('/') is [var cluster, var word]
         && cluster == seen.Cluster.ToString()
         && Enum.TryParse<WorkKind>(word, ignoreCase: true, out var kind)

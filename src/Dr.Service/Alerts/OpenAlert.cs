@@ -29,5 +29,11 @@ internal sealed record OpenAlert(Alert Alert, DateTimeOffset Since)
 /// <summary>The time and severity of a delivered notification.</summary>
 internal sealed record SentNotice(DateTimeOffset At, Severity Severity, int Count)
 {
-    public bool IsOutdoneBy(Alert alert) => alert.Severity > Severity || alert.Count > Count;
+    /// <inheritdoc cref="Alert.About"/>
+    public string? About { get; init; }
+
+    public bool IsOutdoneBy(Alert alert) =>
+        alert.Severity > Severity
+        || alert.Count > Count
+        || (About is not null && alert.About?.Split('\n').Except(About.Split('\n')).Any() == true);
 }

@@ -2,10 +2,13 @@ using Dr.Application.Configuration;
 using Dr.Capture;
 using Dr.Catalogs;
 using Dr.Errors;
+using Dr.Findings;
 using Dr.Infrastructure.CommandLine;
 using Dr.Infrastructure.Hosts;
 using Dr.Infrastructure.Modules;
 using Dr.Leases;
+using Dr.Locks;
+using Dr.Manifests;
 using Dr.Pipelines.Age;
 using Dr.Runs;
 using Dr.Service.Work;
@@ -90,14 +93,51 @@ internal sealed class BackupComposition : IDisposable
             random,
             progress,
             look
-        );
+        )
+        {
+            // Accepting one item does not accept a loss in the rest of its source.
+            Accepted = [.. Accepted.Where(item => !item.Contains(':', StringComparison.Ordinal)).Distinct()],
+            Compared = recent.Count > 0 ? recent : await ReadRecentOfCopiesAsync(cancellationToken),
+            LockAsync = new PointLocks(_store, _layout, SourceModules.SharedObjects(_surroundings), clock).LockAsync,
+        };
         return await run.RunAsync(cancellationToken);
+    }
+
+    /// <summary>For a backup by hand or from cron. The service makes this check whenever it reads the store.</summary>
+    /// <returns>A finding if points have disappeared from the store.</returns>
+    public async Task<Finding?> CheckKnownPointsAsync(CancellationToken cancellationToken)
+    {
+        var ids = await KnownPoints.ListAsync(_store, _layout, cancellationToken);
+        return await new KnownPoints(_configuration.State, _store, _layout, _surroundings.Clock).CheckAsync(
+            ids,
+            cancellationToken
+        );
     }
 
     public void Dispose()
     {
         _signingKey.Dispose();
         (_store as IDisposable)?.Dispose();
+    }
+
+    // After the loss of the primary store, only a copy knows what the sources held, and its prunes must keep that point.
+    private async Task<IReadOnlyList<RecoveryPoint>> ReadRecentOfCopiesAsync(CancellationToken cancellationToken)
+    {
+        var points = new List<RecoveryPoint>();
+        foreach (var copy in _configuration.Copies)
+        {
+            var (recent, _) = await CopyQuery.AskAsync<IReadOnlyList<RecoveryPoint>>(
+                _configuration.Using(copy.Name),
+                _cluster,
+                _surroundings,
+                async (store, stop) =>
+                    await store.Catalog.ReadRecentAsync(_surroundings.Clock.GetUtcNow() - Shrinkage.Memory, stop),
+                cancellationToken
+            );
+            points.AddRange(recent ?? []);
+        }
+
+        return [.. points.DistinctBy(point => point.Id).OrderByDescending(point => point.Id)];
     }
 
     // All trusted keys are used, so that data missing since earlier points is still detected after the signing key is rotated.

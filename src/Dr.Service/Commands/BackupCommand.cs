@@ -1,12 +1,14 @@
 using System.CommandLine;
 using Dr.Application.Configuration;
 using Dr.Capture;
+using Dr.Catalogs;
 using Dr.Errors;
 using Dr.Infrastructure.CommandLine;
 using Dr.Infrastructure.Wording;
 using Dr.Manifests;
 using Dr.Service.Backups;
 using Dr.Sources.Kubernetes.Selection;
+using Dr.Stores;
 using Spectre.Console;
 
 namespace Dr.Service.Commands;
@@ -18,7 +20,7 @@ internal sealed class BackupCommand : DrCommand
     private readonly Option<string[]> _accept = new("--accept")
     {
         Description =
-            "take the present state of this item as good, for example a volume that was emptied on purpose; repeatable",
+            "take the present state of a source, a volume or the store as good, for example after a deliberate deletion; repeatable",
         HelpName = "SOURCE[:NAME]",
     };
 
@@ -47,29 +49,48 @@ internal sealed class BackupCommand : DrCommand
     {
         var configuration = invocation.ReadConfiguration();
         var cluster = configuration.Cluster(invocation.Required(_cluster));
-        var accepted = invocation.Value(_accept) ?? [];
-        if (
-            accepted.FirstOrDefault(item => cluster.Sources.All(source => source.Name != item.Split(':')[0])) is
-            { } unknown
-        )
+        var accepted = (invocation.Value(_accept) ?? []).ToLookup(item => item.Split(':')[0] == KnownPoints.AcceptName);
+        var stores = accepted[true]
+            .Select(item => configuration.Using(item.Split(':', 2).ElementAtOrDefault(1)))
+            .ToList();
+
+        // A source that was removed from dr.yaml can be accepted too.
+        var sources = SourceModules.Of(invocation.Surroundings).Select(module => module.Name);
+        if (accepted[false].FirstOrDefault(item => !sources.Contains(item.Split(':')[0])) is { } unknown)
         {
             throw new DrException(
                 ErrorCode.Usage,
                 $"--accept {unknown} names no source of cluster {cluster.Name}",
-                "copy the value from the hint of the finding, for example volumes:shop/data"
+                "copy the value from the hint of the finding, for example etcd, volumes:shop/data or store"
             );
         }
+
         var pace = BackupComposition.PaceOf(configuration, invocation.Surroundings);
         using var composition = new BackupComposition(configuration, cluster, invocation.Surroundings, pace)
         {
-            Accepted = accepted,
+            Accepted = [.. accepted[false]],
         };
         // A manual backup always creates a point, even if another run has just created one.
         var report = await invocation.WithProgressAsync(progress =>
             composition.RunAsync(look: null, progress, cancellationToken)
         );
+        foreach (var options in stores.Select(one => one.Store))
+        {
+            var store = ConfiguredStore.Open(options, invocation.Surroundings);
+            using var connections = store as IDisposable;
+            await StoreMarkers.AddAsync(
+                store,
+                new StoreLayout(options.Prefix, cluster.Name),
+                StoreMarkers.Accepted,
+                $"{report.Id}",
+                cancellationToken
+            );
+        }
+
+        var vanished = await composition.CheckKnownPointsAsync(cancellationToken);
+        report = vanished is null ? report : report with { Findings = [vanished, .. report.Findings] };
         invocation.Write(report, screen => Show(screen, report));
-        return report.Outcome;
+        return report.Outcome ?? (vanished is null ? null : ErrorCode.Degraded);
     }
 
     private static void Show(IAnsiConsole screen, BackupReport report)

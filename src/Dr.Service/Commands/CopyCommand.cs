@@ -26,6 +26,8 @@ internal sealed class CopyCommand : DrCommand
         HelpName = "NAME",
     };
 
+    private readonly StoreAsOfOption _asOf = new();
+
     public CopyCommand(Surroundings surroundings)
         : base(surroundings, "copy", "Copy what is new in the primary store to its copies, or refill it from one.")
     {
@@ -35,6 +37,8 @@ internal sealed class CopyCommand : DrCommand
             option.CompleteFromConfiguration(surroundings, ConfiguredWords.Stores);
             Options.Add(option);
         }
+
+        Options.Add(_asOf);
     }
 
     public override IReadOnlyList<Example> Examples =>
@@ -49,6 +53,7 @@ internal sealed class CopyCommand : DrCommand
         var cluster = configuration.Cluster(invocation.Required(_cluster)).Name;
         var from = configuration.Using(invocation.Value(_from));
         var targets = Targets(from, invocation.Value(_to));
+        from = _asOf.Apply(from, invocation);
         var results = await invocation.WithProgressAsync(async progress =>
             await targets
                 .ToAsyncEnumerable()
@@ -107,6 +112,28 @@ internal sealed class CopyCommand : DrCommand
         {
             report = await composition.Points.RunAsync(cancellationToken);
             report = report.Add(await composition.Segments.RunAsync(cancellationToken));
+            report = report.Add(
+                new CopyReport { Findings = composition.Points.Vanished is { } vanished ? [vanished] : [] }
+            );
+            if (from.Original is not null)
+            {
+                // A refill must not look complete if its source hides points, or has some that cannot be read.
+                var hidden = await HiddenPointsCheck.RunAsync(
+                    from,
+                    cluster,
+                    surroundings,
+                    _ => true,
+                    cancellationToken,
+                    newestOnly: from.Store.S3?.ObjectLock is null
+                );
+                report = report.Add(
+                    new CopyReport
+                    {
+                        Findings = [.. composition.Points.Unreadable, .. hidden is null ? [] : new[] { hidden }],
+                    }
+                );
+            }
+
             return (CopiedStore.Of(to.StoreName, report, composition.Points.Newest), null);
         }
         catch (DrException failure) when (!cancellationToken.IsCancellationRequested)

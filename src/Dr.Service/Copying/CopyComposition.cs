@@ -1,4 +1,5 @@
 using Dr.Application.Configuration;
+using Dr.Catalogs;
 using Dr.Copies;
 using Dr.Infrastructure.CommandLine;
 using Dr.Infrastructure.Hosts;
@@ -36,11 +37,17 @@ internal sealed class CopyComposition : IDisposable
         _source = ConfiguredStore.OpenReader(from.Store, surroundings);
         _target = ConfiguredStore.Open(to.Store, surroundings);
         var (read, written) = (new StoreLayout(from.Store.Prefix, cluster), new StoreLayout(to.Store.Prefix, cluster));
-        var objects = new ObjectCopier(_source, read, _target, written, _trusted, progress, pace);
+        var objects = new ObjectCopier(_source, read, _target, written, _trusted, progress, pace)
+        {
+            Clock = surroundings.Clock,
+        };
         var leases = new StoreLeases(_target, written, new LinuxLeaseHolders(), surroundings.Clock);
         Points = new PointCopier(objects, to.Cluster($"{cluster}").Retention, leases, surroundings.Clock)
         {
             Shared = SourceModules.SharedObjects(surroundings),
+            Known = to.Original is null
+                ? null
+                : new KnownPoints(to.StoreState, _target, written, surroundings.Clock, to.StoreName),
             Segments = PruneComposition.SegmentRetentionOf(_source, read, _trusted, surroundings),
         };
         Segments = new SegmentCopier(objects, surroundings.Clock);

@@ -139,7 +139,13 @@ internal sealed class CopyLoops(
             finally
             {
                 uploads.Release();
-                Change(status => status with { NewestPoint = composition.Points.Newest ?? status.NewestPoint });
+                Change(status =>
+                    status with
+                    {
+                        NewestPoint = composition.Points.Newest ?? status.NewestPoint,
+                        Vanished = composition.Points.HasListed ? composition.Points.Vanished : status.Vanished,
+                    }
+                );
             }
 
             // Only after a run, which has copied the holds.

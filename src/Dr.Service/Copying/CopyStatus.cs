@@ -1,6 +1,8 @@
+using Dr.Catalogs;
 using Dr.Copies;
 using Dr.Findings;
 using Dr.Infrastructure.Wording;
+using Dr.Locks;
 using Dr.Segments;
 
 namespace Dr.Service.Copying;
@@ -17,11 +19,23 @@ internal sealed record CopyStatus(ClusterName Cluster, string Name, DateTimeOffs
     private static readonly TimeSpan s_toleratedFailure = TimeSpan.FromMinutes(15);
 
     public static IReadOnlyList<string> Codes { get; } =
-    [LagCode, PruneCode, CopyReport.FailedCode, CopyReport.DamagedCode, CopyReport.DiffersCode];
+    [
+        LagCode,
+        PruneCode,
+        CopyReport.FailedCode,
+        CopyReport.DamagedCode,
+        CopyReport.DiffersCode,
+        KnownPoints.CopyCode,
+        ArchivedObjects.Code,
+        PointLocks.Code,
+    ];
 
     public CopyPart Points { get; init; } = new();
 
     public CopyPart Segments { get; init; } = new();
+
+    /// <inheritdoc cref="PointCopier.Vanished"/>
+    public Finding? Vanished { get; init; }
 
     /// <summary>The problems of its last prune.</summary>
     public IReadOnlyList<Finding> Pruning { get; init; } = [];
@@ -55,7 +69,9 @@ internal sealed record CopyStatus(ClusterName Cluster, string Name, DateTimeOffs
             yield return new Finding(Severity.Warning, LagCode, Name, message, hint);
         }
 
-        foreach (var finding in Points.Findings.Concat(Segments.Findings).Concat(Pruning))
+        foreach (
+            var finding in Points.Findings.Concat(Segments.Findings).Concat(Pruning).Append(Vanished).OfType<Finding>()
+        )
         {
             yield return finding with
             {

@@ -37,7 +37,11 @@ internal sealed class VerifyWork(DrConfiguration configuration, Surroundings sur
         var opening = points.Opening();
         using var recorder = new ProofRecorder(configuration, points.Layout, ServiceIdentity.Name, surroundings);
         var listing = await ReadAllAsync(points, cluster.Name, cancellationToken);
-        var (left, now) = (listing.Points.ToList(), surroundings.Clock.GetUtcNow());
+        // Archived points have their own finding.
+        var (left, now) = (
+            listing.Points.Where((entry, index) => index == 0 || entry.Archived is null).ToList(),
+            surroundings.Clock.GetUtcNow()
+        );
         var (reports, unread) = (new List<VerificationReport>(), new List<Finding>());
         var inVain = 0;
         while (inVain < MostInVain && Next(cluster, left, reports, now) is { } entry)
@@ -61,6 +65,11 @@ internal sealed class VerifyWork(DrConfiguration configuration, Surroundings sur
                 );
                 var seconds = surroundings.Clock.GetElapsedTime(began).TotalSeconds;
                 await recorder.RecordAsync(entry.Point, reports[^1], seconds, cancellationToken);
+                if (entry == listing.Points[0] && reports[^1].Passed)
+                {
+                    var locks = await points.Locks.RunAsync(entry.Point, checksAllShared: false, cancellationToken);
+                    reports[^1] = reports[^1] with { Findings = [.. reports[^1].Findings, .. locks] };
+                }
             }
             catch (Exception exception) when (MayGoOn(exception, isNewest: entry == listing.Points[0]))
             {

@@ -68,7 +68,10 @@ internal sealed class WorkQueue(
         Reach(
             item,
             connection =>
-                Pending(connection, item) is null && !IsSettled(connection, item) && Put(connection, item, wait),
+                (
+                    (Pending(connection, item) is null && !IsSettled(connection, item))
+                    || WithdrawOlderRetry(connection, item)
+                ) && Put(connection, item, wait),
             queue => queue.Add(item, wait)
         );
 
@@ -140,6 +143,15 @@ internal sealed class WorkQueue(
 
         _spare?.Reconsider(cluster);
     }
+
+    // The retry may wait for an hour, and then finds nothing to do if a point was made after its own due time.
+    private bool WithdrawOlderRetry(IStorageConnection connection, WorkItem item) =>
+        item.Kind == WorkKind.Backup
+        && LastOf(connection, item) is { } last
+        && last.State == ScheduledState.StateName
+        && DateTimeOffset.TryParse(last.Due, CultureInfo.InvariantCulture, out var due)
+        && due < item.DueAt
+        && client.Delete(last.Id, last.State);
 
     private bool Put(IStorageConnection connection, WorkItem item, TimeSpan wait)
     {

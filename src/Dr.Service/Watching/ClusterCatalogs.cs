@@ -17,6 +17,7 @@ internal sealed class ClusterCatalogs(DrConfiguration configuration, Surrounding
     private static readonly TimeSpan s_patience = TimeSpan.FromSeconds(20);
 
     private readonly ConcurrentDictionary<ClusterName, (string Keys, Catalog Catalog)> _catalogs = new();
+    private readonly ConcurrentDictionary<ClusterName, KnownPoints> _known = new();
     private readonly IObjectReader _reader = ConfiguredStore.OpenReader(Impatient(configuration.Store), surroundings);
 
     /// <remarks>Replaced key files take effect at once, as they do for signing. Otherwise new points would not be trusted.</remarks>
@@ -46,6 +47,17 @@ internal sealed class ClusterCatalogs(DrConfiguration configuration, Surrounding
             _reader,
             new StoreLayout(configuration.Store.Prefix, cluster),
             new ConfiguredKeys(configuration, surroundings.Variable).ReadTrusted()
+        );
+
+    public KnownPoints KnownOf(ClusterName cluster) =>
+        _known.GetOrAdd(
+            cluster,
+            name => new KnownPoints(
+                configuration.State,
+                _reader,
+                new StoreLayout(configuration.Store.Prefix, name),
+                surroundings.Clock
+            )
         );
 
     /// <summary>The signed HTML report of a drill.</summary>

@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 using Dr.Application.Configuration;
 using Dr.Catalogs;
 using Dr.Drills;
+using Dr.Findings;
 using Dr.Protection;
 using Dr.Service.Work;
 
@@ -42,18 +43,20 @@ internal sealed class ProtectionBoard(
         var number = Interlocked.Increment(ref _started);
         try
         {
-            var (listing, drills) = await _look.RunAsync(
+            var (listing, vanished, drills) = await _look.RunAsync(
                 () => ReadAsync(cluster.Name, cancellationToken),
                 cancellationToken
             );
-            var protection = ClusterProtection.Of(
-                cluster.Name,
-                listing,
-                drills,
-                cluster.Objective,
-                clock.GetUtcNow(),
-                isCheckedHere: configuration.Identities.Count > 0
-            );
+            var protection = ClusterProtection
+                .Of(
+                    cluster.Name,
+                    listing,
+                    drills,
+                    cluster.Objective,
+                    clock.GetUtcNow(),
+                    isCheckedHere: configuration.Identities.Count > 0
+                )
+                .With(vanished);
             if (TryShow(cluster.Name, number, () => Keep(protection, drills)))
             {
                 Tell(observer => observer.Seen(protection));
@@ -96,13 +99,15 @@ internal sealed class ProtectionBoard(
         _unknown.TryRemove(protection.Cluster, out _);
     }
 
-    private async Task<(CatalogListing, IReadOnlyList<DrillReport>)> ReadAsync(
+    private async Task<(CatalogListing, Finding?, IReadOnlyList<DrillReport>)> ReadAsync(
         ClusterName cluster,
         CancellationToken cancellationToken
     )
     {
         var catalog = catalogs.Of(cluster);
-        return (await catalog.ListAsync(cancellationToken), await catalog.ReadDrillsAsync(cancellationToken));
+        var listing = await catalog.ListAsync(cancellationToken);
+        var vanished = await catalogs.KnownOf(cluster).CheckAsync(listing.Ids, cancellationToken);
+        return (listing, vanished, await catalog.ReadDrillsAsync(cancellationToken));
     }
 
     private void Tell(Action<IProtectionObserver> report)

@@ -36,7 +36,7 @@ internal sealed class VolumeSource(VolumeOptions options, SourceContext context)
             return new VolumesCapture(context.Cluster, survey, [], null);
         }
 
-        var files = new ResticFiles(_storage.Store, _storage.Layout);
+        var files = await new ResticFiles(_storage.Store, _storage.Layout).InUseAsync(cancellationToken);
         var restic = new LocalRestic(
             options.Tools,
             (await options.Tools.RequireAsync(cancellationToken)).Program,

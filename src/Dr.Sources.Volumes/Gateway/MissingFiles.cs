@@ -69,6 +69,11 @@ internal static class MissingFiles
             }
             return null;
         }
+        catch (StoreException exception) when (exception.IsArchived)
+        {
+            // Not a loss: the point is reported as archived.
+            return null;
+        }
         catch (DrException exception) when (exception is IntegrityException or StoreException { IsTransient: false })
         {
             return exception.Message;

@@ -7,14 +7,37 @@ namespace Dr.Sources.Volumes.Gateway;
 /// <summary>The files of a cluster's repository in a store, in restic's own layout. Safe for concurrent use.</summary>
 internal sealed class ResticFiles(IObjectReader reader, StoreLayout layout)
 {
+    private const string UnusedSuffix = ".unused";
+
     private readonly string _prefix = layout.SharedPrefix(VolumesFacts.Source);
 
     // Files never change, and restic reads a pack in many ranges.
     private readonly ConcurrentDictionary<ResticFile, long> _sizes = new();
 
+    /// <summary>The ids of the indexes and packs that listings leave out.</summary>
+    public IReadOnlySet<string> Hidden { get; private init; } = new HashSet<string>();
+
+    /// <summary>The objects that the listings so far have shown in an archive class.</summary>
+    public ConcurrentQueue<ObjectKey> InArchiveClass { get; } = new();
+
     public string Description => $"the restic repository {_prefix} in {reader.Description}";
 
     public ObjectKey KeyOf(ResticFile file) => ObjectKey.Parse($"{_prefix}{file}");
+
+    /// <summary>An empty object which records that a prune has given up this index or pack, and could not delete it yet.</summary>
+    public ObjectKey UnusedMarkerOf(string id) => ObjectKey.Parse($"{_prefix}{ResticFile.Index}/{id}{UnusedSuffix}");
+
+    /// <summary>The repository without the files that a prune has given up. Their locks are not extended, so no new snapshot may use them.</summary>
+    public async Task<ResticFiles> InUseAsync(CancellationToken cancellationToken) =>
+        new(reader, layout)
+        {
+            Hidden = await reader
+                .ListAsync($"{_prefix}{ResticFile.Index}/", cancellationToken)
+                .Select(entry => $"{entry.Key}")
+                .Where(key => key.EndsWith(UnusedSuffix, StringComparison.Ordinal))
+                .Select(key => Path.GetFileNameWithoutExtension(key))
+                .ToHashSetAsync(cancellationToken: cancellationToken),
+        };
 
     public ResticFile? FileOf(ObjectKey key) => ResticFile.ParseStored($"{key}"[_prefix.Length..]);
 
@@ -32,9 +55,14 @@ internal sealed class ResticFiles(IObjectReader reader, StoreLayout layout)
                 FileOf(entry.Key) is { Type: not ResticFile.Locks } file
                 && KeyOf(file) == entry.Key
                 && (type ?? file.Type) == file.Type
+                && !Hidden.Contains(file.Id.Split('.')[0])
             )
             {
                 files[file] = entry.Size;
+                if (entry.IsInArchiveClass)
+                {
+                    InArchiveClass.Enqueue(entry.Key);
+                }
             }
         }
 

@@ -52,9 +52,55 @@ internal sealed class GuardedRemoval(IObjectStore store, LocalRestic restic, Lea
         }
     }
 
-    private async Task<bool> IsLockedAsync(ResticFile file, CancellationToken cancellationToken) =>
+    /// <summary>Removes the files that a prune has given up, as far as their locks have ended, and then their markers.</summary>
+    public async Task RemoveUnusedAsync(CancellationToken cancellationToken)
+    {
+        var unused = (await restic.Files.InUseAsync(cancellationToken)).Hidden;
+        foreach (var type in new[] { ResticFile.Index, ResticFile.Data })
+        {
+            foreach (
+                var file in (await restic.Files.ListAsync(type, cancellationToken)).Keys.Where(file =>
+                    unused.Contains(file.Id)
+                )
+            )
+            {
+                await RemoveAsync(file, cancellationToken);
+            }
+        }
+
+        foreach (
+            var marker in unused
+                .Except((await restic.Files.ListAsync(null, cancellationToken)).Keys.Select(file => file.Id))
+                .Select(restic.Files.UnusedMarkerOf)
+        )
+        {
+            if (!await IsLockedAsync(marker, cancellationToken))
+            {
+                await store.DeleteAsync(marker, cancellationToken);
+            }
+        }
+    }
+
+    /// <summary>Takes the place of a deletion. Backups no longer use the file, and no longer extend its lock.</summary>
+    public async Task MarkUnusedAsync(ResticFile file, CancellationToken cancellationToken)
+    {
+        await lease.RefuseLostAsync(cancellationToken);
+        try
+        {
+            await store.PutAsync(restic.Files.UnusedMarkerOf(file.Id), Stream.Null, cancellationToken);
+        }
+        catch (StoreException exception) when (exception.Kind == StoreErrorKind.AlreadyExists)
+        {
+            // restic repeats a request whose response was lost.
+        }
+    }
+
+    private Task<bool> IsLockedAsync(ResticFile file, CancellationToken cancellationToken) =>
+        IsLockedAsync(restic.Files.KeyOf(file), cancellationToken);
+
+    private async Task<bool> IsLockedAsync(ObjectKey key, CancellationToken cancellationToken) =>
         store is IGuardedObjects guarded
-        && (await guarded.FindGuardAsync(restic.Files.KeyOf(file), cancellationToken)).LockedUntil > clock.GetUtcNow();
+        && (await guarded.FindGuardAsync(key, cancellationToken)).LockedUntil > clock.GetUtcNow();
 
     private Task<HashSet<string>> ListedPacksAsync(CancellationToken cancellationToken)
     {

@@ -28,9 +28,11 @@ internal sealed class RepositoryObjects : ISharedObjects
 
     public string Source => VolumesFacts.Source;
 
-    public static IEnumerable<ResticFile> SnapshotsOf(RecoveryPoint point) =>
+    public static IEnumerable<ResticFile> SnapshotsOf(RecoveryPoint point) => SnapshotsOf(point.Manifest);
+
+    private static IEnumerable<ResticFile> SnapshotsOf(Manifest manifest) =>
         VolumesFacts
-            .Of(point.Manifest)
+            .Of(manifest)
             .AllSnapshots()
             .Select(snapshot => new ResticFile(ResticFile.Snapshots, snapshot.Snapshot));
 
@@ -64,6 +66,24 @@ internal sealed class RepositoryObjects : ISharedObjects
         objects.Reverse();
         return objects;
     }
+
+    public async Task<IReadOnlyList<ObjectKey>> ListInUseAsync(
+        IObjectReader store,
+        StoreLayout layout,
+        CancellationToken cancellationToken
+    )
+    {
+        var files = await new ResticFiles(store, layout).InUseAsync(cancellationToken);
+        return
+        [
+            .. (await files.ListAsync(null, cancellationToken))
+                .Keys.Where(file => file.Type != ResticFile.Snapshots)
+                .Select(files.KeyOf),
+        ];
+    }
+
+    public IEnumerable<ObjectKey> KeysOf(StoreLayout layout, Manifest manifest) =>
+        SnapshotsOf(manifest).Select(file => ObjectKey.Parse($"{layout.SharedPrefix(Source)}{file}"));
 
     public async Task<IReadOnlyList<ObjectKey>> ReferencesAsync(
         IObjectReader store,
@@ -127,6 +147,7 @@ internal sealed class RepositoryObjects : ISharedObjects
         }
         return new SharedStatus(stored.Values.Sum(), missing)
         {
+            Archived = await ArchivedObjects.FindAsync(store, [.. files.InArchiveClass], cancellationToken),
             IsUnattributed = loss?.StartsWith($"{ResticFile.Data}/", StringComparison.Ordinal) == true,
         };
     }

@@ -83,15 +83,26 @@ internal sealed class SnapshotPruning(VolumeTools tools, SourceStorage storage) 
             await removal.RemoveAsync(snapshot, cancellationToken);
         }
 
+        await RemoveDataAsync(restic, removal, cancellationToken);
+    }
+
+    private async Task RemoveDataAsync(LocalRestic all, GuardedRemoval removal, CancellationToken cancellationToken)
+    {
+        var restic = new LocalRestic(tools, all.Program, await _files.InUseAsync(cancellationToken), all.Password);
+        var isLocked = await removal.FindLockedIndexesAsync(cancellationToken);
+
+        // A copy marks nothing: its new points come from the primary, and need whatever is in use there.
+        var marks = restic.Files.Hidden.Count > 0 || (isLocked && !storage.IsCopy);
         var rights = new GatewayRights(
             new ResticWriter(storage.Store, _files, storage.Pace),
             [ResticFile.Data, ResticFile.Index]
         )
         {
-            DeleteAsync = removal.RemoveAsync,
+            DeleteAsync = marks ? removal.MarkUnusedAsync : removal.RemoveAsync,
         };
+
         // Repacking would write new locked packs while the old ones cannot be removed.
-        string[] repacking = await removal.FindLockedIndexesAsync(cancellationToken) ? ["--max-repack-size=0"] : [];
+        string[] repacking = isLocked ? ["--max-repack-size=0"] : [];
         if (
             await restic.WriteAsync(rights, ["prune", .. repacking], "", cancellationToken) is
             { Succeeded: false } result
@@ -99,9 +110,14 @@ internal sealed class SnapshotPruning(VolumeTools tools, SourceStorage storage) 
         {
             throw restic.Failure("remove unused data", result);
         }
+
         var lists = new PackListing(restic, storage.Store);
         await lists.AddMissingAsync(cancellationToken);
         await lists.RemoveObsoleteAsync(cancellationToken);
+        if (marks)
+        {
+            await removal.RemoveUnusedAsync(cancellationToken);
+        }
     }
 
     private async Task<List<RecoveryPoint>> ReadPointsAsync(CancellationToken cancellationToken)

@@ -82,7 +82,7 @@ public abstract class S3RoleScene : IAsyncLifetime
     /// <summary>The SDK's bare client with a role's keys: what somebody uses who stole them.</summary>
     public AmazonS3Client Thief(string role) => S3TestStores.Client(Options.Endpoint!, role);
 
-    public ValueTask DisposeAsync()
+    public virtual ValueTask DisposeAsync()
     {
         _opened.ForEach(one => one.Dispose());
         return ValueTask.CompletedTask;
@@ -111,25 +111,29 @@ public sealed class RadosRoleScene(SharedRadosGateway shared) : S3RoleScene
 }
 
 /// <summary>A policy for each of them: MinIO takes that of a bucket, and gives it to nobody who has a name.</summary>
-public sealed class MinioRoleScene(SharedMinio shared) : S3RoleScene
+public class MinioRoleScene(SharedMinio shared) : S3RoleScene
 {
+    protected virtual string Policies => Deployed("");
+
+    protected SharedMinio Server => shared;
+
     protected override async Task<S3StoreOptions> SetAsync(CancellationToken cancellationToken)
     {
         var minio = await shared.GetAsync();
         var options = await S3TestStores.BucketAsync(minio, objectLock: true, cancellationToken);
-        await Task.WhenAll(S3TestStores.Roles.Select(CreateUserAsync));
+        await minio.CreateRolesAsync(Policies, options.Bucket, cancellationToken);
         return options;
+    }
+}
 
-        async Task CreateUserAsync(string role)
-        {
-            var file = Deployed($"{role["dr-".Length..]}.json");
-            var policy = await File.ReadAllTextAsync(file, cancellationToken);
-            await minio.CreateUserAsync(
-                role,
-                S3TestStores.SecretOf(role),
-                policy.Replace("BUCKET", options.Bucket, StringComparison.Ordinal),
-                cancellationToken
-            );
-        }
+/// <summary>The policies of the last release, on a server of its own because the users have the same names.</summary>
+public sealed class ReleasedRoleScene() : MinioRoleScene(new SharedMinio())
+{
+    protected override string Policies => Deployed("../../tests/released/d63d2245/s3");
+
+    public override async ValueTask DisposeAsync()
+    {
+        await base.DisposeAsync();
+        await Server.DisposeAsync();
     }
 }

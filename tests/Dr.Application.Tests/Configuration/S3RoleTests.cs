@@ -62,11 +62,11 @@ public abstract class S3RoleTests(S3RoleScene scene)
         await scene.Lab.Backup(scene.As("dr-writer"), Source).RunAsync(Stop);
         var pruned = await scene.Lab.Pruner(s_newestAlone, scene.As("dr-pruner")).RunAsync(int.MaxValue, Stop);
 
-        Assert.EndsWith("read back and deleted", probed, StringComparison.Ordinal);
+        Assert.EndsWith("read back and deleted, also as a multipart upload", probed, StringComparison.Ordinal);
         Assert.True(verified.Passed);
         Assert.Contains(proofs, key => key.EndsWith("-opened.json", StringComparison.Ordinal));
         Assert.Contains(made.Id, pruned.Removed);
-        Assert.DoesNotContain(await KeysAsync("dr/"), key => key.Contains($"{made.Id}", StringComparison.Ordinal));
+        Assert.DoesNotContain(await KeysAsync("dr/"), key => key.Contains($"/{made.Id}/", StringComparison.Ordinal));
     }
 
     [Fact]
@@ -161,7 +161,7 @@ public abstract class S3RoleTests(S3RoleScene scene)
         var probed = await new StoreProbe(writer, scene.Lab.Layout, scene.Lab.Random).RunAsync(Stop);
         var made = await scene.Lab.Backup(writer, Source).RunAsync(Stop);
 
-        Assert.EndsWith("since it is locked", probed, StringComparison.Ordinal);
+        Assert.EndsWith("since it is locked, also as a multipart upload", probed, StringComparison.Ordinal);
         var locked = await Assert.ThrowsAsync<StoreException>(() =>
             scene.As("dr-pruner", rule).DeleteAsync(scene.Lab.Layout.Manifest(made.Id), Stop)
         );
@@ -210,7 +210,36 @@ public abstract class S3RoleTests(S3RoleScene scene)
     }
 }
 
-public sealed class MinioRoleTests(MinioRoleScene scene) : S3RoleTests(scene), IClassFixture<MinioRoleScene>;
+/// <summary>Also tests the limit on locks, which Ceph ignores and the released policies lack.</summary>
+public sealed class MinioRoleTests(MinioRoleScene scene) : S3RoleTests(scene), IClassFixture<MinioRoleScene>
+{
+    private readonly MinioRoleScene _scene = scene;
+
+    [Theory]
+    [InlineData("dr-writer", "points")]
+    [InlineData("dr-prover", "proofs")]
+    [InlineData("dr-pruner", "leases")]
+    public async Task No_role_can_extend_a_lock_beyond_120_days(string role, string folder)
+    {
+        var stop = TestContext.Current.CancellationToken;
+        var key = ObjectKey.Parse($"dr/production/{folder}/long-lock");
+        var store = _scene.As(role, new S3ObjectLock(S3LockMode.Governance, 119));
+        await store.PutAsync($"{key}", [1], stop);
+
+        var error = await Assert.ThrowsAsync<StoreException>(() =>
+            store.ExtendLockAsync(key, DateTimeOffset.UtcNow.AddYears(5), stop)
+        );
+
+        Assert.Equal(StoreErrorKind.Denied, error.Kind);
+        Assert.InRange(
+            (await store.FindLockAsync(key, stop))!.Value,
+            DateTimeOffset.UtcNow.AddDays(118),
+            DateTimeOffset.UtcNow.AddDays(120)
+        );
+    }
+}
+
+public sealed class ReleasedRoleTests(ReleasedRoleScene scene) : S3RoleTests(scene), IClassFixture<ReleasedRoleScene>;
 
 [Slow]
 public sealed class RadosRoleTests(RadosRoleScene scene) : S3RoleTests(scene), IClassFixture<RadosRoleScene>;

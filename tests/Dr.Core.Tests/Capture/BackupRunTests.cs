@@ -122,7 +122,8 @@ public sealed class BackupRunTests : IDisposable
     [Theory]
     [InlineData(1000, 499, true)]
     [InlineData(1000, 500, false)]
-    [InlineData(99, 0, false)]
+    [InlineData(99, 1, false)]
+    [InlineData(99, 0, true)]
     public async Task What_an_accident_has_left_is_no_silent_backup(long before, long now, bool isTold)
     {
         var whole = await _lab.PointAsync(Rows(before));

@@ -182,6 +182,14 @@ public sealed class PointCopierTests : IDisposable
     {
         public string Source => "shared";
 
+        public Task<IReadOnlyList<ObjectKey>> ListInUseAsync(
+            IObjectReader store,
+            StoreLayout layout,
+            CancellationToken cancellationToken
+        ) => Task.FromResult<IReadOnlyList<ObjectKey>>([]);
+
+        public IEnumerable<ObjectKey> KeysOf(StoreLayout layout, Manifest manifest) => [];
+
         public Task<IReadOnlyList<ObjectKey>> ReferencesAsync(
             IObjectReader store,
             StoreLayout layout,

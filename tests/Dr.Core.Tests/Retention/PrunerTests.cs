@@ -103,7 +103,7 @@ public sealed class PrunerTests : IDisposable
         var (faults, gate) = (new FaultScript(), new TaskCompletionSource());
         foreach (var renewal in Enumerable.Range(2, 5))
         {
-            faults.On(StoreVerb.Put, renewal, "leases/").Fail();
+            faults.On(StoreVerb.Put, renewal, "leases/0").Fail();
         }
 
         faults.On(StoreVerb.Delete, 1, "manifest.json").HoldUntil(gate.Task);

@@ -85,7 +85,7 @@ public abstract class S3PruneTests
         Assert.Empty(report.Findings);
         Assert.DoesNotContain(
             await store.KeysAsync("", Cancellation),
-            key => key.Contains($"{points[0]}", StringComparison.Ordinal)
+            key => key.Contains($"/{points[0]}/", StringComparison.Ordinal)
         );
     }
 

@@ -127,6 +127,8 @@ internal sealed class AlertLab : IDisposable
         End(WorkKind.Backup, due, ErrorCode.Failed, []);
     }
 
+    public Task ManualBackupAsync() => _points.PointAsync(new BytesSource("etcd", ("snapshot.db", [1, 2, 3])));
+
     /// <summary>Somebody holds a drill, here or elsewhere.</summary>
     public async Task DrillAsync() =>
         await _points.DrillAsync((await _points.Catalog.ListAsync(CancellationToken.None)).Points[0].Point);

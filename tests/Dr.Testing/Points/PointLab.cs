@@ -42,6 +42,8 @@ public sealed class PointLab : IDisposable
 
     public IReadOnlyList<RecoveryPoint> Recent { get; set; } = [];
 
+    public IReadOnlyList<string> Accepted { get; set; } = [];
+
     /// <summary>The sources that an earlier attempt missed.</summary>
     public IReadOnlyList<string> Retried { get; set; } = [];
 
@@ -80,7 +82,10 @@ public sealed class PointLab : IDisposable
             Random,
             Silent,
             _ => Task.FromResult(Retried)
-        );
+        )
+        {
+            Accepted = Accepted,
+        };
 
     public async Task<RecoveryPoint> PointAsync(params ISource[] sources)
     {

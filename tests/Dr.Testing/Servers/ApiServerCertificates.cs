@@ -48,7 +48,7 @@ public sealed class ApiServerCertificates : IDisposable
             names.AddIpAddress(IPAddress.Parse(address));
         }
 
-        files.Issue("CN=kube-apiserver", "server", [s_server], names.Build(), TimeSpan.FromDays(2));
+        files.Issue("CN=kube-apiserver", "server", [s_server], names.Build(), TimeSpan.FromDays(14));
         return files;
     }
 
@@ -57,7 +57,7 @@ public sealed class ApiServerCertificates : IDisposable
     {
         var subject = string.Concat(groups.Select(group => $"O={group}, ")) + $"CN={name}";
         var file = $"user-{name.Replace(':', '-')}";
-        Issue(subject, file, [s_client], null, TimeSpan.FromDays(2));
+        Issue(subject, file, [s_client], null, TimeSpan.FromDays(14));
         return (In($"{file}.crt"), In($"{file}.key"));
     }
 
@@ -90,7 +90,7 @@ public sealed class ApiServerCertificates : IDisposable
         request.CertificateExtensions.Add(new X509KeyUsageExtension(X509KeyUsageFlags.KeyCertSign, true));
         request.CertificateExtensions.Add(new X509SubjectKeyIdentifierExtension(request.PublicKey, false));
         var now = TimeProvider.System.GetUtcNow();
-        return request.CreateSelfSigned(now.AddHours(-1), now.AddDays(3));
+        return request.CreateSelfSigned(now.AddHours(-1), now.AddDays(15));
     }
 
     private void Issue(string subject, string file, Oid[] usages, X509Extension? names, TimeSpan validity)

@@ -54,7 +54,7 @@ public sealed class MailServer : IAsyncDisposable
     private MailServer()
     {
         Host = _subnet.Address(1);
-        var certificates = TestCertificates.Create(_folder.Path, [Host]);
+        var certificates = TestCertificates.Create(_folder.Path, [Host], viaIntermediate: true);
         AuthorityFile = certificates.AuthorityFile;
         var python = TestCache.Require("telling/python/aiosmtpd/__init__.py", "eng/telling.sh");
         File.WriteAllText(_folder.File("server.py"), Program);

@@ -123,6 +123,15 @@ internal sealed class ProxyConnection(FaultProxy proxy, Socket client, IPEndPoin
     )
     {
         var faults = proxy.Faults().Where(fault => fault.Direction == direction).ToList();
+        foreach (var fault in faults.Where(fault => fault.Kind == ProxyFaultKind.Replace))
+        {
+            var text = Encoding.Latin1.GetString(bytes.Span);
+            if (fault.Pattern!.IsMatch(text) && fault.TryUse())
+            {
+                bytes = Encoding.Latin1.GetBytes(fault.Pattern.Replace(text, fault.Body));
+            }
+        }
+
         foreach (var fault in faults.Where(fault => fault.IsAtAByte))
         {
             var (allowed, happens) = fault.Count(bytes.Length);

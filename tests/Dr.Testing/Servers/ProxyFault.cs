@@ -1,5 +1,6 @@
 using System.Globalization;
 using System.Net;
+using System.Text.RegularExpressions;
 
 namespace Dr.Testing.Servers;
 
@@ -45,6 +46,8 @@ public sealed class ProxyFault
 
     internal string Body { get; private init; } = "";
 
+    internal Regex? Pattern { get; private init; }
+
     internal Func<ProxyRequest, bool> Matches { get; private init; } = _ => true;
 
     internal Task Cleared => _cleared.Task;
@@ -60,6 +63,14 @@ public sealed class ProxyFault
     /// <summary>Changes one bit of byte number <paramref name="bytes"/> + 1, as a disk does that rots.</summary>
     public static ProxyFault FlipAfter(long bytes, ProxyDirection direction) =>
         new(ProxyFaultKind.Flip, direction, bytes, 1, $"flip after {bytes} bytes {direction}");
+
+    /// <summary>Replaces text in responses. The length must stay the same, and the text must arrive in one piece.</summary>
+    public static ProxyFault Replace(string pattern, string replacement) =>
+        new(ProxyFaultKind.Replace, ProxyDirection.FromServer, 0, int.MaxValue, $"replace {pattern}")
+        {
+            Pattern = new Regex(pattern),
+            Body = replacement,
+        };
 
     /// <summary>Lets so many bytes pass per second and connection.</summary>
     public static ProxyFault Throttle(long bytesPerSecond, ProxyDirection direction) =>

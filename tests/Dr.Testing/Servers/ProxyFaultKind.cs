@@ -6,6 +6,7 @@ internal enum ProxyFaultKind
     Stall,
     Throttle,
     Flip,
+    Replace,
     Reset,
     Answer,
 }

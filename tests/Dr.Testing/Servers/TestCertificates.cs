@@ -37,7 +37,8 @@ public sealed class TestCertificates
     /// <summary>The client's key.</summary>
     public string KeyFile { get; }
 
-    public static TestCertificates Create(string folder, IEnumerable<string> addresses)
+    /// <param name="viaIntermediate">Whether an intermediate issues the server's certificate, and follows it in its file.</param>
+    public static TestCertificates Create(string folder, IEnumerable<string> addresses, bool viaIntermediate = false)
     {
         var files = new TestCertificates(folder);
         using var authorityKey = ECDsa.Create(ECCurve.NamedCurves.nistP256);
@@ -57,9 +58,35 @@ public sealed class TestCertificates
             AddName(names, address);
         }
 
-        Issue(authority, files.ServerCertificateFile, files.ServerKeyFile, [s_server, s_client], names.Build());
+        using var intermediate = viaIntermediate ? Intermediate(authority) : null;
+        Issue(
+            intermediate ?? authority,
+            files.ServerCertificateFile,
+            files.ServerKeyFile,
+            [s_server, s_client],
+            names.Build()
+        );
+        File.AppendAllText(
+            files.ServerCertificateFile,
+            intermediate is null ? "" : $"\n{intermediate.ExportCertificatePem()}"
+        );
         Issue(authority, files.CertificateFile, files.KeyFile, [s_client], null);
         return files;
+    }
+
+    private static X509Certificate2 Intermediate(X509Certificate2 authority)
+    {
+        using var key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
+        var request = new CertificateRequest("O=dr-test, CN=dr-test intermediate", key, HashAlgorithmName.SHA256);
+        request.CertificateExtensions.Add(new X509BasicConstraintsExtension(true, false, 0, true));
+        request.CertificateExtensions.Add(new X509KeyUsageExtension(X509KeyUsageFlags.KeyCertSign, true));
+        using var certificate = request.Create(
+            authority,
+            new DateTimeOffset(authority.NotBefore),
+            new DateTimeOffset(authority.NotAfter),
+            RandomNumberGenerator.GetBytes(12)
+        );
+        return certificate.CopyWithPrivateKey(key);
     }
 
     private static void AddName(SubjectAlternativeNameBuilder names, string address)

@@ -26,6 +26,25 @@ public static class S3TestStores
 
     public static string SecretOf(string role) => $"{role}-secret-of-no-value";
 
+    /// <summary>Creates the users of <see cref="Roles"/> with the policies in a folder.</summary>
+    public static Task CreateRolesAsync(
+        this MinioServer server,
+        string policies,
+        string bucket,
+        CancellationToken cancellationToken
+    ) =>
+        Task.WhenAll(
+            Roles.Select(role =>
+                server.CreateUserAsync(
+                    role,
+                    SecretOf(role),
+                    File.ReadAllText(Path.Combine(policies, $"{role["dr-".Length..]}.json"))
+                        .Replace("BUCKET", bucket, StringComparison.Ordinal),
+                    cancellationToken
+                )
+            )
+        );
+
     /// <summary>Few and quick attempts, so that tests of failures end soon.</summary>
     public static RetryOptions QuickRetry { get; } =
         new()

@@ -114,9 +114,12 @@ internal sealed class EmailChannel(
         }
 
         var policy = TrustedAuthorities.PolicyOf(AuthoritiesFile.Read(file), surroundings.Clock);
-        client.ServerCertificateValidationCallback = (_, certificate, _, errors) =>
+        client.ServerCertificateValidationCallback = (_, certificate, sent, errors) =>
         {
             using var chain = new X509Chain { ChainPolicy = policy };
+
+            // The intermediate certificates that the server sent.
+            chain.ChainPolicy.ExtraStore.AddRange(sent?.ChainPolicy.ExtraStore ?? []);
             return certificate is X509Certificate2 shown
                 && !errors.HasFlag(System.Net.Security.SslPolicyErrors.RemoteCertificateNameMismatch)
                 && chain.Build(shown);

@@ -7,7 +7,7 @@ namespace Dr.Service.Alerts.Channels;
 /// <param name="runbooks">The base URL of the runbooks; null to use their paths in the repository.</param>
 internal sealed class NoticeText(Uri? runbooks)
 {
-    // Longer messages are not read. The web interface shows the rest.
+    // Longer messages are not read, so further alerts are only named. The web interface has their details.
     private const int Most = 20;
 
     public static string Subject(IReadOnlyList<Notice> notices)
@@ -22,7 +22,13 @@ internal sealed class NoticeText(Uri? runbooks)
     public string Body(IReadOnlyList<Notice> notices)
     {
         var blocks = notices.Take(Most).Select(Block);
-        var rest = notices.Count > Most ? [$"and {notices.Count - Most} more"] : Array.Empty<string>();
+        var rest =
+            notices.Count > Most
+                ?
+                [
+                    $"and {notices.Count - Most} more: {string.Join("; ", notices.Skip(Most).Select(notice => $"{About(notice.Alert)}{(notice.IsOver ? " (over)" : "")}"))}",
+                ]
+                : Array.Empty<string>();
         return string.Join("\n\n", blocks.Concat(rest));
     }
 

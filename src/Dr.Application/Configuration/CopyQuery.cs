@@ -1,11 +1,10 @@
-using Dr.Application.Configuration;
 using Dr.Errors;
 using Dr.Infrastructure.CommandLine;
 
-namespace Dr.Restore.Commands;
+namespace Dr.Application.Configuration;
 
 /// <summary>Reads from a store that the command does not depend on, and that must therefore neither fail nor delay it much.</summary>
-internal static class CopyQuery
+public static class CopyQuery
 {
     private static readonly TimeSpan s_timeout = TimeSpan.FromSeconds(20);
 

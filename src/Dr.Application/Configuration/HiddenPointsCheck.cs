@@ -1,0 +1,80 @@
+using Dr.Catalogs;
+using Dr.Findings;
+using Dr.Infrastructure.CommandLine;
+using Dr.Infrastructure.S3;
+using Dr.Infrastructure.Wording;
+using Dr.Segments;
+using Dr.Stores;
+
+namespace Dr.Application.Configuration;
+
+/// <summary>Looks for points that were deleted or overwritten, and that a versioned bucket still has.</summary>
+public static class HiddenPointsCheck
+{
+    public const string Code = "store.points-hidden";
+
+    /// <param name="isWanted">Selects the points to look for.</param>
+    /// <param name="newestOnly">Ignore the points that are older than the newest visible one.</param>
+    /// <returns>Null if there are none, or if the store cannot have any.</returns>
+    public static async Task<Finding?> RunAsync(
+        DrConfiguration configuration,
+        ClusterName cluster,
+        Surroundings surroundings,
+        Func<RecoveryPointId, bool> isWanted,
+        CancellationToken cancellationToken,
+        bool newestOnly = false
+    )
+    {
+        if (configuration.Store.S3 is not { AsOf: null } s3)
+        {
+            return null;
+        }
+
+        // The store may be down, and the user is waiting for the command's own error.
+        var once = configuration.Store with
+        {
+            S3 = s3 with { Retry = s3.Retry with { MaxAttempts = 1 } },
+        };
+        using var bucket = (S3ObjectStore)ConfiguredStore.Open(once, surroundings);
+        var layout = new StoreLayout(once.Prefix, cluster);
+        try
+        {
+            var visible = newestOnly ? await KnownPoints.ListAsync(bucket, layout, cancellationToken) : [];
+            var markers = await StoreMarkers.ReadAsync(bucket, layout, cancellationToken);
+            var (pruned, accepted) = (
+                markers.IdsOf(StoreMarkers.Pruned),
+                markers.Of(StoreMarkers.Accepted).LastOrDefault().WrittenAt
+            );
+            return
+                await bucket.FindHiddenAsync(
+                    layout,
+                    id => isWanted(id) && !pruned.Contains(id) && !visible.Exists(other => other > id),
+                    cancellationToken
+                )
+                    is { } hidden
+                ? new Finding(
+                    accepted > hidden.IntactAt ? Severity.Notice : Severity.Critical,
+                    Code,
+                    $"{cluster}",
+                    $"delete markers or newer versions hide {HumanText.Count(hidden.Ids.Count, "point")} in {bucket.Description}; the newest is {hidden.Ids[0]}",
+                    $"read the bucket as it was before: add `--store-as-of {RestoreMoment.Text(hidden.IntactAt)}` to the command"
+                )
+                {
+                    IsDamage = accepted <= hidden.IntactAt,
+                }
+                : null;
+        }
+        catch (StoreException exception)
+        {
+            return exception.Kind != StoreErrorKind.Denied
+                ? null
+                : new Finding(
+                    Severity.Notice,
+                    "store.versions-unread",
+                    $"{cluster}",
+                    $"this account cannot check whether delete markers hide points in {bucket.Description}",
+                    "grant it s3:ListBucketVersions and s3:GetObjectVersion, as deploy/s3/restorer.json does"
+                );
+        }
+    }
+}

@@ -1,0 +1,57 @@
+using System.CommandLine;
+using Dr.Errors;
+using Dr.Infrastructure.CommandLine;
+using Dr.Segments;
+
+namespace Dr.Application.Configuration;
+
+/// <summary>The option <c>--store-as-of</c>.</summary>
+public sealed class StoreAsOfOption : Option<string>
+{
+    public StoreAsOfOption()
+        : base("--store-as-of")
+    {
+        Description = "read a versioned bucket as it was at this time, before objects were deleted or overwritten";
+        HelpName = "TIME";
+    }
+
+    /// <summary>For a command that would write to the store that it reads.</summary>
+    /// <exception cref="DrException">The option is given (<see cref="ErrorCode.Usage"/>).</exception>
+    public static void Refuse(DrConfiguration configuration, string what)
+    {
+        if (configuration.Store.S3?.AsOf is not null)
+        {
+            throw new DrException(
+                ErrorCode.Usage,
+                $"{what} writes to the store, which --store-as-of opens read-only",
+                "first copy the points to a new store: see runbooks/store-lost.md"
+            );
+        }
+    }
+
+    /// <summary>The configuration with its store as it was at the given time, if the option is given.</summary>
+    /// <exception cref="DrException">The time is invalid, or the store is not a bucket (<see cref="ErrorCode.Usage"/>).</exception>
+    public DrConfiguration Apply(DrConfiguration configuration, Invocation invocation)
+    {
+        if (invocation.Value(this) is not { } text)
+        {
+            return configuration;
+        }
+
+        var time =
+            RestoreMoment.TryParse(text)?.Time
+            ?? throw new DrException(
+                ErrorCode.Usage,
+                $"{Name}: '{text}' is not a valid date and time, or has no time zone",
+                "write it as 2026-12-24T14:32:00Z or 2026-12-24T15:32:00+01:00"
+            );
+        var s3 =
+            configuration.Store.S3
+            ?? throw new DrException(
+                ErrorCode.Usage,
+                $"{Name} needs a versioned bucket, but the store '{configuration.StoreName}' is a directory",
+                "select a bucket with --store, or configure a snapshot of the file system as the store"
+            );
+        return configuration with { Store = configuration.Store with { S3 = s3 with { AsOf = time } } };
+    }
+}
