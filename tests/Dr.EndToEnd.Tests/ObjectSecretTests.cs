@@ -36,7 +36,9 @@ public sealed class ObjectSecretTests
 
         // why: what is kept on this machine is kept for longer than it takes to read it
         var state = new DirectoryInfo(stage.Stage.File("state"));
-        Assert.Empty(state.Exists ? state.GetFiles("*", SearchOption.AllDirectories) : []);
+        var known = Assert.Single(state.GetFiles("*", SearchOption.AllDirectories));
+        Assert.Equal("points", known.Directory!.Name);
+        AssertClean(canaries, await File.ReadAllTextAsync(known.FullName, Stop));
     }
 
     private static async Task<Canaries> PlantAsync(ApiServer server)
