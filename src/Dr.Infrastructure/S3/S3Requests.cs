@@ -1,3 +1,4 @@
+using System.Xml;
 using Amazon.S3;
 using Dr.Infrastructure.Retrying;
 using Dr.Stores;
@@ -63,5 +64,6 @@ internal sealed class S3Requests(IAmazonS3 client, S3StoreOptions options, Retry
                 or Amazon.Runtime.AmazonClientException
                 or System.Net.Http.HttpRequestException
                 or IOException
+                or XmlException
                 or OperationCanceledException;
 }
