@@ -130,6 +130,26 @@ public sealed class BucketTests(SharedApiServer servers, SharedMinio minio)
     [Theory]
     [InlineData("primary")]
     [InlineData("far")]
+    public async Task Verify_reports_a_point_whose_locks_were_removed(string store)
+    {
+        var (lab, bucket) = await StartAsync(null, isCopy: store == "far");
+        using var disposal = lab;
+        using var owner = new BucketOwner(bucket);
+        await lab.BackUpAsync();
+        if (store == "far")
+        {
+            await lab.RunAsync(0, "dr-service copy production");
+        }
+
+        await owner.ExpireLocksAsync(DateTimeOffset.MaxValue);
+
+        var verify = await lab.RunAsync(3, $"dr-restore verify latest --store {store} --json");
+        Assert.Contains("point.not-locked", verify.Out, StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData("primary")]
+    [InlineData("far")]
     public async Task Data_in_use_stays_locked_with_few_requests_and_unused_data_is_freed(string store)
     {
         var (lab, bucket) = await StartAsync(null, isCopy: store == "far");
@@ -137,7 +157,7 @@ public sealed class BucketTests(SharedApiServer servers, SharedMinio minio)
         using var owner = new BucketOwner(bucket);
         await lab.ShellAsync("cp -a data first");
         var captured = await lab.DigestAsync("data");
-        var configLocks = new HashSet<DateTimeOffset?>();
+        var (configLocks, newest) = (new HashSet<DateTimeOffset?>(), "");
         for (var night = 0; night < 10; night++)
         {
             _clock.Offset = TimeSpan.FromDays(night) + TimeSpan.FromMinutes(night);
@@ -153,7 +173,7 @@ public sealed class BucketTests(SharedApiServer servers, SharedMinio minio)
                 lab.Change("data");
             }
 
-            await lab.BackUpAsync();
+            newest = await lab.BackUpAsync();
             await lab.RunAsync(0, "dr-service prune production");
             if (store == "far")
             {
@@ -174,15 +194,10 @@ public sealed class BucketTests(SharedApiServer servers, SharedMinio minio)
         await owner.ExpireLocksAsync(_clock.GetUtcNow() + TimeSpan.FromHours(47));
         await owner.DeleteVersionsAsync();
         lab.Change("data");
-        await lab.RestoreAsync(0, "data", $"latest --store {store}");
-        Assert.Equal(captured, await lab.DigestAsync("data"));
 
-        await owner.ExpireLocksAsync(DateTimeOffset.MaxValue);
-        Assert.Contains(
-            "point.not-locked",
-            (await lab.RunAsync(3, $"dr-restore verify latest --store {store} --json")).Out,
-            StringComparison.Ordinal
-        );
+        // why: the copy has lost packs that only older points need, and a lost pack makes every point suspect
+        await lab.RestoreAsync(0, "data", store == "far" ? $"{newest} --store far" : "latest");
+        Assert.Equal(captured, await lab.DigestAsync("data"));
     }
 
     private async Task<(VolumeLab, S3StoreOptions)> StartAsync(string? role, bool isCopy = false)

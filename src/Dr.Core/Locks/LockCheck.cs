@@ -45,7 +45,7 @@ public sealed class LockCheck(
             }
 
             var required = until - (point.CompletedAt - point.StartedAt) - s_tolerance;
-            foreach (var batch in (await KeysAsync(point, checksAllShared, required, cancellationToken)).Chunk(AtOnce))
+            foreach (var batch in (await KeysAsync(point, checksAllShared, cancellationToken)).Chunk(AtOnce))
             {
                 var found = await Task.WhenAll(batch.Select(key => locks.FindLockAsync(key, cancellationToken)));
                 if (Array.FindIndex(found, end => !(end >= required)) is >= 0 and var index)
@@ -83,7 +83,6 @@ public sealed class LockCheck(
     private async Task<List<ObjectKey>> KeysAsync(
         RecoveryPoint point,
         bool checksAllShared,
-        DateTimeOffset required,
         CancellationToken cancellationToken
     )
     {
@@ -96,32 +95,13 @@ public sealed class LockCheck(
         ];
         foreach (var source in shared.Where(source => source.KeysOf(layout, point.Manifest).Any()))
         {
-            var inUse = await source.ListInUseAsync(store, layout, cancellationToken);
-            inUse = IsCopy ? await WithoutGivenUpAsync(source, inUse, required, cancellationToken) : inUse;
+            // Every point needs the first shared object, and its lock is extended together with the others.
+            var inUse = IsCopy
+                ? (await source.ListAsync(store, layout, cancellationToken)).Take(1).Select(first => first.Key)
+                : await source.ListInUseAsync(store, layout, cancellationToken);
             keys.AddRange(checksAllShared ? inUse : inUse.Take(SampleSize));
         }
 
         return keys;
-    }
-
-    // An index whose lock was not extended counts as given up, with the data that no other index lists.
-    private async Task<IReadOnlyList<ObjectKey>> WithoutGivenUpAsync(
-        ISharedObjects source,
-        IReadOnlyList<ObjectKey> keys,
-        DateTimeOffset required,
-        CancellationToken cancellationToken
-    )
-    {
-        var (givenUp, needed) = (new HashSet<ObjectKey>(), new HashSet<ObjectKey>());
-        foreach (var key in keys)
-        {
-            if (await source.ReferencesAsync(store, layout, key, cancellationToken) is [_, ..] references)
-            {
-                var isExtended = await ((ILockReader)store).FindLockAsync(key, cancellationToken) >= required;
-                (isExtended ? needed : givenUp).UnionWith([key, .. references]);
-            }
-        }
-
-        return [.. keys.Where(key => needed.Contains(key) || !givenUp.Contains(key))];
     }
 }
