@@ -95,6 +95,7 @@ prepare_tools() {
   eng/mariadb.sh
   eng/kubernetes.sh 1.34.3
   eng/restic.sh
+  eng/sshd.sh
   eng/telling.sh
   eng/mermaid.sh
   eng/s3.sh minio

@@ -1,0 +1,39 @@
+using Dr.EndToEnd.Tests.Kit;
+using Dr.Testing;
+using Dr.Testing.Servers;
+
+namespace Dr.EndToEnd.Tests;
+
+/// <summary>Runs random histories; see docs/design/histories.md.</summary>
+public sealed class HistoryTests
+{
+    public static TheoryData<int> Seeds { get; } = [.. Enumerable.Range(1, 10)];
+
+    [Fact]
+    public Task A_short_history_keeps_the_invariants() => RunAsync(seed: 1, operations: 12);
+
+    [Theory]
+    [Slow]
+    [MemberData(nameof(Seeds))]
+    public Task A_history_keeps_the_invariants(int seed) => RunAsync(seed, operations: 40);
+
+    private static async Task RunAsync(int seed, int operations)
+    {
+        using var folder = TestFolder.Create("history");
+        File.CreateSymbolicLink(folder.File("dr-service"), ProgramCall.Service);
+        File.CreateSymbolicLink(folder.File("dr-restore"), ProgramCall.Restore);
+        var call = new ProgramCall(
+            Path.Combine(Lab.Root, "tests/Dr.Histories/run"),
+            folder.Path,
+            [$"{seed}", $"{operations}"]
+        )
+        {
+            Environment = new Dictionary<string, string> { ["DR_PROGRAMS"] = folder.Path },
+        };
+
+        var result = await call.RunAsync(TestContext.Current.CancellationToken);
+
+        Assert.True(result.ExitCode == 0, result.Output + result.Error);
+        Assert.Equal($"seed {seed}: {operations} operations passed", result.Output.Trim());
+    }
+}

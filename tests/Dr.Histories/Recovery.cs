@@ -1,0 +1,66 @@
+using System.Text.RegularExpressions;
+
+namespace Dr.Histories;
+
+/// <summary>Invariant 5: after the faults have ended, one night's jobs succeed, with no other steps than the commands in Dr's hints.</summary>
+internal static partial class Recovery
+{
+    private const int MaxAttempts = 3;
+
+    public static void Check(Site site)
+    {
+        while (site.Faults.Count > 0)
+        {
+            Faults.End(site, site.Faults.Keys.First());
+        }
+
+        if (site.IsServiceRunning)
+        {
+            Jobs.StopService(site, "TERM");
+        }
+
+        foreach (var job in new[] { "backup site", "prove site", "prune site" })
+        {
+            Succeed(site, () => site.Dr($"dr-service {job}"));
+        }
+
+        // The copy may hold a damaged point that the primary store no longer has. Only its own prune removes that.
+        if (site.Dr("dr-service copy site").ExitCode != 0)
+        {
+            site.Dr("dr-service prune site --store offsite");
+            Succeed(site, () => site.Dr("dr-service copy site"));
+        }
+
+        var store = site.PickStore();
+        var restore = site.Pick(
+            Restores.EtcdBeside(site),
+            Restores.DatabaseBeside(site),
+            Restores.Volume(site, site.Pick(site.Volumes))
+        );
+        Succeed(site, () => restore.Run(store, "latest-proven", null));
+    }
+
+    private static void Succeed(Site site, Func<CommandResult> run)
+    {
+        for (var attempt = 1; run() is { ExitCode: not 0 } result; attempt++)
+        {
+            HistoryException.Require(
+                5,
+                attempt < MaxAttempts,
+                $"after all faults have ended, {result}\n{result.Output}"
+            );
+            foreach (
+                var command in HintedCommand()
+                    .Matches(result.Error + result.Output)
+                    .Select(match => match.Groups["command"].Value)
+                    .Distinct()
+            )
+            {
+                site.Dr(command);
+            }
+        }
+    }
+
+    [GeneratedRegex("`(?<command>dr-(service|restore) [^`]+)`", RegexOptions.ExplicitCapture, 1000)]
+    private static partial Regex HintedCommand();
+}

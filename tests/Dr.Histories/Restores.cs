@@ -1,0 +1,72 @@
+namespace Dr.Histories;
+
+/// <summary>The scopes of a restore. <see cref="Restore"/> chooses the store, point and moment, and judges the result.</summary>
+internal static class Restores
+{
+    private const string Etcd = "--only etcd --accept host.disk-slow,host.disk-narrow,host.disk-small";
+
+    public static IReadOnlyList<Operation> All { get; } =
+    [
+        new("restore etcd beside", 5, site => EtcdBeside(site).RunAtRandom(), "etcd"),
+        new("restore the database beside", 5, site => DatabaseBeside(site).RunAtRandom(), "mysql"),
+        new("restore a volume", 5, site => Volume(site, site.Pick(site.Volumes)).RunAtRandom(), "volumes"),
+        new("restore a namespace", 5, site => Namespace(site, site.Pick(site.Namespaces)).RunAtRandom(), "objects"),
+        new("restore a table", 1, site => Table(site, site.Tables[site.Random.Next(2)]).RunAtRandom(), "mysql"),
+        // These two are gaps in the stored changes, which raise an alert.
+        new("restore etcd in place", 1, site => site.AllowsFaults && EtcdInPlace(site).RunAtRandom(), "etcd"),
+        new(
+            "restore the database in place",
+            1,
+            site => site.AllowsFaults && DatabaseInPlace(site).RunAtRandom(),
+            "mysql"
+        ),
+    ];
+
+    public static Restore EtcdBeside(Site site) =>
+        new(site, $"--inventory etcd-beside.yaml {Etcd}", [site.Keys])
+        {
+            ReadBeside = _ => Shell.Read("read_keys 127.0.0.2"),
+            After = "stop_restored beside; rm -rf hosts/beside",
+        };
+
+    public static Restore DatabaseBeside(Site site) =>
+        new(site, "--inventory database-beside.yaml", site.Tables[..2])
+        {
+            Servers = ["mariadb"],
+            ReadBeside = table => Shell.Read($"read_table beside {table.Name.Split('.')[1]}"),
+            After = "sql 'DROP DATABASE IF EXISTS beside'",
+        };
+
+    public static Restore Volume(Site site, Item volume) =>
+        new(
+            site,
+            $"--inventory volumes.yaml --only volumes --select PersistentVolumeClaim/shop/{volume.Name}",
+            [volume]
+        )
+        {
+            Servers = ["etcd", "api", $"node{Array.IndexOf(site.Volumes, volume) + 1}"],
+        };
+
+    // A restore deletes no objects, so they are deleted first.
+    public static Restore Namespace(Site site, Item space) =>
+        new(site, $"--inventory objects.yaml --select namespace/{space.Name},kind=ConfigMap", [space])
+        {
+            Servers = ["etcd", "api"],
+            Before = $"delete_objects {space.Name}",
+        };
+
+    private static Restore Table(Site site, Item table) =>
+        new(site, $"--inventory database.yaml --table {table.Name}", [table]) { Servers = ["mariadb"] };
+
+    private static Restore DatabaseInPlace(Site site) =>
+        new(site, "--inventory database.yaml", site.Tables[..2]) { Servers = ["mariadb"] };
+
+    // Afterwards the site's own unit starts the restored data, as at a reboot.
+    private static Restore EtcdInPlace(Site site) =>
+        new(site, $"--inventory etcd.yaml --in-place {Etcd}", [site.Keys, .. site.Namespaces])
+        {
+            Servers = ["etcd", "api"],
+            Before = "stop etcd",
+            After = "stop_restored source; start_etcd",
+        };
+}

@@ -1,0 +1,265 @@
+# shellcheck shell=bash
+# The site of a history, and the commands that change and read it with stock tools. Every command of a history runs with these functions.
+# The history has its own network, mount and process namespaces. /mnt is its working directory, and disappears with it.
+
+set -euo pipefail
+umask 077
+unset http_proxy https_proxy HTTP_PROXY HTTPS_PROXY ALL_PROXY all_proxy
+export HOME=/mnt/home TMPDIR=/mnt/tmp KUBECONFIG=/mnt/admin.conf DR_CONFIG=/mnt/dr.yaml AWS_EC2_METADATA_DISABLED=true NO_COLOR=1
+# Short-lived .NET processes spend much of their CPU time compiling.
+export DOTNET_EnableWriteXorExecute=0 DOTNET_TC_CallCounting=0 DOTNET_ThreadPool_UnfairSemaphoreSpinLimit=0 DOTNET_EnableDiagnostics=0
+export PATH=$DR_PROGRAMS:$DR_CACHE/etcd/3.5.16:$DR_CACHE/kubernetes/1.34.3/bin:$DR_CACHE/mariadb/10.11/bin:$DR_CACHE/restic/bin:/usr/sbin:/usr/bin
+
+# Servers
+
+spawn() {
+  setsid "${@:2}" >>"logs/$1.log" 2>&1 </dev/null &
+  echo $! >"$1.pid"
+}
+
+await() {
+  local end=$((SECONDS + 120))
+  until "$@" >/dev/null 2>&1; do
+    [ $SECONDS -lt $end ] || { echo "timed out: $*" >&2 && return 1; }
+    sleep 0.1
+  done
+}
+
+# stop NAME [SIGNAL]
+stop() {
+  local pid
+  read -r pid _ <"$1.pid"
+  kill "-${2:-KILL}" "$pid"
+  touch "$1.stopped"
+  await test ! -e "/proc/$pid"
+}
+
+ETCD_MEMBER=(--name source --initial-cluster source=http://127.0.0.1:2380 --initial-advertise-peer-urls http://127.0.0.1:2380
+  --data-dir /mnt/hosts/source/etcd/data)
+
+start_etcd() {
+  spawn etcd etcd "${ETCD_MEMBER[@]}" --listen-peer-urls http://127.0.0.1:2380 --heartbeat-interval 20 --election-timeout 200 \
+    --listen-client-urls http://127.0.0.1:2379 --advertise-client-urls http://127.0.0.1:2379
+  await etcdctl endpoint health
+  [ -f api.pid ] && [ -e "/proc/$(<api.pid)" ] || return 0
+  # After a long outage, the API server waits for up to two minutes before it connects again.
+  if [ $(($(date +%s) - $(stat -c %Y etcd.stopped))) -gt 8 ]; then
+    stop api
+    start_api
+  fi
+  await api /api/v1/namespaces/shop
+}
+
+# Without a watch cache, it needs no restart after etcd was restored.
+start_api() {
+  spawn api kube-apiserver --etcd-servers=http://127.0.0.1:2379 --bind-address=127.0.0.1 --advertise-address=192.0.2.10 \
+    --cert-dir=certificates --token-auth-file=tokens.csv --service-cluster-ip-range=10.96.0.0/16 --endpoint-reconciler-type=none \
+    --service-account-issuer=https://kubernetes.default.svc --service-account-key-file=accounts.key \
+    --service-account-signing-key-file=accounts.key --watch-cache=false --etcd-compaction-interval=0 --enable-priority-and-fairness=false
+  await api /readyz
+}
+
+start_mariadb() {
+  spawn mariadb mariadbd --no-defaults --datadir=/mnt/mariadb --user=root --bind-address=127.0.0.1 --socket=/mnt/mariadb.sock \
+    --skip-name-resolve --max-allowed-packet=64M --max-connections=200 --log-bin=bin --binlog-format=ROW --server-id=1 \
+    --innodb-use-native-aio=0 --character-set-server=utf8mb4
+  await sql 'SELECT 1'
+}
+
+# start_node1, start_node2: an sshd on 127.0.1.N, with its own directory for Dr's files.
+start_node1() { start_node 1; }
+start_node2() { start_node 2; }
+start_node() {
+  mkdir -p "hosts/node$1" hosts/node
+  spawn "node$1" unshare --mount sh -c "mount --bind hosts/node$1 hosts/node && exec \"\$@\"" node \
+    env LD_LIBRARY_PATH="$DR_CACHE/sshd" "$DR_CACHE/sshd/sshd" -D -e -f /dev/null -h /mnt/host.key \
+    -o "ListenAddress 127.0.1.$1" -o "AuthorizedKeysFile /mnt/home/.ssh/id_ed25519.pub" -o "PidFile none" -o "StrictModes no"
+  await ssh "127.0.1.$1" true
+}
+
+start_service() {
+  spawn service dr-service run
+  await curl -fs http://127.0.0.1:8420/healthz
+}
+
+# Stock clients
+
+api() { curl -fsS --max-time 20 --cacert certificates/apiserver.crt -H 'Authorization: Bearer admin' "https://127.0.0.1:6443$1" "${@:2}"; }
+create() { api "$1" -H 'Content-Type: application/yaml' --data-binary "$2" >/dev/null; }
+sql() { mariadb --no-defaults --socket=/mnt/mariadb.sock -u root -N -B -e "$1"; }
+
+read_keys() { etcdctl --endpoints "$1:2379" get --prefix /app/ | paste -s -d ' '; }
+read_objects() { api "/api/v1/namespaces/$1/configmaps" | jq -c '[.items[] | {(.metadata.name): .data.value}] | add'; }
+read_files() { (cd "volumes/$1" && find . -path './.dr-*' -prune -o -type f -exec cksum {} + | sort -k 3 | paste -s -d ' '); }
+
+# read_table SCHEMA TABLE: its columns and rows.
+read_table() {
+  [ -n "$(sql "SELECT 1 FROM information_schema.tables WHERE table_schema = '$1' AND table_name = '$2'")" ] || return 0
+  sql "SHOW COLUMNS FROM $1.$2; SELECT * FROM $1.$2 ORDER BY id" | tr '\t' , | paste -s -d ' '
+}
+
+put_object() {
+  api "/api/v1/namespaces/$1/configmaps/$2?fieldManager=history&force=true" -X PATCH -H 'Content-Type: application/apply-patch+yaml' \
+    --data-binary "{apiVersion: v1, kind: ConfigMap, metadata: {name: $2}, data: {value: $3}}" >/dev/null
+}
+
+# delete_objects NAMESPACE [NAME]
+delete_objects() { api "/api/v1/namespaces/$1/configmaps${2:+?fieldSelector=metadata.name=$2}" -X DELETE >/dev/null; }
+
+# put_file VOLUME NAME VALUE: a rename, so that a concurrent backup sees all of the file or none.
+put_file() {
+  head -c 50000 <(openssl enc -aes-128-ctr -pbkdf2 -nosalt -pass "pass:$3" -in /dev/zero 2>/dev/null) >volumes/new
+  mv volumes/new "volumes/$1/$2"
+}
+
+# Faults
+
+mount_store() { mount --bind "disks/$1" "$1"; }
+unmount_store() { umount --lazy "$1"; }
+fill_store() { ! cat /dev/zero >"disks/$1/ballast" 2>/dev/null; }
+free_store() { rm "disks/$1/ballast"; }
+
+# damage FILE flip|delete: keeps the original for repair.
+damage() {
+  mkdir -p "originals/${1%/*}"
+  cp -p "$1" "originals/$1"
+  if [ "$2" = delete ]; then
+    rm "$1"
+  else
+    printf DAMAGED | dd of="$1" bs=1 seek=$(($(stat -c %s "$1") / 2)) conv=notrunc status=none
+  fi
+}
+
+# repair FILE: unless a prune has removed its point.
+repair() {
+  [[ $1 != */points/* || -f $(cut -d / -f 1-6 <<<"$1")/manifest.json || ($1 == */manifest.json && -d ${1%/*}) ]] || return 0
+  [ ! -d "${1%/*}" ] || cp -p "originals/$1" "$1"
+}
+
+compact_etcd() { etcdctl compact "$(etcdctl put /compacted now -w json | jq .header.revision)" >/dev/null; }
+purge_binary_log() { sql "FLUSH BINARY LOGS; DO SLEEP(0.3); PURGE BINARY LOGS BEFORE NOW() + INTERVAL 1 DAY"; }
+
+save_by_other_means() {
+  etcdctl snapshot save saved.db >/dev/null 2>&1
+  mariadb-dump --no-defaults --socket=/mnt/mariadb.sock -u root --single-transaction --databases cattle >saved.sql
+}
+
+restore_etcd_by_other_means() {
+  stop etcd
+  rm -r hosts/source/etcd/data
+  etcdutl snapshot restore saved.db "${ETCD_MEMBER[@]}" >/dev/null 2>&1
+  start_etcd
+}
+
+restore_database_by_other_means() { mariadb --no-defaults --socket=/mnt/mariadb.sock -u root <saved.sql; }
+
+# stop_restored HOST: stops the member that a restore started there.
+stop_restored() {
+  local file pid
+  for file in "hosts/$1"/.dr/*.process; do
+    [ -f "$file" ] || continue
+    read -r pid _ <"$file"
+    kill -KILL "$pid" 2>/dev/null || true
+    await test ! -e "/proc/$pid"
+  done
+}
+
+# Setup
+
+create_machine() {
+  ip link set lo up
+  mkdir -p logs tmp home/.ssh hosts/source/etcd volumes/{data,logs} disks/{primary,offsite} primary offsite /run/sshd
+  printf '%s\n' 'root:*:0:0::/mnt/home:/bin/bash' 'sshd:*:100:65534::/run/sshd:/bin/false' >passwd
+  mount --bind passwd /etc/passwd
+  echo 'root:*:20000::::::' >shadow
+  mount --bind shadow /etc/shadow
+  ssh-keygen -q -t ed25519 -N '' -f host.key
+  ssh-keygen -q -t ed25519 -N '' -f home/.ssh/id_ed25519
+  echo "* $(<host.key.pub)" >home/.ssh/known_hosts
+  for store in primary offsite; do
+    mount -t tmpfs -o size=64m none "disks/$store"
+    mount_store $store
+  done
+}
+
+create_database() {
+  mariadb-install-db --no-defaults --datadir=/mnt/mariadb --user=root --skip-test-db --auth-root-authentication-method=normal >logs/install.log 2>&1
+  start_mariadb
+  printf history >password
+  sql "CREATE USER dr IDENTIFIED BY 'history'; GRANT ALL ON *.* TO dr WITH GRANT OPTION; CREATE DATABASE cattle; CREATE DATABASE other"
+  for table in cattle.host cattle.event other.note; do
+    sql "CREATE TABLE $table (id INT PRIMARY KEY, value VARCHAR(20)); INSERT INTO $table VALUES (100, 'first')"
+  done
+}
+
+create_cluster() {
+  openssl ecparam -name prime256v1 -genkey -noout -out accounts.key
+  echo admin,admin,1,system:masters >tokens.csv
+  echo "{apiVersion: v1, kind: Config, current-context: c, contexts: [{name: c, context: {cluster: c, user: u}}], users: [{name: u, user: {token: admin}}],
+    clusters: [{name: c, cluster: {server: 'https://127.0.0.1:6443', certificate-authority: /mnt/certificates/apiserver.crt}}]}" >admin.conf
+  start_etcd
+  etcdctl put /app/first first >/dev/null
+  start_api
+  for namespace in shop other; do
+    create /api/v1/namespaces "{apiVersion: v1, kind: Namespace, metadata: {name: $namespace}}"
+    put_object $namespace first first
+  done
+  create_volume data 1
+  create_volume logs 2
+}
+
+# create_volume NAME NODE
+create_volume() {
+  start_node "$2"
+  put_file "$1" first "$1"
+  create /api/v1/nodes "{apiVersion: v1, kind: Node, metadata: {name: node$2, labels: {kubernetes.io/hostname: node$2}},
+    status: {addresses: [{type: InternalIP, address: 127.0.1.$2}], conditions: [{type: Ready, status: 'True'}]}}"
+  create /api/v1/namespaces/shop/persistentvolumeclaims "{apiVersion: v1, kind: PersistentVolumeClaim, metadata: {name: $1},
+    spec: {accessModes: [ReadWriteOnce], volumeName: $1, resources: {requests: {storage: 1Gi}}}}"
+  create /api/v1/persistentvolumes "{apiVersion: v1, kind: PersistentVolume, metadata: {name: $1}, spec: {capacity: {storage: 1Gi},
+    accessModes: [ReadWriteOnce], local: {path: /mnt/volumes/$1}, claimRef: {namespace: shop, name: $1},
+    nodeAffinity: {required: {nodeSelectorTerms: [{matchExpressions: [{key: kubernetes.io/hostname, operator: In, values: [node$2]}]}]}}}}"
+}
+
+configure() {
+  dr-service keygen --to keys >logs/keygen.log 2>&1
+  echo http://127.0.0.1:9099/ >chat.url
+  cat >dr.yaml <<YAML
+clusters:
+  - name: site
+    recipients: [$(grep -o 'age1[a-z0-9]*' logs/keygen.log | head -n 1)]
+    etcd: {endpoints: [http://127.0.0.1:2379]}
+    objects: {kubeconfig: admin.conf}
+    mysql: {host: 127.0.0.1, user: dr, passwordFile: password, schemas: [cattle]}
+    volumes: {directory: /mnt/hosts/node}
+    keys: {escrow: [{what: the keys of the API server, where: nowhere, proven: $(date -u +%F)}]}
+    continuous: {every: 1s}
+    retention: {atLeast: 2, daily: 0, weekly: 0, monthly: 0, yearly: 0}
+    schedule: {proof: never, drill: never, check: never}
+store: {prefix: dr, file: {directory: primary}}
+copies: [{name: offsite, prefix: dr, file: {directory: offsite}}]
+signing: {key: keys/signing.key, trusted: [keys/signing.pub.pem]}
+identities: [keys/identity.age]
+state: state
+alerts: {patience: 0s, channels: [{name: chat, slack: {urlFile: chat.url}}]}
+YAML
+  local database='host: 127.0.0.1, user: dr, passwordFile: password, overwrite: replace'
+  echo "{cluster: site, mysql: {$database}}" >database.yaml
+  echo "{cluster: site, mysql: {$database, schemas: {cattle: beside}}}" >database-beside.yaml
+  echo "{cluster: site, hosts: [{name: source, address: 127.0.0.1, directory: hosts/source}]}" >etcd.yaml
+  echo "{cluster: site, hosts: [{name: beside, address: 127.0.0.2, directory: hosts/beside}], etcd: {oldEndpoints: []}}" >etcd-beside.yaml
+  echo "{cluster: site, objects: {kubeconfig: admin.conf}}" >objects.yaml
+  echo "{cluster: site, defaults: {kind: ssh}, volumes: {kubeconfig: admin.conf}, hosts: [
+    {name: node1, address: 127.0.1.1, roles: [worker], directory: /mnt/hosts/node},
+    {name: node2, address: 127.0.1.2, roles: [worker], directory: /mnt/hosts/node}]}" >volumes.yaml
+}
+
+create_site() {
+  create_machine
+  create_database &
+  local database=$!
+  configure
+  create_cluster
+  wait $database
+  save_by_other_means
+}
