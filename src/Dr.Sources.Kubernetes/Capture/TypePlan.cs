@@ -22,6 +22,7 @@ internal sealed record TypePlan(
     /// <exception cref="ClusterException">The API server itself cannot be queried.</exception>
     public static async Task<TypePlan> DiscoverAsync(ApiClient client, CancellationToken cancellationToken)
     {
+        await client.RequireEtcdAsync(cancellationToken);
         var discovery = new Discovery(client, mayLack: true);
         return Of(await discovery.ReadAsync(cancellationToken)) with { Down = discovery.Lacking };
     }

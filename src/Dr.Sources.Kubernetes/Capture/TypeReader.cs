@@ -51,6 +51,12 @@ internal sealed class TypeReader(ApiClient client, ObjectExporter exporter, stri
 
             return false;
         }
+        catch (ClusterException e) when (e.Status?.Code >= 500)
+        {
+            // The outage of etcd is not the failure of one type.
+            await client.RequireEtcdAsync(cancellationToken);
+            throw;
+        }
     }
 
     private async Task FillAsync(TypeExport export, CancellationToken cancellationToken)

@@ -56,6 +56,7 @@ internal sealed class VolumeSurvey
         var connection =
             options.Connection ?? context.Configured.Select(source => source.Api).First(api => api is not null)!;
         using var api = await ApiClient.ConnectAsync(connection, context.Clock, cancellationToken);
+        await api.RequireEtcdAsync(cancellationToken);
         var survey = new VolumeSurvey(
             options,
             context,
