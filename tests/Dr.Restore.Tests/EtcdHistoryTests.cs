@@ -1,3 +1,4 @@
+using Dr.Errors;
 using Dr.Testing;
 using Dr.Testing.Servers;
 
@@ -6,6 +7,8 @@ namespace Dr.Restore.Tests;
 /// <summary>Recognizing etcd's history after Dr was not connected.</summary>
 public sealed class EtcdHistoryTests
 {
+    private const string Token = "--initial-cluster-token=same";
+
     private static CancellationToken Cancellation => TestContext.Current.CancellationToken;
 
     [Theory]
@@ -13,10 +16,9 @@ public sealed class EtcdHistoryTests
     [InlineData(false, Traits = [Tier.Name, Tier.Slow])]
     public async Task A_restored_cluster_with_the_same_id_and_a_higher_revision_is_a_gap(bool hasChangeAfterPoint)
     {
-        const string Token = "--initial-cluster-token=same";
         await using var etcd = await EtcdCluster.StartAsync(new() { Members = 1, ExtraFlags = [Token] }, Cancellation);
         await using var follower = new FollowLab($"etcd: {{endpoints: [{etcd.Endpoints[0]}]}}");
-        var (member, snapshot) = (etcd.Members[0], follower.Lab.PathOf("older.db"));
+        var snapshot = follower.Lab.PathOf("older.db");
         (await etcd.ExecAsync(["snapshot", "save", snapshot], Cancellation)).Succeeded();
         await etcd.Gateway.PutAsync("/key", "old", Cancellation);
         await follower.BackUpAsync();
@@ -24,23 +26,7 @@ public sealed class EtcdHistoryTests
         follower.Follow();
         Assert.Null(await follower.StopAtEndAsync());
 
-        await etcd.KillMemberAsync(0, Cancellation);
-        Directory.Delete(member.DataDirectory, recursive: true);
-        string[] restore =
-        [
-            "snapshot",
-            "restore",
-            snapshot,
-            Token,
-            $"--name={member.Name}",
-            $"--data-dir={member.DataDirectory}",
-            $"--initial-cluster={member.Name}={member.PeerUrl}",
-            $"--initial-advertise-peer-urls={member.PeerUrl}",
-        ];
-        (
-            await StockTools.RunAsync(StockTools.Etcdutl(EtcdVersion.V35), restore, cancellationToken: Cancellation)
-        ).Succeeded();
-        await etcd.StartMemberAsync(0, cancellationToken: Cancellation);
+        await RestoreAsync(etcd, snapshot);
         for (var count = 0; count < 3; count++)
         {
             await etcd.Gateway.PutAsync("/key", "new", Cancellation);
@@ -48,6 +34,29 @@ public sealed class EtcdHistoryTests
 
         follower.Follow();
         Assert.Contains("differs", await follower.StopAtEndAsync(), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task A_point_of_a_restored_cluster_is_no_evidence_that_the_stored_changes_are_damaged()
+    {
+        await using var etcd = await EtcdCluster.StartAsync(new() { Members = 1, ExtraFlags = [Token] }, Cancellation);
+        await using var follower = new FollowLab($"etcd: {{endpoints: [{etcd.Endpoints[0]}]}}");
+        var snapshot = follower.Lab.PathOf("older.db");
+        await etcd.Gateway.PutAsync("/key", "first", Cancellation);
+        (await etcd.ExecAsync(["snapshot", "save", snapshot], Cancellation)).Succeeded();
+        await follower.BackUpAsync();
+        await etcd.Gateway.PutAsync("/key", "old", Cancellation);
+        follower.Follow();
+        Assert.Null(await follower.StopAtEndAsync());
+        await RestoreAsync(etcd, snapshot);
+        await etcd.Gateway.PutAsync("/key", "new", Cancellation);
+
+        var report = await follower.ProveAsync(await follower.BackUpAsync());
+
+        Assert.Equal(
+            ("continuous.not-proven", ErrorCode.Degraded),
+            (Assert.Single(report.Findings).Code, report.Outcome)
+        );
     }
 
     [Theory, Slow]
@@ -71,5 +80,27 @@ public sealed class EtcdHistoryTests
             follower.Follow();
             Assert.Null(await follower.StopAtEndAsync());
         }
+    }
+
+    private static async Task RestoreAsync(EtcdCluster etcd, string snapshot)
+    {
+        var member = etcd.Members[0];
+        await etcd.KillMemberAsync(0, Cancellation);
+        Directory.Delete(member.DataDirectory, recursive: true);
+        string[] restore =
+        [
+            "snapshot",
+            "restore",
+            snapshot,
+            Token,
+            $"--name={member.Name}",
+            $"--data-dir={member.DataDirectory}",
+            $"--initial-cluster={member.Name}={member.PeerUrl}",
+            $"--initial-advertise-peer-urls={member.PeerUrl}",
+        ];
+        (
+            await StockTools.RunAsync(StockTools.Etcdutl(EtcdVersion.V35), restore, cancellationToken: Cancellation)
+        ).Succeeded();
+        await etcd.StartMemberAsync(0, cancellationToken: Cancellation);
     }
 }

@@ -97,6 +97,19 @@ internal sealed class ChangesProof(
                     ),
                     stop.Token
                 );
+            if (differences is [var difference, ..] && !await WasFollowedAsync(module.Name, later, stop.Token))
+            {
+                return
+                [
+                    NotProven(
+                        Severity.Warning,
+                        module,
+                        $"{difference}; Dr was not following the source when {later.Id} was taken, so it may have been restored in between",
+                        $"take a new point with `dr-service backup {later.Cluster}`"
+                    ),
+                ];
+            }
+
             return differences is null
                 ?
                 [
@@ -147,6 +160,14 @@ internal sealed class ChangesProof(
                 ),
             ];
         }
+    }
+
+    // A source that was restored by other means uses the same positions again.
+    private async Task<bool> WasFollowedAsync(string source, RecoveryPoint point, CancellationToken cancellationToken)
+    {
+        var chains = await points.Segments.ListAsync(source, cancellationToken);
+        var ends = await points.Segments.NewestAsync(chains.Where(chain => chain.Id <= point.Id), cancellationToken);
+        return ends.Values.Any(end => end.Until >= point.StartedAt || end.LastChange >= point.StartedAt);
     }
 
     private async Task<Inventory?> RestoreAsync(
