@@ -36,8 +36,14 @@ public sealed class EtcdHistoryTests
         Assert.Contains("differs", await follower.StopAtEndAsync(), StringComparison.Ordinal);
     }
 
-    [Fact]
-    public async Task A_point_of_a_restored_cluster_is_no_evidence_that_the_stored_changes_are_damaged()
+    [Theory]
+    [InlineData(2, "continuous.not-proven", ErrorCode.Degraded)]
+    [InlineData(1, "continuous.differs", ErrorCode.Damaged)]
+    public async Task Changes_that_differ_from_a_point_are_damage_unless_its_revision_shows_a_rollback(
+        int storedChanges,
+        string code,
+        ErrorCode outcome
+    )
     {
         await using var etcd = await EtcdCluster.StartAsync(new() { Members = 1, ExtraFlags = [Token] }, Cancellation);
         await using var follower = new FollowLab($"etcd: {{endpoints: [{etcd.Endpoints[0]}]}}");
@@ -45,7 +51,11 @@ public sealed class EtcdHistoryTests
         await etcd.Gateway.PutAsync("/key", "first", Cancellation);
         (await etcd.ExecAsync(["snapshot", "save", snapshot], Cancellation)).Succeeded();
         await follower.BackUpAsync();
-        await etcd.Gateway.PutAsync("/key", "old", Cancellation);
+        for (var count = 0; count < storedChanges; count++)
+        {
+            await etcd.Gateway.PutAsync("/key", "old", Cancellation);
+        }
+
         follower.Follow();
         Assert.Null(await follower.StopAtEndAsync());
         await RestoreAsync(etcd, snapshot);
@@ -53,10 +63,7 @@ public sealed class EtcdHistoryTests
 
         var report = await follower.ProveAsync(await follower.BackUpAsync());
 
-        Assert.Equal(
-            ("continuous.not-proven", ErrorCode.Degraded),
-            (Assert.Single(report.Findings).Code, report.Outcome)
-        );
+        Assert.Equal((code, outcome), (Assert.Single(report.Findings).Code, report.Outcome));
     }
 
     [Theory, Slow]

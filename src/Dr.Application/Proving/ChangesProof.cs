@@ -97,14 +97,14 @@ internal sealed class ChangesProof(
                     ),
                     stop.Token
                 );
-            if (differences is [var difference, ..] && !await WasFollowedAsync(module.Name, later, stop.Token))
+            if (differences is [_, ..] && await WasRolledBackAsync(module, later, stop.Token))
             {
                 return
                 [
                     NotProven(
                         Severity.Warning,
                         module,
-                        $"{difference}; Dr was not following the source when {later.Id} was taken, so it may have been restored in between",
+                        $"the source was restored before {later.Id} was taken, while Dr was not following it",
                         $"take a new point with `dr-service backup {later.Cluster}`"
                     ),
                 ];
@@ -162,12 +162,17 @@ internal sealed class ChangesProof(
         }
     }
 
-    // A source that was restored by other means uses the same positions again.
-    private async Task<bool> WasFollowedAsync(string source, RecoveryPoint point, CancellationToken cancellationToken)
+    // Before the point began, Dr had already stored changes beyond its position. Without this evidence, a difference is damage.
+    private async Task<bool> WasRolledBackAsync(
+        ISourceModule module,
+        RecoveryPoint point,
+        CancellationToken cancellationToken
+    )
     {
-        var chains = await points.Segments.ListAsync(source, cancellationToken);
+        var position = module.Changes!.PositionOf(point.Manifest);
+        var chains = await points.Segments.ListAsync(module.Name, cancellationToken);
         var ends = await points.Segments.NewestAsync(chains.Where(chain => chain.Id <= point.Id), cancellationToken);
-        return ends.Values.Any(end => end.Until >= point.StartedAt || end.LastChange >= point.StartedAt);
+        return ends.Values.Any(end => end.To.Offset > position?.Offset && end.WrittenAt < point.StartedAt);
     }
 
     private async Task<Inventory?> RestoreAsync(
