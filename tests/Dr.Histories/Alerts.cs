@@ -16,7 +16,7 @@ internal static class Alerts
         Jobs.StartService(site);
         HistoryException.Require(
             6,
-            SpinUntil(() => site.Chat.Messages.Any(IsAlertOfLoss)),
+            SpinWait.SpinUntil(() => site.Chat.Messages.Any(IsAlertOfLoss), s_timeout),
             $"no alert reports the loss of {id}"
         );
 
@@ -43,6 +43,4 @@ internal static class Alerts
 
         Jobs.StartService(site);
     }
-
-    private static bool SpinUntil(Func<bool> condition) => SpinWait.SpinUntil(condition, s_timeout);
 }
