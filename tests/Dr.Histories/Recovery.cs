@@ -19,16 +19,9 @@ internal static partial class Recovery
             Jobs.StopService(site, "TERM");
         }
 
-        foreach (var job in new[] { "backup site", "prove site", "prune site" })
+        foreach (var job in new[] { "backup site", "prove site", "prune site", "copy site" })
         {
             Succeed(site, () => site.Dr($"dr-service {job}"));
-        }
-
-        // The copy may hold a damaged point that the primary store no longer has. Only its own prune removes that.
-        if (site.Dr("dr-service copy site").ExitCode != 0)
-        {
-            site.Dr("dr-service prune site --store offsite");
-            Succeed(site, () => site.Dr("dr-service copy site"));
         }
 
         var store = site.PickStore();

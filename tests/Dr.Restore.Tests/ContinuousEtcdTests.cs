@@ -10,6 +10,7 @@ using Dr.Sources.Etcd.Snapshots;
 using Dr.Testing;
 using Dr.Testing.Points;
 using Dr.Testing.Servers;
+using Dr.Testing.Stores;
 using Google.Protobuf;
 using EtcdClient = Dr.Sources.Etcd.Client.EtcdMember;
 
@@ -106,6 +107,29 @@ public sealed class ContinuousEtcdTests
     }
 
     [Fact]
+    public async Task A_store_that_is_unmounted_and_mounted_again_has_no_hole_in_its_chain()
+    {
+        await using var etcd = await StartAsync(1);
+        await using var lab = Lab(etcd);
+        var empty = new InMemoryObjectStore();
+        await lab.BackUpAsync();
+        lab.Follow();
+        await PutAsync(lab, etcd, "before");
+
+        lab.MountPoint = empty;
+        var written = lab.Newest.Number;
+        await etcd.Gateway.PutAsync("/k/unmounted", "-", Stop);
+        await lab.UntilAsync(
+            "the follower writes or fails",
+            () => !lab.Failures.IsEmpty || lab.Newest.Number > written + 1
+        );
+        lab.MountPoint = null;
+        var after = await PutAsync(lab, etcd, "mounted");
+
+        Assert.Equal(["before", "mounted", "unmounted"], await KeysAsync(lab, after));
+    }
+
+    [Fact]
     public async Task A_compaction_is_a_gap_whose_moments_are_refused_and_expired_segments_are_pruned()
     {
         await using var etcd = await StartAsync(1);
@@ -184,7 +208,9 @@ public sealed class ContinuousEtcdTests
 
             await lab.RestoreAsync(4, "ls", $"{first.Id}", "etcd", "--at", after);
             Assert.Equal(["before"], await KeysAsync(lab, before));
-            Assert.Equal("continuous.damaged", Assert.Single((await lab.ProveAsync(second)).Findings).Code);
+            var finding = Assert.Single((await lab.ProveAsync(second)).Findings);
+            Assert.Equal("continuous.damaged", finding.Code);
+            Assert.Contains("`dr-service backup ", finding.Hint, StringComparison.Ordinal);
         }
     }
 

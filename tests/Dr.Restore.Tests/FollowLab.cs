@@ -40,6 +40,12 @@ internal sealed class FollowLab : IFollowerObserver, IAsyncDisposable
         set => _store.IsDown = value;
     }
 
+    /// <summary>What the followers see in place of the store, as if its disk were unmounted; null for the store itself.</summary>
+    public IObjectStore? MountPoint
+    {
+        set => _store.MountPoint = value;
+    }
+
     public bool WantsPoint { get; private set; }
 
     public Finding? Obstacle { get; private set; }
@@ -195,11 +201,13 @@ internal sealed class FollowLab : IFollowerObserver, IAsyncDisposable
     {
         public bool IsDown { get; set; }
 
+        public IObjectStore? MountPoint { get; set; }
+
         public string Description => inner.Description;
 
         public StoreCapabilities Capabilities => inner.Capabilities;
 
-        private IObjectStore Reached => IsDown ? throw new IOException("the store is cut off") : inner;
+        private IObjectStore Reached => IsDown ? throw new IOException("the store is cut off") : MountPoint ?? inner;
 
         public Task PutAsync(ObjectKey key, Stream content, CancellationToken cancellationToken) =>
             Reached.PutAsync(key, content, cancellationToken);

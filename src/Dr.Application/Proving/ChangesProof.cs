@@ -140,7 +140,13 @@ internal sealed class ChangesProof(
         {
             return
             [
-                new Finding(Severity.Critical, "continuous.damaged", module.Name, exception.Message, exception.Hint)
+                new Finding(
+                    Severity.Critical,
+                    "continuous.damaged",
+                    module.Name,
+                    exception.Message,
+                    $"{exception.Hint}; find what changes the store, then take a new point with `dr-service backup {later.Cluster}`"
+                )
                 {
                     IsDamage = true,
                 },

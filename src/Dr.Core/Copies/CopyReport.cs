@@ -1,6 +1,7 @@
 using Dr.Catalogs;
 using Dr.Errors;
 using Dr.Findings;
+using Dr.Proofs;
 
 namespace Dr.Copies;
 
@@ -55,14 +56,42 @@ public sealed record CopyReport
         };
 
     /// <summary>A finding for the newest point of the target that lacks shared data, if there is one.</summary>
-    internal static IEnumerable<Finding> OfIncomplete(CatalogListing target) =>
+    internal static IEnumerable<Finding> OfIncomplete(
+        CatalogListing target,
+        CatalogListing source,
+        string targetName
+    ) =>
         target
             .Points.SelectMany(entry =>
                 entry.MissingShared.Select(missing =>
-                    Differs($"{entry.Point.Id}", $"{entry.Point.Id} is incomplete: {missing.Message}", missing.Hint)
+                    Differs(
+                        $"{entry.Point.Id}",
+                        $"{entry.Point.Id} is incomplete: {missing.Message}",
+                        source.Ids.Contains(entry.Point.Id)
+                            ? missing.Hint
+                            : $"{missing.Hint}; if the point has expired, remove it with `dr-service prune {entry.Point.Cluster} --store {targetName}`"
+                    )
                 )
             )
             .Take(1);
+
+    /// <summary>The finding for a point that failed a check in the target. It stays until the same check passes there.</summary>
+    internal static Finding OfFailedCheck(CatalogEntry copy, string target, string targetName)
+    {
+        var (id, cluster) = (copy.Point.Id, copy.Point.Cluster);
+        var checks = copy
+            .Proofs.Where(proof => !proof.Passed)
+            .Select(proof =>
+                proof.Level == ProofLevel.Proven
+                    ? $"`dr-service prove {cluster} {id} --store {targetName}`"
+                    : $"`dr-restore verify {id} --cluster {cluster} --depth {(proof.Level == ProofLevel.Opened ? "opened" : "stored")} --record --store {targetName}`"
+            );
+        return Differs(
+            $"{id}",
+            $"{id} failed a check in {target}: {copy.WhySuspect()}",
+            $"find out what changed it; if it was repaired, run {string.Join(" and ", checks.Distinct())}; otherwise replace it as docs/operations/copies.md explains"
+        );
+    }
 
     internal static Finding Differs(string subject, string message, string hint) =>
         new(Severity.Warning, DiffersCode, subject, message, hint) { IsDamage = true };

@@ -25,6 +25,9 @@ public sealed class PointCopier(ObjectCopier objects, RetentionPolicy policy, St
 
     public IReadOnlyList<ISharedObjects> Shared { get; init; } = [];
 
+    /// <summary>The name of the target in dr.yaml, for the commands in hints.</summary>
+    public required string TargetName { get; init; }
+
     /// <summary>Determines the points that the segments of the source start from; null if there are none.</summary>
     public SegmentRetention? Segments { get; init; }
 
@@ -79,7 +82,7 @@ public sealed class PointCopier(ObjectCopier objects, RetentionPolicy policy, St
             Findings =
             [
                 .. report.Findings,
-                .. CopyReport.OfIncomplete(target),
+                .. CopyReport.OfIncomplete(target, source, TargetName),
                 .. ArchivedObjects.Findings(target.Points.Select(entry => (entry.Point.Id, entry.Archived))),
             ],
         };
@@ -155,7 +158,7 @@ public sealed class PointCopier(ObjectCopier objects, RetentionPolicy policy, St
             // A later proof of the original would hide that the copy is damaged.
             if (CopySelection.HasFailedInTarget(copy, original))
             {
-                findings.Add(FailedInTarget(copy));
+                findings.Add(CopyReport.OfFailedCheck(copy, objects.Target.Description, TargetName));
                 continue;
             }
 
@@ -275,11 +278,4 @@ public sealed class PointCopier(ObjectCopier objects, RetentionPolicy policy, St
             Findings = unlocked is null ? [] : [unlocked],
         };
     }
-
-    private Finding FailedInTarget(CatalogEntry copy) =>
-        CopyReport.Differs(
-            $"{copy.Point.Id}",
-            $"{copy.Point.Id} failed a check in {objects.Target.Description}: {copy.WhySuspect()}",
-            "find out what changed it; docs/operations/copies.md explains how to replace it"
-        );
 }

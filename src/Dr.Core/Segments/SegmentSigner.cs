@@ -1,6 +1,7 @@
 using System.Text;
 using System.Text.Json;
 using Dr.Capture;
+using Dr.Errors;
 using Dr.Json;
 using Dr.Pipelines.Age;
 using Dr.Randomness;
@@ -50,7 +51,27 @@ public sealed class SegmentSigner(
         sealedData.Position = 0;
         await sealedData.CopyToAsync(whole, cancellationToken);
         whole.Position = 0;
+        await RequirePredecessorAsync(header, cancellationToken);
         await store.PutAsync(layout.Segment(header.Source, header.Chain, header.Number), whole, cancellationToken);
         return header with { OwnDigest = Digest.Of(line) };
+    }
+
+    // Segments that are written while the disk is unmounted would be missing from the chain once it is mounted again.
+    private async Task RequirePredecessorAsync(SegmentHeader header, CancellationToken cancellationToken)
+    {
+        if (header.Number == 1 || !store.Capabilities.HasFlag(StoreCapabilities.Mountable))
+        {
+            return;
+        }
+
+        var previous = layout.Segment(header.Source, header.Chain, header.Number - 1);
+        if (await store.FindAsync(previous, cancellationToken) is null)
+        {
+            throw new DrException(
+                ErrorCode.Failed,
+                $"cannot append a segment in {store.Description}: its predecessor {previous} has disappeared",
+                "check that the disk of the store is mounted"
+            );
+        }
     }
 }

@@ -17,4 +17,7 @@ public enum StoreCapabilities
 
     /// <summary>Does <see cref="AtomicCreate"/> hold for objects of any size?</summary>
     AtomicCreateOfAnySize = 4,
+
+    /// <summary>Can a mount or an unmount replace all content between two calls, without an error?</summary>
+    Mountable = 8,
 }

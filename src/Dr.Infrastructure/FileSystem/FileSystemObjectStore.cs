@@ -20,7 +20,8 @@ public sealed class FileSystemObjectStore(FileSystemStoreOptions options, TimePr
 
     public string Description => _root.Path;
 
-    public StoreCapabilities Capabilities => StoreCapabilities.AtomicCreate | StoreCapabilities.AtomicCreateOfAnySize;
+    public StoreCapabilities Capabilities =>
+        StoreCapabilities.AtomicCreate | StoreCapabilities.AtomicCreateOfAnySize | StoreCapabilities.Mountable;
 
     public async Task PutAsync(ObjectKey key, Stream content, CancellationToken cancellationToken)
     {

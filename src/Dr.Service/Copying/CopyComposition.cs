@@ -44,6 +44,7 @@ internal sealed class CopyComposition : IDisposable
         var leases = new StoreLeases(_target, written, new LinuxLeaseHolders(), surroundings.Clock);
         Points = new PointCopier(objects, to.Cluster($"{cluster}").Retention, leases, surroundings.Clock)
         {
+            TargetName = to.StoreName,
             Shared = SourceModules.SharedObjects(surroundings),
             Known = to.Original is null
                 ? null

@@ -69,9 +69,10 @@ public sealed class HostedBucketTests(SharedMinio minio)
         }
 
         var objects = new ObjectCopier(lab.Store, lab.Layout, target, lab.Layout, [lab.SigningKey.Public], lab.Silent);
-        await new PointCopier(objects, new RetentionPolicy(), lab.Leases(target), TimeProvider.System).RunAsync(
-            Cancellation
-        );
+        await new PointCopier(objects, new RetentionPolicy(), lab.Leases(target), TimeProvider.System)
+        {
+            TargetName = "offsite",
+        }.RunAsync(Cancellation);
 
         Assert.Equal(0, await owner.DeleteVersionsAsync());
         Assert.True(

@@ -43,6 +43,7 @@ internal sealed class CopyLab : ILeaseHolders, IDisposable
     public Task<CopyReport> CopyAsync(IObjectStore? target = null) =>
         new PointCopier(Objects(target), Policy, new StoreLeases(Target, To, this, Points.Clock), Points.Clock)
         {
+            TargetName = "offsite",
             Shared = Shared,
         }.RunAsync(Stop);
 

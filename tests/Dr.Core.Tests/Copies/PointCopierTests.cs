@@ -127,6 +127,25 @@ public sealed class PointCopierTests : IDisposable
         Assert.Equal([(point.Id, PointState.Suspect)], await _lab.CopiedAsync());
     }
 
+    [Theory]
+    [InlineData(ProofLevel.Stored, "--depth stored --record --store offsite`")]
+    [InlineData(ProofLevel.Opened, "--depth opened --record --store offsite`")]
+    [InlineData(ProofLevel.Proven, "`dr-service prove ")]
+    public async Task The_hint_for_a_failed_check_in_the_copy_names_the_check_that_clears_it(
+        ProofLevel level,
+        string command
+    )
+    {
+        var point = await _lab.PointAsync();
+        await _lab.CopyAsync();
+        await _lab.ProveAsync(point, level, passed: false, inCopy: true);
+
+        Assert.Contains(command, Assert.Single((await _lab.CopyAsync()).Findings).Hint, StringComparison.Ordinal);
+
+        await _lab.ProveAsync(point, level, passed: true, inCopy: true);
+        Assert.Empty((await _lab.CopyAsync()).Findings);
+    }
+
     [Fact]
     public async Task A_copy_with_a_shorter_retention_receives_each_point_once_and_keeps_held_ones()
     {
