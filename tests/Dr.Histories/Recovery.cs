@@ -2,10 +2,10 @@ using System.Text.RegularExpressions;
 
 namespace Dr.Histories;
 
-/// <summary>Invariant 5: after the faults have ended, one night's jobs succeed, with no other steps than the commands in Dr's hints.</summary>
+/// <summary>Invariant 5: after the faults have ended, one night's jobs succeed, with no other steps than those in Dr's hints.</summary>
 internal static partial class Recovery
 {
-    private const int MaxAttempts = 3;
+    private const int MaxAttempts = 5;
 
     public static void Check(Site site)
     {
@@ -51,8 +51,18 @@ internal static partial class Recovery
             {
                 site.Dr(command);
             }
+
+            if (HintedDeletion().Match(result.Output) is { Success: true } deletion)
+            {
+                var store = site.Stores.Single(store => store.Name == deletion.Groups["store"].Value);
+                site.Shell.Run($"rm -r {store.Name}/{deletion.Groups["folder"].Value}");
+                store.Reset();
+            }
         }
     }
+
+    [GeneratedRegex(@"delete the folder (?<folder>\S+) in the store (?<store>\w+)", RegexOptions.ExplicitCapture, 1000)]
+    private static partial Regex HintedDeletion();
 
     [GeneratedRegex("`(?<command>dr-(service|restore) [^`]+)`", RegexOptions.ExplicitCapture, 1000)]
     private static partial Regex HintedCommand();

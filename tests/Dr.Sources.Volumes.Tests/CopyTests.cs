@@ -32,6 +32,17 @@ public sealed class CopyTests(SharedApiServer servers)
 
         await lab.RestoreAsync(0, "data", $"{point} --store far");
         Assert.Equal(digest, await lab.DigestAsync("data"));
+
+        var orphan = Path.GetFileName(
+            Assert.Single(Directory.GetDirectories(lab.PathOf("store/dr/production/points")))
+        );
+        Directory.Delete(lab.PathOf("store/dr"), recursive: true);
+        var incomplete = await lab.RunAsync(4, "dr-service copy production --json");
+        Assert.EndsWith(
+            $"delete the folder production/points/{orphan} in the store far",
+            (string?)incomplete.Json["stores"]![0]!["findings"]![0]!["hint"],
+            StringComparison.Ordinal
+        );
     }
 
     [Fact]

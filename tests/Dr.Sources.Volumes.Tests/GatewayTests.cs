@@ -2,9 +2,11 @@ using System.Net;
 using System.Security.Cryptography;
 using System.Text;
 using Dr.Errors;
+using Dr.Infrastructure.FileSystem;
 using Dr.Randomness;
 using Dr.Sources.Volumes.Gateway;
 using Dr.Stores;
+using Dr.Testing.Servers;
 using Dr.Testing.Stores;
 
 namespace Dr.Sources.Volumes.Tests;
@@ -62,6 +64,31 @@ public sealed class GatewayTests : IAsyncDisposable
 
         Assert.Equal(HttpStatusCode.Forbidden, await SendAsync(gateway, HttpMethod.Post, $"index/{s_id}", s_content));
         Assert.True(Assert.Throws<IntegrityException>(gateway.ThrowIfFailed).IsStoreFault);
+    }
+
+    [Theory]
+    [InlineData("keys")]
+    [InlineData("index")]
+    public async Task Nothing_is_written_after_another_repository_was_mounted_at_the_same_path(string type)
+    {
+        using var folder = TestFolder.Create("gateway");
+        var store = new FileSystemObjectStore(
+            new FileSystemStoreOptions { Root = folder.Path },
+            TimeProvider.System,
+            new SystemRandomSource()
+        );
+        var configuration = ObjectKey.Parse("dr/prod/volumes/config");
+        using var first = new MemoryStream([1]);
+        using var second = new MemoryStream([2]);
+        await (type == "keys" ? Task.CompletedTask : store.PutAsync(configuration, first, Stop));
+        var gateway = Open(store, type == "keys" ? GatewayRights.Initialize : GatewayRights.Append);
+        await SendAsync(gateway, HttpMethod.Get, "config");
+        await store.DeleteAsync(configuration, Stop);
+        await store.PutAsync(configuration, second, Stop);
+
+        Assert.Equal(HttpStatusCode.Forbidden, await SendAsync(gateway, HttpMethod.Post, $"{type}/{s_id}", s_content));
+        Assert.Throws<DrException>(gateway.ThrowIfFailed);
+        Assert.Equal(configuration, Assert.Single(await store.ListAsync("", Stop).ToListAsync(Stop)).Key);
     }
 
     public async ValueTask DisposeAsync()

@@ -2,6 +2,7 @@ using Dr.Catalogs;
 using Dr.Errors;
 using Dr.Findings;
 using Dr.Proofs;
+using Dr.Stores;
 
 namespace Dr.Copies;
 
@@ -59,6 +60,7 @@ public sealed record CopyReport
     internal static IEnumerable<Finding> OfIncomplete(
         CatalogListing target,
         CatalogListing source,
+        StoreLayout layout,
         string targetName
     ) =>
         target
@@ -69,7 +71,7 @@ public sealed record CopyReport
                         $"{entry.Point.Id} is incomplete: {missing.Message}",
                         source.Ids.Contains(entry.Point.Id)
                             ? missing.Hint
-                            : $"{missing.Hint}; if the point has expired, remove it with `dr-service prune {entry.Point.Cluster} --store {targetName}`"
+                            : $"{missing.Hint}; no original is left, so you can also give it up: delete the folder {layout.PointsPrefix}{entry.Point.Id} in the store {targetName}"
                     )
                 )
             )

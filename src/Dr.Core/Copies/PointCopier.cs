@@ -82,7 +82,7 @@ public sealed class PointCopier(ObjectCopier objects, RetentionPolicy policy, St
             Findings =
             [
                 .. report.Findings,
-                .. CopyReport.OfIncomplete(target, source, TargetName),
+                .. CopyReport.OfIncomplete(target, source, objects.To, TargetName),
                 .. ArchivedObjects.Findings(target.Points.Select(entry => (entry.Point.Id, entry.Archived))),
             ],
         };

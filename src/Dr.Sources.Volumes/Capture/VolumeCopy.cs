@@ -144,7 +144,7 @@ internal sealed class VolumeCopy(
             ),
             _ => new(
                 $"restic failed on {wanted.Node} with exit code {result.ExitCode}\n{ResticOutput.Reason(result)}",
-                "run `dr-service backup` in a terminal to see restic's error"
+                "run the backup in a terminal to see restic's error"
             ),
         };
 }

@@ -23,6 +23,11 @@ internal sealed class RestProtocol(ResticFiles files, GatewayRights rights)
         CancellationToken cancellationToken
     )
     {
+        if (rights.Writer is { } writer)
+        {
+            await writer.RequireSameRepositoryAsync(cancellationToken);
+        }
+
         var path = request.Path.Trim('/');
         if (request.Method == "GET" && ResticFile.IsFolder(path))
         {

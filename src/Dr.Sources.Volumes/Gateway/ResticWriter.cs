@@ -13,9 +13,39 @@ internal sealed class ResticWriter(IObjectStore store, ResticFiles files, Pace? 
     private const int CopySize = 1 << 17;
 
     private readonly ConcurrentDictionary<ResticFile, long> _written = new();
+    private string? _configuration;
 
     /// <summary>The size of each file that was added.</summary>
     public IReadOnlyDictionary<ResticFile, long> Written => _written;
+
+    /// <summary>
+    /// Remembers the repository at the first call, and fails if the store has another one at a later call. After a disk was mounted,
+    /// a key or an index of the repository on the bare mount point would make the real one unreadable.
+    /// </summary>
+    /// <exception cref="DrException">The store failed, or has another repository.</exception>
+    public async Task RequireSameRepositoryAsync(CancellationToken cancellationToken)
+    {
+        if (!store.Capabilities.HasFlag(StoreCapabilities.Mountable) || _written.ContainsKey(ResticFile.Configuration))
+        {
+            return;
+        }
+
+        var current = "";
+        if (await files.FindSizeAsync(ResticFile.Configuration, cancellationToken) is not null)
+        {
+            await using var stored = await files.OpenAsync(ResticFile.Configuration, 0, null, cancellationToken);
+            current = Convert.ToHexString(await SHA256.HashDataAsync(stored, cancellationToken));
+        }
+
+        if (Interlocked.CompareExchange(ref _configuration, current, null) is { } first && first != current)
+        {
+            throw new DrException(
+                ErrorCode.Failed,
+                $"cannot write to {files.Description}: it was replaced while restic was running",
+                "check that the disk of the store is mounted, then run the command again"
+            );
+        }
+    }
 
     /// <exception cref="InvalidDataException">The content does not match the name. Nothing was stored.</exception>
     /// <exception cref="IOException">The content ended early. Nothing was stored.</exception>
