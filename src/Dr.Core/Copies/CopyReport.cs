@@ -84,9 +84,13 @@ public sealed record CopyReport
         var checks = copy
             .Proofs.Where(proof => !proof.Passed)
             .Select(proof =>
-                proof.Level == ProofLevel.Proven
-                    ? $"`dr-service prove {cluster} {id} --store {targetName}`"
-                    : $"`dr-restore verify {id} --cluster {cluster} --depth {(proof.Level == ProofLevel.Opened ? "opened" : "stored")} --record --store {targetName}`"
+                proof.Level switch
+                {
+                    ProofLevel.Proven => $"`dr-service prove {cluster} {id} --store {targetName}`",
+                    ProofLevel.Opened =>
+                        $"`dr-restore verify {id} --cluster {cluster} --depth opened --record --store {targetName}`",
+                    _ => $"`dr-restore verify {id} --cluster {cluster} --depth stored --record --store {targetName}`",
+                }
             );
         return Differs(
             $"{id}",
