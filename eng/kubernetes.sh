@@ -1,9 +1,10 @@
 #!/usr/bin/env bash
-# Fetches two stock Kubernetes versions into $DR_CACHE/kubernetes/<version>/bin/, without root and without changing this machine's
+# Fetches stock Kubernetes versions into $DR_CACHE/kubernetes/<version>/bin/, without root and without changing this machine's
 # packages; nothing is started: kube-apiserver kube-controller-manager kube-scheduler kubelet kubectl kubeadm kube-proxy.
 #   1.20.3   beta API versions next to their successors, pod security policies, no aggregated discovery
+#   1.29.4   a kubeadm with the v1beta3 configuration
 #   1.34.3   none of the old beta versions
-# Usage: eng/kubernetes.sh [VERSION...]    default: both. Cached versions are skipped.
+# Usage: eng/kubernetes.sh [VERSION...]    default: 1.20.3 and 1.34.3. Cached versions are skipped.
 
 # shellcheck source=eng/lib.sh
 source "$(dirname "${BASH_SOURCE[0]}")/lib.sh"
@@ -16,8 +17,8 @@ install_kubernetes() {
   local version="$1" target="$DR_CACHE/kubernetes/$1" work
   [ -x "$target/bin/${PROGRAMS[-1]}" ] && return
   case "$version" in
-    1.20.3 | 1.34.3) ;;
-    *) fail "Kubernetes $version is not one of the versions that the tests use" "ask for 1.20.3 or 1.34.3" ;;
+    1.20.3 | 1.29.4 | 1.34.3) ;;
+    *) fail "Kubernetes $version is not one of the versions that the tests use" "ask for 1.20.3, 1.29.4 or 1.34.3" ;;
   esac
   say "kubernetes $version: fetching it"
   mkdir -p "$DR_CACHE/kubernetes"

@@ -5,7 +5,7 @@
 # shellcheck source=eng/conda.sh
 source "$DR_ROOT/eng/conda.sh"
 
-NODE_PACKAGES=(containerd runc containernetworking-plugins iptables busybox-static)
+NODE_PACKAGES=(containerd runc containernetworking-plugins iptables busybox-static conntrack socat)
 
 make_node_root() {
   local root="$1"
@@ -66,6 +66,7 @@ make_images() {
 
   kubeadm_config 1 >kubeadm.yaml
   "$KUBERNETES/kubeadm" config images list --config kubeadm.yaml >names
+  sed -i "s#sandbox_image = .*#sandbox_image = \"$(grep /pause: names)\"#" "$root/etc/containerd/config.toml"
   pack_image "$target/pause.tar" "$(grep /pause: names)" '["/bin/sh","-c","trap exit TERM INT; sleep 2147483647 & wait"]' base
   pack_image "$target/busybox.tar" lab.invalid/busybox:1 null base
 
