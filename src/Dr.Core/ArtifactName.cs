@@ -13,7 +13,8 @@ public readonly record struct ArtifactName
     public string Source => ToString().Split('/')[0];
 
     /// <summary>Whether it holds private keys and is sealed to recipients of its own: <c>keys/*</c> and <c>SOURCE/keys.tar</c>.</summary>
-    public bool IsKeyMaterial => Source == "keys" || ToString() == $"{Source}/keys.tar";
+    public bool IsKeyMaterial =>
+        Source == "keys" || ToString() == $"{Source}/keys.tar" || ToString() == $"{Source}/nodes.tar";
 
     public static bool TryParse([NotNullWhen(true)] string? text, out ArtifactName name)
     {

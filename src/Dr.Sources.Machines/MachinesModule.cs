@@ -34,7 +34,7 @@ public sealed class MachinesModule : ISourceModule
             Hardware = HardwareSection.Hardware(root, inventory.Hosts),
             Versions = HardwareSection.Versions(root.Section("versions")),
             Kubeadm = kubeadm,
-            Etcd = kubeadm is null
+            Etcd = kubeadm is null or { ExternalEtcd: true }
                 ? null
                 : KubeadmSection.ReadEtcd(root.Section(RestoreParts.Etcd), kubeadm, inventory.Hosts),
         };
@@ -61,6 +61,7 @@ public sealed class MachinesModule : ISourceModule
         [
             ("control plane", $"{kubeadm.ControlPlanePods} pods ready"),
             ("nodes", $"{kubeadm.Nodes} ready, with a fresh heartbeat"),
+            .. kubeadm.Kubelets is { } kubelets ? new[] { ("kubelets", $"{kubelets} reached by the API server") } : [],
             ("workloads", $"{kubeadm.Workloads} ready"),
             ("Secrets", kubeadm.Secrets is { } secrets ? $"{secrets} read" : "NOT readable"),
             (
@@ -69,7 +70,7 @@ public sealed class MachinesModule : ISourceModule
                 {
                     ProbeResult.Passed => "a new pod resolved a Service and reached it",
                     ProbeResult.Failed => "FAILED: see the findings",
-                    _ => "NOT checked: there is no probe image",
+                    _ => "NOT checked: see the findings",
                 }
             ),
             .. kubeadm.VolumesNotRestored.Count == 0

@@ -27,6 +27,16 @@ public sealed partial class HostScriptTests
         "ctr in ToolsAction",
         "kubeadm in NodeSurvey",
         "kubelet in NodeSurvey",
+        // only in a rehearsal of a kubeadm cluster, which is refused without them
+        "bash in RehearsalFirewall",
+        "iptables in NodeSurvey",
+        "iptables in RehearsalFirewall",
+        // without it, a worker that sends no heartbeat is deleted, with a finding
+        "bash in RemoveNodesAction",
+        // either names the pause image; a probe that cannot run is a finding
+        "ctr in PodNetworkProbe",
+        "kubeadm in PodNetworkProbe",
+        "nsenter in PodNetworkProbe",
         // asked for only where the inventory has containers, and looked for before; HostProbe does without
         "docker in ContainerCollector",
         "docker in ContainerPreflight",

@@ -13,7 +13,8 @@ public sealed class KubeadmRepairTests : IAsyncDisposable
     [Fact]
     public async Task It_is_rolled_back_in_place_has_a_dead_control_plane_replaced_and_still_takes_a_kubeadm_join()
     {
-        await _site.ProtectAsync("3");
+        await _site.CreateAsync("3");
+        await _site.ProtectAsync();
 
         await RollBackAsync();
         await RestoreVolumeAsync();
@@ -27,7 +28,7 @@ public sealed class KubeadmRepairTests : IAsyncDisposable
 
     public ValueTask DisposeAsync() => _site.DisposeAsync();
 
-    // The worker is not in the inventory. It is running, so it must stay.
+    // The worker is not on the command line. It is running, so it must stay.
     private async Task RollBackAsync()
     {
         await _site.KubectlAsync("delete", "deployment,service", "web");

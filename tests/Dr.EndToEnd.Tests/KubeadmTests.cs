@@ -20,7 +20,8 @@ public sealed class KubeadmTests : IAsyncDisposable
         bool afterFailures
     )
     {
-        await _site.ProtectAsync("1", "--no-endpoint", "--encrypt-in-manifest");
+        await _site.CreateAsync("1", "--no-endpoint", "--encrypt-in-manifest");
+        await _site.ProtectAsync();
         (await _site.RunAsync("dr-service check")).EndedWith(0);
         var volume = await _site.VolumeAsync(1);
         if (afterFailures)

@@ -54,10 +54,9 @@ public sealed class RunbookKubeadmTests(RunbookKubeadmTests.LostCluster lost)
             )
         ).EndedWith(0);
 
-        await KillAsync(site.Call("dr-restore run latest --inventory moved.yaml --yes"), "end", "etcd/restore@");
-        var resume =
-            $"dr-restore resume {Path.GetFileName(Directory.GetDirectories(site.File("state/dr/runs")).Max(StringComparer.Ordinal))} --json";
-        await KillAsync(site.Call(resume), "end", "kubeadm/join@");
+        await site.KillAfterAsync("dr-restore run latest --inventory moved.yaml --yes", "etcd/restore@");
+        var resume = $"dr-restore resume {site.NewestRun} --json";
+        await site.KillAfterAsync(resume, "kubeadm/join@");
         var report = (await site.RunAsync(resume)).EndedWith(0).Json;
 
         Assert.Empty(KubeadmSite.Problems(report));
@@ -68,17 +67,6 @@ public sealed class RunbookKubeadmTests(RunbookKubeadmTests.LostCluster lost)
         );
         Assert.Equal("node11 node12 node13 node14 node15 node16", await site.NodesAsync());
         await site.AssertWorkloadAnswersAsync();
-    }
-
-    private static async Task KillAsync(ProgramCall call, string word, string step)
-    {
-        using var program = RunningProgram.Start(call);
-        var isReached = await program.ReachesAsync(
-            line => line.Word == word && line.Step.StartsWith(step, StringComparison.Ordinal),
-            Stop
-        );
-        var result = await program.KillAsync(Stop);
-        Assert.True(isReached, result.Error);
     }
 
     /// <summary>The cluster is built, backed up and proven once.</summary>
@@ -100,7 +88,8 @@ public sealed class RunbookKubeadmTests(RunbookKubeadmTests.LostCluster lost)
 
         private async Task ProtectAsync()
         {
-            await _site.ProtectAsync("5", "--encrypt");
+            await _site.CreateAsync("5", "--encrypt");
+            await _site.ProtectAsync();
             Volume = await _site.VolumeAsync(1);
             await _site.LabAsync(["wipe", .. s_machines]);
             // The nightly proof must work while the recovery identity is in the safe.

@@ -38,7 +38,9 @@ internal sealed class ClusterDiscovery(ApiClient api, SshAccess ssh, IRandomSour
             };
         }
 
-        var logins = await Task.WhenAll(planes.Select(node => LogInAsync(node, cancellationToken)));
+        var logins = await Task.WhenAll(
+            planes.Select(node => LogInAsync([node.Address, node.Name], cancellationToken))
+        );
         IReadOnlyList<IHost> hosts = [.. logins.Where(login => login.Error is null).Select(login => login.Host)];
         if (hosts.Count == 0)
         {
@@ -69,14 +71,14 @@ internal sealed class ClusterDiscovery(ApiClient api, SshAccess ssh, IRandomSour
 
     // why the name too: the user's SSH configuration and known hosts may have only that
     private async Task<(IHost Host, HostException? Error)> LogInAsync(
-        ClusterNode node,
+        IEnumerable<string?> addresses,
         CancellationToken cancellationToken
     )
     {
         (IHost, HostException?)? first = null;
-        foreach (var address in new[] { node.Address, node.Name }.OfType<string>())
+        foreach (var address in addresses.OfType<string>())
         {
-            var host = new SshHost(address, ssh with { Address = address }, api.Clock);
+            var host = HostAt(address);
             try
             {
                 await host.RequireAsync("log in", new HostCommand(["true"]), cancellationToken);
@@ -98,30 +100,20 @@ internal sealed class ClusterDiscovery(ApiClient api, SshAccess ssh, IRandomSour
         CancellationToken cancellationToken
     )
     {
-        var (cluster, files) = (
-            await new KubeadmReader(api.Clock, random).ReadAsync(hosts, cancellationToken)
-        ).Material;
-        var server = files.ApiServer;
+        var reading = await new KubeadmReader(api.Clock, random) { Login = HostAt }.ReadAsync(hosts, cancellationToken);
+        var (cluster, files) = reading.Material;
         found = found with
         {
             KeyMaterial = files.Required,
-            EncryptionConfiguration = server.OnHost(server.Flag("encryption-provider-config") ?? ""),
+            EncryptionConfiguration = files.NamedBy("encryption-provider-config"),
+            NotDiscovered =
+            [
+                .. found.NotDiscovered,
+                .. reading
+                    .Findings.Where(finding => finding.Code is RebuildLimits.Code or "kubeadm.node-unread")
+                    .Select(finding => $"{finding.Subject}: {finding.Message}; {finding.Hint}."),
+            ],
         };
-        if (
-            found.EncryptionConfiguration is { } encryption
-            && KeyReading.Text(files.File(encryption)).Contains("kms:", StringComparison.Ordinal)
-        )
-        {
-            found = found with
-            {
-                NotDiscovered =
-                [
-                    .. found.NotDiscovered,
-                    "The key in the KMS that encrypts Secrets. Make sure that it survives this site, and declare it under `keys.escrow`.",
-                ],
-            };
-        }
-
         if (cluster.DataDirectory is not null)
         {
             var pods = await api.ListPodsAsync(
@@ -141,26 +133,41 @@ internal sealed class ClusterDiscovery(ApiClient api, SshAccess ssh, IRandomSour
             };
         }
 
-        string?[] pems =
-        [
-            .. ((string[])["etcd-cafile", "etcd-certfile", "etcd-keyfile"]).Select(flag =>
-                server.OnHost(server.Flag(flag) ?? "") is { } path ? KeyReading.Text(files.File(path)) : null
-            ),
-        ];
+        var logins = await Task.WhenAll(
+            cluster.EtcdEndpoints.Select(url => LogInAsync([new Uri(url).IdnHost], cancellationToken))
+        );
         return found with
         {
             Etcd = "external",
-            EtcdEndpoints = server.Flag("etcd-servers")?.Split(',') ?? [],
-            EtcdCredentials = pems is [{ } authority, { } certificate, { } key]
-                ? new ClientCredentials(authority, certificate, key)
-                : null,
+            EtcdEndpoints = cluster.EtcdEndpoints,
+            EtcdCredentials = reading.Material.Nodes.EtcdAuthorityKey is { } key
+                ? new ClientCertificates(api.Clock, random).Issue(
+                    files.File(files.NamedBy("etcd-cafile")!),
+                    key,
+                    $"CN={EtcdUser}",
+                    s_certificateLifetime
+                )
+                : files.EtcdClient,
+            HasEtcdLogin = logins.All(login => login.Error is null),
             NotDiscovered =
             [
                 .. found.NotDiscovered,
-                "The key material on the machines of the external etcd: add it under `keys`. Dr uses a copy of the API server's client certificate; renew the copy with it.",
+                .. logins
+                    .Where(login => login.Error is not null)
+                    .Select(login =>
+                        $"The account and settings of etcd on {login.Host.Name}: {login.Error!.Message}. Add `etcd.ssh`."
+                    ),
+                .. cluster.HasEtcdAuthorityKey || files.EtcdClient is null
+                    ? []
+                    : new[]
+                    {
+                        "A client certificate for etcd. Dr uses a copy of the API server's; renew the copy with it.",
+                    },
             ],
         };
     }
+
+    private SshHost HostAt(string address) => new(address, ssh with { Address = address }, api.Clock);
 
     private async Task<DiscoveredCluster> OfRancherAsync(
         DiscoveredCluster found,

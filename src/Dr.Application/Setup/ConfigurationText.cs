@@ -73,8 +73,10 @@ internal sealed record ConfigurationText(
                     # All members of the {Cluster.Etcd} etcd.
                     etcd:
                       endpoints: {List(Cluster.EtcdEndpoints)}
-                {EtcdTls}
+                {EtcdTls}{EtcdLogin}
                 """;
+
+    private string EtcdLogin => Cluster.HasEtcdLogin ? $"      ssh: {YamlQuoting.Ssh(Ssh)}\n" : "";
 
     private string EtcdTls =>
         Cluster.EtcdCredentials is null

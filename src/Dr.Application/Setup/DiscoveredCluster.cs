@@ -27,5 +27,8 @@ public sealed record DiscoveredCluster(
     /// <summary>What the user has to add, one sentence each.</summary>
     public IReadOnlyList<string> NotDiscovered { get; init; } = [];
 
+    /// <summary>Whether Dr can log in to the machines of an external etcd.</summary>
+    internal bool HasEtcdLogin { get; init; }
+
     internal ClientCredentials? EtcdCredentials { get; init; }
 }

@@ -2,6 +2,7 @@ using Dr.Infrastructure.Topology;
 using Dr.Manifests;
 using Dr.Recovery;
 using Dr.Sources.Etcd.Services;
+using Dr.Sources.Machines.Kubeadm;
 using static Dr.Application.Setup.YamlQuoting;
 
 namespace Dr.Application.Setup;
@@ -10,6 +11,25 @@ namespace Dr.Application.Setup;
 internal static class EtcdInventoryText
 {
     public static GeneratedInventory Of(RecoveryPoint point, IReadOnlyList<NewMachine> machines, SshAccess ssh)
+    {
+        var section = Section(point, machines, null);
+        string[] lines =
+        [
+            InventoryText.Header(point, "docs/operations/inventory.md", ssh),
+            "hosts:",
+            .. machines.Select(machine => InventoryText.Host(machine, RoleNames.Etcd)),
+            section.Text,
+        ];
+        return section with { Text = string.Join('\n', lines) };
+    }
+
+    /// <summary>The section <c>etcd</c> alone.</summary>
+    /// <param name="kubeadm">The cluster that uses this etcd, and supplies Dr's client certificate; null if there is none.</param>
+    public static GeneratedInventory Section(
+        RecoveryPoint point,
+        IReadOnlyList<NewMachine> machines,
+        KubeadmCluster? kubeadm
+    )
     {
         var source = EtcdSourceFacts.Of(point.Manifest);
         var captured = source
@@ -25,11 +45,8 @@ internal static class EtcdInventoryText
             .ToList();
         string[] lines =
         [
-            InventoryText.Header(point, "docs/operations/inventory.md", ssh),
-            "hosts:",
-            .. machines.Select(machine => InventoryText.Host(machine, RoleNames.Etcd)),
             "etcd:",
-            .. Shared(source, model.Service, members[0]).Select(line => $"  {line}"),
+            .. Shared(source, model.Service, members[0], kubeadm is null).Select(line => $"  {line}"),
             "  members:",
             .. members.SelectMany(member => member.Lines(members[0])).Select(line => $"    {line}"),
             "",
@@ -39,11 +56,16 @@ internal static class EtcdInventoryText
             string.Join('\n', lines),
             machines,
             endpoints,
-            [.. Notes(point, source, members)]
+            [.. Notes(point, source, members, kubeadm)]
         );
     }
 
-    private static IEnumerable<string> Shared(EtcdSourceFacts source, MemberService? service, Member first)
+    private static IEnumerable<string> Shared(
+        EtcdSourceFacts source,
+        MemberService? service,
+        Member first,
+        bool needsClient
+    )
     {
         var flags =
             service
@@ -61,8 +83,8 @@ internal static class EtcdInventoryText
             isSecure && source.ClientCertAuth is { } requires
                 ? $"clientCertAuth: {(requires ? "true" : "false")}"
                 : null,
-            isSecure ? "# Files on this machine, with which Dr verifies the cluster." : null,
-            isSecure
+            isSecure && needsClient ? "# Files on this machine, with which Dr verifies the cluster." : null,
+            isSecure && needsClient
                 ? $"clientTls: {{ca: etcd-ca.pem{(source.ClientCertAuth == false ? "" : ", certificate: etcd-client.pem, key: etcd-client.key")}}}"
                 : null,
             source.AuthEnabled == true ? "user: root" : null,
@@ -86,16 +108,22 @@ internal static class EtcdInventoryText
                 )
             : EtcdFlags.Argument(flag);
 
-    private static IEnumerable<string> Notes(RecoveryPoint point, EtcdSourceFacts source, List<Member> members)
+    private static IEnumerable<string> Notes(
+        RecoveryPoint point,
+        EtcdSourceFacts source,
+        List<Member> members,
+        KubeadmCluster? kubeadm
+    )
     {
         if (members[0].Service is not { IsComplete: true })
         {
             yield return "The point does not record the members' account, environment or configuration file. Check the paths, and add `runAs` and `extraArguments`.";
         }
 
-        if (members[0].ClientUrl.StartsWith("https", StringComparison.Ordinal))
+        if (members[0].ClientUrl.StartsWith("https", StringComparison.Ordinal) && kubeadm?.HasEtcdAuthorityKey != true)
         {
-            yield return "Put the certificates on the hosts, valid for their addresses, and the files of `clientTls` beside the inventory.";
+            yield return "Put etcd's certificates on its hosts, valid for their addresses"
+                + (kubeadm is null ? ", and the files of `clientTls` beside the inventory." : ".");
         }
 
         if (source.AuthEnabled == true)
@@ -109,8 +137,9 @@ internal static class EtcdInventoryText
         }
 
         if (
-            point.Sources.Where(part => part is not (RestoreParts.Etcd or RestoreParts.Objects)).ToList()
-            is [_, ..] others
+            kubeadm is null
+            && point.Sources.Where(part => part is not (RestoreParts.Etcd or RestoreParts.Objects)).ToList()
+                is [_, ..] others
         )
         {
             yield return $"The point also holds {string.Join(" and ", others)}. To restore a part, add its section to the inventory.";

@@ -7,7 +7,6 @@ using Dr.Manifests;
 using Dr.Opening;
 using Dr.Recovery;
 using Dr.Sources.Machines.Kubeadm;
-using Dr.Sources.Machines.Kubeadm.Recovery;
 
 namespace Dr.Application.Setup;
 
@@ -16,12 +15,14 @@ namespace Dr.Application.Setup;
 public sealed class InventoryGenerator(SshAccess ssh, TimeProvider clock)
 {
     /// <param name="controlPlanes">Each as <c>ADDRESS</c> or <c>NAME=ADDRESS</c>; without a name the machine is asked for it. The same for <paramref name="workers"/>.</param>
-    /// <exception cref="DrException">The point is not of a kubeadm cluster with stacked etcd, or a machine does not answer.</exception>
+    /// <param name="etcd">The machines of an external etcd, which may also be nodes.</param>
+    /// <exception cref="DrException">The point is not of such a kubeadm cluster, or a machine does not answer.</exception>
     public async Task<GeneratedInventory> GenerateAsync(
         RecoveryPoint point,
         PointReader reader,
         IReadOnlyList<string> controlPlanes,
         IReadOnlyList<string> workers,
+        IReadOnlyList<string> etcd,
         CancellationToken cancellationToken
     )
     {
@@ -35,8 +36,23 @@ public sealed class InventoryGenerator(SshAccess ssh, TimeProvider clock)
         }
 
         var cluster = await KubeadmMaterial.OpenClusterAsync(point, reader, cancellationToken);
-        KubeadmSession.RefuseExternalEtcd(cluster);
-        return InventoryText.Of(point, cluster, await IdentifyAsync(controlPlanes, workers, cancellationToken), ssh);
+        if (cluster.DataDirectory is null != etcd.Count > 0)
+        {
+            throw new DrException(
+                ErrorCode.Usage,
+                $"the cluster of {point.Id} has {(etcd.Count > 0 ? "a stacked" : "an external")} etcd",
+                etcd.Count > 0
+                    ? "leave out --etcd: each control plane gets a member"
+                    : "name the machines of its members with --etcd; they may be the control planes"
+            );
+        }
+
+        var nodes = await IdentifyAsync(controlPlanes, workers, cancellationToken);
+        nodes = [.. nodes, .. await new SurvivorSearch(ssh, clock).FindAsync(cluster, nodes, cancellationToken)];
+        var members = (await IdentifyAsync([], etcd, cancellationToken)).Select(member =>
+            Array.Find(nodes, node => node.Address == member.Address) ?? member with { IsEtcdOnly = true }
+        );
+        return InventoryText.Of(point, cluster, nodes, [.. members], ssh);
     }
 
     /// <summary>For members that run as systemd units.</summary>
@@ -125,6 +141,12 @@ public sealed record NewMachine(string Name, string Address, bool IsControlPlane
 
     /// <summary>The captured node whose place it takes; null for an additional machine.</summary>
     public string? Replaces { get; init; }
+
+    /// <summary>Whether it is a captured worker that Dr found running.</summary>
+    public bool IsSurvivor { get; init; }
+
+    /// <summary>Whether it runs a member of a cluster's external etcd, and is not a node.</summary>
+    public bool IsEtcdOnly { get; init; }
 }
 
 /// <param name="Text">The content of the file.</param>

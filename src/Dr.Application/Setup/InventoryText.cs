@@ -15,9 +15,14 @@ internal static class InventoryText
         RecoveryPoint point,
         KubeadmCluster cluster,
         IReadOnlyList<NewMachine> machines,
+        IReadOnlyList<NewMachine> members,
         SshAccess ssh
     )
     {
+        var etcd = members.Count == 0 ? null : EtcdInventoryText.Section(point, members, cluster);
+        var others = (etcd?.Machines ?? [])
+            .ExceptBy(machines.Select(machine => machine.Address), member => member.Address)
+            .ToList();
         machines = Match(cluster.Nodes, machines);
         var endpoint = EndpointFor(cluster, machines);
         var renamed = machines.Where(machine => machine.Replaces is not null && machine.Replaces != machine.Name);
@@ -25,12 +30,12 @@ internal static class InventoryText
             {{Header(point, "docs/operations/kubeadm.md and docs/operations/inventory.md", ssh)}}
             # The name of a host becomes the name of its node.
             hosts:
-            {{string.Join('\n', machines.Select(machine => Host(machine, machine.IsControlPlane ? "master, etcd" : "worker")))}}
+            {{string.Join('\n', machines.Concat(others).Select(machine => Host(machine, Roles(machine))))}}
 
-            {{Volumes(point, renamed)}}kubeadm:
+            {{(etcd is null ? "" : $"{etcd.Text}\n")}}{{Volumes(point, renamed)}}kubeadm:
               # Every node must reach the control planes at this address.
               endpoint: {{Text($"{endpoint}")}}
-              dataDirectory: {{Text(cluster.DataDirectory!)}}
+              {{(etcd is null ? $"dataDirectory: {Text(cluster.DataDirectory!)}" : "externalEtcd: true")}}
               # New node: the lost node whose labels and taints it takes over.
               replaces: {{{string.Join(
                 ", ",
@@ -40,7 +45,26 @@ internal static class InventoryText
               staticPods: {{List(cluster.StaticPods)}}
 
             """;
-        return new GeneratedInventory(text, machines, $"{endpoint}", [.. Notes(point, cluster, machines, endpoint)]);
+        return new GeneratedInventory(
+            text,
+            [.. machines, .. others],
+            $"{endpoint}",
+            [.. Notes(point, cluster, machines, endpoint), .. etcd?.Notes ?? []]
+        );
+
+        string Roles(NewMachine machine) =>
+            machine.IsEtcdOnly
+                ? RoleNames.Etcd
+                : (machine.IsControlPlane ? RoleNames.Master : RoleNames.Worker)
+                    + (
+                        (
+                            etcd is null
+                                ? machine.IsControlPlane
+                                : members.Any(member => member.Address == machine.Address)
+                        )
+                            ? $", {RoleNames.Etcd}"
+                            : ""
+                    );
     }
 
     /// <param name="pages">Those that describe the keys of the file.</param>
@@ -142,9 +166,14 @@ internal static class InventoryText
             yield return $"Before the restore, point the control-plane endpoint {endpoint} at {string.Join(", ", planes)}: change its DNS record, load balancer or virtual IP.";
         }
 
-        if (planes.Count % 2 == 0)
+        if (planes.Count % 2 == 0 && cluster.DataDirectory is not null)
         {
             yield return $"etcd with {planes.Count} members tolerates no more failures than with {planes.Count - 1}. Prefer an odd number of control planes.";
+        }
+
+        if (machines.Where(machine => machine.IsSurvivor).Select(machine => machine.Name).ToList() is [_, ..] survivors)
+        {
+            yield return $"These workers are still running, and the restore reconnects them: {string.Join(", ", survivors)}. For a rehearsal, remove them from the inventory.";
         }
 
         var unmatched = cluster
@@ -159,6 +188,14 @@ internal static class InventoryText
         if (cluster.StaticPods.Count > 0)
         {
             yield return $"These static pods are restored unchanged, with any old addresses in them: {string.Join(", ", cluster.StaticPods)}.";
+        }
+
+        var unread = machines.Where(machine =>
+            !machine.IsSurvivor && machine.Replaces is { } old && cluster.Node(old)?.Kubelet is null
+        );
+        if (unread.Select(machine => machine.Replaces).ToList() is [_, ..] names)
+        {
+            yield return $"The point lacks the own settings and files of {string.Join(", ", names)}. New machines get the cluster's defaults instead.";
         }
 
         foreach (var volumes in VolumesFacts.Of(point.Manifest).Snapshots.GroupBy(snapshot => snapshot.Node))

@@ -24,6 +24,8 @@ public static class RunbookPage
         ("keys.", "alerts.md#keys-and-certificates"),
         ("kubeadm.control-plane-skipped", "alerts.md#kubeadm"),
         ("kubeadm.incomplete", "alerts.md#kubeadm"),
+        ("kubeadm.manual-step", "alerts.md#kubeadm"),
+        ("kubeadm.node-unread", "alerts.md#kubeadm"),
         ("kubeadm.", "kubeadm-cluster-lost.md"),
         ("load-balancer.", "rancher-server-lost.md"),
         ("mysql.", "alerts.md#the-rancher-database"),

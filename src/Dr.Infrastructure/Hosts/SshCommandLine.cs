@@ -22,6 +22,9 @@ internal sealed class SshCommandLine(string name, SshAccess access, string progr
 
     private const UnixFileMode Private = UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute;
 
+    // A connection outlives its process. Another process may be in another network, where the same address is another machine.
+    private static readonly string s_process = $"{Environment.ProcessId} {TimeProvider.System.GetTimestamp()}";
+
     /// <param name="arguments">The remote command; each argument arrives unchanged.</param>
     /// <param name="forward">See <see cref="HostCommand.Forward"/>.</param>
     public IReadOnlyList<string> Of(IReadOnlyList<string> arguments, (int There, int Here)? forward = null)
@@ -70,7 +73,7 @@ internal sealed class SshCommandLine(string name, SshAccess access, string progr
         var folder = ControlFolder();
         // %C covers only address, port and user. Behind two bastions one address can be two machines, and a connection that was
         // opened with another key, or without a pinned host key, must not be reused.
-        var way = Digest($"{name} {access}");
+        var way = Digest($"{s_process} {name} {access}");
         return
         [
             "BatchMode=yes",

@@ -1,3 +1,4 @@
+using System.Net;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using Dr.Errors;
@@ -10,8 +11,13 @@ public sealed class ClientCertificates(TimeProvider clock, IRandomSource random)
 {
     private static readonly Oid s_clientAuthentication = new("1.3.6.1.5.5.7.3.2");
 
+    private static readonly Oid s_serverAuthentication = new("1.3.6.1.5.5.7.3.1");
+
     // why: the clock of the server may be behind
     private static readonly TimeSpan s_backdated = TimeSpan.FromHours(1);
+
+    /// <summary>DNS names and addresses. With any, the certificate is valid for a server too, as the peers of etcd need.</summary>
+    public IReadOnlyList<string> ServerNames { get; init; } = [];
 
     /// <param name="subject">For example <c>O=system:masters, CN=dr</c>.</param>
     /// <param name="lifetime">Shortened to the lifetime of the authority.</param>
@@ -43,11 +49,36 @@ public sealed class ClientCertificates(TimeProvider clock, IRandomSource random)
         }
     }
 
+    private X509Extension AlternativeNames()
+    {
+        var names = new SubjectAlternativeNameBuilder();
+        foreach (var name in ServerNames)
+        {
+            if (IPAddress.TryParse(name, out var address))
+            {
+                names.AddIpAddress(address);
+            }
+            else
+            {
+                names.AddDnsName(name);
+            }
+        }
+
+        return names.Build();
+    }
+
     private X509Certificate2 Sign(X509Certificate2 issuer, CertificateRequest request, TimeSpan lifetime)
     {
         request.CertificateExtensions.Add(new X509BasicConstraintsExtension(false, false, 0, true));
         request.CertificateExtensions.Add(new X509KeyUsageExtension(X509KeyUsageFlags.DigitalSignature, true));
-        request.CertificateExtensions.Add(new X509EnhancedKeyUsageExtension([s_clientAuthentication], false));
+        OidCollection usages = [s_clientAuthentication];
+        if (ServerNames.Count > 0)
+        {
+            usages.Add(s_serverAuthentication);
+            request.CertificateExtensions.Add(AlternativeNames());
+        }
+
+        request.CertificateExtensions.Add(new X509EnhancedKeyUsageExtension(usages, false));
         var serial = new byte[16];
         random.Fill(serial);
         using var rsa = issuer.GetRSAPrivateKey();

@@ -15,10 +15,14 @@ public static class Acceptance
     /// <summary>A rehearsal would write to a server at the real one's address. On an isolated network it may be another server.</summary>
     public const string TargetIsSource = "rehearsal.target-is-source";
 
+    /// <summary>The workloads of a rehearsal may reach addresses outside its machines.</summary>
+    public const string NotIsolated = "rehearsal.not-isolated";
+
     private static readonly string[] s_more =
     [
         SourceReachable,
         TargetIsSource,
+        NotIsolated,
         "network.port-blocked",
         "network.port-closed",
         "network.port-taken",

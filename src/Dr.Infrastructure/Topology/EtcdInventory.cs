@@ -44,6 +44,10 @@ public sealed record EtcdInventory
     [JsonIgnore]
     public ClientCredentials? Credentials { get; init; }
 
+    /// <summary>Whether the run issues the certificates that the hosts lack. Never stored in the plan.</summary>
+    [JsonIgnore]
+    public bool IssuesCertificates { get; init; }
+
     /// <summary>Runs the members if they are not systemd units, as in a kubeadm cluster. Never stored in the plan.</summary>
     [JsonIgnore]
     public IMemberRuntime? Runtime { get; init; }

@@ -20,7 +20,7 @@ internal sealed class InventoryCommand : DrCommand
     );
     private readonly Option<IReadOnlyList<string>> _etcd = Machines(
         "--etcd",
-        "instead of control planes: the new machines of etcd members that run as systemd units"
+        "the new machines of etcd members that run as systemd units, alone or as the external etcd of the control planes"
     );
     private readonly Option<IReadOnlyList<string>> _workers = Machines("--workers", "the new workers");
     private readonly Option<string> _to = new("--to")
@@ -70,12 +70,13 @@ internal sealed class InventoryCommand : DrCommand
             invocation.Value(_workers) ?? [],
             invocation.Value(_etcd) ?? []
         );
-        if (etcd.Count == 0 ? controlPlanes.Count == 0 : controlPlanes.Count + workers.Count > 0)
+        var isEtcdAlone = controlPlanes.Count == 0;
+        if (isEtcdAlone && (etcd.Count == 0 || workers.Count > 0))
         {
             throw new DrException(
                 ErrorCode.Usage,
-                "the inventory needs the addresses of either --control-planes or --etcd",
-                "use --control-planes and --workers for a kubeadm cluster, and --etcd alone for members that run as systemd units"
+                "the inventory needs the addresses of --control-planes, or of --etcd alone",
+                "use --control-planes and --workers for a kubeadm cluster, and --etcd for members that run as systemd units"
             );
         }
 
@@ -85,7 +86,7 @@ internal sealed class InventoryCommand : DrCommand
             points.Reader.Description,
             points.OpenForRestoreAsync(
                 text,
-                etcd.Count > 0 ? [RestoreParts.Etcd] : [RestoreParts.Etcd, RestoreParts.Kubeadm],
+                isEtcdAlone ? [RestoreParts.Etcd] : [RestoreParts.Etcd, RestoreParts.Kubeadm],
                 cancellationToken
             )
         );
@@ -96,9 +97,16 @@ internal sealed class InventoryCommand : DrCommand
 
         var generator = new InventoryGenerator(_ssh.Read(invocation), invocation.Clock);
         var generated = await (
-            etcd.Count > 0
+            isEtcdAlone
                 ? generator.GenerateEtcdAsync(chosen.Point, etcd, cancellationToken)
-                : generator.GenerateAsync(chosen.Point, points.Opening(), controlPlanes, workers, cancellationToken)
+                : generator.GenerateAsync(
+                    chosen.Point,
+                    points.Opening(),
+                    controlPlanes,
+                    workers,
+                    etcd,
+                    cancellationToken
+                )
         );
         var file = invocation.PathOf(_to)!;
         // Report an invalid node name now, not during the restore.
@@ -106,7 +114,7 @@ internal sealed class InventoryCommand : DrCommand
         NewFile.Write(file, $"{EditorSchema.Inventory.Line}\n{generated.Text}");
         EditorSchema.Inventory.WriteBeside(file, typeof(InventoryCommand).Assembly);
         var written = new Written(file, chosen.Point.Id, generated.Endpoint, generated.Machines, generated.Notes);
-        invocation.Write(written, screen => Show(screen, written, etcd.Count > 0 ? "etcd" : "worker"));
+        invocation.Write(written, screen => Show(screen, written, isEtcdAlone ? "etcd" : "worker"));
         return null;
     }
 
@@ -131,7 +139,10 @@ internal sealed class InventoryCommand : DrCommand
             table.Row(
                 machine.Name,
                 machine.Address,
-                machine.IsControlPlane ? "control plane" : otherRole,
+                machine.IsControlPlane ? "control plane"
+                    : machine.IsEtcdOnly ? "etcd"
+                    : machine.IsSurvivor ? "worker (running)"
+                    : otherRole,
                 machine.Replaces ?? "-"
             );
         }

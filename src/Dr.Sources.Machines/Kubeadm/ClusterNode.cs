@@ -28,6 +28,28 @@ internal sealed record ClusterNode(
     ];
     private static readonly string[] s_ofConditions = ["node.kubernetes.io/", "node.cloudprovider.kubernetes.io/"];
 
+    /// <summary>Null if the machine could not be read.</summary>
+    public KubeletSettings? Kubelet { get; init; }
+
+    /// <summary>This node without the labels that its storage drivers set. A driver cannot register on a node that has other values.</summary>
+    /// <param name="csiNodes">The CSINode objects of the cluster.</param>
+    public ClusterNode WithoutTopology(IEnumerable<JsonObject> csiNodes)
+    {
+        var labels = Labels.DeepClone().AsObject();
+        var drivers = csiNodes
+            .Where(node => node.TextAt("metadata", "name") == Name)
+            .SelectMany(node => node.ListAt("spec", "drivers"));
+        foreach (var key in drivers.SelectMany(driver => driver.ListAt("topologyKeys")))
+        {
+            labels.Remove($"{key}");
+        }
+
+        return this with
+        {
+            Labels = labels,
+        };
+    }
+
     public static ClusterNode Of(JsonObject node) =>
         new(
             node.TextAt("metadata", "name")!,

@@ -31,41 +31,12 @@ internal sealed class ControlPlaneFiles
         "etcd/peer",
         "etcd/healthcheck-client",
     ];
-    private static readonly string[] s_kubeconfigs =
-    [
-        "admin",
-        "super-admin",
-        "kubelet",
-        "controller-manager",
-        "scheduler",
-    ];
-
-    // Volumes are captured whole only below these folders. Elsewhere they hold logs, sockets or data.
-    private static readonly string[] s_configuration = ["/etc", "/opt", "/srv"];
-
-    // These belong to the operating system of the new machine.
-    private static readonly string[] s_system =
-    [
-        "/etc/ssl",
-        "/etc/pki",
-        "/etc/ca-certificates",
-        "/etc/localtime",
-        "/etc/timezone",
-        "/etc/hosts",
-        "/etc/resolv.conf",
-    ];
 
     /// <exception cref="DrException">The files do not include an API server manifest.</exception>
     public ControlPlaneFiles(IReadOnlyList<BundleFile> files)
     {
         Files = files;
-        Pods =
-        [
-            .. files
-                .Where(file => Path.GetDirectoryName(file.Path) == StaticPod.Folder)
-                .Select(StaticPod.Parse)
-                .OfType<StaticPod>(),
-        ];
+        Pods = StaticPod.In(files);
         ApiServer = Component(StaticPod.ApiServer);
     }
 
@@ -98,17 +69,49 @@ internal sealed class ControlPlaneFiles
 
     /// <summary>The files without which the control plane does not start.</summary>
     public IReadOnlyList<string> Required =>
-        [.. Authorities.Union(Pods.Except(OtherPods).SelectMany(NamedByFlags)).Where(path => !IsDerived(path))];
+        [
+            .. Authorities
+                .Union(Pods.Except(OtherPods).SelectMany(ConfigurationPaths.NamedByFlags))
+                .Where(path => !IsDerived(path)),
+        ];
+
+    /// <summary>The paths that the required files name, such as the configuration of an admission plugin. They need not exist.</summary>
+    public IReadOnlyList<string> Referenced =>
+        [
+            .. Pods.Except(OtherPods)
+                .SelectMany(pod => ConfigurationPaths.NamedByFiles(pod, Files))
+                .Distinct()
+                .Where(path => !IsDerived(path)),
+        ];
+
+    /// <summary>The files that must be equal on all control planes, because the restored data depends on them.</summary>
+    public IEnumerable<string> ClusterWide =>
+        Authorities.Concat(new[] { NamedBy("encryption-provider-config") }.OfType<string>());
+
+    /// <summary>The static pods that kubeadm wrote.</summary>
+    public IEnumerable<string> Components =>
+        StaticPod.Components.Where(name => name != StaticPod.Etcd || HasStackedEtcd);
+
+    /// <summary>The API server's login to an external etcd; null if it has none.</summary>
+    public ClientCredentials? EtcdClient =>
+        (NamedBy("etcd-cafile"), NamedBy("etcd-certfile"), NamedBy("etcd-keyfile"))
+            is ({ } authority, { } certificate, { } key)
+            ? new ClientCredentials(
+                KeyReading.Text(File(authority)),
+                KeyReading.Text(File(certificate)),
+                KeyReading.Text(File(key))
+            )
+            : null;
 
     public IReadOnlyList<string> Missing => [.. Required.Except(Files.Select(file => file.Path))];
 
     /// <summary>Everything to capture: the required files, and the folders of configuration that the pods mount.</summary>
     public IReadOnlyList<string> Wanted =>
-        [.. Required.Union(Pods.SelectMany(ConfigurationVolumes)).Union([CertificatesFolder])];
+        [.. Required.Union(Pods.SelectMany(ConfigurationPaths.VolumesOf)).Union([CertificatesFolder])];
 
     /// <summary>Whether kubeadm creates this file for each machine.</summary>
     public bool IsDerived(string path) =>
-        s_kubeconfigs.Any(name => path == $"/etc/kubernetes/{name}.conf")
+        ConfigurationPaths.IsKubeconfig(path)
         || s_derived
             .Concat(HasStackedEtcd ? s_derivedForEtcd : [])
             .Select(InCertificates)
@@ -125,6 +128,9 @@ internal sealed class ControlPlaneFiles
             $"{StaticPod.Folder} has no readable manifest of {name}",
             "check that this is a control plane of kubeadm, and that the SSH user may read the folder (`sudo`)"
         );
+
+    /// <summary>The host path of the file that a flag of the API server names; null if there is none.</summary>
+    public string? NamedBy(string flag) => ApiServer.Flag(flag) is { } path ? ApiServer.OnHost(path) : null;
 
     public BundleFile File(string path) => Files.First(file => file.Path == path);
 
@@ -154,19 +160,4 @@ internal sealed class ControlPlaneFiles
         );
 
     private string InCertificates(string name) => $"{CertificatesFolder}/{name}";
-
-    private static IEnumerable<string> NamedByFlags(StaticPod pod) =>
-        pod.Flags.Where(flag => !IsOutput(flag)).Select(flag => pod.OnHost(flag.Value)).OfType<string>();
-
-    private static bool IsOutput(Flag flag) => flag.Name.Split('-').Any(word => word is "log" or "dir");
-
-    private static IEnumerable<string> ConfigurationVolumes(StaticPod pod) =>
-        from volume in pod.Volumes
-        let path = volume.HostPath
-        where
-            s_configuration.Any(folder => StaticPod.IsWithin(path, folder) && path != folder)
-            && !s_system.Any(folder => StaticPod.IsWithin(path, folder))
-            && !StaticPod.IsWithin(StaticPod.Folder, path)
-            && !pod.Flags.Any(flag => IsOutput(flag) && StaticPod.IsWithin(flag.Value, volume.MountPath))
-        select path;
 }

@@ -15,6 +15,7 @@ internal static class CoreApi
     public static readonly ResourceType ConfigMaps = new("", "v1", "ConfigMap", "configmaps", true);
     public static readonly ResourceType Secrets = new("", "v1", "Secret", "secrets", true);
     public static readonly ResourceType Volumes = new("", "v1", "PersistentVolume", "persistentvolumes", false);
+    public static readonly ResourceType CsiNodes = new("storage.k8s.io", "v1", "CSINode", "csinodes", false);
     public static readonly ResourceType Leases = new("coordination.k8s.io", "v1", "Lease", "leases", true);
 
     public static ObjectName KubeadmConfig { get; } = new(ConfigMaps, KubeSystem, "kubeadm-config");

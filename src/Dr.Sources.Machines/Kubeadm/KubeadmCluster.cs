@@ -25,6 +25,15 @@ internal sealed record KubeadmCluster(
 {
     public static readonly ArtifactName Artifact = ArtifactName.Parse("kubeadm/cluster.json");
 
+    /// <summary>The DNS names and addresses in the certificates of the API servers.</summary>
+    public IReadOnlyList<string> CertificateNames { get; init; } = [];
+
+    /// <summary>The client URLs of an external etcd.</summary>
+    public IReadOnlyList<string> EtcdEndpoints { get; init; } = [];
+
+    /// <summary>Whether the point has the key with which the members of an external etcd get new certificates.</summary>
+    public bool HasEtcdAuthorityKey { get; init; }
+
     public string KubernetesVersion => ClusterConfiguration.TextAt("kubernetesVersion") ?? "";
 
     /// <exception cref="IntegrityException">It is not such a document.</exception>

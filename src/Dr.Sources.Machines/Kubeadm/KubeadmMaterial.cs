@@ -8,6 +8,20 @@ namespace Dr.Sources.Machines.Kubeadm;
 /// <summary>Everything except the etcd snapshot that the rebuild of a kubeadm cluster needs. Held in memory only.</summary>
 internal sealed record KubeadmMaterial(KubeadmCluster Cluster, ControlPlaneFiles Files)
 {
+    /// <summary>Empty in a point of an earlier release.</summary>
+    public NodeFiles Nodes { get; init; } = new([]);
+
+    /// <summary>The files of that control plane if they were captured, and otherwise those of the one that was read.</summary>
+    public ControlPlaneFiles ControlPlane(string node) =>
+        HasControlPlane(node)
+            ? new ControlPlaneFiles([
+                .. Nodes.Of(node).UnionBy(Files.Authorities.Select(Files.File), file => file.Path),
+            ])
+            : Files;
+
+    public bool HasControlPlane(string node) =>
+        Cluster.Node(node) is { IsControlPlane: true } && Nodes.Of(node).Count > 0;
+
     /// <exception cref="KeyException">None of the identities opens the key material.</exception>
     /// <exception cref="IntegrityException">It is damaged or incomplete.</exception>
     public static async Task<KubeadmMaterial> OpenAsync(
@@ -27,8 +41,14 @@ internal sealed record KubeadmMaterial(KubeadmCluster Cluster, ControlPlaneFiles
 
         using var tar = new MemoryStream(await ReadAsync(point, reader, ControlPlaneFiles.Artifact, cancellationToken));
         var files = new ControlPlaneFiles(BundleArchive.Read(tar));
+        using var nodes = point.Manifest.Artifacts.Any(artifact => artifact.Name == NodeFiles.Artifact)
+            ? new MemoryStream(await ReadAsync(point, reader, NodeFiles.Artifact, cancellationToken))
+            : null;
         return files.Missing.Count == 0
             ? new KubeadmMaterial(cluster, files)
+            {
+                Nodes = new NodeFiles(nodes is null ? [] : BundleArchive.Read(nodes)),
+            }
             : throw new IntegrityException(
                 $"{ControlPlaneFiles.Artifact} of {point.Id} lacks {string.Join(", ", files.Missing)}",
                 "restore from another point"

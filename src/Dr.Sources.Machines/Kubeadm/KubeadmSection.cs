@@ -6,7 +6,7 @@ using Dr.Sources.Machines.Planning;
 
 namespace Dr.Sources.Machines.Kubeadm;
 
-/// <summary>The <c>kubeadm:</c> section of an inventory. Every control plane gets one etcd member.</summary>
+/// <summary>The <c>kubeadm:</c> section of an inventory. Unless etcd is external, every control plane gets one member.</summary>
 internal static class KubeadmSection
 {
     private const string Key = "kubeadm";
@@ -25,9 +25,12 @@ internal static class KubeadmSection
             replaces.Problem(unknown, "is not the name of a host in this inventory");
         }
 
-        CheckHosts(root, hosts);
+        var isExternal = section.Optional("externalEtcd", YamlValues.Boolean, false);
+        CheckHosts(root, hosts, isExternal);
         return new KubeadmInventory
         {
+            ExternalEtcd = isExternal,
+            RehearsalEgress = section.Values("rehearsalEgress", Network),
             Endpoint = section.Optional<string?>("endpoint", text => $"{ControlPlaneEndpoint.Parse(text)}", null),
             DataDirectory = section.Optional(
                 "dataDirectory",
@@ -66,7 +69,16 @@ internal static class KubeadmSection
             OldEndpoints = section?.Has("oldEndpoints") == true ? section.Endpoints("oldEndpoints") : null,
         };
 
-    private static void CheckHosts(YamlSection root, IReadOnlyList<HostEntry> hosts)
+    // why compared: .NET also accepts short forms such as 10.0.1, which are typing errors here
+    private static string Network(string text) =>
+        text.Split('/')[0] is var address
+        && IPAddress.TryParse(address, out var parsed)
+        && (address.Contains(':') || $"{parsed}" == address)
+        && (address == text || IPNetwork.TryParse(text, out _))
+            ? text
+            : throw new FormatException($"'{text}' is neither an IP address nor a network such as 10.0.5.0/24");
+
+    private static void CheckHosts(YamlSection root, IReadOnlyList<HostEntry> hosts, bool hasExternalEtcd)
     {
         if (!hosts.Any(KubeadmSteps.IsControlPlane))
         {
@@ -78,7 +90,7 @@ internal static class KubeadmSection
             var isNode = host.Roles.Any(role => role is RoleNames.Master or RoleNames.Worker);
             var problem = true switch
             {
-                _ when KubeadmSteps.IsControlPlane(host) != host.Roles.Contains(RoleNames.Etcd) =>
+                _ when !hasExternalEtcd && KubeadmSteps.IsControlPlane(host) != host.Roles.Contains(RoleNames.Etcd) =>
                     "needs both roles, master and etcd, or neither",
                 _ when isNode && host.Kind != HostEntry.OverSsh => "must be of kind ssh",
                 _ when isNode && !IPAddress.TryParse(host.Address, out _) =>

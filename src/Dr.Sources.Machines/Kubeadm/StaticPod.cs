@@ -26,8 +26,22 @@ internal sealed record StaticPod(
     /// <summary>The static pods that kubeadm writes.</summary>
     public static IReadOnlyList<string> Components { get; } = [Etcd, ApiServer, ControllerManager, Scheduler];
 
-    /// <summary>The <c>env</c> and <c>resources</c> of the container.</summary>
+    public static IReadOnlyList<string> Probes { get; } = ["livenessProbe", "readinessProbe", "startupProbe"];
+
+    /// <summary>The <c>env</c>, <c>resources</c> and probes of the container.</summary>
     public JsonObject Settings { get; init; } = [];
+
+    /// <summary>Whether the pod has further containers or init containers.</summary>
+    public bool HasSidecars { get; init; }
+
+    /// <summary>The pods among these files.</summary>
+    public static IReadOnlyList<StaticPod> In(IEnumerable<BundleFile> files) =>
+        [
+            .. files
+                .Where(file => System.IO.Path.GetDirectoryName(file.Path) == Folder)
+                .Select(Parse)
+                .OfType<StaticPod>(),
+        ];
 
     /// <summary>Null if the file is not a pod that Dr can read.</summary>
     public static StaticPod? Parse(BundleFile file)
@@ -46,9 +60,11 @@ internal sealed record StaticPod(
                     VolumesOf(pod, container)
                 )
                 {
+                    HasSidecars =
+                        pod.ListAt("spec", "containers").Count + pod.ListAt("spec", "initContainers").Count > 1,
                     Settings = new JsonObject(
                         container
-                            .Where(member => member.Key is "env" or "resources")
+                            .Where(member => member.Key is "env" or "resources" || Probes.Contains(member.Key))
                             .Select(member => KeyValuePair.Create(member.Key, member.Value?.DeepClone()))
                     ),
                 }
@@ -73,22 +89,8 @@ internal sealed record StaticPod(
     public static bool IsWithin(string path, string folder) =>
         $"{path}/".StartsWith($"{folder}/", StringComparison.Ordinal);
 
-    private static List<Flag> FlagsOf(JsonNode container)
-    {
-        var words = container.ListAt("command").Concat(container.ListAt("args")).Select(word => $"{word}").ToList();
-        return
-        [
-            .. from pair in words.Zip([.. words.Skip(1), "--"])
-            where pair.First.StartsWith("--", StringComparison.Ordinal)
-            let parts = pair.First[2..].Split('=', 2)
-            select new Flag(
-                parts[0],
-                parts.Length == 2 ? parts[1]
-                    : pair.Second.StartsWith('-') ? "true"
-                    : pair.Second
-            ),
-        ];
-    }
+    private static List<Flag> FlagsOf(JsonNode container) =>
+        Kubeadm.Flag.Parse([.. container.ListAt("command").Concat(container.ListAt("args")).Select(word => $"{word}")]);
 
     private static List<HostPathVolume> VolumesOf(JsonNode pod, JsonNode container) =>
         [
@@ -105,7 +107,5 @@ internal sealed record StaticPod(
             ),
         ];
 }
-
-internal sealed record Flag(string Name, string Value);
 
 internal sealed record HostPathVolume(string Name, string HostPath, string MountPath, bool ReadOnly, string Type);

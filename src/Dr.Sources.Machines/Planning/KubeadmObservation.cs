@@ -19,6 +19,9 @@ public sealed record KubeadmObservation(
     IReadOnlyList<string> VolumesNotRestored
 )
 {
+    /// <summary>The ready nodes whose kubelet the API server reaches, as for <c>kubectl logs</c>. Null in a run of an earlier release.</summary>
+    public ReadyCount? Kubelets { get; init; }
+
     internal IEnumerable<RestoreItem> ToRows() =>
         [
             new RestoreItem(RestoreParts.Kubeadm, RestoreParts.Kubeadm)
@@ -32,7 +35,9 @@ public sealed record KubeadmObservation(
                     Probe == ProbeResult.NotChecked ? ItemState.NotChecked : ItemState.Reached,
                     "no pod tested the network"
                 ),
-            new RestoreItem(RestoreParts.Kubeadm, "nodes").Require(Nodes.Ready == Nodes.Total, $"{Nodes} are ready"),
+            new RestoreItem(RestoreParts.Kubeadm, "nodes")
+                .Require(Nodes.Ready == Nodes.Total, $"{Nodes} are ready")
+                .Require(Kubelets?.Ready == Kubelets?.Total, $"the API server reaches {Kubelets} kubelets"),
             new RestoreItem(RestoreParts.Kubeadm, "workloads")
                 .Require(Workloads.Ready == Workloads.Total, $"{Workloads} are ready")
                 .Require(VolumesNotRestored.Count == 0, "the data of some volumes was not restored"),

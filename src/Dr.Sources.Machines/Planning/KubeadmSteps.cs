@@ -8,13 +8,18 @@ public static class KubeadmSteps
 {
     public const string Preflight = "kubeadm/preflight";
     public const string Tools = "kubeadm/tools";
+    public const string Isolate = "kubeadm/isolate";
+    public const string Stop = "kubeadm/stop";
+    public const string EtcdCertificates = "kubeadm/etcd-certificates";
     public const string Prepare = "kubeadm/prepare";
     public const string ControlPlane = "kubeadm/control-plane";
     public const string ApiServers = "kubeadm/api-servers";
+    public const string SuspendWebhooks = "kubeadm/suspend-webhooks";
     public const string Reconfigure = "kubeadm/reconfigure";
     public const string Join = "kubeadm/join";
     public const string RemoveNodes = "kubeadm/remove-nodes";
     public const string Verify = "kubeadm/verify";
+    public const string RestoreWebhooks = "kubeadm/restore-webhooks";
 
     private const string ReadOnly = "nothing to undo: it only reads";
     private const string RestoreAgain = "restore the point again";
@@ -33,23 +38,72 @@ public static class KubeadmSteps
     /// <summary>Where a control plane keeps the tool that restores the snapshot, until the run releases the host.</summary>
     public static string RestorerOn(HostEntry host) => $"{host.Directory}/.dr/etcdutl";
 
-    public static IReadOnlyList<RestoreStep> For(RestorePlan plan)
-    {
-        var nodes = NodesOf(plan);
-        var planes = nodes.Where(IsControlPlane).ToList();
-        // A joining member gets its data from the others.
-        var restoring = plan.Origin.Replaced is null ? planes : [];
-        return
+    public static IReadOnlyList<RestoreStep> For(RestorePlan plan) =>
         [
             new RestoreStep(Preflight, "check kubeadm, the kubelet and the endpoint", [], ReadOnly).HoldingUp(
                 PlanBarrier.Checked
             ),
-            .. restoring.Select(host =>
-                RestoreStep
-                    .On(host.Name, Tools, "install etcdutl for this run", [], $"remove {RestorerOn(host)}")
-                    .Needing(PlanBarrier.Claimed)
-                    .HoldingUp(PlanBarrier.Staged)
-            ),
+            .. NodesOf(plan)
+                .Where(_ => plan.IsRehearsal)
+                .Select(host =>
+                    RestoreStep
+                        .On(
+                            host.Name,
+                            Isolate,
+                            "block traffic that leaves the rehearsal",
+                            [],
+                            "`systemctl disable --now dr-rehearsal`"
+                        )
+                        .Needing(PlanBarrier.Claimed)
+                        .HoldingUp(PlanBarrier.Staged, PlanBarrier.HostsPrepared)
+                ),
+            .. plan.Inventory.RequiredKubeadm.ExternalEtcd ? ForExternalEtcd(plan) : ForStackedEtcd(plan),
+            .. ForControlPlanes(plan),
+            .. ForCluster(plan),
+        ];
+
+    // A joining member gets its data from the others.
+    private static IEnumerable<RestoreStep> ForStackedEtcd(RestorePlan plan) =>
+        from host in NodesOf(plan)
+        where IsControlPlane(host) && plan.Origin.Replaced is null
+        select RestoreStep
+            .On(host.Name, Tools, "install etcdutl for this run", [], $"remove {RestorerOn(host)}")
+            .Needing(PlanBarrier.Claimed)
+            .HoldingUp(PlanBarrier.Staged);
+
+    private static IEnumerable<RestoreStep> ForExternalEtcd(RestorePlan plan) =>
+        [
+            .. from host in NodesOf(plan)
+            where IsControlPlane(host) && plan.InPlace
+            select RestoreStep
+                .On(
+                    host.Name,
+                    Stop,
+                    "stop the control plane",
+                    [],
+                    $"move the manifests in {host.Directory}/.dr/stopped-manifests back, and start the kubelet"
+                )
+                .Needing(PlanBarrier.Claimed, PlanBarrier.Staged)
+                .HoldingUp(PlanBarrier.ServicesStopped),
+            .. from member in plan.Inventory.RequiredEtcd.Members
+            where plan.Inventory.RequiredEtcd.IssuesCertificates
+            select RestoreStep
+                .On(
+                    member.Host,
+                    EtcdCertificates,
+                    "issue the certificates that etcd lacks",
+                    [],
+                    "remove the files that the step names"
+                )
+                .Needing(PlanBarrier.Fenced, PlanBarrier.FilesPlaced)
+                .HoldingUp(PlanBarrier.HostsPrepared),
+        ];
+
+    private static IEnumerable<RestoreStep> ForControlPlanes(RestorePlan plan)
+    {
+        var planes = NodesOf(plan).Where(IsControlPlane).ToList();
+        return
+        [
             .. planes.Select(host =>
                 RestoreStep
                     .On(
@@ -76,29 +130,61 @@ public static class KubeadmSteps
             new RestoreStep(ApiServers, "wait for the API servers", Each(ControlPlane, planes), ReadOnly).HoldingUp(
                 PlanBarrier.ApiReady
             ),
-            new(Reconfigure, "record the new endpoint and data directory", [ApiServers], RestoreAgain),
-            .. nodes.Select(host =>
-                RestoreStep
-                    .On(host.Name, Join, "join the node", [Reconfigure], $"`kubectl delete node {host.Name}`")
-                    .HoldingUp(PlanBarrier.NodesReplaced)
-            ),
-            new RestoreStep(
-                RemoveNodes,
-                "remove nodes that no longer exist",
-                [Reconfigure],
-                "restart the kubelet of such a node"
-            )
-                .Needing(PlanBarrier.ReadyToReschedule)
-                .HoldingUp(PlanBarrier.NodesReplaced),
-            new RestoreStep(
-                Verify,
-                "verify that the cluster works",
-                [RemoveNodes, .. Each(Join, nodes)],
-                "delete the pod dr-probe-* in kube-system, if it is there"
-            )
-                .Needing(PlanBarrier.WorkloadsCanStart)
-                .HoldingUp(PlanBarrier.Finished),
         ];
+    }
+
+    private static IEnumerable<RestoreStep> ForCluster(RestorePlan plan)
+    {
+        // While one control plane is replaced, the cluster's webhooks keep running.
+        var (nodes, isRestore) = (NodesOf(plan), plan.Origin.Replaced is null);
+        if (isRestore)
+        {
+            yield return new RestoreStep(
+                SuspendWebhooks,
+                "exempt the recovery from admission webhooks",
+                [ApiServers],
+                "remove the match condition dr-restore from each webhook"
+            ).HoldingUp(PlanBarrier.ApiReady);
+        }
+
+        yield return new RestoreStep(
+            Reconfigure,
+            "record the new endpoint and data directory",
+            [],
+            RestoreAgain
+        ).Needing(PlanBarrier.ApiReady);
+        foreach (var host in nodes)
+        {
+            yield return RestoreStep
+                .On(host.Name, Join, "join the node", [Reconfigure], $"`kubectl delete node {host.Name}`")
+                .HoldingUp(PlanBarrier.NodesReplaced);
+        }
+
+        yield return new RestoreStep(
+            RemoveNodes,
+            "remove nodes that no longer exist",
+            [Reconfigure],
+            "restart the kubelet of such a node"
+        )
+            .Needing(PlanBarrier.ReadyToReschedule)
+            .HoldingUp(PlanBarrier.NodesReplaced);
+        yield return new RestoreStep(
+            Verify,
+            "verify that the cluster works",
+            [RemoveNodes, .. Each(Join, nodes)],
+            "delete the pod dr-probe-* in kube-system, if it is there"
+        )
+            .Needing(PlanBarrier.WorkloadsCanStart)
+            .HoldingUp(PlanBarrier.Finished);
+        if (isRestore)
+        {
+            yield return new RestoreStep(
+                RestoreWebhooks,
+                "end the exemption from admission webhooks",
+                [Verify],
+                "nothing to undo"
+            ).HoldingUp(PlanBarrier.Finished);
+        }
     }
 
     private static List<string> Each(string action, IEnumerable<HostEntry> hosts) =>

@@ -71,6 +71,13 @@ internal sealed class Machine(IHost host, HostEntry entry, Inventory inventory, 
                         ? await new CertificateProbe(host).LookAsync(inventory.RequiredEtcd, member, cancellationToken)
                         : [],
                 };
+                if (inventory.Etcd?.IssuesCertificates == true)
+                {
+                    Measurement = Measurement with
+                    {
+                        Certificates = [.. Measurement.Certificates.Where(file => file.Problem is null)],
+                    };
+                }
             }
         );
 

@@ -33,11 +33,14 @@ internal sealed class KubeadmSite : IAsyncDisposable
             ["XDG_RUNTIME_DIR"] = $"{Lab.Labs}/{_name}/ssh",
         };
 
+    public string NewestRun =>
+        Path.GetFileName(Directory.GetDirectories(File("state/dr/runs")).Max(StringComparer.Ordinal))!;
+
     public static string Addresses(params int[] machines) =>
         string.Join(',', machines.Select(machine => $"10.78.0.{10 + machine}"));
 
-    /// <summary>Builds the cluster, and runs the first two of the four commands.</summary>
-    public async Task ProtectAsync(params string[] options)
+    /// <param name="options">Of <c>lab cluster</c>.</param>
+    public async Task CreateAsync(params string[] options)
     {
         await Lab.SweepAsync(Stop);
         Lab.Own(_name);
@@ -54,6 +57,11 @@ internal sealed class KubeadmSite : IAsyncDisposable
         System.IO.File.SetUnixFileMode(File("admin.conf"), UnixFileMode.UserRead | UnixFileMode.UserWrite);
         await LabAsync("ssh", "1", Fill);
         await KubectlAsync("label", "node", "node1", "example.org/tier=gold");
+    }
+
+    /// <summary>Runs the first two of the four commands.</summary>
+    public async Task ProtectAsync()
+    {
         (
             await RunAsync(
                 $"dr-service init --discover --kubeconfig admin.conf --name prod --store-directory {File("backups")} --to dr.yaml --yes"
@@ -88,6 +96,18 @@ internal sealed class KubeadmSite : IAsyncDisposable
         };
 
     public Task<ProgramResult> RunAsync(string line) => Call(line).RunAsync(Stop);
+
+    /// <summary>Kills the command when a step whose id starts with <paramref name="step"/> has ended.</summary>
+    public async Task KillAfterAsync(string line, string step)
+    {
+        using var program = RunningProgram.Start(Call(line));
+        var isReached = await program.ReachesAsync(
+            progress => progress.Word == "end" && progress.Step.StartsWith(step, StringComparison.Ordinal),
+            Stop
+        );
+        var result = await program.KillAsync(Stop);
+        Assert.True(isReached, result.Error);
+    }
 
     public async Task<string> LabAsync(params string[] arguments) =>
         (await Lab.CommandAsync(_name, arguments, Stop)).Succeeded().Output.Trim();

@@ -33,6 +33,23 @@ public sealed class ClusterHealthTests
     }
 
     [Fact]
+    public void A_workload_without_pods_gets_the_reason_of_its_controller()
+    {
+        var health = new ClusterHealth(
+            new ExpectedCluster([], [], [Web], [], s_restore, ChecksAllNodes: true),
+            new Dictionary<string, string?>(),
+            new HashSet<string>(),
+            [],
+            [new Workload(Web, Desired: 1, Ready: 1)]
+        )
+        {
+            Blocked = new Dictionary<string, string> { [Web] = "exceeded quota: pods" },
+        };
+
+        Assert.EndsWith("exceeded quota: pods", Assert.Single(health.Findings).Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public void A_control_plane_pod_that_is_missing_stale_or_failing_is_reported()
     {
         var health = new ClusterHealth(

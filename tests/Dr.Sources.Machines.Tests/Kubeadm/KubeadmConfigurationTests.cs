@@ -119,7 +119,8 @@ public sealed class KubeadmConfigurationTests
             new KubeadmInventory(),
             ControlPlaneEndpoint.Parse("api.example.org")
         ).ForControlPlane(
-            new HostEntry("new", "10.1.0.1", HostEntry.OverSsh, "/var/lib/dr") { Roles = ["master", "etcd"] }
+            new HostEntry("new", "10.1.0.1", HostEntry.OverSsh, "/var/lib/dr") { Roles = ["master", "etcd"] },
+            socket: null
         );
 
     private static JsonNode ClusterConfiguration(string documents) => JsonNode.Parse(documents.Split('\n')[0])!;

@@ -40,6 +40,7 @@ public sealed class KubeadmInventoryTests
     [InlineData("10.0.0.2", "w.example.org", "IP address")]
     [InlineData("name: w,", "name: W,", "lower-case")]
     [InlineData("{cp: old}", "{typo: old}", "typo")]
+    [InlineData("kubeadm: {", "kubeadm: {rehearsalEgress: [registry.example.org], ", "registry.example.org")]
     [InlineData("kubeadm:", "etcd: {unit: etcd}\nkubeadm:", "unit")]
     public void What_kubeadm_cannot_use_is_refused(string from, string to, string reason) =>
         Assert.Contains(

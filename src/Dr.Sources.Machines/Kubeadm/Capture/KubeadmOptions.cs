@@ -5,6 +5,7 @@ using Dr.Infrastructure.Modules;
 using Dr.Infrastructure.Topology;
 using Dr.Infrastructure.Yaml;
 using Dr.Pipelines.Age;
+using Dr.Randomness;
 using Dr.Recovery;
 
 namespace Dr.Sources.Machines.Kubeadm.Capture;
@@ -15,8 +16,15 @@ namespace Dr.Sources.Machines.Kubeadm.Capture;
 public sealed record KubeadmOptions(IReadOnlyList<SshAccess> ControlPlanes, IReadOnlyList<Recipient> Recipients)
     : IConfiguredSource
 {
-    internal IReadOnlyList<IHost> Hosts(TimeProvider clock) =>
-        [.. ControlPlanes.Select(access => new SshHost(access.Address, access, clock))];
+    internal Task<KubeadmReading> ReadAsync(
+        TimeProvider clock,
+        IRandomSource random,
+        CancellationToken cancellationToken
+    ) =>
+        new KubeadmReader(clock, random)
+        {
+            Login = address => new SshHost(address, ControlPlanes[0] with { Address = address, HostKey = null }, clock),
+        }.ReadAsync([.. ControlPlanes.Select(access => new SshHost(access.Address, access, clock))], cancellationToken);
 
     public string Name => RestoreParts.Kubeadm;
 
@@ -34,10 +42,7 @@ public sealed record KubeadmOptions(IReadOnlyList<SshAccess> ControlPlanes, IRea
             $"{context.Cluster}",
             async () =>
             {
-                var reading = await new KubeadmReader(context.Clock, context.Random).ReadAsync(
-                    Hosts(context.Clock),
-                    cancellationToken
-                );
+                var reading = await ReadAsync(context.Clock, context.Random, cancellationToken);
                 list.Find(reading.Findings);
                 return reading.Describe();
             }

@@ -17,6 +17,9 @@ internal sealed class KubeadmReader(TimeProvider clock, IRandomSource random)
     private static readonly TimeSpan s_certificateLifetime = TimeSpan.FromHours(1);
     private static readonly TimeSpan s_expiryWarning = TimeSpan.FromDays(30);
 
+    /// <summary>Gives the login for the address or the name of another machine; null reads one control plane only.</summary>
+    public Func<string, IHost>? Login { get; init; }
+
     /// <exception cref="DrException">No control plane could be read; the message has the reason for each.</exception>
     public async Task<KubeadmReading> ReadAsync(IReadOnlyList<IHost> hosts, CancellationToken cancellationToken)
     {
@@ -25,10 +28,17 @@ internal sealed class KubeadmReader(TimeProvider clock, IRandomSource random)
         {
             try
             {
-                var files = await ReadFilesAsync(host, cancellationToken);
-                var material = new KubeadmMaterial(await ReadClusterAsync(files, cancellationToken), files);
+                var (files, names) = await new NodeReader(host).ReadControlPlaneAsync(cancellationToken);
+                var cluster = await ReadClusterAsync(files, cancellationToken) with { CertificateNames = names };
                 var facts = new BundleFacts("kubeadm", host.Name, [.. files.Files.Select(KeyReading.Facts)], []);
-                return new KubeadmReading(material, facts, [.. failures.Select(Skipped), .. Expiring(facts, files)]);
+                var reading = new KubeadmReading(
+                    new KubeadmMaterial(cluster, files),
+                    facts,
+                    [.. failures.Select(Skipped), .. Expiring(facts, files)]
+                );
+                return Login is null
+                    ? reading
+                    : await new MachineReader(Login).CompleteAsync(reading, host, cancellationToken);
             }
             catch (DrException exception) when (exception.Code != ErrorCode.Cancelled)
             {
@@ -40,25 +50,6 @@ internal sealed class KubeadmReader(TimeProvider clock, IRandomSource random)
             $"cannot read any control plane: {string.Join("; ", failures.Select(failure => $"{failure.Host}: {failure.Error.Message}"))}",
             failures[0].Error.Hint
         );
-    }
-
-    private static async Task<ControlPlaneFiles> ReadFilesAsync(IHost host, CancellationToken cancellationToken)
-    {
-        var folder = await RemoteFiles.ReadAsync(host, [StaticPod.Folder], cancellationToken);
-        // why: the kubelet ignores hidden files too
-        var manifests = new ControlPlaneFiles([.. folder.Where(file => !Path.GetFileName(file.Path).StartsWith('.'))]);
-        manifests.Component(StaticPod.ControllerManager);
-        manifests.Component(StaticPod.Scheduler);
-        var others = await RemoteFiles.ReadAsync(host, manifests.Wanted, cancellationToken);
-        var files = new ControlPlaneFiles([
-            .. manifests.Files.UnionBy(others.Where(file => !manifests.IsDerived(file.Path)), file => file.Path),
-        ]);
-        return files.Missing.Count == 0
-            ? files
-            : throw new HostException(
-                $"a rebuild needs {string.Join(", ", files.Missing)}, which cannot be found",
-                "put the file back, or let the SSH user read it (`sudo`); with an external CA, use `keys` instead of `kubeadm` in dr.yaml"
-            );
     }
 
     // The certificate comes from the captured authority, so an answer also proves that the files belong to this cluster.
@@ -81,6 +72,7 @@ internal sealed class KubeadmReader(TimeProvider clock, IRandomSource random)
             : files.Address;
         // why not by the manifest alone: it may have been moved away for maintenance
         var etcd = configuration.At("etcd", "external") is null ? files.Component(StaticPod.Etcd) : null;
+        var drivers = await api.ListAsync(CoreApi.CsiNodes, node => node, cancellationToken);
         return new KubeadmCluster(
             configuration,
             await ReadConfigMapAsync(api, "kubelet-config", "kubelet", cancellationToken),
@@ -90,13 +82,20 @@ internal sealed class KubeadmReader(TimeProvider clock, IRandomSource random)
                 : etcd.OnHost(etcd.Flag("data-dir") ?? "")
                     ?? Dr.Sources.Machines.Planning.KubeadmInventory.DefaultDataDirectory,
             [.. files.OtherPods.Select(pod => Path.GetFileName(pod.Path))],
-            await api.ListAsync(CoreApi.Nodes, ClusterNode.Of, cancellationToken),
+            await api.ListAsync(
+                CoreApi.Nodes,
+                node => ClusterNode.Of(node).WithoutTopology(drivers),
+                cancellationToken
+            ),
             [
                 .. (await api.ListWorkloadsAsync(cancellationToken))
                     .Where(one => one.Desired > 0 && one.Ready >= one.Desired)
                     .Select(one => one.Name),
             ]
-        );
+        )
+        {
+            EtcdEndpoints = etcd is null ? files.ApiServer.Flag("etcd-servers")?.Split(',') ?? [] : [],
+        };
     }
 
     private static async Task<JsonObject> ReadConfigMapAsync(

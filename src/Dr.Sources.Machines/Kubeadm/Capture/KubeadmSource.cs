@@ -24,7 +24,7 @@ public sealed class KubeadmSource(
             await progress.StepAsync(
                 "kubeadm/read",
                 "read a control plane",
-                () => new KubeadmReader(clock, random).ReadAsync(options.Hosts(clock), cancellationToken),
+                () => options.ReadAsync(clock, random, cancellationToken),
                 reading => reading.Describe()
             )
         );
@@ -39,6 +39,16 @@ public sealed class KubeadmSource(
                 BundleArchive.Write(reading.Material.Files.Files),
                 options.Recipients
             ),
+            .. reading.Material.Nodes.Files.Count == 0
+                ? []
+                : new[]
+                {
+                    new DocumentCapture(
+                        NodeFiles.Artifact,
+                        BundleArchive.Write(reading.Material.Nodes.Files),
+                        options.Recipients
+                    ),
+                },
         ];
 
         public int Parallelism => 1;

@@ -15,6 +15,38 @@ internal static class RemoteFiles
           { tar -cf - -h --hard-dereference -P --null -T - || echo '{{Failed}}' >&2; } | base64 -w 0
         """;
 
+    private const string SelectScript = """
+        for path in "$@"; do [ ! -f "$path" ] || find -L "$path" -size -1024k; done
+        """;
+
+    /// <summary>The manifests of the static pods.</summary>
+    /// <inheritdoc cref="ReadAsync" path="/exception"/>
+    public static async Task<IReadOnlyList<BundleFile>> ReadManifestsAsync(
+        IHost host,
+        CancellationToken cancellationToken
+    ) =>
+        // why: the kubelet ignores hidden files too
+        [
+            .. (await ReadAsync(host, [StaticPod.Folder], cancellationToken)).Where(file =>
+                !Path.GetFileName(file.Path).StartsWith('.')
+            ),
+        ];
+
+    /// <summary>Reads those of the paths that are files below 1 MiB. A path that was found in a text may also be a folder or a program.</summary>
+    /// <inheritdoc cref="ReadAsync" path="/exception"/>
+    public static async Task<IReadOnlyList<BundleFile>> ReadSmallAsync(
+        IHost host,
+        IReadOnlyList<string> paths,
+        CancellationToken cancellationToken
+    )
+    {
+        var found =
+            paths.Count == 0
+                ? ""
+                : await host.RequireAsync("find files", HostCommand.Shell(SelectScript, paths), cancellationToken);
+        return await ReadAsync(host, found.Split('\n', StringSplitOptions.RemoveEmptyEntries), cancellationToken);
+    }
+
     /// <exception cref="HostException">The host does not answer, a file cannot be read, or there is too much.</exception>
     public static async Task<IReadOnlyList<BundleFile>> ReadAsync(
         IHost host,
@@ -22,6 +54,11 @@ internal static class RemoteFiles
         CancellationToken cancellationToken
     )
     {
+        if (paths.Count == 0)
+        {
+            return [];
+        }
+
         var result = await host.RunAsync(
             HostCommand.Shell(Script, paths) with
             {
@@ -32,7 +69,7 @@ internal static class RemoteFiles
         if (!result.Succeeded || result.Error.Contains(Failed, StringComparison.Ordinal))
         {
             throw new HostException(
-                $"cannot read the control plane's files on {host.Name}: {result.Error.Split('\n')[0]}",
+                $"cannot read the configuration files on {host.Name}: {result.Error.Split('\n')[0]}",
                 "log in as root, or as a user who may use sudo without a password (`--sudo`, or `sudo: true` under ssh)"
             );
         }
@@ -40,7 +77,7 @@ internal static class RemoteFiles
         if (result.Output.Length >= Limit - 4)
         {
             throw new HostException(
-                $"cannot read the control plane's files on {host.Name}: they are larger than {Limit / 4 * 3 >> 20} MiB",
+                $"cannot read the configuration files on {host.Name}: they are larger than {Limit / 4 * 3 >> 20} MiB",
                 $"move backups and logs out of {string.Join(", ", paths)}"
             );
         }

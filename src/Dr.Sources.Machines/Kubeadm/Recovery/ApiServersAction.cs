@@ -18,7 +18,10 @@ internal sealed class ApiServersAction(KubeadmSession session) : IStepAction
         var planes = KubeadmSteps.NodesOf(context.Plan).Where(KubeadmSteps.IsControlPlane).ToList();
         var problems = await Task.WhenAll(
             planes.Select(host =>
-                context.Ended[RestoreStep.IdOn(host.Name, KubeadmSteps.ControlPlane)].Findings is [var failed, ..]
+                context
+                    .Ended[RestoreStep.IdOn(host.Name, KubeadmSteps.ControlPlane)]
+                    .Findings.FirstOrDefault(finding => finding.IsDegrading)
+                    is { } failed
                     ? Task.FromResult<string?>(failed.Message)
                     : session.PollAsync(
                         () => FindProblemAsync(host, cancellationToken),

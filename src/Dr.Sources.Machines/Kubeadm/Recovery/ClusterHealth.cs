@@ -16,6 +16,9 @@ internal sealed class ClusterHealth(
 {
     private readonly ILookup<string?, PodState> _byOwner = pods.Where(pod => !pod.IsEnding).ToLookup(pod => pod.Owner);
 
+    /// <summary>See <see cref="BlockedWorkloads"/>.</summary>
+    public IReadOnlyDictionary<string, string> Blocked { get; init; } = new Dictionary<string, string>();
+
     public IReadOnlyList<Readiness> Nodes =>
         field ??= [
             .. expected
@@ -26,7 +29,7 @@ internal sealed class ClusterHealth(
     public IReadOnlyList<Readiness> ControlPlanePods =>
         field ??= [
             .. expected.ControlPlanes.SelectMany(node =>
-                StaticPod.Components.Select(component => ControlPlanePod($"{component}-{node}"))
+                expected.Components.Select(component => ControlPlanePod($"{component}-{node}"))
             ),
         ];
 
@@ -98,7 +101,12 @@ internal sealed class ClusterHealth(
             : new Readiness(
                 workload.Name,
                 $"{ready} of {workload.Desired} pods are ready"
-                    + (failing is [var first, ..] ? $"; {first.Pod.Name}: {first.Problem}" : ""),
+                    + (failing is [var first, ..] ? $"; {first.Pod.Name}: {first.Problem}" : "")
+                    + (
+                        own.Count < workload.Desired && Blocked.TryGetValue(workload.Name, out var reason)
+                            ? $"; {reason}"
+                            : ""
+                    ),
                 failing.Count > 0 && failing.TrueForAll(one => one.Pod.IsStuck)
             );
     }
@@ -132,4 +140,8 @@ internal sealed record ExpectedCluster(
     IReadOnlyList<string> NewNodes,
     DateTimeOffset RestartedAfter,
     bool ChecksAllNodes
-);
+)
+{
+    /// <summary>The static pods of each control plane.</summary>
+    public IReadOnlyList<string> Components { get; init; } = StaticPod.Components;
+}

@@ -11,6 +11,12 @@ internal sealed class ControlPlaneAction(KubeadmSession session) : IStepAction
     // kubeadm writes the same manifests each time, so the kubelet does not restart pods that already run.
     private const string Script = "phase control-plane all";
 
+    // With a stacked etcd, the start of the member has started the kubelet.
+    private const string ExternalScript = $"""
+        {KubeadmShell.StartKubelet}
+        {Script}
+        """;
+
     public string Name => KubeadmSteps.ControlPlane;
 
     public bool RunsAgain => true;
@@ -27,7 +33,7 @@ internal sealed class ControlPlaneAction(KubeadmSession session) : IStepAction
             throw new IntegrityException($"the API servers were not started: {damage.Message}", damage.Hint);
         }
 
-        if (context.Before is { Findings.Count: 0 } done)
+        if (context.Before is { } done && !done.Findings.Any(finding => finding.IsDegrading))
         {
             return done;
         }
@@ -36,22 +42,21 @@ internal sealed class ControlPlaneAction(KubeadmSession session) : IStepAction
         try
         {
             // why not on a machine that was a node before: it still has its own
-            if (session.Settings.StaticPods.Count > 0 && !JoinedHosts.Include(context, entry.Name))
-            {
-                var manifests = session.Settings.StaticPods.Select(name =>
-                    session.Material.Files.File($"{StaticPod.Folder}/{name}")
-                );
-                await PrepareAction.PlaceAsync(session, context, [.. manifests], cancellationToken);
-            }
-
+            var kept = await new FilePlacement(session, context).AddAsync(
+                JoinedHosts.Include(context, entry.Name) ? [] : session.Configuration.NodeOf(entry).StaticPods,
+                cancellationToken
+            );
             await session
                 .Hosts[entry.Name]
                 .RunKubeadmAsync(
                     "start the control plane",
-                    KubeadmShell.Script(KubeadmSession.FolderOn(entry), Script),
+                    KubeadmShell.Script(
+                        KubeadmSession.FolderOn(entry),
+                        session.Settings.ExternalEtcd ? ExternalScript : Script
+                    ),
                     cancellationToken
                 );
-            return StepOutcome.Of("manifests written");
+            return StepOutcome.Of("manifests written", kept);
         }
         catch (HostException exception)
         {

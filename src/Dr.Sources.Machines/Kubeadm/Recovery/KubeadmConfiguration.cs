@@ -1,6 +1,5 @@
 using System.Text.Json;
 using System.Text.Json.Nodes;
-using System.Text.RegularExpressions;
 using Dr.Infrastructure.KubernetesApi;
 using Dr.Json;
 using Dr.Recovery;
@@ -52,54 +51,27 @@ internal sealed class KubeadmConfiguration(
         "usr-local-share-ca-certificates",
     ];
 
+    /// <summary>The client URLs of the new members of an external etcd.</summary>
+    public IReadOnlyList<string> EtcdEndpoints { get; init; } = [];
+
     private string ApiVersion => material.Cluster.ClusterConfiguration.TextAt("apiVersion")!;
 
     /// <summary>The documents for <c>kubeadm init phase</c> on a control plane.</summary>
-    public string ForControlPlane(HostEntry host)
+    /// <param name="socket">See <see cref="NodeConfiguration.Registration"/>.</param>
+    public string ForControlPlane(HostEntry host, string? socket)
     {
         var init = new
         {
             ApiVersion,
             Kind = "InitConfiguration",
             LocalAPIEndpoint = new { AdvertiseAddress = host.Address, BindPort = material.Files.Address.Port },
-            NodeRegistration = Registration(host),
+            NodeRegistration = NodeOf(host).Registration(socket),
             Patches = new { Directory = ManifestPatches.FolderIn(KubeadmSession.FolderOn(host)) },
         };
         return string.Join(Separator, Json(Cluster(host)), Json(init), Json(material.Cluster.KubeletConfiguration));
     }
 
-    /// <summary>The document for <c>kubeadm join</c> on a worker. It holds the token.</summary>
-    public string ForWorker(HostEntry host, string token, IReadOnlyList<string> authorityHashes) =>
-        Json(
-            new
-            {
-                ApiVersion,
-                Kind = "JoinConfiguration",
-                Discovery = new
-                {
-                    BootstrapToken = new
-                    {
-                        ApiServerEndpoint = $"{endpoint}",
-                        Token = token,
-                        CaCertHashes = authorityHashes,
-                    },
-                },
-                NodeRegistration = Registration(host),
-            }
-        );
-
-    /// <summary>The node whose labels and taints a host takes over. An additional control plane is set up like the captured ones.</summary>
-    public ClusterNode? ModelOf(HostEntry host) =>
-        material.Cluster.Node(inventory.PredecessorOf(host.Name)) is { } node
-        && node.IsControlPlane == KubeadmSteps.IsControlPlane(host)
-            ? node
-        : KubeadmSteps.IsControlPlane(host)
-        && material.Cluster.Nodes.FirstOrDefault(one => one.IsControlPlane) is { } other
-            ? other with
-            {
-                Labels = [],
-            }
-        : null;
+    public NodeConfiguration NodeOf(HostEntry host) => new(material, inventory, host);
 
     /// <summary>The output of <see cref="ForControlPlane"/> with these flags of etcd set.</summary>
     public static string WithEtcdFlags(string configuration, IReadOnlyList<Flag> flags)
@@ -110,14 +82,14 @@ internal sealed class KubeadmConfiguration(
         var kept = etcd["extraArgs"] is JsonObject map
             ? map.Select(pair => new Flag(pair.Key, $"{pair.Value}"))
             : etcd.ListAt("extraArgs").Select(pair => new Flag(pair.TextAt("name")!, pair.TextAt("value")!));
-        etcd["extraArgs"] = Arguments(
+        etcd["extraArgs"] = KubeadmArguments.Of(
             cluster.TextAt("apiVersion")!,
             [.. kept.Where(old => flags.All(flag => flag.Name != old.Name)), .. flags]
         );
         return string.Join(Separator, [Json(cluster), .. documents[1..]]);
     }
 
-    /// <summary>A copy of a ClusterConfiguration with the endpoint and the data directory of the new cluster.</summary>
+    /// <summary>A copy of a ClusterConfiguration with the endpoint and the etcd of the new cluster.</summary>
     public JsonObject Moved(JsonObject configuration)
     {
         var moved = configuration.DeepClone().AsObject();
@@ -126,7 +98,15 @@ internal sealed class KubeadmConfiguration(
             moved["controlPlaneEndpoint"] = $"{endpoint}";
         }
 
-        Section(Section(moved, "etcd"), "local")["dataDir"] = inventory.DataDirectory;
+        if (inventory.ExternalEtcd)
+        {
+            Section(Section(moved, "etcd"), "external")["endpoints"] = JsonSerializer.SerializeToNode(EtcdEndpoints);
+        }
+        else
+        {
+            Section(Section(moved, "etcd"), "local")["dataDir"] = inventory.DataDirectory;
+        }
+
         return moved;
     }
 
@@ -134,7 +114,15 @@ internal sealed class KubeadmConfiguration(
 
     private JsonObject Cluster(HostEntry host)
     {
-        var cluster = Moved(material.Cluster.ClusterConfiguration);
+        var (cluster, files) = (Moved(material.Cluster.ClusterConfiguration), NodeOf(host).ControlPlane);
+        var server = Section(cluster, "apiServer");
+        // kubeadm refuses a name that is not in lower case.
+        server["certSANs"] = JsonSerializer.SerializeToNode(
+            server
+                .ListAt("certSANs")
+                .Select(name => $"{name}")
+                .Union(material.Cluster.CertificateNames.Select(name => name.ToLowerInvariant()))
+        );
         // why also if none was configured: kubelets of additional control planes then use the same API server as the workers
         cluster["controlPlaneEndpoint"] = $"{endpoint}";
         foreach (
@@ -146,62 +134,52 @@ internal sealed class KubeadmConfiguration(
             }
         )
         {
-            var (section, pod) = (Section(cluster, key), material.Files.Component(name));
-            section["extraArgs"] = Arguments(ApiVersion, FlagsOf(pod, host));
+            var (section, pod) = (Section(cluster, key), files.Component(name));
+            section["extraArgs"] = FirstArguments(pod, files, host);
             section["extraVolumes"] = new JsonArray([
                 .. pod.Volumes.Where(volume => !s_ownVolumes.Contains(volume.Name)).Select(Volume),
             ]);
         }
 
-        var (local, etcd) = (cluster.ObjectAt("etcd", "local")!, material.Files.Component(StaticPod.Etcd));
-        local["extraArgs"] = Arguments(ApiVersion, FlagsOf(etcd, host));
-        // why: kubeadm's default tag changes between its patch releases
-        if (etcd.Image.LastIndexOf("/etcd:", StringComparison.Ordinal) is > 0 and var at && !etcd.Image.Contains('@'))
+        if (cluster.ObjectAt("etcd", "local") is { } local)
         {
-            (local["imageRepository"], local["imageTag"]) = (etcd.Image[..at], etcd.Image[(at + "/etcd:".Length)..]);
+            ConfigureEtcd(local, files, host);
         }
 
         return cluster;
     }
 
-    private JsonObject Registration(HostEntry host)
+    private void ConfigureEtcd(JsonObject local, ControlPlaneFiles files, HostEntry host)
     {
-        var registration = new JsonObject { ["name"] = host.Name };
-        if (ModelOf(host) is { } model)
+        var etcd = files.Component(StaticPod.Etcd);
+        local["extraArgs"] = FirstArguments(etcd, files, host);
+        // why: kubeadm's default tag changes between its patch releases
+        if (etcd.Image.LastIndexOf("/etcd:", StringComparison.Ordinal) is > 0 and var at && !etcd.Image.Contains('@'))
         {
-            registration["taints"] = model.Taints.DeepClone();
+            (local["imageRepository"], local["imageTag"]) = (etcd.Image[..at], etcd.Image[(at + "/etcd:".Length)..]);
         }
-
-        // why not with dual-stack networking: one address would hide the other
-        if (material.Cluster.ClusterConfiguration.TextAt("networking", "serviceSubnet")?.Contains(',') != true)
-        {
-            registration["kubeletExtraArgs"] = Arguments(ApiVersion, [new Flag("node-ip", host.Address)]);
-        }
-
-        return registration;
     }
 
-    private List<Flag> FlagsOf(StaticPod pod, HostEntry host)
-    {
-        var oldAddress = $@"(?<![\w.]){Regex.Escape(material.Files.Address.Host)}(?![\w.])";
-        return
+    /// <summary>The flags of a captured component for a new machine.</summary>
+    /// <param name="oldAddress">Replaced only where the component listens. Other flags, such as the issuer of tokens, are the same everywhere.</param>
+    public static List<Flag> FlagsOf(StaticPod pod, string oldAddress, HostEntry host) =>
         [
             .. pod
                 .Flags.Where(flag => !s_perMachine.Contains(flag.Name))
                 .Select(flag =>
-                    flag with
-                    {
-                        Value = Regex.Replace(
-                            flag.Value,
-                            oldAddress,
-                            host.Address,
-                            RegexOptions.None,
-                            Regex.InfiniteMatchTimeout
-                        ),
-                    }
+                    flag.Name is "bind-address" or "address" or "external-hostname"
+                    || flag.Name.StartsWith("listen-", StringComparison.Ordinal)
+                        ? flag with
+                        {
+                            Value = AddressText.Replace(flag.Value, oldAddress, host.Address),
+                        }
+                        : flag
                 ),
         ];
-    }
+
+    // kubeadm drops or sorts the repetitions of a flag, so a patch appends them.
+    private JsonNode FirstArguments(StaticPod pod, ControlPlaneFiles files, HostEntry host) =>
+        KubeadmArguments.Of(ApiVersion, [.. FlagsOf(pod, files.Address.Host, host).DistinctBy(flag => flag.Name)]);
 
     // why OrCreate: a folder or file for logs does not exist on a new machine
     private static JsonNode? Volume(HostPathVolume volume) =>
@@ -216,17 +194,6 @@ internal sealed class KubeadmConfiguration(
             },
             DrJson.Line
         );
-
-    // Arguments are a map up to v1beta3, and a list from v1beta4 on.
-    private static JsonNode Arguments(string apiVersion, IReadOnlyList<Flag> flags) =>
-        apiVersion.EndsWith("/v1beta3", StringComparison.Ordinal)
-        || apiVersion.EndsWith("/v1beta2", StringComparison.Ordinal)
-            ? new JsonObject(
-                flags
-                    .GroupBy(flag => flag.Name)
-                    .Select(same => KeyValuePair.Create(same.Key, (JsonNode?)same.Last().Value))
-            )
-            : JsonSerializer.SerializeToNode(flags, DrJson.Line)!;
 
     private static JsonObject Section(JsonObject parent, string key) => (parent[key] ??= new JsonObject()).AsObject();
 

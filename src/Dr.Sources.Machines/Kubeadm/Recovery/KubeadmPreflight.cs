@@ -1,9 +1,8 @@
 using Dr.Findings;
 using Dr.Infrastructure.Hosts;
 using Dr.Infrastructure.KeyMaterial;
-using Dr.Infrastructure.KubernetesApi;
+using Dr.Infrastructure.Measurements;
 using Dr.Recovery;
-using Dr.Recovery.Running;
 using Dr.Sources.Machines.Planning;
 
 namespace Dr.Sources.Machines.Kubeadm.Recovery;
@@ -21,19 +20,31 @@ internal sealed class KubeadmPreflight(HostSet hosts, Inventory inventory, Kubea
 
     public bool RestoresSnapshot { get; init; }
 
+    /// <summary>See <see cref="Acceptance"/>.</summary>
+    public IReadOnlyList<string> Accepted { get; init; } = [];
+
     public async Task<(IReadOnlyList<Finding> Findings, JoinedHosts Joined)> RunAsync(
         IReadOnlyList<HostEntry> nodes,
         CancellationToken cancellationToken
     )
     {
         var results = await Task.WhenAll(nodes.Select(host => CheckAsync(host, cancellationToken)));
+        var surveys = nodes.Zip(results, (host, result) => (host.Name, result.Survey)).ToList();
         return (
-            [.. results.SelectMany(result => result.Findings), .. MissingTool()],
-            new JoinedHosts([.. nodes.Zip(results).Where(pair => pair.Second.IsJoined).Select(pair => pair.First.Name)])
+            Acceptance.Apply(
+                [.. results.SelectMany(result => result.Findings), .. MissingTool(), .. FirewallBypass()],
+                Accepted
+            ),
+            new JoinedHosts([.. surveys.Where(host => host.Survey?.IsJoined == true).Select(host => host.Name)])
+            {
+                Sockets = surveys
+                    .Where(host => host.Survey?.Socket is not null)
+                    .ToDictionary(host => host.Name, host => host.Survey!.Socket!),
+            }
         );
     }
 
-    private async Task<(IReadOnlyList<Finding> Findings, bool IsJoined)> CheckAsync(
+    private async Task<(IReadOnlyList<Finding> Findings, NodeSurvey? Survey)> CheckAsync(
         HostEntry host,
         CancellationToken cancellationToken
     )
@@ -44,15 +55,16 @@ internal sealed class KubeadmPreflight(HostSet hosts, Inventory inventory, Kubea
             return (
                 [
                     .. Programs(host, survey),
-                    .. session is null ? [] : Fit(host, survey, session.Material),
+                    .. IsRehearsal ? Isolation(host, survey) : [],
+                    .. session is null ? [] : Fit(host, survey, session.Material, session.Configuration.NodeOf(host)),
                     .. session is null ? [] : Endpoint(host, survey, session),
                 ],
-                survey.IsJoined
+                survey
             );
         }
         catch (HostException exception)
         {
-            return ([Refusal("host.unmeasured", host, exception.Message, exception.Hint + host.WayWithout)], false);
+            return ([Refusal("host.unmeasured", host, exception.Message, exception.Hint + host.WayWithout)], null);
         }
     }
 
@@ -62,7 +74,7 @@ internal sealed class KubeadmPreflight(HostSet hosts, Inventory inventory, Kubea
         [
             survey.Kubeadm is null ? "kubeadm" : null,
             survey.Kubelet is null ? "kubelet" : null,
-            survey.HasRuntime ? null : "running container runtime",
+            survey.Socket is not null ? null : "running container runtime",
         ];
         foreach (var program in missing.OfType<string>())
         {
@@ -85,7 +97,12 @@ internal sealed class KubeadmPreflight(HostSet hosts, Inventory inventory, Kubea
         }
     }
 
-    private IEnumerable<Finding> Fit(HostEntry host, NodeSurvey survey, KubeadmMaterial material)
+    private IEnumerable<Finding> Fit(
+        HostEntry host,
+        NodeSurvey survey,
+        KubeadmMaterial material,
+        NodeConfiguration node
+    )
     {
         var (cluster, files) = material;
         if (
@@ -116,7 +133,7 @@ internal sealed class KubeadmPreflight(HostSet hosts, Inventory inventory, Kubea
             );
         }
 
-        if (survey.HasSwap && !survey.IsJoined && (bool?)cluster.KubeletConfiguration.At("failSwapOn") != false)
+        if (survey.HasSwap && !survey.IsJoined && !node.AllowsSwap)
         {
             yield return Refusal(
                 "kubeadm.swap-on",
@@ -129,11 +146,11 @@ internal sealed class KubeadmPreflight(HostSet hosts, Inventory inventory, Kubea
         if (
             RestoresSnapshot
             && KubeadmSteps.IsControlPlane(host)
-            && inventory.RequiredKubeadm.Etcdutl is null
+            && inventory.RequiredKubeadm is { Etcdutl: null, ExternalEtcd: false }
             && !survey.HasEtcdImage
         )
         {
-            var image = files.Component(StaticPod.Etcd).Image;
+            var image = node.ControlPlane.Component(StaticPod.Etcd).Image;
             yield return Refusal(
                 "kubeadm.image-missing",
                 host,
@@ -171,6 +188,32 @@ internal sealed class KubeadmPreflight(HostSet hosts, Inventory inventory, Kubea
         }
     }
 
+    private IEnumerable<Finding> Isolation(HostEntry host, NodeSurvey survey)
+    {
+        if (!survey.HasFirewall)
+        {
+            yield return IsolateAction.NotIsolated(host.Name, $"iptables does not work on {host.Name}");
+        }
+
+        if (survey.IsJoined && !KubeadmSteps.IsControlPlane(host) && !InPlace)
+        {
+            yield return Refusal(
+                "kubeadm.node-in-use",
+                host,
+                $"{host.Name} is already a node, and a rehearsal would take it out of its cluster",
+                "remove it from the inventory, or run `kubeadm reset` there"
+            );
+        }
+    }
+
+    // Cilium can route with eBPF, and Multus attaches pods to the machine's network directly.
+    private IEnumerable<Finding> FirewallBypass() =>
+        from workload in IsRehearsal ? session?.Material.Cluster.ReadyWorkloads ?? [] : []
+        where
+            workload.Split('/') is ["DaemonSet", _, var name]
+            && (name == "cilium" || name.Contains("multus", StringComparison.Ordinal))
+        select IsolateAction.NotIsolated("rehearsal", $"{workload} can send traffic past iptables");
+
     private IEnumerable<Finding> MissingTool() =>
         inventory.RequiredKubeadm.Etcdutl is { } tool && !File.Exists(tool)
             ?
@@ -187,11 +230,4 @@ internal sealed class KubeadmPreflight(HostSet hosts, Inventory inventory, Kubea
 
     private static Finding Refusal(string code, HostEntry host, string message, string hint) =>
         new(Severity.Critical, code, host.Name, message, hint);
-}
-
-/// <summary>The hosts that were nodes of this cluster before the run. They keep their certificates.</summary>
-internal sealed record JoinedHosts(IReadOnlyList<string> Hosts)
-{
-    public static bool Include(StepContext context, string host) =>
-        context.Facts<JoinedHosts>(KubeadmSteps.Preflight).Hosts.Contains(host);
 }

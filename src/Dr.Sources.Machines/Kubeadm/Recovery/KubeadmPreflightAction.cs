@@ -17,6 +17,7 @@ internal sealed class KubeadmPreflightAction(KubeadmSession session) : IStepActi
         await HostClaim.RefuseOthersAsync(session.Hosts, plan, cancellationToken);
         var preflight = new KubeadmPreflight(session.Hosts, plan.Inventory, session)
         {
+            Accepted = plan.Accepted,
             InPlace = plan.InPlace,
             IsRehearsal = plan.IsRehearsal,
             RestoresSnapshot = plan.Origin.Replaced is null,

@@ -29,7 +29,8 @@ internal sealed class KubeadmRestore(RestoreSetup setup) : IRestorePart
             Etcd = inventory.RequiredEtcd with
             {
                 Credentials = _session?.EtcdCredentials,
-                Runtime = new StaticPodRuntime(),
+                Runtime = inventory.RequiredKubeadm.ExternalEtcd ? null : new StaticPodRuntime(),
+                IssuesCertificates = _session?.Material.Nodes.EtcdAuthorityKey is not null,
             },
         };
     }
@@ -44,6 +45,7 @@ internal sealed class KubeadmRestore(RestoreSetup setup) : IRestorePart
         var nodes = KubeadmSteps.NodesOf(inventory).Where(host => replaced?.Contains(host.Name) != false);
         var preflight = new KubeadmPreflight(HostSet.Of(inventory, setup.Clock), inventory, _session)
         {
+            Accepted = setup.Accepted,
             InPlace = setup.InPlace,
             IsRehearsal = setup.IsRehearsal,
             RestoresSnapshot = replaced is null,
@@ -63,13 +65,18 @@ internal sealed class KubeadmRestore(RestoreSetup setup) : IRestorePart
                     ? EtcdSourceFacts.Of(point.Point.Manifest).ServerVersion ?? ""
                     : ""
             ),
+            new IsolateAction(Session),
+            new StopControlPlaneAction(Session),
+            new EtcdCertificatesAction(Session),
             new PrepareAction(Session),
             new ControlPlaneAction(Session),
             new ApiServersAction(Session),
+            new SuspendWebhooksAction(Session),
             new ReconfigureAction(Session),
             new JoinNodeAction(Session),
             new RemoveNodesAction(Session),
             new VerifyClusterAction(Session),
+            new RestoreWebhooksAction(Session),
         ];
 
     public IEnumerable<RestoreItem> Rows(RestorePlan plan, RestoreReport report) => report.Kubeadm?.ToRows() ?? [];
@@ -101,7 +108,7 @@ internal sealed class KubeadmRestore(RestoreSetup setup) : IRestorePart
             yield return new(
                 "nodes removed",
                 string.Join(", ", gone.Select(node => node.Name)),
-                "they are not in the inventory; a worker that still sends heartbeats stays"
+                "they are not in the inventory; a worker whose kubelet still runs stays"
             );
         }
 

@@ -28,9 +28,17 @@ internal sealed class KubeadmSession
     {
         (Material, Inventory, Endpoint, Clock, Random) = (material, inventory, endpoint, setup.Clock, setup.Random);
         Hosts = HostSet.Of(inventory, Clock);
-        Configuration = new KubeadmConfiguration(material, Settings, endpoint);
+        Configuration = new KubeadmConfiguration(material, Settings, endpoint)
+        {
+            EtcdEndpoints =
+            [
+                .. inventory.RequiredEtcd.Members.Select(member => member.ClientUrl.GetLeftPart(UriPartial.Authority)),
+            ],
+        };
         _administrator = material.Files.ApiCredentials(s_certificateLifetime, Clock, Random);
-        EtcdCredentials = material.Files.EtcdCredentials("root", s_certificateLifetime, Clock, Random);
+        EtcdCredentials = Settings.ExternalEtcd
+            ? material.Files.EtcdClient
+            : material.Files.EtcdCredentials("root", s_certificateLifetime, Clock, Random);
     }
 
     public KubeadmMaterial Material { get; }
@@ -43,7 +51,8 @@ internal sealed class KubeadmSession
 
     public KubeadmConfiguration Configuration { get; }
 
-    public ClientCredentials EtcdCredentials { get; }
+    /// <summary>Null if the API servers use none.</summary>
+    public ClientCredentials? EtcdCredentials { get; }
 
     public HostSet Hosts { get; }
 
@@ -60,11 +69,24 @@ internal sealed class KubeadmSession
         CancellationToken cancellationToken
     )
     {
+        if (inventory.RequiredKubeadm.ExternalEtcd && source is RestoreSource.FromMembers)
+        {
+            throw new DrException(
+                ErrorCode.Usage,
+                "cannot replace a machine of a kubeadm cluster with an external etcd",
+                "replace an etcd member with an inventory that has no `kubeadm` section, and a control plane with `kubeadm join`"
+            );
+        }
+
         var material = source is RestoreSource.FromPoint point
             ? await KubeadmMaterial.OpenAsync(point.Point, point.Reader, cancellationToken)
             : await ReadRunningAsync(inventory, ((RestoreSource.FromMembers)source).Replaced, setup, cancellationToken);
-        RefuseExternalEtcd(material.Cluster);
-        if (inventory.RequiredKubeadm.StaticPods.Except(material.Cluster.StaticPods).FirstOrDefault() is { } unknown)
+        RequireSameTopology(material.Cluster, inventory.RequiredKubeadm);
+        // why not when replacing: only one control plane is read, and the pod may belong to another node
+        if (
+            source is RestoreSource.FromPoint
+            && inventory.RequiredKubeadm.StaticPods.Except(material.Cluster.StaticPods).FirstOrDefault() is { } unknown
+        )
         {
             throw new DrException(
                 ErrorCode.Usage,
@@ -78,19 +100,6 @@ internal sealed class KubeadmSession
             (source is RestoreSource.FromPoint ? inventory.RequiredKubeadm.Endpoint : null)
             ?? material.Cluster.Endpoint;
         return new KubeadmSession(material, inventory, ControlPlaneEndpoint.Parse(endpoint), setup);
-    }
-
-    /// <exception cref="DrException">The cluster's etcd is not stacked (<see cref="ErrorCode.Usage"/>).</exception>
-    public static void RefuseExternalEtcd(KubeadmCluster cluster)
-    {
-        if (cluster.DataDirectory is null)
-        {
-            throw new DrException(
-                ErrorCode.Usage,
-                "this kubeadm cluster has an external etcd, and Dr rebuilds control planes only with a stacked one",
-                "follow \"External etcd\" in docs/operations/kubeadm.md"
-            );
-        }
     }
 
     public static string FolderOn(HostEntry host) => $"{host.Directory}/.dr";
@@ -141,6 +150,18 @@ internal sealed class KubeadmSession
             }
 
             await Task.Delay(TimeSpan.FromSeconds(1), Clock, cancellationToken);
+        }
+    }
+
+    private static void RequireSameTopology(KubeadmCluster cluster, KubeadmInventory inventory)
+    {
+        if (cluster.DataDirectory is null != inventory.ExternalEtcd)
+        {
+            throw new DrException(
+                ErrorCode.Usage,
+                $"the cluster has {(inventory.ExternalEtcd ? "a stacked" : "an external")} etcd, and kubeadm.externalEtcd in the inventory says otherwise",
+                "write the inventory with `dr-restore inventory`; --etcd names the machines of an external etcd"
+            );
         }
     }
 

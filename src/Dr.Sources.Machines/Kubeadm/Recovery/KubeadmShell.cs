@@ -7,6 +7,15 @@ internal static class KubeadmShell
 {
     public const string ConfigurationName = "kubeadm.yaml";
 
+    /// <summary>A file in Dr's folder: the machine was a node before the run, and its kubelet keeps its settings.</summary>
+    public const string JoinedMarker = "was-joined";
+
+    /// <summary>The lines that start the kubelet of a control plane.</summary>
+    public const string StartKubelet = $"""
+        systemctl is-enabled -q kubelet || systemctl enable -q kubelet
+        if [ -e "$folder/{JoinedMarker}" ]; then systemctl restart kubelet 9<&-; else phase kubelet-start; fi
+        """;
+
     // why the lock: a command of a killed run may still be running. `phase` runs one phase of `kubeadm init`, and prints its output only if it fails
     private const string Prelude = $$"""
         set -e; folder=$1; shift

@@ -10,13 +10,20 @@ namespace Dr.Sources.Machines.Kubeadm.Recovery;
 /// <summary>Runs a new pod that resolves the Service <c>kubernetes</c> through the cluster's DNS and connects to it.</summary>
 internal sealed class ProbePod(KubeadmSession session, ApiClient api)
 {
+    private const int MaxNodes = 10;
+
     private const string Script = """
         for attempt in $(seq 20); do output=$(nc -w 3 "$0" 443 </dev/null 2>&1) && exit 0; sleep 2; done
         echo "cannot resolve or reach $0: $output"; exit 1
         """;
 
-    // These have sh and nc.
-    private static readonly string[] s_usable = ["busybox", "alpine", "netshoot"];
+    // kube-proxy and CoreDNS need a moment to learn of the new endpoints.
+    private static readonly TimeSpan s_networkTimeout = TimeSpan.FromSeconds(90);
+
+    private string Service =>
+        $"kubernetes.default.svc.{session.Material.Cluster.ClusterConfiguration.TextAt("networking", "dnsDomain") ?? "cluster.local"}";
+
+    private bool HasTools => session.Settings.ProbeImage is not null;
 
     public async Task<(ProbeResult Result, Finding? Finding)> RunAsync(
         RunId run,
@@ -24,18 +31,25 @@ internal sealed class ProbePod(KubeadmSession session, ApiClient api)
         CancellationToken cancellationToken
     )
     {
-        var (image, nodes) = session.Settings.ProbeImage is { } named
-            ? (named, [])
-            : await FindImageAsync(readyNodes, cancellationToken);
-        if (image is null)
+        List<string> nodes = HasTools
+            ? []
+            : [.. readyNodes.Intersect(session.Inventory.Hosts.Select(host => host.Name)).Take(MaxNodes)];
+        var image =
+            session.Settings.ProbeImage
+            ?? (
+                nodes is [var first, ..]
+                    ? await PodNetworkProbe.FindImageAsync(session.Hosts[first], cancellationToken)
+                    : ""
+            );
+        if (image.Length == 0)
         {
             return (
                 ProbeResult.NotChecked,
                 new Finding(
-                    Severity.Notice,
+                    Severity.Warning,
                     "kubeadm.probe-not-checked",
                     "probe",
-                    "scheduling, DNS and Services were not checked: no node has a busybox or alpine image",
+                    "scheduling, DNS and Services were not checked: no ready machine of the inventory has a pause image",
                     "set kubeadm.probeImage in the inventory to an image with sh and nc"
                 )
             );
@@ -76,18 +90,14 @@ internal sealed class ProbePod(KubeadmSession session, ApiClient api)
             );
             var pod = await session.PollAsync(
                 () => api.FindAsync(name, cancellationToken),
-                found => found is null || PodState.Of(found).IsEnding,
+                found =>
+                    found is null || PodState.Of(found).IsEnding || (!HasTools && PodState.Of(found).Problem is null),
                 session.Settings.ReadyTimeout,
                 cancellationToken
             );
             return pod is null ? "it was deleted"
-                : pod.TextAt("status", "phase") == "Succeeded" ? null
-                : pod.ListAt("status", "containerStatuses")
-                    .FirstOrDefault()
-                    .TextAt("state", "terminated", "message")
-                    ?.Trim()
-                    ?? PodState.Of(pod).Problem
-                    ?? "it did not finish";
+                : HasTools ? ResultOf(pod)
+                : PodState.Of(pod).Problem ?? await ProbeFromNodeAsync(PodState.Of(pod), cancellationToken);
         }
         catch (ClusterException exception)
             when (exception.Kind is ClusterErrorKind.Forbidden or ClusterErrorKind.Invalid or ClusterErrorKind.Other)
@@ -100,31 +110,23 @@ internal sealed class ProbePod(KubeadmSession session, ApiClient api)
         }
     }
 
-    private async Task<(string? Image, IReadOnlyList<string> Nodes)> FindImageAsync(
-        IReadOnlyList<string> readyNodes,
-        CancellationToken cancellationToken
-    )
-    {
-        var nodes = await api.ListAsync(
-            CoreApi.Nodes,
-            node => (Name: node.TextAt("metadata", "name")!, Images: UsableImages(node)),
+    private static string? ResultOf(JsonObject pod) =>
+        pod.TextAt("status", "phase") == "Succeeded"
+            ? null
+            : pod.ListAt("status", "containerStatuses")
+                .FirstOrDefault()
+                .TextAt("state", "terminated", "message")
+                ?.Trim()
+                ?? PodState.Of(pod).Problem
+                ?? "it did not finish";
+
+    private Task<string?> ProbeFromNodeAsync(PodState pod, CancellationToken cancellationToken) =>
+        session.PollAsync(
+            () => PodNetworkProbe.RunAsync(session.Hosts[pod.Node!], pod.Uid!, Service, cancellationToken),
+            problem => problem is null,
+            s_networkTimeout,
             cancellationToken
         );
-        var best = nodes
-            .IntersectBy(readyNodes, node => node.Name)
-            .SelectMany(node => node.Images.Select(image => (Image: image, node.Name)))
-            .GroupBy(one => one.Image, one => one.Name)
-            .MaxBy(having => having.Count());
-        return (best?.Key, [.. best?.Take(10) ?? []]);
-    }
-
-    private static List<string> UsableImages(JsonObject node) =>
-        [
-            .. node.ListAt("status", "images")
-                .SelectMany(image => image.ListAt("names"))
-                .Select(name => $"{name}")
-                .Where(name => !name.Contains('@') && s_usable.Contains(name.Split('/')[^1].Split(':')[0])),
-        ];
 
     // The pod meets the restricted Pod Security Standard, and has no token.
     private object Pod(ObjectName name, string image, IReadOnlyList<string> nodes) =>
@@ -137,7 +139,7 @@ internal sealed class ProbePod(KubeadmSession session, ApiClient api)
             {
                 RestartPolicy = "Never",
                 AutomountServiceAccountToken = false,
-                Tolerations = new[] { new { Key = "node-role.kubernetes.io/control-plane", Operator = "Exists" } },
+                Tolerations = new[] { new { Operator = "Exists", Effect = "NoSchedule" } },
                 Affinity = nodes.Count == 0
                     ? null
                     : new
@@ -166,13 +168,7 @@ internal sealed class ProbePod(KubeadmSession session, ApiClient api)
             Name = "probe",
             Image = image,
             ImagePullPolicy = "IfNotPresent",
-            Command = (string[])
-                [
-                    "sh",
-                    "-c",
-                    Script,
-                    $"kubernetes.default.svc.{session.Material.Cluster.ClusterConfiguration.TextAt("networking", "dnsDomain") ?? "cluster.local"}",
-                ],
+            Command = HasTools ? new[] { "sh", "-c", Script, Service } : null,
             TerminationMessagePolicy = "FallbackToLogsOnError",
             SecurityContext = new { AllowPrivilegeEscalation = false, Capabilities = new { Drop = (string[])["ALL"] } },
         };

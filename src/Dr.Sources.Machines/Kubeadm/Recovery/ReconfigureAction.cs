@@ -23,16 +23,19 @@ internal sealed partial class ReconfigureAction(KubeadmSession session) : IStepA
     public async Task<StepOutcome> ExecuteAsync(StepContext context, CancellationToken cancellationToken)
     {
         var changesEndpoint = session.Configuration.ChangesEndpoint;
-        if (
-            context.Plan.Origin.Replaced is not null
-            || !(changesEndpoint || session.Settings.DataDirectory != session.Material.Cluster.DataDirectory)
-        )
+        if (context.Plan.Origin.Replaced is not null)
         {
             return StepOutcome.Of("both are unchanged", [.. NewAddresses(context.Plan)]);
         }
 
         using var api = await session.ConnectAsync(context, cancellationToken);
-        await RewriteAsync(api, CoreApi.KubeadmConfig, "ClusterConfiguration", Moved, cancellationToken);
+        var (cluster, isExternal) = (session.Material.Cluster, session.Settings.ExternalEtcd);
+        var etcd = isExternal ? string.Join(',', session.Configuration.EtcdEndpoints) : session.Settings.DataDirectory;
+        if (changesEndpoint || etcd != (cluster.DataDirectory ?? string.Join(',', cluster.EtcdEndpoints)))
+        {
+            await RewriteAsync(api, CoreApi.KubeadmConfig, "ClusterConfiguration", Moved, cancellationToken);
+        }
+
         if (changesEndpoint)
         {
             await RewriteAsync(api, s_clusterInfo, "kubeconfig", WithEndpoint, cancellationToken);
@@ -50,7 +53,10 @@ internal sealed partial class ReconfigureAction(KubeadmSession session) : IStepA
             }
         }
 
-        return StepOutcome.Of($"{session.Endpoint}, {session.Settings.DataDirectory}", [.. NewAddresses(context.Plan)]);
+        return StepOutcome.Of(
+            $"{session.Endpoint}, {etcd}",
+            [.. NewAddresses(context.Plan), .. await OldAddresses.FindAsync(session, api, cancellationToken)]
+        );
     }
 
     private IEnumerable<Finding> NewAddresses(RestorePlan plan)

@@ -14,8 +14,7 @@ internal sealed class StaticPodMember(IHost host) : IHostServices
     private const string StartScript = $$"""
         [ ! -e {{Manifest}} ] || exec systemctl start kubelet 9<&-
         cat >"$folder/next"; mv "$folder/next" "$folder/{{KubeadmShell.ConfigurationName}}"
-        systemctl is-enabled -q kubelet || systemctl enable -q kubelet
-        phase kubelet-start
+        {{KubeadmShell.StartKubelet}}
         phase etcd local
         """;
 
@@ -82,11 +81,11 @@ internal sealed class StaticPodMember(IHost host) : IHostServices
 
     /// <summary>Stops the whole control plane: an API server that kept running would serve its cache of the old data.</summary>
     public Task StopAsync(ServiceDefinition service, CancellationToken cancellationToken) =>
-        host.RunKubeadmAsync(
-            "stop the control plane",
-            KubeadmShell.Script(service.Folder, StopScript),
-            cancellationToken
-        );
+        StopAsync(service.Folder, cancellationToken);
+
+    /// <param name="folder">Dr's folder on the host.</param>
+    public Task StopAsync(string folder, CancellationToken cancellationToken) =>
+        host.RunKubeadmAsync("stop the control plane", KubeadmShell.Script(folder, StopScript), cancellationToken);
 
     public async Task<string> LogEndAsync(ServiceDefinition service, int lines, CancellationToken cancellationToken) =>
         (await host.RunAsync(HostCommand.Shell(LogScript, $"{lines}"), cancellationToken)).Output;

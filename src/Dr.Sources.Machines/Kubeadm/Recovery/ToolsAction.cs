@@ -28,7 +28,9 @@ internal sealed class ToolsAction(KubeadmSession session, string etcdVersion) : 
     {
         var entry = session.Inventory.Host(context.Step.Host!);
         var (host, target) = (session.Hosts[entry.Name], KubeadmSteps.RestorerOn(entry));
-        var origin = session.Settings.Etcdutl ?? session.Material.Files.Component(StaticPod.Etcd).Image;
+        var origin =
+            session.Settings.Etcdutl
+            ?? session.Configuration.NodeOf(entry).ControlPlane.Component(StaticPod.Etcd).Image;
         if (session.Settings.Etcdutl is null)
         {
             await host.RunKubeadmAsync(

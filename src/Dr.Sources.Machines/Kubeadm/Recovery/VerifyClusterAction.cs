@@ -6,7 +6,7 @@ using Dr.Sources.Machines.Planning;
 
 namespace Dr.Sources.Machines.Kubeadm.Recovery;
 
-/// <summary>Verifies that the cluster works for its users: nodes, control plane, workloads, Secrets, DNS and Services.</summary>
+/// <summary>Verifies that the cluster works for its users: nodes, control plane, kubelets, workloads, Secrets, DNS and Services.</summary>
 internal sealed class VerifyClusterAction(KubeadmSession session) : IStepAction
 {
     private const string MetadataOnly = "application/json;as=PartialObjectMetadataList;g=meta.k8s.io;v=v1";
@@ -26,10 +26,11 @@ internal sealed class VerifyClusterAction(KubeadmSession session) : IStepAction
         using var api = await session.ConnectAsync(context, cancellationToken);
         var health = await AwaitAsync(api, context, cancellationToken);
         var (secrets, unreadable) = await CountSecretsAsync(api, cancellationToken);
-        var readyNodes = health.Nodes.Where(node => node.Problem is null).Select(node => node.Name);
+        var readyNodes = health.Nodes.Where(node => node.Problem is null).Select(node => node.Name).ToList();
+        var unreachable = await new KubeletConnections(session, api).CheckAsync(readyNodes, cancellationToken);
         var (probe, probeFinding) = await new ProbePod(session, api).RunAsync(
             context.Plan.Run,
-            [.. readyNodes],
+            readyNodes,
             cancellationToken
         );
         var volumes = await UnrestoredVolumes.ListAsync(api, context, cancellationToken);
@@ -40,11 +41,14 @@ internal sealed class VerifyClusterAction(KubeadmSession session) : IStepAction
             secrets,
             probe,
             [.. volumes.Select(volume => volume.Subject)]
-        );
+        )
+        {
+            Kubelets = new ReadyCount(readyNodes.Count - unreachable.Count, readyNodes.Count),
+        };
         return StepOutcome.With(
             Describe(health),
             observation,
-            [.. health.Findings, .. new[] { unreadable, probeFinding }.OfType<Finding>(), .. volumes]
+            [.. health.Findings, .. unreachable, .. new[] { unreadable, probeFinding }.OfType<Finding>(), .. volumes]
         );
     }
 
@@ -85,7 +89,10 @@ internal sealed class VerifyClusterAction(KubeadmSession session) : IStepAction
             [.. nodes.Select(host => host.Name).Where(name => !JoinedHosts.Include(context, name))],
             plan.PlannedAt - s_clockSkew,
             ChecksAllNodes: plan.Origin.Replaced is null
-        );
+        )
+        {
+            Components = [.. session.Material.Files.Components],
+        };
     }
 
     private static async Task<ClusterHealth> ReadAsync(
@@ -124,7 +131,10 @@ internal sealed class VerifyClusterAction(KubeadmSession session) : IStepAction
             heartbeats,
             pods,
             await api.ListWorkloadsAsync(cancellationToken)
-        );
+        )
+        {
+            Blocked = await BlockedWorkloads.ReadAsync(api, expected.RestartedAfter, cancellationToken),
+        };
     }
 
     // The API server decrypts every Secret for this list, and sends none of the values.
