@@ -131,8 +131,8 @@ internal static class NotesSections
     {
         public NotesTarget? Notes
         {
-            get => inventory.Section<NotesTarget>();
-            set => inventory.SetSection(value);
+            get => inventory.Section<NotesTarget>("notes");
+            set => inventory.SetSection("notes", value);
         }
     }
 
@@ -140,8 +140,8 @@ internal static class NotesSections
     {
         public NotesObservation? Notes
         {
-            get => report.Section<NotesObservation>();
-            set => report.SetSection(value);
+            get => report.Section<NotesObservation>("notes");
+            set => report.SetSection("notes", value);
         }
     }
 }

@@ -65,7 +65,7 @@ public sealed partial class TellingTests
             let line = method.GetCustomAttribute<LoggerMessageAttribute>()
             where line is not null
             orderby line.EventId
-            select $"{line.EventId} {Word(line.Level)} {method.Name}";
+            select $"{line.EventId} {Word(line.Level)} {line.EventName}";
         var documented = Row()
             .Matches(File.ReadAllText(Path.Combine(House.Root, "docs/operations/logs.md")))
             .Select(row => $"{row.Groups[1].Value} {row.Groups[2].Value} {row.Groups[3].Value}");

@@ -88,7 +88,14 @@ public sealed record DrillReport
 /// <param name="Step">Its stable id, for example <c>etcd/verify</c>.</param>
 /// <param name="Begun">Seconds after the drill started.</param>
 /// <param name="Result">What it achieved, or why it failed.</param>
-public sealed record DrillStep(string Step, string Title, double Begun, double Seconds, string Result, bool Passed);
+public sealed record DrillStep(
+    string Step,
+    string Title,
+    [property: JsonPropertyName("begun")] double Begun,
+    double Seconds,
+    string Result,
+    bool Passed
+);
 
 public enum DrillPlace
 {

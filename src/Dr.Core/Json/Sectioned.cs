@@ -1,4 +1,3 @@
-using System.Runtime.CompilerServices;
 using System.Text.Json;
 using System.Text.Json.Serialization;
 using Dr.Errors;
@@ -7,7 +6,7 @@ namespace Dr.Json;
 
 /// <summary>
 /// A document to which source modules add sections, each a top-level member of its JSON. A module declares a section as an extension
-/// property that calls <see cref="Section{T}"/> and <see cref="SetSection"/>; the JSON name is the property's name in camel case.
+/// property that calls <see cref="Section{T}"/> and <see cref="SetSection"/> with the JSON name.
 /// </summary>
 public abstract record Sectioned
 {
@@ -22,9 +21,9 @@ public abstract record Sectioned
 
     /// <summary>The default of its type if the document has no such section.</summary>
     /// <exception cref="IntegrityException">The stored section is not of that type.</exception>
-    public T? Section<T>([CallerMemberName] string name = "")
+    public T? Section<T>(string name)
     {
-        Sections.TryGetValue(JsonNamingPolicy.CamelCase.ConvertName(name), out var value);
+        Sections.TryGetValue(name, out var value);
         if (value is not JsonElement stored)
         {
             return value is null ? default : (T)value;
@@ -33,7 +32,7 @@ public abstract record Sectioned
         try
         {
             var section = stored.Deserialize<T>(DrJson.Options);
-            SetSection(section, name);
+            SetSection(name, section);
             return section;
         }
         catch (JsonException exception)
@@ -47,16 +46,13 @@ public abstract record Sectioned
     }
 
     /// <summary>For setters, which are to be used only in object initializers and <c>with</c> expressions. Null removes the section.</summary>
-    public void SetSection(object? value, [CallerMemberName] string name = "")
+    public void SetSection(string name, object? value)
     {
-        var (changed, key) = (
-            new SortedDictionary<string, object>(Sections, StringComparer.Ordinal),
-            JsonNamingPolicy.CamelCase.ConvertName(name)
-        );
-        changed.Remove(key);
+        var changed = new SortedDictionary<string, object>(Sections, StringComparer.Ordinal);
+        changed.Remove(name);
         if (value is not null)
         {
-            changed.Add(key, value);
+            changed.Add(name, value);
         }
 
         Sections = changed;

@@ -12,19 +12,19 @@ public static class TopologySections
     {
         public EtcdInventory? Etcd
         {
-            get => inventory.Section<EtcdInventory>();
-            set => inventory.SetSection(value);
+            get => inventory.Section<EtcdInventory>("etcd");
+            set => inventory.SetSection("etcd", value);
         }
 
-        public EtcdInventory RequiredEtcd => inventory.Required<EtcdInventory>("Etcd");
+        public EtcdInventory RequiredEtcd => inventory.Required<EtcdInventory>("etcd");
 
         public KeysInventory? Keys
         {
-            get => inventory.Section<KeysInventory>();
-            set => inventory.SetSection(value);
+            get => inventory.Section<KeysInventory>("keys");
+            set => inventory.SetSection("keys", value);
         }
 
-        public KeysInventory RequiredKeys => inventory.Required<KeysInventory>("Keys");
+        public KeysInventory RequiredKeys => inventory.Required<KeysInventory>("keys");
 
         /// <summary>The parts that have a section, the built-in ones first.</summary>
         public IReadOnlyList<string> Places =>

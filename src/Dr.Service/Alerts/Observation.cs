@@ -37,7 +37,7 @@ internal sealed record Observation(DateTimeOffset At, IReadOnlyList<Alert> Alert
     private Observation WithoutSettled(string source, ClusterProtection seen) =>
         source.Split('/') is [var cluster, var word]
         && cluster == seen.Cluster.ToString()
-        && Enum.TryParse<WorkKind>(word, ignoreCase: true, out var kind)
+        && WorkKindNames.Find(word) is { } kind
         // Verification also reads old points, which a proof of the newest one does not cover.
         && kind != WorkKind.Verify
         && WorkEvidence.IsDone(new WorkItem(seen.Cluster, kind, DoneSince(kind)), seen, seen.At)

@@ -1,3 +1,4 @@
+using System.Text.Json.Serialization;
 using Dr.Findings;
 
 namespace Dr.Service.Alerts;
@@ -9,6 +10,7 @@ internal sealed record OpenAlert(Alert Alert, DateTimeOffset Since)
     public DateTimeOffset? OverSince { get; init; }
 
     /// <summary>The last notification, by channel.</summary>
+    [JsonPropertyName("told")]
     public IReadOnlyDictionary<string, SentNotice> Told { get; init; } = new Dictionary<string, SentNotice>();
 
     /// <summary>Clamps all times to now, so that a clock that was once ahead cannot delay notifications.</summary>

@@ -1,9 +1,16 @@
+using System.Text.Json.Serialization;
+
 namespace Dr.Service.Alerts;
 
 /// <summary>A period in which a cluster's part of the store was unreadable.</summary>
 /// <param name="Begun">When it was first detected.</param>
 /// <param name="Ended">Null while it lasts.</param>
-internal sealed record Outage(DateTimeOffset Begun, DateTimeOffset? Ended, string Reason, string Hint)
+internal sealed record Outage(
+    [property: JsonPropertyName("begun")] DateTimeOffset Begun,
+    DateTimeOffset? Ended,
+    string Reason,
+    string Hint
+)
 {
     // The store is polled every five minutes and after each job. A failure shortly before the first failed poll counts as part of the outage.
     private static readonly TimeSpan s_betweenLooks = TimeSpan.FromMinutes(10);

@@ -1,3 +1,4 @@
+using System.Text.Json.Serialization;
 using Dr.Findings;
 using Dr.Protection;
 using Dr.Service.Status;
@@ -24,7 +25,7 @@ namespace Dr.Service.Api;
 /// <param name="Pause">Who paused it and when; null if it is not paused.</param>
 internal sealed record ApiCluster(
     ClusterName Name,
-    string Standing,
+    [property: JsonPropertyName("standing")] string Standing,
     DateTimeOffset? ReadAt,
     string? WhyUnknown,
     ApiPoint? Newest,

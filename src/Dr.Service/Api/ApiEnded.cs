@@ -1,3 +1,4 @@
+using System.Text.Json.Serialization;
 using Dr.Errors;
 using Dr.Findings;
 using Dr.Service.Work;
@@ -12,7 +13,7 @@ namespace Dr.Service.Api;
 internal sealed record ApiEnded(
     ClusterName Cluster,
     WorkKind Kind,
-    DateTimeOffset BegunAt,
+    [property: JsonPropertyName("begunAt")] DateTimeOffset BegunAt,
     DateTimeOffset EndedAt,
     ErrorCode? Code,
     string Text,

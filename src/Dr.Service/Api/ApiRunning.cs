@@ -1,3 +1,4 @@
+using System.Text.Json.Serialization;
 using Dr.Runs;
 using Dr.Service.Work;
 
@@ -7,7 +8,7 @@ namespace Dr.Service.Api;
 internal sealed record ApiRunning(
     ClusterName Cluster,
     WorkKind Kind,
-    DateTimeOffset BegunAt,
+    [property: JsonPropertyName("begunAt")] DateTimeOffset BegunAt,
     IReadOnlyList<RunEvent> Steps
 )
 {

@@ -61,7 +61,7 @@ internal sealed class RetryAttribute : JobFilterAttribute, IElectStateFilter, IA
         var reported = context.BackgroundJob.Job.Args;
         var item = new WorkItem(
             ClusterName.Parse((string)reported[1]),
-            Enum.Parse<WorkKind>((string)reported[0]),
+            WorkKindNames.Parse((string)reported[0]),
             default
         );
         var waits = item.Kind is WorkKind.Prove or WorkKind.Drill ? s_rarely : s_soon;

@@ -11,7 +11,7 @@ internal sealed class WorkJob(IWorkConsumer consumer)
     [Retry(Order = 1)]
     public Task DoAsync(string kind, string cluster, DateTimeOffset dueAt, CancellationToken cancellationToken)
     {
-        var item = new WorkItem(ClusterName.Parse(cluster), Enum.Parse<WorkKind>(kind), dueAt);
+        var item = new WorkItem(ClusterName.Parse(cluster), WorkKindNames.Parse(kind), dueAt);
         return consumer.RunAsync(item, cancellationToken);
     }
 }

@@ -58,7 +58,7 @@ internal sealed class WorkQueue(
         };
 
     /// <summary>The key under which the queue records the cluster's last job of this kind.</summary>
-    public static string KeyOf(WorkItem item) => $"dr:{item.Kind}:{item.Cluster}";
+    public static string KeyOf(WorkItem item) => $"dr:{item.Kind.StoredName()}:{item.Cluster}";
 
     /// <summary>Appends a job to the queue.</summary>
     /// <param name="wait">The delay before it may start.</param>
@@ -155,7 +155,7 @@ internal sealed class WorkQueue(
 
     private bool Put(IStorageConnection connection, WorkItem item, TimeSpan wait)
     {
-        var (kind, cluster, dueAt) = (item.Kind.ToString(), item.Cluster.ToString(), item.DueAt);
+        var (kind, cluster, dueAt) = (item.Kind.StoredName(), item.Cluster.ToString(), item.DueAt);
         var queue = QueueOf(item.Kind);
         var last = LastOf(connection, item);
         var id = client.Create<WorkJob>(

@@ -129,7 +129,7 @@ internal sealed class Timetable(
                 TriggerBuilder
                     .Create(clock)
                     .ForJob(s_job)
-                    .WithIdentity(pair.Kind.ToString(), cluster.Name.ToString())
+                    .WithIdentity(pair.Kind.StoredName(), cluster.Name.ToString())
                     .WithCronSchedule(
                         pair.Times.Expression,
                         cron =>

@@ -1,3 +1,5 @@
+using System.Text.Json.Serialization;
+
 namespace Dr.Service.Watching;
 
 /// <summary>A backup job that failed, or several in a row that failed on one day for the same cause.</summary>
@@ -6,7 +8,7 @@ namespace Dr.Service.Watching;
 internal sealed record FailedBackup(
     int Number,
     int Attempts,
-    DateTimeOffset BegunAt,
+    [property: JsonPropertyName("begunAt")] DateTimeOffset BegunAt,
     DateTimeOffset EndedAt,
     string Cause,
     string Hint,

@@ -1,23 +1,61 @@
+using System.Text.Json.Serialization;
+
 namespace Dr.Service.Work;
 
 /// <summary>The kinds of scheduled job.</summary>
 internal enum WorkKind
 {
     /// <summary>Capture one recovery point.</summary>
+    [JsonStringEnumMemberName("backup")]
     Backup,
 
     /// <summary>Read every object of a point back and open it.</summary>
+    [JsonStringEnumMemberName("verify")]
     Verify,
 
     /// <summary>Restore a point into a sandbox on this machine and compare.</summary>
+    [JsonStringEnumMemberName("prove")]
     Prove,
 
     /// <summary>Remove the points that no rule keeps.</summary>
+    [JsonStringEnumMemberName("prune")]
     Prune,
 
     /// <summary>Check everything that a backup needs: keys, certificates, members and the store.</summary>
+    [JsonStringEnumMemberName("check")]
     Check,
 
     /// <summary>The quarterly rehearsal, with its evidence.</summary>
+    [JsonStringEnumMemberName("drill")]
     Drill,
+}
+
+/// <summary>The names of the kinds outside this process. They must not change.</summary>
+internal static class WorkKindNames
+{
+    /// <summary>As in Quartz's and Hangfire's tables.</summary>
+    public static string StoredName(this WorkKind kind) =>
+        kind switch
+        {
+            WorkKind.Backup => "Backup",
+            WorkKind.Verify => "Verify",
+            WorkKind.Prove => "Prove",
+            WorkKind.Prune => "Prune",
+            WorkKind.Check => "Check",
+            WorkKind.Drill => "Drill",
+            _ => throw new ArgumentOutOfRangeException(nameof(kind)),
+        };
+
+    /// <summary>As in finding codes, metrics and the alert state.</summary>
+    public static string Word(this WorkKind kind) => kind.StoredName().ToLowerInvariant();
+
+    /// <summary>Reads either form; null if it is neither.</summary>
+    public static WorkKind? Find(string? name) =>
+        Enum.GetValues<WorkKind>()
+            .Where(kind => kind.StoredName().Equals(name, StringComparison.OrdinalIgnoreCase))
+            .Cast<WorkKind?>()
+            .FirstOrDefault();
+
+    public static WorkKind Parse(string name) =>
+        Find(name) ?? throw new ArgumentException($"there is no job kind '{name}'", nameof(name));
 }

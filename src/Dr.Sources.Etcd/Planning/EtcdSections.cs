@@ -9,26 +9,26 @@ public static class EtcdSections
     {
         public EtcdRestorePlan? Etcd
         {
-            get => plan.Section<EtcdRestorePlan>();
-            set => plan.SetSection(value);
+            get => plan.Section<EtcdRestorePlan>("etcd");
+            set => plan.SetSection("etcd", value);
         }
 
-        public EtcdRestorePlan RequiredEtcd => plan.Required<EtcdRestorePlan>("Etcd");
+        public EtcdRestorePlan RequiredEtcd => plan.Required<EtcdRestorePlan>("etcd");
 
         /// <summary>The members to replace. A replacement restores no data.</summary>
         public MemberPlan? Member
         {
-            get => plan.Section<MemberPlan>();
-            set => plan.SetSection(value);
+            get => plan.Section<MemberPlan>("member");
+            set => plan.SetSection("member", value);
         }
 
-        public MemberPlan RequiredMember => plan.Required<MemberPlan>("Member");
+        public MemberPlan RequiredMember => plan.Required<MemberPlan>("member");
 
         /// <summary>For each member that the run starts. Null for static pods, in a sandbox, and in a plan of an earlier release.</summary>
         public IReadOnlyList<MemberSetup>? MemberSetups
         {
-            get => plan.Section<IReadOnlyList<MemberSetup>>();
-            set => plan.SetSection(value);
+            get => plan.Section<IReadOnlyList<MemberSetup>>("memberSetups");
+            set => plan.SetSection("memberSetups", value);
         }
 
         /// <summary>Whether the snapshot was taken from a surviving member for this run. No other file source records the old members.</summary>
@@ -39,8 +39,8 @@ public static class EtcdSections
     {
         public EtcdObservation? Etcd
         {
-            get => report.Section<EtcdObservation>();
-            set => report.SetSection(value);
+            get => report.Section<EtcdObservation>("etcd");
+            set => report.SetSection("etcd", value);
         }
     }
 }

@@ -9,8 +9,8 @@ public static class KeysSections
     {
         public KeysRestorePlan? Keys
         {
-            get => plan.Section<KeysRestorePlan>();
-            set => plan.SetSection(value);
+            get => plan.Section<KeysRestorePlan>("keys");
+            set => plan.SetSection("keys", value);
         }
     }
 
@@ -18,8 +18,8 @@ public static class KeysSections
     {
         public KeysObservation? Keys
         {
-            get => report.Section<KeysObservation>();
-            set => report.SetSection(value);
+            get => report.Section<KeysObservation>("keys");
+            set => report.SetSection("keys", value);
         }
     }
 }

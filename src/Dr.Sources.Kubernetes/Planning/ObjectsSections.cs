@@ -9,30 +9,30 @@ public static class ObjectsSections
     {
         public ObjectsInventory? Objects
         {
-            get => inventory.Section<ObjectsInventory>();
-            set => inventory.SetSection(value);
+            get => inventory.Section<ObjectsInventory>("objects");
+            set => inventory.SetSection("objects", value);
         }
 
-        public ObjectsInventory RequiredObjects => inventory.Required<ObjectsInventory>("Objects");
+        public ObjectsInventory RequiredObjects => inventory.Required<ObjectsInventory>("objects");
     }
 
     extension(RestorePlan plan)
     {
         public ObjectsRestorePlan? Objects
         {
-            get => plan.Section<ObjectsRestorePlan>();
-            set => plan.SetSection(value);
+            get => plan.Section<ObjectsRestorePlan>("objects");
+            set => plan.SetSection("objects", value);
         }
 
-        public ObjectsRestorePlan RequiredObjects => plan.Required<ObjectsRestorePlan>("Objects");
+        public ObjectsRestorePlan RequiredObjects => plan.Required<ObjectsRestorePlan>("objects");
     }
 
     extension(RestoreReport report)
     {
         public ObjectsObservation? Objects
         {
-            get => report.Section<ObjectsObservation>();
-            set => report.SetSection(value);
+            get => report.Section<ObjectsObservation>("objects");
+            set => report.SetSection("objects", value);
         }
     }
 }

@@ -10,39 +10,39 @@ public static class MachinesSections
     {
         public ServicesInventory? Services
         {
-            get => inventory.Section<ServicesInventory>();
-            set => inventory.SetSection(value);
+            get => inventory.Section<ServicesInventory>("services");
+            set => inventory.SetSection("services", value);
         }
 
-        public ServicesInventory RequiredServices => inventory.Required<ServicesInventory>("Services");
+        public ServicesInventory RequiredServices => inventory.Required<ServicesInventory>("services");
 
         public LoadBalancerInventory? LoadBalancer
         {
-            get => inventory.Section<LoadBalancerInventory>();
-            set => inventory.SetSection(value);
+            get => inventory.Section<LoadBalancerInventory>("loadBalancer");
+            set => inventory.SetSection("loadBalancer", value);
         }
 
-        public LoadBalancerInventory RequiredLoadBalancer => inventory.Required<LoadBalancerInventory>("LoadBalancer");
+        public LoadBalancerInventory RequiredLoadBalancer => inventory.Required<LoadBalancerInventory>("loadBalancer");
 
         public KubeadmInventory? Kubeadm
         {
-            get => inventory.Section<KubeadmInventory>();
-            set => inventory.SetSection(value);
+            get => inventory.Section<KubeadmInventory>("kubeadm");
+            set => inventory.SetSection("kubeadm", value);
         }
 
-        public KubeadmInventory RequiredKubeadm => inventory.Required<KubeadmInventory>("Kubeadm");
+        public KubeadmInventory RequiredKubeadm => inventory.Required<KubeadmInventory>("kubeadm");
 
         /// <summary>The hardware requirements; null uses the built-in default.</summary>
         public HardwareProfile? Hardware
         {
-            get => inventory.Section<HardwareProfile>();
-            set => inventory.SetSection(value);
+            get => inventory.Section<HardwareProfile>("hardware");
+            set => inventory.SetSection("hardware", value);
         }
 
         public WantedVersions Versions
         {
-            get => inventory.Section<WantedVersions>() ?? new();
-            set => inventory.SetSection(value);
+            get => inventory.Section<WantedVersions>("versions") ?? new();
+            set => inventory.SetSection("versions", value);
         }
 
         /// <summary>This inventory with what <see cref="ServicesInventory.AskedAs"/> takes from another one.</summary>
@@ -60,14 +60,14 @@ public static class MachinesSections
         /// <summary>Whether the services of the inventory are stopped before and started after.</summary>
         public bool StartsServices
         {
-            get => plan.Section<bool>();
-            set => plan.SetSection(value);
+            get => plan.Section<bool>("startsServices");
+            set => plan.SetSection("startsServices", value);
         }
 
         public bool VerifiesLoadBalancer
         {
-            get => plan.Section<bool>();
-            set => plan.SetSection(value);
+            get => plan.Section<bool>("verifiesLoadBalancer");
+            set => plan.SetSection("verifiesLoadBalancer", value);
         }
     }
 
@@ -75,20 +75,20 @@ public static class MachinesSections
     {
         public ServicesObservation? Services
         {
-            get => report.Section<ServicesObservation>();
-            set => report.SetSection(value);
+            get => report.Section<ServicesObservation>("services");
+            set => report.SetSection("services", value);
         }
 
         public LoadBalancerObservation? LoadBalancer
         {
-            get => report.Section<LoadBalancerObservation>();
-            set => report.SetSection(value);
+            get => report.Section<LoadBalancerObservation>("loadBalancer");
+            set => report.SetSection("loadBalancer", value);
         }
 
         public KubeadmObservation? Kubeadm
         {
-            get => report.Section<KubeadmObservation>();
-            set => report.SetSection(value);
+            get => report.Section<KubeadmObservation>("kubeadm");
+            set => report.SetSection("kubeadm", value);
         }
     }
 }

@@ -9,30 +9,30 @@ public static class MySqlSections
     {
         public MySqlInventory? MySql
         {
-            get => inventory.Section<MySqlInventory>();
-            set => inventory.SetSection(value);
+            get => inventory.Section<MySqlInventory>("mySql");
+            set => inventory.SetSection("mySql", value);
         }
 
-        public MySqlInventory RequiredMySql => inventory.Required<MySqlInventory>("MySql");
+        public MySqlInventory RequiredMySql => inventory.Required<MySqlInventory>("mySql");
     }
 
     extension(RestorePlan plan)
     {
         public MySqlRestorePlan? MySql
         {
-            get => plan.Section<MySqlRestorePlan>();
-            set => plan.SetSection(value);
+            get => plan.Section<MySqlRestorePlan>("mySql");
+            set => plan.SetSection("mySql", value);
         }
 
-        public MySqlRestorePlan RequiredMySql => plan.Required<MySqlRestorePlan>("MySql");
+        public MySqlRestorePlan RequiredMySql => plan.Required<MySqlRestorePlan>("mySql");
     }
 
     extension(RestoreReport report)
     {
         public MySqlObservation? MySql
         {
-            get => report.Section<MySqlObservation>();
-            set => report.SetSection(value);
+            get => report.Section<MySqlObservation>("mySql");
+            set => report.SetSection("mySql", value);
         }
     }
 }

@@ -9,30 +9,30 @@ public static class VolumesSections
     {
         public VolumesInventory? Volumes
         {
-            get => inventory.Section<VolumesInventory>();
-            set => inventory.SetSection(value);
+            get => inventory.Section<VolumesInventory>("volumes");
+            set => inventory.SetSection("volumes", value);
         }
 
-        public VolumesInventory RequiredVolumes => inventory.Required<VolumesInventory>("Volumes");
+        public VolumesInventory RequiredVolumes => inventory.Required<VolumesInventory>("volumes");
     }
 
     extension(RestorePlan plan)
     {
         public VolumesRestorePlan? Volumes
         {
-            get => plan.Section<VolumesRestorePlan>();
-            set => plan.SetSection(value);
+            get => plan.Section<VolumesRestorePlan>("volumes");
+            set => plan.SetSection("volumes", value);
         }
 
-        public VolumesRestorePlan RequiredVolumes => plan.Required<VolumesRestorePlan>("Volumes");
+        public VolumesRestorePlan RequiredVolumes => plan.Required<VolumesRestorePlan>("volumes");
     }
 
     extension(RestoreReport report)
     {
         public VolumesObservation? Volumes
         {
-            get => report.Section<VolumesObservation>();
-            set => report.SetSection(value);
+            get => report.Section<VolumesObservation>("volumes");
+            set => report.SetSection("volumes", value);
         }
     }
 }
