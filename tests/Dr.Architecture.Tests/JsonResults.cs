@@ -13,8 +13,8 @@ using Dr.Restore.Commands;
 using Dr.Restore.Views;
 using Dr.Retention;
 using Dr.Service.Commands;
+using Dr.Sources.Kubeadm.Capture;
 using Dr.Sources.Kubernetes.Model;
-using Dr.Sources.Machines.Kubeadm.Capture;
 using Dr.Sources.MySql.Format;
 using Dr.Sources.Volumes.Format;
 

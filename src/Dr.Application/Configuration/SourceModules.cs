@@ -4,6 +4,7 @@ using Dr.Infrastructure.Modules;
 using Dr.Infrastructure.Topology;
 using Dr.Sources.Etcd;
 using Dr.Sources.Keys;
+using Dr.Sources.Kubeadm;
 using Dr.Sources.Kubernetes;
 using Dr.Sources.Machines;
 using Dr.Sources.MySql;
@@ -21,6 +22,7 @@ public static class SourceModules
         new EtcdModule(),
         new MySqlModule(),
         new MachinesModule(),
+        new KubeadmModule(),
         new KeysModule(),
         new VolumesModule(),
     ];

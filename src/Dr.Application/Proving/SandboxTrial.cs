@@ -10,7 +10,7 @@ using Dr.Proofs;
 using Dr.Recovery;
 using Dr.Runs;
 using Dr.Sources.Etcd.Planning;
-using Dr.Sources.Machines.Kubeadm.Capture;
+using Dr.Sources.Kubeadm.Capture;
 using Dr.Stores;
 
 namespace Dr.Application.Proving;

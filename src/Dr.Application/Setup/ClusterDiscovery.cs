@@ -4,8 +4,8 @@ using Dr.Infrastructure.KeyMaterial;
 using Dr.Infrastructure.KubernetesApi;
 using Dr.Randomness;
 using Dr.Recovery;
-using Dr.Sources.Machines.Kubeadm;
-using Dr.Sources.Machines.Kubeadm.Capture;
+using Dr.Sources.Kubeadm.Capture;
+using Dr.Sources.Kubeadm.Model;
 
 namespace Dr.Application.Setup;
 

@@ -2,7 +2,7 @@ using Dr.Infrastructure.Topology;
 using Dr.Manifests;
 using Dr.Recovery;
 using Dr.Sources.Etcd.Services;
-using Dr.Sources.Machines.Kubeadm;
+using Dr.Sources.Kubeadm.Model;
 using static Dr.Application.Setup.YamlQuoting;
 
 namespace Dr.Application.Setup;

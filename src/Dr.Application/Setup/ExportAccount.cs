@@ -2,8 +2,8 @@ using System.Text;
 using Dr.Errors;
 using Dr.Infrastructure.KubernetesApi;
 using Dr.Json;
+using Dr.Sources.Kubeadm.Model;
 using Dr.Sources.Kubernetes.Capture;
-using Dr.Sources.Machines.Kubeadm;
 using Dr.Sources.Volumes.Cluster;
 
 namespace Dr.Application.Setup;

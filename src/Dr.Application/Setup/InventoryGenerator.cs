@@ -6,7 +6,7 @@ using Dr.Infrastructure.Topology;
 using Dr.Manifests;
 using Dr.Opening;
 using Dr.Recovery;
-using Dr.Sources.Machines.Kubeadm;
+using Dr.Sources.Kubeadm.Model;
 
 namespace Dr.Application.Setup;
 

@@ -2,7 +2,7 @@ using Dr.Infrastructure.Topology;
 using Dr.Infrastructure.Wording;
 using Dr.Manifests;
 using Dr.Recovery;
-using Dr.Sources.Machines.Kubeadm;
+using Dr.Sources.Kubeadm.Model;
 using Dr.Sources.Volumes.Format;
 using static Dr.Application.Setup.YamlQuoting;
 

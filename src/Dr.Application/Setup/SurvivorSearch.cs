@@ -3,7 +3,7 @@ using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using Dr.Infrastructure.Hosts;
 using Dr.Recovery;
-using Dr.Sources.Machines.Kubeadm;
+using Dr.Sources.Kubeadm.Model;
 
 namespace Dr.Application.Setup;
 

@@ -7,6 +7,7 @@ using Dr.Recovery;
 using Dr.Segments;
 using Dr.Sources.Etcd.Planning;
 using Dr.Sources.Etcd.Recovery;
+using Dr.Sources.Kubeadm.Planning;
 using Dr.Sources.Machines.Planning;
 
 namespace Dr.Restore.Commands;

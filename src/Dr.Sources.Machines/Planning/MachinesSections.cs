@@ -24,14 +24,6 @@ public static class MachinesSections
 
         public LoadBalancerInventory RequiredLoadBalancer => inventory.Required<LoadBalancerInventory>("loadBalancer");
 
-        public KubeadmInventory? Kubeadm
-        {
-            get => inventory.Section<KubeadmInventory>("kubeadm");
-            set => inventory.SetSection("kubeadm", value);
-        }
-
-        public KubeadmInventory RequiredKubeadm => inventory.Required<KubeadmInventory>("kubeadm");
-
         /// <summary>The hardware requirements; null uses the built-in default.</summary>
         public HardwareProfile? Hardware
         {
@@ -83,12 +75,6 @@ public static class MachinesSections
         {
             get => report.Section<LoadBalancerObservation>("loadBalancer");
             set => report.SetSection("loadBalancer", value);
-        }
-
-        public KubeadmObservation? Kubeadm
-        {
-            get => report.Section<KubeadmObservation>("kubeadm");
-            set => report.SetSection("kubeadm", value);
         }
     }
 }

@@ -1,6 +1,7 @@
 using Dr.Recovery;
 using Dr.Sources.Etcd.Planning;
 using Dr.Sources.Keys.Planning;
+using Dr.Sources.Kubeadm.Planning;
 using Dr.Sources.Kubernetes.Planning;
 using Dr.Sources.Machines.Planning;
 using Dr.Sources.MySql.Planning;

@@ -1,0 +1,66 @@
+using Dr.Infrastructure.Browsing;
+using Dr.Infrastructure.Modules;
+using Dr.Infrastructure.Restores;
+using Dr.Infrastructure.Topology;
+using Dr.Infrastructure.Yaml;
+using Dr.Manifests;
+using Dr.Recovery;
+using Dr.Sources.Kubeadm.Capture;
+using Dr.Sources.Kubeadm.Planning;
+using Dr.Sources.Kubeadm.Recovery;
+
+namespace Dr.Sources.Kubeadm;
+
+/// <summary>The keys and the configuration of a kubeadm cluster, from which stock kubeadm rebuilds its nodes.</summary>
+public sealed class KubeadmModule : ISourceModule
+{
+    public string Name => RestoreParts.Kubeadm;
+
+    public IConfiguredSource? Configure(YamlSection cluster) =>
+        cluster.Section(Name, section => KubeadmOptions.Bind(section, cluster.Has(RestoreParts.Etcd)));
+
+    public Inventory ReadInventory(YamlSection root, Inventory inventory)
+    {
+        var kubeadm = KubeadmSection.Read(root, inventory.Hosts);
+        return inventory with
+        {
+            Kubeadm = kubeadm,
+            Etcd = kubeadm is null or { ExternalEtcd: true }
+                ? null
+                : KubeadmSection.ReadEtcd(root.Section(RestoreParts.Etcd), kubeadm, inventory.Hosts),
+        };
+    }
+
+    public IReadOnlyList<IRestorePart> Parts(RestoreSetup setup) => [new KubeadmRestore(setup)];
+
+    public IPartBrowser Browse(RestoreSource.FromPoint source, string scratch) => new BundleBrowser(source, Name);
+
+    public SourceVerdict? Judge(Manifest manifest, RestorePlan plan, RestoreReport report) =>
+        report.Kubeadm is { } kubeadm
+            ? new SourceVerdict($"{kubeadm.Nodes} nodes and {kubeadm.Workloads} workloads ready", IsEqual: true)
+            : null;
+
+    public IEnumerable<ReportLines> Describe(RestoreReport report) =>
+        report.Kubeadm is { } kubeadm ? [new(Name, Lines(kubeadm))] : [];
+
+    private static IEnumerable<(string, string)> Lines(KubeadmObservation kubeadm) =>
+        [
+            ("control plane", $"{kubeadm.ControlPlanePods} pods ready"),
+            ("nodes", $"{kubeadm.Nodes} ready, with a fresh heartbeat"),
+            .. kubeadm.Kubelets is { } kubelets ? new[] { ("kubelets", $"{kubelets} reached by the API server") } : [],
+            ("workloads", $"{kubeadm.Workloads} ready"),
+            ("Secrets", kubeadm.Secrets is { } secrets ? $"{secrets} read" : "NOT readable"),
+            (
+                "probe",
+                kubeadm.Probe switch
+                {
+                    ProbeResult.Passed => "a new pod resolved a Service and reached it",
+                    ProbeResult.Failed => "FAILED: see the findings",
+                    _ => "NOT checked: see the findings",
+                }
+            ),
+            .. kubeadm.VolumesNotRestored.Count == 0
+                ? []
+                : new[] { ("volumes NOT restored", $"{kubeadm.VolumesNotRestored.Count}") },
+        ];
+}

@@ -1,0 +1,18 @@
+namespace Dr.Sources.Kubeadm.Model;
+
+/// <summary>A command-line flag, without the leading dashes.</summary>
+internal sealed record Flag(string Name, string Value)
+{
+    public static List<Flag> Parse(IReadOnlyList<string> words) =>
+        [
+            .. from pair in words.Zip([.. words.Skip(1), "--"])
+            where pair.First.StartsWith("--", StringComparison.Ordinal)
+            let parts = pair.First[2..].Split('=', 2)
+            select new Flag(
+                parts[0],
+                parts.Length == 2 ? parts[1]
+                    : pair.Second.StartsWith('-') ? "true"
+                    : pair.Second
+            ),
+        ];
+}

@@ -1,0 +1,37 @@
+using System.Text.Json.Nodes;
+using Dr.Infrastructure.KubernetesApi;
+
+namespace Dr.Sources.Kubeadm.Model;
+
+/// <summary>A Deployment, StatefulSet or DaemonSet.</summary>
+/// <param name="Name">As <c>Kind/namespace/name</c>.</param>
+/// <param name="Ready">As its status says. After a restore that is stale until the controllers have caught up.</param>
+internal sealed record Workload(string Name, long Desired, long Ready)
+{
+    public static IReadOnlyList<ResourceType> Types { get; } =
+    [
+        new("apps", "v1", "Deployment", "deployments", true),
+        new("apps", "v1", "StatefulSet", "statefulsets", true),
+        new("apps", "v1", "DaemonSet", "daemonsets", true),
+    ];
+
+    public static Workload Of(ResourceType type, JsonObject content) =>
+        new(
+            $"{type.Kind}/{content.TextAt("metadata", "namespace")}/{content.TextAt("metadata", "name")}",
+            (long?)(content.At("spec", "replicas") ?? content.At("status", "desiredNumberScheduled")) ?? 0,
+            (long?)(content.At("status", "readyReplicas") ?? content.At("status", "numberReady")) ?? 0
+        );
+
+    /// <summary>The <see cref="Name"/> of the workload that a pod belongs to; null if it has no controller.</summary>
+    public static string? OwnerOf(JsonObject pod)
+    {
+        var owner = pod.ListAt("metadata", "ownerReferences")
+            .FirstOrDefault(reference => reference.IsTrueAt("controller"));
+        var (kind, space, name) = (owner.TextAt("kind"), pod.TextAt("metadata", "namespace"), owner.TextAt("name"));
+        // A Deployment names its ReplicaSets after itself and the hash of the pod template.
+        return name is null ? null
+            : kind == "ReplicaSet" && name.EndsWith($"-{pod.Label("pod-template-hash")}", StringComparison.Ordinal)
+                ? $"Deployment/{space}/{name[..name.LastIndexOf('-')]}"
+            : $"{kind}/{space}/{name}";
+    }
+}

@@ -1,0 +1,57 @@
+using Dr.Infrastructure.Topology;
+using Dr.Recovery;
+
+namespace Dr.Sources.Kubeadm.Planning;
+
+/// <summary>The state of a kubeadm cluster at the end of a run.</summary>
+/// <param name="ControlPlanePods">API servers, controller managers, schedulers and etcd members.</param>
+/// <param name="Nodes">A node counts as ready only with a fresh heartbeat.</param>
+/// <param name="Workloads">Deployments, StatefulSets and DaemonSets that were ready at backup time.</param>
+/// <param name="Secrets">How many the API server read; null if it could not read them.</param>
+/// <param name="Probe">Whether a new pod resolved a Service and reached it.</param>
+/// <param name="VolumesNotRestored">Names of PersistentVolumes.</param>
+public sealed record KubeadmObservation(
+    ReadyCount ControlPlanePods,
+    ReadyCount Nodes,
+    ReadyCount Workloads,
+    int? Secrets,
+    ProbeResult Probe,
+    IReadOnlyList<string> VolumesNotRestored
+)
+{
+    /// <summary>The ready nodes whose kubelet the API server reaches, as for <c>kubectl logs</c>. Null in a run of an earlier release.</summary>
+    public ReadyCount? Kubelets { get; init; }
+
+    internal IEnumerable<RestoreItem> ToRows() =>
+        [
+            new RestoreItem(RestoreParts.Kubeadm, RestoreParts.Kubeadm)
+                .Require(
+                    ControlPlanePods.Ready == ControlPlanePods.Total,
+                    $"{ControlPlanePods} control plane pods are ready"
+                )
+                .Require(Secrets is not null, "the API server cannot read the Secrets")
+                .Require(Probe != ProbeResult.Failed, "a new pod did not reach a Service")
+                .AtBest(
+                    Probe == ProbeResult.NotChecked ? ItemState.NotChecked : ItemState.Reached,
+                    "no pod tested the network"
+                ),
+            new RestoreItem(RestoreParts.Kubeadm, "nodes")
+                .Require(Nodes.Ready == Nodes.Total, $"{Nodes} are ready")
+                .Require(Kubelets?.Ready == Kubelets?.Total, $"the API server reaches {Kubelets} kubelets"),
+            new RestoreItem(RestoreParts.Kubeadm, "workloads")
+                .Require(Workloads.Ready == Workloads.Total, $"{Workloads} are ready")
+                .Require(VolumesNotRestored.Count == 0, "the data of some volumes was not restored"),
+        ];
+}
+
+public sealed record ReadyCount(int Ready, int Total)
+{
+    public override string ToString() => $"{Ready}/{Total}";
+}
+
+public enum ProbeResult
+{
+    NotChecked,
+    Passed,
+    Failed,
+}

@@ -1,0 +1,27 @@
+using Dr.Recovery;
+
+namespace Dr.Sources.Kubeadm.Planning;
+
+/// <summary>What kubeadm adds to inventories and reports.</summary>
+public static class KubeadmSections
+{
+    extension(Inventory inventory)
+    {
+        public KubeadmInventory? Kubeadm
+        {
+            get => inventory.Section<KubeadmInventory>("kubeadm");
+            set => inventory.SetSection("kubeadm", value);
+        }
+
+        public KubeadmInventory RequiredKubeadm => inventory.Required<KubeadmInventory>("kubeadm");
+    }
+
+    extension(RestoreReport report)
+    {
+        public KubeadmObservation? Kubeadm
+        {
+            get => report.Section<KubeadmObservation>("kubeadm");
+            set => report.SetSection("kubeadm", value);
+        }
+    }
+}

@@ -1,0 +1,50 @@
+using System.Text.Json.Nodes;
+using Dr.Infrastructure.KubernetesApi;
+using Dr.Sources.Kubeadm.Model;
+
+namespace Dr.Sources.Kubeadm.Recovery;
+
+/// <summary>Finds why a controller cannot create its pods, for example because of a webhook or a quota. Only an Event says so for every kind.</summary>
+internal static class BlockedWorkloads
+{
+    private static readonly ResourceType s_events = new("", "v1", "Event", "events", true);
+
+    /// <returns>The newest reason since that time, by <see cref="Workload.Name"/>.</returns>
+    public static async Task<IReadOnlyDictionary<string, string>> ReadAsync(
+        ApiClient api,
+        DateTimeOffset since,
+        CancellationToken cancellationToken
+    )
+    {
+        var events = await api.GetJsonAsync(
+            "list events",
+            ApiPath.With(ApiPath.Of(s_events, null), ("fieldSelector", "reason=FailedCreate")),
+            cancellationToken
+        );
+        return events
+            .ListAt("items")
+            .Select(item =>
+                (
+                    Owner: OwnerOf(item.At("involvedObject")),
+                    Time: Heartbeats.TimeOf(item.TextAt("lastTimestamp")),
+                    Text: item.TextAt("message") ?? ""
+                )
+            )
+            .Where(item => item.Time >= since)
+            .OrderByDescending(item => item.Time)
+            .DistinctBy(item => item.Owner)
+            .ToDictionary(item => item.Owner, item => item.Text);
+    }
+
+    private static string OwnerOf(JsonNode? involved)
+    {
+        var (kind, space, name) = (
+            involved.TextAt("kind"),
+            involved.TextAt("namespace"),
+            involved.TextAt("name") ?? ""
+        );
+        return kind == "ReplicaSet" && name.LastIndexOf('-') is > 0 and var hash
+            ? $"Deployment/{space}/{name[..hash]}"
+            : $"{kind}/{space}/{name}";
+    }
+}

@@ -1,0 +1,148 @@
+using Dr.Findings;
+using Dr.Sources.Kubeadm.Model;
+using Dr.Sources.Kubeadm.Planning;
+
+namespace Dr.Sources.Kubeadm.Recovery;
+
+/// <summary>Decides from one reading of the cluster what is ready. A status that may still be the snapshot's counts as not ready. Pure.</summary>
+/// <param name="nodes">By name: why the node is not Ready; null if its status says that it is.</param>
+/// <param name="heartbeats">The nodes with a fresh heartbeat.</param>
+internal sealed class ClusterHealth(
+    ExpectedCluster expected,
+    IReadOnlyDictionary<string, string?> nodes,
+    IReadOnlySet<string> heartbeats,
+    IReadOnlyList<PodState> pods,
+    IReadOnlyList<Workload> workloads
+)
+{
+    private readonly ILookup<string?, PodState> _byOwner = pods.Where(pod => !pod.IsEnding).ToLookup(pod => pod.Owner);
+
+    /// <summary>See <see cref="BlockedWorkloads"/>.</summary>
+    public IReadOnlyDictionary<string, string> Blocked { get; init; } = new Dictionary<string, string>();
+
+    public IReadOnlyList<Readiness> Nodes =>
+        field ??= [
+            .. expected
+                .Nodes.Union(expected.ChecksAllNodes ? nodes.Keys : [])
+                .Select(node => new Readiness(node, ProblemOf(node))),
+        ];
+
+    public IReadOnlyList<Readiness> ControlPlanePods =>
+        field ??= [
+            .. expected.ControlPlanes.SelectMany(node =>
+                expected.Components.Select(component => ControlPlanePod($"{component}-{node}"))
+            ),
+        ];
+
+    /// <summary>A workload that no longer exists was deleted between the snapshot and the reading of the control plane.</summary>
+    public IReadOnlyList<Readiness> Workloads =>
+        field ??= [.. workloads.IntersectBy(expected.Workloads, workload => workload.Name).Select(Judge)];
+
+    public bool IsReady => Nodes.Concat(ControlPlanePods).Concat(Workloads).All(one => one.Problem is null);
+
+    /// <summary>Whether everything that is not ready is a workload for which waiting will not help.</summary>
+    public bool IsStuck =>
+        Nodes.Concat(ControlPlanePods).Concat(Workloads).All(one => one.Problem is null || one.IsStuck);
+
+    public IEnumerable<Finding> Findings =>
+        [
+            .. Report(
+                ControlPlanePods,
+                Severity.Critical,
+                "kubeadm.control-plane-not-ready",
+                name => $"read `kubectl -n kube-system logs {name}`, or /var/log/pods on its machine"
+            ),
+            .. Report(
+                Nodes,
+                Severity.Critical,
+                "kubeadm.node-not-ready",
+                name => $"read `journalctl -u kubelet` on {name}"
+            ),
+            .. Report(
+                Workloads,
+                Severity.Warning,
+                "kubeadm.workload-not-ready",
+                name => $"read `kubectl -n {name.Split('/')[1]} describe pods`"
+            ),
+        ];
+
+    public static ReadyCount Count(IReadOnlyList<Readiness> all) =>
+        new(all.Count(one => one.Problem is null), all.Count);
+
+    private string? ProblemOf(string node) =>
+        !nodes.TryGetValue(node, out var problem) ? "it is not registered"
+        : !heartbeats.Contains(node) ? "its kubelet sends no heartbeat"
+        : problem;
+
+    private string? ProblemOf(PodState pod, bool wasRestarted) =>
+        pod.Problem
+        ?? (
+            pod.Node is null || !heartbeats.Contains(pod.Node) ? $"its node {pod.Node} sends no heartbeat"
+            : wasRestarted && !(pod.StartedAt >= expected.RestartedAfter) ? "it has not started since the restore"
+            : null
+        );
+
+    private Readiness ControlPlanePod(string name) =>
+        new(
+            name,
+            pods.FirstOrDefault(pod => pod.Namespace == CoreApi.KubeSystem && pod.Name == name) is { } found
+                ? ProblemOf(found, wasRestarted: true)
+                : "the pod does not exist"
+        );
+
+    private Readiness Judge(Workload workload)
+    {
+        var own = _byOwner[workload.Name]
+            .Select(pod => (Pod: pod, Problem: ProblemOf(pod, expected.NewNodes.Contains(pod.Node))))
+            .ToList();
+        var failing = own.FindAll(one => one.Problem is not null);
+        var ready = own.Count - failing.Count;
+        return ready >= workload.Desired
+            ? new Readiness(workload.Name, null)
+            : new Readiness(
+                workload.Name,
+                $"{ready} of {workload.Desired} pods are ready"
+                    + (failing is [var first, ..] ? $"; {first.Pod.Name}: {first.Problem}" : "")
+                    + (
+                        own.Count < workload.Desired && Blocked.TryGetValue(workload.Name, out var reason)
+                            ? $"; {reason}"
+                            : ""
+                    ),
+                failing.Count > 0 && failing.TrueForAll(one => one.Pod.IsStuck)
+            );
+    }
+
+    private static IEnumerable<Finding> Report(
+        IReadOnlyList<Readiness> all,
+        Severity severity,
+        string code,
+        Func<string, string> hint
+    ) =>
+        all.Where(one => one.Problem is not null)
+            .Select(one => new Finding(
+                severity,
+                code,
+                one.Name,
+                $"{one.Name} is not ready: {one.Problem}",
+                hint(one.Name)
+            ));
+}
+
+/// <param name="Problem">Null if it is ready.</param>
+internal sealed record Readiness(string Name, string? Problem, bool IsStuck = false);
+
+/// <summary>What must be ready at the end of a run.</summary>
+/// <param name="NewNodes">Machines that were empty: a container there counts only if it started after <paramref name="RestartedAfter"/>.</param>
+/// <param name="ChecksAllNodes">Whether nodes that the run did not set up must be ready too.</param>
+internal sealed record ExpectedCluster(
+    IReadOnlyList<string> Nodes,
+    IReadOnlyList<string> ControlPlanes,
+    IReadOnlyList<string> Workloads,
+    IReadOnlyList<string> NewNodes,
+    DateTimeOffset RestartedAfter,
+    bool ChecksAllNodes
+)
+{
+    /// <summary>The static pods of each control plane.</summary>
+    public IReadOnlyList<string> Components { get; init; } = StaticPod.Components;
+}

@@ -1,0 +1,62 @@
+using Dr.Infrastructure.Hosts;
+using Dr.Sources.Kubeadm.Model;
+
+namespace Dr.Sources.Kubeadm.Recovery;
+
+/// <summary>Runs scripts that call kubeadm on a node.</summary>
+internal static class KubeadmShell
+{
+    public const string ConfigurationName = "kubeadm.yaml";
+
+    /// <summary>A file in Dr's folder: the machine was a node before the run, and its kubelet keeps its settings.</summary>
+    public const string JoinedMarker = "was-joined";
+
+    /// <summary>The lines that start the kubelet of a control plane.</summary>
+    public const string StartKubelet = $"""
+        systemctl is-enabled -q kubelet || systemctl enable -q kubelet
+        if [ -e "$folder/{JoinedMarker}" ]; then systemctl restart kubelet 9<&-; else phase kubelet-start; fi
+        """;
+
+    // why the lock: a command of a killed run may still be running. `phase` runs one phase of `kubeadm init`, and prints its output only if it fails
+    private const string Prelude = $$"""
+        set -e; folder=$1; shift
+        (umask 077; mkdir -p "$folder"); exec 9<"$folder"; flock 9
+        quiet() { output=$("$@" 2>&1 9<&-) || { printf '%s\n' "$output" >&2; exit 1; }; }
+        phase() { quiet kubeadm init phase "$@" --config "$folder/{{ConfigurationName}}"; }
+
+        """;
+
+    // why: kubeadm itself waits up to five minutes for a join
+    private static readonly TimeSpan s_timeout = TimeSpan.FromMinutes(12);
+
+    /// <param name="folder">Dr's folder on the host; the script has it as <c>$folder</c>.</param>
+    public static HostCommand Script(string folder, string script, params IReadOnlyList<string> parameters) =>
+        HostCommand.Shell(Prelude + script, [folder, .. parameters]) with
+        {
+            Timeout = s_timeout,
+        };
+
+    /// <exception cref="HostException">It failed; the message has kubeadm's reason.</exception>
+    public static async Task RunKubeadmAsync(
+        this IHost host,
+        string attempt,
+        HostCommand command,
+        CancellationToken cancellationToken
+    )
+    {
+        var result = await host.RunAsync(command, cancellationToken);
+        if (!result.Succeeded)
+        {
+            var reasons = result
+                .Error.Split('\n', StringSplitOptions.TrimEntries)
+                .Where(line =>
+                    line.StartsWith("error", StringComparison.Ordinal)
+                    || line.StartsWith("[ERROR", StringComparison.Ordinal)
+                );
+            throw new HostException(
+                $"cannot {attempt} on {host.Name}: {string.Join(' ', reasons.DefaultIfEmpty(result.LastLine))}",
+                $"fix that on {host.Name}; `journalctl -u kubelet` there may say more"
+            );
+        }
+    }
+}

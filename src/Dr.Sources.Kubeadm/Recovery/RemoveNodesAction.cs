@@ -1,0 +1,177 @@
+using System.Text.Json;
+using System.Text.Json.Nodes;
+using Dr.Findings;
+using Dr.Infrastructure.Hosts;
+using Dr.Infrastructure.KubernetesApi;
+using Dr.Json;
+using Dr.Recovery;
+using Dr.Recovery.Running;
+using Dr.Sources.Kubeadm.Model;
+using Dr.Sources.Kubeadm.Planning;
+
+namespace Dr.Sources.Kubeadm.Recovery;
+
+/// <summary>Deletes the nodes that were lost, and their pods, so that controllers create the pods elsewhere.</summary>
+internal sealed class RemoveNodesAction(KubeadmSession session) : IStepAction
+{
+    private const string RemovedCode = "kubeadm.node-removed";
+    private const string DisconnectedCode = "kubeadm.node-disconnected";
+    private const string KubeletScript = """timeout 5 bash -c ': </dev/tcp/$0/10250' "$1" """;
+    private const string ReportName = "removed-nodes.json";
+
+    public string Name => KubeadmSteps.RemoveNodes;
+
+    // A worker that was kept may have been shut down since.
+    public bool RunsAgain => true;
+
+    /// <summary>The nodes that may be lost: those that are not in the inventory. A replacement considers only the nodes that it replaces.</summary>
+    public static IReadOnlyList<ClusterNode> Candidates(RestorePlan plan, IReadOnlyList<ClusterNode> nodes) =>
+        [
+            .. nodes.Where(node =>
+                KubeadmSteps.NodesOf(plan.Inventory).All(host => host.Name != node.Name)
+                && (
+                    plan.Origin.Replaced is null
+                    || KubeadmSteps
+                        .NodesOf(plan)
+                        .Any(host => plan.Inventory.RequiredKubeadm.PredecessorOf(host.Name) == node.Name)
+                )
+            ),
+        ];
+
+    /// <summary>A finding for a pod of a lost node that no controller recreates; null for any other.</summary>
+    public static Finding? LostPod(JsonObject pod) =>
+        PodState.Of(pod) is { Owner: null, IsEnding: false } state
+        && pod.Annotation("kubernetes.io/config.mirror") is null
+            ? new Finding(
+                Severity.Warning,
+                "kubeadm.pod-lost",
+                $"{state.Namespace}/{state.Name}",
+                $"the pod {state.Namespace}/{state.Name} was deleted with the node {state.Node}, and no controller recreates it",
+                "create it again if it is needed; `dr-restore ls POINT objects` lists the exported objects"
+            )
+            : null;
+
+    public async Task<StepOutcome> ExecuteAsync(StepContext context, CancellationToken cancellationToken)
+    {
+        using var api = await session.ConnectAsync(context, cancellationToken);
+        var candidates = Candidates(
+            context.Plan,
+            await api.ListAsync(CoreApi.Nodes, ClusterNode.Of, cancellationToken)
+        );
+        await RemoveAsync(api, context, [.. candidates.Where(node => node.IsControlPlane)], cancellationToken);
+        // why: workers often survive the loss of the control plane, and reconnect by themselves
+        var workers = candidates.Where(node => !node.IsControlPlane).ToList();
+        var alive = await session.PollAsync(
+            () => Heartbeats.ReadAsync(api, context.Plan, cancellationToken),
+            nodes => workers.TrueForAll(node => nodes.Contains(node.Name)),
+            Heartbeats.Grace,
+            cancellationToken
+        );
+        var silent = workers.FindAll(node => !alive.Contains(node.Name));
+        var isRunning = await Task.WhenAll(silent.Select(node => IsRunningAsync(context, node, cancellationToken)));
+        var running = silent.Where((_, index) => isRunning[index]).ToList();
+        var lost = silent.Except(running).ToList();
+        var removed = await RemoveAsync(api, context, lost, cancellationToken);
+        var survivors = workers.Except(lost).Select(node => node.Name).ToList();
+        return StepOutcome.Of(
+            string.Join(
+                ", ",
+                removed
+                    .Where(finding => finding.Code == RemovedCode)
+                    .Select(finding => finding.Subject)
+                    .DefaultIfEmpty("none")
+            ) + (survivors.Count == 0 ? "" : $"; still running: {string.Join(", ", survivors)}"),
+            [.. removed, .. running.Select(Disconnected)]
+        );
+    }
+
+    // A rehearsal must not contact the real nodes. A machine of the inventory may have taken the address over.
+    private async Task<bool> IsRunningAsync(
+        StepContext context,
+        ClusterNode node,
+        CancellationToken cancellationToken
+    ) =>
+        !context.Plan.IsRehearsal
+        && node.Address is { } address
+        && session.Inventory.Hosts.All(host => host.Address != address)
+        && (
+            await session
+                .Hosts[context.Facts<ReadyApiServers>(KubeadmSteps.ApiServers).Hosts[0]]
+                .RunAsync(HostCommand.Shell(KubeletScript, address), cancellationToken)
+        ).Succeeded;
+
+    /// <returns>The findings for everything that this run has removed, also in earlier processes.</returns>
+    private async Task<IReadOnlyList<Finding>> RemoveAsync(
+        ApiClient api,
+        StepContext context,
+        IReadOnlyList<ClusterNode> nodes,
+        CancellationToken cancellationToken
+    )
+    {
+        var (file, pods) = (Path.Combine(context.Folder, ReportName), new List<JsonObject>());
+        var findings = (context.Before?.Findings ?? []).Where(finding => finding.Code != DisconnectedCode).ToList();
+        findings.AddRange(
+            File.Exists(file)
+                ? JsonSerializer.Deserialize<List<Finding>>(
+                    await File.ReadAllBytesAsync(file, cancellationToken),
+                    DrJson.Options
+                )!
+                : []
+        );
+        foreach (var node in nodes)
+        {
+            findings.Add(Removed(node, node.IsControlPlane && await IsRunningAsync(context, node, cancellationToken)));
+            pods.AddRange(
+                (
+                    await api.ListPodsAsync(null, ("fieldSelector", $"spec.nodeName={node.Name}"), cancellationToken)
+                ).OfType<JsonObject>()
+            );
+        }
+
+        findings =
+        [
+            .. findings
+                .Concat(pods.Select(LostPod).OfType<Finding>())
+                .DistinctBy(finding => (finding.Code, finding.Subject)),
+        ];
+        // Recorded first: after a kill, the cluster no longer shows what was deleted.
+        await File.WriteAllBytesAsync($"{file}.new", DrJson.ToBytes(findings), cancellationToken);
+        File.Move($"{file}.new", file, overwrite: true);
+        foreach (var node in nodes)
+        {
+            // why the nodes first: the scheduler must not put the new pods there
+            await api.DeleteAsync(new ObjectName(CoreApi.Nodes, null, node.Name), cancellationToken);
+        }
+
+        foreach (var node in nodes)
+        {
+            // why: Kubernetes deletes them only after a minute, and a StatefulSet waits for that
+            await Parallel.ForEachAsync(
+                await api.ListPodsAsync(null, ("fieldSelector", $"spec.nodeName={node.Name}"), cancellationToken),
+                cancellationToken,
+                async (pod, stop) => await api.DeleteAsync(ObjectName.Of(CoreApi.Pods, pod!.AsObject()), stop)
+            );
+        }
+
+        return findings;
+    }
+
+    private static Finding Removed(ClusterNode node, bool isRunning) =>
+        new(
+            isRunning ? Severity.Warning : Severity.Notice,
+            RemovedCode,
+            node.Name,
+            $"the node {node.Name} ({node.Address}) and its pods were deleted"
+                + (isRunning ? ", although its kubelet is running" : ""),
+            "if that machine is running or starts again, so do its containers: run `kubeadm reset` there"
+        );
+
+    private static Finding Disconnected(ClusterNode node) =>
+        new(
+            Severity.Critical,
+            DisconnectedCode,
+            node.Name,
+            $"the kubelet of {node.Name} ({node.Address}) is running, but sends no heartbeat; the node and its pods were kept",
+            "set the server in its /etc/kubernetes/kubelet.conf to the new endpoint and restart the kubelet, or shut the machine down; then resume the run"
+        );
+}
