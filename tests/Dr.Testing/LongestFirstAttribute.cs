@@ -4,8 +4,8 @@ using Xunit.v3;
 namespace Dr.Testing;
 
 /// <summary>
-/// The collections that take longest begin first, in this order, and then all others: a long one that begins last runs alone in the end.
-/// Named are collections, and classes that stand in none.
+/// Starts the named collections first, in the given order, because a long collection that starts last would run alone at the end. Each name
+/// is a collection, or a class that is not in a collection.
 /// </summary>
 [AttributeUsage(AttributeTargets.Assembly)]
 public sealed class LongestFirstAttribute(params string[] names) : Attribute, ITestCollectionOrdererAttribute
@@ -18,7 +18,7 @@ public sealed class LongestFirstAttribute(params string[] names) : Attribute, IT
     {
         IReadOnlyCollection<T> ITestCollectionOrderer.OrderTestCollections<T>(IReadOnlyCollection<T> testCollections)
         {
-            // why: the framework hands nothing over, and the program that runs is the assembly of the tests
+            // why: xUnit passes no arguments to the orderer, and the entry assembly is the test assembly
             var tests = Assembly.GetEntryAssembly()!;
             var names = tests.GetCustomAttribute<LongestFirstAttribute>()!.Names;
             return [.. testCollections.OrderBy(one => PlaceOf(one.TestCollectionDisplayName, names))];

@@ -1,14 +1,14 @@
 namespace Dr.Testing;
 
 /// <summary>
-/// Ends what works beside a test when it is disposed of, so also where the test fails: a writer that nobody ends goes on until the last test
-/// of all, and takes a processor from each of them.
+/// Cancels a test's background work on disposal, even if the test fails. Otherwise a background writer would run until the last test ends,
+/// and take a CPU from all later tests.
 /// </summary>
 public sealed class UntilDisposed : CancellationTokenSource
 {
     private readonly CancellationTokenRegistration _outer;
 
-    /// <param name="cancellationToken">Ends it earlier.</param>
+    /// <param name="cancellationToken">Cancels the work earlier.</param>
     public UntilDisposed(CancellationToken cancellationToken) => _outer = cancellationToken.Register(Cancel);
 
     protected override void Dispose(bool disposing)

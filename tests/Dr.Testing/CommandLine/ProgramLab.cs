@@ -9,7 +9,7 @@ using Xunit;
 
 namespace Dr.Testing.CommandLine;
 
-/// <summary>A folder with keys, a real store of files and a dr.yaml, in which programs are run through their real entry point.</summary>
+/// <summary>A folder with keys, a real file store and a dr.yaml, in which programs run through their real entry point.</summary>
 public sealed class ProgramLab : IDisposable
 {
     private const UnixFileMode OwnerOnly = UnixFileMode.UserRead | UnixFileMode.UserWrite;
@@ -30,16 +30,16 @@ public sealed class ProgramLab : IDisposable
 
     public string Folder => _folder.Path;
 
-    /// <summary>Whether the programs believe that a person sits before them.</summary>
+    /// <summary>Whether the programs behave as if they ran in a terminal.</summary>
     public bool IsTerminal { get; set; }
 
-    /// <summary>Columns of their terminal.</summary>
+    /// <summary>The terminal width in columns.</summary>
     public int Width { get; set; } = 120;
 
-    /// <summary>What the person types.</summary>
+    /// <summary>The user's input.</summary>
     public string Typed { get; set; } = "";
 
-    /// <summary>The clock of the points unless set; real servers need the real one.</summary>
+    /// <summary>Defaults to the clock of the points. Tests with real servers need the system clock.</summary>
     public TimeProvider? Clock { get; set; }
 
     /// <summary>Null: the built-in sources.</summary>
@@ -47,7 +47,7 @@ public sealed class ProgramLab : IDisposable
 
     public Dictionary<string, string> Variables { get; } = [];
 
-    /// <summary>A whole configuration; its etcd cannot be reached.</summary>
+    /// <summary>A complete configuration whose etcd is unreachable.</summary>
     public string Configuration =>
         $"""
             clusters:
@@ -77,7 +77,7 @@ public sealed class ProgramLab : IDisposable
         File.SetUnixFileMode(PathOf(name), OwnerOnly);
     }
 
-    /// <summary>Changes the configuration; what is replaced must be there.</summary>
+    /// <summary>Replaces text in the configuration. The text must be present.</summary>
     public void Reconfigure(string from, string to)
     {
         var text = File.ReadAllText(PathOf("dr.yaml"));

@@ -2,10 +2,10 @@ using System.Text.Json.Nodes;
 
 namespace Dr.Testing.CommandLine;
 
-/// <summary>What one run of a program left: exit code and both streams.</summary>
+/// <summary>The result of one program run: exit code, stdout and stderr.</summary>
 public sealed record ProgramRun(int ExitCode, string Out, string Error)
 {
-    /// <summary>Stdout as the one JSON document that it must be.</summary>
+    /// <summary>Stdout parsed as a single JSON document.</summary>
     public JsonNode Json => JsonNode.Parse(Out)!;
 
     public override string ToString() => $"exit {ExitCode}\n--- out\n{Out}\n--- error\n{Error}";

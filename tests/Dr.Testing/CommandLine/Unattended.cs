@@ -3,10 +3,10 @@ using Dr.Randomness;
 
 namespace Dr.Testing.CommandLine;
 
-/// <summary>What code finds around it where nobody sits before a terminal and no variable is set.</summary>
+/// <summary>A program environment without a terminal or environment variables.</summary>
 public static class Unattended
 {
-    /// <param name="folder">Where relative paths begin.</param>
+    /// <param name="folder">The base for relative paths.</param>
     public static Surroundings At(string folder, TimeProvider clock) =>
         new()
         {

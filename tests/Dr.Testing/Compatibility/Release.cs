@@ -3,7 +3,7 @@ using Xunit;
 
 namespace Dr.Testing.Compatibility;
 
-/// <summary>What the released commits promised and stored (<c>tests/released/README.md</c>).</summary>
+/// <summary>The interfaces and stored data of the released commits (<c>tests/released/README.md</c>).</summary>
 public static class Release
 {
     public const string First = "e1ff0385";

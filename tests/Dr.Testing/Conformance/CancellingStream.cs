@@ -2,7 +2,7 @@ using Dr.Stores;
 
 namespace Dr.Testing.Conformance;
 
-/// <summary>Cancels when it has given all it has, before it says that this was all.</summary>
+/// <summary>Cancels after it has returned all its bytes, before it signals the end of the stream.</summary>
 internal sealed class CancellingStream(byte[] content, CancellationTokenSource cancel) : ForwardReadStream
 {
     private readonly MemoryStream _inner = new(content);

@@ -3,18 +3,18 @@ using Xunit;
 
 namespace Dr.Testing.Conformance;
 
-/// <summary>What every <see cref="IHost"/> promises, and that files and measurements composed on it work there.</summary>
+/// <summary>The contract of <see cref="IHost"/>, including the file operations and measurements built on it.</summary>
 public abstract class HostConformance
 {
     private static CancellationToken Cancellation => TestContext.Current.CancellationToken;
 
-    /// <summary>A host, and an absolute folder on it that is the test's own.</summary>
+    /// <summary>A host, and an absolute path of a folder on it that only this test uses.</summary>
     protected abstract (IHost Host, string Folder) Target { get; }
 
     private HostFiles Files => new(Target.Host);
 
     [Fact]
-    public async Task A_command_gives_its_exit_code_and_both_outputs_and_reads_its_input()
+    public async Task A_command_reads_its_input_and_returns_its_exit_code_and_both_outputs()
     {
         var command = HostCommand.Shell("""cat; echo "$1 $2" >&2; exit 3""", "a b", "$(c)") with { Input = "in" };
 
@@ -35,7 +35,7 @@ public abstract class HostConformance
     }
 
     [Fact]
-    public async Task A_command_that_takes_too_long_is_ended_with_what_it_started()
+    public async Task A_command_that_times_out_is_killed_with_its_child_processes()
     {
         var mark = $"{Target.Folder}/mark";
         await Files.MakeFolderAsync(Target.Folder, Cancellation);
@@ -51,7 +51,7 @@ public abstract class HostConformance
     }
 
     [Fact]
-    public async Task A_command_that_is_not_there_is_an_error_that_names_it()
+    public async Task A_missing_command_fails_with_an_error_that_names_it()
     {
         var error = await Assert.ThrowsAsync<HostException>(() =>
             Target.Host.RunAsync(new HostCommand(["/no/such/program"]), Cancellation)
@@ -61,7 +61,7 @@ public abstract class HostConformance
     }
 
     [Fact]
-    public async Task A_file_that_is_put_is_there_whole_and_only_for_its_owner()
+    public async Task A_put_file_is_complete_and_accessible_only_to_its_owner()
     {
         var path = $"{Target.Folder}/deep/file";
         await Target.Host.PutAsync(path, new MemoryStream("old"u8.ToArray()), Cancellation);
@@ -76,7 +76,7 @@ public abstract class HostConformance
     }
 
     [Fact]
-    public async Task A_put_that_fails_half_way_leaves_what_was_there()
+    public async Task A_put_that_fails_half_way_keeps_the_previous_file()
     {
         var path = $"{Target.Folder}/file";
         await Target.Host.PutAsync(path, new MemoryStream("old"u8.ToArray()), Cancellation);
@@ -88,7 +88,7 @@ public abstract class HostConformance
     }
 
     [Fact]
-    public async Task Of_many_who_create_a_file_one_does()
+    public async Task Exactly_one_concurrent_creation_of_a_file_succeeds()
     {
         var path = $"{Target.Folder}/claim";
 
@@ -102,7 +102,7 @@ public abstract class HostConformance
     }
 
     [Fact]
-    public async Task A_folder_is_renamed_into_a_free_name_only()
+    public async Task A_folder_can_be_renamed_only_to_an_unused_name()
     {
         await Target.Host.PutAsync($"{Target.Folder}/a/file", new MemoryStream([1]), Cancellation);
         await Target.Host.PutAsync($"{Target.Folder}/taken/file", new MemoryStream([2]), Cancellation);
@@ -117,7 +117,7 @@ public abstract class HostConformance
     }
 
     [Fact]
-    public async Task What_is_not_there_is_not_found_holds_nothing_lists_nothing_and_is_removed_without_a_word()
+    public async Task A_missing_path_is_not_found_has_no_content_or_entries_and_is_removed_without_error()
     {
         var path = $"{Target.Folder}/nothing";
 
@@ -129,7 +129,7 @@ public abstract class HostConformance
     }
 
     [Fact]
-    public async Task An_empty_folder_holds_nothing_and_one_with_anything_in_it_does_behind_a_link_too()
+    public async Task Only_a_non_empty_folder_a_link_to_one_or_a_file_has_content()
     {
         await Files.MakeFolderAsync($"{Target.Folder}/empty", Cancellation);
         Assert.False(await Files.HoldsAsync($"{Target.Folder}/empty", Cancellation));

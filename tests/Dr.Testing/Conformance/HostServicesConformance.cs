@@ -4,18 +4,18 @@ using Xunit;
 
 namespace Dr.Testing.Conformance;
 
-/// <summary>What every <see cref="IHostServices"/> promises.</summary>
+/// <summary>The contract of <see cref="IHostServices"/>.</summary>
 public abstract class HostServicesConformance
 {
     private static CancellationToken Cancellation => TestContext.Current.CancellationToken;
 
-    /// <summary>A host, and an absolute folder on it that is the test's own.</summary>
+    /// <summary>A host, and an absolute path of a folder on it that only this test uses.</summary>
     protected abstract (IHost Host, string Folder) Target { get; }
 
     private IHostServices Services => Target.Host.Services;
 
     [Fact]
-    public async Task A_service_outlives_the_command_that_started_it_and_ends_when_it_is_stopped()
+    public async Task A_service_outlives_the_command_that_started_it_and_exits_when_stopped()
     {
         var service = Service("echo \"up $GREETING $$ 100%\"; exec sleep 1000") with
         {
@@ -52,7 +52,7 @@ public abstract class HostServicesConformance
     }
 
     [Fact]
-    public async Task A_service_that_was_never_started_is_stopped_and_says_nothing()
+    public async Task A_service_that_was_never_started_is_stopped_and_has_an_empty_log()
     {
         var service = Service("true", "never");
 
@@ -63,7 +63,7 @@ public abstract class HostServicesConformance
     }
 
     [Fact]
-    public async Task A_program_that_is_not_there_is_not_started()
+    public async Task A_missing_program_is_not_started()
     {
         var service = Service("") with { Arguments = ["/no/such/program"] };
 

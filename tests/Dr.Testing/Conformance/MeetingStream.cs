@@ -2,7 +2,7 @@ using Dr.Stores;
 
 namespace Dr.Testing.Conformance;
 
-/// <summary>Ends only when every writer has come to the end of its own: each looked for the key before any had made it.</summary>
+/// <summary>Ends only when all writers have reached the end of their streams, so each checks for the key before any creates it.</summary>
 internal sealed class MeetingStream(byte[] content, Meeting meeting) : ForwardReadStream
 {
     private readonly MemoryStream _inner = new(content);
@@ -20,7 +20,7 @@ internal sealed class MeetingStream(byte[] content, Meeting meeting) : ForwardRe
     }
 }
 
-/// <summary>Opens when as many have come as were expected.</summary>
+/// <summary>A barrier that opens when the expected number of participants has arrived.</summary>
 internal sealed class Meeting(int expected)
 {
     private readonly TaskCompletionSource _complete = new(TaskCreationOptions.RunContinuationsAsynchronously);

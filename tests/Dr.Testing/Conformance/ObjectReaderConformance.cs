@@ -4,15 +4,15 @@ using Xunit;
 
 namespace Dr.Testing.Conformance;
 
-/// <summary>What every store promises to whoever looks for an object and reads it: keys, listings, ranges.</summary>
+/// <summary>The read contract of every store: keys, listings and ranges.</summary>
 public abstract class ObjectReaderConformance
 {
-    /// <summary>A key prefix of this test alone, so that tests may share one store.</summary>
+    /// <summary>A key prefix unique to this test, so that tests can share one store.</summary>
     private readonly string _prefix = $"conformance/{Guid.NewGuid():n}/";
 
     protected static CancellationToken Cancellation => TestContext.Current.CancellationToken;
 
-    /// <summary>The store under test. Called once per test; may give the same store each time.</summary>
+    /// <summary>The store under test. Called once per test; may return the same store each time.</summary>
     protected abstract ValueTask<IObjectStore> StoreAsync();
 
     [Fact]
@@ -75,7 +75,7 @@ public abstract class ObjectReaderConformance
     [InlineData(1000, 5L)]
     [InlineData(5000, 5L)]
     [InlineData(5000, null)]
-    public async Task A_range_gives_what_there_is_of_it(int offset, long? count)
+    public async Task A_range_read_returns_the_bytes_that_exist_in_the_range(int offset, long? count)
     {
         var store = await StoreAsync();
         var content = StoreExtensions.SomeBytes(1000);
@@ -98,7 +98,7 @@ public abstract class ObjectReaderConformance
     }
 
     [Fact]
-    public async Task What_is_not_there_is_said_to_be_not_found()
+    public async Task A_missing_object_is_reported_as_not_found()
     {
         var store = await StoreAsync();
 
@@ -142,7 +142,7 @@ public abstract class ObjectReaderConformance
     }
 
     [Fact]
-    public async Task A_key_of_the_greatest_length_works()
+    public async Task A_key_of_the_maximum_length_works()
     {
         var store = await StoreAsync();
         var segment = new string('x', 200);
@@ -154,7 +154,7 @@ public abstract class ObjectReaderConformance
     }
 
     [Fact]
-    public async Task Several_readers_of_one_object_do_not_disturb_each_other()
+    public async Task Concurrent_readers_of_one_object_do_not_interfere()
     {
         var store = await StoreAsync();
         var content = StoreExtensions.SomeBytes(300_000);
@@ -166,7 +166,7 @@ public abstract class ObjectReaderConformance
     }
 
     [Fact]
-    public async Task The_description_says_what_the_store_is() => Assert.NotEmpty((await StoreAsync()).Description);
+    public async Task The_description_identifies_the_store() => Assert.NotEmpty((await StoreAsync()).Description);
 
     protected ObjectKey Key(string name) => ObjectKey.Parse(_prefix + name);
 

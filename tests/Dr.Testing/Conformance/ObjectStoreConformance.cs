@@ -4,14 +4,14 @@ using Xunit;
 
 namespace Dr.Testing.Conformance;
 
-/// <summary>What every store and every decorator promises. A proof is a derived class that says how to make the store.</summary>
+/// <summary>The contract of every store and decorator. To test an implementation, derive a class that creates the store.</summary>
 public abstract class ObjectStoreConformance : ObjectReaderConformance
 {
     /// <summary>More than two parts of a multipart upload.</summary>
     private const int LargeSize = (17 << 20) + 4711;
 
     [Fact]
-    public async Task What_is_put_is_what_is_read()
+    public async Task A_put_object_is_read_back_unchanged()
     {
         var store = await StoreAsync();
         var content = StoreExtensions.SomeBytes(100_003);
@@ -26,7 +26,7 @@ public abstract class ObjectStoreConformance : ObjectReaderConformance
     }
 
     [Fact]
-    public async Task An_empty_object_is_an_object()
+    public async Task An_empty_object_can_be_stored()
     {
         var store = await StoreAsync();
 
@@ -50,7 +50,7 @@ public abstract class ObjectStoreConformance : ObjectReaderConformance
     }
 
     [Fact]
-    public async Task Tiny_reads_of_the_source_make_the_same_object()
+    public async Task Tiny_reads_from_the_source_produce_the_same_object()
     {
         var store = await StoreAsync();
         var content = StoreExtensions.SomeBytes(50_021);
@@ -78,18 +78,18 @@ public abstract class ObjectStoreConformance : ObjectReaderConformance
     }
 
     [Fact]
-    public Task Of_concurrent_puts_of_one_key_exactly_one_wins() =>
+    public Task Exactly_one_concurrent_put_of_a_key_wins() =>
         OfConcurrentPutsOneWinsAsync(StoreCapabilities.AtomicCreate, 8, 3000);
 
     [Fact]
-    public Task Of_concurrent_large_puts_of_one_key_exactly_one_wins() =>
+    public Task Exactly_one_concurrent_large_put_of_a_key_wins() =>
         OfConcurrentPutsOneWinsAsync(StoreCapabilities.AtomicCreateOfAnySize, 3, LargeSize);
 
     [Theory]
     [InlineData(0)]
     [InlineData(1000)]
     [InlineData(-1)]
-    public async Task A_put_whose_source_fails_leaves_nothing_and_tells_the_failure_of_the_source(int size)
+    public async Task A_put_whose_source_fails_leaves_nothing_and_reports_the_source_error(int size)
     {
         var store = await StoreAsync();
         var failure = new InvalidTimeZoneException("the source broke");
@@ -133,7 +133,7 @@ public abstract class ObjectStoreConformance : ObjectReaderConformance
     }
 
     [Fact]
-    public async Task Deleting_twice_is_as_good_as_once()
+    public async Task Delete_is_idempotent()
     {
         var store = await StoreAsync();
         await PutAsync(store, "gone/soon", [1]);
@@ -150,7 +150,7 @@ public abstract class ObjectStoreConformance : ObjectReaderConformance
     {
         var store = await StoreAsync();
         var contents = Enumerable.Range(0, writers).Select(writer => StoreExtensions.SomeBytes(size, writer)).ToList();
-        // why: a store without the capability looks before it writes, which promises this to writers one after another only
+        // why: a store without the capability checks before it writes, which protects only sequential writers
         var together = store.Capabilities.HasFlag(needed);
 
         var won = together ? await PutTogetherAsync(store, contents) : await PutOneAfterAnotherAsync(store, contents);

@@ -10,27 +10,29 @@ public sealed class Dataset
 
     private Dataset(params IReadOnlyList<string> files) => _files = files;
 
-    /// <summary>Every type at its edges, every kind of key, reference, view, routine, trigger and event that both flavours have.</summary>
+    /// <summary>
+    /// Edge values of every type, and every kind of key, reference, view, routine, trigger and event that both flavours support.
+    /// </summary>
     public static Dataset Hurtful { get; } = new("hurtful.sql", "hurtful-keys.sql", Newer, "hurtful-code.sql");
 
-    /// <summary>Tables alone: no views, routines, triggers or events.</summary>
+    /// <summary>Tables only: no views, routines, triggers or events.</summary>
     public static Dataset HurtfulTables { get; } = new("hurtful.sql", "hurtful-keys.sql", Newer);
 
-    /// <summary>The same and what one flavour alone has: sequences, INET6, packages; native JSON, SRIDs, functional indexes.</summary>
+    /// <summary>Adds flavour-specific features: sequences, INET6 and packages, or native JSON, SRIDs and functional indexes.</summary>
     public static Dataset HurtfulOf(SqlServer server) =>
         new([.. Hurtful._files, server is MySqlServer ? "hurtful-mysql.sql" : "hurtful-mariadb.sql"]);
 
-    /// <summary>What a server needs to hold <see cref="Hurtful"/>: rows of 16 MiB, of which a statement is more than twice as long.</summary>
+    /// <summary>Server options for <see cref="Hurtful"/>, which has rows of 16 MiB and statements more than twice that size.</summary>
     public static SqlServerOptions Roomy { get; } =
         new() { Variables = new Dictionary<string, string> { ["max_allowed_packet"] = "64M" } };
 
-    /// <summary>A schema laid out as Rancher 1.6 does, without rows except those of liquibase and the settings.</summary>
+    /// <summary>The schema of Rancher 1.6, with no rows except those of Liquibase and the settings.</summary>
     public static Dataset Cattle { get; } = new("cattle.sql");
 
-    /// <summary>The same with about 12,000 rows in all tables.</summary>
+    /// <summary>The same schema with about 12,000 rows in total.</summary>
     public static Dataset FilledCattle { get; } = new("cattle.sql", "cattle-rows.sql");
 
-    /// <summary>Fills a schema that is empty.</summary>
+    /// <summary>Loads the dataset into an empty schema.</summary>
     public async Task LoadAsync(SqlServer server, string schema, CancellationToken cancellationToken)
     {
         foreach (var name in _files.Where(name => name != Newer || !IsOld(server)))

@@ -6,8 +6,8 @@ using Dr.Testing.Servers;
 namespace Dr.Testing.Datasets;
 
 /// <summary>
-/// Cluster objects of every kind that must come through a backup, as people write them (<c>Datasets/objects/*.yaml</c>, in the order
-/// of their names), and made ones: as large as a server takes, and many. No Secret is among them; references to some are.
+/// Cluster objects of every kind that must survive a backup: typical manifests (<c>Datasets/objects/*.yaml</c>, in name order), and
+/// generated objects of maximum size or in large numbers. There are no Secrets, only references to some.
 /// </summary>
 public static class ObjectDataset
 {
@@ -23,16 +23,18 @@ public static class ObjectDataset
             .Order(StringComparer.Ordinal),
     ];
 
-    /// <summary>An aggregated API whose server does not exist: while it is there, nobody can tell everything that the server holds.</summary>
+    /// <summary>An aggregated API whose server does not exist. While it is registered, API discovery is incomplete.</summary>
     public static string DownApi => Read("objects-apart/down-api.yaml");
 
-    /// <summary>What Kubernetes has learnt between 1.20 and 1.34, for a server of 1.34 that has everything else.</summary>
+    /// <summary>Features added between Kubernetes 1.20 and 1.34, for a 1.34 server that already has the other objects.</summary>
     public static string OfToday => Read("objects-apart/of-today.yaml");
 
     /// <summary>The YAML of one of <see cref="Files"/>.</summary>
     public static string Text(string file) => Read(Folder + file);
 
-    /// <summary>Applies all files with stock kubectl, waiting for namespaces and custom types before what needs them.</summary>
+    /// <summary>
+    /// Applies all files with stock kubectl, and waits for namespaces and custom types before it applies their dependents.
+    /// </summary>
     public static async Task LoadAsync(ApiServer server, CancellationToken cancellationToken = default)
     {
         await ApplyAsync(server, "00", cancellationToken);
@@ -47,10 +49,10 @@ public static class ObjectDataset
         await server.ApplyAsync(string.Join("\n---\n", rest), cancellationToken);
     }
 
-    /// <summary>Objects at the limits of what a server takes, in a namespace that is there.</summary>
+    /// <summary>Objects at the server's limits, in an existing namespace.</summary>
     public static IEnumerable<NewObject> AtTheLimits(string space)
     {
-        // why: the data of a ConfigMap may have 1 MiB altogether, keys not counted
+        // why: the data of a ConfigMap is limited to 1 MiB in total, excluding keys
         const int most = 1 << 20;
         yield return NewObject.ConfigMap(space, "as-large-as-can-be", new() { ["data"] = Pairs("text", Words(most)) });
         var bytes = new byte[most];
@@ -61,7 +63,7 @@ public static class ObjectDataset
             new() { ["binaryData"] = Pairs("random", Convert.ToBase64String(bytes)) }
         );
         yield return NewObject.ConfigMap(space, LongName(253), new() { ["data"] = Pairs(new string('k', 253), "v") });
-        // why: all annotations together may have 256 KiB, their keys counted
+        // why: annotations are limited to 256 KiB in total, including keys
         const string key = "notes.shop.example/long";
         var labels = Pairs($"{LongName(253)}/{new string('l', 63)}", new string('v', 63));
         yield return NewObject.ConfigMap(
@@ -73,7 +75,9 @@ public static class ObjectDataset
         );
     }
 
-    /// <summary>Of a custom type of the files. Readers of JSON end at 64 levels unless they are told otherwise; a server of today does not.</summary>
+    /// <summary>
+    /// A deeply nested object of a custom type from the files. JSON readers stop at 64 levels by default; a current server does not.
+    /// </summary>
     public static NewObject Deep(string space)
     {
         const int levels = 100;
@@ -84,7 +88,7 @@ public static class ObjectDataset
         );
     }
 
-    /// <summary>Namespaces <c>many-0</c> to <c>many-9</c>, to be made before <see cref="Many"/>.</summary>
+    /// <summary>Namespaces <c>many-0</c> to <c>many-9</c>. Create them before <see cref="Many"/>.</summary>
     public static IEnumerable<NewObject> ManyNamespaces() =>
         Enumerable.Range(0, 10).Select(number => NewObject.Namespace($"many-{number}"));
 

@@ -7,7 +7,7 @@ using Dr.Pipelines.Age;
 
 namespace Dr.Testing.Points;
 
-/// <summary>A source whose artifacts are given: for tests of what happens around a capture, not of a capture.</summary>
+/// <summary>A source with fixed artifacts, for testing the code around a capture rather than the capture itself.</summary>
 public sealed class BytesSource(string name, params (string Name, byte[] Content)[] artifacts) : ISource, ICapture
 {
     private readonly List<Finding> _findings = [];
@@ -18,7 +18,7 @@ public sealed class BytesSource(string name, params (string Name, byte[] Content
     public IReadOnlyList<IArtifactCapture> Artifacts =>
         _artifacts ??= [.. artifacts.Select(artifact => new Bytes(artifact.Name, artifact.Content, Recipients))];
 
-    /// <summary>Who may open its artifacts; null: whoever may open the point.</summary>
+    /// <summary>The recipients of its artifacts; null uses the recipients of the point.</summary>
     public IReadOnlyList<Recipient>? Recipients { get; init; }
 
     public int Parallelism { get; init; } = 1;

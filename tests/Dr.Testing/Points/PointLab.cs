@@ -14,14 +14,14 @@ using Microsoft.Extensions.Time.Testing;
 
 namespace Dr.Testing.Points;
 
-/// <summary>Everything that makes, lists and verifies points of one cluster in a given store, with keys of its own.</summary>
+/// <summary>Creates, lists and verifies points of one cluster in a given store, with its own keys.</summary>
 public sealed class PointLab : IDisposable
 {
     private static readonly CreatedBy s_createdBy = new("dr-test", "0", "test");
 
     public PointLab(IObjectStore store) => Store = store;
 
-    /// <summary>In a store in memory that has the lab's clock.</summary>
+    /// <summary>Uses an in-memory store with this fixture's clock.</summary>
     public PointLab() => Store = new InMemoryObjectStore(Clock);
 
     public IObjectStore Store { get; }
@@ -34,10 +34,10 @@ public sealed class PointLab : IDisposable
 
     public SigningKey SigningKey { get; } = SigningKey.New(new SystemRandomSource());
 
-    /// <summary>Opens the points that are made from now on.</summary>
+    /// <summary>The identity that decrypts points created from now on.</summary>
     public Identity Identity { get; set; } = Identity.New(new SystemRandomSource());
 
-    /// <summary>Who else opens them.</summary>
+    /// <summary>Additional recipients of those points.</summary>
     public IReadOnlyList<Recipient> Others { get; set; } = [];
 
     public IReadOnlyList<RecoveryPoint> Recent { get; set; } = [];

@@ -2,12 +2,12 @@ using System.Text.RegularExpressions;
 
 namespace Dr.Testing.Runbooks;
 
-/// <summary>What a page says that a command prints.</summary>
+/// <summary>The command output that a runbook page shows.</summary>
 public static partial class ExpectedOutput
 {
     /// <summary>
-    /// The first expected line that does not occur behind those before it; null where all do. <c>…</c> stands for anything, and any
-    /// number of blanks is as good as another, since the width of columns depends on what is in them.
+    /// The first expected line that does not occur after the previous ones, or null if all do. <c>…</c> matches anything. Runs of spaces
+    /// match regardless of length, because column widths depend on the content.
     /// </summary>
     public static string? FirstMissing(IReadOnlyList<string> expected, string output)
     {

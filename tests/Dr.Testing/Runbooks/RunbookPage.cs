@@ -4,8 +4,8 @@ using System.Text.RegularExpressions;
 namespace Dr.Testing.Runbooks;
 
 /// <summary>
-/// A page of <c>runbooks/</c> as the tests read it: a block <c>sh</c> is a command, the block <c>text</c> directly below is its
-/// output, an exit code other than 0 stands in the paragraph directly above as "exit code N".
+/// A parsed page of <c>runbooks/</c>. An <c>sh</c> block is a command, and the <c>text</c> block directly below it is its output. A
+/// non-zero exit code is given as "exit code N" in the paragraph directly above.
 /// </summary>
 public sealed partial record RunbookPage(string Name, IReadOnlyList<string> Sections, IReadOnlyList<RunbookStep> Steps)
 {

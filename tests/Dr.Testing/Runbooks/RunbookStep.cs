@@ -1,12 +1,12 @@
 namespace Dr.Testing.Runbooks;
 
-/// <summary>One block of commands of a page, and what the page says of it.</summary>
-/// <param name="Line">Where its fence begins in the file.</param>
-/// <param name="Section">The heading of second level above it.</param>
-/// <param name="Part">The heading of third level above it; empty where there is none.</param>
-/// <param name="Script">What is between the fences.</param>
-/// <param name="Expected">Lines of the output, in order; others may stand between them.</param>
-/// <param name="ExitCode">0, or what the line of text above says.</param>
+/// <summary>One command block of a page, with its expected result.</summary>
+/// <param name="Line">The line of its opening fence.</param>
+/// <param name="Section">The level 2 heading above it.</param>
+/// <param name="Part">The level 3 heading above it, or empty.</param>
+/// <param name="Script">The text between the fences.</param>
+/// <param name="Expected">Expected output lines, in order. Other lines may appear between them.</param>
+/// <param name="ExitCode">The exit code given in the text above, or 0.</param>
 public sealed record RunbookStep(
     int Line,
     string Section,

@@ -2,7 +2,7 @@ using System.Text.Json.Nodes;
 
 namespace Dr.Testing.Servers;
 
-/// <summary>Prometheus' Alertmanager, which tells nobody: what it knows is asked for. Ready in less than a second.</summary>
+/// <summary>A Prometheus Alertmanager that sends no notifications; tests query its alerts. Ready in less than a second.</summary>
 public sealed class AlertmanagerServer : IAsyncDisposable
 {
     private const int Port = 9093;
@@ -37,7 +37,7 @@ public sealed class AlertmanagerServer : IAsyncDisposable
         return server;
     }
 
-    /// <summary>The alerts that it holds for open.</summary>
+    /// <summary>The active alerts.</summary>
     public async Task<JsonArray> AlertsAsync() =>
         JsonNode.Parse(await _client.GetStringAsync(new Uri($"{Url}/api/v2/alerts")))!.AsArray();
 

@@ -3,8 +3,8 @@ using System.Net;
 namespace Dr.Testing.Servers;
 
 /// <summary>
-/// A real Kubernetes API server with etcd and, unless told otherwise, a controller manager, on loopback addresses of its own, all
-/// child processes of the test: RBAC, its default admission, HTTPS, client certificates, signed account tokens. Ready in about five seconds.
+/// A real Kubernetes API server with etcd and, by default, a controller manager. They run as child processes on their own loopback
+/// addresses, with RBAC, default admission, HTTPS, client certificates and signed service account tokens. Ready in about five seconds.
 /// </summary>
 public sealed class ApiServer : IAsyncDisposable
 {
@@ -35,13 +35,13 @@ public sealed class ApiServer : IAsyncDisposable
 
     public Uri Endpoint => new($"https://{Address}:{ControlPlaneFlags.Port}");
 
-    /// <summary>Of somebody who may do everything.</summary>
+    /// <summary>The administrator's kubeconfig.</summary>
     public string Kubeconfig { get; }
 
-    /// <summary>The same one's client certificate and key.</summary>
+    /// <summary>The administrator's client certificate and key.</summary>
     public (string Certificate, string Key) AdminFiles { get; }
 
-    /// <summary>The same one's requests without our own client; addresses are relative to the server.</summary>
+    /// <summary>A plain HTTP client with administrator rights, independent of Dr's client. URLs are relative to the server.</summary>
     public HttpClient Http => _http.Value;
 
     public ApiServerCertificates Certificates { get; }
@@ -72,13 +72,13 @@ public sealed class ApiServer : IAsyncDisposable
     /// <summary>A path of a new file in the server's own folder.</summary>
     public string NewFile(string name) => _folder.File($"{Interlocked.Increment(ref _files)}-{name}");
 
-    /// <summary>Stock kubectl as the one who may do everything.</summary>
+    /// <summary>Runs stock kubectl as the administrator.</summary>
     public Task<ToolResult> KubectlAsync(
         IEnumerable<string> arguments,
         CancellationToken cancellationToken = default
     ) => KubectlAsync(arguments, null, cancellationToken);
 
-    /// <summary>The same with something on its input.</summary>
+    /// <summary>Runs stock kubectl as the administrator, with the given standard input.</summary>
     public Task<ToolResult> KubectlAsync(
         IEnumerable<string> arguments,
         Stream? input,
@@ -91,24 +91,24 @@ public sealed class ApiServer : IAsyncDisposable
             cancellationToken: cancellationToken
         );
 
-    /// <summary>Makes etcd forget everything but the present: lists under way are too old then.</summary>
+    /// <summary>Compacts etcd to the current revision, which expires lists in progress.</summary>
     public async Task CompactAsync(CancellationToken cancellationToken = default)
     {
         var revision = await Etcd.Gateway.RevisionAsync(cancellationToken);
         (await Etcd.ExecAsync(["compact", $"{revision}"], cancellationToken)).Succeeded();
     }
 
-    /// <summary>Ends the server as a power cut does; etcd stays.</summary>
+    /// <summary>Kills the server. etcd keeps running.</summary>
     public Task KillAsync(CancellationToken cancellationToken = default) => _server.KillAsync(cancellationToken);
 
-    /// <summary>Starts it again; returns when it is ready.</summary>
+    /// <summary>Restarts the server and waits until it is ready.</summary>
     public async Task StartAgainAsync(CancellationToken cancellationToken = default)
     {
         await _server.StartAsync(cancellationToken);
         await AwaitReadyAsync(cancellationToken);
     }
 
-    /// <summary>A way to the server without TLS, as the one who may do everything.</summary>
+    /// <summary>Opens a plain HTTP proxy to the server that authenticates as the administrator.</summary>
     public PlainDoor OpenPlainDoor() =>
         PlainDoor.To(Endpoint, Certificates.AuthorityFile, AdminFiles.Certificate, AdminFiles.Key);
 
@@ -193,7 +193,7 @@ public sealed class ApiServer : IAsyncDisposable
 
         try
         {
-            // why: the server says that it is ready a moment before it has made this namespace
+            // why: the server reports ready shortly before it creates this namespace
             return await AnswersAsync("/readyz") && await AnswersAsync("/api/v1/namespaces/default");
         }
         catch (HttpRequestException)

@@ -4,7 +4,7 @@ using System.Security.Cryptography.X509Certificates;
 
 namespace Dr.Testing.Servers;
 
-/// <summary>An authority of one API server's own, the server's certificate, the key of its service accounts, and users as asked for.</summary>
+/// <summary>One API server's CA, server certificate and service account key. Issues user certificates on demand.</summary>
 public sealed class ApiServerCertificates : IDisposable
 {
     private static readonly Oid s_server = new("1.3.6.1.5.5.7.3.1");
@@ -61,7 +61,7 @@ public sealed class ApiServerCertificates : IDisposable
         return (In($"{file}.crt"), In($"{file}.key"));
     }
 
-    /// <summary>Plain requests of one user that trust the server of this authority.</summary>
+    /// <summary>A plain HTTP client that authenticates as one user and trusts this CA.</summary>
     public HttpClient OpenHttp(Uri server, string certificate, string key)
     {
         var transport = new SocketsHttpHandler { UseProxy = false };

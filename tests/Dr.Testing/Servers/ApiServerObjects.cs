@@ -2,10 +2,10 @@ using System.Text;
 
 namespace Dr.Testing.Servers;
 
-/// <summary>Ways to put objects into an API server of the tests, none of them ours.</summary>
+/// <summary>Creates objects in a test API server without using Dr's code.</summary>
 public static class ApiServerObjects
 {
-    /// <summary>Applies YAML or JSON with stock kubectl; anything but success is an error.</summary>
+    /// <summary>Applies YAML or JSON with stock kubectl, and throws on failure.</summary>
     public static async Task ApplyAsync(
         this ApiServer server,
         string manifest,

@@ -1,6 +1,6 @@
 namespace Dr.Testing.Servers;
 
-/// <summary>What a Kubernetes API server of the tests is to be like.</summary>
+/// <summary>Options for a test Kubernetes API server.</summary>
 public sealed record ApiServerOptions
 {
     /// <value>1.34.</value>
@@ -9,23 +9,23 @@ public sealed record ApiServerOptions
     /// <value>5 minutes as in production; 0 never compacts.</value>
     public TimeSpan CompactionInterval { get; init; } = TimeSpan.FromMinutes(5);
 
-    /// <value>Where the cluster IPs of services come from.</value>
+    /// <value>The range of the cluster IPs of services.</value>
     public string ServiceRange { get; init; } = "10.96.0.0/16";
 
     /// <summary>
-    /// Which controllers run beside it; none, and no controller manager, when empty. Those of the default give namespaces their accounts and
-    /// accounts their tokens, without which no pod can be made, and take deleted namespaces away; none of them makes pods.
+    /// The controllers to run; if empty, no controller manager starts. The default ones create service accounts and their tokens, which
+    /// pods require, and remove deleted namespaces. None of them creates pods.
     /// </summary>
     public IReadOnlyList<string> Controllers { get; init; } =
     ["serviceaccount", "serviceaccount-token", "root-ca-cert-publisher", "namespace"];
 
-    /// <summary>Everything that a real cluster's controller manager does.</summary>
+    /// <summary>All controllers of a real cluster's controller manager.</summary>
     public static IReadOnlyList<string> AllControllers { get; } = ["*"];
 
     /// <value>Members of its own etcd; 1 by default.</value>
     public int EtcdMembers { get; init; } = 1;
 
-    /// <summary>An etcd that is there already, and stays when the server goes; null: its own.</summary>
+    /// <summary>An existing etcd cluster that outlives the server. If null, the server starts its own.</summary>
     public EtcdCluster? Etcd { get; init; }
 
     /// <value>Further flags of the API server, for example <c>--max-requests-inflight=2</c>.</value>

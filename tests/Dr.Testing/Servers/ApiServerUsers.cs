@@ -2,10 +2,10 @@ using System.Text.Json.Nodes;
 
 namespace Dr.Testing.Servers;
 
-/// <summary>Users and service accounts of an API server of the tests, and their kubeconfigs.</summary>
+/// <summary>Users and service accounts of a test API server, and their kubeconfigs.</summary>
 public static class ApiServerUsers
 {
-    /// <summary>A kubeconfig of a user with a client certificate; without groups such a user may do next to nothing.</summary>
+    /// <summary>A kubeconfig for a user with a client certificate. Without groups, the user has almost no permissions.</summary>
     public static string KubeconfigOf(this ApiServer server, string user, params IReadOnlyList<string> groups)
     {
         var (certificate, key) = server.Certificates.User(user, groups);
@@ -21,11 +21,13 @@ public static class ApiServerUsers
             user
         );
 
-    /// <summary>The same with another address, and without trust in any authority.</summary>
+    /// <summary>Writes a kubeconfig with another address and no trusted CA.</summary>
     public static string WriteKubeconfigFor(this ApiServer server, Uri address, params IReadOnlyList<string> user) =>
         KubeconfigWriter.Write(server.NewFile("kubeconfig"), address.ToString(), null, user);
 
-    /// <summary>Whether the default account of a namespace is there and, up to 1.23, has its token: no pod can be made there before.</summary>
+    /// <summary>
+    /// Whether a namespace's default service account exists and, up to 1.23, has its token. Pods cannot be created until then.
+    /// </summary>
     public static async Task<bool> HasTokenAsync(
         this ApiServer server,
         string space,
@@ -41,7 +43,7 @@ public static class ApiServerUsers
             );
     }
 
-    /// <summary>A token of a service account, which is made where there is none; ends when told, also in the past.</summary>
+    /// <summary>A token for a service account, which is created if missing. The expiry time may be in the past.</summary>
     public static async Task<string> TokenAsync(
         this ApiServer server,
         string space,
@@ -67,7 +69,7 @@ public static class ApiServerUsers
         return ServiceAccountToken.Sign(server.Certificates.AccountKey, space, account, uid.Output, until);
     }
 
-    /// <summary>A kubeconfig with a token of a service account that is good for an hour; rights are the caller's to grant.</summary>
+    /// <summary>A kubeconfig with a service account token that is valid for an hour. The caller must grant permissions.</summary>
     public static async Task<string> KubeconfigOfAccountAsync(
         this ApiServer server,
         string space,

@@ -1,6 +1,6 @@
 namespace Dr.Testing.Servers;
 
-/// <summary>A file that leaves no room on its disk, as long as it is there.</summary>
+/// <summary>A file that takes up all free space on its disk.</summary>
 public static class Ballast
 {
     public static void Fill(string path)
@@ -16,7 +16,7 @@ public static class Ballast
         }
         catch (IOException)
         {
-            // full, to the last page
+            // the disk is now completely full
         }
     }
 }

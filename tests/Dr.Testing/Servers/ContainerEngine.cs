@@ -8,8 +8,8 @@ using Microsoft.Extensions.Logging.Abstractions;
 namespace Dr.Testing.Servers;
 
 /// <summary>
-/// The container engine, set up for what can be had: an engine that speaks API 1.41, and no reaper. Containers of the tests carry
-/// the label <c>dr-test</c> with their owner's process; those whose owner is gone are removed when the first one is started.
+/// The container engine, configured for API 1.41 and no reaper. Test containers have the label <c>dr-test</c>, which names their owner
+/// process. Containers whose owner has exited are removed when the first container starts.
 /// </summary>
 internal static class ContainerEngine
 {
@@ -18,14 +18,14 @@ internal static class ContainerEngine
 
     public static Task<DockerClient> ClientAsync() => s_client.Value;
 
-    /// <summary>A container of ours on the machine's own network, with folders shown under the same path as outside.</summary>
+    /// <summary>Creates a container on the host network, with folders mounted at the same paths as on the host.</summary>
     public static Task<ContainerRunner> CreateAsync(
         string image,
         IReadOnlyList<string> command,
         params IReadOnlyList<string> folders
     ) => CreateAsync(image, command, new Dictionary<string, string>(), folders);
 
-    /// <summary>The same with small disks in memory: their place in the container and mount options such as <c>size=64m</c>.</summary>
+    /// <summary>Also adds small tmpfs mounts, each given by its path in the container and mount options such as <c>size=64m</c>.</summary>
     public static async Task<ContainerRunner> CreateAsync(
         string image,
         IReadOnlyList<string> command,

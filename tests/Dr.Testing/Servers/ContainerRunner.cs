@@ -6,7 +6,7 @@ using DotNet.Testcontainers.Containers;
 
 namespace Dr.Testing.Servers;
 
-/// <summary>Runs a server in a container. Its data lies in a folder of the machine and outlives it.</summary>
+/// <summary>Runs a server in a container. Its data is in a host folder and outlives the container.</summary>
 internal sealed class ContainerRunner(DockerClient client, IContainer container) : IAsyncDisposable
 {
     private bool _created;
@@ -19,7 +19,7 @@ internal sealed class ContainerRunner(DockerClient client, IContainer container)
         }
         finally
         {
-            // why: what could not even be made has no id to remove it by, and the reason would be lost over that
+            // why: a container that was never created has no id, and the failed removal would hide the original error
             _created = container.State != TestcontainersStates.Undefined;
         }
     }
@@ -33,7 +33,7 @@ internal sealed class ContainerRunner(DockerClient client, IContainer container)
             cancellationToken
         );
 
-    /// <summary>Whether it has ended by itself, so that nobody need wait for it.</summary>
+    /// <summary>Whether the container has exited, so that callers can stop waiting for it.</summary>
     public async Task<bool> HasEndedAsync(CancellationToken cancellationToken) =>
         (await client.Containers.InspectContainerAsync(container.Id, cancellationToken)).State is { Running: false };
 
@@ -47,11 +47,11 @@ internal sealed class ContainerRunner(DockerClient client, IContainer container)
         return string.Join('\n', $"{output}\n{error}".Split('\n').TakeLast(20));
     }
 
-    /// <summary>Runs a command inside it; anything but success is an error.</summary>
+    /// <summary>Runs a command in the container, and throws on failure.</summary>
     public async Task ExecAsync(IReadOnlyList<string> command, CancellationToken cancellationToken) =>
         (await RunAsync(command, cancellationToken)).Succeeded();
 
-    /// <summary>Runs a command inside it to its end, whatever that is.</summary>
+    /// <summary>Runs a command in the container and returns its result, even on failure.</summary>
     public async Task<ToolResult> RunAsync(IReadOnlyList<string> command, CancellationToken cancellationToken)
     {
         var result = await container.ExecAsync([.. command], cancellationToken);
@@ -83,7 +83,7 @@ internal sealed class ContainerRunner(DockerClient client, IContainer container)
         }
         catch (DockerApiException gone) when (gone.StatusCode is HttpStatusCode.NotFound or HttpStatusCode.Conflict)
         {
-            // why: another test process sweeps at the same moment
+            // why: another test process is sweeping at the same time
         }
     }
 }

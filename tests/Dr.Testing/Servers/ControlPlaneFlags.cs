@@ -30,7 +30,7 @@ internal static class ControlPlaneFlags
             ),
             $"--bind-address={address}",
             $"--secure-port={Port}",
-            // why: the server refuses to announce a loopback address; this one belongs to nobody, and nobody connects to it
+            // why: the server refuses to advertise a loopback address; this one is reserved for documentation and is never contacted
             "--advertise-address=192.0.2.10",
             $"--cert-dir={folder}",
             $"--tls-cert-file={files.ServerCertificateFile}",
@@ -56,7 +56,7 @@ internal static class ControlPlaneFlags
         [
             $"--kubeconfig={kubeconfig}",
             $"--bind-address={address}",
-            // why: 1.20 listens without TLS too unless told otherwise, and its heirs do not know the word
+            // why: 1.20 also listens without TLS by default, and later versions do not have this flag
             .. options.Version == KubernetesVersion.V120 ? new[] { "--port=0" } : [],
             $"--cert-dir={folder}",
             "--leader-elect=false",

@@ -3,7 +3,7 @@ using System.Text.Json.Nodes;
 
 namespace Dr.Testing.Servers;
 
-/// <summary>Cuts a stream of keys into transactions that a member with stock limits takes (128 operations, 1.5 MiB).</summary>
+/// <summary>Splits a stream of keys into transactions within etcd's default limits (128 operations, 1.5 MiB).</summary>
 internal static class EtcdBatch
 {
     private const int MostKeys = 128;

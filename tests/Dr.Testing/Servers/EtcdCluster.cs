@@ -3,8 +3,8 @@ using System.Globalization;
 namespace Dr.Testing.Servers;
 
 /// <summary>
-/// Real etcd members, child processes of the test, each on a loopback address of its own, five by default. Ready when each of them
-/// answers a linearizable read; gone, with its data, when disposed. Members are numbered from 0.
+/// Real etcd members (five by default, numbered from 0) that run as child processes, each on its own loopback address. The cluster is ready
+/// when every member serves a linearizable read. Disposal stops the members and deletes their data.
 /// </summary>
 public sealed class EtcdCluster : IAsyncDisposable
 {
@@ -32,14 +32,14 @@ public sealed class EtcdCluster : IAsyncDisposable
     /// <summary>The members' client addresses, in their order.</summary>
     public IReadOnlyList<string> Endpoints => [.. _members.Select(member => member.Endpoint)];
 
-    /// <summary>The files a client needs, or nothing when the cluster is plain.</summary>
+    /// <summary>The TLS files that a client needs, or null if the cluster does not use TLS.</summary>
     public TestCertificates? Certificates => _factory.Certificates;
 
     public string? User => Options.Authentication ? RootUser : null;
 
     public string? PasswordFile { get; }
 
-    /// <summary>Reads and writes without our own client.</summary>
+    /// <summary>Reads and writes without Dr's client.</summary>
     public EtcdGateway Gateway { get; }
 
     public static async Task<EtcdCluster> StartAsync(
@@ -62,30 +62,32 @@ public sealed class EtcdCluster : IAsyncDisposable
         }
     }
 
-    /// <summary>Ends a member in order.</summary>
+    /// <summary>Stops a member gracefully.</summary>
     public Task StopMemberAsync(int index, CancellationToken cancellationToken = default) =>
         _runners[index].StopAsync(cancellationToken);
 
-    /// <summary>Ends a member as a power cut does.</summary>
+    /// <summary>Kills a member.</summary>
     public Task KillMemberAsync(int index, CancellationToken cancellationToken = default) =>
         _runners[index].KillAsync(cancellationToken);
 
-    /// <summary>Ends all members as a fire does. Their addresses stay taken until the cluster is disposed: nobody else answers there.</summary>
+    /// <summary>
+    /// Destroys all members. Their addresses stay reserved until the cluster is disposed, so no other server responds there.
+    /// </summary>
     public Task DestroyAsync(CancellationToken cancellationToken = default) =>
         Task.WhenAll(_runners.Select(runner => runner.KillAsync(cancellationToken)));
 
-    /// <summary>Freezes a member: its connections stay open, nothing answers, the others go on without it.</summary>
+    /// <summary>Freezes a member. Its connections stay open but it does not respond, and the other members continue without it.</summary>
     public Task PauseMemberAsync(int index, CancellationToken cancellationToken = default) =>
         _runners[index].PauseAsync(cancellationToken);
 
-    /// <summary>Lets it go on, and waits for it to be healthy.</summary>
+    /// <summary>Resumes a paused member and waits until it is healthy.</summary>
     public async Task UnpauseMemberAsync(int index, CancellationToken cancellationToken = default)
     {
         await _runners[index].UnpauseAsync(cancellationToken);
         await AwaitHealthAsync(index, cancellationToken);
     }
 
-    /// <summary>Starts a stopped member on the data it has; waits for it to be healthy unless told not to.</summary>
+    /// <summary>Starts a stopped member on its existing data and, by default, waits until it is healthy.</summary>
     public async Task StartMemberAsync(
         int index,
         bool awaitHealth = true,
@@ -99,12 +101,12 @@ public sealed class EtcdCluster : IAsyncDisposable
         }
     }
 
-    /// <summary>Adds and starts a learner, the last of <see cref="Members"/> then; it is up when it serves its own status.</summary>
+    /// <summary>Adds a learner as the last of <see cref="Members"/>, starts it, and waits until it serves its status.</summary>
     public async Task<EtcdMember> AddLearnerAsync(CancellationToken cancellationToken = default)
     {
         var learner = _factory.Member(_members.Count);
         string[] add = ["member", "add", learner.Name, "--learner", $"--peer-urls={learner.PeerUrl}"];
-        // why: members refuse any change of the membership until they have been connected to each other for five seconds
+        // why: members refuse membership changes until they have been connected to each other for five seconds
         await Waiting.UntilAsync(
             $"the members accept {learner.Name}",
             Waiting.Patience,
@@ -124,14 +126,16 @@ public sealed class EtcdCluster : IAsyncDisposable
         return learner;
     }
 
-    /// <summary>Sets the alarm that a member sets when its quota is used up.</summary>
+    /// <summary>Raises the alarm that a member raises when its quota is exhausted.</summary>
     public async Task RaiseNoSpaceAlarmAsync(int index, CancellationToken cancellationToken = default)
     {
         var status = await Gateway.StatusAsync(_members[index], cancellationToken);
         await Gateway.AlarmAsync((string)status["header"]!["member_id"]!, "NOSPACE", cancellationToken);
     }
 
-    /// <summary>Sets the alarm that members set when they differ and cannot tell whose data are damaged: it names none of them.</summary>
+    /// <summary>
+    /// Raises the alarm that members raise when their data differs and the corrupt member is unknown. It names no member.
+    /// </summary>
     public Task RaiseCorruptAlarmAsync(CancellationToken cancellationToken = default) =>
         Gateway.AlarmAsync("0", "CORRUPT", cancellationToken);
 
@@ -142,14 +146,14 @@ public sealed class EtcdCluster : IAsyncDisposable
     public Task<ToolResult> ExecAsync(IEnumerable<string> arguments, CancellationToken cancellationToken = default) =>
         EtcdctlAsync(string.Join(',', Endpoints), arguments, cancellationToken);
 
-    /// <summary>The same, asking one member only.</summary>
+    /// <summary>Runs stock <c>etcdctl</c> against one member only.</summary>
     public Task<ToolResult> ExecOnAsync(
         EtcdMember member,
         IEnumerable<string> arguments,
         CancellationToken cancellationToken = default
     ) => EtcdctlAsync(member.Endpoint, arguments, cancellationToken);
 
-    /// <summary>Whether a member is healthy now: it answers, and sees a leader.</summary>
+    /// <summary>Whether a member responds and has a leader.</summary>
     public Task<bool> AnswersAsync(int index, CancellationToken cancellationToken = default) =>
         Gateway.IsHealthyAsync(_members[index], cancellationToken);
 

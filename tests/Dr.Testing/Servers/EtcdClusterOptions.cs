@@ -1,6 +1,6 @@
 namespace Dr.Testing.Servers;
 
-/// <summary>What an etcd cluster of the tests is to be like; the default is five plain members of 3.5.</summary>
+/// <summary>Options for a test etcd cluster. The default is five 3.5 members without TLS.</summary>
 public sealed record EtcdClusterOptions
 {
     public EtcdVersion Version { get; init; } = EtcdVersion.V35;
@@ -24,8 +24,8 @@ public sealed record EtcdClusterOptions
     public bool Authentication { get; init; }
 
     /// <value>
-    /// Further flags for every member, for example <c>--enable-v2</c> or <c>--quota-backend-bytes=16777216</c>. ADDRESS
-    /// stands for the member's own. Where a member has the same flag anyway, this one counts.
+    /// Extra flags for every member, for example <c>--enable-v2</c> or <c>--quota-backend-bytes=16777216</c>. ADDRESS is replaced by the
+    /// member's address. These flags override the default ones.
     /// </value>
     public IReadOnlyList<string> ExtraFlags { get; init; } = [];
 

@@ -8,12 +8,12 @@ using System.Text.Json.Nodes;
 namespace Dr.Testing.Servers;
 
 /// <summary>
-/// etcd's own HTTP gateway, so that tests can write, read and set a scene without the client under test. A request
-/// goes to the first member that answers and is repeated during elections, so a write may count twice in the revision.
+/// A client for etcd's HTTP gateway, so that tests can read, write and prepare data without the client under test. A request goes to the
+/// first member that responds and is retried during elections, so a write may increase the revision twice.
 /// </summary>
 public sealed class EtcdGateway : IDisposable
 {
-    // why: a member gives up on a write by itself after seven seconds
+    // why: a member times out a write after seven seconds
     private static readonly TimeSpan s_oneAnswer = TimeSpan.FromSeconds(9);
     private readonly EtcdCluster _cluster;
     private readonly Lazy<HttpClient> _http;
@@ -32,7 +32,7 @@ public sealed class EtcdGateway : IDisposable
             cancellationToken
         );
 
-    /// <summary>The value of a key (linearizable), or nothing.</summary>
+    /// <summary>The value of a key (linearizable), or null.</summary>
     public async Task<string?> GetAsync(string key, CancellationToken cancellationToken = default)
     {
         var answer = await PostAsync("/v3/kv/range", new JsonObject { ["key"] = Base64(key) }, cancellationToken);
@@ -44,7 +44,7 @@ public sealed class EtcdGateway : IDisposable
     public async Task DeleteAsync(string key, CancellationToken cancellationToken = default) =>
         await PostAsync("/v3/kv/deleterange", new JsonObject { ["key"] = Base64(key) }, cancellationToken);
 
-    /// <summary>How many keys there are.</summary>
+    /// <summary>The number of keys.</summary>
     public async Task<long> CountAsync(CancellationToken cancellationToken = default)
     {
         var all = new JsonObject
@@ -56,7 +56,7 @@ public sealed class EtcdGateway : IDisposable
         return Number((await PostAsync("/v3/kv/range", all, cancellationToken))["count"]);
     }
 
-    /// <summary>The revision that the keyspace is at.</summary>
+    /// <summary>The current revision.</summary>
     public async Task<long> RevisionAsync(CancellationToken cancellationToken = default)
     {
         var one = new JsonObject
@@ -68,7 +68,9 @@ public sealed class EtcdGateway : IDisposable
         return Number((await PostAsync("/v3/kv/range", one, cancellationToken))["header"]!["revision"]);
     }
 
-    /// <summary>What one member says of itself: <c>version</c>, <c>dbSize</c>, <c>leader</c>, <c>raftTerm</c>, <c>header.member_id</c> and more.</summary>
+    /// <summary>
+    /// One member's status: <c>version</c>, <c>dbSize</c>, <c>leader</c>, <c>raftTerm</c>, <c>header.member_id</c> and more.
+    /// </summary>
     public Task<JsonNode> StatusAsync(EtcdMember member, CancellationToken cancellationToken = default) =>
         PostToAsync(member, "/v3/maintenance/status", [], cancellationToken);
 
@@ -149,7 +151,7 @@ public sealed class EtcdGateway : IDisposable
         return answer!;
     }
 
-    /// <summary>The answer of the first member that can give one; nothing while none can, as during an election.</summary>
+    /// <summary>The first successful response from a member, or null if there is none, as during an election.</summary>
     private async Task<JsonNode?> TryMembersAsync(string path, JsonObject body, CancellationToken cancellationToken)
     {
         foreach (var member in _cluster.Members)
@@ -160,11 +162,11 @@ public sealed class EtcdGateway : IDisposable
             }
             catch (HttpRequestException away) when (away.StatusCode is null or HttpStatusCode.ServiceUnavailable)
             {
-                // the next one
+                // try the next member
             }
             catch (TaskCanceledException silent) when (silent.InnerException is TimeoutException)
             {
-                // the next one: this one is frozen
+                // this member is frozen; try the next
             }
         }
 

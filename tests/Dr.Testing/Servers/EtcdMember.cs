@@ -1,6 +1,6 @@
 namespace Dr.Testing.Servers;
 
-/// <summary>One member: where it is reached and where its data lies on this machine, in whatever way it runs.</summary>
+/// <summary>One member's addresses and local data directory, regardless of how it runs.</summary>
 public sealed class EtcdMember
 {
     private readonly string _scheme;

@@ -49,7 +49,7 @@ internal sealed class EtcdMemberFactory(EtcdClusterOptions options, TestFolder f
             // The page cache survives a kill. tmpfs would be slower, because it has to allocate each 64 MB WAL file.
             "--unsafe-no-fsync",
         ];
-        // why: the cost of a password's hash is no concern of these tests, and the usual one makes every call slow
+        // why: these tests need no strong password hashes, and the default cost slows every call
         string[] cheapPasswords = options.Authentication ? ["--bcrypt-cost=4"] : [];
         var extra = options.ExtraFlags.Select(flag =>
             flag.Replace("ADDRESS", member.Address, StringComparison.Ordinal)

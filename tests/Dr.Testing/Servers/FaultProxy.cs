@@ -7,8 +7,8 @@ using Xunit;
 namespace Dr.Testing.Servers;
 
 /// <summary>
-/// Stands on 127.0.0.1 between a client and a real server, passes everything on unchanged, and breaks what its faults say, from
-/// the moment they are added. Call <see cref="AssertAllExercised"/> at the end: a fault that never happened proves nothing.
+/// A proxy on 127.0.0.1 between a client and a real server. It forwards all traffic unchanged, and injects each fault from the moment it is
+/// added. Call <see cref="AssertAllExercised"/> at the end, because a fault that never triggered proves nothing.
 /// </summary>
 public sealed class FaultProxy : IAsyncDisposable
 {
@@ -36,10 +36,10 @@ public sealed class FaultProxy : IAsyncDisposable
     /// <summary>How many connections were accepted so far.</summary>
     public int Accepted { get; private set; }
 
-    /// <summary>Before any server: bytes only, whatever they mean (TLS and HTTP/2 too).</summary>
+    /// <summary>A TCP proxy for any server. It does not parse the traffic, so TLS and HTTP/2 also work.</summary>
     public static FaultProxy Before(string host, int port) => new(host, port, http: false);
 
-    /// <summary>Before a plain HTTP/1.1 server: can answer requests in its place.</summary>
+    /// <summary>A proxy for a plain HTTP/1.1 server. It can respond to requests in place of the server.</summary>
     public static FaultProxy BeforeHttp(string host, int port) => new(host, port, http: true);
 
     public static FaultProxy BeforeHttp(Uri server) => BeforeHttp(server.Host, server.Port);
@@ -59,7 +59,7 @@ public sealed class FaultProxy : IAsyncDisposable
         return fault;
     }
 
-    /// <summary>Ends all faults and lets what they hold back go on. They are still to have been exercised.</summary>
+    /// <summary>Clears all faults and releases the traffic that they hold back. Cleared faults must still have been exercised.</summary>
     public void Clear()
     {
         foreach (var fault in Faults())
@@ -69,8 +69,8 @@ public sealed class FaultProxy : IAsyncDisposable
     }
 
     /// <summary>
-    /// Closes the port: connections break, new ones are refused by the system, as when the server's machine is there and the server
-    /// is not. Nobody sees a refused attempt, so this is not among what <see cref="AssertAllExercised"/> checks.
+    /// Closes the port, as if the server were down on a running machine: open connections break and the kernel refuses new ones. The proxy
+    /// cannot see refused attempts, so <see cref="AssertAllExercised"/> does not check this.
     /// </summary>
     public async Task RefuseAsync()
     {
@@ -88,7 +88,7 @@ public sealed class FaultProxy : IAsyncDisposable
     /// <summary>Opens the same port again.</summary>
     public void AcceptAgain() => Listen(Port);
 
-    /// <summary>Fails when a fault that was added never happened.</summary>
+    /// <summary>Fails if an added fault never triggered.</summary>
     public void AssertAllExercised()
     {
         var idle = Faults().Where(fault => fault.Exercised == 0).ToList();

@@ -4,8 +4,8 @@ using MySqlConnector;
 namespace Dr.Testing.Servers;
 
 /// <summary>
-/// Three nodes of MariaDB 10.11 with Galera 4, each on a loopback address of its own. Ready when all three are synced, after about twelve seconds; gone, with
-/// their data, when disposed of.
+/// Three nodes of MariaDB 10.11 with Galera 4, each on its own loopback address. Ready when all three are synced, after about twelve
+/// seconds. Disposal stops the nodes and deletes their data.
 /// </summary>
 public sealed class GaleraCluster : IAsyncDisposable
 {
@@ -41,7 +41,9 @@ public sealed class GaleraCluster : IAsyncDisposable
         }
     }
 
-    /// <summary>What a node says of itself: <c>wsrep_local_state_comment</c>, <c>wsrep_cluster_size</c>, <c>wsrep_flow_control_paused_ns</c>, …</summary>
+    /// <summary>
+    /// A node's status variable: <c>wsrep_local_state_comment</c>, <c>wsrep_cluster_size</c>, <c>wsrep_flow_control_paused_ns</c>, …
+    /// </summary>
     public static async Task<string> StatusAsync(
         MariaDbServer node,
         string name,
@@ -51,7 +53,7 @@ public sealed class GaleraCluster : IAsyncDisposable
             ? row[1] ?? ""
             : "";
 
-    /// <summary>Waits until a node is synced in a cluster of that many.</summary>
+    /// <summary>Waits until a node is synced in a cluster of the given size.</summary>
     public static async Task AwaitSyncedAsync(
         MariaDbServer node,
         int size = Size,
@@ -76,11 +78,13 @@ public sealed class GaleraCluster : IAsyncDisposable
         }
     }
 
-    /// <summary>The same of all nodes: who joins gets its data from another one, which is out of step for as long.</summary>
+    /// <summary>
+    /// Waits until all nodes are synced. A joining node gets its data from a donor, which is out of sync during the transfer.
+    /// </summary>
     public Task AwaitAllSyncedAsync(CancellationToken cancellationToken = default) =>
         Task.WhenAll(_nodes.Select(node => AwaitSyncedAsync(node, Size, cancellationToken)));
 
-    // why: a node that takes over another's state drops the connections it has just accepted
+    // why: a node that receives a state transfer drops the connections it has just accepted
     private static async Task<bool> IsSyncedAsync(MariaDbServer node, int size, CancellationToken cancellationToken)
     {
         try

@@ -3,8 +3,8 @@ using Xunit;
 namespace Dr.Testing.Servers;
 
 /// <summary>
-/// Garage: one node on a loopback address of its own, over plain HTTP, with one bucket and one key for it. It has no conditional puts, no
-/// versions and no locks, and numbers no requests. Ready in a second; a fixture of the class that uses it.
+/// A class fixture with one Garage node on its own loopback address, over plain HTTP, with one bucket and one key. Garage has no
+/// conditional puts, versions, locks or request ids. Ready in a second.
 /// </summary>
 public sealed class GarageServer : IAsyncLifetime
 {
@@ -33,7 +33,7 @@ public sealed class GarageServer : IAsyncLifetime
     public async ValueTask InitializeAsync()
     {
         var stop = TestContext.Current.CancellationToken;
-        // why sqlite: lmdb, which it takes by itself, has no room for the longest of our keys
+        // why sqlite: the default engine, lmdb, cannot store Dr's longest keys
         var configuration = $"""
             metadata_dir = "{_folder.File("meta")}"
             data_dir = "{_folder.File("data")}"

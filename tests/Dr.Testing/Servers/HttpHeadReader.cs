@@ -3,7 +3,7 @@ using System.Runtime.CompilerServices;
 
 namespace Dr.Testing.Servers;
 
-/// <summary>Reads requests from a connection one after the other: a head up to its empty line, then a body of known length.</summary>
+/// <summary>Reads consecutive requests from a connection: headers up to the empty line, then a body of known length.</summary>
 internal sealed class HttpHeadReader(Socket socket)
 {
     private const int MostBytes = 128 * 1024;
@@ -11,7 +11,7 @@ internal sealed class HttpHeadReader(Socket socket)
     private int _start;
     private int _end;
 
-    /// <summary>The next head with its empty line, or nothing when the client has closed.</summary>
+    /// <summary>The next request head including its empty line, or null if the client has closed the connection.</summary>
     public async Task<ReadOnlyMemory<byte>?> ReadHeadAsync(CancellationToken cancellationToken)
     {
         while (true)

@@ -3,10 +3,10 @@ namespace Dr.Testing.Servers;
 /// <summary>Writes kubeconfig files with one context, called <c>test</c>.</summary>
 internal static class KubeconfigWriter
 {
-    /// <param name="file">Where to; only the owner can read it.</param>
+    /// <param name="file">The file to write. Only the owner can read it.</param>
     /// <param name="server">The URL.</param>
     /// <param name="authorityFile">Null for plain HTTP.</param>
-    /// <param name="user">The lines of the user, for example <c>token: abc</c>; none for nobody.</param>
+    /// <param name="user">The lines of the user entry, for example <c>token: abc</c>; empty for an anonymous user.</param>
     public static string Write(string file, string server, string? authorityFile, params IReadOnlyList<string> user)
     {
         var trust = authorityFile is null ? "" : $"\n    certificate-authority: {authorityFile}";

@@ -5,15 +5,15 @@ public sealed record KubernetesVersion
 {
     private KubernetesVersion(string number) => Number = number;
 
-    /// <summary>1.20.3: beta versions of the API beside their heirs, pod security policies, no aggregated discovery.</summary>
+    /// <summary>1.20.3: beta API versions alongside their successors, pod security policies, no aggregated discovery.</summary>
     public static KubernetesVersion V120 { get; } = new("1.20.3");
 
-    /// <summary>1.34.3: none of the old beta versions, aggregated discovery, accounts without tokens of their own.</summary>
+    /// <summary>1.34.3: aggregated discovery, no old beta versions, and no automatic tokens for service accounts.</summary>
     public static KubernetesVersion V134 { get; } = new("1.34.3");
 
     public string Number { get; }
 
-    /// <summary>By its minor version, such as <c>1.34</c>, for the rows of a theory.</summary>
+    /// <summary>Looks up a release by minor version, such as <c>1.34</c>, for theory rows.</summary>
     public static KubernetesVersion Of(string minor) =>
         new[] { V120, V134 }.Single(version => version.Number.StartsWith($"{minor}."));
 

@@ -5,18 +5,18 @@ using Dr.Recovery;
 namespace Dr.Testing.Servers;
 
 /// <summary>
-/// The machines of <c>deploy/lab</c>, in a network of their own: five for etcd, and one for the database and the load balancer. One for
-/// all tests of a process, since they share addresses and most of them break nothing; what a test breaks it mends.
+/// The machines of <c>deploy/lab</c>, in their own network: five for etcd, and one for the database and the load balancer. All tests of a
+/// process share one lab, because they use the same addresses and most break nothing. A test must repair what it breaks.
 /// </summary>
 public sealed class Lab : IAsyncDisposable
 {
-    /// <summary>Where labs are, each in a folder of its name.</summary>
+    /// <summary>The parent folder of all labs. Each lab's folder is named after the lab.</summary>
     public const string Labs = "/var/lib";
 
-    /// <summary>The file in a lab's folder that says whose it is. Only those of tests have one.</summary>
+    /// <summary>The file in a lab's folder that identifies its owner. Only labs started by tests have one.</summary>
     public const string OwnerFile = "owner";
 
-    /// <summary>Ends the name of a lab of <c>deploy/lab/kubeadm</c>.</summary>
+    /// <summary>The name suffix of a <c>deploy/lab/kubeadm</c> lab.</summary>
     public const string KubeadmSuffix = "-kubeadm";
 
     private readonly string _name = $"dr-lab-{Environment.ProcessId}";
@@ -24,10 +24,10 @@ public sealed class Lab : IAsyncDisposable
 
     private Lab() { }
 
-    /// <summary>A program that stands in for <c>ssh</c> and begins inside of the lab's network.</summary>
+    /// <summary>An <c>ssh</c> wrapper that runs inside the lab's network.</summary>
     public string Ssh => _folder.File("ssh");
 
-    /// <summary>The folder of the whole project.</summary>
+    /// <summary>The repository root.</summary>
     public static string Root { get; } = FindRoot();
 
     public static string KubeadmScript => Path.Combine(Root, "deploy", "lab", "kubeadm", "lab");
@@ -37,13 +37,13 @@ public sealed class Lab : IAsyncDisposable
     /// <summary>The machine with MariaDB and HAProxy, both off.</summary>
     public const string Servers = "node6";
 
-    /// <summary>One more like it, off until it is switched on.</summary>
+    /// <summary>A spare machine of the same kind, initially powered off.</summary>
     public const string Spare = "node7";
 
-    /// <summary>Where this machine itself is found in the lab's network.</summary>
+    /// <summary>This machine's address in the lab's network.</summary>
     public const string Outside = "10.77.0.1";
 
-    /// <summary>Leads to node2 as well, with a key that nobody has seen yet.</summary>
+    /// <summary>An alias of node2 whose host key is not yet known.</summary>
     public const string Unseen = "unseen";
 
     public static async Task<Lab> UpAsync(CancellationToken cancellationToken)
@@ -69,7 +69,7 @@ public sealed class Lab : IAsyncDisposable
                 $"#!/bin/sh\nexec nsenter --net=/run/netns/{lab._name} ssh -F {lab._folder.File("config")} \"$@\"\n"
             );
             File.SetUnixFileMode(lab.Ssh, UnixFileMode.UserRead | UnixFileMode.UserExecute);
-            // why: sockets of ssh are told apart by address, and another lab has the same addresses
+            // why: ssh control sockets are identified by address, and other labs use the same addresses
             Environment.SetEnvironmentVariable("XDG_RUNTIME_DIR", lab.RuntimeFolder);
             return lab;
         }
@@ -80,7 +80,7 @@ public sealed class Lab : IAsyncDisposable
         }
     }
 
-    /// <summary>Says that the lab of that name is this process's, so that it is swept once that has ended.</summary>
+    /// <summary>Marks the named lab as owned by this process, so that it is swept after the process exits.</summary>
     /// <returns>Its folder.</returns>
     public static string Own(string name)
     {
@@ -89,17 +89,17 @@ public sealed class Lab : IAsyncDisposable
         return folder;
     }
 
-    /// <summary>Ends the labs that killed test processes have left. Nobody else's is touched.</summary>
+    /// <summary>Removes the labs left by killed test processes. Other labs are not affected.</summary>
     public static async Task SweepAsync(CancellationToken cancellationToken)
     {
         foreach (var folder in Directory.GetDirectories(Labs, "dr-lab-*").Where(IsLeft))
         {
-            // why: another test process may sweep at the same moment; what is still there the next sweep has
+            // why: another test process may be sweeping at the same time; the next sweep removes what is left
             await CommandAsync(Path.GetFileName(folder), ["down"], cancellationToken);
         }
     }
 
-    /// <summary>A verb of any lab, whatever becomes of it.</summary>
+    /// <summary>Runs a command on any lab and returns its result, even on failure.</summary>
     public static Task<ToolResult> CommandAsync(
         string name,
         IEnumerable<string> arguments,
@@ -114,7 +114,7 @@ public sealed class Lab : IAsyncDisposable
             cancellationToken: cancellationToken
         );
 
-    /// <summary>Private to the lab: where sockets of <c>ssh</c> belong.</summary>
+    /// <summary>The lab's private folder for <c>ssh</c> sockets.</summary>
     public string RuntimeFolder => $"/var/lib/{_name}/ssh";
 
     public string KnownHosts => $"/var/lib/{_name}/ssh/known_hosts";
@@ -129,18 +129,18 @@ public sealed class Lab : IAsyncDisposable
 
     public static string Address(string node) => $"10.77.0.1{node["node".Length..]}";
 
-    /// <summary>A verb of the lab: <c>cut node3</c>.</summary>
+    /// <summary>Runs a lab command, such as <c>cut node3</c>.</summary>
     public Task DoAsync(string verb, string node, CancellationToken cancellationToken) =>
         DoAsync([verb, node], cancellationToken);
 
-    /// <summary>A verb of the lab with more words: <c>block node3 2380</c>.</summary>
+    /// <summary>Runs a lab command with more arguments, such as <c>block node3 2380</c>.</summary>
     public async Task DoAsync(IReadOnlyList<string> words, CancellationToken cancellationToken) =>
         (await CommandAsync(_name, words, cancellationToken)).Succeeded();
 
-    /// <summary>The root of a machine that is on, as this one sees it.</summary>
+    /// <summary>The local path of a running machine's root file system.</summary>
     public string Disk(string node) => $"/var/lib/{_name}/{node}/root";
 
-    /// <summary>Of a machine that is on, as this one numbers it. Its network is the machine's.</summary>
+    /// <summary>The host PID of a running machine's first process, which is in that machine's network namespace.</summary>
     public int FirstProcess(string node)
     {
         var outer = File.ReadAllText($"/var/lib/{_name}/{node}/process").Split(' ')[0];
@@ -173,7 +173,7 @@ public sealed class Lab : IAsyncDisposable
         }
         catch (IOException)
         {
-            // why: a person's lab does not say whose it is, and one that is swept at this moment does not any more
+            // why: a lab started manually has no owner file, and a lab that is being swept may have lost it
             return false;
         }
     }

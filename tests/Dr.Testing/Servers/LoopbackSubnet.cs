@@ -3,8 +3,8 @@ using System.Globalization;
 namespace Dr.Testing.Servers;
 
 /// <summary>
-/// 254 loopback addresses (127.a.b.1 to .254) that no other test and no other test process uses, until disposed. All ports on them
-/// are free, so servers listen on their usual ones. The claim is a locked file and ends with the process, however it ends.
+/// Reserves 254 loopback addresses (127.a.b.1 to .254) across all tests and test processes until disposed. All ports on them are free, so
+/// servers can use their default ports. The reservation is a file lock, so it is released however the process exits.
 /// </summary>
 public sealed class LoopbackSubnet : IDisposable
 {
@@ -37,7 +37,7 @@ public sealed class LoopbackSubnet : IDisposable
             }
             catch (IOException)
             {
-                // taken: the next one
+                // in use; try the next subnet
             }
         }
 

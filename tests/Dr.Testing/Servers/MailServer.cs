@@ -1,18 +1,18 @@
 namespace Dr.Testing.Servers;
 
 /// <summary>
-/// A real mail server (aiosmtpd) that takes mail only over TLS and after a login, and keeps it: STARTTLS on port 587, TLS from the first byte on
-/// port 465. It refuses one address, and puts off another.
+/// A real mail server (aiosmtpd) that requires TLS and a login, and stores the mail: STARTTLS on port 587, implicit TLS on port 465. It
+/// rejects one address and defers another.
 /// </summary>
 public sealed class MailServer : IAsyncDisposable
 {
     public const string User = "dr";
     public const string Password = "canary-mail-password";
 
-    /// <summary>Of somebody who has left.</summary>
+    /// <summary>A recipient that no longer exists.</summary>
     public const string Refused = "gone@example.org";
 
-    /// <summary>Of somebody whose mailbox is full.</summary>
+    /// <summary>A recipient whose mailbox is full.</summary>
     public const string PutOff = "full@example.org";
 
     private const string Program = """
@@ -81,7 +81,7 @@ public sealed class MailServer : IAsyncDisposable
 
     public string AuthorityFile { get; }
 
-    /// <summary>Everything that was delivered, as it came over the wire.</summary>
+    /// <summary>All delivered messages, in wire format.</summary>
     public IReadOnlyList<string> Mails =>
         [
             .. Directory

@@ -1,6 +1,6 @@
 namespace Dr.Testing.Servers;
 
-/// <summary>MariaDB 10.11, or 11.8 where a test asks for the newer one. Ready in about a second.</summary>
+/// <summary>MariaDB 10.11, or 11.8 on request. Ready in about a second.</summary>
 public sealed class MariaDbServer : SqlServer
 {
     internal const string Image = "dr-test/mariadb:10.11";
@@ -16,7 +16,7 @@ public sealed class MariaDbServer : SqlServer
         CancellationToken cancellationToken = default
     ) => StartImageAsync(Image, options, cancellationToken);
 
-    /// <summary>MariaDB 11.8, with the defaults that it has of its own. It knows no Galera.</summary>
+    /// <summary>MariaDB 11.8 with its own defaults. It does not support Galera.</summary>
     public static Task<MariaDbServer> StartNewerAsync(
         SqlServerOptions? options = null,
         CancellationToken cancellationToken = default
@@ -48,7 +48,7 @@ public sealed class MariaDbServer : SqlServer
         }
     }
 
-    /// <summary>One that is not started yet.</summary>
+    /// <summary>Creates a server without starting it.</summary>
     internal static async Task<MariaDbServer> CreateAsync(
         LoopbackSubnet subnet,
         int number,
@@ -60,8 +60,8 @@ public sealed class MariaDbServer : SqlServer
     )
     {
         var place = SqlPlace.Of(subnet, number, folder, options);
-        // why: the same size as in the prepared data directory, or each first start would make the log anew
-        // and what is not InnoDB's (definitions, their log) is kept from the disk too
+        // why: the log size matches the prepared data directory, or each first start would recreate the log. Syncs are also disabled for
+        // files outside InnoDB (definitions and their log)
         string[] own = ["--innodb-log-file-size=24M", "--debug-no-sync", .. BinaryLog(options), .. flags];
         return new MariaDbServer(await SqlFlags.ContainerAsync(image, place, options, own), place, owned);
     }

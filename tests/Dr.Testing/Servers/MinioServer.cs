@@ -3,15 +3,15 @@ using System.Text;
 namespace Dr.Testing.Servers;
 
 /// <summary>
-/// MinIO on one disk, which lies in memory, over plain HTTP on a loopback address of its own, or in the network of the lab. Ready in about
-/// a second. Its owner has the keys of <see cref="RadosGateway"/>'s user.
+/// MinIO on one in-memory disk, over plain HTTP, on its own loopback address or in the lab's network. Ready in about a second. Its owner
+/// has the same keys as the user of <see cref="RadosGateway"/>.
 /// </summary>
 public sealed class MinioServer : IAsyncDisposable
 {
     /// <summary>The one key of its built-in KMS.</summary>
     public const string KmsKey = "dr-test-key";
 
-    // why not 9000, the usual one: it listens on 127.0.0.1 too, and would take a share of the requests to a MinIO that this machine has
+    // why not the default 9000: MinIO also listens on 127.0.0.1, and would take some of the requests meant for a local MinIO
     private const int Port = 9017;
     private readonly TestFolder _folder = TestFolder.Create("minio");
     private readonly LoopbackSubnet? _subnet;
@@ -52,11 +52,11 @@ public sealed class MinioServer : IAsyncDisposable
     private string Filler => Path.Combine(Disk, "ballast");
 
     /// <param name="disk">The size of its disk.</param>
-    /// <param name="cancellationToken">Ends the start.</param>
+    /// <param name="cancellationToken">Cancels the start.</param>
     public static Task<MinioServer> StartAsync(string disk = "2g", CancellationToken cancellationToken = default) =>
         StartAsync(new MinioServer(lab: null), disk, cancellationToken);
 
-    /// <summary>One that the machines of the lab reach, and this process does not.</summary>
+    /// <summary>Starts a server that is reachable from the lab machines, but not from this process.</summary>
     public static Task<MinioServer> StartAsync(Lab lab, CancellationToken cancellationToken) =>
         StartAsync(new MinioServer(lab), "2g", cancellationToken);
 
@@ -80,7 +80,7 @@ public sealed class MinioServer : IAsyncDisposable
         }
     }
 
-    /// <summary>Another user, who may do what a policy allows, and nothing else.</summary>
+    /// <summary>Creates a user with only the permissions of the given policy.</summary>
     public async Task CreateUserAsync(string name, string secretKey, string policy, CancellationToken cancellationToken)
     {
         var file = _folder.File($"{name}.json");
@@ -90,7 +90,7 @@ public sealed class MinioServer : IAsyncDisposable
         (await AskAsync(["admin", "policy", "attach", "dr", name, "--user", name], cancellationToken)).Succeeded();
     }
 
-    /// <summary>What the client of its makers does for the owner. To it this server is <c>dr</c>: <c>mb dr/bucket</c>.</summary>
+    /// <summary>Runs the MinIO client as the owner. This server's alias is <c>dr</c>, as in <c>mb dr/bucket</c>.</summary>
     public async Task<ToolResult> AskAsync(
         IReadOnlyList<string> command,
         CancellationToken cancellationToken,
@@ -101,7 +101,7 @@ public sealed class MinioServer : IAsyncDisposable
         var environment = new Dictionary<string, string>
         {
             ["MC_HOST_dr"] = $"http://{keys}@{Endpoint.Authority}",
-            // why: it writes there when it starts, and users are made at once
+            // why: mc writes to this folder at startup, and users are created concurrently
             ["MC_CONFIG_DIR"] = _folder.SubFolder($"mc-{Interlocked.Increment(ref _asked)}"),
             // why: a proxy of this machine cannot be reached from the lab's network
             ["NO_PROXY"] = "*",
@@ -117,10 +117,10 @@ public sealed class MinioServer : IAsyncDisposable
         );
     }
 
-    /// <summary>Leaves not a byte on its disk.</summary>
+    /// <summary>Fills its disk completely.</summary>
     public void Fill() => Ballast.Fill(Filler);
 
-    /// <summary>Takes back what <see cref="Fill"/> did.</summary>
+    /// <summary>Frees the space used by <see cref="Fill"/>.</summary>
     public void MakeRoom() => File.Delete(Filler);
 
     public async ValueTask DisposeAsync()
@@ -144,7 +144,7 @@ public sealed class MinioServer : IAsyncDisposable
             throw new InvalidOperationException(await _process.LogAsync(cancellationToken));
         }
 
-        // why not by ourselves: this process is not in the lab's network
+        // why curl: this process is not in the lab's network
         string[] ask = [.. _inside, "curl", "--silent", "--fail", "--noproxy", "*", $"{Endpoint}minio/health/ready"];
         return (await StockTools.RunAsync(ask[0], ask[1..], cancellationToken: cancellationToken)).ExitCode == 0;
     }

@@ -1,6 +1,6 @@
 namespace Dr.Testing.Servers;
 
-/// <summary>A mount of the test's own; gone on disposal.</summary>
+/// <summary>A mount for one test, unmounted on disposal.</summary>
 public sealed class Mount : IAsyncDisposable
 {
     private Mount(string path) => Path = path;

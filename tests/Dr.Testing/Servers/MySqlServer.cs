@@ -1,6 +1,6 @@
 namespace Dr.Testing.Servers;
 
-/// <summary>MySQL 9, or an older one where a test asks for it. Ready in about two seconds.</summary>
+/// <summary>MySQL 9, or an older version on request. Ready in about two seconds.</summary>
 public sealed class MySqlServer : SqlServer
 {
     private MySqlServer(
@@ -13,7 +13,7 @@ public sealed class MySqlServer : SqlServer
 
     public MySqlVersion Version { get; }
 
-    // why: the other list is refused while a session writes letters beyond utf8mb3
+    // why: querying the other table fails while a session writes characters outside utf8mb3
     public override string Sessions => Version == MySqlVersion.V57 ? base.Sessions : "performance_schema.processlist";
 
     private protected override string Client => "mysql";
@@ -34,7 +34,7 @@ public sealed class MySqlServer : SqlServer
         var subnet = LoopbackSubnet.Claim();
         options ??= new SqlServerOptions();
         var place = SqlPlace.Of(subnet, 1, folder, options);
-        // why loose: 5.7 does not know it
+        // why loose: 5.7 does not have this option
         string[] own =
         [
             "--loose-mysqlx=OFF",

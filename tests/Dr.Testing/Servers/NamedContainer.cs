@@ -1,6 +1,6 @@
 namespace Dr.Testing.Servers;
 
-/// <summary>A container that somebody has made by hand, with a name and the stock client. Made, not started.</summary>
+/// <summary>A named container created with the stock client, as a user would create it. It is not started.</summary>
 public sealed class NamedContainer : IAsyncDisposable
 {
     /// <summary>Stock etcd 3.5, and a shell.</summary>
@@ -10,10 +10,10 @@ public sealed class NamedContainer : IAsyncDisposable
 
     public string Name { get; }
 
-    /// <param name="name">What its tests call it.</param>
-    /// <param name="options">Of <c>docker create</c>.</param>
-    /// <param name="script">What runs in it, for a shell.</param>
-    /// <param name="cancellationToken">Ends it.</param>
+    /// <param name="name">The container name that tests use.</param>
+    /// <param name="options">Options for <c>docker create</c>.</param>
+    /// <param name="script">The shell script that the container runs.</param>
+    /// <param name="cancellationToken">Cancels the operation.</param>
     public static async Task<NamedContainer> CreateAsync(
         string name,
         IEnumerable<string> options,
@@ -21,7 +21,7 @@ public sealed class NamedContainer : IAsyncDisposable
         CancellationToken cancellationToken
     )
     {
-        // why: the first question to the engine removes what earlier processes have left
+        // why: the first call to the engine removes containers left by earlier processes
         await ContainerEngine.ClientAsync();
         string[] words =
         [
@@ -38,9 +38,9 @@ public sealed class NamedContainer : IAsyncDisposable
         return new NamedContainer(name);
     }
 
-    /// <summary>What <c>docker inspect</c> says of it.</summary>
+    /// <summary>The output of <c>docker inspect</c> for this container.</summary>
     /// <param name="format">For example <c>{{.State.Running}}</c>.</param>
-    /// <param name="cancellationToken">Ends it.</param>
+    /// <param name="cancellationToken">Cancels the operation.</param>
     public async Task<string> InspectAsync(string format, CancellationToken cancellationToken)
     {
         string[] words = ["inspect", "--type=container", $"--format={format}", Name];

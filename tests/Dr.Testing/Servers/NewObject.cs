@@ -3,7 +3,7 @@ using System.Text.Json.Nodes;
 
 namespace Dr.Testing.Servers;
 
-/// <summary>An object to be made: where it is posted to, and its JSON.</summary>
+/// <summary>An object to create: the path that it is posted to, and its JSON.</summary>
 public sealed record NewObject(string Collection, string Json)
 {
     public static NewObject Namespace(string name) => Of("/api/v1/namespaces", "v1", "Namespace", null, name, []);

@@ -6,8 +6,8 @@ using System.Security.Cryptography.X509Certificates;
 namespace Dr.Testing.Servers;
 
 /// <summary>
-/// A plain HTTP door on 127.0.0.1 to a server that speaks TLS only, with a client certificate of its own: a <see cref="FaultProxy"/>
-/// before it can read requests and answer them. Passes bytes on, nothing else.
+/// A plain HTTP proxy on 127.0.0.1 for a TLS-only server, with its own client certificate. It only forwards bytes, so that a
+/// <see cref="FaultProxy"/> in front of it can read requests and respond to them.
 /// </summary>
 public sealed class PlainDoor : IAsyncDisposable
 {
@@ -30,7 +30,7 @@ public sealed class PlainDoor : IAsyncDisposable
 
     public Uri Endpoint => new($"http://127.0.0.1:{((IPEndPoint)_listener.LocalEndPoint!).Port}");
 
-    /// <summary>Everybody who comes through is the user of these PEM files.</summary>
+    /// <summary>Every client of the proxy authenticates as the user of these PEM files.</summary>
     public static PlainDoor To(Uri server, string authorityFile, string certificateFile, string keyFile)
     {
         var trust = new X509ChainPolicy
@@ -86,7 +86,7 @@ public sealed class PlainDoor : IAsyncDisposable
         }
         catch (Exception broken) when (broken is IOException or SocketException or OperationCanceledException)
         {
-            // why: one side is gone; closing the other tells it
+            // why: one side has disconnected; closing the other side passes that on
         }
     }
 

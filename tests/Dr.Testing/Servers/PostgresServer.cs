@@ -47,12 +47,12 @@ public sealed class PostgresServer : IAsyncDisposable
     private static string[] AsAccount =>
         Environment.IsPrivilegedProcess ? [$"--reuid={Account}", $"--regid={Account}", "--clear-groups"] : [];
 
-    /// <param name="disk">The size of a disk for its data alone, as <c>200m</c>; null: it has that of the machine.</param>
-    /// <param name="cancellationToken">Ends it.</param>
+    /// <param name="disk">The size of a dedicated data disk, such as <c>200m</c>; null uses the machine's disk.</param>
+    /// <param name="cancellationToken">Cancels the start.</param>
     public static Task<PostgresServer> StartAsync(string? disk = null, CancellationToken cancellationToken = default) =>
         StartAsync(new PostgresServer(lab: null), disk, cancellationToken);
 
-    /// <summary>One that the machines of the lab reach. Its own account needs no password there, and every other one does.</summary>
+    /// <summary>Starts a server that is reachable from the lab machines. Every account except its own needs a password there.</summary>
     public static Task<PostgresServer> StartAsync(Lab lab, CancellationToken cancellationToken) =>
         StartAsync(new PostgresServer(lab), disk: null, cancellationToken);
 
@@ -75,11 +75,11 @@ public sealed class PostgresServer : IAsyncDisposable
         }
     }
 
-    /// <summary>Ends it, with all connections, until <see cref="BeginAsync"/>.</summary>
+    /// <summary>Stops the server and closes all connections. <see cref="BeginAsync"/> starts it again.</summary>
     public Task EndAsync(CancellationToken cancellationToken = default) =>
         _runner.EndAsync(Signals.Interrupt, cancellationToken);
 
-    /// <summary>Ends it, with all connections, keeps its data as they are now, and starts it again.</summary>
+    /// <summary>Stops the server, closes all connections, saves a copy of its data, and restarts it.</summary>
     public async Task SaveAsync(CancellationToken cancellationToken = default)
     {
         await EndAsync(cancellationToken);
@@ -87,7 +87,7 @@ public sealed class PostgresServer : IAsyncDisposable
         await BeginAsync(cancellationToken);
     }
 
-    /// <summary>Ends it and starts it again with the data of <see cref="SaveAsync"/>: whoever restored a backup of it did that.</summary>
+    /// <summary>Restarts the server with the data saved by <see cref="SaveAsync"/>, which simulates a restore from backup.</summary>
     public async Task GoBackAsync(CancellationToken cancellationToken = default)
     {
         await EndAsync(cancellationToken);
@@ -96,7 +96,7 @@ public sealed class PostgresServer : IAsyncDisposable
         await BeginAsync(cancellationToken);
     }
 
-    /// <summary>Starts it with the data that it has.</summary>
+    /// <summary>Starts the server on its existing data.</summary>
     public async Task BeginAsync(CancellationToken cancellationToken = default)
     {
         await _runner.StartAsync(cancellationToken);
@@ -109,16 +109,16 @@ public sealed class PostgresServer : IAsyncDisposable
         );
     }
 
-    /// <summary>Leaves not a byte on the disk of its own.</summary>
+    /// <summary>Fills its dedicated disk completely.</summary>
     public void Fill() => Ballast.Fill(Filler);
 
-    /// <summary>Takes back what <see cref="Fill"/> did.</summary>
+    /// <summary>Frees the space used by <see cref="Fill"/>.</summary>
     public void MakeRoom() => File.Delete(Filler);
 
     /// <summary>The end of its log.</summary>
     public Task<string> LogAsync(CancellationToken cancellationToken = default) => _runner.LogAsync(cancellationToken);
 
-    /// <summary>One value, as text, without our own client.</summary>
+    /// <summary>Queries one value as text, without Dr's client.</summary>
     public async Task<string> AskAsync(string sql, CancellationToken cancellationToken = default)
     {
         string[] arguments = ["-h", Address, "-U", Account, "-d", Account, "-XAtc", sql];

@@ -8,7 +8,7 @@ internal sealed class ProcessRunner(string program, IReadOnlyList<string> argume
     private readonly string _log = Path.Combine(folder, "server.log");
     private Process? _process;
 
-    /// <summary>Whether it has ended, by itself or not, so that nobody need wait for it.</summary>
+    /// <summary>Whether the process has exited for any reason, so that callers can stop waiting for it.</summary>
     public bool HasEnded => _process is not { HasExited: false };
 
     public Task StartAsync(CancellationToken cancellationToken)
@@ -41,7 +41,7 @@ internal sealed class ProcessRunner(string program, IReadOnlyList<string> argume
 
     public Task KillAsync(CancellationToken cancellationToken) => EndAsync(Signals.Kill, cancellationToken);
 
-    /// <summary>Freezes it: connections stay open and nothing answers.</summary>
+    /// <summary>Freezes the process. Its connections stay open but it does not respond.</summary>
     public Task PauseAsync(CancellationToken cancellationToken) => SignalAsync(Signals.Stop);
 
     public Task UnpauseAsync(CancellationToken cancellationToken) => SignalAsync(Signals.Continue);

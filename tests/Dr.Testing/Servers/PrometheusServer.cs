@@ -2,7 +2,7 @@ using System.Text.Json.Nodes;
 
 namespace Dr.Testing.Servers;
 
-/// <summary>Prometheus itself. Ready in about a second; it looks for what it is to fetch some seconds later.</summary>
+/// <summary>A real Prometheus server. Ready in about a second; it discovers its scrape targets a few seconds later.</summary>
 public sealed class PrometheusServer : IAsyncDisposable
 {
     private const int Port = 9090;
@@ -27,9 +27,9 @@ public sealed class PrometheusServer : IAsyncDisposable
 
     public string Url { get; }
 
-    /// <param name="configuration">As prometheus.yaml has it.</param>
-    /// <param name="files">By name: those that it refers to. They lie beside it.</param>
-    /// <exception cref="InvalidOperationException">It does not take the configuration, and why.</exception>
+    /// <param name="configuration">The contents of prometheus.yaml.</param>
+    /// <param name="files">The files that the configuration refers to, by name. They are written next to it.</param>
+    /// <exception cref="InvalidOperationException">Prometheus rejects the configuration. The message gives the reason.</exception>
     public static async Task<PrometheusServer> StartAsync(
         string configuration,
         IReadOnlyDictionary<string, string> files
@@ -46,8 +46,8 @@ public sealed class PrometheusServer : IAsyncDisposable
         return server;
     }
 
-    /// <summary>What its API knows, for example of <c>rules</c> or <c>targets</c>.</summary>
-    /// <exception cref="InvalidOperationException">It does not understand the question, and why.</exception>
+    /// <summary>Queries an API endpoint, for example <c>rules</c> or <c>targets</c>.</summary>
+    /// <exception cref="InvalidOperationException">Prometheus rejects the request. The message gives the reason.</exception>
     public async Task<JsonNode> AskAsync(string question)
     {
         using var response = await _client.GetAsync(new Uri($"{Url}/api/v1/{question}"));
@@ -55,8 +55,8 @@ public sealed class PrometheusServer : IAsyncDisposable
         return answer["data"] ?? throw new InvalidOperationException($"{question}: {answer["error"]}");
     }
 
-    /// <summary>The series that an expression has now.</summary>
-    /// <exception cref="InvalidOperationException">It is none, and why.</exception>
+    /// <summary>The series that an expression currently returns.</summary>
+    /// <exception cref="InvalidOperationException">The expression is invalid. The message gives the reason.</exception>
     public async Task<JsonArray> EvaluateAsync(string expression) =>
         (await AskAsync($"query?query={Uri.EscapeDataString(expression)}"))["result"]!.AsArray();
 

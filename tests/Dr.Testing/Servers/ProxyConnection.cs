@@ -5,7 +5,7 @@ using System.Text;
 
 namespace Dr.Testing.Servers;
 
-/// <summary>One client's connection through the proxy: two relays, and between them the faults.</summary>
+/// <summary>One client's connection through the proxy: a relay in each direction, with the faults applied.</summary>
 internal sealed class ProxyConnection(FaultProxy proxy, Socket client, IPEndPoint address, bool http)
 {
     private const int ChunkSize = 32 * 1024;
@@ -24,7 +24,7 @@ internal sealed class ProxyConnection(FaultProxy proxy, Socket client, IPEndPoin
         }
         catch (ObjectDisposedException)
         {
-            // it has ended by itself
+            // the connection is already closed
         }
     }
 
@@ -44,7 +44,7 @@ internal sealed class ProxyConnection(FaultProxy proxy, Socket client, IPEndPoin
         catch (Exception broken)
             when (broken is SocketException or OperationCanceledException or ObjectDisposedException)
         {
-            // why: one side is gone, by itself or by a fault; the other side has to see that too
+            // why: one side has disconnected or was cut by a fault; the other side must see that too
             Abort();
         }
         finally
@@ -95,7 +95,7 @@ internal sealed class ProxyConnection(FaultProxy proxy, Socket client, IPEndPoin
         CancellationToken cancellationToken
     )
     {
-        // why: a client that has begun its body reads the answer only after it; one that waits for "continue" never sends it
+        // why: a client that has started its body reads the response only after sending it; one that waits for "continue" never sends it
         if (!request.WaitsForContinue)
         {
             await foreach (var unused in reader.ReadBodyAsync(request.BodyLength, cancellationToken))

@@ -1,6 +1,6 @@
 namespace Dr.Testing.Servers;
 
-/// <summary>Which way the bytes go that a fault concerns.</summary>
+/// <summary>The direction of the traffic that a fault affects.</summary>
 public enum ProxyDirection
 {
     /// <summary>Requests and uploads.</summary>

@@ -5,8 +5,8 @@ using System.Text.RegularExpressions;
 namespace Dr.Testing.Servers;
 
 /// <summary>
-/// Something that goes wrong between a client and its server, until it is used up or cleared. Byte counts begin when the fault is
-/// added and run over all connections together.
+/// A fault between a client and its server, active until it is used up or cleared. Byte counts start when the fault is added and are summed
+/// over all connections.
 /// </summary>
 public sealed class ProxyFault
 {
@@ -27,12 +27,12 @@ public sealed class ProxyFault
         _description = description;
     }
 
-    /// <summary>How often it has happened.</summary>
+    /// <summary>How many times the fault has triggered.</summary>
     public int Exercised => Volatile.Read(ref _exercised);
 
     internal ProxyFaultKind Kind { get; }
 
-    /// <summary>Whether it happens at a byte that passes.</summary>
+    /// <summary>Whether the fault triggers at a byte offset.</summary>
     internal bool IsAtAByte => Kind is ProxyFaultKind.Cut or ProxyFaultKind.Stall or ProxyFaultKind.Flip;
 
     internal ProxyDirection Direction { get; }
@@ -60,7 +60,7 @@ public sealed class ProxyFault
     public static ProxyFault StallAfter(long bytes, ProxyDirection direction, int times = 1) =>
         new(ProxyFaultKind.Stall, direction, bytes, times, $"stall after {bytes} bytes {direction}");
 
-    /// <summary>Changes one bit of byte number <paramref name="bytes"/> + 1, as a disk does that rots.</summary>
+    /// <summary>Flips one bit of byte number <paramref name="bytes"/> + 1, which simulates bit rot.</summary>
     public static ProxyFault FlipAfter(long bytes, ProxyDirection direction) =>
         new(ProxyFaultKind.Flip, direction, bytes, 1, $"flip after {bytes} bytes {direction}");
 
@@ -72,7 +72,7 @@ public sealed class ProxyFault
             Body = replacement,
         };
 
-    /// <summary>Lets so many bytes pass per second and connection.</summary>
+    /// <summary>Limits each connection to the given bytes per second.</summary>
     public static ProxyFault Throttle(long bytesPerSecond, ProxyDirection direction) =>
         new(ProxyFaultKind.Throttle, direction, bytesPerSecond, int.MaxValue, $"{bytesPerSecond} bytes/s {direction}");
 
@@ -81,8 +81,8 @@ public sealed class ProxyFault
         new(ProxyFaultKind.Reset, ProxyDirection.ToServer, 0, times, "reset of new connections");
 
     /// <summary>
-    /// Answers the next <paramref name="times"/> requests (of those that <paramref name="when"/> says yes to) itself and keeps them
-    /// from the server. Only with <c>FaultProxy.BeforeHttp</c>.
+    /// Responds to the next <paramref name="times"/> requests that match <paramref name="when"/>, without forwarding them to the server.
+    /// Requires <c>FaultProxy.BeforeHttp</c>.
     /// </summary>
     public static ProxyFault Answer(
         HttpStatusCode status,
@@ -104,7 +104,7 @@ public sealed class ProxyFault
 
     public override string ToString() => _description;
 
-    /// <summary>How many of these bytes may pass before it happens; true when it happens after them.</summary>
+    /// <summary>How many of these bytes may pass, and whether the fault triggers after them.</summary>
     internal (int Allowed, bool Happens) Count(int bytes)
     {
         lock (_lock)
@@ -127,7 +127,7 @@ public sealed class ProxyFault
         }
     }
 
-    /// <summary>Takes one of its times, if any is left.</summary>
+    /// <summary>Consumes one of the remaining triggers, if any.</summary>
     internal bool TryUse()
     {
         lock (_lock)

@@ -6,9 +6,9 @@ using Amazon.S3.Model;
 namespace Dr.Testing.Servers;
 
 /// <summary>
-/// A real S3 server: Ceph's RADOS Gateway 16.2 in a container, storing in memory (8 GiB), one user, plain HTTP on a loopback
-/// address of its own. Ready in two to three seconds. It speaks path style, refuses the checksum trailers that newer SDKs send by
-/// default, and drops retention headers on multipart uploads.
+/// A real S3 server: Ceph's RADOS Gateway 16.2 in a container, with in-memory storage (8 GiB), one user, and plain HTTP on its own loopback
+/// address. Ready in two to three seconds. It uses path-style addressing, refuses the checksum trailers that newer SDKs send by default,
+/// and drops retention headers on multipart uploads.
 /// </summary>
 public sealed class RadosGateway : IAsyncDisposable
 {
@@ -64,7 +64,7 @@ public sealed class RadosGateway : IAsyncDisposable
         }
     }
 
-    /// <summary>A new, empty bucket; its name.</summary>
+    /// <summary>Creates an empty bucket and returns its name.</summary>
     public async Task<string> CreateBucketAsync(bool objectLock = false, CancellationToken cancellationToken = default)
     {
         var name = $"bucket-{Interlocked.Increment(ref _buckets)}";
@@ -74,7 +74,7 @@ public sealed class RadosGateway : IAsyncDisposable
         return name;
     }
 
-    /// <summary>Another user. It owns nothing; what it may do, the policies of buckets say.</summary>
+    /// <summary>Creates a user that owns nothing. Bucket policies define its permissions.</summary>
     public Task CreateUserAsync(string name, string secretKey, CancellationToken cancellationToken) =>
         _container.ExecAsync(
             [
@@ -89,11 +89,11 @@ public sealed class RadosGateway : IAsyncDisposable
             cancellationToken
         );
 
-    /// <summary>The SDK's bare client with what this server needs; through <paramref name="endpoint"/> when a proxy stands before it.</summary>
+    /// <summary>A plain SDK client configured for this server. Pass <paramref name="endpoint"/> to connect through a proxy.</summary>
     public AmazonS3Client CreateClient(Uri? endpoint = null, string? secretKey = null) =>
         ClientOf(endpoint ?? Endpoint, AccessKey, secretKey ?? SecretKey);
 
-    /// <summary>The same for any server and any user.</summary>
+    /// <summary>A plain SDK client for any server and user.</summary>
     internal static AmazonS3Client ClientOf(Uri endpoint, string accessKey, string secretKey) =>
         new(
             new BasicAWSCredentials(accessKey, secretKey),
@@ -108,7 +108,7 @@ public sealed class RadosGateway : IAsyncDisposable
             }
         );
 
-    /// <summary>Takes the gateway away at once: connections break, new ones are refused. What was stored stays.</summary>
+    /// <summary>Stops the gateway immediately: open connections break and new ones are refused. Stored data is kept.</summary>
     public async Task StopAsync(CancellationToken cancellationToken = default)
     {
         await _container.ExecAsync(

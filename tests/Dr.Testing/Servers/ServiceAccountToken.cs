@@ -5,7 +5,7 @@ using System.Text.Json.Nodes;
 
 namespace Dr.Testing.Servers;
 
-/// <summary>Tokens of service accounts as the API server issues them, with any end: of seconds, or in the past.</summary>
+/// <summary>Service account tokens in the API server's format, with any expiry time, even seconds away or in the past.</summary>
 internal static class ServiceAccountToken
 {
     public const string Issuer = "https://kubernetes.default.svc";

@@ -3,7 +3,7 @@ using System.Diagnostics;
 
 namespace Dr.Testing.Servers;
 
-/// <summary>A program of ours as a process of its own, for what happens to whole processes: signals, and death.</summary>
+/// <summary>Runs a Dr program as a separate process, for testing signals and kills.</summary>
 public sealed class ServiceProcess : IAsyncDisposable
 {
     private static readonly TimeSpan s_patience = TimeSpan.FromSeconds(60);
@@ -21,8 +21,8 @@ public sealed class ServiceProcess : IAsyncDisposable
 
     public int Id => _process.Id;
 
-    /// <param name="assembly">The program, as it lies beside the tests.</param>
-    /// <param name="folder">Where it runs, and where a later sweep finds it.</param>
+    /// <param name="assembly">The program's assembly in the test output folder.</param>
+    /// <param name="folder">The working directory, where a later sweep also finds the process.</param>
     /// <param name="arguments">Its command line.</param>
     public static ServiceProcess Start(string assembly, string folder, params string[] arguments)
     {
@@ -38,10 +38,10 @@ public sealed class ServiceProcess : IAsyncDisposable
         return new ServiceProcess(process);
     }
 
-    /// <summary>Whether it has complained of that so far.</summary>
+    /// <summary>Whether its error output so far contains the text.</summary>
     public bool HasSaid(string words) => _complaints.Any(line => line.Contains(words, StringComparison.Ordinal));
 
-    /// <exception cref="InvalidOperationException">It has ended, and what it said.</exception>
+    /// <exception cref="InvalidOperationException">The process has exited. The message includes its output.</exception>
     public void MustRun()
     {
         if (_process.HasExited)
@@ -52,8 +52,8 @@ public sealed class ServiceProcess : IAsyncDisposable
 
     public void Signal(int signal) => Signals.Send(_process.Id, signal);
 
-    /// <summary>Sends it, and waits for the end.</summary>
-    /// <returns>The exit code, and everything that was written.</returns>
+    /// <summary>Sends the signal and waits for the process to exit.</summary>
+    /// <returns>The exit code and all output.</returns>
     public async Task<(int Code, string Text)> EndAsync(int signal)
     {
         Signal(signal);

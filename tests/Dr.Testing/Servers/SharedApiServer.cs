@@ -3,9 +3,9 @@ using System.Collections.Concurrent;
 namespace Dr.Testing.Servers;
 
 /// <summary>
-/// One API server of each version for all tests of an assembly, started by the first that asks:
-/// <c>[assembly: AssemblyFixture(typeof(SharedApiServer))]</c>, then a constructor parameter. Tests use namespaces of their own; a test that
-/// stops the server, compacts its etcd or takes an API away starts its own.
+/// One API server per version, shared by all tests of an assembly and started on first use:
+/// <c>[assembly: AssemblyFixture(typeof(SharedApiServer))]</c>, then a constructor parameter. Tests use their own namespaces. A test that
+/// stops the server, compacts its etcd or removes an API starts its own server.
 /// </summary>
 public sealed class SharedApiServer : IAsyncDisposable
 {

@@ -3,9 +3,9 @@ using Dr.Testing.Datasets;
 namespace Dr.Testing.Servers;
 
 /// <summary>
-/// One cluster of three for all tests of a class or a collection, started by the first that asks: <c>IClassFixture&lt;SharedGalera&gt;</c>
-/// or <c>ICollectionFixture&lt;SharedGalera&gt;</c>, then a constructor parameter. It takes packets of 64 MiB. Tests use schemas of their
-/// own, and leave every node synced.
+/// One three-node cluster, shared by all tests of a class or collection and started on first use: <c>IClassFixture&lt;SharedGalera&gt;</c>
+/// or <c>ICollectionFixture&lt;SharedGalera&gt;</c>, then a constructor parameter. It accepts packets of 64 MiB. Tests use their own
+/// schemas and must leave every node synced.
 /// </summary>
 public sealed class SharedGalera : IAsyncDisposable
 {

@@ -3,8 +3,9 @@ using Dr.Testing.Datasets;
 namespace Dr.Testing.Servers;
 
 /// <summary>
-/// One MariaDB for all tests of an assembly, started by the first that asks: <c>[assembly: AssemblyFixture(typeof(SharedMariaDb))]</c>,
-/// then a constructor parameter. It takes packets of 64 MiB. Tests use schemas of their own; a test that stops the server or changes its variables starts its own.
+/// One MariaDB, shared by all tests of an assembly and started on first use: <c>[assembly: AssemblyFixture(typeof(SharedMariaDb))]</c>,
+/// then a constructor parameter. It accepts packets of 64 MiB. Tests use their own schemas. A test that stops the server or changes its
+/// variables starts its own server.
 /// </summary>
 public sealed class SharedMariaDb : IAsyncDisposable
 {

@@ -1,8 +1,8 @@
 namespace Dr.Testing.Servers;
 
 /// <summary>
-/// One MinIO for all tests of an assembly, started by the first that asks: <c>[assembly: AssemblyFixture(typeof(SharedMinio))]</c>, then a
-/// constructor parameter. Tests use buckets of their own; a test that fills its disk starts its own instead.
+/// One MinIO, shared by all tests of an assembly and started on first use: <c>[assembly: AssemblyFixture(typeof(SharedMinio))]</c>, then a
+/// constructor parameter. Tests use their own buckets. A test that fills the disk starts its own server.
 /// </summary>
 public sealed class SharedMinio : IAsyncDisposable
 {

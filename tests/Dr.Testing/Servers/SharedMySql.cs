@@ -3,8 +3,9 @@ using Dr.Testing.Datasets;
 namespace Dr.Testing.Servers;
 
 /// <summary>
-/// One MySQL 9 for all tests of an assembly, started by the first that asks: <c>[assembly: AssemblyFixture(typeof(SharedMySql))]</c>,
-/// then a constructor parameter. It takes packets of 64 MiB. Tests use schemas of their own; a test that stops the server or changes its variables starts its own.
+/// One MySQL 9, shared by all tests of an assembly and started on first use: <c>[assembly: AssemblyFixture(typeof(SharedMySql))]</c>, then
+/// a constructor parameter. It accepts packets of 64 MiB. Tests use their own schemas. A test that stops the server or changes its
+/// variables starts its own server.
 /// </summary>
 public sealed class SharedMySql : IAsyncDisposable
 {

@@ -1,9 +1,9 @@
 namespace Dr.Testing.Servers;
 
 /// <summary>
-/// One S3 server for all tests of an assembly, started by the first that asks:
-/// <c>[assembly: AssemblyFixture(typeof(SharedRadosGateway))]</c>, then a constructor parameter. Tests use buckets of their own;
-/// a test that stops or pauses the server starts its own instead.
+/// One S3 server, shared by all tests of an assembly and started on first use:
+/// <c>[assembly: AssemblyFixture(typeof(SharedRadosGateway))]</c>, then a constructor parameter. Tests use their own buckets. A test that
+/// stops or pauses the server starts its own.
 /// </summary>
 public sealed class SharedRadosGateway : IAsyncDisposable
 {

@@ -2,7 +2,7 @@ using System.Runtime.InteropServices;
 
 namespace Dr.Testing.Servers;
 
-/// <summary>Signals to a process by its number.</summary>
+/// <summary>Sends signals to a process by PID.</summary>
 public static partial class Signals
 {
     public const int HangUp = 1;
@@ -12,7 +12,7 @@ public static partial class Signals
     public const int Continue = 18;
     public const int Stop = 19;
 
-    /// <summary>Sends it; false when there is no such process any more.</summary>
+    /// <summary>Sends the signal. Returns false if the process no longer exists.</summary>
     public static bool Send(int processId, int signal) => SendSignal(processId, signal) == 0;
 
     [LibraryImport("libc", EntryPoint = "kill", SetLastError = true)]

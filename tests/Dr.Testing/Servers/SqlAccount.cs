@@ -1,4 +1,4 @@
 namespace Dr.Testing.Servers;
 
-/// <summary>An account of a server, with its password in a file that only its owner can read, as our programs want it.</summary>
+/// <summary>A database account. Its password is in a file that only the owner can read, as Dr requires.</summary>
 public sealed record SqlAccount(string User, string Password, string PasswordFile);

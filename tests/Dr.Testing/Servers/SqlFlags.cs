@@ -3,7 +3,7 @@ namespace Dr.Testing.Servers;
 /// <summary>The command line that MariaDB and MySQL have in common.</summary>
 internal static class SqlFlags
 {
-    // why: what a power cut of the machine would lose is no matter here, what a killed process loses is: the page cache survives it
+    // why: data must survive a killed process but not a power cut, so the page cache is enough
     private static readonly string[] s_quick =
     [
         "--innodb-flush-method=nosync",
@@ -12,7 +12,7 @@ internal static class SqlFlags
         "--pid-file=server.pid",
     ];
 
-    /// <summary>The data directory first, as the images' entry points want it, then flags.</summary>
+    /// <summary>The data directory comes first, as the images' entry points require, followed by the flags.</summary>
     public static IEnumerable<string> Of(SqlPlace place, SqlServerOptions options)
     {
         var data = options.DiskMiB is null ? Path.Combine(place.Folder, "data") : SmallDisk;
@@ -29,7 +29,7 @@ internal static class SqlFlags
         ];
     }
 
-    /// <summary>Last, so that a test has the last word.</summary>
+    /// <summary>These come last, so that a test can override any flag.</summary>
     public static IEnumerable<string> Variables(SqlServerOptions options) =>
         options.Variables.Select(one => $"--{one.Key}={one.Value}");
 

@@ -4,8 +4,8 @@ using MySqlConnector;
 namespace Dr.Testing.Servers;
 
 /// <summary>
-/// A real MariaDB or MySQL in a container, on a loopback address of its own, port 3306, and on a socket. Its data outlives a stop
-/// and a kill, and is gone when it is disposed of. Reads and writes here go without any of our own code.
+/// A real MariaDB or MySQL in a container, on port 3306 of its own loopback address and on a socket. Its data survives a stop or a kill,
+/// and is deleted on disposal. Reads and writes through this class do not use Dr's code.
 /// </summary>
 public abstract class SqlServer : IAsyncDisposable
 {
@@ -32,7 +32,7 @@ public abstract class SqlServer : IAsyncDisposable
     /// <summary>A folder that the server sees under the same path.</summary>
     public string Folder => _place.Folder;
 
-    /// <summary>The files a client needs, or nothing when the server was not asked for TLS.</summary>
+    /// <summary>The TLS files that a client needs, or null if TLS was not requested.</summary>
     public TestCertificates? Certificates => _place.Certificates;
 
     /// <summary>The table that lists its sessions.</summary>
@@ -41,10 +41,10 @@ public abstract class SqlServer : IAsyncDisposable
     /// <summary>Its stock client, inside the container.</summary>
     private protected abstract string Client { get; }
 
-    /// <summary>root, with the password in a file as our programs want it.</summary>
+    /// <summary>The root account, with its password in a file as Dr requires.</summary>
     public SqlAccount Root => AccountOf(RootUser, RootPassword);
 
-    /// <summary>A connection of the bare driver, open; root's unless another account is given.</summary>
+    /// <summary>Opens a plain driver connection, as root unless another account is given.</summary>
     public async Task<MySqlConnection> OpenAsync(
         string? schema = null,
         SqlAccount? account = null,
@@ -64,7 +64,7 @@ public abstract class SqlServer : IAsyncDisposable
         }
     }
 
-    /// <summary>Runs one or several statements, divided by semicolons.</summary>
+    /// <summary>Runs one or more statements, separated by semicolons.</summary>
     public async Task ExecuteAsync(string sql, string? schema = null, CancellationToken cancellationToken = default)
     {
         await using var connection = await OpenAsync(schema, cancellationToken: cancellationToken);
@@ -72,14 +72,14 @@ public abstract class SqlServer : IAsyncDisposable
         await command.ExecuteNonQueryAsync(cancellationToken);
     }
 
-    /// <summary>The first value of the first row as text; nothing when it is NULL or there is no row.</summary>
+    /// <summary>The first value of the first row as text, or null if it is NULL or there is no row.</summary>
     public async Task<string?> ScalarAsync(
         string sql,
         string? schema = null,
         CancellationToken cancellationToken = default
     ) => (await RowsAsync(sql, schema, cancellationToken)).FirstOrDefault()?[0];
 
-    /// <summary>All rows as text; what has no text in .NET (zero dates, large decimals) is cast by the caller's SQL.</summary>
+    /// <summary>All rows as text. The caller's SQL must cast values that .NET cannot represent (zero dates, large decimals).</summary>
     public async Task<IReadOnlyList<IReadOnlyList<string?>>> RowsAsync(
         string sql,
         string? schema = null,
@@ -98,7 +98,9 @@ public abstract class SqlServer : IAsyncDisposable
         return rows;
     }
 
-    /// <summary>A new, empty schema; its name. In what the server's own defaults say, unless told: <c>CHARACTER SET utf8mb3</c>.</summary>
+    /// <summary>
+    /// Creates an empty schema and returns its name. Options such as <c>CHARACTER SET utf8mb3</c> override the server's defaults.
+    /// </summary>
     public async Task<string> CreateSchemaAsync(string options = "", CancellationToken cancellationToken = default)
     {
         var name = UnusedSchema();
@@ -106,10 +108,12 @@ public abstract class SqlServer : IAsyncDisposable
         return name;
     }
 
-    /// <summary>A name that no schema of any server of these tests has yet: one that was captured may be restored on another.</summary>
+    /// <summary>A schema name that is unused on all test servers, because a captured schema may be restored on another server.</summary>
     public string UnusedSchema() => $"test_{Interlocked.Increment(ref s_schemas)}";
 
-    /// <summary>An account that may come from anywhere, with a password of its own and these rights: <c>"SELECT ON test_1.*"</c>.</summary>
+    /// <summary>
+    /// Creates an account that can connect from any host, with its own password and grants such as <c>"SELECT ON test_1.*"</c>.
+    /// </summary>
     public async Task<SqlAccount> CreateUserAsync(
         string name,
         IEnumerable<string> grants,
@@ -123,10 +127,10 @@ public abstract class SqlServer : IAsyncDisposable
         return account;
     }
 
-    /// <summary>Loads a file of SQL with the server's own stock client, as root; <c>DELIMITER</c> works as there.</summary>
+    /// <summary>Loads an SQL file as root with the server's stock client, so <c>DELIMITER</c> is supported.</summary>
     public async Task LoadAsync(string file, string? schema = null, CancellationToken cancellationToken = default)
     {
-        // why: only its folder is seen inside the container
+        // why: only the server's folder is visible inside the container
         var copy = Path.Combine(Folder, $"load-{Path.GetFileName(Path.GetRandomFileName())}.sql");
         File.Copy(file, copy);
         try
@@ -141,7 +145,7 @@ public abstract class SqlServer : IAsyncDisposable
         }
     }
 
-    /// <summary>Ends all connections of one account, as an administrator does; how many there were.</summary>
+    /// <summary>Kills all connections of one account and returns their number.</summary>
     public async Task<int> KillConnectionsAsync(string user, CancellationToken cancellationToken = default)
     {
         var found = await RowsAsync(
@@ -156,19 +160,19 @@ public abstract class SqlServer : IAsyncDisposable
         return found.Count;
     }
 
-    /// <summary>Ends the server in order.</summary>
+    /// <summary>Stops the server gracefully.</summary>
     public Task StopAsync(CancellationToken cancellationToken = default) => _container.StopAsync(cancellationToken);
 
-    /// <summary>Ends the server as <c>kill -9</c> does.</summary>
+    /// <summary>Kills the server, like <c>kill -9</c>.</summary>
     public Task KillAsync(CancellationToken cancellationToken = default) => _container.KillAsync(cancellationToken);
 
-    /// <summary>Freezes it: connections stay open, nothing answers.</summary>
+    /// <summary>Freezes the server. Its connections stay open but it does not respond.</summary>
     public Task PauseAsync(CancellationToken cancellationToken = default) => _container.PauseAsync(cancellationToken);
 
     public Task UnpauseAsync(CancellationToken cancellationToken = default) =>
         _container.UnpauseAsync(cancellationToken);
 
-    /// <summary>Starts the server on the data it has, and waits until it answers.</summary>
+    /// <summary>Starts the server on its existing data and waits until it responds.</summary>
     public async Task StartAgainAsync(CancellationToken cancellationToken = default)
     {
         await _container.StartAsync(cancellationToken);
@@ -176,7 +180,7 @@ public abstract class SqlServer : IAsyncDisposable
         {
             await AwaitAsync(cancellationToken);
         }
-        // why: after a kill a MariaDB may crash at its start, and its unit starts it once more
+        // why: after a kill, MariaDB may crash at startup, and its systemd unit would restart it
         catch (InvalidOperationException) when (Client == "mariadb")
         {
             await _container.StartAsync(cancellationToken);
@@ -206,7 +210,9 @@ public abstract class SqlServer : IAsyncDisposable
         GC.SuppressFinalize(this);
     }
 
-    /// <summary>The stock client with a line of the shell: options, a schema, redirections of files in <see cref="Folder"/>.</summary>
+    /// <summary>
+    /// Runs the stock client with a shell command line: options, a schema, and redirections of files in <see cref="Folder"/>.
+    /// </summary>
     public Task<ToolResult> ClientAsync(string line, CancellationToken cancellationToken = default) =>
         _container.RunAsync(
             ["sh", "-c", $"exec {Client} --no-defaults -uroot --socket='{Socket}' {line}"],
@@ -230,7 +236,7 @@ public abstract class SqlServer : IAsyncDisposable
         }
     }
 
-    // why: a server that a killed test left behind may answer on the address that is ours now
+    // why: a server left by a killed test may respond on the address that this server now uses
     private async Task<bool> AnswersAsync(CancellationToken cancellationToken)
     {
         try
@@ -251,7 +257,7 @@ public abstract class SqlServer : IAsyncDisposable
             )
             : false;
 
-    /// <summary>For the bare driver. Nothing is pooled: a connection of the tests ends where it is closed.</summary>
+    /// <summary>A connection string for the plain driver. Pooling is off, so closing a connection really closes it.</summary>
     public string ConnectionString(string? schema = null, SqlAccount? account = null) =>
         new MySqlConnectionStringBuilder
         {

@@ -1,14 +1,14 @@
 namespace Dr.Testing.Servers;
 
-/// <summary>What a MariaDB or MySQL of the tests is to be like; the default is plain TCP, a binary log and GTIDs.</summary>
+/// <summary>Options for a test MariaDB or MySQL server. The default is plain TCP, a binary log and GTIDs.</summary>
 public sealed record SqlServerOptions
 {
     /// <value>Server variables, as on its command line: <c>["max_allowed_packet"] = "1M"</c>, <c>["sql_mode"] = "ANSI_QUOTES"</c>.</value>
     public IReadOnlyDictionary<string, string> Variables { get; init; } = new Dictionary<string, string>();
 
     /// <value>
-    /// The server shows a certificate that <see cref="SqlServer.Certificates"/> vouches for and checks those of clients. Off by
-    /// default: MariaDB 10.11 then speaks no TLS, the others show a certificate of their own making.
+    /// The server presents a certificate from <see cref="SqlServer.Certificates"/> and verifies client certificates. Off by default:
+    /// MariaDB 10.11 then has no TLS, and the other servers present a certificate that they generate.
     /// </value>
     public bool Tls { get; init; }
 
@@ -16,8 +16,8 @@ public sealed record SqlServerOptions
     public bool BinaryLog { get; init; } = true;
 
     /// <value>
-    /// When set, the data lies on a disk in memory of that size: it fills up, and a stopped server loses it. An empty server takes
-    /// about 50 (MariaDB) or 100 (MySQL).
+    /// If set, the data is on an in-memory disk of this size, which can fill up and is lost when the server stops. An empty server uses
+    /// about 50 MiB (MariaDB) or 100 MiB (MySQL).
     /// </value>
     public int? DiskMiB { get; init; }
 

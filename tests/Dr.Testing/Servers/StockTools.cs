@@ -3,7 +3,7 @@ using System.Diagnostics;
 namespace Dr.Testing.Servers;
 
 /// <summary>
-/// Tools that are not ours, whose word counts: what they say of our files and what ours says of theirs. Installed by
+/// Third-party reference tools, used to check that they read Dr's files and that Dr reads theirs. Installed by
 /// <c>eng/packages.sh tests</c>, <c>eng/etcd.sh</c> and <c>eng/mariadb.sh</c>.
 /// </summary>
 public static class StockTools
@@ -16,7 +16,7 @@ public static class StockTools
 
     public const string Alertmanager = "prometheus-alertmanager";
 
-    /// <summary>The browser that people have.</summary>
+    /// <summary>A real browser.</summary>
     public const string Chromium = "/usr/bin/chromium";
 
     /// <summary>With <c>-m jsonschema</c> it validates documents: package python3-jsonschema.</summary>
@@ -29,7 +29,7 @@ public static class StockTools
 
     public static string Etcdctl(EtcdVersion version) => version.Binary("etcdctl");
 
-    /// <summary>The offline tool of etcd 3.5; 3.4 has none, there <c>etcdctl snapshot</c> does its work.</summary>
+    /// <summary>The offline tool of etcd 3.5. Version 3.4 uses <c>etcdctl snapshot</c> instead.</summary>
     public static string Etcdutl(EtcdVersion version) => version.Binary("etcdutl");
 
     /// <summary>One of MariaDB's programs, or <c>mydumper</c> or <c>myloader</c>.</summary>
@@ -37,8 +37,8 @@ public static class StockTools
         TestCache.Require(Path.Combine("mariadb", "10.11", "bin", name), "eng/mariadb.sh");
 
     /// <summary>
-    /// Runs a tool to its end. Secrets go through <paramref name="environment"/> or <paramref name="input"/>, never the arguments.
-    /// A tool that does not start is an error; one that fails is a result.
+    /// Runs a tool until it exits. Pass secrets through <paramref name="environment"/> or <paramref name="input"/>, never as arguments.
+    /// Throws if the tool cannot start; a non-zero exit code is returned in the result.
     /// </summary>
     public static async Task<ToolResult> RunAsync(
         string program,
@@ -91,7 +91,7 @@ public static class StockTools
         }
         catch (IOException)
         {
-            // why: the tool ended before it had read everything; its exit code tells whether that was an error
+            // why: the tool exited before reading all its input; its exit code shows whether that was an error
         }
     }
 }

@@ -1,6 +1,6 @@
 namespace Dr.Testing.Servers;
 
-/// <summary>The folder where <c>eng/</c> keeps what is slow to make: <c>$DR_CACHE</c>, else <c>~/.cache/dr</c>.</summary>
+/// <summary>The folder where <c>eng/</c> caches files that are slow to build: <c>$DR_CACHE</c>, or <c>~/.cache/dr</c> by default.</summary>
 public static class TestCache
 {
     public static string Folder { get; } =
@@ -8,7 +8,7 @@ public static class TestCache
             ? folder
             : Path.Combine(Environment.GetFolderPath(Environment.SpecialFolder.UserProfile), ".cache", "dr");
 
-    /// <summary>A file below the cache; a missing one is an error that says which script makes it.</summary>
+    /// <summary>A file in the cache. If it is missing, the error names the script that creates it.</summary>
     public static string Require(string relativePath, string madeBy)
     {
         var path = Path.Combine(Folder, relativePath);

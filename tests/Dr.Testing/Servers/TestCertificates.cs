@@ -5,8 +5,9 @@ using System.Security.Cryptography.X509Certificates;
 namespace Dr.Testing.Servers;
 
 /// <summary>
-/// A certificate authority of a test's own with one server certificate (for the given addresses and names, good for clients too, as etcd's
-/// peers need it) and one client certificate. Names are empty on purpose: etcd takes a client's common name for its user.
+/// A CA for one test, with one client certificate and one server certificate. The server certificate covers the given addresses and names,
+/// and is also valid for client authentication, as etcd peers require. Common names are empty on purpose, because etcd uses a client's
+/// common name as its user name.
 /// </summary>
 public sealed class TestCertificates
 {

@@ -1,8 +1,8 @@
 namespace Dr.Testing.Servers;
 
 /// <summary>
-/// A folder of one test's own, removed on disposal. What a killed test process left behind is removed by the next one that asks
-/// for a folder; the servers it left running are ended first.
+/// A folder for one test, removed on disposal. Folders left by a killed test process are removed by the next process that creates one,
+/// after it has stopped any servers still running in them.
 /// </summary>
 public sealed class TestFolder : IAsyncDisposable, IDisposable
 {
@@ -42,7 +42,7 @@ public sealed class TestFolder : IAsyncDisposable, IDisposable
         return ValueTask.CompletedTask;
     }
 
-    /// <summary>Notes beside a server's data who runs on it, for the sweep.</summary>
+    /// <summary>Records a server's process next to its data, for the sweep.</summary>
     internal static void NoteProcess(string folder, int id)
     {
         if (ProcessIdentity.Of(id) is { } identity)
@@ -87,7 +87,7 @@ public sealed class TestFolder : IAsyncDisposable, IDisposable
         }
         catch (IOException)
         {
-            // why: another test process sweeps at the same moment, or the server is still ending; the next sweep has it
+            // why: another test process is sweeping, or the server is still exiting; the next sweep removes the folder
         }
     }
 }

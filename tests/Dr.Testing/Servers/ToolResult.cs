@@ -2,12 +2,12 @@ using System.Text;
 
 namespace Dr.Testing.Servers;
 
-/// <summary>How a stock tool ended and what it said.</summary>
+/// <summary>The exit code and output of a stock tool.</summary>
 public sealed record ToolResult(string Command, int ExitCode, byte[] OutputBytes, string Error)
 {
     public string Output => Encoding.UTF8.GetString(OutputBytes);
 
-    /// <summary>Itself when the tool succeeded; otherwise fails with what the tool said.</summary>
+    /// <summary>Returns this result if the tool succeeded; otherwise throws with the tool's output.</summary>
     public ToolResult Succeeded() =>
         ExitCode == 0
             ? this

@@ -1,23 +1,23 @@
 namespace Dr.Testing.Servers;
 
-/// <summary>Awaits a condition of something outside this process.</summary>
+/// <summary>Waits for a condition outside this process.</summary>
 public static class Waiting
 {
     /// <summary>
-    /// How long a scene may take to be set: servers that start, processes that end. Seconds on a quiet machine, minutes on one that is busy
-    /// with others. What the product promises is never measured by it.
+    /// The timeout for test setup, such as servers starting or processes exiting. Setup takes seconds on an idle machine and minutes on a
+    /// busy one. Never use it to check the product's own time limits.
     /// </summary>
     public static readonly TimeSpan Patience = TimeSpan.FromMinutes(5);
 
     private static readonly TimeSpan s_pause = TimeSpan.FromMilliseconds(25);
     private static readonly TimeSpan s_longestPause = TimeSpan.FromMilliseconds(200);
 
-    // why: a server that is still starting may take a question and never answer it
+    // why: a server that is still starting may accept a request and never respond
     private static readonly TimeSpan s_oneAnswer = TimeSpan.FromSeconds(30);
 
     /// <summary>
-    /// Asks until the answer is yes; after <paramref name="limit"/> fails with what was awaited. A question that gives up without an
-    /// answer is asked again.
+    /// Polls until the condition is true. After <paramref name="limit"/>, fails with a description of the condition. A check that times out
+    /// is retried.
     /// </summary>
     public static async Task UntilAsync(
         string what,
@@ -43,7 +43,7 @@ public static class Waiting
         }
     }
 
-    // why: a question that starts a program takes the processor from what is awaited, so there is a pause as long as the question took
+    // why: a check that starts a program takes CPU from the awaited process, so pause for as long as the check took
     private static TimeSpan PauseAfter(long asked)
     {
         var took = TimeProvider.System.GetElapsedTime(asked);

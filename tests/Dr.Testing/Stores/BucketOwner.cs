@@ -5,7 +5,7 @@ using Xunit;
 
 namespace Dr.Testing.Stores;
 
-/// <summary>What the owner of a test's bucket can do to it, with the SDK's own client.</summary>
+/// <summary>Operations of a test bucket's owner, through the plain SDK client.</summary>
 public sealed class BucketOwner(S3StoreOptions bucket) : IDisposable
 {
     public AmazonS3Client Client { get; } = S3TestStores.Client(bucket.Endpoint!);

@@ -2,15 +2,15 @@ using Xunit;
 
 namespace Dr.Testing.Stores;
 
-/// <summary>Which calls of a store go wrong, and how. A fault that never struck fails the test: it proved nothing.</summary>
+/// <summary>Defines which store calls fail, and how. A fault that never triggers fails the test, because it proved nothing.</summary>
 public sealed class FaultScript
 {
     private readonly Lock _lock = new();
     private readonly List<StoreFault> _faults = [];
 
-    /// <param name="verb">The call to strike.</param>
-    /// <param name="nth">Which of the calls that match, from 1.</param>
-    /// <param name="about">Text that the key or prefix must hold; empty for any.</param>
+    /// <param name="verb">The operation to fail.</param>
+    /// <param name="nth">Which matching call fails, counted from 1.</param>
+    /// <param name="about">Text that the key or prefix must contain; empty matches any.</param>
     public StoreFault On(StoreVerb verb, int nth = 1, string about = "")
     {
         var fault = new StoreFault(verb, nth, about);

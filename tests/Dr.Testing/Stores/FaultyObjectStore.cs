@@ -3,7 +3,7 @@ using Dr.Stores;
 
 namespace Dr.Testing.Stores;
 
-/// <summary>A store that fails where a script says so, and is the inner store otherwise.</summary>
+/// <summary>A store that injects the faults of a script, and otherwise delegates to the inner store.</summary>
 public sealed class FaultyObjectStore(IObjectStore inner, FaultScript script) : IObjectStore
 {
     public string Description => inner.Description;

@@ -2,7 +2,7 @@ using Dr.Stores;
 
 namespace Dr.Testing.Stores;
 
-/// <summary>A store whose index has lost one object: it is there, and no listing shows it.</summary>
+/// <summary>A store that omits one existing object from all listings.</summary>
 public sealed class ForgetfulObjectStore(IObjectStore inner, ObjectKey forgotten) : IObjectStore
 {
     public string Description => inner.Description;

@@ -4,7 +4,7 @@ using Dr.Stores;
 
 namespace Dr.Testing.Stores;
 
-/// <summary>The fake: a store that keeps every promise of the contract, in memory.</summary>
+/// <summary>An in-memory fake that implements the full store contract.</summary>
 public sealed class InMemoryObjectStore(TimeProvider? clock = null) : IObjectStore
 {
     private readonly ConcurrentDictionary<string, StoredObject> _objects = new(StringComparer.Ordinal);
@@ -14,7 +14,7 @@ public sealed class InMemoryObjectStore(TimeProvider? clock = null) : IObjectSto
 
     public StoreCapabilities Capabilities => StoreCapabilities.AtomicCreate | StoreCapabilities.AtomicCreateOfAnySize;
 
-    /// <summary>Damages the store behind its back: what tests of verification need and no store offers.</summary>
+    /// <summary>Overwrites an object to simulate damage for verification tests. The store contract has no such operation.</summary>
     public void Overwrite(ObjectKey key, byte[] content) =>
         _objects[key.ToString()] = new StoredObject(content, _clock.GetUtcNow());
 

@@ -2,7 +2,7 @@ using Dr.Stores;
 
 namespace Dr.Testing.Stores;
 
-/// <summary>A store as a process sees it that is killed after so many deletes: nothing it does from then on arrives.</summary>
+/// <summary>Simulates a process that is killed after the given number of deletes: no later operation reaches the store.</summary>
 public sealed class MortalObjectStore(IObjectStore inner, int deletes) : IObjectStore
 {
     private int _left = deletes;

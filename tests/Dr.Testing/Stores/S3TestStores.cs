@@ -8,7 +8,7 @@ using Dr.Testing.Servers;
 
 namespace Dr.Testing.Stores;
 
-/// <summary>Stores of ours in a real S3 server. Credentials reach them as they do in production: environment or profile file.</summary>
+/// <summary>Dr stores on a real S3 server. As in production, credentials come from the environment or a profile file.</summary>
 public static class S3TestStores
 {
     /// <summary>A profile with the credentials of <see cref="GarageServer"/>; the file is named by AWS_SHARED_CREDENTIALS_FILE.</summary>
@@ -45,7 +45,7 @@ public static class S3TestStores
             )
         );
 
-    /// <summary>Few and quick attempts, so that tests of failures end soon.</summary>
+    /// <summary>A few fast retries, so that failure tests finish quickly.</summary>
     public static RetryOptions QuickRetry { get; } =
         new()
         {
@@ -73,14 +73,14 @@ public static class S3TestStores
     public static async Task<S3ObjectStore> CreateAsync(RadosGateway gateway, CancellationToken cancellationToken) =>
         Open(await BucketAsync(gateway, objectLock: false, cancellationToken));
 
-    /// <summary>A new bucket, as its owner opens it.</summary>
+    /// <summary>Creates a bucket and returns its owner's options.</summary>
     public static async Task<S3StoreOptions> BucketAsync(
         RadosGateway gateway,
         bool objectLock,
         CancellationToken cancellationToken
     ) => Options(gateway, await gateway.CreateBucketAsync(objectLock, cancellationToken));
 
-    /// <summary>A new bucket, as its owner opens it: all puts are conditional.</summary>
+    /// <summary>Creates a bucket and returns its owner's options. All puts are conditional.</summary>
     public static async Task<S3StoreOptions> BucketAsync(
         MinioServer minio,
         bool objectLock,
@@ -94,13 +94,13 @@ public static class S3TestStores
         return Options(minio.Endpoint, bucket) with { ConditionalPuts = S3ConditionalPuts.All };
     }
 
-    /// <summary>The SDK's bare client with the keys of one of <see cref="Roles"/>, or with those of the owner of all buckets.</summary>
+    /// <summary>A plain SDK client with the keys of one of <see cref="Roles"/>, or of the owner of all buckets.</summary>
     public static AmazonS3Client Client(Uri endpoint, string? role = null) =>
         role is null
             ? RadosGateway.ClientOf(endpoint, RadosGateway.UserAccessKey, RadosGateway.UserSecretKey)
             : RadosGateway.ClientOf(endpoint, role, SecretOf(role));
 
-    /// <summary>A file of profiles with the keys of the owner of all buckets, for whoever does not get the environment of the tests.</summary>
+    /// <summary>A profile file with the bucket owner's keys, for processes that do not inherit the test environment.</summary>
     public static string OwnersProfile => Profile("default", RadosGateway.UserAccessKey, RadosGateway.UserSecretKey);
 
     private static string CredentialsFile => Path.Combine(Path.GetTempPath(), $"dr-test-aws-{Environment.ProcessId}");
@@ -108,8 +108,8 @@ public static class S3TestStores
     private static string Profile(string name, string accessKey, string secretKey) =>
         $"[{name}]\naws_access_key_id = {accessKey}\naws_secret_access_key = {secretKey}\n";
 
-    // why: the SDK reads environment and file once, when it is first used, whoever uses it; RADOS Gateway and MinIO have the same owner
-#pragma warning disable CA2255 // why: a test kit is as good as an application here
+    // why: the SDK reads the environment and the file only once, on first use by any test; RADOS Gateway and MinIO have the same owner
+#pragma warning disable CA2255 // why: the test kit acts as an application here
     [ModuleInitializer]
 #pragma warning restore CA2255
     internal static void PrepareCredentials()
@@ -125,7 +125,7 @@ public static class S3TestStores
         Environment.SetEnvironmentVariable("AWS_SHARED_CREDENTIALS_FILE", CredentialsFile);
         Environment.SetEnvironmentVariable("AWS_ACCESS_KEY_ID", RadosGateway.UserAccessKey);
         Environment.SetEnvironmentVariable("AWS_SECRET_ACCESS_KEY", RadosGateway.UserSecretKey);
-        // why: whoever names no region has the SDK ask the cloud below this machine, and wait for it where there is none
+        // why: without a region, the SDK would query the instance metadata service, and wait for a timeout if there is none
         Environment.SetEnvironmentVariable("AWS_EC2_METADATA_DISABLED", "true");
     }
 }

@@ -3,7 +3,7 @@ using Xunit;
 
 namespace Dr.Testing.Stores;
 
-/// <summary>Short forms for tests.</summary>
+/// <summary>Shortcuts for tests.</summary>
 public static class StoreExtensions
 {
     public static Task PutAsync(

@@ -2,7 +2,7 @@ using Dr.Stores;
 
 namespace Dr.Testing.Stores;
 
-/// <summary>One scripted fault: strikes once, at the nth call of its verb whose key or prefix holds the given text.</summary>
+/// <summary>One scripted fault. It triggers once, at the nth call of its operation whose key or prefix contains the given text.</summary>
 public sealed class StoreFault
 {
     internal StoreFault(StoreVerb verb, int nth, string about) => (Verb, Nth, About) = (verb, nth, about);
@@ -19,10 +19,10 @@ public sealed class StoreFault
 
     internal StoreErrorKind Kind { get; private set; } = StoreErrorKind.Unavailable;
 
-    /// <summary>After how many bytes or entries of the stream or the listing it strikes; null: before anything is done.</summary>
+    /// <summary>The number of stream bytes or listing entries after which it triggers; null triggers before the operation starts.</summary>
     internal long? After { get; private set; }
 
-    /// <summary>Whether the store has done the work when it fails, as when an answer is lost.</summary>
+    /// <summary>Whether the operation completes before the failure, as when a response is lost.</summary>
     internal bool AfterDone { get; private set; }
 
     internal Task? Gate { get; private set; }
@@ -30,13 +30,13 @@ public sealed class StoreFault
     /// <summary>Fails the call.</summary>
     public void Fail(StoreErrorKind kind = StoreErrorKind.Unavailable) => Kind = kind;
 
-    /// <summary>Does the work, then fails: the answer is lost on its way back.</summary>
+    /// <summary>Completes the operation and then fails, which simulates a lost response.</summary>
     public void LoseAnswer() => AfterDone = true;
 
-    /// <summary>Breaks the stream of a Put or an Open after so many bytes, or a listing after so many entries.</summary>
+    /// <summary>Breaks the stream of a Put or an Open after the given number of bytes, or a listing after that many entries.</summary>
     public void CutAfter(long count, StoreErrorKind kind = StoreErrorKind.Unavailable) => (After, Kind) = (count, kind);
 
-    /// <summary>Holds the call until the task ends; then it goes on unharmed.</summary>
+    /// <summary>Blocks the call until the task completes, and then lets it continue normally.</summary>
     public void HoldUntil(Task gate) => Gate = gate;
 
     internal StoreException Strike()

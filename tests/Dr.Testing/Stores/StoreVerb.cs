@@ -1,6 +1,6 @@
 namespace Dr.Testing.Stores;
 
-/// <summary>What can be asked of a store: where a scripted fault strikes.</summary>
+/// <summary>The store operations that a scripted fault can target.</summary>
 public enum StoreVerb
 {
     Put,

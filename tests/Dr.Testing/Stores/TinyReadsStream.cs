@@ -2,7 +2,9 @@ using Dr.Stores;
 
 namespace Dr.Testing.Stores;
 
-/// <summary>What pipelines hand to a store: no length, no seeking, reads of odd small sizes; may fail at the end.</summary>
+/// <summary>
+/// A stream like those that pipelines pass to a store: no length, no seeking, and small uneven reads. It can fail at the end.
+/// </summary>
 public sealed class TinyReadsStream(ReadOnlyMemory<byte> content, int largestRead, Exception? failure = null)
     : ForwardReadStream
 {
@@ -12,7 +14,7 @@ public sealed class TinyReadsStream(ReadOnlyMemory<byte> content, int largestRea
     public override async ValueTask<int> ReadAsync(Memory<byte> buffer, CancellationToken cancellationToken = default)
     {
         cancellationToken.ThrowIfCancellationRequested();
-        // why: some reads end on another thread, as a pipe's do
+        // why: some reads complete on another thread, as with a pipe
         if (++_reads % 64 == 0)
         {
             await Task.Yield();
