@@ -6,11 +6,11 @@ using Dr.Testing.Servers;
 
 namespace Dr.Infrastructure.Tests.CommandLine;
 
-/// <summary>What Ctrl+C does where it is most wanted.</summary>
+/// <summary>Cancellation with Ctrl+C at a prompt and during a step.</summary>
 public sealed class StoppingTests
 {
     [Fact]
-    public async Task Who_is_asked_for_confirmation_can_stop_instead_of_answering()
+    public async Task A_confirmation_prompt_can_be_cancelled()
     {
         using var keyboard = new AnonymousPipeServerStream(PipeDirection.In);
         using var stop = new CancellationTokenSource();

@@ -6,7 +6,7 @@ using Dr.Testing.Stores;
 
 namespace Dr.Infrastructure.Tests.FileSystem;
 
-/// <summary>What can go wrong with a folder. Mounts and permissions are the kernel's own, so these tests need root.</summary>
+/// <summary>Failures of a folder store. These tests use real mounts and permissions, so they need root.</summary>
 public sealed class FileSystemFaultTests : IDisposable
 {
     private readonly TestFolder _folder = TestFolder.Create("store");
@@ -16,7 +16,7 @@ public sealed class FileSystemFaultTests : IDisposable
     public void Dispose() => _folder.Dispose();
 
     [Fact]
-    public async Task A_full_disk_is_said_to_be_full_and_keeps_no_half_object()
+    public async Task A_full_disk_is_reported_as_full_and_keeps_no_partial_object()
     {
         await using var mount = await Mount.TmpfsAsync(_folder.SubFolder("small"), "4m", Cancellation);
         var store = Open(mount.Path);
@@ -29,12 +29,12 @@ public sealed class FileSystemFaultTests : IDisposable
         Assert.Equal(StoreErrorKind.Full, error.Kind);
         Assert.Contains("free space", error.Hint, StringComparison.Ordinal);
         Assert.Equal(["first"], await store.KeysAsync("", Cancellation));
-        // why: what the failed put wrote is gone, so there is room again
+        // why: the failed put removed its data, so there is free space again
         await store.PutAsync("third", StoreExtensions.SomeBytes(2 << 20), Cancellation);
     }
 
     [Fact]
-    public async Task A_file_system_that_may_not_be_written_is_denied_and_can_be_read()
+    public async Task A_read_only_file_system_denies_writes_and_allows_reads()
     {
         var root = _folder.SubFolder("readonly");
         await Open(root).PutAsync("object", [1], Cancellation);
@@ -51,7 +51,7 @@ public sealed class FileSystemFaultTests : IDisposable
     }
 
     [Fact]
-    public async Task A_folder_of_somebody_else_is_denied()
+    public async Task Access_to_another_users_folder_is_denied()
     {
         var root = _folder.SubFolder("denied");
         await Open(root).PutAsync("points/object", [1], Cancellation);
@@ -69,7 +69,7 @@ public sealed class FileSystemFaultTests : IDisposable
     }
 
     [Fact]
-    public async Task What_root_puts_into_the_store_of_another_user_is_that_users()
+    public async Task Files_that_root_puts_into_another_users_store_belong_to_that_user()
     {
         var root = _folder.SubFolder("theirs");
         Assert.Equal(0, Posix.ChangeOwner(root, OtherUser.Nobody, OtherUser.Nobody));
@@ -86,7 +86,7 @@ public sealed class FileSystemFaultTests : IDisposable
     }
 
     [Fact]
-    public async Task A_root_that_is_missing_is_an_error_for_every_verb_and_is_not_created()
+    public async Task A_missing_root_fails_every_operation_and_is_not_created()
     {
         var root = _folder.File("missing");
         var store = Open(root);
@@ -102,7 +102,7 @@ public sealed class FileSystemFaultTests : IDisposable
     }
 
     [Fact]
-    public async Task A_mount_point_on_which_nothing_is_mounted_is_an_error_for_every_verb()
+    public async Task An_unmounted_mount_point_fails_every_operation()
     {
         var point = _folder.SubFolder("backup disk");
         var root = Directory.CreateDirectory(Path.Join(point, "store")).FullName;
@@ -123,7 +123,7 @@ public sealed class FileSystemFaultTests : IDisposable
     }
 
     [Fact]
-    public async Task A_symbolic_link_leads_no_verb_out_of_the_store()
+    public async Task No_operation_follows_a_symbolic_link_out_of_the_store()
     {
         var root = _folder.SubFolder("root");
         var outside = _folder.SubFolder("outside");
@@ -145,7 +145,7 @@ public sealed class FileSystemFaultTests : IDisposable
     }
 
     [Fact]
-    public async Task A_file_that_is_cut_while_it_is_read_is_an_error_and_not_an_early_end()
+    public async Task A_file_truncated_during_a_read_fails_the_read()
     {
         var root = _folder.SubFolder("cut");
         var store = Open(root);
@@ -163,10 +163,10 @@ public sealed class FileSystemFaultTests : IDisposable
     }
 
     [Fact]
-    public async Task Every_read_asks_the_disk_and_not_the_memory_that_still_has_what_was_written()
+    public async Task Every_read_bypasses_the_page_cache()
     {
         const int Size = 8 << 20;
-        // why not the temporary folder: it may lie in memory itself
+        // why not the temporary folder: it may be on tmpfs
         var root = Directory.CreateDirectory(Path.Join(AppContext.BaseDirectory, $"disk-{Guid.NewGuid():n}")).FullName;
         try
         {
@@ -186,7 +186,7 @@ public sealed class FileSystemFaultTests : IDisposable
         }
     }
 
-    /// <summary>Bytes that this process has made disks read until now.</summary>
+    /// <summary>The bytes that this process has read from disk so far.</summary>
     private static long ReadFromDisks()
     {
         const string Name = "read_bytes: ";
@@ -210,7 +210,7 @@ public sealed class FileSystemFaultTests : IDisposable
             () => store.SweepUnfinishedPutsAsync("", TimeSpan.Zero, Cancellation),
         ];
 
-    // why: the other user is one of this thread alone, so nothing may go on elsewhere
+    // why: the other user's identity applies only to this thread, so the task must not continue on another
     private static void Wait(Task task)
     {
         Assert.True(task.IsCompleted, "the store went on in another thread");

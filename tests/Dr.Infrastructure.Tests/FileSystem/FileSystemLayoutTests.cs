@@ -5,7 +5,7 @@ using Dr.Testing.Stores;
 
 namespace Dr.Infrastructure.Tests.FileSystem;
 
-/// <summary>What lies on the disk, and what killed writers leave there.</summary>
+/// <summary>The on-disk layout, and the files that killed writers leave behind.</summary>
 public sealed class FileSystemLayoutTests : IDisposable
 {
     private readonly TestFolder _folder = TestFolder.Create("store");
@@ -36,7 +36,7 @@ public sealed class FileSystemLayoutTests : IDisposable
     }
 
     [Fact]
-    public async Task The_file_is_the_object_byte_for_byte_and_nothing_else_is_left()
+    public async Task A_put_leaves_only_one_file_with_the_exact_bytes_of_the_object()
     {
         var content = StoreExtensions.SomeBytes((3 << 20) + 5);
 
@@ -47,7 +47,7 @@ public sealed class FileSystemLayoutTests : IDisposable
     }
 
     [Fact]
-    public async Task A_put_under_way_shows_in_no_listing_and_is_not_swept()
+    public async Task A_put_in_progress_is_not_listed_or_swept()
     {
         using var incoming = IncomingFile.Create(_folder.Path, new SystemRandomSource());
         await incoming.FillAsync(new MemoryStream([1, 2, 3]), Cancellation);
@@ -59,7 +59,7 @@ public sealed class FileSystemLayoutTests : IDisposable
     }
 
     [Fact]
-    public async Task What_a_killed_writer_left_is_swept_when_it_is_old_enough()
+    public async Task Files_left_by_a_killed_writer_are_swept_when_old_enough()
     {
         await _store.PutAsync("object", [1], Cancellation);
         var left = Path.Join(Incoming, "0123456789abcdef");
@@ -73,7 +73,7 @@ public sealed class FileSystemLayoutTests : IDisposable
     }
 
     [Fact]
-    public async Task A_delete_takes_away_the_folders_that_it_leaves_empty_and_no_others()
+    public async Task A_delete_removes_only_the_folders_that_it_leaves_empty()
     {
         await _store.PutAsync("points/1/etcd/db", [1], Cancellation);
         await _store.PutAsync("points/1/manifest", [1], Cancellation);
@@ -88,7 +88,7 @@ public sealed class FileSystemLayoutTests : IDisposable
     }
 
     [Fact]
-    public async Task Puts_and_deletes_in_one_folder_at_once_do_not_disturb_each_other()
+    public async Task Concurrent_puts_and_deletes_in_one_folder_do_not_interfere()
     {
         await Parallel.ForEachAsync(
             Enumerable.Range(0, 8),
@@ -108,7 +108,7 @@ public sealed class FileSystemLayoutTests : IDisposable
     }
 
     [Fact]
-    public async Task What_no_key_can_name_is_not_listed()
+    public async Task Files_whose_names_are_not_valid_keys_are_not_listed()
     {
         Directory.CreateDirectory(_folder.File("lost+found"));
         await File.WriteAllTextAsync(_folder.File("a file"), "x", Cancellation);

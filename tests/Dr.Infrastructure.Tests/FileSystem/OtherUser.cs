@@ -2,7 +2,7 @@ using System.Runtime.InteropServices;
 
 namespace Dr.Infrastructure.Tests.FileSystem;
 
-/// <summary>Does something as a user who owns nothing, for file access only and in one thread only (setfsuid(2)).</summary>
+/// <summary>Runs an action as a user who owns no files. This affects only file access, and only one thread (setfsuid(2)).</summary>
 internal static class OtherUser
 {
     public const uint Nobody = 65534;

@@ -11,7 +11,7 @@ public sealed class ScratchStreamTests : IDisposable
     [Theory]
     [InlineData(100)]
     [InlineData(5000)]
-    public void What_was_written_is_read_back_whether_it_fits_memory_or_not(int size)
+    public void Written_data_is_read_back_whether_or_not_it_fits_in_memory(int size)
     {
         using var scratch = new ScratchStream(_folder.File("own"), mostInMemory: 1000);
         var bytes = Enumerable.Range(0, size).Select(number => (byte)number).ToArray();
@@ -35,7 +35,7 @@ public sealed class ScratchStreamTests : IDisposable
     }
 
     [Fact]
-    public void The_file_has_no_name_while_it_is_used_so_that_nothing_is_left_of_a_killed_run()
+    public void The_file_is_unlinked_while_in_use_so_a_killed_run_leaves_nothing()
     {
         using var scratch = new ScratchStream(_folder.File("own"), mostInMemory: 10);
 
@@ -49,7 +49,7 @@ public sealed class ScratchStreamTests : IDisposable
     }
 
     [Fact]
-    public void Where_nothing_can_be_written_it_is_told_how_another_folder_is_named()
+    public void An_unwritable_folder_fails_with_a_hint_on_how_to_configure_another()
     {
         File.WriteAllText(_folder.File("own"), "no folder");
         using var scratch = new ScratchStream(_folder.File("own"), mostInMemory: 10);

@@ -2,7 +2,7 @@ using Dr.Infrastructure.Hosts;
 
 namespace Dr.Infrastructure.Tests.Hosts;
 
-/// <summary>This machine, where every command arrives changed.</summary>
+/// <summary>The local host, with every command rewritten before it runs.</summary>
 internal sealed class ChangedHost(Func<HostCommand, HostCommand> change) : IHost
 {
     private readonly LocalHost _host = new("changed", TimeProvider.System);

@@ -15,7 +15,7 @@ public sealed class DetachedServicesTests : HostServicesConformance, IDisposable
     public void Dispose() => _folder.Dispose();
 
     [Fact]
-    public async Task A_process_that_got_the_id_of_a_service_later_is_not_taken_for_it_and_not_ended()
+    public async Task A_process_that_reuses_the_PID_of_a_service_is_not_mistaken_for_it_or_killed()
     {
         var cancellation = TestContext.Current.CancellationToken;
         var (host, folder) = Target;

@@ -5,9 +5,9 @@ namespace Dr.Infrastructure.Tests.Hosts;
 
 public sealed partial class HostCommandTests
 {
-    /// <summary>The sync of RHEL 7 writes out all that the machine has in memory, whatever file it is given.</summary>
+    /// <summary>On RHEL 7, sync flushes the whole page cache, regardless of its file argument.</summary>
     [Fact]
-    public void Every_script_that_syncs_has_minutes_for_it()
+    public void Every_script_that_syncs_has_a_timeout_of_minutes()
     {
         var scripts = Directory
             .EnumerateFiles(Path.Combine(Lab.Root, "src"), "*.cs", SearchOption.AllDirectories)
@@ -25,7 +25,7 @@ public sealed partial class HostCommandTests
         );
     }
 
-    /// <summary>A script that calls it, with its name.</summary>
+    /// <summary>Matches a script that calls sync, and captures its name.</summary>
     [GeneratedRegex(
         """" const string (\w+) = \$*"{3}(?:(?!"{3}).)*?[;{|\n]\s*sync\b"""",
         RegexOptions.Singleline | RegexOptions.CultureInvariant

@@ -12,7 +12,7 @@ public sealed class InstalledUnitTests
         "/bin/bash -c GOMAXPROCS=$(nproc) /usr/bin/etcd --name=\"${ETCD_NAME}\"",
         "/bin/bash|-c|GOMAXPROCS=$(nproc)|/usr/bin/etcd|--name=node 1"
     )]
-    public void The_command_has_its_variables_expanded(string argv, string words)
+    public void Variables_in_the_command_are_expanded(string argv, string words)
     {
         var unit = InstalledUnit.Parse(
             $$"""

@@ -15,7 +15,7 @@ public sealed class LabFixture : IAsyncLifetime
 
     public async ValueTask InitializeAsync() => Lab = await Lab.UpAsync(CancellationToken.None);
 
-    /// <summary>A lab that is down has left nothing.</summary>
+    /// <summary>Stopping the lab must leave nothing behind.</summary>
     public async ValueTask DisposeAsync()
     {
         var home = Path.GetDirectoryName(Lab.RuntimeFolder)!;

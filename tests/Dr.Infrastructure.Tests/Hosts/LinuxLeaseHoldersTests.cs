@@ -10,10 +10,10 @@ public sealed class LinuxLeaseHoldersTests
     private readonly LinuxLeaseHolders _holders = new();
 
     [Fact]
-    public void We_ourselves_are_not_dead() => Assert.False(_holders.IsCertainlyDead(_holders.Current));
+    public void The_current_process_is_not_dead() => Assert.False(_holders.IsCertainlyDead(_holders.Current));
 
     [Fact]
-    public async Task A_process_is_dead_when_it_has_ended_and_not_before()
+    public async Task A_process_is_dead_only_after_it_has_exited()
     {
         using var process = Process.Start("sleep", "600");
         var holder = HolderOf(process.Id);
@@ -26,7 +26,7 @@ public sealed class LinuxLeaseHoldersTests
     }
 
     [Fact]
-    public async Task A_process_that_only_waits_to_be_reaped_is_dead()
+    public async Task A_zombie_process_is_dead()
     {
         using var parent = Process.Start(
             new ProcessStartInfo("sh", ["-c", "sleep 0 & echo $!; exec sleep 600"])
@@ -46,11 +46,11 @@ public sealed class LinuxLeaseHoldersTests
     }
 
     [Fact]
-    public void Another_process_under_the_same_number_is_not_the_holder() =>
+    public void Another_process_with_the_same_PID_is_not_the_holder() =>
         Assert.True(_holders.IsCertainlyDead(_holders.Current with { ProcessStart = 1 }));
 
     [Fact]
-    public void Of_another_machine_or_boot_or_namespace_nothing_is_certain()
+    public void A_holder_from_another_machine_boot_or_namespace_is_not_known_to_be_dead()
     {
         var gone = _holders.Current with { ProcessId = int.MaxValue - 1 };
 

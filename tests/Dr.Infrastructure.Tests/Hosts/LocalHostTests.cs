@@ -14,7 +14,7 @@ public sealed class LocalHostTests : HostConformance, IDisposable
     public void Dispose() => _folder.Dispose();
 
     [Fact]
-    public async Task A_port_that_something_listens_on_is_seen()
+    public async Task A_listening_port_is_detected()
     {
         using var subnet = LoopbackSubnet.Claim();
         using var listener = new System.Net.Sockets.TcpListener(System.Net.IPAddress.Parse(subnet.Address(7)), 2379);
@@ -28,7 +28,7 @@ public sealed class LocalHostTests : HostConformance, IDisposable
     }
 
     [Fact]
-    public async Task A_file_system_that_counts_no_inodes_has_none_to_run_out_of()
+    public async Task A_file_system_without_an_inode_count_cannot_run_out_of_inodes()
     {
         var probe = new HostProbe(Target.Host);
 

@@ -4,18 +4,18 @@ using Dr.Testing.Servers;
 
 namespace Dr.Infrastructure.Tests.Hosts;
 
-/// <summary>A host is reached as the operator reaches it by hand.</summary>
+/// <summary>Dr connects to a host with the operator's own SSH setup.</summary>
 [Collection(LabCollection.Name)]
 public sealed class OperatorSshTests(LabFixture lab)
 {
     private static CancellationToken Cancellation => TestContext.Current.CancellationToken;
 
     [Fact]
-    public async Task An_agent_opens_it_where_no_key_file_is_named()
+    public async Task The_SSH_agent_is_used_if_no_key_file_is_configured()
     {
         using var folder = TestFolder.Create("agent");
         var program = folder.File("ssh");
-        // an agent that lives as long as the command, in the place of the operator's own
+        // a temporary agent replaces the operator's agent for the duration of the command
         var script = $"""
             #!/bin/sh
             exec ssh-agent sh -c 'ssh-add -q {lab.Lab.IdentityFile} && exec {lab.Lab.Ssh} "$@"' sh "$@"
@@ -40,7 +40,7 @@ public sealed class OperatorSshTests(LabFixture lab)
         var first = (await host.RunAsync(ask, Cancellation)).Output;
         var second = (await host.RunAsync(ask, Cancellation)).Output;
 
-        // the port on this side is another one for each connection
+        // each connection has a different local port
         Assert.StartsWith($"{Lab.Outside} ", first, StringComparison.Ordinal);
         Assert.Equal(first, second);
     }

@@ -11,7 +11,7 @@ public sealed class SshFailureTests
     [InlineData("sudo: sorry, you must have a tty to run sudo", "must have a tty", "requiretty")]
     [InlineData("root@h: Permission denied (publickey).", "Permission denied", "sudo -E")]
     [InlineData("ssh: Could not resolve hostname h: Name or service not known", "Could not resolve", "IP addresses")]
-    public void The_cause_is_told_and_not_what_came_of_it_or_did_no_harm(string said, string cause, string next)
+    public void The_root_cause_is_reported_instead_of_follow_up_errors_or_harmless_warnings(string said, string cause, string next)
     {
         var failure = SshFailure.Of("node1", new SshAccess("10.0.0.1"), new HostResult(255, "", said));
 
@@ -22,7 +22,7 @@ public sealed class SshFailureTests
     [Theory]
     [InlineData("root@h: Permission denied (publickey).")]
     [InlineData("ssh: connect to host 10.0.0.1 port 2222: Connection refused")]
-    public void What_is_to_be_tried_by_hand_is_the_same_login(string said)
+    public void The_suggested_manual_command_uses_the_same_login(string said)
     {
         var access = new SshAccess("10.0.0.1")
         {

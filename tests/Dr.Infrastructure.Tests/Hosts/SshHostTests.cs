@@ -16,7 +16,7 @@ public sealed class SshHostTests(LabFixture lab) : HostConformance
     protected override (IHost Host, string Folder) Target => (lab.Lab.Host("node1"), _folder);
 
     [Fact]
-    public async Task Commands_run_and_files_are_put_as_root_by_sudo_where_the_inventory_says_so()
+    public async Task Commands_and_puts_run_as_root_through_sudo_if_the_inventory_enables_it()
     {
         var host = lab.Lab.Host("node1", access => access with { User = "engineer", Sudo = true });
 
@@ -28,7 +28,7 @@ public sealed class SshHostTests(LabFixture lab) : HostConformance
     }
 
     [Fact]
-    public async Task What_runs_as_root_is_ended_there_as_well_when_it_takes_too_long()
+    public async Task A_command_run_as_root_is_also_killed_on_the_host_when_it_times_out()
     {
         var host = lab.Lab.Host("node1", access => access with { User = "engineer", Sudo = true });
         var command = HostCommand.Shell("exec sleep 4242") with { Timeout = TimeSpan.FromSeconds(1) };
@@ -42,7 +42,7 @@ public sealed class SshHostTests(LabFixture lab) : HostConformance
 
     /// <summary>As on RHEL and SUSE, where bash reads all of <c>.bashrc</c> for commands too.</summary>
     [Fact]
-    public async Task What_a_login_shell_greets_with_is_no_output_of_the_command()
+    public async Task A_login_shell_greeting_is_not_part_of_the_command_output()
     {
         const string Read = "/home/engineer/.bashrc";
         const string Greet = $"mv {Read} {Read}.old; echo 'echo Welcome; export GREETED=yes' >{Read}";
@@ -56,7 +56,7 @@ public sealed class SshHostTests(LabFixture lab) : HostConformance
     }
 
     [Fact]
-    public async Task A_sudo_that_asks_for_a_password_is_refused_with_what_to_do()
+    public async Task A_sudo_that_requires_a_password_fails_with_a_hint()
     {
         var host = lab.Lab.Host("node1", access => access with { User = "guest", Sudo = true });
 
@@ -69,7 +69,7 @@ public sealed class SshHostTests(LabFixture lab) : HostConformance
     }
 
     [Fact]
-    public async Task A_host_with_another_key_than_the_inventory_pins_is_refused()
+    public async Task A_host_whose_key_differs_from_the_pinned_key_is_refused()
     {
         var other = "ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIOMqqnkVzrm0SdG6UOoqKLsabgH5C9okWi0dh2l9GKJl";
         var host = lab.Lab.Host("node1", access => access with { HostKey = other });
@@ -82,7 +82,7 @@ public sealed class SshHostTests(LabFixture lab) : HostConformance
     }
 
     [Fact]
-    public async Task A_host_that_nobody_has_seen_is_taken_with_the_key_that_the_inventory_pins_and_refused_without()
+    public async Task An_unknown_host_is_accepted_with_a_pinned_key_and_refused_without_one()
     {
         var key = lab.Lab.HostKey("node2");
         var pinned = lab.Lab.Host("node2", access => access with { Address = Lab.Unseen, HostKey = key });
@@ -93,7 +93,7 @@ public sealed class SshHostTests(LabFixture lab) : HostConformance
     }
 
     [Fact]
-    public async Task A_user_whom_the_host_does_not_know_is_refused_with_what_to_do()
+    public async Task An_unknown_user_is_refused_with_a_hint()
     {
         var host = lab.Lab.Host("node1", access => access with { User = "nobody-here" });
 
@@ -106,11 +106,11 @@ public sealed class SshHostTests(LabFixture lab) : HostConformance
     }
 
     [Fact, Slow]
-    public async Task A_link_that_is_silent_for_twenty_seconds_in_the_middle_of_a_file_costs_time_and_nothing_else()
+    public async Task A_file_transfer_survives_a_link_outage_of_twenty_seconds()
     {
-        // why: TCP doubles its pauses. At this round trip it tries after 18 seconds and then only after 37, about the worst that can happen
+        // why: TCP doubles its retry delay. With this round trip it retries after 18 seconds and then after 37, close to the worst case
         await lab.Lab.DoAsync(["slow", "node5", "delay 90ms"], Cancellation);
-        // why: a pinned key makes it a connection of its own, which has seen no quicker link
+        // why: a pinned key forces a separate connection, which has never measured a faster link
         var host = lab.Lab.Host("node5", access => access with { HostKey = lab.Lab.HostKey("node5") });
         await host.RunAsync(HostCommand.Shell("true"), Cancellation);
         var (path, half) = ($"{_folder}/file", new byte[1 << 20]);
@@ -124,22 +124,22 @@ public sealed class SshHostTests(LabFixture lab) : HostConformance
             Cancellation
         );
 
-        // why: where the link itself is taken away the kernel here notices, and tries more often
+        // why: if the link itself went down, the local kernel would notice and retry more often
         await lab.Lab.DoAsync(["block", "node5", "22"], Cancellation);
         await content.Writer.WriteAsync(half, Cancellation);
         await content.Writer.CompleteAsync();
         await Task.Delay(TimeSpan.FromSeconds(20), Cancellation);
-        // why: the lab's tool does other things first, which take seconds on a busy machine
+        // why: the lab script runs other steps first, which take seconds on a busy machine
         string[] open = [$"--net=/proc/{lab.Lab.FirstProcess("node5")}/ns/net", "iptables", "-w", "-F", "INPUT"];
         (await StockTools.RunAsync("nsenter", open, cancellationToken: Cancellation)).Succeeded();
         await lab.Lab.DoAsync("heal", "node5", Cancellation);
 
-        // why: a put compares what arrived with what was sent
+        // why: a put verifies that the received data matches the sent data
         await putting;
     }
 
     [Fact, Slow]
-    public async Task A_host_whose_power_is_cut_in_mid_command_is_an_error_that_says_so()
+    public async Task A_power_cut_during_a_command_fails_with_a_clear_error()
     {
         var host = lab.Lab.Host("node4");
         var command = HostCommand.Shell("echo begun; sleep 1000") with { Timeout = TimeSpan.FromMinutes(2) };
@@ -160,7 +160,7 @@ public sealed class SshHostTests(LabFixture lab) : HostConformance
     }
 
     [Fact]
-    public async Task A_file_that_arrives_as_another_is_refused_and_leaves_nothing()
+    public async Task A_put_with_a_checksum_mismatch_fails_and_leaves_nothing()
     {
         var path = $"{_folder}/file";
         var forget = HostCommand.Shell("""mkdir -p "$(dirname "$1")"; ln -s /dev/null "$1.part" """, path);
@@ -175,7 +175,7 @@ public sealed class SshHostTests(LabFixture lab) : HostConformance
     }
 
     [Fact]
-    public async Task A_folder_in_which_a_disk_is_mounted_cannot_be_exchanged_as_a_whole()
+    public async Task A_folder_that_contains_a_mount_cannot_be_swapped_as_a_whole()
     {
         var (host, log) = (Target.Host, $"{_folder}/data/member/wal");
         await new HostFiles(host).MakeFolderAsync(log, Cancellation);
@@ -217,7 +217,7 @@ public sealed class SystemdServicesTests(LabFixture lab) : HostServicesConforman
     protected override (IHost Host, string Folder) Target => (lab.Lab.Host("node3"), "/var/tmp/services");
 
     [Fact]
-    public async Task What_changed_the_unit_of_somebody_else_is_kept_beside_and_does_not_change_ours()
+    public async Task Existing_drop_ins_of_a_unit_are_moved_aside_and_do_not_affect_the_new_unit()
     {
         var cancellation = TestContext.Current.CancellationToken;
         var host = lab.Lab.Host("node3");
@@ -238,7 +238,7 @@ public sealed class SystemdServicesTests(LabFixture lab) : HostServicesConforman
     }
 
     [Fact]
-    public async Task A_service_comes_back_after_the_power_was_cut()
+    public async Task A_service_restarts_after_a_power_cut()
     {
         var cancellation = TestContext.Current.CancellationToken;
         var host = lab.Lab.Host("node3");

@@ -4,9 +4,9 @@ namespace Dr.Infrastructure.Tests.Hosts;
 
 public sealed class SystemdUnitTests
 {
-    /// <summary>Before 235 it cuts them after 2,047 bytes, and a member would start without its last arguments.</summary>
+    /// <summary>systemd before 235 truncates lines after 2,047 bytes, so a member would start without its last arguments.</summary>
     [Fact]
-    public void No_line_is_longer_than_an_old_systemd_reads()
+    public void No_line_exceeds_the_length_limit_of_old_systemd_versions()
     {
         var arguments = Enumerable.Range(1, 40).Select(number => $"--argument-{number}={new string('x', 100)}");
 

@@ -13,7 +13,7 @@ public sealed class UnitStateTests(LabFixture lab)
     [Theory]
     [InlineData("starting", "Type=notify\nExecStart=/bin/sleep 1000", ServiceState.Running)]
     [InlineData("looping", "ExecStart=/bin/false\nRestart=always\nRestartSec=1000", ServiceState.Restarting)]
-    public async Task A_linked_unit_that_is_not_ready_is_not_stopped_and_can_be_stopped_and_enabled(
+    public async Task A_linked_unit_that_is_not_ready_does_not_count_as_stopped_and_can_be_stopped_and_enabled(
         string name,
         string settings,
         ServiceState state
@@ -45,7 +45,7 @@ public sealed class UnitStateTests(LabFixture lab)
         "printf '[Mount]\\nWhat=tmpfs\\nWhere=/srv/unit disk\\nType=tmpfs\\n' >'/run/systemd/system/srv-unit\\x20disk.mount'; systemctl daemon-reload",
         "systemctl start '/srv/unit disk'"
     )]
-    public async Task A_disk_above_a_path_is_found_while_it_is_configured_and_not_mounted(
+    public async Task A_configured_but_unmounted_disk_above_a_path_is_found(
         string name,
         string configure,
         string mount
@@ -63,7 +63,7 @@ public sealed class UnitStateTests(LabFixture lab)
     }
 
     [Fact]
-    public async Task A_service_does_not_start_before_its_data_is_there()
+    public async Task A_service_does_not_start_until_its_data_directory_exists()
     {
         var service = new ServiceDefinition("dr-test-late", "/var/tmp/late", ["/bin/sleep", "1000"])
         {

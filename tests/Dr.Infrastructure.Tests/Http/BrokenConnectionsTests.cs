@@ -6,11 +6,11 @@ namespace Dr.Infrastructure.Tests.Http;
 
 public sealed class BrokenConnectionsTests
 {
-    // why: as many tries as it takes to hit the moment; without the mend one in four did
+    // why: enough attempts to hit the race; without the fix, one in four hit it
     private const int Tries = 200;
 
     [Fact]
-    public async Task A_server_that_hangs_up_at_once_is_always_a_failed_request()
+    public async Task A_server_that_disconnects_immediately_always_causes_a_failed_request()
     {
         using var server = new Socket(SocketType.Stream, ProtocolType.Tcp);
         server.Bind(new IPEndPoint(IPAddress.Loopback, 0));

@@ -15,7 +15,7 @@ public sealed class ResumingReadStreamTests
     private static CancellationToken Cancellation => TestContext.Current.CancellationToken;
 
     [Fact]
-    public async Task A_read_that_breaks_again_and_again_but_goes_on_gives_every_byte_once()
+    public async Task A_read_that_breaks_repeatedly_but_makes_progress_returns_every_byte_once()
     {
         foreach (var nth in Enumerable.Range(1, 9))
         {
@@ -27,7 +27,7 @@ public sealed class ResumingReadStreamTests
     }
 
     [Fact]
-    public async Task Without_progress_the_budget_ends_and_the_read_fails()
+    public async Task A_read_without_progress_fails_when_the_retry_budget_is_exhausted()
     {
         _script.On(StoreVerb.Open, 1).CutAfter(10_000);
         foreach (var nth in Enumerable.Range(2, 3))
@@ -40,7 +40,7 @@ public sealed class ResumingReadStreamTests
     }
 
     [Fact]
-    public async Task A_failure_that_lasts_ends_the_read_at_once()
+    public async Task A_permanent_failure_fails_the_read_immediately()
     {
         _script.On(StoreVerb.Open, 1).CutAfter(10_000, StoreErrorKind.Denied);
 

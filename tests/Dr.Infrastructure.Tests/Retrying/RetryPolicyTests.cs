@@ -13,7 +13,7 @@ public sealed class RetryPolicyTests
     private static CancellationToken Cancellation => TestContext.Current.CancellationToken;
 
     [Fact]
-    public async Task A_passing_failure_is_tried_again_after_growing_waits()
+    public async Task A_transient_failure_is_retried_with_increasing_delays()
     {
         var waits = new List<TimeSpan>();
 
@@ -46,7 +46,7 @@ public sealed class RetryPolicyTests
     }
 
     [Fact]
-    public async Task A_store_that_is_away_is_waited_for_as_long_as_the_documents_say()
+    public async Task An_unavailable_store_is_retried_for_the_documented_time()
     {
         var waits = new List<TimeSpan>();
 
@@ -56,7 +56,7 @@ public sealed class RetryPolicyTests
     }
 
     [Fact]
-    public async Task The_stores_own_wish_is_honoured_when_it_is_longer_than_our_wait()
+    public async Task A_retry_delay_requested_by_the_store_is_used_if_it_is_longer_than_the_backoff()
     {
         var waits = new List<TimeSpan>();
 
@@ -66,7 +66,7 @@ public sealed class RetryPolicyTests
     }
 
     [Fact]
-    public async Task A_wish_that_has_passed_does_not_shorten_our_wait()
+    public async Task An_elapsed_retry_delay_from_the_store_does_not_shorten_the_backoff()
     {
         var waits = new List<TimeSpan>();
 
@@ -81,7 +81,7 @@ public sealed class RetryPolicyTests
     [InlineData(StoreErrorKind.AlreadyExists)]
     [InlineData(StoreErrorKind.Full)]
     [InlineData(StoreErrorKind.Failed)]
-    public async Task A_failure_that_lasts_is_not_tried_again(StoreErrorKind kind)
+    public async Task A_permanent_failure_is_not_retried(StoreErrorKind kind)
     {
         await Assert.ThrowsAsync<StoreException>(() => RunAsync(failures: 9, [], new RetryOptions(), kind: kind));
 

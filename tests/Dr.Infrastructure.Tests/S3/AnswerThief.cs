@@ -5,7 +5,7 @@ using Dr.Testing.Servers;
 
 namespace Dr.Infrastructure.Tests.S3;
 
-/// <summary>Passes requests to the server and, once, drops the answer to one of them after the server has given it.</summary>
+/// <summary>Forwards requests to the server, and drops one response after the server has sent it.</summary>
 internal sealed class AnswerThief : IDisposable
 {
     private readonly TcpListener _listener = new(IPAddress.Loopback, 0);

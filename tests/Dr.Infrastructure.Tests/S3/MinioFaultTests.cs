@@ -4,7 +4,7 @@ using Dr.Testing.Stores;
 
 namespace Dr.Infrastructure.Tests.S3;
 
-/// <summary>What goes wrong on MinIO in a way of its own.</summary>
+/// <summary>Failures that are specific to MinIO.</summary>
 public sealed class MinioFaultTests(SharedMinio shared)
 {
     private static readonly byte[] Large = StoreExtensions.SomeBytes(11 << 20);
@@ -12,7 +12,7 @@ public sealed class MinioFaultTests(SharedMinio shared)
     private static CancellationToken Cancellation => TestContext.Current.CancellationToken;
 
     [Fact]
-    public async Task A_put_that_breaks_off_leaves_no_upload_since_no_sweep_would_find_it()
+    public async Task An_interrupted_put_leaves_no_upload_because_no_sweep_would_find_it()
     {
         var options = await S3TestStores.BucketAsync(await shared.GetAsync(), objectLock: false, Cancellation);
         using var store = S3TestStores.Open(options);
@@ -22,14 +22,14 @@ public sealed class MinioFaultTests(SharedMinio shared)
             store.PutAsync(ObjectKey.Parse("dr/large"), source, Cancellation)
         );
 
-        // why the whole key: this server lists the uploads of one object, and none for the beginning of a key
+        // why the whole key: MinIO lists uploads only for an exact key, not for a prefix
         using var client = S3TestStores.Client(options.Endpoint!);
         var left = await client.ListMultipartUploadsAsync(options.Bucket, "dr/large", Cancellation);
         Assert.Empty(left.MultipartUploads ?? []);
     }
 
     [Fact]
-    public async Task A_full_disk_is_said_to_be_full_and_is_used_again_when_there_is_room()
+    public async Task A_full_disk_is_reported_as_full_and_works_again_once_space_is_freed()
     {
         await using var minio = await MinioServer.StartAsync("100m", Cancellation);
         using var store = S3TestStores.Open(await S3TestStores.BucketAsync(minio, objectLock: false, Cancellation));

@@ -6,7 +6,7 @@ using Dr.Testing.Stores;
 
 namespace Dr.Infrastructure.Tests.S3;
 
-/// <summary>On MinIO, in buckets with versions and Object Lock, as deploy/s3 wants them. Every put is conditional.</summary>
+/// <summary>Runs on MinIO, in buckets with versioning and Object Lock, as deploy/s3 requires. Every put is conditional.</summary>
 public sealed class MinioObjectStoreTests(SharedMinio shared) : ObjectStoreConformance, IDisposable
 {
     private S3ObjectStore? _store;

@@ -8,7 +8,7 @@ public sealed class PartPlanTests
     [InlineData(5 << 20)]
     [InlineData(8 << 20)]
     [InlineData(24 << 20)]
-    public void Ten_thousand_parts_hold_five_tebibytes_and_each_is_one_that_s3_takes(int first)
+    public void Ten_thousand_parts_hold_five_tebibytes_and_each_has_a_valid_S3_size(int first)
     {
         var sizes = Enumerable.Range(1, PartPlan.MaxParts).Select(number => PartPlan.SizeOf(number, first)).ToList();
 

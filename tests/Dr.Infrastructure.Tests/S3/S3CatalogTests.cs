@@ -11,14 +11,14 @@ using Dr.Verification;
 
 namespace Dr.Infrastructure.Tests.S3;
 
-/// <summary>What it costs a bucket that somebody looks at its points every few minutes.</summary>
+/// <summary>The S3 requests that it takes to list a bucket's points every few minutes.</summary>
 [Slow]
 public sealed class S3CatalogTests(SharedRadosGateway shared)
 {
     private static CancellationToken Cancellation => TestContext.Current.CancellationToken;
 
     [Fact]
-    public async Task A_second_look_costs_its_listings_alone_and_misses_nothing_that_is_new_gone_or_changed()
+    public async Task A_second_scan_needs_only_listings_and_detects_new_deleted_and_changed_objects()
     {
         var gateway = await shared.GetAsync();
         var bucket = await gateway.CreateBucketAsync(cancellationToken: Cancellation);
@@ -39,7 +39,7 @@ public sealed class S3CatalogTests(SharedRadosGateway shared)
 
         var catalog = new Catalog(watched, lab.Layout, [lab.SigningKey.Public]);
         var (first, documents) = await LookAsync();
-        // a manifest and the proof that each backup writes of itself, both with their signatures
+        // each backup writes a manifest and a proof, each with a signature
         Assert.Equal((3, 12), (first.Points.Count, documents));
         (_, documents) = await LookAsync();
         Assert.Equal(0, documents);
@@ -68,7 +68,7 @@ public sealed class S3CatalogTests(SharedRadosGateway shared)
     [Theory]
     [InlineData(HttpStatusCode.NotFound)]
     [InlineData(HttpStatusCode.OK)]
-    public async Task A_proxy_that_lost_its_store_for_a_moment_damages_no_point(HttpStatusCode status)
+    public async Task A_proxy_that_briefly_loses_its_store_does_not_make_a_point_damaged(HttpStatusCode status)
     {
         var gateway = await shared.GetAsync();
         var bucket = await gateway.CreateBucketAsync(cancellationToken: Cancellation);

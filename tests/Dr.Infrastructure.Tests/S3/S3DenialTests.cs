@@ -11,7 +11,7 @@ public sealed class S3DenialTests(SharedRadosGateway shared)
     private static CancellationToken Cancellation => TestContext.Current.CancellationToken;
 
     [Fact, Slow]
-    public async Task A_wrong_secret_is_denied_with_a_hint_and_is_not_told()
+    public async Task A_wrong_secret_is_denied_with_a_hint_and_is_not_revealed()
     {
         var gateway = await shared.GetAsync();
         var bucket = await gateway.CreateBucketAsync(cancellationToken: Cancellation);
@@ -29,7 +29,7 @@ public sealed class S3DenialTests(SharedRadosGateway shared)
     }
 
     [Fact, Slow]
-    public async Task Whose_keys_the_store_does_not_know_any_more_is_told_that_new_ones_want_a_restart()
+    public async Task An_unknown_access_key_is_denied_with_a_hint_to_restart_the_service()
     {
         var options = S3TestStores.Options(await shared.GetAsync(), "some-bucket");
         using var store = S3TestStores.Open(options with { Profile = S3TestStores.GarageProfile });
@@ -41,7 +41,7 @@ public sealed class S3DenialTests(SharedRadosGateway shared)
     }
 
     [Fact, Slow]
-    public async Task A_wrong_bucket_is_never_taken_for_an_empty_one()
+    public async Task A_wrong_bucket_is_never_treated_as_empty()
     {
         using var store = S3TestStores.Open(S3TestStores.Options(await shared.GetAsync(), "there-is-no-such-bucket"));
 
@@ -55,7 +55,7 @@ public sealed class S3DenialTests(SharedRadosGateway shared)
     }
 
     [Fact, Slow]
-    public async Task A_profile_that_does_not_exist_is_said_to()
+    public async Task A_missing_profile_is_reported()
     {
         var options = S3TestStores.Options(await shared.GetAsync(), "some-bucket") with { Profile = "nobody" };
 
@@ -66,7 +66,7 @@ public sealed class S3DenialTests(SharedRadosGateway shared)
     }
 
     [Fact]
-    public void A_bucket_at_Amazon_whose_region_nobody_knows_is_said_to()
+    public void An_AWS_bucket_without_a_known_region_is_reported()
     {
         var error = Assert.Throws<StoreException>(() =>
             S3TestStores.Open(new S3StoreOptions { Bucket = "some-bucket" })
@@ -76,7 +76,7 @@ public sealed class S3DenialTests(SharedRadosGateway shared)
     }
 
     [Fact, Slow]
-    public async Task A_bucket_of_somebody_else_is_denied()
+    public async Task Access_to_another_users_bucket_is_denied()
     {
         var gateway = await shared.GetAsync();
         var bucket = await gateway.CreateBucketAsync(cancellationToken: Cancellation);

@@ -4,14 +4,14 @@ using Dr.Testing.Stores;
 
 namespace Dr.Infrastructure.Tests.S3;
 
-/// <summary>A bucket of a real S3 server, seen by one store directly and by another through a proxy that can be told to fail.</summary>
+/// <summary>A bucket on a real S3 server. One store accesses it directly, and another through a fault-injecting proxy.</summary>
 public abstract class S3FaultScene(SharedRadosGateway shared) : IAsyncLifetime
 {
     protected static CancellationToken Cancellation => TestContext.Current.CancellationToken;
 
     protected FaultProxy Proxy { get; private set; } = null!;
 
-    /// <summary>Of the store behind the proxy.</summary>
+    /// <summary>The options of the store behind the proxy.</summary>
     protected S3StoreOptions Options { get; private set; } = null!;
 
     protected S3ObjectStore Store { get; private set; } = null!;

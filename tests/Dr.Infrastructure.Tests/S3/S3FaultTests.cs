@@ -6,7 +6,7 @@ using Dr.Testing.Stores;
 
 namespace Dr.Infrastructure.Tests.S3;
 
-/// <summary>What can go wrong while we send.</summary>
+/// <summary>Failures during uploads.</summary>
 [Slow]
 public sealed class S3FaultTests(SharedRadosGateway shared) : S3FaultScene(shared)
 {
@@ -14,7 +14,7 @@ public sealed class S3FaultTests(SharedRadosGateway shared) : S3FaultScene(share
     private static readonly byte[] Large = StoreExtensions.SomeBytes(13 << 20);
 
     [Fact]
-    public async Task A_store_that_cannot_be_reached_is_said_to_be_unavailable()
+    public async Task An_unreachable_store_is_reported_as_unavailable()
     {
         await Proxy.RefuseAsync();
 
@@ -25,7 +25,7 @@ public sealed class S3FaultTests(SharedRadosGateway shared) : S3FaultScene(share
     }
 
     [Fact]
-    public async Task A_store_that_comes_back_in_time_is_used()
+    public async Task A_store_that_recovers_in_time_is_used()
     {
         await Proxy.RefuseAsync();
         using var patient = S3TestStores.Open(Options with { Retry = new() });
@@ -41,7 +41,7 @@ public sealed class S3FaultTests(SharedRadosGateway shared) : S3FaultScene(share
     [InlineData(HttpStatusCode.ServiceUnavailable)]
     [InlineData(HttpStatusCode.InternalServerError)]
     [InlineData(HttpStatusCode.TooManyRequests)]
-    public async Task A_storm_is_waited_out_as_long_as_the_store_asks(HttpStatusCode status)
+    public async Task Throttled_requests_are_retried_after_the_delay_that_the_store_requests(HttpStatusCode status)
     {
         Proxy.Add(ProxyFault.Answer(status, times: 3, retryAfter: TimeSpan.FromSeconds(1)));
         using var once = S3TestStores.Open(Options with { Retry = new() { MaxAttempts = 1 } });
@@ -56,7 +56,7 @@ public sealed class S3FaultTests(SharedRadosGateway shared) : S3FaultScene(share
     }
 
     [Fact]
-    public async Task Every_request_of_a_large_put_survives_a_storm()
+    public async Task Every_request_of_a_large_put_survives_a_burst_of_errors()
     {
         foreach (var method in new[] { "HEAD", "POST", "PUT" })
         {
@@ -75,9 +75,9 @@ public sealed class S3FaultTests(SharedRadosGateway shared) : S3FaultScene(share
         Proxy.AssertAllExercised();
     }
 
-    /// <summary>S3 begins its answer before it has put the parts together, and can only say inside of it that it could not.</summary>
+    /// <summary>S3 starts its response before it has assembled the parts, so it can report a failure only in the body.</summary>
     [Fact]
-    public async Task An_error_inside_of_an_answer_of_success_is_waited_out()
+    public async Task An_error_in_the_body_of_a_success_response_is_retried()
     {
         Proxy.Add(
             ProxyFault.Answer(
@@ -95,7 +95,7 @@ public sealed class S3FaultTests(SharedRadosGateway shared) : S3FaultScene(share
     }
 
     [Fact]
-    public async Task A_storm_without_end_fails_the_put_and_leaves_nothing()
+    public async Task Persistent_server_errors_fail_the_put_and_leave_nothing()
     {
         Proxy.Add(ProxyFault.Answer(HttpStatusCode.ServiceUnavailable, times: 1000, when: IsPart));
         Proxy.Add(
@@ -107,7 +107,7 @@ public sealed class S3FaultTests(SharedRadosGateway shared) : S3FaultScene(share
         Assert.Equal(StoreErrorKind.Unavailable, error.Kind);
         Assert.Contains("503", error.Message, StringComparison.Ordinal);
         Assert.Null(await Direct.FindAsync("key", Cancellation));
-        // why: the abort went through, so nothing is left to sweep
+        // why: the abort succeeded, so nothing is left to sweep
         Assert.Equal(0, await Direct.SweepUnfinishedPutsAsync("", TimeSpan.FromDays(-1), Cancellation));
         Proxy.AssertAllExercised();
     }
@@ -134,7 +134,7 @@ public sealed class S3FaultTests(SharedRadosGateway shared) : S3FaultScene(share
     }
 
     [Fact]
-    public async Task A_store_that_goes_away_half_way_leaves_nothing_that_looks_like_an_object()
+    public async Task A_store_outage_during_a_put_leaves_no_partial_object()
     {
         Proxy.Add(ProxyFault.CutAfter(1 << 20, ProxyDirection.ToServer, times: 1000));
 
@@ -149,10 +149,10 @@ public sealed class S3FaultTests(SharedRadosGateway shared) : S3FaultScene(share
     [Theory]
     [InlineData(40_000)]
     [InlineData(6 << 20)]
-    public async Task An_answer_that_is_lost_is_not_taken_for_somebody_elses_object(int size)
+    public async Task A_lost_response_is_not_mistaken_for_a_conflict_with_another_writer(int size)
     {
         var content = StoreExtensions.SomeBytes(size);
-        // why: the last request of both kinds of put is cut between the server's work and its answer
+        // why: for both kinds of put, the last request is cut after the server has processed it and before the response arrives
         var answers = size > 5 << 20 ? "POST" : "PUT";
         using var store = S3TestStores.Open(Options);
         await store.KeysAsync("", Cancellation);
@@ -169,7 +169,7 @@ public sealed class S3FaultTests(SharedRadosGateway shared) : S3FaultScene(share
     }
 
     [Fact]
-    public async Task A_slow_store_is_waited_for()
+    public async Task A_put_to_a_slow_store_succeeds()
     {
         var content = StoreExtensions.SomeBytes(3000);
         Proxy.Add(ProxyFault.Throttle(1024, ProxyDirection.ToServer));
@@ -183,7 +183,7 @@ public sealed class S3FaultTests(SharedRadosGateway shared) : S3FaultScene(share
     }
 
     [Fact]
-    public async Task A_put_on_which_nothing_moves_fails_after_the_configured_time()
+    public async Task A_stalled_put_fails_after_the_configured_timeout()
     {
         Proxy.Add(ProxyFault.StallAfter(100_000, ProxyDirection.ToServer));
         using var store = S3TestStores.Open(Impatient);
@@ -216,7 +216,7 @@ public sealed class S3FaultTests(SharedRadosGateway shared) : S3FaultScene(share
     }
 
     [Fact]
-    public async Task A_source_that_fails_is_told_and_not_what_its_end_did_to_the_parts_under_way()
+    public async Task A_source_failure_is_reported_instead_of_the_errors_of_the_parts_in_flight()
     {
         Proxy.Add(ProxyFault.Throttle(1 << 20, ProxyDirection.ToServer));
         var source = new TinyReadsStream(Large, 60_000, new InvalidTimeZoneException());

@@ -5,14 +5,14 @@ using Dr.Testing.Stores;
 
 namespace Dr.Infrastructure.Tests.S3;
 
-/// <summary>The server itself dies, so these tests have one of their own.</summary>
+/// <summary>These tests kill the server, so they start their own.</summary>
 [Slow]
 public sealed class S3GoneServerTests
 {
     private static CancellationToken Cancellation => TestContext.Current.CancellationToken;
 
     [Fact]
-    public async Task A_server_that_is_killed_during_a_put_and_comes_back_gets_the_whole_object()
+    public async Task A_server_that_is_killed_and_restarted_during_a_put_receives_the_whole_object()
     {
         await using var gateway = await RadosGateway.StartAsync(Cancellation);
         var bucket = await gateway.CreateBucketAsync(cancellationToken: Cancellation);
@@ -31,7 +31,7 @@ public sealed class S3GoneServerTests
         StoreExtensions.AssertSame(content, await store.ReadAsync("key", Cancellation));
     }
 
-    /// <summary>Gives the bytes up to a place, tells that it was reached, and waits there.</summary>
+    /// <summary>Returns the bytes up to a position, signals that it was reached, and waits there.</summary>
     private sealed class GatedStream(byte[] content, int place) : ForwardReadStream
     {
         private readonly TaskCompletionSource _reached = new(TaskCreationOptions.RunContinuationsAsynchronously);

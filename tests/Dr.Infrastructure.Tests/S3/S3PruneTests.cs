@@ -10,7 +10,7 @@ using Dr.Testing.Stores;
 
 namespace Dr.Infrastructure.Tests.S3;
 
-/// <summary>A bucket answers a delete of a locked object with success and hides it: so a prune has to ask before.</summary>
+/// <summary>Deleting a locked object succeeds and only hides it, so a prune must check for locks first.</summary>
 public abstract class S3PruneTests
 {
     private static readonly RetentionPolicy s_newestAlone = new()
@@ -24,11 +24,11 @@ public abstract class S3PruneTests
 
     protected static CancellationToken Cancellation => TestContext.Current.CancellationToken;
 
-    /// <summary>A new bucket, as its owner opens it.</summary>
+    /// <summary>Creates a bucket and returns its owner's options.</summary>
     protected abstract Task<S3StoreOptions> BucketAsync(bool objectLock);
 
     [Fact]
-    public async Task Points_with_one_locked_object_stay_whole_and_others_go()
+    public async Task Points_with_a_locked_object_stay_intact_and_others_are_pruned()
     {
         var options = await BucketAsync(objectLock: true);
         using var store = S3TestStores.Open(options);
@@ -51,7 +51,7 @@ public abstract class S3PruneTests
     }
 
     [Fact]
-    public async Task Where_objectLock_is_configured_what_goes_leaves_no_old_version_behind()
+    public async Task With_objectLock_configured_a_pruned_point_leaves_no_old_versions()
     {
         var options = await BucketAsync(objectLock: true);
         using var store = S3TestStores.Open(options);
@@ -73,7 +73,7 @@ public abstract class S3PruneTests
     }
 
     [Fact]
-    public async Task A_bucket_without_versions_has_no_locks_to_ask_for()
+    public async Task An_unversioned_bucket_has_no_locks_to_query()
     {
         using var store = S3TestStores.Open(await BucketAsync(objectLock: false));
         using var lab = new PointLab(store);

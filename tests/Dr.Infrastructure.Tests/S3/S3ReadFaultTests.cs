@@ -8,14 +8,14 @@ using Dr.Verification;
 
 namespace Dr.Infrastructure.Tests.S3;
 
-/// <summary>What can go wrong while we read.</summary>
+/// <summary>Failures during reads.</summary>
 [Slow]
 public sealed class S3ReadFaultTests(SharedRadosGateway shared) : S3FaultScene(shared)
 {
     private static readonly byte[] Large = StoreExtensions.SomeBytes(13 << 20);
 
     [Fact]
-    public async Task A_read_that_breaks_half_way_goes_on_where_it_stopped()
+    public async Task An_interrupted_read_resumes_where_it_stopped()
     {
         await Direct.PutAsync("key", Large, Cancellation);
         Proxy.Add(ProxyFault.CutAfter(3 << 20, ProxyDirection.FromServer, times: 3));
@@ -33,7 +33,7 @@ public sealed class S3ReadFaultTests(SharedRadosGateway shared) : S3FaultScene(s
         Proxy.Add(ProxyFault.CutAfter(3 << 20, ProxyDirection.FromServer));
         await using var stream = await Store.OpenAsync(ObjectKey.Parse("key"), 0, null, Cancellation);
 
-        // why: before the first read, since the broken connection may be noticed with any of them, and is asked for again at once
+        // why: add the fault before the first read, because any read may detect the broken connection and retry immediately
         Proxy.Add(ProxyFault.Answer(HttpStatusCode.InternalServerError, times: 1000));
         var error = await Assert.ThrowsAsync<StoreException>(() => stream.CopyToAsync(Stream.Null, Cancellation));
 
@@ -42,7 +42,7 @@ public sealed class S3ReadFaultTests(SharedRadosGateway shared) : S3FaultScene(s
     }
 
     [Fact]
-    public async Task A_bit_that_rots_in_a_small_object_is_told_as_damage()
+    public async Task A_flipped_bit_in_a_small_object_is_reported_as_damage()
     {
         using var lab = new PointLab(Store);
         var snapshot = StoreExtensions.SomeBytes(100_000);
@@ -70,7 +70,7 @@ public sealed class S3ReadFaultTests(SharedRadosGateway shared) : S3FaultScene(s
     }
 
     [Fact]
-    public async Task A_read_on_which_nothing_moves_fails_after_the_configured_time()
+    public async Task A_stalled_read_fails_after_the_configured_timeout()
     {
         await Direct.PutAsync("key", Large, Cancellation);
         Proxy.Add(ProxyFault.StallAfter(100_000, ProxyDirection.FromServer, times: 1000));

@@ -9,7 +9,7 @@ using Dr.Testing.Stores;
 
 namespace Dr.Infrastructure.Tests.S3;
 
-/// <summary>Encryption, a private CA, and answers that differ between servers.</summary>
+/// <summary>Encryption, a private CA, and responses that differ between servers.</summary>
 public sealed class S3SettingsTests(SharedMinio shared)
 {
     private static readonly byte[] s_large = StoreExtensions.SomeBytes(6 << 20);
@@ -97,7 +97,7 @@ public sealed class S3SettingsTests(SharedMinio shared)
     [Theory]
     [InlineData("a.json.sig", true)]
     [InlineData("a.json", false)]
-    public async Task A_listing_in_another_order_is_sorted_and_one_that_repeats_is_refused(string first, bool isWhole)
+    public async Task An_unordered_listing_is_sorted_and_a_repeating_one_is_refused(string first, bool isWhole)
     {
         var direct = await BucketAsync();
         await using var proxy = FaultProxy.BeforeHttp(direct.Endpoint!);

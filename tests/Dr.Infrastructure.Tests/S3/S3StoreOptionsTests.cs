@@ -7,7 +7,7 @@ namespace Dr.Infrastructure.Tests.S3;
 public sealed class S3StoreOptionsTests
 {
     [Fact]
-    public void Every_mistake_is_named_at_once()
+    public void All_errors_are_reported_together()
     {
         var options = new S3StoreOptions
         {

@@ -24,7 +24,7 @@ public sealed class S3UnfinishedUploadsTests(SharedRadosGateway shared)
         Assert.Empty(await store.KeysAsync("", Cancellation));
         Assert.Equal(0, await store.SweepUnfinishedPutsAsync("ours/", TimeSpan.FromDays(1), Cancellation));
 
-        // why: an age below zero makes every upload old enough without waiting
+        // why: a negative age makes every upload old enough without waiting
         Assert.Equal(2, await store.SweepUnfinishedPutsAsync("ours/", TimeSpan.FromDays(-1), Cancellation));
 
         var left = await client.ListMultipartUploadsAsync(bucket, Cancellation);
@@ -32,7 +32,7 @@ public sealed class S3UnfinishedUploadsTests(SharedRadosGateway shared)
     }
 
     [Fact]
-    public async Task A_backup_aborts_what_a_run_that_was_killed_a_day_ago_left()
+    public async Task A_backup_aborts_uploads_left_by_a_run_killed_a_day_ago()
     {
         var gateway = await shared.GetAsync();
         var bucket = await gateway.CreateBucketAsync(cancellationToken: Cancellation);
@@ -49,7 +49,7 @@ public sealed class S3UnfinishedUploadsTests(SharedRadosGateway shared)
     }
 
     [Fact]
-    public async Task A_role_that_may_not_look_for_unfinished_uploads_makes_its_backup_all_the_same()
+    public async Task A_backup_succeeds_without_permission_to_list_unfinished_uploads()
     {
         var gateway = await shared.GetAsync();
         var bucket = await gateway.CreateBucketAsync(cancellationToken: Cancellation);

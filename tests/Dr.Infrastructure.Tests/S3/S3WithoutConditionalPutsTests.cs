@@ -7,7 +7,7 @@ using Dr.Testing.Stores;
 
 namespace Dr.Infrastructure.Tests.S3;
 
-/// <summary>On Garage, which knows no conditional put, with credentials from a profile file.</summary>
+/// <summary>Runs on Garage, which has no conditional puts, with credentials from a profile file.</summary>
 [Slow]
 public sealed class S3WithoutConditionalPutsTests(GarageServer garage)
     : ObjectStoreConformance,

@@ -2,7 +2,7 @@ using Dr.Infrastructure.S3;
 
 namespace Dr.Infrastructure.Tests.S3;
 
-/// <summary>What several puts at once may have on its way together.</summary>
+/// <summary>The limit on the data that concurrent puts have in flight together.</summary>
 public sealed class SendBudgetTests
 {
     private const long MiB = 1 << 20;
@@ -10,7 +10,7 @@ public sealed class SendBudgetTests
     private static CancellationToken Stop => TestContext.Current.CancellationToken;
 
     [Fact]
-    public async Task Whoever_asks_for_more_than_is_free_waits_and_nobody_overtakes()
+    public async Task A_request_for_more_than_is_free_waits_and_is_not_overtaken()
     {
         using var budget = new SendBudget(24 * MiB);
         var first = await budget.TakeAsync(8 * MiB, Stop);
@@ -28,7 +28,7 @@ public sealed class SendBudgetTests
     }
 
     [Fact]
-    public async Task What_is_larger_than_all_goes_alone()
+    public async Task A_request_larger_than_the_whole_budget_runs_alone()
     {
         using var budget = new SendBudget(8 * MiB);
 
@@ -41,7 +41,7 @@ public sealed class SendBudgetTests
     }
 
     [Fact]
-    public async Task Whoever_gives_up_waiting_takes_nothing()
+    public async Task A_cancelled_wait_consumes_no_budget()
     {
         using var budget = new SendBudget(2 * MiB);
         var one = await budget.TakeAsync(MiB, Stop);

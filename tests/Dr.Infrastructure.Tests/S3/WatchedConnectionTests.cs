@@ -39,13 +39,13 @@ public sealed class WatchedConnectionTests
     }
 
     [Fact]
-    public async Task A_connection_on_which_nobody_waits_is_left_alone()
+    public async Task An_idle_connection_is_left_open()
     {
         var (connection, server) = await ConnectAsync(TimeSpan.FromMilliseconds(400));
         await using var watched = connection;
         using var other = server;
 
-        // why: several looks of the watch have to pass while its consumer is busy with something else
+        // why: several stall checks must run while the consumer is busy elsewhere
         await Task.Delay(TimeSpan.FromSeconds(1), TimeProvider.System, Cancellation);
         await other.SendAsync(new byte[] { 7 }, Cancellation);
         var answer = new byte[1];
@@ -57,7 +57,7 @@ public sealed class WatchedConnectionTests
     private static async Task<(WatchedConnection Connection, Socket Server)> ConnectAsync(TimeSpan timeout)
     {
         using var listener = new Socket(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp);
-        // why: what the peer's kernel has taken counts as arrived, so it is made to take little
+        // why: bytes in the peer's receive buffer count as delivered, so keep that buffer small
         listener.ReceiveBufferSize = 4096;
         listener.Bind(new IPEndPoint(IPAddress.Loopback, 0));
         listener.Listen();

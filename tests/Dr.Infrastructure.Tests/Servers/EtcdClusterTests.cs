@@ -5,7 +5,7 @@ using Dr.Testing.Servers;
 
 namespace Dr.Infrastructure.Tests.Servers;
 
-/// <summary>The test kit's clusters are what the other tests take them for.</summary>
+/// <summary>The test kit's etcd clusters behave as the other tests assume.</summary>
 public sealed class EtcdClusterTests
 {
     private static readonly string[] s_healthNow =
@@ -21,7 +21,7 @@ public sealed class EtcdClusterTests
     [Theory]
     [InlineData("3.4.23", false, true, Traits = [Tier.Name, Tier.Slow])]
     [InlineData("3.5.16", true, true)]
-    public async Task Five_members_are_healthy_and_of_the_version_asked_for(
+    public async Task Five_members_are_healthy_and_run_the_requested_version(
         string version,
         bool tls,
         bool authentication
@@ -32,7 +32,7 @@ public sealed class EtcdClusterTests
     }
 
     [Fact, Slow]
-    public async Task Two_killed_members_of_five_are_survived_and_come_back()
+    public async Task A_cluster_of_five_survives_two_killed_members_and_they_rejoin()
     {
         await using var cluster = await EtcdCluster.StartAsync(new EtcdClusterOptions(), Cancellation);
         await cluster.KillMemberAsync(0, Cancellation);
@@ -84,7 +84,7 @@ public sealed class EtcdClusterTests
     }
 
     [Fact, Slow]
-    public async Task A_learner_is_a_learner()
+    public async Task An_added_learner_reports_itself_as_a_learner()
     {
         await using var cluster = await EtcdCluster.StartAsync(
             new EtcdClusterOptions { Members = 3, Tls = true },
@@ -112,7 +112,7 @@ public sealed class EtcdClusterTests
     }
 
     [Fact]
-    public async Task Loaded_keys_are_all_there_and_the_same_for_the_same_seed()
+    public async Task All_loaded_keys_exist_and_are_the_same_for_the_same_seed()
     {
         await using var cluster = await EtcdCluster.StartAsync(new EtcdClusterOptions { Members = 1 }, Cancellation);
         var keys = KubernetesKeys.Generate(2000).ToList();

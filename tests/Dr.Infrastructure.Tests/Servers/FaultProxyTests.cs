@@ -8,7 +8,7 @@ using Dr.Testing.Servers;
 
 namespace Dr.Infrastructure.Tests.Servers;
 
-/// <summary>The proxy breaks what it is told to, where it is told to, and nothing else.</summary>
+/// <summary>The proxy injects exactly the configured faults, at the configured positions.</summary>
 public sealed class FaultProxyTests(SharedRadosGateway shared)
 {
     private static CancellationToken Cancellation => TestContext.Current.CancellationToken;
@@ -17,7 +17,7 @@ public sealed class FaultProxyTests(SharedRadosGateway shared)
     [InlineData(0)]
     [InlineData(1)]
     [InlineData(70_000)]
-    public async Task A_cut_lets_exactly_the_bytes_before_it_arrive(int bytes)
+    public async Task A_cut_delivers_exactly_the_bytes_before_it(int bytes)
     {
         await using var server = new ByteServer(100_000);
         await using var proxy = FaultProxy.Before("127.0.0.1", server.Port);
@@ -64,7 +64,7 @@ public sealed class FaultProxyTests(SharedRadosGateway shared)
     }
 
     [Fact]
-    public async Task A_refusing_port_is_refused_and_opens_again()
+    public async Task A_closed_port_refuses_connections_and_can_be_reopened()
     {
         await using var server = new ByteServer(10);
         await using var proxy = FaultProxy.Before("127.0.0.1", server.Port);
@@ -86,7 +86,7 @@ public sealed class FaultProxyTests(SharedRadosGateway shared)
     }
 
     [Fact, Slow]
-    public async Task A_real_client_reaches_a_real_server_through_it_and_sees_the_answers_it_gives()
+    public async Task A_real_client_reaches_a_real_server_through_the_proxy_and_receives_injected_responses()
     {
         var gateway = await shared.GetAsync();
         var bucket = await gateway.CreateBucketAsync(cancellationToken: Cancellation);
@@ -123,7 +123,7 @@ public sealed class FaultProxyTests(SharedRadosGateway shared)
         return client.PutObjectAsync(request, Cancellation);
     }
 
-    /// <summary>How many bytes arrive before the end, whichever way the connection ends.</summary>
+    /// <summary>Counts the bytes that arrive before the connection is closed or reset.</summary>
     private static async Task<int> ReadAllAsync(FaultProxy proxy)
     {
         using var client = new TcpClient();
@@ -140,13 +140,13 @@ public sealed class FaultProxyTests(SharedRadosGateway shared)
         }
         catch (IOException)
         {
-            // a reset is an end too
+            // a reset also ends the stream
         }
 
         return total;
     }
 
-    /// <summary>Sends so many bytes to each client that has sent one.</summary>
+    /// <summary>Sends a fixed number of bytes to each client that has sent one byte.</summary>
     private sealed class ByteServer : IAsyncDisposable
     {
         private readonly TcpListener _listener = new(IPAddress.Loopback, 0);
@@ -181,7 +181,7 @@ public sealed class FaultProxyTests(SharedRadosGateway shared)
                 }
                 catch (SocketException) when (!_closed)
                 {
-                    // that client is gone; the next one may come
+                    // the client disconnected; accept the next one
                 }
                 catch (Exception) when (_closed)
                 {

@@ -5,7 +5,7 @@ using Dr.Testing.Servers;
 
 namespace Dr.Infrastructure.Tests.Servers;
 
-/// <summary>The lab does what its page says, and test processes that were killed leave none behind.</summary>
+/// <summary>The lab behaves as documented, and labs of killed test processes are cleaned up.</summary>
 [Collection(LabCollection.Name)]
 [Slow]
 public sealed class LabTests(LabFixture fixture)
@@ -13,7 +13,7 @@ public sealed class LabTests(LabFixture fixture)
     private static CancellationToken Cancellation => TestContext.Current.CancellationToken;
 
     [Fact]
-    public async Task What_is_broken_twice_is_broken_once_and_healed_at_once()
+    public async Task Injecting_a_fault_twice_is_idempotent_and_one_heal_removes_it()
     {
         var before = await RulesAsync();
         await BreakAsync();
@@ -28,7 +28,7 @@ public sealed class LabTests(LabFixture fixture)
     }
 
     [Fact]
-    public async Task What_runs_already_stays_as_it_is()
+    public async Task Starting_a_running_machine_does_not_restart_it()
     {
         var before = fixture.Lab.FirstProcess("node2");
 
@@ -43,7 +43,7 @@ public sealed class LabTests(LabFixture fixture)
     [InlineData("heal")]
     [InlineData("slow")]
     [InlineData("slow-cpu")]
-    public async Task A_machine_that_is_off_is_told(string verb)
+    public async Task A_command_for_a_powered_off_machine_reports_that_it_is_off(string verb)
     {
         var told = await Lab.CommandAsync("dr-lab-of-nobody", [verb, "node1"], Cancellation);
 
@@ -52,7 +52,7 @@ public sealed class LabTests(LabFixture fixture)
     }
 
     [Fact]
-    public async Task A_lab_says_what_is_broken_in_it_and_leaves_nothing_behind_however_often_it_is_told()
+    public async Task Lab_commands_are_idempotent_status_shows_faults_and_down_leaves_nothing()
     {
         var name = $"dr-lab-{Environment.ProcessId}b";
         var folder = Lab.Own(name);
@@ -93,11 +93,11 @@ public sealed class LabTests(LabFixture fixture)
     }
 
     [Fact]
-    public async Task The_lab_of_a_killed_test_process_is_swept_and_nobody_elses_is()
+    public async Task Only_the_lab_of_a_killed_test_process_is_swept()
     {
         var left = Directory.CreateDirectory($"{Lab.Labs}/dr-lab-of-a-dead-process").FullName;
         var own = Directory.CreateDirectory($"{Lab.Labs}/dr-lab-of-a-person").FullName;
-        // why: no process has a number as high
+        // why: no process has such a high PID
         await File.WriteAllTextAsync(Path.Combine(left, Lab.OwnerFile), "4194305-1", Cancellation);
 
         await Lab.SweepAsync(Cancellation);
@@ -115,7 +115,7 @@ public sealed class LabTests(LabFixture fixture)
         await fixture.Lab.DoAsync(["slow", "node2", "loss 10%"], Cancellation);
     }
 
-    /// <summary>What keeps packets from node2.</summary>
+    /// <summary>The rules that block packets to node2.</summary>
     private async Task<string> RulesAsync()
     {
         string[] command =

@@ -2,7 +2,7 @@ using Dr.Testing.Servers;
 
 namespace Dr.Infrastructure.Tests.Servers;
 
-/// <summary>The test kit's MariaDB is a real one.</summary>
+/// <summary>Checks the test kit's MariaDB server.</summary>
 public sealed class MariaDbServerTests(SharedMariaDb shared) : SqlServerTests
 {
     private protected override async Task<SqlServer> SharedAsync() => await shared.GetAsync();
@@ -11,7 +11,7 @@ public sealed class MariaDbServerTests(SharedMariaDb shared) : SqlServerTests
         await MariaDbServer.StartAsync(options, Stop);
 
     [Fact]
-    public async Task It_is_10_11_and_counts_transactions_by_GTID()
+    public async Task The_server_is_version_10_11_and_counts_transactions_by_GTID()
     {
         var server = await shared.GetAsync();
         Assert.StartsWith("10.11.", await server.ScalarAsync("SELECT VERSION()", null, Stop), StringComparison.Ordinal);

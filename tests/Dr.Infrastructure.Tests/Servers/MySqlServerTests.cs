@@ -3,7 +3,7 @@ using Dr.Testing.Servers;
 
 namespace Dr.Infrastructure.Tests.Servers;
 
-/// <summary>The test kit's MySQL is a real one.</summary>
+/// <summary>Checks the test kit's MySQL server.</summary>
 [Slow]
 public sealed class MySqlServerTests(SharedMySql shared) : SqlServerTests
 {
@@ -13,7 +13,7 @@ public sealed class MySqlServerTests(SharedMySql shared) : SqlServerTests
         await MySqlServer.StartAsync(options, Stop);
 
     [Fact]
-    public async Task It_is_9_and_counts_transactions_by_GTID()
+    public async Task The_server_is_version_9_and_counts_transactions_by_GTID()
     {
         var server = await shared.GetAsync();
         Assert.StartsWith("9.", await server.ScalarAsync("SELECT VERSION()", null, Stop), StringComparison.Ordinal);

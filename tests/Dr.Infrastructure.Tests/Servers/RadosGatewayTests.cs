@@ -6,14 +6,14 @@ using Dr.Testing.Servers;
 
 namespace Dr.Infrastructure.Tests.Servers;
 
-/// <summary>The test kit's S3 server is a real one.</summary>
+/// <summary>Checks the test kit's S3 server.</summary>
 [Slow]
 public sealed class RadosGatewayTests(SharedRadosGateway shared)
 {
     private static CancellationToken Cancellation => TestContext.Current.CancellationToken;
 
     [Fact]
-    public async Task What_was_put_is_got_and_the_same_key_is_not_created_twice()
+    public async Task A_put_object_can_be_read_and_the_same_key_cannot_be_created_twice()
     {
         var gateway = await shared.GetAsync();
         var bucket = await gateway.CreateBucketAsync(cancellationToken: Cancellation);
@@ -45,7 +45,7 @@ public sealed class RadosGatewayTests(SharedRadosGateway shared)
     }
 
     [Fact]
-    public async Task A_bucket_with_object_lock_keeps_what_is_retained()
+    public async Task A_bucket_with_object_lock_keeps_retained_objects()
     {
         var gateway = await shared.GetAsync();
         var bucket = await gateway.CreateBucketAsync(objectLock: true, Cancellation);
@@ -70,7 +70,7 @@ public sealed class RadosGatewayTests(SharedRadosGateway shared)
     }
 
     [Fact]
-    public async Task A_stopped_server_refuses_connections_and_has_everything_when_it_is_back()
+    public async Task A_stopped_server_refuses_connections_and_keeps_its_data_after_a_restart()
     {
         await using var gateway = await RadosGateway.StartAsync(Cancellation);
         var bucket = await gateway.CreateBucketAsync(cancellationToken: Cancellation);

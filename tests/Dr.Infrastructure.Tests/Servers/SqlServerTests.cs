@@ -4,7 +4,7 @@ using MySqlConnector;
 
 namespace Dr.Infrastructure.Tests.Servers;
 
-/// <summary>What every MariaDB and MySQL of the test kit does.</summary>
+/// <summary>Behaviour shared by all MariaDB and MySQL servers of the test kit.</summary>
 public abstract class SqlServerTests
 {
     private protected static CancellationToken Stop => TestContext.Current.CancellationToken;
@@ -14,7 +14,7 @@ public abstract class SqlServerTests
     private protected abstract Task<SqlServer> StartAsync(SqlServerOptions options);
 
     [Fact]
-    public async Task A_schema_holds_what_was_written_and_the_stock_client_loads_files()
+    public async Task A_schema_keeps_written_data_and_the_stock_client_loads_files()
     {
         var server = await SharedAsync();
         var schema = await server.CreateSchemaAsync("CHARACTER SET utf8mb3", Stop);
@@ -28,7 +28,7 @@ public abstract class SqlServerTests
     }
 
     [Fact]
-    public async Task An_account_may_do_what_it_was_granted_and_nothing_else()
+    public async Task An_account_has_only_the_granted_privileges()
     {
         var server = await SharedAsync();
         var schema = await server.CreateSchemaAsync(cancellationToken: Stop);
@@ -45,7 +45,7 @@ public abstract class SqlServerTests
     }
 
     [Fact]
-    public async Task Killed_and_started_again_it_has_what_was_committed()
+    public async Task Committed_data_survives_a_kill_and_restart()
     {
         await using var server = await StartAsync(new SqlServerOptions());
         await server.ExecuteAsync(
@@ -62,7 +62,7 @@ public abstract class SqlServerTests
     }
 
     [Fact]
-    public async Task Variables_TLS_and_a_small_disk_are_as_the_options_say()
+    public async Task The_options_for_variables_TLS_and_a_small_disk_are_applied()
     {
         var variables = new Dictionary<string, string> { ["max_allowed_packet"] = "2M", ["sql_mode"] = "ANSI_QUOTES" };
         var options = new SqlServerOptions
@@ -93,12 +93,12 @@ public abstract class SqlServerTests
             null,
             Stop
         );
-        // why: MySQL says that the table is full; MariaDB may even end when it cannot take back what it has begun
+        // why: MySQL reports that the table is full; MariaDB may even exit if it cannot roll back
         await Assert.ThrowsAsync<MySqlException>(() => FillAsync(server));
     }
 
     [Fact]
-    public async Task The_hurtful_dataset_is_what_it_says()
+    public async Task The_edge_case_dataset_has_the_expected_contents()
     {
         var server = await SharedAsync();
         var schema = await server.CreateSchemaAsync(cancellationToken: Stop);
