@@ -34,7 +34,7 @@ public sealed class HostGradingTests
     [InlineData(100.0, GradeResult.Warn)]
     [InlineData(100.1, GradeResult.Fail)]
     [InlineData(null, GradeResult.Unmeasured)]
-    public void A_figure_passes_warns_or_fails_and_what_was_not_measured_never_passes(
+    public void A_value_passes_warns_or_fails_and_an_unmeasured_value_never_passes(
         double? measured,
         GradeResult expected
     )
@@ -54,7 +54,7 @@ public sealed class HostGradingTests
     }
 
     [Fact]
-    public void A_finding_has_the_figure_measured_what_is_wanted_and_what_to_do()
+    public void A_finding_has_the_measured_value_the_required_value_and_a_hint()
     {
         var finding = Judge(Fit("a") with { SyncP99 = 48.21 }).Select(one => one.Finding).OfType<Finding>().Single();
 
@@ -67,7 +67,7 @@ public sealed class HostGradingTests
     }
 
     [Fact]
-    public void Roles_on_one_host_need_cores_together_and_the_disk_of_the_strictest()
+    public void Roles_on_one_host_need_the_sum_of_their_cores_and_the_strictest_disk_limit()
     {
         var both = Fit("a") with { Roles = ["etcd", "master"], Cores = 3, SyncP99 = 61 };
 
@@ -81,7 +81,7 @@ public sealed class HostGradingTests
     }
 
     [Fact]
-    public void What_the_kernel_keeps_of_the_memory_is_not_missing()
+    public void Memory_reserved_by_the_kernel_does_not_count_as_missing()
     {
         var grades = Judge(Fit("a") with { MemoryBytes = (long)(7.4 * (1L << 30)) });
 
@@ -89,7 +89,7 @@ public sealed class HostGradingTests
     }
 
     [Fact]
-    public void The_clock_that_differs_from_most_is_the_wrong_one()
+    public void The_clock_that_differs_from_the_majority_is_reported()
     {
         HostMeasurement[] hosts =
         [
@@ -121,7 +121,7 @@ public sealed class HostGradingTests
     [Theory]
     [InlineData(510, 0, GradeResult.Warn)]
     [InlineData(510, 20, GradeResult.Pass)]
-    public void A_skew_counts_as_far_as_it_is_certain(double offset, double uncertainty, GradeResult expected)
+    public void Clock_skew_counts_only_beyond_its_uncertainty(double offset, double uncertainty, GradeResult expected)
     {
         var graded = Judge(Fit("a") with { ClockOffset = offset, ClockUncertainty = uncertainty });
 
@@ -129,7 +129,7 @@ public sealed class HostGradingTests
     }
 
     [Fact]
-    public void A_thin_pool_is_graded_where_there_is_one()
+    public void A_thin_pool_is_graded_if_present()
     {
         var docker = new DockerFacts("17.03.2-ce", "devicemapper") { ThinPoolFree = 5 };
         var with = Fit("a") with { Roles = ["master"], Docker = docker };
@@ -142,7 +142,7 @@ public sealed class HostGradingTests
     [Theory]
     [InlineData(0L, GradeResult.Fail)]
     [InlineData(null, null)]
-    public void Inodes_are_graded_where_the_file_system_counts_them(long? free, GradeResult? expected)
+    public void Inodes_are_graded_if_the_file_system_counts_them(long? free, GradeResult? expected)
     {
         var graded = Judge(Fit("a") with { FreeInodes = free });
 

@@ -42,7 +42,7 @@ public sealed class LinkGradingTests
         "a different host answered",
         Severity.Critical
     )]
-    public void What_blocks_a_port_is_named(
+    public void The_cause_of_a_blocked_port_is_reported(
         PortOutcome outcome,
         string listener,
         string code,
@@ -65,7 +65,7 @@ public sealed class LinkGradingTests
     }
 
     [Fact]
-    public void A_port_that_is_closed_to_many_is_one_finding_that_names_them()
+    public void A_port_closed_to_many_hosts_is_one_finding_that_names_them()
     {
         var closed = new PortMeasurement(s_peers, PortOutcome.Silent, PortMeasurement.OurListener);
 
@@ -81,7 +81,7 @@ public sealed class LinkGradingTests
     }
 
     [Fact]
-    public void A_pair_without_any_way_is_one_finding_and_not_one_for_each_port()
+    public void A_host_pair_without_connectivity_is_one_finding_instead_of_one_per_port()
     {
         var finding = Assert.Single(
             LinkGrading.Ports([Link("a", Silent(s_ssh), Silent(s_peers)), Link("c", Open(s_ssh), Open(s_peers))])
@@ -90,9 +90,9 @@ public sealed class LinkGradingTests
         Assert.Equal(("network.no-way", "a → b", Severity.Critical), (finding.Code, finding.Subject, finding.Severity));
     }
 
-    /// <summary>In the name of the machine itself firewalld says that there is no route to it.</summary>
+    /// <summary>When firewalld rejects a connection, the client sees "no route to host".</summary>
     [Fact]
-    public void Where_every_port_is_rejected_a_firewall_is_named_beside_the_route()
+    public void If_every_port_is_rejected_the_finding_also_suggests_a_firewall()
     {
         PortMeasurement[] rejected =
         [
@@ -107,7 +107,7 @@ public sealed class LinkGradingTests
     }
 
     [Fact]
-    public void What_could_not_be_tried_is_a_warning_with_the_reason_once()
+    public void Skipped_checks_produce_one_warning_with_the_reason()
     {
         PortMeasurement[] untried =
         [
@@ -122,7 +122,7 @@ public sealed class LinkGradingTests
     }
 
     [Fact]
-    public void A_port_that_a_restore_can_do_without_warns_only()
+    public void A_port_that_a_restore_does_not_need_is_only_a_warning()
     {
         var finding = Assert.Single(LinkGrading.Ports([Link("a", Silent(s_ssh), Open(s_peers))]));
 
@@ -130,7 +130,7 @@ public sealed class LinkGradingTests
     }
 
     [Fact]
-    public void Open_ports_are_no_news() => Assert.Empty(LinkGrading.Ports([Link("a", Open(s_ssh), Open(s_peers))]));
+    public void Open_ports_produce_no_finding() => Assert.Empty(LinkGrading.Ports([Link("a", Open(s_ssh), Open(s_peers))]));
 
     [Theory]
     [InlineData(9.0, GradeResult.Pass)]

@@ -7,11 +7,11 @@ using Dr.Sources.Machines.Grading;
 
 namespace Dr.Sources.Machines.Tests.Grading;
 
-/// <summary>The ports that people read about are those that are measured.</summary>
+/// <summary>The documented ports match the ports that are checked.</summary>
 public sealed partial class RequiredPortsTests
 {
     [Fact]
-    public void The_page_for_people_has_the_same_ports()
+    public void The_documentation_lists_the_same_ports()
     {
         var page = Row()
             .Matches(File.ReadAllText(Page()))
@@ -27,7 +27,7 @@ public sealed partial class RequiredPortsTests
     }
 
     [Fact]
-    public void A_member_is_called_by_its_bare_address_also_where_that_is_one_of_IPv6()
+    public void A_member_with_an_IPv6_address_is_probed_at_the_address_without_brackets()
     {
         var host = new HostEntry("etcd-1", "fd00::11", HostEntry.OverSsh, "/var/lib/dr");
         var (clients, peers) = (new Uri("https://[fd00::11]:2379"), new Uri("https://[fd00::11]:2380"));

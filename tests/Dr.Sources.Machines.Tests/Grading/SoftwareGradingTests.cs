@@ -8,7 +8,7 @@ public sealed class SoftwareGradingTests
 {
     private static readonly DateTimeOffset s_now = new(2026, 11, 23, 3, 10, 0, TimeSpan.Zero);
 
-    /// <summary>Lines as engine 17.03 writes them.</summary>
+    /// <summary>Output of Docker 17.03.</summary>
     private const string Loop = """
         Containers: 0
         Server Version: 17.03.2-ce
@@ -26,7 +26,7 @@ public sealed class SoftwareGradingTests
         """;
 
     [Fact]
-    public void A_pool_over_loop_devices_is_recognised_and_told()
+    public void A_pool_on_loop_devices_is_detected_and_reported()
     {
         var docker = DockerFacts.Parse(Loop);
 
@@ -36,7 +36,7 @@ public sealed class SoftwareGradingTests
     }
 
     [Fact]
-    public void A_pool_on_a_volume_of_its_own_is_no_news()
+    public void A_pool_on_a_dedicated_volume_produces_no_finding()
     {
         var docker = DockerFacts.Parse(
             string.Join('\n', Loop.Split('\n').Where(line => !line.Contains("loop", StringComparison.Ordinal)))
@@ -53,7 +53,7 @@ public sealed class SoftwareGradingTests
     [InlineData("worker", "Server Version: 20.10.24\n Storage Driver: vfs", "docker.driver-unfit")]
     [InlineData("rancher", "Server Version: 17.03.2-ce\nStorage Driver: aufs", "docker.driver-unfit")]
     [InlineData("worker", "Server Version: 20.10.24\n Storage Driver: overlay2", null)]
-    public void A_docker_that_is_off_or_keeps_its_layers_badly_is_told_where_it_is_needed(
+    public void Docker_that_is_stopped_or_has_a_poor_storage_driver_is_reported_on_hosts_that_need_it(
         string role,
         string info,
         string? code
@@ -65,13 +65,13 @@ public sealed class SoftwareGradingTests
     }
 
     [Fact]
-    public void A_docker_that_is_off_until_the_run_starts_it_is_no_news() =>
+    public void Stopped_Docker_produces_no_finding_if_the_run_will_start_it() =>
         Assert.Empty(Judge(new("a", ["worker"]) { Docker = DockerFacts.Parse("") }, startsDocker: true));
 
     [Theory]
     [InlineData(218, "host.systemd-old")]
     [InlineData(219, null)]
-    public void A_systemd_older_than_that_of_RHEL_7_is_told(int version, string? code) =>
+    public void A_systemd_older_than_that_of_RHEL_7_is_reported(int version, string? code) =>
         Assert.Equal(code, Judge(new("a", ["etcd"]) { SystemdVersion = version }).SingleOrDefault()?.Code);
 
     [Theory]
@@ -79,7 +79,7 @@ public sealed class SoftwareGradingTests
     [InlineData(1, 400, "certificate.too-early", Severity.Critical)]
     [InlineData(-400, 29, "certificate.expires-soon", Severity.Warning)]
     [InlineData(-400, 31, null, null)]
-    public void A_certificate_is_judged_by_the_day(int from, int until, string? code, Severity? severity)
+    public void A_certificate_is_graded_by_its_validity_dates(int from, int until, string? code, Severity? severity)
     {
         var findings = Judge(
             new("a", ["etcd"])
@@ -95,7 +95,7 @@ public sealed class SoftwareGradingTests
     }
 
     [Fact]
-    public void A_certificate_that_is_missing_or_is_for_others_is_told()
+    public void A_certificate_that_is_missing_or_issued_for_other_names_is_reported()
     {
         var findings = Judge(
             new("a", ["etcd"])
@@ -117,7 +117,7 @@ public sealed class SoftwareGradingTests
     }
 
     [Fact]
-    public void A_certificate_that_comes_with_the_keys_is_no_reason_to_refuse_a_new_machine()
+    public void A_new_machine_is_not_refused_for_a_certificate_that_is_restored_with_the_keys()
     {
         var host = new HostMeasurement("a", ["etcd"])
         {
@@ -137,7 +137,7 @@ public sealed class SoftwareGradingTests
     [InlineData(false, false, "certificate.other-name")]
     [InlineData(true, false, "certificate.peer-name")]
     [InlineData(true, true, "certificate.other-name")]
-    public void Nobody_may_accept_a_certificate_that_other_members_refuse_unless_another_comes_with_the_keys(
+    public void A_certificate_that_peers_reject_cannot_be_accepted_unless_the_restored_keys_replace_it(
         bool isRefused,
         bool comes,
         string code
@@ -159,7 +159,7 @@ public sealed class SoftwareGradingTests
     }
 
     [Fact]
-    public void What_is_accepted_no_longer_refuses_and_says_so_and_what_does_harm_cannot_be()
+    public void An_accepted_finding_becomes_a_marked_warning_and_a_harmful_one_cannot_be_accepted()
     {
         Finding[] findings =
         [

@@ -24,7 +24,7 @@ public sealed class SourceGradingTests
     [Theory]
     [InlineData(7.9, false)]
     [InlineData(8.1, true)]
-    public void A_disk_is_held_against_the_middle_one_of_the_captured_members(double measured, bool isTold)
+    public void A_disk_is_compared_with_the_median_of_the_captured_members(double measured, bool isTold)
     {
         HostMeasurement[] hosts = [new("x", ["etcd"]) { SyncP99 = measured }, new("w", ["worker"]) { SyncP99 = 999 }];
 
@@ -34,7 +34,7 @@ public sealed class SourceGradingTests
     }
 
     [Fact]
-    public void Nothing_is_held_against_what_was_not_recorded()
+    public void Values_that_were_not_recorded_are_not_compared()
     {
         var silent = s_source with { Members = [] };
 
@@ -42,7 +42,7 @@ public sealed class SourceGradingTests
     }
 
     [Fact]
-    public void Fewer_members_than_before_are_told() =>
+    public void Fewer_members_than_before_are_reported() =>
         Assert.Contains("source.more-members inventory", Judge([], s_source));
 
     private static IEnumerable<string> Judge(IReadOnlyList<HostMeasurement> hosts, EtcdSourceFacts source) =>

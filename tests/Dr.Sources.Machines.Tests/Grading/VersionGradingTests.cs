@@ -29,11 +29,11 @@ public sealed class VersionGradingTests
     [InlineData("19.03.15", false)]
     [InlineData("19.03.1", true)]
     [InlineData("20.10", true)]
-    public void A_release_stands_for_all_that_begin_with_it(string docker, bool isTold) =>
+    public void A_wanted_version_matches_all_versions_that_it_is_a_prefix_of(string docker, bool isTold) =>
         Assert.Equal(isTold, Judge(new WantedVersions(Docker: docker)).Count > 0);
 
     [Fact]
-    public void Another_release_is_told_with_both_and_where_to_name_it()
+    public void A_version_mismatch_is_reported_with_both_versions_and_the_setting_to_change()
     {
         var finding = Assert.Single(Judge(new WantedVersions(Etcd: "3.4")));
 
@@ -42,7 +42,7 @@ public sealed class VersionGradingTests
     }
 
     [Fact]
-    public void Kubernetes_is_to_be_what_the_captured_cluster_had_unless_the_inventory_names_another()
+    public void Kubernetes_must_match_the_captured_version_unless_the_inventory_names_another()
     {
         Assert.Equal(
             "kubelet of a is 1.19.16; the captured cluster had 1.20",
@@ -55,7 +55,7 @@ public sealed class VersionGradingTests
     }
 
     [Fact]
-    public void Nothing_is_held_against_what_nobody_knows()
+    public void Unknown_versions_are_not_compared()
     {
         Assert.Empty(Judge(new WantedVersions(), s_source with { KubernetesVersion = null }));
         Assert.Empty(VersionGrading.Judge(new WantedVersions("1.0", "1.0", "1.0"), [new("b", ["worker"])], null));

@@ -12,13 +12,13 @@ public sealed class ZoneGradingTests
     [InlineData("a a b b c")]
     [InlineData("a b c d e")]
     [InlineData("a b c")]
-    public void Zones_of_which_any_may_be_lost_are_no_news(string zones) => Assert.Empty(Judge(zones));
+    public void Zones_that_tolerate_the_loss_of_any_one_produce_no_finding(string zones) => Assert.Empty(Judge(zones));
 
     [Theory]
     [InlineData("a a a b c", "a")]
     [InlineData("a a b", "a")]
     [InlineData("a a a a a", "a")]
-    public void A_zone_that_holds_a_majority_is_named(string zones, string majority)
+    public void A_zone_that_holds_a_majority_is_reported(string zones, string majority)
     {
         var finding = Assert.Single(Judge(zones));
 
@@ -26,7 +26,7 @@ public sealed class ZoneGradingTests
     }
 
     [Fact]
-    public void Five_members_want_two_two_one()
+    public void The_hint_for_five_members_recommends_a_2_2_1_spread()
     {
         Assert.EndsWith("2/2/1 over zones", Assert.Single(Judge("a a a b b")).Hint, StringComparison.Ordinal);
         var unknown = Assert.Single(Judge("a a b b -"));

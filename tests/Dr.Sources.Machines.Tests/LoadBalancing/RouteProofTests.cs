@@ -8,7 +8,7 @@ public sealed class RouteProofTests
     private static CancellationToken Stop => TestContext.Current.CancellationToken;
 
     [Fact]
-    public async Task A_load_balancer_that_dies_while_it_is_proven_is_blamed_for_that_alone()
+    public async Task A_load_balancer_that_fails_during_a_proof_is_reported_only_as_not_responding()
     {
         var route = new LoadBalancerRoute("app.example", "/", ["node1", "node2"], LoadBalancerRoute.DefaultPort);
         var balancer = new LoadBalancerInventory("127.0.0.1", [route]) { Https = 1, Within = TimeSpan.Zero };

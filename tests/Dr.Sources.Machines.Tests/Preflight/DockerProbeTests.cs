@@ -8,14 +8,14 @@ using Dr.Testing.Servers;
 
 namespace Dr.Sources.Machines.Tests.Preflight;
 
-/// <summary>An engine that runs is understood, and not only lines that one wrote long ago.</summary>
+/// <summary>Checks the probe against a running engine, not only against recorded output.</summary>
 [Collection(LabCollection.Name)]
 public sealed class DockerProbeTests(LabFixture lab)
 {
     private static CancellationToken Cancellation => TestContext.Current.CancellationToken;
 
     [Fact]
-    public async Task Of_a_real_engine_release_and_storage_driver_are_read()
+    public async Task The_version_and_storage_driver_are_read_from_a_real_engine()
     {
         var host = lab.Lab.Host(Lab.Servers);
         const string Ask = "systemctl start docker && docker info -f '{{.ServerVersion}} {{.Driver}}'";
@@ -31,11 +31,11 @@ public sealed class DockerProbeTests(LabFixture lab)
     }
 
     [Fact]
-    public async Task An_engine_that_is_off_stays_off_when_it_is_looked_at_though_its_socket_listens()
+    public async Task Probing_a_stopped_engine_does_not_start_it_through_its_socket()
     {
         var host = lab.Lab.Host(Lab.Servers);
         var entry = new HostEntry(Lab.Servers, Lab.Address(Lab.Servers), HostEntry.OverSsh, "/var/lib/dr");
-        // as `systemctl stop docker` alone leaves them
+        // the state after a plain `systemctl stop docker`
         await host.RunAsync(HostCommand.Shell("systemctl stop docker; systemctl start docker.socket"), Cancellation);
 
         var facts = await new HostProbe(host).LookAsync("/", Cancellation);

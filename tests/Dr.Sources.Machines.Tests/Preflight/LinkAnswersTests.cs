@@ -20,7 +20,7 @@ public sealed class LinkAnswersTests
     [InlineData("tcp 0 124 ", null, PortOutcome.Silent)]
     [InlineData("tcp 0 127 neither bash nor nc is there", null, PortOutcome.Unmeasured)]
     [InlineData("", null, PortOutcome.Unmeasured)]
-    public void An_answer_says_what_became_of_the_call(string line, string? word, PortOutcome expected)
+    public void A_probe_output_line_gives_the_outcome_of_the_connection(string line, string? word, PortOutcome expected)
     {
         var answers = LinkAnswers.Parse($"{line}\n", [new PortCall("b", "10.0.0.2", s_tcp, word)]);
 
@@ -31,7 +31,7 @@ public sealed class LinkAnswersTests
     [InlineData("udp 0 0 ", PortOutcome.Open)]
     [InlineData("udp 0 1 bash: line 1: printf: write error: Connection refused", PortOutcome.Refused)]
     [InlineData("udp 0 1 bash: line 1: printf: write error: Operation not permitted", PortOutcome.Unreachable)]
-    public void A_datagram_that_went_without_a_complaint_may_have_arrived(string line, PortOutcome expected)
+    public void A_datagram_sent_without_an_error_may_have_arrived(string line, PortOutcome expected)
     {
         var answers = LinkAnswers.Parse($"{line}\n", [new PortCall("b", "10.0.0.2", s_udp, "run-1 a")]);
 
@@ -39,6 +39,6 @@ public sealed class LinkAnswersTests
     }
 
     [Fact]
-    public void A_round_trip_belongs_to_the_peer_that_was_called() =>
+    public void A_round_trip_is_attributed_to_the_probed_peer() =>
         Assert.Equal(0.414, LinkAnswers.Parse("rtt b 0.414\nrtt c 12\n", []).RoundTrips["b"]);
 }

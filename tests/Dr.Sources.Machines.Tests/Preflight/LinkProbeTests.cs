@@ -19,7 +19,7 @@ public sealed class LinkProbeTests
     [InlineData("d", Word, PortOutcome.Open)]
     [InlineData("dr-preflight run-1", Word, PortOutcome.Open)]
     [InlineData("", "SSH-2.0-OpenSSH", PortOutcome.Stranger)]
-    public async Task Who_is_slow_to_say_a_word_is_judged_by_the_whole_of_it(
+    public async Task A_slow_reply_is_evaluated_only_when_it_is_complete(
         string part,
         string whole,
         PortOutcome expected
@@ -42,7 +42,7 @@ public sealed class LinkProbeTests
         await Assert.ThrowsAnyAsync<OperationCanceledException>(() => answering);
     }
 
-    /// <summary>Says only a part until a caller has waited for it.</summary>
+    /// <summary>Sends only part of the reply until a client has waited for the rest.</summary>
     private static async Task AnswerAsync(TcpListener peer, string part, string whole, CancellationToken end)
     {
         var words = part;
@@ -57,7 +57,7 @@ public sealed class LinkProbeTests
             }
             catch (IOException)
             {
-                // why: who hangs up before our words come resets the connection
+                // why: a client that disconnects before the reply arrives resets the connection
             }
 
             words = Stopwatch.GetElapsedTime(begun) > TimeSpan.FromSeconds(1) ? $"{whole}\n" : words;

@@ -11,7 +11,7 @@ namespace Dr.Sources.Machines.Tests.Preflight;
 public sealed class ProfileFileTests
 {
     [Fact]
-    public void Every_profile_that_the_program_has_asks_something_of_every_role()
+    public void Every_built_in_profile_has_requirements_for_every_role()
     {
         var profiles = HardwareProfile.BuiltIn.Select(ProfileFile.BuiltIn).ToList();
 
@@ -23,7 +23,7 @@ public sealed class ProfileFileTests
     }
 
     [Fact]
-    public void A_larger_profile_asks_for_no_less()
+    public void A_larger_profile_never_has_lower_requirements()
     {
         var profiles = HardwareProfile.BuiltIn.Select(ProfileFile.BuiltIn).ToList();
         foreach (var (less, more) in profiles.Zip(profiles.Skip(1)))
@@ -44,7 +44,7 @@ public sealed class ProfileFileTests
     }
 
     [Fact]
-    public void All_mistakes_of_a_profile_of_ones_own_are_told_at_once()
+    public void All_errors_in_a_custom_profile_are_reported_together()
     {
         using var folder = TestFolder.Create("profile");
         File.WriteAllText(
@@ -79,7 +79,7 @@ public sealed class ProfileFileTests
     [InlineData("ssh", "", "small")]
     [InlineData("local", "", "poc")]
     [InlineData("ssh", "hardware: large", "large")]
-    public void An_inventory_names_a_profile_or_gets_one(string kind, string line, string expected)
+    public void An_inventory_uses_the_named_profile_or_a_default(string kind, string line, string expected)
     {
         var inventory = InventoryFile.Parse(
             $"""
@@ -100,7 +100,7 @@ public sealed class ProfileFileTests
     }
 
     [Fact]
-    public void An_inventory_may_name_a_file_beside_it()
+    public void An_inventory_can_name_a_profile_file_in_its_own_folder()
     {
         using var folder = TestFolder.Create("profile");
         File.WriteAllText(folder.File("own.yaml"), "roles:\n  etcd:\n    cores: {want: 3}\n");

@@ -17,7 +17,7 @@ public sealed class RoundTripTests(LabFixture lab)
     private static CancellationToken Cancellation => TestContext.Current.CancellationToken;
 
     [Fact]
-    public async Task An_ss_as_old_as_that_of_the_first_RHEL_7_tells_round_trips_too()
+    public async Task Round_trips_are_also_read_from_the_ss_of_the_first_RHEL_7()
     {
         var host = lab.Lab.Host("node1");
         var ssh = new RequiredPort(22, PortProtocol.Tcp, "ssh", [], []);

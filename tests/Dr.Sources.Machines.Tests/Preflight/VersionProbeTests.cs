@@ -7,7 +7,7 @@ namespace Dr.Sources.Machines.Tests.Preflight;
 public sealed class VersionProbeTests
 {
     [Fact]
-    public async Task Stock_programs_say_their_release_and_one_that_is_not_there_is_no_error()
+    public async Task Versions_of_stock_programs_are_read_and_a_missing_program_is_not_an_error()
     {
         string[] programs =
         [

@@ -5,7 +5,7 @@ using Dr.Sources.Machines.Services;
 
 namespace Dr.Sources.Machines.Tests.Services;
 
-/// <summary>A service that its socket starts for whoever calls it, as Docker's does.</summary>
+/// <summary>A socket-activated service, such as Docker.</summary>
 [Collection(LabCollection.Name)]
 public sealed class CalledServiceTests(LabFixture lab)
 {
@@ -14,7 +14,7 @@ public sealed class CalledServiceTests(LabFixture lab)
     private static CancellationToken Stop => TestContext.Current.CancellationToken;
 
     [Fact]
-    public async Task No_caller_starts_a_stopped_service_and_its_socket_comes_back_with_it_as_it_was()
+    public async Task A_stopped_service_cannot_be_socket_activated_and_starting_it_restores_its_socket()
     {
         var (host, names) = (lab.Lab.Host("node2"), new ServiceNames([Name], []));
         await ShellAsync(

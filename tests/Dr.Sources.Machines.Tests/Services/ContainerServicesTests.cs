@@ -14,10 +14,10 @@ using Dr.Testing.Servers;
 
 namespace Dr.Sources.Machines.Tests.Services;
 
-/// <summary>Containers among the services of a host, on a real engine.</summary>
+/// <summary>Host services that run as containers, on a real engine.</summary>
 public sealed class ContainerServicesTests
 {
-    // why: a shell that is a container's first process takes no signal that it does not ask for
+    // why: a shell that runs as PID 1 ignores signals that it does not trap
     private const string Steady = "trap 'exit 0' TERM; while :; do sleep 0.1; done";
     private const string State = "{{.State.Running}} {{.HostConfig.RestartPolicy.Name}}";
     private static readonly string s_mark = $"dr-test-{Environment.ProcessId}";
@@ -25,7 +25,7 @@ public sealed class ContainerServicesTests
     private static CancellationToken Stop => TestContext.Current.CancellationToken;
 
     [Fact]
-    public async Task A_reboot_brings_a_stopped_container_back_only_after_it_was_started_again()
+    public async Task A_stopped_container_has_no_restart_policy_until_it_is_started_again()
     {
         await using var container = await NamedContainer.CreateAsync(
             $"{s_mark}-steady",
@@ -46,7 +46,7 @@ public sealed class ContainerServicesTests
     }
 
     [Fact]
-    public async Task A_Rancher_that_ends_by_itself_holds_nobody_up_and_is_told_with_its_log_and_the_next_step()
+    public async Task A_Rancher_that_exits_does_not_block_the_run_and_is_reported_with_its_log_and_a_hint()
     {
         await using var steady = await NamedContainer.CreateAsync($"{s_mark}-first", [], Steady, Stop);
         await using var broken = await NamedContainer.CreateAsync($"{s_mark}-second", [], "echo no key; exit 1", Stop);
@@ -67,7 +67,7 @@ public sealed class ContainerServicesTests
     }
 
     [Fact]
-    public async Task A_resume_leaves_alone_what_was_only_slow_and_starts_anew_what_was_left_out()
+    public async Task Resume_leaves_a_slow_container_running_and_restarts_a_skipped_one()
     {
         using var door = new TcpListener(IPAddress.Loopback, 0);
         door.Start();
@@ -105,7 +105,7 @@ public sealed class ContainerServicesTests
     }
 
     [Fact]
-    public async Task What_is_not_there_or_would_not_outlive_being_stopped_is_refused_before_anything_stops()
+    public async Task Preflight_refuses_a_container_that_is_missing_or_would_be_removed_when_stopped()
     {
         await using var passing = await NamedContainer.CreateAsync($"{s_mark}-passing", ["--rm"], Steady, Stop);
         var plan = PlanOf(TimeSpan.Zero, $"{s_mark}-nowhere", passing.Name);
@@ -122,7 +122,7 @@ public sealed class ContainerServicesTests
 
     private static HostSet Hosts(RestorePlan plan) => HostSet.Of(plan.Inventory, TimeProvider.System);
 
-    /// <summary>Tells the first who asks to come again later, and everybody after it that all is ready.</summary>
+    /// <summary>Responds "try again later" to the first request, and "ready" to all later ones.</summary>
     private static async Task AnswerAsync(TcpListener door)
     {
         try

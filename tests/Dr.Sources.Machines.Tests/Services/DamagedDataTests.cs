@@ -18,9 +18,9 @@ public sealed class DamagedDataTests
     [InlineData("rancher", EtcdSteps.Verify)]
     [InlineData("rancher", MySqlSteps.Verify)]
     [InlineData("rancher", MySqlSteps.Activate)]
-    public async Task Nothing_is_started_on_data_that_were_found_damaged(string role, string found)
+    public async Task Nothing_is_started_on_damaged_data(string role, string found)
     {
-        // why: the host does not exist, so that an attempt to start anything would fail
+        // why: the host does not exist, so any attempt to start a service would fail
         var outcome = await StartAsync(role, found);
 
         var told = Assert.Single(outcome.Findings);
@@ -31,15 +31,15 @@ public sealed class DamagedDataTests
     [Theory]
     [InlineData(MySqlSteps.Verify)]
     [InlineData(MySqlSteps.Activate)]
-    public async Task A_damaged_database_keeps_no_API_server_off(string found) =>
+    public async Task A_damaged_database_does_not_prevent_starting_the_API_server(string found) =>
         await Assert.ThrowsAsync<HostException>(() => StartAsync("master", found));
 
     [Fact]
-    public async Task What_was_kept_off_by_damaged_data_is_started_by_a_resume_that_finds_them_mended()
+    public async Task Resume_starts_services_blocked_by_damaged_data_once_the_data_is_fixed()
     {
         var keptOff = await StartAsync("master", EtcdSteps.Verify);
 
-        // why this step: what it finds keeps no master off
+        // why this step: its findings do not prevent a master from starting
         await Assert.ThrowsAsync<HostException>(() => StartAsync("master", MySqlSteps.Verify, keptOff));
     }
 

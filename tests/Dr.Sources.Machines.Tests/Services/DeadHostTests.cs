@@ -13,7 +13,7 @@ using Dr.Testing.Servers;
 
 namespace Dr.Sources.Machines.Tests.Services;
 
-/// <summary>Services of a host that does not answer.</summary>
+/// <summary>Services of a host that does not respond.</summary>
 public sealed class DeadHostTests
 {
     private const string StopOne = $"{ServicesSteps.Stop}@one";
@@ -24,7 +24,7 @@ public sealed class DeadHostTests
     [Theory]
     [InlineData("worker")]
     [InlineData("rancher")]
-    public async Task A_dead_worker_or_Rancher_is_told_holds_nobody_up_and_is_tried_again_by_a_resume(string role)
+    public async Task A_dead_worker_or_Rancher_is_reported_does_not_block_the_run_and_is_retried_on_resume(string role)
     {
         var first = await StartAsync(role, null);
         var second = await StartAsync(role, first);
@@ -42,11 +42,11 @@ public sealed class DeadHostTests
     }
 
     [Fact]
-    public async Task Without_a_master_the_run_ends() =>
+    public async Task A_dead_master_fails_the_run() =>
         await Assert.ThrowsAsync<HostException>(() => StartAsync("master", null));
 
     [Fact]
-    public async Task A_master_that_is_a_worker_too_has_to_be_ready_again_once_Docker_was_started_anew()
+    public async Task A_master_that_is_also_a_worker_must_become_ready_again_after_Docker_restarts()
     {
         var (plan, hosts) = Plan(
             InventoryFile.Parse(
@@ -60,14 +60,14 @@ public sealed class DeadHostTests
         );
         var context = Context(plan, ServicesSteps.StartOf("worker", "one"), null);
 
-        // why: a worker that cannot be started would end no run
+        // why: a worker that cannot be started would not fail the run
         await Assert.ThrowsAsync<HostException>(() =>
             new StartServicesAction(hosts, TimeProvider.System).ExecuteAsync(context, Stop)
         );
     }
 
     [Fact]
-    public async Task A_worker_that_never_got_ready_is_not_waited_for_again_when_Rancher_starts_Docker_beside_it()
+    public async Task A_worker_that_never_became_ready_is_not_awaited_again_when_Rancher_starts_Docker_on_its_host()
     {
         var (plan, hosts) = Plan(
             InventoryFile.Parse(
@@ -89,18 +89,18 @@ public sealed class DeadHostTests
         };
         var second = await start.ExecuteAsync(then, Stop);
 
-        // why: waited for again, it would be told again
+        // why: a second wait would report it again
         Assert.Single(second.Findings);
     }
 
     [Theory]
     [InlineData("worker")]
     [InlineData("master")]
-    public async Task What_was_started_before_is_left_alone_by_a_resume(string role) =>
+    public async Task Resume_does_not_restart_services_that_were_already_started(string role) =>
         Assert.Same(s_started, await StartAsync(role, s_started));
 
     [Fact]
-    public async Task One_host_that_cannot_be_looked_at_is_refused_before_any_is_stopped()
+    public async Task A_host_that_cannot_be_probed_is_refused_before_any_host_is_stopped()
     {
         var (plan, hosts) = Plan("worker");
 
@@ -119,7 +119,7 @@ public sealed class DeadHostTests
     [Theory]
     [InlineData("worker", true)]
     [InlineData("master", false)]
-    public async Task Who_is_refused_for_a_dead_worker_is_told_that_the_cluster_does_without_it(string role, bool does)
+    public async Task The_hint_for_a_dead_worker_explains_how_to_restore_without_it(string role, bool does)
     {
         var (plan, hosts) = Plan(role);
         var machine = new Machine(hosts["one"], plan.Inventory.Host("one"), plan.Inventory, isOwn: false);
@@ -131,7 +131,7 @@ public sealed class DeadHostTests
     }
 
     [Fact]
-    public async Task A_worker_that_dies_before_its_services_are_stopped_is_left_out_of_all_that_follows()
+    public async Task A_worker_that_dies_before_its_services_are_stopped_is_skipped_in_all_later_steps()
     {
         var (plan, hosts) = Plan("worker");
         var stop = new WithoutDeadWorkers(new StopServicesAction(hosts));
@@ -146,12 +146,12 @@ public sealed class DeadHostTests
 
         var told = Assert.Single(stopped.Findings);
         Assert.Equal((WithoutDeadWorkers.NotReadyCode, "one"), (told.Code, told.Subject));
-        // why: a second attempt would have made a finding of its own
+        // why: a second attempt would have added another finding
         Assert.Same(told, Assert.Single(started.Findings));
     }
 
     [Fact]
-    public async Task Where_a_master_cannot_be_stopped_the_run_ends()
+    public async Task The_run_fails_if_a_master_cannot_be_stopped()
     {
         var (plan, hosts) = Plan("master");
 
@@ -163,7 +163,7 @@ public sealed class DeadHostTests
     [Theory]
     [InlineData(false, "done before")]
     [InlineData(true, "done now")]
-    public async Task A_resume_does_what_a_dead_worker_had_missed_and_nothing_twice(bool wasDead, string expected)
+    public async Task Resume_runs_the_steps_that_a_dead_worker_missed_and_repeats_none(bool wasDead, string expected)
     {
         var (plan, _) = Plan("worker");
         var dead = new HostException("cannot reach one", "switch it on");
@@ -178,7 +178,7 @@ public sealed class DeadHostTests
     }
 
     [Fact]
-    public async Task A_resume_claims_what_is_there_without_a_dead_worker_and_with_the_one_that_took_its_place()
+    public async Task Resume_skips_a_dead_worker_and_claims_its_replacement()
     {
         using var folder = TestFolder.Create("claims");
         var inventory = Plan("worker").Plan.Inventory;

@@ -10,10 +10,10 @@ public sealed class DockerStartTests
     private static CancellationToken Stop => TestContext.Current.CancellationToken;
 
     [Fact]
-    public async Task A_container_that_Docker_brings_back_before_its_turn_is_stopped_before_anything_else_starts()
+    public async Task A_container_that_Docker_restarts_too_early_is_stopped_before_anything_else_starts()
     {
         using var folder = TestFolder.Create("docker");
-        // why: in the place of the programs, which would start services of this machine
+        // why: stubs replace the real programs, which would start services on this machine
         var noted = string.Concat(
             new[] { "systemctl", "docker", "sync" }.Select(name =>
                 $"{name}() {{ echo \"{name} $*\" >>{folder.File("noted")}; }}\n"

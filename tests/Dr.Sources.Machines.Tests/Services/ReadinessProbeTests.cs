@@ -9,7 +9,9 @@ public sealed class ReadinessProbeTests
 {
     private static CancellationToken Stop => TestContext.Current.CancellationToken;
 
-    /// <summary>An API server without anonymous requests never says more than 401; one that has just begun says 403 for a while.</summary>
+    /// <summary>
+    /// An API server with anonymous requests disabled always returns 401. One that has just started returns 403 for a while.
+    /// </summary>
     [Theory]
     [InlineData(200, true)]
     [InlineData(302, true)]
@@ -17,7 +19,7 @@ public sealed class ReadinessProbeTests
     [InlineData(403, false)]
     [InlineData(404, false)]
     [InlineData(500, false)]
-    public async Task Who_wants_a_name_is_up_and_who_refuses_is_not_ready(int status, bool isReady)
+    public async Task A_401_response_counts_as_ready_and_a_403_response_does_not(int status, bool isReady)
     {
         using var server = new TcpListener(IPAddress.Loopback, 0);
         server.Start();

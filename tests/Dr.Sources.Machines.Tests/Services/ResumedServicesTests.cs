@@ -13,7 +13,7 @@ using Dr.Testing.Servers;
 
 namespace Dr.Sources.Machines.Tests.Services;
 
-/// <summary>A run that goes on after it had started services.</summary>
+/// <summary>A run that resumes after it has started services.</summary>
 public sealed class ResumedServicesTests
 {
     private static CancellationToken Stop => TestContext.Current.CancellationToken;
@@ -22,7 +22,7 @@ public sealed class ResumedServicesTests
     [InlineData("master", false, false)]
     [InlineData("rancher", false, true)]
     [InlineData("rancher", true, false)]
-    public async Task What_serves_is_left_alone_and_Rancher_stays_off_until_its_database_is_back(
+    public async Task Running_services_are_left_alone_and_Rancher_stays_off_until_its_database_is_restored(
         string role,
         bool isBack,
         bool isStopped
@@ -37,7 +37,7 @@ public sealed class ResumedServicesTests
             Earlier = [Ended(master), Ended(database)],
         };
 
-        // why: the host is dead, so that it cannot be told to stop anything
+        // why: the host is dead, so any attempt to stop a service would fail
         var stopping = new StopServicesAction(HostSet.Of(plan.Inventory, TimeProvider.System));
         var error = await Record.ExceptionAsync(() => stopping.ExecuteAsync(context, Stop));
 
@@ -47,7 +47,7 @@ public sealed class ResumedServicesTests
     }
 
     [Fact]
-    public async Task Services_are_asked_as_a_corrected_inventory_says_and_nothing_else_of_the_plan_changes()
+    public async Task A_corrected_inventory_changes_the_readiness_check_and_nothing_else_in_the_plan()
     {
         using var folder = TestFolder.Create("resumed");
         var plan = PlanOf("master", "/readyz");
@@ -61,7 +61,7 @@ public sealed class ResumedServicesTests
 
         var group = Assert.Single(restore.Find(plan.Run).Inventory.RequiredServices.Groups);
         Assert.Equal(("http://{address}/healthz", "server"), (group.Ready, Assert.Single(group.Units)));
-        // why: by its age this machine knows whether another one has taken the run over since
+        // why: this machine uses the plan's age to detect whether another machine has since taken over the run
         Assert.Equal(DateTimeOffset.UnixEpoch, kept.Since);
     }
 

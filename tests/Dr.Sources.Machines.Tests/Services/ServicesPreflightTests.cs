@@ -14,7 +14,7 @@ public sealed class ServicesPreflightTests
     [Theory]
     [InlineData("/etc/systemd/system/dr-test-nowhere.service", Severity.Notice)]
     [InlineData("/etc/kubernetes/kubelet.conf", Severity.Critical)]
-    public async Task A_missing_unit_is_refused_unless_the_keys_that_the_host_gets_bring_it(
+    public async Task A_missing_unit_is_refused_unless_it_is_restored_with_the_keys_of_the_host(
         string file,
         Severity expected
     )

@@ -12,11 +12,11 @@ using Dr.Testing.Servers;
 
 namespace Dr.Sources.Machines.Tests.Services;
 
-/// <summary>A kubelet that is stopped leaves the containers of its static pods running, and the API server is mostly one of them.</summary>
+/// <summary>Stopping a kubelet leaves the containers of its static pods running, and the API server is usually one of them.</summary>
 public sealed class StaticPodTests(SharedApiServer shared)
 {
     [Fact, Slow]
-    public async Task An_API_server_that_outlives_the_services_of_its_host_ends_the_run_before_etcd_is_touched()
+    public async Task An_API_server_that_outlives_the_services_of_its_host_fails_the_run_before_etcd_is_changed()
     {
         var server = (await shared.GetAsync()).Endpoint;
         var host = new HostEntry("master-1", server.Host, HostEntry.Local, "/nowhere") { Roles = [RoleNames.Master] };
