@@ -6,7 +6,7 @@ using Dr.Bench.Results;
 
 namespace Dr.Bench;
 
-/// <summary>Measures <c>ls</c>, <c>get</c> and <c>diff</c>, beside the stock way to the same object.</summary>
+/// <summary>Measures <c>ls</c>, <c>get</c> and <c>diff</c>, and compares them with reading the same object with stock tools.</summary>
 internal static class BrowseBench
 {
     /// <returns>The table of results.</returns>

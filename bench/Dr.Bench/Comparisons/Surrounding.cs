@@ -95,7 +95,7 @@ internal sealed class Surrounding(
         ClearScratch();
     }
 
-    /// <summary>The same without the store.</summary>
+    /// <summary>Like <see cref="Clear"/>, but keeps the store.</summary>
     public void ClearScratch()
     {
         Empty(Scratch);

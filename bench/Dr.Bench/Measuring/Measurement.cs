@@ -8,7 +8,7 @@ namespace Dr.Bench.Measuring;
 /// <param name="System">The system time in <paramref name="Cpu"/>.</param>
 /// <param name="ServerCpu">User and system time of the servers during the run.</param>
 /// <param name="PeakMiB">VmHWM of the largest process of its tree.</param>
-/// <param name="Bytes">What it left in the store, or 0.</param>
+/// <param name="Bytes">The bytes that it wrote to the store, or 0.</param>
 internal sealed record Measurement(
     string Contender,
     int Round,
