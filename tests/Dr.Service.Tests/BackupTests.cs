@@ -56,7 +56,7 @@ public sealed class BackupTests : IDisposable
     }
 
     [Fact]
-    public async Task Keys_of_a_host_that_cannot_be_read_degrade_a_backup_and_check_says_just_that()
+    public async Task Unreadable_keys_of_a_host_degrade_a_backup_and_check_reports_the_same()
     {
         var hosts = "[{name: here, kind: local}, {name: far, address: 127.0.0.1, ssh: {port: 1}}]";
         var bundles = "{near: {host: here, paths: [/etc/hosts]}, far: {host: far, paths: [/etc/hosts]}}";
@@ -67,7 +67,7 @@ public sealed class BackupTests : IDisposable
 
         var check = await RunAsync("check");
         var backup = RunAsync("backup", "production");
-        // why: a backup tries such a host again for more than a minute
+        // why: a backup retries such a host for more than a minute
         while (!backup.IsCompleted)
         {
             _lab.Points.Clock.Advance(TimeSpan.FromSeconds(1));
@@ -80,7 +80,7 @@ public sealed class BackupTests : IDisposable
     }
 
     [Fact]
-    public async Task A_backup_sends_no_more_in_a_second_than_the_bandwidth_of_its_store()
+    public async Task A_backup_respects_the_bandwidth_limit_of_its_store()
     {
         var key = new byte[2 << 20];
         _lab.Points.Random.Fill(key);
@@ -90,12 +90,12 @@ public sealed class BackupTests : IDisposable
 
         var backup = await RunAsync("backup", "production", "--json");
 
-        // two seconds for two MiB, of which a tenth may go ahead; without a bound no time passes on that clock
+        // two seconds for two MiB, less a burst of a tenth; without a limit that clock does not advance
         Assert.InRange(backup.Json["seconds"]!.GetValue<double>(), 1.8, 2.2);
     }
 
     [Fact]
-    public async Task A_recipient_that_is_forgotten_while_the_signing_key_is_exchanged_is_missed()
+    public async Task A_recipient_removed_during_a_signing_key_rotation_is_reported()
     {
         using var onCall = Identity.New(_lab.Points.Random);
         using var next = SigningKey.New(_lab.Points.Random);
@@ -115,7 +115,7 @@ public sealed class BackupTests : IDisposable
     }
 
     [Fact]
-    public async Task Keys_that_another_release_has_described_in_its_own_way_cost_no_backup()
+    public async Task Key_facts_in_the_format_of_another_release_do_not_fail_a_backup()
     {
         var facts = new JsonObject { ["bundles"] = "in its own way" };
         await _lab.Points.PointAsync(new BytesSource("keys", ("keys/all.tar", [1])) { Facts = facts });
@@ -142,7 +142,7 @@ public sealed class BackupTests : IDisposable
     [InlineData("recipients: [", "# recipients: [")]
     [InlineData("key: signing.key", "key: open.key")]
     [InlineData("key: signing.key", "key: untrusted.key")]
-    public async Task A_missing_key_is_told_before_anything_is_begun(string from, string to)
+    public async Task A_missing_key_is_reported_before_the_backup_starts(string from, string to)
     {
         using var untrusted = SigningKey.New(_lab.Points.Random);
         _lab.WriteSecret("untrusted.key", untrusted.ToSecretPem());
@@ -157,7 +157,7 @@ public sealed class BackupTests : IDisposable
     }
 
     [Fact]
-    public async Task Two_clusters_of_one_name_in_one_file_are_refused_before_anything_is_begun()
+    public async Task Duplicate_cluster_names_are_refused_before_the_backup_starts()
     {
         _lab.Reconfigure("clusters:\n", "clusters:\n  - name: production\n");
 
@@ -169,7 +169,7 @@ public sealed class BackupTests : IDisposable
     }
 
     [Fact]
-    public void A_trusted_key_of_somebody_else_that_cannot_be_read_keeps_nobody_from_signing()
+    public void An_unreadable_trusted_key_of_another_signer_does_not_prevent_signing()
     {
         _lab.Reconfigure("trusted: [", "trusted: [lost.pub.pem, ");
         var configuration = DrConfiguration.Read(_lab.PathOf("dr.yaml"), _ => null);
@@ -241,7 +241,7 @@ public sealed class BackupTests : IDisposable
     }
 
     [Fact]
-    public async Task A_second_run_at_once_is_refused_and_says_who_is_at_work()
+    public async Task A_concurrent_run_is_refused_and_names_the_lease_holder()
     {
         var other = new StoreLeases(_lab.Points.Store, _lab.Points.Layout, new SomebodyElse(), _lab.Points.Clock);
         await using var lease = await other.AcquireAsync("backup of somebody else", CancellationToken.None);
@@ -257,7 +257,7 @@ public sealed class BackupTests : IDisposable
     [InlineData("backup")]
     [InlineData("backup", "prodction")]
     [InlineData("restore")]
-    public async Task A_command_line_that_cannot_be_understood_attempts_nothing(params string[] arguments)
+    public async Task An_invalid_command_line_runs_nothing(params string[] arguments)
     {
         var run = await RunAsync(arguments);
 
@@ -267,7 +267,7 @@ public sealed class BackupTests : IDisposable
     }
 
     [Fact]
-    public async Task Where_there_are_several_clusters_one_is_named_as_the_command_takes_it()
+    public async Task With_several_clusters_the_hint_shows_how_to_name_one()
     {
         _lab.Reconfigure("clusters:\n", "clusters:\n  - name: staging\n");
 
@@ -285,7 +285,7 @@ public sealed class BackupTests : IDisposable
         _lab.Reconfigure("http://127.0.0.1:1", string.Join(", ", cluster.Endpoints));
     }
 
-    /// <summary>Needs no server; and time passes only while somebody waits.</summary>
+    /// <summary>Needs no server. Time advances only while a caller waits.</summary>
     private void CaptureKeysAlone(string path)
     {
         _lab.Clock = new SkippingClock();

@@ -6,7 +6,7 @@ using Dr.Testing.Servers;
 
 namespace Dr.Service.Tests;
 
-/// <summary>What <c>dr-service check</c> tells before a backup meets it.</summary>
+/// <summary>Problems that <c>dr-service check</c> reports before a backup runs into them.</summary>
 public sealed class CheckTests : IDisposable
 {
     private const string Unopened = "keys.not-opened-here";
@@ -31,7 +31,7 @@ public sealed class CheckTests : IDisposable
     }
 
     [Fact]
-    public async Task Check_tells_everything_that_fails_and_leaves_nothing_behind()
+    public async Task Check_reports_every_failure_and_leaves_nothing_behind()
     {
         _lab.Reconfigure("key: signing.key", "key: lost.key");
 
@@ -42,13 +42,13 @@ public sealed class CheckTests : IDisposable
         Assert.Matches(@"(?m)^FAILED +etcd ", run.Out);
         Assert.Matches(@"(?m)^ok +store ", run.Out);
         Assert.Contains("A backup would fail", run.Out, StringComparison.Ordinal);
-        // the reason stands there once
+        // the reason appears once
         Assert.Equal(2, run.Out.Split("there is no such file").Length);
         Assert.Empty(Directory.GetFiles(_lab.PathOf("store"), "*", SearchOption.AllDirectories));
     }
 
     [Fact]
-    public async Task Check_tells_of_a_database_what_a_backup_would_meet_and_what_Rancher_wants()
+    public async Task Check_reports_database_problems_that_affect_a_backup_or_Rancher()
     {
         var variables = new Dictionary<string, string> { ["max_connections"] = "100" };
         await using var server = await MariaDbServer.StartAsync(new SqlServerOptions { Variables = variables });
@@ -68,7 +68,7 @@ public sealed class CheckTests : IDisposable
     }
 
     [Fact]
-    public async Task Check_warns_that_nobody_keeps_the_keys_of_a_Kubernetes_cluster_until_it_is_told_who_does()
+    public async Task Check_warns_about_uncaptured_Kubernetes_keys_until_escrow_is_declared()
     {
         _lab.Clock = TimeProvider.System;
         await using var cluster = await EtcdCluster.StartAsync(new EtcdClusterOptions { Members = 1 });
@@ -90,7 +90,7 @@ public sealed class CheckTests : IDisposable
     [InlineData("identities: [identity.age]", "")]
     [InlineData("identity.age", "lost.age")]
     [InlineData("identity.age", "other.age")]
-    public async Task Check_tells_that_nobody_here_opens_the_points_of_a_cluster(string from, string to)
+    public async Task Check_reports_that_no_local_identity_opens_the_points_of_a_cluster(string from, string to)
     {
         using var other = Identity.New(_lab.Points.Random);
         _lab.WriteSecret("other.age", other.ToSecretText());
@@ -102,7 +102,7 @@ public sealed class CheckTests : IDisposable
     }
 
     [Fact]
-    public async Task Check_tells_that_only_this_machine_opens_the_points_until_somebody_else_can()
+    public async Task Check_reports_that_only_this_machine_opens_the_points_until_a_recipient_is_added()
     {
         using var other = Identity.New(_lab.Points.Random);
         Assert.Contains(Alone, (await CheckAsync()).Out, StringComparison.Ordinal);
@@ -113,7 +113,7 @@ public sealed class CheckTests : IDisposable
     }
 
     [Fact]
-    public async Task Check_tells_that_only_this_machine_opens_the_keys_though_others_open_the_points()
+    public async Task Check_reports_that_only_this_machine_opens_the_keys_though_others_open_the_points()
     {
         using var other = Identity.New(_lab.Points.Random);
         _lab.Reconfigure("recipients: [", $"recipients: [{other.Recipient}, ");
@@ -126,7 +126,7 @@ public sealed class CheckTests : IDisposable
     }
 
     [Fact]
-    public async Task Check_tells_of_an_authority_whose_key_nobody_keeps_unless_a_silent_machine_may_have_it()
+    public async Task Check_reports_an_uncaptured_CA_key_unless_an_unreachable_host_may_have_it()
     {
         var made = TestCertificates.Create(_lab.Folder, ["127.0.0.1"]);
         CaptureKeys(Own, made.AuthorityFile, made.ServerCertificateFile, made.ServerKeyFile);
@@ -143,7 +143,7 @@ public sealed class CheckTests : IDisposable
     [Theory]
     [InlineData("[https://127.0.0.1:1]\n      tls: {ca: client.pem, certificate: client.pem, key: client.key}")]
     [InlineData("[http://127.0.0.1:1]\n    objects: {kubeconfig: admin.conf}")]
-    public async Task Check_tells_of_the_certificate_by_which_it_logs_in_before_that_has_ended(string login)
+    public async Task Check_reports_its_client_certificate_before_it_expires(string login)
     {
         var now = _lab.Points.Clock.GetUtcNow();
         using var key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
@@ -189,7 +189,7 @@ public sealed class CheckTests : IDisposable
     }
 
     [Fact]
-    public async Task Check_says_how_to_close_an_identity_that_others_can_read_and_not_to_make_another()
+    public async Task Check_advises_fixing_the_permissions_of_an_exposed_identity_and_not_creating_another()
     {
         File.SetUnixFileMode(_lab.PathOf("identity.age"), (UnixFileMode)0x1A4); // 0644
 
@@ -200,7 +200,7 @@ public sealed class CheckTests : IDisposable
     }
 
     [Fact]
-    public async Task Check_looks_for_no_lease_in_a_store_that_fails()
+    public async Task Check_skips_the_lease_in_a_failing_store()
     {
         _lab.Reconfigure("directory: store", "directory: gone");
 
@@ -213,7 +213,7 @@ public sealed class CheckTests : IDisposable
     [Theory]
     [InlineData("check")]
     [InlineData("rbac")]
-    public async Task A_kubeconfig_that_is_not_there_leads_to_the_account_and_not_round_in_a_circle(string command)
+    public async Task The_hint_for_a_missing_kubeconfig_is_to_use_your_own_kubeconfig_first(string command)
     {
         _lab.Reconfigure("[http://127.0.0.1:1]", "[http://127.0.0.1:1]\n    objects: {kubeconfig: gone.conf}");
 
@@ -228,7 +228,7 @@ public sealed class CheckTests : IDisposable
 
     public void Dispose() => _lab.Dispose();
 
-    /// <summary>In the place of etcd.</summary>
+    /// <summary>Used instead of etcd.</summary>
     private void CaptureKeys(Recipient recipient, params string[] paths)
     {
         _lab.Clock = TimeProvider.System;

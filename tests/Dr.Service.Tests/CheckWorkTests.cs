@@ -12,7 +12,7 @@ public sealed class CheckWorkTests : IDisposable
     private readonly ProgramLab _lab = new("check-work");
 
     [Fact]
-    public async Task Only_a_machine_that_makes_backups_fails_by_day_for_what_they_need()
+    public async Task The_daily_check_fails_for_backup_prerequisites_only_on_a_machine_that_takes_backups()
     {
         var making = await CheckAsync();
         _lab.Reconfigure(Source, "");

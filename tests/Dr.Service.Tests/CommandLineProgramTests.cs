@@ -10,7 +10,7 @@ public sealed class CommandLineProgramTests : IDisposable
     private readonly ProgramLab _lab = new("command-line");
 
     [Fact]
-    public async Task Something_unexpected_is_a_failure_that_names_its_type_and_shows_its_stack_only_on_demand()
+    public async Task An_unexpected_exception_fails_with_its_type_and_shows_its_stack_only_on_demand()
     {
         var plain = await RunAsync(() => throw new InvalidOperationException("the moon is full"));
         _lab.Variables["DR_DEBUG"] = "1";
@@ -41,7 +41,7 @@ public sealed class CommandLineProgramTests : IDisposable
     }
 
     [Fact]
-    public async Task Without_a_word_a_program_shows_its_help()
+    public async Task Without_arguments_a_program_shows_its_help()
     {
         var run = await RunAsync("dr-test", () => null);
 
@@ -52,7 +52,7 @@ public sealed class CommandLineProgramTests : IDisposable
     [Theory]
     [InlineData("dr-service", "list", "`dr-restore` lists")]
     [InlineData("dr-restore", "backup", "`dr-service` creates")]
-    public async Task A_command_of_the_other_program_leads_to_that_one(string program, string command, string hint)
+    public async Task A_command_of_the_other_program_points_to_that_program(string program, string command, string hint)
     {
         var run = await RunAsync(program, () => null, command);
 

@@ -19,7 +19,7 @@ public sealed partial class DeployedTellingTests
     private static readonly HashSet<string> s_metrics = [.. MetricsPage.Rows.Select(row => row.Name)];
 
     [Fact, Slow]
-    public async Task Every_rule_fires_when_it_is_to_and_only_then()
+    public async Task Every_rule_fires_exactly_when_it_should()
     {
         var promtool = TestCache.Require("telling/bin/promtool", "eng/telling.sh");
         var run = await StockTools.RunAsync(promtool, ["test", "rules", "dr.rules.test.yaml"], folder: s_rules);
@@ -45,7 +45,7 @@ public sealed partial class DeployedTellingTests
     }
 
     [Fact, Slow]
-    public async Task A_Prometheus_that_is_set_up_as_its_page_says_evaluates_every_rule_and_fills_every_panel()
+    public async Task Prometheus_configured_as_documented_evaluates_every_rule_and_fills_every_panel()
     {
         await using var chat = await HttpRecorder.StartAsync();
         await using var lab = new HostLab("prometheus");
@@ -89,7 +89,7 @@ public sealed partial class DeployedTellingTests
         Assert.All(pages, page => Assert.True(File.Exists(Path.Combine(MetricsPage.Root, "runbooks", page)), page));
     }
 
-    /// <summary>With something to tell for every metric, and a second cluster that has no point.</summary>
+    /// <summary>Has data for every metric, and a second cluster without a point.</summary>
     private static async Task StartServiceAsync(HostLab lab, string chat)
     {
         lab.Programs.WriteSecret("token", PageLab.Token);
@@ -105,7 +105,7 @@ public sealed partial class DeployedTellingTests
         lab.End(lab.Begin(WorkKind.Prove), new WorkResult(ErrorCode.Failed, "no room"));
     }
 
-    /// <summary>What the page for operators shows, for this service and faster.</summary>
+    /// <summary>The documented configuration, pointed at this service and with shorter intervals.</summary>
     private static string ConfigurationFor(Uri service)
     {
         var page = File.ReadAllText(Path.Combine(s_rules, "README.md"));
@@ -127,7 +127,7 @@ public sealed partial class DeployedTellingTests
 
     private static bool IsFetched(JsonArray targets)
     {
-        // why: a busy machine may once need longer than is allowed; whatever else is wrong stays so
+        // why: a busy machine may time out once; any other error persists
         Assert.All(targets, target => Assert.Matches("^$|deadline exceeded", Text(target!, "lastError")));
         return targets.Any(target => Text(target!, "health") == "up");
     }

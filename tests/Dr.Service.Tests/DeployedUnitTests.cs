@@ -10,9 +10,9 @@ public sealed class DeployedUnitTests
     private static readonly string s_unit = Path.Combine(MetricsPage.Root, "deploy/systemd/dr-service.service");
 
     [Fact]
-    public async Task Systemd_leaves_the_service_next_to_nothing_that_it_does_not_need()
+    public async Task The_unit_stays_below_the_systemd_exposure_threshold()
     {
-        // Of 100: what the network is worth. Without NoNewPrivileges or ProtectSystem it is 15, without the bounds of capabilities 31.
+        // Out of 100; network access accounts for it. It is 15 without NoNewPrivileges or ProtectSystem, 31 without capability bounds.
         const string Exposure = "--threshold=14";
 
         var judged = await StockTools.RunAsync(
@@ -23,9 +23,9 @@ public sealed class DeployedUnitTests
         Assert.True(judged.ExitCode == 0, judged.Output + judged.Error);
     }
 
-    // From 255 on they are root's, and their access list looks as if a group could read them.
+    // Since systemd 255 they are owned by root, and their ACL makes them appear group-readable.
     [Fact]
-    public void Secrets_are_taken_where_they_are_shown_whatever_systemd_makes_of_their_mode()
+    public void The_credentials_variable_points_to_the_directory_that_the_unit_mounts()
     {
         var lines = File.ReadAllLines(s_unit);
 

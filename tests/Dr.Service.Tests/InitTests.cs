@@ -8,7 +8,7 @@ using Dr.Testing.Servers;
 
 namespace Dr.Service.Tests;
 
-/// <summary>Somebody who has never seen the program, in an empty folder.</summary>
+/// <summary>A first-time user in an empty folder.</summary>
 public sealed partial class InitTests : IDisposable
 {
     private readonly ProgramLab _lab = new("service-init") { Clock = TimeProvider.System };
@@ -16,7 +16,7 @@ public sealed partial class InitTests : IDisposable
     public InitTests() => File.Delete(_lab.PathOf("dr.yaml"));
 
     [Fact]
-    public async Task From_nothing_each_message_leads_to_the_next_step_until_a_backup_can_be_made()
+    public async Task From_an_empty_folder_each_message_gives_the_next_step_until_a_backup_can_be_taken()
     {
         await using var cluster = await EtcdCluster.StartAsync(new EtcdClusterOptions { Members = 1, Tls = true });
 
@@ -48,7 +48,7 @@ public sealed partial class InitTests : IDisposable
     }
 
     [Fact]
-    public async Task All_that_it_offers_in_comments_can_be_switched_on()
+    public async Task Every_commented_out_option_can_be_enabled()
     {
         await RunAsync("init");
         FillIn("<https:", "https://10.0.0.11:2379");
@@ -69,9 +69,9 @@ public sealed partial class InitTests : IDisposable
         Assert.Equal(new ClusterOptions { Name = only.Name }.Objective, only.Objective);
     }
 
-    // Hardened machines give root a mask under which nobody else reads what he makes.
+    // On hardened machines, root's umask makes new files unreadable for other users.
     [Fact]
-    public async Task The_service_can_read_what_it_writes_whoever_that_is()
+    public async Task The_generated_configuration_is_readable_by_any_service_user()
     {
         _lab.WriteSecret("dr.yaml", "");
 
@@ -83,7 +83,7 @@ public sealed partial class InitTests : IDisposable
     [Theory]
     [InlineData("dr.yaml")]
     [InlineData(".")]
-    public async Task What_somebody_has_filled_in_is_never_overwritten(string to)
+    public async Task An_edited_configuration_is_never_overwritten(string to)
     {
         _lab.Write("dr.yaml", "precious");
 
@@ -103,7 +103,7 @@ public sealed partial class InitTests : IDisposable
     [InlineData("clusters: [{name: a}]\nstore: {prefix: dr", "line 2: not valid YAML", "'}'")]
     [InlineData("clusters:\n- name: a\n  mysql:\n  # user: dr", "line 3: 'clusters[0].mysql' is empty", "without #")]
     [InlineData("clusters: [{name: Production_1}]", "is not a valid cluster name", "use 1 to 63 characters")]
-    public async Task A_beginning_that_went_wrong_is_told_with_the_way_on(string text, string what, string how)
+    public async Task A_failed_init_is_reported_with_the_next_step(string text, string what, string how)
     {
         _lab.Write("dr.yaml", text);
 

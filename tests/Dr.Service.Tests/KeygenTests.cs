@@ -56,9 +56,9 @@ public sealed class KeygenTests : IDisposable
     [Theory]
     [InlineData("keygen", "signing.pub.pem/keys")]
     [InlineData("init", "signing.pub.pem/dr.yaml")]
-    public async Task A_place_that_cannot_be_written_is_no_defect_of_ours(string command, string to)
+    public async Task An_unwritable_folder_is_a_usage_error(string command, string to)
     {
-        // why: tests run as root, who may write everywhere but below a file
+        // why: tests run as root, which can write anywhere except below a file
         var run = await RunAsync(command, "--to", to);
 
         Assert.Equal(2, run.ExitCode);
@@ -66,7 +66,7 @@ public sealed class KeygenTests : IDisposable
     }
 
     [Fact]
-    public async Task One_kind_of_key_can_be_made_alone_and_both_alone_is_a_contradiction()
+    public async Task Either_kind_of_key_can_be_generated_alone_and_both_only_flags_together_are_refused()
     {
         Assert.Equal(0, (await RunAsync("keygen", "--to", "one", "--identity-only")).ExitCode);
         Assert.Equal(0, (await RunAsync("keygen", "--to", "two", "--signing-only")).ExitCode);
@@ -78,7 +78,7 @@ public sealed class KeygenTests : IDisposable
     }
 
     [Fact]
-    public async Task Whoever_makes_the_identity_of_the_nightly_proof_is_told_to_keep_it_here() =>
+    public async Task Keygen_advises_keeping_the_identity_of_the_nightly_proof_on_this_machine() =>
         Assert.Contains(
             "keep it here, as keys/prover.age",
             (await RunAsync("keygen", "--identity-only", "--to", "prover")).Out,
@@ -86,7 +86,7 @@ public sealed class KeygenTests : IDisposable
         );
 
     [Fact]
-    public async Task Whoever_makes_a_new_signing_key_is_told_that_the_safe_needs_it_too() =>
+    public async Task Keygen_advises_updating_the_safe_for_a_new_signing_key() =>
         Assert.Contains("to the safe", (await RunAsync("keygen", "--signing-only")).Out, StringComparison.Ordinal);
 
     public void Dispose() => _lab.Dispose();

@@ -42,7 +42,7 @@ public sealed class PruneTests : IDisposable
     }
 
     [Fact]
-    public async Task A_held_point_outlives_prunes_and_goes_after_its_release()
+    public async Task A_held_point_survives_prunes_and_is_removed_after_its_release()
     {
         var points = await NightsAsync(4);
 
@@ -80,7 +80,7 @@ public sealed class PruneTests : IDisposable
     [InlineData(10, "hold", "production", "20200101T000000Z-000000", "--because", "x")]
     [InlineData(2, "hold", "production", "latest")]
     [InlineData(2, "release", "production", "20200101T000000Z-000000")]
-    public async Task What_cannot_be_held_or_released_is_told(int exitCode, params string[] arguments)
+    public async Task An_impossible_hold_or_release_is_reported(int exitCode, params string[] arguments)
     {
         await NightsAsync(1);
 
@@ -100,7 +100,7 @@ public sealed class PruneTests : IDisposable
     }
 
     [Fact]
-    public async Task A_slip_in_the_rules_is_told_for_three_days_whatever_is_restarted_and_then_seven_points_go_at_once()
+    public async Task A_retention_mistake_is_reported_for_three_days_across_restarts_and_then_seven_points_are_removed()
     {
         var points = await NightsAsync(10);
 
@@ -119,7 +119,7 @@ public sealed class PruneTests : IDisposable
     }
 
     [Fact]
-    public async Task A_prune_that_comes_once_a_week_takes_what_a_week_has_made_superfluous()
+    public async Task A_weekly_prune_removes_all_points_that_expired_that_week()
     {
         _lab.Reconfigure("state: state", "state: state\nschedule: {prune: 0 4 * * 0}");
         var points = await NightsAsync(10);
@@ -130,7 +130,7 @@ public sealed class PruneTests : IDisposable
     }
 
     [Fact]
-    public async Task Rules_that_were_changed_again_are_told_for_three_days_of_their_own()
+    public async Task Another_retention_change_is_reported_for_another_three_days()
     {
         var points = await NightsAsync(10);
         await PruneByItselfAsync();
@@ -143,7 +143,7 @@ public sealed class PruneTests : IDisposable
     }
 
     [Fact]
-    public async Task A_prune_that_cron_begins_tells_of_a_slip_in_the_rules_for_three_days_before_it_removes_seven_at_once()
+    public async Task A_prune_from_cron_reports_a_retention_mistake_for_three_days_before_it_removes_seven_points()
     {
         var points = await NightsAsync(12);
 
@@ -159,7 +159,7 @@ public sealed class PruneTests : IDisposable
     }
 
     [Fact]
-    public async Task Where_its_keys_may_not_delete_the_service_leaves_pruning_to_others_and_tells_when_nobody_does_it()
+    public async Task Without_delete_rights_the_service_does_not_prune_and_reports_overdue_pruning()
     {
         _lab.Reconfigure("yearly: 0,", "yearly: 0, unattended: false,");
         var points = await NightsAsync(4);
@@ -174,7 +174,7 @@ public sealed class PruneTests : IDisposable
     }
 
     [Fact]
-    public async Task A_point_that_was_held_for_long_is_late_two_weeks_after_its_release_and_not_before()
+    public async Task Pruning_of_a_long_held_point_is_overdue_only_two_weeks_after_its_release()
     {
         _lab.Reconfigure("yearly: 0,", "yearly: 0, unattended: false,");
         var points = await NightsAsync(3);
@@ -187,7 +187,7 @@ public sealed class PruneTests : IDisposable
         Assert.Equal("prune.behind", Assert.Single((await PruneByItselfAsync()).Findings).Code);
     }
 
-    // As a service does that was just started.
+    // Like a service that has just started.
     private async Task<WorkResult> PruneByItselfAsync()
     {
         var surroundings = Surroundings.OfProcess() with { Clock = _lab.Points.Clock };

@@ -18,20 +18,20 @@ public sealed class SandboxCleanupTests : IDisposable
     {
         var configuration = DrConfiguration.Read(_lab.PathOf("dr.yaml"), _ => null);
         var sandbox = PointProof.FolderOf(configuration, configuration.Clusters[0]);
-        // deeper than a path can be long: whoever looks for files below fails, root too
+        // deeper than the maximum path length, so listing the files fails even for root
         var folders = string.Join('/', Enumerable.Repeat(new string('x', 200), 12));
         var (upper, lower) = (Path.Combine(sandbox, folders), _lab.PathOf("lower"));
         Directory.CreateDirectory(upper);
         Directory.CreateDirectory(Path.Combine(lower, folders));
         Directory.Move(lower, Path.Combine(upper, "lower"));
-        // why: each look at the clock finds that patience has run out
+        // why: each read of the clock finds that the timeout has expired
         using var sweep = Sweep(configuration, new FakeTimeProvider { AutoAdvanceAmount = TimeSpan.FromHours(1) });
 
         await sweep.StartAsync(CancellationToken.None);
         var swept = sweep.ExecuteTask!;
         await Task.WhenAny(swept);
 
-        // why: whoever removes the test's folder would fail as well
+        // why: removing the test's folder would fail as well
         Directory.Move(Path.Combine(upper, "lower"), lower);
         Assert.Null(swept.Exception);
     }
@@ -39,7 +39,7 @@ public sealed class SandboxCleanupTests : IDisposable
     [Theory]
     [InlineData("state/proof", "rereadEvery: 3d")]
     [InlineData("fast", "directory: fast")]
-    public async Task What_a_killed_proof_left_goes_also_where_dr_yaml_names_its_cluster_no_more_and_nothing_else_does(
+    public async Task Only_leftovers_of_a_killed_proof_are_removed_even_if_its_cluster_is_no_longer_configured(
         string folder,
         string proof
     )

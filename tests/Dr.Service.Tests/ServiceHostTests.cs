@@ -13,7 +13,7 @@ public sealed class ServiceHostTests : IDisposable
     public void Dispose() => _lab.Dispose();
 
     [Fact]
-    public async Task A_part_that_ends_too_slowly_is_logged_and_keeps_no_new_configuration_waiting()
+    public async Task A_part_that_stops_too_slowly_is_logged_and_does_not_delay_a_reload()
     {
         _lab.Reconfigure(
             "state: state",

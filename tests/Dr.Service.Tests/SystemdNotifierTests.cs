@@ -18,7 +18,7 @@ public sealed class SystemdNotifierTests : IAsyncDisposable
     private Task<ProgramRun>? _run;
 
     [Fact]
-    public async Task Systemd_is_told_that_the_service_is_ready_and_alive_and_never_that_a_new_configuration_ends_it()
+    public async Task Systemd_is_notified_of_readiness_and_liveness_and_never_of_a_stop_during_a_reload()
     {
         var name = $"dr-test-{Path.GetFileName(_lab.Folder)}";
         _socket.Bind(new UnixDomainSocketEndPoint($"\0{name}"));
@@ -52,7 +52,7 @@ public sealed class SystemdNotifierTests : IAsyncDisposable
     }
 
     [Fact]
-    public async Task A_configuration_with_which_nothing_starts_gives_way_to_the_one_that_ran_whose_page_says_so()
+    public async Task A_configuration_that_fails_to_start_is_rolled_back_and_the_page_reports_it()
     {
         var name = $"dr-test-{Path.GetFileName(_lab.Folder)}";
         _socket.Bind(new UnixDomainSocketEndPoint($"\0{name}"));
@@ -87,7 +87,7 @@ public sealed class SystemdNotifierTests : IAsyncDisposable
         );
 
         Assert.Equal(Ready, await HearAsync());
-        // why: for the first of them nothing is ended, so that only the second one makes the service begin again
+        // why: the first reload stops nothing, so only the second one restarts the service
         (await reload.Task)();
         (await reload.Task)();
         Assert.Equal(Ready, await HearAsync());
@@ -104,7 +104,7 @@ public sealed class SystemdNotifierTests : IAsyncDisposable
 
     public async ValueTask DisposeAsync()
     {
-        // why: what a test that failed left running would write to a log that is closed
+        // why: anything that a failed test left running would write to a closed log
         await _stop.CancelAsync();
         await (_run ?? Task.CompletedTask);
         _stop.Dispose();

@@ -15,7 +15,7 @@ using Dr.Testing.Points;
 
 namespace Dr.Service.Tests;
 
-/// <summary>The nightly reading: the newest point, and the old ones in their turn.</summary>
+/// <summary>The nightly verification: the newest point, and the old ones in rotation.</summary>
 public sealed class VerifyWorkTests : IDisposable
 {
     private const string Snapshot = "snapshot.db.zst.age";
@@ -48,7 +48,7 @@ public sealed class VerifyWorkTests : IDisposable
     }
 
     [Fact]
-    public async Task An_old_point_that_rotted_is_found_when_its_turn_comes()
+    public async Task A_corrupted_old_point_is_found_in_its_turn()
     {
         _lab.Reconfigure("    recipients:", "    proof: { rereadEvery: 3d }\n    recipients:");
         var old = await PointAsync();
@@ -89,7 +89,7 @@ public sealed class VerifyWorkTests : IDisposable
     }
 
     [Fact]
-    public async Task An_object_that_the_store_does_not_give_takes_nothing_of_the_nights_share()
+    public async Task An_unreadable_object_does_not_count_against_the_nightly_share()
     {
         _lab.Reconfigure("    recipients:", "    proof: { rereadEvery: 3d }\n    recipients:");
         var points = new List<RecoveryPoint>();
@@ -121,7 +121,7 @@ public sealed class VerifyWorkTests : IDisposable
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
-    public async Task That_the_newest_point_is_good_stands_where_time_or_a_disk_runs_out_behind_it(bool isTime)
+    public async Task The_newest_point_stays_verified_if_time_or_disk_space_runs_out_afterwards(bool isTime)
     {
         var old = await PointAsync();
         _lab.Points.Clock.Advance(TimeSpan.FromDays(1));
@@ -147,7 +147,7 @@ public sealed class VerifyWorkTests : IDisposable
     }
 
     [Fact]
-    public async Task Once_a_night_has_found_a_rotten_manifest_nobody_in_this_process_believes_in_its_point()
+    public async Task After_a_night_finds_a_corrupted_manifest_this_process_no_longer_trusts_its_point()
     {
         var old = await PointAsync();
         _lab.Points.Clock.Advance(TimeSpan.FromDays(1));
@@ -164,7 +164,7 @@ public sealed class VerifyWorkTests : IDisposable
     }
 
     [Fact]
-    public async Task After_the_next_night_nobody_in_this_process_believes_a_proof_that_has_rotted()
+    public async Task After_the_next_night_this_process_no_longer_trusts_a_corrupted_proof()
     {
         await PointAsync();
         _lab.Points.Clock.Advance(TimeSpan.FromDays(1));
@@ -176,13 +176,13 @@ public sealed class VerifyWorkTests : IDisposable
         Rot(proven, "*-proven.json");
         Assert.Equal(PointState.Proven, await StateOfAsync(proven));
 
-        // the turn is that of the newest point and of the oldest one, so nothing new is said of the one between them
+        // it is the turn of the newest and the oldest point, so nothing new is recorded for the one between them
         Assert.Equal("point.proof-damaged", Assert.Single((await NightAsync()).Findings).Code);
 
         Assert.Equal(PointState.Suspect, await StateOfAsync(proven));
     }
 
-    /// <param name="hear">Is told of each step.</param>
+    /// <param name="hear">Called for each step.</param>
     private async Task<WorkResult> NightAsync(Action<RunEvent>? hear = null)
     {
         _lab.Points.Clock.Advance(TimeSpan.FromDays(1));
@@ -215,7 +215,7 @@ public sealed class VerifyWorkTests : IDisposable
         return _lab.Points.PointAsync(new BytesSource("etcd", ("etcd/snapshot.db", bytes)));
     }
 
-    // As a disk does it: neither size nor time tell of it.
+    // Like disk corruption: neither size nor modification time changes.
     private void Rot(RecoveryPoint point, string name = Snapshot)
     {
         var file = FileOf(point, name);

@@ -7,14 +7,14 @@ using Dr.Testing.Servers;
 
 namespace Dr.Service.Tests;
 
-/// <summary>No night is missed for a key of the page.</summary>
+/// <summary>A problem with the web interface's credentials never causes a missed night.</summary>
 public sealed class WebCredentialsTests : IDisposable
 {
     private const string Clusters = "/api/v1/clusters";
     private readonly ProgramLab _lab = new("page-keys");
 
     [Fact]
-    public async Task After_half_a_renewal_the_service_starts_where_probes_look_for_it_and_tells_it()
+    public async Task With_a_half_renewed_certificate_the_service_starts_on_its_configured_address_and_reports_it()
     {
         var files = TestCertificates.Create(_lab.Folder, ["127.0.0.1"]);
         File.SetUnixFileMode(files.KeyFile, UnixFileMode.UserRead | UnixFileMode.UserWrite);
@@ -31,7 +31,7 @@ public sealed class WebCredentialsTests : IDisposable
     }
 
     [Fact]
-    public async Task With_a_token_that_cannot_be_used_the_service_starts_and_nobody_logs_in()
+    public async Task With_an_unusable_token_the_service_starts_and_refuses_all_logins()
     {
         _lab.WriteSecret("token", "short");
         Configure("{listen: 'http://127.0.0.1:0', login: {tokenFile: token}}");

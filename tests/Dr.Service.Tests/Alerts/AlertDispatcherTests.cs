@@ -6,13 +6,13 @@ using Dr.Service.Work;
 
 namespace Dr.Service.Tests.Alerts;
 
-/// <summary>An alarm that comes, and none that cries wolf.</summary>
+/// <summary>Real problems raise an alert, and there are no false alarms.</summary>
 public sealed class AlertDispatcherTests : IDisposable
 {
     private readonly AlertLab _lab = new();
 
     [Fact]
-    public async Task A_backup_that_succeeds_at_its_second_attempt_alerts_nobody_and_one_that_does_not_alerts_once()
+    public async Task A_backup_that_succeeds_on_retry_does_not_alert_and_one_that_fails_again_alerts_once()
     {
         await _lab.GoodNightAsync();
         _lab.End(WorkKind.Backup, ErrorCode.Failed);
@@ -35,7 +35,7 @@ public sealed class AlertDispatcherTests : IDisposable
     }
 
     [Fact]
-    public async Task A_backup_that_failed_when_its_point_was_there_alerts_nobody()
+    public async Task A_backup_that_fails_after_committing_its_point_does_not_alert()
     {
         await _lab.GoodNightAsync();
         await _lab.FailBehindPointAsync();
@@ -45,7 +45,7 @@ public sealed class AlertDispatcherTests : IDisposable
     }
 
     [Fact]
-    public async Task Work_that_tells_nothing_is_told_until_it_moves_on_or_ends()
+    public async Task A_job_without_progress_alerts_until_it_progresses_or_ends()
     {
         await _lab.GoodNightAsync();
         var backup = _lab.Begin();
@@ -64,7 +64,7 @@ public sealed class AlertDispatcherTests : IDisposable
     [Theory]
     [InlineData(2, 45)]
     [InlineData(50, 65)]
-    public async Task A_proof_that_hangs_at_a_quarter_past_two_is_told_at_three_unless_restores_take_longer(
+    public async Task A_proof_that_hangs_at_a_quarter_past_two_alerts_at_three_unless_restores_take_longer(
         int restoreMinutes,
         int toldAfter
     )
@@ -79,7 +79,7 @@ public sealed class AlertDispatcherTests : IDisposable
     }
 
     [Fact]
-    public async Task What_is_wrong_with_the_service_itself_is_told_until_it_is_over_or_the_service_begins_anew()
+    public async Task An_alert_about_the_service_itself_stays_open_until_it_is_resolved_or_the_service_restarts()
     {
         await _lab.GoodNightAsync();
         _lab.Dispatcher.Found(new Alert(Severity.Warning, "work.database-away", "", "the schedule cannot be used"));
@@ -98,7 +98,7 @@ public sealed class AlertDispatcherTests : IDisposable
     }
 
     [Fact]
-    public void What_is_over_for_one_cluster_lasts_for_the_others()
+    public void An_alert_resolved_for_one_cluster_stays_open_for_the_others()
     {
         foreach (var cluster in new[] { "production", "staging" })
         {
@@ -111,7 +111,7 @@ public sealed class AlertDispatcherTests : IDisposable
     }
 
     [Fact]
-    public async Task What_a_drill_told_is_over_with_the_next_one_whoever_holds_it()
+    public async Task Drill_alerts_are_resolved_by_the_next_drill_wherever_it_runs()
     {
         await _lab.GoodNightAsync();
         _lab.End(WorkKind.Drill, ErrorCode.Failed, new Finding(Severity.Warning, "drill.failed", "", "no room"));
@@ -125,7 +125,7 @@ public sealed class AlertDispatcherTests : IDisposable
     }
 
     [Fact]
-    public async Task What_lasts_is_told_again_after_a_week_and_at_once_when_it_becomes_worse()
+    public async Task An_open_alert_is_repeated_after_a_week_and_immediately_when_its_severity_rises()
     {
         var down = new Finding(Severity.Warning, "etcd.member-down", "etcd-1", "etcd-1 does not answer");
         await _lab.GoodNightAsync();
@@ -143,12 +143,12 @@ public sealed class AlertDispatcherTests : IDisposable
         }
 
         Assert.Equal(3, _lab.Chat.Notices.Count);
-        // why: the pager is for what cannot wait
+        // why: the pager is only for urgent alerts
         Assert.Empty(_lab.Pager.Heard);
     }
 
     [Fact]
-    public async Task Damage_in_an_old_point_is_not_over_because_the_next_night_reads_others()
+    public async Task Damage_in_an_old_point_is_not_resolved_when_the_next_night_reads_other_points()
     {
         await _lab.GoodNightAsync(passed: false);
         await _lab.GoodNightAsync();
@@ -162,7 +162,7 @@ public sealed class AlertDispatcherTests : IDisposable
     }
 
     [Fact]
-    public async Task A_cause_is_told_without_its_consequences()
+    public async Task A_root_cause_is_reported_without_its_consequences()
     {
         await _lab.GoodNightAsync(passed: false);
         await _lab.PassAsync(AlertLab.Hour);

@@ -13,7 +13,7 @@ using Microsoft.Extensions.Time.Testing;
 
 namespace Dr.Service.Tests.Alerts;
 
-/// <summary>A cluster whose nights are told, with a clock that only the test moves.</summary>
+/// <summary>A cluster with alerting, and a clock that only the test advances.</summary>
 internal sealed class AlertLab : IDisposable
 {
     public static readonly TimeSpan Hour = TimeSpan.FromHours(1);
@@ -25,7 +25,7 @@ internal sealed class AlertLab : IDisposable
     private readonly Func<IAlertStateStore> _ledger;
     private WorkKind[] _kinds = Enum.GetValues<WorkKind>();
 
-    /// <param name="database">That of several instances; without it there is one, with a file.</param>
+    /// <param name="database">The database shared by several instances. Without it, a single instance uses a file.</param>
     public AlertLab(string? database = null)
     {
         _ledger = () =>
@@ -47,8 +47,8 @@ internal sealed class AlertLab : IDisposable
 
     private ClusterName Cluster => _points.Layout.Cluster;
 
-    /// <summary>The service ends, and another process goes on.</summary>
-    /// <param name="without">Work that is no longer done here.</param>
+    /// <summary>Stops the service and continues in a new process.</summary>
+    /// <param name="without">A job kind that no longer runs here.</param>
     public async Task RestartAsync(params WorkKind[] without)
     {
         _kinds = [.. Enum.GetValues<WorkKind>().Except(without)];
@@ -57,7 +57,7 @@ internal sealed class AlertLab : IDisposable
         Dispatcher = Start();
     }
 
-    /// <summary>The service ends while it tells people something, and another process goes on.</summary>
+    /// <summary>Stops the service during a delivery and continues in a new process.</summary>
     public async Task RestartWithinTurnAsync()
     {
         using var end = new CancellationTokenSource();
@@ -69,10 +69,10 @@ internal sealed class AlertLab : IDisposable
         await RestartAsync();
     }
 
-    /// <summary>Another instance takes part.</summary>
+    /// <summary>Adds another instance.</summary>
     public void AddInstance() => _others.Add(Start());
 
-    /// <summary>The first instance dies, and can say nothing more.</summary>
+    /// <summary>Kills the first instance, so that it sends nothing more.</summary>
     public void KillFirst()
     {
         Dispatcher.Dispose();
@@ -80,7 +80,7 @@ internal sealed class AlertLab : IDisposable
         _others.RemoveAt(0);
     }
 
-    /// <summary>Time passes, with a look at the store every five minutes; where it is much time, less often.</summary>
+    /// <summary>Advances time and polls the store every five minutes, or less often over a long period.</summary>
     public async Task PassAsync(TimeSpan time, Func<Task>? look = null)
     {
         var step = TimeSpan.FromMinutes(Math.Max(5, time.TotalMinutes / 24));
@@ -93,7 +93,7 @@ internal sealed class AlertLab : IDisposable
         }
     }
 
-    /// <summary>Time passes in which the store cannot be read.</summary>
+    /// <summary>Advances time while the store is unreadable.</summary>
     public Task PassWithoutStoreAsync(TimeSpan time) =>
         PassAsync(
             time,
@@ -107,7 +107,7 @@ internal sealed class AlertLab : IDisposable
             }
         );
 
-    /// <summary>Work begins, and tells nothing.</summary>
+    /// <summary>Starts a job that reports no progress.</summary>
     public WorkItem Begin(WorkKind kind = WorkKind.Backup)
     {
         var item = new WorkItem(Cluster, kind, Clock.GetUtcNow());
@@ -118,7 +118,7 @@ internal sealed class AlertLab : IDisposable
     public void End(WorkKind kind, ErrorCode? code = null, params IReadOnlyList<Finding> findings) =>
         End(kind, Clock.GetUtcNow(), code, findings);
 
-    /// <summary>A backup makes its point and fails behind it: the next attempt will find it done, and say nothing.</summary>
+    /// <summary>A backup commits its point and then fails. The retry will find it done and report nothing.</summary>
     public async Task FailBehindPointAsync()
     {
         var due = Clock.GetUtcNow();
@@ -129,13 +129,13 @@ internal sealed class AlertLab : IDisposable
 
     public Task ManualBackupAsync() => _points.PointAsync(new BytesSource("etcd", ("snapshot.db", [1, 2, 3])));
 
-    /// <summary>Somebody holds a drill, here or elsewhere.</summary>
+    /// <summary>Records a drill, run here or elsewhere.</summary>
     public async Task DrillAsync() =>
         await _points.DrillAsync((await _points.Catalog.ListAsync(CancellationToken.None)).Points[0].Point);
 
-    /// <summary>A night as it should be: a new point, proven.</summary>
+    /// <summary>A successful night: a new, proven point.</summary>
     /// <param name="passed">Whether the proof found the point good.</param>
-    /// <param name="restore">How long its restore took; null where nobody measured.</param>
+    /// <param name="restore">How long its restore took; null if it was not measured.</param>
     public async Task GoodNightAsync(bool passed = true, TimeSpan? restore = null)
     {
         var point = await _points.PointAsync(new BytesSource("etcd", ("snapshot.db", [1, 2, 3])));

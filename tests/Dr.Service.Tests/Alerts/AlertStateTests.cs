@@ -7,13 +7,13 @@ using Microsoft.Extensions.Logging.Abstractions;
 
 namespace Dr.Service.Tests.Alerts;
 
-/// <summary>What was told is remembered, and nothing of it silences anybody.</summary>
+/// <summary>Sent alerts are remembered, and that state never suppresses a needed alert.</summary>
 public sealed class AlertStateTests : IDisposable
 {
     private readonly AlertLab _lab = new();
 
     [Fact]
-    public async Task A_restart_neither_repeats_an_alert_nor_forgets_to_say_that_it_is_over()
+    public async Task A_restart_neither_repeats_an_alert_nor_loses_its_resolution()
     {
         await _lab.GoodNightAsync();
         _lab.End(WorkKind.Backup, ErrorCode.Failed);
@@ -32,7 +32,7 @@ public sealed class AlertStateTests : IDisposable
     }
 
     [Fact]
-    public async Task A_restart_while_the_store_is_away_does_not_repeat_that()
+    public async Task A_restart_during_a_store_outage_does_not_repeat_the_outage_alert()
     {
         await _lab.GoodNightAsync();
         await _lab.PassWithoutStoreAsync(AlertLab.Hour);
@@ -44,9 +44,9 @@ public sealed class AlertStateTests : IDisposable
     }
 
     [Fact]
-    public async Task What_an_earlier_version_has_told_is_not_told_again_and_its_end_is()
+    public async Task An_alert_sent_by_an_earlier_version_is_not_repeated_and_its_resolution_is_sent()
     {
-        // as the first version wrote it, which kept a good night under another name and knew nothing of what an outage explains
+        // the format of the first version, which stored a good night under another name and did not track what an outage explains
         const string Earlier = """
             {
               "seen": {
@@ -99,7 +99,7 @@ public sealed class AlertStateTests : IDisposable
     }
 
     [Fact]
-    public async Task What_is_no_longer_done_here_is_over_with_the_next_start_which_says_why()
+    public async Task An_alert_for_a_job_that_no_longer_runs_here_is_resolved_at_the_next_start_with_the_reason()
     {
         await _lab.GoodNightAsync();
         _lab.End(WorkKind.Check, ErrorCode.Failed);
@@ -112,7 +112,7 @@ public sealed class AlertStateTests : IDisposable
     }
 
     [Fact]
-    public void What_a_clock_that_was_a_year_ahead_has_written_down_silences_nobody()
+    public void State_written_with_a_clock_a_year_ahead_suppresses_no_alert()
     {
         var (now, patience) = (DateTimeOffset.UtcNow, TimeSpan.FromMinutes(15));
         var alert = new Alert(Severity.Warning, "etcd.member-down", "production", "etcd-1 does not answer");
@@ -127,7 +127,7 @@ public sealed class AlertStateTests : IDisposable
     }
 
     [Fact]
-    public void What_was_wrong_with_a_process_that_died_is_over_after_an_hour()
+    public void Alerts_of_a_dead_process_are_resolved_after_an_hour()
     {
         const string Process = AlertState.OfProcess + "1 on another machine)";
         var begun = DateTimeOffset.UtcNow;
@@ -137,12 +137,12 @@ public sealed class AlertStateTests : IDisposable
 
         Assert.Single(AlertTracker.Update(memory, before).Open);
         Assert.Empty(AlertTracker.Update(memory, after).Open);
-        // one that lives says it again
+        // a running process reports it again
         Assert.Single(AlertTracker.Update(memory.With(Process, before, alerts), after).Open);
     }
 
     [Fact]
-    public void Who_heard_that_something_is_critical_hears_once_that_it_is_less_so()
+    public void A_channel_that_received_a_critical_alert_is_notified_once_of_its_downgrade()
     {
         var (book, begun, memory) = (new AlertTracker(TimeSpan.Zero), DateTimeOffset.UtcNow, new AlertState());
 

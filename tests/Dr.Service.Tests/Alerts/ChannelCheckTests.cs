@@ -10,7 +10,7 @@ public sealed class ChannelCheckTests : IDisposable
     public void Dispose() => _lab.Dispose();
 
     [Fact]
-    public async Task Check_reaches_every_channel_and_tells_people_only_when_it_is_asked_to()
+    public async Task Check_reaches_every_channel_and_sends_a_test_alert_only_on_request()
     {
         await using var server = await HttpRecorder.StartAsync();
         _lab.WriteSecret("chat", $"{server.Url}/services/x");
@@ -46,7 +46,7 @@ public sealed class ChannelCheckTests : IDisposable
     }
 
     [Fact]
-    public async Task A_test_alert_calls_nobody_for_longer_than_an_hour()
+    public async Task A_test_alert_expires_within_an_hour()
     {
         await using var server = await AlertmanagerServer.StartAsync();
         _lab.Clock = TimeProvider.System;

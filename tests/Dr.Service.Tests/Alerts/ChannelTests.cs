@@ -28,7 +28,7 @@ public sealed class ChannelTests : IDisposable
     public void Dispose() => _folder.Dispose();
 
     [Fact]
-    public async Task Alertmanager_holds_an_alert_for_open_until_it_is_told_that_it_is_over()
+    public async Task Alertmanager_keeps_an_alert_open_until_it_is_resolved()
     {
         await using var server = await AlertmanagerServer.StartAsync();
         using var channels = Channels($"alertmanager: {{ urlFile: {Secret("url", server.Url)} }}");
@@ -45,14 +45,14 @@ public sealed class ChannelTests : IDisposable
             "https://docs.example.org/runbooks/alerts.md#work-failed",
             alert["annotations"]!["runbook_url"]!.GetValue<string>()
         );
-        // why: a service that died has mended nothing
+        // why: the alert must stay open if the service dies
         Assert.True(alert["endsAt"]!.GetValue<DateTimeOffset>() > s_since.AddDays(2));
         await channel.SendAsync([new Notice(s_alert, s_since, s_since.AddMinutes(5))], CancellationToken.None);
         Assert.Empty(await server.AlertsAsync());
     }
 
     [Fact]
-    public async Task Alertmanager_holds_no_second_alert_for_open_when_one_becomes_less_bad()
+    public async Task Alertmanager_keeps_no_second_alert_open_after_a_downgrade()
     {
         await using var server = await AlertmanagerServer.StartAsync();
         // the clocks of two machines are never the same
@@ -72,7 +72,7 @@ public sealed class ChannelTests : IDisposable
     [Theory]
     [InlineData(587, "startTls")]
     [InlineData(465, "implicit")]
-    public async Task Mail_arrives_over_tls_after_a_login_and_says_what_to_do(int port, string tls)
+    public async Task Mail_arrives_over_tls_after_a_login_and_includes_the_next_step(int port, string tls)
     {
         await using var server = await MailServer.StartAsync();
         var mail =
@@ -97,7 +97,7 @@ public sealed class ChannelTests : IDisposable
     }
 
     [Fact]
-    public async Task An_address_that_is_refused_keeps_the_mail_from_nobody_else()
+    public async Task A_rejected_address_does_not_block_mail_to_the_other_recipients()
     {
         await using var server = await MailServer.StartAsync();
         var mail =
@@ -116,7 +116,7 @@ public sealed class ChannelTests : IDisposable
     }
 
     [Fact]
-    public async Task An_address_that_the_server_puts_off_has_the_mail_sent_again_and_not_for_ever()
+    public async Task Mail_to_a_deferred_address_is_retried_a_limited_number_of_times()
     {
         await using var server = await MailServer.StartAsync();
         using var channels = Channels(
@@ -138,7 +138,7 @@ public sealed class ChannelTests : IDisposable
     }
 
     [Fact]
-    public async Task A_server_that_nobody_vouches_for_gets_neither_password_nor_mail()
+    public async Task An_untrusted_server_gets_neither_password_nor_mail()
     {
         await using var server = await MailServer.StartAsync();
         using var channels = Channels(
@@ -154,7 +154,7 @@ public sealed class ChannelTests : IDisposable
     }
 
     [Fact]
-    public async Task A_chat_gets_one_message_for_all_alerts_and_none_of_its_words_is_taken_for_markup()
+    public async Task A_chat_gets_one_message_for_all_alerts_with_markup_escaped()
     {
         await using var server = await HttpRecorder.StartAsync();
         using var channels = Channels($"slack: {{ urlFile: {Secret("url", $"{server.Url}/services/token")} }}");
@@ -177,7 +177,7 @@ public sealed class ChannelTests : IDisposable
     [Theory]
     [InlineData("get", "GET")]
     [InlineData("post", "POST")]
-    public async Task A_good_night_arrives_at_the_dead_mans_switch_by_the_method_that_it_wants(
+    public async Task A_good_night_pings_the_dead_mans_switch_with_the_configured_method(
         string method,
         string arrives
     )

@@ -9,7 +9,7 @@ public sealed class DeliveryTests : IDisposable
     private readonly AlertLab _lab = new();
 
     [Fact]
-    public async Task A_channel_that_fails_is_told_through_the_other_and_hears_later_what_it_missed()
+    public async Task A_failing_channel_is_reported_through_the_other_and_later_receives_what_it_missed()
     {
         _lab.Pager.IsBroken = true;
         await _lab.GoodNightAsync();
@@ -31,7 +31,7 @@ public sealed class DeliveryTests : IDisposable
     }
 
     [Fact]
-    public async Task A_chat_that_can_be_reached_and_takes_no_message_works_only_once_it_took_one()
+    public async Task A_reachable_chat_that_rejects_messages_counts_as_failing_until_it_accepts_one()
     {
         _lab.Pager.IsRevoked = true;
         await _lab.GoodNightAsync();
@@ -44,7 +44,7 @@ public sealed class DeliveryTests : IDisposable
     }
 
     [Fact]
-    public async Task What_was_noted_when_the_service_ended_while_it_told_something_is_told_by_the_next()
+    public async Task Alerts_recorded_while_the_service_stopped_during_a_delivery_are_sent_after_the_restart()
     {
         await _lab.GoodNightAsync();
         _lab.End(WorkKind.Backup, ErrorCode.Failed);
@@ -58,7 +58,7 @@ public sealed class DeliveryTests : IDisposable
     }
 
     [Fact]
-    public async Task The_heartbeat_beats_once_after_each_good_night_and_after_no_other()
+    public async Task The_heartbeat_is_sent_once_after_each_good_night_only()
     {
         await _lab.GoodNightAsync();
         await _lab.PassAsync(12 * AlertLab.Hour);

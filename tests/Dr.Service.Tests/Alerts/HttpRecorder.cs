@@ -10,8 +10,8 @@ using Microsoft.Extensions.Logging;
 namespace Dr.Service.Tests.Alerts;
 
 /// <summary>
-/// A web server that keeps what it is sent, and answers with the status that its path begins with: <c>/404/…</c>. Who speaks gRPC is
-/// thanked.
+/// A web server that records requests and responds with the status that the path starts with: <c>/404/…</c>. gRPC calls get a
+/// success response.
 /// </summary>
 internal sealed class HttpRecorder : IAsyncDisposable
 {
@@ -34,7 +34,7 @@ internal sealed class HttpRecorder : IAsyncDisposable
 
     public IReadOnlyList<HttpSaid> Said => [.. _said];
 
-    /// <param name="protocols">gRPC wants <see cref="HttpProtocols.Http2"/>: without TLS nobody can ask for it.</param>
+    /// <param name="protocols">gRPC needs <see cref="HttpProtocols.Http2"/>, which cannot be negotiated without TLS.</param>
     public static async Task<HttpRecorder> StartAsync(HttpProtocols protocols = HttpProtocols.Http1)
     {
         var recorder = new HttpRecorder(protocols);
@@ -60,12 +60,12 @@ internal sealed class HttpRecorder : IAsyncDisposable
         context.Response.StatusCode = int.TryParse(path.Split('/')[1], out var status) ? status : 200;
         if (context.Request.Method != "HEAD")
         {
-            // why: servers repeat what they were asked for, and that can be a secret
+            // why: servers echo the request, which can contain a secret
             await context.Response.WriteAsync($"{context.Request.GetDisplayUrl()}\n{headers}");
         }
     }
 
-    // An empty message, and behind it that all is well.
+    // An empty message, followed by the OK status.
     private static async Task ThankAsync(HttpResponse response)
     {
         response.ContentType = "application/grpc";

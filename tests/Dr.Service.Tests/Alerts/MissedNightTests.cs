@@ -4,14 +4,14 @@ using Dr.Service.Work;
 
 namespace Dr.Service.Tests.Alerts;
 
-/// <summary>Nights that were missed, and made up for before anybody could say so.</summary>
+/// <summary>Nights that were missed and caught up before an alert could be sent.</summary>
 public sealed class MissedNightTests : IDisposable
 {
     private static readonly Finding s_late = new(Severity.Warning, "schedule.late", "production", "3 times passed");
     private readonly AlertLab _lab = new();
 
     [Fact]
-    public async Task Nights_that_were_missed_in_silence_are_told_once_though_they_are_made_up_for()
+    public async Task Silently_missed_nights_alert_once_even_after_a_catch_up_backup()
     {
         await _lab.GoodNightAsync();
         _lab.End(WorkKind.Backup, null, s_late);
@@ -24,7 +24,7 @@ public sealed class MissedNightTests : IDisposable
     }
 
     [Fact]
-    public async Task Whoever_heard_why_no_point_came_does_not_hear_that_none_came()
+    public async Task No_missed_backup_alert_is_sent_if_the_cause_was_already_reported()
     {
         await _lab.GoodNightAsync();
         _lab.End(WorkKind.Backup, ErrorCode.Failed, s_late);

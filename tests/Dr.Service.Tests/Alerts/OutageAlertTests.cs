@@ -9,13 +9,13 @@ using Microsoft.Extensions.Time.Testing;
 
 namespace Dr.Service.Tests.Alerts;
 
-/// <summary>What is told while the store or the shared database is away, and after it.</summary>
+/// <summary>Alerts during and after an outage of the store or the shared database.</summary>
 public sealed class OutageAlertTests : IDisposable
 {
     private readonly AlertLab _lab = new();
 
     [Fact]
-    public async Task A_store_that_is_gone_for_three_nights_alerts_once_until_all_is_made_up_for()
+    public async Task A_store_outage_of_three_nights_alerts_once_until_all_jobs_have_caught_up()
     {
         await _lab.GoodNightAsync();
         await _lab.PassAsync(AlertLab.Hour);
@@ -38,7 +38,7 @@ public sealed class OutageAlertTests : IDisposable
     }
 
     [Fact]
-    public async Task What_is_not_made_up_for_after_an_outage_alerts_the_same_day()
+    public async Task A_job_that_does_not_catch_up_after_an_outage_alerts_the_same_day()
     {
         await _lab.GoodNightAsync();
         await _lab.PassWithoutStoreAsync(2 * AlertLab.Day);
@@ -48,7 +48,7 @@ public sealed class OutageAlertTests : IDisposable
     }
 
     [Fact]
-    public async Task One_short_outage_after_the_other_does_not_hide_that_a_cluster_is_late()
+    public async Task Repeated_short_outages_do_not_hide_that_a_cluster_is_late()
     {
         await _lab.GoodNightAsync();
         await _lab.PassAsync(30 * AlertLab.Hour);
@@ -62,7 +62,7 @@ public sealed class OutageAlertTests : IDisposable
     }
 
     [Fact]
-    public async Task What_failed_between_two_outages_is_not_called_over_by_the_second()
+    public async Task A_failure_between_two_outages_is_not_resolved_by_the_second_outage()
     {
         await _lab.GoodNightAsync();
         await _lab.PassWithoutStoreAsync(AlertLab.Hour);
@@ -79,7 +79,7 @@ public sealed class OutageAlertTests : IDisposable
     }
 
     [Fact]
-    public async Task A_store_that_one_instance_cannot_read_is_no_less_an_alert_for_another_one_that_can()
+    public async Task A_store_that_one_instance_cannot_read_alerts_even_if_another_instance_can_read_it()
     {
         var (clock, ledger) = (new FakeTimeProvider(), new SharedLedger());
         var deliveries = new AlertSender([], null, new AlertTracker(AlertLab.Hour), clock, NullLogger.Instance);
@@ -96,7 +96,7 @@ public sealed class OutageAlertTests : IDisposable
 
         dispatcher.Unknown(cluster, new IOException("no route to the store"));
         await dispatcher.TurnAsync(CancellationToken.None);
-        // the other one's turn
+        // the other instance's turn
         ledger.Memory = AlertTracker.Update(ledger.Memory.With(seen), clock.GetUtcNow());
         Assert.Contains("/store.unreadable", ledger.Memory.Open.Keys);
 
@@ -106,7 +106,7 @@ public sealed class OutageAlertTests : IDisposable
     }
 
     [Fact]
-    public async Task What_failed_while_the_shared_database_was_away_is_not_over_when_it_is_back()
+    public async Task A_failure_during_a_shared_database_outage_stays_open_after_the_outage()
     {
         await using var database = await PostgresServer.StartAsync(disk: "150m");
         using var lab = new AlertLab(database.ConnectionString);
@@ -123,9 +123,9 @@ public sealed class OutageAlertTests : IDisposable
     }
 
     [Fact]
-    public async Task A_shared_database_whose_name_nobody_knows_is_told()
+    public async Task A_shared_database_with_an_unresolvable_host_name_is_reported()
     {
-        // no name is so long, so no server has to be asked for it
+        // the name is too long to be valid, so no DNS query is needed
         using var lab = new AlertLab($"Host={new string('n', 64)};Username=dr");
         await lab.GoodNightAsync();
 
@@ -135,7 +135,7 @@ public sealed class OutageAlertTests : IDisposable
     }
 
     [Fact]
-    public async Task Of_several_instances_one_tells_and_another_one_when_that_one_dies()
+    public async Task Only_one_instance_sends_alerts_and_another_takes_over_when_it_dies()
     {
         await using var database = await PostgresServer.StartAsync();
         using var lab = new AlertLab(database.ConnectionString);

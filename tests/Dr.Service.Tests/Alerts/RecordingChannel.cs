@@ -4,7 +4,7 @@ using Dr.Service.Alerts;
 
 namespace Dr.Service.Tests.Alerts;
 
-/// <summary>Remembers what it was told; can be out of order.</summary>
+/// <summary>Records the notices that it receives, and can simulate failures.</summary>
 internal sealed class RecordingChannel(string name) : IAlertChannel, IHeartbeat
 {
     public string Name => name;
@@ -15,17 +15,17 @@ internal sealed class RecordingChannel(string name) : IAlertChannel, IHeartbeat
 
     public bool IsBroken { get; set; }
 
-    /// <summary>It answers whoever looks, and takes no message.</summary>
+    /// <summary>Passes the health check, but rejects every message.</summary>
     public bool IsRevoked { get; set; }
 
-    /// <summary>It takes a message, and never says that it has.</summary>
+    /// <summary>Accepts a message, but never acknowledges it.</summary>
     public bool IsSilent { get; set; }
 
     public int Beats { get; private set; }
 
     public List<Notice> Notices { get; } = [];
 
-    /// <summary>One word an event: <c>+work.backup-failed</c> when it was told, <c>-work.backup-failed</c> when it was told to be over.</summary>
+    /// <summary>One word per event: <c>+work.backup-failed</c> when it fired, <c>-work.backup-failed</c> when it was resolved.</summary>
     public IEnumerable<string> Heard => Notices.Select(notice => (notice.IsOver ? "-" : "+") + notice.Alert.Code);
 
     public async Task SendAsync(IReadOnlyList<Notice> notices, CancellationToken cancellationToken)

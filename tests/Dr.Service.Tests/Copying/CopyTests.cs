@@ -131,7 +131,7 @@ public sealed class CopyTests : IDisposable
     [InlineData("name: down", "name: ../x", "must consist of")]
     [InlineData("{directory: down}", "{directory: store/dr/}", "'primary' and 'down' are in the same place")]
     [InlineData("file: {directory: down}", "prefix: x", "a copy must hold exactly one of")]
-    public async Task A_mistake_in_copies_is_named(string from, string to, string message)
+    public async Task An_error_in_the_copies_section_is_reported(string from, string to, string message)
     {
         _lab.Programs.Reconfigure(from, to);
 

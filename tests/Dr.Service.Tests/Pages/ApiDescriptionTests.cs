@@ -11,7 +11,7 @@ using Microsoft.OpenApi;
 
 namespace Dr.Service.Tests.Pages;
 
-/// <summary>What <c>openapi.json</c> promises, held against what the service answers, by validators that are not ours.</summary>
+/// <summary>Validates the service's responses against <c>openapi.json</c> with third-party validators.</summary>
 public sealed class ApiDescriptionTests : IAsyncLifetime
 {
     private const string Description = "/api/v1/openapi.json";
@@ -19,7 +19,7 @@ public sealed class ApiDescriptionTests : IAsyncLifetime
     private static readonly string s_schemas = Path.Combine(MetricsPage.Root, "docs/design/schema");
     private readonly PageLab _lab = new();
 
-    // By what was asked: what came, and what was to come.
+    // By request: the actual response and the expected schema.
     private readonly JsonObject _answers = [];
     private readonly JsonObject _promises = [];
 
@@ -28,7 +28,7 @@ public sealed class ApiDescriptionTests : IAsyncLifetime
     public ValueTask DisposeAsync() => _lab.DisposeAsync();
 
     [Fact]
-    public async Task Every_way_answers_as_it_is_described_whatever_was_ordered_before()
+    public async Task Every_route_responds_as_described_regardless_of_earlier_requests()
     {
         var point = await SetSceneAsync();
         using var known = _lab.Visitor(PageLab.Token);
@@ -36,7 +36,7 @@ public sealed class ApiDescriptionTests : IAsyncLifetime
         var ways =
             from way in document["paths"]!.AsObject()
             from verb in way.Value!.AsObject()
-            // what is held can be released, and what is paused goes on
+            // a held point can be released, and a paused cluster can be resumed
             orderby way.Key
             select (Verb: verb.Key, Path: way.Key, Promise: verb.Value!["responses"]!);
         var looks = ways.Where(way => way.Verb == "get").ToList();
@@ -47,7 +47,7 @@ public sealed class ApiDescriptionTests : IAsyncLifetime
             await AskAllAsync([order, .. looks]);
         }
 
-        // what is of the store has a format of its own too
+        // documents from the store have their own schemas too
         var details = (await known.GetFromJsonAsync<JsonObject>($"{Cluster}/points/{point.Id}"))!;
         Expect("manifest", details["manifest"]);
         Expect("proof", details["proofs"]![0]);
@@ -66,7 +66,7 @@ public sealed class ApiDescriptionTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task What_is_refused_is_described_too()
+    public async Task Error_responses_are_described_too()
     {
         await _lab.StartAsync();
         using var known = _lab.Visitor(PageLab.Token);
@@ -83,7 +83,7 @@ public sealed class ApiDescriptionTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Others_can_read_the_description_and_find_all_that_it_refers_to()
+    public async Task The_description_is_valid_and_all_its_references_resolve()
     {
         await _lab.StartAsync();
         using var visitor = _lab.Visitor();
@@ -112,7 +112,7 @@ public sealed class ApiDescriptionTests : IAsyncLifetime
         Release.AssertKept("api", fields);
     }
 
-    /// <summary>A point with its proof and a drill, work that runs, and work that ended well and badly.</summary>
+    /// <summary>A point with its proof and a drill, a running job, a successful job and a failed job.</summary>
     private async Task<RecoveryPoint> SetSceneAsync()
     {
         var points = _lab.Programs.Points;
@@ -134,7 +134,7 @@ public sealed class ApiDescriptionTests : IAsyncLifetime
     private async Task AskAsync(HttpClient known, string verb, string address, JsonNode promise)
     {
         using var request = new HttpRequestMessage(new HttpMethod(verb.ToUpperInvariant()), address);
-        // each order takes from it what it needs
+        // each action reads only the fields that it needs
         request.Content = verb == "post" ? JsonContent.Create(new { kind = "backup", because = "a test" }) : null;
         using var response = await known.SendAsync(request);
         var body = await response.Content.ReadAsStringAsync();
@@ -158,7 +158,7 @@ public sealed class ApiDescriptionTests : IAsyncLifetime
         _promises[document] = new JsonObject { ["$ref"] = $"file://{s_schemas}/{document}.schema.json" };
     }
 
-    /// <summary>All answers at once, since each start of the validator takes a while.</summary>
+    /// <summary>Validates all responses at once, because the validator is slow to start.</summary>
     private async Task<string> ComplaintsAsync(JsonObject document)
     {
         var schema = new JsonObject

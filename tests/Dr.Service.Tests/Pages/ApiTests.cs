@@ -16,7 +16,7 @@ public sealed class ApiTests : IAsyncLifetime
     public ValueTask DisposeAsync() => _lab.DisposeAsync();
 
     [Fact]
-    public async Task Programs_are_told_what_people_see()
+    public async Task The_API_returns_what_the_pages_show()
     {
         var points = _lab.Programs.Points;
         var point = await points.PointAsync(new BytesSource("etcd", ("etcd/snapshot.db", new byte[1000])));
@@ -40,7 +40,7 @@ public sealed class ApiTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Programs_are_told_what_is_held_what_they_may_ask_for_and_which_runbook_helps()
+    public async Task The_API_returns_holds_allowed_actions_and_runbooks()
     {
         var source = new BytesSource("etcd", ("etcd/snapshot.db", new byte[10]));
         source.Finding(new Finding(Severity.Warning, "etcd.member-down", "etcd-2", "a member is down"));
@@ -60,7 +60,7 @@ public sealed class ApiTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task While_holds_cannot_be_read_no_program_is_told_that_a_point_has_none()
+    public async Task While_holds_cannot_be_read_the_API_does_not_report_a_point_as_not_held()
     {
         await _lab.Programs.Points.PointAsync(new BytesSource("etcd", ("etcd/snapshot.db", new byte[10])));
         await _lab.StartAsync();
@@ -71,7 +71,7 @@ public sealed class ApiTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Programs_give_orders_with_the_token_only()
+    public async Task API_actions_require_the_token()
     {
         await _lab.StartAsync();
         using var stranger = _lab.Visitor();
@@ -95,7 +95,7 @@ public sealed class ApiTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Programs_are_told_who_paused_a_cluster()
+    public async Task The_API_returns_who_paused_a_cluster()
     {
         await _lab.StartAsync();
         using var known = _lab.Visitor(PageLab.Token);
@@ -110,7 +110,7 @@ public sealed class ApiTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task The_description_names_every_way_and_calls_ids_text()
+    public async Task The_description_lists_every_route_and_types_ids_as_strings()
     {
         await _lab.StartAsync();
 
@@ -123,7 +123,7 @@ public sealed class ApiTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Health_is_told_to_everybody_and_nothing_else_with_it()
+    public async Task The_health_endpoint_is_public_and_reveals_nothing_else()
     {
         await _lab.StartAsync("login: {tokenFile: token, required: true}");
         using var visitor = _lab.Visitor();

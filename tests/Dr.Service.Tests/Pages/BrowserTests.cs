@@ -14,7 +14,7 @@ using Microsoft.Playwright;
 
 namespace Dr.Service.Tests.Pages;
 
-/// <summary>In the browser that people have: what only a browser can judge.</summary>
+/// <summary>Checks that need a real browser.</summary>
 public sealed class BrowserTests(Chromium chromium) : IClassFixture<Chromium>, IAsyncLifetime
 {
     private readonly PageLab _lab = new();
@@ -68,7 +68,7 @@ public sealed class BrowserTests(Chromium chromium) : IClassFixture<Chromium>, I
     }
 
     [Fact, Slow]
-    public async Task What_is_wrong_or_unknown_is_as_readable_as_what_is_well()
+    public async Task Failed_and_unknown_states_are_as_readable_as_healthy_ones()
     {
         var page = await OpenAsync(ColorScheme.Light);
 
@@ -90,7 +90,7 @@ public sealed class BrowserTests(Chromium chromium) : IClassFixture<Chromium>, I
     }
 
     [Fact]
-    public async Task The_evidence_of_a_drill_opens_and_keeps_its_looks()
+    public async Task The_evidence_of_a_drill_opens_and_keeps_its_styles()
     {
         await _lab.Programs.Points.DrillAsync(_point);
         await _lab.LookAsync();
@@ -101,12 +101,12 @@ public sealed class BrowserTests(Chromium chromium) : IClassFixture<Chromium>, I
         var evidence = await page.GotoAsync(link!);
 
         Assert.Equal(200, evidence!.Status);
-        // a browser complains of each style that it may not use
+        // a browser logs an error for each blocked style
         Assert.DoesNotContain(_complaints, text => text.Contains("inline style", StringComparison.Ordinal));
     }
 
     [Fact, Slow]
-    public async Task Whoever_has_a_keyboard_only_gets_everywhere_and_sees_where_they_are()
+    public async Task Every_control_is_reachable_by_keyboard_with_a_visible_focus()
     {
         var page = await OpenAsync(ColorScheme.Light);
         await page.GotoAsync("/");
@@ -137,7 +137,7 @@ public sealed class BrowserTests(Chromium chromium) : IClassFixture<Chromium>, I
     }
 
     [Fact, Slow]
-    public async Task Work_moves_on_without_a_touch_and_a_service_that_is_gone_is_not_hidden()
+    public async Task Job_progress_refreshes_automatically_and_a_stopped_service_is_shown()
     {
         var item = new WorkItem(_point.Manifest.Cluster, WorkKind.Backup, default);
         var work = _lab.Work.Begin(item, _lab.Programs.Points.Clock.GetUtcNow());
@@ -146,7 +146,7 @@ public sealed class BrowserTests(Chromium chromium) : IClassFixture<Chromium>, I
         await page.SetViewportSizeAsync(360, 900);
         await page.GotoAsync("/clusters/production");
         Assert.Equal("10", await page.Locator("progress").GetAttributeAsync("value"));
-        // somebody reads the far end of a table
+        // the user scrolls to the far end of a table
         await page.GetByRole(AriaRole.Region, new() { Name = "Recovery points" }).FocusAsync();
         await page.EvaluateAsync("document.activeElement.scrollLeft = 50");
 
@@ -166,7 +166,7 @@ public sealed class BrowserTests(Chromium chromium) : IClassFixture<Chromium>, I
     {
         await using var lab = new PageLab();
         await lab.StartAsync("login: {tokenFile: token, required: true}");
-        // why: a page on which something runs shows itself anew every three seconds
+        // why: a page with a running job refreshes every three seconds
         lab.Work.Begin(new WorkItem(_point.Manifest.Cluster, WorkKind.Backup, default), default);
         var page = await OpenAsync(ColorScheme.Light);
         await page.GotoAsync(lab.Address.ToString());
@@ -178,15 +178,15 @@ public sealed class BrowserTests(Chromium chromium) : IClassFixture<Chromium>, I
         await page.GetByRole(AriaRole.Heading, new() { Name = "Log in" }).WaitForAsync();
     }
 
-    /// <remarks>With <c>DR_PAGE_PICTURE=1</c> it takes the picture of README.md anew.</remarks>
+    /// <remarks>With <c>DR_PAGE_PICTURE=1</c> it regenerates the screenshot in README.md.</remarks>
     [Fact]
-    public async Task Whoever_opens_the_page_sees_the_answer_and_ninety_nights_at_once()
+    public async Task The_overview_shows_the_verdict_and_ninety_nights_at_once()
     {
         const int Width = 1200;
         await using var lab = new PageLab();
         var points = lab.Programs.Points;
         var today = Nights.DateOf(points.Clock.GetUtcNow());
-        // the points of most of them are removed by now, and the page remembers how they went
+        // most of their points have been pruned, but the page remembers the outcomes
         var nights = new Dictionary<DateOnly, NightState>();
         for (var ago = 1; ago < 90; ago++)
         {
@@ -199,7 +199,7 @@ public sealed class BrowserTests(Chromium chromium) : IClassFixture<Chromium>, I
         await points.ProveAsync(point);
         await points.DrillAsync(point);
         points.Clock.Advance(TimeSpan.FromHours(14));
-        // as wherever it is set up, somebody would hear of a bad night
+        // as in a real installation, a bad night would send an alert
         await lab.StartAsync("login: {tokenFile: token}\nalerts: {heartbeat: {urlFile: nowhere}}");
         var page = await OpenAsync(ColorScheme.Light);
         await page.SetViewportSizeAsync(Width, 800);
@@ -207,7 +207,7 @@ public sealed class BrowserTests(Chromium chromium) : IClassFixture<Chromium>, I
 
         Assert.Equal("Yes.", await page.Locator(".verdict").TextContentAsync());
         Assert.Equal(90, await page.Locator(".nights .proven, .nights .degraded").CountAsync());
-        // whoever has the page read out hears of each night what others read when they point at its bar
+        // a screen reader gets the same text for each night as the tooltip of its bar
         const string Heard = "getComputedStyle(document.querySelector('.nights li'), '::before').content";
         Assert.NotEqual("none", await page.EvaluateAsync<string>(Heard));
         const string End = "Math.ceil(document.querySelector('.legend').getBoundingClientRect().bottom)";
@@ -226,7 +226,7 @@ public sealed class BrowserTests(Chromium chromium) : IClassFixture<Chromium>, I
         var page = await OpenAsync(ColorScheme.Light);
         await page.GotoAsync("/runbooks/rescue-card.md");
 
-        // what a browser proposes when somebody prints
+        // the browser's default print settings
         var margin = new Margin
         {
             Top = "1cm",
@@ -264,7 +264,7 @@ public sealed class BrowserTests(Chromium chromium) : IClassFixture<Chromium>, I
         }
     }
 
-    /// <summary>Tab leads to everything that can be used, once and in the order in which it stands there.</summary>
+    /// <summary>Tab reaches every control once, in document order.</summary>
     private static async Task WalkAsync(IPage page)
     {
         var answer = "on";
@@ -286,7 +286,7 @@ public sealed class BrowserTests(Chromium chromium) : IClassFixture<Chromium>, I
 
     private static async Task TypeTokenAsync(IPage page)
     {
-        // why: a browser gives the field its focus with the first picture, a while after the page has loaded
+        // why: a browser focuses the field on the first paint, a while after the page has loaded
         await page.Locator("input[name=token]:focus").WaitForAsync();
         await page.Keyboard.TypeAsync(PageLab.Token);
         await page.Keyboard.PressAsync("Enter");

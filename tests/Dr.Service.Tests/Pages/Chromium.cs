@@ -3,14 +3,14 @@ using Microsoft.Playwright;
 
 namespace Dr.Service.Tests.Pages;
 
-/// <summary>The browser that people have, for all tests of a class. Each has pages of its own, which share nothing.</summary>
+/// <summary>A real browser, shared by all tests of a class. Each test has its own isolated pages.</summary>
 public sealed class Chromium : IAsyncLifetime
 {
     private IPlaywright _playwright = null!;
 
     public IBrowser Browser { get; private set; } = null!;
 
-    /// <summary>What a page is asked in its own language: a file beside the tests.</summary>
+    /// <summary>A script to evaluate in a page, from a file next to the tests.</summary>
     public static string Script(string name)
     {
         using var stream = typeof(Chromium).Assembly.GetManifestResourceStream(name)!;
@@ -22,7 +22,7 @@ public sealed class Chromium : IAsyncLifetime
     {
         _playwright = await Playwright.CreateAsync();
         Browser = await _playwright.Chromium.LaunchAsync(
-            // why: tests run as root in containers, where Chromium's own sandbox cannot
+            // why: tests run as root in containers, where Chromium's own sandbox does not work
             new()
             {
                 ExecutablePath = StockTools.Chromium,

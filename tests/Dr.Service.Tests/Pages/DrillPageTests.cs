@@ -9,19 +9,19 @@ using Microsoft.Playwright;
 
 namespace Dr.Service.Tests.Pages;
 
-/// <summary>The evidence of a drill as an auditor opens it years later: one file and nothing else, on a screen and on paper.</summary>
+/// <summary>The evidence of a drill as an auditor opens it years later: a single file, on screen and in print.</summary>
 public sealed class DrillPageTests(Chromium chromium) : IClassFixture<Chromium>, IDisposable
 {
     private const int Steps = 70;
 
-    // What A4 has between its margins, in pixels.
+    // The printable area of A4, in pixels.
     private const int SheetWidth = 680;
     private const int SheetHeight = 1001;
     private static readonly DateTimeOffset s_held = new(2026, 11, 22, 10, 0, 0, TimeSpan.Zero);
     private readonly TestFolder _folder = TestFolder.Create("drill-page");
 
     [Fact]
-    public async Task The_evidence_needs_nothing_but_its_file_and_is_read_in_the_dark_on_a_phone_and_on_paper()
+    public async Task The_evidence_is_self_contained_and_readable_in_dark_mode_on_a_phone_and_in_print()
     {
         var page = await chromium.Browser.NewPageAsync();
         // why: a loaded machine is ten times slower
@@ -67,7 +67,7 @@ public sealed class DrillPageTests(Chromium chromium) : IClassFixture<Chromium>,
     [InlineData(DrillOutcome.Incomplete, 60.0, "was restored onto")]
     [InlineData(DrillOutcome.Failed, 60.0, "Dr tried to restore")]
     [InlineData(DrillOutcome.Failed, null, "did not finish")]
-    public void The_summary_says_how_far_the_restore_got(DrillOutcome outcome, double? seconds, string expected)
+    public void The_summary_shows_how_far_the_restore_got(DrillOutcome outcome, double? seconds, string expected)
     {
         var page = Encoding.UTF8.GetString(DrillPage.Render(Held(outcome) with { RestoreSeconds = seconds }, []));
 
@@ -82,7 +82,7 @@ public sealed class DrillPageTests(Chromium chromium) : IClassFixture<Chromium>,
         Assert.Empty(await page.EvaluateAsync<string[]>(Chromium.Script("contrast.js")));
     }
 
-    /// <summary>A drill on rehearsal machines, with something to say under every heading.</summary>
+    /// <summary>A drill on rehearsal machines, with content under every heading.</summary>
     private static DrillReport Held(DrillOutcome outcome, int quartersAgo = 0)
     {
         var steps = Enumerable.Range(1, Steps).Select(number => Step(number, outcome)).ToList();

@@ -2,7 +2,7 @@ using Dr.Service.Work;
 
 namespace Dr.Service.Tests.Pages;
 
-/// <summary>Writes down what was asked for. The real one has its own tests.</summary>
+/// <summary>Records the requests. The real schedule has its own tests.</summary>
 internal sealed class FakeWorkSchedule : IWorkSchedule
 {
     public List<string> Orders { get; } = [];

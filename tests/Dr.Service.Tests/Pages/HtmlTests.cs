@@ -7,7 +7,7 @@ public sealed class HtmlTests
     private const string Evil = """<script>alert('1')</script>" onclick="x""";
 
     [Fact]
-    public void What_is_in_a_hole_is_text_between_tags_and_within_quotes()
+    public void Interpolated_values_are_encoded_between_tags_and_within_quotes()
     {
         Html markup = $"""<p title="{Evil}">{Evil}</p>""";
 
@@ -17,7 +17,7 @@ public sealed class HtmlTests
     }
 
     [Fact]
-    public void A_hole_that_encoding_would_not_protect_is_refused()
+    public void An_interpolation_that_encoding_would_not_protect_is_refused()
     {
         Assert.Throws<InvalidOperationException>(() => (Html)$"<p class={Evil}>");
         Assert.Throws<InvalidOperationException>(() => (Html)$"<p {Evil}>");

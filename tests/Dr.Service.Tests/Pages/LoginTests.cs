@@ -14,7 +14,7 @@ public sealed partial class LoginTests : IAsyncLifetime
     public ValueTask DisposeAsync() => _lab.DisposeAsync();
 
     [Fact]
-    public async Task Whoever_reads_changes_nothing_and_whoever_has_the_token_does()
+    public async Task Readers_cannot_make_changes_and_token_holders_can()
     {
         await _lab.StartAsync();
         using var visitor = _lab.Visitor();
@@ -43,7 +43,7 @@ public sealed partial class LoginTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_form_that_no_page_of_ours_sent_does_nothing()
+    public async Task A_form_not_sent_by_our_own_page_has_no_effect()
     {
         await _lab.StartAsync();
         using var visitor = _lab.Visitor();
@@ -88,7 +88,7 @@ public sealed partial class LoginTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_session_ends_by_itself_by_logging_out_and_with_a_new_token()
+    public async Task A_session_ends_on_timeout_on_logout_and_when_the_token_changes()
     {
         await _lab.StartAsync("login: {tokenFile: token, required: true}");
         using var visitor = _lab.Visitor();
@@ -105,7 +105,7 @@ public sealed partial class LoginTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_page_that_shows_itself_anew_keeps_no_session_alive_and_whoever_opens_one_does()
+    public async Task An_automatic_refresh_does_not_extend_a_session_and_opening_a_page_does()
     {
         await _lab.StartAsync("login: {tokenFile: token, required: true}");
         using var visitor = _lab.Visitor();
@@ -125,7 +125,7 @@ public sealed partial class LoginTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Whoever_guesses_has_to_wait_even_with_the_right_token_and_no_secret_is_ever_told()
+    public async Task Failed_logins_delay_even_the_right_token_and_no_secret_is_revealed()
     {
         await _lab.StartAsync();
         using var visitor = _lab.Visitor();
@@ -150,7 +150,7 @@ public sealed partial class LoginTests : IAsyncLifetime
     [Theory]
     [InlineData("short", "is shorter than")]
     [InlineData(null, "there is no such file")]
-    public async Task A_token_that_cannot_be_used_is_told_at_the_start(string? token, string message)
+    public async Task An_unusable_token_is_reported_at_startup(string? token, string message)
     {
         if (token is not null)
         {

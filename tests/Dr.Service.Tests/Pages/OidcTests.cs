@@ -62,7 +62,7 @@ public sealed class OidcTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Who_the_provider_vouches_for_gives_orders_by_name_and_nobody_else()
+    public async Task Only_users_authenticated_by_the_provider_can_run_actions_under_their_name()
     {
         Assert.Equal(HttpStatusCode.Accepted, await OrderAsync(TokenFor("dr", _key)));
         Assert.Equal(["Backup of production"], _lab.Schedule.Orders);
@@ -84,7 +84,7 @@ public sealed class OidcTests : IAsyncLifetime
 
     private string TokenFor(string audience, RsaSecurityKey key, int hours = 1)
     {
-        // why: the library that judges it takes the time of the machine
+        // why: the library that validates it uses the system clock
         var now = TimeProvider.System.GetUtcNow().UtcDateTime;
         return new JwtSecurityTokenHandler().WriteToken(
             new JwtSecurityToken(

@@ -16,7 +16,7 @@ using Microsoft.Extensions.Logging;
 
 namespace Dr.Service.Tests.Pages;
 
-/// <summary>The page as people reach it: a real server on an address of this machine, over a store with real points.</summary>
+/// <summary>The web interface as users reach it: a real server on a local address, over a store with real points.</summary>
 internal sealed class PageLab : IAsyncDisposable
 {
     public const string Token = "0123456789abcdef0123456789abcdef";
@@ -35,9 +35,9 @@ internal sealed class PageLab : IAsyncDisposable
 
     public AlertDispatcher Dispatcher => _host!.Services.GetRequiredService<AlertDispatcher>();
 
-    /// <param name="service">What dr.yaml says under <c>service</c> besides the address.</param>
+    /// <param name="service">The keys under <c>service</c> in dr.yaml, except the address.</param>
     /// <param name="scheme">http or https.</param>
-    /// <param name="keepsPages">Whether it keeps pages for as long as it does for its users. Other tests look again at once.</param>
+    /// <param name="keepsPages">Whether pages are cached as in production. Other tests request a page again immediately.</param>
     public async Task StartAsync(
         string service = "login: {tokenFile: token}",
         string scheme = "http",
@@ -97,14 +97,14 @@ internal sealed class PageLab : IAsyncDisposable
         clock.Advance(TimeSpan.FromSeconds(1));
     }
 
-    /// <summary>Has the service read the store now.</summary>
+    /// <summary>Makes the service read the store now.</summary>
     public Task LookAsync()
     {
         var configuration = _host!.Services.GetRequiredService<DrConfiguration>();
         return _host.Services.GetRequiredService<ProtectionBoard>().RefreshAsync(configuration.Clusters[0], default);
     }
 
-    /// <summary>A visitor with cookies of its own, who follows no redirect by itself.</summary>
+    /// <summary>A client with its own cookies that does not follow redirects.</summary>
     public HttpClient Visitor(string? bearer = null)
     {
         var client = new HttpClient(new HttpClientHandler { AllowAutoRedirect = false }) { BaseAddress = Address };

@@ -23,7 +23,7 @@ public sealed partial class PageTests : IAsyncLifetime
     public ValueTask DisposeAsync() => _lab.DisposeAsync();
 
     [Fact]
-    public async Task The_first_line_says_whether_the_cluster_would_come_back()
+    public async Task The_first_line_shows_whether_the_cluster_can_be_restored()
     {
         await _lab.StartAsync();
         Assert.Contains("No point of production is proven", await ReadAsync("/"), StringComparison.Ordinal);
@@ -48,7 +48,7 @@ public sealed partial class PageTests : IAsyncLifetime
     [Theory]
     [InlineData("", true)]
     [InlineData("\nalerts: {heartbeat: {urlFile: token}}", false)]
-    public async Task Whoever_looks_sees_that_nobody_is_told_of_a_bad_night(string alerts, bool isSeen)
+    public async Task The_page_warns_if_no_alert_channel_is_configured(string alerts, bool isSeen)
     {
         await _lab.StartAsync($"login: {{tokenFile: token}}{alerts}");
 
@@ -56,7 +56,7 @@ public sealed partial class PageTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_store_that_cannot_be_read_is_no_green_light()
+    public async Task An_unreadable_store_is_not_shown_as_healthy()
     {
         await _lab.StartAsync();
         await _lab.Programs.Points.ProveAsync(await PointAsync());
@@ -69,7 +69,7 @@ public sealed partial class PageTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_store_that_hangs_keeps_nobody_from_the_pages_of_a_cluster_and_of_its_points()
+    public async Task A_hanging_store_does_not_block_the_cluster_and_point_pages()
     {
         var point = await PointAsync();
         await _lab.StartAsync();
@@ -89,14 +89,14 @@ public sealed partial class PageTests : IAsyncLifetime
         );
         Assert.Contains($"{point.Id}", await page, StringComparison.Ordinal);
 
-        // the first look at the holds has not ended, so nobody waits for a second one
+        // the first read of the holds has not finished, so no request waits for a second one
         _lab.Programs.Points.Clock.Advance(TimeSpan.FromMinutes(1));
         var later = await visitor.GetStringAsync($"/clusters/production/points/{point.Id}");
         Assert.Contains($"{point.Id}", later, StringComparison.Ordinal);
     }
 
     [Fact]
-    public async Task A_pause_is_seen_by_whoever_looks_and_the_alarm_of_one_that_was_forgotten_leads_to_it()
+    public async Task A_pause_is_shown_and_the_alert_for_a_forgotten_pause_links_to_it()
     {
         await _lab.StartAsync();
         var point = await PointAsync();
@@ -115,7 +115,7 @@ public sealed partial class PageTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task What_comes_from_a_cluster_is_text_whatever_it_looks_like()
+    public async Task Data_from_a_cluster_is_always_rendered_as_text()
     {
         var point = await PointAsync(new Finding(Severity.Critical, "etcd.alarm", Evil, Evil, $"`{Evil}`"));
         await _lab.Programs.Points.ProveAsync(point, new Finding(Severity.Critical, "etcd.hash", Evil, Evil, Evil));
@@ -143,7 +143,7 @@ public sealed partial class PageTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Every_link_of_every_page_leads_somewhere()
+    public async Task No_page_has_a_broken_link()
     {
         var point = await PointAsync(new Finding(Severity.Warning, "etcd.member-down", "etcd-2", "a member is down"));
         await _lab.StartAsync();
@@ -171,7 +171,7 @@ public sealed partial class PageTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Where_several_instances_share_their_work_its_page_leads_to_what_the_others_do()
+    public async Task With_several_instances_the_jobs_page_links_to_the_jobs_of_the_others()
     {
         await _lab.StartAsync("database: database");
 
@@ -192,7 +192,7 @@ public sealed partial class PageTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Drills_come_from_the_store_whoever_held_them()
+    public async Task Drills_are_read_from_the_store_wherever_they_ran()
     {
         var point = await PointAsync();
         await _lab.StartAsync();
@@ -208,7 +208,7 @@ public sealed partial class PageTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task The_evidence_of_a_drill_is_shown_as_it_was_signed_and_no_script_in_it_would_run()
+    public async Task Drill_evidence_is_served_as_signed_and_with_scripts_blocked()
     {
         await _lab.StartAsync();
         await _lab.Programs.Points.DrillAsync(await PointAsync(), page: Evil);
@@ -230,7 +230,7 @@ public sealed partial class PageTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Until_a_rehearsal_was_timed_a_restore_is_said_to_take_so_long_for_the_data_only()
+    public async Task The_restore_time_is_marked_as_data_only_until_a_rehearsal_was_timed()
     {
         await _lab.StartAsync();
         var point = await PointAsync();
@@ -248,7 +248,7 @@ public sealed partial class PageTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_cluster_says_what_its_last_proof_did_not_try()
+    public async Task The_cluster_page_shows_what_the_last_proof_skipped()
     {
         const string Untried = "objects was not tried: there is no kube-apiserver on this machine";
         await _lab.StartAsync();
@@ -260,9 +260,9 @@ public sealed partial class PageTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_cluster_shows_how_its_points_grow_whose_data_agree_what_is_left_out_and_what_comes_next()
+    public async Task The_cluster_page_shows_growth_member_consistency_omissions_and_upcoming_jobs()
     {
-        // why: what a real capture of five members wrote, and every later release has to read
+        // why: a real capture of five members wrote this, and every later release must read it
         var frozen = Path.Combine(MetricsPage.Root, "tests/Dr.EndToEnd.Tests/frozen/v1/store/production/points");
         var manifest = Directory.GetFiles(frozen, "manifest.json", SearchOption.AllDirectories).Single();
         var facts = Manifest.Parse(await File.ReadAllBytesAsync(manifest), manifest).Sources["etcd"]!.AsObject();

@@ -10,7 +10,7 @@ using Dr.Testing.Points;
 
 namespace Dr.Service.Tests.Pages;
 
-/// <summary>What the pages say that a point holds, with the facts that a release recorded.</summary>
+/// <summary>How the pages show the contents of a point, using facts that a release recorded.</summary>
 public sealed class PointContentsTests(Chromium chromium) : IClassFixture<Chromium>, IAsyncLifetime
 {
     private const string Cluster = "/clusters/production";

@@ -10,11 +10,11 @@ namespace Dr.Service.Tests.Pages;
 
 internal static class PointRecords
 {
-    /// <summary>Writes down how a proof of the point ended.</summary>
+    /// <summary>Records the result of a proof of the point.</summary>
     public static Task ProveAsync(this PointLab lab, RecoveryPoint point, params Finding[] findings) =>
         lab.CheckAsync(point, ProofLevel.Proven, findings);
 
-    /// <summary>Writes down how a look at the point ended that went so far.</summary>
+    /// <summary>Records the result of a check of the point at the given level.</summary>
     public static Task CheckAsync(
         this PointLab lab,
         RecoveryPoint point,
@@ -39,8 +39,8 @@ internal static class PointRecords
             CancellationToken.None
         );
 
-    /// <summary>Writes down that it was restored onto rehearsal machines, as <c>dr-restore drill</c> does elsewhere.</summary>
-    /// <param name="page">Instead of the one that such a drill has.</param>
+    /// <summary>Records a restore onto rehearsal machines, as <c>dr-restore drill</c> does elsewhere.</summary>
+    /// <param name="page">Replaces the default page of such a drill.</param>
     public static Task DrillAsync(
         this PointLab lab,
         RecoveryPoint point,
@@ -68,7 +68,7 @@ internal static class PointRecords
             NotCovered = [],
             Versions = new Dictionary<string, string>(),
             Findings = [],
-            // as after every change of what is restored: steps that only one of the two drills had
+            // as after any change of the restore scope: some steps are in only one of the two drills
             Before = new DrillComparison(lab.Clock.GetUtcNow(), 80, [new("new", Now: 1), new("gone", Before: 2)]),
         };
         return new DrillLog(lab.Layout, [lab.SigningKey.Public]).AppendAsync(

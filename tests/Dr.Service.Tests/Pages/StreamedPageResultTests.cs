@@ -8,7 +8,7 @@ namespace Dr.Service.Tests.Pages;
 public sealed class StreamedPageResultTests
 {
     [Fact]
-    public async Task Each_piece_of_a_page_is_made_when_the_one_before_it_has_gone()
+    public async Task Each_part_of_a_page_is_rendered_after_the_previous_one_was_sent()
     {
         using var sent = new MemoryStream();
         var context = new DefaultHttpContext { Response = { Body = sent } };
@@ -29,7 +29,7 @@ public sealed class StreamedPageResultTests
     }
 
     [Fact]
-    public async Task A_page_that_breaks_off_does_not_look_whole()
+    public async Task An_aborted_page_does_not_appear_complete()
     {
         var connection = new BegunAnswer();
         var context = new DefaultHttpContext();
@@ -49,7 +49,7 @@ public sealed class StreamedPageResultTests
         }
     }
 
-    /// <summary>Its first bytes have gone.</summary>
+    /// <summary>Its first bytes have been sent.</summary>
     private sealed class BegunAnswer : HttpResponseFeature, IHttpRequestLifetimeFeature
     {
         public override bool HasStarted => true;

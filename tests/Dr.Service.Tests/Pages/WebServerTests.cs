@@ -16,7 +16,7 @@ public sealed class WebServerTests : IAsyncLifetime
     public ValueTask DisposeAsync() => _lab.DisposeAsync();
 
     [Fact]
-    public async Task Browsers_may_run_nothing_but_what_is_ours()
+    public async Task Browsers_may_run_only_our_own_scripts()
     {
         await _lab.StartAsync();
         using var visitor = _lab.Visitor();
@@ -36,7 +36,7 @@ public sealed class WebServerTests : IAsyncLifetime
     [InlineData("/assets/../../dr.yaml", 404)]
     [InlineData("/clusters/production/points/%0aforged", 400)]
     [InlineData("/clusters/production/drills/..%2fpoints", 400)]
-    public async Task Tricks_with_paths_are_refused_and_logged_on_one_line(string path, int status)
+    public async Task Path_tricks_are_refused_and_logged_on_one_line(string path, int status)
     {
         await _lab.StartAsync();
         using var visitor = _lab.Visitor();
@@ -49,7 +49,7 @@ public sealed class WebServerTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task However_many_requests_are_refused_the_log_has_ten_of_a_second_and_the_number_of_the_others()
+    public async Task Refused_requests_are_logged_ten_per_second_with_a_count_of_the_rest()
     {
         await _lab.StartAsync();
         using var visitor = _lab.Visitor();
@@ -80,7 +80,7 @@ public sealed class WebServerTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task However_many_look_within_a_second_a_page_is_made_once_whatever_they_add_to_its_address()
+    public async Task A_page_is_rendered_once_per_second_regardless_of_request_count_and_query_string()
     {
         await _lab.StartAsync(keepsPages: true);
         using var visitor = _lab.Visitor();
@@ -103,7 +103,7 @@ public sealed class WebServerTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task The_name_of_a_stranger_that_leads_to_this_machine_opens_nothing()
+    public async Task A_foreign_host_name_that_resolves_to_this_machine_is_refused()
     {
         await _lab.StartAsync();
         using var visitor = _lab.Visitor();
@@ -129,7 +129,7 @@ public sealed class WebServerTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_certificate_is_shown_and_after_its_renewal_the_new_one_unless_that_is_none_which_is_told_once()
+    public async Task A_renewed_certificate_is_served_and_an_invalid_one_is_ignored_and_logged_once()
     {
         var first = TestCertificates.Create(_lab.Programs.Folder, ["127.0.0.1"]);
         File.SetUnixFileMode(first.ServerKeyFile, UnixFileMode.UserRead | UnixFileMode.UserWrite);
@@ -158,7 +158,7 @@ public sealed class WebServerTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Without_a_certificate_probes_and_people_are_answered_and_the_page_says_so_until_there_is_one()
+    public async Task Without_a_certificate_requests_are_served_and_the_page_warns_until_one_exists()
     {
         var files = TestCertificates.Create(_lab.Programs.Folder, ["127.0.0.1"]);
         File.SetUnixFileMode(files.ServerKeyFile, UnixFileMode.UserRead | UnixFileMode.UserWrite);
@@ -193,12 +193,12 @@ public sealed class WebServerTests : IAsyncLifetime
         return shown;
     }
 
-    /// <summary>Takes any certificate, as the kubelet does.</summary>
+    /// <summary>Accepts any certificate, as the kubelet does.</summary>
     private HttpClient Probe(Action<string>? see = null) =>
         new(
             new HttpClientHandler
             {
-#pragma warning disable MA0039 // why: which one is shown is the question here, not whether to trust it
+#pragma warning disable MA0039 // why: the test checks which certificate is served, not whether it is trusted
                 ServerCertificateCustomValidationCallback = (_, certificate, _, _) =>
                 {
                     see?.Invoke(certificate!.ExportCertificatePem());

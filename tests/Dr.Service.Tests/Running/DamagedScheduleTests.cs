@@ -12,13 +12,13 @@ using Microsoft.Data.Sqlite;
 
 namespace Dr.Service.Tests.Running;
 
-/// <summary>A schedule whose file cannot be used costs no night.</summary>
+/// <summary>An unusable schedule file never causes a missed night.</summary>
 public sealed class DamagedScheduleTests : IDisposable
 {
     private readonly NightLab _lab = new();
 
     [Fact]
-    public async Task One_that_is_damaged_is_put_aside_the_night_takes_place_and_people_hear_that_pauses_were_lost()
+    public async Task A_damaged_file_is_set_aside_the_night_runs_and_lost_pauses_are_reported()
     {
         Directory.CreateDirectory(_lab.Programs.PathOf("state"));
         _lab.Programs.Write("state/schedule.db", string.Concat(Enumerable.Repeat("no database at all\n", 500)));
@@ -36,9 +36,9 @@ public sealed class DamagedScheduleTests : IDisposable
     }
 
     [Fact]
-    public async Task One_that_cannot_be_written_keeps_no_night_from_taking_place()
+    public async Task An_unwritable_file_does_not_prevent_the_nightly_jobs()
     {
-        // why: root may write everywhere, but no database where a folder is
+        // why: root can write anywhere, but cannot create a database at the path of a folder
         Directory.CreateDirectory(_lab.Programs.PathOf("state/schedule.db"));
 
         await using var service = await RunningService.StartAsync(_lab.Programs, _lab.Works);
@@ -47,7 +47,7 @@ public sealed class DamagedScheduleTests : IDisposable
     }
 
     [Fact]
-    public async Task One_with_the_tables_of_an_older_version_is_put_aside_and_the_new_one_goes_on()
+    public async Task A_file_with_tables_of_an_older_version_is_set_aside_and_a_new_one_is_used()
     {
         _lab.Programs.Reconfigure("check: never", "check: '* * * * * ?'");
         var check = new ScriptedWork(WorkKind.Check, (_, _) => Task.CompletedTask);
@@ -57,7 +57,7 @@ public sealed class DamagedScheduleTests : IDisposable
         {
             await file.OpenAsync();
             await using var change = file.CreateCommand();
-            // every other version of the scheduler brings a new column, and this one came with such a version
+            // scheduler versions often add a column, and this is such a column
             change.CommandText = "alter table QRTZ_TRIGGERS drop column RETRY_POLICY";
             await change.ExecuteNonQueryAsync();
         }
@@ -69,19 +69,19 @@ public sealed class DamagedScheduleTests : IDisposable
     }
 
     [Fact, Slow]
-    public async Task One_that_is_deleted_under_a_running_service_is_made_anew_and_people_hear_that_pauses_were_lost()
+    public async Task A_file_deleted_under_a_running_service_is_recreated_and_lost_pauses_are_reported()
     {
         _lab.Programs.Reconfigure("check: never", "check: '* * * * * ?'");
         var check = new ScriptedWork(WorkKind.Check, (_, _) => Task.CompletedTask);
         await using var service = await RunningService.StartAsync(_lab.Programs, check);
         await service.UntilAsync("the schedule is at work", _ => service.Ended.Count > 0);
 
-        // as after a look while somebody else's file lay there
+        // as after a check while another user's file was at that path
         service
             .Get<AlertDispatcher>()
             .Found(new Alert(Severity.Warning, "work.database-away", "", "nobody may write there"));
         File.Delete(_lab.Programs.PathOf("state/schedule.db"));
-        // the first look finds no tables and makes them, the second one fills them
+        // the first check finds no tables and creates them, the second one fills them
         await service.Get<Timetable>().LookAsync(CancellationToken.None);
         await service.Get<Timetable>().LookAsync(CancellationToken.None);
 
@@ -92,7 +92,7 @@ public sealed class DamagedScheduleTests : IDisposable
     }
 
     [Fact]
-    public async Task One_whose_disk_fills_up_costs_no_night_is_told_and_goes_on_once_there_is_room()
+    public async Task A_full_disk_is_reported_skips_no_night_and_the_schedule_resumes_once_space_is_free()
     {
         var state = Directory.CreateDirectory(_lab.Programs.PathOf("state")).FullName;
         await using var disk = await Mount.TmpfsAsync(state, "4m", CancellationToken.None);
@@ -123,7 +123,7 @@ public sealed class DamagedScheduleTests : IDisposable
         }
         finally
         {
-            // why: a scheduler that cannot write down where it stands does not end
+            // why: a scheduler that cannot save its state does not stop
             File.Delete(ballast);
         }
 
@@ -141,7 +141,7 @@ public sealed class DamagedScheduleTests : IDisposable
 
         async Task<bool> IsToldAsync()
         {
-            // why: one turn finds it, and the next one tells it
+            // why: one turn detects it, and the next one reports it
             await dispatcher.TurnAsync(CancellationToken.None);
             await dispatcher.TurnAsync(CancellationToken.None);
             return dispatcher.Troubles.Any(trouble => trouble.Code == "alerts.not-written");
@@ -150,14 +150,14 @@ public sealed class DamagedScheduleTests : IDisposable
 
     public void Dispose() => _lab.Dispose();
 
-    /// <summary>As a capture does whose lists are larger than memory should be.</summary>
+    /// <summary>Like a capture whose lists exceed the memory budget.</summary>
     private static async Task WriteAsync(string path, CancellationToken cancellationToken)
     {
         await using var scratch = File.Create(path);
         await scratch.WriteAsync(new byte[1 << 20], cancellationToken);
     }
 
-    /// <summary>Leaves no room, at a moment at which the scheduler has none that it would give back.</summary>
+    /// <summary>Fills the disk at a moment when the scheduler holds no space that it would release.</summary>
     private static string Fill(string state)
     {
         using var file = new SqliteConnection($"Data Source={state}/schedule.db;Pooling=False");

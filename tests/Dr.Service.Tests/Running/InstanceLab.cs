@@ -6,14 +6,14 @@ using Dr.Testing.Servers;
 
 namespace Dr.Service.Tests.Running;
 
-/// <summary><c>dr-service run</c> as real processes, each on an address of its own, with what one asks them.</summary>
+/// <summary>Runs <c>dr-service run</c> as real processes, each on its own address, and sends them requests.</summary>
 internal sealed class InstanceLab : IDisposable
 {
     private readonly LoopbackSubnet _subnet = LoopbackSubnet.Claim();
 
     public ProgramLab Programs { get; } = new("instances");
 
-    /// <summary>Where the instance of that number is to listen.</summary>
+    /// <summary>The listen address of the instance with that number.</summary>
     public string AddressOf(int number) => $"http://{_subnet.Address(number)}:8420";
 
     public ServiceProcess Start(string configuration = "dr.yaml") =>
@@ -21,7 +21,7 @@ internal sealed class InstanceLab : IDisposable
 
     public async Task<bool> AnswersAsync(int number) => (await ReadAsync(number)).Length > 0;
 
-    /// <summary>Asks the first instance for work, called as its log calls it. What it does already it refuses.</summary>
+    /// <summary>Requests a job from the first instance, by its name in the log. A job that is already running is refused.</summary>
     public async Task OrderAsync(string work)
     {
         var (kind, cluster) = (work.Split(' ')[0], work.Split(' ')[^1]);
@@ -31,7 +31,7 @@ internal sealed class InstanceLab : IDisposable
         using var answer = await client.PostAsJsonAsync(address, new { kind });
     }
 
-    /// <summary>Waits until the first instance does all of that.</summary>
+    /// <summary>Waits until the first instance is running all of these jobs.</summary>
     public Task UntilAtWorkAsync(params string[] works) =>
         UntilAsync(
             $"at work: {string.Join(", ", works)}",
@@ -47,7 +47,7 @@ internal sealed class InstanceLab : IDisposable
         _subnet.Dispose();
     }
 
-    /// <summary>What a page says; nothing where nobody answers.</summary>
+    /// <summary>The content of a page; empty if the instance does not respond.</summary>
     public async Task<string> ReadAsync(int number, string path = "/")
     {
         using var client = new HttpClient();

@@ -2,14 +2,14 @@ using Dr.Testing.Servers;
 
 namespace Dr.Service.Tests.Running;
 
-/// <summary><c>dr-service run</c> as a real process, and what people tell it.</summary>
+/// <summary><c>dr-service run</c> as a real process, and how operators control it.</summary>
 public sealed class InstanceTests : IDisposable
 {
     private const string Refused = "work.configuration-refused";
     private readonly InstanceLab _lab = new();
 
     [Fact]
-    public async Task A_changed_configuration_is_taken_on_SIGHUP_unless_it_has_mistakes_which_the_page_tells_until_it_has_none()
+    public async Task SIGHUP_reloads_a_valid_configuration_and_the_page_reports_an_invalid_one_until_it_is_fixed()
     {
         Configure("dr.yaml", 1, "");
         await using var service = _lab.Start();
@@ -21,7 +21,7 @@ public sealed class InstanceTests : IDisposable
             "it refuses",
             () => Task.FromResult(service.HasSaid("keeping the current configuration"))
         );
-        // why not at once: the page of this second may be from before
+        // why not at once: the page cached for this second may be stale
         await InstanceLab.UntilAsync(
             "whoever looks is told",
             async () => (await _lab.ReadAsync(1)).Contains(Refused, StringComparison.Ordinal)
@@ -31,7 +31,7 @@ public sealed class InstanceTests : IDisposable
         await InstanceLab.UntilAsync("it answers at its new address", () => IsUpAsync(2));
         Assert.DoesNotContain(Refused, await _lab.ReadAsync(2), StringComparison.Ordinal);
 
-        // somebody who corrects himself at once
+        // a user who corrects the file immediately
         Configure("dr.yaml", 3, "");
         service.Signal(Signals.HangUp);
         await InstanceLab.UntilAsync("it has left", async () => !await _lab.AnswersAsync(2));
@@ -54,7 +54,7 @@ public sealed class InstanceTests : IDisposable
 
     private void Configure(string file, int number, string more)
     {
-        // without an identity nothing follows a backup here
+        // without an identity, no job follows a backup here
         var text = File.ReadAllText(_lab.Programs.PathOf("dr.yaml"))
             .Split("schedule:")[0]
             .Replace("identities: [identity.age]", "");

@@ -7,17 +7,17 @@ using Microsoft.Extensions.DependencyInjection;
 
 namespace Dr.Service.Tests.Running;
 
-/// <summary>The database that instances share is not theirs alone: its administrators write there too.</summary>
+/// <summary>Instances are not the only writers of the shared database: its administrators write there too.</summary>
 public sealed class JobTypeAllowlistTests
 {
     [Fact]
-    public void Whoever_writes_into_the_queue_gets_no_method_called_but_our_own()
+    public void A_job_written_into_the_queue_can_call_only_our_own_method()
     {
         using var services = new ServiceCollection()
             .AddLogging()
             .AddQueues(new ServiceOptions(), null)
             .BuildServiceProvider();
-        // why: Hangfire takes its settings when somebody asks for them
+        // why: Hangfire applies its settings when they are resolved
         _ = services.GetRequiredService<IGlobalConfiguration>();
         var foreign = InvocationData.SerializeJob(Job.FromExpression(() => File.Delete("signing.key")));
         var ours = InvocationData.SerializeJob(

@@ -13,18 +13,18 @@ using Dr.Testing.Servers;
 
 namespace Dr.Service.Tests.Running;
 
-/// <summary><c>kill -9</c> in the middle of everything that the service does by itself.</summary>
+/// <summary><c>kill -9</c> in the middle of each scheduled job.</summary>
 public sealed class KilledInstanceTests : IDisposable
 {
     private readonly InstanceLab _lab = new();
 
-    // why: points that are days old would be verified anew, before and beside what is killed here
+    // why: points that are days old would be verified again, before and alongside the job that is killed here
     public KilledInstanceTests() => Points.Clock.AdjustTime(DateTimeOffset.UtcNow.AddHours(-4));
 
     private PointLab Points => _lab.Programs.Points;
 
     [Fact, Slow]
-    public async Task Whatever_an_instance_was_killed_in_is_done_once_by_the_other()
+    public async Task A_job_of_a_killed_instance_is_run_once_by_the_other_instance()
     {
         string[] works =
         [
@@ -52,7 +52,7 @@ public sealed class KilledInstanceTests : IDisposable
         await Points.ProveAsync(proven);
         await stuck.AddArtifactAsync(proven, "files/one");
         await stuck.AddHoldAsync(proven);
-        // a frozen member holds up whoever backs up or checks its cluster, for as long as its client waits
+        // a frozen member blocks a backup or check of its cluster until the client times out
         await cluster.PauseMemberAsync(0);
 
         await using var first = _lab.Start("first.yaml");
@@ -86,9 +86,9 @@ public sealed class KilledInstanceTests : IDisposable
     }
 
     [Fact, Slow]
-    public async Task A_killed_verification_and_a_killed_drill_are_done_by_the_next_start_and_a_check_at_its_next_time()
+    public async Task A_killed_verification_and_drill_rerun_at_the_next_start_and_a_check_at_its_next_time()
     {
-        // a pipe that nobody writes to holds whoever reads the point, and a server that never answers whoever checks the cluster
+        // a pipe without a writer blocks reads of the point, and a server that never responds blocks checks of the cluster
         var stuck = new StuckObjects(_lab.Programs);
         await stuck.AddArtifactAsync(
             await Points.PointAsync(new BytesSource("files", ("files/one", [1, 2, 3]))),
@@ -124,7 +124,7 @@ public sealed class KilledInstanceTests : IDisposable
     }
 
     [Fact, Slow]
-    public async Task A_proof_that_was_killed_is_begun_again_by_the_next_start_and_a_prune_follows_the_next_proof()
+    public async Task A_killed_proof_reruns_at_the_next_start_and_a_prune_follows_the_next_proof()
     {
         var source = new BytesSource("etcd", ("etcd/snapshot.db", [1, 2, 3]))
         {
@@ -149,7 +149,7 @@ public sealed class KilledInstanceTests : IDisposable
 
         await KillInAsync("prove of production");
         stuck.Free();
-        // why: a proof that lacks its program ends at once and leaves no trace, so that each start makes it again, and a prune after it
+        // why: a proof that lacks its program ends at once and leaves no record, so each start repeats it, followed by a prune
         _lab.Programs.Reconfigure(programs, "/none");
         await stuck.AddHoldAsync(point);
         await KillInAsync("prune of production");
@@ -164,7 +164,7 @@ public sealed class KilledInstanceTests : IDisposable
     }
 
     [Fact, Slow]
-    public async Task The_lease_of_a_machine_that_died_in_a_backup_is_waited_out_and_then_the_backup_is_made_once()
+    public async Task After_a_machine_dies_in_a_backup_its_lease_expires_and_the_backup_runs_once()
     {
         await using var cluster = await EtcdCluster.StartAsync(new EtcdClusterOptions { Members = 1 });
         await cluster.Gateway.PutAsync("/registry/namespaces/default", "something to come back");
@@ -178,7 +178,7 @@ public sealed class KilledInstanceTests : IDisposable
         await using var service = _lab.Start();
         await InstanceLab.UntilAsync("it is up", () => _lab.AnswersAsync(1));
 
-        // as one leaves it that lost its power five seconds less than five minutes ago
+        // the lease of a machine that lost power 4 minutes 55 seconds ago
         Points.Clock.AdjustTime(DateTimeOffset.UtcNow.AddMinutes(-5).AddSeconds(5));
         await Points.Leases().AcquireAsync("backup", CancellationToken.None);
         var end = (await Points.Leases().FindHeldAsync(CancellationToken.None))!.ExpiresAt;
@@ -194,7 +194,7 @@ public sealed class KilledInstanceTests : IDisposable
 
     public void Dispose() => _lab.Dispose();
 
-    /// <summary>Two instances with the same database, for a cluster that lives, and for points that were checked more or less.</summary>
+    /// <summary>Two instances with the same database, for a running cluster and for points checked to different levels.</summary>
     private void ConfigureShared(string file, int number, string endpoint)
     {
         var text = _lab.Programs.Configuration;
@@ -220,7 +220,7 @@ public sealed class KilledInstanceTests : IDisposable
         );
     }
 
-    /// <summary>Starts the service, and kills it as soon as all of that is at work.</summary>
+    /// <summary>Starts the service, and kills it as soon as all of these jobs are running.</summary>
     private async Task KillInAsync(params string[] works)
     {
         await using var service = _lab.Start();
@@ -228,7 +228,7 @@ public sealed class KilledInstanceTests : IDisposable
         await service.EndAsync(Signals.Kill);
     }
 
-    /// <summary>How the log says that work came to its end.</summary>
+    /// <summary>The log text for a finished job.</summary>
     private static string[] EndsOf(string work) => [$"{work} done in", $"{work} failed after"];
 
     private async Task<RecoveryPoint> BackupAsync(string cluster)

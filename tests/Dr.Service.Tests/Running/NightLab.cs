@@ -12,12 +12,12 @@ using Dr.Testing.Points;
 
 namespace Dr.Service.Tests.Running;
 
-/// <summary>A cluster whose backup is due, and work that makes and proves real points of it.</summary>
+/// <summary>A cluster whose backup is due, and jobs that create and prove real points of it.</summary>
 internal sealed class NightLab : IDisposable
 {
     public NightLab()
     {
-        // why: so that the last time lies two to three hours ago, whenever the test runs
+        // why: the last scheduled time is then two to three hours ago, whenever the test runs
         var hour = DateTimeOffset.UtcNow.AddHours(-2).Hour;
         Programs.Reconfigure(
             "state: state",
@@ -36,10 +36,10 @@ internal sealed class NightLab : IDisposable
 
     public PointLab Points => Programs.Points;
 
-    /// <summary>A whole night, in its order.</summary>
+    /// <summary>All jobs of a night, in order.</summary>
     public IClusterWork[] Works { get; }
 
-    /// <summary>What the service last read of the store.</summary>
+    /// <summary>What the service last read from the store.</summary>
     public ClusterProtection? SeenBy(RunningService service) =>
         service.Get<ProtectionBoard>().Find(Points.Layout.Cluster);
 

@@ -11,13 +11,13 @@ using Microsoft.Extensions.Time.Testing;
 
 namespace Dr.Service.Tests.Running;
 
-/// <summary>What the service does by itself, computed from a real store.</summary>
+/// <summary>The scheduled jobs of the service, computed from a real store.</summary>
 public sealed class NightTests : IDisposable
 {
     private readonly NightLab _lab = new();
 
     [Fact]
-    public async Task Three_missed_nights_are_made_up_for_by_one_backup_that_says_so_and_the_rest_follows_once()
+    public async Task Three_missed_nights_cause_one_backup_marked_as_late_and_the_other_jobs_follow_once()
     {
         await _lab.BackupAsync(new FakeTimeProvider(DateTimeOffset.UtcNow.AddDays(-3)), CancellationToken.None);
         await _lab.ProveAsync(ProofLevel.Opened, CancellationToken.None);
@@ -37,7 +37,7 @@ public sealed class NightTests : IDisposable
         }
 
         Assert.Contains("(schedule.late)", log.ToString(), StringComparison.Ordinal);
-        // whatever the first remembered is gone; the store is not
+        // the first service's memory is gone, but the store remains
         Directory.Delete(_lab.Programs.PathOf("state"), recursive: true);
         var point = (await _lab.ListAsync())[0];
         await using (var next = await RunningService.StartAsync(_lab.Programs, _lab.Works))
@@ -55,7 +55,7 @@ public sealed class NightTests : IDisposable
     }
 
     [Fact]
-    public async Task A_drill_that_broke_off_with_its_machine_is_held_by_the_next_service_and_not_again()
+    public async Task A_drill_interrupted_by_a_machine_failure_is_rerun_once_by_the_next_service()
     {
         _lab.Programs.Reconfigure(
             "check: never, drill: never",
@@ -86,7 +86,7 @@ public sealed class NightTests : IDisposable
     }
 
     [Fact]
-    public async Task A_prune_with_times_of_its_own_comes_at_them_and_follows_no_proof()
+    public async Task A_prune_with_its_own_schedule_runs_on_it_and_not_after_a_proof()
     {
         _lab.Programs.Reconfigure("drill: never", "drill: never, prune: '* * * * * ?'");
         await using var service = await RunningService.StartAsync(_lab.Programs, _lab.Works);
@@ -95,7 +95,7 @@ public sealed class NightTests : IDisposable
 
         await service.UntilAsync("a later prune has ended", _ => DueTimes(WorkKind.Prune).Any(due => due > proven));
 
-        // why: the schedule names whole seconds, and a proof ends at any time
+        // why: scheduled times are whole seconds, and a proof ends at any time
         Assert.All(DueTimes(WorkKind.Prune), due => Assert.Equal(0, due.Ticks % TimeSpan.TicksPerSecond));
 
         IEnumerable<DateTimeOffset> DueTimes(WorkKind kind) =>
@@ -103,7 +103,7 @@ public sealed class NightTests : IDisposable
     }
 
     [Fact]
-    public async Task A_proof_that_could_not_tell_whether_the_point_is_good_is_not_tried_all_day()
+    public async Task An_inconclusive_proof_is_not_retried_all_day()
     {
         _lab.Works[2] = new ScriptedWork(WorkKind.Prove, (_, _) => Task.CompletedTask);
         await using var service = await RunningService.StartAsync(_lab.Programs, _lab.Works);
@@ -116,7 +116,7 @@ public sealed class NightTests : IDisposable
     }
 
     [Fact]
-    public async Task What_was_at_work_when_the_service_ended_is_cancelled_told_to_nobody_and_begun_again_by_the_next()
+    public async Task A_job_running_at_shutdown_is_cancelled_without_an_alert_and_rerun_at_the_next_start()
     {
         var begun = new TaskCompletionSource();
         var endless = new ScriptedWork(
@@ -142,7 +142,7 @@ public sealed class NightTests : IDisposable
     }
 
     [Fact]
-    public async Task Of_two_services_that_know_nothing_of_each_other_one_makes_the_point_and_the_other_alerts_nobody()
+    public async Task Of_two_independent_services_one_takes_the_backup_and_the_other_does_not_alert()
     {
         var (script, gate) = (new FaultScript(), new TaskCompletionSource());
         script.On(StoreVerb.Put, about: "snapshot.db").HoldUntil(gate.Task);

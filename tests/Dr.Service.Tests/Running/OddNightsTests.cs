@@ -10,8 +10,8 @@ using Quartz;
 
 namespace Dr.Service.Tests.Running;
 
-/// <summary>The whole service goes through nights that are not like others: scheduler, queue, reconciler and store.</summary>
-/// <remarks>A backup is also due by the store, which would hide a trigger that does not fire. Nothing but its trigger brings a check.</remarks>
+/// <summary>Runs the whole service through unusual nights: scheduler, queue, reconciler and store.</summary>
+/// <remarks>The store also makes a backup due, which would hide a trigger that does not fire. Only its trigger starts a check.</remarks>
 public sealed class OddNightsTests : IAsyncDisposable
 {
     private readonly HostLab _lab = new("odd-nights");
@@ -34,7 +34,7 @@ public sealed class OddNightsTests : IAsyncDisposable
             await AwaitTriggersAsync(night);
             await PassToAsync(night);
             await AwaitWorkAsync(night);
-            // in autumn the clocks say half past two once more
+            // in autumn, half past two occurs a second time
             await PassToAsync(night.AddHours(1));
         }
 
@@ -43,7 +43,7 @@ public sealed class OddNightsTests : IAsyncDisposable
     }
 
     [Fact]
-    public async Task A_night_that_was_slept_through_is_left_out_where_that_is_wanted_and_the_next_one_is_not()
+    public async Task A_missed_night_is_skipped_if_so_configured_and_the_next_one_runs()
     {
         var missed = Time("2027-06-01T02:30Z");
         var next = missed.AddDays(1);
@@ -76,7 +76,7 @@ public sealed class OddNightsTests : IAsyncDisposable
         );
     }
 
-    /// <summary>Sets the clock, and has scheduler and reconciler look at it.</summary>
+    /// <summary>Sets the clock, and makes the scheduler and the reconciler read it.</summary>
     private async Task PassToAsync(DateTimeOffset time)
     {
         _lab.Programs.Points.Clock.SetUtcNow(time);
@@ -96,7 +96,7 @@ public sealed class OddNightsTests : IAsyncDisposable
         }
     }
 
-    /// <summary>When each piece of that kind was due, oldest first.</summary>
+    /// <summary>When each job of that kind was due, oldest first.</summary>
     private List<DateTimeOffset> Done(WorkKind kind) =>
         [.. Get<WorkBoard>().Ended.Where(one => one.Item.Kind == kind).Select(one => one.Item.DueAt).Reverse()];
 
@@ -109,8 +109,8 @@ public sealed class OddNightsTests : IAsyncDisposable
             $"backup and check of {due:u} were done",
             () => Task.FromResult(Done(WorkKind.Backup).Intersect(Done(WorkKind.Check)).Contains(due))
         );
-        // why: trigger and reconciler may each have brought the backup. The second one asks the store, and would take the next leap of
-        // the clock for a store that hangs
+        // why: trigger and reconciler may both have queued the backup. The second one queries the store, and would mistake the next
+        // clock jump for a hanging store
         await Get<ProtectionBoard>().RefreshAsync(Cluster, CancellationToken.None);
         var queue = Get<JobStorage>().GetMonitoringApi();
         await UntilAsync(
@@ -119,8 +119,8 @@ public sealed class OddNightsTests : IAsyncDisposable
         );
     }
 
-    // why the clock goes on: a scheduler that lay down just as it was set would never wake. No faster than a real one, or a busy machine
-    // would miss the time
+    // why the clock keeps running: a scheduler that went to sleep just as it was set would never wake. No faster than real time,
+    // or a busy machine would miss the time
     private Task UntilAsync(string what, Func<Task<bool>> condition) =>
         Waiting.UntilAsync(
             what,

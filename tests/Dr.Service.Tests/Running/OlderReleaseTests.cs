@@ -8,13 +8,13 @@ using Dr.Testing.Servers;
 
 namespace Dr.Service.Tests.Running;
 
-/// <summary>An upgrade: this release begins with what older ones left in the store and on the disk.</summary>
+/// <summary>An upgrade: this release starts with what older ones left in the store and on disk.</summary>
 public sealed class OlderReleaseTests : IDisposable
 {
     // a store that the first release wrote, with a lease, and the keys of its one point
     private static readonly string s_frozen = Path.Combine(MetricsPage.Root, "tests/Dr.EndToEnd.Tests/frozen/v1");
 
-    // as the first release wrote it that told anybody; the last word means nothing any more
+    // the format of the first release that sent alerts; the last entry is obsolete
     private const string Alerts = """
         {
           "seen": {
@@ -42,7 +42,7 @@ public sealed class OlderReleaseTests : IDisposable
     private readonly ProgramLab _lab = new("older-release");
 
     [Fact]
-    public async Task Its_points_are_read_on_its_troubles_are_known_and_the_next_night_takes_place()
+    public async Task After_an_upgrade_old_points_and_alerts_are_read_and_the_next_night_runs()
     {
         var badNight = Nights.DateOf(DateTimeOffset.UtcNow).AddDays(-100);
         await LeaveAsync(badNight);

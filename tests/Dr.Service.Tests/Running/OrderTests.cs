@@ -9,7 +9,7 @@ using Dr.Testing.Points;
 
 namespace Dr.Service.Tests.Running;
 
-/// <summary>What people ask the service for, with its own queue, schedule and store behind the answer.</summary>
+/// <summary>User requests to the service, backed by its real queue, schedule and store.</summary>
 public sealed class OrderTests : IDisposable
 {
     private const string Cluster = "/api/v1/clusters/production";
@@ -26,7 +26,7 @@ public sealed class OrderTests : IDisposable
     }
 
     [Fact]
-    public async Task Whoever_has_the_token_gets_a_backup_a_hold_and_a_pause_and_nobody_else_does()
+    public async Task Backup_hold_and_pause_requests_need_the_token()
     {
         var backup = new ScriptedWork(
             WorkKind.Backup,
@@ -49,7 +49,7 @@ public sealed class OrderTests : IDisposable
         Assert.NotNull(await PauseAsync());
         await OrderAsync("resume", HttpStatusCode.NoContent);
         Assert.Null(await PauseAsync());
-        // why: whoever resumes a cluster wants to know whether all is well, and after each work the store is read again
+        // why: a user who resumes a cluster wants its current health, and the store is read again after each job
         await service.UntilAsync(
             "the drill was read",
             one => one.Get<ProtectionBoard>().DrillsOf(point.Cluster).Count > 0

@@ -11,13 +11,13 @@ using Dr.Testing.Servers;
 
 namespace Dr.Service.Tests.Running;
 
-/// <summary>A night of the service with nothing in anybody's place: real members, its own work, a sandbox with real servers.</summary>
+/// <summary>A night of the service without fakes: real members, real jobs, a sandbox with real servers.</summary>
 public sealed class OwnWorkTests : IDisposable
 {
     private readonly ProgramLab _lab = new("own-work");
 
     [Fact]
-    public async Task A_cluster_is_backed_up_verified_proven_pruned_checked_and_drilled_and_locked_Secrets_are_told()
+    public async Task A_cluster_is_backed_up_verified_proven_pruned_checked_and_drilled_and_locked_Secrets_are_reported()
     {
         await using var cluster = await EtcdCluster.StartAsync(new EtcdClusterOptions { Members = 3 });
         await cluster.Gateway.PutAsync("/registry/namespaces/default", "something to come back");
@@ -87,7 +87,7 @@ public sealed class OwnWorkTests : IDisposable
     }
 
     [Fact]
-    public async Task Where_the_newest_point_is_of_another_cluster_a_check_tells_it_and_has_a_backup_made()
+    public async Task If_the_newest_point_is_of_another_cluster_a_check_reports_it_and_triggers_a_backup()
     {
         await using var theirs = await EtcdCluster.StartAsync(new EtcdClusterOptions { Members = 1 });
         await using var ours = await EtcdCluster.StartAsync(new EtcdClusterOptions { Members = 1 });
@@ -100,7 +100,7 @@ public sealed class OwnWorkTests : IDisposable
     }
 
     [Fact]
-    public async Task The_same_is_told_and_done_for_a_cluster_that_has_a_database_and_no_etcd()
+    public async Task A_point_of_another_cluster_is_also_detected_with_a_database_and_no_etcd()
     {
         await using var server = await MariaDbServer.StartAsync();
         await server.ExecuteAsync(
@@ -119,7 +119,7 @@ public sealed class OwnWorkTests : IDisposable
     }
 
     [Fact]
-    public async Task What_is_read_of_points_is_read_no_quicker_than_the_bandwidth_of_their_store()
+    public async Task Reading_points_respects_the_bandwidth_limit_of_their_store()
     {
         var bytes = new byte[2 << 20];
         _lab.Points.Random.Fill(bytes);
@@ -134,7 +134,7 @@ public sealed class OwnWorkTests : IDisposable
         await using var service = await RunningService.StartWholeAsync(_lab);
         await service.UntilAsync("the point is verified", _ => Newest()?.State == PointState.Verified);
 
-        // two seconds for two MiB, of which a tenth may go ahead
+        // two seconds for two MiB, less a burst of a tenth
         Assert.True(Newest()!.Proofs.Single(proof => proof.Level == ProofLevel.Opened).Seconds > 1.8);
 
         CatalogEntry? Newest() => service.Get<ProtectionBoard>().Find(_lab.Points.Layout.Cluster)?.Newest;
@@ -142,7 +142,7 @@ public sealed class OwnWorkTests : IDisposable
 
     public void Dispose() => _lab.Dispose();
 
-    /// <summary>A check tells it, the service has a backup made after one, and the next check tells it no more.</summary>
+    /// <summary>A check reports the finding, the service then takes a backup, and the next check no longer reports it.</summary>
     private async Task AssertSettledAfterCheckAsync(string code)
     {
         _lab.Reconfigure(

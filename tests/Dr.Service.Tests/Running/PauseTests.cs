@@ -13,13 +13,13 @@ using Microsoft.Extensions.DependencyInjection;
 
 namespace Dr.Service.Tests.Running;
 
-/// <summary>A cluster for which nothing is begun by itself.</summary>
+/// <summary>A paused cluster, for which no job starts automatically.</summary>
 public sealed class PauseTests : IDisposable
 {
     private readonly ProgramLab _lab = new("pause");
 
     [Fact]
-    public async Task A_time_of_the_schedule_brings_work_unless_the_cluster_is_paused_which_outlives_a_restart()
+    public async Task The_schedule_starts_jobs_unless_the_cluster_is_paused_and_a_pause_survives_a_restart()
     {
         var cluster = ClusterName.Parse("production");
         RunningService.Configure(_lab, "backup: never, check: '* * * * * ?', drill: never", [cluster]);
@@ -43,11 +43,11 @@ public sealed class PauseTests : IDisposable
     }
 
     [Fact]
-    public async Task A_backup_that_falls_due_in_a_pause_is_told_until_the_pause_ends_and_is_made_then()
+    public async Task A_backup_due_during_a_pause_is_reported_until_the_pause_ends_and_then_runs()
     {
         using var lab = new NightLab();
         var cluster = lab.Points.Layout.Cluster;
-        // why: one that can do no work begins none before the pause
+        // why: a service without job handlers starts no job before the pause
         await using (var idle = await RunningService.StartAsync(lab.Programs))
         {
             await idle.Get<IWorkSchedule>().PauseAsync(cluster, "somebody", CancellationToken.None);
@@ -76,7 +76,7 @@ public sealed class PauseTests : IDisposable
     }
 
     [Fact]
-    public async Task A_pause_takes_back_what_waits_and_announces_nothing()
+    public async Task A_pause_removes_waiting_jobs_and_announces_none()
     {
         var (busy, paused) = (ClusterName.Parse("busy"), ClusterName.Parse("paused"));
         RunningService.Configure(_lab, "backup: never, drill: never", [busy, paused]);
@@ -101,7 +101,7 @@ public sealed class PauseTests : IDisposable
     }
 
     [Fact]
-    public async Task What_fails_during_a_pause_waits_for_its_end_however_late_that_comes()
+    public async Task A_job_that_fails_during_a_pause_waits_until_the_pause_ends_however_late()
     {
         var cluster = ClusterName.Parse("production");
         RunningService.Configure(_lab, "backup: never, drill: never", [cluster]);
@@ -141,7 +141,7 @@ public sealed class PauseTests : IDisposable
     }
 
     [Fact]
-    public async Task What_another_queue_brings_waits_for_a_place_and_for_the_end_of_a_pause()
+    public async Task A_job_from_another_queue_waits_for_a_slot_and_for_the_end_of_a_pause()
     {
         var (busy, paused) = (ClusterName.Parse("busy"), ClusterName.Parse("paused"));
         RunningService.Configure(_lab, "backup: never, drill: never", [busy, paused]);
@@ -165,7 +165,7 @@ public sealed class PauseTests : IDisposable
 
     public void Dispose() => _lab.Dispose();
 
-    /// <summary>What people hear of pauses after the next look at the store.</summary>
+    /// <summary>The pause alerts after the next poll of the store.</summary>
     private static async Task<IEnumerable<Finding>> LookAsync(RunningService service)
     {
         var (cluster, dispatcher) = (service.Get<DrConfiguration>().Clusters[0], service.Get<AlertDispatcher>());
@@ -174,7 +174,7 @@ public sealed class PauseTests : IDisposable
         return dispatcher.Troubles.Where(trouble => trouble.Code == PausedBackupAlerts.Code);
     }
 
-    /// <summary>As if somebody had paused the cluster a day earlier.</summary>
+    /// <summary>Moves the start of the pause back by a day.</summary>
     private static async Task AgePauseAsync(string path)
     {
         await using var file = new SqliteConnection($"Data Source={path};Pooling=False");
@@ -185,7 +185,7 @@ public sealed class PauseTests : IDisposable
         Assert.Equal(1, await change.ExecuteNonQueryAsync());
     }
 
-    /// <summary>As the queue does with all that ended, after some hours.</summary>
+    /// <summary>Expires finished jobs, as the queue does after some hours.</summary>
     private static void Forget(JobStorage storage, string job)
     {
         using var connection = storage.GetConnection();

@@ -4,7 +4,7 @@ using Dr.Testing.CommandLine;
 
 namespace Dr.Service.Tests.Running;
 
-/// <summary>A dr.yaml that somebody changed without a word to the service.</summary>
+/// <summary>A dr.yaml that was changed without reloading the service.</summary>
 public sealed class PendingConfigurationCheckTests : IDisposable
 {
     private readonly ProgramLab _lab = new("next-start");
@@ -15,7 +15,7 @@ public sealed class PendingConfigurationCheckTests : IDisposable
     [InlineData("state: state", "staet: state", "would not start again")]
     [InlineData("clusters:\n", "clusters:\n  - name: staging\n", "no jobs run for staging")]
     [InlineData("state: state", "state: elsewhere", null)]
-    public void A_slip_is_told_before_a_start_fails_by_it_and_a_new_cluster_as_it_gets_no_nights(
+    public void A_pending_configuration_error_or_an_unscheduled_new_cluster_is_reported_before_a_restart(
         string from,
         string to,
         string? told

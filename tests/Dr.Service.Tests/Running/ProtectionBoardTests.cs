@@ -8,7 +8,7 @@ using Dr.Testing.Servers;
 
 namespace Dr.Service.Tests.Running;
 
-/// <summary>What the service sees of a store, on a clock of the test's.</summary>
+/// <summary>The service's view of a store, on a test clock.</summary>
 public sealed class ProtectionBoardTests : IDisposable
 {
     private readonly ProgramLab _lab = new("board");
@@ -24,7 +24,7 @@ public sealed class ProtectionBoardTests : IDisposable
     }
 
     [Fact]
-    public async Task A_slow_look_takes_nothing_away_that_a_later_one_has_seen()
+    public async Task A_slow_poll_does_not_overwrite_the_result_of_a_later_one()
     {
         var clock = new HoldingClock(_lab.Points.Clock);
         var protection = Board(clock);
@@ -40,7 +40,7 @@ public sealed class ProtectionBoardTests : IDisposable
     }
 
     [Fact]
-    public async Task A_store_that_hangs_is_told_and_holds_up_no_second_look()
+    public async Task A_hanging_store_is_reported_and_does_not_block_a_second_poll()
     {
         var point = await PointAsync();
         var manifest = await HangAtAsync(point);
@@ -94,7 +94,7 @@ public sealed class ProtectionBoardTests : IDisposable
 
     private Task<RecoveryPoint> PointAsync() => _lab.Points.PointAsync(new BytesSource("etcd", ("a", [1])));
 
-    /// <summary>Puts a pipe in the place of its manifest: whoever opens it hangs as on a network file system that is gone.</summary>
+    /// <summary>Replaces its manifest with a pipe, so that opening it hangs as on a lost network file system.</summary>
     private async Task<string> HangAtAsync(RecoveryPoint point)
     {
         var manifest = _lab.PathOf($"store/{_lab.Points.Layout.Manifest(point.Id)}");
@@ -103,7 +103,7 @@ public sealed class ProtectionBoardTests : IDisposable
         return manifest;
     }
 
-    /// <summary>Holds whoever first asks for the time, which a look does when it has read the store.</summary>
+    /// <summary>Blocks the first caller that asks for the time, which a poll does after it has read the store.</summary>
     private sealed class HoldingClock(TimeProvider clock) : TimeProvider
     {
         public TaskCompletionSource Asked { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);

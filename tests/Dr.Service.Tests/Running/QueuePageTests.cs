@@ -18,7 +18,7 @@ public sealed class QueuePageTests : IDisposable
     }
 
     [Fact]
-    public async Task The_queue_is_shown_to_whoever_may_read_the_other_pages_and_changed_by_nobody()
+    public async Task The_queue_page_is_read_only_and_open_to_readers_of_the_other_pages()
     {
         await using var service = await RunningService.StartAsync(_lab);
 
@@ -30,7 +30,7 @@ public sealed class QueuePageTests : IDisposable
     }
 
     [Fact]
-    public async Task Nothing_but_styles_may_stand_in_the_markup_of_the_queue_and_nothing_else_does()
+    public async Task The_queue_page_allows_inline_styles_only_and_has_no_inline_script()
     {
         await using var service = await RunningService.StartAsync(_lab);
         using var visitor = new HttpClient();
@@ -43,7 +43,7 @@ public sealed class QueuePageTests : IDisposable
                 + "form-action 'self'; base-uri 'none'; frame-ancestors 'none'",
             answer.Headers.GetValues("Content-Security-Policy").Single()
         );
-        // why: an update of the library that wrote scripts into its page would leave it without them
+        // why: if a library update added inline scripts to its page, they would be blocked
         Assert.DoesNotMatch(@"<script(?! src=)|\son[a-z]+=|javascript:", await answer.Content.ReadAsStringAsync());
     }
 

@@ -18,12 +18,12 @@ public sealed class QueueTests : IDisposable
     private readonly ProgramLab _lab = new("queue");
 
     [Fact]
-    public async Task Every_cluster_has_its_turn_in_order_no_more_at_once_than_said_and_an_endless_proof_keeps_none_waiting()
+    public async Task Clusters_run_in_order_within_the_concurrency_limit_and_an_endless_proof_blocks_none()
     {
         var clusters = Enumerable.Range(0, 21).Select(number => ClusterName.Parse($"cluster-{number}")).ToList();
         RunningService.Configure(_lab, "backup: never, check: never, drill: never", clusters, atOnce: 3);
         var (order, begun, now, most) = (new ClusterName[clusters.Count], 0, 0, 0);
-        // none ends before the three that run at once have begun: whatever a processor does first, the next three come after them
+        // none ends before all three concurrent jobs have started, so the next three start after them in any thread order
         var threes = clusters.Chunk(3).Select(_ => new TaskCompletionSource()).ToList();
         var check = new ScriptedWork(
             WorkKind.Check,
@@ -60,7 +60,7 @@ public sealed class QueueTests : IDisposable
     }
 
     [Fact]
-    public async Task What_failed_is_told_and_tried_again_unless_that_is_in_vain_and_nobody_is_told_that_another_is_at_it()
+    public async Task A_failure_is_reported_and_retried_unless_permanent_and_a_held_lease_is_not_reported()
     {
         var (failing, held) = (ClusterName.Parse("failing"), ClusterName.Parse("held"));
         var keyless = ClusterName.Parse("keyless");
@@ -104,7 +104,7 @@ public sealed class QueueTests : IDisposable
     }
 
     [Fact]
-    public void What_failed_for_good_is_listed_for_a_day_whoever_has_its_cluster_and_can_be_begun_anew_at_once()
+    public void A_finally_failed_job_of_any_cluster_is_listed_for_a_day_and_can_be_requeued_at_once()
     {
         using var storage = new InMemoryStorage();
         var client = new BackgroundJobClient(storage);
@@ -123,7 +123,7 @@ public sealed class QueueTests : IDisposable
     }
 
     [Fact]
-    public void What_the_queue_itself_gave_up_is_forgotten_when_it_is_begun_anew()
+    public void A_job_that_the_queue_itself_gave_up_is_forgotten_when_it_is_requeued()
     {
         var storage = new InMemoryStorage();
         var queue = new WorkQueue(new BackgroundJobClient(storage), storage, TimeProvider.System);
@@ -131,7 +131,7 @@ public sealed class QueueTests : IDisposable
         queue.Add(item);
         var failed = storage.GetMonitoringApi().EnqueuedJobs(WorkQueue.Captures, 0, 1).Single().Key;
         using var connection = storage.GetConnection();
-        // as Hangfire does where it could not write down how work ended: without asking our filters
+        // as Hangfire does if it could not record a job's result: it bypasses our filters
         var hangfire = new BackgroundJobClient(storage, new JobFilterCollection());
         hangfire.ChangeState(failed, new FailedState(new IOException("no network")));
         Assert.Equal(FailedState.StateName, connection.GetStateData(failed).Name);
@@ -142,7 +142,7 @@ public sealed class QueueTests : IDisposable
     }
 
     [Fact]
-    public void What_a_clock_that_was_ahead_has_put_off_keeps_nothing_away()
+    public void A_job_delayed_by_a_clock_that_was_ahead_does_not_block_a_new_one()
     {
         var storage = new InMemoryStorage();
         var client = new BackgroundJobClient(storage);
@@ -159,7 +159,7 @@ public sealed class QueueTests : IDisposable
     }
 
     [Fact]
-    public void What_an_instance_took_that_died_keeps_nothing_away_for_longer_than_work_takes()
+    public void A_job_taken_by_a_dead_instance_blocks_a_new_one_only_for_the_maximum_job_duration()
     {
         using var storage = new InMemoryStorage();
         var client = new BackgroundJobClient(storage);
@@ -190,12 +190,12 @@ public sealed class QueueTests : IDisposable
         using var taken = connection.FetchNextJob(queues, CancellationToken.None);
 
         Assert.Equal(nameof(WorkKind.Prove), connection.GetJobData(taken.JobId)?.Job?.Args[0]);
-        // a storage in memory takes them as they stand here, PostgreSQL by the alphabet
+        // the in-memory storage takes them in this order, PostgreSQL alphabetically
         Assert.Equal(queues.Order(StringComparer.Ordinal), queues);
     }
 
     [Fact]
-    public void What_somebody_wants_now_is_due_now_also_where_it_waits_for_its_next_attempt()
+    public void A_manual_request_runs_immediately_even_if_the_job_is_waiting_for_a_retry()
     {
         using var storage = new InMemoryStorage();
         var queue = new WorkQueue(new BackgroundJobClient(storage), storage, TimeProvider.System);
@@ -204,7 +204,7 @@ public sealed class QueueTests : IDisposable
 
         Assert.True(queue.RunNow(cluster, WorkKind.Backup));
 
-        // else a point that was made by hand an hour ago would count for it
+        // otherwise a manual backup from an hour ago would satisfy it
         var seen = storage.GetMonitoringApi();
         var wanted = Assert.Single(seen.EnqueuedJobs(WorkQueue.Captures, 0, 2)).Value;
         Assert.InRange(Assert.IsType<DateTimeOffset>(wanted?.Job?.Args[2]), now, now.AddMinutes(1));
@@ -212,7 +212,7 @@ public sealed class QueueTests : IDisposable
     }
 
     [Fact]
-    public void Two_that_do_the_same_are_refused_and_what_is_not_done_here_is_told_with_the_reason()
+    public void Duplicate_job_kinds_are_refused_and_unavailable_ones_are_reported_with_the_reason()
     {
         var check = new ScriptedWork(WorkKind.Check, (_, _) => Task.CompletedTask);
         var prove = new ScriptedWork(WorkKind.Prove, (_, _) => Task.CompletedTask);
@@ -229,7 +229,7 @@ public sealed class QueueTests : IDisposable
 
     public void Dispose() => _lab.Dispose();
 
-    /// <summary>As Hangfire's own, which it alone can make.</summary>
+    /// <summary>Mimics Hangfire's own state, which only Hangfire can create.</summary>
     private sealed class TakenState(DateTime at) : IState
     {
         public string Name => ProcessingState.StateName;

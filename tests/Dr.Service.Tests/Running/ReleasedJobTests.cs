@@ -68,6 +68,6 @@ public sealed class ReleasedJobTests
     [InlineData("Prune", "points")]
     [InlineData("Prove", "proofs")]
     [InlineData("Drill", "rehearsals")]
-    public void A_stored_kind_of_work_keeps_its_name_and_its_queue(string kind, string queue) =>
+    public void A_stored_job_kind_keeps_its_name_and_its_queue(string kind, string queue) =>
         Assert.Equal(queue, WorkQueue.QueueOf(Enum.Parse<WorkKind>(kind)));
 }

@@ -10,7 +10,7 @@ using Hangfire.Storage;
 
 namespace Dr.Service.Tests.Running;
 
-/// <summary>After how many minutes work that failed is tried again.</summary>
+/// <summary>The delay in minutes before a failed job is retried.</summary>
 public sealed class RetryTests
 {
     private const string Soon = "0.1 1 5 15 30 60";
@@ -21,7 +21,7 @@ public sealed class RetryTests
     [InlineData(nameof(WorkKind.Verify), Soon)]
     [InlineData(nameof(WorkKind.Prove), Rarely)]
     [InlineData(nameof(WorkKind.Drill), Rarely)]
-    public void What_failed_is_tried_again_soon_a_proof_or_a_drill_rarely_until_it_has_failed_for_good(
+    public void A_failed_job_is_retried_soon_and_a_proof_or_drill_rarely_until_attempts_run_out(
         string kind,
         string minutes
     ) => Assert.Equal($"{minutes} Deleted", After(kind, new IOException("no network")));
@@ -30,28 +30,28 @@ public sealed class RetryTests
     [InlineData(ErrorCode.KeyMissing)]
     [InlineData(ErrorCode.Usage)]
     [InlineData(ErrorCode.Cancelled)]
-    public void What_somebody_has_to_change_first_is_not_tried_again(ErrorCode code) =>
+    public void A_failure_that_needs_user_action_is_not_retried(ErrorCode code) =>
         Assert.Equal("Deleted", After(nameof(WorkKind.Backup), new DrException(code, "no key", "make one")));
 
     [Theory]
     [InlineData(ErrorCode.KeyMissing, "5 5 5 5 5 5 Deleted")]
     [InlineData(ErrorCode.Usage, "5 5 5 5 5 5 Deleted")]
     [InlineData(ErrorCode.Cancelled, "Deleted")]
-    public void What_is_missing_here_another_instance_may_have_and_gets_a_chance(ErrorCode code, string expected) =>
+    public void A_job_that_lacks_something_here_is_retried_for_another_instance(ErrorCode code, string expected) =>
         Assert.Equal(
             expected,
             After(nameof(WorkKind.Backup), new DrException(code, "no key", "make one"), isShared: true)
         );
 
     [Fact]
-    public void What_others_hold_up_is_tried_again_every_five_minutes_however_long_that_lasts() =>
+    public void A_job_blocked_by_a_lease_is_retried_every_five_minutes_without_limit() =>
         Assert.Equal(
             "0.1 1 5 5 5 5 5 5 Scheduled",
             After(nameof(WorkKind.Prove), new LeaseHeldException("held", "wait"))
         );
 
     [Fact]
-    public void What_was_in_vain_is_remembered_for_a_day_and_what_was_done_for_minutes()
+    public void An_abandoned_job_is_kept_for_a_day_and_a_successful_one_for_minutes()
     {
         using var storage = QueueServices.InMemory();
         var client = new BackgroundJobClient(storage);
@@ -98,7 +98,7 @@ public sealed class RetryTests
         static DateTime TimeOf(string text) => JobHelper.DeserializeDateTime(text);
     }
 
-    /// <summary>As a database of several instances: not one in memory.</summary>
+    /// <summary>Acts as a database shared by several instances, not as in-memory storage.</summary>
     private sealed class SharedStorage(JobStorage storage) : JobStorage
     {
         public override IMonitoringApi GetMonitoringApi() => storage.GetMonitoringApi();

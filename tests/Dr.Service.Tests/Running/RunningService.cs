@@ -18,14 +18,14 @@ internal sealed class RunningService : IAsyncDisposable
 
     private RunningService(WebApplication host) => _host = host;
 
-    /// <summary>What was done, oldest first.</summary>
+    /// <summary>The finished jobs, oldest first.</summary>
     public IReadOnlyList<WorkOutcome> Ended => [.. Get<WorkBoard>().Ended.Reverse()];
 
-    /// <summary>Writes a dr.yaml of many clusters that has nothing to back up.</summary>
-    /// <param name="lab">Whose store and keys it names.</param>
+    /// <summary>Writes a dr.yaml with many clusters and nothing to back up.</summary>
+    /// <param name="lab">Provides the store and keys.</param>
     /// <param name="schedule">Without its braces.</param>
     /// <param name="clusters">Their names.</param>
-    /// <param name="atOnce">How much is done at the same time.</param>
+    /// <param name="atOnce">The maximum number of concurrent jobs.</param>
     public static void Configure(ProgramLab lab, string schedule, IReadOnlyList<ClusterName> clusters, int atOnce = 1)
     {
         var text = lab.Configuration;
@@ -40,7 +40,7 @@ internal sealed class RunningService : IAsyncDisposable
         );
     }
 
-    /// <summary>Who does which work is the test's.</summary>
+    /// <summary>Starts the service with the test's job handlers.</summary>
     public static Task<RunningService> StartAsync(ProgramLab lab, params IClusterWork[] works) =>
         StartAsync(lab, TextWriter.Null, works);
 
@@ -56,7 +56,7 @@ internal sealed class RunningService : IAsyncDisposable
             log
         );
 
-    /// <summary>With the work that it does for its users.</summary>
+    /// <summary>Starts the service with its production job handlers.</summary>
     public static Task<RunningService> StartWholeAsync(ProgramLab lab, TextWriter? log = null) =>
         StartAsync(lab, _ => { }, log);
 
@@ -75,14 +75,14 @@ internal sealed class RunningService : IAsyncDisposable
 
     public Uri Address => new(_host.Urls.Single());
 
-    /// <summary>What a page says; the first one unless another is named.</summary>
+    /// <summary>The content of a page; the first page by default.</summary>
     public async Task<string> ReadPageAsync(string path = "/")
     {
         using var visitor = new HttpClient();
         return await visitor.GetStringAsync(new Uri(Address, path));
     }
 
-    /// <summary>Asks it for something; with a token as whoever has that.</summary>
+    /// <summary>Sends a request, authenticated if a token is given.</summary>
     public async Task<HttpStatusCode> AskAsync(
         HttpMethod method,
         string path,

@@ -4,7 +4,7 @@ using Dr.Service.Work;
 
 namespace Dr.Service.Tests.Running;
 
-/// <summary>Work that does what a test says.</summary>
+/// <summary>A job whose behavior the test defines.</summary>
 internal sealed class ScriptedWork(WorkKind kind, Func<ClusterName, CancellationToken, Task> work) : IClusterWork
 {
     public WorkKind Kind => kind;

@@ -14,7 +14,7 @@ using Dr.Testing.Stores;
 
 namespace Dr.Service.Tests.Running;
 
-/// <summary>What becomes of the nights when something happens to the database that several instances share.</summary>
+/// <summary>How failures of the shared database affect the nightly jobs.</summary>
 public sealed class SharedDatabaseTests : IDisposable
 {
     private const string NoRoom = "No space left on device";
@@ -25,13 +25,13 @@ public sealed class SharedDatabaseTests : IDisposable
     private const string Scheduling = "select count(*) from qrtz_scheduler_state";
     private const string Queues = "select count(*) from pg_namespace where nspname = 'dr_queue'";
 
-    // every other version of the scheduler brings a new column, and this one came with such a version
+    // scheduler versions often add a column, and this is such a column
     private const string Aged = "alter table qrtz_triggers drop column retry_policy";
     private const string Arranged = "select trigger_name from qrtz_triggers where coalesce(retry_policy, '') = ''";
     private readonly NightLab _lab = new();
 
     [Fact, Slow]
-    public async Task A_database_that_is_away_restarted_or_restored_from_yesterday_costs_no_night_and_brings_none_twice()
+    public async Task A_database_outage_restart_or_restore_from_yesterday_neither_skips_nor_repeats_a_night()
     {
         await using var database = await PostgresServer.StartAsync();
         _lab.Programs.WriteSecret("database", database.ConnectionString);
@@ -69,7 +69,7 @@ public sealed class SharedDatabaseTests : IDisposable
 
         int CountOf(WorkKind kind) => service.Ended.Count(outcome => outcome.Item.Kind == kind);
 
-        // why: a first order may still meet a connection of before, and is done without the database
+        // why: the first request may still get a stale connection, and then runs without the database
         Task CheckAsync() =>
             Waiting.UntilAsync(
                 "what somebody wants is done through the database",
@@ -84,7 +84,7 @@ public sealed class SharedDatabaseTests : IDisposable
     }
 
     [Fact, Slow]
-    public async Task A_database_without_room_is_told_costs_no_night_and_once_it_has_room_brings_none_twice()
+    public async Task A_full_database_is_reported_and_neither_skips_nor_repeats_a_night()
     {
         await using var database = await PostgresServer.StartAsync(disk: "150m");
         _lab.Programs.WriteSecret("database", database.ConnectionString);
@@ -113,12 +113,12 @@ public sealed class SharedDatabaseTests : IDisposable
             async token => (await database.LogAsync(token)).Contains(NoRoom, StringComparison.Ordinal),
             CancellationToken.None
         );
-        // why: one turn finds it, and the next one tells it
+        // why: one turn detects it, and the next one reports it
         await service.Get<AlertDispatcher>().TurnAsync(CancellationToken.None);
         await service.Get<AlertDispatcher>().TurnAsync(CancellationToken.None);
         Assert.Contains(NoRoom, await service.ReadPageAsync(), StringComparison.Ordinal);
         var configuration = service.Get<DrConfiguration>();
-        // what SIGHUP asks before it ends anything
+        // the check that SIGHUP runs before it stops anything
         await Assert.ThrowsAsync<DrException>(() =>
             SharedDatabase.RefuseAwayAsync(configuration, service.Get<Surroundings>(), CancellationToken.None)
         );
@@ -139,7 +139,7 @@ public sealed class SharedDatabaseTests : IDisposable
     }
 
     [Fact]
-    public async Task Of_two_instances_that_share_it_one_does_what_falls_due_and_the_one_that_is_left_goes_on_also_after_somebody_has_emptied_it()
+    public async Task One_of_two_instances_runs_each_due_job_and_the_survivor_continues_after_the_database_is_emptied()
     {
         await using var database = await PostgresServer.StartAsync();
         _lab.Programs.WriteSecret("database", database.ConnectionString);
@@ -166,13 +166,13 @@ public sealed class SharedDatabaseTests : IDisposable
         var alone = one.Ended.Count;
         await one.UntilAsync("the schedule goes on", _ => one.Ended.Count > alone + 1);
 
-        // why paused: a scheduler that cannot write down what fell due tries again after a quarter of a minute
+        // why paused: a scheduler that cannot record a due job retries after 15 seconds
         var cluster = one.Get<DrConfiguration>().Clusters[0].Name;
         await one.Get<IWorkSchedule>().PauseAsync(cluster, "somebody", CancellationToken.None);
         await database.AskAsync(
             "alter schema public rename to aside; alter schema dr_queue rename to queue_aside; create schema public"
         );
-        // the first look finds no tables and makes them, the second one fills them
+        // the first check finds no tables and creates them, the second one fills them
         await one.Get<Timetable>().LookAsync(CancellationToken.None);
         await one.Get<Timetable>().LookAsync(CancellationToken.None);
 
@@ -183,7 +183,7 @@ public sealed class SharedDatabaseTests : IDisposable
     }
 
     [Fact]
-    public async Task Tables_of_an_older_release_are_made_anew_by_two_instances_that_start_at_once_and_pauses_stay()
+    public async Task Tables_of_an_older_release_are_recreated_by_two_instances_starting_together_and_pauses_are_kept()
     {
         await using var database = await PostgresServer.StartAsync();
         _lab.Programs.WriteSecret("database", database.ConnectionString);
@@ -218,7 +218,7 @@ public sealed class SharedDatabaseTests : IDisposable
     }
 
     [Fact, Slow]
-    public async Task Old_tables_that_somebody_restores_under_a_running_service_are_made_anew_too()
+    public async Task Old_tables_restored_under_a_running_service_are_recreated()
     {
         await using var database = await PostgresServer.StartAsync();
         _lab.Programs.WriteSecret("database", database.ConnectionString);
@@ -226,7 +226,7 @@ public sealed class SharedDatabaseTests : IDisposable
         await using var service = await RunningService.StartAsync(_lab.Programs, _lab.Works[0]);
         await database.AskAsync(Aged);
 
-        // the first look finds old tables and makes new ones, the second one fills them
+        // the first check finds old tables and creates new ones, the second one fills them
         await service.Get<Timetable>().LookAsync(CancellationToken.None);
         await service.Get<Timetable>().LookAsync(CancellationToken.None);
         Assert.Equal("Backup", await database.AskAsync(Arranged));
@@ -250,7 +250,7 @@ public sealed class SharedDatabaseTests : IDisposable
     }
 
     [Fact, Slow]
-    public async Task One_that_takes_no_changes_is_found_before_SIGHUP_ends_anything_and_no_start_waits_for_it()
+    public async Task A_read_only_database_is_detected_before_SIGHUP_stops_anything_and_does_not_block_a_start()
     {
         await using var database = await PostgresServer.StartAsync();
         _lab.Programs.Reconfigure("127.0.0.1:0'", "127.0.0.1:0', database: database");
@@ -293,9 +293,9 @@ public sealed class SharedDatabaseTests : IDisposable
     }
 
     [Fact]
-    public async Task One_whose_name_nobody_knows_is_away_like_any_other()
+    public async Task An_unresolvable_database_host_is_treated_as_an_outage()
     {
-        // no name is so long, so no server has to be asked for it
+        // the name is too long to be valid, so no DNS query is needed
         var nobody = new string('n', 64);
         _lab.Programs.Reconfigure("127.0.0.1:0'", "127.0.0.1:0', database: database");
 
@@ -304,14 +304,14 @@ public sealed class SharedDatabaseTests : IDisposable
 
     public void Dispose() => _lab.Dispose();
 
-    /// <summary>An account with too few rights is as good as none: with it the service would not even start.</summary>
+    /// <summary>An account with too few rights counts as unusable: the service would not even start with it.</summary>
     private async Task MissesNoRightAsync(PostgresServer database)
     {
         var guest = $"Host={database.Address};Username=guest;Database=postgres";
         await database.AskAsync("create role guest login; grant create on schema public to guest");
         Assert.Contains("create schemas", await WhyAwayAsync(guest), StringComparison.Ordinal);
 
-        // as after a restore by somebody else
+        // as after a restore by another user
         await database.AskAsync("grant create on database postgres to guest; create table qrtz_locks (name text)");
         Assert.Contains("write qrtz_locks", await WhyAwayAsync(guest), StringComparison.Ordinal);
 
@@ -319,7 +319,7 @@ public sealed class SharedDatabaseTests : IDisposable
         Assert.Null(await WhyAwayAsync(guest));
     }
 
-    /// <summary>As a service does that starts.</summary>
+    /// <summary>Like a service at startup.</summary>
     private Task<string?> PrepareAsync() =>
         SharedDatabase.PrepareAsync(
             DrConfiguration.Read(_lab.Programs.PathOf("dr.yaml"), _ => null),

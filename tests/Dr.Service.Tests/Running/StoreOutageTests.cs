@@ -13,7 +13,7 @@ using Microsoft.Extensions.DependencyInjection;
 
 namespace Dr.Service.Tests.Running;
 
-/// <summary>A store that goes away while the service runs, and comes back.</summary>
+/// <summary>A store that becomes unavailable while the service runs, and then recovers.</summary>
 public sealed class StoreOutageTests
 {
     private const string Settings = """
@@ -25,7 +25,7 @@ public sealed class StoreOutageTests
     private static readonly WorkKind[] s_night = [WorkKind.Backup, WorkKind.Verify, WorkKind.Prune];
 
     [Fact]
-    public async Task Three_nights_without_a_store_alert_once_and_one_backup_makes_up_for_them_before_anything_is_pruned()
+    public async Task Three_nights_without_a_store_alert_once_and_one_backup_catches_up_before_any_prune()
     {
         await using var chat = await HttpRecorder.StartAsync();
         await using var lab = new HostLab("store-outage");
@@ -56,7 +56,7 @@ public sealed class StoreOutageTests
         {
             await UntilAsync("no work is running", () => work.Running.Count == 0);
             points.Clock.Advance(TimeSpan.FromDays(1));
-            // why: after a jump of a day the schedule's own time may be a moment late; of both there is one attempt
+            // why: after a jump of a day the scheduled trigger may fire a moment late; the two result in one attempt
             service.GetRequiredService<WorkQueue>().RunNow(points.Layout.Cluster, WorkKind.Backup);
             await UntilAsync($"the backup of night {night} has failed", () => work.Ended.Count - Done().Count >= night);
         }
@@ -65,7 +65,7 @@ public sealed class StoreOutageTests
         Assert.Equal(s_night, Done());
 
         Directory.Move($"{store}.away", store);
-        // why: as the watch does every five minutes. With time that stands still no other night falls due meanwhile
+        // why: the watch does this every five minutes. The clock is stopped, so no other night becomes due meanwhile
         var cluster = service.GetRequiredService<DrConfiguration>().Clusters[0];
         await service.GetRequiredService<ProtectionBoard>().RefreshAsync(cluster, CancellationToken.None);
         await UntilAsync("all is made up for", () => Done().Count >= 2 * s_night.Length);

@@ -5,23 +5,23 @@ using Dr.Testing.CommandLine;
 
 namespace Dr.Service.Tests.Running;
 
-/// <summary>Pipes in the store of a lab to which nobody writes: whoever reads one is held up, and never goes on.</summary>
+/// <summary>Pipes without a writer in the store of a lab: reading one blocks forever.</summary>
 internal sealed class StuckObjects(ProgramLab lab)
 {
     private readonly List<Action> _undo = [];
 
-    /// <summary>In the place of an artifact: holds up whoever verifies, proves or drills the point.</summary>
+    /// <summary>Replaces an artifact, which blocks a verification, proof or drill of the point.</summary>
     public async Task AddArtifactAsync(RecoveryPoint point, string artifact)
     {
         var path = PathOf(LayoutOf(point).InPoint(point.Id, artifact + StoreLayout.SealedSuffix));
-        // why there: a point that has lost bytes is known to be damaged, and nobody would begin to read it
+        // why there: a point that has lost bytes is known to be damaged, and would not be read at all
         var aside = PathOf(LayoutOf(point).InPoint(point.Id, "aside" + StoreLayout.SealedSuffix));
         File.Move(path, aside);
         await MakePipeAsync(path);
         _undo.Add(() => File.Move(aside, path, overwrite: true));
     }
 
-    /// <summary>As a hold of the point: holds up whoever prunes its cluster.</summary>
+    /// <summary>Poses as a hold of the point, which blocks a prune of its cluster.</summary>
     public async Task AddHoldAsync(RecoveryPoint point)
     {
         var path = PathOf(LayoutOf(point).Hold(point.Id, point.StartedAt, "held"));
@@ -30,7 +30,7 @@ internal sealed class StuckObjects(ProgramLab lab)
         _undo.Add(() => File.Delete(path));
     }
 
-    /// <summary>Makes the store what it was. Who is held up by then stays so.</summary>
+    /// <summary>Restores the store. Readers that are already blocked stay blocked.</summary>
     public void Free()
     {
         _undo.ForEach(undo => undo());

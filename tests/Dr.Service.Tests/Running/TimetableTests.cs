@@ -8,13 +8,13 @@ using Quartz;
 
 namespace Dr.Service.Tests.Running;
 
-/// <summary>The times of the schedule, also of clocks that were wrong.</summary>
+/// <summary>Scheduled times, including those written with a wrong clock.</summary>
 public sealed class TimetableTests : IDisposable
 {
     private readonly ProgramLab _lab = new("timetable");
 
     [Fact]
-    public async Task A_schedule_that_a_clock_a_year_ahead_has_written_goes_on_with_the_next_start()
+    public async Task A_schedule_written_with_a_clock_a_year_ahead_resumes_at_the_next_start()
     {
         var cluster = ClusterName.Parse("production");
         RunningService.Configure(_lab, "backup: never, check: '* * * * * ?', drill: never", [cluster]);
@@ -31,7 +31,7 @@ public sealed class TimetableTests : IDisposable
     }
 
     [Fact]
-    public async Task Checks_that_a_clock_a_year_ahead_has_put_off_fall_due_again_however_soon_it_was_set_right()
+    public async Task Checks_delayed_by_a_clock_a_year_ahead_become_due_again_however_soon_it_was_corrected()
     {
         await using var lab = new HostLab("clock-set-right");
         var now = lab.Programs.Points.Clock.GetUtcNow();
@@ -51,7 +51,7 @@ public sealed class TimetableTests : IDisposable
     }
 
     [Fact]
-    public async Task A_check_that_fell_due_while_the_service_was_down_is_made_up_for_with_its_next_start()
+    public async Task A_check_that_was_due_while_the_service_was_down_runs_at_the_next_start()
     {
         RunningService.Configure(
             _lab,
@@ -64,7 +64,7 @@ public sealed class TimetableTests : IDisposable
         {
             await file.OpenAsync();
             await using var change = file.CreateCommand();
-            // as it is after two days in which nobody started the service; a day has 864 billion ticks
+            // as after two days without the service; a day has 864 billion ticks
             change.CommandText = "update QRTZ_TRIGGERS set NEXT_FIRE_TIME = NEXT_FIRE_TIME - 2 * 864000000000";
             Assert.Equal(1, await change.ExecuteNonQueryAsync());
         }
@@ -74,7 +74,7 @@ public sealed class TimetableTests : IDisposable
     }
 
     [Fact]
-    public async Task A_date_that_has_passed_keeps_no_service_from_its_work_and_one_that_never_comes_is_refused()
+    public async Task A_past_date_does_not_stop_the_service_and_an_impossible_date_is_refused()
     {
         var cluster = ClusterName.Parse("production");
         var check = new ScriptedWork(WorkKind.Check, (_, _) => Task.CompletedTask);

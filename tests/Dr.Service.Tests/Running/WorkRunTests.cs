@@ -14,7 +14,7 @@ using Microsoft.Extensions.Logging.Abstractions;
 
 namespace Dr.Service.Tests.Running;
 
-/// <summary>One piece of work, without queue or schedule, on a clock of the test's.</summary>
+/// <summary>One job, without queue or schedule, on a test clock.</summary>
 public sealed class WorkRunTests : IDisposable
 {
     private readonly ProgramLab _lab = new("work");
@@ -33,7 +33,7 @@ public sealed class WorkRunTests : IDisposable
     }
 
     [Fact]
-    public async Task What_was_done_since_it_fell_due_is_not_done_again()
+    public async Task A_job_completed_since_it_became_due_is_not_repeated()
     {
         var run = Create(
             new ScriptedWork(WorkKind.Backup, (_, _) => _lab.Points.PointAsync(new BytesSource("etcd", ("a", [1]))))
@@ -48,7 +48,7 @@ public sealed class WorkRunTests : IDisposable
     }
 
     [Fact]
-    public async Task Work_for_a_cluster_that_this_instance_does_not_know_yet_is_not_done_but_to_be_tried_again()
+    public async Task A_job_for_a_cluster_that_this_instance_does_not_know_yet_is_left_for_a_retry()
     {
         var run = Create(new ScriptedWork(WorkKind.Prove, (_, _) => Task.CompletedTask));
         var proof = new WorkItem(ClusterName.Parse("new-one"), WorkKind.Prove, _lab.Points.Clock.GetUtcNow());
@@ -59,7 +59,7 @@ public sealed class WorkRunTests : IDisposable
     }
 
     [Fact]
-    public async Task A_point_that_another_run_made_between_the_look_at_the_store_and_the_lease_is_not_made_again()
+    public async Task A_backup_is_not_repeated_if_another_run_took_it_between_the_store_poll_and_the_lease()
     {
         var dueAt = _lab.Points.Clock.GetUtcNow();
         await _lab.Points.PointAsync(new BytesSource("etcd", ("a", [1])));
@@ -75,7 +75,7 @@ public sealed class WorkRunTests : IDisposable
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
-    public async Task What_hangs_leaves_its_place_to_others_and_is_given_up_after_half_a_day(bool canBeEnded)
+    public async Task A_hanging_job_frees_its_slot_and_is_abandoned_after_half_a_day(bool canBeEnded)
     {
         await using var run = Create(Endless(canBeEnded));
         var item = new WorkItem(_lab.Points.Layout.Cluster, WorkKind.Check, _lab.Points.Clock.GetUtcNow());
@@ -94,7 +94,7 @@ public sealed class WorkRunTests : IDisposable
     }
 
     [Fact]
-    public async Task What_moves_keeps_its_place_and_is_given_up_after_half_a_day()
+    public async Task A_progressing_job_keeps_its_slot_and_is_abandoned_after_half_a_day()
     {
         await using var run = Create(Endless(canBeEnded: true));
         var item = new WorkItem(_lab.Points.Layout.Cluster, WorkKind.Check, _lab.Points.Clock.GetUtcNow());
@@ -113,7 +113,7 @@ public sealed class WorkRunTests : IDisposable
     }
 
     [Fact]
-    public async Task Of_proofs_and_drills_that_hang_one_at_a_time_leaves_its_place()
+    public async Task Only_one_hanging_proof_or_drill_at_a_time_frees_its_slot()
     {
         var end = new TaskCompletionSource();
         var proof = new ScriptedWork(WorkKind.Prove, (_, token) => end.Task.WaitAsync(token));
@@ -134,7 +134,7 @@ public sealed class WorkRunTests : IDisposable
     }
 
     [Fact]
-    public async Task How_work_without_its_place_ended_is_heard_by_whoever_asks_again_and_not_done_anew()
+    public async Task A_retry_gets_the_result_of_a_job_that_finished_without_its_slot_and_does_not_rerun_it()
     {
         var (end, times) = (new TaskCompletionSource(), 0);
         var proof = new ScriptedWork(
@@ -154,7 +154,7 @@ public sealed class WorkRunTests : IDisposable
         var now = item with { DueAt = _lab.Points.Clock.GetUtcNow() };
         await Assert.ThrowsAsync<LeaseHeldException>(() => run.RunAsync(now, CancellationToken.None));
 
-        // it leaves no trace in the store, as where a program is missing to try all of a point
+        // it leaves no record in the store, as when a program needed for a full proof is missing
         end.SetResult();
         await PassUntilAsync(
             "its end is heard",
@@ -165,7 +165,7 @@ public sealed class WorkRunTests : IDisposable
     }
 
     [Fact]
-    public async Task What_goes_on_without_its_place_stops_cleanly_before_the_service_ends()
+    public async Task A_job_running_without_its_slot_stops_cleanly_before_the_service_ends()
     {
         var (told, undone) = (new TaskCompletionSource(), new TaskCompletionSource());
         var work = new ScriptedWork(
@@ -192,7 +192,7 @@ public sealed class WorkRunTests : IDisposable
     }
 
     [Fact]
-    public void What_every_night_says_again_is_remembered_once()
+    public void A_finding_that_repeats_every_night_is_kept_in_memory_once()
     {
         var now = _lab.Points.Clock.GetUtcNow();
         var item = new WorkItem(_lab.Points.Layout.Cluster, WorkKind.Backup, now);
@@ -210,7 +210,7 @@ public sealed class WorkRunTests : IDisposable
     private static ScriptedWork Endless(bool canBeEnded, WorkKind kind = WorkKind.Check) =>
         new(kind, (_, token) => Task.Delay(Timeout.InfiniteTimeSpan, canBeEnded ? token : CancellationToken.None));
 
-    /// <summary>Lets minutes pass until it is so.</summary>
+    /// <summary>Advances the clock by minutes until the condition holds.</summary>
     private Task PassUntilAsync(string what, Func<bool> condition) =>
         Waiting.UntilAsync(
             what,

@@ -9,7 +9,7 @@ namespace Dr.Service.Tests.Scheduling;
 public sealed class ClusterTimesTests
 {
     [Fact]
-    public void A_check_of_a_cluster_that_only_another_instance_knows_yet_falls_due_all_the_same()
+    public void A_check_is_due_even_for_a_cluster_that_only_another_instance_knows()
     {
         using var lab = new ProgramLab("cluster-times");
         var configuration = DrConfiguration.Read(lab.PathOf("dr.yaml"), _ => null);

@@ -3,7 +3,7 @@ using Dr.Service.Scheduling;
 
 namespace Dr.Service.Tests.Scheduling;
 
-/// <summary>What an expression means on nights that are not like others.</summary>
+/// <summary>What an expression means on unusual nights.</summary>
 public sealed class CronTimesTests
 {
     private static readonly SchedulePolicy s_berlin = new()
@@ -12,7 +12,7 @@ public sealed class CronTimesTests
     };
 
     [Fact]
-    public void Half_past_two_falls_due_on_the_night_that_has_none_and_once_on_the_night_that_has_two()
+    public void Half_past_two_is_due_exactly_once_on_both_daylight_saving_nights()
     {
         var times = Times("30 2 * * *");
 
@@ -26,7 +26,7 @@ public sealed class CronTimesTests
     }
 
     [Fact]
-    public void The_last_time_is_found_from_every_minute_of_such_nights()
+    public void The_previous_occurrence_is_found_from_every_minute_of_daylight_saving_nights()
     {
         var times = Times("30 2 * * *");
         foreach (var (from, due, next) in new[] { (Utc(3, 28, 0, 0), 60, 1470), (Utc(10, 31, 0, 0), 30, 1530) })
@@ -41,7 +41,7 @@ public sealed class CronTimesTests
     }
 
     [Fact]
-    public void A_leap_day_is_a_day()
+    public void A_leap_day_can_be_scheduled()
     {
         Assert.Equal(
             new DateTimeOffset(2028, 2, 29, 1, 0, 0, TimeSpan.Zero),
@@ -51,14 +51,14 @@ public sealed class CronTimesTests
     }
 
     [Fact]
-    public void Clusters_are_spread_over_the_jitter_each_always_at_the_same_place()
+    public void Clusters_are_spread_over_the_jitter_each_with_a_stable_offset()
     {
         var policy = SchedulePolicy.Default with { Jitter = TimeSpan.FromHours(2) };
         var two = Utc(5, 1, 2, 0);
         var begun = Enumerable.Range(0, 200).Select(number => FirstAfterTwo($"cluster-{number}")).ToList();
 
         Assert.All(begun, time => Assert.InRange(time, two, two.AddHours(2).AddSeconds(-1)));
-        // 50 a half hour, were they spread evenly
+        // 50 per half hour if spread evenly
         Assert.All(
             begun.GroupBy(time => (int)((time - two).TotalMinutes / 30)),
             part => Assert.InRange(part.Count(), 25, 75)
@@ -76,9 +76,9 @@ public sealed class CronTimesTests
         }
     }
 
-    /// <summary>dr.yaml is checked without Quartz: what passes there must mean something here.</summary>
+    /// <summary>dr.yaml is validated without Quartz, so Quartz must accept every expression that passes.</summary>
     [Fact]
-    public void Whatever_dr_yaml_accepts_the_scheduler_understands()
+    public void The_scheduler_parses_every_expression_that_dr_yaml_accepts()
     {
         string[] numbers = ["*", "*/2", "1", "1-3", "1,3", "2-6/2", "3/2", "*/3,2", "1,*/5", "002"];
         string[] months = [.. numbers, "JAN", "feb-Apr", "1,DEC"];

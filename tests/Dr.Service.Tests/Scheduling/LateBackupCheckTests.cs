@@ -12,16 +12,16 @@ public sealed class LateBackupCheckTests : IDisposable
     private readonly PointLab _points = new();
 
     [Theory]
-    // a second one, after one that is damaged
+    // a second backup after a damaged one
     [InlineData(30, 1.5, null)]
     [InlineData(30, 24.5, null)]
     // each night is some seconds later than such an objective allows
     [InlineData(24, 24.5, null)]
     [InlineData(30, 27.5, Severity.Notice)]
     [InlineData(30, 31.5, Severity.Warning)]
-    // begun in time, and two nights are missing before it
+    // started on time, after two missed nights
     [InlineData(30, 72.5, Severity.Warning)]
-    public async Task A_backup_that_comes_later_than_its_owners_can_bear_is_a_warning(
+    public async Task A_backup_later_than_its_objective_is_a_warning(
         int objective,
         double hours,
         Severity? severity

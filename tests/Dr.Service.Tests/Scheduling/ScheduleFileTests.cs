@@ -8,11 +8,11 @@ using Quartz;
 
 namespace Dr.Service.Tests.Scheduling;
 
-/// <summary>The look at the schedule's file before anybody uses it.</summary>
+/// <summary>The check of the schedule file before it is used.</summary>
 public sealed class ScheduleFileTests
 {
     [Fact]
-    public async Task A_file_that_was_not_looked_at_to_the_end_stays_where_it_is()
+    public async Task A_file_whose_check_was_interrupted_is_not_set_aside()
     {
         using var folder = TestFolder.Create("schedule-file");
         using var alerts = new AlertLab();
@@ -32,11 +32,11 @@ public sealed class ScheduleFileTests
     }
 
     [Fact]
-    public async Task A_file_that_cannot_be_made_anew_under_a_running_service_is_told()
+    public async Task A_file_that_cannot_be_recreated_under_a_running_service_is_reported()
     {
         using var folder = TestFolder.Create("schedule-file");
         using var alerts = new AlertLab();
-        // why: root may write everywhere, but no database where a folder is
+        // why: root can write anywhere, but cannot create a database at the path of a folder
         var file = new ScheduleFile(folder.Path, _ => { }, alerts.Dispatcher, NullLogger<ScheduleFile>.Instance);
 
         await file.MendAsync(new SchedulerException("it does not open"), CancellationToken.None);
@@ -45,14 +45,14 @@ public sealed class ScheduleFileTests
     }
 
     [Fact]
-    public async Task A_damaged_file_that_cannot_be_put_aside_is_one_that_cannot_be_written_and_keeps_no_service_from_its_start()
+    public async Task A_damaged_file_that_cannot_be_set_aside_counts_as_unwritable_and_does_not_block_the_start()
     {
         using var folder = TestFolder.Create("schedule-file");
         var path = folder.File("schedule.db");
         await File.WriteAllTextAsync(path, string.Concat(Enumerable.Repeat("no database at all\n", 500)));
         Assert.Null(ScheduleFile.WhyUnwritable(path));
 
-        // as after an error of the disk
+        // as after a disk error
         await using var disk = await Mount.ReadOnlyAsync(folder.Path, CancellationToken.None);
 
         Assert.NotNull(ScheduleFile.WhyUnwritable(path));
@@ -63,7 +63,7 @@ public sealed class ScheduleFileTests
         public override DbConnection CreateConnection() => new EndingConnection();
     }
 
-    /// <summary>As one whose service is told to end at that moment.</summary>
+    /// <summary>Simulates a service shutdown at that moment.</summary>
     private sealed class EndingConnection : SqliteConnection
     {
         public override void Open() => throw new OperationCanceledException();

@@ -8,13 +8,13 @@ using OpenTelemetry.Trace;
 
 namespace Dr.Service.Tests.Telemetry;
 
-/// <summary>What a collector of OpenTelemetry is sent; the same over HTTP is in <see cref="SecrecyTests"/>.</summary>
+/// <summary>What an OpenTelemetry collector receives. <see cref="SecrecyTests"/> covers the same over HTTP.</summary>
 public sealed class CollectorTests
 {
     private const string Collector = "/opentelemetry.proto.collector";
 
     [Fact]
-    public async Task A_collector_that_is_named_and_nothing_else_is_sent_metrics_and_traces_by_gRPC()
+    public async Task A_collector_configured_by_endpoint_only_receives_metrics_and_traces_over_gRPC()
     {
         await using var server = await HttpRecorder.StartAsync(HttpProtocols.Http2);
         await using (var lab = new HostLab("collector"))

@@ -12,7 +12,7 @@ using Microsoft.Extensions.DependencyInjection.Extensions;
 
 namespace Dr.Service.Tests.Telemetry;
 
-/// <summary>The whole service as it runs, in this process: over a real store, with a clock that only the test moves.</summary>
+/// <summary>The whole service in this process, over a real store, with a clock that only the test advances.</summary>
 internal sealed class HostLab : IAsyncDisposable
 {
     private static readonly TimeSpan s_limit = TimeSpan.FromMinutes(2);
@@ -37,8 +37,8 @@ internal sealed class HostLab : IAsyncDisposable
     }
 
     /// <param name="more">The rest of dr.yaml.</param>
-    /// <param name="clusters">How many there are beside the one with points.</param>
-    /// <param name="works">What it does by itself.</param>
+    /// <param name="clusters">The number of clusters in addition to the one with points.</param>
+    /// <param name="works">Its job handlers.</param>
     public async Task StartAsync(string more = "", int clusters = 0, params IClusterWork[] works)
     {
         var names = Enumerable.Range(1, clusters).Select(number => $"  - name: cluster-{number}\n");
@@ -49,7 +49,7 @@ internal sealed class HostLab : IAsyncDisposable
             Error = new LogWriter(_log),
             Variable = name => Programs.Variables.GetValueOrDefault(name),
         };
-        // why: what is told here is what the test says, not what real work makes of it meanwhile
+        // why: only the test's own events must be reported, not those of real jobs running meanwhile
         Host = ServiceHost.Build(
             DrConfiguration.Read(Programs.PathOf("dr.yaml"), _ => null),
             surroundings,
@@ -65,7 +65,7 @@ internal sealed class HostLab : IAsyncDisposable
     public Task<RecoveryPoint> PointAsync() =>
         Programs.Points.PointAsync(new BytesSource("etcd", ("snapshot.db", [1, 2, 3])));
 
-    /// <summary>Work that ends at once.</summary>
+    /// <summary>A job that ends immediately.</summary>
     public RunningWork Begin(WorkKind kind)
     {
         var now = Programs.Points.Clock.GetUtcNow();
@@ -81,7 +81,7 @@ internal sealed class HostLab : IAsyncDisposable
 
     public Task<string> MetricsAsync() => _client.GetStringAsync(new Uri($"{Host.Urls.First()}/metrics"));
 
-    /// <summary>Lets minutes pass until it is so.</summary>
+    /// <summary>Advances the clock by minutes until the condition holds.</summary>
     public Task PassUntilAsync(string what, Func<Task<bool>> condition) =>
         Waiting.UntilAsync(
             what,

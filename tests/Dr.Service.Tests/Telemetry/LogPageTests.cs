@@ -11,11 +11,11 @@ using Microsoft.Extensions.Time.Testing;
 
 namespace Dr.Service.Tests.Telemetry;
 
-/// <summary>What docs/operations/logs.md tells operators to type.</summary>
+/// <summary>The commands in docs/operations/logs.md.</summary>
 public sealed class LogPageTests
 {
     [Fact]
-    public async Task The_filter_of_the_page_finds_its_event_among_others_and_among_the_lines_of_systemd()
+    public async Task The_documented_filter_finds_its_event_among_other_events_and_systemd_lines()
     {
         var page = await File.ReadAllTextAsync(Path.Combine(MetricsPage.Root, "docs/operations/logs.md"));
         var (failed, command) = (Block(page, "json"), Block(page, "sh"));
@@ -36,7 +36,7 @@ public sealed class LogPageTests
     }
 
     [Fact]
-    public void No_line_of_a_library_has_a_number_of_ours()
+    public void No_library_log_line_uses_one_of_our_event_ids()
     {
         using var log = new StringWriter();
         var surroundings = Unattended.At("", new FakeTimeProvider()) with { Error = log };

@@ -12,11 +12,11 @@ using Microsoft.Extensions.DependencyInjection;
 
 namespace Dr.Service.Tests.Telemetry;
 
-/// <summary>What /metrics says, and what its page says of it.</summary>
+/// <summary>The output of /metrics, and its documentation.</summary>
 public sealed partial class MetricsTests
 {
     [Fact]
-    public async Task Prometheus_reads_how_old_the_newest_point_is_at_the_moment_of_asking_whoever_made_it()
+    public async Task The_age_of_the_newest_point_is_computed_at_scrape_time_wherever_it_was_taken()
     {
         await using var lab = new HostLab("metrics");
         var point = await lab.PointAsync();
@@ -50,7 +50,7 @@ public sealed partial class MetricsTests
     }
 
     [Fact]
-    public async Task What_would_be_lost_is_counted_from_the_proven_point_and_a_restore_takes_as_long_as_its_proof()
+    public async Task Data_loss_is_measured_from_the_proven_point_and_restore_time_from_its_proof()
     {
         await using var lab = new HostLab("metrics-objectives");
         var points = lab.Programs.Points;
@@ -64,7 +64,7 @@ public sealed partial class MetricsTests
 
         Assert.Equal(27 * 3600, ValueOf(text, "dr_recovery_point_age_seconds", "production"));
         Assert.Equal(3 * 3600, ValueOf(text, "dr_stored_point_age_seconds", "production"));
-        // the newer point is as large, but for the few bytes by which packed times differ
+        // the newer point has the same size, except for a few bytes of compressed timestamps
         Assert.InRange(ValueOf(text, "dr_predicted_recovery_seconds", "production"), 90, 92);
     }
 
@@ -116,7 +116,7 @@ public sealed partial class MetricsTests
         Assert.Equal(served.Order(StringComparer.Ordinal), MetricsPage.Rows.Select(row => $"{row.Name} {row.Type}"));
     }
 
-    /// <returns>The first metrics that know of its points.</returns>
+    /// <returns>The first metrics that include its points.</returns>
     private static async Task<string> AwaitStoreAsync(HostLab lab)
     {
         var text = "";

@@ -9,7 +9,7 @@ using Dr.Testing.Servers;
 
 namespace Dr.Service.Tests.Telemetry;
 
-/// <summary>What is written for people and for machines holds no secret, also when every channel fails.</summary>
+/// <summary>No output for users or machines contains a secret, even when every channel fails.</summary>
 public sealed class SecrecyTests
 {
     private const string Canary = "canary";
@@ -59,7 +59,7 @@ public sealed class SecrecyTests
         Assert.Contains("dr_alert_channel_up", metrics, StringComparison.Ordinal);
         Assert.DoesNotContain(Canary, metrics + state, StringComparison.OrdinalIgnoreCase);
         Assert.DoesNotContain(server.Said, said => said.Body.Contains(Canary, StringComparison.OrdinalIgnoreCase));
-        // what was meant for them did arrive
+        // the messages did arrive
         Assert.Contains(server.Said, said => said.Path == $"/404/{Canary}-chat");
         // why: the spans of one trace may come in several parts
         var traces = server.Said.Where(said => said.Path == "/v1/traces").ToList();
@@ -79,15 +79,15 @@ public sealed class SecrecyTests
         "mysql: {host: 127.0.0.1, port: 1, user: dr, passwordFile: password}",
         "mysql 127.0.0.1:1"
     )]
-    // the bucket's name is the status that the server answers with, and with all that it was sent
+    // the server responds with the bucket's name as its status, and echoes the whole request
     [InlineData("file:\n    directory: store", "s3: {bucket: '403', endpoint: SERVER, pathStyle: true}", "store s3")]
-    public async Task No_secret_of_a_source_or_a_store_is_told_when_it_cannot_be_used(
+    public async Task No_secret_of_an_unusable_source_or_store_is_revealed(
         string from,
         string to,
         string told
     )
     {
-        // why: the library of the store takes its credentials from there
+        // why: the store's library reads its credentials from there
         Environment.SetEnvironmentVariable("AWS_ACCESS_KEY_ID", "dr");
         Environment.SetEnvironmentVariable("AWS_SECRET_ACCESS_KEY", $"{Canary}-key");
         Environment.SetEnvironmentVariable("AWS_SESSION_TOKEN", $"{Canary}-session");
@@ -108,7 +108,7 @@ public sealed class SecrecyTests
             }
         }
 
-        // the page of the queue shows errors with their causes, as this does
+        // the queue page shows errors with their causes in the same way
         (lab.Clock, lab.Variables["DR_DEBUG"]) = (TimeProvider.System, "1");
         var backup = await lab.RunAsync(ServiceProgram.RunAsync, "backup", "production");
 
@@ -119,7 +119,7 @@ public sealed class SecrecyTests
     }
 
     [Fact]
-    public async Task No_password_of_the_shared_database_is_told_when_the_service_works_without_it()
+    public async Task The_shared_database_password_is_not_revealed_when_the_service_runs_without_the_database()
     {
         using var lab = new ProgramLab("secrecy-alone");
         lab.WriteSecret("database", $"Host=127.0.0.1;Port=1;Username=dr;Password={Canary}");
@@ -138,7 +138,7 @@ public sealed class SecrecyTests
     }
 
     [Fact]
-    public async Task No_password_of_the_shared_database_is_told_when_the_service_cannot_read_it()
+    public async Task The_shared_database_password_is_not_revealed_when_the_service_cannot_read_it()
     {
         using var lab = new ProgramLab("secrecy-database");
         lab.WriteSecret("database", $"Host=127.0.0.1;Pasword={Canary}");
