@@ -39,7 +39,7 @@ public sealed class BackupRunTests : IDisposable
     }
 
     [Fact]
-    public async Task A_point_with_warnings_says_that_it_is_degraded()
+    public async Task A_point_with_warnings_is_marked_as_degraded()
     {
         var warning = new Finding(Severity.Warning, "etcd.member-down", "etcd-5", "does not answer");
 
@@ -64,7 +64,7 @@ public sealed class BackupRunTests : IDisposable
     }
 
     [Fact]
-    public async Task What_a_source_seals_away_is_in_the_contents_and_nowhere_in_the_manifest()
+    public async Task Sealed_facts_of_a_source_are_in_the_contents_and_not_in_the_manifest()
     {
         var secret = new JsonObject { ["table"] = "salaries" };
 
@@ -97,7 +97,7 @@ public sealed class BackupRunTests : IDisposable
     }
 
     [Fact]
-    public async Task A_clock_that_was_a_year_ahead_once_is_told_for_some_nights_and_not_for_a_year()
+    public async Task A_clock_that_was_once_a_year_ahead_is_reported_for_a_few_nights_and_not_for_a_year()
     {
         var now = _lab.Clock.GetUtcNow();
         _lab.Clock.AdjustTime(now.AddYears(1));
@@ -124,11 +124,11 @@ public sealed class BackupRunTests : IDisposable
     [InlineData(1000, 500, false)]
     [InlineData(99, 1, false)]
     [InlineData(99, 0, true)]
-    public async Task What_an_accident_has_left_is_no_silent_backup(long before, long now, bool isTold)
+    public async Task A_source_that_shrank_sharply_is_still_reported_by_the_next_backup(long before, long now, bool isTold)
     {
         var whole = await _lab.PointAsync(Rows(before));
         _lab.Clock.Advance(TimeSpan.FromDays(1));
-        // why: what was told once must not be over with the next backup
+        // why: a reported finding must not be resolved by the next backup
         _lab.Recent = [await _lab.PointAsync(Rows(now)), whole];
         _lab.Clock.Advance(TimeSpan.FromDays(1));
 
@@ -142,7 +142,7 @@ public sealed class BackupRunTests : IDisposable
     }
 
     [Fact]
-    public async Task A_source_that_was_taken_out_and_forgotten_is_told()
+    public async Task A_source_that_was_removed_from_the_backup_is_reported()
     {
         var whole = await _lab.PointAsync(Source, new BytesSource("mysql", ("mysql/a", [1])));
         _lab.Clock.Advance(TimeSpan.FromDays(1));
@@ -155,13 +155,13 @@ public sealed class BackupRunTests : IDisposable
         Assert.Contains($"{whole.Id}", finding.Message, StringComparison.Ordinal);
     }
 
-    /// <summary>The store fails at every single call of a backup in turn: there is no point or a whole one, and the next run works.</summary>
+    /// <summary>The store fails at each call of a backup in turn. There is no point or a complete one, and the next run works.</summary>
     [Theory]
     [InlineData(StoreVerb.Put, false)]
     [InlineData(StoreVerb.Put, true)]
     [InlineData(StoreVerb.Open, false)]
     [InlineData(StoreVerb.List, false)]
-    public async Task Wherever_the_store_fails_there_is_no_point_or_a_whole_one(StoreVerb verb, bool afterDone)
+    public async Task A_store_failure_at_any_call_leaves_no_point_or_a_complete_one(StoreVerb verb, bool afterDone)
     {
         var failures = 0;
         for (var nth = 1; ; nth++)
@@ -199,7 +199,7 @@ public sealed class BackupRunTests : IDisposable
     }
 
     [Fact]
-    public async Task A_store_that_keeps_other_bytes_than_it_was_given_is_found_before_the_commit()
+    public async Task A_store_that_corrupts_written_bytes_is_detected_before_the_commit()
     {
         var failure = await Assert.ThrowsAsync<IntegrityException>(() =>
             _lab.Backup(new LyingStore(_store), Source).RunAsync(CancellationToken.None)
@@ -221,7 +221,7 @@ public sealed class BackupRunTests : IDisposable
         }
     }
 
-    /// <summary>Flips one bit of what is put, as a bad disk behind a store does.</summary>
+    /// <summary>Flips one bit of each written object, like a bad disk behind a store.</summary>
     private sealed class LyingStore(InMemoryObjectStore inner) : IObjectStore
     {
         public string Description => inner.Description;

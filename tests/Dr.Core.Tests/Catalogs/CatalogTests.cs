@@ -12,7 +12,7 @@ using Dr.Testing.Stores;
 
 namespace Dr.Core.Tests.Catalogs;
 
-/// <summary>Which points there are, and what is believed of them.</summary>
+/// <summary>Which points exist, and how far they are trusted.</summary>
 public sealed class CatalogTests : IDisposable
 {
     private readonly PointLab _lab = new();
@@ -20,7 +20,7 @@ public sealed class CatalogTests : IDisposable
     private InMemoryObjectStore Store => (InMemoryObjectStore)_lab.Store;
 
     [Fact]
-    public async Task Latest_is_the_newest_and_an_unfinished_capture_is_no_point()
+    public async Task Latest_is_the_newest_and_an_unfinished_capture_is_not_a_point()
     {
         var older = await _lab.NextAsync();
         var newer = await _lab.NextAsync();
@@ -37,7 +37,7 @@ public sealed class CatalogTests : IDisposable
     }
 
     [Fact]
-    public async Task Latest_passes_over_an_untrusted_manifest_and_the_listing_says_so()
+    public async Task Latest_skips_an_untrusted_manifest_and_the_listing_reports_it()
     {
         var good = await _lab.NextAsync();
         var bad = await _lab.NextAsync();
@@ -52,7 +52,7 @@ public sealed class CatalogTests : IDisposable
     }
 
     [Fact]
-    public async Task A_point_signed_by_somebody_else_is_not_ours()
+    public async Task A_point_signed_by_another_key_is_not_trusted()
     {
         var point = await _lab.NextAsync();
         using var stranger = SigningKey.New(_lab.Random);
@@ -64,7 +64,7 @@ public sealed class CatalogTests : IDisposable
     }
 
     [Fact]
-    public async Task Without_a_trusted_key_nothing_is_believed()
+    public async Task Without_a_trusted_key_nothing_is_trusted()
     {
         await _lab.NextAsync();
         var catalog = new Catalog(Store, _lab.Layout, []);
@@ -75,7 +75,7 @@ public sealed class CatalogTests : IDisposable
     [InlineData("20200101T000000Z-abcdef", ErrorCode.NoSuchPoint)]
     [InlineData("latest-proven", ErrorCode.NoSuchPoint)]
     [InlineData("yesterday", ErrorCode.Usage)]
-    public async Task A_point_that_is_not_there_is_said_to_be_not_there(string text, ErrorCode code)
+    public async Task A_missing_point_is_reported_as_not_found(string text, ErrorCode code)
     {
         await _lab.NextAsync();
         var listing = await _lab.ListAsync();
@@ -87,7 +87,7 @@ public sealed class CatalogTests : IDisposable
     }
 
     [Fact]
-    public async Task A_point_that_goes_while_the_catalog_is_read_is_gone_and_not_damaged()
+    public async Task A_point_removed_while_the_catalog_is_read_is_gone_and_not_damaged()
     {
         var point = await _lab.NextAsync();
         var (script, gate) = (new FaultScript(), new TaskCompletionSource());
@@ -114,13 +114,13 @@ public sealed class CatalogTests : IDisposable
     }
 
     [Fact]
-    public async Task A_proven_point_whose_bytes_are_gone_is_passed_over_and_a_whole_one_costs_no_further_request()
+    public async Task A_proven_point_with_missing_bytes_is_skipped_and_an_intact_one_needs_no_further_request()
     {
         var (old, newest) = (await _lab.NextAsync(), await _lab.NextAsync());
         await _lab.ProveAsync(old, ProofLevel.Proven, true);
         await _lab.ProveAsync(newest, ProofLevel.Proven, true);
         var script = new FaultScript();
-        // why: nobody may ask for this one alone, so it must never strike
+        // why: this point must not be listed on its own, so the fault must never trigger
         script.On(StoreVerb.List, about: $"{old.Id}").Fail();
         var catalog = _lab.CatalogWith(script);
         var whole = await catalog.ListAsync(CancellationToken.None);
@@ -138,7 +138,7 @@ public sealed class CatalogTests : IDisposable
     }
 
     [Fact]
-    public async Task A_forged_or_moved_proof_counts_for_nothing()
+    public async Task A_forged_or_moved_proof_is_ignored()
     {
         var point = await _lab.NextAsync();
         var other = await _lab.NextAsync();
@@ -191,7 +191,7 @@ public sealed class CatalogTests : IDisposable
     }
 
     [Fact]
-    public async Task A_point_that_nobody_asked_for_long_still_tells_all_of_itself()
+    public async Task A_point_still_returns_its_full_manifest_after_garbage_collection()
     {
         var signed = DrJson.ToBytes((await _lab.NextAsync()).Manifest);
         var (point, manifest) = Remember(signed);
@@ -203,7 +203,7 @@ public sealed class CatalogTests : IDisposable
     }
 
     [Fact]
-    public async Task What_a_point_and_its_proofs_all_say_is_remembered_once()
+    public async Task Values_shared_by_a_point_and_its_proofs_are_kept_in_memory_once()
     {
         await _lab.ProveAsync(await _lab.NextAsync(), ProofLevel.Opened, passed: true);
 
@@ -216,7 +216,7 @@ public sealed class CatalogTests : IDisposable
     }
 
     [Fact]
-    public async Task What_was_read_anew_and_says_the_same_is_not_remembered_a_second_time()
+    public async Task An_unchanged_document_that_is_read_again_is_not_kept_in_memory_twice()
     {
         var noticed = new Finding(Severity.Notice, "etcd.alarm", "etcd-1", "there was an alarm");
         await _lab.ProveAsync(await _lab.NextAsync(), ProofLevel.Opened, passed: true, findings: [noticed]);
@@ -232,7 +232,7 @@ public sealed class CatalogTests : IDisposable
 
     public void Dispose() => _lab.Dispose();
 
-    // why: in a method of its own nothing else holds the manifest
+    // why: in a separate method, nothing else references the manifest
     [MethodImpl(MethodImplOptions.NoInlining)]
     private static (RecoveryPoint Point, WeakReference Manifest) Remember(byte[] signed)
     {

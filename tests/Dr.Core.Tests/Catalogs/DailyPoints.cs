@@ -7,7 +7,7 @@ using Dr.Testing.Stores;
 
 namespace Dr.Core.Tests.Catalogs;
 
-/// <summary>A point a day, what is said of it, and what becomes of it.</summary>
+/// <summary>Creates one point a day, records its checks, and damages it.</summary>
 internal static class DailyPoints
 {
     public static async Task<RecoveryPoint> NextAsync(this PointLab lab)
@@ -16,7 +16,7 @@ internal static class DailyPoints
         return await lab.PointAsync(new BytesSource("etcd", ("etcd/snapshot.db", [1, 2, 3])));
     }
 
-    /// <summary>Writes down how a check of the point ended: a moment after whatever was written before, unless a time is given.</summary>
+    /// <summary>Records the result of a check of the point, just after the previous record unless a time is given.</summary>
     public static Task ProveAsync(
         this PointLab lab,
         RecoveryPoint point,
@@ -43,13 +43,13 @@ internal static class DailyPoints
         return new ProofLog(lab.Layout, []).AppendAsync(lab.Store, proof, lab.SigningKey, CancellationToken.None);
     }
 
-    /// <summary>Its manifest is not what was signed any more.</summary>
+    /// <summary>Changes its manifest so that it no longer matches the signature.</summary>
     public static void Damage(this PointLab lab, RecoveryPoint point) =>
         ((InMemoryObjectStore)lab.Store).Overwrite(lab.Layout.Manifest(point.Id), [1, 2, 3]);
 
     public static Task<CatalogListing> ListAsync(this PointLab lab) => lab.Catalog.ListAsync(CancellationToken.None);
 
-    /// <summary>A catalog whose store does not give everything.</summary>
+    /// <summary>A catalog whose store fails some reads.</summary>
     public static Catalog CatalogWith(this PointLab lab, FaultScript faults) =>
         new(new FaultyObjectStore(lab.Store, faults), lab.Layout, [lab.SigningKey.Public]);
 }

@@ -15,7 +15,7 @@ public sealed class LatestPointTests : IDisposable
     public void Dispose() => _lab.Dispose();
 
     [Fact]
-    public async Task A_restore_of_the_latest_is_refused_where_that_did_not_pass_its_check()
+    public async Task A_restore_of_latest_is_refused_if_that_point_failed_its_check()
     {
         var good = await _lab.NextAsync();
         await _lab.ProveAsync(good, ProofLevel.Proven, passed: true);
@@ -31,7 +31,7 @@ public sealed class LatestPointTests : IDisposable
     }
 
     [Fact]
-    public async Task A_restore_of_the_latest_is_no_older_point_because_the_newest_cannot_be_trusted()
+    public async Task A_restore_of_latest_does_not_fall_back_to_an_older_point_if_the_newest_is_untrusted()
     {
         _lab.Damage(await _lab.NextAsync());
         var good = await _lab.NextAsync();
@@ -47,7 +47,7 @@ public sealed class LatestPointTests : IDisposable
     }
 
     [Fact]
-    public async Task Where_no_point_is_proven_the_hint_says_what_can_be_taken_instead()
+    public async Task If_no_point_is_proven_the_hint_names_an_alternative()
     {
         await _lab.NextAsync();
 
@@ -61,7 +61,7 @@ public sealed class LatestPointTests : IDisposable
     [Theory]
     [InlineData("latest")]
     [InlineData("latest-proven")]
-    public async Task Where_no_point_can_be_trusted_the_reason_is_told_and_not_that_there_is_none(string word)
+    public async Task If_no_point_is_trusted_the_error_gives_the_reason_instead_of_reporting_no_points(string word)
     {
         _lab.Damage(await _lab.NextAsync());
 
@@ -74,7 +74,7 @@ public sealed class LatestPointTests : IDisposable
     [Theory]
     [InlineData("latest")]
     [InlineData("latest-proven")]
-    public async Task An_older_point_is_taken_by_its_id_alone_while_the_store_does_not_give_the_newest(string word)
+    public async Task While_the_newest_point_is_unreadable_an_older_one_can_be_selected_only_by_id(string word)
     {
         var old = await _lab.NextAsync();
         await _lab.ProveAsync(old, ProofLevel.Proven, passed: true);
@@ -95,7 +95,7 @@ public sealed class LatestPointTests : IDisposable
     [Theory]
     [InlineData("latest")]
     [InlineData("latest-proven")]
-    public async Task A_restore_takes_no_point_for_good_whose_failed_check_the_store_does_not_give(string word)
+    public async Task A_restore_does_not_treat_a_point_as_good_if_its_failed_check_is_unreadable(string word)
     {
         var point = await _lab.NextAsync();
         await _lab.ProveAsync(point, ProofLevel.Proven, passed: true);

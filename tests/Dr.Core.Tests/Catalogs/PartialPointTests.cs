@@ -74,7 +74,7 @@ public sealed class PartialPointTests : IDisposable
     }
 
     [Fact]
-    public async Task The_rpo_goes_by_the_oldest_source()
+    public async Task The_rpo_is_based_on_the_oldest_source()
     {
         await NightAsync(MySql);
         for (var night = 0; night < 3; night++)

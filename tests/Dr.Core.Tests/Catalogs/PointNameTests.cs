@@ -62,7 +62,7 @@ public sealed class PointNameTests : IDisposable
     }
 
     [Fact]
-    public async Task A_date_means_the_newest_point_of_that_day_whatever_became_of_other_days()
+    public async Task A_date_means_the_newest_point_of_that_day_regardless_of_other_days()
     {
         _lab.Damage(await HourlyAsync());
         await HourlyAsync();
@@ -116,7 +116,7 @@ public sealed class PointNameTests : IDisposable
     }
 
     [Fact]
-    public async Task A_restore_by_date_passes_over_a_partial_point_only_within_that_day()
+    public async Task A_restore_by_date_skips_a_partial_point_only_within_that_day()
     {
         var whole = await HourlyAsync(new BytesSource("mysql", ("mysql/dump", [1])));
         var partial = await HourlyAsync(new FailingSource("mysql"));

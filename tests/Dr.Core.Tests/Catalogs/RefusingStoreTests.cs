@@ -7,7 +7,7 @@ using Dr.Testing.Stores;
 
 namespace Dr.Core.Tests.Catalogs;
 
-/// <summary>A store that does not give everything: what is known all the same, and when nothing is.</summary>
+/// <summary>A store that fails some reads: what the catalog still lists, and when it lists nothing.</summary>
 public sealed class RefusingStoreTests : IDisposable
 {
     private readonly PointLab _lab = new();
@@ -29,7 +29,7 @@ public sealed class RefusingStoreTests : IDisposable
     [Theory]
     [InlineData(StoreErrorKind.Failed)]
     [InlineData(StoreErrorKind.Unavailable)]
-    public async Task A_manifest_that_the_store_does_not_give_costs_one_point_and_only_while_that_lasts(
+    public async Task An_unreadable_manifest_hides_only_its_point_and_only_while_it_is_unreadable(
         StoreErrorKind kind
     )
     {
@@ -48,7 +48,7 @@ public sealed class RefusingStoreTests : IDisposable
     [Theory]
     [InlineData(StoreErrorKind.Denied)]
     [InlineData(StoreErrorKind.Unavailable)]
-    public async Task A_proof_that_the_store_does_not_give_hides_nothing_else_and_only_while_that_lasts(
+    public async Task An_unreadable_proof_hides_only_itself_and_only_while_it_is_unreadable(
         StoreErrorKind kind
     )
     {
@@ -71,7 +71,7 @@ public sealed class RefusingStoreTests : IDisposable
     }
 
     [Fact]
-    public async Task A_store_that_gives_no_manifest_at_all_is_not_taken_for_an_empty_one()
+    public async Task A_store_with_no_readable_manifest_is_not_treated_as_empty()
     {
         await _lab.NextAsync();
         await _lab.NextAsync();
@@ -87,7 +87,7 @@ public sealed class RefusingStoreTests : IDisposable
     }
 
     [Fact]
-    public async Task A_store_that_is_too_busy_for_several_points_is_away_and_has_not_lost_them()
+    public async Task A_store_that_is_too_busy_for_several_points_counts_as_unavailable_and_not_as_data_loss()
     {
         await _lab.NextAsync();
         for (var lost = 0; lost < 4; lost++)
@@ -101,7 +101,7 @@ public sealed class RefusingStoreTests : IDisposable
     }
 
     [Fact]
-    public async Task A_lost_manifest_keeps_no_backup_from_the_point_before_it()
+    public async Task An_unreadable_manifest_does_not_stop_a_backup_from_finding_the_point_before_it()
     {
         var (old, newest) = (await _lab.NextAsync(), await _lab.NextAsync());
         _faults.On(StoreVerb.Open, about: $"{_lab.Layout.Manifest(newest.Id)}").Fail();

@@ -34,7 +34,7 @@ internal sealed class CopyLab : ILeaseHolders, IDisposable
 
     private static CancellationToken Stop => TestContext.Current.CancellationToken;
 
-    // Every run stands for a new process.
+    // Every run simulates a new process.
     public bool IsCertainlyDead(LeaseHolder holder) => true;
 
     public ObjectCopier Objects(IObjectStore? target = null) =>

@@ -66,7 +66,7 @@ public sealed class PointCopierTests : IDisposable
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
-    public async Task A_damaged_or_missing_artifact_is_not_copied_and_costs_no_other_point(bool isMissing)
+    public async Task A_damaged_or_missing_artifact_is_not_copied_and_affects_no_other_point(bool isMissing)
     {
         var (intact, damaged) = (await _lab.PointAsync(), await _lab.PointAsync());
         var key = Artifact(_lab.Points.Layout, damaged);

@@ -44,7 +44,7 @@ public sealed class SegmentCopierTests : IDisposable
     }
 
     [Fact]
-    public async Task What_the_prune_of_the_copy_has_removed_is_not_copied_again()
+    public async Task Segments_pruned_from_the_copy_are_not_copied_again()
     {
         await WriteAsync(2);
         await _copier.RunAsync(Stop);

@@ -11,7 +11,7 @@ public sealed class DrillLogTests : IDisposable
     private readonly PointLab _lab = new();
 
     [Fact]
-    public async Task A_drill_that_the_store_does_not_give_is_missing_only_while_that_lasts()
+    public async Task An_unreadable_drill_is_missing_only_while_it_is_unreadable()
     {
         var (older, newer) = (await HoldAsync(), await HoldAsync());
         var script = new FaultScript();

@@ -6,7 +6,7 @@ namespace Dr.Core.Tests.Json;
 public class DrJsonTests
 {
     [Fact]
-    public void What_is_null_is_left_out_and_read_again()
+    public void Null_values_are_omitted_and_read_back_as_null()
     {
         var member = new Member("etcd-4", 4, OldId: null, RemovedAt: null);
 
@@ -20,7 +20,7 @@ public class DrJsonTests
     [InlineData("""{"number":4,"oldId":"a4"}""")]
     [InlineData("""{"name":null,"number":4}""")]
     [InlineData("""{"name":"etcd-4"}""")]
-    public void What_is_never_null_may_not_be_missing(string text) =>
+    public void A_non_nullable_field_must_be_present(string text) =>
         Assert.Throws<JsonException>(() => JsonSerializer.Deserialize<Member>(text, DrJson.Line));
 
     private sealed record Member(string Name, int Number, string? OldId, DateTimeOffset? RemovedAt);

@@ -37,7 +37,7 @@ public sealed class LeaseTests
     [InlineData("production/leases/notes.txt")]
     [InlineData("production/leases/7.json")]
     [InlineData("production/leases/999999999999.json")]
-    public async Task What_somebody_else_put_beside_the_leases_stops_nobody(string key)
+    public async Task A_foreign_object_among_the_leases_blocks_no_run(string key)
     {
         await _store.PutAsync(key, [1], CancellationToken.None);
         await (await AcquireAsync("the night before")).DisposeAsync();
@@ -48,7 +48,7 @@ public sealed class LeaseTests
     }
 
     [Fact]
-    public async Task What_no_lease_can_follow_is_named()
+    public async Task An_object_that_blocks_the_next_lease_is_named()
     {
         await _store.PutAsync("production/leases/500000000000.json", [1], CancellationToken.None);
         await using var lease = await AcquireAsync("backup A");
@@ -68,7 +68,7 @@ public sealed class LeaseTests
     }
 
     [Fact]
-    public async Task A_lease_that_nobody_renews_runs_out()
+    public async Task A_lease_that_is_not_renewed_expires()
     {
         await KilledAsync();
         _clock.Advance(TimeSpan.FromMinutes(4));
@@ -81,7 +81,7 @@ public sealed class LeaseTests
     [Theory]
     [InlineData(StoreErrorKind.NotFound)]
     [InlineData(StoreErrorKind.Unavailable)]
-    public async Task A_lease_that_the_store_has_lost_runs_out_like_any_other(StoreErrorKind said)
+    public async Task A_lease_that_the_store_has_lost_expires_like_any_other(StoreErrorKind said)
     {
         var (store, script) = (new InMemoryObjectStore(_clock), new FaultScript());
         await store.PutAsync("production/leases/000000000007.json", [1], CancellationToken.None);
@@ -97,7 +97,7 @@ public sealed class LeaseTests
     }
 
     [Fact]
-    public async Task A_run_that_was_told_to_end_and_hangs_keeps_its_lease_for_minutes_only()
+    public async Task A_cancelled_run_that_hangs_keeps_its_lease_for_minutes_only()
     {
         using var run = new CancellationTokenSource();
         await new StoreLeases(_store, Layout, _holders, _clock).AcquireAsync("hangs", run.Token);
@@ -111,7 +111,7 @@ public sealed class LeaseTests
     }
 
     [Fact]
-    public async Task A_dead_run_whose_clock_was_a_year_ahead_stops_the_next_for_minutes_only()
+    public async Task A_dead_run_whose_clock_was_a_year_ahead_blocks_the_next_for_minutes_only()
     {
         var wrong = new FakeTimeProvider(_clock.GetUtcNow().AddYears(1));
         await new StoreLeases(_store, Layout, _holders, wrong).AcquireAsync("killed", CancellationToken.None);
@@ -124,7 +124,7 @@ public sealed class LeaseTests
     }
 
     [Fact]
-    public async Task A_living_run_whose_clock_is_a_year_ahead_keeps_its_lease()
+    public async Task An_active_run_whose_clock_is_a_year_ahead_keeps_its_lease()
     {
         var wrong = new FakeTimeProvider(_clock.GetUtcNow().AddYears(1));
         var ahead = new StoreLeases(_store, Layout, _holders, wrong);
@@ -144,7 +144,7 @@ public sealed class LeaseTests
     }
 
     [Fact]
-    public async Task A_lease_is_renewed_for_as_long_as_its_run_lives()
+    public async Task A_lease_is_renewed_while_its_run_is_active()
     {
         await using var lease = await AcquireAsync("long");
         for (var minute = 0; minute < 60; minute += 2)
@@ -157,7 +157,7 @@ public sealed class LeaseTests
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
-    public async Task A_store_that_fails_for_a_moment_costs_no_run_its_lease(bool done)
+    public async Task A_brief_store_failure_does_not_lose_the_lease(bool done)
     {
         var script = new FaultScript();
         var fault = script.On(StoreVerb.Put, nth: 2);
@@ -178,7 +178,7 @@ public sealed class LeaseTests
     }
 
     [Fact]
-    public async Task A_run_whose_last_renewal_got_no_answer_keeps_nobody_waiting()
+    public async Task A_run_whose_last_renewal_got_no_response_does_not_block_the_next_run()
     {
         var script = new FaultScript();
         script.On(StoreVerb.Put, nth: 2).LoseAnswer();
@@ -199,7 +199,7 @@ public sealed class LeaseTests
     }
 
     [Fact]
-    public async Task Of_many_that_ask_at_once_one_wins()
+    public async Task Exactly_one_of_many_concurrent_requests_gets_the_lease()
     {
         var attempts = await Task.WhenAll(
             Enumerable
@@ -226,7 +226,7 @@ public sealed class LeaseTests
 
     private static StoreLayout Layout => new("", ClusterName.Parse("production"));
 
-    // A killed run renews nothing: its document is all that is left of it.
+    // A killed run renews nothing: only its document remains.
     private async Task KilledAsync()
     {
         var clock = new FakeTimeProvider(_clock.GetUtcNow());

@@ -11,7 +11,7 @@ public sealed class ManifestModelTests : IDisposable
     private readonly PointLab _lab = new();
 
     [Fact]
-    public async Task Of_the_manifests_of_a_cluster_hardly_more_is_kept_than_what_differs()
+    public async Task A_manifest_packed_against_a_similar_one_takes_at_most_half_the_space()
     {
         var before = DrJson.ToBytes((await _lab.NextAsync()).Manifest);
         var signed = DrJson.ToBytes((await _lab.NextAsync()).Manifest);
@@ -22,7 +22,7 @@ public sealed class ManifestModelTests : IDisposable
     }
 
     [Fact]
-    public void One_that_is_longer_than_its_model_comes_back_whole()
+    public void A_manifest_longer_than_its_model_is_unpacked_intact()
     {
         var signed = new byte[100_000];
         _lab.Random.Fill(signed);

@@ -29,7 +29,7 @@ public sealed class FingerprintTests
     }
 
     [Fact]
-    public void It_does_not_depend_on_how_the_bytes_come()
+    public void It_does_not_depend_on_how_the_bytes_are_chunked()
     {
         var bytes = Samples.Bytes(700_000);
         using var tap = FingerprintTap.With(_key);
@@ -42,7 +42,7 @@ public sealed class FingerprintTests
     }
 
     [Fact]
-    public void Swapped_blocks_are_seen()
+    public void Swapped_blocks_are_detected()
     {
         var bytes = Samples.Bytes(3 * 256 * 1024);
         var swapped = (byte[])

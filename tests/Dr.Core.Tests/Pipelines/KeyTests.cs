@@ -37,7 +37,7 @@ public sealed class KeyTests
     [InlineData("# only a comment\n")]
     [InlineData("AGE-SECRET-KEY-1QQQQ\n")]
     [InlineData("age1qqqqqqqq\n")]
-    public void A_file_without_a_usable_identity_says_which_file_and_what_to_do(string text)
+    public void The_error_for_a_file_without_a_usable_identity_names_the_file_and_the_next_step(string text)
     {
         var refused = Assert.Throws<KeyException>(() => Identity.ParseFile(text, "/etc/dr/identity.txt"));
 

@@ -14,7 +14,7 @@ public sealed class SealingTests
 
     [Theory]
     [MemberData(nameof(Sizes))]
-    public async Task What_was_sealed_opens_to_the_same_bytes(int size)
+    public async Task Sealed_data_opens_to_the_same_bytes(int size)
     {
         var plain = Samples.Bytes(size);
 
@@ -26,7 +26,7 @@ public sealed class SealingTests
     }
 
     [Fact]
-    public async Task Every_recipient_opens_and_nobody_else_does()
+    public async Task Only_the_recipients_can_open_sealed_data()
     {
         var plain = Samples.Bytes(100_000);
         using var escrow = Identity.New(Samples.Random);
@@ -43,7 +43,7 @@ public sealed class SealingTests
     }
 
     [Fact]
-    public void Sealing_to_nobody_is_refused() => Assert.Throws<KeyException>(() => Sealing.For([], Samples.Random));
+    public void Sealing_without_recipients_is_refused() => Assert.Throws<KeyException>(() => Sealing.For([], Samples.Random));
 
     [Fact]
     public async Task A_flipped_bit_anywhere_in_the_stored_form_is_found_without_any_recorded_digest()
@@ -71,7 +71,7 @@ public sealed class SealingTests
     }
 
     [Fact]
-    public async Task Bytes_behind_the_end_are_found()
+    public async Task Trailing_bytes_are_detected()
     {
         var (stored, _) = await Samples.SealAsync(Samples.Bytes(70_000), _identity.Recipient);
         await AssertRefusedAsync([.. stored, 0], null, "one byte more");
@@ -89,7 +89,7 @@ public sealed class SealingTests
     }
 
     [Fact]
-    public async Task A_source_that_fails_never_leaves_a_stream_that_looks_whole()
+    public async Task A_failing_source_never_leaves_a_stream_that_appears_complete()
     {
         using var stored = new MemoryStream();
         var putEnded = false;

@@ -4,7 +4,7 @@ using Dr.Testing.Servers;
 
 namespace Dr.Core.Tests.Pipelines;
 
-/// <summary>Stock tools open what we sealed and we open what they made: the exit path, proven.</summary>
+/// <summary>Stock tools open what we sealed and we open what they made, so points are readable without Dr.</summary>
 public sealed class StockToolTests : IDisposable
 {
     private readonly TestFolder _folder = TestFolder.Create("stock-tools");

@@ -4,7 +4,7 @@ namespace Dr.Core.Tests.Pipelines;
 
 public sealed class ZstdTests
 {
-    // Text that repeats from everywhere within the window, as SQL does, so that matches reach over each end of the ring.
+    // Like SQL, the text repeats from all over the window, so that matches cross each end of the ring buffer.
     private static readonly byte[] s_plain = Repeating(40_000_003);
 
     [Theory]
@@ -12,7 +12,7 @@ public sealed class ZstdTests
     [InlineData(1, 7_919)]
     [InlineData(3, 131_072)]
     [InlineData(12, 1_000_003)]
-    public async Task What_was_packed_piece_by_piece_over_several_windows_opens_to_the_same_bytes(int level, int piece)
+    public async Task Data_compressed_in_pieces_over_several_windows_decompresses_to_the_same_bytes(int level, int piece)
     {
         var stage = new ZstdStage(level);
         using var packed = new MemoryStream();
@@ -33,7 +33,7 @@ public sealed class ZstdTests
     }
 
     [Fact]
-    public async Task A_frame_that_was_not_ended_does_not_open()
+    public async Task An_unfinished_frame_does_not_open()
     {
         var stage = new ZstdStage();
         using var packed = new MemoryStream();

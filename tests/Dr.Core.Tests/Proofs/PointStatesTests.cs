@@ -14,13 +14,13 @@ public sealed class PointStatesTests
     [InlineData("stored+ opened-", PointState.Suspect)]
     // a restore reads only what it restores
     [InlineData("stored+ opened- proven+", PointState.Suspect)]
-    // bytes that open say nothing of what a restore found
+    // a successful open does not clear a failed restore
     [InlineData("stored+ opened+ proven- opened+", PointState.Suspect)]
-    // the same was looked at again, and passed
+    // the same check was repeated, and passed
     [InlineData("stored+ opened- opened+", PointState.Verified)]
     [InlineData("stored+ opened+ proven- proven+", PointState.Proven)]
     [InlineData("stored- opened+", PointState.Verified)]
-    public void A_failure_counts_until_the_same_was_looked_at_again(string history, PointState state) =>
+    public void A_failure_counts_until_the_same_check_is_repeated(string history, PointState state) =>
         Assert.Equal(state, PointStates.Of(history.Split(' ', StringSplitOptions.RemoveEmptyEntries).Select(Proof)));
 
     private static Proof Proof(string word, int night) =>

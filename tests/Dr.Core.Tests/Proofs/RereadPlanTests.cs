@@ -17,7 +17,7 @@ public sealed class RereadPlanTests : IDisposable
     [Theory]
     [InlineData(ProofLevel.Opened)]
     [InlineData(ProofLevel.Stored)]
-    public async Task Every_point_of_a_growing_store_is_read_again_in_its_time(ProofLevel level)
+    public async Task Every_point_of_a_growing_store_is_reread_on_schedule(ProofLevel level)
     {
         for (var night = 0; night < 4 * Nights; night++)
         {
@@ -54,7 +54,7 @@ public sealed class RereadPlanTests : IDisposable
     }
 
     [Fact]
-    public async Task Where_a_point_comes_every_hour_the_old_ones_are_read_no_more_often_than_where_one_comes_a_night()
+    public async Task Hourly_points_do_not_cause_more_rereads_of_old_points_than_nightly_ones()
     {
         for (var night = 0; night < 20; night++)
         {
@@ -81,7 +81,7 @@ public sealed class RereadPlanTests : IDisposable
     }
 
     [Fact]
-    public async Task Where_no_new_point_comes_the_newest_is_read_each_night_and_the_others_in_their_time()
+    public async Task Without_new_points_the_newest_is_read_each_night_and_the_others_on_schedule()
     {
         for (var point = 0; point < 5; point++)
         {

@@ -32,7 +32,7 @@ public sealed class ClusterProtectionTests : IDisposable
     }
 
     [Fact]
-    public async Task What_would_be_lost_is_counted_from_the_newest_proven_point_and_not_from_the_newest()
+    public async Task Data_loss_is_measured_from_the_newest_proven_point_and_not_from_the_newest()
     {
         await ProveAsync(await PointAsync(1000), passed: true);
         _lab.Clock.Advance(TimeSpan.FromHours(24));
@@ -48,7 +48,7 @@ public sealed class ClusterProtectionTests : IDisposable
     }
 
     [Fact]
-    public async Task A_point_that_failed_its_proof_is_told_with_the_reason()
+    public async Task A_point_that_failed_its_proof_is_reported_with_the_reason()
     {
         await ProveAsync(await PointAsync(1000), passed: false);
 
@@ -59,7 +59,7 @@ public sealed class ClusterProtectionTests : IDisposable
     }
 
     [Fact]
-    public async Task An_older_point_that_failed_is_told_as_long_as_it_is_there_and_endangers_nobody()
+    public async Task An_older_failed_point_is_reported_while_it_exists_and_does_not_put_the_cluster_at_risk()
     {
         var old = await PointAsync(1000);
         await ProveAsync(old, passed: false);
@@ -73,7 +73,7 @@ public sealed class ClusterProtectionTests : IDisposable
     }
 
     [Fact]
-    public async Task What_the_last_proof_warns_of_is_told_though_it_passed_until_one_comes_without_it()
+    public async Task A_warning_of_a_passed_proof_is_reported_until_a_later_proof_lacks_it()
     {
         var locked = new Finding(Severity.Warning, "proof.secrets-locked", "etcd", "nobody could read the Secrets");
         await ProveAsync(await PointAsync(1000), passed: true, warnings: [locked]);
@@ -125,7 +125,7 @@ public sealed class ClusterProtectionTests : IDisposable
     }
 
     [Fact]
-    public async Task A_drill_that_a_clock_ahead_of_this_one_has_dated_stands_for_no_other()
+    public async Task A_drill_dated_in_the_future_is_ignored()
     {
         var point = await PointAsync(1);
         var held = Drill(point, seconds: 1);
@@ -136,7 +136,7 @@ public sealed class ClusterProtectionTests : IDisposable
     }
 
     [Fact]
-    public async Task A_proven_point_that_a_clock_ahead_of_this_one_has_dated_hides_no_later_one_that_is_not_proven()
+    public async Task A_proven_point_dated_in_the_future_hides_no_later_unproven_point()
     {
         var now = _lab.Clock.GetUtcNow();
         _lab.Clock.AdjustTime(now.AddYears(1));
@@ -154,7 +154,7 @@ public sealed class ClusterProtectionTests : IDisposable
     }
 
     [Fact]
-    public async Task Where_no_machine_checks_points_that_is_told_until_one_does()
+    public async Task Unchecked_points_are_reported_until_a_machine_checks_them()
     {
         var point = await PointAsync(1);
         Assert.Empty((await SeeAsync()).Findings);
@@ -215,7 +215,7 @@ public sealed class ClusterProtectionTests : IDisposable
         );
     }
 
-    /// <summary>Of a point that was pruned since, and was about as old as this one.</summary>
+    /// <summary>A drill of a point that has since been pruned and was about as old as this one.</summary>
     private DrillReport Drill(RecoveryPoint neighbour, double seconds) =>
         SampleDrills.Drill() with
         {

@@ -223,7 +223,7 @@ public sealed class LossTests : IDisposable
         }
     }
 
-    // Each check stands for a new process.
+    // Each check simulates a new process.
     private async Task<Finding?> CheckAsync(string? copy = null) =>
         await new KnownPoints(_state.Path, _lab.Store, _lab.Layout, _lab.Clock, copy).CheckAsync(
             (await _catalog.ListAsync(Cancellation)).Ids,

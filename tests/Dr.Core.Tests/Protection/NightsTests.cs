@@ -12,7 +12,7 @@ public sealed class NightsTests : IDisposable
     public void Dispose() => _lab.Dispose();
 
     [Fact]
-    public async Task The_best_point_of_a_night_counts_and_a_night_without_one_is_no_gap_in_the_row()
+    public async Task The_best_point_of_a_night_counts_and_a_night_without_a_point_is_still_listed()
     {
         await PointAsync();
         await PointAsync(new Finding(Severity.Warning, "etcd.member-down", "etcd-2", "a member is down"));
@@ -44,7 +44,7 @@ public sealed class NightsTests : IDisposable
     }
 
     [Fact]
-    public async Task What_was_removed_since_is_remembered_and_what_is_there_counts_more_than_a_memory()
+    public async Task Nights_of_removed_points_are_remembered_and_existing_points_take_precedence()
     {
         await PointAsync();
         var day = new DateOnly(2026, 11, 22);
@@ -55,7 +55,7 @@ public sealed class NightsTests : IDisposable
     }
 
     [Fact]
-    public async Task A_point_behind_one_from_the_future_belongs_to_the_night_that_made_it()
+    public async Task A_point_that_follows_a_future_dated_one_belongs_to_the_night_it_was_taken()
     {
         var now = _lab.Clock.GetUtcNow();
         _lab.Clock.AdjustTime(now.AddYears(1));

@@ -4,11 +4,11 @@ using Dr.Retention;
 
 namespace Dr.Core.Tests.Retention;
 
-/// <summary>What stays of all that was ever captured, counted on a calendar by the words of the page and no code of ours.</summary>
+/// <summary>Computes which points stay from a calendar and the documented rules, independently of the production code.</summary>
 internal static class CalendarCount
 {
-    /// <param name="all">Oldest first, also what went long ago.</param>
-    /// <param name="policy">How many.</param>
+    /// <param name="all">Oldest first, including points removed long ago.</param>
+    /// <param name="policy">How many points to keep.</param>
     /// <returns>Oldest first.</returns>
     public static IEnumerable<RecoveryPointId> Of(IReadOnlyList<Noted> all, RetentionPolicy policy)
     {

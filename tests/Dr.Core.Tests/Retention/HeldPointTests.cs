@@ -7,7 +7,7 @@ using Dr.Testing.Stores;
 
 namespace Dr.Core.Tests.Retention;
 
-/// <summary>Points that somebody holds, before a prune or while it is at work.</summary>
+/// <summary>Points that are held before or during a prune.</summary>
 public sealed class HeldPointTests : IDisposable
 {
     private static readonly TimeSpan s_generous = TimeSpan.FromMinutes(2);
@@ -52,7 +52,7 @@ public sealed class HeldPointTests : IDisposable
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
-    public async Task A_hold_that_came_too_late_says_so(bool isLeaseUnread)
+    public async Task A_hold_that_came_too_late_is_reported(bool isLeaseUnread)
     {
         var points = await _lab.NightsAsync(2);
         var (prune, gate) = Stalled();
@@ -82,7 +82,7 @@ public sealed class HeldPointTests : IDisposable
     }
 
     [Fact]
-    public async Task A_point_that_is_held_while_a_prune_is_at_work_stays()
+    public async Task A_point_that_is_held_during_a_prune_stays()
     {
         var points = await _lab.NightsAsync(3);
         var (prune, gate) = Stalled();
@@ -95,7 +95,7 @@ public sealed class HeldPointTests : IDisposable
         Assert.Equal([points[0].Id, points[2].Id], await _lab.IdsAsync());
     }
 
-    /// <summary>A prune that has decided, and stands at its first delete until the gate opens.</summary>
+    /// <summary>A prune that has made its plan and waits at its first delete until the gate opens.</summary>
     private (Task<PruneReport> Prune, TaskCompletionSource Gate) Stalled()
     {
         var (faults, gate) = (new FaultScript(), new TaskCompletionSource());

@@ -41,7 +41,7 @@ internal static class Nights
     public static Task<PruneReport> PruneAsync(this PointLab lab, IObjectStore store) =>
         lab.Pruner(NewestAlone, store).RunAsync(int.MaxValue, Cancellation);
 
-    /// <summary>Every id under which anything at all lies.</summary>
+    /// <summary>Every id that has at least one object.</summary>
     public static async Task<IReadOnlyList<RecoveryPointId>> IdsAsync(this PointLab lab)
     {
         var ids = new SortedSet<RecoveryPointId>();

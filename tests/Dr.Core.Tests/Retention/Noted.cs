@@ -2,5 +2,5 @@ using Dr.Retention;
 
 namespace Dr.Core.Tests.Retention;
 
-/// <summary>A point as somebody writes it down who looks at the calendar on the wall.</summary>
+/// <summary>A point recorded with its local calendar date.</summary>
 internal sealed record Noted(DateOnly Day, PointFacts Point);

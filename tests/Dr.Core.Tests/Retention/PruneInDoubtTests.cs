@@ -8,7 +8,7 @@ using Dr.Testing.Stores;
 
 namespace Dr.Core.Tests.Retention;
 
-/// <summary>What a store does not give, or gives otherwise than it was signed, costs no good point.</summary>
+/// <summary>Unreadable or altered objects never cause a good point to be removed.</summary>
 public sealed class PruneInDoubtTests : IDisposable
 {
     private readonly PointLab _lab = new();
@@ -24,7 +24,7 @@ public sealed class PruneInDoubtTests : IDisposable
     [InlineData(2, "proofs/")]
     [InlineData(1, "holds/")]
     [InlineData(2, "holds/")]
-    public async Task After_a_listing_that_broke_off_nothing_goes(int nth, string folder)
+    public async Task Nothing_is_removed_after_an_aborted_listing(int nth, string folder)
     {
         var points = await _lab.NightsAsync(3);
         await _lab.Holds().HoldAsync(points[0].Id, "a test", "test", Cancellation);
@@ -38,7 +38,7 @@ public sealed class PruneInDoubtTests : IDisposable
     }
 
     [Fact]
-    public async Task A_point_of_which_the_store_does_not_give_a_proof_stays_and_no_other_goes_for_it()
+    public async Task A_point_with_an_unreadable_proof_stays_and_no_other_is_removed_in_its_place()
     {
         var points = await _lab.NightsAsync(4);
         await _lab.ProveAsync(points[0], ProofLevel.Proven, passed: true);
@@ -48,7 +48,7 @@ public sealed class PruneInDoubtTests : IDisposable
 
         var report = await _lab.PruneAsync(faults);
 
-        // of those that can be judged, the first is the newest proven and the third the newest
+        // of those that can be evaluated, the first is the newest proven and the third the newest
         Assert.Equal([points[1].Id], report.Removed);
         Assert.Equal(
             ("point.unread", $"{points[3].Id}"),
@@ -58,7 +58,7 @@ public sealed class PruneInDoubtTests : IDisposable
     }
 
     [Fact]
-    public async Task A_listing_that_forgot_a_manifest_makes_no_remains_of_its_point()
+    public async Task A_listing_that_omits_a_manifest_does_not_turn_its_point_into_leftovers()
     {
         var points = await _lab.NightsAsync(2);
         var store = new ForgetfulObjectStore(_lab.Store, _lab.Layout.Manifest(points[0].Id));
@@ -70,7 +70,7 @@ public sealed class PruneInDoubtTests : IDisposable
     }
 
     [Fact]
-    public async Task A_point_whose_objects_are_gone_is_told_and_takes_the_place_of_no_good_one()
+    public async Task A_point_with_missing_objects_is_reported_and_displaces_no_good_one()
     {
         var points = await _lab.NightsAsync(3);
         var lost = points[2].Manifest.Artifacts[0].Key;
@@ -86,7 +86,7 @@ public sealed class PruneInDoubtTests : IDisposable
     }
 
     [Fact]
-    public async Task A_point_that_comes_while_a_plan_is_made_is_whole_whatever_the_clock_said_that_dated_it()
+    public async Task A_point_added_during_planning_stays_intact_whatever_its_timestamp()
     {
         var (faults, gate) = (new FaultScript(), new TaskCompletionSource());
         faults.On(StoreVerb.List, about: "proofs/").HoldUntil(gate.Task);
@@ -102,7 +102,7 @@ public sealed class PruneInDoubtTests : IDisposable
     }
 
     [Fact]
-    public async Task A_point_whose_manifest_cannot_be_believed_is_told_and_not_touched()
+    public async Task A_point_with_an_untrusted_manifest_is_reported_and_not_touched()
     {
         var points = await _lab.NightsAsync(3);
         _lab.Damage(points[0]);

@@ -6,11 +6,11 @@ namespace Dr.Core.Tests.Retention;
 public sealed class PruneLimitTests
 {
     [Fact]
-    public void After_a_clock_that_ran_ahead_only_what_came_since_the_last_prune_counts_as_new()
+    public void After_a_clock_ran_ahead_only_points_added_since_the_last_prune_count_as_new()
     {
         var now = new DateTimeOffset(2026, 11, 22, 4, 0, 0, TimeSpan.Zero);
         var ahead = Histories.Point(now.AddYears(1));
-        // the ids that follow lie behind that one, within seconds
+        // the following ids sort after that one, within seconds
         var nights = Enumerable
             .Range(0, 30)
             .Select(night => new PointFacts(

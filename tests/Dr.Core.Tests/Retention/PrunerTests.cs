@@ -7,7 +7,7 @@ using Dr.Verification;
 
 namespace Dr.Core.Tests.Retention;
 
-/// <summary>A prune that dies, meets other runs, or is to remove much.</summary>
+/// <summary>A prune that is killed, overlaps with other runs, or has many points to remove.</summary>
 public sealed class PrunerTests : IDisposable
 {
     private readonly PointLab _lab = new();
@@ -17,7 +17,7 @@ public sealed class PrunerTests : IDisposable
     public void Dispose() => _lab.Dispose();
 
     [Fact]
-    public async Task Killed_after_any_delete_it_leaves_whole_points_only_and_the_next_run_does_the_rest()
+    public async Task A_prune_killed_after_any_delete_leaves_only_complete_points_and_the_next_run_finishes()
     {
         var deaths = 0;
         for (var finished = false; !finished; deaths++)
@@ -40,12 +40,12 @@ public sealed class PrunerTests : IDisposable
             Assert.Equal([points[^1].Id], await lab.IdsAsync());
         }
 
-        // two points of a manifest, a signature, a proof with its own, and two artifacts
+        // two points, each with a manifest, a proof, their signatures and two artifacts
         Assert.InRange(deaths, 12, 30);
     }
 
     [Fact]
-    public async Task What_a_killed_prune_left_of_a_suspect_point_is_not_taken_for_a_point_that_lost_its_manifest()
+    public async Task Leftovers_of_a_suspect_point_after_a_killed_prune_are_not_mistaken_for_a_lost_manifest()
     {
         // a good point in its place would stay
         var policy = Nights.NewestAlone with
@@ -59,7 +59,7 @@ public sealed class PrunerTests : IDisposable
             foreach (var point in points.Take(3))
             {
                 await lab.ProveAsync(point, ProofLevel.Opened, passed: false);
-                // read again where nobody has its key
+                // read again on a machine without its key
                 await lab.ProveAsync(point, ProofLevel.Stored, passed: true);
             }
 
@@ -74,7 +74,7 @@ public sealed class PrunerTests : IDisposable
     }
 
     [Fact]
-    public async Task What_a_dead_capture_left_goes_after_two_days_also_where_a_clock_that_ran_ahead_has_dated_it()
+    public async Task Leftovers_of_a_dead_capture_are_removed_after_two_days_even_if_dated_in_the_future()
     {
         var id = Histories.Id(_lab.Clock.GetUtcNow().AddYears(1));
         await _lab.Store.PutAsync($"{_lab.Layout.InPoint(id, "etcd/snapshot.db.zst.age")}", [1], Cancellation);
@@ -86,7 +86,7 @@ public sealed class PrunerTests : IDisposable
     }
 
     [Fact]
-    public async Task Nothing_goes_while_another_run_is_at_work()
+    public async Task Nothing_is_removed_while_another_run_holds_the_lease()
     {
         await _lab.NightsAsync(2);
         await using var lease = await _lab.Leases().AcquireAsync("backup", Cancellation);
@@ -97,7 +97,7 @@ public sealed class PrunerTests : IDisposable
     }
 
     [Fact]
-    public async Task A_prune_whose_lease_ran_out_removes_no_further_point()
+    public async Task A_prune_whose_lease_expired_removes_no_further_point()
     {
         var points = await _lab.NightsAsync(3);
         var (faults, gate) = (new FaultScript(), new TaskCompletionSource());
@@ -120,7 +120,7 @@ public sealed class PrunerTests : IDisposable
     }
 
     [Fact]
-    public async Task A_point_that_goes_since_a_newer_one_was_proven_should_not_have_gone_before()
+    public async Task A_point_displaced_by_a_newly_proven_one_was_not_due_for_removal_earlier()
     {
         var old = await _lab.NightsAsync(2);
         await _lab.ProveAsync(old[0], ProofLevel.Proven, passed: true);
@@ -134,7 +134,7 @@ public sealed class PrunerTests : IDisposable
     }
 
     [Fact]
-    public async Task Unattended_no_more_goes_at_once_than_was_said()
+    public async Task An_unattended_prune_removes_no_more_than_its_limit()
     {
         var points = await _lab.NightsAsync(5);
 

@@ -3,7 +3,7 @@ using Dr.Retention;
 
 namespace Dr.Core.Tests.Retention;
 
-/// <summary>Four years of nights, pruned every night, against somebody who writes down every point and counts on a calendar.</summary>
+/// <summary>Four years of nights, pruned every night, compared with an independent calendar-based count.</summary>
 public sealed class RetentionOverYearsTests
 {
     private static readonly TimeZoneInfo s_berlin = TimeZoneInfo.FindSystemTimeZoneById("Europe/Berlin");

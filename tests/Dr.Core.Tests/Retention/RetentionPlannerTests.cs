@@ -46,7 +46,7 @@ public sealed class RetentionPlannerTests
     }
 
     [Fact]
-    public void A_proven_point_stands_for_its_day_before_a_newer_one_that_is_not()
+    public void A_proven_point_represents_its_day_rather_than_a_newer_unproven_one()
     {
         var proven = Histories.Point(Night(1));
         var later = Histories.Point(Night(1).AddHours(9), PointState.Stored);
@@ -58,7 +58,7 @@ public sealed class RetentionPlannerTests
     }
 
     [Fact]
-    public void A_point_without_its_keys_does_not_stand_for_the_week()
+    public void A_point_without_its_keys_does_not_represent_the_week()
     {
         var whole = Histories.Point(Night(1));
         var later = Histories.Point(Night(1).AddHours(9)) with { IsDegraded = true };
@@ -69,7 +69,7 @@ public sealed class RetentionPlannerTests
     }
 
     [Fact]
-    public void However_many_nights_lack_something_the_last_whole_point_stays()
+    public void The_last_complete_point_stays_after_any_number_of_incomplete_nights()
     {
         var degraded = Enumerable.Range(0, 9).Select(night => Histories.Point(Night(night)) with { IsDegraded = true });
         var whole = new[] { 9, 10 }.Select(night => Histories.Point(Night(night))).ToList();
@@ -81,7 +81,7 @@ public sealed class RetentionPlannerTests
     }
 
     [Fact]
-    public void However_many_suspect_nights_push_no_good_point_out()
+    public void No_number_of_suspect_nights_displaces_a_good_point()
     {
         var suspect = Enumerable.Range(0, 10).Select(night => Histories.Point(Night(night), PointState.Suspect));
         var good = Enumerable.Range(10, 5).Select(night => Histories.Point(Night(night), PointState.Verified)).ToList();
@@ -93,10 +93,10 @@ public sealed class RetentionPlannerTests
     }
 
     [Fact]
-    public void Points_from_a_clock_that_ran_ahead_take_nobodys_place()
+    public void Points_dated_in_the_future_displace_no_other_point()
     {
         var ahead = Histories.Point(s_now.AddYears(70));
-        // the ids that follow lie behind that one, within seconds: their days are right all the same
+        // the following ids sort after that one, within seconds, but their days are still correct
         var nights = Enumerable
             .Range(0, 5)
             .Select(night => new PointFacts(
@@ -112,7 +112,7 @@ public sealed class RetentionPlannerTests
     }
 
     [Fact]
-    public void A_day_is_that_of_the_policys_time_zone()
+    public void Days_use_the_time_zone_of_the_policy()
     {
         // 00:30 and 23:30 in Berlin on the 21st; the first is still the 20th in UTC
         var first = Histories.Point(new DateTimeOffset(2026, 11, 20, 23, 30, 0, TimeSpan.Zero));
@@ -146,7 +146,7 @@ public sealed class RetentionPlannerTests
     }
 
     [Fact]
-    public void What_has_no_manifest_goes_once_it_is_surely_dead()
+    public void Objects_without_a_manifest_are_removed_once_their_capture_is_certainly_dead()
     {
         var atWork = new Remains(Histories.Id(s_now.AddHours(-30)), 1, s_now.AddHours(-30), WasPoint: false);
         var dead = new Remains(Histories.Id(s_now.AddHours(-50)), 1, s_now.AddHours(-50), WasPoint: false);
@@ -158,11 +158,11 @@ public sealed class RetentionPlannerTests
     }
 
     [Fact]
-    public void Artifacts_of_a_good_night_whose_manifest_was_lost_are_told_and_not_touched()
+    public void Artifacts_of_a_good_night_whose_manifest_was_lost_are_reported_and_not_touched()
     {
         var points = new[] { 0, 2, 3 }.Select(night => Histories.Point(Night(night))).ToList();
         var lost = new Remains(Histories.Id(Night(1)), 1, Night(1), WasPoint: true);
-        // the policy would not keep this one: it is what an ended prune left
+        // the policy would not keep this one: an interrupted prune left it
         var pruned = new Remains(Histories.Id(Night(9)), 1, Night(9), WasPoint: true);
 
         var plan = Plan(s_twoDays with { Daily = 3 }, Histories.Facts(points, remains: [lost, pruned]));

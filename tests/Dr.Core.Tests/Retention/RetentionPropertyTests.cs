@@ -5,13 +5,13 @@ using FsCheck.Fluent;
 
 namespace Dr.Core.Tests.Retention;
 
-/// <summary>Histories and policies that nobody would think of.</summary>
+/// <summary>Randomly generated histories and policies.</summary>
 public sealed class RetentionPropertyTests
 {
     private static readonly DateTimeOffset s_begin = new(2024, 1, 1, 0, 0, 0, TimeSpan.Zero);
 
     [Fact]
-    public void What_must_never_go_stays() =>
+    public void Protected_points_are_never_removed() =>
         ForAll(sample =>
         {
             var stays = sample.Plan().Staying().ToHashSet();
@@ -24,7 +24,7 @@ public sealed class RetentionPropertyTests
         });
 
     [Fact]
-    public void A_prune_that_was_ended_anywhere_and_runs_again_keeps_the_same() =>
+    public void A_prune_interrupted_anywhere_and_rerun_keeps_the_same_points() =>
         ForAll(sample =>
         {
             var plan = sample.Plan();
@@ -38,7 +38,7 @@ public sealed class RetentionPropertyTests
         });
 
     [Fact]
-    public void A_new_suspect_point_removes_no_good_one_and_any_new_point_at_most_one_a_rule() =>
+    public void A_new_suspect_point_removes_no_good_one_and_any_new_point_at_most_one_per_rule() =>
         ForAll(sample =>
         {
             var before = sample.Plan().Staying();

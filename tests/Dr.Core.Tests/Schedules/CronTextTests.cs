@@ -31,7 +31,7 @@ public sealed class CronTextTests
     [InlineData("*/90 2 * * *", "the minute '*/90' has a step that is not within 1 to 59")]
     [InlineData("0 2 L * *", "the day of the month 'L' is not within 1 to 31")]
     [InlineData("0 2 * FEBRUARY *", "the month 'FEBRUARY' is not within 1 to 12")]
-    public void What_is_wrong_is_told_with_the_field_that_it_is_in(string text, string why) =>
+    public void An_error_names_the_invalid_field(string text, string why) =>
         Assert.Contains(
             why,
             Assert.Throws<FormatException>(() => CronText.Parse(text)).Message,

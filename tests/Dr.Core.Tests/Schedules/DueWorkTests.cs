@@ -36,7 +36,7 @@ public sealed class DueWorkTests
     }
 
     [Fact]
-    public void A_proof_that_came_first_does_not_stand_for_the_verification_that_reads_old_points_too()
+    public void An_earlier_proof_does_not_replace_the_verification_that_also_reads_old_points()
     {
         _store.Backup(s_two);
         _store.Prove(ProofLevel.Proven, s_two.AddHours(1));
@@ -45,7 +45,7 @@ public sealed class DueWorkTests
     }
 
     [Fact]
-    public void Where_no_new_point_comes_the_old_ones_are_read_on_once_a_day_after_the_hours_of_the_backup()
+    public void Without_new_points_old_ones_are_verified_daily_after_the_backup_window()
     {
         _store.Backup(s_two);
         var made = s_two.AddMinutes(5);
@@ -58,14 +58,14 @@ public sealed class DueWorkTests
             Assert.Equal(due, At(due.AddHours(6)).Verification);
             Assert.Equal(due, At(due.AddHours(23)).Verification);
 
-            // what it finds is told, and no reason to read the same again at once
+            // findings are reported, and do not cause an immediate reread
             _store.Prove(ProofLevel.Opened, due.AddHours(23), passed: day != 2);
             Assert.Null(At(due.AddHours(23.5)).Verification);
         }
     }
 
     [Fact]
-    public void A_point_in_which_damage_was_found_is_not_proven_as_well_and_a_second_one_is_made_but_no_third()
+    public void A_damaged_point_is_not_proven_and_causes_a_second_backup_but_no_third()
     {
         _store.Backup(s_two);
         _store.Prove(ProofLevel.Opened, s_two.AddHours(1), passed: false);
@@ -79,7 +79,7 @@ public sealed class DueWorkTests
     }
 
     [Fact]
-    public void A_proof_with_a_time_of_its_own_is_made_once_a_time_of_what_is_the_newest_then()
+    public void A_proof_with_its_own_schedule_runs_once_per_occurrence_on_the_newest_point()
     {
         var weekly = _policy with { ProofAfterBackup = false };
         _store.Backup(s_two);
@@ -95,7 +95,7 @@ public sealed class DueWorkTests
     }
 
     [Fact]
-    public void A_drill_is_due_until_one_was_held_where_there_was_a_point_to_hold_it_on()
+    public void A_drill_is_due_until_one_has_run_provided_that_a_point_exists()
     {
         _store.Backup(s_two);
         var (quarter, now) = (s_two.AddDays(1), s_two.AddDays(3));
@@ -110,7 +110,7 @@ public sealed class DueWorkTests
     }
 
     [Fact]
-    public void Where_missed_times_are_left_a_restart_is_no_missed_time()
+    public void If_missed_times_are_skipped_a_restart_does_not_count_as_a_missed_time()
     {
         var skip = _policy with { MakesUpMissed = false };
 
@@ -119,7 +119,7 @@ public sealed class DueWorkTests
     }
 
     [Fact]
-    public void A_clock_that_was_years_ahead_ends_neither_backups_nor_makes_proofs_for_ever()
+    public void A_clock_that_was_years_ahead_neither_stops_backups_nor_causes_endless_proofs()
     {
         _store.Backup(s_two.AddYears(5));
         Assert.Equal(s_two, At(s_two.AddHours(1)).Backup);
@@ -128,7 +128,7 @@ public sealed class DueWorkTests
         _store.Prove(ProofLevel.Proven, s_two.AddHours(1));
         Assert.Equal(new DueWork(s_two, null, null), At(s_two.AddHours(2)));
 
-        // the next one comes behind it, and nothing that was said of the other counts for it
+        // the next point sorts after it, and the checks of the other point do not count for it
         _store.Backup(s_two.AddHours(2));
         var made = s_two.AddHours(2).AddMinutes(5);
         Assert.Equal(new DueWork(null, made, made), At(s_two.AddHours(3)));
@@ -142,7 +142,7 @@ public sealed class DueWorkTests
     {
         _store.Backup(s_two.AddSeconds(2));
 
-        // five minutes earlier than it was: two o'clock comes again
+        // the clock is set back five minutes, so two o'clock occurs again
         Assert.Null(At(s_two.AddMinutes(-5)).Backup);
         Assert.Null(At(s_two).Backup);
     }

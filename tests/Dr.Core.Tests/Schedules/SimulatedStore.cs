@@ -8,7 +8,7 @@ using Dr.Retention;
 
 namespace Dr.Core.Tests.Schedules;
 
-/// <summary>What a store says of one cluster, without one: for rules that are tried over years.</summary>
+/// <summary>Simulates the listing of one cluster without a store, to test rules over years.</summary>
 internal sealed class SimulatedStore(ClusterName cluster)
 {
     private static readonly CreatedBy s_by = new("dr-test", "0", "test");
@@ -24,7 +24,7 @@ internal sealed class SimulatedStore(ClusterName cluster)
     private readonly List<CatalogEntry> _points = [];
     private readonly List<PointFacts> _made = [];
 
-    /// <summary>Every point that there ever was, oldest first.</summary>
+    /// <summary>Every point ever created, oldest first.</summary>
     public IReadOnlyList<PointFacts> Made => _made;
 
     public CatalogListing Listing => new([.. _points], [], []);

@@ -14,8 +14,8 @@ using Dr.Verification;
 
 namespace Dr.Core.Tests.Schedules;
 
-/// <summary>A cluster for which all that is due is really done, by the code that the service calls, in a store in memory.</summary>
-/// <remarks>Two things are given: what etcd would have sent, and how a restore into servers ended.</remarks>
+/// <summary>A cluster whose due jobs really run, with the code that the service calls, in an in-memory store.</summary>
+/// <remarks>Two things are faked: the data from etcd, and the result of a restore into servers.</remarks>
 internal sealed class UnattendedCluster : IDisposable
 {
     private static readonly TimeSpan s_surelyDead = TimeSpan.FromDays(2);
@@ -39,7 +39,7 @@ internal sealed class UnattendedCluster : IDisposable
 
     public RetentionPolicy Retention { get; set; } = new();
 
-    /// <summary>When a prune last left points for later, as more were to go than new ones make superfluous. Null: none ever did.</summary>
+    /// <summary>When a prune last postponed removals because more points were due than new ones displace. Null if never.</summary>
     public DateTimeOffset? PostponedAt { get; private set; }
 
     /// <summary>Every point that was ever listed, as it was seen last; oldest first.</summary>
@@ -51,8 +51,8 @@ internal sealed class UnattendedCluster : IDisposable
 
     public void Dispose() => _lab.Dispose();
 
-    /// <summary>Does what is due, until nothing is or something fails: the next look tries that again.</summary>
-    /// <param name="last">When the schedule last wanted a backup.</param>
+    /// <summary>Runs due jobs until none is left or one fails. The next poll retries it.</summary>
+    /// <param name="last">The last scheduled backup time.</param>
     public async Task LookAsync(DateTimeOffset now, DateTimeOffset last)
     {
         _lab.Clock.SetUtcNow(now);
@@ -65,11 +65,11 @@ internal sealed class UnattendedCluster : IDisposable
         }
         catch (DrException exception) when (exception is StoreException or SourceUnavailableException)
         {
-            // The next look finds the same due.
+            // The next poll finds the same job due.
         }
     }
 
-    /// <summary>The store is away: whatever is tried fails, and changes nothing.</summary>
+    /// <summary>The store is unavailable: every attempt fails and changes nothing.</summary>
     public async Task LookInVainAsync(DateTimeOffset now)
     {
         _lab.Clock.SetUtcNow(now);
@@ -115,13 +115,13 @@ internal sealed class UnattendedCluster : IDisposable
         return listing;
     }
 
-    /// <summary>At one in eight the cluster does not answer. At one in eight a put breaks off in its middle, or its answer is lost.</summary>
+    /// <summary>One time in eight the cluster does not respond. One time in eight a put is cut off or its response is lost.</summary>
     private Task BackUpWithLuckAsync()
     {
         var luck = _random.Next(16);
         if (luck is 2 or 3)
         {
-            // the lease, the snapshot, the contents; manifest and first proof, each behind its signature
+            // the lease, the snapshot, the contents; manifest and first proof, each after its signature
             var put = Faults.On(StoreVerb.Put, 1 + _random.Next(7));
             if (luck == 2)
             {
@@ -139,7 +139,7 @@ internal sealed class UnattendedCluster : IDisposable
 
     private Task BackUpAsync(ISource source) => _lab.Backup(_store, source).RunAsync(Cancellation);
 
-    /// <summary>One snapshot in sixteen has rotted since it was sealed.</summary>
+    /// <summary>One snapshot in sixteen has been corrupted since it was sealed.</summary>
     private async Task VerifyAsync(RecoveryPoint point)
     {
         var isRotten = _random.Next(16) == 0;
@@ -156,7 +156,7 @@ internal sealed class UnattendedCluster : IDisposable
         await _lab.ProveAsync(point, ProofLevel.Opened, report.Passed);
     }
 
-    /// <summary>One restore in sixteen gives something else than was captured. One prune in sixteen is killed at a delete.</summary>
+    /// <summary>One restore in sixteen differs from what was captured. One prune in sixteen is killed at a delete.</summary>
     private async Task ProveAsync(RecoveryPoint point)
     {
         var isEqual = _random.Next(16) > 0;
@@ -183,7 +183,7 @@ internal sealed class UnattendedCluster : IDisposable
         var listing = await ListAsync();
         var all = _made.Values.Select(point => new Noted(DateOnly.FromDateTime(point.StartedAt.UtcDateTime), point));
         Assert.Equal(CalendarCount.Of([.. all], Retention), listing.Points.Select(entry => entry.Point.Id).Reverse());
-        // what captures that died, and prunes that were killed, have left
+        // leftovers of dead captures and killed prunes
         Assert.DoesNotContain(listing.Unfinished, id => _lab.Clock.GetUtcNow() - id.Time > s_surelyDead);
     }
 

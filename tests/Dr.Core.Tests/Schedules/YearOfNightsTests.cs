@@ -6,37 +6,37 @@ using Dr.Testing;
 
 namespace Dr.Core.Tests.Schedules;
 
-/// <summary>A year of nights by a clock that is moved: what is due, what is made of it, and what may go.</summary>
+/// <summary>A year of nights on a simulated clock: what is due, what is created, and what may be removed.</summary>
 /// <remarks>
-/// No service and no queue are at work here. One service does a night of 200 real clusters in <c>ManyClustersTests</c>, and a year of
-/// nights of four in <c>bench/run.sh service</c>. Clusters are tried beside each other: a year of them keeps one processor busy for a minute.
+/// No service or queue runs here. One service runs a night of 200 real clusters in <c>ManyClustersTests</c>, and a year of
+/// nights of four in <c>bench/run.sh service</c>. Clusters are tested in parallel: a year of them keeps one CPU busy for a minute.
 /// </remarks>
 public sealed class YearOfNightsTests
 {
     private static readonly DateTimeOffset s_begin = new(2027, 6, 1, 2, 0, 0, TimeSpan.Zero);
 
-    // when somebody makes the rules of the real clusters stricter
+    // when the retention rules of the real clusters become stricter
     private static readonly DateTimeOffset s_stricter = s_begin.AddDays(330);
     private static readonly SchedulePolicy s_schedule = SchedulePolicy.Default with { Jitter = TimeSpan.FromHours(3) };
     private static readonly DueWork s_nothing = new(null, null, null);
 
     /// <summary>
-    /// The rules alone. The number of each cluster is its seed. At one look in eight the cluster does not answer; of eight checks of a point one cannot be made and
-    /// one finds damage.
+    /// The rules alone. The number of each cluster is its seed. In one poll in eight the cluster does not respond. Of eight checks
+    /// of a point, one cannot run and one finds damage.
     /// </summary>
     [Theory]
     [InlineData(16)]
     [InlineData(200, Traits = [Tier.Name, Tier.Slow])]
-    public void Every_night_gets_one_good_point_if_it_can_and_what_stays_is_exact_to_the_point_whatever_fails(
+    public void Every_night_gets_one_good_point_if_possible_and_retention_is_exact_despite_failures(
         int clusters
     ) => Parallel.For(0, clusters, KeepsTheRulesForAYear);
 
-    /// <summary>The same rules with all that follows from them, see <see cref="UnattendedCluster"/>, for the first of the clusters.</summary>
+    /// <summary>The same rules with all their effects, see <see cref="UnattendedCluster"/>, for the first of the clusters.</summary>
     /// <remarks>With <c>DR_WHOLE_YEAR=1</c> for 200 of them.</remarks>
     [Theory]
     [InlineData(1)]
     [InlineData(12, Traits = [Tier.Name, Tier.Slow])]
-    public Task Signed_points_of_a_year_are_made_once_a_night_and_stay_exactly_as_long_as_they_should(int clusters) =>
+    public Task Signed_points_of_a_year_are_made_once_a_night_and_kept_exactly_as_long_as_required(int clusters) =>
         Parallel.ForAsync(
             0,
             Environment.GetEnvironmentVariable("DR_WHOLE_YEAR") == "1" ? 200 : clusters,
@@ -61,7 +61,7 @@ public sealed class YearOfNightsTests
         }
 
         Assert.Equal(nights.Count, CountNights(number, store.Made));
-        // a check that cannot be made is tried again at the next look: hardly any point is left without its proof
+        // a check that cannot run is retried at the next poll, so hardly any point is left without its proof
         Assert.InRange(store.Made.Count(IsUnproven), 0, 10);
     }
 
@@ -83,10 +83,10 @@ public sealed class YearOfNightsTests
         }
 
         cluster.Faults.AssertAllExercised();
-        // a night has four looks, and hardly ever do all of them fail
+        // a night has four polls, and they hardly ever all fail
         Assert.InRange(CountNights(number, cluster.Made), 355, 366);
         Assert.InRange(cluster.Made.Count(IsUnproven), 0, 5);
-        // then more points are to go than a prune takes, and within four weeks all are gone. Others have too few for that
+        // then more points are due than one prune removes, and all are gone within four weeks. Other clusters have too few for that
         if (retention is { Daily: >= 6, Monthly: >= 6 })
         {
             Assert.InRange(cluster.PostponedAt ?? default, s_stricter, s_stricter.AddDays(28));
@@ -121,7 +121,7 @@ public sealed class YearOfNightsTests
         return first.AddDays(Math.Floor((now - first).TotalDays));
     }
 
-    /// <summary>Those that have a point: each has one, or a second one after one that is damaged.</summary>
+    /// <summary>Counts the nights with a point. Each has one, or a second one after a damaged one.</summary>
     /// <param name="made">Oldest first.</param>
     private static int CountNights(int number, IEnumerable<PointFacts> made)
     {
@@ -135,7 +135,7 @@ public sealed class YearOfNightsTests
 
     private static bool IsUnproven(PointFacts point) => point.State is PointState.Stored or PointState.Verified;
 
-    /// <summary>Does what is due, until nothing is or something fails: the next look tries that again.</summary>
+    /// <summary>Runs due jobs until none is left or one fails. The next poll retries it.</summary>
     private static void Work(
         SimulatedStore store,
         RetentionPolicy retention,

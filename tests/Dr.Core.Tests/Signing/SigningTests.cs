@@ -24,7 +24,7 @@ public sealed class SigningTests : IDisposable
     }
 
     [Fact]
-    public void A_signature_fits_its_content_and_key_only()
+    public void A_signature_matches_only_its_content_and_key()
     {
         using var other = SigningKey.New(Samples.Random);
         byte[] content = [1, 2, 3];

@@ -45,7 +45,7 @@ public sealed class FaultyObjectStoreTests : ObjectStoreConformance
     }
 
     [Fact]
-    public async Task A_put_whose_answer_is_lost_failed_and_is_there()
+    public async Task A_put_whose_response_is_lost_fails_but_stores_the_object()
     {
         var script = new FaultScript();
         script.On(StoreVerb.Put).LoseAnswer();
@@ -69,7 +69,7 @@ public sealed class FaultyObjectStoreTests : ObjectStoreConformance
     }
 
     [Fact]
-    public void A_fault_that_never_struck_fails_the_test()
+    public void A_fault_that_was_never_triggered_fails_the_test()
     {
         var script = new FaultScript();
         script.On(StoreVerb.Delete, nth: 3).Fail();

@@ -6,7 +6,7 @@ namespace Dr.Core.Tests.Stores;
 public sealed class PaceTests
 {
     [Fact]
-    public async Task Streams_that_share_a_pace_are_together_no_quicker_than_it_and_hardly_slower()
+    public async Task Streams_that_share_a_rate_limit_together_run_at_just_below_that_limit()
     {
         var clock = new SkippingClock();
         var pace = new Pace(bytesPerSecond: 4 << 20, clock);
@@ -35,7 +35,7 @@ public sealed class PaceTests
     }
 
     [Fact]
-    public async Task Whoever_closes_a_slowed_stream_closes_the_connection_below_it()
+    public async Task Closing_a_throttled_stream_closes_the_underlying_connection()
     {
         var content = new MemoryStream();
 

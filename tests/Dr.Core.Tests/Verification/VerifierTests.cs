@@ -106,7 +106,7 @@ public sealed class VerifierTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Without_a_fitting_identity_opening_could_not_be_told_and_is_no_finding()
+    public async Task Without_a_matching_identity_opening_is_inconclusive_and_not_a_finding()
     {
         var verifier = new Verifier(_store, _lab.Layout, [], _lab.Silent);
 
@@ -117,7 +117,7 @@ public sealed class VerifierTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_store_that_cannot_be_read_is_no_finding_either()
+    public async Task An_unreadable_store_is_not_a_finding()
     {
         var script = new FaultScript();
         script.On(StoreVerb.Open).Fail();
@@ -132,7 +132,7 @@ public sealed class VerifierTests : IAsyncLifetime
     [Theory]
     [InlineData(VerificationDepth.Stored)]
     [InlineData(VerificationDepth.Opened)]
-    public async Task What_a_prune_removed_meanwhile_is_no_point_any_more_and_not_a_damaged_one(VerificationDepth depth)
+    public async Task A_point_pruned_during_verification_is_gone_and_not_damaged(VerificationDepth depth)
     {
         foreach (var key in await _store.KeysAsync(_lab.Layout.PointsPrefix, CancellationToken.None))
         {
@@ -148,7 +148,7 @@ public sealed class VerifierTests : IAsyncLifetime
     [InlineData(Severity.Notice, false, null)]
     [InlineData(Severity.Warning, false, ErrorCode.Degraded)]
     [InlineData(Severity.Critical, true, ErrorCode.Damaged)]
-    public void What_could_not_be_told_is_told_and_is_no_damage(Severity severity, bool isDamage, ErrorCode? code)
+    public void An_inconclusive_check_is_reported_and_is_not_damage(Severity severity, bool isDamage, ErrorCode? code)
     {
         var finding = new Finding(severity, "a.test", "", "") { IsDamage = isDamage };
 
