@@ -10,7 +10,7 @@ using Dr.Testing.Servers;
 
 namespace Dr.Application.Tests.Configuration;
 
-/// <summary>dr.yaml and its page say the same.</summary>
+/// <summary>dr.yaml matches its documentation.</summary>
 public sealed partial class DrConfigurationTests : IDisposable
 {
     private const string EtcdTls = "      tls:\n        ca: /etc/dr/etcd/ca.pem\n";
@@ -41,7 +41,7 @@ public sealed partial class DrConfigurationTests : IDisposable
         Assert.Equal("/var/lib/dr", configuration.State);
     }
 
-    /// <summary>An unknown key makes the reader say which keys it knows: in every section these are the documented ones.</summary>
+    /// <summary>An unknown key makes the reader list the known keys. In every section, these must be the documented ones.</summary>
     [Theory]
     [InlineData("Keys of the file", "~: 1")]
     [InlineData("`clusters[]`", "clusters:\n  - ~: 1")]
@@ -139,7 +139,7 @@ public sealed partial class DrConfigurationTests : IDisposable
     }
 
     [Fact]
-    public void A_cluster_says_only_what_is_different_and_mistakes_in_times_are_told_together()
+    public void A_cluster_overrides_only_what_differs_and_schedule_errors_are_reported_together()
     {
         const string File = "schedule: {backup: 0 3 * * *, jitter: 1h}\n";
         const string Cluster = "  - name: production\n    schedule: {jitter: 2h, proof: never, missed: skip}\n";
@@ -159,7 +159,7 @@ public sealed partial class DrConfigurationTests : IDisposable
     }
 
     [Fact]
-    public void Two_clusters_in_one_folder_of_manifests_would_remove_each_other_s()
+    public void Two_clusters_cannot_share_one_manifests_folder()
     {
         const string Objects = "objects: {kubeconfig: k, git: {generic: trees/generic}}";
         const string Text = $"clusters:\n  - name: staging\n    {Objects}\n  - name: production\n    {Objects}\n";
@@ -206,7 +206,7 @@ public sealed partial class DrConfigurationTests : IDisposable
     [InlineData("days: 14", "days: 0", "1 to 36500")]
     [InlineData("mode: governance", "mode: Governance", "use governance or compliance")]
     [InlineData("name: production", "name: Production", "is not a valid cluster name")]
-    public void Mistakes_that_no_single_key_shows_are_found(string from, string to, string problem)
+    public void Errors_that_involve_several_keys_are_found(string from, string to, string problem)
     {
         var text = Example.Replace(from, to);
         if (problem.Length == 0)

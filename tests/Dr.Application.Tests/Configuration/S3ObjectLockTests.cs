@@ -11,12 +11,12 @@ using Dr.Testing.Stores;
 
 namespace Dr.Application.Tests.Configuration;
 
-/// <summary>What <c>objectLock</c> promises, on each server that can lock: they answer in different ways.</summary>
+/// <summary>The guarantees of <c>objectLock</c> on each server that supports locks. The servers respond differently.</summary>
 public abstract class S3ObjectLockTests
 {
     protected static CancellationToken Cancellation => TestContext.Current.CancellationToken;
 
-    /// <summary>A new bucket, as its owner opens it.</summary>
+    /// <summary>A new bucket, opened as its owner.</summary>
     protected abstract Task<S3StoreOptions> BucketAsync(bool objectLock);
 
     [Theory]
@@ -111,7 +111,7 @@ public sealed class MinioObjectLockTests(SharedMinio shared) : S3ObjectLockTests
 public sealed class RadosObjectLockTests(SharedRadosGateway shared) : S3ObjectLockTests
 {
     [Fact]
-    public async Task A_server_that_forgets_to_refuse_a_second_put_is_found_out_with_the_setting_that_helps()
+    public async Task A_server_that_accepts_a_second_put_is_detected_and_the_hint_names_the_setting()
     {
         using var store = S3TestStores.Open(await BucketAsync(objectLock: true));
         using var lab = new PointLab(store);

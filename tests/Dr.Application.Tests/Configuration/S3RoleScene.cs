@@ -12,7 +12,7 @@ public abstract class S3RoleScene : IAsyncLifetime
 {
     private readonly List<IDisposable> _opened = [];
 
-    /// <summary>The bucket, as its owner opens it, who is none of the four.</summary>
+    /// <summary>The bucket, opened as its owner, who is not one of the four users.</summary>
     public S3StoreOptions Options { get; private set; } = null!;
 
     /// <summary>Keys, and the store as the owner of the bucket sees it.</summary>
@@ -26,7 +26,7 @@ public abstract class S3RoleScene : IAsyncLifetime
         _opened.AddRange([store, Lab]);
     }
 
-    /// <summary>Makes bucket and users.</summary>
+    /// <summary>Creates the bucket and the users.</summary>
     protected abstract Task<S3StoreOptions> SetAsync(CancellationToken cancellationToken);
 
     protected static string Deployed(string name) => Path.Combine(Dr.Testing.Servers.Lab.Root, "deploy", "s3", name);
@@ -39,7 +39,7 @@ public abstract class S3RoleScene : IAsyncLifetime
         return store;
     }
 
-    /// <summary>What dr.yaml says on a machine with that role's keys and the lab's, which locks for a day what it stores.</summary>
+    /// <summary>The dr.yaml of a machine with that role's keys and the lab's keys. It locks stored objects for a day.</summary>
     public DrConfiguration Configure(string role)
     {
         var folder = TestFolder.Create(role);
@@ -79,7 +79,7 @@ public abstract class S3RoleScene : IAsyncLifetime
         }
     }
 
-    /// <summary>The SDK's bare client with a role's keys: what somebody uses who stole them.</summary>
+    /// <summary>The plain SDK client with a role's keys, as an attacker who stole them would use it.</summary>
     public AmazonS3Client Thief(string role) => S3TestStores.Client(Options.Endpoint!, role);
 
     public virtual ValueTask DisposeAsync()
@@ -89,7 +89,7 @@ public abstract class S3RoleScene : IAsyncLifetime
     }
 }
 
-/// <summary>One policy of the bucket for all four.</summary>
+/// <summary>One bucket policy for all four users.</summary>
 public sealed class RadosRoleScene(SharedRadosGateway shared) : S3RoleScene
 {
     protected override async Task<S3StoreOptions> SetAsync(CancellationToken cancellationToken)
@@ -105,12 +105,12 @@ public sealed class RadosRoleScene(SharedRadosGateway shared) : S3RoleScene
         var printed = await StockTools.RunAsync(script, [options.Bucket], cancellationToken: cancellationToken);
         using var client = gateway.CreateClient();
         await client.PutBucketPolicyAsync(options.Bucket, printed.Succeeded().Output, cancellationToken);
-        // why: this server forgets If-None-Match where a bucket has versions
+        // why: this server ignores If-None-Match in a versioned bucket
         return options with { ConditionalPuts = S3ConditionalPuts.None };
     }
 }
 
-/// <summary>A policy for each of them: MinIO takes that of a bucket, and gives it to nobody who has a name.</summary>
+/// <summary>One policy per user: MinIO accepts a bucket policy, but does not apply it to named users.</summary>
 public class MinioRoleScene(SharedMinio shared) : S3RoleScene
 {
     protected virtual string Policies => Deployed("");

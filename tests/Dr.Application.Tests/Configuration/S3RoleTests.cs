@@ -20,7 +20,7 @@ using Dr.Verification;
 
 namespace Dr.Application.Tests.Configuration;
 
-/// <summary>deploy/s3: each role does its own work with our own code, and is refused the rest by the server.</summary>
+/// <summary>deploy/s3: each role can do its own job with Dr's code, and the server refuses everything else.</summary>
 public abstract class S3RoleTests(S3RoleScene scene)
 {
     private static readonly RetentionPolicy s_newestAlone = new()
@@ -34,7 +34,7 @@ public abstract class S3RoleTests(S3RoleScene scene)
 
     private static CancellationToken Stop => TestContext.Current.CancellationToken;
 
-    // more than one part, so that uploads in parts are tried too
+    // more than one part, so that multipart uploads are tested too
     private static BytesSource Source => new("etcd", ("etcd/snapshot.db", StoreExtensions.SomeBytes(6 << 20)));
 
     [Fact]
@@ -70,7 +70,7 @@ public abstract class S3RoleTests(S3RoleScene scene)
     }
 
     [Fact]
-    public async Task All_that_a_drill_writes_the_prover_may_write_and_lock()
+    public async Task The_prover_may_write_and_lock_everything_that_a_drill_writes()
     {
         var files = new BytesSource("files", ("files/one", [1, 2, 3]));
         var made = await scene.Lab.Backup(scene.As("dr-writer"), files).RunAsync(Stop);
@@ -111,7 +111,7 @@ public abstract class S3RoleTests(S3RoleScene scene)
     [InlineData("dr-restorer", "put", "proofs")]
     [InlineData("dr-restorer", "put", "leases")]
     [InlineData("dr-restorer", "delete", "points")]
-    public async Task What_is_not_the_work_of_a_role_is_refused(string role, string verb, string folder)
+    public async Task Operations_outside_a_role_are_refused(string role, string verb, string folder)
     {
         var key = $"dr/production/{folder}/refused-{role}-{verb}";
         await scene.Lab.Store.PutAsync($"{key}-there", [1], Stop);
@@ -128,7 +128,7 @@ public abstract class S3RoleTests(S3RoleScene scene)
     }
 
     [Fact]
-    public async Task Who_steals_the_writers_keys_can_spoil_a_point_for_a_while_but_destroys_nothing()
+    public async Task Stolen_writer_keys_can_spoil_a_point_temporarily_but_destroy_nothing()
     {
         var id = (await scene.Lab.Backup(scene.As("dr-writer"), Source).RunAsync(Stop)).Id;
         var manifest = scene.Lab.Layout.Manifest(id).ToString();
@@ -167,7 +167,7 @@ public abstract class S3RoleTests(S3RoleScene scene)
         );
         Assert.Equal(StoreErrorKind.Denied, locked.Kind);
 
-        // a prune takes the lease, which is locked too, and passes over what it may not remove yet
+        // a prune takes the lease, which is locked too, and skips what it may not remove yet
         scene.Lab.Clock.Advance(TimeSpan.FromDays(1));
         await scene.Lab.Backup(scene.As("dr-writer"), Source).RunAsync(Stop);
         var pruned = await scene.Lab.Pruner(s_newestAlone, scene.As("dr-pruner", rule)).RunAsync(int.MaxValue, Stop);
@@ -195,7 +195,7 @@ public abstract class S3RoleTests(S3RoleScene scene)
             Findings = [],
         };
 
-    /// <summary>A restore that went well. Here it counts what is written down of it.</summary>
+    /// <summary>A successful restore. Only the records written about it matter here.</summary>
     private sealed class GoodTrial : IDrillTrial
     {
         public DrillPlace Place => DrillPlace.Sandbox;

@@ -19,7 +19,7 @@ public sealed class SecretReferenceTests : IDisposable
     [Theory]
     [InlineData("credentials/new.key", "LoadCredential=new.key:")]
     [InlineData("new.key", "correct the path")]
-    public void A_secret_that_is_not_there_is_told_with_the_way_on(string name, string hint)
+    public void A_missing_secret_is_reported_with_the_next_step(string name, string hint)
     {
         var error = Assert.Throws<KeyException>(() => Read(_folder.File(name)));
 
@@ -29,7 +29,7 @@ public sealed class SecretReferenceTests : IDisposable
     [Theory]
     [InlineData("key", OwnerAndGroup)]
     [InlineData("credentials/key", OwnerAndGroup | UnixFileMode.OtherRead)]
-    public void What_others_can_read_is_refused_wherever_it_lies(string name, UnixFileMode mode)
+    public void A_secret_that_others_can_read_is_refused_in_any_location(string name, UnixFileMode mode)
     {
         var error = Assert.Throws<KeyException>(() => Read(Write(name, mode)));
 
@@ -39,7 +39,7 @@ public sealed class SecretReferenceTests : IDisposable
     [Theory]
     [InlineData(UnixFileMode.UserRead, true)]
     [InlineData(OwnerAndGroup, false)]
-    public void A_link_is_as_open_as_the_file_behind_it(UnixFileMode mode, bool isRead)
+    public void A_link_has_the_permissions_of_its_target(UnixFileMode mode, bool isRead)
     {
         // as the kubelet lays out the keys of a Secret
         Directory.CreateDirectory(_folder.File("first"));

@@ -9,11 +9,11 @@ public sealed class SshCommandLineTests
     private static readonly SshAccess s_access = new("site-a") { Port = 22 };
 
     [Fact]
-    public void One_way_to_a_host_has_one_connection() => Assert.Equal(Socket(s_access), Socket(s_access with { }));
+    public void One_route_to_a_host_uses_one_connection() => Assert.Equal(Socket(s_access), Socket(s_access with { }));
 
     /// <summary>Two aliases of the operator's configuration may be one address behind two bastions.</summary>
     [Fact]
-    public void No_connection_is_shared_by_two_ways() =>
+    public void Different_routes_never_share_a_connection() =>
         Assert.Distinct(
             new[]
             {
@@ -33,9 +33,9 @@ public sealed class SshCommandLineTests
             }.Select(Socket)
         );
 
-    /// <summary>ssh writes 40 digits for <c>%C</c>, makes the socket under a name with 17 letters more, and its address has room for 107.</summary>
+    /// <summary>ssh expands <c>%C</c> to 40 digits and adds 17 characters while it creates the socket. The address limit is 107.</summary>
     [Fact]
-    public void Where_a_socket_would_not_fit_each_command_has_a_connection_of_its_own()
+    public void If_the_socket_path_is_too_long_each_command_has_its_own_connection()
     {
         var fits = SshCommandLine.Sharing(new string('x', 33), "0123456789ab")[^1];
         var longer = SshCommandLine.Sharing(new string('x', 34), "0123456789ab");
@@ -44,9 +44,9 @@ public sealed class SshCommandLineTests
         Assert.Equal(["ControlMaster=no", "ControlPath=none"], longer);
     }
 
-    /// <summary>On RHEL and SUSE sudo leaves these folders out, and etcd or Docker may lie there.</summary>
+    /// <summary>On RHEL and SUSE sudo omits these folders from the path, and etcd or Docker may be installed there.</summary>
     [Fact]
-    public async Task Programs_below_usr_local_are_found_whatever_sudo_makes_of_the_path()
+    public async Task Programs_below_usr_local_are_found_regardless_of_the_sudo_path()
     {
         var remote = new SshCommandLine("node1", s_access, "ssh").Of(["/bin/sh", "-c", "echo $PATH"])[^1];
         string[] there = ["/usr/bin/env", "PATH=/sbin:/bin:/usr/sbin:/usr/bin", "/bin/sh", "-c", remote];
@@ -59,24 +59,24 @@ public sealed class SshCommandLineTests
         Assert.Contains("/usr/local/bin", said.Output.Trim().Split(':'));
     }
 
-    /// <summary>TCP doubles its pauses: whoever tried in vain just before the link was back waits for as long again.</summary>
+    /// <summary>TCP doubles its retry interval: after a failed attempt just before the link recovers, it waits as long again.</summary>
     [Fact]
-    public void A_connection_outlives_a_link_that_is_gone_for_twenty_seconds_and_a_command_outlives_the_connection()
+    public void A_connection_survives_a_twenty_second_link_outage_and_a_command_outlasts_the_connection()
     {
         var (pause, silence) = Patience();
-        // why: a command that the silent connection had not begun is tried by a new one
+        // why: a command that the silent connection had not started is retried on a new one
         var anew = int.Parse(Option(s_access, "ConnectTimeout"));
 
-        // why: the last answer is up to a pause older than the first packet that was lost; a round trip of 300 ms adds a second to the doubled
-        // time, and ssh counts in whole ones
+        // why: the last response is up to one interval older than the first lost packet; a round trip of 300 ms adds a second to the
+        // doubled time, and ssh counts whole seconds
         Assert.InRange(silence, pause + (2 * 20) + 2, new HostCommand(["true"]).Timeout.TotalSeconds - anew - 1);
     }
 
     [Fact]
-    public void A_run_behind_a_silent_link_is_not_taken_for_dead_before_its_connections_are_given_up() =>
+    public void A_run_behind_a_silent_link_is_not_considered_dead_before_its_connections_time_out() =>
         Assert.InRange(Patience().Silence, 0, RunCopies.Dead.TotalSeconds);
 
-    /// <summary>Seconds between two questions to a silent host, and until its connection is given up.</summary>
+    /// <summary>Seconds between two keepalive probes to a silent host, and until its connection is closed.</summary>
     private static (int Pause, int Silence) Patience()
     {
         var pause = int.Parse(Option(s_access, "ServerAliveInterval"));

@@ -21,7 +21,7 @@ public sealed class YamlAsTypedTests
     [InlineData("? [b]\n: 1\n", "a key must be a single value")]
     [InlineData("<<: 1\n", "'<<' must name a mapping")]
     [InlineData("a: @daily\n", "Quote a value")]
-    public void Mistakes_name_their_cause(string text, string cause) => AssertRefused(text, cause);
+    public void Errors_name_their_cause(string text, string cause) => AssertRefused(text, cause);
 
     [Fact]
     public void Files_past_a_limit_are_refused()

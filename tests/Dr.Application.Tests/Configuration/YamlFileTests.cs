@@ -29,7 +29,7 @@ public sealed class YamlFileTests
     }
 
     [Fact]
-    public void All_mistakes_are_told_at_once_with_their_lines()
+    public void All_errors_are_reported_together_with_their_lines()
     {
         var mistakes = Problems(
             "sise: 1\ncount: many\nmembers:\n  - name: a\n    adress: b\n  - just text\n",
@@ -61,7 +61,7 @@ public sealed class YamlFileTests
     [InlineData("ok:\n\ta: 1\n", 2)]
     [InlineData("- a\n", 1)]
     [InlineData("", 1)]
-    public void What_is_no_mapping_is_one_mistake_with_its_line(string text, int line)
+    public void A_value_that_is_not_a_mapping_is_one_error_with_its_line(string text, int line)
     {
         var mistake = Assert.Single(Problems(text, root => root.OptionalText("a")));
 
@@ -69,7 +69,7 @@ public sealed class YamlFileTests
     }
 
     [Fact]
-    public void A_missing_section_is_told_once_and_not_again_for_each_of_its_keys()
+    public void A_missing_section_is_reported_once_and_not_for_each_of_its_keys()
     {
         var mistakes = Problems(
             "a: 1\n",
@@ -80,7 +80,7 @@ public sealed class YamlFileTests
     }
 
     [Fact]
-    public void A_section_with_nothing_below_its_key_is_told_where_that_stands()
+    public void An_empty_section_is_reported_at_the_line_of_its_key()
     {
         var mistakes = Problems(
             "a: 1\nmysql:\n  # user: dr\nstore:\nfile: b\n",
@@ -103,7 +103,7 @@ public sealed class YamlFileTests
     [Theory]
     [InlineData("/nowhere/dr.yaml", "there is no such file")]
     [InlineData("/", "it is a folder")]
-    public void A_file_that_cannot_be_read_is_a_usage_error_that_says_why(string path, string why)
+    public void An_unreadable_file_is_a_usage_error_with_its_cause(string path, string why)
     {
         var error = Assert.Throws<DrException>(() => YamlFile.Read(path, "docs/a.md", root => 0));
 
@@ -111,7 +111,7 @@ public sealed class YamlFileTests
     }
 
     [Fact]
-    public void A_mistake_leads_to_the_page_that_describes_the_file()
+    public void An_error_links_to_the_page_that_describes_the_file()
     {
         var error = Assert.Throws<ConfigurationException>(() =>
             YamlFile.Parse("unknown: 1\n", "hosts.yaml", "docs/a.md", root => 0)

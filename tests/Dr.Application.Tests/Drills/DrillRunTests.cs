@@ -11,7 +11,7 @@ using Dr.Testing.Points;
 
 namespace Dr.Application.Tests.Drills;
 
-/// <summary>What is written down of a drill.</summary>
+/// <summary>The records that a drill writes.</summary>
 public sealed class DrillRunTests : IDisposable
 {
     private readonly ProgramLab _lab = new("drill-run");
@@ -27,13 +27,13 @@ public sealed class DrillRunTests : IDisposable
 
         var files = Directory.GetFiles(_lab.PathOf("store"), "*", SearchOption.AllDirectories);
         var told = files.Select(file => File.ReadAllText(file)).ToList();
-        // the proof, the evidence, and its page for people
+        // the proof, the evidence, and its HTML page
         Assert.Equal(3, told.Count(text => text.Contains("1 of configmaps", StringComparison.Ordinal)));
         Assert.DoesNotContain(told, text => text.Contains("shop/prices", StringComparison.Ordinal));
     }
 
     [Fact]
-    public async Task Damage_that_was_found_before_a_drill_broke_off_is_in_its_evidence()
+    public async Task Damage_found_before_a_drill_aborted_is_in_its_evidence()
     {
         await _lab.Points.PointAsync(new BytesSource("files", ("files/one", [1, 2, 3])));
         var file = Assert.Single(Directory.GetFiles(_lab.PathOf("store"), "one.zst.age", SearchOption.AllDirectories));
@@ -58,7 +58,7 @@ public sealed class DrillRunTests : IDisposable
         return await run.HoldAsync(source, trial, _lab.Points.Silent, Cancellation);
     }
 
-    /// <summary>A restore that says which object is not as it was.</summary>
+    /// <summary>A restore that names the object that differs.</summary>
     private sealed class NamingTrial : IDrillTrial
     {
         public DrillPlace Place => DrillPlace.Sandbox;
@@ -77,7 +77,7 @@ public sealed class DrillRunTests : IDisposable
         }
     }
 
-    /// <summary>A restore for which this machine has no room.</summary>
+    /// <summary>A restore for which this machine lacks free space.</summary>
     private sealed class BrokenTrial : IDrillTrial
     {
         public DrillPlace Place => DrillPlace.Sandbox;

@@ -9,7 +9,7 @@ using Dr.Testing.Servers;
 
 namespace Dr.Application.Tests.Drills;
 
-/// <summary>What a drill on machines signs counts as much as the proof of a night, so it must not see less.</summary>
+/// <summary>The signed result of a drill on machines counts as much as a nightly proof, so it must detect as much.</summary>
 [Collection(RestoreCollection.Name)]
 public sealed class RehearsalDrillTests(EtcdSourceFixture source) : IAsyncDisposable
 {
@@ -19,7 +19,7 @@ public sealed class RehearsalDrillTests(EtcdSourceFixture source) : IAsyncDispos
     private static CancellationToken Cancellation => TestContext.Current.CancellationToken;
 
     [Fact]
-    public async Task A_snapshot_that_is_not_what_the_members_had_fails_though_it_restores()
+    public async Task A_snapshot_that_differs_from_the_members_data_fails_although_it_restores()
     {
         var snapshot = await File.ReadAllBytesAsync(source.File35, Cancellation);
         var etcd = new BytesSource("etcd", ("etcd/snapshot.db", snapshot))

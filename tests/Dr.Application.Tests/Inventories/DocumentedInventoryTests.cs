@@ -8,7 +8,7 @@ using Dr.Sources.MySql.Planning;
 
 namespace Dr.Application.Tests.Inventories;
 
-/// <summary>The inventory that docs/operations/inventory.md shows is one, with every key that it names.</summary>
+/// <summary>The inventory in docs/operations/inventory.md is valid, with every key that it names.</summary>
 public sealed partial class DocumentedInventoryTests
 {
     [Fact]
@@ -75,7 +75,7 @@ public sealed partial class DocumentedInventoryTests
         );
     }
 
-    /// <summary>The first one that has that word.</summary>
+    /// <summary>The first example that contains that word.</summary>
     private static string Example(string word) =>
         Yaml()
             .Matches(File.ReadAllText(Page()))

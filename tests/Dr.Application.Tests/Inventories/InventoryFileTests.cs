@@ -18,7 +18,7 @@ public sealed class InventoryFileTests
         """;
 
     [Fact]
-    public void Members_have_the_usual_ports_and_lie_below_their_hosts_directory()
+    public void Members_default_to_the_usual_ports_and_a_folder_below_their_host_directory()
     {
         var inventory = InventoryFile.Parse(TwoHosts, "/etc/dr/inventory.yaml");
 
@@ -41,7 +41,7 @@ public sealed class InventoryFileTests
     }
 
     [Fact]
-    public void Everything_that_can_be_said_of_etcd_is_read()
+    public void Every_etcd_setting_is_read()
     {
         var etcd = InventoryFile
             .Parse(
@@ -78,7 +78,7 @@ public sealed class InventoryFileTests
     }
 
     [Fact]
-    public void A_database_server_alone_is_an_inventory_too()
+    public void A_database_server_alone_is_a_valid_inventory()
     {
         var inventory = InventoryFile.Parse(
             "cluster: production\nmysql: {host: 10.0.0.21, user: root, passwordFile: p, overwrite: replace}",
@@ -95,7 +95,7 @@ public sealed class InventoryFileTests
     }
 
     [Fact]
-    public void Hosts_and_a_database_server_are_two_places()
+    public void Hosts_and_a_database_server_are_two_restore_targets()
     {
         var inventory = InventoryFile.Parse($"{TwoHosts}mysql: {{socket: s, user: root}}", "/etc/dr/inventory.yaml");
 
@@ -152,7 +152,7 @@ public sealed class InventoryFileTests
         "outside of its host's directory"
     )]
     [InlineData("hosts: [{name: a, address: h, directory: /a}]\netcd: {tls: {ca: x}}", "'etcd.tls.key' is missing")]
-    public void A_mistake_is_told_in_words_that_help(string lines, string expected)
+    public void An_error_has_a_helpful_message(string lines, string expected)
     {
         var error = Assert.Throws<ConfigurationException>(() =>
             InventoryFile.Parse($"cluster: production\n{lines}", "inventory.yaml")
@@ -163,7 +163,7 @@ public sealed class InventoryFileTests
     }
 
     [Fact]
-    public void One_address_may_be_two_hosts_where_their_roles_or_the_ways_to_them_differ()
+    public void Two_hosts_may_share_an_address_if_their_roles_or_routes_differ()
     {
         var inventory = InventoryFile.Parse(
             """
@@ -182,7 +182,7 @@ public sealed class InventoryFileTests
     }
 
     [Fact]
-    public void All_mistakes_of_an_inventory_are_told_at_once() =>
+    public void All_errors_of_an_inventory_are_reported_together() =>
         Assert.Equal(
             4,
             Assert

@@ -20,7 +20,7 @@ public sealed class LoadBalancerSectionTests
         """;
 
     [Fact]
-    public void It_is_where_the_host_with_its_role_is_and_leads_to_Rancher_s_port()
+    public void It_defaults_to_the_host_with_its_role_and_routes_to_the_Rancher_port()
     {
         var balancer = Parse("loadBalancer: {routes: [{host: r.example, backend: [a]}]}").RequiredLoadBalancer;
 
@@ -31,7 +31,7 @@ public sealed class LoadBalancerSectionTests
     }
 
     [Fact]
-    public void A_load_balancer_alone_is_a_place_too()
+    public void A_load_balancer_alone_is_a_restore_target()
     {
         var inventory = Parse("loadBalancer: {routes: [{host: r.example, backend: [a]}]}");
 
@@ -53,7 +53,7 @@ public sealed class LoadBalancerSectionTests
         "loadBalancer: {routes: [{host: r.example, backend: [a]}, {host: r.example, backend: [b]}]}",
         "2 times"
     )]
-    public void A_mistake_is_told_in_words(string lines, string words)
+    public void An_error_has_a_readable_message(string lines, string words)
     {
         var mistakes = Assert.Throws<ConfigurationException>(() => Parse(lines));
 
@@ -61,7 +61,7 @@ public sealed class LoadBalancerSectionTests
     }
 
     [Fact]
-    public void Without_a_host_of_that_role_its_address_is_asked_for()
+    public void Without_a_host_of_that_role_its_address_is_required()
     {
         var mistakes = Assert.Throws<ConfigurationException>(() =>
             InventoryFile.Parse(

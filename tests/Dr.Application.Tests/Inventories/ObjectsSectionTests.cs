@@ -9,7 +9,7 @@ namespace Dr.Application.Tests.Inventories;
 public sealed class ObjectsSectionTests
 {
     [Fact]
-    public void A_cluster_alone_is_a_place_and_what_is_not_said_is_what_does_no_harm()
+    public void A_cluster_alone_is_a_restore_target_and_the_defaults_are_safe()
     {
         var inventory = Parse("kubeconfig: admin.conf");
 
@@ -25,7 +25,7 @@ public sealed class ObjectsSectionTests
     }
 
     [Fact]
-    public void Everything_that_can_be_said_is_understood()
+    public void Every_setting_is_read()
     {
         var objects = Parse(
             """
@@ -77,7 +77,7 @@ public sealed class ObjectsSectionTests
     [InlineData("kubeconfig: a\nclusterIPs: {10.0.0.1: here}", "is not a valid IP address")]
     [InlineData("kubeconfig: a\nconnections: 0", "not between 1 and 64")]
     [InlineData("kubeconfig: a\nreplica: hold", "did you mean 'replicas'")]
-    public void Mistakes_are_told_with_what_to_write(string lines, string expected)
+    public void Errors_are_reported_with_what_to_write(string lines, string expected)
     {
         var mistake = Assert.Throws<ConfigurationException>(() => Parse(lines));
 

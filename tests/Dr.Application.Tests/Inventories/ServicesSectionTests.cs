@@ -19,7 +19,7 @@ public sealed class ServicesSectionTests
         """;
 
     [Fact]
-    public void Hosts_get_the_units_and_containers_of_their_roles_and_are_asked_at_their_own_address()
+    public void Hosts_get_the_units_and_containers_of_their_roles_and_are_probed_at_their_own_address()
     {
         var inventory = Parse(
             """
@@ -40,7 +40,7 @@ public sealed class ServicesSectionTests
     }
 
     [Fact]
-    public void Hosts_without_etcd_are_a_place_to_restore_onto()
+    public void Hosts_without_etcd_are_a_restore_target()
     {
         var inventory = InventoryFile.Parse(
             """
@@ -66,7 +66,7 @@ public sealed class ServicesSectionTests
     [InlineData("keys: {bundles: {pki: [z]}}", "not among hosts")]
     [InlineData("keys: {bundles: {pki: []}}", "at least one host")]
     [InlineData("keys: {bundles: {pki: [a]}, addresses: {10.0.0.1: \"a b\"}}", "neither an IP address")]
-    public void A_mistake_is_told_in_words(string lines, string words)
+    public void An_error_has_a_readable_message(string lines, string words)
     {
         var mistakes = Assert.Throws<ConfigurationException>(() => Parse(lines));
 
@@ -74,7 +74,7 @@ public sealed class ServicesSectionTests
     }
 
     [Fact]
-    public void Two_hosts_of_one_name_are_a_mistake_without_etcd_too()
+    public void Duplicate_host_names_are_an_error_without_etcd_too()
     {
         var mistakes = Assert.Throws<ConfigurationException>(() =>
             InventoryFile.Parse(

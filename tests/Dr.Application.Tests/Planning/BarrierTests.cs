@@ -33,10 +33,10 @@ public sealed class BarrierTests
     [InlineData("etcd/claim", "mysql/preflight")]
     [InlineData("services/start/rancher@host-1", "mysql/activate")]
     [InlineData("services/start/rancher@host-1", "services/start/master@host-1")]
-    public void In_a_whole_cluster_this_waits_for_that(string step, string before) =>
+    public void Steps_of_a_whole_cluster_restore_wait_for_their_prerequisites(string step, string before) =>
         Assert.Contains(before, Before(s_plan, step));
 
-    /// <summary>Rows of Rancher may load for hours, and backends of the load balancer die one after the other.</summary>
+    /// <summary>Loading Rancher's rows may take hours, and the backends of the load balancer are stopped one at a time.</summary>
     [Theory]
     [InlineData("services/start/master@host-2", "mysql/schema")]
     [InlineData("services/start/master@host-2", "load-balancer/verify")]
@@ -58,25 +58,25 @@ public sealed class BarrierTests
         Assert.All(s_plan.Steps, step => Assert.DoesNotContain(step.Id, Before(s_plan, step.Id)));
 
     [Fact]
-    public void Every_step_says_how_to_take_it_back() => Assert.All(s_plan.Steps, step => Assert.NotEmpty(step.Undo));
+    public void Every_step_describes_how_to_undo_it() => Assert.All(s_plan.Steps, step => Assert.NotEmpty(step.Undo));
 
-    /// <summary>A run switches off what it stops: whoever goes back by hand must not lose it again with the next reboot.</summary>
+    /// <summary>A run disables what it stops. A manual undo must enable it again, or the next reboot loses it.</summary>
     [Theory]
     [InlineData("services/stop@host-2", "systemctl enable --now kube-apiserver")]
     [InlineData("services/stop@host-2", "docker update --restart=unless-stopped rancher-server; docker start rancher")]
     [InlineData("etcd/fence", "systemctl enable --now etcd")]
-    public void What_is_taken_back_by_hand_outlives_a_reboot(string step, string command) =>
+    public void A_manual_undo_survives_a_reboot(string step, string command) =>
         Assert.Contains(command, s_plan.Steps.Single(one => one.Id == step).Undo, StringComparison.Ordinal);
 
-    /// <summary>A step may have been refused because somebody else's data lie there.</summary>
+    /// <summary>A step may have been refused because unrelated data is stored there.</summary>
     [Theory]
     [InlineData("mysql/schema", "if `dr_restore_journal` there names run-20261122T031000Z-000001")]
     [InlineData("etcd/restore@host-2", "if it holds member/.restored-by-run-20261122T031000Z-000001")]
-    public void Only_data_that_the_run_has_marked_as_its_own_are_removed_by_hand(string step, string condition) =>
+    public void A_manual_undo_removes_only_data_that_the_run_marked_as_its_own(string step, string condition) =>
         Assert.EndsWith(condition, s_plan.Steps.Single(one => one.Id == step).Undo, StringComparison.Ordinal);
 
     [Fact]
-    public void A_part_alone_waits_for_nobody_else()
+    public void A_single_part_waits_for_no_other_part()
     {
         var plan = Plans.Of();
 
@@ -84,7 +84,7 @@ public sealed class BarrierTests
     }
 
     [Fact]
-    public void Keys_and_services_alone_claim_the_hosts_before_they_change_them_and_give_them_back_last()
+    public void Keys_and_services_alone_claim_the_hosts_before_changing_them_and_release_them_last()
     {
         var whole = WholeCluster();
         var plan = RestorePlan.Begin(whole.Run, whole.Origin, whole.Inventory, Plans.Now) with
@@ -103,7 +103,7 @@ public sealed class BarrierTests
     }
 
     [Fact]
-    public void A_rehearsal_leaves_nothing_anywhere_before_it_is_seen_to_be_kept_away_from_the_real_cluster()
+    public void A_rehearsal_changes_nothing_before_its_isolation_from_the_real_cluster_is_verified()
     {
         string[] first = ["etcd/claim", "services/stop@host-2", "keys/place@host-1", "mysql/schema", "objects/stage"];
         var objects = ObjectSteps().Single(step => step.Id == ObjectsSteps.Stage) with { After = [] };
@@ -117,7 +117,7 @@ public sealed class BarrierTests
     [Theory]
     [InlineData("mysql/schema", null)]
     [InlineData("mysql/load", "/root/cattle.sql")]
-    public void A_database_is_changed_only_once_the_hosts_are_claimed_and_nobody_writes_into_it(
+    public void A_database_is_changed_only_after_the_hosts_are_claimed_and_its_writers_are_stopped(
         string first,
         string? dump
     )
@@ -131,7 +131,7 @@ public sealed class BarrierTests
     }
 
     [Fact]
-    public void Another_machine_can_go_on_until_the_data_are_back()
+    public void Another_machine_can_resume_the_run_until_the_data_is_restored()
     {
         var empty = RestorePlan.Begin(s_plan.Run, s_plan.Origin, s_plan.Inventory, Plans.Now);
         var withEtcd = PlanBarrier.Apply(WithDatabase(Plans.Of()));
@@ -169,7 +169,7 @@ public sealed class BarrierTests
         Assert.True(plans.Count > 100 && constraints > 1000, $"{plans.Count} plans, {constraints} constraints");
     }
 
-    /// <summary>Each way to get a cluster back, with every subset of the other parts, as a rehearsal and for real.</summary>
+    /// <summary>Each way to restore a cluster, with every subset of the other parts, as a rehearsal and for real.</summary>
     private static IEnumerable<RestorePlan> Combinations()
     {
         var inventory = s_plan.Inventory;
@@ -261,7 +261,7 @@ public sealed class BarrierTests
             .. index == 0 ? new[] { RoleNames.Rancher } : [],
         ];
 
-    /// <summary>All that must have ended before that step begins.</summary>
+    /// <summary>All steps that must finish before that step starts.</summary>
     private static HashSet<string> Before(RestorePlan plan, string step)
     {
         var steps = plan.Steps.ToDictionary(one => one.Id);

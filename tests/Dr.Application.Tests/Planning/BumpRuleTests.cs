@@ -15,7 +15,7 @@ public sealed class BumpRuleTests
     }
 
     [Fact]
-    public void A_revision_that_clients_have_seen_of_a_later_cluster_is_passed()
+    public void The_bump_exceeds_a_revision_that_clients_saw_in_a_later_cluster()
     {
         var source = Plans.Source with { Revision = 5_000, WritesPerSecond = 1, CapturedAt = null };
         var seen = 5_000 + (3 * BumpRule.WhenUnknown);
@@ -30,7 +30,7 @@ public sealed class BumpRuleTests
     [Theory]
     [InlineData(0)]
     [InlineData(0.5)]
-    public void A_quiet_cluster_is_bumped_by_a_million_all_the_same(double rate) =>
+    public void A_quiet_cluster_is_still_bumped_by_a_million(double rate) =>
         Assert.Equal(BumpRule.Least, Decide(rate, TimeSpan.FromHours(1)).Revisions);
 
     [Theory]
@@ -47,7 +47,7 @@ public sealed class BumpRuleTests
     }
 
     [Fact]
-    public void Without_a_recorded_rate_or_time_the_advice_of_etcd_is_followed_and_said()
+    public void Without_a_recorded_rate_or_time_the_bump_follows_and_cites_the_advice_of_etcd()
     {
         foreach (
             var source in (EtcdSourceFacts[])
@@ -62,7 +62,7 @@ public sealed class BumpRuleTests
     }
 
     [Fact]
-    public void A_point_from_the_future_is_not_trusted_to_be_young()
+    public void A_point_dated_in_the_future_is_not_assumed_to_be_recent()
     {
         var (revisions, why) = Decide(writesPerSecond: 100, age: TimeSpan.FromMinutes(-1));
 

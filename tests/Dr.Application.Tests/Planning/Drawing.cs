@@ -5,12 +5,12 @@ using Dr.Testing.Servers;
 
 namespace Dr.Application.Tests.Planning;
 
-/// <summary>What people see of a diagram: Mermaid itself has drawn it, in the browser that they have.</summary>
-/// <param name="Boxes">What stands in each, by its name.</param>
+/// <summary>A diagram as users see it, rendered by Mermaid in a real browser.</summary>
+/// <param name="Boxes">The text of each box, by its name.</param>
 /// <param name="Arrows">From one name to another.</param>
 internal sealed record Drawing(IReadOnlyDictionary<string, string> Boxes, IReadOnlyList<Arrow> Arrows)
 {
-    /// <summary>Fails with Mermaid's own words where it cannot read one of them.</summary>
+    /// <summary>Fails with Mermaid's error message if it cannot parse one of them.</summary>
     public static async Task<IReadOnlyList<Drawing>> OfAsync(
         IEnumerable<string> diagrams,
         CancellationToken cancellationToken
@@ -22,11 +22,11 @@ internal sealed record Drawing(IReadOnlyDictionary<string, string> Boxes, IReadO
         string[] arguments =
         [
             "--headless",
-            // why: tests run as root in containers, where Chromium's own sandbox cannot
+            // why: tests run as root in containers, where Chromium's own sandbox does not work
             "--no-sandbox",
             "--disable-background-networking",
             $"--user-data-dir={folder.File("profile")}",
-            // why: else the page is printed before all is drawn. Time in which nothing happens is not waited for
+            // why: otherwise the page is printed before rendering ends. Idle time is skipped
             "--virtual-time-budget=600000",
             "--dump-dom",
             new Uri(page).AbsoluteUri,

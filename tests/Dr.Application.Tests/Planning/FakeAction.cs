@@ -2,7 +2,7 @@ using Dr.Recovery.Running;
 
 namespace Dr.Application.Tests.Planning;
 
-/// <summary>Notes that it was called, then does what the test wants.</summary>
+/// <summary>Records the call, then runs the test's callback.</summary>
 internal sealed class FakeAction(
     string name,
     List<string> calls,

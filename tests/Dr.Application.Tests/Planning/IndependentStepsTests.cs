@@ -8,7 +8,7 @@ using Dr.Sources.MySql.Planning;
 
 namespace Dr.Application.Tests.Planning;
 
-/// <summary>A database that fails beside an etcd that comes back.</summary>
+/// <summary>A database restore that fails while an etcd restore succeeds.</summary>
 public sealed class IndependentStepsTests : IDisposable
 {
     private static readonly TimeSpan s_patience = TimeSpan.FromSeconds(30);
@@ -31,10 +31,10 @@ public sealed class IndependentStepsTests : IDisposable
     public void Dispose() => Directory.Delete(_runs, recursive: true);
 
     [Fact]
-    public async Task What_failed_is_told_at_once_what_needs_nothing_of_it_goes_on_and_a_resume_does_only_the_rest()
+    public async Task A_failure_is_reported_at_once_independent_steps_continue_and_a_resume_runs_only_the_rest()
     {
         var (folder, failures) = (RunFolder.Create(_runs, _plan), new Failures());
-        // why: etcd is under way until the database has failed
+        // why: the etcd step keeps running until the database has failed
         var run = Run(failures, load: Fail("disk full"), stage: stop => failures.First.WaitAsync(s_patience, stop));
 
         await Assert.ThrowsAsync<DrException>(() => run.ExecuteAsync(_plan, folder, Cancellation));
@@ -49,7 +49,7 @@ public sealed class IndependentStepsTests : IDisposable
     }
 
     [Fact]
-    public async Task All_that_failed_is_told_with_what_to_mend_and_once_how_to_go_on()
+    public async Task All_failures_are_reported_with_their_fixes_and_one_resume_hint()
     {
         var run = Run(new Failures(), load: Fail("disk full"), stage: Fail("link lost"));
 
@@ -66,7 +66,7 @@ public sealed class IndependentStepsTests : IDisposable
     }
 
     [Fact]
-    public async Task Whoever_ends_a_run_is_told_what_had_failed_in_it_before()
+    public async Task Cancelling_a_run_reports_its_earlier_failures()
     {
         var failures = new Failures();
         using var stop = new CancellationTokenSource();
@@ -115,7 +115,7 @@ public sealed class IndependentStepsTests : IDisposable
             new(name, _calls, work: work is null ? null : (_, stop) => work(stop));
     }
 
-    /// <summary>Waits until people are told of the first step that failed.</summary>
+    /// <summary>Waits until the first failed step is reported.</summary>
     private sealed class Failures : IProgress<RunEvent>
     {
         private readonly TaskCompletionSource<RunEvent> _first = new();

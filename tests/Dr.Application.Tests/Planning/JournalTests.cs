@@ -15,7 +15,7 @@ public sealed class JournalTests : IDisposable
     public void Dispose() => Directory.Delete(_folder, recursive: true);
 
     [Fact]
-    public void What_was_appended_is_read_back()
+    public void Appended_entries_are_read_back()
     {
         Append("a");
         Append("b");
@@ -26,7 +26,7 @@ public sealed class JournalTests : IDisposable
     }
 
     [Fact]
-    public void A_line_that_was_cut_did_not_happen_and_the_next_one_is_whole()
+    public void A_truncated_line_is_ignored_and_the_next_one_is_intact()
     {
         Append("a");
         System.IO.File.AppendAllText(File, "{\"at\":\"2026-11-22T03:1");
@@ -38,7 +38,7 @@ public sealed class JournalTests : IDisposable
     }
 
     [Fact]
-    public void A_whole_line_that_cannot_be_read_is_damage_and_not_passed_over()
+    public void An_unreadable_complete_line_is_damage_and_is_not_skipped()
     {
         Append("a");
         System.IO.File.AppendAllText(File, "garbage\n");

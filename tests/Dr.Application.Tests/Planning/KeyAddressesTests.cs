@@ -32,15 +32,15 @@ public sealed class KeyAddressesTests
     [Theory]
     [InlineData("host-1", "127.0.0.1")]
     [InlineData("host-2", "127.0.0.2")]
-    public void Each_master_speaks_of_itself(string host, string address) =>
+    public void Each_master_uses_its_own_address(string host, string address) =>
         Assert.Equal(address, On(host, Plan())[Master]);
 
     [Fact]
-    public void A_worker_speaks_of_a_master_and_not_of_itself() =>
+    public void A_worker_uses_the_address_of_a_master_and_not_its_own() =>
         Assert.Equal("127.0.0.1", On("host-3", Plan())[Master]);
 
     [Fact]
-    public void A_worker_speaks_of_the_old_master_as_long_as_that_is_one()
+    public void A_worker_keeps_the_address_of_the_old_master_while_that_is_still_a_master()
     {
         var hosts = s_inventory.Hosts.Select(host => host.Name == "host-2" ? host with { Address = Master } : host);
 
@@ -48,7 +48,7 @@ public sealed class KeyAddressesTests
     }
 
     [Fact]
-    public void An_address_that_is_named_is_the_same_for_all_and_one_that_stays_is_not_touched()
+    public void An_explicit_address_applies_to_all_hosts_and_an_unchanged_one_is_not_touched()
     {
         var plan = Plan(Naming(("10.0.0.9", "10.66.0.9"), (Master, Master), ("10.0.0.2", "10.66.0.2")));
 
@@ -58,7 +58,7 @@ public sealed class KeyAddressesTests
     }
 
     [Fact]
-    public void Where_the_point_does_not_say_whose_an_address_was_the_inventory_does()
+    public void If_the_point_does_not_record_the_owner_of_an_address_the_inventory_decides()
     {
         Assert.False(On("host-3", Plan(known: null)).ContainsKey(Master));
         Assert.Equal("127.0.0.3", On("host-3", Plan(Naming((Master, KeysInventory.OwnAddress)), known: null))[Master]);
@@ -69,7 +69,7 @@ public sealed class KeyAddressesTests
         Assert.False(On("host-1", Plan(known: "master-1")).ContainsKey("master-1"));
 
     [Fact]
-    public void A_master_s_unit_names_the_new_members_of_etcd_each_once_whatever_took_the_place_of_their_machines()
+    public void A_master_unit_lists_each_new_etcd_member_once_whatever_replaced_the_old_machines()
     {
         const string Unit =
             "--advertise-address=10.0.0.1 --etcd-servers=https://10.0.0.1:2379,https://10.0.0.2:2379,https://10.0.0.5:2379";
@@ -90,7 +90,7 @@ public sealed class KeyAddressesTests
     [Theory]
     [InlineData("0.0.0.0")]
     [InlineData("127.0.0.1")]
-    public void By_what_each_machine_calls_itself_it_is_not_led_elsewhere(string itself)
+    public void A_loopback_or_wildcard_address_is_not_remapped(string itself)
     {
         var plan = Plan();
         var member = new RecordedMember("m1", [new Uri($"http://{itself}:2379")]);
@@ -101,7 +101,7 @@ public sealed class KeyAddressesTests
     }
 
     [Fact]
-    public void An_address_becomes_a_name_only_where_the_inventory_says_so()
+    public void An_address_becomes_a_name_only_if_the_inventory_maps_it_to_one()
     {
         var named = s_inventory with
         {
@@ -113,7 +113,7 @@ public sealed class KeyAddressesTests
     }
 
     [Fact]
-    public void A_cluster_that_comes_back_where_it_was_keeps_every_address_and_has_lost_none()
+    public void A_cluster_restored_in_place_keeps_every_address_and_loses_none()
     {
         var hosts = s_inventory.Hosts.Select(host => host with { Address = Old(host.Address) });
         var members = s_inventory.RequiredEtcd.Members.Select(member =>
@@ -141,7 +141,7 @@ public sealed class KeyAddressesTests
     }
 
     [Fact]
-    public void Keys_for_one_machine_of_a_cluster_that_lives_go_on_naming_its_members()
+    public void Keys_for_one_machine_of_a_running_cluster_keep_naming_its_members()
     {
         var one = s_inventory with
         {
@@ -163,7 +163,7 @@ public sealed class KeyAddressesTests
     }
 
     [Fact]
-    public void Who_is_gone_and_has_no_successor_is_known_unless_the_inventory_speaks_of_it()
+    public void An_address_without_a_successor_is_listed_as_lost_unless_the_inventory_maps_it()
     {
         var plan = Plan(Naming(("10.0.0.4", "10.0.0.4"), ("10.0.0.5", "10.66.0.5")));
 
@@ -171,7 +171,7 @@ public sealed class KeyAddressesTests
     }
 
     [Fact]
-    public void A_plan_says_what_becomes_of_each_address()
+    public void A_plan_shows_what_becomes_of_each_address()
     {
         var said = KeyAddresses.Decide(Plan()).Value;
 

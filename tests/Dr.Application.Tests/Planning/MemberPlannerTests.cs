@@ -10,7 +10,7 @@ public sealed class MemberPlannerTests
     private static readonly EtcdToolFacts s_tools = new("3.5.16", "/usr/bin/etcd", "/usr/bin/etcdutl", true);
 
     [Fact]
-    public void All_dead_members_are_removed_before_the_first_is_added_and_come_back_one_after_the_other()
+    public void All_dead_members_are_removed_first_and_then_added_one_at_a_time()
     {
         var steps = Add(Living(serving: 3), ["etcd-4", "etcd-5"]).Steps.Select(step => step.Id).ToList();
 
@@ -47,7 +47,7 @@ public sealed class MemberPlannerTests
     }
 
     [Fact]
-    public void Living_members_are_not_replaced_at_once_where_their_removal_would_end_the_quorum()
+    public void Running_members_are_not_replaced_together_if_their_removal_would_lose_the_quorum()
     {
         var living = Living(serving: 1) with
         {
@@ -70,7 +70,7 @@ public sealed class MemberPlannerTests
     }
 
     [Fact]
-    public void One_that_the_inventory_does_not_know_is_no_word_of_a_command_but_perhaps_the_name_of_the_new_machine()
+    public void A_member_missing_from_the_inventory_gets_a_hint_to_rename_the_new_machine_and_no_command()
     {
         var refused = Assert.Throws<DrException>(() => Add(Living(3, "infra-2"), ["etcd-5"]));
 
@@ -79,7 +79,7 @@ public sealed class MemberPlannerTests
     }
 
     [Fact]
-    public void A_learner_that_etcd_would_stumble_over_is_named_before_anything_is_removed()
+    public void A_learner_that_would_block_etcd_is_named_before_anything_is_removed()
     {
         var refused = Assert.Throws<DrException>(() =>
             Add(Living(serving: 4) with { Learners = ["00000000000000bb"] }, ["etcd-5"])
@@ -89,7 +89,7 @@ public sealed class MemberPlannerTests
     }
 
     [Fact]
-    public void The_quota_is_that_of_the_others()
+    public void The_quota_matches_that_of_the_other_members()
     {
         var plan = Add(Living(serving: 4), ["etcd-5"]);
 

@@ -65,7 +65,7 @@ public sealed class MySqlPlannerTests
     }
 
     [Fact]
-    public void A_schema_that_holds_anything_is_refused_unless_it_may_be_replaced()
+    public void A_non_empty_schema_is_refused_unless_it_may_be_replaced()
     {
         var inTheWay = new Dictionary<string, int> { ["cattle"] = 7, ["audit"] = 0 };
 
@@ -73,7 +73,7 @@ public sealed class MySqlPlannerTests
         var plan = Of(Inventory() with { Overwrite = OverwriteMode.Replace }, inTheWay);
 
         Assert.Contains("7 tables", error.Message, StringComparison.Ordinal);
-        // why: in a lost cluster the database may be alive, with newer rows than any point
+        // why: the database of a lost cluster may still be running, with newer rows than any point
         Assert.Contains("to keep it, remove `mysql` from the inventory", error.Hint, StringComparison.Ordinal);
         Assert.Equal(
             [("audit", 0), ("cattle", 7)],

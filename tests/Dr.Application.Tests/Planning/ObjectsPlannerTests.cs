@@ -14,7 +14,7 @@ public sealed class ObjectsPlannerTests
     );
 
     [Fact]
-    public void Every_step_waits_for_the_one_before_and_says_how_to_undo_it()
+    public void Every_step_waits_for_the_previous_one_and_describes_how_to_undo_it()
     {
         var plan = Plan(new ObjectsInventory { Kubeconfig = "admin.conf" });
 
@@ -43,7 +43,7 @@ public sealed class ObjectsPlannerTests
         );
 
     [Fact]
-    public void What_is_lost_left_away_or_replaced_is_said_aloud()
+    public void Lost_omitted_and_replaced_objects_are_reported()
     {
         var careful = Decisions(new ObjectsInventory());
         var bold = Decisions(

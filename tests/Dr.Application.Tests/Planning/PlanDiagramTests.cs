@@ -8,7 +8,7 @@ public sealed class PlanDiagramTests
     private static CancellationToken Stop => TestContext.Current.CancellationToken;
 
     [Fact]
-    public void Every_step_is_a_box_and_every_arrow_is_a_wait_that_no_other_arrow_says()
+    public void Every_step_is_a_box_and_every_arrow_is_a_dependency_that_no_other_arrow_implies()
     {
         var plan = Plans.Of();
 
@@ -25,7 +25,7 @@ public sealed class PlanDiagramTests
     [InlineData(null, "title\"]")]
     [InlineData(12.4, "title<br>about 12 s\"]")]
     [InlineData(200.0, "title<br>about 3 min\"]")]
-    public void A_box_says_how_long_its_step_takes_where_that_is_known(double? seconds, string end)
+    public void A_box_shows_the_duration_of_its_step_if_known(double? seconds, string end)
     {
         var plan = Plans.Of() with
         {
@@ -36,7 +36,7 @@ public sealed class PlanDiagramTests
     }
 
     [Fact]
-    public async Task Whatever_things_are_called_mermaid_draws_who_waits_for_whom()
+    public async Task Mermaid_draws_the_dependencies_whatever_the_names_are()
     {
         string[] names =
         [
@@ -59,7 +59,7 @@ public sealed class PlanDiagramTests
     }
 
     [Fact, Slow]
-    public async Task A_hundred_machines_that_wait_for_a_hundred_are_no_more_arrows_than_mermaid_draws()
+    public async Task A_hundred_machines_that_wait_for_a_hundred_stay_within_the_arrow_limit_of_Mermaid()
     {
         IReadOnlyList<RestoreStep> stops =
         [
@@ -115,7 +115,7 @@ public sealed class PlanDiagramTests
         }
     }
 
-    /// <summary>All that has to be done before, however far.</summary>
+    /// <summary>All direct and transitive prerequisites.</summary>
     private static HashSet<string> Before(string one, Func<string, IEnumerable<string>> direct) =>
         [.. direct(one).SelectMany(other => Before(other, direct).Append(other))];
 }

@@ -46,7 +46,7 @@ internal static class Plans
         };
     }
 
-    /// <summary>Steps on a hundred hosts, ten times, each behind all of the time before.</summary>
+    /// <summary>Ten rounds of steps on a hundred hosts. Each step waits for all steps of the previous round.</summary>
     public static IReadOnlyList<RestoreStep> Crowd()
     {
         var steps = new List<RestoreStep>();

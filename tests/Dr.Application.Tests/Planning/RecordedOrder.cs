@@ -10,24 +10,24 @@ namespace Dr.Application.Tests.Planning;
 /// <summary>The order between the steps of different parts, pair by pair. The barriers must keep every one of these constraints.</summary>
 internal static class RecordedOrder
 {
-    // why: each line is one sentence, "this action waits for that one"; a line about a part that the run does not have says nothing
+    // why: each line means "this action waits for that one"; a line about a part that the run does not have is ignored
     private static readonly (string Action, string WaitsFor)[] s_rules =
     [
-        // a rehearsal leaves nothing anywhere, no claim either, before it is seen to be kept away from the real cluster
+        // a rehearsal changes nothing, and claims no host, before its isolation from the real cluster is verified
         (HostSteps.Claim, RehearsalSteps.Preflight),
         (MySqlSteps.Schema, RehearsalSteps.Preflight),
         (MySqlSteps.Replay, RehearsalSteps.Preflight),
         (ObjectsSteps.Stage, RehearsalSteps.Preflight),
-        // nothing is stopped before every part has looked and agreed
+        // nothing is stopped before every part has passed its preflight
         (ServicesSteps.Stop, EtcdSteps.Preflight),
         (ServicesSteps.Stop, KeysSteps.Open),
         (ServicesSteps.Stop, HostSteps.Claim),
         (ServicesSteps.Stop, EtcdSteps.Stage),
-        // an API server or a Rancher that runs on would write into what is being replaced
+        // an API server or a Rancher that keeps running would write into what is being replaced
         (EtcdSteps.Fence, ServicesSteps.Stop),
         (MySqlSteps.Schema, ServicesSteps.Stop),
         (MySqlSteps.Replay, ServicesSteps.Stop),
-        // and a run that never gets its hosts has changed nothing
+        // and a run that fails to claim its hosts has changed nothing
         (MySqlSteps.Schema, HostSteps.Claim),
         (MySqlSteps.Replay, HostSteps.Claim),
         (ObjectsSteps.Types, HostSteps.Claim),
@@ -36,19 +36,19 @@ internal static class RecordedOrder
         (KeysSteps.Place, EtcdSteps.Fence),
         (KeysSteps.Place, ServicesSteps.Stop),
         (EtcdSteps.Start, KeysSteps.Place),
-        // stand-ins take the ports of what is stopped, and give them back before it starts there
+        // stand-ins take the ports of stopped services, and release them before those services start
         (LoadBalancerPlanner.Verify, EtcdSteps.Preflight),
         (LoadBalancerPlanner.Verify, HostSteps.Claim),
         (LoadBalancerPlanner.Verify, ServicesSteps.Stop),
         (LoadBalancerPlanner.Verify, KeysSteps.Place),
         (ServicesSteps.Start, LoadBalancerPlanner.Verify),
         (EtcdSteps.Release, LoadBalancerPlanner.Verify),
-        // what is started finds its keys and its data: Rancher those of the database
+        // a service starts only after its keys and data are in place; for Rancher, that is the database
         (ServicesSteps.Start, KeysSteps.Place),
         (ServicesSteps.Start, EtcdSteps.Verify),
         (ServicesSteps.Start, EtcdSteps.V2Keys),
         (ServicesSteps.Start, MySqlSteps.Activate),
-        // the hosts are ours until all of it runs: they keep the copy with which another machine can go on
+        // the hosts stay claimed until everything runs: they keep the copy from which another machine can resume
         (EtcdSteps.Release, ServicesSteps.Start),
         (EtcdSteps.Release, KeysSteps.Place),
         (EtcdSteps.Release, MySqlSteps.Activate),
@@ -58,7 +58,7 @@ internal static class RecordedOrder
         (HostSteps.Release, MySqlSteps.Activate),
         (HostSteps.Release, ObjectsSteps.Release),
         (HostSteps.Release, LoadBalancerPlanner.Verify),
-        // and they are claimed by a run that can be done
+        // and only a run that can succeed claims them
         (HostSteps.Claim, KeysSteps.Open),
         (HostSteps.Claim, ServicesSteps.Preflight),
         (HostSteps.Claim, MySqlSteps.Preflight),
@@ -85,8 +85,8 @@ internal static class RecordedOrder
             .Where(other => Concerns(plan.Inventory, step, other))
             .Select(other => other.Id);
 
-    // why: Kubernetes is wanted first, and needs no row of Rancher's database. Nor does all of it wait for the proof of the load balancer, in
-    // which one backend dies after the other: nothing disturbs that but what is started on the machines where it takes place
+    // why: Kubernetes is needed first, and needs no row of Rancher's database. Nor does all of it wait for the load balancer proof,
+    // which stops one backend at a time: only services started on the machines involved can disturb that proof
     private static bool Concerns(Inventory inventory, RestoreStep step, RestoreStep other) =>
         (step.Action, other.Action) switch
         {

@@ -12,7 +12,7 @@ public sealed class RestorePartsTests
     private const string Objects = RestoreParts.Objects;
 
     [Fact]
-    public void Everything_that_is_held_and_has_a_place_is_restored()
+    public void Every_captured_part_with_a_target_is_restored()
     {
         var (parts, left) = RestoreParts.Choose([MySql, Etcd], [Etcd, MySql], []);
 
@@ -24,7 +24,7 @@ public sealed class RestorePartsTests
     [InlineData(1, "nothing", true)]
     [InlineData(0, "keys/pki.tar", true)]
     [InlineData(0, "the root key", false)]
-    public async Task Keys_are_no_part_of_a_point_only_where_somebody_keeps_all_of_them_elsewhere(
+    public async Task Keys_are_not_a_part_of_a_point_only_if_all_of_them_are_in_escrow(
         int bundles,
         string leftOut,
         bool isPart
@@ -45,7 +45,7 @@ public sealed class RestorePartsTests
     }
 
     [Fact]
-    public void What_has_no_place_is_left_and_said_aloud()
+    public void A_part_without_a_target_is_skipped_and_reported()
     {
         var (parts, left) = RestoreParts.Choose([Etcd, MySql], [Etcd], []);
 
@@ -56,7 +56,7 @@ public sealed class RestorePartsTests
     }
 
     [Fact]
-    public void A_place_for_which_nothing_was_captured_is_said_aloud()
+    public void A_target_without_captured_data_is_reported()
     {
         var (parts, left) = RestoreParts.Choose([Etcd], [Etcd, MySql, Objects], []);
 
@@ -76,7 +76,7 @@ public sealed class RestorePartsTests
     }
 
     [Fact]
-    public void Services_are_no_part_of_a_point_and_need_a_place_only()
+    public void Services_are_not_a_part_of_a_point_and_need_only_a_target()
     {
         var (parts, left) = RestoreParts.Choose([Etcd], [Etcd, RestoreParts.Services], []);
 
@@ -100,7 +100,7 @@ public sealed class RestorePartsTests
     }
 
     [Fact]
-    public void What_only_does_not_name_is_left_and_said_aloud()
+    public void Parts_not_named_by_the_only_option_are_skipped_and_reported()
     {
         var (parts, left) = RestoreParts.Choose([Etcd, MySql], [Etcd, MySql], [MySql]);
 
@@ -113,7 +113,7 @@ public sealed class RestorePartsTests
     [InlineData("etcd,mysql", "etcd", "mysql", "no place for mysql")]
     [InlineData("mysql", "etcd", "", "holds mysql")]
     [InlineData("", "etcd", "", "holds nothing")]
-    public void What_cannot_be_done_is_refused_as_a_mistake(string held, string placed, string only, string expected)
+    public void An_impossible_selection_is_refused(string held, string placed, string only, string expected)
     {
         var error = Assert.Throws<DrException>(() => RestoreParts.Choose(Words(held), Words(placed), Words(only)));
 
@@ -123,7 +123,7 @@ public sealed class RestorePartsTests
     }
 
     [Fact]
-    public void The_etcd_snapshot_goes_before_objects_and_both_at_once_are_a_mistake()
+    public void The_etcd_snapshot_takes_precedence_over_objects_and_selecting_both_is_an_error()
     {
         string[] all = [Etcd, MySql, Objects];
 

@@ -32,7 +32,7 @@ public sealed class RestorePlannerTests
         Assert.All(Plans.Of().Decisions, decision => Assert.True(decision.Why.Length > 10, decision.What));
 
     [Fact]
-    public void What_made_a_point_degraded_is_told_to_whoever_restores_it()
+    public void The_plan_reports_why_a_point_is_degraded()
     {
         Finding[] findings =
         [
@@ -47,7 +47,7 @@ public sealed class RestorePlannerTests
     }
 
     [Fact]
-    public void Tools_that_cannot_bump_on_one_host_mean_no_bump_and_a_word_about_restarts()
+    public void If_the_tools_of_one_host_cannot_bump_the_plan_has_no_bump_and_mentions_restarts()
     {
         var plan = Plans.Of(canBump: false);
 
@@ -88,7 +88,7 @@ public sealed class RestorePlannerTests
     [InlineData(new[] { "a", "a", "b", "b", "c" }, "leaves a quorum")]
     [InlineData(new[] { "a", "a", "a", "b", "b" }, "can break the quorum")]
     [InlineData(new string[0], "names no zones")]
-    public void The_plan_says_what_the_loss_of_a_zone_means(string[] zones, string expected) =>
+    public void The_plan_describes_the_effect_of_losing_a_zone(string[] zones, string expected) =>
         Assert.Contains(
             Plans.Of(inventory: Plans.Inventory(zones: zones)).Decisions,
             decision => decision.Why.Contains(expected, StringComparison.Ordinal)
@@ -106,7 +106,7 @@ public sealed class RestorePlannerTests
     }
 
     [Fact]
-    public void Whatever_is_not_said_in_a_plan_is_not_missed_by_a_resume()
+    public void A_plan_with_unset_optional_fields_reads_back_for_a_resume()
     {
         var asked = new Dictionary<string, IReadOnlyDictionary<string, Requirement>>
         {
@@ -135,7 +135,7 @@ public sealed class RestorePlannerTests
     }
 
     [Fact]
-    public void A_quota_smaller_than_the_file_needs_is_no_plan() =>
+    public void A_quota_too_small_for_the_file_is_refused() =>
         Assert.Equal(
             ErrorCode.Usage,
             Assert.Throws<DrException>(() => Plans.Of(inventory: Plans.Inventory(quota: 1 << 30))).Code

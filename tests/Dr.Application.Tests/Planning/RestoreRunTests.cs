@@ -40,7 +40,7 @@ public sealed class RestoreRunTests : IDisposable
     }
 
     [Fact]
-    public async Task Steps_that_wait_for_the_same_step_are_under_way_at_the_same_time()
+    public async Task Steps_that_wait_for_the_same_step_run_concurrently()
     {
         var plan = Plans.Of();
         using var together = new CountdownEvent(5);
@@ -80,7 +80,7 @@ public sealed class RestoreRunTests : IDisposable
     }
 
     [Fact]
-    public async Task A_resumed_run_does_the_failed_step_and_those_after_it_and_knows_that_it_is_the_second_attempt()
+    public async Task A_resume_runs_the_failed_step_as_a_second_attempt_and_then_the_later_steps()
     {
         var plan = Plans.Of();
         var folder = RunFolder.Create(_runs, plan);
@@ -101,7 +101,7 @@ public sealed class RestoreRunTests : IDisposable
     }
 
     [Fact]
-    public async Task A_resumed_run_does_nothing_before_the_hosts_are_its_own_again()
+    public async Task A_resumed_run_does_nothing_before_it_has_claimed_the_hosts_again()
     {
         var plan = Plans.Of();
         var folder = RunFolder.Create(_runs, plan);
@@ -117,7 +117,7 @@ public sealed class RestoreRunTests : IDisposable
     }
 
     [Fact]
-    public async Task Until_its_hosts_are_claimed_a_run_is_begun_anew_and_a_resume_looks_at_them_again()
+    public async Task A_failure_before_the_claim_advises_a_new_run_and_a_resume_repeats_the_preflight()
     {
         var plan = Plans.Of();
         var folder = RunFolder.Create(_runs, plan);
@@ -168,7 +168,7 @@ public sealed class RestoreRunTests : IDisposable
     }
 
     [Fact]
-    public async Task A_cancelled_run_says_how_to_go_on()
+    public async Task A_cancelled_run_reports_how_to_resume()
     {
         var plan = Plans.Of();
         using var stop = new CancellationTokenSource();
@@ -201,7 +201,7 @@ public sealed class RestoreRunTests : IDisposable
     }
 
     [Fact]
-    public void A_run_that_is_not_there_is_a_usage_error() =>
+    public void An_unknown_run_is_a_usage_error() =>
         Assert.Equal(
             ErrorCode.Usage,
             Assert.Throws<DrException>(() => RunFolder.Find(_runs, RunId.Parse("run-20261122T031000Z-abcdef"))).Code
@@ -211,10 +211,10 @@ public sealed class RestoreRunTests : IDisposable
     [InlineData("20261122T031000Z-abcdef")]
     [InlineData("run-../../etc")]
     [InlineData("")]
-    public void What_is_no_id_of_a_run_never_becomes_a_path(string text) =>
+    public void An_invalid_run_id_never_becomes_a_path(string text) =>
         Assert.Equal(ErrorCode.Usage, Assert.Throws<DrException>(() => RunId.Parse(text)).Code);
 
-    // What a step waits for has been done before it: in this process, or in an earlier one and not to be done again.
+    // A step's prerequisites ran before it: in this process, or in an earlier one if they need no rerun.
     private void AssertAfter(RestoreStep step, HashSet<string> ended) =>
         Assert.All(
             step.After,

@@ -25,7 +25,7 @@ public sealed class RestoreScopeTests
     };
 
     [Fact]
-    public void Etcd_alone_is_rolled_back_while_the_API_servers_are_off_and_the_workers_work_on()
+    public void Etcd_alone_is_rolled_back_while_the_API_servers_are_stopped_and_the_workers_keep_running()
     {
         var scope = RestoreScope.Of(s_held, s_inventory, [RestoreParts.Etcd], inPlace: true);
 
@@ -34,7 +34,7 @@ public sealed class RestoreScopeTests
     }
 
     [Fact]
-    public void What_survivors_of_etcd_hold_is_restored_while_all_but_the_API_servers_works_on()
+    public void Restoring_from_surviving_etcd_members_stops_only_the_API_servers()
     {
         var inventory = s_inventory with { LoadBalancer = new LoadBalancerInventory("10.0.0.16", []) };
 
@@ -47,11 +47,11 @@ public sealed class RestoreScopeTests
     [Theory]
     [InlineData(false, RestoreParts.Etcd)]
     [InlineData(true, RestoreParts.Keys)]
-    public void Nothing_else_is_stopped_that_was_not_asked_for(bool inPlace, string only) =>
+    public void Nothing_is_stopped_that_was_not_requested(bool inPlace, string only) =>
         Assert.Equal([only], RestoreScope.Of(s_held, s_inventory, [only], inPlace).Parts);
 
     [Fact]
-    public void Services_that_were_asked_for_are_all_of_them()
+    public void Requesting_services_selects_all_service_groups()
     {
         string[] only = [RestoreParts.Etcd, RestoreParts.Services];
 
@@ -59,7 +59,7 @@ public sealed class RestoreScopeTests
     }
 
     [Fact]
-    public void A_machine_that_has_no_part_in_etcd_may_be_dead_while_that_comes_back_in_place()
+    public void A_machine_without_an_etcd_member_may_be_down_during_an_in_place_etcd_restore()
     {
         var (master, worker) = (HostOf(RoleNames.Master), HostOf(RoleNames.Worker));
         var inventory = s_inventory with { Hosts = [.. s_inventory.Hosts, master, worker] };
@@ -74,7 +74,7 @@ public sealed class RestoreScopeTests
     }
 
     [Fact]
-    public void A_database_server_runs_on_while_rows_are_loaded_into_it()
+    public void A_database_server_keeps_running_while_rows_are_loaded_into_it()
     {
         var inventory = s_inventory with
         {
@@ -94,7 +94,7 @@ public sealed class RestoreScopeTests
     }
 
     [Fact]
-    public void Where_no_keys_are_restored_nobody_counts_on_them()
+    public void If_no_keys_are_restored_the_scope_has_no_keys_section()
     {
         Assert.Null(RestoreScope.Of(s_held, s_inventory, [RestoreParts.Etcd], false).Inventory.Keys);
         Assert.NotNull(RestoreScope.Of(s_held, s_inventory, [], false).Inventory.Keys);
@@ -123,7 +123,7 @@ public sealed class RestoreScopeTests
     [InlineData("flanneld", false)]
     [InlineData("kube", false)]
     [InlineData("docker", false)]
-    public void A_unit_comes_with_the_bundle_that_has_its_file_and_not_with_any(string unit, bool comes)
+    public void A_unit_belongs_only_to_the_bundle_that_has_its_file(string unit, bool comes)
     {
         string[] paths = ["/opt/kubelet.service", "/etc/systemd/system/flanneld@.service", "/etc/default/docker"];
         var files = paths.Select(path => new KeyFileFacts(path, KeyKind.Unit, 1));

@@ -19,7 +19,7 @@ public sealed class RunFailuresTests
     [Theory]
     [InlineData(MySqlSteps.Schema, ErrorCode.LeaseHeld)]
     [InlineData(EtcdSteps.Fence, ErrorCode.Failed)]
-    public void That_a_schema_is_taken_is_all_that_is_told_unless_the_run_has_changed_another_part(
+    public void A_locked_schema_is_the_only_reported_error_unless_the_run_has_changed_another_part(
         string begun,
         ErrorCode expected
     )
@@ -30,12 +30,12 @@ public sealed class RunFailuresTests
 
         Assert.Equal(expected, error.Code);
         Assert.Equal(expected == ErrorCode.Failed, error.Hint.Contains("dr-restore resume", StringComparison.Ordinal));
-        // why: it is not this run's to drop
+        // why: this run does not own the schema, so it must not advise dropping it
         Assert.DoesNotContain(s_schema.Undo, error.Hint, StringComparison.Ordinal);
     }
 
     [Fact]
-    public void Damage_is_told_and_decides_the_exit_code_whatever_else_has_failed()
+    public void Damage_is_reported_and_decides_the_exit_code_whatever_else_has_failed()
     {
         var damage = new Finding(Severity.Critical, "damage", "etcd", "etcd is damaged", "restore another");
 
@@ -54,7 +54,7 @@ public sealed class RunFailuresTests
     private static JournalEntry Ended(string step, Finding finding) =>
         new(Plans.Now, step, RunEventKind.Ended, "", 1, StepOutcome.Of("", finding));
 
-    /// <summary>What people are told when the schema could not be made.</summary>
+    /// <summary>The error reported when the schema could not be created.</summary>
     private static DrException ErrorOf(DrException why, params IReadOnlyList<JournalEntry> earlier)
     {
         var failures = new RunFailures(s_plan);

@@ -10,10 +10,10 @@ public sealed class RunFolderTests : IDisposable
     public void Dispose() => Directory.Delete(_runs, recursive: true);
 
     [Fact]
-    public void A_run_that_was_taken_over_by_half_is_none_that_can_be_resumed()
+    public void A_partly_taken_over_run_cannot_be_resumed()
     {
         var plan = Plans.Of();
-        // why: a folder of that name takes no journal
+        // why: a folder with that name prevents writing the journal
         Directory.CreateDirectory(Path.Combine(_runs, $"{plan.Run}", "journal.jsonl"));
 
         Assert.Throws<DrException>(() => RunFolder.Adopt(_runs, new RunCopy(plan, [])));

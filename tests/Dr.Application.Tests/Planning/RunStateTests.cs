@@ -5,9 +5,9 @@ namespace Dr.Application.Tests.Planning;
 
 public sealed class RunStateTests
 {
-    // why: without a memory of what counts this does not end
+    // why: without memoization this test does not finish
     [Fact]
-    public void However_many_hosts_wait_for_one_another_each_step_is_given_in_its_turn()
+    public void Steps_become_ready_in_order_however_many_hosts_wait_for_one_another()
     {
         var plan = Plans.Of() with { Steps = Plans.Crowd() };
         var state = new RunState(plan, [], _ => false);
@@ -26,7 +26,7 @@ public sealed class RunStateTests
     }
 
     [Fact]
-    public void A_step_that_a_resume_finds_done_took_as_long_as_it_did_before()
+    public void A_step_that_a_resume_finds_done_keeps_its_earlier_duration()
     {
         var plan = Plans.Of();
         JournalEntry Ended(double seconds) =>

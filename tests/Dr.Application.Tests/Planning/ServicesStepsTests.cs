@@ -13,7 +13,7 @@ public sealed class ServicesStepsTests
     [InlineData("container rancher-server", RoleNames.Rancher, RoleNames.Worker)]
     [InlineData("container rancher-server", RoleNames.Rancher, RoleNames.Master)]
     [InlineData("", RoleNames.Worker)]
-    public void Rancher_is_stopped_without_the_Docker_that_others_need_beside_it(string names, params string[] roles)
+    public void Rancher_is_stopped_without_stopping_the_Docker_that_other_services_need(string names, params string[] roles)
     {
         var host = new HostEntry("one", "10.0.0.1", HostEntry.OverSsh, "/var/lib/dr") { Roles = roles };
         ServiceGroup[] groups =
@@ -26,12 +26,12 @@ public sealed class ServicesStepsTests
         Assert.Equal(names, $"{ServicesSteps.OfRancherAlone(host, groups)}");
     }
 
-    /// <summary>Docker brings back whatever ran in it when it went off, and Rancher's database may be loaded by half.</summary>
+    /// <summary>Docker restarts the containers that ran when it stopped, and Rancher's database may be only partly loaded.</summary>
     [Theory]
     [InlineData(RoleNames.Worker, false, "rancher-server")]
     [InlineData(RoleNames.Worker, true, "")]
     [InlineData(RoleNames.Rancher, false, "")]
-    public void Whoever_starts_Docker_beside_Rancher_keeps_it_off_until_it_has_had_its_own_turn(
+    public void A_step_that_starts_Docker_keeps_Rancher_stopped_until_its_own_start_step_has_run(
         string role,
         bool hadIt,
         string keptOff
@@ -66,7 +66,7 @@ public sealed class ServicesStepsTests
         Assert.Contains("services/start/database@two", plan.Steps.Single(ServicesSteps.StartsRancher).After);
     }
 
-    /// <summary>Two machines, of which the other one has the database.</summary>
+    /// <summary>Two machines, with the database on the other one.</summary>
     private static RestorePlan Plan(IReadOnlyList<string> roles, params IReadOnlyList<ServiceGroup> groups)
     {
         var one = new HostEntry("one", "10.0.0.1", HostEntry.OverSsh, "/var/lib/dr") { Roles = roles };

@@ -23,7 +23,7 @@ public sealed class SourcePlacesTests
     [InlineData(null, "/run/mysqld/mysqld.sock", "10.0.0.12:6443")]
     [InlineData("127.0.0.77", "localhost:3306", "10.0.0.12:6443")]
     [InlineData("10.0.0.21", "10.0.0.21:3306", "10.0.0.12:6443")]
-    public void A_rehearsal_is_to_be_kept_from_real_machines_and_the_real_database_and_not_from_itself(
+    public void A_rehearsal_must_be_isolated_from_the_real_machines_and_database_but_not_from_itself(
         string? machine,
         string database,
         string expected

@@ -24,7 +24,7 @@ public sealed class StepEstimatesTests
     }
 
     [Fact]
-    public void The_same_data_on_the_same_machines_take_as_long_as_they_did_along_the_longest_way()
+    public void The_same_data_on_the_same_machines_takes_as_long_as_before_along_the_critical_path()
     {
         var plan = StepEstimates.Apply(
             Plans.Of(),
@@ -37,7 +37,7 @@ public sealed class StepEstimatesTests
     }
 
     [Fact]
-    public void Twice_the_data_take_twice_as_long_where_the_step_grows_with_them_and_no_longer_where_not()
+    public void Twice_the_data_doubles_the_estimate_only_for_steps_that_scale_with_it()
     {
         var large = Plans.Of(Plans.Source with { DbSize = 2 * Plans.Source.LargestSize });
 
@@ -64,7 +64,7 @@ public sealed class StepEstimatesTests
     }
 
     [Fact]
-    public void A_run_onto_these_machines_counts_before_a_newer_one_onto_others()
+    public void A_run_onto_these_machines_takes_precedence_over_a_newer_one_onto_others()
     {
         var plan = StepEstimates.Apply(Plans.Of(), [Ended(Moved(s_past), _ => 1), Ended(s_past, _ => 3)], []);
 
@@ -84,7 +84,7 @@ public sealed class StepEstimatesTests
     }
 
     [Fact]
-    public void Machines_that_are_further_away_take_longer_to_be_sent_the_file_and_no_longer_for_the_rest()
+    public void A_slower_link_increases_only_the_estimate_for_sending_the_file()
     {
         var size = Plans.Source.SnapshotSize * 5;
         var near = Sending(s_past, size / 2);
@@ -99,7 +99,7 @@ public sealed class StepEstimatesTests
     }
 
     [Fact]
-    public void Where_sending_took_less_than_the_measured_speed_had_said_it_will_do_so_again()
+    public void A_transfer_that_beat_the_measured_speed_is_expected_to_do_so_again()
     {
         var speed = Plans.Source.SnapshotSize * 5 / 8;
 
@@ -118,7 +118,7 @@ public sealed class StepEstimatesTests
     }
 
     [Fact]
-    public void Before_the_first_run_it_is_known_how_long_sending_will_take_and_no_more_is_said()
+    public void Before_the_first_run_only_the_transfer_time_is_estimated()
     {
         var plan = StepEstimates.Apply(Sending(Plans.Of(), Plans.Source.SnapshotSize), [], []);
 
@@ -127,7 +127,7 @@ public sealed class StepEstimatesTests
     }
 
     [Fact]
-    public void Before_the_first_run_from_a_machine_drills_tell_how_long_steps_take_and_real_machines_before_a_sandbox()
+    public void Before_the_first_run_estimates_come_from_drills_preferring_real_machines_to_a_sandbox()
     {
         var plan = Plans.Of();
         var (sandbox, rehearsal) = (Held(DrillPlace.Sandbox, 10.5), Held(DrillPlace.Rehearsal, 5.5));
@@ -149,7 +149,7 @@ public sealed class StepEstimatesTests
     }
 
     [Fact]
-    public void Members_that_shared_one_machine_tell_of_others_only_how_long_the_snapshot_is_opened()
+    public void Members_that_shared_one_machine_predict_only_the_snapshot_opening_time_for_other_machines()
     {
         var load = new RestoreStep(MySqlSteps.Load, "", [], "");
         var plan = Sending(Moved(Plans.Of()), Plans.Source.SnapshotSize).With([], [load]);
@@ -183,7 +183,7 @@ public sealed class StepEstimatesTests
     }
 
     [Fact]
-    public void However_many_hosts_wait_for_one_another_the_longest_way_is_found()
+    public void The_critical_path_is_found_however_many_hosts_wait_for_one_another()
     {
         var steps = Plans.Crowd().Select(step => step with { EstimatedSeconds = 1 }).Reverse().ToList();
 

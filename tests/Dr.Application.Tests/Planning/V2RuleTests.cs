@@ -11,7 +11,7 @@ public sealed class V2RuleTests
     [InlineData("3.4.23", true)]
     [InlineData("3.5.16", true)]
     [InlineData("3.6.0", false)]
-    public void Keys_of_the_v2_store_come_back_where_the_new_servers_have_one(string version, bool comeBack)
+    public void Keys_of_the_v2_store_are_restored_if_the_new_servers_have_one(string version, bool comeBack)
     {
         var verdict = V2Rule.Decide(s_source, new EtcdInventory { Members = [] }, [Tools("3.5.16"), Tools(version)]);
 
@@ -20,7 +20,7 @@ public sealed class V2RuleTests
     }
 
     [Fact]
-    public void Whoever_runs_the_cluster_may_switch_the_store_off()
+    public void The_operator_may_disable_the_v2_store()
     {
         var inventory = new EtcdInventory { Members = [], ExtraArguments = [$"{V2Rule.Flag}=false"] };
 
@@ -28,7 +28,7 @@ public sealed class V2RuleTests
     }
 
     [Fact]
-    public void A_cluster_that_never_had_such_keys_is_asked_nothing()
+    public void A_cluster_that_never_had_v2_keys_needs_no_decision_and_no_step()
     {
         Assert.Null(V2Rule.Decide(Plans.Source, new EtcdInventory { Members = [] }, [Tools("3.6.0")]));
         Assert.DoesNotContain(Plans.Of().Steps, step => step.Id == EtcdSteps.V2Keys);

@@ -6,7 +6,7 @@ using Dr.Testing.Servers;
 
 namespace Dr.Application.Tests.Proving;
 
-/// <summary>For some minutes of each night it holds all that Rancher knows.</summary>
+/// <summary>For some minutes each night, the sandbox database holds all of Rancher's data.</summary>
 [Slow]
 public sealed class SandboxDatabaseTests : IDisposable
 {
@@ -37,7 +37,7 @@ public sealed class SandboxDatabaseTests : IDisposable
     private static CancellationToken Cancellation => TestContext.Current.CancellationToken;
 
     [Fact]
-    public async Task A_MySQL_server_opens_no_second_way_in_for_other_users_of_the_machine()
+    public async Task A_MySQL_server_opens_no_second_listener_for_other_users_of_the_machine()
     {
         var server = TestCache.Require(Path.Combine("mysql", "8.4.2", "bin", "mysqld"), "eng/mysql.sh");
         await using var sandbox = await Sandbox.OpenAsync(_folder.File("sandbox"), TimeProvider.System);

@@ -13,7 +13,7 @@ public sealed class SandboxMembersTests : IDisposable
     [InlineData(true, "etcd", "etcdctl")]
     [InlineData(false, "etcd")]
     [InlineData(false, "etcdutl", "etcdctl")]
-    public async Task Etcd_is_missing_only_where_its_programs_are_and_not_where_they_fail(
+    public async Task Etcd_counts_as_missing_only_if_its_programs_are_absent_and_not_if_they_fail(
         bool canRun,
         params string[] programs
     )

@@ -19,7 +19,7 @@ using Dr.Testing.Servers;
 
 namespace Dr.Application.Tests.Proving;
 
-/// <summary>What is wrong with the sandbox says nothing of the point, and costs nobody else his proof.</summary>
+/// <summary>A sandbox problem says nothing about the point, and does not affect other proofs.</summary>
 [Collection(RestoreCollection.Name)]
 public sealed class SandboxTrialTests(EtcdSourceFixture source) : IDisposable
 {
@@ -29,7 +29,7 @@ public sealed class SandboxTrialTests(EtcdSourceFixture source) : IDisposable
     private static CancellationToken Cancellation => TestContext.Current.CancellationToken;
 
     [Fact]
-    public async Task A_proof_whose_member_freezes_ends_in_its_time_leaves_nothing_and_frees_its_place()
+    public async Task A_proof_whose_member_freezes_times_out_leaves_nothing_and_frees_its_slot()
     {
         var (sandbox, frost) = (_folder.File("sandbox"), new Frost(_folder.File("sandbox/node-3/.dr")));
         var options = new ProofOptions { EtcdBinaries = EtcdVersion.V35.Folder };
@@ -44,7 +44,7 @@ public sealed class SandboxTrialTests(EtcdSourceFixture source) : IDisposable
     }
 
     [Fact]
-    public async Task Objects_without_etcd_are_read_where_no_cluster_can_take_them_and_are_not_proven_by_that()
+    public async Task Objects_without_etcd_are_only_read_and_not_proven_if_no_cluster_can_take_them()
     {
         var tar = _folder.File("objects.tar");
         await ExportedObjects.WriteAsync([Made.Space("shop"), Made.Map("shop", "prices")], tar, Cancellation);
@@ -65,7 +65,7 @@ public sealed class SandboxTrialTests(EtcdSourceFixture source) : IDisposable
     }
 
     [Fact]
-    public void Objects_that_came_back_without_what_their_capture_had_cut_out_are_told_and_not_named()
+    public void Objects_restored_without_their_stripped_fields_are_reported_but_not_named()
     {
         var cut = new Finding(Severity.Warning, "objects.redacted", "configmaps shop/prices", "has REDACTED-BY-DR");
         var lone = new Finding(Severity.Warning, "objects.secret-missing", "secrets shop/login", "is not there");
@@ -89,11 +89,11 @@ public sealed class SandboxTrialTests(EtcdSourceFixture source) : IDisposable
     )]
     [InlineData("etcd.v2-lost", "restore with etcd 3.4 or 3.5", SandboxMembers.V2Hint)]
     [InlineData("etcd.alarm-survived", "look at the members' logs", "look at the members' logs")]
-    public void The_next_step_is_one_of_a_proof_and_not_of_a_restore(string code, string hint, string expected) =>
+    public void The_hint_applies_to_a_proof_and_not_to_a_restore(string code, string hint, string expected) =>
         Assert.Equal(expected, SandboxRestore.InSandbox(new Finding(Severity.Critical, code, "etcd", "", hint)).Hint);
 
     [Fact]
-    public void A_table_that_only_the_sandbox_has_no_key_or_place_for_is_no_news_and_another_that_differs_is()
+    public void A_table_difference_caused_by_the_sandbox_is_ignored_and_any_other_is_reported()
     {
         string[] found =
         [
@@ -139,7 +139,7 @@ public sealed class SandboxTrialTests(EtcdSourceFixture source) : IDisposable
 
     private Surroundings Around(TimeProvider clock) => Unattended.At(_folder.Path, clock);
 
-    /// <summary>Freezes a member once the proof waits for all of them, and then brings its deadline near. Time is the real one.</summary>
+    /// <summary>Freezes a member once the proof waits for all of them, then shortens its deadline. Uses the real clock.</summary>
     private sealed class Frost(string member) : TimeProvider, IProgress<RunEvent>
     {
         private static readonly TimeSpan s_deadline = new ProofOptions().Deadline;

@@ -7,7 +7,7 @@ namespace Dr.Application.Tests.Proving;
 public sealed class SecretLocksTests
 {
     [Fact]
-    public void The_keys_that_Secrets_need_are_those_with_which_they_were_written_last()
+    public void Secrets_need_the_keys_with_which_they_were_last_written()
     {
         var locks = new SecretLocks();
         locks.Add(Record("/registry/secrets/shop/db", "k8s:enc:aescbc:v1:key1:sealed"));
@@ -24,7 +24,7 @@ public sealed class SecretLocksTests
     }
 
     [Fact]
-    public void A_Kubernetes_cluster_whose_keys_nobody_keeps_is_told_and_a_plain_etcd_is_not()
+    public void Uncaptured_keys_are_reported_for_a_Kubernetes_cluster_and_not_for_a_plain_etcd()
     {
         var locks = new SecretLocks();
         locks.Add(Record("/registry/namespaces/kube-system-of-mine", "another program's"));
@@ -41,7 +41,7 @@ public sealed class SecretLocksTests
     }
 
     [Fact]
-    public void A_KMS_that_encrypts_Secrets_has_to_be_kept_elsewhere_though_the_way_to_it_is_captured()
+    public void A_KMS_that_encrypts_Secrets_needs_escrow_even_if_its_configuration_is_captured()
     {
         var locks = new SecretLocks();
         locks.Add(Record("/registry/secrets/shop/db", "k8s:enc:kms:v2:plugin:sealed"));

@@ -9,7 +9,7 @@ using Dr.Testing.Servers;
 
 namespace Dr.Application.Tests.Proving;
 
-/// <summary>A cluster lives on while its point is made: a proof excuses what that explains, and nothing else.</summary>
+/// <summary>A cluster keeps changing during a backup. A proof tolerates the differences that this explains, and no others.</summary>
 public sealed class ServedObjectsTests(BareServer bare) : IClassFixture<BareServer>, IDisposable
 {
     private readonly ExportLab _lab = new();
@@ -18,7 +18,7 @@ public sealed class ServedObjectsTests(BareServer bare) : IClassFixture<BareServ
     private static CancellationToken Stop => TestContext.Current.CancellationToken;
 
     [Fact]
-    public async Task What_was_changed_before_the_snapshot_is_excused_and_what_vanished_without_a_trace_is_named()
+    public async Task Changes_before_the_snapshot_are_tolerated_and_unexplained_missing_objects_are_named()
     {
         var space = await Clusters.NewSpaceAsync(bare.Server, 5);
         await DeleteAsync(space, 4);
@@ -33,7 +33,7 @@ public sealed class ServedObjectsTests(BareServer bare) : IClassFixture<BareServ
         var file = _folder.File("snapshot.db");
         (await bare.Server.Etcd.ExecAsync(["snapshot", "save", file], Stop)).Succeeded();
         var history = SnapshotHistory.Read(file, exported.Facts, Stop);
-        // an etcd that nobody compacts has all deletions that there ever were
+        // an etcd that is never compacted keeps every deletion
         Assert.DoesNotContain($"/registry/configmaps/{space}/{Clusters.MapName(4)}", history.Deleted.Keys);
         await ChangeAsync(space, 3);
 
@@ -55,7 +55,7 @@ public sealed class ServedObjectsTests(BareServer bare) : IClassFixture<BareServ
     }
 
     [Fact]
-    public async Task An_object_that_reads_otherwise_is_named_and_alarms_nobody_where_a_version_may_be_why()
+    public async Task A_differing_object_is_named_and_is_only_a_notice_if_the_server_version_may_explain_it()
     {
         var space = await Clusters.NewSpaceAsync(bare.Server, 1);
         var exported = await ExportAsync();
@@ -74,7 +74,7 @@ public sealed class ServedObjectsTests(BareServer bare) : IClassFixture<BareServ
     }
 
     [Fact]
-    public async Task Another_cluster_s_objects_are_not_taken_for_deleted_ones_however_much_was_forgotten()
+    public async Task Objects_of_another_cluster_are_not_mistaken_for_deleted_ones_even_without_history()
     {
         var exported = await ExportAsync();
         var others = exported.Index.Select(entry => entry with { Uid = $"other-{entry.Uid}" });
@@ -90,14 +90,14 @@ public sealed class ServedObjectsTests(BareServer bare) : IClassFixture<BareServ
         _folder.Dispose();
     }
 
-    // why: what is cut out of an object must be cut out of the restored one too
+    // why: fields stripped from an object must be stripped from the restored one too
     private Task<Exported> ExportAsync() =>
         _lab.ExportAsync(
             Clusters.Options(bare.Server.Kubeconfig),
             new ObjectCaptureOptions { Leaks = LeakPolicy.Redact }
         );
 
-    /// <summary>The living server stands for a restored one.</summary>
+    /// <summary>The running server acts as the restored one.</summary>
     private async Task<ObjectsReport> AskAsync(
         ObjectsFacts facts,
         IEnumerable<IndexEntry> index,

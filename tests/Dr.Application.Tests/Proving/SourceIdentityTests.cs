@@ -19,7 +19,7 @@ public sealed class SourceIdentityTests : IDisposable
     [InlineData("etcd")]
     [InlineData("objects")]
     [InlineData("mysql")]
-    public async Task The_first_backup_under_a_name_that_another_cluster_has_says_so_and_the_next_of_the_other_warns(
+    public async Task A_first_backup_under_the_name_of_another_cluster_is_a_notice_and_the_next_of_the_other_warns(
         string source
     )
     {
@@ -31,7 +31,7 @@ public sealed class SourceIdentityTests : IDisposable
     }
 
     [Fact]
-    public async Task A_cluster_that_was_restored_is_no_other_one_after_its_first_backup()
+    public async Task A_restored_cluster_is_not_reported_as_different_after_its_first_backup()
     {
         await BackUpAsync(ObjectOptions.Identity, "before");
         await BackUpAsync(ObjectOptions.Identity, "restored");
@@ -40,7 +40,7 @@ public sealed class SourceIdentityTests : IDisposable
     }
 
     [Fact]
-    public async Task Who_says_no_id_is_taken_for_nobody_else()
+    public async Task A_source_without_an_id_is_not_mistaken_for_another_cluster()
     {
         await BackUpAsync(MySqlOptions.Identity, null);
 
@@ -54,7 +54,7 @@ public sealed class SourceIdentityTests : IDisposable
     [InlineData("ours", "ours", false)]
     [InlineData("ours", null, false)]
     [InlineData(null, "theirs", false)]
-    public async Task A_look_at_the_servers_tells_whether_the_newest_point_is_of_others(
+    public async Task Probing_the_servers_detects_whether_the_newest_point_is_from_other_servers(
         string? here,
         string? there,
         bool isTold

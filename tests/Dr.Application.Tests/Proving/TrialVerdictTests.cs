@@ -12,7 +12,7 @@ using Dr.Testing.Points;
 
 namespace Dr.Application.Tests.Proving;
 
-/// <summary>When a point may be called proven: the one rule that must not be generous.</summary>
+/// <summary>When a point counts as proven. This rule must be strict.</summary>
 public sealed class TrialVerdictTests : IDisposable
 {
     private static readonly EtcdObservation s_etcd = new(5, 5, 100, 200, "etcd-1", 7, 42);
@@ -33,7 +33,7 @@ public sealed class TrialVerdictTests : IDisposable
     }
 
     [Fact]
-    public async Task What_could_not_be_compared_is_neither_proven_nor_damaged()
+    public async Task Data_that_could_not_be_compared_is_neither_proven_nor_damaged()
     {
         Assert.Null(await JudgeAsync(Report(s_etcd with { Hash = null }, s_mysql)));
         Assert.Null(await JudgeAsync(Report(s_etcd with { Healthy = 4 }, s_mysql)));
@@ -42,7 +42,7 @@ public sealed class TrialVerdictTests : IDisposable
     }
 
     [Fact]
-    public async Task Damage_is_damage_whatever_else_is_well()
+    public async Task Damage_fails_the_trial_even_if_everything_else_passes()
     {
         var damage = new Finding(Severity.Critical, "proof.keyspace-differs", "etcd", "another hash")
         {
@@ -54,7 +54,7 @@ public sealed class TrialVerdictTests : IDisposable
     }
 
     [Fact]
-    public async Task A_doubt_is_enough_not_to_call_it_proven() =>
+    public async Task Any_doubt_prevents_a_proven_verdict() =>
         Assert.Null(
             await JudgeAsync(
                 Report(s_etcd, s_mysql),
@@ -71,7 +71,7 @@ public sealed class TrialVerdictTests : IDisposable
     }
 
     [Fact]
-    public async Task What_is_wrong_with_the_machines_of_a_drill_is_not_held_against_the_point()
+    public async Task A_problem_with_the_machines_of_a_drill_does_not_count_against_the_point()
     {
         var slow = new Finding(Severity.Warning, "host.disk-slow", "node-1", "a slow disk");
         var orphans = new Finding(Severity.Warning, "mysql.orphans", "cattle.host", "2 rows have no parent");
@@ -86,7 +86,7 @@ public sealed class TrialVerdictTests : IDisposable
     [Theory]
     [InlineData("etcd")]
     [InlineData("mysql")]
-    public async Task What_was_captured_empty_proves_nothing_and_the_report_says_so(string part)
+    public async Task An_empty_capture_proves_nothing_and_is_reported_as_such(string part)
     {
         var (keys, tables) = part == "etcd" ? (0, 3) : (7, 0);
         var report = Report(s_etcd with { Keys = keys }, s_mysql with { Tables = tables, Equal = tables });
@@ -131,7 +131,7 @@ public sealed class TrialVerdictTests : IDisposable
     }
 
     [Fact]
-    public async Task Objects_that_no_etcd_snapshot_brings_have_to_be_looked_at_too()
+    public async Task Objects_that_no_etcd_snapshot_covers_must_be_checked_too()
     {
         string[] sources = ["mysql", "objects"];
         var report = Report(null, s_mysql);
@@ -158,7 +158,7 @@ public sealed class TrialVerdictTests : IDisposable
     [InlineData(2, ExistingMode.Keep, true)]
     [InlineData(8, ExistingMode.Keep, null)]
     [InlineData(0, ExistingMode.Update, null)]
-    public async Task What_a_cluster_held_before_a_drill_is_not_proven_by_it(
+    public async Task Objects_that_a_cluster_held_before_a_drill_are_not_proven_by_it(
         int kept,
         ExistingMode existing,
         bool? expected

@@ -12,14 +12,14 @@ using Dr.Verification;
 
 namespace Dr.Application.Tests.Proving;
 
-/// <summary>What no machine opens, since the identity lies in a safe.</summary>
+/// <summary>Keys that no machine opens, because the identity is kept in a safe.</summary>
 public sealed class UnprovenKeysTests : IDisposable
 {
     private readonly PointLab _lab = new();
     private readonly Identity _safe = Identity.New(new SystemRandomSource());
 
     [Fact]
-    public async Task Keys_that_nobody_opens_for_a_quarter_are_told_until_somebody_does_however_often_machines_verify()
+    public async Task Keys_unopened_for_a_quarter_are_reported_until_opened_regardless_of_automatic_verification()
     {
         var point = await PointAsync(_safe);
         _lab.Clock.Advance(TimeSpan.FromDays(99));
@@ -36,7 +36,7 @@ public sealed class UnprovenKeysTests : IDisposable
     }
 
     [Fact]
-    public async Task A_night_that_brought_no_keys_does_not_count_as_one_on_which_they_were_opened()
+    public async Task A_night_without_captured_keys_does_not_count_as_opening_them()
     {
         await PointAsync(_safe);
         _lab.Clock.Advance(TimeSpan.FromDays(101));
@@ -47,7 +47,7 @@ public sealed class UnprovenKeysTests : IDisposable
     }
 
     [Fact]
-    public async Task Nobody_is_told_where_whoever_opens_the_point_opens_its_keys_nor_where_none_are_captured_any_more()
+    public async Task Nothing_is_reported_if_the_identity_of_the_point_opens_its_keys_or_keys_are_no_longer_captured()
     {
         await PointAsync(_safe);
         _lab.Clock.Advance(TimeSpan.FromDays(101));
@@ -60,7 +60,7 @@ public sealed class UnprovenKeysTests : IDisposable
     }
 
     [Fact]
-    public async Task The_newest_point_whose_keys_somebody_opened_is_never_pruned()
+    public async Task The_newest_point_whose_keys_were_opened_is_never_pruned()
     {
         await VerifyAsync(await PointAsync(_safe), _lab.Identity, _safe);
         var opened = await PointAsync(_safe);
@@ -74,11 +74,11 @@ public sealed class UnprovenKeysTests : IDisposable
     }
 
     [Fact]
-    public async Task That_one_identity_alone_opens_the_points_for_a_quarter_is_told_until_another_one_does()
+    public async Task Use_of_a_single_identity_for_a_quarter_is_reported_until_another_one_opens_a_point()
     {
         _lab.Others = [_safe.Recipient];
         var point = await _lab.NextAsync();
-        // earlier releases did not say whose identity it was
+        // earlier releases did not record which identity was used
         await _lab.ProveAsync(point, ProofLevel.Opened, passed: true);
         _lab.Clock.Advance(TimeSpan.FromDays(200));
         Assert.False(await IsToldAsync());

@@ -41,7 +41,7 @@ internal sealed class ClaimedRun : IDisposable
         return run;
     }
 
-    /// <summary>The copy as it is kept over that way to the host.</summary>
+    /// <summary>The host's copy, accessed over that connection.</summary>
     public HostCopy Over(IHost host) => new(host, _entry, Plan, RunCopy.LineOf(Plan), Folder);
 
     public void Note(string step) => _journal.Append(new JournalEntry(default, step, RunEventKind.Ended, "", 1));

@@ -11,13 +11,13 @@ public sealed class HostCopyTests
     private static CancellationToken Stop => TestContext.Current.CancellationToken;
 
     [Fact]
-    public async Task A_host_gets_the_plan_once_then_what_is_new_and_all_anew_where_its_copy_is_gone()
+    public async Task A_host_gets_the_plan_once_then_only_updates_and_everything_again_if_its_copy_is_gone()
     {
         using var run = await ClaimedRun.BeginAsync(Stop);
         var copy = run.Over(_host);
 
         await WriteAsync("first");
-        // why: as long as before, so that only the plan itself would take it away again
+        // why: the length is unchanged, so only resending the plan would remove the mark
         var marked = run.ReadCopy().Replace("production", "PRODUCTION");
         await File.WriteAllTextAsync(run.Copy, marked, Stop);
         var second = await WriteAsync("second");
@@ -44,13 +44,13 @@ public sealed class HostCopyTests
     }
 
     [Fact]
-    public async Task A_link_that_is_cut_while_a_copy_is_sent_leaves_the_whole_one_from_before()
+    public async Task A_link_cut_while_a_copy_is_sent_leaves_the_previous_copy_intact()
     {
         using var run = await ClaimedRun.BeginAsync(Stop);
         await run.Over(_host).WriteAsync(Stop);
         var whole = run.ReadCopy();
 
-        // why: to a program there a link that is cut is the end of what it reads
+        // why: a remote program sees a cut link as the end of its input
         await run.Over(new ChangedHost(command => command with { Input = command.Input[..^9] })).WriteAsync(Stop);
 
         Assert.NotEmpty(whole);

@@ -9,7 +9,7 @@ namespace Dr.Application.Tests.Recovery;
 public sealed class RestoreSourceTests
 {
     [Fact]
-    public async Task A_store_that_keeps_drills_to_itself_is_waited_for_ten_seconds()
+    public async Task Listing_drills_in_a_hanging_store_times_out_after_ten_seconds()
     {
         using var lab = new PointLab();
         var (faults, never) = (new FaultScript(), new TaskCompletionSource());

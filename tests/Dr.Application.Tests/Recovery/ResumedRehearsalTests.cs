@@ -13,13 +13,13 @@ using Dr.Testing.Servers;
 
 namespace Dr.Application.Tests.Recovery;
 
-/// <summary>A rehearsal that was kept away from the real cluster when it began, and goes on.</summary>
+/// <summary>Resuming a rehearsal that was isolated from the real cluster when it started.</summary>
 public sealed class ResumedRehearsalTests
 {
     private static readonly StepOutcome s_before = StepOutcome.Of("isolated from the real cluster");
 
     [Fact]
-    public async Task A_living_worker_that_reaches_the_real_cluster_by_now_is_refused_and_a_dead_one_holds_nobody_up()
+    public async Task A_running_worker_that_now_reaches_the_real_cluster_is_refused_and_a_dead_one_does_not_block()
     {
         using var subnet = LoopbackSubnet.Claim();
         using var real = new TcpListener(IPAddress.Parse(subnet.Address(1)), 2379);

@@ -11,9 +11,9 @@ public sealed class RunCopiesTests
 {
     private static CancellationToken Stop => TestContext.Current.CancellationToken;
 
-    /// <summary>It may still reach the database, which two would load then.</summary>
+    /// <summary>The run may still reach the database, and two runs would then load it.</summary>
     [Fact]
-    public async Task A_run_that_no_host_answers_any_more_ends_before_another_machine_may_go_on_with_it()
+    public async Task A_run_cut_off_from_all_hosts_stops_before_another_machine_may_resume_it()
     {
         using var run = await ClaimedRun.BeginAsync(Stop);
         var clock = new FakeTimeProvider();
@@ -32,7 +32,7 @@ public sealed class RunCopiesTests
 
         async Task AnswerAsync(string step)
         {
-            // why two: a host that has got the second one has answered to the first
+            // why two: a host that has received the second note has acknowledged the first
             foreach (var note in new[] { $"{step} one", $"{step} other" })
             {
                 run.Note(note);
