@@ -5,7 +5,7 @@
   const [before, here] = [turns.at(-1), document.activeElement];
   const name = (element) => `"${(element.ariaLabel ?? element.textContent).trim()}"`;
   if (!before) {
-    // why: a page that shows itself anew would have other elements
+    // why: a page refresh would replace the elements
     document.querySelector("main").removeAttribute("data-renew");
   }
   if (here === document.body || turns.includes(here)) {
