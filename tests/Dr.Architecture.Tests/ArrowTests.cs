@@ -45,7 +45,7 @@ public sealed class ArrowTests
         ).ToList();
         Assert.True(edges.Count > 100, "the dependencies were not read");
 
-        // An edge is on no cycle if nothing leads to its start, or nothing leaves its end.
+        // An edge is not part of a cycle if nothing leads to its start, or nothing leaves its end.
         while (
             edges.FindAll(edge =>
                 !edges.Exists(other => other.Key.To == edge.Key.From)
@@ -90,7 +90,7 @@ public sealed class ArrowTests
     {
         string[] allowed = ["System.", "NSec.", "ZstdSharp", "Microsoft.Win32", "netstandard"];
         string[] forbidden = ["System.Net", "System.Diagnostics.Process"];
-        // why: it holds addresses and no way to reach one; certificates are for addresses
+        // why: it has address types, which certificates need, but cannot open a connection
         const string Addresses = "System.Net.Primitives";
         var references = House
             .Core.GetReferencedAssemblies()
@@ -109,7 +109,7 @@ public sealed class ArrowTests
     }
 
     [Fact]
-    public void Only_its_own_folder_sees_an_sdk()
+    public void An_sdk_is_used_only_in_its_own_folder()
     {
         AssertOnlyIn("Amazon.", "Dr.Infrastructure.S3");
         AssertOnlyIn("Grpc.", "Dr.Sources.Etcd");

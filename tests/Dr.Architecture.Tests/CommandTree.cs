@@ -6,7 +6,7 @@ using Dr.Testing.CommandLine;
 
 namespace Dr.Architecture.Tests;
 
-/// <summary>What both programs understand, asked of their own commands.</summary>
+/// <summary>The commands and options of both programs, read from their command definitions.</summary>
 internal static class CommandTree
 {
     private static readonly Surroundings s_nowhere = Unattended.At("/", TimeProvider.System);
@@ -34,9 +34,9 @@ internal static class CommandTree
             root.Subcommands.Append<Command>(root).Any(command => OptionsOf(root, command).Contains(word))
         );
 
-    /// <summary>What is wrong with a command line; null where nothing is. It may leave out what a command needs.</summary>
-    /// <param name="program">One of the two.</param>
-    /// <param name="words">What follows it.</param>
+    /// <summary>Returns the error in a command line, or null. Required arguments may be omitted.</summary>
+    /// <param name="program">One of the two programs.</param>
+    /// <param name="words">The arguments.</param>
     public static string? Mistake(string program, string words)
     {
         var root = s_programs[program];
@@ -57,7 +57,7 @@ internal static class CommandTree
             : null;
     }
 
-    /// <summary>The same of one that is whole, and what its parser says of its values.</summary>
+    /// <summary>Returns the error in a complete command line, including invalid values that the parser reports.</summary>
     public static string? MistakeOfWhole(string program, string words) =>
         Mistake(program, words)
         ?? s_programs[program].Parse(words).Errors.Select(error => error.Message).FirstOrDefault();

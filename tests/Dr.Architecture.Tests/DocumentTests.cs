@@ -3,7 +3,7 @@ using Dr.Errors;
 
 namespace Dr.Architecture.Tests;
 
-/// <summary>Documents that can be held against the code are.</summary>
+/// <summary>Checks the documentation against the code where that is possible.</summary>
 public sealed partial class DocumentTests
 {
     [Fact]
@@ -17,11 +17,11 @@ public sealed partial class DocumentTests
     }
 
     [Fact]
-    public void Every_link_between_documents_leads_somewhere() =>
+    public void Every_link_between_documents_has_an_existing_target() =>
         Assert.Empty(Links().Where(link => !Path.Exists(Path.Combine(House.Root, link.Target))));
 
     [Fact]
-    public void Every_link_to_a_heading_finds_it() =>
+    public void Every_link_to_a_heading_resolves() =>
         Assert.Empty(
             from file in Directory.EnumerateFiles(House.Root, "*.md", SearchOption.AllDirectories)
             where !file.Contains("/artifacts/", StringComparison.Ordinal)
@@ -34,9 +34,9 @@ public sealed partial class DocumentTests
             select $"{Path.GetRelativePath(House.Root, file)}: {link.Groups[1].Value}"
         );
 
-    /// <summary>On the night they are needed there may be no network, and nothing but the archive.</summary>
+    /// <summary>During a disaster, the release archive may be all that is available, with no network.</summary>
     [Fact]
-    public void Pages_that_hints_name_are_installed_and_so_is_all_that_they_lead_to()
+    public void Pages_named_in_hints_and_all_pages_they_link_to_are_installed()
     {
         var copied = Copied().Match(File.ReadAllText(Path.Combine(House.Root, "eng/release.sh")));
         var installed = copied.Groups[1].Value.Split(' ');
@@ -50,7 +50,7 @@ public sealed partial class DocumentTests
     }
 
     [Fact]
-    public void Every_package_of_the_tree_is_named_in_the_decision_on_dependencies()
+    public void Every_package_is_listed_in_the_decision_on_dependencies()
     {
         var decision = File.ReadAllText(Path.Combine(House.Root, "docs/decisions/0002-dependencies.md"));
         var packages = Directory
@@ -65,7 +65,7 @@ public sealed partial class DocumentTests
     [InlineData("mysql")]
     [InlineData("objects")]
     [InlineData("volumes")]
-    public void Every_code_of_a_finding_of_a_source_is_explained_and_no_other(string source)
+    public void The_documented_finding_codes_of_sources_match_the_code(string source)
     {
         var page = File.ReadAllText(Path.Combine(House.Root, $"docs/operations/{source}.md"));
         var explained = Regex.Matches(page, $@"^\| `({source}\.[a-z0-9-]+)` \|", RegexOptions.Multiline);
@@ -73,7 +73,7 @@ public sealed partial class DocumentTests
             .SourceFiles("src")
             .SelectMany(file => Regex.Matches(File.ReadAllText(file), $@"""({source}\.[a-z0-9-]+)"""))
             .Select(match => match.Groups[1].Value)
-            // what a manifest says was left out is no finding
+            // this code marks an omission in the manifest, not a finding
             .Except(["mysql.accounts"]);
 
         Assert.Equal(
@@ -95,7 +95,7 @@ public sealed partial class DocumentTests
                 )
             );
 
-    /// <summary>Both ends as paths from the root.</summary>
+    /// <summary>Page and target are both paths from the repository root.</summary>
     private static IEnumerable<(string Page, string Target)> Links() =>
         from file in Directory.EnumerateFiles(House.Root, "*.md", SearchOption.AllDirectories)
         where !file.Contains("/artifacts/", StringComparison.Ordinal)

@@ -2,7 +2,7 @@ using System.Text.RegularExpressions;
 
 namespace Dr.Architecture.Tests;
 
-/// <summary>Nobody has to install anything on a host before a restore but etcd: what Dr sends there gets along with what is there.</summary>
+/// <summary>A host needs only etcd installed before a restore: Dr's scripts work with the tools that are already there.</summary>
 public sealed partial class HostScriptTests
 {
     private const string OfShell =
@@ -16,13 +16,15 @@ public sealed partial class HostScriptTests
     private const string OfEveryHost =
         "base64 cat chmod chown chroot cmp cp cut date dd df dirname find findmnt flock getconf getent grep head id install journalctl ln ls mkdir mountpoint mv readlink rm rmdir sed seq setsid sha256sum sleep sort stat sync systemctl systemd-escape tail tar timeout tr true uname wc";
 
-    /// <summary>What a host may lack, and where. Whoever adds a line makes sure that there is another way, or that its absence is told.</summary>
+    /// <summary>
+    /// Programs that a host may lack, and their callers. Each entry needs a fallback, or a report that the program is missing.
+    /// </summary>
     private static readonly string[] s_optional =
     [
-        // one of the two calls other hosts; without both the ports between them are told as not measured
+        // either one connects to other hosts; if both are missing, the ports between hosts are reported as not measured
         "bash in LinkProbe",
         "bash in SourceReach",
-        // only on machines for kubeadm. NodeSurvey looks for each before a restore changes anything
+        // only on kubeadm machines. NodeSurvey checks for each before a restore changes anything
         "ctr in NodeSurvey",
         "ctr in ToolsAction",
         "kubeadm in NodeSurvey",
@@ -37,7 +39,7 @@ public sealed partial class HostScriptTests
         "ctr in PodNetworkProbe",
         "kubeadm in PodNetworkProbe",
         "nsenter in PodNetworkProbe",
-        // asked for only where the inventory has containers, and looked for before; HostProbe does without
+        // used only if the inventory has containers, and checked beforehand; HostProbe works without it
         "docker in ContainerCollector",
         "docker in ContainerPreflight",
         "docker in HostProbe",
@@ -48,16 +50,16 @@ public sealed partial class HostScriptTests
         "docker in VolumeCopy",
         "nc in LinkProbe",
         "nc in SourceReach",
-        // only quicker than sha256sum
+        // only a faster alternative to sha256sum
         "openssl in SshHost",
-        // names the program behind a port, and tells round trips
+        // identifies the program that listens on a port, and reports round-trip times
         "ss in HostProbe",
         "ss in HostSurvey",
         "ss in LinkProbe",
     ];
 
     [Fact]
-    public void A_program_that_a_host_may_lack_is_called_only_where_there_is_a_way_without_it() =>
+    public void A_program_that_a_host_may_lack_is_called_only_where_there_is_a_fallback() =>
         Assert.Equal(
             s_optional.Order(StringComparer.Ordinal),
             House.SourceFiles("src").SelectMany(Calls).Distinct().Order(StringComparer.Ordinal)
@@ -138,14 +140,14 @@ public sealed partial class HostScriptTests
                 .Select(match => Noise().Replace(match.Groups[1].Value + match.Groups[2].Value, "_"))
             : [];
 
-    /// <summary>Raw texts, and plain ones that are given to a host.</summary>
+    /// <summary>Raw string literals, and regular ones that are passed to a host.</summary>
     [GeneratedRegex(
         @"""{3}(.*?)""{3}|(?:HostCommand(?:\.Shell)?\(\[?|Script =)\s*""([^""\n]+)""",
         RegexOptions.Singleline
     )]
     private static partial Regex Script();
 
-    /// <summary>Files that a script writes, its comments, sums and patterns.</summary>
+    /// <summary>Here-documents, comments, arithmetic and grep patterns in a script.</summary>
     [GeneratedRegex(
         @"<<'?END'?\n.*?\n\s*END$|^\s*#[^\n]*|\$\(\(|grep -\w+ '[^']*'",
         RegexOptions.Singleline | RegexOptions.Multiline
@@ -155,7 +157,7 @@ public sealed partial class HostScriptTests
     [GeneratedRegex(@"\b([a-z]+)\(\)")]
     private static partial Regex Function();
 
-    /// <summary>The word at which a command begins, behind those of the shell and of programs that call others.</summary>
+    /// <summary>The first word of a command, after shell keywords and wrapper programs.</summary>
     [GeneratedRegex(
         @"(?:^|[;|&(!`]|(?<!\$)\{)\s*(?:(?:if|then|else|do|while|until|exec|command -v|timeout \S+|\w+=[^\s(]*)\s+)*([a-z][a-z0-9_-]*)(?=[\s;|&]|$)",
         RegexOptions.Multiline

@@ -4,7 +4,7 @@ using ArchUnitNET.Loader;
 
 namespace Dr.Architecture.Tests;
 
-/// <summary>What the rules are held against: the assemblies and their source files.</summary>
+/// <summary>The assemblies and source files that the rules are checked against.</summary>
 internal static class House
 {
     public static readonly Assembly Core = Assembly.Load("Dr.Core");

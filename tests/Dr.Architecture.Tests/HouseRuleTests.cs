@@ -2,7 +2,7 @@ using System.Text.RegularExpressions;
 
 namespace Dr.Architecture.Tests;
 
-/// <summary>The rules of CONTRIBUTING.md that a machine can hold.</summary>
+/// <summary>The rules of CONTRIBUTING.md that can be checked automatically.</summary>
 public sealed partial class HouseRuleTests
 {
     private static readonly string[] s_bannedWords =
@@ -24,7 +24,7 @@ public sealed partial class HouseRuleTests
             .Where(type => !type.Name.Contains('<', StringComparison.Ordinal) && !IsGenerated(type));
 
     [Fact]
-    public void No_type_is_called_by_a_word_that_says_nothing() =>
+    public void No_type_has_a_meaningless_name() =>
         Assert.Empty(
             OurTypes
                 .Where(type => Array.Exists(s_bannedWords, word => LastWord(type.Name) == word))
@@ -32,7 +32,7 @@ public sealed partial class HouseRuleTests
         );
 
     [Fact]
-    public void Classes_are_sealed_or_made_to_be_derived_from() =>
+    public void Classes_are_sealed_or_designed_for_inheritance() =>
         Assert.Empty(
             OurTypes
                 .Where(type => type is { IsClass: true, IsSealed: false, IsAbstract: false })
@@ -45,7 +45,7 @@ public sealed partial class HouseRuleTests
         Assert.Empty(House.SourceFiles("src").Where(file => File.ReadLines(file).Count() > 300).Select(Relative));
 
     [Fact]
-    public void What_the_scheduler_and_the_queue_call_does_nothing_but_pass_it_on()
+    public void Scheduler_and_queue_jobs_only_delegate()
     {
         var jobs = House.SourceFiles("src/Dr.Service").Where(file => file.EndsWith("Job.cs", StringComparison.Ordinal));
 
@@ -54,7 +54,7 @@ public sealed partial class HouseRuleTests
     }
 
     [Fact]
-    public void Nothing_is_left_for_later() =>
+    public void No_source_file_has_a_marker_for_postponed_work() =>
         Assert.Empty(
             House
                 .SourceFiles("src", "tests")
@@ -64,7 +64,7 @@ public sealed partial class HouseRuleTests
         );
 
     [Fact]
-    public void A_suppression_says_why() =>
+    public void Every_suppression_has_a_justification() =>
         Assert.Empty(
             House
                 .SourceFiles("src", "tests")

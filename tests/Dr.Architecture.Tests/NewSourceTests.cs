@@ -16,7 +16,7 @@ public sealed class NewSourceTests : IDisposable
     };
 
     [Fact]
-    public async Task It_is_configured_checked_backed_up_proven_restored_and_reported()
+    public async Task A_new_source_is_configured_checked_backed_up_proven_restored_and_reported()
     {
         _lab.Write("notes.txt", "hello");
         _lab.Reconfigure("etcd:\n      endpoints: [http://127.0.0.1:1]", "notes: {file: notes.txt}");

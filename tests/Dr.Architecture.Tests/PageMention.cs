@@ -2,11 +2,11 @@ using System.Text.RegularExpressions;
 
 namespace Dr.Architecture.Tests;
 
-/// <summary>A command line, or an option alone, that a page names.</summary>
+/// <summary>A command line or a single option that a page mentions.</summary>
 /// <param name="Place">File and line.</param>
-/// <param name="Program">Empty where an option stands alone.</param>
-/// <param name="Words">What follows the program, or the option.</param>
-/// <param name="IsTyped">In a block of commands: whole, to be typed as it stands.</param>
+/// <param name="Program">Empty for a single option.</param>
+/// <param name="Words">The program's arguments, or the option.</param>
+/// <param name="IsTyped">True in a command block, where it must be complete and run as written.</param>
 internal sealed partial record PageMention(string Place, string Program, string Words, bool IsTyped)
 {
     public string? Mistake() =>

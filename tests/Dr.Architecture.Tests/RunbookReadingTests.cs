@@ -2,7 +2,7 @@ using Dr.Testing.Runbooks;
 
 namespace Dr.Architecture.Tests;
 
-/// <summary>The reading of runbooks itself: a check that lets everything pass checks nothing.</summary>
+/// <summary>Tests the runbook parser itself, so that the runbook checks cannot pass trivially.</summary>
 public sealed class RunbookReadingTests
 {
     private const string Page = """
@@ -35,7 +35,7 @@ public sealed class RunbookReadingTests
         """;
 
     [Fact]
-    public void Commands_output_and_exit_codes_are_told_apart()
+    public void Commands_output_and_exit_codes_are_parsed_separately()
     {
         var read = RunbookPage.Parse("page", Page);
 
@@ -50,7 +50,7 @@ public sealed class RunbookReadingTests
     [InlineData("POINT AGE STATE\n20261122T020000Z-7f3a9c 6 s damaged\n", "20261122T020000Z-… stored …")]
     [InlineData("20261122T020000Z-7f3a9c 6 s stored\nPOINT AGE STATE\n", "20261122T020000Z-… stored …")]
     [InlineData("", "POINT … STATE")]
-    public void What_is_missing_in_an_output_is_named(string output, string? missing) =>
+    public void Expected_output_that_is_missing_is_reported(string output, string? missing) =>
         Assert.Equal(
             missing,
             ExpectedOutput.FirstMissing(["POINT … STATE", "", "…", missing ?? "20261122T020000Z-… stored"], output)

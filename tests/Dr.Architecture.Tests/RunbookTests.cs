@@ -5,7 +5,7 @@ using Dr.Testing.Runbooks;
 
 namespace Dr.Architecture.Tests;
 
-/// <summary>Nobody who reads a page at three in the morning types a command that does not exist.</summary>
+/// <summary>Every command in a runbook must exist, because an on-call engineer will type it as written.</summary>
 public sealed partial class RunbookTests
 {
     private static readonly string[] s_shape =
@@ -19,7 +19,7 @@ public sealed partial class RunbookTests
         "Roll back",
     ];
 
-    // why: a tree, a card, a list and what comes before disasters; they are none
+    // why: these are not runbooks, but a decision tree, a card, a checklist and a page on alerts
     private static readonly string[] s_otherwise = ["README", "rescue-card", "after-the-restore", "alerts"];
 
     // why: no test can run RKE2 or k3s, and the page says so
@@ -57,7 +57,7 @@ public sealed partial class RunbookTests
     }
 
     [Fact]
-    public void What_a_page_restores_was_proven() =>
+    public void Runbooks_restore_only_proven_points() =>
         Assert.Empty(
             Directory
                 .EnumerateFiles(Folder, "*.md")
@@ -82,7 +82,7 @@ public sealed partial class RunbookTests
 
     [Theory]
     [MemberData(nameof(Disasters))]
-    public void Every_page_has_the_same_shape(string page)
+    public void Every_page_has_the_same_structure(string page)
     {
         var read = RunbookPage.Read(Path.Combine(Folder, $"{page}.md"));
 
@@ -91,7 +91,7 @@ public sealed partial class RunbookTests
 
     [Theory]
     [MemberData(nameof(Disasters))]
-    public void Every_page_can_be_typed_as_it_stands_and_a_test_types_it(string page)
+    public void Every_page_can_be_run_as_written_and_a_test_runs_it(string page)
     {
         var read = RunbookPage.Read(Path.Combine(Folder, $"{page}.md"));
 
@@ -116,7 +116,7 @@ public sealed partial class RunbookTests
     }
 
     [Fact]
-    public void The_tree_leads_to_every_page()
+    public void The_decision_tree_links_to_every_page()
     {
         var tree = File.ReadAllText(Path.Combine(Folder, "README.md"));
 
@@ -133,7 +133,7 @@ public sealed partial class RunbookTests
     {
         var lines = File.ReadAllLines(Path.Combine(Folder, "rescue-card.md"));
 
-        // why: A4 at 10 pt in a fixed font: 60 lines of 90 letters
+        // why: A4 at 10 pt in a monospace font: 60 lines of 90 characters
         Assert.InRange(lines.Length, 20, 60);
         Assert.All(lines, line => Assert.InRange(line.Length, 0, 90));
     }

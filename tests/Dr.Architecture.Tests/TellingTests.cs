@@ -6,13 +6,13 @@ using Microsoft.Extensions.Logging;
 
 namespace Dr.Architecture.Tests;
 
-/// <summary>Who is told something finds the page that explains it.</summary>
+/// <summary>Everything that Dr reports is explained in the documentation.</summary>
 public sealed partial class TellingTests
 {
     private static readonly string s_runbooks = Path.Combine(House.Root, "runbooks");
 
     [Fact]
-    public void Every_code_of_a_finding_has_a_page_and_its_section_exists()
+    public void Every_finding_code_links_to_an_existing_page_and_section()
     {
         Assert.Empty(
             Codes().Where(code => !Exists(RunbookPage.Of(code))).Select(code => $"{code}: {RunbookPage.Of(code)}")
@@ -21,7 +21,7 @@ public sealed partial class TellingTests
     }
 
     [Fact]
-    public void Every_code_of_a_finding_is_explained_below_docs_operations()
+    public void Every_finding_code_is_explained_in_docs_operations()
     {
         var pages = string.Concat(
             Directory.EnumerateFiles(Path.Combine(House.Root, "docs/operations"), "*.md").Select(File.ReadAllText)
@@ -44,7 +44,7 @@ public sealed partial class TellingTests
     }
 
     [Fact]
-    public void Every_command_that_a_message_names_can_be_typed()
+    public void Every_command_in_a_message_is_valid()
     {
         var mistakes =
             from file in House.SourceFiles("src")
@@ -58,7 +58,7 @@ public sealed partial class TellingTests
     }
 
     [Fact]
-    public void Every_event_of_the_log_is_documented_with_its_level_and_no_other()
+    public void The_documented_log_events_and_levels_match_the_code()
     {
         var logged =
             from method in typeof(Log).GetMethods(BindingFlags.Public | BindingFlags.Static)
@@ -73,7 +73,7 @@ public sealed partial class TellingTests
         Assert.Equal(logged, documented);
     }
 
-    // Many codes stand in constants and tables: they are known by their first word, which others have beside a severity.
+    // Many codes are in constants and tables. They are recognized by a prefix that also appears elsewhere next to a severity.
     internal static List<string> Codes()
     {
         var sources = string.Concat(House.SourceFiles("src").Select(File.ReadAllText));
@@ -97,7 +97,7 @@ public sealed partial class TellingTests
             && (parts.Length == 1 || Heading().Matches(File.ReadAllText(file)).Any(match => Anchor(match) == parts[1]));
     }
 
-    // As the hosts of git repositories make them.
+    // Builds the anchor as git hosting services do.
     private static string Anchor(Match heading) => heading.Groups[1].Value.Trim().ToLowerInvariant().Replace(' ', '-');
 
     private static string Word(LogLevel level) =>
@@ -106,7 +106,7 @@ public sealed partial class TellingTests
     [GeneratedRegex(@"Severity\.\w+,\s*""([a-z-]+)\.")]
     private static partial Regex Family();
 
-    // Files and units are called so too.
+    // Excludes file and unit names, which have the same form.
     [GeneratedRegex(@"""(([a-z-]+)\.(?!(?:css|db|json|key|md|service)"")[a-z0-9-]+)""")]
     private static partial Regex Code();
 

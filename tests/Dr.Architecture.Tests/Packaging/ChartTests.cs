@@ -43,7 +43,7 @@ public sealed class ChartTests
     }
 
     [Fact]
-    public async Task By_default_it_makes_a_valid_configuration_and_no_secret()
+    public async Task The_default_values_render_a_valid_configuration_and_no_secret()
     {
         var objects = await RenderAsync();
 
