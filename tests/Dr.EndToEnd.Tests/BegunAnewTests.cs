@@ -9,8 +9,8 @@ using Dr.Testing.Servers;
 namespace Dr.EndToEnd.Tests;
 
 /// <summary>
-/// A machine is gone in the middle of a restore that had claimed no host. What docs/operations/restore.md says then is typed as
-/// it stands, on another one: it has the same keys and store, and no journal of the run.
+/// The machine that runs a restore is lost midway, and the run had claimed no host. The commands in docs/operations/restore.md are run as
+/// written on another machine, which has the same keys and store but no journal of the run.
 /// </summary>
 [Slow]
 public sealed class BegunAnewTests
@@ -20,7 +20,7 @@ public sealed class BegunAnewTests
     private static CancellationToken Stop => TestContext.Current.CancellationToken;
 
     [Fact]
-    public async Task A_database_half_loaded_by_a_machine_that_is_gone_comes_back_whole_by_the_page()
+    public async Task A_database_half_loaded_by_a_lost_machine_is_fully_restored_by_the_documented_steps()
     {
         await using var server = await MariaDbServer.StartAsync(Dataset.Roomy, Stop);
         await server.ExecuteAsync("CREATE DATABASE cattle CHARACTER SET utf8mb3", null, Stop);
@@ -43,7 +43,7 @@ public sealed class BegunAnewTests
     }
 
     [Fact]
-    public async Task Objects_half_written_by_a_machine_that_is_gone_come_back_whole_by_the_page()
+    public async Task Objects_half_written_by_a_lost_machine_are_fully_restored_by_the_documented_steps()
     {
         await using var source = await ApiServer.StartAsync(cancellationToken: Stop);
         await ObjectDataset.LoadAsync(source, Stop);
@@ -96,7 +96,7 @@ public sealed class BegunAnewTests
         );
     }
 
-    // why so many: they are written behind the workloads, and take a moment in which the kill arrives
+    // why so many: they are written after the workloads, and must take long enough for the kill to arrive
     private static IEnumerable<NewObject> BehindWorkloads() =>
         from number in Enumerable.Range(0, 1500)
         select new NewObject(

@@ -131,7 +131,7 @@ public sealed class BrowseTests(SharedMariaDb databases)
     }
 
     [Fact, Slow]
-    public async Task Encrypted_Secrets_come_back_with_the_captured_key_and_are_written_nowhere_else()
+    public async Task Encrypted_Secrets_are_decrypted_with_the_captured_key_and_are_written_nowhere_else()
     {
         using var folder = TestFolder.Create("encryption");
         var key = Convert.ToBase64String(new byte[32]);

@@ -5,14 +5,16 @@ using Dr.Testing.Servers;
 
 namespace Dr.EndToEnd.Tests;
 
-/// <summary>A bucket behind a bad network or a sick server: no point or a whole one, a word that helps, and the next run goes well.</summary>
+/// <summary>
+/// If the network or the S3 server fails, a backup leaves a complete point or none, gives a useful error, and the next run succeeds.
+/// </summary>
 [Slow]
 public sealed class BucketFaultTests(SharedSource source, SharedRadosGateway gateways)
 {
     private static CancellationToken Stop => TestContext.Current.CancellationToken;
 
     [Fact]
-    public async Task Unreachable_at_the_start_the_backup_fails_soon()
+    public async Task A_backup_fails_quickly_if_the_bucket_is_unreachable_at_the_start()
     {
         await using var scene = await SceneAsync();
         await scene.Proxy.RefuseAsync();
@@ -23,7 +25,7 @@ public sealed class BucketFaultTests(SharedSource source, SharedRadosGateway gat
     }
 
     [Fact]
-    public async Task Gone_half_way_the_backup_fails_and_leaves_no_point()
+    public async Task A_backup_fails_and_leaves_no_point_if_the_bucket_becomes_unreachable_midway()
     {
         await using var scene = await SceneAsync();
         var sent = await scene.BackUpOnceAsync(Stop) / 2;
@@ -42,7 +44,7 @@ public sealed class BucketFaultTests(SharedSource source, SharedRadosGateway gat
     }
 
     [Fact]
-    public async Task A_store_that_cannot_list_is_an_error_and_never_an_empty_one()
+    public async Task A_failed_listing_is_an_error_and_not_an_empty_store()
     {
         await using var scene = await SceneAsync();
         await scene.BackUpOnceAsync(Stop);

@@ -6,8 +6,8 @@ using Dr.Testing.Servers;
 namespace Dr.EndToEnd.Tests;
 
 /// <summary>
-/// The image of deploy/container where there is Docker and no cluster, with as few rights as its page gives it. In a cluster
-/// <see cref="PodTests"/> run it.
+/// Runs the image of deploy/container in plain Docker, with the minimal privileges that its page documents. <see cref="PodTests"/> runs it
+/// in a cluster.
 /// </summary>
 [Slow]
 public sealed class ContainerTests(WholePoint whole) : IClassFixture<WholePoint>, IAsyncDisposable
@@ -37,13 +37,13 @@ public sealed class ContainerTests(WholePoint whole) : IClassFixture<WholePoint>
     private static CancellationToken Stop => TestContext.Current.CancellationToken;
 
     [Fact]
-    public async Task Docker_finds_the_service_healthy()
+    public async Task Docker_reports_the_service_as_healthy()
     {
         var image = await PodSite.BuildImageAsync(Stop);
         using var folder = TestFolder.Create("container");
         await File.WriteAllTextAsync(folder.File("dr.yaml"), Configuration, Stop);
 
-        // why: how it is asked is the image's, how often need not be
+        // why: the health check command must be the image's, but its interval may differ
         string[] often = ["--detach", $"--volume={folder.Path}:/etc/dr:ro", "--health-interval=1s", image];
         (await DockerAsync([.. s_run, .. often])).Succeeded();
 
@@ -51,7 +51,7 @@ public sealed class ContainerTests(WholePoint whole) : IClassFixture<WholePoint>
     }
 
     [Fact]
-    public async Task A_point_with_etcd_and_a_database_is_proven_with_nothing_but_what_the_image_has()
+    public async Task A_point_with_etcd_and_a_database_is_proven_with_only_the_tools_in_the_image()
     {
         var image = await PodSite.BuildImageAsync(Stop);
         await using var stage = await whole.CopyAsync(Stop);

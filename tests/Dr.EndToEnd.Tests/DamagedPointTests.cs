@@ -2,7 +2,7 @@ using Dr.EndToEnd.Tests.Kit;
 
 namespace Dr.EndToEnd.Tests;
 
-/// <summary>Damage in what is stored is found (exit code 4) before anything is done to a machine.</summary>
+/// <summary>Damage to stored data is detected (exit code 4) before any machine is changed.</summary>
 public sealed class DamagedPointTests(SharedPoint point)
 {
     private static CancellationToken Stop => TestContext.Current.CancellationToken;
@@ -28,7 +28,7 @@ public sealed class DamagedPointTests(SharedPoint point)
     [Theory]
     [InlineData("manifest.json")]
     [InlineData("manifest.json.sig")]
-    public async Task One_flipped_bit_of_the_manifest_or_its_signature_makes_it_no_point(string stored)
+    public async Task One_flipped_bit_in_the_manifest_or_its_signature_invalidates_the_point(string stored)
     {
         var lost = await point.GetAsync();
         await using var stage = lost.Stage.Copy();
@@ -45,7 +45,7 @@ public sealed class DamagedPointTests(SharedPoint point)
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
-    public async Task An_object_that_is_gone_or_one_byte_short_is_damage(bool gone)
+    public async Task A_missing_or_truncated_object_is_reported_as_damage(bool gone)
     {
         var lost = await point.GetAsync();
         await using var stage = lost.Stage.Copy();
@@ -63,7 +63,7 @@ public sealed class DamagedPointTests(SharedPoint point)
     }
 
     [Fact]
-    public async Task A_point_that_was_moved_under_another_id_is_no_point()
+    public async Task A_point_that_was_moved_to_another_id_is_invalid()
     {
         var lost = await point.GetAsync();
         await using var stage = lost.Stage.Copy();

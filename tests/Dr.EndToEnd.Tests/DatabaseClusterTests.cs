@@ -6,7 +6,7 @@ using Dr.Testing.Servers;
 
 namespace Dr.EndToEnd.Tests;
 
-/// <summary>One node of a Galera cluster is captured while the others work, and whatever becomes of the backup, they go on.</summary>
+/// <summary>One node of a Galera cluster is backed up while the others keep working, whatever happens to the backup.</summary>
 [Collection(Lanes.Databases)]
 [Slow]
 public sealed class DatabaseClusterTests(SharedGalera shared) : IClassFixture<SharedGalera>
@@ -34,7 +34,7 @@ public sealed class DatabaseClusterTests(SharedGalera shared) : IClassFixture<Sh
     }
 
     [Fact]
-    public async Task Not_a_coin_is_lost_between_two_tables_while_another_node_is_written_to()
+    public async Task Two_tables_are_captured_consistently_during_writes_to_another_node()
     {
         var galera = await shared.GetAsync();
         var (written, read) = (galera.Nodes[0], galera.Nodes[2]);
@@ -54,7 +54,7 @@ public sealed class DatabaseClusterTests(SharedGalera shared) : IClassFixture<Sh
     }
 
     [Fact]
-    public async Task A_backup_that_is_killed_in_the_middle_of_a_table_blocks_nobody_and_the_next_one_undoes_its_desync()
+    public async Task A_backup_killed_mid_table_blocks_no_writer_and_the_next_one_undoes_its_desync()
     {
         var galera = await shared.GetAsync();
         var (first, read, last) = (galera.Nodes[0], galera.Nodes[1], galera.Nodes[2]);
@@ -83,7 +83,7 @@ public sealed class DatabaseClusterTests(SharedGalera shared) : IClassFixture<Sh
     }
 
     [Fact]
-    public async Task A_restore_that_is_killed_in_the_middle_of_the_rows_is_finished_by_resume_on_every_node()
+    public async Task A_restore_killed_while_loading_rows_is_finished_by_resume_on_every_node()
     {
         var galera = await shared.GetAsync();
         var (first, last) = (galera.Nodes[0], galera.Nodes[2]);
@@ -100,7 +100,7 @@ public sealed class DatabaseClusterTests(SharedGalera shared) : IClassFixture<Sh
         await MovingMoney.IsAllThereAsync(last, restored, Stop);
     }
 
-    /// <summary>A change of a definition and of rows through one node arrives at another.</summary>
+    /// <summary>Checks that schema and row changes on one node replicate to another.</summary>
     private static async Task EverybodyWorksAsync(SqlServer writer, SqlServer other, string schema, string table)
     {
         await writer

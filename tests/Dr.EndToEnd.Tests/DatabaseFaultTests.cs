@@ -5,7 +5,7 @@ using Dr.Testing.Servers;
 
 namespace Dr.EndToEnd.Tests;
 
-/// <summary>What is wrong with a server or an account is said, with its name and a next step; passwords never are.</summary>
+/// <summary>Errors name the faulty server or account and give a next step. They never contain a password.</summary>
 [Collection(Lanes.Databases)]
 public sealed class DatabaseFaultTests(SharedMariaDb mariaDb, SharedMySql mySql)
 {
@@ -69,7 +69,7 @@ public sealed class DatabaseFaultTests(SharedMariaDb mariaDb, SharedMySql mySql)
     }
 
     [Fact, Slow]
-    public async Task An_account_that_may_not_see_everything_is_refused_instead_of_leaving_things_out()
+    public async Task An_account_that_cannot_see_everything_is_refused_instead_of_making_a_partial_dump()
     {
         foreach (SqlServer server in new SqlServer[] { await mariaDb.GetAsync(), await mySql.GetAsync() })
         {
@@ -87,7 +87,7 @@ public sealed class DatabaseFaultTests(SharedMariaDb mariaDb, SharedMySql mySql)
     }
 
     [Fact]
-    public async Task A_schema_that_is_not_there_is_an_error_and_no_empty_point()
+    public async Task A_missing_schema_is_an_error_and_not_an_empty_point()
     {
         await using var stage = DatabaseStage.Create(await mariaDb.GetAsync(), "no_such_schema");
         (await stage.Stage.Service("backup", Stage.Cluster).RunAsync(Stop)).ComplainsOf(1, "no_such_schema");
@@ -95,7 +95,7 @@ public sealed class DatabaseFaultTests(SharedMariaDb mariaDb, SharedMySql mySql)
     }
 
     [Fact]
-    public async Task A_schema_that_holds_anything_is_not_touched_unless_replace_is_said()
+    public async Task A_non_empty_schema_is_not_changed_without_replace()
     {
         var server = await mariaDb.GetAsync();
         var (schema, taken) = (
@@ -128,7 +128,7 @@ public sealed class DatabaseFaultTests(SharedMariaDb mariaDb, SharedMySql mySql)
     [Theory, Slow]
     [InlineData(false, 96)]
     [InlineData(true, 300)]
-    public async Task A_disk_that_fills_up_on_the_target_fails_the_restore_with_its_name(bool isMySql, int size)
+    public async Task A_full_disk_on_the_target_fails_the_restore_and_the_error_names_it(bool isMySql, int size)
     {
         var source = await mariaDb.GetAsync();
         var schema = await source.CreateSchemaAsync(cancellationToken: Stop);
@@ -139,7 +139,7 @@ public sealed class DatabaseFaultTests(SharedMariaDb mariaDb, SharedMySql mySql)
         );
         await using var stage = DatabaseStage.Create(source, schema);
         (await stage.Stage.BackUpAsync(Stop)).EndedWith(0);
-        // MySQL keeps a binary log here: when that finds no room, its server waits for ever
+        // MySQL keeps a binary log here, and hangs forever if that runs out of space
         var disk = new SqlServerOptions { DiskMiB = size, BinaryLog = isMySql };
         await using SqlServer target = isMySql
             ? await MySqlServer.StartAsync(disk, Stop)

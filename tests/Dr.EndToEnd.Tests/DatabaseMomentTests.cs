@@ -4,18 +4,18 @@ using Dr.Testing.Servers;
 
 namespace Dr.EndToEnd.Tests;
 
-/// <summary>A dump is of one moment, whatever happens to the server meanwhile; or there is no point at all.</summary>
+/// <summary>A dump is consistent whatever happens on the server meanwhile, or no point is created.</summary>
 [Collection(Lanes.Databases)]
 public sealed class DatabaseMomentTests(SharedMariaDb mariaDb, SharedMySql mySql)
 {
     private static CancellationToken Stop => TestContext.Current.CancellationToken;
 
     [Fact, Slow]
-    public async Task Not_a_coin_is_lost_between_two_tables_while_MariaDB_is_written_to() =>
+    public async Task Two_tables_are_captured_consistently_during_writes_to_MariaDB() =>
         await MoveAndRestoreAsync(await mariaDb.GetAsync());
 
     [Fact, Slow]
-    public async Task Not_a_coin_is_lost_between_two_tables_while_MySQL_is_written_to() =>
+    public async Task Two_tables_are_captured_consistently_during_writes_to_MySQL() =>
         await MoveAndRestoreAsync(await mySql.GetAsync());
 
     [Theory]
@@ -85,7 +85,7 @@ public sealed class DatabaseMomentTests(SharedMariaDb mariaDb, SharedMySql mySql
     [Theory, Slow]
     [InlineData(false)]
     [InlineData(true)]
-    public async Task A_server_that_is_killed_meanwhile_leaves_no_point_and_the_next_backup_is_whole(bool isMySql)
+    public async Task A_server_killed_during_a_backup_leaves_no_point_and_the_next_backup_is_complete(bool isMySql)
     {
         await using SqlServer source = isMySql
             ? await MySqlServer.StartAsync(cancellationToken: Stop)
@@ -123,7 +123,7 @@ public sealed class DatabaseMomentTests(SharedMariaDb mariaDb, SharedMySql mySql
         (await stage.Stage.RunOf().RunAsync(Stop)).EndedWith(0);
         await MovingMoney.IsAllThereAsync(server, restored, Stop);
         var captured = int.Parse((await server.ScalarAsync("SELECT COUNT(*) FROM n_moves", restored, Stop))!);
-        // why: a writer may have committed and not counted yet when the backup began or the test looked
+        // why: a writer may have committed but not yet counted when the backup started or the test read the count
         Assert.InRange(captured, before, after + 3);
         Assert.True(after > before, "nobody wrote while the backup ran");
     }
@@ -139,7 +139,7 @@ public sealed class DatabaseMomentTests(SharedMariaDb mariaDb, SharedMySql mySql
         return DatabaseStage.Create(source, schema, account, more);
     }
 
-    /// <summary>A network that stands still in the middle of the largest table.</summary>
+    /// <summary>A network that stalls in the middle of the largest table.</summary>
     private static SlowDatabase Slow(DatabaseStage stage, SqlAccount? account = null)
     {
         var slow = new SlowDatabase(stage.Source);

@@ -5,21 +5,21 @@ using Dr.Testing.Servers;
 
 namespace Dr.EndToEnd.Tests;
 
-/// <summary>A schema that hurts comes back as it was, whatever the server, and the server itself says so.</summary>
+/// <summary>A schema full of edge cases is restored unchanged on every server, as checked by the server itself.</summary>
 [Collection(Lanes.Databases)]
 public sealed class DatabaseRoundTripTests(SharedMariaDb mariaDb, SharedMySql mySql)
 {
     private static CancellationToken Stop => TestContext.Current.CancellationToken;
 
     [Fact]
-    public async Task All_that_MariaDB_can_hold_comes_back_as_it_was()
+    public async Task Everything_that_MariaDB_can_store_is_restored_unchanged()
     {
         await using var target = await MariaDbServer.StartAsync(Dataset.Roomy, Stop);
         await HurtAndRestoreAsync(await mariaDb.GetAsync(), target);
     }
 
     [Fact, Slow]
-    public async Task All_that_MySQL_can_hold_comes_back_as_it_was()
+    public async Task Everything_that_MySQL_can_store_is_restored_unchanged()
     {
         await using var target = await MySqlServer.StartAsync(Dataset.Roomy, Stop);
         await HurtAndRestoreAsync(await mySql.GetAsync(), target);
@@ -68,7 +68,7 @@ public sealed class DatabaseRoundTripTests(SharedMariaDb mariaDb, SharedMySql my
     }
 
     [Fact, Slow]
-    public async Task A_row_that_the_target_s_packets_cannot_hold_is_refused_before_anything_is_written()
+    public async Task A_row_above_the_packet_limit_of_the_target_is_refused_before_anything_is_written()
     {
         var source = await mariaDb.GetAsync();
         var schema = await EmptyAsync(source);
@@ -86,9 +86,9 @@ public sealed class DatabaseRoundTripTests(SharedMariaDb mariaDb, SharedMySql my
         Assert.True(await CountAsync(target, schema) == "0", refused.Error);
     }
 
-    /// <summary>Nothing makes a BIT inside of a document, so it comes back as a string: a difference, and no quiet one.</summary>
+    /// <summary>SQL cannot create a BIT inside a JSON document, so it is restored as a string. That difference must be reported.</summary>
     [Fact, Slow]
-    public async Task What_does_not_come_back_as_it_was_is_said_aloud()
+    public async Task A_JSON_value_that_cannot_be_restored_exactly_is_reported()
     {
         var server = await mySql.GetAsync();
         var schema = await EmptyAsync(server);

@@ -4,7 +4,7 @@ using Dr.Testing.Servers;
 
 namespace Dr.EndToEnd.Tests;
 
-/// <summary>Many tables and long ones.</summary>
+/// <summary>Many tables and large tables.</summary>
 [Collection(Lanes.Databases)]
 [Slow]
 public sealed class DatabaseSizeTests(SharedMariaDb mariaDb, SharedMySql mySql, SharedRadosGateway gateways)
@@ -13,13 +13,13 @@ public sealed class DatabaseSizeTests(SharedMariaDb mariaDb, SharedMySql mySql, 
 
     [Theory]
     [InlineData(false, 3_000)]
-    // why fewer: MySQL takes long to make one, and definitions are asked for a hundred at a time
+    // why fewer: MySQL is slow to create a table, and definitions are queried a hundred at a time
     [InlineData(true, 1_000)]
-    public async Task Thousands_of_tables_come_back_in_few_objects(bool isMySql, int tables)
+    public async Task Thousands_of_tables_are_stored_in_few_objects_and_restored(bool isMySql, int tables)
     {
         SqlServer server = isMySql ? await mySql.GetAsync() : await mariaDb.GetAsync();
         var (schema, restored) = (await server.CreateSchemaAsync(cancellationToken: Stop), server.UnusedSchema());
-        // why: a server waits at each table far longer than it works
+        // why: for each table, a server spends far longer waiting than working
         await Parallel.ForEachAsync(
             Enumerable.Range(0, tables).Chunk(50),
             new ParallelOptions { MaxDegreeOfParallelism = 8, CancellationToken = Stop },
@@ -53,14 +53,14 @@ public sealed class DatabaseSizeTests(SharedMariaDb mariaDb, SharedMySql mySql, 
     [InlineData(false, 5_000_000, 30)]
     // why fewer: MySQL has no quick way to fill a table
     [InlineData(true, 500_000, 300)]
-    public async Task Millions_of_rows_without_a_key_come_back_through_little_memory(bool isMySql, int rows, int width)
+    public async Task Millions_of_rows_without_a_key_are_restored_with_little_memory(bool isMySql, int rows, int width)
     {
         SqlServer server = isMySql ? await mySql.GetAsync() : await mariaDb.GetAsync();
         var (schema, restored) = (await server.CreateSchemaAsync(cancellationToken: Stop), server.UnusedSchema());
         var numbers = isMySql
             ? $"JSON_TABLE(CONCAT('[0', REPEAT(',0', {rows - 1}), ']'), '$[*]' COLUMNS (seq FOR ORDINALITY)) AS numbers"
             : $"seq_1_to_{rows}";
-        // why: without a binary log and without checks MariaDB fills an empty table by the page
+        // why: without a binary log and without checks, MariaDB fills an empty table a page at a time
         await server.ExecuteAsync(
             "SET SESSION sql_log_bin = 0, unique_checks = 0, foreign_key_checks = 0; "
                 + $"CREATE TABLE keyless (a MEDIUMINT, b VARCHAR({width})) CHARACTER SET latin1; "
@@ -86,7 +86,7 @@ public sealed class DatabaseSizeTests(SharedMariaDb mariaDb, SharedMySql mySql, 
     {
         var server = await mariaDb.GetAsync();
         var schema = await server.CreateSchemaAsync(cancellationToken: Stop);
-        // why: text that hardly shrinks keeps the parts of every connection on their way
+        // why: barely compressible text keeps the upload parts of every connection in flight
         await server.ExecuteAsync(
             "SET SESSION sql_log_bin = 0, unique_checks = 0; "
                 + "CREATE TABLE wide (id INT PRIMARY KEY, v VARCHAR(2000)) CHARACTER SET latin1; "

@@ -5,7 +5,7 @@ using Dr.Testing.Servers;
 
 namespace Dr.EndToEnd.Tests;
 
-/// <summary>A dump is SQL for the stock client, says what the stock tools say, and theirs can be restored by ours.</summary>
+/// <summary>A dump is SQL that the stock client can load, and matches the stock tools' dumps. Dr can also restore their dumps.</summary>
 [Collection(Lanes.Databases)]
 public sealed class DatabaseStockToolsTests(SharedMariaDb mariaDb, TargetMariaDb targets) : IClassFixture<TargetMariaDb>
 {
@@ -34,7 +34,7 @@ public sealed class DatabaseStockToolsTests(SharedMariaDb mariaDb, TargetMariaDb
     [InlineData(true, false)]
     [InlineData(false, true)]
     [InlineData(true, true)]
-    public async Task What_is_restored_dumps_with_mariadb_dump_and_mydumper_as_the_source_did(
+    public async Task A_restored_schema_gives_the_same_mariadb_dump_and_mydumper_output_as_the_source(
         bool byHand,
         bool isHurtful
     )
@@ -65,7 +65,7 @@ public sealed class DatabaseStockToolsTests(SharedMariaDb mariaDb, TargetMariaDb
     }
 
     [Fact]
-    public async Task A_file_of_mariadb_dump_is_restored_and_holds_the_same()
+    public async Task A_mariadb_dump_file_is_restored_with_the_same_content()
     {
         var source = await mariaDb.GetAsync();
         var schema = await source.CreateSchemaAsync("CHARACTER SET utf8mb3", Stop);
@@ -82,13 +82,13 @@ public sealed class DatabaseStockToolsTests(SharedMariaDb mariaDb, TargetMariaDb
     }
 
     [Fact, Slow]
-    public async Task A_file_of_mariadb_dump_that_hurts_becomes_what_the_stock_client_makes_of_it()
+    public async Task A_mariadb_dump_file_with_edge_cases_is_restored_as_the_stock_client_loads_it()
     {
         var source = await mariaDb.GetAsync();
         var schema = await source.CreateSchemaAsync("CHARACTER SET utf8mb3", Stop);
         await Dataset.Hurtful.LoadAsync(source, schema, Stop);
-        // why: mariadb-dump ends at broken views, and writes one with a CHECK OPTION before the view that it is on; the server does not quote
-        // what is in the name of a foreign key. What comes behind the trigger is full of backslashes that mean something
+        // why: mariadb-dump aborts on broken views, and writes a view with a CHECK OPTION before the view that it depends on; the server
+        // does not escape the name of a foreign key. The text after the trigger is full of significant backslashes
         await source.ExecuteAsync(
             "DROP VIEW on_lost, a_on_lost, of_a_stranger, a_on_z, `b ``on a`; ALTER TABLE tree DROP FOREIGN KEY `tree``parent`; SET sql_mode = 'NO_BACKSLASH_ESCAPES'; "
                 + @"CREATE TRIGGER by_letter BEFORE INSERT ON bytes FOR EACH ROW SET NEW.tiny = 'c:\dir\'",
@@ -108,12 +108,12 @@ public sealed class DatabaseStockToolsTests(SharedMariaDb mariaDb, TargetMariaDb
         );
     }
 
-    // why: a dump of one schema does not say in which charset it was made
+    // why: a dump of one schema does not record the charset that the schema was created with
     private static IEnumerable<string> Inside(IReadOnlyList<string> portrait) =>
         portrait.Where(line => !line.StartsWith("schema: ", StringComparison.Ordinal));
 
     [Fact]
-    public async Task A_file_of_mariadb_dump_that_was_cut_off_is_refused()
+    public async Task A_truncated_mariadb_dump_file_is_refused()
     {
         var source = await mariaDb.GetAsync();
         var schema = await source.CreateSchemaAsync("CHARACTER SET utf8mb3", Stop);
@@ -128,7 +128,7 @@ public sealed class DatabaseStockToolsTests(SharedMariaDb mariaDb, TargetMariaDb
         (await stage.Stage.Restore(words).RunAsync(Stop)).ComplainsOf(4, file);
     }
 
-    /// <summary>Has mariadb-dump write the source into a file, and restores that; the file.</summary>
+    /// <summary>Dumps the source with mariadb-dump, restores the dump, and returns its file.</summary>
     private static async Task<string> RestoreFileAsync(DatabaseStage stage, SqlServer target)
     {
         var file = stage.Stage.File("dump.sql");
@@ -139,7 +139,7 @@ public sealed class DatabaseStockToolsTests(SharedMariaDb mariaDb, TargetMariaDb
         return file;
     }
 
-    /// <summary>As the format page says, with age, zstd and the stock client.</summary>
+    /// <summary>Follows the format page, with age, zstd and the stock client.</summary>
     private static async Task LoadByHandAsync(Stage stage, SqlServer target)
     {
         var mysql = Assert.Single(Directory.GetDirectories(stage.Store, "mysql", SearchOption.AllDirectories));
@@ -172,7 +172,7 @@ public sealed class DatabaseStockToolsTests(SharedMariaDb mariaDb, TargetMariaDb
         return dump.Succeeded().Output;
     }
 
-    /// <summary>Every file that it writes of a schema, with its text.</summary>
+    /// <summary>Every file that mydumper writes for a schema, with its text.</summary>
     private static async Task<IReadOnlyDictionary<string, string>> MyDumperAsync(
         Stage stage,
         SqlServer server,
@@ -188,7 +188,7 @@ public sealed class DatabaseStockToolsTests(SharedMariaDb mariaDb, TargetMariaDb
             server.Socket,
             "--database",
             schema,
-            // why: it makes files of the names, and quotes no backtick; such tables are compared by mariadb-dump alone
+            // why: it uses table names as file names and does not escape backticks; only mariadb-dump compares such tables
             "--regex",
             "^[^/`]+$",
             "--threads",

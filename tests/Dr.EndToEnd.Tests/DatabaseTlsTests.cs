@@ -4,7 +4,7 @@ using Dr.Testing.Servers;
 
 namespace Dr.EndToEnd.Tests;
 
-/// <summary>Servers that let nobody in without TLS and a certificate: both programs verify whom they talk to, or say why they cannot.</summary>
+/// <summary>Servers that require TLS and a client certificate. Both programs verify the server, or report why they cannot.</summary>
 [Collection(Lanes.Databases)]
 [Slow]
 public sealed class DatabaseTlsTests(TlsServers servers) : IClassFixture<TlsServers>
@@ -23,9 +23,9 @@ public sealed class DatabaseTlsTests(TlsServers servers) : IClassFixture<TlsServ
     public async Task A_backup_and_its_restore_through_the_servers_sockets_need_neither_TLS_nor_a_password() =>
         await CrossAsync(servers.MariaDb, servers.MySql, server => server.ThroughSocket());
 
-    /// <summary>As those do that servers make for themselves.</summary>
+    /// <summary>Self-generated server certificates have such a name.</summary>
     [Fact]
-    public async Task A_certificate_of_another_name_will_do_where_only_its_authority_is_asked_for()
+    public async Task A_certificate_with_another_name_is_accepted_if_only_the_CA_is_verified()
     {
         await using var maria = FaultProxy.Before(servers.MariaDb.Server.Address, SqlServer.Port);
         await using var my = FaultProxy.Before(servers.MySql.Server.Address, SqlServer.Port);
@@ -40,11 +40,11 @@ public sealed class DatabaseTlsTests(TlsServers servers) : IClassFixture<TlsServ
     }
 
     [Fact]
-    public async Task Whom_MariaDB_or_its_client_cannot_verify_is_refused_with_the_reason_and_no_password() =>
+    public async Task A_failed_TLS_verification_with_MariaDB_is_reported_with_the_reason_and_no_password() =>
         await AreRefusedAsync(servers.MariaDb);
 
     [Fact]
-    public async Task Whom_MySQL_or_its_client_cannot_verify_is_refused_with_the_reason_and_no_password() =>
+    public async Task A_failed_TLS_verification_with_MySQL_is_reported_with_the_reason_and_no_password() =>
         await AreRefusedAsync(servers.MySql);
 
     private static Task CrossAsync(TlsServer source, TlsServer target) =>
@@ -66,7 +66,7 @@ public sealed class DatabaseTlsTests(TlsServers servers) : IClassFixture<TlsServ
         var schemas = stage.Settings.MySql[^1];
         var folder = Directory.CreateDirectory(stage.File("foreign")).FullName;
         var foreign = TestCertificates.Create(folder, [server.Server.Address]);
-        // why: the same server under a name that its certificate does not carry
+        // why: the same server under a name that is not in its certificate
         await using var elsewhere = FaultProxy.Before(server.Server.Address, SqlServer.Port);
         (string[] Access, string Reason)[] ways =
         [

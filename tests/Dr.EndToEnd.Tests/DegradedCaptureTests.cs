@@ -4,14 +4,14 @@ using Dr.Testing;
 
 namespace Dr.EndToEnd.Tests;
 
-/// <summary>A cluster that is not well is captured all the same, the point says so, and the exit code is never 0.</summary>
+/// <summary>An unhealthy cluster is still backed up. The point is marked as degraded, and the exit code is never 0.</summary>
 [Slow]
 public sealed class DegradedCaptureTests
 {
     private static CancellationToken Stop => TestContext.Current.CancellationToken;
 
     [Fact]
-    public async Task With_members_down_points_are_made_and_marked_and_the_one_made_without_quorum_restores()
+    public async Task Points_made_with_members_down_are_marked_and_one_made_without_quorum_restores()
     {
         await using var cluster = await SourceClusters.StartAsync(Stop, keys: 100);
         await using var stage = Stage.Create(cluster.Endpoints);

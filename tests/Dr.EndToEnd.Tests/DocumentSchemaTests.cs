@@ -4,13 +4,13 @@ using Dr.Testing.Servers;
 
 namespace Dr.EndToEnd.Tests;
 
-/// <summary>What the programs write is what <c>docs/design/schema</c> says, judged by a validator that is not ours.</summary>
+/// <summary>The documents that the programs write match <c>docs/design/schema</c>, according to a third-party validator.</summary>
 public sealed class DocumentSchemaTests(SharedPoint point)
 {
     private static CancellationToken Stop => TestContext.Current.CancellationToken;
 
     [Fact]
-    public async Task The_documents_of_a_point_are_valid_by_their_published_schemas()
+    public async Task The_documents_of_a_point_match_their_published_schemas()
     {
         var lost = await point.GetAsync();
         await using var stage = lost.Stage.Copy();

@@ -4,13 +4,15 @@ using Dr.Proofs;
 
 namespace Dr.EndToEnd.Tests;
 
-/// <summary>What an auditor gets of a drill: evidence that is whole, signed, compared with the last one, and readable without us.</summary>
+/// <summary>
+/// A drill gives an auditor evidence that is complete, signed, compared with the previous drill, and readable without Dr.
+/// </summary>
 public sealed class DrillTests(SharedPoint point)
 {
     private static CancellationToken Stop => TestContext.Current.CancellationToken;
 
     [Fact]
-    public async Task Two_drills_leave_signed_evidence_the_second_is_held_against_the_first_and_both_time_a_plan()
+    public async Task Two_drills_leave_signed_evidence_are_compared_and_give_a_plan_its_time_estimates()
     {
         var lost = await point.GetAsync();
         await using var stage = lost.Stage.Copy();
@@ -40,7 +42,7 @@ public sealed class DrillTests(SharedPoint point)
         Task ByHand(string command) => HandRestore.RunAsync(command, stage.Folder, Stop);
     }
 
-    /// <summary>No run was ever begun here: each step is to take as long as in the slower of the drills, on the slowest of its hosts.</summary>
+    /// <summary>No restore has run here, so the estimate for each step is its time on the slowest host in the slower drill.</summary>
     private static void IsTimedBy(IReadOnlyList<JsonNode> drills, JsonNode plan) =>
         Assert.All(
             plan["steps"]!.AsArray(),
@@ -63,7 +65,7 @@ public sealed class DrillTests(SharedPoint point)
         Assert.Contains("✓ Passed", page, StringComparison.Ordinal);
         Assert.Contains(id, page, StringComparison.Ordinal);
         Assert.Equal(2, page.Split("<svg ").Length - 1);
-        // why: whatever a page of evidence would load from elsewhere is gone in ten years
+        // why: external resources that an evidence page loads may be gone in ten years
         Assert.DoesNotMatch("""(src|href)=|url\(|@import|<script""", page);
     }
 }

@@ -2,17 +2,19 @@ using Dr.EndToEnd.Tests.Kit;
 
 namespace Dr.EndToEnd.Tests;
 
-/// <summary>A store of files that is full or gone: no point or a whole one, a word that helps, and the next run goes well.</summary>
+/// <summary>
+/// If a file store is full or missing, a backup leaves a complete point or none, gives a useful error, and the next run succeeds.
+/// </summary>
 public sealed class FileStoreFaultTests(SharedSource source)
 {
     private static CancellationToken Stop => TestContext.Current.CancellationToken;
 
     [Fact]
-    public async Task A_full_disk_fails_the_backup_and_the_next_one_goes_well_when_there_is_room()
+    public async Task A_full_disk_fails_the_backup_and_the_next_one_succeeds_once_space_is_free()
     {
         await using var stage = await source.StageAsync();
         var size = await SourceClusters.SizeAsync(await source.GetAsync(), Stop);
-        // why: room for a lease and a beginning, not for the snapshot, half of which does not compress
+        // why: enough space for a lease and the first bytes, but not for the snapshot, half of which does not compress
         using var disk = await SmallDisk.MountAsync(stage.Store, (int)(size / 8 / 1024), Stop);
         stage.Prefix = disk.Prefix;
         (await stage.BackUpAsync(Stop)).ComplainsOf(1, stage.Store);
@@ -25,7 +27,7 @@ public sealed class FileStoreFaultTests(SharedSource source)
     }
 
     [Fact]
-    public async Task A_store_folder_that_is_missing_is_never_made_so_that_an_unmounted_disk_is_noticed()
+    public async Task A_missing_store_folder_is_not_created_so_that_an_unmounted_disk_is_noticed()
     {
         await using var stage = await source.StageAsync();
         Directory.Delete(stage.Store);
@@ -36,7 +38,7 @@ public sealed class FileStoreFaultTests(SharedSource source)
         await StoreProof.NextBackupIsUndisturbedAsync(stage, [], Stop);
     }
 
-    /// <summary>Of a disk that programs alone see.</summary>
+    /// <summary>Lists a store on a disk that only the programs can see.</summary>
     private static async Task<IEnumerable<string>> ListedAsync(Stage stage)
     {
         var list = (await stage.Restore("list", "--json").RunAsync(Stop)).EndedWith(0).Json;

@@ -5,7 +5,7 @@ using Dr.Testing.Servers;
 
 namespace Dr.EndToEnd.Tests;
 
-/// <summary>docs/operations/install.md, typed as it stands.</summary>
+/// <summary>Runs the commands of docs/operations/install.md as written.</summary>
 [Collection(Lanes.Machines)]
 [Slow]
 public sealed class InstallTests(SharedLab labs)
@@ -16,7 +16,7 @@ public sealed class InstallTests(SharedLab labs)
     private static CancellationToken Stop => TestContext.Current.CancellationToken;
 
     [Fact]
-    public async Task By_the_page_a_bare_machine_protects_a_cluster_shares_its_nights_with_another_and_changes_its_version()
+    public async Task The_install_page_sets_up_a_bare_machine_adds_a_second_instance_and_changes_the_version()
     {
         (await StockTools.RunAsync(In("eng", "release.sh"), [], cancellationToken: Stop)).Succeeded();
         var lab = await labs.GetAsync();
@@ -54,7 +54,7 @@ public sealed class InstallTests(SharedLab labs)
         );
     }
 
-    /// <summary>What the page has the administrator of the database server type.</summary>
+    /// <summary>The statements that the page gives to the database administrator.</summary>
     private static string[] Statements(string page) =>
         page.Split("```sql\n")[1]
             .Split("```")[0]

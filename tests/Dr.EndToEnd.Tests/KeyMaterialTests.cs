@@ -4,20 +4,20 @@ using Dr.Testing.Servers;
 
 namespace Dr.EndToEnd.Tests;
 
-/// <summary>What no snapshot holds is captured, sealed to recipients of its own, and comes back whole.</summary>
+/// <summary>Key material that is not in any snapshot is captured, encrypted to its own recipients, and restored completely.</summary>
 public sealed class KeyMaterialTests
 {
     private static CancellationToken Stop => TestContext.Current.CancellationToken;
 
     [Fact]
-    public async Task Key_material_comes_back_as_it_lay_there_opens_with_its_own_identity_only_and_stands_nowhere_in_the_clear()
+    public async Task Key_material_is_restored_unchanged_opens_only_with_its_own_identity_and_is_never_in_plaintext()
     {
         await using var stage = KeyStage.Create();
         var captured = stage.Files();
 
         (await stage.Stage.BackUpAsync(Stop)).EndedWith(0);
 
-        // whoever opens the data cannot open the keys, and is told so before anything is touched
+        // the identity for the data cannot decrypt the keys, and Dr reports that before it changes anything
         stage.Identities("keys/identity.age");
         var refused = await stage.RestoreAsync(Stop);
         refused.ComplainsOf(12, "keys/pki.tar", "identities in dr.yaml");
@@ -39,7 +39,7 @@ public sealed class KeyMaterialTests
     }
 
     [Fact]
-    public async Task A_preflight_tells_which_keys_will_not_fit_the_new_machines_and_brings_none()
+    public async Task A_preflight_reports_keys_that_will_not_fit_the_new_machines_and_restores_none()
     {
         await using var stage = KeyStage.Create();
         stage.WriteCertificate("pki/server.crt", "old.example");
@@ -77,7 +77,7 @@ public sealed class KeyMaterialTests
     }
 
     [Fact]
-    public async Task What_is_gone_or_ends_soon_makes_the_backup_degraded_and_is_named()
+    public async Task Missing_or_expiring_key_material_degrades_the_backup_and_is_reported()
     {
         await using var stage = KeyStage.Create();
         File.Delete(stage.Source("pki/ca.key"));
@@ -89,12 +89,12 @@ public sealed class KeyMaterialTests
         Assert.Contains("keys.missing", report.Output, StringComparison.Ordinal);
         Assert.Contains("keys.expiring", report.Output, StringComparison.Ordinal);
         Assert.Contains("old.crt", report.Output, StringComparison.Ordinal);
-        // what a restore has put aside is nobody's to renew
+        // files that a restore has moved aside need no renewal
         Assert.DoesNotContain("older.crt", report.Output, StringComparison.Ordinal);
     }
 
     [Fact, Slow]
-    public async Task A_file_with_another_key_than_last_night_is_named_once()
+    public async Task A_file_whose_key_changed_since_the_last_backup_is_reported_once()
     {
         await using var stage = KeyStage.Create();
         stage.WriteCertificate("pki/server.crt", "one.example");
@@ -113,7 +113,7 @@ public sealed class KeyMaterialTests
     }
 
     [Fact, Slow]
-    public async Task What_is_kept_elsewhere_is_listed_with_its_last_proof_and_where_it_is_only_to_those_who_can_open_the_point()
+    public async Task An_escrowed_key_is_listed_with_its_last_proof_and_its_location_is_encrypted()
     {
         await using var stage = KeyStage.Create();
 
@@ -132,7 +132,7 @@ public sealed class KeyMaterialTests
     }
 
     [Fact]
-    public async Task A_host_that_cannot_be_read_costs_its_own_bundle_and_not_the_point()
+    public async Task An_unreadable_host_fails_only_its_own_bundle_and_not_the_point()
     {
         await using var stage = KeyStage.Create("{name: far, address: 127.0.0.1, ssh: {port: 1}}");
         stage.RefuseLogins();
@@ -148,7 +148,7 @@ public sealed class KeyMaterialTests
     }
 
     [Fact, Slow]
-    public async Task A_container_s_image_is_told_and_its_options_come_back_with_the_keys_alone()
+    public async Task A_container_image_is_shown_and_its_options_are_restored_only_with_the_keys()
     {
         const string Image = "dr-test/mariadb:10.11";
         var name = $"dr-test-{Guid.NewGuid():n}";
@@ -175,7 +175,7 @@ public sealed class KeyMaterialTests
         }
     }
 
-    /// <summary>No line of a private key stands in anything that is not sealed.</summary>
+    /// <summary>Asserts that no unencrypted data contains a line of a private key.</summary>
     private static async Task StandsNowhereAsync(string secret, Stage stage, ProgramResult run)
     {
         Assert.DoesNotContain(secret, run.Output + run.Error, StringComparison.Ordinal);

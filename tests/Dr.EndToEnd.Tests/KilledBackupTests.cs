@@ -3,13 +3,13 @@ using Dr.Testing;
 
 namespace Dr.EndToEnd.Tests;
 
-/// <summary><c>kill -9</c> of <c>dr-service backup</c>: no point or a whole one, and the next run does not notice.</summary>
+/// <summary><c>kill -9</c> of <c>dr-service backup</c> leaves a complete point or none, and does not affect the next run.</summary>
 public sealed class KilledBackupTests(SharedSource source)
 {
     private static CancellationToken Stop => TestContext.Current.CancellationToken;
 
     [Fact, Slow]
-    public async Task Killed_in_any_step_it_leaves_no_point_or_a_whole_one()
+    public async Task A_backup_killed_in_any_step_leaves_a_complete_point_or_none()
     {
         await using var stage = await source.StageAsync();
         var lines = (await stage.BackUpAsync(Stop)).EndedWith(0).Progress;
@@ -33,12 +33,12 @@ public sealed class KilledBackupTests(SharedSource source)
             Assert.InRange(left.Count, lines[line].Point == "end commit" ? 1 : 0, 1);
         }
 
-        // why: as each before it, it begins at once, while the lease of the killed one is young
+        // why: like each run before it, it starts at once, while the lease of the killed run is still fresh
         (await stage.BackUpAsync(Stop)).EndedWith(0);
     }
 
     [Fact]
-    public async Task Killed_in_the_middle_of_the_stream_it_leaves_no_point()
+    public async Task A_backup_killed_mid_stream_leaves_no_point()
     {
         await using var stage = await source.StageAsync();
         var cluster = await source.GetAsync();
@@ -55,7 +55,7 @@ public sealed class KilledBackupTests(SharedSource source)
         await StoreProof.NextBackupIsUndisturbedAsync(stage, [], Stop);
     }
 
-    // why: each round looks at what its own kill left, or the rounds would verify more and more points
+    // why: each round checks only what its own kill left; otherwise the rounds would verify more and more points
     private static void Forget(Stage stage)
     {
         foreach (var folder in Directory.GetDirectories(Path.Combine(stage.Store, Stage.Cluster, "points")))

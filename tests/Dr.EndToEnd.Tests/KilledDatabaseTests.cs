@@ -5,7 +5,7 @@ using Dr.Testing.Servers;
 
 namespace Dr.EndToEnd.Tests;
 
-/// <summary><c>kill -9</c> of either program in every step, with a database: no half a point, no row twice.</summary>
+/// <summary><c>kill -9</c> of either program in every step, with a database: no partial point and no duplicate row.</summary>
 [Collection(Lanes.Databases)]
 public sealed class KilledDatabaseTests(SharedMariaDb mariaDb, SharedMySql mySql, HurtfulPoint point)
     : IClassFixture<HurtfulPoint>
@@ -15,7 +15,7 @@ public sealed class KilledDatabaseTests(SharedMariaDb mariaDb, SharedMySql mySql
     [Theory, Slow]
     [InlineData(false)]
     [InlineData(true)]
-    public async Task A_backup_killed_in_any_step_leaves_no_point_or_a_whole_one_and_nothing_locked(bool isMySql)
+    public async Task A_backup_killed_in_any_step_leaves_a_complete_point_or_none_and_no_lock(bool isMySql)
     {
         var source = await ServerAsync(isMySql);
         await using var stage = await CattleAsync(source);
@@ -66,7 +66,7 @@ public sealed class KilledDatabaseTests(SharedMariaDb mariaDb, SharedMySql mySql
     [Theory, Slow]
     [InlineData(false, 0.7)]
     [InlineData(true, 0.5, Traits = [Tier.Name, Tier.Slow])]
-    public async Task A_restore_killed_in_the_middle_of_the_rows_is_finished_by_resume_with_every_row_once(
+    public async Task A_restore_killed_while_loading_rows_is_finished_by_resume_with_every_row_once(
         bool isMySql,
         double share
     )
@@ -84,7 +84,7 @@ public sealed class KilledDatabaseTests(SharedMariaDb mariaDb, SharedMySql mySql
     private async Task<SqlServer> ServerAsync(bool isMySql) =>
         isMySql ? await mySql.GetAsync() : await mariaDb.GetAsync();
 
-    // why: artifacts are sealed side by side, so that only what happens to them has an order, not to which of them
+    // why: artifacts are sealed in parallel, so the order of the operations is fixed but the order of the artifacts is not
     private static string Step(ProgressLine line) =>
         $"{line.Word} {(line.Step.StartsWith("mysql/", StringComparison.Ordinal) ? line.Step : line.Step.Split('/')[0])}";
 

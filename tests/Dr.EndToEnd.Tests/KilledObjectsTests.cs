@@ -25,7 +25,7 @@ public sealed class KilledObjectsTests
     private static CancellationToken Stop => TestContext.Current.CancellationToken;
 
     [Fact]
-    public async Task A_restore_killed_in_every_step_is_finished_by_resume_and_every_object_is_what_was_captured()
+    public async Task A_restore_killed_in_every_step_is_finished_by_resume_and_all_objects_match_the_backup()
     {
         using var folder = TestFolder.Create("killed-objects");
         await using (var source = await ApiServer.StartAsync(cancellationToken: Stop))

@@ -4,13 +4,15 @@ using Dr.Testing;
 
 namespace Dr.EndToEnd.Tests;
 
-/// <summary><c>kill -9</c> of <c>dr-restore run</c> at every step: no member on half a data directory, and <c>resume</c> finishes the job.</summary>
+/// <summary>
+/// <c>kill -9</c> of <c>dr-restore run</c> at every step: no member runs on a partial data directory, and <c>resume</c> finishes the job.
+/// </summary>
 public sealed class KilledRestoreTests(SharedPoint point)
 {
     private static CancellationToken Stop => TestContext.Current.CancellationToken;
 
     [Fact, Slow]
-    public async Task Killed_at_every_step_it_leaves_whole_data_or_none_and_resume_ends_with_five_of_five()
+    public async Task A_restore_killed_at_every_step_leaves_no_partial_data_and_resume_restores_all_five_members()
     {
         var lost = await point.GetAsync();
         await using var stage = lost.Stage.Copy();
@@ -32,7 +34,7 @@ public sealed class KilledRestoreTests(SharedPoint point)
 
     // A fixed sample of the sweep above, for the default tier.
     [Fact]
-    public async Task Killed_while_the_members_are_restored_it_is_finished_by_resume()
+    public async Task A_restore_killed_while_restoring_members_is_finished_by_resume()
     {
         var lost = await point.GetAsync();
         await using var stage = lost.Stage.Copy();

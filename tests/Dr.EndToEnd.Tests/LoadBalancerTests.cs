@@ -5,7 +5,7 @@ using Dr.Testing.Servers;
 
 namespace Dr.EndToEnd.Tests;
 
-/// <summary>A real HAProxy is proven: the right configuration keeps every promise, and of each wrong one just the broken promise is told.</summary>
+/// <summary>Proves a real HAProxy. The correct configuration passes every check, and a wrong one fails only the affected check.</summary>
 [Collection(Lanes.Machines)]
 [Slow]
 public sealed class LoadBalancerTests(SharedLab labs, SharedPoint point)
@@ -13,7 +13,7 @@ public sealed class LoadBalancerTests(SharedLab labs, SharedPoint point)
     private static CancellationToken Stop => TestContext.Current.CancellationToken;
 
     [Fact]
-    public async Task The_configuration_that_Dr_comes_with_keeps_every_promise_and_nothing_stays_on_the_hosts()
+    public async Task The_shipped_configuration_passes_every_check_and_nothing_is_left_on_the_hosts()
     {
         await using var stage = await SharedStageAsync();
         await using var balanced = await BeginAsync(stage);
@@ -28,7 +28,7 @@ public sealed class LoadBalancerTests(SharedLab labs, SharedPoint point)
     }
 
     [Fact]
-    public async Task Each_broken_promise_about_headers_and_WebSockets_is_told_for_every_route()
+    public async Task Each_failed_header_or_WebSocket_check_is_reported_for_every_route()
     {
         await using var stage = await SharedStageAsync();
         await using var balanced = await BeginAsync(stage);
@@ -65,7 +65,7 @@ public sealed class LoadBalancerTests(SharedLab labs, SharedPoint point)
     [InlineData("load-balancer.dead-backend-used", 1, ":8080 check\n", ":8080\n", "    option redispatch\n", "", "4s")]
     [InlineData("load-balancer.backend-unused", 1, "    server node3 10.77.0.13:8080 check\n", "")]
     [InlineData("load-balancer.no-answer", 1, "    bind *:80\n", "")]
-    public async Task Of_a_wrong_configuration_just_the_broken_promise_is_told(
+    public async Task A_wrong_configuration_fails_only_the_affected_check(
         string code,
         int routes,
         string line,
@@ -90,7 +90,7 @@ public sealed class LoadBalancerTests(SharedLab labs, SharedPoint point)
     }
 
     [Fact]
-    public async Task A_certificate_of_somebody_else_is_told_and_the_rest_is_proven_all_the_same()
+    public async Task A_foreign_certificate_is_reported_and_the_rest_is_still_proven()
     {
         await using var stage = await SharedStageAsync();
         await using var balanced = await BeginAsync(stage);
@@ -107,7 +107,7 @@ public sealed class LoadBalancerTests(SharedLab labs, SharedPoint point)
     }
 
     [Fact]
-    public async Task A_load_balancer_that_does_not_start_holds_no_run_up_before_its_services_are_started()
+    public async Task A_load_balancer_that_does_not_start_fails_the_run_only_when_services_are_started()
     {
         await using var stage = await SharedStageAsync();
         await using var balanced = await BeginAsync(stage);
@@ -123,12 +123,12 @@ public sealed class LoadBalancerTests(SharedLab labs, SharedPoint point)
     }
 
     [Fact]
-    public async Task A_load_balancer_that_dies_while_it_is_proven_is_told_as_just_that()
+    public async Task A_load_balancer_that_dies_during_its_proof_is_reported_only_as_dead()
     {
         await using var stage = await SharedStageAsync();
         await using var balanced = await BeginAsync(stage);
         balanced.Write("1s", within: "4s");
-        // why: without checks requests suffer from a dead backend, and the proof looks for all of the four seconds
+        // why: without health checks, requests hit the dead backend, so the proof keeps probing for the full four seconds
         var blind = LoadBalancerStage.Configured((":8080 check\n", ":8080\n"), ("    option redispatch\n", ""));
         await balanced.ConfigureAsync(blind, Stop);
         using var program = balanced.Begin();
@@ -144,7 +144,7 @@ public sealed class LoadBalancerTests(SharedLab labs, SharedPoint point)
     }
 
     [Fact]
-    public async Task What_a_killed_check_has_left_is_gone_after_its_resume()
+    public async Task A_resume_removes_what_a_killed_check_left_behind()
     {
         await using var stage = await SharedStageAsync();
         await using var balanced = await BeginAsync(stage);
@@ -167,6 +167,6 @@ public sealed class LoadBalancerTests(SharedLab labs, SharedPoint point)
     private async Task<LoadBalancerStage> BeginAsync(Stage stage) =>
         await LoadBalancerStage.CreateAsync(await labs.GetAsync(), stage, Stop);
 
-    /// <summary>With a point, since every run restores one; the load balancer is in none.</summary>
+    /// <summary>Uses a stage with a point, because every run restores one. The load balancer is not part of any point.</summary>
     private async Task<Stage> SharedStageAsync() => (await point.GetAsync()).Stage.Copy();
 }

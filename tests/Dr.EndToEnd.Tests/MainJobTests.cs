@@ -6,7 +6,7 @@ using Dr.Testing.Stores;
 
 namespace Dr.EndToEnd.Tests;
 
-/// <summary>What Dr is for: five members are lost, and five members serve the same keys again.</summary>
+/// <summary>Dr's main use case: five members are lost, and five restored members serve the same keys.</summary>
 public sealed class MainJobTests(SharedRadosGateway gateways, SharedMinio minio)
 {
     private static CancellationToken Stop => TestContext.Current.CancellationToken;
@@ -14,7 +14,7 @@ public sealed class MainJobTests(SharedRadosGateway gateways, SharedMinio minio)
     [Theory]
     [InlineData("MinIO")]
     [InlineData("Ceph", Traits = [Tier.Name, Tier.Slow])]
-    public async Task A_lost_cluster_comes_back_from_a_bucket_with_all_five_members_and_every_key(string server)
+    public async Task A_lost_cluster_is_restored_from_a_bucket_with_all_five_members_and_every_key(string server)
     {
         await using var source = await SourceClusters.StartAsync(Stop);
         await using var stage = Stage.Create(source.Endpoints);

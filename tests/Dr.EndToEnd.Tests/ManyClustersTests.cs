@@ -38,7 +38,7 @@ public sealed class ManyClustersTests(SharedSource source)
         }
     }
 
-    // why: the framework would watch every folder below the one where a service is started, its store among them
+    // why: the framework would watch every folder below the service's working directory, including its store
     private static string[] WatchedBy(int process) =>
         [
             .. Directory

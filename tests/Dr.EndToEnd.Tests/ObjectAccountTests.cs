@@ -5,7 +5,7 @@ using Dr.Testing.Servers;
 
 namespace Dr.EndToEnd.Tests;
 
-/// <summary>The account for an export: printed by one command, tried by another.</summary>
+/// <summary>The account for an export: one command prints it, and another checks it.</summary>
 [Collection(Lanes.Objects)]
 public sealed class ObjectAccountTests(SharedObjects shared)
 {
@@ -25,7 +25,7 @@ public sealed class ObjectAccountTests(SharedObjects shared)
         var export = await stage.ExportAsync(Stop);
 
         Assert.DoesNotContain("objects.may-read-secrets", check.Output, StringComparison.Ordinal);
-        // why: the account itself came to the cluster in between
+        // why: the account itself was added to the cluster in between
         Assert.Equal(Names(all), Names(export).Where(name => !name.Contains("dr-", StringComparison.Ordinal)));
         string[] secrets = ["auth", "can-i", "list", "secrets", "-A", $"--as=system:serviceaccount:{Account}"];
         Assert.Equal("no", (await server.KubectlAsync(secrets, Stop)).Output.Trim());
@@ -45,7 +45,7 @@ public sealed class ObjectAccountTests(SharedObjects shared)
     }
 
     [Fact]
-    public async Task The_check_says_when_an_account_could_read_secrets()
+    public async Task The_check_reports_an_account_that_can_read_secrets()
     {
         await using var stage = ObjectStage.Create(await shared.GetAsync());
 

@@ -5,14 +5,14 @@ using Dr.Testing;
 
 namespace Dr.EndToEnd.Tests;
 
-/// <summary>A backup of cluster objects, from dr.yaml to files that stock tools take.</summary>
+/// <summary>A backup of cluster objects, from dr.yaml to files that stock tools accept.</summary>
 [Collection(Lanes.Objects)]
 public sealed class ObjectBackupTests(SharedObjects shared)
 {
     private static CancellationToken Stop => TestContext.Current.CancellationToken;
 
     [Fact]
-    public async Task What_stock_kubectl_builds_of_the_overlay_is_what_was_exported()
+    public async Task Stock_kubectl_builds_the_exported_objects_from_the_overlay()
     {
         var export = await shared.ExportAsync();
         var built = await export.BuildAsync(Stop);
@@ -28,14 +28,14 @@ public sealed class ObjectBackupTests(SharedObjects shared)
             {
                 var content = export.Read(entry);
                 Assert.Equal(entry.Sha256, CanonicalJson.DigestOf(content));
-                // why: 1.0e-7 and 1e-07 are one number to both
+                // why: both treat 1.0e-7 and 1e-07 as the same number
                 Assert.True(
                     JsonNode.DeepEquals(content, built[ObjectExport.KeyOf(entry)]),
                     $"{entry.Type} {entry.Name}"
                 );
             }
         );
-        // why: the dataset has texts in it that no kustomize carries
+        // why: the dataset contains strings that kustomize cannot handle
         Assert.Equal(["hurtful-text"], export.Index.Where(export.LiesApart).Select(entry => entry.Name));
         Assert.Contains("web", export.NamesOf("deployments.apps"));
         Assert.True(export.Index.Count > 80, $"{export.Index.Count} objects only");
@@ -72,7 +72,7 @@ public sealed class ObjectBackupTests(SharedObjects shared)
     }
 
     [Fact, Slow]
-    public async Task Two_nights_without_a_change_give_the_same_bytes()
+    public async Task Two_backups_of_an_unchanged_cluster_give_the_same_bytes()
     {
         await using var stage = ObjectStage.Create(await shared.GetAsync());
 
@@ -83,7 +83,7 @@ public sealed class ObjectBackupTests(SharedObjects shared)
     }
 
     [Fact]
-    public async Task The_point_says_which_secrets_are_needed_and_holds_none()
+    public async Task The_point_lists_the_required_secrets_and_contains_none()
     {
         var export = await shared.ExportAsync();
 
@@ -92,13 +92,13 @@ public sealed class ObjectBackupTests(SharedObjects shared)
         Assert.NotEmpty(needs);
         Assert.Equal(needs.Count, (int)export.Facts["secretsNeeded"]!);
         Assert.All(needs, need => Assert.NotEmpty(need!["consumers"]!.AsArray()));
-        // why: the manifest is for everybody, and the name of an object may say something
+        // why: the manifest is not encrypted, and an object's name may be sensitive
         var manifest = export.Manifest.ToJsonString();
         Assert.All(needs, need => Assert.DoesNotContain($"\"{need!["name"]}\"", manifest, StringComparison.Ordinal));
     }
 
     [Fact]
-    public async Task What_a_restore_cannot_learn_elsewhere_stands_in_the_index_and_the_status()
+    public async Task The_index_and_the_status_file_keep_the_metadata_that_a_restore_needs()
     {
         var export = await shared.ExportAsync();
 

@@ -6,14 +6,14 @@ using Dr.Testing.Servers;
 
 namespace Dr.EndToEnd.Tests;
 
-/// <summary>The objects of a point are held against the etcd snapshot of the same point, offline.</summary>
+/// <summary>The objects of a point are compared offline with the etcd snapshot of the same point.</summary>
 [Collection(Lanes.Objects)]
 public sealed class ObjectCompletenessTests(SharedObjects shared)
 {
     private static CancellationToken Stop => TestContext.Current.CancellationToken;
 
     [Fact]
-    public async Task As_many_objects_of_each_type_were_listed_as_the_snapshot_has_keys()
+    public async Task The_object_count_of_each_type_matches_the_keys_in_the_snapshot()
     {
         await using var stage = ObjectStage.Create(await shared.GetAsync(), withEtcd: true);
 
@@ -28,7 +28,7 @@ public sealed class ObjectCompletenessTests(SharedObjects shared)
     }
 
     [Fact, Slow]
-    public async Task Objects_that_come_and_go_between_the_export_and_the_snapshot_alarm_nobody()
+    public async Task Objects_created_or_deleted_between_the_export_and_the_snapshot_raise_no_alarm()
     {
         await using var server = await ApiServer.StartAsync(new ApiServerOptions { Controllers = [] }, Stop);
         await server.CreateAsync(ObjectDataset.ManyNamespaces(), Stop);
@@ -47,13 +47,13 @@ public sealed class ObjectCompletenessTests(SharedObjects shared)
     }
 
     [Fact, Slow]
-    public async Task An_export_of_another_cluster_s_objects_is_told_with_types_and_both_figures()
+    public async Task An_export_from_another_cluster_is_reported_with_the_types_and_both_counts()
     {
         await using var other = await ApiServer.StartAsync(new ApiServerOptions { Controllers = [] }, Stop);
         var space = ObjectDataset.ManyNamespaces().First();
         await other.CreateAsync([space, NewObject.ConfigMap("default", "one-more", [])], Stop);
         await using var server = await ApiServer.StartAsync(new ApiServerOptions { Controllers = [] }, Stop);
-        // why: its etcd must have come as far as the other's, else there is nothing to compare with
+        // why: its etcd must reach the revision of the other, or there is nothing to compare with
         await server.CreateAsync(ObjectDataset.ManyNamespaces(), Stop);
         await server.CreateAsync(ObjectDataset.Many(200), Stop);
         await using var stage = ObjectStage.Create(server, withEtcd: true);

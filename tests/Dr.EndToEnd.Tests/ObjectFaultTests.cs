@@ -6,7 +6,7 @@ using Dr.Testing.Servers;
 
 namespace Dr.EndToEnd.Tests;
 
-/// <summary>A backup of objects that is killed, cut off, or has a lot to do.</summary>
+/// <summary>A backup of objects that is killed, disconnected, or very large.</summary>
 [Collection(Lanes.Objects)]
 [Slow]
 public sealed class ObjectFaultTests
@@ -16,7 +16,7 @@ public sealed class ObjectFaultTests
     private static CancellationToken Stop => TestContext.Current.CancellationToken;
 
     [Fact]
-    public async Task Killed_with_a_list_half_on_disk_it_leaves_neither_point_nor_list()
+    public async Task A_backup_killed_while_writing_a_list_leaves_neither_point_nor_list()
     {
         await using var server = await LargeAsync();
         await using var stage = ObjectStage.Create(server);
@@ -42,13 +42,13 @@ public sealed class ObjectFaultTests
     }
 
     [Fact]
-    public async Task An_api_server_that_is_killed_in_mid_run_and_comes_back_costs_time_and_nothing_else()
+    public async Task An_api_server_that_is_killed_and_restarted_mid_run_only_delays_the_backup()
     {
         await using var server = await LargeAsync();
         await using var stage = ObjectStage.Create(server);
         var before = await stage.ExportAsync(Stop);
         await using var proxy = FaultProxy.Before(server.Address, server.Endpoint.Port);
-        // why: what is left of the list must not fit into the buffers of a connection, which would deliver it after the server's death
+        // why: the rest of the list must not fit into the connection's buffers, which would deliver it after the server is killed
         var fault = proxy.Add(ProxyFault.StallAfter(Large * 100_000, ProxyDirection.FromServer));
         stage.Read(Through(server, proxy));
 
@@ -110,7 +110,7 @@ public sealed class ObjectFaultTests
         }
     }
 
-    // why: a server that starts anew changes what is its own
+    // why: a restarted server changes its own objects
     private static IEnumerable<(string, string?, string, Digest)> Unchanged(ObjectExport export) =>
         export
             .Index.Where(entry => entry.Type == "configmaps")

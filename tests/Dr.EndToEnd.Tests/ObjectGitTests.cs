@@ -4,14 +4,14 @@ using Dr.Testing.Servers;
 
 namespace Dr.EndToEnd.Tests;
 
-/// <summary>The trees under version control: each to its own repository, and nothing else of anybody's.</summary>
+/// <summary>The trees under version control: each is committed to its own repository, and nothing else is.</summary>
 [Collection(Lanes.Objects)]
 public sealed class ObjectGitTests(SharedObjects shared)
 {
     private static CancellationToken Stop => TestContext.Current.CancellationToken;
 
     [Fact, Slow]
-    public async Task A_changed_object_is_one_readable_commit_and_an_unchanged_night_is_none()
+    public async Task A_changed_object_gives_one_readable_commit_and_an_unchanged_backup_gives_no_commit()
     {
         await using var server = await ApiServer.StartAsync(new ApiServerOptions { Controllers = [] }, Stop);
         await server.ApplyAsync(Deployment(2, "1.0"), Stop);
@@ -51,7 +51,7 @@ public sealed class ObjectGitTests(SharedObjects shared)
     }
 
     [Fact, Slow]
-    public async Task A_folder_that_is_no_work_tree_is_told_and_the_point_is_made()
+    public async Task A_folder_that_is_not_a_work_tree_is_reported_and_the_point_is_still_created()
     {
         var server = await shared.GetAsync();
         await using var stage = ObjectStage.Create(server);

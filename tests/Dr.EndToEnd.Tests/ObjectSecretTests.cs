@@ -3,7 +3,7 @@ using Dr.Testing.Servers;
 
 namespace Dr.EndToEnd.Tests;
 
-/// <summary>Secrets that people left in cluster objects get into no place that people read.</summary>
+/// <summary>Secrets that users left in cluster objects do not leak into anything that people read.</summary>
 [Collection(Lanes.Objects)]
 public sealed class ObjectSecretTests
 {
@@ -34,7 +34,7 @@ public sealed class ObjectSecretTests
         AssertClean(canaries, reported.Backup.Output + reported.Backup.Error);
         AssertClean(canaries, reported.Manifest.ToJsonString() + reported.SealedContents.ToJsonString());
 
-        // why: what is kept on this machine is kept for longer than it takes to read it
+        // why: local state stays on this machine long enough to be read
         var state = new DirectoryInfo(stage.Stage.File("state"));
         var known = Assert.Single(state.GetFiles("*", SearchOption.AllDirectories));
         Assert.Equal("points", known.Directory!.Name);

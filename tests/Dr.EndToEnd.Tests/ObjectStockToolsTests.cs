@@ -7,11 +7,11 @@ using Dr.Testing.Servers;
 
 namespace Dr.EndToEnd.Tests;
 
-/// <summary>Stock kubectl, the trees of an export and our restore say the same of every object.</summary>
+/// <summary>Stock kubectl, the trees of an export and Dr's restore agree on every object.</summary>
 [Collection(Lanes.Objects)]
 public sealed class ObjectStockToolsTests(SharedObjects shared)
 {
-    // why: no server takes as v1 what it serves so itself, a type without a schema; a restore gives it one
+    // why: a server serves a type without a schema as v1, but rejects it on creation; a restore adds a schema
     private static readonly string[] s_refused = ["legacies.old.example", "keeps-everything"];
     private static readonly TimeSpan s_patience = TimeSpan.FromSeconds(90);
 
@@ -39,7 +39,7 @@ public sealed class ObjectStockToolsTests(SharedObjects shared)
     }
 
     [Fact, Slow]
-    public async Task Kubectl_makes_of_the_trees_what_a_restore_makes_and_finds_no_difference_after_it()
+    public async Task Kubectl_and_a_restore_create_the_same_objects_and_kubectl_finds_no_difference_afterwards()
     {
         await using var stage = ObjectStage.Create(await shared.GetAsync());
         var export = await stage.ExportAsync(Stop);
@@ -72,7 +72,7 @@ public sealed class ObjectStockToolsTests(SharedObjects shared)
     private static string Asked(ResourceType type) =>
         type.Group.Length == 0 ? type.Plural : $"{type.Plural}.{type.Version}.{type.Group}";
 
-    // why: kubectl makes quotas before the pods that they count, and a quota lets nobody in before its controller has counted
+    // why: kubectl creates quotas before the pods that they count, and a quota admits no pod until its controller has counted
     private static ApiServerOptions WithQuotas() =>
         new() { Controllers = [.. new ApiServerOptions().Controllers, "resourcequota"] };
 
@@ -87,11 +87,11 @@ public sealed class ObjectStockToolsTests(SharedObjects shared)
         var seen = (await stage.Stage.Restore(look).RunAsync(Stop)).EndedWith(0).Json["cluster"]!;
         Assert.StartsWith("v1.34", (string)seen["version"]!, StringComparison.Ordinal);
         string[] words = ["run", "latest", "--inventory", inventory, "--yes", "--json"];
-        // why: no point has Secrets, and the report says that they are missing
+        // why: points contain no Secrets, and the report lists them as missing
         (await stage.Stage.Restore(words).RunAsync(Stop)).EndedWith(3);
     }
 
-    /// <summary>The overlay, without what kubectl would be refused for.</summary>
+    /// <summary>The overlay, without the objects that the server would reject from kubectl.</summary>
     private static string Overlay(ObjectExport export)
     {
         foreach (
@@ -106,7 +106,7 @@ public sealed class ObjectStockToolsTests(SharedObjects shared)
         return Path.Combine(export.Trees, "deployment", Stage.Cluster);
     }
 
-    /// <summary>Lines of a kustomization without the items, a line or more each, that name what is refused.</summary>
+    /// <summary>The lines of a kustomization, without the items (one or more lines each) that name a rejected object.</summary>
     private static IEnumerable<string> Kept(IEnumerable<string> lines)
     {
         var isLeftOut = false;
@@ -126,7 +126,7 @@ public sealed class ObjectStockToolsTests(SharedObjects shared)
         ToolResult? last = null;
         try
         {
-            // why: kubectl does not wait for types, accounts and counted quotas; what it misses at first it brings the next time
+            // why: kubectl does not wait for types, accounts and quota counts; a retry creates what failed at first
             await Waiting.UntilAsync(
                 "kubectl has applied the overlay",
                 s_patience,
@@ -140,11 +140,11 @@ public sealed class ObjectStockToolsTests(SharedObjects shared)
             throw;
         }
 
-        // why: kubectl sends an apply to the server as YAML, in which the server does not read the control characters of these
+        // why: kubectl sends an apply as YAML, in which the server cannot read the control characters of these objects
         (await server.KubectlAsync(["apply", "-R", "-f", Path.Combine(overlay, "apart")], Stop)).Succeeded();
     }
 
-    /// <summary>What a backup would take of a server, by its key, but for what each server makes for itself.</summary>
+    /// <summary>The objects that a backup would capture from a server, by key, except those that each server creates for itself.</summary>
     private static async Task<SortedDictionary<string, JsonObject>> ReadAsync(ObjectStage stage, ApiServer server)
     {
         stage.Read(server.Kubeconfig);

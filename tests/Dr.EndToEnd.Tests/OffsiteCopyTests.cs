@@ -52,7 +52,7 @@ public sealed class OffsiteCopyTests(SharedMinio minio, SharedSource shared)
 
     [Fact]
     [Slow]
-    public async Task A_drill_from_the_copy_says_so_and_is_recorded_in_both_stores()
+    public async Task A_drill_from_the_copy_reports_its_origin_and_is_recorded_in_both_stores()
     {
         await using var stage = await shared.StageAsync();
         stage.CanProve();
@@ -113,7 +113,7 @@ public sealed class OffsiteCopyTests(SharedMinio minio, SharedSource shared)
         Assert.Equal((0, 0), (removed, findings.Count));
     }
 
-    /// <returns>A moment after everything so far, which the copy covers.</returns>
+    /// <returns>A moment after all writes so far, which the copy covers.</returns>
     private static async Task<string> CopiedAsync(Stage stage)
     {
         var (now, until) = (TimeProvider.System.GetUtcNow(), default(DateTimeOffset));

@@ -6,8 +6,8 @@ using Dr.Testing.Servers;
 namespace Dr.EndToEnd.Tests;
 
 /// <summary>
-/// A cluster comes back on machines that it never had. Nobody tells what became of which address, and the machine that was master and member
-/// has two in its place.
+/// A cluster is restored onto different machines. No address mapping is given, and two machines replace the one that was both master and
+/// member.
 /// </summary>
 [Collection(Lanes.Machines)]
 [Slow]
@@ -20,7 +20,7 @@ public sealed class OtherMachinesTests(SharedLab labs)
     private static CancellationToken Stop => TestContext.Current.CancellationToken;
 
     [Fact]
-    public async Task From_two_machines_that_are_lost_members_and_master_come_back_on_three_others()
+    public async Task Members_and_master_of_two_lost_machines_are_restored_onto_three_others()
     {
         var lab = await labs.GetAsync();
         await using var machines = await RealMachines.OfAsync(lab, Stop);
@@ -37,28 +37,28 @@ public sealed class OtherMachinesTests(SharedLab labs)
         await Task.WhenAll(s_old.Select(node => machines.PowerOffAsync(node, Stop)));
         try
         {
-            // why a rehearsal: it was refused while they reached the old machines, and does all that a restore does
+            // why a rehearsal: it was refused while the old machines were reachable, and it does everything that a restore does
             using (var restore = machines.Start(stage.Restore([.. run, "--rehearsal"])))
             {
-                // why the master: the networks come back without it, and its API server does not
+                // why the master: the networks are restored without it, but its API server is not
                 (await PowerCut.AtAsync(machines, restore, "etcd/v2-keys", Master, Stop)).ComplainsOf(1, "resume");
             }
 
             (await machines.ResumeAsync(stage, Stop)).EndedWith(0);
             await members.HasNetworkAsync(Stop, s_members);
-            // the client trusts the old authority alone, and it takes the old key of encryption to list Secrets
+            // the client trusts only the old CA, and listing Secrets needs the old encryption key
             string[] list = ["get", "secrets", "--field-selector=type=Opaque", "-o=jsonpath={.items[*].metadata.uid}"];
             Assert.Equal(letter, (await plane.KubectlAsync(Master, list, Stop)).Succeeded().Output);
         }
         finally
         {
-            // why: other tests need them, and what is left on their disks is cleared there
+            // why: other tests need these machines, and clear their disks themselves
             await Task.WhenAll(s_old.Select(node => machines.PowerOnAsync(node, CancellationToken.None)));
         }
     }
 
     [Fact]
-    public async Task A_rehearsal_whose_agents_could_call_the_real_Rancher_is_refused_until_that_way_is_cut_too()
+    public async Task A_rehearsal_is_refused_while_its_agents_can_reach_the_real_Rancher()
     {
         var lab = await labs.GetAsync();
         await using var machines = await RealMachines.OfAsync(lab, Stop);
@@ -92,8 +92,8 @@ public sealed class OtherMachinesTests(SharedLab labs)
     }
 
     /// <summary>
-    /// While the old members still serve, a clock is wrong and a port is closed: the run names all three, and touches nothing. Nor does a
-    /// drill, which would be held beside the cluster that it rehearses.
+    /// The old members still run, a clock is wrong and a port is closed: the run reports all three and changes nothing. The same holds for
+    /// a drill, which would run next to the cluster that it rehearses.
     /// </summary>
     private static async Task IsRefusedAsync(RealMachines machines, ProgramCall run)
     {

@@ -15,7 +15,7 @@ public sealed class PodTests(SharedLab labs)
     private static CancellationToken Stop => TestContext.Current.CancellationToken;
 
     [Fact]
-    public async Task From_a_pod_the_service_protects_the_cluster_that_it_runs_in_and_one_of_two_does_what_the_other_died_in()
+    public async Task The_service_protects_its_own_cluster_from_a_pod_and_a_second_pod_takes_over_a_failed_backup()
     {
         var lab = await labs.GetAsync();
         await using var machines = await RealMachines.OfAsync(lab, Stop);
@@ -26,7 +26,7 @@ public sealed class PodTests(SharedLab labs)
         await using var database = await PostgresServer.StartAsync(lab, Stop);
         await using var stage = Stage.Create([]);
         stage.Prefix = lab.Inside();
-        // why: a proxy of this machine cannot be reached from there
+        // why: this machine's proxy is unreachable from there
         stage.Environment["no_proxy"] = Lab.Outside;
         var site = new PodSite(stage, plane, members, store, database);
         await site.PrepareAsync(Stop);
@@ -62,7 +62,9 @@ public sealed class PodTests(SharedLab labs)
         }
     }
 
-    /// <summary>A new cluster gets its first point at once, and the pod proves it; it is read from outside, with what the safe would hold.</summary>
+    /// <summary>
+    /// A new cluster gets its first point at once, and the pod proves it. The point is read from outside, with the escrowed keys.
+    /// </summary>
     private static async Task ProtectsAsync(PodSite site, Stage stage)
     {
         await Waiting.UntilAsync(
@@ -83,7 +85,9 @@ public sealed class PodTests(SharedLab labs)
     private static async Task OpensAsync(Stage stage) =>
         (await stage.Restore("verify", "latest", "--depth", "opened").RunAsync(Stop)).EndedWith(0);
 
-    /// <summary>Two pods on two machines; the one that makes the point which is due loses its power over it. Which machine it was.</summary>
+    /// <summary>
+    /// Runs two pods on two machines, and cuts the power of the one that is running the due backup. Returns that machine.
+    /// </summary>
     private static async Task<string> DiesInBackupAsync(PodSite site, RealMachines machines)
     {
         using var held = site.HoldBackups(machines);

@@ -4,12 +4,13 @@ using Dr.Testing.Servers;
 
 namespace Dr.EndToEnd.Tests;
 
-/// <summary>The machine beside a cluster dies, with the database, the load balancer and a worker on it.</summary>
+/// <summary>The machine that runs a cluster's database, load balancer and worker loses power.</summary>
 [Collection(Lanes.Machines)]
 [Slow]
 public sealed class PowerCutTests(SharedLab labs)
 {
-    // what begins beside or behind one of them dies with it: mysql/preflight, and the start of the load balancer. Workers wait for no database
+    // steps that start with or right after one of these fail with it: mysql/preflight, and the start of the load balancer. Workers do not
+    // wait for the database
     private static readonly string[] s_steps =
     [
         "services/preflight",
@@ -26,7 +27,7 @@ public sealed class PowerCutTests(SharedLab labs)
     private static CancellationToken Stop => TestContext.Current.CancellationToken;
 
     [Fact]
-    public async Task Whatever_step_begins_when_the_database_loses_its_machine_it_is_told_and_resumes_bring_all_back()
+    public async Task Power_loss_of_the_database_machine_in_any_step_is_reported_and_resumes_restore_everything()
     {
         var lab = await labs.GetAsync();
         await using var machines = await RealMachines.OfAsync(lab, Stop);
@@ -52,7 +53,7 @@ public sealed class PowerCutTests(SharedLab labs)
         WriteInventory(machines, servers);
 
         var ended = new HashSet<string>();
-        // why: a short step may be over before the power is gone, and no resume begins it again
+        // why: a short step may finish before the power is cut, and a resume does not run it again
         foreach (var step in s_steps.Where(step => !ended.Contains(step)))
         {
             using var run =
@@ -60,7 +61,7 @@ public sealed class PowerCutTests(SharedLab labs)
             var left = await PowerCut.AtAsync(machines, run, step, Lab.Servers, Stop);
             if (left.ExitCode == 3)
             {
-                // why: the last step is short, and where it was over the machine only keeps its claim
+                // why: the last step is short, and if it finished, the machine only keeps its claim
                 Assert.Equal(s_steps[^1], step);
             }
             else
@@ -78,7 +79,7 @@ public sealed class PowerCutTests(SharedLab labs)
         await ProveLoadBalancerAsync(machines, stage);
     }
 
-    /// <summary>A proof holds no run up, so one that found a dead machine is not done again by the resume, but by the next run.</summary>
+    /// <summary>A proof does not block a run, so one that found a dead machine is repeated by the next run, not by the resume.</summary>
     private static async Task ProveLoadBalancerAsync(RealMachines machines, Stage stage)
     {
         string[] only = ["--only", "load-balancer"];
@@ -93,7 +94,9 @@ public sealed class PowerCutTests(SharedLab labs)
         (await next.EndAsync(Stop)).EndedWith(0);
     }
 
-    /// <summary>One machine is all of it, the backend of its own load balancer too. To a run a worker is units that it starts.</summary>
+    /// <summary>
+    /// One machine has every role, and is also the backend of its own load balancer. For a run, a worker is a set of units to start.
+    /// </summary>
     private static void WriteInventory(RealMachines machines, LabServers servers) =>
         File.WriteAllLines(
             machines.Inventory,

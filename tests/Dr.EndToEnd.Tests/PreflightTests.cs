@@ -6,12 +6,14 @@ using Dr.Testing.Servers;
 
 namespace Dr.EndToEnd.Tests;
 
-/// <summary>Five real machines are measured before anything is restored onto them, and nothing of that stays there.</summary>
+/// <summary>Five real machines are measured before a restore, and the measurement leaves nothing on them.</summary>
 [Collection(Lanes.Machines)]
 [Slow]
 public sealed class PreflightTests(SharedLab labs, SharedPoint point)
 {
-    /// <summary>Puts a machine ten minutes ahead. All of the lab have one kernel and so one clock: what tells the time is set wrong instead.</summary>
+    /// <summary>
+    /// Sets a machine ten minutes ahead. Lab machines share one kernel clock, so the command that prints the time is changed instead.
+    /// </summary>
     internal const string WrongClock = """
         printf '#!/bin/sh\nif [ "$1" = +%%s%%N ]; then exec /bin/date -d "+10 minutes" +%%s%%N; fi\nexec /bin/date "$@"\n' >/usr/local/bin/date
         chmod 755 /usr/local/bin/date
@@ -27,7 +29,7 @@ public sealed class PreflightTests(SharedLab labs, SharedPoint point)
         ("node2", "500/udp", "reject", "node3", "UDP 500"),
     ];
 
-    /// <summary>What each machine is besides a member of etcd, and a port of that role with one who has to reach it.</summary>
+    /// <summary>Each machine's role in addition to etcd member, a port of that role, and a machine that must reach it.</summary>
     private static readonly (string Node, string Role, int Port, string From)[] s_roles =
     [
         ("node1", "master", 6443, "node2"),
@@ -40,7 +42,7 @@ public sealed class PreflightTests(SharedLab labs, SharedPoint point)
     private static CancellationToken Stop => TestContext.Current.CancellationToken;
 
     [Fact]
-    public async Task Five_good_machines_are_measured_and_left_clean_also_of_what_a_killed_preflight_left()
+    public async Task Five_good_machines_are_measured_and_left_clean_even_after_a_killed_preflight()
     {
         using var preflight = new PreflightCall(await labs.GetAsync());
         GiveRoles(preflight.Inventory);
@@ -74,11 +76,11 @@ public sealed class PreflightTests(SharedLab labs, SharedPoint point)
     }
 
     [Fact]
-    public async Task Closed_ports_a_taken_one_a_wrong_clock_and_a_wrong_machine_are_each_named_and_nothing_else_is()
+    public async Task Exactly_the_closed_ports_the_port_in_use_the_wrong_clock_and_the_wrong_machine_are_reported()
     {
         var lab = await labs.GetAsync();
         using var preflight = new PreflightCall(lab);
-        // node5 is to be at an address that the machine which answers for it does not have
+        // node5 is configured with an address that the responding machine does not have
         preflight.Write(
             "poc",
             [
@@ -145,7 +147,7 @@ public sealed class PreflightTests(SharedLab labs, SharedPoint point)
     }
 
     [Fact]
-    public async Task A_machine_that_is_off_is_told_and_a_disk_too_slow_for_a_profile_of_ones_own_until_it_is_accepted()
+    public async Task An_offline_machine_is_reported_and_so_is_a_disk_too_slow_for_a_custom_profile_until_accepted()
     {
         var lab = await labs.GetAsync();
         using var preflight = new PreflightCall(lab);
@@ -218,7 +220,7 @@ public sealed class PreflightTests(SharedLab labs, SharedPoint point)
         Assert.NotEmpty(await preflight.TracesAsync(Stop));
     }
 
-    /// <summary>What people get to see of the machines.</summary>
+    /// <summary>Checks the human-readable report on the machines.</summary>
     private static void IsReadable(string text)
     {
         Assert.Contains("Machines, graded against ", text, StringComparison.Ordinal);

@@ -5,14 +5,16 @@ using Dr.Testing.Servers;
 
 namespace Dr.EndToEnd.Tests;
 
-/// <summary>A restored keyspace is a cluster only if an API server can read it, and objects are one only if it takes them.</summary>
+/// <summary>
+/// A restored keyspace counts as a cluster only if an API server can read it, and restored objects only if it accepts them.
+/// </summary>
 [Collection(Lanes.Objects)]
 public sealed class ProofOfObjectsTests(SharedObjects shared, SharedMariaDb databases)
 {
     private static CancellationToken Stop => TestContext.Current.CancellationToken;
 
     [Fact, Slow]
-    public async Task A_drill_restores_all_of_a_whole_point_and_its_evidence_says_what_an_API_server_then_serves()
+    public async Task A_drill_restores_a_complete_point_and_its_evidence_lists_what_an_API_server_serves()
     {
         await using var objects = ObjectStage.Create(await shared.GetAsync(), withEtcd: true);
         var stage = objects.Stage;
@@ -40,7 +42,7 @@ public sealed class ProofOfObjectsTests(SharedObjects shared, SharedMariaDb data
     }
 
     [Fact, Slow]
-    public async Task Objects_alone_are_proven_by_an_empty_cluster_that_takes_all_of_them()
+    public async Task A_point_with_only_objects_is_proven_by_restoring_them_into_an_empty_cluster()
     {
         await using var objects = ObjectStage.Create(await shared.GetAsync());
         await BackUpAsync(objects.Stage);
@@ -53,7 +55,7 @@ public sealed class ProofOfObjectsTests(SharedObjects shared, SharedMariaDb data
         Assert.Equal(PointState.Proven, await objects.Stage.StateAsync(Stop));
     }
 
-    /// <summary>On a machine that can try every part.</summary>
+    /// <summary>Backs up on a machine that can prove every part.</summary>
     private static async Task BackUpAsync(Stage stage)
     {
         stage.CanProve(kubernetes: Path.GetDirectoryName(KubernetesVersion.V134.Binary("kube-apiserver")));

@@ -7,7 +7,9 @@ using Dr.Testing.Servers;
 
 namespace Dr.EndToEnd.Tests;
 
-/// <summary>The sin is a backup believed good that does not restore: what <c>dr-service prove</c> believes, and what it leaves behind.</summary>
+/// <summary>
+/// The worst failure is a trusted backup that does not restore. Checks what <c>dr-service prove</c> accepts, and what it leaves behind.
+/// </summary>
 public sealed class ProofTests(SharedPoint point, WholePoint whole) : IClassFixture<WholePoint>
 {
     private static CancellationToken Stop => TestContext.Current.CancellationToken;
@@ -30,7 +32,7 @@ public sealed class ProofTests(SharedPoint point, WholePoint whole) : IClassFixt
     }
 
     [Fact]
-    public async Task Rows_that_were_wrong_before_they_were_sealed_are_found()
+    public async Task Rows_that_were_wrong_before_they_were_sealed_are_detected()
     {
         await using var stage = await whole.CopyAsync(Stop);
         stage.CanProve(more: "parts: [mysql]");
@@ -46,11 +48,11 @@ public sealed class ProofTests(SharedPoint point, WholePoint whole) : IClassFixt
     }
 
     [Fact]
-    public async Task A_snapshot_that_is_not_what_the_members_had_is_found()
+    public async Task A_snapshot_that_differs_from_the_data_of_the_members_is_detected()
     {
         await using var stage = (await point.GetAsync()).Stage.Copy();
         stage.CanProve();
-        // why: with a right digest at its end it is a whole snapshot to every tool; only the members' own hash tells
+        // why: with a valid trailing digest, every tool accepts the snapshot; only the members' own hash reveals the change
         await FalsePoint.MakeAsync(stage, (_, plain) => Resigned(Replace(plain, "changed", "chanted")), Stop);
 
         var report = (await stage.Prove().RunAsync(Stop)).EndedWith(4).Json;
@@ -60,7 +62,7 @@ public sealed class ProofTests(SharedPoint point, WholePoint whole) : IClassFixt
     }
 
     [Fact, Slow]
-    public async Task Without_a_database_server_the_point_is_not_called_proven()
+    public async Task Without_a_database_server_the_point_is_not_marked_as_proven()
     {
         await using var stage = await whole.CopyAsync(Stop);
         stage.CanProve(mysql: "/none");
@@ -75,7 +77,7 @@ public sealed class ProofTests(SharedPoint point, WholePoint whole) : IClassFixt
     }
 
     [Fact]
-    public async Task Without_any_server_nothing_is_tried_and_that_is_no_failure()
+    public async Task Without_any_server_the_proof_is_skipped_and_does_not_fail()
     {
         await using var stage = (await point.GetAsync()).Stage.Copy();
         stage.CanProve(mysql: "/none", etcd: "/none");
@@ -114,7 +116,7 @@ public sealed class ProofTests(SharedPoint point, WholePoint whole) : IClassFixt
     }
 
     [Fact]
-    public async Task A_cancelled_proof_leaves_nothing_and_says_nothing_of_the_point()
+    public async Task A_cancelled_proof_leaves_nothing_behind_and_records_no_result()
     {
         await using var stage = (await point.GetAsync()).Stage.Copy();
         stage.CanProve();
@@ -129,10 +131,10 @@ public sealed class ProofTests(SharedPoint point, WholePoint whole) : IClassFixt
     }
 
     [Fact]
-    public async Task A_proof_that_takes_too_long_is_ended_and_is_not_held_against_the_point()
+    public async Task A_proof_that_times_out_is_stopped_and_does_not_count_against_the_point()
     {
         await using var stage = (await point.GetAsync()).Stage.Copy();
-        // why: members alone take longer to agree on a leader
+        // why: the leader election alone takes longer
         stage.CanProve(more: "deadline: 500ms");
 
         (await stage.Prove().RunAsync(Stop)).ComplainsOf(1, "did not end within 0.50 s", "clusters[].proof.deadline");
@@ -142,7 +144,7 @@ public sealed class ProofTests(SharedPoint point, WholePoint whole) : IClassFixt
     }
 
     [Fact]
-    public async Task A_disk_without_room_is_told_and_is_not_held_against_the_point()
+    public async Task Insufficient_disk_space_is_reported_and_does_not_count_against_the_point()
     {
         await using var stage = (await point.GetAsync()).Stage.Copy();
         stage.CanProve(directory: "small");
@@ -157,7 +159,7 @@ public sealed class ProofTests(SharedPoint point, WholePoint whole) : IClassFixt
     }
 
     [Fact, Slow]
-    public async Task A_disk_that_fills_up_under_a_proof_is_not_held_against_the_point_and_nothing_is_left_there()
+    public async Task A_disk_that_fills_up_during_a_proof_is_cleaned_up_and_does_not_count_against_the_point()
     {
         await using var stage = (await point.GetAsync()).Stage.Copy();
         stage.CanProve(directory: "small", etcd: HeldTools.In(stage));

@@ -14,18 +14,18 @@ public sealed class QuickstartTests
     private static CancellationToken Stop => TestContext.Current.CancellationToken;
 
     [Fact, Slow]
-    public async Task It_backs_up_destroys_restores_compares_and_proves()
+    public async Task The_quickstart_backs_up_destroys_restores_compares_and_proves()
     {
         var run = await StockTools.RunAsync(s_script, [], cancellationToken: Stop);
 
         run.Succeeded();
         Assert.Contains("── done in ", run.Error, StringComparison.Ordinal);
-        // nobody sits there, so it has ended by now
+        // there is no terminal, so it has already exited
         Assert.DoesNotContain(Page, run.Error, StringComparison.Ordinal);
     }
 
     [Fact]
-    public async Task Whoever_sits_at_a_terminal_can_look_at_its_page_until_he_presses_Enter()
+    public async Task On_a_terminal_the_web_page_stays_available_until_the_user_presses_Enter()
     {
         const string Offer =
             "source eng/lib.sh; source eng/quickstart/service.sh; await_page() { :; }; offer_page; say \"read: $REPLY\"";
@@ -41,7 +41,7 @@ public sealed class QuickstartTests
     }
 
     [Fact]
-    public async Task Where_nothing_can_be_built_it_says_so_before_it_fetches_anything()
+    public async Task If_it_cannot_build_the_quickstart_fails_before_it_downloads_anything()
     {
         using var folder = TestFolder.Create("quickstart");
 
@@ -53,7 +53,7 @@ public sealed class QuickstartTests
     }
 
     [Fact]
-    public async Task The_logs_that_a_failure_names_stay_until_somebody_cleans_up()
+    public async Task The_logs_named_in_a_failure_are_kept_until_cleanup()
     {
         using var folder = TestFolder.Create("quickstart");
         var programs = folder.SubFolder("programs");
@@ -68,7 +68,7 @@ public sealed class QuickstartTests
         Assert.False(File.Exists(log));
     }
 
-    /// <summary>As on a machine on which one program does not work.</summary>
+    /// <summary>Simulates a machine on which one program does not work.</summary>
     private static Task<ToolResult> RunWithoutAsync(string program, TestFolder folder, string programs, string cache)
     {
         File.CreateSymbolicLink(folder.File(program), "/bin/false");

@@ -26,7 +26,7 @@ public sealed class RealMachinesTests(SharedLab labs, SharedPoint point)
     }
 
     [Fact, Slow]
-    public async Task Whatever_step_begins_when_a_machine_loses_power_it_is_told_and_resumes_end_with_five_of_five()
+    public async Task Power_loss_in_any_step_is_reported_and_resumes_restore_all_five_members()
     {
         await using var machines = await RealMachines.OfAsync(await labs.GetAsync(), Stop);
         var lost = await point.GetAsync();
@@ -37,7 +37,7 @@ public sealed class RealMachinesTests(SharedLab labs, SharedPoint point)
         var run = machines.Begin(stage);
         while (await run.ReachesAsync(IsNew, Stop))
         {
-            // why one alone: nothing tells the run, and it takes a minute to find out
+            // why only one: the run gets no signal, and takes a minute to notice
             await (
                 struck[^1] == EtcdSteps.Restore
                     ? machines.SilenceUnderAsync(run, node, Stop)
@@ -47,7 +47,7 @@ public sealed class RealMachinesTests(SharedLab labs, SharedPoint point)
             await machines.PowerOnAsync(node, Stop);
             Assert.True(left.ExitCode is 1 or 3, $"{node} died in {struck[^1]}: {left.ExitCode}\n{left.Error}");
             Assert.Matches($"{node}|{Lab.Address(node)}", left.Told);
-            // a dead machine is not called a slow one
+            // a dead machine is not reported as slow
             Assert.DoesNotContain(HostTimeout.Wording, left.Told, StringComparison.Ordinal);
             Assert.Contains("resume", left.Output, StringComparison.Ordinal);
             run.Dispose();
@@ -58,7 +58,7 @@ public sealed class RealMachinesTests(SharedLab labs, SharedPoint point)
         run.Dispose();
         await RestoredProof.HoldsAsync(machines.Keyspace, lost.Keys, Stop);
         Assert.Empty(await machines.LeftBehindAsync(Stop));
-        // one step needs no machine: it goes on beside another that does, and has ended before the next blow
+        // one step needs no machine: it runs in parallel with one that does, and finishes before the next power cut
         string[] apart = [EtcdSteps.Inspect];
         var actions = await machines.ActionsAsync(stage, Stop);
         Assert.Equal(actions.Except(apart), struck.Except(apart).Order(StringComparer.Ordinal));
@@ -87,7 +87,7 @@ public sealed class RealMachinesTests(SharedLab labs, SharedPoint point)
     }
 
     [Fact, Slow]
-    public async Task Where_no_etcd_is_restored_machines_are_measured_all_the_same_and_no_other_one_is_touched()
+    public async Task A_restore_without_etcd_still_measures_its_machines_and_touches_no_others()
     {
         await using var machines = await RealMachines.OfAsync(await labs.GetAsync(), Stop);
         await using var stage = (await point.GetAsync()).Stage.Copy();
@@ -105,7 +105,7 @@ public sealed class RealMachinesTests(SharedLab labs, SharedPoint point)
     }
 
     [Fact, Slow]
-    public async Task A_wrong_host_key_and_a_sudo_that_asks_are_told_with_what_to_do_and_no_machine_is_touched()
+    public async Task A_wrong_host_key_and_a_sudo_prompt_are_reported_with_a_hint_and_no_machine_is_changed()
     {
         await using var machines = await RealMachines.OfAsync(await labs.GetAsync(), Stop);
         await using var stage = (await point.GetAsync()).Stage.Copy();

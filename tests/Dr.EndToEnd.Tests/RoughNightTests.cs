@@ -4,7 +4,7 @@ using Dr.Testing.Servers;
 
 namespace Dr.EndToEnd.Tests;
 
-/// <summary>What goes wrong on real machines while a run is at work. It says what, and the next command finishes the job.</summary>
+/// <summary>Failures on real machines during a run. The run reports the cause, and the next command finishes the job.</summary>
 [Collection(Lanes.Machines)]
 [Slow]
 public sealed class RoughNightTests(SharedLab labs, SharedPoint point)
@@ -12,7 +12,7 @@ public sealed class RoughNightTests(SharedLab labs, SharedPoint point)
     private static CancellationToken Stop => TestContext.Current.CancellationToken;
 
     [Fact]
-    public async Task A_second_operator_is_turned_away_and_takes_over_once_the_terminal_of_the_first_has_closed()
+    public async Task A_second_operator_is_refused_and_takes_over_once_the_terminal_of_the_first_has_closed()
     {
         await using var machines = await RealMachines.OfAsync(await labs.GetAsync(), Stop);
         await using var stage = (await point.GetAsync()).Stage.Copy();
@@ -44,7 +44,7 @@ public sealed class RoughNightTests(SharedLab labs, SharedPoint point)
     }
 
     [Fact]
-    public async Task Over_bad_links_a_run_goes_on_and_one_that_a_full_disk_ended_is_finished_by_its_resume()
+    public async Task A_run_survives_bad_links_and_is_finished_by_resume_after_a_full_disk()
     {
         await using var machines = await RealMachines.OfAsync(await labs.GetAsync(), Stop);
         var lost = await point.GetAsync();
@@ -55,7 +55,7 @@ public sealed class RoughNightTests(SharedLab labs, SharedPoint point)
         await machines.Lab.DoAsync(["slow", "node5", "delay 200ms"], Stop);
         try
         {
-            // why: one call in a thousand is lost three times, and then its port looks blocked
+            // why: one connection in a thousand is lost three times, and its port then appears blocked
             using (var full = machines.Begin(stage, "--accept", "network.slow,network.port-blocked"))
             {
                 Assert.True(await full.ReachesAsync("begin etcd/stage", Stop), "it ended before it sent anything");
@@ -86,7 +86,7 @@ public sealed class RoughNightTests(SharedLab labs, SharedPoint point)
     }
 
     [Fact]
-    public async Task A_slow_disk_is_refused_and_gets_its_member_all_the_same_once_it_is_accepted()
+    public async Task A_slow_disk_is_refused_and_gets_its_member_once_the_finding_is_accepted()
     {
         await using var machines = await RealMachines.OfAsync(await labs.GetAsync(), Stop);
         var lost = await point.GetAsync();
@@ -100,7 +100,7 @@ public sealed class RoughNightTests(SharedLab labs, SharedPoint point)
             refused.ComplainsOf(1, "of node2:", "--accept host.disk-slow");
             Assert.Equal("", await machines.ShellAsync("node2", "ls -A /var/lib/dr", Stop));
 
-            // why of all: the disk that they share may be busy
+            // why on all hosts: their shared disk may be busy
             var made = await machines.CallAsync(stage, Stop, "run", "latest", "--yes", "--accept", "host.disk-slow");
             Assert.Matches(@"of node2:[^""]*\(accepted\)", made.EndedWith(0).Output);
         }
@@ -112,7 +112,7 @@ public sealed class RoughNightTests(SharedLab labs, SharedPoint point)
         await RestoredProof.HoldsAsync(machines.Keyspace, lost.Keys, Stop);
     }
 
-    /// <summary>Every file with its size and when it was written.</summary>
+    /// <summary>Every file with its size and modification time.</summary>
     private static IReadOnlyList<string> Portrait(string folder) =>
         [
             .. new DirectoryInfo(folder)

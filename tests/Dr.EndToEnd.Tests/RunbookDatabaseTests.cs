@@ -6,14 +6,14 @@ using Dr.Testing.Servers;
 
 namespace Dr.EndToEnd.Tests;
 
-/// <summary>The pages for Rancher's database, typed as they stand.</summary>
+/// <summary>Runs the runbooks for Rancher's database as written.</summary>
 [Collection(Lanes.Databases)]
 public sealed class RunbookDatabaseTests
 {
     private static CancellationToken Stop => TestContext.Current.CancellationToken;
 
     [Fact, Slow]
-    public async Task A_lost_rancher_database_comes_back_by_its_page()
+    public async Task A_lost_rancher_database_is_restored_by_its_runbook()
     {
         await using var lost = await MariaDbServer.StartAsync(cancellationToken: Stop);
         await lost.ExecuteAsync("CREATE DATABASE cattle CHARACTER SET utf8mb3", null, Stop);

@@ -15,7 +15,7 @@ public sealed class RunbookEtcdTests(SharedLab labs)
 
     private const string Slow = "host.disk-slow";
 
-    // member/add and hosts/release come while the machine is still off: behind member/remove, and behind member/verify
+    // member/add (after member/remove) and hosts/release (after member/verify) run while the machine is still off
     private static readonly string[] s_replacing =
     [
         "member/preflight",
@@ -29,7 +29,7 @@ public sealed class RunbookEtcdTests(SharedLab labs)
     private static CancellationToken Stop => TestContext.Current.CancellationToken;
 
     [Fact]
-    public async Task Members_a_quorum_and_older_data_come_back_by_their_pages_and_newer_ones_by_hand()
+    public async Task Members_quorum_and_older_data_are_restored_by_their_runbooks_and_newer_data_manually()
     {
         await using var machines = await RealMachines.OfAsync(await labs.GetAsync(), Stop);
         await using var members = LabCluster.Prepare(machines);
@@ -55,7 +55,7 @@ public sealed class RunbookEtcdTests(SharedLab labs)
         machines.Write([.. members.Tls]);
         var desk = At(stage, machines, keyspace);
 
-        // from here on no disk is good enough, but for the pages: they have an inventory of their own
+        // from here on every disk fails the profile, except in the runbooks, which have their own inventory
         machines.AskTooMuch();
         await Task.WhenAll(site.LoseDiskAsync("node4"), site.LoseMachineAsync("node5"));
         var keys = await WriteAsync(keyspace);
@@ -96,7 +96,7 @@ public sealed class RunbookEtcdTests(SharedLab labs)
         Assert.Equal(Convert.ToBase64String("kept"u8), letter.Succeeded().Output);
     }
 
-    /// <summary>Where the pages are followed: the inventory is called as they call it.</summary>
+    /// <summary>The environment for the runbooks, with the inventory under the name that they use.</summary>
     private static Desk At(Stage stage, RealMachines machines, Keyspace keyspace)
     {
         File.Copy(machines.Inventory, stage.File("cluster.yaml"));
@@ -111,8 +111,8 @@ public sealed class RunbookEtcdTests(SharedLab labs)
         return desk;
     }
 
-    /// <summary>The surviving members take a write.</summary>
-    /// <returns>All keys that they have then.</returns>
+    /// <summary>Writes to the surviving members.</summary>
+    /// <returns>All their keys after the write.</returns>
     private static async Task<IReadOnlyList<string>> WriteAsync(Keyspace keyspace)
     {
         var living = keyspace with { Endpoints = [keyspace.Endpoints[0]] };
@@ -121,15 +121,15 @@ public sealed class RunbookEtcdTests(SharedLab labs)
     }
 
     /// <summary>
-    /// Two members are replaced in one go, and the machine of one of them dies in every step. The others serve all the while, and the
-    /// command that is named brings both back.
+    /// Replaces two members in one run, and cuts the power of one of their machines in every step. The other members keep serving, and the
+    /// suggested command restores both.
     /// </summary>
     private static async Task ReplaceThroughPowerCutAsync(RealMachines machines, Stage stage, Keyspace living)
     {
         var replacing = ReplaceAsync();
         while (await Task.WhenAny(replacing, Task.Delay(TimeSpan.FromSeconds(1), Stop)) != replacing)
         {
-            // why: a read asks a majority, and fails after five seconds without one
+            // why: a read needs a quorum, and fails after five seconds without one
             await living.KeysAsync(Stop);
         }
 
@@ -138,10 +138,10 @@ public sealed class RunbookEtcdTests(SharedLab labs)
         async Task ReplaceAsync()
         {
             string[] both = ["replace", "node4", "node5", "--inventory", machines.Inventory, "--yes", "--json"];
-            // why: it stands for a new machine, on which no boot starts the old member with an empty disk
+            // why: this simulates a new machine, where a boot does not start the old member with an empty disk
             await machines.ShellAsync("node4", "systemctl disable -q etcd", Stop);
             var ended = new HashSet<string>();
-            // why: a short step may be over before the power is gone, and the run goes on through the next ones
+            // why: a short step may finish before the power is cut, and the run then continues with the next ones
             foreach (var step in s_replacing.Where(step => !ended.Contains(step)))
             {
                 using var run =
@@ -167,10 +167,10 @@ public sealed class RunbookEtcdTests(SharedLab labs)
         }
     }
 
-    /// <summary>A firewall that rejects is told from a port on which nobody listens yet, before the dead member is removed.</summary>
+    /// <summary>A rejecting firewall is distinguished from a port that has no listener yet, before the dead member is removed.</summary>
     private static async Task IsRefusedBehindFirewallAsync(RealMachines machines, Stage stage)
     {
-        // why: a killed preflight leaves such a thing, and it listens where the member is to
+        // why: a killed preflight leaves such a listener on the port that the member needs
         const string Leave = """
             cd /run/systemd/system
             printf '[Socket]\nListenStream=2380\nAccept=yes\n' >dr-preflight-tcp-2380.socket
@@ -200,7 +200,7 @@ public sealed class RunbookEtcdTests(SharedLab labs)
     private static Task LoseQuorumAsync(SiteEtcd site) =>
         Task.WhenAll(site.LoseDiskAsync("node1"), site.LoseMachineAsync("node3"), site.LoseDiskAsync("node5"));
 
-    /// <summary>From two survivors that answer nobody any more, by the part of the page that is about them.</summary>
+    /// <summary>Restores from the disks of two survivors that no longer respond, following that section of the runbook.</summary>
     private static async Task ComeBackFromDiskAsync(RealMachines machines, SiteEtcd site, Stage stage, Desk desk)
     {
         await TypeAsync(machines, RealMachines.Kill("etcd"));
@@ -215,7 +215,7 @@ public sealed class RunbookEtcdTests(SharedLab labs)
         Assert.True(left.AsSpan().SequenceEqual(survivor), "the only copy of the data was changed");
     }
 
-    /// <summary>To the old data, by hand, as docs/operations/restore.md says it.</summary>
+    /// <summary>Rolls back to the old data manually, as docs/operations/restore.md describes.</summary>
     private static async Task GoBackAsync(RealMachines machines, Keyspace keyspace, string run)
     {
         await TypeAsync(machines, "systemctl stop etcd");
@@ -231,7 +231,7 @@ public sealed class RunbookEtcdTests(SharedLab labs)
         await SiteEtcd.AwaitHealthAsync(keyspace);
     }
 
-    /// <summary>The same on every machine.</summary>
+    /// <summary>Runs the script on every machine.</summary>
     private static Task TypeAsync(RealMachines machines, string script) =>
         Task.WhenAll(Lab.Nodes.Select(node => machines.ShellAsync(node, script, Stop)));
 }

@@ -8,7 +8,7 @@ using Dr.Testing.Servers;
 
 namespace Dr.EndToEnd.Tests;
 
-/// <summary>The pages for machines, typed as they stand, on machines that boot.</summary>
+/// <summary>Runs the runbooks for machines as written, on machines that boot.</summary>
 [Collection(Lanes.Machines)]
 [Slow]
 public sealed class RunbookMachineTests(SharedLab labs, SharedSource sources, SharedMariaDb databases)
@@ -24,10 +24,10 @@ public sealed class RunbookMachineTests(SharedLab labs, SharedSource sources, Sh
     private static CancellationToken Stop => TestContext.Current.CancellationToken;
 
     [Fact]
-    public async Task A_lost_cluster_comes_back_by_its_page()
+    public async Task A_lost_cluster_is_restored_by_its_runbook()
     {
         var lab = await labs.GetAsync();
-        // why: nobody needs the new worker before the fire, and it takes ten seconds
+        // why: the new worker is not needed before the disaster, and preparing it takes ten seconds
         var preparing = LabWorker.PrepareAsync(lab, Lab.Spare, Stop);
         await using var machines = await RealMachines.OfAsync(lab, Stop);
         await using var members = await LabCluster.StartAsync(machines, Stop);
@@ -73,11 +73,11 @@ public sealed class RunbookMachineTests(SharedLab labs, SharedSource sources, Sh
         await flannel.HasNetworkAsync(Stop);
         Assert.True(File.Exists(lab.Disk("node2") + ControlPlane.Manifest));
         var report = JsonNode.Parse(await File.ReadAllTextAsync(Path.Combine(stage.NewestRun, "report.json"), Stop))!;
-        // that of the members names all of them, and one API server has another address now
+        // the members' certificate already names all of them, but one API server has a new address
         Assert.Equal(1, (int)report["keys"]!["renewed"]!);
         Assert.Equal((3, 3), ((int)report["loadBalancer"]!["routes"]!, (int)report["loadBalancer"]!["proven"]!));
 
-        // a machine that loses its power under its keys or its services is named, and a resume goes on from there
+        // a machine that loses power while its keys or services are restored is reported, and a resume continues from there
         await using var untouched = await Mount.ReadOnlyAsync(stage.Store, Stop);
         const string StartRancher = $"services/start/rancher@{Lab.Servers}";
         const string StartBalancer = $"services/start/load-balancer@{Lab.Servers}";
@@ -90,7 +90,7 @@ public sealed class RunbookMachineTests(SharedLab labs, SharedSource sources, Sh
             next = ["resume", Path.GetFileName(stage.NewestRun), "--json"];
         }
 
-        // the cluster does without Rancher, so this run comes to its end
+        // the cluster works without Rancher, so this run completes
         await servers.StartDatabaseAsync(Stop);
         using (var program = machines.Start(stage.Restore(next)))
         {
@@ -100,7 +100,7 @@ public sealed class RunbookMachineTests(SharedLab labs, SharedSource sources, Sh
 
         await servers.StartDatabaseAsync(Stop);
 
-        // a Rancher that cannot start keeps nobody else off, and the next resume tries it again
+        // a Rancher that cannot start blocks no other service, and the next resume retries it
         await machines.ShellAsync(
             Lab.Servers,
             $"chmod -x {LabRancher.Program}; systemctl stop {LabRancher.Name}",
@@ -115,7 +115,7 @@ public sealed class RunbookMachineTests(SharedLab labs, SharedSource sources, Sh
 
         await machines.ShellAsync(Lab.Servers, $"chmod +x {LabRancher.Program}", Stop);
 
-        // one that only loses its link for a while is waited for
+        // the run waits for a machine that only loses its link for a while
         using (var rest = machines.Start(stage.Restore(next)))
         {
             Assert.True(await rest.ReachesAsync($"begin {StartRancher}", Stop), "it ended before it started Rancher");
@@ -125,12 +125,12 @@ public sealed class RunbookMachineTests(SharedLab labs, SharedSource sources, Sh
 
         await ReadsLetterAsync(plane, "node2");
 
-        // and the database comes back alone, while the cluster works on
+        // the database is restored alone, while the cluster keeps running
         await servers.LoseDatabaseAsync(Stop);
         (await RunAsync(stage, machines, [.. run, "--only", "mysql"])).EndedWith(0);
         Assert.Equal(rows, await servers.RowsAsync(Stop));
 
-        // a master that is gone for good costs nothing of what is restored: the run is given up, and a new one does without it
+        // a permanently lost master does not affect what is already restored: the run is abandoned, and a new one omits that master
         next = [.. run, "--only", "keys,services"];
         using (var last = machines.Start(stage.Restore(next)))
         {
@@ -153,7 +153,7 @@ public sealed class RunbookMachineTests(SharedLab labs, SharedSource sources, Sh
     }
 
     [Fact]
-    public async Task Etcd_and_the_database_come_back_by_the_page_without_any_of_our_programs()
+    public async Task Etcd_and_the_database_are_restored_by_the_runbook_without_Dr()
     {
         var lab = await labs.GetAsync();
         await using var machines = await RealMachines.OfAsync(lab, Stop);
@@ -186,7 +186,7 @@ public sealed class RunbookMachineTests(SharedLab labs, SharedSource sources, Sh
         desk.Write("members.txt", [.. Lab.Nodes.Select(node => $"{node} {Lab.Address(node)}")]);
         File.Copy(stage.Identity, stage.File("identity.txt"));
         File.Copy(stage.TrustedKey, stage.File("trusted.pem"));
-        // why: packages of etcd bring a unit of that name, and beside it systemd lets nobody make another one
+        // why: etcd packages ship a unit of that name, and systemd refuses to create a second one
         await Task.WhenAll(Lab.Nodes.Select(node => machines.ShellAsync(node, PackagesUnit, Stop)));
 
         await PageRun.FollowAsync("dr-restore-broken", desk, Stop, Objects);
@@ -202,7 +202,7 @@ public sealed class RunbookMachineTests(SharedLab labs, SharedSource sources, Sh
     }
 
     [Fact]
-    public async Task A_lost_rancher_server_comes_back_by_its_page_with_what_its_container_mounts()
+    public async Task A_lost_rancher_server_is_restored_by_its_runbook_with_the_files_that_its_container_mounts()
     {
         var lab = await labs.GetAsync();
         await using var rancher = new RancherContainer(lab);
@@ -230,7 +230,7 @@ public sealed class RunbookMachineTests(SharedLab labs, SharedSource sources, Sh
     }
 
     [Fact]
-    public async Task A_drill_is_held_by_its_page_while_the_real_cluster_works_on()
+    public async Task A_drill_follows_its_runbook_while_the_real_cluster_keeps_running()
     {
         var lab = await labs.GetAsync();
         await using var machines = await RealMachines.OfAsync(lab, Stop);
@@ -243,7 +243,7 @@ public sealed class RunbookMachineTests(SharedLab labs, SharedSource sources, Sh
         stage.Environment["MEMBERS"] = string.Join(',', Lab.Nodes.Select(node => $"http://{Lab.Address(node)}:2379"));
         var desk = new Desk(stage);
         desk.MoveInto(lab);
-        // why: a drill passes only where all data of the point came back, and so those of the database too
+        // why: a drill passes only if all data of the point is restored, including the database
         desk.Write("rehearsal.yaml", [.. await File.ReadAllLinesAsync(machines.Inventory, Stop), .. servers.Rehearsal]);
 
         await PageRun.FollowAsync("drill", desk, Stop);
@@ -265,7 +265,7 @@ public sealed class RunbookMachineTests(SharedLab labs, SharedSource sources, Sh
             File.ReadLines(file).First(line => line.StartsWith("AGE-SECRET-KEY-1", StringComparison.Ordinal))
         );
 
-    /// <summary>Both halves: an open one, and one that etcd holds encrypted.</summary>
+    /// <summary>Reads both halves: one in plaintext, and one that is encrypted in etcd.</summary>
     private static async Task ReadsLetterAsync(ControlPlane plane, string node)
     {
         string[] read = ["get", "configmap/letter", "secret/letter", "-o", "jsonpath={.items[*].data.text}"];
@@ -276,8 +276,8 @@ public sealed class RunbookMachineTests(SharedLab labs, SharedSource sources, Sh
     }
 
     /// <summary>
-    /// What was asked for before the fire is done: a pod is made, which takes a service account with a token, and its container runs, on a
-    /// machine that the cluster never had.
+    /// Work requested before the disaster completes: a pod is created, which needs a service account with a token, and its container runs
+    /// on a machine that is new to the cluster.
     /// </summary>
     private static Task RunsPodAsync(ControlPlane plane) =>
         Waiting.UntilAsync(
@@ -298,7 +298,7 @@ public sealed class RunbookMachineTests(SharedLab labs, SharedSource sources, Sh
             Stop
         );
 
-    /// <summary>What a member answers about a key of its v2 store; <c>curl</c> is started by what stands before these words.</summary>
+    /// <summary>Reads a key from a member's v2 store. The given command prefix starts <c>curl</c>.</summary>
     private static async Task<JsonNode> AskAsync(IReadOnlyList<string> before, params string[] words)
     {
         string[] command = [.. before, "curl", "--silent", "--fail", "--noproxy", "*", .. words];

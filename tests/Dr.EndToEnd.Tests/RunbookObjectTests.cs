@@ -6,14 +6,14 @@ using Dr.Testing.Servers;
 
 namespace Dr.EndToEnd.Tests;
 
-/// <summary>The pages for objects of a cluster, typed as they stand.</summary>
+/// <summary>Runs the runbooks for cluster objects as written.</summary>
 [Collection(Lanes.Objects)]
 public sealed class RunbookObjectTests(SharedObjects objects)
 {
     private static CancellationToken Stop => TestContext.Current.CancellationToken;
 
     [Fact, Slow]
-    public async Task A_deleted_namespace_comes_back_by_its_page()
+    public async Task A_deleted_namespace_is_restored_by_its_runbook()
     {
         await using var server = await ApiServer.StartAsync(cancellationToken: Stop);
         await ObjectDataset.LoadAsync(server, Stop);
@@ -59,7 +59,7 @@ public sealed class RunbookObjectTests(SharedObjects objects)
     }
 
     [Fact, Slow]
-    public async Task Objects_go_into_another_cluster_by_the_page_without_any_of_our_programs()
+    public async Task Objects_are_restored_into_another_cluster_by_the_runbook_without_Dr()
     {
         var source = await objects.GetAsync();
         await using var stage = ObjectStage.Create(source);
@@ -91,7 +91,7 @@ public sealed class RunbookObjectTests(SharedObjects objects)
         );
     }
 
-    // why: nobody serves the finalizer of one object of the dataset, so that its namespace would never be gone
+    // why: no controller handles the finalizer of one object in the dataset, so its namespace would never be deleted
     private static async Task DeleteAsync(ApiServer server)
     {
         (

@@ -4,13 +4,13 @@ using Dr.Testing;
 
 namespace Dr.EndToEnd.Tests;
 
-/// <summary>The pages for the store, and the identity, typed as they stand.</summary>
+/// <summary>Runs the runbooks for the store and the identity as written.</summary>
 public sealed class RunbookStoreTests(SharedSource source, SharedPoint point)
 {
     private static CancellationToken Stop => TestContext.Current.CancellationToken;
 
     [Fact, Slow]
-    public async Task A_store_that_an_attacker_encrypted_is_replaced_by_its_page()
+    public async Task A_store_that_an_attacker_encrypted_is_replaced_by_following_the_runbook()
     {
         await using var stage = await BackedUpAsync();
         Directory.CreateDirectory(stage.File("second-copy"));
@@ -33,7 +33,7 @@ public sealed class RunbookStoreTests(SharedSource source, SharedPoint point)
     }
 
     [Fact, Slow]
-    public async Task A_lost_identity_is_fetched_from_escrow_or_made_anew_by_its_page()
+    public async Task A_lost_identity_is_fetched_from_escrow_or_replaced_by_following_the_runbook()
     {
         await using var stage = await BackedUpAsync();
         await File.WriteAllLinesAsync(stage.File("recipients.txt"), stage.Settings.Recipients, Stop);
@@ -47,14 +47,14 @@ public sealed class RunbookStoreTests(SharedSource source, SharedPoint point)
     }
 
     [Fact, Slow]
-    public async Task The_list_for_afterwards_makes_a_point_that_can_be_opened()
+    public async Task The_post_restore_checklist_creates_a_point_that_can_be_opened()
     {
         await using var stage = await source.StageAsync();
         await PageRun.FollowAsync("after-the-restore", new Desk(stage), Stop);
     }
 
     [Fact]
-    public async Task The_few_lines_of_a_dr_yaml_in_the_tree_are_enough_to_open_a_point()
+    public async Task The_minimal_dr_yaml_in_the_runbook_index_is_enough_to_open_a_point()
     {
         await using var stage = (await point.GetAsync()).Stage.Copy();
         File.Move(stage.Identity, stage.File("identity.age"));

@@ -11,7 +11,7 @@ public sealed class RunbookUndoTests
     private static CancellationToken Stop => TestContext.Current.CancellationToken;
 
     [Fact]
-    public async Task A_deleted_namespace_and_a_dropped_table_come_back_with_all_earlier_writes_and_no_later_one()
+    public async Task A_deleted_namespace_and_a_dropped_table_are_restored_with_all_earlier_writes_and_no_later_one()
     {
         await using var database = await MariaDbServer.StartAsync(
             new SqlServerOptions { Variables = new Dictionary<string, string> { ["binlog_format"] = "ROW" } },

@@ -3,13 +3,13 @@ using Dr.Testing.Servers;
 
 namespace Dr.EndToEnd.Tests;
 
-/// <summary>Two at once: one does the work, the other says who does (exit code 11).</summary>
+/// <summary>Of two concurrent runs, one does the work, and the other reports which run that is (exit code 11).</summary>
 public sealed class SecondRunTests(SharedSource source, SharedPoint point)
 {
     private static CancellationToken Stop => TestContext.Current.CancellationToken;
 
     [Fact]
-    public async Task A_backup_beside_another_one_is_turned_away_and_the_first_ends_well()
+    public async Task A_second_concurrent_backup_is_refused_and_the_first_succeeds()
     {
         await using var stage = await source.StageAsync();
         var cluster = await source.GetAsync();
@@ -28,7 +28,7 @@ public sealed class SecondRunTests(SharedSource source, SharedPoint point)
     }
 
     [Fact]
-    public async Task Two_backups_started_in_one_moment_never_both_work()
+    public async Task Two_backups_started_at_the_same_time_never_both_run()
     {
         await using var stage = await source.StageAsync();
         var both = await Task.WhenAll(stage.BackUpAsync(Stop), stage.BackUpAsync(Stop));
@@ -39,7 +39,7 @@ public sealed class SecondRunTests(SharedSource source, SharedPoint point)
     }
 
     [Fact]
-    public async Task A_restore_onto_machines_of_another_one_is_turned_away_and_the_first_ends_well()
+    public async Task A_second_restore_onto_the_same_machines_is_refused_and_the_first_succeeds()
     {
         var lost = await point.GetAsync();
         await using var stage = lost.Stage.Copy();
@@ -48,7 +48,7 @@ public sealed class SecondRunTests(SharedSource source, SharedPoint point)
         Assert.True(await first.ReachesAsync("end etcd/claim", Stop));
         Assert.True(await first.ReachesAsync("begin etcd/restore@node-1", Stop));
 
-        // why: one that is not turned away waits behind the gate as the first one does
+        // why: a run that is not refused would block at the gate, like the first one
         var second = await stage.RunOf().RunAsync(Stop).WaitAsync(Waiting.Patience, TimeProvider.System, Stop);
 
         var run = Path.GetFileName(

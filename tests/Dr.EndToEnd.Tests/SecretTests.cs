@@ -15,7 +15,7 @@ public sealed class SecretTests(SharedRadosGateway gateways)
     private static CancellationToken Stop => TestContext.Current.CancellationToken;
 
     [Fact]
-    public async Task No_secret_is_printed_logged_journaled_or_put_on_a_command_line_whatever_is_run_and_however_it_fails()
+    public async Task No_command_or_failure_puts_a_secret_in_output_logs_journals_or_command_lines()
     {
         var gateway = await gateways.GetAsync();
         var options = new EtcdClusterOptions { Authentication = true };
@@ -43,7 +43,7 @@ public sealed class SecretTests(SharedRadosGateway gateways)
         Assert.All(secrets, secret => Assert.DoesNotContain(secret, seen, StringComparison.Ordinal));
     }
 
-    /// <summary>Everything that nobody may read, as text that would be found if it were printed.</summary>
+    /// <summary>Plants the secrets, and returns them as text to search for in output.</summary>
     private static async Task<List<string>> PlantAsync(Stage stage, EtcdCluster cluster, RadosGateway gateway)
     {
         var password = stage.File("keys/password");
@@ -78,7 +78,7 @@ public sealed class SecretTests(SharedRadosGateway gateways)
             stage.Service("backup", Stage.Cluster),
             null
         );
-        // why: whoever takes one key for the other has put a secret where a public thing belongs
+        // why: a user who confuses the two keys puts a secret where a public key belongs
         await WithAsync(
             stage,
             right with
@@ -114,7 +114,7 @@ public sealed class SecretTests(SharedRadosGateway gateways)
         );
         string[] machines = ["--inventory", stage.Machines.Inventory];
         stage.Machines.Write(etcd: ["user: root", $"passwordFile: {stage.File("keys/wrong")}"]);
-        // why: its code tells how slow the disk of this machine is, which is no matter here
+        // why: its exit code depends on this machine's disk speed, which is irrelevant here
         See(await stage.Restore(["preflight", "--point", "latest", .. machines]).RunAsync(Stop));
         await RunAsync(stage.Restore(["plan", "latest", .. machines]), 0);
         var failed = await stage.RunOf().RunAsync(Stop);
@@ -126,7 +126,10 @@ public sealed class SecretTests(SharedRadosGateway gateways)
         await RunAsync(stage.Restore("resume", Path.GetFileName(stage.NewestRun)), 0);
     }
 
-    /// <summary>What runs leave: a failed one keeps the opened snapshot for its resume, for its owner alone; one that ended well keeps none.</summary>
+    /// <summary>
+    /// Checks the state of runs. A failed run keeps the decrypted snapshot for a resume, readable only by its owner; a successful run does
+    /// not.
+    /// </summary>
     private async Task SeeStateAsync(Stage stage)
     {
         var files = Directory.GetFiles(stage.File("state"), "*", SearchOption.AllDirectories);
@@ -147,7 +150,7 @@ public sealed class SecretTests(SharedRadosGateway gateways)
         stage.Configure(_ => before);
     }
 
-    /// <summary>For people and for programs; a code of nothing means any but 0.</summary>
+    /// <summary>Runs the command with text output and with JSON output. A null code means any non-zero exit code.</summary>
     private async Task RunAsync(ProgramCall call, int? code)
     {
         foreach (

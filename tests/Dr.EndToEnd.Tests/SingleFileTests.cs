@@ -7,7 +7,7 @@ using Dr.Testing.Servers;
 
 namespace Dr.EndToEnd.Tests;
 
-/// <summary>On the night it is needed there may be one machine with nothing on it, and one file.</summary>
+/// <summary>After a disaster, there may be only one bare machine and one file.</summary>
 [Collection(Lanes.Machines)]
 [Slow]
 public sealed class SingleFileTests(SharedLab labs, SharedPoint point)
@@ -17,7 +17,7 @@ public sealed class SingleFileTests(SharedLab labs, SharedPoint point)
     private static CancellationToken Stop => TestContext.Current.CancellationToken;
 
     [Fact]
-    public async Task By_the_rescue_card_one_file_restores_a_cluster_from_a_machine_without_dotnet()
+    public async Task The_rescue_card_restores_a_cluster_with_one_file_from_a_machine_without_dotnet()
     {
         var lost = await point.GetAsync();
         await using var stage = lost.Stage.Copy();
@@ -43,7 +43,7 @@ public sealed class SingleFileTests(SharedLab labs, SharedPoint point)
             Assert.Contains("as recorded", said, StringComparison.Ordinal);
             Assert.Contains("restored and verified", said, StringComparison.Ordinal);
             await RestoredProof.HoldsAsync(machines.Keyspace, lost.Keys, Stop);
-            // what one of the machines lacks is told, and kept nothing from it
+            // the tools that one machine lacks are reported, and did not prevent its restore
             var report = await ShellAsync(host, "cat state/runs/*/report.json");
             Assert.Contains("from node2: neither bash nor nc is there", report, StringComparison.Ordinal);
 
@@ -83,7 +83,7 @@ public sealed class SingleFileTests(SharedLab labs, SharedPoint point)
         await ShellAsync(host, "chmod 755 dr-restore; tar -xf all.tar");
     }
 
-    /// <summary>What is typed there, in the folder with the one file.</summary>
+    /// <summary>Runs a script on that machine, in the folder with the single file.</summary>
     private static async Task<string> ShellAsync(IHost host, string script)
     {
         var command = HostCommand.Shell($"exec 2>&1; set -e; cd {Folder}; PATH={Folder}:$PATH\n{script}");

@@ -2,13 +2,13 @@ using Dr.EndToEnd.Tests.Kit;
 
 namespace Dr.EndToEnd.Tests;
 
-/// <summary>What somebody in front of a terminal sees and is asked.</summary>
+/// <summary>The output and prompts that a user sees on a terminal.</summary>
 public sealed class TerminalTests(SharedPoint point)
 {
     private static CancellationToken Stop => TestContext.Current.CancellationToken;
 
     [Fact]
-    public async Task A_restore_asks_for_the_name_of_the_cluster_and_draws_its_progress_until_five_of_five_are_healthy()
+    public async Task A_restore_prompts_for_the_cluster_name_and_shows_progress_until_all_five_members_are_healthy()
     {
         await using var stage = (await point.GetAsync()).Stage.Copy();
 
@@ -16,7 +16,7 @@ public sealed class TerminalTests(SharedPoint point)
 
         Assert.True(code == 0, screen);
         Assert.Contains($"Type \e[1m{Stage.Cluster}\e[0m to continue", screen, StringComparison.Ordinal);
-        // why: a line that is drawn again begins with the cursor moved up, and only a live view does that
+        // why: redrawing a line starts by moving the cursor up, which only a live view does
         Assert.Matches("\e\\[[0-9]+A", screen);
         Assert.Contains("✓", screen, StringComparison.Ordinal);
         Assert.Contains("5/5 healthy", screen, StringComparison.Ordinal);
@@ -25,7 +25,7 @@ public sealed class TerminalTests(SharedPoint point)
     [Theory]
     [InlineData("yes")]
     [InlineData("")]
-    public async Task Any_other_word_changes_nothing(string word)
+    public async Task A_wrong_answer_to_the_prompt_changes_nothing(string word)
     {
         await using var stage = (await point.GetAsync()).Stage.Copy();
 

@@ -26,7 +26,7 @@ public sealed class UntidyClusterTests(SharedMariaDb databases)
     private static CancellationToken Stop => TestContext.Current.CancellationToken;
 
     [Fact, Slow]
-    public async Task A_dead_metrics_api_a_forbidden_type_and_a_leak_cost_neither_etcd_nor_the_database()
+    public async Task A_dead_metrics_api_a_forbidden_type_and_a_leak_do_not_prevent_the_etcd_and_database_backup()
     {
         await using var server = await ApiServer.StartAsync(cancellationToken: Stop);
         await using var objects = ObjectStage.Create(server, withEtcd: true);
@@ -107,7 +107,7 @@ public sealed class UntidyClusterTests(SharedMariaDb databases)
     }
 
     [Fact, Slow]
-    public async Task A_restore_names_what_it_cannot_bring_back()
+    public async Task A_restore_reports_what_it_cannot_restore()
     {
         await using var server = await ApiServer.StartAsync(cancellationToken: Stop);
         await using var objects = ObjectStage.Create(server);

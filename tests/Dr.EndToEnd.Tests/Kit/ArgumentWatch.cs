@@ -3,10 +3,10 @@ using System.Globalization;
 
 namespace Dr.EndToEnd.Tests.Kit;
 
-/// <summary>Reads the command line of every process on this machine again and again, until it is disposed of.</summary>
+/// <summary>Polls the command line of every process on this machine until it is disposed of.</summary>
 internal sealed class ArgumentWatch : IDisposable
 {
-    // why: a young process may still become another program; all others, hundreds, are read once in so many looks
+    // why: a new process may still exec another program; the hundreds of others are read only once in this many polls
     private const int Round = 128;
 
     private readonly int _pause;
@@ -14,7 +14,7 @@ internal sealed class ArgumentWatch : IDisposable
     private readonly ConcurrentDictionary<string, bool> _seen = new();
     private readonly Thread _watching;
 
-    /// <param name="pause">Between two looks, in milliseconds. Each takes some, which a busy machine needs for what is watched.</param>
+    /// <param name="pause">Milliseconds between polls. Polling uses CPU time that a busy machine needs for the watched programs.</param>
     public ArgumentWatch(int pause = 2)
     {
         _pause = pause;
@@ -40,7 +40,7 @@ internal sealed class ArgumentWatch : IDisposable
             var all = Directory.EnumerateDirectories("/proc").Where(IsProcess).ToList();
             if (look % Round == 0)
             {
-                // why the last but one: whoever is known then has been read for a whole round
+                // why the last but one: every process in that set has been polled for a whole round
                 (known, last) = (last, all.ToHashSet());
                 all.ForEach(See);
             }
@@ -61,7 +61,7 @@ internal sealed class ArgumentWatch : IDisposable
         }
         catch (Exception gone) when (gone is IOException or UnauthorizedAccessException)
         {
-            // why: it ended in this very moment
+            // why: the process has just exited
         }
     }
 

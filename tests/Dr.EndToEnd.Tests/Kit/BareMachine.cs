@@ -5,12 +5,12 @@ using Dr.Testing.Servers;
 namespace Dr.EndToEnd.Tests.Kit;
 
 /// <summary>
-/// A machine of the lab on which nobody installed anything, a second one like it with the same folder for points, and another with the one
-/// etcd member that they are to protect.
+/// Three lab machines: one with nothing installed, a second like it that shares its store folder, and one with the etcd member that they
+/// protect.
 /// </summary>
 internal sealed class BareMachine(Lab lab) : IAsyncDisposable
 {
-    /// <summary>The heading on the page above what is typed on the second one.</summary>
+    /// <summary>The page's heading above the commands for the second machine.</summary>
     private const string OnTheSecond = "On the second machine";
 
     private const string Folder = "/root/install";
@@ -25,7 +25,7 @@ internal sealed class BareMachine(Lab lab) : IAsyncDisposable
     private readonly string _packed = $"{lab.Disk("node5")}{Folder}/second.tar";
     private readonly string _carried = $"{lab.Disk("node4")}{Folder}/second.tar";
 
-    /// <summary>Puts in place what the page wants to be there.</summary>
+    /// <summary>Sets up the prerequisites of the page.</summary>
     public async Task PrepareAsync(string archive, CancellationToken cancellationToken)
     {
         await RemoveAsync(cancellationToken);
@@ -55,7 +55,7 @@ internal sealed class BareMachine(Lab lab) : IAsyncDisposable
             """,
             cancellationToken
         );
-        // why: an etcd that holds nothing is never proven
+        // why: an empty etcd is never proven
         await ShellAsync(
             _machine,
             $"""
@@ -66,7 +66,7 @@ internal sealed class BareMachine(Lab lab) : IAsyncDisposable
         );
     }
 
-    /// <summary>Types one block of a page, as root, on the machine that it is for.</summary>
+    /// <summary>Runs one block of a page as root, on the machine that it is for.</summary>
     public Task<HostResult> TypeAsync(RunbookStep step, CancellationToken cancellationToken)
     {
         var isForSecond = step.Part == OnTheSecond;
@@ -76,7 +76,7 @@ internal sealed class BareMachine(Lab lab) : IAsyncDisposable
         }
 
         return (isForSecond ? _second : _machine).RunAsync(
-            // why the mask: hardened machines give it to root, and the service is somebody else
+            // why the umask: hardened machines set it for root, and the service runs as another user
             HostCommand.Shell($"exec 2>&1; set -e; umask 077; cd {Folder}\n{step.Script}") with
             {
                 Timeout = TimeSpan.FromMinutes(5),
@@ -85,7 +85,7 @@ internal sealed class BareMachine(Lab lab) : IAsyncDisposable
         );
     }
 
-    /// <summary>What <c>check</c> finds on the second one, with the rights of the service, once the disk for points is not mounted any more.</summary>
+    /// <summary>Runs <c>check</c> on the second machine as the service user, after the store's disk is unmounted.</summary>
     public async Task<string> CheckWithoutDiskAsync(CancellationToken cancellationToken)
     {
         await ShellAsync(_second, $"systemctl stop dr-service; umount --lazy {Store}", cancellationToken);

@@ -1,9 +1,9 @@
 namespace Dr.EndToEnd.Tests.Kit;
 
-/// <summary>Damage as disks and hands make it.</summary>
+/// <summary>Simulates damage from disks and human error.</summary>
 internal static class Bits
 {
-    /// <summary>One bit in the middle of a file.</summary>
+    /// <summary>Flips one bit in the middle of a file.</summary>
     public static void Flip(string file)
     {
         using var stream = new FileStream(file, FileMode.Open, FileAccess.ReadWrite);

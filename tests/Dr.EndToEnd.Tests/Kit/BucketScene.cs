@@ -2,7 +2,7 @@ using Dr.Testing.Servers;
 
 namespace Dr.EndToEnd.Tests.Kit;
 
-/// <summary>An installation whose bucket is reached through a proxy that breaks what a test says.</summary>
+/// <summary>An installation that reaches its bucket through a proxy, in which a test injects faults.</summary>
 internal sealed class BucketScene : IAsyncDisposable
 {
     private BucketScene(Stage stage, FaultProxy proxy) => (Stage, Proxy) = (stage, proxy);
@@ -22,7 +22,7 @@ internal sealed class BucketScene : IAsyncDisposable
         return new BucketScene(stage, proxy);
     }
 
-    /// <summary>Makes one point, so that there is one to lose; how large its snapshot is, sealed.</summary>
+    /// <summary>Creates one point that could be lost, and returns the size of its sealed snapshot.</summary>
     public async Task<long> BackUpOnceAsync(CancellationToken cancellationToken)
     {
         (await Stage.BackUpAsync(cancellationToken)).EndedWith(0);
@@ -30,14 +30,14 @@ internal sealed class BucketScene : IAsyncDisposable
         return (await points.OpenAsync("latest", cancellationToken)).Manifest.Artifacts[0].StoredSize;
     }
 
-    /// <summary>The backup stops retrying, fails, and says what cannot be reached or done, and what to do.</summary>
+    /// <summary>Asserts that the backup stops retrying, fails, and reports the cause and the next step.</summary>
     public async Task<ProgramResult> FailsAsync(CancellationToken cancellationToken)
     {
         var failed = await Stage.BackUpAsync(cancellationToken).WaitAsync(Waiting.Patience, cancellationToken);
         return failed.ComplainsOf(1, "bucket-");
     }
 
-    /// <summary>Everything works again: what was there is there, nothing else is, and the next backup goes well.</summary>
+    /// <summary>Asserts that, once the fault ends, the store has exactly its earlier points and the next backup succeeds.</summary>
     public async Task RecoversAsync(int points, CancellationToken cancellationToken)
     {
         Proxy.Clear();

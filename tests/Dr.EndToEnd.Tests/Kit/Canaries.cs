@@ -3,7 +3,7 @@ using System.Text;
 
 namespace Dr.EndToEnd.Tests.Kit;
 
-/// <summary>Secrets in every place of cluster objects where people leave them.</summary>
+/// <summary>Secrets in every part of cluster objects where users tend to leave them.</summary>
 internal sealed class Canaries
 {
     public const string Space = "canaries";
@@ -13,7 +13,7 @@ internal sealed class Canaries
 
     private Canaries() { }
 
-    /// <summary>What must be found nowhere.</summary>
+    /// <summary>The values that must not appear anywhere.</summary>
     public IReadOnlyList<string> Values => _values;
 
     /// <summary>For kubectl apply, which repeats each object in an annotation.</summary>

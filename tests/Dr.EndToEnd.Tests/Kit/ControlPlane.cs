@@ -5,13 +5,13 @@ using Dr.Testing.Servers;
 namespace Dr.EndToEnd.Tests.Kit;
 
 /// <summary>
-/// A control plane on machines of the lab: node1 has the only API server of the old cluster, a unit with its certificates; node1 and
-/// node2 are to have one each in the new one, if they are part of it. The controller manager and the scheduler are off in the old cluster,
-/// so that it leaves work undone. Where servers stand beside it, the old one has its worker on node6 and the new one on node7.
+/// A control plane on lab machines. In the old cluster, node1 runs the only API server, as a unit with its certificates. In the new
+/// cluster, node1 and node2 each run one if they are part of it. The controller manager and the scheduler are off in the old cluster, so
+/// that it has pending work. If the test also has servers, the old cluster's worker is on node6 and the new one's is on node7.
 /// </summary>
 internal sealed class ControlPlane : IAsyncDisposable
 {
-    /// <summary>A static manifest, which comes back though no kubelet reads it.</summary>
+    /// <summary>A static manifest, which is restored although no kubelet reads it.</summary>
     public const string Manifest = "/etc/kubernetes/manifests/idle.yaml";
 
     private const string Server = "kube-apiserver";
@@ -23,7 +23,7 @@ internal sealed class ControlPlane : IAsyncDisposable
     private const string Admin = "/etc/kubernetes/admin.conf";
     private const int Port = 6443;
 
-    // why: nobody asks them anything, and so they need no certificate
+    // why: no client connects to them, so they need no certificate
     private static readonly string[] s_client = [$"--kubeconfig={Admin}", "--port=0", "--secure-port=0"];
     private readonly Lab _lab;
     private readonly TestFolder _folder = TestFolder.Create("control-plane");
@@ -45,7 +45,7 @@ internal sealed class ControlPlane : IAsyncDisposable
     /// <summary>The inventory of the whole cluster.</summary>
     public string Inventory => _folder.File("inventory.yaml");
 
-    /// <summary>Of its key material, as text that would be found if somebody printed it.</summary>
+    /// <summary>Parts of its key material, as text to search for in output.</summary>
     public IReadOnlyList<string> Secrets =>
         [_encryptionKey, _bootstrapToken, File.ReadLines(_certificates.AccountKeyFile).ElementAt(1)];
 
@@ -53,7 +53,7 @@ internal sealed class ControlPlane : IAsyncDisposable
     public IReadOnlyList<string> Keys(string recipient) =>
         [
             $"recipients: [{recipient}]",
-            // why: what tests issue lives for two days
+            // why: test certificates are valid for two days
             "expiry: 1d",
             $"defaults: {{ssh: {{user: root, identityFile: {_lab.IdentityFile}}}}}",
             "hosts:",
@@ -69,7 +69,7 @@ internal sealed class ControlPlane : IAsyncDisposable
             ),
         ];
 
-    /// <summary>The old one runs on node1, on those members; beside it are those servers, if any.</summary>
+    /// <summary>Starts the old control plane on node1, with the given etcd members and optional servers.</summary>
     public static async Task<ControlPlane> StartAsync(
         Lab lab,
         LabCluster members,
@@ -112,9 +112,9 @@ internal sealed class ControlPlane : IAsyncDisposable
             cancellationToken
         );
 
-    /// <summary>Writes the inventory anew, for a new cluster with members of etcd on these machines.</summary>
-    /// <param name="nodes">Those.</param>
-    /// <param name="master">A machine that is nothing else; null: node1 and node2 are masters, as far as they have members.</param>
+    /// <summary>Rewrites the inventory for a new cluster.</summary>
+    /// <param name="nodes">The machines that get an etcd member.</param>
+    /// <param name="master">A dedicated master. If null, node1 and node2 are masters, provided that they have etcd members.</param>
     public void WriteInventory(IReadOnlyList<string> nodes, string? master = null)
     {
         IReadOnlyList<string> masters = master is null ? [.. nodes.Intersect(["node1", "node2"])] : [master];
@@ -127,7 +127,7 @@ internal sealed class ControlPlane : IAsyncDisposable
             Inventory,
             [
                 $"cluster: {Stage.Cluster}",
-                // why: five machines share one disk, and a busy one is no reason to refuse them
+                // why: five machines share one disk, and must not be refused because it is busy
                 "hardware: poc",
                 "defaults:",
                 "  kind: ssh",
@@ -168,7 +168,7 @@ internal sealed class ControlPlane : IAsyncDisposable
     public IReadOnlyList<string> KubeletConfig(string node) =>
         Kubeconfig(_certificates.User($"system:node:{node}", "system:nodes"));
 
-    /// <summary>Stock kubectl against the API server of that machine, whose certificate must be for its address.</summary>
+    /// <summary>Runs stock kubectl against that machine's API server, whose certificate must be valid for its address.</summary>
     public Task<ToolResult> KubectlAsync(
         string node,
         IEnumerable<string> arguments,
@@ -185,7 +185,7 @@ internal sealed class ControlPlane : IAsyncDisposable
             "--request-timeout=10s",
             .. arguments,
         ]);
-        // why: a proxy of this machine cannot be reached from the lab's network
+        // why: this machine's proxy is unreachable from the lab's network
         var environment = new Dictionary<string, string> { ["NO_PROXY"] = "*", ["no_proxy"] = "*" };
         return StockTools.RunAsync(
             command[0],
@@ -195,7 +195,7 @@ internal sealed class ControlPlane : IAsyncDisposable
         );
     }
 
-    /// <summary>Everything of it is gone from the machines, as after a fire.</summary>
+    /// <summary>Removes the control plane from the machines, to simulate a total loss.</summary>
     public Task BurnAsync(CancellationToken cancellationToken)
     {
         const string All = $"{Manager} {Scheduler} {Server}";
@@ -211,7 +211,7 @@ internal sealed class ControlPlane : IAsyncDisposable
         _folder.Dispose();
     }
 
-    /// <summary>With all that it needs in it, so that it is of use on any machine. It knows the API server of node1.</summary>
+    /// <summary>A self-contained kubeconfig that works on any machine. It points to the API server on node1.</summary>
     private IReadOnlyList<string> Kubeconfig((string Certificate, string Key) user)
     {
         return
@@ -251,7 +251,7 @@ internal sealed class ControlPlane : IAsyncDisposable
             $"--encryption-provider-config={Pki}/encryption.yaml",
             $"--token-auth-file={Pki}/bootstrap.csv",
             "--service-cluster-ip-range=10.96.0.0/16",
-            // why: nobody in the lab knows the names of machines
+            // why: machine names do not resolve in the lab
             "--kubelet-preferred-address-types=InternalIP",
             "--authorization-mode=Node,RBAC",
         ];
@@ -284,10 +284,10 @@ internal sealed class ControlPlane : IAsyncDisposable
     private string Host(string node, string roles) =>
         $"  - {{name: {node}, address: {Lab.Address(node)}, roles: {roles}, ssh: {{hostKey: {_lab.HostKey(node)}, user: root, identityFile: {_lab.IdentityFile}}}}}";
 
-    /// <summary>These lines, where servers stand beside the cluster.</summary>
+    /// <summary>Returns these lines only if the test also has servers.</summary>
     private string[] Beside(params string[] lines) => _servers is null ? [] : lines;
 
-    // why: past the network, which is not what is tried here, and a hundred megabytes take their time there
+    // why: bypasses the network, which is not under test here and is slow for a hundred megabytes
     private void Put(string node, string path, string file)
     {
         Directory.CreateDirectory(Path.GetDirectoryName(_lab.Disk(node) + path)!);

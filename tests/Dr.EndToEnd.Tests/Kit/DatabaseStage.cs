@@ -14,7 +14,7 @@ internal sealed class DatabaseStage : IAsyncDisposable
 
     public string Schema { get; }
 
-    /// <summary>With an account (root unless told) and further lines below <c>mysql:</c>.</summary>
+    /// <summary>Takes an account (root by default) and extra lines below <c>mysql:</c>.</summary>
     public static DatabaseStage Create(
         SqlServer source,
         string schema,
@@ -33,7 +33,7 @@ internal sealed class DatabaseStage : IAsyncDisposable
         return new DatabaseStage(stage, source, schema);
     }
 
-    /// <summary>Where the next backup reads from: the same server by another way, or as somebody else.</summary>
+    /// <summary>Sets the source of the next backup: the same server through another address or account.</summary>
     public void Read(string host, SqlAccount account, int port = SqlServer.Port) =>
         Stage.Configure(settings =>
             settings with
@@ -54,7 +54,7 @@ internal sealed class DatabaseStage : IAsyncDisposable
             }
         );
 
-    /// <summary>Where the next restore goes: a server, and a name of its own for the schema.</summary>
+    /// <summary>Sets the target of the next restore: a server and, optionally, another schema name.</summary>
     public void Aim(SqlServer target, string? name = null, params string[] more) =>
         Aim(target, target.Root, name, more);
 
@@ -65,7 +65,7 @@ internal sealed class DatabaseStage : IAsyncDisposable
         Stage.Machines.Write();
     }
 
-    /// <summary>Backs up, and restores there; both have ended well.</summary>
+    /// <summary>Backs up, restores to the target, and asserts that both succeed.</summary>
     public async Task RoundTripAsync(SqlServer target, string name, CancellationToken cancellationToken)
     {
         (await Stage.BackUpAsync(cancellationToken)).EndedWith(0);
@@ -73,7 +73,7 @@ internal sealed class DatabaseStage : IAsyncDisposable
         (await Stage.RunOf().RunAsync(cancellationToken)).EndedWith(0);
     }
 
-    /// <summary>Another one with the same keys, and a copy of what is stored.</summary>
+    /// <summary>Creates another installation with the same keys and a copy of the store.</summary>
     public DatabaseStage Copy()
     {
         var copy = new DatabaseStage(Stage.Copy(), Source, Schema);
@@ -83,7 +83,7 @@ internal sealed class DatabaseStage : IAsyncDisposable
 
     public ValueTask DisposeAsync() => Stage.DisposeAsync();
 
-    /// <summary>How dr.yaml and an inventory name a server and an account.</summary>
+    /// <summary>The lines for a server and an account in dr.yaml or an inventory.</summary>
     public static string[] Access(SqlServer server, SqlAccount account) =>
         [$"host: {server.Address}", $"user: {account.User}", $"passwordFile: {account.PasswordFile}"];
 }

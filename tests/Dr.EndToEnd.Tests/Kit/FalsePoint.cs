@@ -11,14 +11,14 @@ using Dr.Testing.Points;
 namespace Dr.EndToEnd.Tests.Kit;
 
 /// <summary>
-/// A point whose bytes were wrong before they were sealed: every digest and signature of it is right, and only a restore that is compared
-/// can tell. Made of the newest point of a stage, with one artifact changed.
+/// A point whose data was wrong before it was sealed. All digests and signatures are valid, so only restoring and comparing detects it. It
+/// is built from the newest point of a stage, with one artifact changed.
 /// </summary>
 internal static class FalsePoint
 {
-    /// <param name="stage">Gets it as its newest point.</param>
-    /// <param name="change">By an artifact's name: its bytes as the lying source would have sent them.</param>
-    /// <param name="cancellationToken">Ends it.</param>
+    /// <param name="stage">Receives the result as its newest point.</param>
+    /// <param name="change">Given an artifact's name, returns the bytes that a faulty source would have sent.</param>
+    /// <param name="cancellationToken">Cancels the operation.</param>
     public static async Task MakeAsync(
         Stage stage,
         Func<string, byte[], byte[]> change,

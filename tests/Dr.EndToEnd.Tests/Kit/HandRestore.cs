@@ -3,13 +3,13 @@ using Dr.Testing.Servers;
 
 namespace Dr.EndToEnd.Tests.Kit;
 
-/// <summary>The commands of the format page's section "Restoring without Dr", as they stand there.</summary>
+/// <summary>The commands of the format page's section "Restoring without Dr", as written.</summary>
 internal static class HandRestore
 {
     /// <summary>Without the download, which the caller has done; comments are left out.</summary>
     public static IReadOnlyList<string> Commands { get; } = Read();
 
-    /// <summary>Runs one of them in a folder that holds the point, <c>trusted.pem</c> and <c>identity.txt</c>; what it printed.</summary>
+    /// <summary>Runs one command in a folder with the point, <c>trusted.pem</c> and <c>identity.txt</c>, and returns its output.</summary>
     public static async Task<string> RunAsync(string command, string folder, CancellationToken cancellationToken)
     {
         var path = $"{Machines.Version.Folder}:{System.Environment.GetEnvironmentVariable("PATH")}";

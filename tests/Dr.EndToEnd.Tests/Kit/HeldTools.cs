@@ -1,6 +1,6 @@
 namespace Dr.EndToEnd.Tests.Kit;
 
-/// <summary>The stock tools with a gate before <c>etcdutl</c>: it does not begin before it is let go.</summary>
+/// <summary>The stock tools, with an <c>etcdutl</c> that blocks until the test releases it.</summary>
 internal static class HeldTools
 {
     private const UnixFileMode Executable = UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute;
@@ -11,7 +11,7 @@ internal static class HeldTools
         var folder = Directory.CreateDirectory(stage.File("held-tools")).FullName;
         foreach (var tool in Directory.GetFiles(Machines.Version.Folder))
         {
-            // why: the gate is for the restore itself; asked what it can do the tool must answer
+            // why: only the restore itself must block; the tool must still answer capability queries
             var gate =
                 Path.GetFileName(tool) == "etcdutl"
                     ? $"case \"$*\" in *--data-dir=*) until [ -e '{Gate(stage)}' ]; do sleep 0.02; done ;; esac\n"

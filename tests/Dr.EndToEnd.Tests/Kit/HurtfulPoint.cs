@@ -3,13 +3,13 @@ using Dr.Testing.Servers;
 
 namespace Dr.EndToEnd.Tests.Kit;
 
-/// <summary>A point of the dataset that hurts from each server, for all tests of a class that restore it; made by the first that asks.</summary>
+/// <summary>One point of the edge-case dataset per server, shared by the tests of a class that restore it. Created on first use.</summary>
 public sealed class HurtfulPoint : IAsyncDisposable
 {
     private readonly SemaphoreSlim _making = new(1);
     private readonly Dictionary<SqlServer, (DatabaseStage Stage, IReadOnlyList<string> Portrait)> _made = [];
 
-    /// <summary>The installation that made it, to be copied, and what the source looked like.</summary>
+    /// <summary>Returns the installation that made the point, for copying, and a description of the source.</summary>
     internal async Task<(DatabaseStage Stage, IReadOnlyList<string> Portrait)> GetAsync(SqlServer source)
     {
         await _making.WaitAsync();
@@ -37,7 +37,7 @@ public sealed class HurtfulPoint : IAsyncDisposable
     {
         var schema = await source.CreateSchemaAsync();
         await Dataset.Hurtful.LoadAsync(source, schema, CancellationToken.None);
-        // why: its largest row is as much as all others together, several times over, and is restored by other tests
+        // why: its largest row is several times the size of all others together, and other tests restore it
         await source.ExecuteAsync("DELETE FROM bytes WHERE id = 4", schema, CancellationToken.None);
         var stage = DatabaseStage.Create(source, schema, null, "chunkSize: 1MiB");
         (await stage.Stage.BackUpAsync(CancellationToken.None)).EndedWith(0);

@@ -4,10 +4,10 @@ using Dr.Testing.Servers;
 
 namespace Dr.EndToEnd.Tests.Kit;
 
-/// <summary>An installation that captures key material of this machine, and a local host to bring it back onto.</summary>
+/// <summary>An installation that captures key material from this machine, and a local host to restore it to.</summary>
 internal sealed class KeyStage : IAsyncDisposable
 {
-    // why: not what a folder is made with otherwise
+    // why: differs from the default mode of a new folder
     private const UnixFileMode Readable =
         UnixFileMode.UserRead
         | UnixFileMode.UserWrite
@@ -15,7 +15,7 @@ internal sealed class KeyStage : IAsyncDisposable
         | UnixFileMode.GroupRead
         | UnixFileMode.GroupExecute;
 
-    /// <summary>Where something is kept that no point holds.</summary>
+    /// <summary>The location of an escrowed item, which is not in any point.</summary>
     public const string Safe = "safe-behind-the-picture";
 
     private readonly TestFolder _source = TestFolder.Create("keys");
@@ -29,8 +29,8 @@ internal sealed class KeyStage : IAsyncDisposable
 
     private string Host => Stage.File("machines/one");
 
-    /// <param name="further">One more host with a bundle of the same name, <c>far</c>.</param>
-    /// <param name="container">One of this machine's containers, for a bundle <c>rancher</c> that also names one which is not there.</param>
+    /// <param name="further">An additional host with a bundle of the same name, <c>far</c>.</param>
+    /// <param name="container">A container on this machine, for a bundle <c>rancher</c> that also names a missing container.</param>
     public static KeyStage Create(string? further = null, string? container = null)
     {
         var stage = new KeyStage(Stage.Create([]));
@@ -57,11 +57,11 @@ internal sealed class KeyStage : IAsyncDisposable
     public Task<ProgramResult> RestoreAsync(CancellationToken cancellationToken) =>
         Stage.Restore("run", "latest", "--inventory", Inventory, "--yes", "--json").RunAsync(cancellationToken);
 
-    /// <summary>Looks at the same host, and at what the newest point would bring there.</summary>
+    /// <summary>Runs a preflight of the same host against the newest point.</summary>
     public Task<ProgramResult> PreflightAsync(CancellationToken cancellationToken) =>
         Stage.Restore("preflight", "--point", "latest", "--inventory", Inventory, "--json").RunAsync(cancellationToken);
 
-    /// <summary>No host lets anybody in by ssh, and says so at once: one that is silent would be tried again for more than a minute.</summary>
+    /// <summary>Makes every SSH login fail at once. A host that does not respond would be retried for more than a minute.</summary>
     public void RefuseLogins()
     {
         var ssh = Path.Combine(Directory.CreateDirectory(Stage.File("programs")).FullName, "ssh");
@@ -70,25 +70,25 @@ internal sealed class KeyStage : IAsyncDisposable
         Stage.Environment["PATH"] = $"{Path.GetDirectoryName(ssh)}:{Environment.GetEnvironmentVariable("PATH")}";
     }
 
-    /// <summary>Says in the inventory what becomes of a name.</summary>
+    /// <summary>Maps an old name to a new one in the inventory.</summary>
     public void Move(string old, string now) => File.AppendAllText(Inventory, $"  addresses: {{{old}: {now}}}\n");
 
-    /// <summary>Path, mode and content of what is captured.</summary>
+    /// <summary>Path, mode and content of each captured file.</summary>
     public IReadOnlyList<string> Files() => Told(_source.Path, _source.Path);
 
-    /// <summary>The same of what came back.</summary>
+    /// <summary>Path, mode and content of each restored file.</summary>
     public IReadOnlyList<string> Restored()
     {
         var folder = $"{Host}/root{_source.Path}";
         return Directory.Exists(folder) ? Told(folder, folder) : [];
     }
 
-    /// <summary>Where a file of the restored host lies on this one.</summary>
+    /// <summary>The local path of a file on the restored host.</summary>
     public string OnHost(string path) => $"{Host}/root{path}";
 
     public void WriteExpiring(string name) => WriteCertificate(name, "old", days: 5);
 
-    /// <summary>A certificate for that host, which nobody here can issue anew.</summary>
+    /// <summary>Writes a certificate for that host, which cannot be reissued here.</summary>
     public void WriteCertificate(string name, string host, int days = 365)
     {
         using var key = ECDsa.Create(ECCurve.NamedCurves.nistP256);

@@ -3,13 +3,13 @@ using Dr.Testing.Servers;
 
 namespace Dr.EndToEnd.Tests.Kit;
 
-/// <summary>What stock <c>etcdctl</c> says of a cluster, whoever made it.</summary>
+/// <summary>Inspects any etcd cluster with stock <c>etcdctl</c>.</summary>
 internal sealed record Keyspace(IReadOnlyList<string> Endpoints)
 {
-    /// <summary>What starts the tool in its place: <c>nsenter …</c>.</summary>
+    /// <summary>A wrapper command for the tool: <c>nsenter …</c>.</summary>
     public IReadOnlyList<string> Prefix { get; init; } = [];
 
-    /// <summary>Variables by which members that speak TLS let the tool in; none: they speak plain HTTP.</summary>
+    /// <summary>Environment variables with the TLS credentials for the members; empty for plain HTTP.</summary>
     public IReadOnlyDictionary<string, string> Access { get; init; } = new Dictionary<string, string>();
 
     /// <summary>Every key with its value and its revisions, in the order of the keys.</summary>
@@ -19,7 +19,7 @@ internal sealed record Keyspace(IReadOnlyList<string> Endpoints)
         return [.. all["kvs"]?.AsArray().Select(pair => pair!.ToJsonString()) ?? []];
     }
 
-    // why: the member that was lost may have been the leader, and until there is a new one nobody takes a write
+    // why: the lost member may have been the leader, and writes fail until a new one is elected
     public Task PutAsync(string key, CancellationToken cancellationToken) =>
         Waiting.UntilAsync(
             $"{key} is taken",
@@ -30,7 +30,7 @@ internal sealed record Keyspace(IReadOnlyList<string> Endpoints)
 
     public async Task<int> HealthyAsync(CancellationToken cancellationToken)
     {
-        // why: a member that is not healthy makes the tool fail, and is what is to be counted
+        // why: an unhealthy member makes the tool fail, but must still be counted
         var result = await EtcdctlAsync(["endpoint", "health"], cancellationToken);
         return JsonNode.Parse(result.Output)!.AsArray().Count(member => (bool)member!["health"]!);
     }
@@ -48,7 +48,7 @@ internal sealed record Keyspace(IReadOnlyList<string> Endpoints)
             .AsArray()
             .Max(member => (long)member!["Status"]!["header"]!["revision"]!);
 
-    /// <summary>The different hashes of the members: one, when all are the same.</summary>
+    /// <summary>The distinct hashes of the members: one if they all agree.</summary>
     public async Task<IReadOnlyList<uint>> HashesAsync(CancellationToken cancellationToken, long revision = 0)
     {
         var at = revision > 0 ? (string[])[$"--rev={revision}"] : [];

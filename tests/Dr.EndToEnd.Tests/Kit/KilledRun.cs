@@ -5,15 +5,15 @@ namespace Dr.EndToEnd.Tests.Kit;
 /// <summary>Restores that are killed, and finished by resume.</summary>
 internal static class KilledRun
 {
-    /// <summary>Killed as every step of its plan begins, and at its very end, each time the resume of the one before.</summary>
-    /// <param name="stage">Whose newest point is restored.</param>
-    /// <param name="look">Sees what each kill left.</param>
-    /// <param name="cancellationToken">Ends the test.</param>
-    /// <returns>The last resume, which nobody kills.</returns>
+    /// <summary>Kills the run at the start of every step and at the very end, and resumes it after each kill.</summary>
+    /// <param name="stage">Its newest point is restored.</param>
+    /// <param name="look">Checks the state after each kill.</param>
+    /// <param name="cancellationToken">Cancels the test.</param>
+    /// <returns>The last resume, which is not killed.</returns>
     public static async Task<ProgramResult> OfAsync(Stage stage, Func<Task> look, CancellationToken cancellationToken)
     {
         var steps = await StepsAsync(stage, cancellationToken);
-        // why: a step ends as the next one begins, unless it is done on every host: then one has ended while others are at it
+        // why: a step ends as the next one begins, unless it runs on every host: then one host can finish while others are still working
         string[] points =
         [
             .. steps.SelectMany(step =>
@@ -25,7 +25,7 @@ internal static class KilledRun
         var call = stage.RunOf();
         foreach (var at in points)
         {
-            // why: a signal may come so late that a short step is over meanwhile, and no resume begins it again
+            // why: a signal may arrive after a short step has finished, and a resume does not run that step again
             if (steps[at.Split(' ')[1]].All(ended.Contains))
             {
                 continue;
@@ -38,7 +38,7 @@ internal static class KilledRun
                     $"never '{at}'"
                 );
                 var killed = await restore.KillAsync(cancellationToken);
-                // why: behind the last line there is so little left that it may end before the signal reaches it
+                // why: so little work follows the last line that the program may exit before the signal arrives
                 Assert.True(killed.ExitCode == 137 || (killed.ExitCode == 0 && at == points[^1]), killed.Error);
                 ended.UnionWith(killed.Progress.Where(line => line.Word == "end").Select(line => line.Step));
             }
@@ -50,13 +50,13 @@ internal static class KilledRun
         return await call.RunAsync(cancellationToken);
     }
 
-    /// <summary>Killed in the middle of a database's rows.</summary>
-    /// <param name="stage">Whose newest point is restored.</param>
-    /// <param name="target">Where.</param>
-    /// <param name="name">As what.</param>
-    /// <param name="bytes">That have come through one connection by then.</param>
-    /// <param name="cancellationToken">Ends the test.</param>
-    /// <returns>The resume.</returns>
+    /// <summary>Kills the run while it loads the rows of a database, and resumes it.</summary>
+    /// <param name="stage">Its newest point is restored.</param>
+    /// <param name="target">The target server.</param>
+    /// <param name="name">The target schema.</param>
+    /// <param name="bytes">How many bytes pass through one connection before the kill.</param>
+    /// <param name="cancellationToken">Cancels the test.</param>
+    /// <returns>The result of the resume.</returns>
     public static async Task<ProgramResult> OfRowsAsync(
         DatabaseStage stage,
         SqlServer target,
@@ -85,7 +85,7 @@ internal static class KilledRun
         return stage.Restore("resume", run, "--json");
     }
 
-    // In the order of the plan: for each step those that it is on every host.
+    // The steps in plan order, each with its per-host instances.
     private static async Task<ILookup<string, string>> StepsAsync(Stage stage, CancellationToken cancellationToken)
     {
         var plan = stage.Restore("plan", "latest", "--inventory", stage.Machines.Inventory, "--json");
@@ -95,6 +95,6 @@ internal static class KilledRun
 
     private static string PointOf(ProgressLine line) => $"{line.Word} {StepOf(line.Step)}";
 
-    // why: what is done on every host at once has no order there
+    // why: steps that run on all hosts in parallel have no fixed order
     private static string StepOf(string step) => step.Split('@')[0];
 }

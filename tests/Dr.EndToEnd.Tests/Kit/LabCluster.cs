@@ -3,12 +3,12 @@ using Dr.Testing.Servers;
 namespace Dr.EndToEnd.Tests.Kit;
 
 /// <summary>
-/// The cluster that lives on the lab's machines before it burns down: members of etcd that speak TLS alone and keep flannel's network in
-/// the v2 store. Their certificates burn down with them, and come back with the keys.
+/// The cluster that runs on the lab's machines before the disaster: TLS-only etcd members with flannel's network in the v2 store. Their
+/// certificates are lost with them, and are restored with the keys.
 /// </summary>
 internal sealed class LabCluster : IAsyncDisposable
 {
-    /// <summary>The folder with the certificates of a member, and their authority.</summary>
+    /// <summary>The folder with a member's certificates and their CA.</summary>
     public const string Pki = "/etc/etcd-pki";
 
     /// <summary>The addresses that flannel gives to pods.</summary>
@@ -23,20 +23,20 @@ internal sealed class LabCluster : IAsyncDisposable
     private LabCluster(RealMachines machines, IReadOnlyList<string> nodes)
     {
         (_machines, _nodes) = (machines, nodes);
-        // why the last: members listen there too, and who calls them from their own machine looks at their certificate
+        // why the last: members listen there too, and local clients verify their certificate
         Certificates = TestCertificates.Create(_folder.Path, nodes.Select(Lab.Address).Append("127.0.0.1"));
         File.SetUnixFileMode(Certificates.KeyFile, UnixFileMode.UserRead | UnixFileMode.UserWrite);
     }
 
-    /// <summary>Of a member on every machine.</summary>
+    /// <summary>The endpoints of a member on every machine.</summary>
     public static string Endpoints { get; } = string.Join(',', Lab.Nodes.Select(Url));
 
-    /// <summary>Where its own members answer clients.</summary>
+    /// <summary>The client URLs of its own members.</summary>
     public IReadOnlyList<string> Urls => [.. _nodes.Select(Url)];
 
     public TestCertificates Certificates { get; }
 
-    /// <summary>Of a member on every machine, whoever made it.</summary>
+    /// <summary>The keyspace of whichever members run on all machines.</summary>
     public Keyspace Keyspace =>
         new(Endpoints.Split(','))
         {
@@ -59,7 +59,7 @@ internal sealed class LabCluster : IAsyncDisposable
     public string Client =>
         $"ca: {Certificates.AuthorityFile}, certificate: {Certificates.CertificateFile}, key: {Certificates.KeyFile}";
 
-    /// <summary>Its certificates alone, on five machines that are to get members.</summary>
+    /// <summary>Creates only its certificates, on five machines that will get members.</summary>
     public static LabCluster Prepare(RealMachines machines)
     {
         var cluster = new LabCluster(machines, Lab.Nodes);
@@ -71,9 +71,9 @@ internal sealed class LabCluster : IAsyncDisposable
         return cluster;
     }
 
-    /// <param name="machines">Of the lab.</param>
-    /// <param name="cancellationToken">Ends it.</param>
-    /// <param name="nodes">Those that have a member; none named: all five.</param>
+    /// <param name="machines">The lab's machines.</param>
+    /// <param name="cancellationToken">Cancels the operation.</param>
+    /// <param name="nodes">The machines that get a member; all five by default.</param>
     public static async Task<LabCluster> StartAsync(
         RealMachines machines,
         CancellationToken cancellationToken,
@@ -87,7 +87,7 @@ internal sealed class LabCluster : IAsyncDisposable
         return cluster;
     }
 
-    /// <summary>A point of it, with its key material and, where it has one, its database.</summary>
+    /// <summary>Backs up the cluster with its key material and its database, if any.</summary>
     public async Task<Stage> CaptureAsync(ControlPlane plane, LabServers? servers, CancellationToken cancellationToken)
     {
         var stage = Stage.Create([]);
@@ -107,7 +107,7 @@ internal sealed class LabCluster : IAsyncDisposable
         return stage;
     }
 
-    /// <summary>Each member says by itself that it has flannel's network: those on these machines, or on those that it had.</summary>
+    /// <summary>Asserts that each member has flannel's network, on the given machines or else on the original ones.</summary>
     public async Task HasNetworkAsync(CancellationToken cancellationToken, params string[] nodes)
     {
         foreach (var node in nodes.Length == 0 ? _nodes : nodes)
@@ -117,7 +117,7 @@ internal sealed class LabCluster : IAsyncDisposable
         }
     }
 
-    /// <summary>Nothing of it is left on the machines, as after a fire.</summary>
+    /// <summary>Removes the cluster from the machines, to simulate a total loss.</summary>
     public async Task BurnAsync(CancellationToken cancellationToken)
     {
         await _machines.ClearAsync(cancellationToken);

@@ -4,7 +4,7 @@ using Dr.Testing.Servers;
 
 namespace Dr.EndToEnd.Tests.Kit;
 
-/// <summary>Docker on a machine of the lab: the stock client there, and a way to the engine of this machine, which runs its containers.</summary>
+/// <summary>Docker on a lab machine: the stock client, connected to this machine's engine, which runs the containers.</summary>
 internal sealed class LabDocker : IAsyncDisposable
 {
     private const string Client = "/usr/bin/docker";

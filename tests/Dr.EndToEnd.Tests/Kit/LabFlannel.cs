@@ -4,14 +4,14 @@ using Dr.Testing.Servers;
 namespace Dr.EndToEnd.Tests.Kit;
 
 /// <summary>
-/// Flannel on the worker of a cluster, as a unit. In its place stands a program that asks etcd's v2 store for the network until it is told,
-/// as flannel does, and leaves it where Docker looks for it.
+/// A stub for flannel on a cluster's worker, as a unit. Like flannel, it polls etcd's v2 store for the network and writes it where Docker
+/// reads it.
 /// </summary>
 internal sealed class LabFlannel : IAsyncDisposable
 {
     public const string Unit = $"/etc/systemd/system/{Name}.service";
 
-    /// <summary>The folder with the certificate by which etcd lets it in.</summary>
+    /// <summary>The folder with its client certificate for etcd.</summary>
     public const string Pki = "/etc/flannel";
 
     private const string Name = "flanneld";
@@ -30,7 +30,7 @@ internal sealed class LabFlannel : IAsyncDisposable
 
     private LabFlannel(Lab lab) => _lab = lab;
 
-    /// <summary>The old one, on node6; returns when it has the network.</summary>
+    /// <summary>Starts the old instance on node6, and waits until it has the network.</summary>
     public static async Task<LabFlannel> StartAsync(Lab lab, LabCluster members, CancellationToken cancellationToken)
     {
         var flannel = new LabFlannel(lab);
@@ -56,14 +56,14 @@ internal sealed class LabFlannel : IAsyncDisposable
         return flannel;
     }
 
-    /// <summary>It has found the cluster's network.</summary>
+    /// <summary>Asserts that it has found the cluster's network.</summary>
     public async Task HasNetworkAsync(CancellationToken cancellationToken) =>
         Assert.Equal(
             $"FLANNEL_NETWORK={LabCluster.Range}",
             (await ShellAsync($"cat {Answer}", cancellationToken)).TrimEnd()
         );
 
-    /// <summary>It burns down, and another machine takes its place, which has the program alone.</summary>
+    /// <summary>Destroys it, and prepares a replacement machine that has only the program.</summary>
     public async Task MoveAsync(string node, CancellationToken cancellationToken)
     {
         await BurnAsync(cancellationToken);

@@ -5,8 +5,8 @@ using Dr.Testing.Servers;
 namespace Dr.EndToEnd.Tests.Kit;
 
 /// <summary>
-/// Rancher's server on node6 of the lab, as a unit. In its place stands a program that reads the key of Rancher's Secrets from Rancher's
-/// database when it starts, as Rancher does, and answers <c>/ping</c> from then on.
+/// A stub for the Rancher server on node6 of the lab, as a unit. Like Rancher, it reads the key for Rancher's Secrets from the database at
+/// startup, and then answers <c>/ping</c>.
 /// </summary>
 internal sealed class LabRancher : IAsyncDisposable
 {
@@ -33,7 +33,7 @@ internal sealed class LabRancher : IAsyncDisposable
 
     private LabRancher(Lab lab) => _lab = lab;
 
-    /// <summary>The old one.</summary>
+    /// <summary>Starts the old instance.</summary>
     public static async Task<LabRancher> StartAsync(Lab lab, CancellationToken cancellationToken)
     {
         var rancher = new LabRancher(lab);
@@ -55,7 +55,7 @@ internal sealed class LabRancher : IAsyncDisposable
         return rancher;
     }
 
-    /// <summary>A new machine in its place, which has the program alone.</summary>
+    /// <summary>Simulates a replacement machine that has only the program.</summary>
     public Task BurnAsync(CancellationToken cancellationToken) =>
         ShellAsync(
             $"systemctl disable -q --now {Name} 2>/dev/null || :; rm -f {Unit}*; systemctl daemon-reload",

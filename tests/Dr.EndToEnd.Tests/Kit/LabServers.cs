@@ -4,13 +4,13 @@ using Dr.Testing.Servers;
 
 namespace Dr.EndToEnd.Tests.Kit;
 
-/// <summary>What runs on node6 of the lab beside a cluster: Rancher's database in MariaDB, and HAProxy as Dr comes with it.</summary>
+/// <summary>The servers on node6 of the lab: Rancher's database in MariaDB, and HAProxy with the configuration that Dr ships.</summary>
 internal sealed class LabServers : IAsyncDisposable
 {
     /// <summary>The folder with all that the load balancer needs.</summary>
     public const string Balancer = "/etc/haproxy";
 
-    /// <summary>Of the database's account.</summary>
+    /// <summary>The password of the database account.</summary>
     public const string Password = "of-the-lab-alone";
 
     private readonly TestFolder _folder = TestFolder.Create("servers");
@@ -28,7 +28,7 @@ internal sealed class LabServers : IAsyncDisposable
     /// <summary>The lines below <c>mysql:</c> of dr.yaml.</summary>
     public string[] Access => [.. Place, "schemas: [cattle]"];
 
-    /// <summary>The sections of an inventory that are about them.</summary>
+    /// <summary>The inventory sections for these servers.</summary>
     public IReadOnlyList<string> Sections =>
         [
             "mysql:",
@@ -77,7 +77,7 @@ internal sealed class LabServers : IAsyncDisposable
         await servers.PutAsync($"{Balancer}/certs/site.pem", pem, cancellationToken);
         await servers.PutAsync(
             $"{Balancer}/haproxy.cfg",
-            // why: Rancher is on the machine of its database here
+            // why: Rancher runs on the same machine as its database here
             LoadBalancerStage.Configured(
                 LoadBalancerStage.Quick,
                 ($"node3 {Lab.Address("node3")}", $"{Lab.Servers} {Lab.Address(Lab.Servers)}")
@@ -91,11 +91,11 @@ internal sealed class LabServers : IAsyncDisposable
     public string Host(string more = "") =>
         $"{{name: {Lab.Servers}, address: {Lab.Address(Lab.Servers)}, {more}ssh: {{hostKey: {_lab.HostKey(Lab.Servers)}, user: root, identityFile: {_lab.IdentityFile}}}}}";
 
-    /// <summary>The server's own checksums of what Rancher's database holds.</summary>
+    /// <summary>The server's own checksums of Rancher's database.</summary>
     public Task<string> RowsAsync(CancellationToken cancellationToken) =>
         ShellAsync("mariadb -e 'CHECKSUM TABLE cattle.account, cattle.host, cattle.data EXTENDED'", cancellationToken);
 
-    /// <summary>Returns when the load balancer leads to a Rancher that is ready.</summary>
+    /// <summary>Waits until the load balancer routes to a Rancher that is ready.</summary>
     public Task LeadToRancherAsync(CancellationToken cancellationToken)
     {
         var ask = _lab.Inside([
@@ -118,7 +118,7 @@ internal sealed class LabServers : IAsyncDisposable
         );
     }
 
-    /// <summary>A new machine in its place: a database server without schemas, a load balancer without configuration.</summary>
+    /// <summary>Simulates a replacement machine: a database server without schemas, and a load balancer without configuration.</summary>
     public async Task BurnAsync(CancellationToken cancellationToken)
     {
         await ShellAsync(
@@ -137,11 +137,11 @@ internal sealed class LabServers : IAsyncDisposable
         _folder.Dispose();
     }
 
-    /// <summary>After a boot of the machine, which does not start it.</summary>
+    /// <summary>Starts the database server, which does not start at boot.</summary>
     public Task StartDatabaseAsync(CancellationToken cancellationToken) =>
         ShellAsync("systemctl start mariadb", cancellationToken);
 
-    /// <summary>From now on it is a new server, without schemas.</summary>
+    /// <summary>Replaces the database server with a new one that has no schemas.</summary>
     public Task LoseDatabaseAsync(CancellationToken cancellationToken)
     {
         const string Script = $"""

@@ -4,13 +4,13 @@ using Dr.Testing.Servers;
 
 namespace Dr.EndToEnd.Tests.Kit;
 
-/// <summary>A worker of a cluster on a machine of the lab: Docker and a kubelet, which run what the cluster asks for.</summary>
+/// <summary>A worker on a lab machine: Docker and a kubelet, which run the cluster's pods.</summary>
 internal sealed class LabWorker : IAsyncDisposable
 {
     public const string Kubeconfig = "/etc/kubernetes/kubelet.conf";
     public const string Unit = "/etc/systemd/system/kubelet.service";
 
-    /// <summary>An image that this machine has, as that of deploy/container is built on it. Nothing in the lab reaches a registry.</summary>
+    /// <summary>An image that this machine has, because it is the base of deploy/container. The lab cannot reach a registry.</summary>
     public const string Image = "debian:trixie-slim";
 
     private const string Pause = "pause";
@@ -19,8 +19,8 @@ internal sealed class LabWorker : IAsyncDisposable
 
     private LabWorker(Lab lab, string node) => (_lab, _node) = (lab, node);
 
-    /// <summary>Returns when the cluster knows it.</summary>
-    /// <param name="node"><see cref="Lab.Servers"/> or <see cref="Lab.Spare"/>: no other has Docker.</param>
+    /// <summary>Starts the worker and waits until it has registered.</summary>
+    /// <param name="node"><see cref="Lab.Servers"/> or <see cref="Lab.Spare"/>: no other machine has Docker.</param>
     public static async Task<LabWorker> StartAsync(
         Lab lab,
         ControlPlane plane,
@@ -53,7 +53,7 @@ internal sealed class LabWorker : IAsyncDisposable
         return worker;
     }
 
-    /// <summary>A new machine, with Docker, its images and the program of the kubelet: what comes with the keys makes it a worker.</summary>
+    /// <summary>Prepares a new machine with Docker, its images and the kubelet binary. Restoring the keys makes it a worker.</summary>
     public static async Task<LabWorker> PrepareAsync(Lab lab, string node, CancellationToken cancellationToken)
     {
         var worker = new LabWorker(lab, node);
@@ -66,7 +66,7 @@ internal sealed class LabWorker : IAsyncDisposable
         return worker;
     }
 
-    /// <summary>Gives the machine an image that this one has.</summary>
+    /// <summary>Copies an image from this machine to the worker.</summary>
     public async Task LoadAsync(string image, CancellationToken cancellationToken)
     {
         const string Archive = "/var/tmp/image.tar";
@@ -75,7 +75,7 @@ internal sealed class LabWorker : IAsyncDisposable
         await ShellAsync($"systemctl start docker; docker load -q -i {Archive}; rm {Archive}", cancellationToken);
     }
 
-    /// <summary>A new machine in its place, with Docker, its images and the program of the kubelet.</summary>
+    /// <summary>Simulates a replacement machine with Docker, its images and the kubelet binary.</summary>
     public Task BurnAsync(CancellationToken cancellationToken) =>
         ShellAsync(
             $"""
@@ -102,12 +102,12 @@ internal sealed class LabWorker : IAsyncDisposable
         [
             $"--kubeconfig={Kubeconfig}",
             $"--node-ip={Lab.Address(node)}",
-            // why: its kubeconfig is the identity of this node, also on a machine of another name
+            // why: its kubeconfig identifies this node, even on a machine with another name
             $"--hostname-override={node}",
             $"--pod-infra-container-image={Pause}",
             "--healthz-bind-address=0.0.0.0",
             "--fail-swap-on=false",
-            // why: resource groups of pods would outlive the machine
+            // why: the cgroups of pods would outlive the machine
             "--cgroups-per-qos=false",
             "--enforce-node-allocatable=",
         ];

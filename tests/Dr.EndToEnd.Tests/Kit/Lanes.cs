@@ -1,15 +1,15 @@
 namespace Dr.EndToEnd.Tests.Kit;
 
 /// <summary>
-/// The tests run two at a time: most of a restore is waiting for servers, so two fill two cores. Classes that share a server and change
-/// what is on it stand in one lane, where each of their tests finds it undisturbed. All others run beside the lanes, and fill what these
-/// leave: <see cref="SharedSource"/> and <see cref="SharedPoint"/> are only read.
+/// Tests run two at a time: a restore mostly waits for servers, so two tests fill two cores. Classes that modify a shared server are in the
+/// same lane, so that their tests do not interfere. All other classes run alongside the lanes and use the remaining capacity:
+/// <see cref="SharedSource"/> and <see cref="SharedPoint"/> are read-only.
 /// </summary>
 internal static class Lanes
 {
     public const string Databases = "databases";
     public const string Objects = "objects";
 
-    /// <summary>Whoever uses the lab.</summary>
+    /// <summary>For tests that use the lab.</summary>
     public const string Machines = "machines";
 }

@@ -4,12 +4,14 @@ using Dr.Testing.Servers;
 
 namespace Dr.EndToEnd.Tests.Kit;
 
-/// <summary>HAProxy on node6 with the configuration of <c>deploy/haproxy</c>, right or wrong, before four hosts on which nothing runs yet.</summary>
+/// <summary>
+/// HAProxy on node6 with a correct or broken <c>deploy/haproxy</c> configuration, in front of four hosts that run nothing yet.
+/// </summary>
 internal sealed class LoadBalancerStage : IAsyncDisposable
 {
     private static readonly string[] s_hosts = ["node2", "node3", "node4", "node5", Lab.Servers];
 
-    /// <summary>A change of the configuration for tests of its other lines: the same checks of backends, in less time.</summary>
+    /// <summary>Speeds up the backend health checks, for tests of other configuration lines.</summary>
     public static readonly (string, string) Quick = ("inter 2s fall 3 rise 2", "inter 300ms fall 2 rise 1");
 
     private const string Configuration = "/etc/haproxy/haproxy.cfg";
@@ -39,7 +41,7 @@ internal sealed class LoadBalancerStage : IAsyncDisposable
             "    - {host: app.example, path: /api, backend: [node4]}",
         ];
 
-    /// <summary>The configuration that Dr comes with, each line changed as told; each change must change something.</summary>
+    /// <summary>The configuration that Dr ships, with the given replacements. Each replacement must match.</summary>
     public static string Configured(params (string From, string To)[] changes)
     {
         var text = File.ReadAllText(Path.Combine(Lab.Root, "deploy", "haproxy", "haproxy.cfg"));
@@ -65,7 +67,7 @@ internal sealed class LoadBalancerStage : IAsyncDisposable
         return balanced;
     }
 
-    /// <summary>Writes the inventory anew.</summary>
+    /// <summary>Rewrites the inventory.</summary>
     public void Write(string silence, string? authority = null, string within = "15s") =>
         File.WriteAllLines(
             Inventory,
@@ -86,7 +88,7 @@ internal sealed class LoadBalancerStage : IAsyncDisposable
             ]
         );
 
-    /// <summary>Gives the load balancer a configuration; it is started by the run.</summary>
+    /// <summary>Writes the load balancer's configuration. The run starts the load balancer.</summary>
     public Task ConfigureAsync(string text, CancellationToken cancellationToken) =>
         PutAsync(Configuration, text, cancellationToken);
 
@@ -105,7 +107,7 @@ internal sealed class LoadBalancerStage : IAsyncDisposable
         return await program.EndAsync(cancellationToken);
     }
 
-    /// <summary>What stands in for a backend anywhere, and what of it lies around.</summary>
+    /// <summary>Stub backends and their leftover files, on any host.</summary>
     public async Task<IReadOnlyList<string>> TracesAsync(CancellationToken cancellationToken)
     {
         const string Script = """

@@ -5,8 +5,8 @@ using Dr.Testing.Servers;
 namespace Dr.EndToEnd.Tests.Kit;
 
 /// <summary>
-/// Five machines to restore onto: folders of this one with loopback addresses of their own, and the inventory that names them and,
-/// where a test has one, a database server.
+/// Five restore targets, each a local folder with its own loopback address, and the inventory that lists them and an optional database
+/// server.
 /// </summary>
 internal sealed class Machines : IAsyncDisposable
 {
@@ -24,20 +24,20 @@ internal sealed class Machines : IAsyncDisposable
     /// <summary>The inventory file.</summary>
     public string Inventory => Path.Combine(_folder, "inventory.yaml");
 
-    /// <summary>Where the restored members answer.</summary>
+    /// <summary>The endpoints of the restored members.</summary>
     public IReadOnlyList<string> Endpoints =>
         [.. Enumerable.Range(1, 5).Select(number => $"http://{_subnet.Address(number)}:2379")];
 
     public IReadOnlyList<string> DataDirectories =>
         [.. Enumerable.Range(1, 5).Select(number => Path.Combine(_folder, $"node-{number}", "etcd", "data"))];
 
-    /// <summary>Lines below <c>mysql:</c> in the inventory; none: there is no such part. Takes effect with <see cref="Write"/>.</summary>
+    /// <summary>Lines below <c>mysql:</c> in the inventory; empty omits the section. Takes effect with <see cref="Write"/>.</summary>
     public IReadOnlyList<string> Database { get; set; } = [];
 
     /// <summary>Whether the inventory names the five machines; a database alone needs none.</summary>
     public bool HasHosts { get; set; } = true;
 
-    /// <summary>Writes the inventory anew, with these lines below <c>etcd:</c>.</summary>
+    /// <summary>Rewrites the inventory, with these lines below <c>etcd:</c>.</summary>
     public void Write(string binaries = "", params string[] etcd)
     {
         var hosts = Enumerable
@@ -61,11 +61,11 @@ internal sealed class Machines : IAsyncDisposable
     /// <summary>Whether a member runs on one of them.</summary>
     public bool Serve => Processes().Exists(IsMember);
 
-    /// <summary>All that the members said.</summary>
+    /// <summary>The logs of all members.</summary>
     public string Logs() =>
         string.Concat(Directory.EnumerateFiles(_folder, "*.log", SearchOption.AllDirectories).Select(File.ReadAllText));
 
-    /// <summary>Ends every member, and every program and tool that is at work here.</summary>
+    /// <summary>Stops every member, program and tool that runs here.</summary>
     public Task StopAsync(CancellationToken cancellationToken) =>
         Waiting.UntilAsync(
             $"nothing works in {_folder}",
@@ -79,7 +79,7 @@ internal sealed class Machines : IAsyncDisposable
             cancellationToken
         );
 
-    /// <summary>Ends every member and empties the machines.</summary>
+    /// <summary>Stops every member and empties the machines.</summary>
     public async Task ClearAsync(CancellationToken cancellationToken)
     {
         await StopAsync(cancellationToken);
@@ -95,10 +95,10 @@ internal sealed class Machines : IAsyncDisposable
         _subnet.Dispose();
     }
 
-    // why: a killed program leaves children that nobody else knows; the folder in their command line is of this test alone
+    // why: a killed program leaves orphaned children; the folder in their command line is unique to this test
     private List<int> Processes() => Processes($"{_folder}/");
 
-    /// <summary>Whoever has that folder in its command line, but for this process.</summary>
+    /// <summary>All other processes that have that folder in their command line.</summary>
     public static List<int> Processes(string folder) =>
         [
             .. Directory
@@ -146,7 +146,7 @@ internal sealed class Machines : IAsyncDisposable
         }
         catch (Exception gone) when (gone is ArgumentException or InvalidOperationException)
         {
-            // why: it ended by itself in this very moment
+            // why: the process has just exited
         }
     }
 }

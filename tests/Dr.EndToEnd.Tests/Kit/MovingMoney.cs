@@ -4,8 +4,8 @@ using MySqlConnector;
 namespace Dr.EndToEnd.Tests.Kit;
 
 /// <summary>
-/// Writers that move money between two tables and note it in a third, transaction by transaction, until disposed of. At every single
-/// moment the sums agree; a copy of two moments has lost or made money.
+/// Writers that move money between two tables and record each transfer in a third, one transaction each, until disposed of. The sums agree
+/// at every moment, so an inconsistent copy shows lost or extra money.
 /// </summary>
 internal sealed class MovingMoney : IAsyncDisposable
 {
@@ -25,7 +25,7 @@ internal sealed class MovingMoney : IAsyncDisposable
         CancellationToken cancellationToken
     )
     {
-        // why: the first and the last table that a reader comes to, with a large one between them
+        // why: the first and the last table that a dump reads, with a large one between them
         await server.ExecuteAsync(
             $"""
             CREATE TABLE a_purse (id INT PRIMARY KEY, balance BIGINT NOT NULL);
@@ -55,7 +55,7 @@ internal sealed class MovingMoney : IAsyncDisposable
         return money;
     }
 
-    /// <summary>Not a coin is missing, and the notes say the same as the purses.</summary>
+    /// <summary>Asserts that the total is unchanged, and that the recorded transfers match the balances.</summary>
     public static async Task IsAllThereAsync(SqlServer server, string schema, CancellationToken cancellationToken)
     {
         const string Sums =
@@ -87,7 +87,7 @@ internal sealed class MovingMoney : IAsyncDisposable
             }
             catch (MySqlException deadlock) when (deadlock.ErrorCode == MySqlErrorCode.LockDeadlock)
             {
-                // why: two writers met; the transaction was taken back as a whole, and the next one goes on
+                // why: two writers conflicted; the transaction was rolled back, and the writer continues with the next one
             }
         }
     }

@@ -8,7 +8,7 @@ using Dr.Testing.Servers;
 
 namespace Dr.EndToEnd.Tests.Kit;
 
-/// <summary>What a point holds of a cluster's objects, unpacked by stock tar into a folder.</summary>
+/// <summary>The cluster objects of a point, unpacked into a folder by stock tar.</summary>
 internal sealed record ObjectExport(
     string Folder,
     ProgramResult Backup,
@@ -28,16 +28,16 @@ internal sealed record ObjectExport(
                 .Select(line => JsonSerializer.Deserialize<IndexEntry>(line, DrJson.Line)!),
         ];
 
-    /// <summary>What only the holder of an identity sees.</summary>
+    /// <summary>The contents that require an identity to decrypt.</summary>
     public JsonNode Contents => SealedContents["sources"]!["objects"]!;
 
     public IReadOnlyList<string> NamesOf(string type) =>
         [.. Index.Where(entry => entry.Type == type).Select(entry => entry.Name)];
 
-    /// <summary>Kustomize cannot carry it.</summary>
+    /// <summary>Whether the object is stored separately, because kustomize cannot handle it.</summary>
     public bool LiesApart(IndexEntry entry) => File.Exists(FileOf("deployment/production/apart", entry));
 
-    /// <summary>One object, put together again of its files.</summary>
+    /// <summary>Reassembles one object from its files.</summary>
     public JsonObject Read(IndexEntry entry)
     {
         string[] folders = ["generic", "deployment/production/resources", "deployment/production/apart"];
@@ -74,7 +74,7 @@ internal sealed record ObjectExport(
         );
     }
 
-    /// <summary>What stock kubectl builds of the overlay, by apiVersion, kind, namespace and name.</summary>
+    /// <summary>The objects that stock kubectl builds from the overlay, by apiVersion, kind, namespace and name.</summary>
     public async Task<IReadOnlyDictionary<string, JsonObject>> BuildAsync(CancellationToken cancellationToken)
     {
         var overlay = Path.Combine(Trees, "deployment", Stage.Cluster);

@@ -2,7 +2,7 @@ using Dr.Testing.Servers;
 
 namespace Dr.EndToEnd.Tests.Kit;
 
-/// <summary>An installation that protects the objects of one API server, and its etcd where told.</summary>
+/// <summary>An installation that protects the objects of one API server and, optionally, its etcd.</summary>
 internal sealed class ObjectStage : IAsyncDisposable
 {
     private int _exports;
@@ -13,14 +13,14 @@ internal sealed class ObjectStage : IAsyncDisposable
 
     public ApiServer Server { get; }
 
-    /// <summary>It reads as the one who may do everything.</summary>
+    /// <summary>The installation reads as the cluster administrator.</summary>
     public static ObjectStage Create(ApiServer server, bool withEtcd = false)
     {
         var stage = Stage.Create(withEtcd ? server.Etcd.Endpoints : []);
         stage.Machines.HasHosts = false;
         if (withEtcd)
         {
-            // why: whoever leaves this out is warned
+            // why: omitting this causes a warning
             var escrow = $"{{proven: {TimeProvider.System.GetUtcNow():yyyy-MM-dd}, what: its keys, where: a test}}";
             stage.Configure(settings => settings with { Keys = [$"escrow: [{escrow}]"] });
         }
@@ -30,18 +30,18 @@ internal sealed class ObjectStage : IAsyncDisposable
         return objects;
     }
 
-    /// <summary>As whom the next backup reads, with further lines below <c>objects:</c>.</summary>
+    /// <summary>Sets the kubeconfig for the next backup, with extra lines below <c>objects:</c>.</summary>
     public void Read(string kubeconfig, params string[] more) =>
         Stage.Configure(settings => settings with { Objects = [$"kubeconfig: {kubeconfig}", .. more] });
 
-    /// <summary>Backs up, well, and gives what the point holds.</summary>
+    /// <summary>Runs a backup that must succeed, and returns the exported objects.</summary>
     public async Task<ObjectExport> ExportAsync(CancellationToken cancellationToken)
     {
         var backup = (await Stage.BackUpAsync(cancellationToken)).EndedWith(0);
         return await OpenAsync(backup, cancellationToken);
     }
 
-    /// <summary>What the point of a backup holds, opened with stock tar.</summary>
+    /// <summary>Unpacks the objects of a backup's point with stock tar.</summary>
     public async Task<ObjectExport> OpenAsync(ProgramResult backup, CancellationToken cancellationToken)
     {
         var folder = $"export-{++_exports}";

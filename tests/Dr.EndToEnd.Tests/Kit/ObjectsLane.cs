@@ -1,5 +1,5 @@
 namespace Dr.EndToEnd.Tests.Kit;
 
-/// <summary>Its API server ends with the lane: one that nobody needs any more would still take a part of a processor.</summary>
+/// <summary>Its API server stops with the lane, because an idle one would still use CPU time.</summary>
 [CollectionDefinition(Lanes.Objects)]
 public sealed class ObjectsLane : ICollectionFixture<SharedObjects>;

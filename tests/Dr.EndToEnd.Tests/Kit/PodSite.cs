@@ -4,7 +4,9 @@ using Dr.Testing.Stores;
 
 namespace Dr.EndToEnd.Tests.Kit;
 
-/// <summary>deploy/kubernetes as its page wants it filled in, in the cluster of the lab, with a store and a database that all workers reach.</summary>
+/// <summary>
+/// deploy/kubernetes, configured as documented, in the lab's cluster, with a store and a database that all workers can reach.
+/// </summary>
 internal sealed class PodSite(
     Stage stage,
     ControlPlane plane,
@@ -16,10 +18,10 @@ internal sealed class PodSite(
     /// <summary>The manifests of one instance.</summary>
     public const string Alone = "base";
 
-    /// <summary>Those of two that share a database.</summary>
+    /// <summary>The manifests of two instances that share a database.</summary>
     public const string Several = "several";
 
-    /// <summary>Where the worker keeps the state folder of the one that is alone.</summary>
+    /// <summary>The state folder of the single instance on its worker.</summary>
     public const string State = "/var/lib/dr-pod";
 
     private const string Space = "dr-system";
@@ -43,11 +45,11 @@ internal sealed class PodSite(
             $"--from-file=etcd-client.key={members.Certificates.KeyFile}",
         ];
 
-    /// <summary>The image of deploy/container, built by the first test that asks.</summary>
+    /// <summary>The image of deploy/container, built on first use.</summary>
     public static Task<string> BuildImageAsync(CancellationToken cancellationToken) =>
         s_image.Value.WaitAsync(cancellationToken);
 
-    /// <summary>Makes the namespace and the secret.</summary>
+    /// <summary>Creates the namespace and the secret.</summary>
     public async Task PrepareAsync(CancellationToken cancellationToken)
     {
         File.WriteAllText(stage.File("page.token"), "a token of the lab, and of no value anywhere else");
@@ -57,14 +59,16 @@ internal sealed class PodSite(
         await DoAsync(cancellationToken, ["create", "secret", "generic", "dr-keys", .. Secrets]);
     }
 
-    /// <summary>Applies them with a new bucket, so that a first point is due at once. Returns when every instance is ready.</summary>
+    /// <summary>
+    /// Applies the manifests with a new bucket, so that a first backup is due at once. Waits until every instance is ready.
+    /// </summary>
     /// <param name="manifests"><see cref="Alone"/> or <see cref="Several"/>.</param>
     public async Task ApplyAsync(string manifests, CancellationToken cancellationToken)
     {
         (await store.AskAsync(["mb", $"dr/{manifests}"], cancellationToken)).Succeeded();
         stage.Configure(settings => settings.InBucket(manifests, store.Endpoint));
         Write(manifests);
-        // why another kubectl: the kustomize in that of the lab's Kubernetes 1.20 is too old for these patches
+        // why another kubectl: the kustomize built into the lab's kubectl 1.20 is too old for these patches
         string[] build = ["kustomize", Folder, "--output", stage.File("manifests.yaml")];
         (await StockTools.RunAsync(StockTools.Kubectl, build, cancellationToken: cancellationToken)).Succeeded();
         await DoAsync(cancellationToken, "apply", "-f", stage.File("manifests.yaml"));
@@ -73,11 +77,11 @@ internal sealed class PodSite(
         await AwaitAsync(all, cancellationToken, "get", "deployment/dr-service", Ready);
     }
 
-    /// <summary>What stock kubectl says in the namespace of the service.</summary>
+    /// <summary>Runs stock kubectl in the service's namespace, and returns its output.</summary>
     public async Task<string> DoAsync(CancellationToken cancellationToken, params string[] words) =>
         (await KubectlAsync(words, cancellationToken)).Succeeded().Output;
 
-    /// <summary>Returns when it says that.</summary>
+    /// <summary>Waits until kubectl prints that answer.</summary>
     public Task AwaitAsync(string answer, CancellationToken cancellationToken, params string[] question) =>
         Waiting.UntilAsync(
             $"'{answer}' is what kubectl answers to {string.Join(' ', question)}",
@@ -86,11 +90,13 @@ internal sealed class PodSite(
             cancellationToken
         );
 
-    /// <summary>While it runs no backup of <see cref="Several"/> ends: it is an endpoint of etcd that takes connections and says nothing.</summary>
+    /// <summary>
+    /// Starts an etcd endpoint that accepts connections but never responds. While it runs, no backup of <see cref="Several"/> finishes.
+    /// </summary>
     public RunningProgram HoldBackups(RealMachines machines) =>
         machines.Start(new ProgramCall(StockTools.Python, stage.Folder, ["-c", Silence]));
 
-    /// <summary>The machine whose pod makes a backup of <see cref="Several"/>, as the lease says.</summary>
+    /// <summary>The machine whose pod is running a backup of <see cref="Several"/>, according to the lease.</summary>
     public async Task<string> FindBusyAsync(CancellationToken cancellationToken)
     {
         string[] read = ["cat", $"{Leases}000000000001.json"];
@@ -104,7 +110,7 @@ internal sealed class PodSite(
         return lease["holder"]!["host"]!.GetValue<string>();
     }
 
-    /// <summary>Five minutes in which nobody renews the lease, without waiting for them.</summary>
+    /// <summary>Simulates five minutes without a lease renewal.</summary>
     public async Task LetLeaseEndAsync(CancellationToken cancellationToken) =>
         (await store.AskAsync(["rm", "--recursive", "--force", Leases], cancellationToken)).Succeeded();
 
@@ -119,7 +125,7 @@ internal sealed class PodSite(
             Path.Combine(s_deploy, "container", "Dockerfile"),
             Path.Combine(Lab.Root, "artifacts", "release"),
         ];
-        // why: the build kit is a plugin that the distribution's client does not have
+        // why: BuildKit is a plugin that the distribution's client does not have
         var environment = new Dictionary<string, string> { ["DOCKER_BUILDKIT"] = "0" };
         (await StockTools.RunAsync("docker", build, environment: environment)).Succeeded();
         return Image;
@@ -176,7 +182,7 @@ internal sealed class PodSite(
         }
     }
 
-    // why: the lab has neither a network of pods nor kube-proxy, and nothing there makes volumes
+    // why: the lab has no pod network, no kube-proxy and no volume provisioner
     private static string Overlay(string manifests) =>
         $"""
             resources: [../{manifests}, volume.yaml]

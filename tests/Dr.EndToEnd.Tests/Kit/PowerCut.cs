@@ -2,10 +2,10 @@ using Dr.Testing.Servers;
 
 namespace Dr.EndToEnd.Tests.Kit;
 
-/// <summary>A machine that loses its power in the middle of a run.</summary>
+/// <summary>Simulates a machine that loses power in the middle of a run.</summary>
 internal static class PowerCut
 {
-    /// <summary>Cuts it as the program begins that step, lets the program come to its end, and gives the power back.</summary>
+    /// <summary>Cuts the power when the program starts that step, waits for the program to exit, and restores the power.</summary>
     public static async Task<ProgramResult> AtAsync(
         RealMachines machines,
         RunningProgram program,
@@ -20,7 +20,7 @@ internal static class PowerCut
         }
 
         await machines.PowerOffUnderAsync(program, node, cancellationToken);
-        // why: whoever loads rows waits three minutes for the server, unless somebody ends that
+        // why: the row loader waits three minutes for the server unless it is interrupted
         if (await program.ReachesAsync(IsWaiting, cancellationToken))
         {
             Signals.Send(program.Id, Signals.Terminate);

@@ -3,7 +3,7 @@ using Dr.Testing.Servers;
 
 namespace Dr.EndToEnd.Tests.Kit;
 
-/// <summary>Calls of <c>dr-restore preflight</c> for the lab's machines, and what they left there.</summary>
+/// <summary>Runs <c>dr-restore preflight</c> on the lab's machines, and finds what it left there.</summary>
 internal sealed class PreflightCall : IDisposable
 {
     private static readonly string[] s_zones = ["rack-1", "rack-2", "rack-3", "rack-1", "rack-2"];
@@ -37,7 +37,7 @@ internal sealed class PreflightCall : IDisposable
             ]
         );
 
-    /// <summary>A profile of our own beside the inventory.</summary>
+    /// <summary>Writes a custom profile next to the inventory.</summary>
     public void WriteProfile(string name, string etcd) =>
         File.WriteAllText(_folder.File(name), $"roles:\n  etcd:\n    {etcd}\n");
 

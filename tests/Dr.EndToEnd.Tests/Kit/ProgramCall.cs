@@ -1,6 +1,6 @@
 namespace Dr.EndToEnd.Tests.Kit;
 
-/// <summary>One call of one of the two programs: as they are released, from the folder <c>$DR_PROGRAMS</c>, or else as they were built.</summary>
+/// <summary>One call of either program: the released binary from <c>$DR_PROGRAMS</c> if that is set, otherwise the build output.</summary>
 internal sealed record ProgramCall(string Program, string Folder, IReadOnlyList<string> Arguments)
 {
     public static string Service { get; } = Built("Dr.Service", "dr-service");
@@ -9,7 +9,7 @@ internal sealed record ProgramCall(string Program, string Folder, IReadOnlyList<
 
     public IReadOnlyDictionary<string, string> Environment { get; init; } = new Dictionary<string, string>();
 
-    /// <summary>What starts it in its place and becomes it: <c>nsenter</c>, <c>env</c>.</summary>
+    /// <summary>A wrapper command that execs the program: <c>nsenter</c>, <c>env</c>.</summary>
     public IReadOnlyList<string> Prefix { get; init; } = [];
 
     public async Task<ProgramResult> RunAsync(CancellationToken cancellationToken)
@@ -18,7 +18,8 @@ internal sealed record ProgramCall(string Program, string Folder, IReadOnlyList<
         return await program.EndAsync(cancellationToken);
     }
 
-    // why: beside the tests lies what both need together, and there the one lacks what the other's framework brings
+    // why: the test folder has the merged dependencies of both programs, so one program lacks assemblies there that the other gets from its
+    // framework
     private static string Built(string project, string program)
     {
         if (System.Environment.GetEnvironmentVariable("DR_PROGRAMS") is { Length: > 0 } released)

@@ -2,21 +2,21 @@ using System.Text.Json.Nodes;
 
 namespace Dr.EndToEnd.Tests.Kit;
 
-/// <summary>How a program ended and what it said.</summary>
-/// <param name="Command">As it was called.</param>
-/// <param name="ExitCode">Its own; 137 of one that was killed.</param>
+/// <summary>The exit code and output of a program.</summary>
+/// <param name="Command">The command line.</param>
+/// <param name="ExitCode">137 if the program was killed.</param>
 /// <param name="Output">Results.</param>
-/// <param name="Error">Progress and complaints.</param>
+/// <param name="Error">Progress and errors.</param>
 internal sealed record ProgramResult(string Command, int ExitCode, string Output, string Error)
 {
-    /// <summary>The one JSON document that <c>--json</c> promises.</summary>
+    /// <summary>The single JSON document that <c>--json</c> prints.</summary>
     public JsonNode Json =>
         JsonNode.Parse(Output) ?? throw new InvalidOperationException($"{Command} printed no JSON: {Output}");
 
     public IReadOnlyList<ProgressLine> Progress =>
         [.. Error.Split('\n').Select(ProgressLine.TryParse).OfType<ProgressLine>()];
 
-    /// <summary>What it says went wrong, with the hint below it.</summary>
+    /// <summary>The error message, with the hint below it.</summary>
     public string Complaint
     {
         get
@@ -26,14 +26,16 @@ internal sealed record ProgramResult(string Command, int ExitCode, string Output
         }
     }
 
-    /// <summary>Itself when it ended with that code; otherwise fails with everything that was said.</summary>
+    /// <summary>Asserts the exit code and returns this result. A failure shows the full output.</summary>
     public ProgramResult EndedWith(int code)
     {
         Assert.True(ExitCode == code, $"{Command} ended with {ExitCode}, not with {code}\n{Error}\n{Output}");
         return this;
     }
 
-    /// <summary>Why a run failed, or what a resume would mend. Progress, steps and hints name every machine in any case.</summary>
+    /// <summary>
+    /// Why a run failed, or what a resume would fix. Excludes progress, steps and hints, which always name every machine.
+    /// </summary>
     public string Told =>
         (string?)Json["error"]?["message"]
         ?? string.Join(
@@ -44,7 +46,7 @@ internal sealed record ProgramResult(string Command, int ExitCode, string Output
                 .Select(finding => finding!["message"])
         );
 
-    /// <summary>The same, and what it complains of names every one of these, and there is a next step.</summary>
+    /// <summary>Asserts the exit code, that the error contains all of these strings, and that it has a hint.</summary>
     public ProgramResult ComplainsOf(int code, params string[] words)
     {
         EndedWith(code);

@@ -3,7 +3,7 @@ namespace Dr.EndToEnd.Tests.Kit;
 /// <summary>One line of a program's progress: <c>TIME begin|note|end|fail STEP TEXT</c>.</summary>
 internal sealed record ProgressLine(string Word, string Step, string Text)
 {
-    /// <summary>What a kill is aimed at: <c>begin etcd/stage</c>.</summary>
+    /// <summary>The position at which a test can kill the program: <c>begin etcd/stage</c>.</summary>
     public string Point => $"{Word} {Step}";
 
     public static ProgressLine? TryParse(string line)

@@ -3,11 +3,13 @@ using Dr.Testing.Servers;
 
 namespace Dr.EndToEnd.Tests.Kit;
 
-/// <summary>An installation whose machine can prove points, and what a proof may leave there: nothing.</summary>
+/// <summary>Sets up an installation to prove points, and checks that a proof leaves nothing behind.</summary>
 internal static class ProofScene
 {
-    /// <summary>Where the stock servers are; a folder without any where one is to be missing.</summary>
-    /// <remarks>The sandbox lies among the backups unless told otherwise: whatever it removes there by mistake, the next look at the store misses.</remarks>
+    /// <summary>Configures the folders of the stock servers. A folder without the server simulates a missing one.</summary>
+    /// <remarks>
+    /// By default the sandbox is inside the store, so the next check of the store detects anything that it deletes by mistake.
+    /// </remarks>
     public static void CanProve(
         this Stage stage,
         string? mysql = null,
@@ -25,7 +27,7 @@ internal static class ProofScene
     public static ProgramCall Prove(this Stage stage, params string[] more) =>
         stage.Service(["prove", Stage.Cluster, "--json", .. more]);
 
-    /// <summary>No process, no file: all that a proof had on this machine was in its folder.</summary>
+    /// <summary>Asserts that no process or file of a proof remains. A proof keeps everything in its own folder.</summary>
     public static void HasNoSandbox(this Stage stage)
     {
         Assert.Empty(Machines.Processes(Sandbox(stage)));
@@ -34,7 +36,7 @@ internal static class ProofScene
 
     public static string Sandbox(this Stage stage) => Path.Combine(stage.Store, $"{Stage.Cluster}.sandbox");
 
-    /// <summary>What the store says of the newest point.</summary>
+    /// <summary>The state of the newest point in the store.</summary>
     public static async Task<PointState> StateAsync(this Stage stage, CancellationToken cancellationToken)
     {
         using var points = stage.Points();

@@ -4,15 +4,17 @@ using Dr.Testing.Servers;
 
 namespace Dr.EndToEnd.Tests.Kit;
 
-/// <summary>The lab's five machines as targets of a restore: without data and units of an earlier test, and with an inventory that reaches them by ssh.</summary>
+/// <summary>
+/// The lab's five machines as restore targets, cleared of data and units from earlier tests, with an inventory that reaches them by SSH.
+/// </summary>
 internal sealed class RealMachines : IAsyncDisposable
 {
     private const string Tool = "/usr/local/bin/etcdutl";
     private const string Gate = "/var/tmp/held";
     private const string Writer = "/usr/local/bin/dd";
 
-    // why: five machines that measure their disks at once take all processors for seven seconds, in nearly every run here. With a rest before
-    // each write they measure as ever, by fewer writes. Tests of the preflight itself do without.
+    // why: five machines that benchmark their disks at once use all CPUs for seven seconds, in nearly every run here. With a pause before
+    // each write, the benchmark still works but makes fewer writes. Tests of the preflight itself do not use this.
     private const string Rests = """
         #!/bin/sh
         case "$*" in *oflag=dsync*) sleep 0.05 ;; *conv=fdatasync*) sleep 0.5 ;; esac
@@ -47,17 +49,17 @@ internal sealed class RealMachines : IAsyncDisposable
         return machines;
     }
 
-    /// <summary>What stands in the <c>ssh</c> of a machine. One of them lets nobody in as root, as most do, but an account with sudo.</summary>
+    /// <summary>A machine's <c>ssh</c> settings. One machine refuses root logins, as is common, and uses an account with sudo.</summary>
     public static string Way(Lab lab, string node) =>
         $"{{hostKey: {lab.HostKey(node)}{(node == "node3" ? ", user: engineer, sudo: true" : "")}}}";
 
-    /// <summary>Writes the inventory anew, with these lines below <c>etcd:</c>.</summary>
+    /// <summary>Rewrites the inventory, with these lines below <c>etcd:</c>.</summary>
     public void Write(params string[] etcd)
     {
         string[] lines =
         [
             $"cluster: {Stage.Cluster}",
-            // why: five machines share one disk, and a busy one is no reason to refuse them
+            // why: five machines share one disk, and must not be refused because it is busy
             "hardware: poc",
             "defaults:",
             "  kind: ssh",
@@ -70,8 +72,7 @@ internal sealed class RealMachines : IAsyncDisposable
     }
 
     /// <summary>
-    /// Ends units as a fire does, in words for a shell: a member that is asked to stop looks for a successor, which takes seconds where all
-    /// of them stop.
+    /// A shell command that kills units. On a graceful stop a member tries to transfer leadership, which takes seconds if all members stop.
     /// </summary>
     public static string Kill(string units) =>
         $"(systemctl kill --signal=KILL {units}; systemctl stop -q {units}; systemctl reset-failed {units}) 2>/dev/null";
@@ -79,7 +80,7 @@ internal sealed class RealMachines : IAsyncDisposable
     /// <summary>Grades the machines by a profile that no disk meets.</summary>
     public void AskTooMuch() => AskFor("{want: 0.0001ms, must: 0.001ms}");
 
-    /// <summary>Grades them by a profile that says this of forced writes, and nothing else.</summary>
+    /// <summary>Grades the machines by a profile that has only these limits for synchronous writes.</summary>
     public void AskFor(string limits)
     {
         File.WriteAllText(_folder.File("strict.yaml"), "roles: {etcd: {fdatasyncP99: " + limits + "}}");
@@ -87,7 +88,7 @@ internal sealed class RealMachines : IAsyncDisposable
         File.WriteAllText(Inventory, text.Replace("hardware: poc", "hardware: strict.yaml", StringComparison.Ordinal));
     }
 
-    /// <summary>Makes them masters, with a unit that every machine has: something to restore without any data.</summary>
+    /// <summary>Makes them masters, with a unit that every machine has, so that there is something to restore without any data.</summary>
     public void MakeMasters()
     {
         const string Services = "services: [{role: master, units: [systemd-journald]}]";
@@ -95,11 +96,11 @@ internal sealed class RealMachines : IAsyncDisposable
         File.WriteAllText(Inventory, text.Replace("hosts:", $"{Services}\nhosts:", StringComparison.Ordinal));
     }
 
-    /// <summary>Leads to another machine where the inventory names this one.</summary>
+    /// <summary>Points this node's inventory entry at another machine.</summary>
     public void Mislead(string node, string other) =>
         Reach(node, $"address: {Lab.Address(other)}, hostKey: {Lab.HostKey(other)}");
 
-    /// <summary>Reaches a machine otherwise than by its key alone: what stands in its <c>ssh</c>.</summary>
+    /// <summary>Sets a machine's <c>ssh</c> settings, in place of plain key authentication.</summary>
     public void Reach(string node, string ssh)
     {
         var text = File.ReadAllText(Inventory);
@@ -118,7 +119,7 @@ internal sealed class RealMachines : IAsyncDisposable
     public RunningProgram Begin(Stage stage, params string[] more) =>
         Start(stage, ["run", "latest", "--inventory", Inventory, "--yes", "--json", .. more]);
 
-    /// <summary>Goes on with the newest run of the stage.</summary>
+    /// <summary>Resumes the newest run of the stage.</summary>
     public async Task<ProgramResult> ResumeAsync(Stage stage, CancellationToken cancellationToken)
     {
         using var program = Resume(stage);
@@ -128,31 +129,31 @@ internal sealed class RealMachines : IAsyncDisposable
     /// <inheritdoc cref="ResumeAsync"/>
     public RunningProgram Resume(Stage stage) => Start(stage, "resume", Path.GetFileName(stage.NewestRun), "--json");
 
-    /// <summary>Cuts the power of a machine while that program stands still, and lets it go on.</summary>
+    /// <summary>Pauses the program, powers off a machine, and lets the program continue.</summary>
     public Task PowerOffUnderAsync(RunningProgram program, string node, CancellationToken cancellationToken) =>
         UnderAsync(program, () => PowerOffAsync(node, cancellationToken));
 
-    /// <summary>The same, and nothing ends the connections to that machine but the patience of those who have them.</summary>
+    /// <summary>Also powers off a machine, but connections to it end only when their clients time out.</summary>
     public Task SilenceUnderAsync(RunningProgram program, string node, CancellationToken cancellationToken) =>
         UnderAsync(
             program,
             async () =>
             {
-                // why: the kernel that all machines share closes the connections of a dead one, as long as there is a link
+                // why: while the link is up, the shared kernel closes the connections of a dead machine
                 await Lab.DoAsync("cut", node, cancellationToken);
                 await Lab.DoAsync("power-off", node, cancellationToken);
             }
         );
 
-    /// <summary>Cuts the power of a machine. Its disk stays, for when it comes back.</summary>
+    /// <summary>Powers off a machine. Its disk is kept for the next boot.</summary>
     public async Task PowerOffAsync(string node, CancellationToken cancellationToken)
     {
         await Lab.DoAsync("power-off", node, cancellationToken);
-        // why: a connection into the dark ends after 50 seconds, and to see that once is enough
+        // why: a connection that gets no response times out after 50 seconds, and testing that once is enough
         (await FirewallAsync("-A", node, cancellationToken)).Succeeded();
     }
 
-    /// <summary>Takes the link of a machine away while that program stands still, lets it go on, and gives the link back after that time.</summary>
+    /// <summary>Pauses the program, disconnects a machine, lets the program continue, and reconnects the machine after that time.</summary>
     public async Task CutUnderAsync(
         RunningProgram program,
         string node,
@@ -165,10 +166,10 @@ internal sealed class RealMachines : IAsyncDisposable
         await Lab.DoAsync("heal", node, cancellationToken);
     }
 
-    /// <summary>Gives a machine its power back.</summary>
+    /// <summary>Powers on a machine.</summary>
     public async Task PowerOnAsync(string node, CancellationToken cancellationToken)
     {
-        // why it may fail: a machine that fell silent has no such rule
+        // why it may fail: a machine that was silenced has no such rule
         await FirewallAsync("-D", node, cancellationToken);
         await Lab.DoAsync("power-on", node, cancellationToken);
         await SharedLab.AwaitBootAsync(Lab, node, cancellationToken);
@@ -181,7 +182,7 @@ internal sealed class RealMachines : IAsyncDisposable
         await Task.WhenAll(Lab.Nodes.Select(node => PowerOnAsync(node, cancellationToken)));
     }
 
-    /// <summary>Every action of the plan of the only run, in order of their names.</summary>
+    /// <summary>All actions in the plan of the only run, sorted by name.</summary>
     public async Task<IReadOnlyList<string>> ActionsAsync(Stage stage, CancellationToken cancellationToken)
     {
         var run = Assert.Single(Directory.GetDirectories(stage.File("state/runs")));
@@ -190,7 +191,7 @@ internal sealed class RealMachines : IAsyncDisposable
         return [.. actions.Distinct().Order(StringComparer.Ordinal)];
     }
 
-    /// <summary>Two minutes in which no run gives a sign of life, without waiting for them.</summary>
+    /// <summary>Simulates two minutes without a heartbeat from any run.</summary>
     public Task LetTimePassAsync(CancellationToken cancellationToken) =>
         Task.WhenAll(
             Lab.Nodes.Select(node =>
@@ -198,7 +199,7 @@ internal sealed class RealMachines : IAsyncDisposable
             )
         );
 
-    /// <summary>Puts a gate before the restoring tool of a machine; it waits there until it is let go.</summary>
+    /// <summary>Makes a machine's restore tool block until the test releases it.</summary>
     public Task HoldToolAsync(string node, CancellationToken cancellationToken) =>
         ShellAsync(
             node,
@@ -225,7 +226,7 @@ internal sealed class RealMachines : IAsyncDisposable
             cancellationToken
         );
 
-    /// <summary>What a run has put on the machines and should have taken away: claims, snapshots, unfinished data.</summary>
+    /// <summary>What a run left on the machines but should have removed: claims, snapshots, unfinished data.</summary>
     public async Task<IReadOnlyList<string>> LeftBehindAsync(CancellationToken cancellationToken)
     {
         var left = await Task.WhenAll(
@@ -262,7 +263,7 @@ internal sealed class RealMachines : IAsyncDisposable
             )
         );
 
-    /// <summary>Runs a shell script on a machine, whatever becomes of it.</summary>
+    /// <summary>Runs a shell script on a machine, and ignores its exit code.</summary>
     public async Task<string> ShellAsync(string node, string script, CancellationToken cancellationToken) =>
         (await Lab.Host(node).RunAsync(HostCommand.Shell(script), cancellationToken)).Output;
 
@@ -280,15 +281,15 @@ internal sealed class RealMachines : IAsyncDisposable
         return StockTools.RunAsync(command[0], command.Skip(1), cancellationToken: cancellationToken);
     }
 
-    // why: sockets of ssh are told apart by address alone, and other labs have the same addresses
+    // why: SSH control sockets are identified by address only, and other labs use the same addresses
     private RunningProgram Start(Stage stage, params string[] arguments) => Start(stage.Restore(arguments));
 
-    /// <summary>Runs a program inside of the lab's network.</summary>
+    /// <summary>Runs a program inside the lab's network.</summary>
     public RunningProgram Start(ProgramCall call) => Start(call, Lab.Inside());
 
-    /// <summary>The same from another desk there: a machine of another name, as far as the program can see.</summary>
+    /// <summary>Runs a program inside the lab's network under another host name, as if on another workstation.</summary>
     public RunningProgram StartAt(string desk, ProgramCall call) =>
-        // why: whoever runs the tests may have told them to ignore a terminal that closes
+        // why: the tests may have been started with SIGHUP ignored
         Start(
             call,
             Lab.Inside(

@@ -1,6 +1,6 @@
 namespace Dr.EndToEnd.Tests.Kit;
 
-/// <summary>The word of stock tools on a restored cluster.</summary>
+/// <summary>Checks a restored cluster with stock tools.</summary>
 internal static class RestoredProof
 {
     /// <summary>Five healthy members, one leader, one hash, and exactly those keys with their values and revisions.</summary>

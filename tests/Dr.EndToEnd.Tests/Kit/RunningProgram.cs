@@ -3,7 +3,7 @@ using System.Text;
 
 namespace Dr.EndToEnd.Tests.Kit;
 
-/// <summary>A program while it runs: what it says is followed line by line, and it can be killed at any of them.</summary>
+/// <summary>A running program. A test can follow its output line by line, and kill it at any line.</summary>
 internal sealed class RunningProgram : IDisposable
 {
     private readonly Process _process;
@@ -40,7 +40,7 @@ internal sealed class RunningProgram : IDisposable
         return new RunningProgram(process, $"{Path.GetFileName(call.Program)} {string.Join(' ', call.Arguments)}");
     }
 
-    /// <summary>The next line of its progress; nothing when it has said everything.</summary>
+    /// <summary>The next progress line, or null at the end of the output.</summary>
     public async Task<ProgressLine?> NextAsync(CancellationToken cancellationToken)
     {
         while (await _process.StandardError.ReadLineAsync(cancellationToken) is { } line)
@@ -55,15 +55,15 @@ internal sealed class RunningProgram : IDisposable
         return null;
     }
 
-    /// <summary>Follows it until it says that; false when it ended without.</summary>
+    /// <summary>Reads up to that progress point; false if the program exits first.</summary>
     public Task<bool> ReachesAsync(string point, CancellationToken cancellationToken) =>
         ReachesAsync(line => line.Point == point, cancellationToken);
 
-    /// <summary>Follows it to the line of that number, from 0; false when it ended before.</summary>
+    /// <summary>Reads up to the line with that zero-based number; false if the program exits first.</summary>
     public Task<bool> ReachesAsync(int number, CancellationToken cancellationToken) =>
         ReachesAsync(_ => number-- == 0, cancellationToken);
 
-    /// <summary>Follows it to the first line of that kind; false when it ended without.</summary>
+    /// <summary>Reads up to the first matching line; false if the program exits first.</summary>
     public async Task<bool> ReachesAsync(Func<ProgressLine, bool> wanted, CancellationToken cancellationToken)
     {
         while (await NextAsync(cancellationToken) is { } line)
@@ -77,7 +77,7 @@ internal sealed class RunningProgram : IDisposable
         return false;
     }
 
-    /// <summary>As <c>kill -9</c> does; what it started goes on.</summary>
+    /// <summary>Kills it as <c>kill -9</c> does. Its children keep running.</summary>
     public Task<ProgramResult> KillAsync(CancellationToken cancellationToken)
     {
         _process.Kill();

@@ -6,8 +6,8 @@ using MySqlConnector;
 namespace Dr.EndToEnd.Tests.Kit;
 
 /// <summary>
-/// What a server says of a schema, without a word of Dr's: its own checksum of each table, its own text of each definition. Two
-/// portraits of one flavour are equal line by line when the schemas are.
+/// A fingerprint of a schema that uses no code of Dr: the server's own table checksums and definitions. On the same server flavour, equal
+/// schemas have fingerprints that are equal line by line.
 /// </summary>
 internal static class SchemaPortrait
 {
@@ -22,9 +22,9 @@ internal static class SchemaPortrait
         {
             var name = $"`{table.Replace("`", "``", StringComparison.Ordinal)}`";
             var made = (await server.RowsAsync($"SHOW CREATE TABLE {name}", schema, cancellationToken))[0][1]!;
-            // why: the server's checksum of a table that keeps its history holds the moments at which rows were written; MySQL's
-            // counts the hidden column of an index over an expression too, and of one over an array that column has no bytes of its own:
-            // asked twice in a row of a table that nobody touches, MySQL 9.7 gives two sums
+            // why: the checksum of a system-versioned table includes the row timestamps. MySQL's also includes the hidden column of a
+            // functional index, which has no bytes of its own for an array index: MySQL 9.7 then gives two different checksums for an
+            // unchanged table
             var sum =
                 made.Contains("WITH SYSTEM VERSIONING", StringComparison.Ordinal)
                 || made.Contains(" array)", StringComparison.Ordinal)
@@ -34,7 +34,7 @@ internal static class SchemaPortrait
                         cancellationToken
                     )
                     : (await server.RowsAsync($"CHECKSUM TABLE {name} EXTENDED", schema, cancellationToken))[0][1];
-            // why: MySQL names the character set beside its collation once a table was made from its own words
+            // why: MySQL adds the character set to the collation once a table is recreated from its own definition
             lines.Add($"table {table}: {sum}, {Regex.Replace(made, " CHARACTER SET \\w+(?= COLLATE )", "")}");
         }
 
@@ -47,7 +47,7 @@ internal static class SchemaPortrait
             );
             foreach (var row in rows)
             {
-                // why: a view on a table that is gone cannot be made anywhere; a test of its own sees that this is said
+                // why: a view on a dropped table cannot be created anywhere; a separate test checks that this is reported
                 if (kind != "view" || await WorksAsync(server, schema, row[0]!, cancellationToken))
                 {
                     lines.Add($"{kind}: {string.Join(" | ", row)}");
@@ -58,7 +58,7 @@ internal static class SchemaPortrait
         return [.. lines.Select(line => Anonymous(line, schema)).Order(StringComparer.Ordinal)];
     }
 
-    /// <summary>Fails with every line in which two portraits differ.</summary>
+    /// <summary>Fails with every line in which two fingerprints differ.</summary>
     public static void Same(IEnumerable<string> before, IEnumerable<string> after)
     {
         var (first, second) = (before.ToList(), after.ToList());

@@ -1,13 +1,13 @@
 namespace Dr.EndToEnd.Tests.Kit;
 
-/// <summary>What dr.yaml says, part by part, so that a test changes one of them.</summary>
+/// <summary>The sections of dr.yaml, so that a test can change one of them.</summary>
 internal sealed record Settings
 {
     public required IReadOnlyList<string> Endpoints { get; init; }
 
     public IReadOnlyList<string> Recipients { get; init; } = [];
 
-    /// <summary>A file that has them in its lines instead.</summary>
+    /// <summary>A file that lists the recipients instead, one per line.</summary>
     public string? RecipientsFile { get; init; }
 
     public string Identity { get; init; } = "keys/identity.age";
@@ -17,27 +17,27 @@ internal sealed record Settings
     /// <summary>Lines below <c>etcd:</c>.</summary>
     public IReadOnlyList<string> Etcd { get; init; } = [];
 
-    /// <summary>Lines below <c>mysql:</c>; none: there is no such part.</summary>
+    /// <summary>Lines below <c>mysql:</c>; empty omits the section.</summary>
     public IReadOnlyList<string> MySql { get; init; } = [];
 
-    /// <summary>Lines below <c>objects:</c>; none: there is no such part.</summary>
+    /// <summary>Lines below <c>objects:</c>; empty omits the section.</summary>
     public IReadOnlyList<string> Objects { get; init; } = [];
 
-    /// <summary>Lines below <c>keys:</c>; none: there is no such part.</summary>
+    /// <summary>Lines below <c>keys:</c>; empty omits the section.</summary>
     public IReadOnlyList<string> Keys { get; init; } = [];
 
-    /// <summary>Lines below <c>proof:</c>; none: there is no such part.</summary>
+    /// <summary>Lines below <c>proof:</c>; empty omits the section.</summary>
     public IReadOnlyList<string> Proof { get; init; } = [];
 
     /// <summary>Lines below <c>store:</c>.</summary>
     public IReadOnlyList<string> Store { get; init; } = ["file: { directory: store }"];
 
-    /// <summary>Lines below <c>continuous:</c>; none: there is no such part.</summary>
+    /// <summary>Lines below <c>continuous:</c>; empty omits the section.</summary>
     public IReadOnlyList<string> Continuous { get; init; } = [];
 
     public string Rest { get; init; } = "";
 
-    /// <summary>A bucket, with as few and quick attempts as a test of failures wants.</summary>
+    /// <summary>Uses a bucket as the store, with few and fast retries to suit failure tests.</summary>
     public Settings InBucket(
         string bucket,
         Uri endpoint,

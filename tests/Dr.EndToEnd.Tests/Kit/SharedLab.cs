@@ -2,14 +2,14 @@ using Dr.Testing.Servers;
 
 namespace Dr.EndToEnd.Tests.Kit;
 
-/// <summary>One lab of five machines for all tests; booted by the first that asks.</summary>
+/// <summary>One lab of five machines for all tests, booted on first use.</summary>
 public sealed class SharedLab : IAsyncDisposable
 {
     private readonly Lazy<Task<Lab>> _lab = new(BootAsync);
 
     public Task<Lab> GetAsync() => _lab.Value;
 
-    /// <summary>Returns when a machine lets in others than root, which is one of the last things that it does as it boots.</summary>
+    /// <summary>Waits until a machine accepts non-root logins, which is one of the last steps of its boot.</summary>
     internal static Task AwaitBootAsync(Lab lab, string node, CancellationToken cancellationToken) =>
         Waiting.UntilAsync(
             $"{node} lets everybody in",

@@ -3,7 +3,7 @@ using Dr.Testing.Servers;
 
 namespace Dr.EndToEnd.Tests.Kit;
 
-/// <summary>One API server with the dataset of objects, for all tests of the lane that only read it; started by the first that asks.</summary>
+/// <summary>One API server with the object dataset, for all read-only tests of the lane. Started on first use.</summary>
 public sealed class SharedObjects : IAsyncDisposable
 {
     private readonly Lazy<Task<ApiServer>> _server = new(StartAsync);

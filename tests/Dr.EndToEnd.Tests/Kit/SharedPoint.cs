@@ -2,12 +2,12 @@ using Dr.Testing.Servers;
 
 namespace Dr.EndToEnd.Tests.Kit;
 
-/// <summary>One whole point of a cluster that is gone, for all tests that restore or read; made by the first that asks.</summary>
+/// <summary>One complete point of a destroyed cluster, for all tests that restore or read. Created on first use.</summary>
 public sealed class SharedPoint : IAsyncDisposable
 {
     private readonly Lazy<Task<Lost>> _made = new(MakeAsync);
 
-    /// <summary>What is left; tests work on copies of its stage.</summary>
+    /// <summary>Returns the shared point. Tests work on copies of its stage.</summary>
     internal Task<Lost> GetAsync() => _made.Value;
 
     public async ValueTask DisposeAsync()
@@ -31,6 +31,6 @@ public sealed class SharedPoint : IAsyncDisposable
         return new Lost(stage, (string)report["id"]!, keys, cluster);
     }
 
-    /// <summary>What is left of the cluster, and what was known of it.</summary>
+    /// <summary>The backup of the destroyed cluster, and its expected content.</summary>
     internal sealed record Lost(Stage Stage, string Point, IReadOnlyList<string> Keys, EtcdCluster Cluster);
 }

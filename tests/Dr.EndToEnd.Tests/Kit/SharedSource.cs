@@ -2,7 +2,7 @@ using Dr.Testing.Servers;
 
 namespace Dr.EndToEnd.Tests.Kit;
 
-/// <summary>One healthy cluster for all tests that only capture; started by the first that asks.</summary>
+/// <summary>One healthy cluster for all tests that only capture. Started on first use.</summary>
 public sealed class SharedSource : IAsyncDisposable
 {
     private readonly Lazy<Task<EtcdCluster>> _cluster = new(() => SourceClusters.StartAsync(CancellationToken.None));

@@ -2,7 +2,7 @@ using Dr.Testing.Servers;
 
 namespace Dr.EndToEnd.Tests.Kit;
 
-/// <summary>A database server behind a network that stands still once that many bytes have come through one connection.</summary>
+/// <summary>A database server behind a network that stalls after that many bytes on one connection.</summary>
 internal sealed class SlowDatabase : IAsyncDisposable
 {
     private readonly FaultProxy _proxy;
@@ -28,7 +28,7 @@ internal sealed class SlowDatabase : IAsyncDisposable
 
     public void GoOn() => _proxy.Clear();
 
-    /// <summary>The same, and nobody keeps the connections of a process that was killed.</summary>
+    /// <summary>Ends the stall, and drops the connections of a process that was killed.</summary>
     public async Task GoOnWithoutItAsync()
     {
         GoOn();

@@ -2,7 +2,7 @@ using Dr.Testing.Servers;
 
 namespace Dr.EndToEnd.Tests.Kit;
 
-/// <summary>A proxy before each member of a cluster; the snapshot that comes through one stands still after a while.</summary>
+/// <summary>A proxy in front of each member of a cluster, which stalls a snapshot partway through.</summary>
 internal sealed class SlowMembers : IAsyncDisposable
 {
     private readonly List<FaultProxy> _proxies;
@@ -16,9 +16,9 @@ internal sealed class SlowMembers : IAsyncDisposable
 
     public IReadOnlyList<string> Endpoints => [.. _proxies.Select(proxy => $"http://{proxy.Address}")];
 
-    /// <param name="cluster">Whose members.</param>
-    /// <param name="share">Of the database that comes through first.</param>
-    /// <param name="cancellationToken">Ends it.</param>
+    /// <param name="cluster">The cluster whose members are proxied.</param>
+    /// <param name="share">The fraction of the database that passes before the stall.</param>
+    /// <param name="cancellationToken">Cancels the operation.</param>
     public static async Task<SlowMembers> StalledAsync(
         EtcdCluster cluster,
         double share,

@@ -4,8 +4,8 @@ using Dr.Testing.Servers;
 namespace Dr.EndToEnd.Tests.Kit;
 
 /// <summary>
-/// A small disk at a folder, for whatever is started through <see cref="Prefix"/>. It lies in a mount namespace of
-/// its own, which ends with the test, however that ends.
+/// A small disk mounted at a folder, visible to programs started through <see cref="Prefix"/>. It is in its own mount namespace, which ends
+/// with the test, even if the test fails.
 /// </summary>
 internal sealed class SmallDisk : IDisposable
 {
@@ -18,16 +18,16 @@ internal sealed class SmallDisk : IDisposable
 
     private SmallDisk(Process holder, string folder) => (_holder, _folder) = (holder, folder);
 
-    /// <summary>Puts a program into the namespace, and becomes it.</summary>
+    /// <summary>A wrapper command that enters the namespace and execs a program.</summary>
     public IReadOnlyList<string> Prefix =>
         [.. s_enter, $"--target={_holder.Id}", "--mount", $"--wd={System.IO.Path.GetDirectoryName(_folder)}"];
 
-    /// <summary>Its folder as this process can reach it.</summary>
+    /// <summary>The path at which this process can reach the disk.</summary>
     public string Path => $"/proc/{_holder.Id}/root{_folder}";
 
     public static async Task<SmallDisk> MountAsync(string folder, int kib, CancellationToken cancellationToken)
     {
-        // why: a namespace begins with every mount there is, and would keep the disks of the lab's machines from those that boot again
+        // why: a new namespace inherits all mounts, and would keep the disks of lab machines busy when they reboot
         var script =
             $"umount --lazy {Lab.Labs}/dr-lab*/*/root 2>/dev/null; mount -t tmpfs -o size={kib}k,mode=755 tmpfs '{folder}' && echo mounted && exec cat";
         string[] unshare = Environment.IsPrivilegedProcess ? ["--mount"] : ["--mount", "--map-root-user"];

@@ -38,8 +38,8 @@ internal static class SourceClusters
     }
 
     /// <summary>
-    /// Kills every member and deletes what it had. The addresses stay claimed until the cluster is disposed of, so that no other
-    /// one of the same names can answer there and be taken for it.
+    /// Kills every member and deletes its data. The addresses stay reserved until the cluster is disposed of, so that another cluster with
+    /// the same names cannot be mistaken for it.
     /// </summary>
     public static async Task LoseAsync(EtcdCluster cluster, CancellationToken cancellationToken)
     {

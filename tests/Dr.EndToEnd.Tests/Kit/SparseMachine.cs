@@ -2,7 +2,7 @@ using Dr.Testing.Servers;
 
 namespace Dr.EndToEnd.Tests.Kit;
 
-/// <summary>A machine of the lab that has for a while only what every host has: a POSIX shell, the basic tools, systemd, and etcd.</summary>
+/// <summary>A lab machine that temporarily has only what every host has: a POSIX shell, the basic tools, systemd, and etcd.</summary>
 internal sealed class SparseMachine : IDisposable
 {
     private const string Usual = "/root:/bin/bash";
@@ -13,7 +13,7 @@ internal sealed class SparseMachine : IDisposable
     public SparseMachine(Lab lab, string node)
     {
         _disk = lab.Disk(node);
-        // why: whoever logs in needs a shell that is there. A connection that stands keeps the one that it began with
+        // why: a login needs a shell that exists. An open connection keeps the shell that it started with
         Exchange(Usual, Least);
         foreach (var program in s_others)
         {

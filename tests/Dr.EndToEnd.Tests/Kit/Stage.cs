@@ -7,8 +7,8 @@ using Dr.Testing.Servers;
 namespace Dr.EndToEnd.Tests.Kit;
 
 /// <summary>
-/// An installation of Dr in a folder of its own: keys as <c>dr-service keygen</c> makes them, dr.yaml, a store of files, and five
-/// machines to restore onto. Everything that was started in it has ended when it is disposed of.
+/// An installation of Dr in its own folder: keys as <c>dr-service keygen</c> creates them, dr.yaml, a file store, and five machines to
+/// restore onto. Disposing of it stops everything that was started in it.
 /// </summary>
 internal sealed class Stage : IAsyncDisposable
 {
@@ -34,10 +34,10 @@ internal sealed class Stage : IAsyncDisposable
 
     public Settings Settings { get; private set; }
 
-    /// <summary>Variables that both programs get.</summary>
+    /// <summary>Environment variables for both programs.</summary>
     public Dictionary<string, string> Environment { get; } = [];
 
-    /// <summary>What starts the programs in their place: <c>nsenter …</c>.</summary>
+    /// <summary>A wrapper command for the programs: <c>nsenter …</c>.</summary>
     public IReadOnlyList<string> Prefix { get; set; } = [];
 
     public static Stage Create(IReadOnlyList<string> endpoints)
@@ -48,19 +48,21 @@ internal sealed class Stage : IAsyncDisposable
         return stage;
     }
 
-    /// <summary>One that only reads: on a copy of a folder with <c>keys</c> and <c>store</c> as an earlier release left them.</summary>
+    /// <summary>
+    /// An installation for reading only, on a copy of a folder with the <c>keys</c> and <c>store</c> of an earlier release.
+    /// </summary>
     public static Stage OfFrozen(string folder)
     {
         var stage = new Stage();
         CopyFolder(Path.Combine(folder, "keys"), Path.Combine(stage.Folder, "keys"));
         CopyFolder(Path.Combine(folder, "store"), stage.Store);
-        // why: version control keeps no such permissions, and an identity that others can read is refused
+        // why: git does not keep these permissions, and an identity that others can read is refused
         System.IO.File.SetUnixFileMode(stage.Identity, UnixFileMode.UserRead | UnixFileMode.UserWrite);
         stage.Configure(settings => settings with { Endpoints = ["http://127.0.0.1:1"], SigningKey = null });
         return stage;
     }
 
-    /// <summary>Another one with the same keys, and a copy of what is stored; its machines are its own.</summary>
+    /// <summary>Creates another installation with the same keys, a copy of the store, and its own machines.</summary>
     public Stage Copy()
     {
         var copy = new Stage();
@@ -72,16 +74,16 @@ internal sealed class Stage : IAsyncDisposable
 
     public string File(string name) => _folder.File(name);
 
-    /// <summary>The folder of the run that was begun last.</summary>
+    /// <summary>The folder of the most recently started run.</summary>
     public string NewestRun => Directory.GetDirectories(File("state/runs")).Order(StringComparer.Ordinal).Last();
 
-    /// <summary>Both keys in a folder of the stage, made without a program; the recipient of the new identity.</summary>
+    /// <summary>Creates both keys in-process in a folder of the stage, and returns the recipient of the new identity.</summary>
     public string MakeKeys(string folder) =>
         new NewKeyFiles(File(folder), TimeProvider.System, new SystemRandomSource())
             .Write(KeyKinds.Signing | KeyKinds.Identity)
             .Identity!.Recipient;
 
-    /// <summary>What it has stored, read without a program: what only a program sees, such as a disk of its own, is not there.</summary>
+    /// <summary>Reads the store in-process. It cannot see what only the programs see, such as a privately mounted disk.</summary>
     public ConfiguredPoints Points(string? store = null)
     {
         var surroundings = Surroundings.OfProcess();
@@ -95,7 +97,7 @@ internal sealed class Stage : IAsyncDisposable
         System.IO.File.WriteAllText(File("dr.yaml"), Settings.Text());
     }
 
-    /// <summary>A bucket of that server is the store from now on.</summary>
+    /// <summary>Switches the store to a bucket on that server.</summary>
     public async Task<string> UseAsync(RadosGateway gateway, CancellationToken cancellationToken, Uri? endpoint = null)
     {
         var bucket = await gateway.CreateBucketAsync(cancellationToken: cancellationToken);

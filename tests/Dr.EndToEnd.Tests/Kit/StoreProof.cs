@@ -5,10 +5,12 @@ using Dr.Verification;
 
 namespace Dr.EndToEnd.Tests.Kit;
 
-/// <summary>Half a point is not a point. Looked for without a program, which would take longer to start than to look.</summary>
+/// <summary>Checks that a store lists no partial point. Runs in-process, because starting a program takes longer than the check.</summary>
 internal static class StoreProof
 {
-    /// <summary>Every point that is listed is whole down to its plain bytes, and nothing is called damaged; the ids.</summary>
+    /// <summary>
+    /// Asserts that every listed point is intact down to its plaintext and that none is marked as damaged. Returns the ids.
+    /// </summary>
     public static async Task<IReadOnlyList<string>> HoldsOnlyWholePointsAsync(
         Stage stage,
         CancellationToken cancellationToken
@@ -27,7 +29,7 @@ internal static class StoreProof
         return [.. listing.Points.Select(entry => $"{entry.Point.Id}")];
     }
 
-    /// <summary>The next backup is made as if nothing had been; points that were there stay, one is new.</summary>
+    /// <summary>Asserts that the next backup succeeds normally, keeps the existing points and adds one.</summary>
     public static async Task<JsonNode> NextBackupIsUndisturbedAsync(
         Stage stage,
         IReadOnlyList<string> before,

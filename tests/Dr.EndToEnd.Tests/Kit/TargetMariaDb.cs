@@ -4,8 +4,8 @@ using Dr.Testing.Servers;
 namespace Dr.EndToEnd.Tests.Kit;
 
 /// <summary>
-/// A second MariaDB, for all tests of a class that restore a schema under the name which it has on the first; started by the first that asks.
-/// Those names are never used twice.
+/// A second MariaDB, for the tests of a class that restore a schema under its original name. Started on first use. Schema names are never
+/// reused.
 /// </summary>
 public sealed class TargetMariaDb : IAsyncDisposable
 {

@@ -2,10 +2,10 @@ using System.Diagnostics;
 
 namespace Dr.EndToEnd.Tests.Kit;
 
-/// <summary>One call of a program on a pseudo terminal, with somebody who types.</summary>
+/// <summary>One call of a program on a pseudo terminal, with simulated user input.</summary>
 internal static class TerminalCall
 {
-    /// <returns>How it ended, and the whole screen: a terminal does not tell results from progress.</returns>
+    /// <returns>The exit code and all output: a terminal does not separate results from progress.</returns>
     public static async Task<(int ExitCode, string Screen)> RunAsync(
         ProgramCall call,
         string typed,
@@ -13,7 +13,7 @@ internal static class TerminalCall
     )
     {
         var command = string.Join(' ', call.Arguments.Prepend(call.Program).Select(word => $"'{word}'"));
-        // why: `script` of util-linux is the smallest thing that has a pseudo terminal; it is on every Debian
+        // why: `script` from util-linux is the simplest way to get a pseudo terminal, and every Debian system has it
         var start = new ProcessStartInfo("script", ["--quiet", "--return", "--command", command, "/dev/null"])
         {
             UseShellExecute = false,

@@ -2,7 +2,7 @@ using Dr.Testing.Servers;
 
 namespace Dr.EndToEnd.Tests.Kit;
 
-/// <summary>A MariaDB and a MySQL that speak TLS alone, each with an account that has to show a certificate.</summary>
+/// <summary>A MariaDB and a MySQL that accept only TLS, each with an account that requires a client certificate.</summary>
 public sealed class TlsServers : IAsyncLifetime
 {
     private static readonly SqlServerOptions s_secure = new()
@@ -31,12 +31,12 @@ public sealed class TlsServers : IAsyncLifetime
     }
 }
 
-/// <summary>One of them.</summary>
+/// <summary>One of the two servers.</summary>
 internal sealed record TlsServer(SqlServer Server, SqlAccount Account)
 {
     public TestCertificates Files => Server.Certificates!;
 
-    /// <summary>The lines that lead there from this machine, where root needs no password.</summary>
+    /// <summary>The configuration lines for the local socket, where root needs no password.</summary>
     public string[] ThroughSocket() => [$"socket: {Server.Socket}", $"user: {SqlServer.RootUser}"];
 
     public static async Task<TlsServer> OfAsync(SqlServer server)
@@ -49,7 +49,7 @@ internal sealed record TlsServer(SqlServer Server, SqlAccount Account)
         return new TlsServer(server, account);
     }
 
-    /// <summary>The lines of dr.yaml and of an inventory that lead there as it is meant, and each of them may be changed.</summary>
+    /// <summary>The correct connection lines for dr.yaml or an inventory. A test can override each of them.</summary>
     public string[] Access(
         string? host = null,
         int port = SqlServer.Port,

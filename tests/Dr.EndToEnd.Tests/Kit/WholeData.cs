@@ -2,10 +2,10 @@ using Dr.Testing.Servers;
 
 namespace Dr.EndToEnd.Tests.Kit;
 
-/// <summary>The data directories that a killed restore left at their places.</summary>
+/// <summary>The data directories that a killed restore left in their final locations.</summary>
 internal sealed record WholeData(IReadOnlyDictionary<string, string> Directories)
 {
-    /// <summary>Each has a log and a database that stock <c>etcdutl</c> reads to its end, all alike; fails when one does not.</summary>
+    /// <summary>Asserts that each has a log and a database that stock <c>etcdutl</c> can read completely, and that all are alike.</summary>
     public static async Task<WholeData> FindAsync(Stage stage, CancellationToken cancellationToken)
     {
         var found = stage.Machines.DataDirectories.Where(Directory.Exists).ToList();
@@ -13,7 +13,7 @@ internal sealed record WholeData(IReadOnlyDictionary<string, string> Directories
         foreach (var data in found)
         {
             Assert.NotEmpty(Directory.GetFiles(Path.Combine(data, "member", "wal"), "*.wal"));
-            // why: a member that serves already writes to its database; what it serves is compared later
+            // why: a running member is already writing to its database; its data is compared later
             if (!stage.Machines.Serve)
             {
                 seen.Add(await StatusAsync(Path.Combine(data, "member", "snap", "db"), stage, cancellationToken));
@@ -24,7 +24,7 @@ internal sealed record WholeData(IReadOnlyDictionary<string, string> Directories
         return new WholeData(await IdentitiesAsync(found, cancellationToken));
     }
 
-    /// <summary>They are still the same directories: nothing was made again behind a member's back.</summary>
+    /// <summary>Asserts that the directories are still the same, and were not recreated under a running member.</summary>
     public async Task IsStillUsedAsync(CancellationToken cancellationToken) =>
         Assert.Equal(Directories, await IdentitiesAsync([.. Directories.Keys], cancellationToken));
 

@@ -2,7 +2,7 @@ using Dr.Testing.Servers;
 
 namespace Dr.EndToEnd.Tests.Kit;
 
-/// <summary>One point with etcd and a small database in it, for all tests of a class; made by the first that asks.</summary>
+/// <summary>One point with etcd and a small database, for all tests of a class. Created on first use.</summary>
 public sealed class WholePoint(SharedSource source, SharedMariaDb databases) : IAsyncDisposable
 {
     public const string Truth = "the truth";
@@ -10,7 +10,7 @@ public sealed class WholePoint(SharedSource source, SharedMariaDb databases) : I
     private readonly SemaphoreSlim _making = new(1);
     private Stage? _made;
 
-    /// <summary>Tests work on copies of it.</summary>
+    /// <summary>Returns a copy for a test to work on.</summary>
     internal async Task<Stage> CopyAsync(CancellationToken cancellationToken)
     {
         await _making.WaitAsync(cancellationToken);
@@ -24,7 +24,7 @@ public sealed class WholePoint(SharedSource source, SharedMariaDb databases) : I
         }
     }
 
-    /// <summary>The installation protects a small database of its own on that server, too.</summary>
+    /// <summary>Creates a small database on that server, and adds it to the installation's sources.</summary>
     internal static async Task AddDatabaseAsync(Stage stage, SqlServer server, CancellationToken cancellationToken)
     {
         var schema = await server.CreateSchemaAsync(cancellationToken: cancellationToken);

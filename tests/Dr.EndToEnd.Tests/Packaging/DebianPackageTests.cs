@@ -27,7 +27,7 @@ public sealed class DebianPackageTests(SharedLab labs)
     private static CancellationToken Stop => TestContext.Current.CancellationToken;
 
     [Fact]
-    public async Task It_makes_and_proves_a_backup_under_systemd_and_neither_an_upgrade_nor_a_purge_loses_anything()
+    public async Task The_package_backs_up_and_proves_under_systemd_and_an_upgrade_or_purge_loses_nothing()
     {
         await BuiltRelease.BuildAsync(Stop);
         var lab = await labs.GetAsync();

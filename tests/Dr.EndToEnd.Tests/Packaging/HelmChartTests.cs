@@ -127,7 +127,7 @@ public sealed class HelmChartTests : IAsyncDisposable
     private async Task HelmAsync(params string[] arguments)
     {
         var helm = Path.Combine(Lab.Root, "eng/conda-tool.sh");
-        // why: the first call downloads Helm, and the lab's network has no way out
+        // why: the first call downloads Helm, and the lab's network has no internet access
         (await StockTools.RunAsync(helm, ["helm", "version"], cancellationToken: Stop)).Succeeded();
         await _site.LabAsync([
             "exec",

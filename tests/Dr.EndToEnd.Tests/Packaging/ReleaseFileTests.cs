@@ -3,7 +3,7 @@ using Dr.Testing.Servers;
 
 namespace Dr.EndToEnd.Tests.Packaging;
 
-/// <summary>What stock tools say about the files of a release.</summary>
+/// <summary>Checks the files of a release with stock tools.</summary>
 [Slow]
 public sealed class ReleaseFileTests
 {

@@ -4,8 +4,8 @@ using Dr.Testing.Servers;
 namespace Dr.EndToEnd.Tests.Kit.Runbooks;
 
 /// <summary>
-/// Where the engineer of a runbook sits: the stage's folder, with the files that the page names in it, and a path on which both
-/// programs and the stock tools are found by their plain names.
+/// The working environment for a runbook: the stage's folder with the files that the page names, and a PATH that has both programs and the
+/// stock tools.
 /// </summary>
 internal sealed class Desk
 {
@@ -31,17 +31,17 @@ internal sealed class Desk
         {
             ["PATH"] = $"{Programs}:{System.Environment.GetEnvironmentVariable("PATH")}",
             ["ETCDCTL_API"] = "3",
-            // why: a proxy of this machine cannot be reached from where the servers are
+            // why: this machine's proxy is unreachable from the servers' network
             ["NO_PROXY"] = "*",
             ["no_proxy"] = "*",
         };
 
-    /// <summary>The pages themselves.</summary>
+    /// <summary>The folder with the runbooks.</summary>
     public static string Pages { get; } = PagesFolder();
 
     private string Programs => _stage.File("bin");
 
-    /// <summary>A program by the name that a page uses, with words of its own before those of the page.</summary>
+    /// <summary>Adds a command under the name that a page uses. Its own arguments come before those of the page.</summary>
     public void Put(string name, params IEnumerable<string> command)
     {
         var path = Path.Combine(Programs, name);
@@ -49,18 +49,18 @@ internal sealed class Desk
         File.SetUnixFileMode(path, Executable);
     }
 
-    /// <summary>The newest point has been restored and compared already.</summary>
+    /// <summary>Marks the newest point as proven.</summary>
     public Task ProveAsync(CancellationToken cancellationToken) => LastNight.ProveAsync(_stage, cancellationToken);
 
-    /// <summary>Stock kubectl, which asks nobody but the server.</summary>
+    /// <summary>Adds stock kubectl, which contacts only the API server.</summary>
     public void PutKubectl() => Put("kubectl", StockTools.Kubectl, $"--cache-dir={_stage.File("kubectl-cache")}");
 
-    /// <summary>What talks to machines begins inside of the lab's network.</summary>
+    /// <summary>Makes the commands that contact machines run inside the lab's network.</summary>
     public void MoveInto(Lab lab)
     {
         _stage.Environment["XDG_RUNTIME_DIR"] = lab.RuntimeFolder;
         Write("ssh.config", $"UserKnownHostsFile {lab.KnownHosts}", $"IdentityFile {lab.IdentityFile}");
-        // why: by their paths, or they would find themselves on this path, for ever
+        // why: with absolute paths, or the wrappers would find themselves on the PATH and recurse forever
         Put("ssh", lab.Inside("/usr/bin/ssh", "-F", _stage.File("ssh.config")));
         Put("curl", lab.Inside("/usr/bin/curl"));
         Put("dr-restore", lab.Inside(ProgramCall.Restore));
@@ -72,7 +72,7 @@ internal sealed class Desk
         );
     }
 
-    /// <summary>MariaDB's own client, and the file that tells it where the new server is.</summary>
+    /// <summary>Adds the MariaDB client, and an option file that points to the new server.</summary>
     public void PutMariaDb(SqlServer server, string file)
     {
         Put("mariadb", StockTools.MariaDb("mariadb"));

@@ -8,9 +8,8 @@ using Dr.Stores;
 namespace Dr.EndToEnd.Tests.Kit.Runbooks;
 
 /// <summary>
-/// What the night before a disaster leaves: the newest point is proven. Signed here without the minutes that a proof takes; how points
-/// are proven, and what keeps one from it, other tests show. Where it is proven already nothing is written, so that a store may be
-/// mounted for reading alone by then.
+/// Simulates the night before a disaster, which leaves the newest point proven. The proof is only signed here, because a real one takes
+/// minutes; other tests cover real proofs. If the point is already proven, nothing is written, so the store may be mounted read-only.
 /// </summary>
 internal static class LastNight
 {

@@ -4,15 +4,15 @@ using Dr.Testing.Runbooks;
 namespace Dr.EndToEnd.Tests.Kit.Runbooks;
 
 /// <summary>
-/// Types the commands of a page, in order, into one bash, as whoever follows it does: variables and folders stay from one to the
-/// next. Fails at the first that ends otherwise than the page says, or does not print what stands below it.
+/// Runs the commands of a page in order in one bash, as a reader would, so variables and the working directory carry over. Fails at the
+/// first command whose exit code or output differs from the page.
 /// </summary>
 internal static class PageRun
 {
-    /// <param name="page">Its name without <c>.md</c>.</param>
-    /// <param name="desk">Where it is followed.</param>
-    /// <param name="cancellationToken">Ends it.</param>
-    /// <param name="without">Headings of third level whose commands another test executes, or this one on another scene.</param>
+    /// <param name="page">The page's name without <c>.md</c>.</param>
+    /// <param name="desk">The environment to run it in.</param>
+    /// <param name="cancellationToken">Cancels the operation.</param>
+    /// <param name="without">Third-level headings to skip, because another test or scenario runs their commands.</param>
     public static async Task FollowAsync(
         string page,
         Desk desk,
@@ -27,7 +27,7 @@ internal static class PageRun
         await FollowAsync(page, steps, desk, cancellationToken);
     }
 
-    /// <summary>Only what stands under one heading of third level.</summary>
+    /// <summary>Runs only the commands under one third-level heading.</summary>
     public static Task FollowPartAsync(string page, string part, Desk desk, CancellationToken cancellationToken)
     {
         var read = RunbookPage.Read(Path.Combine(Desk.Pages, $"{page}.md"));

@@ -27,17 +27,17 @@ internal sealed class PageShell : IDisposable
         }
 
         _bash = Process.Start(start) ?? throw new InvalidOperationException("bash did not start");
-        // why: whatever a block does with its own output, these answers reach us
+        // why: the test receives these replies even if a block redirects its own output
         _bash.StandardInput.WriteLine("exec 9>&1; trap 'echo $? >&9' EXIT");
         _bash.StandardInput.WriteLine("set -o pipefail");
     }
 
-    /// <summary>Exit code and all that was printed, errors and progress too.</summary>
+    /// <summary>Returns the exit code and all output, including errors and progress.</summary>
     public async Task<(int Code, string Output)> TypeAsync(RunbookStep step, CancellationToken cancellationToken)
     {
         var block = _folder.File(string.Create(CultureInfo.InvariantCulture, $"{++_blocks}"));
         await File.WriteAllTextAsync(block, step.Script + "\n", cancellationToken);
-        // why: a failure that the page announces must not end the shell; any other does, and its trap tells the code
+        // why: a failure that the page expects must not end the shell; any other failure does, and the trap reports its code
         var strict = step.ExitCode == 0 ? "set -e" : "set +e";
         await _bash.StandardInput.WriteLineAsync(
             $"{strict}; source '{block}' >'{block}.out' 2>&1 </dev/null; echo $? >&9"

@@ -5,8 +5,8 @@ using Dr.Testing.Servers;
 namespace Dr.EndToEnd.Tests.Kit.Runbooks;
 
 /// <summary>
-/// What a machine of Rancher's has: a container in the machine's own network, and the authority that it mounts. In the place of Rancher
-/// itself stands a program that answers <c>/ping</c> as it does, where the authority is there.
+/// A Rancher machine: a container on the machine's network, and the CA that it mounts. A stub replaces Rancher, and answers <c>/ping</c> if
+/// the CA is present.
 /// </summary>
 internal sealed class RancherContainer(Lab lab) : IAsyncDisposable
 {
@@ -29,7 +29,7 @@ internal sealed class RancherContainer(Lab lab) : IAsyncDisposable
     private NamedContainer? _container;
     private LabDocker? _docker;
 
-    /// <summary>As the engine knows it, which other tests use too.</summary>
+    /// <summary>The container's name in the Docker engine, which other tests also use.</summary>
     private static string Name => $"rancher-server-{Environment.ProcessId}";
 
     public string NewAddress => Lab.Address(New);
@@ -46,7 +46,7 @@ internal sealed class RancherContainer(Lab lab) : IAsyncDisposable
     public string[] Inventory =>
         [
             $"cluster: {Stage.Cluster}",
-            // why: five machines share one disk, and a busy one is no reason to refuse them
+            // why: five machines share one disk, and must not be refused because it is busy
             "hardware: poc",
             "hosts:",
             $"  - {{name: rancher-1, kind: ssh, address: {NewAddress}, roles: [rancher], ssh: {Access(New)}}}",
@@ -58,7 +58,7 @@ internal sealed class RancherContainer(Lab lab) : IAsyncDisposable
             "    ready: http://{address}:8080/ping",
         ];
 
-    /// <summary>The old one, which works.</summary>
+    /// <summary>Starts the old, working instance.</summary>
     public async Task StartAsync(CancellationToken cancellationToken)
     {
         using var authority = new MemoryStream(Encoding.UTF8.GetBytes("an authority of no value\n"));
@@ -67,14 +67,14 @@ internal sealed class RancherContainer(Lab lab) : IAsyncDisposable
         (await StockTools.RunAsync("docker", ["start", Name], cancellationToken: cancellationToken)).Succeeded();
     }
 
-    /// <summary>Whether it runs, and the digest of its authority.</summary>
+    /// <summary>Whether it runs, and the digest of its CA.</summary>
     public async Task<string> PortraitAsync(bool ofNew, CancellationToken cancellationToken)
     {
         var digest = await ShellAsync(ofNew ? New : Old, $"sha256sum {Authority}", cancellationToken);
         return $"running: {await _container!.InspectAsync("{{.State.Running}}", cancellationToken)}, {digest}";
     }
 
-    /// <summary>Nothing is left of the old machine's; the new one has Docker and a container that was never started.</summary>
+    /// <summary>Removes everything from the old machine. The new one has Docker and a container that was never started.</summary>
     public async Task LoseAsync(CancellationToken cancellationToken)
     {
         await _container!.DisposeAsync();
@@ -110,7 +110,7 @@ internal sealed class RancherContainer(Lab lab) : IAsyncDisposable
                 "--network=none",
                 $"--volume={lab.Disk(node)}{Folder}:{Mounted}",
             ],
-            // why: the engine is not the machine's own, so that `--network=host` would be another network
+            // why: the engine runs outside the machine, so `--network=host` would be another network
             $"exec nsenter --target={lab.FirstProcess(node)} --net perl -e '{Server.Replace("'", "'\\''", StringComparison.Ordinal)}'",
             cancellationToken
         );
