@@ -237,7 +237,7 @@ public sealed class ContinuousEtcdTests
     }
 
     [Fact]
-    public async Task A_newer_point_without_etcd_is_passed_over_with_a_warning()
+    public async Task A_newer_point_without_etcd_is_skipped_with_a_warning()
     {
         await using var etcd = await StartAsync(1);
         await using var lab = Lab(etcd);

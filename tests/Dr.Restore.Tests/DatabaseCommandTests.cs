@@ -52,7 +52,7 @@ public sealed class DatabaseCommandTests(SharedMariaDb mariaDb) : IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_plan_says_what_is_made_and_what_the_inventory_has_no_place_for()
+    public async Task A_plan_lists_what_is_created_and_what_the_inventory_has_no_target_for()
     {
         var text = await RunAsync("plan", "latest", "--inventory", "hosts.yaml");
         var json = (await RunAsync("plan", "latest", "--inventory", "hosts.yaml", "--json")).Json;
@@ -70,7 +70,7 @@ public sealed class DatabaseCommandTests(SharedMariaDb mariaDb) : IAsyncLifetime
     }
 
     [Fact]
-    public async Task The_diagram_of_a_plan_has_every_step_and_nothing_before_it_that_Mermaid_would_refuse()
+    public async Task The_diagram_of_a_plan_has_every_step_and_no_preamble_that_Mermaid_would_reject()
     {
         string[] plan = ["plan", "latest", "--inventory", "hosts.yaml"];
         var steps = (await RunAsync([.. plan, "--json"])).Json["steps"]!.AsArray();
@@ -84,7 +84,7 @@ public sealed class DatabaseCommandTests(SharedMariaDb mariaDb) : IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_plan_says_whose_point_it_is_where_the_inventory_names_another_cluster()
+    public async Task A_plan_names_the_cluster_of_the_point_if_the_inventory_names_another()
     {
         var inventory = await File.ReadAllTextAsync(_lab.PathOf("hosts.yaml"), Cancellation);
         _lab.Write("other.yaml", inventory.Replace("production", "prod", StringComparison.Ordinal));
@@ -105,7 +105,7 @@ public sealed class DatabaseCommandTests(SharedMariaDb mariaDb) : IAsyncLifetime
     [Theory]
     [InlineData("--only", "etcd")]
     [InlineData("--only", "etcd,mysql")]
-    public async Task A_part_that_has_no_place_cannot_be_asked_for(params string[] only)
+    public async Task Requesting_a_part_that_has_no_target_in_the_inventory_fails(params string[] only)
     {
         var run = await RunAsync(["run", "latest", "--inventory", "hosts.yaml", "--yes", .. only]);
 
@@ -114,7 +114,7 @@ public sealed class DatabaseCommandTests(SharedMariaDb mariaDb) : IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_run_restores_the_database_and_tells_what_it_saw()
+    public async Task A_run_restores_the_database_and_reports_the_result()
     {
         var run = await RunAsync("run", "latest", "--inventory", "hosts.yaml", "--yes", "--only", "mysql");
 
@@ -128,7 +128,7 @@ public sealed class DatabaseCommandTests(SharedMariaDb mariaDb) : IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_preflight_tells_the_servers_figures()
+    public async Task A_preflight_reports_the_figures_of_the_server()
     {
         var run = await RunAsync("preflight", "--inventory", "hosts.yaml", "--point", "latest");
 
@@ -138,7 +138,7 @@ public sealed class DatabaseCommandTests(SharedMariaDb mariaDb) : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Show_tells_the_database_of_a_point()
+    public async Task Show_prints_the_database_of_a_point()
     {
         var run = await RunAsync("show", "latest");
 

@@ -7,7 +7,7 @@ using Dr.Testing.Servers;
 
 namespace Dr.Restore.Tests;
 
-/// <summary>What a person does wrong, and what the program says to it.</summary>
+/// <summary>User errors, and how the program reports them.</summary>
 public sealed class MistakeTests : IDisposable
 {
     private readonly ProgramLab _lab = new("restore-mistakes");
@@ -15,7 +15,7 @@ public sealed class MistakeTests : IDisposable
     private static BytesSource Source => new("etcd", ("etcd/snapshot.db", [1, 2, 3]));
 
     [Fact]
-    public async Task A_mistyped_command_names_the_one_that_was_meant()
+    public async Task A_mistyped_command_suggests_the_intended_one()
     {
         var run = await RunAsync("lst");
 
@@ -43,7 +43,7 @@ public sealed class MistakeTests : IDisposable
     [InlineData("fetch", "latest")]
     [InlineData("verify", "latest", "--depth", "proven")]
     [InlineData("run", "latest", "--inventory", "hosts.yaml", "--only", "etcd,vitess")]
-    public async Task A_command_line_that_cannot_be_understood_attempts_nothing(params string[] arguments)
+    public async Task An_invalid_command_line_runs_nothing(params string[] arguments)
     {
         var run = await RunAsync(arguments);
 
@@ -54,7 +54,7 @@ public sealed class MistakeTests : IDisposable
     }
 
     [Fact]
-    public async Task A_missing_configuration_says_where_it_was_looked_for()
+    public async Task A_missing_configuration_reports_the_paths_that_were_searched()
     {
         var run = await RunAsync("list", "--config", "elsewhere.yaml");
 
@@ -63,7 +63,7 @@ public sealed class MistakeTests : IDisposable
     }
 
     [Fact]
-    public async Task Without_any_configuration_the_hint_has_the_few_lines_that_a_restore_needs()
+    public async Task Without_a_configuration_the_hint_shows_the_minimal_one_for_a_restore()
     {
         File.Delete(_lab.PathOf("dr.yaml"));
         var page = await File.ReadAllTextAsync(Path.Combine(Lab.Root, "runbooks", "README.md"));
@@ -75,9 +75,9 @@ public sealed class MistakeTests : IDisposable
     }
 
     [Fact]
-    public async Task Whoever_waits_for_a_store_that_refuses_is_told_so()
+    public async Task Waiting_for_a_store_that_refuses_connections_is_reported()
     {
-        // why: the library of the store takes its credentials from there
+        // why: the store's SDK reads its credentials from the process environment
         Environment.SetEnvironmentVariable("AWS_ACCESS_KEY_ID", "test");
         Environment.SetEnvironmentVariable("AWS_SECRET_ACCESS_KEY", "test");
         _lab.Reconfigure(
@@ -99,7 +99,7 @@ public sealed class MistakeTests : IDisposable
     }
 
     [Fact]
-    public async Task All_mistakes_of_a_configuration_are_told_at_once_with_their_lines()
+    public async Task All_configuration_errors_are_reported_together_with_their_line_numbers()
     {
         _lab.Reconfigure("endpoints:", "endpoint:");
         _lab.Reconfigure("directory:", "folder:");
@@ -120,7 +120,7 @@ public sealed class MistakeTests : IDisposable
     [InlineData(10, "latest-proven")]
     [InlineData(10, "20261122T020000Z-7f3a9c")]
     [InlineData(2, "yesterday")]
-    public async Task A_point_that_is_not_there_has_its_own_exit_code(int code, string point)
+    public async Task A_missing_point_has_its_own_exit_code(int code, string point)
     {
         var run = await RunAsync("show", point);
 
@@ -129,7 +129,7 @@ public sealed class MistakeTests : IDisposable
     }
 
     [Fact]
-    public async Task Several_clusters_want_one_to_be_named()
+    public async Task With_several_clusters_one_must_be_selected()
     {
         _lab.Reconfigure("clusters:\n", "clusters:\n  - name: staging\n");
 
@@ -143,7 +143,7 @@ public sealed class MistakeTests : IDisposable
     }
 
     [Fact]
-    public async Task A_point_of_another_cluster_than_the_inventory_names_is_found_once_that_is_named()
+    public async Task A_point_of_a_cluster_other_than_the_inventory_s_gives_a_hint_to_select_that_cluster()
     {
         var point = await _lab.Points.PointAsync(Source);
         _lab.Reconfigure("clusters:\n", "clusters:\n  - name: staging\n");
@@ -157,7 +157,7 @@ public sealed class MistakeTests : IDisposable
     }
 
     [Fact]
-    public async Task An_identity_that_others_can_read_is_refused_with_the_command_that_mends_it()
+    public async Task An_identity_that_others_can_read_is_refused_with_the_command_that_fixes_it()
     {
         await _lab.Points.PointAsync(Source);
         File.SetUnixFileMode(_lab.PathOf("identity.age"), (UnixFileMode)0x1A4); // 0644
@@ -188,7 +188,7 @@ public sealed class MistakeTests : IDisposable
     }
 
     [Fact]
-    public async Task A_point_that_nobody_trusted_signed_is_damage()
+    public async Task A_point_without_a_trusted_signature_is_reported_as_damaged()
     {
         var point = await _lab.Points.PointAsync(Source);
         using var other = SigningKey.New(new SystemRandomSource());
@@ -203,7 +203,7 @@ public sealed class MistakeTests : IDisposable
     }
 
     [Fact]
-    public async Task A_run_without_a_terminal_and_without_yes_is_refused_before_anything_is_looked_at()
+    public async Task A_run_without_a_terminal_and_without_yes_is_refused_before_any_check()
     {
         var run = await RunAsync("run", "latest", "--inventory", "hosts.yaml");
 
@@ -213,7 +213,7 @@ public sealed class MistakeTests : IDisposable
     }
 
     [Fact]
-    public async Task A_resume_of_what_another_machine_began_to_load_into_a_database_alone_leads_to_a_new_run()
+    public async Task Resume_of_a_database_only_run_from_another_machine_suggests_a_new_run()
     {
         _lab.Write("new-database.yaml", "cluster: production\nmysql: {host: 127.0.0.1, user: root}\n");
 
@@ -227,7 +227,7 @@ public sealed class MistakeTests : IDisposable
     [Theory]
     [InlineData("run", "--inventory", "hosts.yaml", "--yes")]
     [InlineData("run", "latest", "--from-file", "snapshot.db", "--inventory", "hosts.yaml", "--yes")]
-    public async Task A_restore_has_one_origin(params string[] arguments)
+    public async Task A_restore_requires_exactly_one_origin(params string[] arguments)
     {
         _lab.Write("hosts.yaml", Inventory);
 
@@ -241,7 +241,7 @@ public sealed class MistakeTests : IDisposable
     [InlineData("show", "latest")]
     [InlineData("lst")]
     [InlineData("list", "--config", "elsewhere.yaml")]
-    public async Task Asked_for_json_an_error_is_a_document_too(params string[] arguments)
+    public async Task With_json_an_error_is_printed_as_a_JSON_document(params string[] arguments)
     {
         var run = await RunAsync([.. arguments, "--json"]);
 
@@ -252,7 +252,7 @@ public sealed class MistakeTests : IDisposable
     }
 
     [Fact]
-    public async Task A_preflight_measures_the_machines_where_no_etcd_is_restored_too()
+    public async Task A_preflight_measures_the_machines_even_if_no_etcd_is_restored()
     {
         _lab.Clock = TimeProvider.System;
         _lab.Write("hosts.yaml", Inventory + "keys:\n  bundles: {control-plane: [host-1]}\n");

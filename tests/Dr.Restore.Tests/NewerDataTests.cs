@@ -8,7 +8,7 @@ public sealed class NewerDataTests
     private static CancellationToken Cancellation => TestContext.Current.CancellationToken;
 
     [Fact]
-    public async Task The_plan_names_newer_points_and_changes_or_says_that_nothing_was_compared()
+    public async Task The_plan_names_newer_points_and_changes_or_reports_that_nothing_was_compared()
     {
         await using var etcd = await EtcdCluster.StartAsync(new() { Members = 1 }, Cancellation);
         await using var fixture = new FollowLab($"etcd: {{endpoints: [{etcd.Endpoints[0]}]}}");

@@ -18,7 +18,7 @@ public sealed class PointCommandTests : IDisposable
     private BytesSource Source => new("etcd", (Snapshot, _content), ("etcd/v2-keys.json", [7]));
 
     [Fact]
-    public async Task List_shows_the_newest_first_and_what_is_known_of_each()
+    public async Task List_shows_the_newest_point_first_and_the_state_of_each()
     {
         var old = await _lab.Points.PointAsync(Source);
         _lab.Points.Clock.Advance(TimeSpan.FromHours(3));
@@ -89,7 +89,7 @@ public sealed class PointCommandTests : IDisposable
     }
 
     [Fact]
-    public async Task List_says_keys_only_of_a_point_that_holds_some()
+    public async Task List_shows_keys_only_for_a_point_that_contains_keys()
     {
         await _lab.Points.PointAsync(Source, new BytesSource("keys", ("keys/pki.tar", [1])));
         _lab.Points.Clock.Advance(TimeSpan.FromHours(1));
@@ -102,7 +102,7 @@ public sealed class PointCommandTests : IDisposable
     }
 
     [Fact]
-    public async Task A_narrow_terminal_leaves_ids_whole()
+    public async Task A_narrow_terminal_does_not_truncate_ids()
     {
         var warning = new Finding(Severity.Warning, "etcd.member-down", "etcd-5", "does not answer");
         var point = await _lab.Points.PointAsync(Source.Finding(warning));
@@ -115,7 +115,7 @@ public sealed class PointCommandTests : IDisposable
     }
 
     [Fact]
-    public async Task List_tells_the_age_of_a_point_also_behind_one_from_the_future()
+    public async Task List_shows_the_age_of_a_point_even_after_one_dated_in_the_future()
     {
         var now = _lab.Points.Clock.GetUtcNow();
         _lab.Points.Clock.AdjustTime(now.AddYears(1));
@@ -128,7 +128,7 @@ public sealed class PointCommandTests : IDisposable
     }
 
     [Fact]
-    public async Task An_empty_store_has_no_points_and_that_is_no_error()
+    public async Task Listing_an_empty_store_succeeds()
     {
         var run = await RunAsync("list");
 
@@ -138,7 +138,7 @@ public sealed class PointCommandTests : IDisposable
     }
 
     [Fact]
-    public async Task Show_tells_objects_positions_proofs_and_what_was_left_out()
+    public async Task Show_prints_objects_positions_proofs_and_omissions()
     {
         var point = await _lab.Points.PointAsync(Source);
 
@@ -175,12 +175,12 @@ public sealed class PointCommandTests : IDisposable
     }
 
     [Fact]
-    public async Task Nobody_who_restores_waits_for_the_bandwidth_that_bounds_the_service()
+    public async Task The_bandwidth_limit_of_the_service_does_not_apply_to_restores()
     {
         await _lab.Points.PointAsync(Source);
         _lab.Reconfigure("  prefix: dr", "  prefix: dr\n  bandwidth: 1MiB");
 
-        // time stands still here, so whoever waited would wait for ever
+        // the clock is frozen here, so any wait would last forever
         var run = await RunAsync("fetch", "latest", "--to", "out").WaitAsync(Waiting.Patience);
 
         Assert.Equal(0, run.ExitCode);
@@ -247,7 +247,7 @@ public sealed class PointCommandTests : IDisposable
     [InlineData(true, null, "\e[1m", true)]
     [InlineData(true, "NO_COLOR", "\e[31m", false)]
     [InlineData(true, "TERM", "\e", false)]
-    public async Task Colours_are_for_terminals_that_want_them(
+    public async Task Colours_are_used_only_on_terminals_that_allow_them(
         bool terminal,
         string? variable,
         string code,
@@ -268,7 +268,7 @@ public sealed class PointCommandTests : IDisposable
     }
 
     [Fact]
-    public async Task Progress_is_lines_on_stderr_that_can_be_followed_and_quiet_is_silent()
+    public async Task Progress_is_printed_as_lines_on_stderr_and_quiet_suppresses_it()
     {
         await _lab.Points.PointAsync(Source);
 

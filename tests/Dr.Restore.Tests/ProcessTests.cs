@@ -7,10 +7,10 @@ using Dr.Testing.Servers;
 
 namespace Dr.Restore.Tests;
 
-/// <summary>What only a process of its own can show: signals, its limits, and completion as a shell asks for it.</summary>
+/// <summary>Behaviour that needs a separate process: signals, resource limits, and shell completion.</summary>
 public sealed class ProcessTests : IDisposable
 {
-    // why: a terminal that is gone refuses every word, which no pipe does
+    // why: every write to a closed terminal fails, which a pipe cannot simulate
     private const string ClosingTerminal = """
         import os, pty, sys
         program, terminal = pty.fork()
@@ -43,7 +43,7 @@ public sealed class ProcessTests : IDisposable
     }
 
     [Fact]
-    public async Task A_terminal_that_closes_ends_a_command_as_cleanly()
+    public async Task A_closed_terminal_ends_a_command_cleanly()
     {
         using var silent = SilentStore();
         using var process = Start(StockTools.Python, "-c", ClosingTerminal, s_program, "verify", "latest", "--json");
@@ -65,12 +65,12 @@ public sealed class ProcessTests : IDisposable
         var limits = await File.ReadAllTextAsync($"/proc/{process.Id}/limits");
         process.Kill();
 
-        // some machines allow nothing at all
+        // some machines have a limit of zero
         Assert.Matches("(?m)^Max core file size +[01] +[01] ", limits);
     }
 
     [Fact]
-    public async Task A_result_that_could_not_be_written_is_no_success()
+    public async Task A_command_fails_if_its_result_cannot_be_written()
     {
         using var process = Start("/bin/sh", "-c", "exec \"$0\" list --json >/dev/full", s_program);
         var error = await process.StandardError.ReadToEndAsync();
@@ -86,11 +86,11 @@ public sealed class ProcessTests : IDisposable
     [InlineData("dr-restore verify latest --depth op", "opened")]
     [InlineData("dr-restore list --cluster pro", "production")]
     [InlineData("dr-restore show la", "latest-proven")]
-    public async Task A_shell_is_told_what_can_follow(string typed, string expected) =>
+    public async Task Completion_suggests_what_can_follow(string typed, string expected) =>
         Assert.Contains(expected, await SuggestAsync(typed));
 
     [Fact]
-    public async Task A_shell_is_told_the_ids_of_points_in_a_store_of_files()
+    public async Task Completion_suggests_the_point_ids_of_a_file_store()
     {
         var point = await _lab.Points.PointAsync(new BytesSource("etcd", ("etcd/snapshot.db", [1])));
 
@@ -101,7 +101,7 @@ public sealed class ProcessTests : IDisposable
     [InlineData("bash", "bash", "-n")]
     [InlineData("zsh", "grep", "compdef")]
     [InlineData("fish", "grep", "complete -f -c dr-restore")]
-    public async Task The_scripts_for_shells_can_be_read_by_them(string shell, string tool, string argument)
+    public async Task The_completion_scripts_are_valid_in_their_shells(string shell, string tool, string argument)
     {
         var run = await _lab.RunAsync(RestoreProgram.RunAsync, "completion", shell);
         _lab.Write("script", run.Out);
@@ -111,7 +111,7 @@ public sealed class ProcessTests : IDisposable
 
     public void Dispose() => _lab.Dispose();
 
-    /// <summary>A store that never answers, so that a command which asks it lives until somebody ends it.</summary>
+    /// <summary>A store that never responds, so that a command which queries it runs until it is stopped.</summary>
     private TcpListener SilentStore()
     {
         var silent = new TcpListener(IPAddress.Loopback, 0);
