@@ -1,6 +1,8 @@
 namespace Dr.Histories;
 
-/// <summary>The commands of Dr that change no source. A fault may make any of them fail, so the invariants judge only their effects.</summary>
+/// <summary>
+/// The commands of Dr that change no source. A fault may make any of them fail, so the invariants check only their effects.
+/// </summary>
 internal static class Jobs
 {
     public static IReadOnlyList<Operation> All { get; } =

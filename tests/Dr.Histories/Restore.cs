@@ -3,7 +3,7 @@ using System.Text.RegularExpressions;
 
 namespace Dr.Histories;
 
-/// <summary>One restore, judged by invariants 1 to 3.</summary>
+/// <summary>One restore, checked against invariants 1 to 3.</summary>
 /// <param name="items">Its target. The first one determines the source.</param>
 internal sealed partial class Restore(Site site, string arguments, Item[] items)
 {

@@ -1,6 +1,6 @@
 namespace Dr.Histories;
 
-/// <summary>The scopes of a restore. <see cref="Restore"/> chooses the store, point and moment, and judges the result.</summary>
+/// <summary>The scopes of a restore. <see cref="Restore"/> chooses the store, point and moment, and checks the result.</summary>
 internal static class Restores
 {
     private const string Etcd = "--only etcd --accept host.disk-slow,host.disk-narrow,host.disk-small";
