@@ -1,4 +1,4 @@
-// What stands out too little from what is behind it. WCAG 2.2 AA asks 4.5 for text, 3 for large letters and drawings.
+// Finds elements with too little contrast. WCAG 2.2 AA requires 4.5 for text, 3 for large text and graphics.
 () => {
   const canvas = document.createElement("canvas").getContext("2d", { willReadFrequently: true });
   const seen = (ground, color = ground, opacity = 1) => {
@@ -41,11 +41,11 @@
     judge(text, wanted, contrast(element.closest("svg") ? style.fill : style.color, behind(element)));
   }
 
-  // The lines of a grid and the ground below a curve only lead the eye.
+  // Grid lines and the area below a curve are decorative.
   const drawn = "svg :is(circle, line, path, polygon, polyline, rect):not(.grid, .trend polygon)";
   for (const shape of document.querySelectorAll(drawn)) {
     const style = getComputedStyle(shape);
-    // A sign is drawn on the shape before it, where that is filled.
+    // A symbol is drawn on the preceding shape, if that is filled.
     const before = shape.previousElementSibling;
     const under = before?.matches("circle, path, rect") ? getComputedStyle(before).fill : "none";
     const ground = under === "none" ? behind(shape) : under;
@@ -60,7 +60,7 @@
     judge(`the bar of ${bar.className}`, 3, contrast(color, behind(bar.parentElement), style.opacity));
   }
 
-  // What the style sheet itself writes above the page: that it is old.
+  // The stale-page notice that the style sheet adds above the page.
   const banner = getComputedStyle(document.body, "::before");
   if (banner.content.includes('"')) {
     judge(banner.content, 4.5, contrast(banner.color, banner.backgroundColor));

@@ -1,4 +1,4 @@
-// Called after each press of Tab: "on" while there is more, nothing when all had its turn, else what is wrong.
+// Called after each press of Tab: returns "on" while controls remain, nothing when all were visited, otherwise the error.
 () => {
   const usable = [...document.querySelectorAll("a[href], button, input:not([type=hidden]), [tabindex]")];
   const turns = (window.turns ??= []);
@@ -17,7 +17,7 @@
     return `nobody sees that it is the turn of ${name(here)}`;
   }
   if (before) {
-    // What is broken into several lines ends with the last one.
+    // An element that wraps over several lines ends with its last line.
     const [end, start] = [[...before.getClientRects()].at(-1), here.getClientRects()[0]];
     const isBelow = start.top >= end.bottom - 1;
     const isBeside = start.left >= end.right - 1;
