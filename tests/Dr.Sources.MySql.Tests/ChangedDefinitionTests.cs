@@ -7,7 +7,7 @@ using Dr.Testing.Servers;
 
 namespace Dr.Sources.MySql.Tests;
 
-/// <summary>Whoever changes a definition during a dump waits for it, or the dump says so and ends.</summary>
+/// <summary>During a dump, a DDL statement waits, or the dump detects it and fails.</summary>
 [Collection(nameof(DumpCollection))]
 public sealed class ChangedDefinitionTests(SharedMariaDb mariaDb, SharedMySql mySql) : IDisposable
 {
@@ -15,7 +15,7 @@ public sealed class ChangedDefinitionTests(SharedMariaDb mariaDb, SharedMySql my
 
     private static CancellationToken Stop => TestContext.Current.CancellationToken;
 
-    // A table that is changed before it was read is refused by the server itself.
+    // The server itself rejects the read of a table that was altered before it was read.
     [Theory]
     [InlineData(false, "ALTER TABLE {0}.a ADD COLUMN w INT", "`a` was changed|1412")]
     [InlineData(false, "CREATE TABLE {0}.c (id INT)", "`c` was created")]
@@ -26,12 +26,12 @@ public sealed class ChangedDefinitionTests(SharedMariaDb mariaDb, SharedMySql my
     [InlineData(true, "TRUNCATE TABLE {0}.b", "1412", Traits = [Tier.Name, Tier.Slow])]
     [InlineData(true, "DROP TABLE {0}.b", "1146", Traits = [Tier.Name, Tier.Slow])]
     [InlineData(true, "RENAME TABLE {0}.b TO {0}.c", "1146", Traits = [Tier.Name, Tier.Slow])]
-    public async Task A_change_of_definitions_during_the_dump_is_found(bool isMySql, string change, string told)
+    public async Task A_definition_change_during_the_dump_is_detected(bool isMySql, string change, string told)
     {
         var server = await ServerAsync(isMySql);
         var schema = await server.CreateSchemaAsync("", Stop);
         await server.ExecuteAsync($"{OneMoment.Accounts}; CREATE VIEW seen AS SELECT 1", schema, Stop);
-        // why: who has BACKUP_ADMIN keeps changes waiting
+        // why: an account with BACKUP_ADMIN would block the change
         string[] rights = ["SELECT, SHOW VIEW, TRIGGER, EVENT, LOCK TABLES ON *.*"];
         var account = isMySql ? await server.CreateUserAsync($"changed_{schema}", rights, Stop) : server.Root;
         _lab.Standing = () =>
@@ -46,7 +46,7 @@ public sealed class ChangedDefinitionTests(SharedMariaDb mariaDb, SharedMySql my
     [Theory]
     [InlineData(false, "mysql.renames-hidden")]
     [InlineData(true, "mysql.no-instance-lock", Traits = [Tier.Name, Tier.Slow])]
-    public async Task Where_nobody_would_see_tables_exchange_their_names_the_point_says_so(bool isMySql, string code)
+    public async Task The_point_warns_if_the_account_cannot_detect_tables_that_swap_names(bool isMySql, string code)
     {
         var server = await ServerAsync(isMySql);
         var schema = await server.CreateSchemaAsync("", Stop);
@@ -66,7 +66,7 @@ public sealed class ChangedDefinitionTests(SharedMariaDb mariaDb, SharedMySql my
     [InlineData("table-locks", "LOCK TABLES", "TRUNCATE TABLE a")]
     [InlineData("table-locks", "LOCK TABLES", "DROP TABLE a")]
     [InlineData("table-locks", "LOCK TABLES", "RENAME TABLE a TO c")]
-    public async Task MySQL_lets_no_definition_change_during_the_dump(string strategy, string rights, string change)
+    public async Task MySQL_blocks_definition_changes_during_the_dump(string strategy, string rights, string change)
     {
         var server = await mySql.GetAsync();
         var schema = await server.CreateSchemaAsync("", Stop);
@@ -77,7 +77,7 @@ public sealed class ChangedDefinitionTests(SharedMariaDb mariaDb, SharedMySql my
         _lab.Standing = () =>
         {
             changing = server.ExecuteAsync(change, schema, Stop);
-            // why: readers keep a change of what they have read waiting too; nothing was read yet
+            // why: readers also block changes to tables that they have read, but nothing has been read yet
             return DumpLab.AwaitSessionAsync(server, $"db = '{schema}' AND state = 'Waiting for backup lock'");
         };
 
@@ -90,7 +90,7 @@ public sealed class ChangedDefinitionTests(SharedMariaDb mariaDb, SharedMySql my
     }
 
     [Fact, Slow]
-    public async Task A_definition_that_changes_before_MySQL_keeps_it_is_in_the_dump()
+    public async Task A_definition_change_before_MySQL_takes_the_lock_is_in_the_dump()
     {
         var server = await mySql.GetAsync();
         var schema = await server.CreateSchemaAsync("", Stop);
@@ -98,7 +98,7 @@ public sealed class ChangedDefinitionTests(SharedMariaDb mariaDb, SharedMySql my
         var changed = 0;
         _lab.Told = told =>
         {
-            // why then: all definitions were read, and nothing is locked yet
+            // why at this step: all definitions have been read, and nothing is locked yet
             if (
                 told is { Step: "mysql/snapshot", Kind: RunEventKind.Begun }
                 && Interlocked.Exchange(ref changed, 1) == 0
@@ -117,7 +117,7 @@ public sealed class ChangedDefinitionTests(SharedMariaDb mariaDb, SharedMySql my
     [Theory]
     [InlineData(false, "ALL ON *.*")]
     [InlineData(true, "SELECT, SHOW VIEW, TRIGGER, EVENT, RELOAD, PROCESS ON *.*", Traits = [Tier.Name, Tier.Slow])]
-    public async Task A_table_that_was_read_can_be_altered_before_the_dump_is_through(bool isMySql, string grant)
+    public async Task A_table_that_was_read_can_be_altered_before_the_dump_ends(bool isMySql, string grant)
     {
         var server = await ServerAsync(isMySql);
         var schema = await server.CreateSchemaAsync("", Stop);
@@ -133,7 +133,7 @@ public sealed class ChangedDefinitionTests(SharedMariaDb mariaDb, SharedMySql my
     }
 
     [Fact]
-    public async Task A_table_that_was_read_can_be_emptied_before_the_dump_is_through_and_its_rows_are_there()
+    public async Task A_table_that_was_read_can_be_truncated_before_the_dump_ends_and_its_rows_stay_in_the_dump()
     {
         var server = await mariaDb.GetAsync();
         var schema = await server.CreateSchemaAsync("", Stop);

@@ -6,7 +6,7 @@ using Dr.Testing.Servers;
 
 namespace Dr.Sources.MySql.Tests;
 
-/// <summary>Whoever disturbs a dump or ends it is told, and the server goes on.</summary>
+/// <summary>A dump that is disrupted or aborted reports it, and the server keeps running.</summary>
 [Collection(nameof(DumpCollection))]
 public sealed class DisturbedSnapshotTests(SharedMariaDb mariaDb) : IDisposable
 {
@@ -14,9 +14,9 @@ public sealed class DisturbedSnapshotTests(SharedMariaDb mariaDb) : IDisposable
 
     private static CancellationToken Stop => TestContext.Current.CancellationToken;
 
-    // As other backup programs do. MySQL lets whoever flushes tables wait for those that are locked, and whoever opens one of them for the flush.
+    // Other backup programs do this. In MySQL a flush waits for locked tables, and a session that opens one of them waits for the flush.
     [Fact, Slow]
-    public async Task Somebody_who_flushes_tables_meanwhile_waits_for_the_dump_and_not_the_dump_for_him()
+    public async Task A_concurrent_table_flush_waits_for_the_dump_and_does_not_block_it()
     {
         await using var server = await MySqlServer.StartAsync(cancellationToken: Stop);
         var schema = await server.CreateSchemaAsync("", Stop);
@@ -38,7 +38,7 @@ public sealed class DisturbedSnapshotTests(SharedMariaDb mariaDb) : IDisposable
     }
 
     [Fact]
-    public async Task A_connection_that_is_killed_is_replaced_by_another_of_the_same_snapshot()
+    public async Task A_killed_connection_is_replaced_by_another_of_the_same_snapshot()
     {
         var server = await mariaDb.GetAsync();
         var schema = await server.CreateSchemaAsync("", Stop);
@@ -69,7 +69,7 @@ public sealed class DisturbedSnapshotTests(SharedMariaDb mariaDb) : IDisposable
     }
 
     [Fact]
-    public async Task A_server_that_goes_away_is_a_clear_error()
+    public async Task A_lost_server_gives_a_clear_error()
     {
         var server = await mariaDb.GetAsync();
         var schema = await server.CreateSchemaAsync("", Stop);
@@ -84,7 +84,7 @@ public sealed class DisturbedSnapshotTests(SharedMariaDb mariaDb) : IDisposable
     }
 
     [Fact]
-    public async Task Tables_without_transactions_stand_still_until_they_are_read()
+    public async Task Non_transactional_tables_stay_locked_until_they_are_read()
     {
         var server = await mariaDb.GetAsync();
         var schema = await server.CreateSchemaAsync("", Stop);
@@ -109,7 +109,7 @@ public sealed class DisturbedSnapshotTests(SharedMariaDb mariaDb) : IDisposable
     }
 
     [Fact]
-    public async Task A_wrong_password_is_refused_and_told_nowhere()
+    public async Task A_wrong_password_is_rejected_and_never_printed()
     {
         var server = await mariaDb.GetAsync();
         var account = await server.CreateUserAsync("wrong", ["SELECT ON *.*"], Stop);

@@ -17,16 +17,16 @@ internal sealed class DumpLab : IDisposable, IProgress<RunEvent>
 {
     private readonly TestFolder _folder = TestFolder.Create("dump");
 
-    /// <summary>Called when an artifact is begun, while the others are being written.</summary>
+    /// <summary>Called when an artifact is started, while the others are being written.</summary>
     public Func<ArtifactName, Task> Begun { get; set; } = _ => Task.CompletedTask;
 
-    /// <summary>Called when the snapshot stands and nothing was read.</summary>
+    /// <summary>Called when the snapshot is established and nothing has been read.</summary>
     public Func<Task> Standing { get; set; } = () => Task.CompletedTask;
 
-    /// <summary>Called whenever something is to be stored, while whoever reads it is held up.</summary>
+    /// <summary>Called before each write to the store, while the reader is blocked.</summary>
     public Action Storing { get; set; } = () => { };
 
-    /// <summary>Called with every step, while that is held up.</summary>
+    /// <summary>Called for each step, while that step is blocked.</summary>
     public Action<RunEvent> Told { get; set; } = _ => { };
 
     public TimeProvider Clock { get; set; } = TimeProvider.System;
@@ -45,10 +45,10 @@ internal sealed class DumpLab : IDisposable, IProgress<RunEvent>
     public static Task<MySqlSession> OpenAsync(SqlServer server, SqlAccount? account = null) =>
         new MySqlDialer(Connection(server, account), _ => null).OpenAsync(TestContext.Current.CancellationToken);
 
-    /// <summary>Code is written when all rows are.</summary>
+    /// <summary>Stored code is written after all rows.</summary>
     public static bool IsCode(ArtifactName name) => $"{name}".Contains("80-code", StringComparison.Ordinal);
 
-    /// <summary>Returns when the server has a session that is so, in the words of its process list.</summary>
+    /// <summary>Waits until the server's process list has a session that matches the condition.</summary>
     public static Task AwaitSessionAsync(SqlServer server, string which) =>
         Waiting.UntilAsync(
             $"a session with {which}",
@@ -84,8 +84,8 @@ internal sealed class DumpLab : IDisposable, IProgress<RunEvent>
     }
 
     /// <summary>
-    /// What each connection of one snapshot answers, by its number. Which of them reads which rows of a dump is chance, so what a dump adds up
-    /// to may be right though they see different moments.
+    /// The query result of each connection of one snapshot, by connection ID. Rows are assigned to connections at random, so the totals of
+    /// a dump may be correct even if the connections see different points in time.
     /// </summary>
     public static async Task<IReadOnlyDictionary<long, string?>> AskEachAsync(
         SqlServer server,
@@ -105,7 +105,7 @@ internal sealed class DumpLab : IDisposable, IProgress<RunEvent>
         var answers = new Dictionary<long, string?>();
         for (var turn = 0; turn < snapshot.Connections; turn++)
         {
-            // why one after the other: the one that has rested for longest has its turn
+            // why sequentially: the connection that has been idle longest is used next
             var (connection, answer) = await snapshot.ReadAsync(
                 isCovered: true,
                 async reader => (reader.Id, await reader.ValueAsync(question, "ask each", stop)),
@@ -142,7 +142,7 @@ internal sealed class DumpLab : IDisposable, IProgress<RunEvent>
             "mysql",
             "a dump"
         )!;
-        // why: they are written in another order than they are loaded in
+        // why: the write order differs from the load order
         var files = capture.Artifacts.Select(artifact => FileOf(artifact.Name)).Order(StringComparer.Ordinal);
         return new Dump(report, facts, contents, [.. files]);
     }
@@ -166,7 +166,7 @@ internal sealed class DumpLab : IDisposable, IProgress<RunEvent>
             }
             catch (Errors.SourceUnavailableException) when (artifact.CanRetry)
             {
-                // why: the sealer tries again in just this case
+                // why: the sealer retries in exactly this case
             }
         }
     }
@@ -183,7 +183,7 @@ internal sealed class DumpLab : IDisposable, IProgress<RunEvent>
     }
 }
 
-/// <summary>What a capture made.</summary>
+/// <summary>The result of a capture.</summary>
 internal sealed record Dump(SourceReport Report, MySqlFacts Facts, MySqlContents Contents, IReadOnlyList<string> Files)
 {
     public MySqlSchemaFacts Schema => Contents.Schemas[0];

@@ -11,7 +11,7 @@ using Dr.Testing.Servers;
 
 namespace Dr.Sources.MySql.Tests;
 
-/// <summary>What is captured of a schema, loaded by the server's own client, is that schema again.</summary>
+/// <summary>A captured schema, loaded with the server's own client, equals the original.</summary>
 [Collection(nameof(DumpCollection))]
 public sealed partial class DumpTests(SharedMariaDb mariaDb, SharedMySql mySql) : IDisposable
 {
@@ -20,15 +20,15 @@ public sealed partial class DumpTests(SharedMariaDb mariaDb, SharedMySql mySql) 
     private static CancellationToken Stop => TestContext.Current.CancellationToken;
 
     [Fact]
-    public async Task The_stock_client_of_MariaDB_makes_the_same_schema_of_it() =>
+    public async Task The_stock_MariaDB_client_recreates_the_same_schema_from_the_dump() =>
         await LoadsAgainAsync(await mariaDb.GetAsync());
 
     [Fact, Slow]
-    public async Task The_stock_client_of_MySQL_makes_the_same_schema_of_it() =>
+    public async Task The_stock_MySQL_client_recreates_the_same_schema_from_the_dump() =>
         await LoadsAgainAsync(await mySql.GetAsync());
 
     [Fact]
-    public async Task A_schema_that_is_gone_may_come_back_so_the_backup_is_tried_again()
+    public async Task A_missing_schema_is_a_retryable_backup_failure()
     {
         await using var session = await DumpLab.OpenAsync(await mariaDb.GetAsync());
 
@@ -41,7 +41,7 @@ public sealed partial class DumpTests(SharedMariaDb mariaDb, SharedMySql mySql) 
     [InlineData(1, false)]
     [InlineData(7, false)]
     [InlineData(1, true, Traits = [Tier.Name, Tier.Slow])]
-    public async Task However_a_table_is_cut_every_row_is_in_one_range(int rows, bool isMySql)
+    public async Task Every_row_is_in_exactly_one_range_however_a_table_is_split(int rows, bool isMySql)
     {
         SqlServer server = isMySql ? await mySql.GetAsync() : await mariaDb.GetAsync();
         var schema = await server.CreateSchemaAsync("", Stop);
@@ -64,15 +64,15 @@ public sealed partial class DumpTests(SharedMariaDb mariaDb, SharedMySql mySql) 
     [Theory]
     [InlineData(false)]
     [InlineData(true, Traits = [Tier.Name, Tier.Slow])]
-    public async Task Two_rows_are_cut_apart_however_far_they_are_from_each_other(bool isMySql)
+    public async Task Two_rows_are_split_into_two_ranges_however_far_apart_their_keys_are(bool isMySql)
     {
         SqlServer server = isMySql ? await mySql.GetAsync() : await mariaDb.GetAsync();
         const string rows = "CREATE TABLE t (id BIGINT PRIMARY KEY); INSERT INTO t VALUES (1), (1000000000000)";
         var (session, schema, table) = await TableAsync(server, rows);
         await using var _ = session;
 
-        // why: what is asked of every number between them would be asked for years; and MySQL 9 says of an index that it is forced to take
-        // that every range of it has one row, so that no table would be cut
+        // why: probing every key between them would take years. Also, for a forced index MySQL 9 estimates one row in every range, so no
+        // table would be split
         var ranges = await CutAsync(session, schema, table with { EstimatedRows = 2 }, 1)
             .WaitAsync(Waiting.Patience, Stop);
 
@@ -82,7 +82,7 @@ public sealed partial class DumpTests(SharedMariaDb mariaDb, SharedMySql mySql) 
     [Theory]
     [InlineData(false, "IGNORED")]
     [InlineData(true, "INVISIBLE", Traits = [Tier.Name, Tier.Slow])]
-    public async Task A_table_is_never_read_along_an_index_that_its_server_does_not_use(bool isMySql, string hidden)
+    public async Task A_table_is_never_read_by_an_index_that_its_server_does_not_use(bool isMySql, string hidden)
     {
         SqlServer server = isMySql ? await mySql.GetAsync() : await mariaDb.GetAsync();
         var rows =
@@ -96,7 +96,7 @@ public sealed partial class DumpTests(SharedMariaDb mariaDb, SharedMySql mySql) 
     }
 
     [Fact]
-    public async Task A_table_of_MariaDB_is_cut_along_addresses()
+    public async Task A_MariaDB_table_is_split_by_an_IP_address_key()
     {
         const string rows =
             "CREATE TABLE t (a INET4 NOT NULL, b INET6 NOT NULL, v INT, PRIMARY KEY (a, b)); "
@@ -108,7 +108,7 @@ public sealed partial class DumpTests(SharedMariaDb mariaDb, SharedMySql mySql) 
     }
 
     [Fact]
-    public async Task A_large_table_that_cannot_be_cut_along_its_key_is_told()
+    public async Task A_large_table_that_cannot_be_split_by_its_key_is_reported()
     {
         var server = await mariaDb.GetAsync();
         var schema = await server.CreateSchemaAsync("", Stop);
@@ -128,7 +128,7 @@ public sealed partial class DumpTests(SharedMariaDb mariaDb, SharedMySql mySql) 
     [Theory]
     [InlineData(false)]
     [InlineData(true, Traits = [Tier.Name, Tier.Slow])]
-    public async Task What_a_server_cannot_describe_of_a_table_is_told(bool isMySql)
+    public async Task Column_definitions_that_the_server_cannot_describe_exactly_are_reported(bool isMySql)
     {
         SqlServer server = isMySql ? await mySql.GetAsync() : await mariaDb.GetAsync();
         var schema = await server.CreateSchemaAsync("CHARACTER SET utf8mb4", Stop);
@@ -143,7 +143,7 @@ public sealed partial class DumpTests(SharedMariaDb mariaDb, SharedMySql mySql) 
         var again = await server.CreateSchemaAsync("CHARACTER SET utf8mb4", Stop);
         await server.ExecuteAsync($"{described.Sql}; {row}", again, Stop);
 
-        // why: which they are is the server's affair; newer ones of MySQL write defaults as numbers
+        // why: the affected columns depend on the server; newer MySQL versions write defaults as numbers
         var lost = new List<string>();
         foreach (var column in new[] { "plain", "face", "octets", "mood" })
         {
@@ -184,7 +184,7 @@ public sealed partial class DumpTests(SharedMariaDb mariaDb, SharedMySql mySql) 
 
         var moved = await DumpLab.DigestsAsync(maria, schema);
         Assert.NotEqual(dump.Digests[signed], moved[signed]);
-        // MariaDB holds no zero with a sign, and that is all in which the two differ.
+        // MariaDB cannot store a negative zero. That is the only difference between the two.
         await my.ExecuteAsync($"UPDATE {signed} SET f = 0, ff = 0, d = 0, dd = 0 WHERE id = 8", schema, Stop);
         Assert.Equal(Lines(await DumpLab.DigestsAsync(my, schema)), Lines(moved));
     }
@@ -203,7 +203,7 @@ public sealed partial class DumpTests(SharedMariaDb mariaDb, SharedMySql mySql) 
         return (session, schema, Assert.Single(model.Tables));
     }
 
-    /// <summary>The ranges of a table. Every row was found in one of them.</summary>
+    /// <summary>The ranges of a table. Asserts that every row is in one of them.</summary>
     private static async Task<IReadOnlyList<KeyRange>> CutAsync(
         MySqlSession session,
         string schema,
@@ -248,7 +248,7 @@ public sealed partial class DumpTests(SharedMariaDb mariaDb, SharedMySql mySql) 
         Assert.Equal(dump.Facts.Rows, before.Values.Sum(digest => digest.Rows));
     }
 
-    /// <summary>What our own reader says of everything in the schema; broken views apart, which nothing can make again.</summary>
+    /// <summary>All definitions in the schema as Dr reads them, except broken views, which cannot be recreated.</summary>
     private static async Task<IReadOnlyList<string>> DefinitionsAsync(SqlServer server, string schema)
     {
         await using var session = await DumpLab.OpenAsync(server);
@@ -256,7 +256,7 @@ public sealed partial class DumpTests(SharedMariaDb mariaDb, SharedMySql mySql) 
         return
         [
             $"{model.CharacterSet} {model.Collation}",
-            // MySQL names a character set that follows from the collation where it was named when the table was made.
+            // MySQL prints a character set that the collation implies only if it was specified when the table was created.
             .. model.Tables.Select(table => CharacterSet().Replace(table.Definition.Sql, "")),
             .. model
                 .Objects.Where(item => item.Broken is null)

@@ -4,7 +4,10 @@ using Dr.Testing.Servers;
 
 namespace Dr.Sources.MySql.Tests;
 
-/// <summary>Older builds of MySQL 5.7 offer TLS 1.1 at most, which nobody speaks any more. Whoever offers no cipher that we have is like them.</summary>
+/// <summary>
+/// Older builds of MySQL 5.7 offer at most TLS 1.1, which current clients do not support. A server with no cipher in common behaves the
+/// same way.
+/// </summary>
 [Slow]
 public sealed class ForeignTlsTests
 {
@@ -14,12 +17,12 @@ public sealed class ForeignTlsTests
     private static CancellationToken Stop => TestContext.Current.CancellationToken;
 
     [Fact]
-    public async Task A_server_whose_TLS_we_do_not_speak_is_reached_without_unless_it_is_to_be_verified()
+    public async Task Unsupported_TLS_falls_back_to_plaintext_unless_verification_is_required()
     {
         await using var server = await MySqlServer.StartAsync(MySqlVersion.V84, cancellationToken: Stop);
         await server.ExecuteAsync(Foreign, null, Stop);
         await using var proxy = FaultProxy.Before(server.Address, SqlServer.Port);
-        // why in capitals: whoever is called otherwise than localhost is taken for another machine
+        // why in capitals: any host name other than localhost is treated as a remote machine
         var across = DumpLab.Connection(server) with
         {
             Host = "LOCALHOST",

@@ -4,7 +4,7 @@ using Dr.Testing.Servers;
 
 namespace Dr.Sources.MySql.Tests;
 
-/// <summary>What an account may not do to a Galera node costs it no backup.</summary>
+/// <summary>Missing privileges on a Galera node do not prevent a backup.</summary>
 [Collection(nameof(GaleraCollection))]
 [Slow]
 public sealed class GaleraAccountTests(SharedGalera shared)
@@ -12,7 +12,7 @@ public sealed class GaleraAccountTests(SharedGalera shared)
     private static CancellationToken Stop => TestContext.Current.CancellationToken;
 
     [Fact]
-    public async Task A_node_that_the_account_may_not_desync_is_captured_all_the_same_and_that_is_told()
+    public async Task A_node_that_the_account_may_not_desync_is_still_captured_and_this_is_reported()
     {
         var galera = await shared.GetAsync();
         using var lab = new DumpLab();

@@ -11,7 +11,7 @@ public sealed class GaleraClusterTests(SharedGalera shared)
     private static CancellationToken Stop => TestContext.Current.CancellationToken;
 
     [Fact]
-    public async Task What_one_node_commits_the_others_have_and_a_killed_node_comes_back()
+    public async Task A_commit_replicates_to_all_nodes_and_a_killed_node_rejoins()
     {
         var cluster = await shared.GetAsync();
         Assert.Equal(3, cluster.Nodes.Count);

@@ -2,6 +2,6 @@ using Dr.Testing.Servers;
 
 namespace Dr.Sources.MySql.Tests;
 
-/// <summary>Classes that take turns with one cluster.</summary>
+/// <summary>Classes that share one cluster and run one at a time.</summary>
 [CollectionDefinition(nameof(GaleraCollection))]
 public sealed class GaleraCollection : ICollectionFixture<SharedGalera>;

@@ -8,8 +8,8 @@ using MySqlConnector;
 namespace Dr.Sources.MySql.Tests;
 
 /// <summary>
-/// A Galera node is desynced while it is read, and never left so; and what is wrong with its cluster is told. The third node is nobody's
-/// to write to: one that was written to stays in service.
+/// A Galera node is desynced while it is read and always resynced afterwards, and cluster problems are reported. No test may write to the
+/// third node, because a node that has received writes stays in service.
 /// </summary>
 [Collection(nameof(GaleraCollection))]
 [Slow]
@@ -18,7 +18,7 @@ public sealed class GaleraTests(SharedGalera shared)
     private static CancellationToken Stop => TestContext.Current.CancellationToken;
 
     [Fact]
-    public async Task A_node_lags_only_while_it_is_read_and_a_run_that_died_is_undone_by_the_next()
+    public async Task A_node_is_desynced_only_while_it_is_read_and_the_next_run_cleans_up_after_a_crashed_one()
     {
         var galera = await shared.GetAsync();
         using var lab = new DumpLab();
@@ -57,7 +57,7 @@ public sealed class GaleraTests(SharedGalera shared)
     }
 
     [Fact]
-    public async Task A_node_whose_connections_are_lost_is_back_in_step_all_the_same()
+    public async Task A_node_is_resynced_even_if_its_connections_are_lost()
     {
         var galera = await shared.GetAsync();
         using var lab = new DumpLab();
@@ -73,7 +73,7 @@ public sealed class GaleraTests(SharedGalera shared)
     }
 
     [Fact]
-    public async Task A_node_that_dies_while_it_is_read_is_named_and_captured_again_once_it_is_back()
+    public async Task A_node_that_dies_while_it_is_read_is_reported_and_captured_again_after_it_restarts()
     {
         var galera = await shared.GetAsync();
         using var lab = new DumpLab();
@@ -100,7 +100,7 @@ public sealed class GaleraTests(SharedGalera shared)
     [InlineData("ALTER TABLE t ADD COLUMN w INT")]
     [InlineData("TRUNCATE TABLE t")]
     [InlineData("DROP TABLE t")]
-    public async Task A_definition_that_changes_through_another_node_is_found(string change)
+    public async Task A_definition_change_through_another_node_is_detected(string change)
     {
         var galera = await shared.GetAsync();
         using var lab = new DumpLab();
@@ -109,7 +109,7 @@ public sealed class GaleraTests(SharedGalera shared)
         lab.Standing = async () =>
         {
             await other.ExecuteAsync(change, schema, Stop);
-            // why: definitions change in the same order everywhere, so where this one is the other is too
+            // why: DDL is applied in the same order on every node, so a node that has this change has the other one too
             var behind = await other.CreateSchemaAsync("", Stop);
             await Waiting.UntilAsync(
                 "the change has arrived",
@@ -127,7 +127,7 @@ public sealed class GaleraTests(SharedGalera shared)
     }
 
     [Fact]
-    public async Task A_node_that_somebody_else_holds_is_given_up_and_back_in_step()
+    public async Task The_dump_of_a_node_locked_by_another_session_times_out_and_the_node_is_resynced()
     {
         var galera = await shared.GetAsync();
         using var lab = new DumpLab { Clock = new Recovery.HastyClock() };
@@ -145,7 +145,7 @@ public sealed class GaleraTests(SharedGalera shared)
     }
 
     [Fact]
-    public async Task A_node_whose_readers_are_to_wait_for_the_others_is_read_while_those_are_written_to()
+    public async Task A_node_with_wsrep_sync_wait_is_captured_while_other_nodes_receive_writes()
     {
         var galera = await shared.GetAsync();
         using var lab = new DumpLab();
@@ -172,14 +172,14 @@ public sealed class GaleraTests(SharedGalera shared)
     }
 
     [Fact]
-    public async Task A_desync_that_somebody_else_set_is_told_and_left()
+    public async Task A_desync_set_by_another_client_is_reported_and_left_in_place()
     {
         var galera = await shared.GetAsync();
         using var lab = new DumpLab();
         var node = galera.Nodes[2];
         var schema = await TableAsync(galera, node);
         var options = new MySqlCaptureOptions { Schemas = [schema] };
-        // why: what Dr has ended leaves no mark by which it would take the next one for its own
+        // why: a desync that Dr has ended must leave no marker that makes Dr treat the next desync as its own
         await lab.DumpAsync(node, options);
         await node.ExecuteAsync("SET GLOBAL wsrep_desync = ON", null, Stop);
 
@@ -191,7 +191,7 @@ public sealed class GaleraTests(SharedGalera shared)
     }
 
     [Fact]
-    public async Task Writers_on_several_nodes_are_told_and_those_on_one_are_not()
+    public async Task Writes_on_several_nodes_are_reported_and_writes_on_one_node_are_not()
     {
         var galera = await shared.GetAsync();
         var schema = await TableAsync(galera, galera.Nodes[1]);
@@ -212,7 +212,7 @@ public sealed class GaleraTests(SharedGalera shared)
     }
 
     [Fact]
-    public async Task The_node_that_is_written_to_stays_in_service_while_it_is_read()
+    public async Task The_writer_node_stays_in_service_while_it_is_read()
     {
         var galera = await shared.GetAsync();
         using var lab = new DumpLab();
@@ -229,7 +229,7 @@ public sealed class GaleraTests(SharedGalera shared)
     }
 
     [Fact]
-    public async Task A_cluster_that_cannot_lose_a_member_is_told()
+    public async Task A_cluster_that_cannot_lose_a_member_is_reported()
     {
         var galera = await shared.GetAsync();
         var schema = await galera.Nodes[0].CreateSchemaAsync("", Stop);
@@ -254,7 +254,7 @@ public sealed class GaleraTests(SharedGalera shared)
         return [.. findings.Select(finding => finding.Code)];
     }
 
-    /// <summary>A schema with a table, written through another node than the one that has it then.</summary>
+    /// <summary>A schema with a table, written through another node and replicated to the given one.</summary>
     private static async Task<string> TableAsync(GaleraCluster galera, MariaDbServer node)
     {
         var schema = await galera.Nodes[0].CreateSchemaAsync("", Stop);
@@ -274,7 +274,7 @@ public sealed class GaleraTests(SharedGalera shared)
         }
     }
 
-    /// <summary>What a machine leaves that dies or is cut off: a node that nobody brings back in step.</summary>
+    /// <summary>The state after a machine crashes or loses its network: the node stays desynced.</summary>
     private static async Task DieAsync(DumpLab lab, SqlServer node, MySqlCaptureOptions options)
     {
         await using var proxy = FaultProxy.Before(node.Address, SqlServer.Port);

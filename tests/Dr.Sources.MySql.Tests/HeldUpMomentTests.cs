@@ -8,7 +8,7 @@ using MySqlConnector;
 
 namespace Dr.Sources.MySql.Tests;
 
-/// <summary>Whoever keeps a moment from being had is waited for, gone round or named, and the server goes on.</summary>
+/// <summary>Dr waits for, avoids or reports a session that blocks the snapshot, and the server keeps running.</summary>
 [Collection(nameof(DumpCollection))]
 public sealed class HeldUpMomentTests(SharedMariaDb mariaDb, SharedMySql mySql) : IDisposable
 {
@@ -17,7 +17,7 @@ public sealed class HeldUpMomentTests(SharedMariaDb mariaDb, SharedMySql mySql) 
     private static CancellationToken Stop => TestContext.Current.CancellationToken;
 
     [Fact, Slow]
-    public async Task A_statement_that_runs_for_long_keeps_the_global_lock_away_and_its_text_is_not_told()
+    public async Task A_long_running_statement_prevents_the_global_lock_and_its_text_is_not_printed()
     {
         var server = await mySql.GetAsync();
         var schema = await server.CreateSchemaAsync("", Stop);
@@ -40,9 +40,9 @@ public sealed class HeldUpMomentTests(SharedMariaDb mariaDb, SharedMySql mySql) 
     }
 
     [Fact, Slow]
-    public async Task On_MySQL_a_long_SELECT_keeps_neither_the_lock_nor_others_waiting_and_a_long_writer_is_waited_for()
+    public async Task On_MySQL_a_long_SELECT_blocks_neither_the_lock_nor_other_clients_and_a_long_write_is_awaited()
     {
-        // why: on the shared one another test may lock everything meanwhile, and that would wait for these statements
+        // why: on the shared server another test may take the global lock, which would wait for these statements
         await using var server = await MySqlServer.StartAsync(cancellationToken: Stop);
         var schema = await server.CreateSchemaAsync("", Stop);
         await server.ExecuteAsync(OneMoment.Accounts, schema, Stop);
@@ -77,7 +77,7 @@ public sealed class HeldUpMomentTests(SharedMariaDb mariaDb, SharedMySql mySql) 
     [Theory]
     [InlineData("SELECT SLEEP(600) FROM a")]
     [InlineData("UPDATE a SET v = SLEEP(600)")]
-    public async Task On_MariaDB_a_long_statement_keeps_neither_the_lock_nor_others_waiting(string statement)
+    public async Task On_MariaDB_a_long_statement_blocks_neither_the_lock_nor_other_clients(string statement)
     {
         var server = await mariaDb.GetAsync();
         var schema = await server.CreateSchemaAsync("", Stop);
@@ -94,13 +94,13 @@ public sealed class HeldUpMomentTests(SharedMariaDb mariaDb, SharedMySql mySql) 
         await Assert.ThrowsAnyAsync<Exception>(() => running);
     }
 
-    // Amazon RDS grants the right to lock everything, and keeps it to itself.
+    // Amazon RDS grants the privilege for the global lock, but refuses the lock.
     [Theory]
     [InlineData(false, "", "one-connection", 1)]
     [InlineData(true, "", "one-connection", 1, Traits = [Tier.Name, Tier.Slow])]
     [InlineData(false, ", LOCK TABLES", "table-locks", 2)]
     [InlineData(true, ", LOCK TABLES", "table-locks", 2, Traits = [Tier.Name, Tier.Slow])]
-    public async Task Where_the_server_refuses_what_it_granted_the_next_way_is_taken_and_that_is_told(
+    public async Task If_the_server_refuses_a_granted_lock_the_next_strategy_is_used_and_this_is_reported(
         bool isMySql,
         string right,
         string strategy,
@@ -129,7 +129,7 @@ public sealed class HeldUpMomentTests(SharedMariaDb mariaDb, SharedMySql mySql) 
     }
 
     [Fact]
-    public async Task Where_no_moment_can_be_had_nobody_waits_for_a_table_any_more()
+    public async Task A_failed_snapshot_releases_its_table_locks()
     {
         var server = await mariaDb.GetAsync();
         var schema = await server.CreateSchemaAsync("", Stop);
@@ -140,7 +140,7 @@ public sealed class HeldUpMomentTests(SharedMariaDb mariaDb, SharedMySql mySql) 
         await using var opener = await DumpLab.OpenAsync(server);
         var survey = await ServerSurvey.ReadAsync(control, Stop);
         var options = new MySqlCaptureOptions { Schemas = [schema] };
-        // why: that it cannot lock a table which is not there, the keeper finds out when all others have begun
+        // why: the keeper fails to lock the missing table only after all other sessions have started
         var still = new SnapshotParticipants(
             control,
             [reader],
@@ -160,7 +160,7 @@ public sealed class HeldUpMomentTests(SharedMariaDb mariaDb, SharedMySql mySql) 
     [Theory]
     [InlineData(false, "BACKUP STAGE START", "BACKUP STAGE END")]
     [InlineData(true, "LOCK TABLES a WRITE", "UNLOCK TABLES", Traits = [Tier.Name, Tier.Slow])]
-    public async Task Whoever_keeps_the_global_lock_waiting_is_given_up_and_the_server_goes_on(
+    public async Task A_blocked_global_lock_times_out_and_the_server_keeps_serving(
         bool isMySql,
         string holds,
         string releases
@@ -181,11 +181,11 @@ public sealed class HeldUpMomentTests(SharedMariaDb mariaDb, SharedMySql mySql) 
         await server.ExecuteAsync("INSERT INTO b VALUES (3, 0)", schema, Stop);
     }
 
-    // Whoever locks a table that somebody else has locked comes behind the writers who wait for that one.
+    // A lock request for a table that is already locked queues behind the waiting writers.
     [Theory]
     [InlineData(false)]
     [InlineData(true, Traits = [Tier.Name, Tier.Slow])]
-    public async Task A_table_without_transactions_is_had_from_a_writer_who_never_rests(bool isMySql)
+    public async Task A_non_transactional_table_is_captured_despite_continuous_writes(bool isMySql)
     {
         var server = await ServerAsync(isMySql);
         var schema = await server.CreateSchemaAsync("", Stop);
@@ -207,8 +207,8 @@ public sealed class HeldUpMomentTests(SharedMariaDb mariaDb, SharedMySql mySql) 
 
     public void Dispose() => _lab.Dispose();
 
-    /// <summary>Begins a statement that sleeps over a table, and waits until it has done so for a second.</summary>
-    /// <returns>Its end.</returns>
+    /// <summary>Starts a statement that sleeps on a table, and waits until it has run for a second.</summary>
+    /// <returns>A task that completes when the statement ends.</returns>
     private static async Task<Task> BeginAsync(SqlServer server, MySqlConnection connection, string statement)
     {
         var running = new MySqlCommand(statement, connection).ExecuteNonQueryAsync(Stop);

@@ -11,7 +11,7 @@ using Dr.Testing.Servers;
 
 namespace Dr.Sources.MySql.Tests;
 
-/// <summary>Rows that go to the server as values: nothing may tell them from the same rows as text.</summary>
+/// <summary>Rows sent to the server as parameter values must be indistinguishable from the same rows sent as text.</summary>
 public sealed class InsertWireTests(SharedMariaDb mariaDb)
 {
     private const string Attempted = "add rows";
@@ -22,7 +22,7 @@ public sealed class InsertWireTests(SharedMariaDb mariaDb)
     private static CancellationToken Stop => TestContext.Current.CancellationToken;
 
     [Fact, Slow]
-    public async Task Every_type_at_its_edges_comes_out_as_it_does_from_a_text()
+    public async Task Boundary_values_of_every_type_load_the_same_as_from_text()
     {
         var server = await mariaDb.GetAsync();
         var schema = await server.CreateSchemaAsync("CHARACTER SET utf8mb4", Stop);
@@ -51,7 +51,7 @@ public sealed class InsertWireTests(SharedMariaDb mariaDb)
     }
 
     [Fact]
-    public async Task A_server_that_prepares_no_statements_gets_the_rows_as_text()
+    public async Task A_server_without_prepared_statements_gets_the_rows_as_text()
     {
         await using var server = await MariaDbServer.StartAsync(Dataset.Roomy);
         var schema = await server.CreateSchemaAsync("", Stop);
@@ -67,7 +67,7 @@ public sealed class InsertWireTests(SharedMariaDb mariaDb)
         Assert.Equal("5000", await server.ScalarAsync("SELECT COUNT(*) FROM t", schema, Stop));
     }
 
-    /// <summary>The rows of a table over and over, as a dump writes them.</summary>
+    /// <summary>The rows of a table, repeated, as a dump writes them.</summary>
     private static Task<byte[]> InsertsAsync(MySqlSession session, RowQuery query) =>
         DedicatedThread.RunAsync(() =>
         {
@@ -109,7 +109,7 @@ public sealed class InsertWireTests(SharedMariaDb mariaDb)
             $"USE {schema}",
             $"RENAME TABLE {name} TO dr_captured",
             .. SessionHeader.Settings("binary").Split(";\n", StringSplitOptions.RemoveEmptyEntries),
-            // without keys, that a row can be there many times
+            // no keys, so that a row can be inserted many times
             $"CREATE TABLE {name} AS SELECT {Sql.Names(columns.Select(column => column.Facts.Name))} FROM dr_captured LIMIT 0",
         ];
         foreach (var statement in prepare)

@@ -23,7 +23,7 @@ public sealed class InsertWriterTests
         Assert.Equal($"INSERT INTO `t` (`c`) VALUES\n{written};\n", Write(type, Encoding.UTF8.GetBytes(value)));
 
     [Fact]
-    public void What_is_not_utf8_is_written_in_hexadecimal() =>
+    public void Invalid_utf8_is_written_in_hexadecimal() =>
         Assert.EndsWith("\n(0xff00275c);\n", Write("varchar", [0xFF, 0x00, 0x27, 0x5C]));
 
     [Theory]
@@ -31,7 +31,7 @@ public sealed class InsertWriterTests
     [InlineData(-0.0, "(-0e0)")]
     [InlineData(double.MaxValue, "(1.7976931348623157E+308)")]
     [InlineData(double.Epsilon, "(5E-324)")]
-    public void A_floating_point_value_has_the_digits_that_give_it_back(double value, string written)
+    public void A_floating_point_value_is_written_with_enough_digits_to_round_trip(double value, string written)
     {
         var row = new RowBuffer();
         row.Add(value);
@@ -65,9 +65,9 @@ public sealed class InsertWriterTests
         Assert.InRange(statements.Length, 7, 8);
     }
 
-    // Pieces of 64 KiB: an escape, a letter of several bytes and the end of a value at, before and behind their borders.
+    // Chunks are 64 KiB. An escape, a multibyte character and the end of a value fall at, before and after a chunk boundary.
     [Fact]
-    public void A_row_of_many_pieces_reads_like_one_that_is_written_at_once()
+    public void A_row_written_in_chunks_equals_one_written_at_once()
     {
         const int Piece = 64 << 10;
         string[] values =

@@ -5,7 +5,7 @@ using Dr.Testing.Servers;
 
 namespace Dr.Sources.MySql.Tests;
 
-/// <summary>Questions that go out together, on both flavours.</summary>
+/// <summary>Queries that are sent as one batch, on both flavours.</summary>
 public sealed class ManyQuestionsTests(SharedMariaDb mariaDb, SharedMySql mySql)
 {
     private static CancellationToken Stop => TestContext.Current.CancellationToken;
@@ -13,7 +13,7 @@ public sealed class ManyQuestionsTests(SharedMariaDb mariaDb, SharedMySql mySql)
     [Theory]
     [InlineData(false)]
     [InlineData(true, Traits = [Tier.Name, Tier.Slow])]
-    public async Task Each_has_its_own_answer_and_one_that_fails_is_named(bool isMySql)
+    public async Task Each_query_gets_its_own_result_and_a_failed_query_is_identified(bool isMySql)
     {
         await using var session = await DumpLab.OpenAsync(isMySql ? await mySql.GetAsync() : await mariaDb.GetAsync());
         var questions = Enumerable.Range(0, 250).Select(number => $"SELECT {number} AS n, ';' AS `a;b`").ToList();

@@ -5,7 +5,7 @@ using Dr.Testing.Servers;
 
 namespace Dr.Sources.MySql.Tests;
 
-/// <summary>Proves that a dump is of one moment while money moves between two tables.</summary>
+/// <summary>Verifies that a dump is consistent while money moves between two tables.</summary>
 internal sealed class OneMoment(DumpLab lab)
 {
     public const string Accounts =
@@ -14,7 +14,7 @@ internal sealed class OneMoment(DumpLab lab)
 
     private static CancellationToken Stop => TestContext.Current.CancellationToken;
 
-    /// <summary>Every transfer takes from one table and gives to the other in one transaction: the sum is the same at every moment.</summary>
+    /// <summary>Each transfer debits one table and credits the other in one transaction, so the sum is always the same.</summary>
     public async Task HoldsAsync(SqlServer server, string strategy, IReadOnlyList<string> grants)
     {
         var schema = await server.CreateSchemaAsync("", Stop);

@@ -20,11 +20,11 @@ public sealed class OwnSchemaTests
         "DEFINER=`a`@`b` VIEW `s`.`v` AS select `s`.`id` from (`o`.`t` `s` join `s`.`u`)",
         "DEFINER=`a`@`b` VIEW `v` AS select `s`.`id` from (`o`.`t` `s` join `s`.`u`)"
     )]
-    public void The_name_goes_where_it_says_nothing_and_stays_where_it_may_be_another_s(string text, string expected) =>
+    public void The_schema_name_is_removed_where_redundant_and_kept_where_ambiguous(string text, string expected) =>
         Assert.Equal(expected, OwnSchema.LeaveOut(text, "s"));
 
     [Fact]
-    public void A_name_with_a_backtick_goes_too() =>
+    public void A_schema_name_with_a_backtick_is_removed_too() =>
         Assert.Equal("nextval(`c`)", OwnSchema.LeaveOut("nextval(`we``ird`.`c`)", "we`ird"));
 
     [Theory]
@@ -36,7 +36,7 @@ public sealed class OwnSchemaTests
         "CREATE TRIGGER \"s\".\"a\" AFTER DELETE ON this.t FOR EACH ROW SET @x = 1",
         "CREATE TRIGGER \"a\" AFTER DELETE ON this.t FOR EACH ROW SET @x = 1"
     )]
-    public void The_head_of_a_trigger_loses_it_and_its_body_does_not(string text, string expected) =>
+    public void The_schema_name_is_removed_from_a_trigger_header_but_not_from_its_body(string text, string expected) =>
         Assert.Equal(expected, OwnSchema.LeaveOutOfTrigger(text, "s"));
 
     [Theory]
@@ -45,6 +45,6 @@ public sealed class OwnSchemaTests
     [InlineData("PREPARE p FROM 'SELECT 1 FROM s.t'", true)]
     [InlineData("SELECT x.s.t, its.t, `x`.`s`.`t`, s, @s.t FROM `s`", false)]
     [InlineData("DEFINER=`s`@`s.local` VIEW `v` AS select 1", false)]
-    public void What_still_names_it_is_found(string text, bool named) =>
+    public void Remaining_references_to_the_schema_are_detected(string text, bool named) =>
         Assert.Equal(named, OwnSchema.IsNamedIn(text, "s"));
 }

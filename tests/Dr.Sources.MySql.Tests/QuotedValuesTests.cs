@@ -4,7 +4,7 @@ using Dr.Testing.Servers;
 
 namespace Dr.Sources.MySql.Tests;
 
-/// <summary>A server quotes what it refuses, and a row may hold a password.</summary>
+/// <summary>A server quotes rejected values in its errors, and a row may contain a password.</summary>
 public sealed class QuotedValuesTests(SharedMariaDb mariaDb, SharedMySql mySql)
 {
     private const string Planted = "it's-planted";
@@ -14,7 +14,7 @@ public sealed class QuotedValuesTests(SharedMariaDb mariaDb, SharedMySql mySql)
     [Theory]
     [InlineData(false)]
     [InlineData(true, Traits = [Tier.Name, Tier.Slow])]
-    public async Task No_value_that_a_server_refuses_is_in_the_error_and_what_it_was_for_is(bool isMySql)
+    public async Task The_error_names_the_target_of_a_rejected_value_but_not_the_value(bool isMySql)
     {
         SqlServer server = isMySql ? await mySql.GetAsync() : await mariaDb.GetAsync();
         var schema = await server.CreateSchemaAsync("CHARACTER SET utf8mb4", Stop);

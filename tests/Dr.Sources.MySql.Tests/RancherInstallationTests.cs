@@ -3,7 +3,7 @@ using Dr.Testing.Servers;
 
 namespace Dr.Sources.MySql.Tests;
 
-/// <summary>A captured database is known by what Rancher calls its installation, and by nothing else.</summary>
+/// <summary>A captured database is identified only by Rancher's installation ID.</summary>
 [Collection(nameof(DumpCollection))]
 public sealed class RancherInstallationTests(SharedMariaDb mariaDb) : IDisposable
 {
@@ -18,7 +18,7 @@ public sealed class RancherInstallationTests(SharedMariaDb mariaDb) : IDisposabl
     [InlineData(OfRancher, "'install.uuid', 'a text of somebody'", null)]
     [InlineData(OfRancher, $"'other', '{Id}'", null)]
     [InlineData("id INT PRIMARY KEY, other INT", "1, 2", null)]
-    public async Task A_dump_and_a_check_know_it_and_other_tables_of_that_name_hinder_neither(
+    public async Task Dump_and_check_read_the_installation_ID_and_tolerate_unrelated_setting_tables(
         string columns,
         string row,
         string? expected
@@ -43,7 +43,7 @@ public sealed class RancherInstallationTests(SharedMariaDb mariaDb) : IDisposabl
     [InlineData("http://admin:its-password@[fd00::5]:8080/v1?token=a", "fd00::5:8080")]
     [InlineData("a text of somebody", null)]
     [InlineData("", null)]
-    public async Task A_dump_says_where_agents_call_Rancher_and_nothing_else_of_that_setting(
+    public async Task A_dump_records_the_Rancher_address_for_agents_and_no_other_part_of_that_setting(
         string url,
         string? expected
     )

@@ -3,8 +3,8 @@ using Dr.Testing.Servers;
 namespace Dr.Sources.MySql.Tests;
 
 /// <summary>
-/// A server and its replica, for all tests of a class. They hold the replica up, and each begins by letting it catch up. The words are those of
-/// before, which MariaDB and MySQL 5.7 share.
+/// A server and its replica, for all tests of a class. Tests delay the replica, so each starts by letting it catch up. The statements use
+/// the older syntax, which MariaDB and MySQL 5.7 share.
 /// </summary>
 public abstract class ReplicaPair : IAsyncLifetime
 {
@@ -23,14 +23,14 @@ public abstract class ReplicaPair : IAsyncLifetime
 
     private protected virtual string AppliedGtid => SourceGtid;
 
-    /// <summary>What makes a replica go by the source's GTIDs.</summary>
+    /// <summary>The option that makes a replica use the source's GTIDs.</summary>
     private protected virtual string ByGtid => "MASTER_AUTO_POSITION = 1";
 
     private protected static CancellationToken Stop => TestContext.Current.CancellationToken;
 
     public async ValueTask InitializeAsync()
     {
-        // why: without the source's transactions in its own binary log, the replica's own position says nothing
+        // why: without the source's transactions in its binary log, the replica's own position is meaningless
         var variables = new Dictionary<string, string> { ["server-id"] = "2", ["log-slave-updates"] = "OFF" };
         Source = await StartAsync(new SqlServerOptions());
         Replica = await StartAsync(new SqlServerOptions { Variables = variables });
@@ -50,7 +50,7 @@ public abstract class ReplicaPair : IAsyncLifetime
         await Source.DisposeAsync();
     }
 
-    /// <summary>From now on the replica applies nothing of what its source does.</summary>
+    /// <summary>Stops the replica from applying further changes of its source.</summary>
     public async Task HoldUpAsync()
     {
         await StartWithAsync(delay: 3600);
@@ -97,7 +97,7 @@ public abstract class ReplicaPair : IAsyncLifetime
         $"CHANGE MASTER TO MASTER_HOST = '{address}', MASTER_PORT = {SqlServer.Port}, MASTER_USER = '{account.User}', "
         + $"MASTER_PASSWORD = '{account.Password}', {ByGtid}";
 
-    /// <summary>The statement that makes a replica apply everything so many seconds late.</summary>
+    /// <summary>The statement that delays a replica by the given number of seconds.</summary>
     private protected virtual string Late(int seconds) => $"CHANGE MASTER TO MASTER_DELAY = {seconds}";
 
     private Task StartWithAsync(int delay) =>

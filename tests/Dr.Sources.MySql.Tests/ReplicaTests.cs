@@ -5,7 +5,7 @@ using Dr.Testing.Servers;
 
 namespace Dr.Sources.MySql.Tests;
 
-/// <summary>A replica is captured instead of its source: the point says where in the source's history it stands, and how far behind.</summary>
+/// <summary>A replica is captured instead of its source. The point records the position in the source's log, and the lag.</summary>
 public abstract class ReplicaTests : IAsyncLifetime
 {
     private readonly DumpLab _lab = new();
@@ -17,7 +17,7 @@ public abstract class ReplicaTests : IAsyncLifetime
     public async ValueTask InitializeAsync() => await Pair.CatchUpAsync();
 
     [Fact]
-    public async Task The_position_is_that_of_the_source_up_to_which_the_replica_had_come()
+    public async Task The_position_is_the_source_position_that_the_replica_had_applied()
     {
         var (then, before) = (await PositionAsync(), await DumpLab.DigestsAsync(Pair.Source, ReplicaPair.Schema));
         await Pair.HoldUpAsync();
@@ -44,7 +44,7 @@ public abstract class ReplicaTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_replica_that_is_further_behind_than_is_allowed_is_told_with_both_figures()
+    public async Task A_replica_that_exceeds_the_allowed_lag_is_reported_with_the_lag_and_the_limit()
     {
         await Pair.HoldUpAsync();
         await Pair.Source.ExecuteAsync("UPDATE t SET v = v + 1 WHERE id = 1", ReplicaPair.Schema, Stop);
@@ -61,9 +61,9 @@ public abstract class ReplicaTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task An_event_of_the_source_is_on_in_the_dump_and_told_since_a_replica_does_not_know_whether_it_was()
+    public async Task An_event_captured_from_a_replica_is_enabled_in_the_dump_and_its_unknown_state_is_reported()
     {
-        // why: without a beginning it runs at once
+        // why: without a start time the event runs at once
         const string made =
             "CREATE EVENT yearly ON SCHEDULE EVERY 1 YEAR STARTS '2037-01-01' DO DELETE /* it's time */ FROM t";
         await Pair.Source.ExecuteAsync(made, ReplicaPair.Schema, Stop);
@@ -78,7 +78,7 @@ public abstract class ReplicaTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_replica_that_has_stopped_is_told()
+    public async Task A_stopped_replica_is_reported()
     {
         await Pair.Replica.ExecuteAsync($"STOP {Pair.Word}", null, Stop);
 
@@ -97,7 +97,7 @@ public abstract class ReplicaTests : IAsyncLifetime
     private Task<Dump> DumpAsync(TimeSpan allowed) =>
         _lab.DumpAsync(Pair.Replica, new MySqlCaptureOptions { Schemas = [ReplicaPair.Schema], MaximumLag = allowed });
 
-    /// <summary>Where the source stands.</summary>
+    /// <summary>The current position of the source.</summary>
     private async Task<MySqlPosition> PositionAsync()
     {
         var log = (await Pair.Source.RowsAsync(Pair.SourceLog, null, Stop))[0];

@@ -8,15 +8,15 @@ using MySqlConnector;
 
 namespace Dr.Sources.MySql.Tests;
 
-/// <summary>Rows that are read from the connection itself, past the library's own list of their columns.</summary>
+/// <summary>Rows read directly from the connection, bypassing the library's column handling.</summary>
 public sealed class RowWireTests(SharedMariaDb mariaDb, SharedMySql mySql)
 {
-    // what one packet of the protocol holds
+    // the maximum payload of one protocol packet
     private const int Packet = 0xFFFFFF;
 
     private static CancellationToken Stop => TestContext.Current.CancellationToken;
 
-    // One less than a packet holds, exactly that (then an empty one has to follow), more, and more than two.
+    // One byte below the packet size, exactly that size (an empty packet must follow), more, and more than two packets.
     [Theory]
     [InlineData(false, Packet - 1)]
     [InlineData(false, Packet)]
@@ -27,7 +27,7 @@ public sealed class RowWireTests(SharedMariaDb mariaDb, SharedMySql mySql)
     public async Task A_row_larger_than_a_packet_is_read_whole_between_its_neighbours(bool isMySql, int size)
     {
         await using var session = await DumpLab.OpenAsync(await ServerAsync(isMySql));
-        // a value has four bytes of length before it, from 16 MiB on nine
+        // a value has a length prefix of four bytes, or nine from 16 MiB up
         var length = size - (size <= Packet ? 4 : 9);
 
         var rows = Read(session, $"SELECT 'before' UNION ALL SELECT REPEAT('x', {length}) UNION ALL SELECT 'after'");
@@ -40,12 +40,12 @@ public sealed class RowWireTests(SharedMariaDb mariaDb, SharedMySql mySql)
     [Theory]
     [InlineData(false)]
     [InlineData(true, Traits = [Tier.Name, Tier.Slow])]
-    public async Task What_the_server_refuses_is_told_with_its_number_and_the_session_goes_on(bool isMySql)
+    public async Task A_server_error_is_reported_with_its_number_and_the_session_stays_usable(bool isMySql)
     {
         await using var session = await DumpLab.OpenAsync(await ServerAsync(isMySql));
 
         var atOnce = Assert.Throws<MySqlException>(() => Read(session, "SELECT nothing"));
-        // why: rows were on their way already when this one fails
+        // why: this query fails after some rows have been sent
         var later = Assert.Throws<MySqlException>(() =>
             Read(session, "SELECT 1 UNION ALL SELECT (SELECT 1 UNION SELECT 2)")
         );
@@ -56,7 +56,7 @@ public sealed class RowWireTests(SharedMariaDb mariaDb, SharedMySql mySql)
     }
 
     [Fact]
-    public async Task What_is_no_question_for_rows_is_refused()
+    public async Task A_statement_that_returns_no_result_set_is_rejected()
     {
         await using var session = await DumpLab.OpenAsync(await mariaDb.GetAsync());
 
@@ -64,7 +64,7 @@ public sealed class RowWireTests(SharedMariaDb mariaDb, SharedMySql mySql)
     }
 
     [Fact]
-    public async Task A_server_that_falls_silent_between_two_rows_is_given_up()
+    public async Task A_server_that_stalls_between_two_rows_times_out()
     {
         var server = await mariaDb.GetAsync();
         await using var proxy = FaultProxy.Before(server.Address, SqlServer.Port);
@@ -91,7 +91,7 @@ public sealed class RowWireTests(SharedMariaDb mariaDb, SharedMySql mySql)
     }
 
     [Fact]
-    public async Task A_server_that_takes_a_connection_and_says_nothing_is_given_up()
+    public async Task A_server_that_accepts_a_connection_and_never_responds_times_out()
     {
         var server = await mariaDb.GetAsync();
         await using var proxy = FaultProxy.Before(server.Address, SqlServer.Port);
@@ -113,7 +113,7 @@ public sealed class RowWireTests(SharedMariaDb mariaDb, SharedMySql mySql)
     }
 
     [Fact]
-    public async Task A_reader_that_is_cancelled_ends_at_once_and_its_statement_on_the_server_too()
+    public async Task A_cancelled_reader_stops_at_once_and_ends_its_statement_on_the_server()
     {
         var server = await mariaDb.GetAsync();
         await using var session = await DumpLab.OpenAsync(server);
@@ -138,7 +138,7 @@ public sealed class RowWireTests(SharedMariaDb mariaDb, SharedMySql mySql)
         );
     }
 
-    // why: more than any buffer on the way holds
+    // why: larger than any buffer between server and client
     private static async Task<RowQuery> LongAsync(SqlServer server, MySqlSession session)
     {
         var schema = await server.CreateSchemaAsync("", Stop);

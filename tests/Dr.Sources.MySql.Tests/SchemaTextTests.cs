@@ -24,7 +24,7 @@ public sealed class SchemaTextTests
         """;
 
     [Fact]
-    public void Indexes_and_foreign_keys_are_taken_out_and_nothing_else()
+    public void Only_indexes_and_foreign_keys_are_removed_from_a_definition()
     {
         var table = TableDefinition.Parse(Shown, "s");
         var later = table.LaterIndexes();
@@ -47,7 +47,7 @@ public sealed class SchemaTextTests
     }
 
     [Fact]
-    public void The_counter_is_no_part_of_a_definition()
+    public void The_auto_increment_value_is_not_part_of_a_definition()
     {
         var before = TableDefinition.Parse(Shown, "s").Digest;
 
@@ -65,7 +65,7 @@ public sealed class SchemaTextTests
         "KEY `by_b` (`b`)"
     )]
     [InlineData("`n` int NOT NULL,\n  UNIQUE KEY `u` (`n`),\n  KEY `by_b` (`b`)", "KEY `by_b` (`b`)")]
-    public void An_index_stays_that_the_table_cannot_be_without(string items, string later) =>
+    public void An_index_that_the_table_requires_is_not_deferred(string items, string later) =>
         Assert.Equal(
             [later],
             TableDefinition
@@ -87,7 +87,7 @@ public sealed class SchemaTextTests
         "ENGINE=InnoDB DEFAULT CHARSET=utf8mb4 COLLATE=utf8mb4_bin"
     )]
     [InlineData("ENGINE=InnoDB DEFAULT CHARSET=latin1", "ENGINE=InnoDB DEFAULT CHARSET=latin1")]
-    public void A_table_keeps_the_collation_that_an_older_server_did_not_write_down(string options, string kept) =>
+    public void A_table_keeps_the_collation_that_an_older_server_left_implicit(string options, string kept) =>
         Assert.Equal(
             $"CREATE TABLE `t` (\n  `a` varchar(9)\n) {kept}",
             CollationClause.Keep($"CREATE TABLE `t` (\n  `a` varchar(9)\n) {options}", s_newer)
@@ -103,15 +103,15 @@ public sealed class SchemaTextTests
         "varchar(9) CHARACTER SET utf8mb4 COLLATE utf8mb4_bin"
     )]
     [InlineData("text COMMENT ' CHARACTER SET utf8mb4'", "text COMMENT ' CHARACTER SET utf8mb4'")]
-    public void So_does_a_column(string column, string kept) =>
+    public void A_column_keeps_the_collation_that_an_older_server_left_implicit(string column, string kept) =>
         Assert.Equal(
             $"CREATE TABLE `t` (\n  `a` {kept}\n) ENGINE=InnoDB",
             CollationClause.Keep($"CREATE TABLE `t` (\n  `a` {column}\n) ENGINE=InnoDB", s_newer)
         );
 
-    // some of them refuse a collation behind a generated column
+    // some of these servers reject a collation after a generated column
     [Fact]
-    public void A_server_with_the_old_defaults_gets_what_was_written()
+    public void A_server_with_the_old_defaults_gets_the_definition_unchanged()
     {
         const string text = "CREATE TABLE `t` (\n  `a` char(9) CHARACTER SET ucs2 GENERATED ALWAYS AS (1) VIRTUAL\n)";
 
@@ -119,7 +119,7 @@ public sealed class SchemaTextTests
     }
 
     [Fact]
-    public void Views_come_behind_those_that_they_read_and_a_circle_begins_with_a_stand_in()
+    public void Views_follow_their_dependencies_and_a_cycle_starts_with_a_placeholder()
     {
         var views = new[] { View("a", "`c`"), View("b", "`t`"), View("c", "`b`"), View("x", "`y`"), View("y", "`x`") };
 
@@ -131,7 +131,7 @@ public sealed class SchemaTextTests
     }
 
     [Fact]
-    public void A_body_is_ended_by_what_is_not_in_it()
+    public void A_routine_gets_a_delimiter_that_does_not_occur_in_its_body()
     {
         var routine = new StoredObject
         {

@@ -7,7 +7,7 @@ using Dr.Sources.MySql.Recovery.Preflight;
 
 namespace Dr.Sources.MySql.Tests;
 
-/// <summary>What is made of a server's words: ways to one moment, findings, refusals.</summary>
+/// <summary>What Dr derives from a server survey: lock strategies, findings and refusals.</summary>
 public sealed class ServerRulesTests
 {
     [Theory]
@@ -18,7 +18,7 @@ public sealed class ServerRulesTests
     [InlineData("8.4.3", "RELOAD, PROCESS, LOCK TABLES", true, "read-lock one-connection")]
     [InlineData("8.4.3", "LOCK TABLES", true, "one-connection")]
     [InlineData("10.5.29-MariaDB", "RELOAD, LOCK TABLES", false, "backup-stage table-locks one-connection")]
-    public void Of_the_ways_to_one_moment_that_an_account_has_the_one_that_holds_up_least_comes_first(
+    public void The_least_blocking_lock_strategy_available_to_the_account_comes_first(
         string version,
         string rights,
         bool isGalera,
@@ -42,7 +42,7 @@ public sealed class ServerRulesTests
     [InlineData("10.0.0.7", null, true, "")]
     [InlineData("127.0.0.1", null, false, "")]
     [InlineData(null, "/run/mysqld/mysqld.sock", false, "")]
-    public void A_server_across_a_network_that_nobody_verifies_is_told(
+    public void An_unverified_connection_to_a_remote_server_is_reported(
         string? host,
         string? socket,
         bool hasTls,
@@ -63,7 +63,7 @@ public sealed class ServerRulesTests
     }
 
     [Fact]
-    public void Rancher_s_wishes_are_told_with_the_figure_and_how_to_set_it()
+    public void Unmet_Rancher_requirements_are_reported_with_the_value_and_how_to_set_it()
     {
         var survey = Survey(
             new()
@@ -113,7 +113,7 @@ public sealed class ServerRulesTests
     [InlineData("Antelope", "dynamic", "mysql.row-format")]
     [InlineData("Barracuda", "dynamic", "")]
     [InlineData("Barracuda", "compact", "mysql.row-format")]
-    public void Rows_are_wanted_in_the_format_that_the_file_format_knows(string file, string rows, string told)
+    public void The_required_row_format_depends_on_the_file_format(string file, string rows, string told)
     {
         var survey = Survey(new(Good) { ["innodb_file_format"] = file, ["innodb_default_row_format"] = rows });
 
@@ -127,7 +127,7 @@ public sealed class ServerRulesTests
     [InlineData(100, 256, "")]
     [InlineData(256, 48, "")]
     [InlineData(16, 256, "mysql.redo-log")]
-    public void The_redo_log_is_judged_by_the_setting_that_MySQL_goes_by(long capacity, long file, string told)
+    public void The_redo_log_is_checked_by_the_setting_that_MySQL_uses(long capacity, long file, string told)
     {
         var survey = Survey(
             new(Good) { ["innodb_redo_log_capacity"] = $"{capacity << 20}", ["innodb_log_file_size"] = $"{file << 20}" }
@@ -142,7 +142,7 @@ public sealed class ServerRulesTests
     [InlineData(99L, true)]
     [InlineData(100L, false)]
     [InlineData(null, false)]
-    public void A_disk_with_less_room_than_what_is_captured_takes_is_told(long? free, bool isTold) =>
+    public void A_disk_with_less_free_space_than_the_captured_data_is_reported(long? free, bool isTold) =>
         Assert.Equal(isTold, SurveyFindings.OfRoom(free, 100, "db:3306").Any());
 
     [Theory]
@@ -150,7 +150,7 @@ public sealed class ServerRulesTests
     [InlineData("Joined", false, 3, "mysql.galera-not-synced")]
     [InlineData("Donor/Desynced", true, 3, "")]
     [InlineData("Synced", false, 2, "mysql.galera-small")]
-    public void A_Galera_node_is_judged_by_what_it_says(string state, bool isDesynced, int members, string told)
+    public void A_Galera_node_is_evaluated_by_its_status(string state, bool isDesynced, int members, string told)
     {
         var galera = new GaleraState(members, "Primary", state, true, "", "", isDesynced);
 
@@ -168,7 +168,7 @@ public sealed class ServerRulesTests
     [InlineData("Replicate_Do_DB", "mysql", true)]
     [InlineData("Replicate_Wild_Do_Table", "cattle.%", false)]
     [InlineData("Replicate_Do_Table", "cattle.agent", true)]
-    public void A_replica_that_leaves_out_some_of_a_captured_schema_is_told(string filter, string value, bool isTold)
+    public void A_replica_that_filters_part_of_a_captured_schema_is_reported(string filter, string value, bool isTold)
     {
         var replica = new SqlRow([filter, "Seconds_Behind_Source"], [value, "0"]);
         var here = new MySqlConnectionOptions { Host = "127.0.0.1", User = "dr" };
@@ -183,7 +183,7 @@ public sealed class ServerRulesTests
     [Theory]
     [InlineData("non-Primary", true)]
     [InlineData("Primary", false)]
-    public void A_Galera_node_that_is_cut_off_or_not_ready_is_not_captured(string status, bool isReady)
+    public void A_Galera_node_that_is_partitioned_or_not_ready_is_not_captured(string status, bool isReady)
     {
         var survey = Survey(Good) with { Galera = new GaleraState(1, status, "Initialized", isReady, "", "", false) };
 
@@ -198,11 +198,11 @@ public sealed class ServerRulesTests
     [InlineData("8.0.40", "mysql.version")]
     [InlineData("10.11.11-MariaDB", "mysql.version")]
     [InlineData("5.7.44", "")]
-    public void A_version_is_judged_for_Dr_and_for_Rancher(string version, string told) =>
+    public void A_version_is_checked_for_Dr_and_for_Rancher(string version, string told) =>
         Assert.Equal(told, Judge(survey => survey with { Flavour = ServerFlavour.Parse(version, "") }));
 
     [Fact]
-    public void A_server_that_is_being_rescued_or_follows_another_is_no_target()
+    public void A_server_in_recovery_mode_or_a_replica_is_refused_as_a_target()
     {
         Assert.Equal(
             "mysql.force-recovery",

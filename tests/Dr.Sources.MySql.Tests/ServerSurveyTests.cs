@@ -3,7 +3,7 @@ using Dr.Sources.MySql.Client;
 
 namespace Dr.Sources.MySql.Tests;
 
-/// <summary>What a server says of itself, of an account and of its cluster, understood.</summary>
+/// <summary>Parsing of what a server reports about itself, an account and its cluster.</summary>
 public sealed class ServerSurveyTests
 {
     [Theory]
@@ -12,7 +12,7 @@ public sealed class ServerSurveyTests
     [InlineData("8.4.3-3", "Percona Server (GPL)", FlavourName.Percona, "8.4.3", false, true)]
     [InlineData("5.7.44-log", "MySQL Community Server", FlavourName.MySql, "5.7.44", false, false)]
     [InlineData("9.1.0", "(Debian)", FlavourName.MySql, "9.1.0", false, true)]
-    public void A_server_is_known_by_what_it_says(
+    public void A_server_is_identified_by_its_version_strings(
         string version,
         string comment,
         FlavourName name,
@@ -53,7 +53,7 @@ public sealed class ServerSurveyTests
     }
 
     [Fact]
-    public void What_MySQL_has_taken_back_for_one_schema_is_not_held_there()
+    public void A_privilege_that_MySQL_revoked_for_one_schema_is_not_held_there()
     {
         var grants = Grants.Parse([
             "GRANT SELECT, TRIGGER ON *.* TO `dr`@`%`",
@@ -70,7 +70,7 @@ public sealed class ServerSurveyTests
     [InlineData(0, 0, 900, 0, true)]
     [InlineData(10, 0, 0, 900, true)]
     [InlineData(0, 10, 900, 0, false)]
-    public void A_Galera_node_is_the_writer_when_its_clients_write_or_did_so_where_nobody_does_now(
+    public void A_Galera_node_is_the_writer_if_it_has_local_writes_or_had_them_and_the_cluster_is_idle(
         int sends,
         int receives,
         int sent,

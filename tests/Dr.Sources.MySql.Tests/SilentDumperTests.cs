@@ -8,7 +8,7 @@ using Microsoft.Extensions.Time.Testing;
 
 namespace Dr.Sources.MySql.Tests;
 
-/// <summary>A machine that dies while it dumps closes no connection: the server drops its locks, and whoever waits goes on.</summary>
+/// <summary>A machine that dies during a dump closes no connection. The server releases its locks, and blocked clients continue.</summary>
 [Collection(nameof(DumpCollection))]
 public sealed class SilentDumperTests(SharedMariaDb mariaDb, SharedMySql mySql) : IDisposable
 {
@@ -22,7 +22,7 @@ public sealed class SilentDumperTests(SharedMariaDb mariaDb, SharedMySql mySql) 
     [InlineData(false, "backup-stage")]
     [InlineData(true, "read-lock", Traits = [Tier.Name, Tier.Slow])]
     [InlineData(true, "table-locks", Traits = [Tier.Name, Tier.Slow])]
-    public async Task A_writer_goes_on_when_whoever_holds_the_lock_falls_silent(bool onMySql, string strategy)
+    public async Task A_writer_continues_when_the_lock_holder_stops_responding(bool onMySql, string strategy)
     {
         SqlServer server = onMySql ? await mySql.GetAsync() : await mariaDb.GetAsync();
         var schema = await TableAsync(server, "InnoDB");
@@ -32,7 +32,7 @@ public sealed class SilentDumperTests(SharedMariaDb mariaDb, SharedMySql mySql) 
         var survey = await ServerSurvey.ReadAsync(control, Stop);
         var locking = LockStrategy.For(survey, [schema], [$"`{schema}`.t"]).Single(way => way.Name == strategy);
         var options = Options(schema);
-        // why: while the first reader does not begin, the lock is held, and the session that holds it has nothing to say
+        // why: until the first reader starts, the lock is held and its session is idle
         var silence = proxy.Add(ProxyFault.StallAfter(0, ProxyDirection.ToServer));
         var still = new SnapshotParticipants(control, [reader], null, [], null, []);
         var taking = new SnapshotSynchronizer(still, locking, options, survey, TimeProvider.System).TakeAsync(Stop);
@@ -53,7 +53,7 @@ public sealed class SilentDumperTests(SharedMariaDb mariaDb, SharedMySql mySql) 
     }
 
     [Fact]
-    public async Task A_writer_of_a_table_without_transactions_goes_on_and_no_dump_comes_of_it()
+    public async Task A_writer_to_a_non_transactional_table_continues_and_the_dump_fails()
     {
         var server = await mariaDb.GetAsync();
         var schema = await TableAsync(server, "MyISAM");
@@ -71,14 +71,14 @@ public sealed class SilentDumperTests(SharedMariaDb mariaDb, SharedMySql mySql) 
         await Assert.ThrowsAnyAsync<DrException>(() => capture.EndAsync(Stop));
     }
 
-    // Such a server would show the table as empty, so it is kept from that for as long as somebody reads.
+    // Such a server would show the table as empty, so truncation is blocked while the dump reads.
     [Fact]
-    public async Task Whoever_empties_a_table_of_an_old_server_goes_on_and_no_dump_comes_of_it()
+    public async Task A_truncate_on_an_old_server_continues_and_the_dump_fails()
     {
         var server = await mariaDb.GetAsync();
         var schema = await TableAsync(server, "InnoDB");
         var options = Options(schema) with { ReaderSilenceLimit = s_limit };
-        // why: its time stands still, so it says nothing, as one that is dead
+        // why: its clock is frozen, so it sends nothing, like a dead process
         await using var snapshot = await OfOldServerAsync(server, options, new FakeTimeProvider());
 
         await server.ExecuteAsync("TRUNCATE TABLE t", schema, Stop).WaitAsync(s_patience, Stop);
@@ -88,7 +88,7 @@ public sealed class SilentDumperTests(SharedMariaDb mariaDb, SharedMySql mySql) 
     }
 
     [Fact]
-    public async Task Whoever_waits_to_empty_a_table_of_an_old_server_keeps_no_reader_from_it()
+    public async Task A_waiting_truncate_on_an_old_server_blocks_no_reader()
     {
         var server = await mariaDb.GetAsync();
         var schema = await TableAsync(server, "InnoDB");
@@ -103,7 +103,7 @@ public sealed class SilentDumperTests(SharedMariaDb mariaDb, SharedMySql mySql) 
             emptying = server.ExecuteAsync("TRUNCATE TABLE t", schema, Stop);
             await UntilAsync("it waits", () => IsWaitingAsync(server, schema));
 
-            // why once more than there are readers: one that is given back lets go of what it has read, and must not of the table
+            // why one more turn than there are readers: a returned reader releases its locks, and the table must stay locked
             for (var turn = 0; turn <= snapshot.Connections; turn++)
             {
                 var rows = await snapshot.ReadAsync(
@@ -122,11 +122,11 @@ public sealed class SilentDumperTests(SharedMariaDb mariaDb, SharedMySql mySql) 
     }
 
     [Fact]
-    public async Task A_machine_that_stood_still_finds_out_at_the_end_that_its_locks_were_gone()
+    public async Task A_machine_that_was_frozen_detects_at_the_end_that_its_locks_were_lost()
     {
         var server = await mariaDb.GetAsync();
         var schema = await TableAsync(server, "MyISAM");
-        // why: its time stands still too, so nothing was said and nothing was found out meanwhile
+        // why: its clock is frozen too, so it sent nothing and detected nothing in the meantime
         var clock = new FakeTimeProvider();
         var source = new MySqlSource(DumpLab.Connection(server), Options(schema), _ => null, _lab, clock);
         await using var capture = await source.BeginAsync(Stop);
@@ -138,7 +138,7 @@ public sealed class SilentDumperTests(SharedMariaDb mariaDb, SharedMySql mySql) 
     }
 
     [Fact]
-    public async Task The_connection_that_is_needed_at_the_end_speaks_meanwhile_though_it_holds_nothing()
+    public async Task The_connection_needed_at_the_end_sends_keepalives_even_without_locks()
     {
         var server = await mariaDb.GetAsync();
         var schema = await TableAsync(server, "InnoDB");
@@ -155,7 +155,7 @@ public sealed class SilentDumperTests(SharedMariaDb mariaDb, SharedMySql mySql) 
     }
 
     [Fact, Slow]
-    public async Task A_dump_that_takes_its_time_keeps_what_it_holds()
+    public async Task A_slow_dump_keeps_its_locks()
     {
         var server = await mariaDb.GetAsync();
         var schema = await TableAsync(server, "MyISAM");
@@ -172,9 +172,9 @@ public sealed class SilentDumperTests(SharedMariaDb mariaDb, SharedMySql mySql) 
         Assert.Equal(1, dump.Facts.Rows);
     }
 
-    // While nobody takes the rows of a table, nobody can say anything on the connection that reads and locks it.
+    // While the rows of a table are not consumed, no keepalive can be sent on the connection that reads and locks it.
     [Fact, Slow]
-    public async Task A_store_that_takes_its_time_does_not_cost_the_lock_on_what_is_read()
+    public async Task A_slow_store_does_not_cause_the_loss_of_a_read_lock()
     {
         var server = await mySql.GetAsync();
         var schema = await TableAsync(server, "MyISAM");

@@ -8,7 +8,7 @@ using MySqlConnector;
 
 namespace Dr.Sources.MySql.Tests;
 
-/// <summary>What is captured is one moment, whoever writes meanwhile, and what disturbs that is told.</summary>
+/// <summary>A capture is consistent despite concurrent writes, and anything that prevents this is reported.</summary>
 [Collection(nameof(DumpCollection))]
 public sealed class SnapshotTests(SharedMariaDb mariaDb, SharedMySql mySql) : IDisposable
 {
@@ -17,7 +17,7 @@ public sealed class SnapshotTests(SharedMariaDb mariaDb, SharedMySql mySql) : ID
     private static CancellationToken Stop => TestContext.Current.CancellationToken;
 
     [Fact]
-    public async Task Every_table_is_of_one_moment_on_MariaDB_while_money_moves_between_them() =>
+    public async Task All_tables_are_consistent_on_MariaDB_during_concurrent_transfers() =>
         await IsOneMomentAsync(
             await mariaDb.GetAsync(),
             "backup-stage",
@@ -27,7 +27,7 @@ public sealed class SnapshotTests(SharedMariaDb mariaDb, SharedMySql mySql) : ID
     [Theory, Slow]
     [InlineData("read-lock", "RELOAD, PROCESS")]
     [InlineData("table-locks", "LOCK TABLES")]
-    public async Task Every_table_is_of_one_moment_on_MySQL_while_money_moves_between_them(
+    public async Task All_tables_are_consistent_on_MySQL_during_concurrent_transfers(
         string strategy,
         string rights
     ) =>
@@ -40,7 +40,7 @@ public sealed class SnapshotTests(SharedMariaDb mariaDb, SharedMySql mySql) : ID
     [Theory]
     [InlineData(false)]
     [InlineData(true, Traits = [Tier.Name, Tier.Slow])]
-    public async Task Without_the_right_to_lock_everything_tables_are_locked(bool isMySql) =>
+    public async Task Without_the_global_lock_privilege_table_locks_are_used(bool isMySql) =>
         await IsOneMomentAsync(
             await ServerAsync(isMySql),
             "table-locks",
@@ -50,7 +50,7 @@ public sealed class SnapshotTests(SharedMariaDb mariaDb, SharedMySql mySql) : ID
     [Theory]
     [InlineData(false)]
     [InlineData(true, Traits = [Tier.Name, Tier.Slow])]
-    public async Task Without_the_right_to_lock_anything_one_connection_reads_all(bool isMySql) =>
+    public async Task Without_any_lock_privilege_one_connection_reads_everything(bool isMySql) =>
         await IsOneMomentAsync(
             await ServerAsync(isMySql),
             "one-connection",
@@ -58,7 +58,7 @@ public sealed class SnapshotTests(SharedMariaDb mariaDb, SharedMySql mySql) : ID
         );
 
     [Fact]
-    public async Task Check_names_the_rights_that_a_backup_would_miss_and_looks_through_a_socket_too()
+    public async Task Check_reports_missing_backup_privileges_and_also_works_over_a_socket()
     {
         var server = await mariaDb.GetAsync();
         var schema = await server.CreateSchemaAsync("", Stop);
@@ -95,7 +95,7 @@ public sealed class SnapshotTests(SharedMariaDb mariaDb, SharedMySql mySql) : ID
     }
 
     [Fact]
-    public async Task What_an_account_could_not_see_is_refused_and_the_grant_is_named()
+    public async Task Objects_hidden_from_the_account_fail_the_dump_and_the_missing_grant_is_named()
     {
         var server = await mariaDb.GetAsync();
         var schema = await server.CreateSchemaAsync("", Stop);
@@ -110,7 +110,7 @@ public sealed class SnapshotTests(SharedMariaDb mariaDb, SharedMySql mySql) : ID
     [Theory]
     [InlineData(false)]
     [InlineData(true, Traits = [Tier.Name, Tier.Slow])]
-    public async Task A_lock_that_Liquibase_holds_is_told_with_its_holder(bool isMySql)
+    public async Task A_Liquibase_lock_is_reported_with_its_holder(bool isMySql)
     {
         var server = await ServerAsync(isMySql);
         var schema = await server.CreateSchemaAsync("", Stop);
@@ -128,7 +128,7 @@ public sealed class SnapshotTests(SharedMariaDb mariaDb, SharedMySql mySql) : ID
     }
 
     [Fact]
-    public async Task A_schema_without_a_table_is_no_silent_backup()
+    public async Task A_schema_without_tables_is_reported_as_empty()
     {
         var server = await mariaDb.GetAsync();
 
@@ -145,7 +145,7 @@ public sealed class SnapshotTests(SharedMariaDb mariaDb, SharedMySql mySql) : ID
         @":counted:1-(\d+)",
         Traits = [Tier.Name, Tier.Slow]
     )]
-    public async Task The_position_is_that_of_the_last_transaction_whose_rows_are_there(
+    public async Task The_position_is_that_of_the_last_transaction_in_the_dump(
         bool isMySql,
         string apart,
         string count

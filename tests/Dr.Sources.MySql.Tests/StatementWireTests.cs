@@ -7,12 +7,12 @@ using MySqlConnector;
 
 namespace Dr.Sources.MySql.Tests;
 
-/// <summary>Statements that go to the server as bytes, past the library's own text of them.</summary>
+/// <summary>Statements sent to the server as bytes, bypassing the library's text handling.</summary>
 public sealed class StatementWireTests(SharedMariaDb mariaDb, SharedMySql mySql)
 {
     private const string Attempted = "add rows";
 
-    // what one packet of the protocol holds
+    // the maximum payload of one protocol packet
     private const int Packet = 0xFFFFFF;
     private static readonly string s_head = "INSERT INTO t (v) VALUES ('";
     private static readonly string s_tail = "')";
@@ -22,7 +22,7 @@ public sealed class StatementWireTests(SharedMariaDb mariaDb, SharedMySql mySql)
     [Theory]
     [InlineData(false)]
     [InlineData(true, Traits = [Tier.Name, Tier.Slow])]
-    public async Task A_statement_arrives_as_it_is_and_tells_how_many_rows_it_changed(bool isMySql)
+    public async Task A_statement_arrives_unchanged_and_returns_its_affected_row_count(bool isMySql)
     {
         await using var session = await SessionAsync(await ServerAsync(isMySql));
         await session.ExecuteAsync("SET NAMES binary", Attempted, Stop);
@@ -38,7 +38,7 @@ public sealed class StatementWireTests(SharedMariaDb mariaDb, SharedMySql mySql)
         Assert.Equal(["", "3F", "4061", "C3BC5C270A00"], stored.Select(row => row.Text("v")));
     }
 
-    // One less than a packet holds, exactly that (then an empty one has to follow), more, and more than two.
+    // One byte below the packet size, exactly that size (an empty packet must follow), more, and more than two packets.
     [Theory]
     [InlineData(false, Packet - 1)]
     [InlineData(false, Packet)]
@@ -49,7 +49,7 @@ public sealed class StatementWireTests(SharedMariaDb mariaDb, SharedMySql mySql)
     public async Task A_statement_larger_than_a_packet_arrives_whole(bool isMySql, int size)
     {
         await using var session = await SessionAsync(await ServerAsync(isMySql));
-        // the command itself counts, with two bytes more where the server takes attributes
+        // the command byte counts, plus two bytes if the server supports query attributes
         var length = size - (isMySql ? 3 : 1) - s_head.Length - s_tail.Length;
 
         await session.InsertAsync(Bytes($"{s_head}{new string('x', length)}{s_tail}"), Attempted, Stop);
@@ -65,7 +65,7 @@ public sealed class StatementWireTests(SharedMariaDb mariaDb, SharedMySql mySql)
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
-    public async Task What_the_server_refuses_is_told_with_its_number_and_the_session_goes_on(bool hasFastPath)
+    public async Task A_server_error_is_reported_with_its_number_and_the_session_stays_usable(bool hasFastPath)
     {
         await using var session = await SessionAsync(await mariaDb.GetAsync());
         session.HasFastPath = hasFastPath;
@@ -82,7 +82,7 @@ public sealed class StatementWireTests(SharedMariaDb mariaDb, SharedMySql mySql)
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
-    public async Task A_session_that_was_killed_is_lost_and_its_transaction_with_it(bool hasFastPath)
+    public async Task A_killed_session_is_lost_with_its_transaction(bool hasFastPath)
     {
         var server = await mariaDb.GetAsync();
         await using var session = await SessionAsync(server);
@@ -103,7 +103,7 @@ public sealed class StatementWireTests(SharedMariaDb mariaDb, SharedMySql mySql)
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
-    public async Task A_cancelled_statement_goes_with_its_transaction(bool hasFastPath)
+    public async Task A_cancelled_statement_rolls_back_its_transaction(bool hasFastPath)
     {
         var server = await mariaDb.GetAsync();
         var session = await SessionAsync(server);
@@ -128,7 +128,7 @@ public sealed class StatementWireTests(SharedMariaDb mariaDb, SharedMySql mySql)
     }
 
     [Fact]
-    public async Task Over_TLS_it_goes_the_same_way()
+    public async Task Statements_work_the_same_way_over_TLS()
     {
         await using var server = await MariaDbServer.StartAsync(Dataset.Roomy with { Tls = true });
         var connection = DumpLab.Connection(server) with { Tls = new(server.Certificates!.AuthorityFile) };

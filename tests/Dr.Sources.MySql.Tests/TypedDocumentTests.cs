@@ -7,13 +7,13 @@ using Dr.Testing.Servers;
 
 namespace Dr.Sources.MySql.Tests;
 
-/// <summary>Values of a document that a text of it does not tell.</summary>
+/// <summary>Values in a JSON document whose type is lost in its text form.</summary>
 public sealed class TypedDocumentTests(SharedMySql mySql)
 {
     private static CancellationToken Stop => TestContext.Current.CancellationToken;
 
     [Fact]
-    public void Each_value_is_found_where_it_stands() =>
+    public void Each_typed_value_is_found_at_its_path() =>
         Assert.Equal(
             ["""$."a"[1]."it's \"k\\y\"" = 1.10""", """$."a"[3][0] = CAST('2024-02-29' AS DATE)""", """$."b" = 1.10"""],
             Parts(
@@ -23,7 +23,7 @@ public sealed class TypedDocumentTests(SharedMySql mySql)
         );
 
     [Fact]
-    public void A_document_that_is_one_value_is_made_whole() =>
+    public void A_scalar_document_is_replaced_as_a_whole() =>
         Assert.Equal(["$ = CAST(7 AS UNSIGNED)"], Parts("7", """[["UNSIGNED INTEGER", "7"]]""")!);
 
     [Theory]
@@ -32,7 +32,7 @@ public sealed class TypedDocumentTests(SharedMySql mySql)
     [InlineData("""["base64:type16:BQ=="]""", """[["BIT", "\"base64:type16:BQ==\""]]""")]
     [InlineData("""["2024-02-29 00:00:00.000000"]""", """[["TIMESTAMP", "\"2024-02-29 00:00:00.000000\""]]""")]
     [InlineData("[1]", "[]")]
-    public void What_cannot_be_told_apart_or_made_is_not_guessed(string text, string mark) =>
+    public void An_ambiguous_or_unsupported_value_is_not_guessed(string text, string mark) =>
         Assert.Null(Parts(text, mark));
 
     [Theory, Slow]
@@ -48,7 +48,7 @@ public sealed class TypedDocumentTests(SharedMySql mySql)
         "JSON_ARRAY(DATE'2024-02-29', JSON_OBJECT('d', 0.5))",
         """[["DATE", "\"2024-02-29\""], ["DECIMAL", "0.5"]]"""
     )]
-    public async Task The_server_names_them_and_no_others(string document, string? expected)
+    public async Task The_server_query_returns_exactly_the_typed_values(string document, string? expected)
     {
         var server = await mySql.GetAsync();
         var question = TypedDocument.Question("doc", ServerFlavour.Parse("8.0.4", ""));
@@ -63,7 +63,7 @@ public sealed class TypedDocumentTests(SharedMySql mySql)
     [InlineData("NULL", null)]
     [InlineData("JSON_ARRAY(DATE'2024-02-29')", "[]")]
     [InlineData("JSON_ARRAY(1.10)", "[]")]
-    public async Task A_server_without_JSON_TABLE_tells_that_something_would_be_lost_and_not_what(
+    public async Task A_server_without_JSON_TABLE_reports_that_typed_values_exist_but_not_which(
         string document,
         string? expected
     )

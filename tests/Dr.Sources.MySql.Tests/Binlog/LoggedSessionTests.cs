@@ -40,7 +40,7 @@ public sealed class LoggedSessionTests
     [InlineData("NOW()", "UTC", false)]
     [InlineData("NOW()", "CET", true)]
     [InlineData("UUID()", "UTC", true)]
-    public void Stored_DDL_that_may_have_another_result_is_a_warning(string value, string targetZone, bool warns)
+    public void Stored_DDL_that_may_give_a_different_result_is_a_warning(string value, string targetZone, bool warns)
     {
         var session = new LoggedSession(default, [5, 6, .. "SYSTEM"u8]);
         var query = new QueryEvent("cattle", $"ALTER TABLE host ADD a TEXT DEFAULT {value}", session, IsText: true);

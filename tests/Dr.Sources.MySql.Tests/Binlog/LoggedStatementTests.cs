@@ -31,7 +31,7 @@ public sealed class LoggedStatementTests
     [InlineData("cattle", "SET STATEMENT lock_wait_timeout=5 FOR ALTER TABLE host ADD a INT", "Definition")]
     [InlineData("cattle", "SET STATEMENT lock_wait_timeout=5 FOR ANALYZE TABLE host", "None")]
     [InlineData("cattle", "SET STATEMENT binlog_format=STATEMENT FOR DELETE FROM host", "Unknown")]
-    public void A_statement_is_judged_by_the_objects_that_it_changes(string schema, string text, string effect) =>
+    public void A_statement_is_classified_by_the_objects_that_it_changes(string schema, string text, string effect) =>
         Assert.Equal(effect, $"{Of(schema, text).EffectOn(new HashSet<string> { "cattle" })}");
 
     [Theory]

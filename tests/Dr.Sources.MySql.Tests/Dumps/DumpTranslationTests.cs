@@ -6,7 +6,7 @@ using Dr.Sources.MySql.Planning;
 
 namespace Dr.Sources.MySql.Tests.Dumps;
 
-/// <summary>The statements of a dump, told by their text.</summary>
+/// <summary>The statements of a dump, classified by their text.</summary>
 public sealed class DumpTranslationTests
 {
     [Theory]
@@ -26,7 +26,7 @@ public sealed class DumpTranslationTests
         false
     )]
     [InlineData("INSERT INTO t VALUES ('CREATE EVENT e')", false)]
-    public void An_event_is_known_however_it_is_written(string statement, bool isOfAnEvent) =>
+    public void An_event_is_recognized_in_any_spelling(string statement, bool isOfAnEvent) =>
         Assert.Equal(isOfAnEvent, Statement(statement).Object == "EVENT");
 
     [Theory]
@@ -34,10 +34,10 @@ public sealed class DumpTranslationTests
     [InlineData("USE `a``b```", "a`b`")]
     [InlineData("USE \"a\"\"b`\"", "a\"b`")]
     [InlineData("SELECT 1", null)]
-    public void The_schema_that_a_dump_chooses_has_its_whole_name(string statement, string? name) =>
+    public void The_full_name_of_the_schema_that_a_dump_selects_is_parsed(string statement, string? name) =>
         Assert.Equal(name, Statement(statement).Schema);
 
-    // with --compatible=ansi names stand between double quotes
+    // with --compatible=ansi, names are in double quotes
     [Theory]
     [InlineData("USE `cattle`", "USE `back`")]
     [InlineData("USE \"cattle\"", "USE `back`")]
@@ -45,7 +45,7 @@ public sealed class DumpTranslationTests
         "CREATE DATABASE /*!32312 IF NOT EXISTS*/ \"cattle\" /*!40100 DEFAULT CHARACTER SET latin1 */",
         "ALTER DATABASE `back` CHARACTER SET latin1"
     )]
-    public void Restored_under_another_name_a_dump_leaves_the_old_schema_alone(string statement, string prepared)
+    public void A_dump_restored_under_another_name_leaves_the_old_schema_untouched(string statement, string prepared)
     {
         var server = ServerFlavour.Parse("10.11.6-MariaDB", "");
         var translation = new DumpTranslation([new SchemaPlan("cattle", "back")], server);
@@ -53,7 +53,7 @@ public sealed class DumpTranslationTests
         Assert.Equal(prepared, translation.Prepare(Statement(statement)));
     }
 
-    // as stock tools write them of a schema in which a restore has not come to its end
+    // as stock tools write them for a schema with an unfinished restore
     [Theory]
     [InlineData("DROP TABLE IF EXISTS `dr_restore_journal`", true)]
     [InlineData("CREATE TABLE `dr_restore_journal` (\n  `what` varchar(512) NOT NULL\n)", true)]
@@ -76,7 +76,7 @@ public sealed class DumpTranslationTests
     [InlineData("CHANGE MASTER TO MASTER_LOG_FILE='binlog.000002', MASTER_LOG_POS=4711")]
     [InlineData("SET GLOBAL gtid_slave_pos='0-1-5'")]
     [InlineData("SET @@GLOBAL.GTID_PURGED=/*!80000 '+'*/ '3e11fa47-71ca-11e1-9e33-c80aa9429562:1-5'")]
-    public void What_would_change_the_server_is_not_run_and_told(string statement)
+    public void Statements_that_would_change_the_server_are_skipped_and_reported(string statement)
     {
         var server = ServerFlavour.Parse("10.11.6-MariaDB", "");
         var translation = new DumpTranslation([new SchemaPlan("cattle", "cattle")], server);
@@ -147,7 +147,7 @@ public sealed class DumpTranslationTests
     [InlineData("RENAME TABLE a TO b", true, false)]
     [InlineData("DROP USER event", true, false)]
     [InlineData("SET @a = 1; DROP DATABASE cattle", true, false)]
-    public void What_reaches_outside_is_refused_under_a_rename(string sql, bool runsOnEmpty, bool runsOverExisting)
+    public void A_statement_that_reaches_outside_the_schema_is_refused_under_a_rename(string sql, bool runsOnEmpty, bool runsOverExisting)
     {
         Assert.False(Runs(new("cattle", "back")));
         Assert.Equal(

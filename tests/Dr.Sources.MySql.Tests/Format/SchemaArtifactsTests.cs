@@ -10,11 +10,11 @@ public sealed class SchemaArtifactsTests
     [InlineData("a.b c", "a.2eb.20c")]
     [InlineData("..", ".2e.2e")]
     [InlineData("é`/", ".c3.a9.60.2f")]
-    public void A_schema_is_found_again_in_the_name_of_its_artifacts(string schema, string encoded) =>
+    public void The_schema_name_can_be_recovered_from_its_artifact_names(string schema, string encoded) =>
         Assert.Equal($"mysql/{encoded}/00-schema.sql", new SchemaArtifacts(schema).Structure.ToString());
 
     [Fact]
-    public void Long_names_stay_distinct_and_within_what_a_key_may_have()
+    public void Long_names_stay_distinct_and_within_the_key_length_limit()
     {
         var one = SchemaArtifacts.Encode(new string('表', 63) + "a");
         var other = SchemaArtifacts.Encode(new string('表', 63) + "b");
@@ -24,7 +24,7 @@ public sealed class SchemaArtifactsTests
     }
 
     [Fact]
-    public void The_order_of_the_names_is_the_order_in_which_they_load()
+    public void Artifact_names_sort_in_load_order()
     {
         var names = new SchemaArtifacts("s");
 

@@ -16,7 +16,7 @@ public sealed class TableDigestTests
         );
 
     [Fact]
-    public void Rows_that_differ_in_anything_have_other_digests()
+    public void Rows_that_differ_in_any_way_have_different_digests()
     {
         var digests = new[]
         {
@@ -35,14 +35,14 @@ public sealed class TableDigestTests
     }
 
     [Fact]
-    public void A_number_has_one_digest_however_it_was_written_and_a_zero_its_sign()
+    public void The_digest_of_a_number_ignores_its_notation_but_keeps_the_sign_of_zero()
     {
         Assert.Equal(Digest(Real(double.Parse("1e2"))), Digest(Real(double.Parse("100.0"))));
         Assert.NotEqual(Digest(Real(0.0)), Digest(Real(-0.0)));
     }
 
     [Fact]
-    public void A_digest_is_the_text_that_it_parses_from()
+    public void A_digest_round_trips_through_its_text_form()
     {
         var digest = Digest(Row("1", "a"), Row("2", "b"));
 
@@ -51,7 +51,7 @@ public sealed class TableDigestTests
         Assert.Equal("0:00000000000000000000000000000000", TableDigest.Empty.ToString());
     }
 
-    /// <summary>The format page says how; this value holds it still: points made by earlier releases are compared with it.</summary>
+    /// <summary>The format page defines the digest, and this value pins it: points made by earlier releases are compared with it.</summary>
     [Fact]
     public void The_digest_of_a_known_row_never_changes() =>
         Assert.Equal(KnownDigest, Digest(Row("1", null, "é"), Real(1.5)).ToString());
@@ -63,10 +63,10 @@ public sealed class TableDigestTests
     [InlineData("1:0000000000000000000000000000000")]
     [InlineData("1:0000000000000000000000000000000x")]
     [InlineData("1:00000000000000000000000000000000:")]
-    public void What_is_no_digest_does_not_parse(string text) => Assert.False(TableDigest.TryParse(text, out _));
+    public void An_invalid_digest_does_not_parse(string text) => Assert.False(TableDigest.TryParse(text, out _));
 
     [Fact]
-    public void A_row_gives_back_its_values_also_after_it_has_grown_and_been_cleared()
+    public void A_row_returns_its_values_after_it_has_grown_and_been_cleared()
     {
         var row = new RowBuffer();
         for (var round = 0; round < 2; round++)

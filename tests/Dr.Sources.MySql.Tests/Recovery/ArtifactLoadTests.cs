@@ -12,7 +12,7 @@ using Dr.Testing.Servers;
 
 namespace Dr.Sources.MySql.Tests.Recovery;
 
-/// <summary>One artifact of rows, brought into a schema that a run has claimed.</summary>
+/// <summary>One artifact of rows, loaded into a schema that a run has claimed.</summary>
 [Collection(nameof(DatabaseCollection))]
 public sealed class ArtifactLoadTests(SharedMariaDb mariaDb) : IAsyncLifetime
 {
@@ -54,9 +54,9 @@ public sealed class ArtifactLoadTests(SharedMariaDb mariaDb) : IAsyncLifetime
         _context = new StepContext(plan, step, "", 1, new Dictionary<string, StepOutcome>(), _lab);
     }
 
-    // As when the answer to a commit was lost, and the artifact is begun again.
+    // This happens when the response to a commit is lost and the artifact is retried.
     [Fact]
-    public async Task One_that_was_committed_already_is_not_brought_in_again()
+    public async Task An_artifact_that_was_already_committed_is_not_loaded_again()
     {
         await LoadAsync(_load);
 
@@ -66,7 +66,7 @@ public sealed class ArtifactLoadTests(SharedMariaDb mariaDb) : IAsyncLifetime
     }
 
     [Fact]
-    public async Task One_that_brings_other_rows_than_were_captured_into_it_brings_none()
+    public async Task An_artifact_whose_rows_differ_from_the_captured_ones_loads_no_rows()
     {
         var part = _load.Facts.Parts[0];
         var content = part.Content with { Rows = 101 };
@@ -79,9 +79,9 @@ public sealed class ArtifactLoadTests(SharedMariaDb mariaDb) : IAsyncLifetime
         Assert.Equal("0", await CountAsync());
     }
 
-    // As a server leaves one that lost its power.
+    // The state of such a table after the server loses power.
     [Fact]
-    public async Task A_table_without_transactions_that_cannot_be_repaired_is_made_anew_and_counts_on()
+    public async Task An_unrepairable_non_transactional_table_is_recreated_and_keeps_its_auto_increment_value()
     {
         var schema = _load.Schema.Target;
         var restarted = $"UPDATE {JournalTable.Name} SET loaded_at = '2001-01-01' WHERE what = '{JournalTable.Claim}'";
@@ -99,10 +99,10 @@ public sealed class ArtifactLoadTests(SharedMariaDb mariaDb) : IAsyncLifetime
         Assert.Equal("0", await _server.ScalarAsync(repaired, schema, Cancellation));
     }
 
-    // A machine that dies closes no connection, and whoever goes on elsewhere waits for what it has locked. One that lives may wait for its
-    // store for five minutes.
+    // A crashed machine does not close its connections, so a run resumed elsewhere waits for its locks. A running machine may wait five
+    // minutes for its store.
     [Fact]
-    public async Task A_server_gives_a_connection_up_that_says_nothing_for_minutes_in_the_middle_of_one()
+    public async Task The_server_drops_a_connection_that_is_idle_for_minutes_in_the_middle_of_an_artifact()
     {
         await LoadAsync(_load);
 

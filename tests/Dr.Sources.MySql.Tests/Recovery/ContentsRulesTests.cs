@@ -9,7 +9,7 @@ using Dr.Sources.MySql.Recovery.Preflight;
 
 namespace Dr.Sources.MySql.Tests.Recovery;
 
-/// <summary>What a server would take another way than it was captured is told before anything is written.</summary>
+/// <summary>Anything that the target would interpret differently from the source is reported before the first write.</summary>
 public sealed class ContentsRulesTests
 {
     private static readonly Digest s_text = Digest.Of("text"u8);
@@ -18,10 +18,10 @@ public sealed class ContentsRulesTests
     private static readonly TargetState s_logging = Server("log_bin=ON", "log_bin_trust_function_creators=OFF");
 
     [Fact]
-    public void A_server_that_knows_all_that_was_captured_is_content() => Assert.Equal("", Judge(Captured, Server()));
+    public void A_server_that_supports_everything_captured_has_no_findings() => Assert.Equal("", Judge(Captured, Server()));
 
     [Fact]
-    public void An_engine_a_collation_or_sequences_that_it_does_not_have_are_refused() =>
+    public void An_unsupported_engine_collation_or_sequence_is_refused() =>
         Assert.Equal(
             "Critical mysql.engine-missing, Critical mysql.sequence-missing, Critical mysql.collation-missing",
             Judge(
@@ -53,7 +53,7 @@ public sealed class ContentsRulesTests
     [InlineData("`f`(a INT,\nb INT) RETURNS int(11)\n    READS SQL DATA\nRETURN 1", false)]
     [InlineData("`f`() RETURNS int(11)\n    MODIFIES SQL DATA\nRETURN 1", true)]
     [InlineData("`f`() RETURNS int(11)\nRETURN 1 -- ) RETURNS x\n    DETERMINISTIC\n", true)]
-    public void A_function_counts_as_declared_where_the_server_says_so(string function, bool isTold)
+    public void A_function_counts_as_declared_only_if_its_definition_has_the_required_characteristic(string function, bool isTold)
     {
         var code = $"DELIMITER ;;\nCREATE DEFINER=`a b`@`%` FUNCTION {function}\n;;\nDELIMITER ;\n";
 
@@ -62,7 +62,7 @@ public sealed class ContentsRulesTests
     }
 
     [Fact]
-    public void Routines_of_others_are_refused_where_nobody_could_compare_them()
+    public void Routines_of_other_accounts_are_refused_without_the_privilege_to_compare_them()
     {
         var captured = Captured with
         {
@@ -81,7 +81,7 @@ public sealed class ContentsRulesTests
     }
 
     [Fact]
-    public void Code_of_an_account_that_may_have_SYSTEM_USER_is_told_to_who_has_not()
+    public void A_definer_that_may_have_SYSTEM_USER_is_reported_if_the_restoring_account_lacks_it()
     {
         var captured = Captured with { Definers = ["root@%"] };
         var server = With(Server(), "SET_ANY_DEFINER, ALLOW_NONEXISTENT_DEFINER");
@@ -94,7 +94,7 @@ public sealed class ContentsRulesTests
     }
 
     [Fact]
-    public void Code_of_an_account_that_is_known_to_be_missing_is_refused_where_that_takes_a_right()
+    public void A_missing_definer_is_refused_if_the_account_lacks_the_privilege_for_it()
     {
         var captured = Captured with { Definers = ["root@%", "ghost@nowhere"] };
         var server = With(Server(), "SET_ANY_DEFINER, SYSTEM_USER") with { Accounts = s_root };
@@ -111,7 +111,7 @@ public sealed class ContentsRulesTests
     [InlineData("10.11.6-MariaDB", "SUPER", "")]
     [InlineData("11.8.3-MariaDB", "SUPER", "Critical mysql.definer-right")]
     [InlineData("11.8.3-MariaDB", "SET USER", "")]
-    public void Accounts_that_cannot_be_looked_for_are_told_and_the_rights_asked_for_that_it_takes_without_them(
+    public void Definers_that_cannot_be_checked_are_reported_with_the_privileges_needed_if_they_are_missing(
         string version,
         string rights,
         string told
@@ -130,7 +130,7 @@ public sealed class ContentsRulesTests
     }
 
     [Fact]
-    public void What_an_older_server_of_the_same_flavour_cannot_compare_is_refused()
+    public void A_collation_unknown_to_an_older_server_of_the_same_flavour_is_refused()
     {
         var definitions = new SchemaDefinitions(
             ["CREATE TABLE `t` (\n  `v` varchar(9) COLLATE utf8mb4_0900_ai_ci DEFAULT NULL\n) ENGINE=InnoDB"],
@@ -144,7 +144,7 @@ public sealed class ContentsRulesTests
     }
 
     [Fact]
-    public void A_server_that_wants_a_key_of_every_table_is_refused_where_the_account_may_not_do_without()
+    public void A_server_that_requires_primary_keys_is_refused_unless_the_account_can_override_that()
     {
         var wanting = Server("sql_require_primary_key=ON");
 
@@ -159,7 +159,7 @@ public sealed class ContentsRulesTests
     [InlineData("innodb_force_primary_key=OFF", null)]
     [InlineData("pxc_strict_mode=ENFORCING", "pxc_strict_mode = PERMISSIVE")]
     [InlineData("pxc_strict_mode=PERMISSIVE", null)]
-    public void One_that_wants_it_of_everybody_is_refused_whatever_the_account_may(string setting, string? instead)
+    public void A_primary_key_requirement_that_cannot_be_overridden_is_refused_for_any_account(string setting, string? instead)
     {
         var told = KeyRequired(With(Server(setting), "SUPER"));
 
@@ -168,7 +168,7 @@ public sealed class ContentsRulesTests
     }
 
     [Fact]
-    public void Events_that_nobody_would_run_are_told()
+    public void Events_that_the_server_would_not_run_are_reported()
     {
         var captured = Captured with { Events = [new MySqlObjectFacts("event", "e", s_text, Enabled: true)] };
 
@@ -177,7 +177,7 @@ public sealed class ContentsRulesTests
     }
 
     [Fact]
-    public void Rows_that_Galera_gives_to_no_other_node_are_told()
+    public void Rows_that_Galera_does_not_replicate_are_reported()
     {
         var captured = Captured with { Tables = [Table("MyISAM", "utf8mb4_general_ci")] };
 
@@ -186,7 +186,7 @@ public sealed class ContentsRulesTests
     }
 
     [Fact]
-    public void A_table_that_is_too_large_for_one_transaction_of_Galera_is_told()
+    public void A_table_too_large_for_one_Galera_transaction_is_reported()
     {
         var captured = Captured with { Data = [new MySqlDataFacts(s_rows, [new MySqlPartFacts("t", default)])] };
 

@@ -7,7 +7,7 @@ using Dr.Testing.Servers;
 
 namespace Dr.Sources.MySql.Tests.Recovery;
 
-/// <summary>Somebody meddles with a schema between its load and its verification: the report says so, and the exit code.</summary>
+/// <summary>A schema is modified between its load and its verification. The report and the exit code show it.</summary>
 [Collection(nameof(DatabaseCollection))]
 public sealed class DamagedRestoreTests(SharedMariaDb mariaDb, SharedMySql mySql, SharedSamples samples) : IDisposable
 {
@@ -30,7 +30,7 @@ public sealed class DamagedRestoreTests(SharedMariaDb mariaDb, SharedMySql mySql
         Traits = [Tier.Name, Tier.Slow]
     )]
     [InlineData(true, "DROP VIEW seen", "mysql.object-missing", "seen", Traits = [Tier.Name, Tier.Slow])]
-    public async Task Other_data_are_damage_and_no_event_is_made(
+    public async Task Changed_data_is_reported_as_damage_and_no_event_is_created(
         bool isMySql,
         string meddling,
         string code,
@@ -55,7 +55,7 @@ public sealed class DamagedRestoreTests(SharedMariaDb mariaDb, SharedMySql mySql
         "mysql.definition-differs",
         "twice"
     )]
-    public async Task Another_definition_is_told_and_the_data_are_whole(string meddling, string code, string subject)
+    public async Task A_changed_definition_is_reported_as_degraded(string meddling, string code, string subject)
     {
         var report = await RestoreAsync(await mariaDb.GetAsync(), meddling);
 
@@ -64,7 +64,7 @@ public sealed class DamagedRestoreTests(SharedMariaDb mariaDb, SharedMySql mySql
     }
 
     [Fact]
-    public async Task A_table_that_the_server_itself_finds_damaged_is_damage()
+    public async Task A_table_that_the_server_finds_corrupt_is_reported_as_damage()
     {
         const string summed =
             "CREATE TABLE summed (id INT, v CHAR(8)) ENGINE=MyISAM CHECKSUM=1 CHARACTER SET latin1; INSERT INTO summed VALUES (1, 'it is so')";

@@ -1,5 +1,5 @@
 namespace Dr.Sources.MySql.Tests.Recovery;
 
-/// <summary>A server lets one backup at a time hold it still, so tests that capture from the shared one take turns.</summary>
+/// <summary>Only one backup at a time can lock a server, so tests that capture from the shared server run one at a time.</summary>
 [CollectionDefinition(nameof(DatabaseCollection))]
 public sealed class DatabaseCollection : ICollectionFixture<SharedSamples>;

@@ -5,14 +5,14 @@ using Dr.Sources.MySql.Recovery.Preflight;
 
 namespace Dr.Sources.MySql.Tests.Recovery;
 
-/// <summary>What is free for a database is asked of the machine that its server runs on, and of no other.</summary>
+/// <summary>Free space for a database is checked only on the machine that runs its server.</summary>
 public sealed class DatabaseFreeSpaceTests
 {
     [Theory]
     [InlineData("", "/tmp", true)]
     [InlineData("-of-another", "/tmp", false)]
     [InlineData("", "/tmp/of/a/container", false)]
-    public async Task Only_the_server_s_own_machine_is_asked(string behindTheName, string folder, bool isKnown)
+    public async Task Free_space_is_checked_only_on_the_machine_of_the_server(string behindTheName, string folder, bool isKnown)
     {
         var stop = TestContext.Current.CancellationToken;
         var name = (await File.ReadAllTextAsync("/proc/sys/kernel/hostname", stop)).Trim();

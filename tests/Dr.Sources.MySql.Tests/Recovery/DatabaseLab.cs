@@ -18,7 +18,7 @@ using Dr.Testing.Stores;
 
 namespace Dr.Sources.MySql.Tests.Recovery;
 
-/// <summary>A store, a folder for runs, and what captures a schema of one server and restores it onto another.</summary>
+/// <summary>A store, a folder for runs, and helpers that capture a schema from one server and restore it onto another.</summary>
 internal sealed class DatabaseLab : IDisposable, IProgress<RunEvent>
 {
     private readonly TestFolder _folder = TestFolder.Create("database");
@@ -29,12 +29,12 @@ internal sealed class DatabaseLab : IDisposable, IProgress<RunEvent>
 
     public List<RunEvent> Events { get; } = [];
 
-    /// <summary>What is called with every event, while the step is held up.</summary>
+    /// <summary>Called for each event, while the step is blocked.</summary>
     public Action<RunEvent> OnEvent { get; set; } = _ => { };
 
     public TimeProvider Clock { get; set; } = TimeProvider.System;
 
-    /// <summary>Whether the real database lives on meanwhile.</summary>
+    /// <summary>Whether the real database keeps running during the restore.</summary>
     public bool IsRehearsal { get; set; }
 
     public ClusterRestore Restore =>
@@ -42,7 +42,7 @@ internal sealed class DatabaseLab : IDisposable, IProgress<RunEvent>
             new RestoreSetup(_folder.File("runs"), Clock, new SystemRandomSource(), this) { IsRehearsal = IsRehearsal }
         );
 
-    /// <summary>The run that was begun last.</summary>
+    /// <summary>The most recently started run.</summary>
     public RunId LastRun => RunFolders.Last(_folder.File("runs"));
 
     public string File(string name) => _folder.File(name);
@@ -63,7 +63,9 @@ internal sealed class DatabaseLab : IDisposable, IProgress<RunEvent>
     public RestoreSource FromPoint(RecoveryPoint point) =>
         new RestoreSource.FromPoint(point, new PointReader(_points.Store, _points.Layout, [_points.Identity]));
 
-    /// <summary>The same point in other words, in its scripts and in what it says of itself: as a server wrote them that is not at hand.</summary>
+    /// <summary>
+    /// The same point with text replaced in its scripts and metadata, to imitate a server that is not available in tests.
+    /// </summary>
     public async Task<RestoreSource> RewriteAsync(
         RestoreSource source,
         string words,
@@ -180,7 +182,7 @@ internal sealed class DatabaseLab : IDisposable, IProgress<RunEvent>
         Assert.Equal(report.MySql!.Tables, report.MySql!.Equal);
     }
 
-    /// <summary>Cancels a run when it tells that of a step; it has ended then, and can be resumed.</summary>
+    /// <summary>Cancels a run when it reports the given event for a step. The run has then ended and can be resumed.</summary>
     public async Task StopAsync(
         string step,
         RunEventKind at,
@@ -201,7 +203,7 @@ internal sealed class DatabaseLab : IDisposable, IProgress<RunEvent>
         OnEvent = _ => { };
     }
 
-    /// <summary>Begins a run of a point and stops it in each of its steps, each time the resume of the one before.</summary>
+    /// <summary>Starts a run from a point and stops it in each step, resuming it each time.</summary>
     public async Task StopInEachStepAsync(
         Inventory inventory,
         RestoreSource source,

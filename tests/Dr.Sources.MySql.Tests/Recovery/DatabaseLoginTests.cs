@@ -8,7 +8,7 @@ using Dr.Testing.Servers;
 
 namespace Dr.Sources.MySql.Tests.Recovery;
 
-/// <summary>The password of an inventory is found where it says, kept from others, and shown to nobody.</summary>
+/// <summary>The password is read from the location in the inventory, must be private, and is never printed.</summary>
 [Collection(nameof(DatabaseCollection))]
 public sealed class DatabaseLoginTests(SharedMariaDb mariaDb) : IAsyncLifetime
 {
@@ -57,11 +57,11 @@ public sealed class DatabaseLoginTests(SharedMariaDb mariaDb) : IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_password_may_stand_in_the_environment()
+    public async Task A_password_can_be_read_from_the_environment()
     {
         const string variable = "DR_TEST_DATABASE_PASSWORD";
         string[] lines = [$"host: {_server.Address}", $"user: {_server.Root.User}", $"passwordVariable: {variable}"];
-        // as they stand below `mysql` in dr.yaml, and in an inventory
+        // as they appear under `mysql` in dr.yaml and in an inventory
         var captured = YamlFile.Parse(string.Join('\n', lines), _lab.File("dr.yaml"), "", MySqlOptions.Bind);
         var inventory = InventoryFile.Parse(
             $"cluster: production\nmysql: {{ {string.Join(", ", lines)} }}",

@@ -8,7 +8,7 @@ using Dr.Testing.Servers;
 
 namespace Dr.Sources.MySql.Tests.Recovery;
 
-/// <summary>What a restore refuses before it has done harm.</summary>
+/// <summary>Cases that a restore refuses before it changes anything.</summary>
 [Collection(nameof(DatabaseCollection))]
 public sealed class DatabaseRefusalTests(SharedMariaDb mariaDb, SharedSamples samples) : IAsyncLifetime
 {
@@ -30,7 +30,7 @@ public sealed class DatabaseRefusalTests(SharedMariaDb mariaDb, SharedSamples sa
     }
 
     [Fact]
-    public async Task A_schema_that_holds_anything_is_refused_and_left_as_it_is()
+    public async Task A_non_empty_schema_is_refused_and_left_unchanged()
     {
         await _server.ExecuteAsync($"CREATE DATABASE {_back}", cancellationToken: Cancellation);
         await _server.ExecuteAsync("CREATE TABLE mine (id INT); INSERT INTO mine VALUES (42)", _back, Cancellation);
@@ -49,7 +49,7 @@ public sealed class DatabaseRefusalTests(SharedMariaDb mariaDb, SharedSamples sa
     }
 
     [Fact]
-    public async Task Told_to_replace_a_schema_it_is_dropped_with_all_that_it_holds()
+    public async Task With_overwrite_replace_the_schema_is_dropped_with_all_its_contents()
     {
         await _server.ExecuteAsync($"CREATE DATABASE {_back}", cancellationToken: Cancellation);
         await Samples.FillAsync(_server, _back, Cancellation);
@@ -71,7 +71,7 @@ public sealed class DatabaseRefusalTests(SharedMariaDb mariaDb, SharedSamples sa
     }
 
     [Fact]
-    public async Task An_account_that_may_not_do_enough_is_refused_with_what_it_lacks()
+    public async Task An_account_with_too_few_privileges_is_refused_and_the_missing_ones_are_listed()
     {
         var account = await _server.CreateUserAsync(
             $"weak_{_back}",
@@ -85,13 +85,13 @@ public sealed class DatabaseRefusalTests(SharedMariaDb mariaDb, SharedSamples sa
         var rights = Assert.Single(report.Findings, finding => finding.Code == "mysql.privileges");
         Assert.Equal(Severity.Critical, rights.Severity);
         Assert.Contains("CREATE ROUTINE", rights.Message, StringComparison.Ordinal);
-        // why: Liquibase's lock is cleared with it, behind everything else
+        // why: it is needed to clear Liquibase's lock as the last step
         Assert.Contains("UPDATE", rights.Message, StringComparison.Ordinal);
         Assert.Contains(report.Findings, finding => finding.Code == "mysql.definer-right");
     }
 
     [Fact]
-    public async Task A_server_that_rancher_would_not_like_is_told_with_figures()
+    public async Task A_server_that_misses_Rancher_requirements_is_reported_with_the_values()
     {
         var options = new SqlServerOptions
         {
@@ -122,7 +122,7 @@ public sealed class DatabaseRefusalTests(SharedMariaDb mariaDb, SharedSamples sa
     [InlineData(-1L, true, "Warning")]
     [InlineData(0L, false, "Warning")]
     [InlineData(1L, false, null)]
-    public async Task Less_room_than_the_scripts_is_refused_unless_the_run_makes_some_and_less_than_twice_that_is_told(
+    public async Task Free_space_below_the_script_size_is_refused_unless_replacing_and_below_twice_that_is_reported(
         long scripts,
         bool isReplaced,
         string? severity
@@ -132,7 +132,7 @@ public sealed class DatabaseRefusalTests(SharedMariaDb mariaDb, SharedSamples sa
         var facts = (await _lab.Restore.PlanAsync(inventory, _source, [], Cancellation)).RequiredMySql.Source;
         var server = await new TargetSurvey(new TargetServer(inventory.RequiredMySql)).RunAsync([], Cancellation);
         Assert.True(server.FreeBytes > 0, "the disk of a server on this machine was not looked at");
-        // why: a byte less than once, than twice, and twice
+        // why: one byte below the size, one byte below twice the size, and exactly twice the size
         var free = scripts < 0 ? facts.PlainSize - 1 : (2 * facts.PlainSize) - 1 + scripts;
         var state = server with
         {
@@ -147,11 +147,11 @@ public sealed class DatabaseRefusalTests(SharedMariaDb mariaDb, SharedSamples sa
     }
 
     [Fact]
-    public async Task A_damaged_artifact_brings_no_row()
+    public async Task A_damaged_artifact_loads_no_rows()
     {
         _schema = await _server.CreateSchemaAsync(cancellationToken: Cancellation);
         await Samples.FillAsync(_server, _schema, Cancellation);
-        // why: what a table without transactions has taken stays there until the next attempt removes it
+        // why: rows loaded into a non-transactional table stay until the next attempt removes them
         await _server.ExecuteAsync("DROP TABLE plain_old", _schema, Cancellation);
         var source = (RestoreSource.FromPoint)await _lab.CaptureAsync(_server, 1 << 20, _schema);
         var data = (await new PointScripts(source).SchemaAsync(_schema, Cancellation)).Data[0];
@@ -172,7 +172,7 @@ public sealed class DatabaseRefusalTests(SharedMariaDb mariaDb, SharedSamples sa
     }
 
     [Fact]
-    public async Task A_schema_that_may_be_replaced_is_still_there_when_the_point_cannot_be_opened_to_its_end()
+    public async Task A_schema_to_be_replaced_is_kept_if_the_point_cannot_be_read_completely()
     {
         _schema = await _server.CreateSchemaAsync(cancellationToken: Cancellation);
         await _server.ExecuteAsync(

@@ -6,7 +6,7 @@ using Dr.Testing.Servers;
 
 namespace Dr.Sources.MySql.Tests.Recovery;
 
-/// <summary>What was captured of one real server, restored onto another.</summary>
+/// <summary>A capture from one real server, restored onto another.</summary>
 [Collection(nameof(DatabaseCollection))]
 public sealed class DatabaseRestoreTests(SharedMariaDb mariaDb, SharedMySql mySql) : IDisposable
 {
@@ -15,7 +15,7 @@ public sealed class DatabaseRestoreTests(SharedMariaDb mariaDb, SharedMySql mySq
     private static CancellationToken Cancellation => TestContext.Current.CancellationToken;
 
     [Fact]
-    public async Task Everything_that_hurts_comes_back_with_equal_digests()
+    public async Task All_edge_cases_are_restored_with_equal_digests()
     {
         await using var server = await MariaDbServer.StartAsync(Dataset.Roomy, Cancellation);
         var schema = await server.CreateSchemaAsync("CHARACTER SET utf8mb3", Cancellation);
@@ -31,7 +31,7 @@ public sealed class DatabaseRestoreTests(SharedMariaDb mariaDb, SharedMySql mySq
     }
 
     [Fact]
-    public async Task A_database_as_rancher_lays_it_out_is_restored_and_needs_nothing_more()
+    public async Task A_Rancher_database_is_restored_and_needs_no_further_steps()
     {
         var server = await mariaDb.GetAsync();
         var schema = await server.CreateSchemaAsync("CHARACTER SET utf8mb3", Cancellation);
@@ -45,9 +45,9 @@ public sealed class DatabaseRestoreTests(SharedMariaDb mariaDb, SharedMySql mySq
         Assert.Equal((seen.Tables, 0L, seen.Tables), (seen.Equal, seen.Orphans, seen.Sound));
     }
 
-    /// <summary>MySQL locks the tables at both ends of a foreign key, and many at once meet in deadlocks.</summary>
+    /// <summary>MySQL locks the tables at both ends of a foreign key, so creating many at once causes deadlocks.</summary>
     [Fact, Slow]
-    public async Task Foreign_keys_that_tie_every_table_to_every_other_are_all_made()
+    public async Task Foreign_keys_between_every_pair_of_tables_are_all_created()
     {
         const int tables = 12;
         var server = await mySql.GetAsync();
@@ -76,7 +76,7 @@ public sealed class DatabaseRestoreTests(SharedMariaDb mariaDb, SharedMySql mySq
     [Theory]
     [InlineData(false)]
     [InlineData(true, Traits = [Tier.Name, Tier.Slow])]
-    public async Task A_counter_goes_on_where_it_stood_and_a_table_that_shows_others_brings_no_row_twice(bool isMySql)
+    public async Task Auto_increment_values_are_kept_and_a_MERGE_table_duplicates_no_rows(bool isMySql)
     {
         SqlServer server = isMySql ? await mySql.GetAsync() : await mariaDb.GetAsync();
         var (schema, back) = (await server.CreateSchemaAsync("", Cancellation), server.UnusedSchema());
@@ -101,7 +101,7 @@ public sealed class DatabaseRestoreTests(SharedMariaDb mariaDb, SharedMySql mySq
     }
 
     [Fact]
-    public async Task A_sequence_goes_on_where_it_stood_also_behind_its_start_and_at_its_end()
+    public async Task A_sequence_continues_from_its_captured_position_including_near_its_start_and_at_its_end()
     {
         var server = await mariaDb.GetAsync();
         var (schema, back) = (await server.CreateSchemaAsync("", Cancellation), server.UnusedSchema());
@@ -129,14 +129,14 @@ public sealed class DatabaseRestoreTests(SharedMariaDb mariaDb, SharedMySql mySq
     [Theory]
     [InlineData(false)]
     [InlineData(true, Traits = [Tier.Name, Tier.Slow])]
-    public async Task Texts_of_every_character_set_come_back_byte_for_byte(bool isMySql)
+    public async Task Text_in_every_character_set_is_restored_byte_for_byte(bool isMySql)
     {
         SqlServer server = isMySql ? await mySql.GetAsync() : await mariaDb.GetAsync();
         var (schema, back) = (await server.CreateSchemaAsync("", Cancellation), server.UnusedSchema());
         const string known = "SELECT CHARACTER_SET_NAME FROM information_schema.CHARACTER_SETS";
         var sets = (await server.RowsAsync(known, null, Cancellation)).Select(row => row[0]).ToList();
         var bytes = Convert.ToHexString([.. Enumerable.Range(0, 256).Select(value => (byte)value)]);
-        // why IGNORE: what a set has no letter for becomes another one, or ends the text
+        // why IGNORE: a character that the set lacks is replaced, or truncates the text
         var made = sets.Select(set =>
             $"CREATE TABLE of_{set} (id INT PRIMARY KEY, v VARCHAR(300)) CHARACTER SET {set}; "
             + $"INSERT IGNORE INTO of_{set} VALUES (1, X'{bytes}'), (2, 'aéßЖ€日本😀')"

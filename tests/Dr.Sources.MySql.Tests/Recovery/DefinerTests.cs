@@ -5,7 +5,7 @@ using Dr.Testing.Servers;
 
 namespace Dr.Sources.MySql.Tests.Recovery;
 
-/// <summary>Code that runs as an account which is not there, restored by one that has the rights of docs/operations/inventory.md and no more.</summary>
+/// <summary>Code with a missing definer, restored by an account that has only the privileges in docs/operations/inventory.md.</summary>
 [Collection(nameof(DatabaseCollection))]
 [Slow]
 public sealed class DefinerTests : IDisposable
@@ -15,7 +15,7 @@ public sealed class DefinerTests : IDisposable
     private static CancellationToken Cancellation => TestContext.Current.CancellationToken;
 
     [Fact]
-    public async Task A_missing_account_is_refused_where_it_is_seen_and_elsewhere_a_resume_goes_on_with_the_right()
+    public async Task A_missing_definer_is_refused_if_detectable_and_otherwise_a_resume_succeeds_after_the_grant()
     {
         await using var server = await MySqlServer.StartAsync(MySqlVersion.V84, cancellationToken: Cancellation);
         var (schema, back) = (await server.CreateSchemaAsync("", Cancellation), server.UnusedSchema());

@@ -6,7 +6,7 @@ using Dr.Testing.Servers;
 
 namespace Dr.Sources.MySql.Tests.Recovery;
 
-/// <summary>Events that must not be there, that a server does not keep, or that it cannot make.</summary>
+/// <summary>Events that must not exist, that a server does not keep, or that it cannot create.</summary>
 [Collection(nameof(DatabaseCollection))]
 public sealed class EventRestoreTests(SharedMariaDb mariaDb, SharedMySql mySql) : IAsyncLifetime
 {
@@ -28,7 +28,7 @@ public sealed class EventRestoreTests(SharedMariaDb mariaDb, SharedMySql mySql) 
     }
 
     [Fact]
-    public async Task Those_of_a_schema_that_is_replaced_do_not_work_on_the_restored_rows()
+    public async Task Events_of_a_replaced_schema_do_not_run_on_the_restored_rows()
     {
         await _server.ExecuteAsync("DROP EVENT daily", _schema, Cancellation);
         var source = await _lab.CaptureAsync(_server, 1 << 20, _schema);
@@ -45,7 +45,7 @@ public sealed class EventRestoreTests(SharedMariaDb mariaDb, SharedMySql mySql) 
     }
 
     [Fact]
-    public async Task One_whose_only_time_has_passed_since_is_told()
+    public async Task A_one_time_event_whose_time_has_passed_is_reported()
     {
         await _server.ExecuteAsync(
             "SET timestamp = UNIX_TIMESTAMP('2020-01-01'); CREATE EVENT once ON SCHEDULE AT '2020-01-02' DO DELETE FROM t",
@@ -57,7 +57,7 @@ public sealed class EventRestoreTests(SharedMariaDb mariaDb, SharedMySql mySql) 
     }
 
     [Fact]
-    public async Task One_of_a_time_zone_that_the_server_does_not_know_is_told_and_all_others_are_made()
+    public async Task An_event_with_an_unknown_time_zone_is_reported_and_all_others_are_created()
     {
         await _server.ExecuteAsync(
             "SET time_zone = '+01:00'; CREATE EVENT abroad ON SCHEDULE EVERY 1 DAY DO DELETE FROM t",
@@ -70,7 +70,7 @@ public sealed class EventRestoreTests(SharedMariaDb mariaDb, SharedMySql mySql) 
     }
 
     [Fact, Slow]
-    public async Task One_made_under_an_SQL_mode_that_the_server_does_not_know_is_there_and_told()
+    public async Task An_event_with_an_unknown_SQL_mode_is_created_and_reported()
     {
         await _server.ExecuteAsync(
             "SET sql_mode = 'EMPTY_STRING_IS_NULL'; CREATE EVENT loose ON SCHEDULE EVERY 1 DAY DO DELETE FROM t",

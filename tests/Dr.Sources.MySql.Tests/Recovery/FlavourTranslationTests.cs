@@ -4,7 +4,7 @@ using Dr.Sources.MySql.Recovery.Preflight;
 
 namespace Dr.Sources.MySql.Tests.Recovery;
 
-/// <summary>The words of one flavour for what the other wrote, and what is told where there are none.</summary>
+/// <summary>Translation of SQL between flavours, and the findings for SQL that has no equivalent.</summary>
 public sealed class FlavourTranslationTests
 {
     private static readonly ServerFlavour s_mariaDb = ServerFlavour.Parse("10.11.6-MariaDB", "");
@@ -24,7 +24,7 @@ public sealed class FlavourTranslationTests
         "`v` timestamp NOT NULL DEFAULT current_timestamp()",
         "`v` timestamp NOT NULL DEFAULT current_timestamp()"
     )]
-    public void MySQL_is_told_in_its_own_words(string item, string expected) =>
+    public void MariaDB_syntax_is_translated_for_MySQL(string item, string expected) =>
         Assert.Equal(Table(expected), FlavourTranslation.Of(Table(item), s_mariaDb, s_mySql));
 
     [Theory]
@@ -34,18 +34,18 @@ public sealed class FlavourTranslationTests
     [InlineData("`v` int NOT NULL /*!80023 INVISIBLE */", "`v` int NOT NULL /*!80023 INVISIBLE */")]
     [InlineData("`v` geomcollection NOT NULL", "`v` geometrycollection NOT NULL")]
     [InlineData("CONSTRAINT `c` CHECK ((`v` <> _utf8mb4'_utf8mb4'))", "CONSTRAINT `c` CHECK ((`v` <> '_utf8mb4'))")]
-    public void MariaDB_is_told_in_its_own_words(string item, string expected) =>
+    public void MySQL_syntax_is_translated_for_MariaDB(string item, string expected) =>
         Assert.Equal(Table(expected), FlavourTranslation.Of(Table(item), s_mySql, s_mariaDb));
 
     [Fact]
-    public void An_older_MySQL_is_told_the_long_name_of_a_type() =>
+    public void An_older_MySQL_gets_the_long_name_of_a_type() =>
         Assert.Equal(
             Table("`v` geometrycollection NOT NULL"),
             FlavourTranslation.Of(Table("`v` geomcollection NOT NULL"), s_mySql, s_oldMySql)
         );
 
     [Fact]
-    public void Indexes_that_are_made_behind_the_rows_are_told_too()
+    public void Indexes_created_after_the_rows_are_translated_too()
     {
         const string maria = "ALTER TABLE `t`\n  ADD KEY `a` (`a`) IGNORED,\n  ADD UNIQUE KEY `b` (`b`)";
         const string mine = "ALTER TABLE `t`\n  ADD KEY `a` (`a`) INVISIBLE,\n  ADD UNIQUE KEY `b` (`b`)";
@@ -58,7 +58,7 @@ public sealed class FlavourTranslationTests
     }
 
     [Fact]
-    public void What_an_older_server_has_no_words_for_is_told_of_its_table()
+    public void A_clause_that_an_older_server_does_not_support_is_reported_with_its_table()
     {
         const string text = "ALTER TABLE `t`\n  ADD KEY `a` (`a`) /*!80000 INVISIBLE */";
         Assert.Equal(text, FlavourTranslation.Of(text, s_mySql, s_oldMariaDb));
@@ -78,11 +78,11 @@ public sealed class FlavourTranslationTests
     [InlineData("`v` int /*!80023 INVISIBLE */", true, true)]
     [InlineData("`v` int /*!80023 INVISIBLE */", false, false)]
     [InlineData("`v` int /*!99999 OF THE FUTURE */", false, true)]
-    public void A_clause_is_told_exactly_where_the_server_does_not_read_it(string item, bool onMariaDb, bool isTold) =>
+    public void A_clause_is_reported_only_if_the_server_skips_it(string item, bool onMariaDb, bool isTold) =>
         Assert.Equal(isTold, SkippedClauses.Findings(Table(item), "s", onMariaDb ? s_mariaDb : s_mySql).Count == 1);
 
     [Fact]
-    public void Checks_are_told_where_the_server_reads_over_them()
+    public void Check_constraints_are_reported_if_the_server_ignores_them()
     {
         var table = Table("CONSTRAINT `c` CHECK (`v` > 0)");
 
@@ -108,14 +108,14 @@ public sealed class FlavourTranslationTests
         "KEY `k` (`v`) IGNORED",
         "an IGNORED index (KEY `k` (`v`) IGNORED)"
     )]
-    public void What_another_version_has_no_words_for_is_found(string from, string to, string item, string? told) =>
+    public void Syntax_that_another_version_does_not_support_is_detected(string from, string to, string item, string? told) =>
         Assert.Equal(told, Missing(from, to, Table(item)));
 
     [Theory]
     [InlineData("MyISAM", "8.0.33", "partitions of MyISAM")]
     [InlineData("InnoDB", "8.0.33", null)]
     [InlineData("MyISAM", "5.7.20", null)]
-    public void Partitions_that_only_older_servers_make_are_found(string engine, string to, string? told)
+    public void Partitions_that_only_older_servers_support_are_detected(string engine, string to, string? told)
     {
         const string parts = "\n/*!50100 PARTITION BY HASH (id)\nPARTITIONS 3 */";
 
@@ -126,7 +126,7 @@ public sealed class FlavourTranslationTests
     [InlineData("5.7.20", "ORACLE")]
     [InlineData("8.0.33", "TIME_TRUNCATE_FRACTIONAL")]
     [InlineData("10.11.6-MariaDB", "ORACLE")]
-    public void Of_the_SQL_modes_a_server_hears_those_that_it_knows(string server, string known)
+    public void A_server_gets_only_the_SQL_modes_that_it_supports(string server, string known)
     {
         var modes = new SqlModes(ServerFlavour.Parse(server, ""));
 
@@ -147,7 +147,7 @@ public sealed class FlavourTranslationTests
         "\n PARTITION BY HASH (`v`)\n(PARTITION `p` DATA DIRECTORY = '/a' ENGINE = InnoDB)",
         "\n PARTITION BY HASH (`v`)\n(PARTITION `p` ENGINE = InnoDB)"
     )]
-    public void Where_a_table_lay_is_left_out_and_told(string options, string kept)
+    public void The_storage_location_of_a_table_is_omitted_and_reported(string options, string kept)
     {
         const string table = "CREATE TABLE `t` (\n  `v` int\n)";
 
@@ -160,7 +160,7 @@ public sealed class FlavourTranslationTests
     [InlineData(" ENGINE=InnoDB ENCRYPTION='Y'", " ENGINE=InnoDB")]
     [InlineData(" `encrypted`=yes `ENCRYPTION_KEY_ID`=4 `PAGE_COMPRESSED`=1", " `PAGE_COMPRESSED`=1")]
     [InlineData(" ENGINE=InnoDB", " ENGINE=InnoDB")]
-    public void That_a_table_is_encrypted_can_be_left_out(string options, string kept)
+    public void The_encryption_option_of_a_table_can_be_omitted(string options, string kept)
     {
         const string table = "CREATE TABLE `t` (\n  `v` int\n)";
 
@@ -173,14 +173,14 @@ public sealed class FlavourTranslationTests
     [InlineData("increment by -1 cache 1000 nocycle", "increment by -1 nocache nocycle")]
     [InlineData("increment by 0 cache 1000 nocycle", "increment by 0 cache 1000 nocycle")]
     [InlineData("increment by 1 nocache nocycle", "increment by 1 nocache nocycle")]
-    public void A_sequence_loses_its_cache_exactly_where_Galera_refuses_it(string options, string expected)
+    public void A_sequence_loses_its_cache_only_if_Galera_refuses_it(string options, string expected)
     {
         const string sequence = "CREATE SEQUENCE `s increment by 1 cache 2` start with 1 ";
 
         Assert.Equal(sequence + expected, SequenceClause.OfGalera(sequence + options));
     }
 
-    /// <summary>What a server has no words for; null where there is nothing.</summary>
+    /// <summary>The syntax that the server does not support, or null.</summary>
     private static string? Missing(string from, string to, string table) =>
         VersionRules
             .Find(ServerFlavour.Parse(from, ""), ServerFlavour.Parse(to, ""), new SchemaDefinitions([table], [], ""))

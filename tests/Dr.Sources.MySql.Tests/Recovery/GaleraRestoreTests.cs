@@ -6,7 +6,7 @@ using Dr.Testing.Servers;
 
 namespace Dr.Sources.MySql.Tests.Recovery;
 
-/// <summary>What is restored through one node of a Galera cluster is on every node, and a node that is not fit for it is refused.</summary>
+/// <summary>Data restored through one Galera node reaches every node, and an unsuitable node is refused.</summary>
 [Collection(nameof(GaleraCollection))]
 [Slow]
 public sealed class GaleraRestoreTests(SharedGalera shared) : IDisposable
@@ -16,12 +16,12 @@ public sealed class GaleraRestoreTests(SharedGalera shared) : IDisposable
     private static CancellationToken Stop => TestContext.Current.CancellationToken;
 
     [Fact]
-    public async Task What_hurts_is_captured_on_one_node_and_comes_back_on_every_node_with_equal_digests()
+    public async Task Edge_cases_captured_on_one_node_are_restored_on_every_node_with_equal_digests()
     {
         var galera = await shared.GetAsync();
         var (written, read, other) = (galera.Nodes[0], galera.Nodes[2], galera.Nodes[1]);
         var (schema, back) = (await written.CreateSchemaAsync("", Stop), written.UnusedSchema());
-        // why not what MariaDB alone has: it begins with a sequence that no cluster makes
+        // why not the MariaDB-only dataset: it starts with a sequence that a cluster cannot create
         await Dataset.Hurtful.LoadAsync(written, schema, Stop);
         await DropUnreplicatedAsync(written, schema);
         await GaleraCluster.AwaitSyncedAsync(read, cancellationToken: Stop);
@@ -36,7 +36,7 @@ public sealed class GaleraRestoreTests(SharedGalera shared) : IDisposable
     }
 
     [Fact]
-    public async Task A_node_that_is_not_in_step_with_its_cluster_is_refused_as_a_target()
+    public async Task A_node_that_is_not_synced_with_its_cluster_is_refused_as_a_target()
     {
         var galera = await shared.GetAsync();
         var node = galera.Nodes[2];
@@ -54,7 +54,7 @@ public sealed class GaleraRestoreTests(SharedGalera shared) : IDisposable
     }
 
     [Fact]
-    public async Task A_sequence_with_a_cache_that_no_cluster_makes_is_restored_onto_one_without_it()
+    public async Task A_cached_sequence_is_restored_onto_a_cluster_without_its_cache()
     {
         var galera = await shared.GetAsync();
         var node = galera.Nodes[0];
@@ -76,7 +76,7 @@ public sealed class GaleraRestoreTests(SharedGalera shared) : IDisposable
 
     public void Dispose() => _lab.Dispose();
 
-    /// <summary>The rows of tables that are not InnoDB's stay on the node through which they were written.</summary>
+    /// <summary>Rows of non-InnoDB tables stay on the node that they were written to.</summary>
     private static async Task DropUnreplicatedAsync(SqlServer node, string schema)
     {
         const string others =

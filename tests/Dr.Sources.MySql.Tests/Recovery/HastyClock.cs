@@ -1,6 +1,6 @@
 namespace Dr.Sources.MySql.Tests.Recovery;
 
-/// <summary>A clock whose minutes last a second: who waits for minutes does so in seconds. The time of day is the real one.</summary>
+/// <summary>A clock on which a minute lasts a second, to shorten long waits. The time of day is real.</summary>
 internal sealed class HastyClock : TimeProvider
 {
     private const int Haste = 60;

@@ -9,7 +9,7 @@ using MySqlConnector;
 
 namespace Dr.Sources.MySql.Tests.Recovery;
 
-/// <summary>A restore that is stopped, cut off or meets another one: nothing is there twice, and nothing is missing.</summary>
+/// <summary>A restore that is stopped, disconnected or concurrent with another one duplicates nothing and loses nothing.</summary>
 [Collection(nameof(DatabaseCollection))]
 public sealed class InterruptedLoadTests(SharedMariaDb mariaDb, SharedSamples samples) : IAsyncLifetime
 {
@@ -34,7 +34,7 @@ public sealed class InterruptedLoadTests(SharedMariaDb mariaDb, SharedSamples sa
     }
 
     [Fact]
-    public async Task A_run_that_was_stopped_in_each_of_its_steps_is_resumed_to_its_end()
+    public async Task A_run_stopped_in_each_of_its_steps_is_resumed_to_completion()
     {
         await _lab.StopInEachStepAsync(Inventory, _source, Cancellation);
 
@@ -42,7 +42,7 @@ public sealed class InterruptedLoadTests(SharedMariaDb mariaDb, SharedSamples sa
     }
 
     [Fact]
-    public async Task Connections_that_are_killed_in_the_middle_of_a_load_cost_nothing_but_time()
+    public async Task Connections_killed_during_a_load_cause_no_data_loss()
     {
         var killed = 0;
         _lab.OnEvent = happened =>
@@ -63,7 +63,7 @@ public sealed class InterruptedLoadTests(SharedMariaDb mariaDb, SharedSamples sa
     }
 
     [Fact]
-    public async Task A_table_without_transactions_that_was_half_loaded_holds_every_row_once()
+    public async Task A_half_loaded_non_transactional_table_ends_up_with_every_row_once()
     {
         const string large =
             "CREATE TABLE plain_large (id INT PRIMARY KEY, v VARCHAR(1000)) ENGINE=MyISAM AS SELECT seq AS id, REPEAT('x', 900) AS v FROM seq_1_to_20000";
@@ -91,9 +91,9 @@ public sealed class InterruptedLoadTests(SharedMariaDb mariaDb, SharedSamples sa
         Assert.Equal("20000", await _server.ScalarAsync("SELECT COUNT(*) FROM plain_large", _target, Cancellation));
     }
 
-    // As a machine leaves them that lost its power in the middle of a load.
+    // The state after a machine loses power during a load.
     [Fact]
-    public async Task Rows_that_another_connection_has_brought_in_and_not_committed_are_waited_for()
+    public async Task A_load_waits_for_uncommitted_rows_of_another_connection()
     {
         var options = new SqlServerOptions
         {
@@ -126,11 +126,11 @@ public sealed class InterruptedLoadTests(SharedMariaDb mariaDb, SharedSamples sa
         Assert.Equal("20000", await target.ScalarAsync("SELECT COUNT(*) FROM big", _schema, Cancellation));
     }
 
-    // A server finishes the index that it is at, also when whoever wanted it is dead.
+    // A server finishes building an index even if the client that requested it has died.
     [Fact]
-    public async Task A_table_that_another_connection_has_locked_is_waited_for_before_it_gets_its_indexes()
+    public async Task Index_creation_waits_for_a_table_that_another_connection_has_locked()
     {
-        // why: a session waits for a minute otherwise before it says so
+        // why: by default a session waits a minute before it reports a lock timeout
         var source = await _lab.RewriteAsync(
             _source,
             "unique_checks = 0",
@@ -161,12 +161,12 @@ public sealed class InterruptedLoadTests(SharedMariaDb mariaDb, SharedSamples sa
     }
 
     [Fact]
-    public async Task A_second_run_is_kept_away_from_a_schema_that_the_first_has_claimed()
+    public async Task A_second_run_is_refused_on_a_schema_that_the_first_has_claimed()
     {
         var plan = await _lab.Restore.PlanAsync(Inventory, _source, [], Cancellation);
         var first = await StoppedAsync();
 
-        // why: planned before the first one began, as by somebody else at the same time
+        // why: planned before the first run started, as a concurrent user would do
         var second = await Assert.ThrowsAnyAsync<DrException>(() => _lab.Restore.RunAsync(plan, _source, Cancellation));
         Assert.Contains(_target, second.Message, StringComparison.Ordinal);
         var typedAgain = await Assert.ThrowsAsync<LeaseHeldException>(() =>
@@ -178,7 +178,7 @@ public sealed class InterruptedLoadTests(SharedMariaDb mariaDb, SharedSamples sa
     }
 
     [Fact]
-    public async Task A_run_writes_no_more_into_a_schema_that_somebody_dropped_or_another_run_has_made_anew()
+    public async Task A_run_stops_writing_to_a_schema_that_was_dropped_or_that_another_run_has_recreated()
     {
         var first = await StoppedAsync();
         await _server.ExecuteAsync($"DROP DATABASE {_target}; CREATE DATABASE {_target}", null, Cancellation);

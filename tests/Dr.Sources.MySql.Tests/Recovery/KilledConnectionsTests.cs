@@ -5,7 +5,7 @@ using Dr.Testing.Servers;
 
 namespace Dr.Sources.MySql.Tests.Recovery;
 
-/// <summary>What <see cref="InterruptedLoadTests"/> shows of MariaDB: MySQL ends a connection in another way.</summary>
+/// <summary>The MySQL counterpart of <see cref="InterruptedLoadTests"/>: MySQL closes a connection differently from MariaDB.</summary>
 [Collection(nameof(DatabaseCollection))]
 [Slow]
 public sealed class KilledConnectionsTests(SharedMariaDb mariaDb, SharedMySql mySql, SharedSamples samples)
@@ -16,7 +16,7 @@ public sealed class KilledConnectionsTests(SharedMariaDb mariaDb, SharedMySql my
     private static CancellationToken Cancellation => TestContext.Current.CancellationToken;
 
     [Fact]
-    public async Task Connections_that_MySQL_ends_in_the_middle_of_a_load_cost_nothing_but_time()
+    public async Task Connections_that_MySQL_kills_during_a_load_cause_no_data_loss()
     {
         var target = await mySql.GetAsync();
         var (schema, source) = await samples.GetAsync(await mariaDb.GetAsync(), chunk: 64 << 10);

@@ -5,7 +5,9 @@ using Dr.Testing.Servers;
 
 namespace Dr.Sources.MySql.Tests.Recovery;
 
-/// <summary>MariaDB 11.8 has other defaults than 10.11: what moves between them stays what it was, and what cannot move is told.</summary>
+/// <summary>
+/// MariaDB 11.8 has different defaults from 10.11. Data restored between them is unchanged, and incompatibilities are reported.
+/// </summary>
 [Collection(nameof(DatabaseCollection))]
 [Slow]
 public sealed class NewerMariaDbTests(NewerMariaDb newer, SharedMariaDb mariaDb, SharedMySql mySql)
@@ -31,7 +33,7 @@ public sealed class NewerMariaDbTests(NewerMariaDb newer, SharedMariaDb mariaDb,
     }
 
     [Fact]
-    public async Task What_11_8_makes_by_default_comes_back_on_10_11_and_is_refused_by_MySQL_before_anything_is_made()
+    public async Task Defaults_of_11_8_are_restored_on_10_11_and_refused_by_MySQL_before_anything_is_created()
     {
         var schema = await newer.Server.CreateSchemaAsync("CHARACTER SET utf8mb4", Cancellation);
         await Samples.FillAsync(newer.Server, schema, Cancellation);
@@ -50,7 +52,7 @@ public sealed class NewerMariaDbTests(NewerMariaDb newer, SharedMariaDb mariaDb,
     }
 
     [Fact]
-    public async Task A_time_that_only_11_8_can_hold_is_damage_on_10_11_and_no_quiet_zero()
+    public async Task A_timestamp_that_only_11_8_can_store_is_reported_as_damage_on_10_11()
     {
         var schema = await newer.Server.CreateSchemaAsync("CHARACTER SET utf8mb4", Cancellation);
         await newer.Server.ExecuteAsync(
@@ -67,7 +69,7 @@ public sealed class NewerMariaDbTests(NewerMariaDb newer, SharedMariaDb mariaDb,
     }
 
     [Fact]
-    public async Task A_type_that_only_11_8_has_is_refused_by_10_11_before_anything_is_made()
+    public async Task A_type_that_only_11_8_has_is_refused_by_10_11_before_anything_is_created()
     {
         var schema = await newer.Server.CreateSchemaAsync("CHARACTER SET utf8mb4", Cancellation);
         await newer.Server.ExecuteAsync("CREATE TABLE t (id INT PRIMARY KEY, v VECTOR(3))", schema, Cancellation);
@@ -81,7 +83,7 @@ public sealed class NewerMariaDbTests(NewerMariaDb newer, SharedMariaDb mariaDb,
 
     public void Dispose() => _lab.Dispose();
 
-    /// <summary>The same as <see cref="DatabaseLab.MoveAsync"/>. Fails also unless every text compares as it did.</summary>
+    /// <summary>Like <see cref="DatabaseLab.MoveAsync"/>, but also fails if any collation has changed.</summary>
     private async Task MoveAsync(SqlServer from, SqlServer to, string schema, string name)
     {
         await _lab.MoveAsync(from, to, schema, name, Cancellation);
@@ -89,7 +91,7 @@ public sealed class NewerMariaDbTests(NewerMariaDb newer, SharedMariaDb mariaDb,
         Assert.Equal(await CollationsAsync(from, schema), await CollationsAsync(to, name));
     }
 
-    /// <summary>The schema's own, which its new tables get, and that of every column.</summary>
+    /// <summary>The default collation of the schema, and the collation of every column.</summary>
     private static async Task<IReadOnlyList<string?>> CollationsAsync(SqlServer server, string schema)
     {
         var columns = await server.RowsAsync(

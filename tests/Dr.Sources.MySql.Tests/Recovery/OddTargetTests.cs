@@ -7,7 +7,7 @@ using Dr.Testing.Servers;
 
 namespace Dr.Sources.MySql.Tests.Recovery;
 
-/// <summary>Servers that are set up otherwise than others: equal digests, or a clear error.</summary>
+/// <summary>Servers with unusual settings: the restore gives equal digests or a clear error.</summary>
 [Collection(nameof(DatabaseCollection))]
 public sealed class OddTargetTests(SharedMariaDb mariaDb, SharedMySql mySql, SharedSamples samples) : IAsyncLifetime
 {
@@ -38,7 +38,7 @@ public sealed class OddTargetTests(SharedMariaDb mariaDb, SharedMySql mySql, Sha
         };
         if (isMySql)
         {
-            // why: `keyless` has none
+            // why: the table `keyless` has no primary key
             variables["sql_require_primary_key"] = "ON";
         }
 
@@ -46,7 +46,7 @@ public sealed class OddTargetTests(SharedMariaDb mariaDb, SharedMySql mySql, Sha
         await using SqlServer target = isMySql
             ? await MySqlServer.StartAsync(options, Cancellation)
             : await MariaDbServer.StartAsync(options, Cancellation);
-        // why not above: not every server takes these when it starts
+        // why not above: not every server accepts these settings at startup
         var building = isMySql ? "" : ", GLOBAL alter_algorithm = 'INSTANT'";
         var wary = $"SET GLOBAL autocommit = 0, GLOBAL sql_safe_updates = 1{building}";
         await target.ExecuteAsync(wary, null, Cancellation);
@@ -63,7 +63,7 @@ public sealed class OddTargetTests(SharedMariaDb mariaDb, SharedMySql mySql, Sha
     }
 
     [Fact]
-    public async Task A_packet_that_a_statement_does_not_fit_into_is_an_error_with_the_setting_to_raise()
+    public async Task A_statement_larger_than_the_packet_limit_fails_and_names_the_setting_to_raise()
     {
         var options = new SqlServerOptions
         {
@@ -82,7 +82,7 @@ public sealed class OddTargetTests(SharedMariaDb mariaDb, SharedMySql mySql, Sha
     }
 
     [Fact]
-    public async Task A_server_that_writes_names_of_tables_otherwise_is_refused_before_anything_is_made()
+    public async Task A_server_that_changes_the_case_of_table_names_is_refused_before_anything_is_created()
     {
         await using var target = await MariaDbServer.StartAsync(SmallNames, Cancellation);
         var (schema, source) = await SamplesAsync();
@@ -99,7 +99,7 @@ public sealed class OddTargetTests(SharedMariaDb mariaDb, SharedMySql mySql, Sha
     }
 
     [Fact]
-    public async Task A_schema_in_the_way_is_seen_by_any_spelling_where_the_server_makes_names_small()
+    public async Task An_existing_schema_is_detected_in_any_case_if_the_server_lowercases_names()
     {
         await using var target = await MariaDbServer.StartAsync(SmallNames, Cancellation);
         await target.ExecuteAsync("CREATE DATABASE taken; CREATE TABLE taken.t (id INT)", null, Cancellation);
@@ -112,7 +112,7 @@ public sealed class OddTargetTests(SharedMariaDb mariaDb, SharedMySql mySql, Sha
     }
 
     [Fact]
-    public async Task Functions_that_a_binary_log_forbids_to_everybody_are_refused_before_anything_is_made()
+    public async Task Functions_that_a_binary_log_forbids_for_all_accounts_are_refused_before_anything_is_created()
     {
         var (schema, captured) = await SamplesAsync();
         var source = await _lab.RewriteAsync(captured, "    DETERMINISTIC\n", "", Cancellation);
@@ -128,7 +128,7 @@ public sealed class OddTargetTests(SharedMariaDb mariaDb, SharedMySql mySql, Sha
     }
 
     [Fact, Slow]
-    public async Task Another_flavour_holds_the_same_rows()
+    public async Task Another_flavour_gets_the_same_rows()
     {
         const string collation = "ALTER DATABASE CHARACTER SET utf8mb4 COLLATE utf8mb4_general_ci";
 
@@ -145,9 +145,9 @@ public sealed class OddTargetTests(SharedMariaDb mariaDb, SharedMySql mySql, Sha
     [InlineData(false, "ANSI_QUOTES,NO_BACKSLASH_ESCAPES,PIPES_AS_CONCAT,IGNORE_SPACE")]
     [InlineData(false, "STRICT_ALL_TABLES,NO_ZERO_DATE,NO_UNSIGNED_SUBTRACTION,PAD_CHAR_TO_FULL_LENGTH")]
     [InlineData(true, "ANSI_QUOTES,NO_BACKSLASH_ESCAPES", Traits = [Tier.Name, Tier.Slow])]
-    public async Task One_that_reads_SQL_otherwise_is_captured_as_any_other(bool isMySql, string modes)
+    public async Task A_server_with_unusual_SQL_modes_is_captured_like_any_other(bool isMySql, string modes)
     {
-        // why not the shared one: whoever logs in there meanwhile would have to write SQL otherwise too
+        // why not the shared server: its other clients would get these SQL modes too
         var options = new SqlServerOptions { Variables = new Dictionary<string, string> { ["sql_mode"] = modes } };
         await using SqlServer origin = isMySql
             ? await MySqlServer.StartAsync(options, Cancellation)
@@ -180,7 +180,7 @@ public sealed class OddTargetTests(SharedMariaDb mariaDb, SharedMySql mySql, Sha
     [Theory]
     [InlineData(false)]
     [InlineData(true, Traits = [Tier.Name, Tier.Slow])]
-    public async Task A_disk_that_is_full_is_an_error_and_leaves_the_schema_to_the_run(bool isMySql)
+    public async Task A_full_disk_is_an_error_and_the_run_keeps_its_claim_on_the_schema(bool isMySql)
     {
         const string large = "CREATE TABLE large AS SELECT seq AS id, REPEAT(MD5(seq), 30) AS v FROM seq_1_to_40000";
         await using SqlServer target = isMySql
@@ -199,22 +199,22 @@ public sealed class OddTargetTests(SharedMariaDb mariaDb, SharedMySql mySql, Sha
     }
 
     [Fact, Slow]
-    public async Task A_MySQL_that_waits_for_room_in_its_log_ends_the_run_and_not_itself()
+    public async Task A_full_binary_log_disk_on_MySQL_fails_the_run_and_the_server_stays_up()
     {
-        // why: rows that no transaction covers are told to stop, and the server stops with them
+        // why: aborting a write to a non-transactional table would stop the server too
         const string without = "DROP TABLE plain_old";
         var (schema, source) = await SamplesAsync(without);
         var options = new SqlServerOptions
         {
             Variables = new Dictionary<string, string>
             {
-                // why there: a container has a disk of 64 MiB at that place
+                // why there: a container has a 64 MiB disk at that path
                 ["log-bin"] = "/dev/shm/binlog",
                 ["loose-log-bin-trust-function-creators"] = "ON",
             },
         };
         await using var target = await MySqlServer.StartAsync(options, Cancellation);
-        // why not root: what docs/operations/inventory.md asks for does not let anybody read the server's log
+        // why not root: the privileges in docs/operations/inventory.md do not allow reading the server's log
         string[] rights = [$"ALL ON {schema}.*", "SET_ANY_DEFINER, ALLOW_NONEXISTENT_DEFINER, SHOW_ROUTINE ON *.*"];
         var account = await target.CreateUserAsync("restorer", rights, Cancellation);
         _lab.Clock = new HastyClock();

@@ -5,7 +5,7 @@ using Dr.Testing.Servers;
 
 namespace Dr.Sources.MySql.Tests.Recovery;
 
-/// <summary>What a server let pass over the years, and a new one with its defaults would not.</summary>
+/// <summary>Definitions and data that an old server accepted, and that a new server would reject with its defaults.</summary>
 [Collection(nameof(DatabaseCollection))]
 public sealed class OldDatabaseTests(SharedMariaDb mariaDb, SharedMySql mySql) : IDisposable
 {
@@ -14,7 +14,7 @@ public sealed class OldDatabaseTests(SharedMariaDb mariaDb, SharedMySql mySql) :
     private static CancellationToken Cancellation => TestContext.Current.CancellationToken;
 
     [Fact]
-    public async Task It_comes_back_all_the_same()
+    public async Task A_legacy_schema_is_restored_despite_stricter_defaults()
     {
         var options = new SqlServerOptions
         {
@@ -26,7 +26,7 @@ public sealed class OldDatabaseTests(SharedMariaDb mariaDb, SharedMySql mySql) :
         };
         await using var old = await MariaDbServer.StartAsync(options, Cancellation);
         var schema = await old.CreateSchemaAsync("CHARACTER SET utf8mb3", Cancellation);
-        // 11 of them are more than half a page, as COMPACT counts them: Rancher's table of containers is so wide
+        // 11 of them exceed half a page in the COMPACT format; Rancher's container table is that wide
         var wide = string.Join(", ", Enumerable.Range(1, 14).Select(number => $"c{number} VARCHAR(255)"));
         string[] statements =
         [
@@ -70,7 +70,7 @@ public sealed class OldDatabaseTests(SharedMariaDb mariaDb, SharedMySql mySql) :
     [Theory]
     [InlineData(false)]
     [InlineData(true, Traits = [Tier.Name, Tier.Slow])]
-    public async Task Texts_that_it_called_utf8_are_those_that_are_called_utf8mb3_now(bool onMySql)
+    public async Task The_old_utf8_character_set_is_restored_as_utf8mb3(bool onMySql)
     {
         SqlServer server = onMySql ? await mySql.GetAsync() : await mariaDb.GetAsync();
         var schema = await server.CreateSchemaAsync("CHARACTER SET utf8mb3", Cancellation);
@@ -93,7 +93,7 @@ public sealed class OldDatabaseTests(SharedMariaDb mariaDb, SharedMySql mySql) :
     [Theory]
     [InlineData(false, "`ENCRYPTED`=YES")]
     [InlineData(true, "/*!80016 ENCRYPTION='Y' */", Traits = [Tier.Name, Tier.Slow])]
-    public async Task An_encrypted_table_comes_back_on_a_server_without_keys_and_that_is_told(
+    public async Task An_encrypted_table_is_restored_on_a_server_without_keys_and_this_is_reported(
         bool onMySql,
         string clause
     )
@@ -113,7 +113,7 @@ public sealed class OldDatabaseTests(SharedMariaDb mariaDb, SharedMySql mySql) :
     }
 
     [Fact, Slow]
-    public async Task A_foreign_key_onto_what_is_not_unique_is_made_again()
+    public async Task A_foreign_key_to_a_non_unique_key_is_recreated()
     {
         var server = await mySql.GetAsync();
         var schema = await server.CreateSchemaAsync("CHARACTER SET utf8mb4", Cancellation);

@@ -4,7 +4,7 @@ using Dr.Testing.Servers;
 
 namespace Dr.Sources.MySql.Tests.Recovery;
 
-/// <summary>A dump in the words of MySQL 5.7, on a server that takes some of them for something else.</summary>
+/// <summary>A dump in MySQL 5.7 syntax, on a server that interprets some of it differently.</summary>
 [Collection(nameof(DatabaseCollection))]
 [Slow]
 public sealed class OldDumpTests(SharedMySql mySql) : IDisposable
@@ -14,7 +14,7 @@ public sealed class OldDumpTests(SharedMySql mySql) : IDisposable
     private static CancellationToken Cancellation => TestContext.Current.CancellationToken;
 
     [Fact]
-    public async Task Its_texts_compare_as_they_did()
+    public async Task An_old_dump_keeps_its_collations()
     {
         var server = await mySql.GetAsync();
         var schema = server.UnusedSchema();

@@ -3,7 +3,7 @@ using Dr.Testing.Servers;
 
 namespace Dr.Sources.MySql.Tests.Recovery;
 
-/// <summary>One server of each older release line for all tests of a class, started by the first that asks.</summary>
+/// <summary>One server of each older release line for all tests of a class, started on first use.</summary>
 public sealed class OlderMySql : IAsyncDisposable
 {
     private readonly Dictionary<string, Lazy<Task<MySqlServer>>> _servers = MySqlVersion.Older.ToDictionary(

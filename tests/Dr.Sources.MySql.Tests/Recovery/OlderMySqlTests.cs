@@ -4,7 +4,7 @@ using Dr.Testing.Servers;
 
 namespace Dr.Sources.MySql.Tests.Recovery;
 
-/// <summary>MySQL 5.7 is what most of Rancher 1.x runs on; 8.0 and 8.4 are what came after it.</summary>
+/// <summary>Most Rancher 1.x installations run on MySQL 5.7; 8.0 and 8.4 are its successors.</summary>
 [Collection(nameof(DatabaseCollection))]
 [Slow]
 public sealed class OlderMySqlTests(OlderMySql older, SharedMariaDb mariaDb, SharedMySql mySql)
@@ -19,7 +19,7 @@ public sealed class OlderMySqlTests(OlderMySql older, SharedMariaDb mariaDb, Sha
     [InlineData("5.7.20")]
     [InlineData("8.0.33")]
     [InlineData("8.4.2")]
-    public async Task What_hurts_comes_back_on_the_same_release_and_on_the_newest(string version)
+    public async Task Edge_cases_are_restored_on_the_same_release_and_on_the_newest(string version)
     {
         var server = await older.GetAsync(version);
         var schema = await server.CreateSchemaAsync("CHARACTER SET utf8mb4 COLLATE utf8mb4_general_ci", Cancellation);
@@ -33,7 +33,7 @@ public sealed class OlderMySqlTests(OlderMySql older, SharedMariaDb mariaDb, Sha
     [InlineData("5.7.20")]
     [InlineData("8.0.33")]
     [InlineData("8.4.2")]
-    public async Task Rancher_s_database_moves_on_to_MariaDB_and_back(string version)
+    public async Task Rancher_s_database_moves_to_MariaDB_and_back(string version)
     {
         var server = await older.GetAsync(version);
         var target = await mariaDb.GetAsync();
@@ -49,7 +49,7 @@ public sealed class OlderMySqlTests(OlderMySql older, SharedMariaDb mariaDb, Sha
     [InlineData("5.7.20", "table-locks", "LOCK TABLES")]
     [InlineData("8.0.33", "read-lock", "RELOAD, PROCESS, REPLICATION CLIENT")]
     [InlineData("8.4.2", "table-locks", "LOCK TABLES")]
-    public async Task Every_table_is_of_one_moment_while_money_moves_between_them(
+    public async Task All_tables_are_consistent_during_concurrent_transfers(
         string version,
         string strategy,
         string rights

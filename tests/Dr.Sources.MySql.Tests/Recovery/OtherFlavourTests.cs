@@ -7,7 +7,7 @@ using Dr.Testing.Servers;
 
 namespace Dr.Sources.MySql.Tests.Recovery;
 
-/// <summary>What hurts, restored onto a server of the other flavour: what it does not have is told, and never quietly left out.</summary>
+/// <summary>Edge cases restored onto the other flavour. Unsupported features are reported and never silently omitted.</summary>
 [Collection(nameof(DatabaseCollection))]
 [Slow]
 public sealed class OtherFlavourTests(SharedMariaDb mariaDb, SharedMySql mySql) : IDisposable
@@ -17,7 +17,7 @@ public sealed class OtherFlavourTests(SharedMariaDb mariaDb, SharedMySql mySql) 
     private static CancellationToken Cancellation => TestContext.Current.CancellationToken;
 
     [Fact]
-    public async Task What_hurts_on_MariaDB_crosses_to_MySQL_with_every_table_equal()
+    public async Task MariaDB_edge_cases_are_restored_on_MySQL_with_every_table_equal()
     {
         var report = await CrossAsync(await mariaDb.GetAsync(), await mySql.GetAsync(), Dataset.Hurtful);
 
@@ -26,9 +26,9 @@ public sealed class OtherFlavourTests(SharedMariaDb mariaDb, SharedMySql mySql) 
         Assert.True(report.MySql is { Tables: > 50, Views: > 3, Routines: > 5, Triggers: > 4, Events: > 2 });
     }
 
-    // MariaDB's zero has no sign; docs/operations/mysql.md says so.
+    // MariaDB has no negative zero; see docs/operations/mysql.md.
     [Fact]
-    public async Task The_tables_that_hurt_on_MySQL_cross_to_MariaDB_with_all_equal_but_the_sign_of_a_zero()
+    public async Task MySQL_edge_cases_are_restored_on_MariaDB_unchanged_except_for_negative_zero()
     {
         var report = await CrossAsync(await mySql.GetAsync(), await mariaDb.GetAsync(), Dataset.HurtfulTables);
 
@@ -39,7 +39,7 @@ public sealed class OtherFlavourTests(SharedMariaDb mariaDb, SharedMySql mySql) 
     }
 
     [Fact]
-    public async Task What_MariaDB_alone_has_is_refused_by_MySQL_by_name_before_anything_is_made() =>
+    public async Task MariaDB_only_features_are_refused_by_name_on_MySQL_before_anything_is_created() =>
         Assert.Equal(
             [
                 "addresses: the type inet4 (column v4), the type inet6 (column v6), the type uuid (column u)",
@@ -56,7 +56,7 @@ public sealed class OtherFlavourTests(SharedMariaDb mariaDb, SharedMySql mySql) 
         );
 
     [Fact]
-    public async Task What_MySQL_alone_has_is_refused_by_MariaDB_by_name_before_anything_is_made()
+    public async Task MySQL_only_features_are_refused_by_name_on_MariaDB_before_anything_is_created()
     {
         var refused = await RefusedAsync(await mySql.GetAsync(), await mariaDb.GetAsync());
 
@@ -81,7 +81,7 @@ public sealed class OtherFlavourTests(SharedMariaDb mariaDb, SharedMySql mySql) 
     }
 
     [Fact]
-    public async Task A_sequence_is_refused_by_MySQL_before_anything_is_made()
+    public async Task A_sequence_is_refused_by_MySQL_before_anything_is_created()
     {
         var target = await mySql.GetAsync();
         var error = await FailsAsync(
@@ -97,17 +97,17 @@ public sealed class OtherFlavourTests(SharedMariaDb mariaDb, SharedMySql mySql) 
     [Theory]
     [InlineData("CREATE TABLE t (id INT PRIMARY KEY, v INET6)")]
     [InlineData("CREATE TABLE t (id INT PRIMARY KEY, s DATE, e DATE, PERIOD FOR app (s, e))")]
-    public async Task A_table_of_what_MariaDB_alone_has_is_refused_by_MySQL(string table) =>
+    public async Task A_table_with_a_MariaDB_only_feature_is_refused_by_MySQL(string table) =>
         await IsNamedAsync(await mariaDb.GetAsync(), await mySql.GetAsync(), Of(table));
 
     [Theory]
     [InlineData("CREATE TABLE t (id INT PRIMARY KEY, v VECTOR(3))")]
     [InlineData("CREATE TABLE t (id INT PRIMARY KEY, v VARCHAR(9), KEY ((LOWER(v))))")]
-    public async Task A_table_of_what_MySQL_alone_has_is_refused_by_MariaDB(string table) =>
+    public async Task A_table_with_a_MySQL_only_feature_is_refused_by_MariaDB(string table) =>
         await IsNamedAsync(await mySql.GetAsync(), await mariaDb.GetAsync(), Of(table));
 
     [Fact]
-    public async Task What_MariaDB_does_not_read_of_a_definition_is_told_of_each_table()
+    public async Task Clauses_that_MariaDB_skips_are_reported_for_each_table()
     {
         var (source, target) = (await mySql.GetAsync(), await mariaDb.GetAsync());
         var schema = await source.CreateSchemaAsync("CHARACTER SET utf8mb4 COLLATE utf8mb4_general_ci", Cancellation);
@@ -133,14 +133,14 @@ public sealed class OtherFlavourTests(SharedMariaDb mariaDb, SharedMySql mySql) 
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
-    public async Task What_is_hidden_stays_hidden_in_the_words_of_the_other(bool fromMySql)
+    public async Task Hidden_indexes_stay_hidden_on_the_other_flavour(bool fromMySql)
     {
         SqlServer source = fromMySql ? await mySql.GetAsync() : await mariaDb.GetAsync();
         SqlServer target = fromMySql ? await mariaDb.GetAsync() : await mySql.GetAsync();
         var hidden = fromMySql ? "INVISIBLE" : "IGNORED";
         var depth = fromMySql ? "cte_max_recursion_depth" : "max_recursive_iterations";
         var schema = await source.CreateSchemaAsync("CHARACTER SET utf8mb4 COLLATE utf8mb4_general_ci", Cancellation);
-        // why: indexes of a table of more than a mebibyte are made behind its rows, by statements of their own
+        // why: the indexes of a table larger than 1 MiB are created after its rows, by separate statements
         foreach (var (table, rows) in new[] { ("small", 1), ("large", 4000) })
         {
             await source.ExecuteAsync(

@@ -37,7 +37,7 @@ public sealed class PlainDumpTests(SharedMariaDb mariaDb, SharedSamples samples)
     [InlineData("--databases")]
     [InlineData("--hex-blob --skip-extended-insert", Traits = [Tier.Name, Tier.Slow])]
     [InlineData("--default-character-set=latin1")]
-    public async Task A_dump_of_stock_tools_is_told_by_its_content_and_restored(string how)
+    public async Task A_dump_from_stock_tools_is_recognized_by_its_content_and_restored(string how)
     {
         var source = PlainFile.Recognise(await DumpAsync($"{Everything} {how}"));
 
@@ -54,7 +54,7 @@ public sealed class PlainDumpTests(SharedMariaDb mariaDb, SharedSamples samples)
     }
 
     [Fact]
-    public async Task Restored_under_another_name_it_has_no_part_in_the_old_schema()
+    public async Task A_dump_restored_under_another_name_does_not_touch_the_old_schema()
     {
         await FillOwnAsync();
         await _server.ExecuteAsync(
@@ -62,7 +62,7 @@ public sealed class PlainDumpTests(SharedMariaDb mariaDb, SharedSamples samples)
                 + "CREATE TABLE numbered (id BIGINT NOT NULL DEFAULT NEXT VALUE FOR counter PRIMARY KEY);"
                 + $"CREATE VIEW both_ AS SELECT p.id FROM parent p LEFT JOIN {_schema}.there o ON o.id = p.id;"
                 + $"CREATE TRIGGER {_schema}.named BEFORE INSERT ON {_schema}.parent FOR EACH ROW SET NEW.name = 'x';"
-                // why: a dump changes the schema around what was made while its texts compared otherwise
+                // why: a dump alters the schema around objects that were created under a different collation
                 + "ALTER DATABASE CHARACTER SET utf8mb4",
             _schema,
             Cancellation
@@ -80,7 +80,7 @@ public sealed class PlainDumpTests(SharedMariaDb mariaDb, SharedSamples samples)
     }
 
     [Fact]
-    public async Task Half_a_letter_comes_back_as_it_was_and_so_do_the_same_bytes()
+    public async Task Surrogates_and_binary_data_with_the_same_bytes_are_restored_unchanged()
     {
         await FillOwnAsync();
         await _server.ExecuteAsync(
@@ -100,12 +100,12 @@ public sealed class PlainDumpTests(SharedMariaDb mariaDb, SharedSamples samples)
     }
 
     [Fact]
-    public async Task Its_events_are_made_when_all_else_was_looked_at()
+    public async Task Events_are_enabled_only_after_verification()
     {
         const string events =
             "SELECT COUNT(*) FROM information_schema.EVENTS WHERE STATUS = 'ENABLED' AND EVENT_SCHEMA = ";
         var file = await DumpAsync(Everything);
-        // why: for a while MariaDB's tools began dumps without the M
+        // why: some versions of MariaDB's tools start dumps without the M
         var text = await File.ReadAllTextAsync(file, Cancellation);
         await File.WriteAllTextAsync(
             file,
@@ -131,12 +131,12 @@ public sealed class PlainDumpTests(SharedMariaDb mariaDb, SharedSamples samples)
     [Theory]
     [InlineData("")]
     [InlineData("--skip-comments --databases")]
-    public async Task A_dump_that_was_cut_is_refused_before_anything_is_made(string how)
+    public async Task A_truncated_dump_is_refused_before_anything_is_created(string how)
     {
         var whole = await DumpAsync($"{Everything} {how}");
         var cut = _lab.File("cut.sql");
         var bytes = await File.ReadAllBytesAsync(whole, Cancellation);
-        // why there: behind a whole statement nothing but what is missing at the end tells
+        // why there: after a complete statement, only the missing end marker reveals the truncation
         var end = bytes.AsSpan(0, bytes.Length / 2).LastIndexOf(";\n"u8) + 2;
         await File.WriteAllBytesAsync(cut, bytes[..end], Cancellation);
 
@@ -150,9 +150,9 @@ public sealed class PlainDumpTests(SharedMariaDb mariaDb, SharedSamples samples)
     }
 
     [Fact]
-    public async Task A_dump_that_was_stopped_in_each_of_its_steps_is_resumed_to_its_end()
+    public async Task A_dump_restore_stopped_in_each_of_its_steps_is_resumed_to_completion()
     {
-        // why: such a dump drops no event before it makes it
+        // why: such a dump does not drop an event before creating it
         var source = await StoppedAsync("--skip-add-drop-table");
         foreach (var step in new[] { MySqlSteps.Verify, MySqlSteps.Activate })
         {
@@ -164,7 +164,7 @@ public sealed class PlainDumpTests(SharedMariaDb mariaDb, SharedSamples samples)
             );
         }
 
-        // as a process leaves it that was killed right after it had made the event
+        // the state after the process is killed right after creating the event
         await _server.ExecuteAsync("CREATE EVENT later ON SCHEDULE EVERY 1 DAY DO DO 0", _back, Cancellation);
 
         var report = await _lab.Restore.ResumeAsync(_lab.LastRun, source, Cancellation);
@@ -174,7 +174,7 @@ public sealed class PlainDumpTests(SharedMariaDb mariaDb, SharedSamples samples)
     }
 
     [Fact, Slow]
-    public async Task A_dump_whose_load_was_stopped_is_not_restored_by_another_run_and_waits_for_what_is_still_locked()
+    public async Task A_stopped_dump_load_refuses_a_second_run_and_its_resume_waits_for_locked_tables()
     {
         var source = await StoppedAsync("");
 
@@ -183,7 +183,7 @@ public sealed class PlainDumpTests(SharedMariaDb mariaDb, SharedSamples samples)
         );
         Assert.Contains($"dr-restore resume {_lab.LastRun}", typedAgain.Hint, StringComparison.Ordinal);
 
-        // As a machine leaves it that lost its power: a dump locks each table that it fills.
+        // The state after a machine loses power: a dump locks each table that it fills.
         await using var dead = await _server.OpenAsync(_back, cancellationToken: Cancellation);
         const string locking = "CREATE TABLE half_full (id INT); LOCK TABLES half_full WRITE";
         await new MySqlCommand(locking, dead).ExecuteNonQueryAsync(Cancellation);
@@ -205,11 +205,11 @@ public sealed class PlainDumpTests(SharedMariaDb mariaDb, SharedSamples samples)
     }
 
     [Fact]
-    public async Task A_dump_of_everything_brings_back_what_is_not_the_server_s_own()
+    public async Task A_dump_of_all_databases_restores_all_but_the_system_schemas()
     {
         await _server.ExecuteAsync($"CREATE DATABASE IF NOT EXISTS {_schema}_empty", cancellationToken: Cancellation);
         var source = PlainFile.Recognise(await DumpAsync($"{Everything} --databases mysql {_schema}_empty"));
-        // why: an account that the dump does not know would be gone with its table
+        // why: restoring the user table would remove an account that is not in the dump
         await _server.CreateUserAsync($"later_{_schema}", [], Cancellation);
 
         var report = await _lab.RunAsync(Inventory, source, Cancellation);
@@ -225,7 +225,7 @@ public sealed class PlainDumpTests(SharedMariaDb mariaDb, SharedSamples samples)
     }
 
     [Fact]
-    public async Task A_dump_of_the_servers_own_schemas_is_refused()
+    public async Task A_dump_of_the_system_schemas_is_refused()
     {
         var file = _lab.File("all.sql");
         await File.WriteAllTextAsync(file, "USE `mysql`;\nCREATE TABLE `user` (id INT);\n", Cancellation);

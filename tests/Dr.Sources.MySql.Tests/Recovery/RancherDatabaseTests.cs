@@ -8,7 +8,7 @@ using Dr.Testing.Servers;
 
 namespace Dr.Sources.MySql.Tests.Recovery;
 
-/// <summary>What a Rancher server has to find in a restored database: the address for its hosts, and what was done to its schema.</summary>
+/// <summary>What a Rancher server needs in a restored database: the address for its hosts, and the schema's change log.</summary>
 [Collection(nameof(DatabaseCollection))]
 public sealed class RancherDatabaseTests(SharedMariaDb mariaDb, SharedMySql mySql) : IAsyncLifetime
 {
@@ -42,7 +42,7 @@ public sealed class RancherDatabaseTests(SharedMariaDb mariaDb, SharedMySql mySq
     }
 
     [Fact]
-    public async Task The_address_is_what_was_captured_unless_the_inventory_names_another()
+    public async Task The_captured_address_is_kept_unless_the_inventory_sets_another()
     {
         await RunAsync("");
 
@@ -50,7 +50,7 @@ public sealed class RancherDatabaseTests(SharedMariaDb mariaDb, SharedMySql mySq
     }
 
     [Fact]
-    public async Task The_address_of_the_inventory_takes_the_place_of_the_captured_one_after_all_was_compared()
+    public async Task The_inventory_address_replaces_the_captured_one_after_verification()
     {
         var report = await RunAsync(Moved);
 
@@ -61,7 +61,7 @@ public sealed class RancherDatabaseTests(SharedMariaDb mariaDb, SharedMySql mySq
     }
 
     [Fact]
-    public async Task An_address_that_was_never_set_is_told()
+    public async Task An_address_that_was_never_set_is_reported()
     {
         await _server.ExecuteAsync("DELETE FROM setting WHERE name = 'api.host'", _schema, Cancellation);
         _source = await _lab.CaptureAsync(_server, 1 << 20, _schema);
@@ -74,9 +74,9 @@ public sealed class RancherDatabaseTests(SharedMariaDb mariaDb, SharedMySql mySq
 
     [Theory]
     [InlineData("DELETE FROM DATABASECHANGELOG", "restore from a point or a dump")]
-    // as a server writes it that makes all names small
+    // as written by a server that lowercases all names
     [InlineData("RENAME TABLE DATABASECHANGELOG TO databasechangelog", "RENAME TABLE")]
-    public async Task A_schema_whose_changes_Rancher_would_not_find_is_told_with_a_way_out(string change, string hint)
+    public async Task A_change_log_that_Rancher_would_not_find_is_reported_with_a_fix(string change, string hint)
     {
         await _server.ExecuteAsync(change, _schema, Cancellation);
         _source = await _lab.CaptureAsync(_server, 1 << 20, _schema);
@@ -89,7 +89,7 @@ public sealed class RancherDatabaseTests(SharedMariaDb mariaDb, SharedMySql mySq
     }
 
     [Fact]
-    public async Task A_rehearsal_is_refused_without_an_address_of_its_own_and_into_the_real_database()
+    public async Task A_rehearsal_is_refused_without_its_own_address_or_into_the_real_database()
     {
         _lab.IsRehearsal = true;
 
@@ -102,7 +102,7 @@ public sealed class RancherDatabaseTests(SharedMariaDb mariaDb, SharedMySql mySq
     }
 
     [Fact, Slow]
-    public async Task A_rehearsal_on_another_server_tells_hosts_its_own_address_and_leaves_the_real_database_alone()
+    public async Task A_rehearsal_on_another_server_sets_its_own_host_address_and_leaves_the_real_database_untouched()
     {
         _lab.IsRehearsal = true;
         var other = await mySql.GetAsync();

@@ -5,7 +5,7 @@ using Dr.Testing.Servers;
 
 namespace Dr.Sources.MySql.Tests.Recovery;
 
-/// <summary>A schema that is restored under another name speaks of itself, or it is said what still speaks of the old one.</summary>
+/// <summary>A schema restored under another name refers to itself, and remaining references to the old name are reported.</summary>
 [Collection(nameof(DatabaseCollection))]
 public sealed class RenamedSchemaTests(SharedMariaDb mariaDb, SharedMySql mySql) : IDisposable
 {
@@ -14,7 +14,7 @@ public sealed class RenamedSchemaTests(SharedMariaDb mariaDb, SharedMySql mySql)
     private static CancellationToken Cancellation => TestContext.Current.CancellationToken;
 
     [Fact]
-    public async Task A_default_draws_its_numbers_from_the_restored_sequence_and_not_from_the_old_one()
+    public async Task A_column_default_uses_the_restored_sequence_and_not_the_old_one()
     {
         var server = await mariaDb.GetAsync();
         var schema = await server.CreateSchemaAsync("", Cancellation);
@@ -40,7 +40,7 @@ public sealed class RenamedSchemaTests(SharedMariaDb mariaDb, SharedMySql mySql)
     [Theory]
     [InlineData(false)]
     [InlineData(true, Traits = [Tier.Name, Tier.Slow])]
-    public async Task Views_and_triggers_that_name_the_schema_are_made_in_the_restored_one(bool onMySql)
+    public async Task Views_and_triggers_that_name_the_schema_are_created_in_the_restored_one(bool onMySql)
     {
         var server = await ServerAsync(onMySql);
         var (schema, other) = (await NewAsync(server), await NewAsync(server));
@@ -65,7 +65,7 @@ public sealed class RenamedSchemaTests(SharedMariaDb mariaDb, SharedMySql mySql)
     [Theory]
     [InlineData(false)]
     [InlineData(true, Traits = [Tier.Name, Tier.Slow])]
-    public async Task What_people_wrote_with_the_old_name_in_it_is_told(bool onMySql)
+    public async Task User_written_code_that_contains_the_old_name_is_reported(bool onMySql)
     {
         var server = await ServerAsync(onMySql);
         var schema = await NewAsync(server);
@@ -99,7 +99,7 @@ public sealed class RenamedSchemaTests(SharedMariaDb mariaDb, SharedMySql mySql)
     {
         var server = await ServerAsync(onMySql);
         var (child, parent) = (await NewAsync(server), await NewAsync(server));
-        // why so large: the index that the key needs is made behind the rows
+        // why so large: the index that the key needs is then created after the rows
         await server.ExecuteAsync(
             "CREATE TABLE parent (id INT PRIMARY KEY, u INT, v LONGTEXT, UNIQUE KEY (u)); SET @n = 0; "
                 + "INSERT INTO parent SELECT @n := @n + 1, @n, REPEAT('x', 50000) FROM information_schema.COLLATIONS LIMIT 99;"

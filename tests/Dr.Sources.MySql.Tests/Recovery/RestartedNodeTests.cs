@@ -5,7 +5,7 @@ using Dr.Testing.Servers;
 
 namespace Dr.Sources.MySql.Tests.Recovery;
 
-/// <summary>The Galera node that is restored through dies in the middle of the rows, and joins again.</summary>
+/// <summary>The target Galera node dies while rows are loaded, and then rejoins.</summary>
 [Collection(nameof(GaleraCollection))]
 [Slow]
 public sealed class RestartedNodeTests(SharedGalera shared) : IDisposable
@@ -15,7 +15,7 @@ public sealed class RestartedNodeTests(SharedGalera shared) : IDisposable
     private static CancellationToken Stop => TestContext.Current.CancellationToken;
 
     [Fact]
-    public async Task It_is_waited_for_until_it_has_joined_and_every_node_has_every_row_once()
+    public async Task The_restore_waits_for_the_node_to_rejoin_and_every_node_has_every_row_once()
     {
         var galera = await shared.GetAsync();
         var (target, other) = (galera.Nodes[0], galera.Nodes[2]);

@@ -10,7 +10,7 @@ using MySqlConnector;
 
 namespace Dr.Sources.MySql.Tests.Recovery;
 
-/// <summary>The server that is restored onto is killed or stands still in the middle of a restore, and goes on sooner or later.</summary>
+/// <summary>The target server is killed or frozen during a restore, and recovers sooner or later.</summary>
 [Collection(nameof(DatabaseCollection))]
 public sealed class RestartedServerTests(SharedMariaDb mariaDb, SharedSamples samples) : IAsyncLifetime
 {
@@ -25,7 +25,7 @@ public sealed class RestartedServerTests(SharedMariaDb mariaDb, SharedSamples sa
 
     public async ValueTask InitializeAsync()
     {
-        // why: the widest table is loaded first, and what lies in memory alone is gone with the server, whatever it had said yes to
+        // why: the widest table is loaded first, and data that is only in memory is lost with the server, even if it was acknowledged
         const string more =
             "CREATE TABLE in_memory (v VARCHAR(500)) ENGINE=MEMORY AS SELECT seq AS v FROM seq_1_to_6000";
         (_schema, _source) = await samples.GetAsync(await mariaDb.GetAsync(), chunk: 64 << 10, more: more);
@@ -34,7 +34,7 @@ public sealed class RestartedServerTests(SharedMariaDb mariaDb, SharedSamples sa
     [Theory]
     [InlineData(false)]
     [InlineData(true, Traits = [Tier.Name, Tier.Slow])]
-    public async Task One_that_is_started_again_is_waited_for_and_every_row_is_there_once(bool isMySql)
+    public async Task The_restore_waits_for_a_restarted_server_and_loads_every_row_once(bool isMySql)
     {
         _target = isMySql
             ? await MySqlServer.StartAsync(cancellationToken: Cancellation)
@@ -58,7 +58,7 @@ public sealed class RestartedServerTests(SharedMariaDb mariaDb, SharedSamples sa
     }
 
     [Fact]
-    public async Task One_that_stays_away_ends_the_run_with_its_name_and_resume_brings_every_row_in_once()
+    public async Task A_server_that_stays_down_is_named_in_the_error_and_resume_loads_every_row_once()
     {
         _target = await MariaDbServer.StartAsync(cancellationToken: Cancellation);
         _lab.Clock = new HastyClock();
@@ -83,7 +83,7 @@ public sealed class RestartedServerTests(SharedMariaDb mariaDb, SharedSamples sa
     }
 
     [Fact, Slow]
-    public async Task One_that_stands_still_ends_the_run_and_resume_brings_every_row_in_once()
+    public async Task A_frozen_server_fails_the_run_and_resume_loads_every_row_once()
     {
         _target = await MariaDbServer.StartAsync(cancellationToken: Cancellation);
         _lab.Clock = new HastyClock();
@@ -99,7 +99,7 @@ public sealed class RestartedServerTests(SharedMariaDb mariaDb, SharedSamples sa
     }
 
     [Fact, Slow]
-    public async Task One_that_stands_still_before_there_is_a_row_ends_the_run_too()
+    public async Task A_server_that_freezes_before_the_first_row_also_fails_the_run()
     {
         _target = await MariaDbServer.StartAsync(cancellationToken: Cancellation);
         _lab.Clock = new HastyClock();
@@ -116,7 +116,7 @@ public sealed class RestartedServerTests(SharedMariaDb mariaDb, SharedSamples sa
     }
 
     [Fact]
-    public async Task Rows_that_a_killed_server_has_in_no_index_are_there_once()
+    public async Task Rows_missing_from_the_indexes_of_a_killed_server_are_not_duplicated()
     {
         _target = await MariaDbServer.StartAsync(cancellationToken: Cancellation);
         await _lab.StopAsync(
@@ -158,11 +158,11 @@ public sealed class RestartedServerTests(SharedMariaDb mariaDb, SharedSamples sa
     private Task<string?> CountAsync(string rows) =>
         _target.ScalarAsync($"SELECT COUNT(*) FROM {rows}", _schema, Cancellation);
 
-    // A server writes the indexes of such a table when nobody else waits to write into it. One insert ends while another one waits, and
-    // the other has not ended when the server dies.
+    // A server flushes the indexes of such a table only when no other writer is waiting. One insert ends while a second one waits, and the
+    // server dies before the second one ends.
     private async Task KillBeforeIndexesAreWrittenAsync()
     {
-        // why: of a table that has no row for all it knows, a server reads none
+        // why: a server reads no rows from a table that it considers empty
         await _target.ExecuteAsync("INSERT INTO plain_old VALUES (100001, 'x'), (100002, 'x')", _schema, Cancellation);
         await using var keeper = await _target.OpenAsync(cancellationToken: Cancellation);
         await new MySqlCommand("DO GET_LOCK('first', 0), GET_LOCK('second', 0)", keeper).ExecuteNonQueryAsync(

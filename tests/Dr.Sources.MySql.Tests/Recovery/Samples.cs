@@ -2,7 +2,7 @@ using Dr.Testing.Servers;
 
 namespace Dr.Sources.MySql.Tests.Recovery;
 
-/// <summary>A small schema with everything that a load has to be careful with, and what must be equal after it.</summary>
+/// <summary>A small schema with the cases that are hard to load, and the checks of what must be equal afterwards.</summary>
 internal static class Samples
 {
     private static readonly string[] s_questions =
@@ -14,7 +14,7 @@ internal static class Samples
         "SELECT twice(21)",
     ];
 
-    /// <summary>Without what makes more than one statement of the server's own client.</summary>
+    /// <summary>Omits objects that the server's own client would split into several statements.</summary>
     public static async Task FillAsync(SqlServer server, string schema, CancellationToken cancellationToken)
     {
         string[] statements =
@@ -76,7 +76,7 @@ internal static class Samples
         }
     }
 
-    /// <summary>A table whose column <c>seq</c> holds the numbers from 1 on, up to 100,000; the last words of a SELECT.</summary>
+    /// <summary>The end of a SELECT: a table whose column <c>seq</c> holds the numbers from 1 to at most 100,000.</summary>
     private static string Numbers(int end)
     {
         var digit = $"(SELECT 0 AS i {string.Concat(Enumerable.Range(1, 9).Select(i => $"UNION ALL SELECT {i} "))})";

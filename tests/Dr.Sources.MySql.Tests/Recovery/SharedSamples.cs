@@ -3,16 +3,16 @@ using Dr.Testing.Servers;
 
 namespace Dr.Sources.MySql.Tests.Recovery;
 
-/// <summary>Schemas that hold the samples, and a point of each: made once for all tests that ask for the same, and leave it as it is.</summary>
+/// <summary>Sample schemas and a point of each, created once per set of arguments. Tests must not change them.</summary>
 public sealed class SharedSamples : IDisposable
 {
     private readonly DatabaseLab _lab = new();
     private readonly Dictionary<(SqlServer, string, int, string), CapturedSchema> _made = [];
 
-    /// <param name="server">Where they are.</param>
-    /// <param name="characterSet">The schema's.</param>
+    /// <param name="server">The server that holds the samples.</param>
+    /// <param name="characterSet">The character set of the schema.</param>
     /// <param name="chunk">How many bytes an artifact holds.</param>
-    /// <param name="more">Statements that change them before they are captured.</param>
+    /// <param name="more">Statements that change the samples before they are captured.</param>
     public async Task<CapturedSchema> GetAsync(
         SqlServer server,
         string characterSet = "utf8mb4",
@@ -41,5 +41,5 @@ public sealed class SharedSamples : IDisposable
     public void Dispose() => _lab.Dispose();
 }
 
-/// <summary>A schema as it is on its server, and as a restore has it.</summary>
+/// <summary>A schema on its server, and the restore source captured from it.</summary>
 public sealed record CapturedSchema(string Name, RestoreSource Source);

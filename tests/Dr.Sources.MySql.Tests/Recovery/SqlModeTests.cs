@@ -6,7 +6,7 @@ using Dr.Testing.Servers;
 
 namespace Dr.Sources.MySql.Tests.Recovery;
 
-/// <summary>Code that was made under each SQL mode that its server knows.</summary>
+/// <summary>Stored code created under each SQL mode that its server supports.</summary>
 [Collection(nameof(DatabaseCollection))]
 public sealed class SqlModeTests(SharedMariaDb mariaDb, SharedMySql mySql) : IDisposable
 {
@@ -17,7 +17,7 @@ public sealed class SqlModeTests(SharedMariaDb mariaDb, SharedMySql mySql) : IDi
     [Theory]
     [InlineData(false)]
     [InlineData(true, Traits = [Tier.Name, Tier.Slow])]
-    public async Task It_comes_back_under_its_mode_and_does_what_it_did(bool isMySql)
+    public async Task Code_is_restored_with_its_SQL_mode_and_behaves_the_same(bool isMySql)
     {
         SqlServer server = isMySql ? await mySql.GetAsync() : await mariaDb.GetAsync();
         var (schema, source) = await CaptureAsync(server);
@@ -29,7 +29,7 @@ public sealed class SqlModeTests(SharedMariaDb mariaDb, SharedMySql mySql) : IDi
     }
 
     [Fact, Slow]
-    public async Task Modes_that_the_other_flavour_does_not_know_are_told_and_the_code_is_there()
+    public async Task Modes_unknown_to_the_other_flavour_are_reported_and_the_code_is_restored()
     {
         var (origin, target) = (await mariaDb.GetAsync(), await mySql.GetAsync());
         var (_, source) = await CaptureAsync(origin);
@@ -37,7 +37,7 @@ public sealed class SqlModeTests(SharedMariaDb mariaDb, SharedMySql mySql) : IDi
         var report = await _lab.RunAsync(_lab.Inventory(target), source, Cancellation);
 
         var modes = await ModesAsync(origin);
-        // why: that one is about accounts, and says nothing to code
+        // why: that mode concerns accounts and does not affect stored code
         var unknown = modes.Except([.. await ModesAsync(target), "NO_AUTO_CREATE_USER"]).ToList();
         var told = report.Findings.Where(finding => finding.Code == "mysql.mode-unknown").ToList();
         Assert.Equal((modes.Count, unknown.Count), (report.MySql!.Triggers, told.Count));
@@ -56,7 +56,7 @@ public sealed class SqlModeTests(SharedMariaDb mariaDb, SharedMySql mySql) : IDi
         await server.ExecuteAsync(tables, schema, Cancellation);
         foreach (var mode in await ModesAsync(server))
         {
-            // why these: every mode takes them, and some for something else
+            // why these: every mode accepts them, and some modes interpret them differently
             var trigger = $"""
                 SET SESSION sql_mode = '{mode}';
                 CREATE TRIGGER of_{mode} AFTER INSERT ON t FOR EACH ROW
@@ -68,7 +68,7 @@ public sealed class SqlModeTests(SharedMariaDb mariaDb, SharedMySql mySql) : IDi
         return (schema, await _lab.CaptureAsync(server, 1 << 20, schema));
     }
 
-    /// <summary>What all triggers do, and the mode of each.</summary>
+    /// <summary>The result and the mode of each trigger.</summary>
     private static async Task<IReadOnlyList<IReadOnlyList<string?>>> FireAsync(SqlServer server, string schema)
     {
         await server.ExecuteAsync("INSERT INTO t VALUES (1)", schema, Cancellation);

@@ -7,8 +7,8 @@ using Dr.Testing.Servers;
 namespace Dr.Sources.MySql.Tests.Recovery;
 
 /// <summary>
-/// A restore onto a Galera cluster is stopped, or its node has no room for it: what is wrong is said, and after resume every node has every
-/// row once.
+/// A restore onto a Galera cluster is stopped, or its node runs out of disk space. The problem is reported, and after a resume every node
+/// has every row once.
 /// </summary>
 [Collection(nameof(GaleraCollection))]
 [Slow]
@@ -33,10 +33,10 @@ public sealed class TroubledNodeTests(SharedGalera shared) : IAsyncLifetime
     }
 
     [Fact]
-    public async Task One_that_was_stopped_in_each_of_its_steps_is_resumed_to_its_end()
+    public async Task A_restore_stopped_in_each_of_its_steps_is_resumed_to_completion()
     {
         await Samples.FillAsync(Node, _schema, Stop);
-        // why: Galera would give its rows to no other node
+        // why: Galera would not replicate its rows
         await Node.ExecuteAsync("DROP TABLE plain_old", _schema, Stop);
         var source = await _lab.CaptureAsync(Node, 1 << 20, _schema);
 
@@ -49,7 +49,7 @@ public sealed class TroubledNodeTests(SharedGalera shared) : IAsyncLifetime
     }
 
     [Fact]
-    public async Task One_whose_node_has_a_full_disk_ends_and_is_resumed_when_there_is_room()
+    public async Task A_restore_fails_on_a_full_disk_and_is_resumed_after_space_is_freed()
     {
         const string rows =
             "CREATE TABLE t (id INT PRIMARY KEY, v VARCHAR(1000)); "
@@ -57,7 +57,7 @@ public sealed class TroubledNodeTests(SharedGalera shared) : IAsyncLifetime
         await Node.ExecuteAsync(rows, _schema, Stop);
         var source = await _lab.CaptureAsync(Node, 1 << 20, _schema);
         var folder = $"{Node.Folder}/data/{_back}";
-        // why there: a container has a disk of 64 MiB at that place, and the other nodes have room
+        // why there: a container has a 64 MiB disk at that path, and the other nodes have free space
         await ShellAsync($"mv '{folder}' /dev/shm/ && ln -s '/dev/shm/{_back}' '{folder}'");
         await ShellAsync("dd if=/dev/zero of=/dev/shm/ballast bs=1M count=58");
         try
@@ -74,14 +74,14 @@ public sealed class TroubledNodeTests(SharedGalera shared) : IAsyncLifetime
         }
         finally
         {
-            // why: a node that starts again finds that disk empty
+            // why: that disk is empty after the node restarts
             await Node.ExecuteAsync($"DROP DATABASE {_back}", null, Stop);
         }
     }
 
-    // As a table of more than 2 GiB is, which is Galera's own limit.
+    // Stands in for a table larger than 2 GiB, which is Galera's own limit.
     [Fact]
-    public async Task A_table_without_a_key_that_is_too_large_for_one_transaction_comes_back_as_the_preflight_advises()
+    public async Task A_keyless_table_too_large_for_one_transaction_is_restored_as_the_preflight_advises()
     {
         await Node.ExecuteAsync(
             "CREATE TABLE keyless (v CHAR(32)) CHARACTER SET latin1; "

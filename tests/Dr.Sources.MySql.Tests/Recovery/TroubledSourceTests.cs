@@ -6,7 +6,7 @@ using Dr.Testing.Servers;
 
 namespace Dr.Sources.MySql.Tests.Recovery;
 
-/// <summary>What was wrong with a schema when it was captured is restored as it was, and told.</summary>
+/// <summary>Problems that a schema had at capture time are restored unchanged and reported.</summary>
 [Collection(nameof(DatabaseCollection))]
 public sealed class TroubledSourceTests(SharedMariaDb mariaDb, SharedMySql mySql) : IDisposable
 {
@@ -19,7 +19,7 @@ public sealed class TroubledSourceTests(SharedMariaDb mariaDb, SharedMySql mySql
     [Theory]
     [InlineData(false)]
     [InlineData(true, Traits = [Tier.Name, Tier.Slow])]
-    public async Task Definers_that_do_not_exist_and_orphans_are_told_and_restored_all_the_same(bool isMySql)
+    public async Task Missing_definers_and_orphan_rows_are_reported_and_still_restored(bool isMySql)
     {
         var report = await RestoreAsync(
             isMySql,
@@ -46,7 +46,7 @@ public sealed class TroubledSourceTests(SharedMariaDb mariaDb, SharedMySql mySql
     [InlineData(false, "DATABASECHANGELOGLOCK")]
     [InlineData(false, "databasechangeloglock")]
     [InlineData(true, "DATABASECHANGELOGLOCK", Traits = [Tier.Name, Tier.Slow])]
-    public async Task A_lock_of_liquibase_that_was_held_at_capture_is_told_and_cleared(bool isMySql, string table)
+    public async Task A_Liquibase_lock_held_at_capture_is_reported_and_cleared(bool isMySql, string table)
     {
         var report = await RestoreAsync(
             isMySql,
@@ -60,7 +60,7 @@ public sealed class TroubledSourceTests(SharedMariaDb mariaDb, SharedMySql mySql
     }
 
     [Fact]
-    public async Task A_schema_that_two_Rancher_servers_have_changed_at_once_is_told_and_gets_no_events()
+    public async Task A_schema_that_two_Rancher_servers_changed_at_once_is_reported_and_gets_no_events()
     {
         var report = await RestoreAsync(
             isMySql: false,
@@ -75,7 +75,7 @@ public sealed class TroubledSourceTests(SharedMariaDb mariaDb, SharedMySql mySql
     }
 
     [Fact]
-    public async Task Tables_that_only_have_the_names_of_Liquibase_s_are_tables_like_others()
+    public async Task Tables_that_only_share_the_names_of_Liquibase_tables_are_treated_as_ordinary_tables()
     {
         var report = await RestoreAsync(
             isMySql: false,
@@ -88,7 +88,7 @@ public sealed class TroubledSourceTests(SharedMariaDb mariaDb, SharedMySql mySql
 
     public void Dispose() => _lab.Dispose();
 
-    /// <summary>Captures the samples with what these statements add, and restores that beside them.</summary>
+    /// <summary>Captures the samples plus what these statements add, and restores them to a second schema.</summary>
     private async Task<RestoreReport> RestoreAsync(bool isMySql, string trouble)
     {
         _server = isMySql ? await mySql.GetAsync() : await mariaDb.GetAsync();

@@ -8,7 +8,7 @@ using Dr.Testing.Servers;
 
 namespace Dr.Sources.MySql.Tests.Recovery;
 
-/// <summary>A schema that somebody works on although the restore into it has not come to its end: what is captured of it comes back.</summary>
+/// <summary>A schema is in use although the restore into it is unfinished. Its backups can be restored.</summary>
 [Collection(nameof(DatabaseCollection))]
 public sealed class UnfinishedRestoreTests(SharedMariaDb mariaDb, SharedSamples samples) : IDisposable
 {
@@ -17,7 +17,7 @@ public sealed class UnfinishedRestoreTests(SharedMariaDb mariaDb, SharedSamples 
     private static CancellationToken Cancellation => TestContext.Current.CancellationToken;
 
     [Fact]
-    public async Task A_schema_with_an_unfinished_restore_in_it_makes_points_that_come_back_and_that_name_the_run()
+    public async Task A_point_of_a_schema_with_an_unfinished_restore_is_restorable_and_names_the_run()
     {
         var server = await mariaDb.GetAsync();
         var (schema, source) = await samples.GetAsync(server);
@@ -45,7 +45,7 @@ public sealed class UnfinishedRestoreTests(SharedMariaDb mariaDb, SharedSamples 
     {
         var server = await mariaDb.GetAsync();
         var schema = await server.CreateSchemaAsync("", Cancellation);
-        // as a run leaves it that was killed before it had written its first line
+        // the state after a run is killed before it writes its first journal row
         const string journal = "CREATE TABLE dr_restore_journal (what VARCHAR(99) PRIMARY KEY, run_id VARCHAR(64))";
         await server.ExecuteAsync(journal, schema, Cancellation);
 
@@ -57,7 +57,7 @@ public sealed class UnfinishedRestoreTests(SharedMariaDb mariaDb, SharedSamples 
     }
 
     [Fact]
-    public async Task An_older_point_that_holds_the_journal_of_such_a_run_is_restored_without_it()
+    public async Task An_older_point_that_contains_an_unfinished_restore_journal_is_restored_without_it()
     {
         var server = await mariaDb.GetAsync();
         var (schema, back) = (await server.CreateSchemaAsync("", Cancellation), server.UnusedSchema());

@@ -4,7 +4,7 @@ using Dr.Testing.Servers;
 
 namespace Dr.Sources.MySql.Tests.Recovery;
 
-/// <summary>Views that read what another schema holds.</summary>
+/// <summary>Views that read from another schema.</summary>
 [Collection(nameof(DatabaseCollection))]
 public sealed class ViewRestoreTests(SharedMariaDb mariaDb) : IAsyncLifetime
 {
@@ -19,7 +19,7 @@ public sealed class ViewRestoreTests(SharedMariaDb mariaDb) : IAsyncLifetime
     {
         _server = await mariaDb.GetAsync();
         (_one, _other) = (await NewAsync(), await NewAsync());
-        // why: whichever schema is made first reads the other
+        // why: whichever schema is created first refers to the other
         await _server.ExecuteAsync(
             $"CREATE VIEW {_one}.plain AS SELECT id FROM {_one}.t; CREATE VIEW {_other}.plain AS SELECT id FROM {_other}.t;"
                 + $"CREATE VIEW {_one}.far AS SELECT id FROM {_other}.plain; CREATE VIEW {_other}.far AS SELECT id FROM {_one}.plain;"
@@ -30,7 +30,7 @@ public sealed class ViewRestoreTests(SharedMariaDb mariaDb) : IAsyncLifetime
     }
 
     [Fact]
-    public async Task They_are_made_whichever_schema_is_restored_first()
+    public async Task Cross_schema_views_are_created_whichever_schema_is_restored_first()
     {
         var source = await _lab.CaptureAsync(_server, 1 << 20, _one, _other);
         await _server.ExecuteAsync($"DROP DATABASE {_one}; DROP DATABASE {_other}", cancellationToken: Cancellation);
@@ -41,7 +41,7 @@ public sealed class ViewRestoreTests(SharedMariaDb mariaDb) : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Those_whose_other_schema_is_not_restored_are_told_and_all_else_is_there()
+    public async Task Views_on_a_schema_that_is_not_restored_are_reported_and_everything_else_is_restored()
     {
         var source = await _lab.CaptureAsync(_server, 1 << 20, _one);
         await _server.ExecuteAsync($"DROP DATABASE {_one}; DROP DATABASE {_other}", cancellationToken: Cancellation);

@@ -6,7 +6,7 @@ namespace Dr.Sources.MySql.Tests.Format.Scripts;
 public sealed class InsertRowsTests
 {
     [Fact]
-    public void Every_value_of_every_row_is_given_in_its_order()
+    public void Every_value_of_every_row_is_returned_in_order()
     {
         const string rows = "(1,-0.50,1E-07,NULL,''),\n(0,'it\\'s \\\\',0x00ff,'),\\n(','NULL')";
 
@@ -40,7 +40,7 @@ public sealed class InsertRowsTests
     [InlineData("()")]
     [InlineData("(")]
     [InlineData("")]
-    public void What_is_no_plain_value_is_refused(string rows) => Assert.Equal(["refused"], Take(rows));
+    public void A_value_that_is_not_a_plain_literal_is_rejected(string rows) => Assert.Equal(["refused"], Take(rows));
 
     [Theory]
     [InlineData("INSERT INTO `t` (`a`) VALUES\n", "(1)")]
@@ -49,7 +49,7 @@ public sealed class InsertRowsTests
     [InlineData("", "INSERT INTO `t` (`a`) VALUES (1)")]
     [InlineData("", "INSERT INTO `t")]
     [InlineData("", "")]
-    public void The_rows_begin_behind_the_names(string head, string rest) =>
+    public void The_rows_start_after_the_column_names(string head, string rest) =>
         Assert.Equal(head.Length, InsertRows.HeadSize(Encoding.UTF8.GetBytes(head + rest)));
 
     private static List<string> Take(string text)

@@ -8,7 +8,7 @@ namespace Dr.Sources.MySql.Tests.Format.Scripts;
 public sealed class SqlScriptReaderTests
 {
     [Fact]
-    public async Task Statements_end_at_semicolons_that_are_neither_in_strings_nor_in_names_nor_in_comments() =>
+    public async Task Statements_end_at_semicolons_outside_strings_names_and_comments() =>
         Assert.Equal(
             [
                 "SELECT 'a;b', \"c;d\", `e;f`",
@@ -29,7 +29,7 @@ public sealed class SqlScriptReaderTests
         );
 
     [Fact]
-    public async Task Comments_before_a_statement_are_passed_over_and_those_for_servers_are_kept() =>
+    public async Task Leading_comments_are_skipped_and_executable_comments_are_kept() =>
         Assert.Equal(
             [
                 "/*M!999999\\- enable the sandbox mode */ \n-- a line; of text\n/*!40101 SET NAMES utf8mb4 */",
@@ -51,7 +51,7 @@ public sealed class SqlScriptReaderTests
         );
 
     [Fact]
-    public async Task A_delimiter_holds_until_the_next_one() =>
+    public async Task A_delimiter_applies_until_the_next_one() =>
         Assert.Equal(
             [
                 "CREATE TRIGGER t BEFORE INSERT ON x FOR EACH ROW BEGIN SET @a = ';;'; SET @b = 1; END",
@@ -74,7 +74,7 @@ public sealed class SqlScriptReaderTests
         );
 
     [Fact]
-    public async Task What_a_quote_means_follows_the_session()
+    public async Task Quote_handling_follows_the_session_settings()
     {
         using var reader = new SqlScriptReader(Script("SELECT 'a\\', \"b\\\";\nSELECT 2;"), long.MaxValue);
         reader.Quoting = SqlQuoting.Of("ANSI_QUOTES,NO_BACKSLASH_ESCAPES,STRICT_TRANS_TABLES");
@@ -92,7 +92,7 @@ public sealed class SqlScriptReaderTests
     [InlineData("SELECT 1; INSERT INTO t VALUES ('a;\n\\")]
     [InlineData("SELECT 1; /* no end")]
     [InlineData("SELECT 1; SELECT /* no end")]
-    public async Task A_script_that_ends_inside_of_a_statement_was_cut(string script)
+    public async Task A_script_that_ends_inside_a_statement_is_reported_as_truncated(string script)
     {
         var error = await Assert.ThrowsAsync<IntegrityException>(() => ReadAsync(script));
 
@@ -101,7 +101,7 @@ public sealed class SqlScriptReaderTests
     }
 
     [Fact]
-    public async Task A_statement_may_be_as_large_as_allowed_and_no_larger()
+    public async Task A_statement_may_reach_the_size_limit_but_not_exceed_it()
     {
         var value = new string('x', 1_000_000);
 
@@ -117,12 +117,12 @@ public sealed class SqlScriptReaderTests
     [InlineData("\n \t\n")]
     [InlineData("-- nothing")]
     [InlineData("/* nothing */\n;;\n;")]
-    public async Task A_script_without_statements_has_none(string script) => Assert.Empty(await ReadAsync(script));
+    public async Task A_script_without_statements_yields_none(string script) => Assert.Empty(await ReadAsync(script));
 
     private static async Task<List<string>> ReadAsync(string script, long most = long.MaxValue)
     {
         var whole = await ReadAsync(Script(script), most);
-        // why: where a read ends must not matter, and it can end anywhere
+        // why: a read can end anywhere, and that must not affect the result
         Assert.Equal(whole, await ReadAsync(new TinyReadsStream(Script(script).ToArray(), 5), most));
         return whole;
     }
