@@ -13,7 +13,7 @@ public sealed class ApiCapabilitiesTests
     [InlineData("v1.20.2", true, true, false)]
     [InlineData("v1.26.0", true, true, true)]
     [InlineData("v1.33.1-gke.1234", true, true, true)]
-    public void Each_version_can_what_it_can(string text, bool pages, bool dryRun, bool aggregated)
+    public void Capabilities_follow_from_the_server_version(string text, bool pages, bool dryRun, bool aggregated)
     {
         var found = Parse(text);
 
@@ -23,7 +23,7 @@ public sealed class ApiCapabilitiesTests
     }
 
     [Fact]
-    public void Applying_on_the_server_is_there_from_1_16_and_picky_until_1_22()
+    public void Server_side_apply_exists_from_1_16_and_needs_port_protocols_before_1_22()
     {
         Assert.False(Parse("v1.15.9").ServerSideApply);
         Assert.True(Parse("v1.16.0").ServerSideApply);
@@ -32,13 +32,13 @@ public sealed class ApiCapabilitiesTests
     }
 
     [Fact]
-    public void What_is_older_than_1_8_is_not_supported() => Assert.False(Parse("v1.7.16").IsSupported);
+    public void Versions_before_1_8_are_not_supported() => Assert.False(Parse("v1.7.16").IsSupported);
 
     [Theory]
     [InlineData("")]
     [InlineData("latest")]
     [InlineData("vone.two")]
-    public void What_is_no_version_is_an_error(string text) => Assert.Throws<FormatException>(() => Parse(text));
+    public void An_invalid_version_is_an_error(string text) => Assert.Throws<FormatException>(() => Parse(text));
 
     private static ApiCapabilities Parse(string text) =>
         ApiCapabilities.Parse(

@@ -5,13 +5,13 @@ using Dr.Testing.Servers;
 
 namespace Dr.Sources.Kubernetes.Tests;
 
-/// <summary>Who is let in, and what is said to whom is not. Never is there a token in what is said.</summary>
+/// <summary>Authentication, and the errors when it fails. No error contains a token.</summary>
 public sealed class ClusterAccessTests(SharedApiServer shared)
 {
     private static CancellationToken Stop => TestContext.Current.CancellationToken;
 
     [Fact]
-    public async Task A_client_certificate_lets_in_and_the_version_is_known()
+    public async Task A_client_certificate_authenticates_and_the_version_is_detected()
     {
         using var client = await Clusters.ConnectAsync(await shared.GetAsync());
 
@@ -20,7 +20,7 @@ public sealed class ClusterAccessTests(SharedApiServer shared)
     }
 
     [Fact]
-    public async Task The_token_of_a_service_account_lets_in_and_secrets_are_denied_by_the_server_itself()
+    public async Task A_service_account_token_authenticates_and_the_server_itself_denies_secrets()
     {
         var server = await shared.GetAsync();
         var space = await Clusters.NewSpaceAsync(server);
@@ -40,7 +40,7 @@ public sealed class ClusterAccessTests(SharedApiServer shared)
     }
 
     [Fact]
-    public async Task An_expired_token_is_refused_and_not_told()
+    public async Task An_expired_token_is_rejected_and_not_printed()
     {
         var server = await shared.GetAsync();
         var past = TimeProvider.System.GetUtcNow().AddMinutes(-1);
@@ -53,7 +53,7 @@ public sealed class ClusterAccessTests(SharedApiServer shared)
     }
 
     [Fact]
-    public async Task A_token_that_nobody_signed_is_refused_and_not_told()
+    public async Task An_unsigned_token_is_rejected_and_not_printed()
     {
         var server = await shared.GetAsync();
         const string token = "canary-token-that-nobody-signed";
@@ -106,7 +106,7 @@ public sealed class ClusterAccessTests(SharedApiServer shared)
     }
 
     [Fact]
-    public async Task A_command_that_fails_is_told_with_its_words_and_without_what_may_be_a_token()
+    public async Task A_failed_command_is_reported_with_its_output_and_possible_tokens_are_redacted()
     {
         var server = await shared.GetAsync();
         const string token = "eyJhbGciOiJSUzI1NiJ9.canary.of-a-token-in-an-error";
@@ -114,14 +114,14 @@ public sealed class ClusterAccessTests(SharedApiServer shared)
 
         var refused = await RefusedAsync(ExecScript.Kubeconfig(server, command));
 
-        // why: it may work again in a minute, and what somebody has to change first is not tried again
+        // why: it may work again in a minute, whereas errors that need a fix by the user are not retried
         Assert.Equal(ErrorCode.Failed, refused.Code);
         Assert.Contains("session is over", refused.Message, StringComparison.Ordinal);
         AssertNothingOf(token, refused);
     }
 
     [Fact]
-    public async Task A_command_that_is_not_there_is_told()
+    public async Task A_missing_command_is_reported()
     {
         var server = await shared.GetAsync();
 
@@ -132,7 +132,7 @@ public sealed class ClusterAccessTests(SharedApiServer shared)
     }
 
     [Fact]
-    public async Task A_server_of_another_authority_is_not_trusted()
+    public async Task A_server_with_another_certificate_authority_is_not_trusted()
     {
         var server = await shared.GetAsync();
         using var folder = TestFolder.Create("authority");
@@ -154,7 +154,7 @@ public sealed class ClusterAccessTests(SharedApiServer shared)
     }
 
     [Fact]
-    public async Task A_server_of_another_name_is_not_trusted_and_the_name_can_be_given()
+    public async Task A_server_with_another_name_is_not_trusted_unless_that_name_is_configured()
     {
         var server = await shared.GetAsync();
         await using var proxy = FaultProxy.Before(server.Address, server.Endpoint.Port);
@@ -177,7 +177,7 @@ public sealed class ClusterAccessTests(SharedApiServer shared)
     }
 
     [Fact]
-    public async Task A_context_that_is_not_there_is_told_with_those_that_are()
+    public async Task An_unknown_context_is_reported_with_the_available_ones()
     {
         var server = await shared.GetAsync();
         var options = Clusters.Options(server.Kubeconfig) with { Context = "production" };
@@ -202,7 +202,7 @@ public sealed class ClusterAccessTests(SharedApiServer shared)
     }
 
     [Fact]
-    public async Task A_server_that_is_silent_is_told_as_such()
+    public async Task A_server_that_does_not_respond_times_out()
     {
         var server = await shared.GetAsync();
         await using var door = server.OpenPlainDoor();
@@ -239,7 +239,7 @@ public sealed class ClusterAccessTests(SharedApiServer shared)
     [InlineData("")]
     [InlineData("not: [a, kubeconfig")]
     [InlineData("token: canary: of a broken line")]
-    public async Task What_is_no_kubeconfig_is_told_without_its_text(string text)
+    public async Task An_invalid_kubeconfig_is_reported_without_its_content(string text)
     {
         var refused = await RefusedAsync(await WriteAsync(await shared.GetAsync(), text));
 

@@ -5,13 +5,13 @@ using Dr.Testing.Servers;
 
 namespace Dr.Sources.Kubernetes.Tests;
 
-/// <summary>Where the API server is reached through a proxy alone.</summary>
+/// <summary>The API server is reachable only through a proxy.</summary>
 public sealed class ClusterProxyTests(SharedApiServer shared)
 {
     private static CancellationToken Stop => TestContext.Current.CancellationToken;
 
     [Fact]
-    public async Task The_proxy_that_a_kubeconfig_names_is_gone_through()
+    public async Task The_proxy_in_a_kubeconfig_is_used()
     {
         var server = await shared.GetAsync();
         using var proxy = new TcpListener(IPAddress.Loopback, 0);
@@ -32,7 +32,7 @@ public sealed class ClusterProxyTests(SharedApiServer shared)
         Assert.Equal($"CONNECT {server.Endpoint.Authority} HTTP/1.1", await passing);
     }
 
-    /// <returns>What was asked for first, once that connection has ended.</returns>
+    /// <returns>The first request, once its connection has closed.</returns>
     private static async Task<string> PassOnAsync(TcpListener proxy)
     {
         using var caller = await proxy.AcceptTcpClientAsync(Stop);

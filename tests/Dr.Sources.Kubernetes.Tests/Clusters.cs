@@ -4,7 +4,7 @@ using Dr.Testing.Servers;
 
 namespace Dr.Sources.Kubernetes.Tests;
 
-/// <summary>Short ways to say what these tests say often.</summary>
+/// <summary>Common helpers for these tests.</summary>
 internal static class Clusters
 {
     private static int s_spaces;
@@ -20,7 +20,7 @@ internal static class Clusters
     public static Task<ApiClient> ConnectAsync(ClusterConnectionOptions options) =>
         ApiClient.ConnectAsync(options, TimeProvider.System, TestContext.Current.CancellationToken);
 
-    /// <summary>A new namespace; its name.</summary>
+    /// <summary>Creates a namespace and returns its name.</summary>
     public static async Task<string> NewSpaceAsync(ApiServer server)
     {
         var name = string.Create(CultureInfo.InvariantCulture, $"test-{Interlocked.Increment(ref s_spaces)}");
@@ -28,7 +28,7 @@ internal static class Clusters
         return name;
     }
 
-    /// <summary>A namespace with so many ConfigMaps <c>map-0000</c> …</summary>
+    /// <summary>A namespace with the given number of ConfigMaps <c>map-0000</c> …</summary>
     public static async Task<string> NewSpaceAsync(ApiServer server, int count)
     {
         var space = await NewSpaceAsync(server);
@@ -39,7 +39,7 @@ internal static class Clusters
 
     public static string MapName(int number) => string.Create(CultureInfo.InvariantCulture, $"map-{number:d4}");
 
-    /// <summary>Takes a list as a consumer has to: what came before a new beginning is forgotten.</summary>
+    /// <summary>Reads a list as a consumer must: objects received before a restart are discarded.</summary>
     public static async Task<Listing> TakeAsync(ObjectList list, Func<int, Task>? afterEach = null)
     {
         var names = new List<string>();
@@ -54,7 +54,7 @@ internal static class Clusters
                     break;
                 case ListedObject one:
                     var name = (string)one.ToJson()["metadata"]!["name"]!;
-                    // why: every namespace gets a map of its own with the cluster's authority, some time after it was made
+                    // why: every namespace gets a ConfigMap with the cluster's CA some time after it is created
                     if (name != "kube-root-ca.crt")
                     {
                         names.Add(name);

@@ -6,7 +6,7 @@ using Dr.Testing.Servers;
 
 namespace Dr.Sources.Kubernetes.Tests;
 
-/// <summary>deploy/kubernetes, as stock kubectl builds it and real servers take it: the oldest and the newest that are tried.</summary>
+/// <summary>deploy/kubernetes, built by stock kubectl and applied to real servers of the oldest and newest tested versions.</summary>
 public sealed class DeployedManifestsTests(SharedApiServer shared)
 {
     private static readonly string s_folder = Path.Combine(Lab.Root, "deploy", "kubernetes");
@@ -18,7 +18,7 @@ public sealed class DeployedManifestsTests(SharedApiServer shared)
     [InlineData("several", 2, "1.34")]
     [InlineData("base", 1, "1.20", Traits = [Tier.Name, Tier.Slow])]
     [InlineData("several", 2, "1.20", Traits = [Tier.Name, Tier.Slow])]
-    public async Task The_servers_take_every_manifest_and_none_is_a_secret(string name, int instances, string version)
+    public async Task The_servers_accept_every_manifest_and_none_is_a_secret(string name, int instances, string version)
     {
         var server = await shared.GetAsync(KubernetesVersion.Of(version));
         string[] make = ["create", "namespace", ExportRole.Namespace];
@@ -43,7 +43,7 @@ public sealed class DeployedManifestsTests(SharedApiServer shared)
     }
 
     [Fact, Slow]
-    public async Task The_account_may_read_what_rbac_prints_for_the_types_that_every_cluster_has_and_nothing_else()
+    public async Task The_account_may_read_exactly_what_rbac_prints_for_the_built_in_types()
     {
         var printed = new List<string>();
         foreach (var version in new[] { KubernetesVersion.V120, KubernetesVersion.V134 })
@@ -75,17 +75,17 @@ public sealed class DeployedManifestsTests(SharedApiServer shared)
             "jsonpath={.items[*].spec.group}",
         ];
         var groups = (await server.KubectlAsync(question, Stop)).Succeeded().Output.Split(' ');
-        // the first has no name, and the last is not among what it registers
+        // the core group has no name, and the last group does not register itself
         return ["", .. groups, "apiregistration.k8s.io"];
     }
 
-    /// <summary>Each type that the role lets somebody read, and how: <c>apps/deployments ["get","list"]</c>.</summary>
+    /// <summary>Each type that the role allows reading, with its verbs: <c>apps/deployments ["get","list"]</c>.</summary>
     private static IEnumerable<string> Grants(IEnumerable<JsonObject> account) =>
         from rule in account.Single(IsRole)["rules"]!.AsArray().OfType<JsonObject>()
         from resource in rule["resources"]!.AsArray()
         select $"{rule["apiGroups"]!.AsArray().Single()}/{resource} {rule["verbs"]!.ToJsonString()}";
 
-    /// <summary>All but the rules.</summary>
+    /// <summary>Everything except the rules.</summary>
     private static IEnumerable<string> Words(List<JsonObject> account)
     {
         account.Single(IsRole).Remove("rules");

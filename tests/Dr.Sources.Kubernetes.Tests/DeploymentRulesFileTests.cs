@@ -52,7 +52,7 @@ public sealed class DeploymentRulesFileTests
     }
 
     [Fact]
-    public void All_mistakes_are_told_at_once()
+    public void All_errors_are_reported_together()
     {
         var mistakes = Assert
             .Throws<ConfigurationException>(() =>

@@ -3,11 +3,11 @@ using Dr.Infrastructure.KubernetesApi;
 
 namespace Dr.Sources.Kubernetes.Tests;
 
-/// <summary>Answers as servers of several ages give them.</summary>
+/// <summary>Discovery responses from servers of several versions.</summary>
 public sealed class DiscoveryParsingTests
 {
     [Fact]
-    public void The_aggregated_answer_gives_groups_versions_types_and_subresources()
+    public void The_aggregated_response_gives_groups_versions_types_and_subresources()
     {
         var (groups, stale) = AggregatedDiscovery.Parse(Json(Aggregated));
         var types = new DiscoveredTypes(groups);
@@ -23,7 +23,7 @@ public sealed class DiscoveryParsingTests
     }
 
     [Fact]
-    public void A_version_that_the_server_only_remembers_is_named()
+    public void A_stale_group_version_is_reported()
     {
         var answer = Json(Aggregated);
         answer["items"]![1]!["versions"]![0]!["freshness"] = "Stale";
@@ -32,7 +32,7 @@ public sealed class DiscoveryParsingTests
     }
 
     [Fact]
-    public void The_plain_answers_give_the_same()
+    public void Legacy_discovery_responses_give_the_same_result()
     {
         var core = PlainDiscovery.ParseCore(Json("""{"kind":"APIVersions","versions":["v1"]}"""));
         var groups = PlainDiscovery.ParseGroups(Json(PlainGroups));
@@ -48,7 +48,7 @@ public sealed class DiscoveryParsingTests
     }
 
     [Fact]
-    public void A_type_that_the_preferred_version_lacks_is_taken_at_the_next_one()
+    public void A_type_missing_from_the_preferred_version_uses_the_next_version()
     {
         var jobs = Type("batch", "v1", "Job", "jobs");
         var cronJobs = Type("batch", "v1beta1", "CronJob", "cronjobs");
@@ -58,7 +58,7 @@ public sealed class DiscoveryParsingTests
     }
 
     [Fact]
-    public void The_preferred_version_is_taken_wherever_it_stands()
+    public void The_preferred_version_is_used_regardless_of_its_position()
     {
         var old = Type("shop.example", "v1beta1", "Basket", "baskets");
         var good = Type("shop.example", "v1", "Basket", "baskets");
@@ -68,7 +68,7 @@ public sealed class DiscoveryParsingTests
     }
 
     [Fact]
-    public void Objects_that_two_groups_serve_are_taken_once_and_a_namesake_is_not_one_of_them()
+    public void Objects_served_by_two_groups_are_taken_once_and_an_unrelated_type_of_that_name_is_kept()
     {
         var old = Type("extensions", "v1beta1", "Ingress", "ingresses");
         var good = Type("networking.k8s.io", "v1", "Ingress", "ingresses");
@@ -83,7 +83,7 @@ public sealed class DiscoveryParsingTests
     }
 
     [Fact]
-    public void An_old_server_that_has_the_old_group_alone_keeps_it()
+    public void An_old_server_that_has_only_the_old_group_keeps_it()
     {
         var old = Type("extensions", "v1beta1", "Ingress", "ingresses");
 

@@ -4,7 +4,7 @@ using Dr.Testing.Servers;
 
 namespace Dr.Sources.Kubernetes.Tests;
 
-/// <summary>What a real server says it serves.</summary>
+/// <summary>Discovery on a real server.</summary>
 /// <remarks>It has its own API server, because other classes add types to the shared one.</remarks>
 public sealed class DiscoveryTests(SharedApiServer shared) : IClassFixture<SharedApiServer>
 {

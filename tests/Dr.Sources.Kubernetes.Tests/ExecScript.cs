@@ -2,12 +2,12 @@ using Dr.Testing.Servers;
 
 namespace Dr.Sources.Kubernetes.Tests;
 
-/// <summary>Commands that give credentials, and kubeconfigs that name them.</summary>
+/// <summary>Credential plugins, and kubeconfigs that use them.</summary>
 internal static class ExecScript
 {
     private const UnixFileMode Runs = UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute;
 
-    /// <summary>Gives the first token at its first run and the second one from then on; says something on its error output each time.</summary>
+    /// <summary>Returns the first token on its first run and the second one afterwards. Writes to stderr on every run.</summary>
     public static Task<string> WriteAsync(ApiServer server, string first, string second) =>
         WriteAsync(
             server,

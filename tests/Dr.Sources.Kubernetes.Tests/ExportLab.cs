@@ -20,7 +20,7 @@ internal sealed class ExportLab : IDisposable
 
     public string Scratch => _folder.File("scratch");
 
-    /// <param name="asked">What happens once the server has told its types, and before any is listed.</param>
+    /// <param name="asked">Called after discovery, before any type is listed.</param>
     public async Task<Exported> ExportAsync(
         ClusterConnectionOptions connection,
         ObjectCaptureOptions? options = null,
@@ -64,7 +64,7 @@ internal sealed class ExportLab : IDisposable
     }
 }
 
-/// <summary>What an export gave.</summary>
+/// <summary>The result of an export.</summary>
 internal sealed record Exported(
     byte[] Tar,
     IReadOnlyDictionary<string, string> Files,

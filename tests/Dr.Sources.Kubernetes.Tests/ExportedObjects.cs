@@ -8,10 +8,10 @@ using Dr.Testing.Servers;
 
 namespace Dr.Sources.Kubernetes.Tests;
 
-/// <summary>Makes the archive of everything that a server holds, by the rules of the product.</summary>
+/// <summary>Archives all objects of a server, using the product's rules.</summary>
 public static class ExportedObjects
 {
-    /// <summary>Writes the tar; how many objects are in it.</summary>
+    /// <summary>Writes the tar and returns the number of objects in it.</summary>
     public static async Task<int> WriteAsync(
         ApiServer server,
         string path,
@@ -22,7 +22,7 @@ public static class ExportedObjects
         using var client = await ApiClient.ConnectAsync(options, TimeProvider.System, cancellationToken);
         var types = (await new Discovery(client).ReadAsync(cancellationToken))
             .Exported.Where(type => TypeRules.Why(type) is null)
-            // why: what the objects of one type are is known from another, so these come first
+            // why: objects of other types are classified using these, so these come first
             .OrderBy(type => type.Name is "services" or CustomTypes.Definitions ? 0 : 1)
             .ThenBy(type => type.Name, StringComparer.Ordinal);
         var (services, custom) = (new ServicesWithSelector(), new CustomTypes());
@@ -52,7 +52,7 @@ public static class ExportedObjects
         return objects.Count;
     }
 
-    /// <summary>Writes a tar of these objects, as if they had been served so.</summary>
+    /// <summary>Writes a tar of these objects, as if a server had returned them.</summary>
     public static async Task WriteAsync(
         IEnumerable<(ResourceType Type, JsonObject Served)> objects,
         string path,

@@ -4,10 +4,10 @@ using Dr.Testing.Servers;
 
 namespace Dr.Sources.Kubernetes.Tests;
 
-/// <summary>A way to a server that stands still in the middle of the one large list, until told to go on.</summary>
+/// <summary>A proxy to a server that stalls in the middle of the one large list until it is released.</summary>
 internal sealed class HeldList : IAsyncDisposable
 {
-    // why: no other type of a server without a dataset comes near this
+    // why: on a server without a dataset, no other type comes near this size
     private const int Bytes = 600_000;
     private const int Count = 120;
     private const int PageSize = 20;
@@ -28,7 +28,7 @@ internal sealed class HeldList : IAsyncDisposable
 
     public static IEnumerable<string> Names => Enumerable.Range(0, Count).Select(Clusters.MapName);
 
-    /// <summary>The way that stands still, as the user of a kubeconfig.</summary>
+    /// <summary>Connection options that use the stalling proxy, as the user of a kubeconfig.</summary>
     public ClusterConnectionOptions Through(string kubeconfig)
     {
         var text = File.ReadAllText(kubeconfig)
@@ -75,7 +75,7 @@ internal sealed class HeldList : IAsyncDisposable
     public async ValueTask DisposeAsync()
     {
         await _proxy.DisposeAsync();
-        // why: the next list of this server would stand still among these
+        // why: the next list from this server would stall on these ConfigMaps
         var maps = new Uri($"/api/v1/namespaces/{Space}/configmaps", UriKind.Relative);
         using var answer = await _server.Http.DeleteAsync(maps, TestContext.Current.CancellationToken);
         answer.EnsureSuccessStatusCode();

@@ -31,7 +31,7 @@ public sealed class KustomizeTests : IDisposable
     private readonly Dictionary<string, JsonObject> _expected = [];
 
     [Fact]
-    public async Task The_overlay_gives_back_exactly_the_objects()
+    public async Task The_overlay_builds_exactly_the_original_objects()
     {
         const string Service =
             """{"clusterIP": "10.0.0.1", "ports": [{"port": 80, "nodePort": 30080}, {"port": 81}], "type": "NodePort"}""";
@@ -78,7 +78,7 @@ public sealed class KustomizeTests : IDisposable
     }
 
     [Fact]
-    public async Task A_cluster_without_anything_of_its_own_has_an_overlay_all_the_same()
+    public async Task A_cluster_without_deployment_specific_values_still_has_an_overlay()
     {
         Add(s_configMaps, "a", "data", """{"a": "b"}""");
         WriteKustomizations();
@@ -87,7 +87,7 @@ public sealed class KustomizeTests : IDisposable
     }
 
     [Fact]
-    public async Task A_cluster_with_nothing_but_its_own_has_a_tree_all_the_same()
+    public async Task A_cluster_with_only_deployment_specific_objects_still_has_a_generic_tree()
     {
         Add(s_volumes, "pv", "spec", """{"capacity": {"storage": "1Gi"}}""");
         WriteKustomizations();

@@ -4,7 +4,7 @@ using Dr.Infrastructure.KubernetesApi;
 
 namespace Dr.Sources.Kubernetes.Tests;
 
-/// <summary>Pages as servers write them, in whatever pieces they arrive.</summary>
+/// <summary>List pages as servers write them, received in chunks of any size.</summary>
 public sealed class ListPageReaderTests
 {
     private const string BuiltIn = """
@@ -12,7 +12,7 @@ public sealed class ListPageReaderTests
          "items":[{"metadata":{"name":"a","labels":{"items":"[]{}"}}}, {"metadata":{"name":"b \"quoted\" }]"}} ,{"x":[[{}],[1]]}]}
         """;
 
-    // why: custom types are written with their keys in order, so what the page says of itself comes last
+    // why: custom types are written with sorted keys, so the page metadata comes last
     private const string Custom = """
         {"apiVersion":"shop.example/v1","items":[{"apiVersion":"shop.example/v1","kind":"Basket","metadata":{"name":"a"}}],
          "kind":"BasketList","metadata":{"continue":"","items":[{"not":"one"}],"resourceVersion":"43"}}
@@ -22,7 +22,7 @@ public sealed class ListPageReaderTests
     [InlineData(1)]
     [InlineData(7)]
     [InlineData(4096)]
-    public async Task A_page_gives_its_objects_whatever_the_size_of_its_pieces(int piece)
+    public async Task A_page_yields_its_objects_for_any_chunk_size(int piece)
     {
         var (objects, page) = await ReadAsync(BuiltIn, piece);
 
@@ -35,7 +35,7 @@ public sealed class ListPageReaderTests
     [Theory]
     [InlineData(1)]
     [InlineData(4096)]
-    public async Task What_a_page_says_of_itself_may_come_last(int piece)
+    public async Task Page_metadata_may_come_last(int piece)
     {
         var (objects, page) = await ReadAsync(Custom, piece);
 
@@ -47,7 +47,7 @@ public sealed class ListPageReaderTests
     [InlineData("""{"kind":"PodList","metadata":{"resourceVersion":"1"},"items":null}""")]
     [InlineData("""{"kind":"PodList","items":[],"metadata":{"resourceVersion":"1"}}""")]
     [InlineData("""{"metadata":{"resourceVersion":"1"}}""")]
-    public async Task A_page_without_objects_is_a_page(string text)
+    public async Task A_page_without_objects_is_valid(string text)
     {
         var (objects, page) = await ReadAsync(text, 5);
 
@@ -69,7 +69,7 @@ public sealed class ListPageReaderTests
     }
 
     [Fact]
-    public async Task An_object_that_nests_too_deep_is_named_by_its_type_and_no_page_is_called_cut_off_for_it()
+    public async Task An_object_nested_too_deeply_is_reported_by_its_type_and_not_as_a_truncated_page()
     {
         var deep = string.Concat(Enumerable.Repeat("{\"a\":", 2000)) + "1" + new string('}', 2000);
 
@@ -89,7 +89,7 @@ public sealed class ListPageReaderTests
     [InlineData("""{"items":[{"a":1}]""")]
     [InlineData("""{"items":[{"a":""")]
     [InlineData("<html>")]
-    public async Task What_is_cut_off_or_no_list_is_an_error(string text)
+    public async Task A_truncated_page_or_a_response_that_is_not_a_list_is_an_error(string text)
     {
         await Assert.ThrowsAnyAsync<JsonException>(() => ReadAsync(text, 3));
     }

@@ -11,7 +11,7 @@ using Dr.Testing.Servers;
 
 namespace Dr.Sources.Kubernetes.Tests;
 
-/// <summary>What happens to an export of a real API server's objects while it is under way.</summary>
+/// <summary>Faults and changes during an export from a real API server.</summary>
 /// <remarks>It has its own API server, because other classes change the shared one between two exports.</remarks>
 public sealed class ObjectExportTests(SharedApiServer shared, BareServer bare)
     : IClassFixture<BareServer>,
@@ -23,7 +23,7 @@ public sealed class ObjectExportTests(SharedApiServer shared, BareServer bare)
     private static CancellationToken Stop => TestContext.Current.CancellationToken;
 
     [Fact]
-    public async Task A_list_that_became_too_old_begins_again_and_the_export_is_exact()
+    public async Task An_expired_list_restarts_and_the_export_is_exact()
     {
         var server = bare.Server;
         await using var held = await HeldList.CreateAsync(server);
@@ -43,7 +43,7 @@ public sealed class ObjectExportTests(SharedApiServer shared, BareServer bare)
     }
 
     [Fact]
-    public async Task A_server_that_is_killed_in_mid_run_and_comes_back_gives_the_exact_export()
+    public async Task The_export_is_exact_after_the_server_is_killed_and_restarted_mid_run()
     {
         var server = bare.Server;
         await using var held = await HeldList.CreateAsync(server);
@@ -60,7 +60,7 @@ public sealed class ObjectExportTests(SharedApiServer shared, BareServer bare)
     }
 
     [Fact, Slow]
-    public async Task A_token_that_ends_in_mid_run_is_replaced_by_the_one_that_lies_in_its_file_now()
+    public async Task A_token_that_expires_mid_run_is_reloaded_from_its_file()
     {
         var server = bare.Server;
         await using var held = await HeldList.CreateAsync(server);
@@ -74,7 +74,7 @@ public sealed class ObjectExportTests(SharedApiServer shared, BareServer bare)
         string[] delete = ["-n", ExportRole.Namespace, "delete", "serviceaccount", ExportRole.Name];
         (await server.KubectlAsync(delete, Stop)).Succeeded();
         await WriteTokenAsync(server, file);
-        // why: a server remembers for some seconds whom it let in; one that has just started does not
+        // why: a server caches authentication results for some seconds, and a restart clears that cache
         await server.KillAsync(Stop);
         held.GoOn();
         await server.StartAgainAsync(cancellationToken: Stop);
@@ -87,7 +87,7 @@ public sealed class ObjectExportTests(SharedApiServer shared, BareServer bare)
     }
 
     [Fact]
-    public async Task A_type_that_is_deleted_in_mid_run_is_told_and_the_run_goes_on()
+    public async Task A_type_deleted_mid_run_is_reported_and_the_run_continues()
     {
         var server = bare.Server;
         await server.ApplyAsync(Definition("gadgets", "test.example"), Stop);
@@ -107,7 +107,7 @@ public sealed class ObjectExportTests(SharedApiServer shared, BareServer bare)
     }
 
     [Fact]
-    public async Task A_type_that_is_defined_in_mid_run_fails_it_unless_nobody_can_list_it()
+    public async Task A_type_defined_mid_run_fails_the_export_unless_it_is_not_served()
     {
         const string Type = "latecomers.late.example";
         var connection = Clusters.Options(bare.Server.Kubeconfig);
@@ -143,7 +143,7 @@ public sealed class ObjectExportTests(SharedApiServer shared, BareServer bare)
     }
 
     [Fact]
-    public async Task An_api_whose_server_is_down_is_named_by_the_export_and_holds_up_no_restore()
+    public async Task An_unavailable_api_is_reported_by_the_export_and_does_not_block_a_restore()
     {
         await using var server = await ApiServer.StartAsync(new ApiServerOptions { Controllers = [] }, Stop);
         using var client = await Clusters.ConnectAsync(server);
@@ -173,7 +173,7 @@ public sealed class ObjectExportTests(SharedApiServer shared, BareServer bare)
     }
 
     [Fact]
-    public async Task An_export_that_is_cancelled_leaves_nothing_behind()
+    public async Task A_cancelled_export_leaves_nothing_behind()
     {
         var server = bare.Server;
         await using var held = await HeldList.CreateAsync(server);
@@ -188,7 +188,7 @@ public sealed class ObjectExportTests(SharedApiServer shared, BareServer bare)
     }
 
     [Fact]
-    public async Task What_looks_like_a_secret_is_dealt_with_as_policy_says()
+    public async Task A_suspected_secret_is_handled_according_to_the_policy()
     {
         const string Value = "cAnary!passage42";
         var space = await Clusters.NewSpaceAsync(bare.Server);
@@ -238,7 +238,7 @@ public sealed class ObjectExportTests(SharedApiServer shared, BareServer bare)
     }
 
     [Fact]
-    public async Task A_cluster_is_known_by_the_uid_of_kube_system_to_an_export_and_to_a_check()
+    public async Task Export_and_check_identify_a_cluster_by_the_uid_of_kube_system()
     {
         var server = await shared.GetAsync();
         string[] question = ["get", "namespace", "kube-system", "-o", "jsonpath={.metadata.uid}"];
@@ -254,7 +254,7 @@ public sealed class ObjectExportTests(SharedApiServer shared, BareServer bare)
 
     public void Dispose() => _lab.Dispose();
 
-    /// <summary>By each policy, with a ConfigMap that has this password in it.</summary>
+    /// <summary>Exports under each policy, with a ConfigMap that contains this password.</summary>
     private async Task<(DrException Refused, Exported Redacted, Exported Reported)> ExportLeakAsync(
         string space,
         string value
@@ -280,7 +280,7 @@ public sealed class ObjectExportTests(SharedApiServer shared, BareServer bare)
             _lab.ExportAsync(Clusters.Options(bare.Server.Kubeconfig), new ObjectCaptureOptions { Leaks = policy });
     }
 
-    /// <summary>Where it lies is told, what it is never.</summary>
+    /// <summary>Asserts that the location of the secret is reported and its value is not.</summary>
     private static void AssertTold(Exported exported, string space, string value)
     {
         Assert.Equal(1, exported.Facts.Leaks["password"]);
@@ -313,7 +313,7 @@ public sealed class ObjectExportTests(SharedApiServer shared, BareServer bare)
         return token;
     }
 
-    /// <summary>A pod of which the server believes that the machine at that address runs it.</summary>
+    /// <summary>Creates a pod whose status says that it runs on the machine at that address.</summary>
     private static async Task RunPodAsync(ApiServer server, string address)
     {
         const string Pod = $$"""

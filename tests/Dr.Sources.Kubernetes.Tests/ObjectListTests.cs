@@ -5,13 +5,13 @@ using Dr.Testing.Servers;
 
 namespace Dr.Sources.Kubernetes.Tests;
 
-/// <summary>Lists of a real API server are exact, whatever happens meanwhile.</summary>
+/// <summary>Lists from a real API server are exact despite concurrent changes and faults.</summary>
 public sealed class ObjectListTests(SharedApiServer shared, BareServer bare) : IClassFixture<BareServer>
 {
     private static CancellationToken Stop => TestContext.Current.CancellationToken;
 
     [Fact]
-    public async Task Pages_give_the_objects_of_one_moment_while_others_come_and_go()
+    public async Task Pages_are_consistent_while_objects_are_created_and_deleted()
     {
         var server = await shared.GetAsync();
         var space = await Clusters.NewSpaceAsync(server, 120);
@@ -53,7 +53,7 @@ public sealed class ObjectListTests(SharedApiServer shared, BareServer bare) : I
     }
 
     [Fact]
-    public async Task A_list_that_became_too_old_begins_again_and_is_exact()
+    public async Task An_expired_list_restarts_and_is_exact()
     {
         var server = bare.Server;
         var space = await Clusters.NewSpaceAsync(server, 100);
@@ -80,7 +80,7 @@ public sealed class ObjectListTests(SharedApiServer shared, BareServer bare) : I
     }
 
     [Fact]
-    public async Task A_list_that_becomes_too_old_again_and_again_is_taken_in_one_piece_at_last()
+    public async Task A_list_that_keeps_expiring_is_finally_fetched_without_paging()
     {
         var server = bare.Server;
         var space = await Clusters.NewSpaceAsync(server, 60);
@@ -103,7 +103,7 @@ public sealed class ObjectListTests(SharedApiServer shared, BareServer bare) : I
     }
 
     [Fact, Slow]
-    public async Task A_server_that_is_killed_in_mid_list_and_comes_back_gives_the_exact_list()
+    public async Task The_list_is_exact_after_the_server_is_killed_and_restarted_mid_list()
     {
         var server = bare.Server;
         var space = await Clusters.NewSpaceAsync(server, 200);
@@ -128,7 +128,7 @@ public sealed class ObjectListTests(SharedApiServer shared, BareServer bare) : I
     }
 
     [Fact, Slow]
-    public async Task A_list_that_a_limited_account_takes_survives_a_restart_too()
+    public async Task A_list_by_a_limited_account_also_survives_a_restart()
     {
         var server = bare.Server;
         var space = await Clusters.NewSpaceAsync(server, 200);
@@ -156,7 +156,7 @@ public sealed class ObjectListTests(SharedApiServer shared, BareServer bare) : I
     [Theory]
     [InlineData(2_000)]
     [InlineData(12_000)]
-    public async Task A_page_that_breaks_off_is_asked_for_again_without_giving_anything_twice(int bytes)
+    public async Task An_interrupted_page_is_requested_again_without_duplicates(int bytes)
     {
         var server = await shared.GetAsync();
         var space = await Clusters.NewSpaceAsync(server, 150);
@@ -173,7 +173,7 @@ public sealed class ObjectListTests(SharedApiServer shared, BareServer bare) : I
     }
 
     [Fact]
-    public async Task A_storm_of_429_is_waited_out_as_the_server_says_and_counted()
+    public async Task Repeated_429_responses_are_counted_and_retried_after_the_delay_that_the_server_requests()
     {
         var server = await shared.GetAsync();
         var space = await Clusters.NewSpaceAsync(server, 30);
@@ -192,7 +192,7 @@ public sealed class ObjectListTests(SharedApiServer shared, BareServer bare) : I
     }
 
     [Fact]
-    public async Task A_storm_of_429_that_does_not_end_is_an_error_that_says_so()
+    public async Task Endless_429_responses_give_a_clear_error()
     {
         var server = await shared.GetAsync();
         await using var door = server.OpenPlainDoor();
@@ -211,7 +211,7 @@ public sealed class ObjectListTests(SharedApiServer shared, BareServer bare) : I
     }
 
     [Fact, Slow]
-    public async Task A_server_with_too_much_to_do_serves_all_lists_in_the_end()
+    public async Task An_overloaded_server_eventually_serves_all_lists()
     {
         await using var server = await ApiServer.StartAsync(
             new ApiServerOptions
@@ -222,7 +222,7 @@ public sealed class ObjectListTests(SharedApiServer shared, BareServer bare) : I
             Stop
         );
         var space = await Clusters.NewSpaceAsync(server, 40);
-        // why: those who may do everything are never refused
+        // why: administrators are never throttled
         var kubeconfig = await server.KubeconfigOfAccountAsync(space, "reader", Stop);
         await server.ApplyAsync(Accounts.ReaderOf(space, "reader", "configmaps"), Stop);
         using var client = await ConnectAsync(kubeconfig, 10);

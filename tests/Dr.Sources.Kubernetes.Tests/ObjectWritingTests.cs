@@ -26,7 +26,7 @@ public sealed class ObjectWritingTests(SharedApiServer shared)
     }
 
     [Fact]
-    public async Task Applying_twice_is_as_good_as_once_and_takes_over_what_another_had_set()
+    public async Task Apply_is_idempotent_and_takes_over_fields_of_another_manager()
     {
         var (client, name) = await SceneAsync();
         using var own = client;
@@ -39,7 +39,7 @@ public sealed class ObjectWritingTests(SharedApiServer shared)
     }
 
     [Fact]
-    public async Task A_rehearsal_is_checked_and_leaves_nothing()
+    public async Task A_dry_run_is_validated_and_creates_nothing()
     {
         var (client, name) = await SceneAsync();
         using var own = client;
@@ -57,7 +57,7 @@ public sealed class ObjectWritingTests(SharedApiServer shared)
     }
 
     [Fact]
-    public async Task Merging_and_replacing_do_what_they_say_and_what_is_too_old_replaces_nothing()
+    public async Task Merge_and_replace_update_an_object_and_a_stale_replace_is_a_conflict()
     {
         var (client, name) = await SceneAsync();
         using var own = client;
@@ -78,7 +78,7 @@ public sealed class ObjectWritingTests(SharedApiServer shared)
     }
 
     [Fact]
-    public async Task A_status_is_written_apart_from_its_object()
+    public async Task A_status_is_written_separately_from_its_object()
     {
         var server = await shared.GetAsync();
         var (client, map) = await SceneAsync();
@@ -102,7 +102,7 @@ public sealed class ObjectWritingTests(SharedApiServer shared)
     }
 
     [Fact]
-    public async Task Names_with_colons_and_other_marks_are_found()
+    public async Task Names_with_colons_and_other_special_characters_are_found()
     {
         var (client, _) = await SceneAsync();
         using var own = client;

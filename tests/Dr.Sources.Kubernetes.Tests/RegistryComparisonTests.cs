@@ -23,7 +23,7 @@ public sealed class RegistryComparisonTests
     [InlineData("pods.example.com", "example.com/v1", 0)]
     [InlineData("services.serving.knative.dev", "serving.knative.dev/v1", 0)]
     [InlineData("endpointslices.discovery.k8s.io", "discovery.k8s.io/v1", 0)]
-    public void A_type_is_counted_where_an_api_server_keeps_it(string type, string version, long count)
+    public void A_type_is_counted_under_the_key_prefix_where_the_api_server_stores_it(string type, string version, long count)
     {
         Assert.Empty(Compare(Facts(type, version, count)));
 
@@ -41,7 +41,7 @@ public sealed class RegistryComparisonTests
     }
 
     [Fact]
-    public void A_moment_that_the_snapshot_does_not_hold_is_a_notice_and_no_difference()
+    public void A_revision_missing_from_the_snapshot_is_a_notice_and_not_a_difference()
     {
         var facts = Facts("pods", "v1", 99, revision: "8");
         var other = Facts("nodes", "v1", 99, revision: "7").Types[0] with { Listed = 0 };
@@ -53,7 +53,7 @@ public sealed class RegistryComparisonTests
     }
 
     [Fact]
-    public void A_snapshot_that_holds_none_of_the_moments_is_more_than_a_notice()
+    public void A_snapshot_that_has_none_of_the_revisions_is_a_warning()
     {
         var finding = Assert.Single(Compare(Facts("pods", "v1", 99, revision: "8")));
 
@@ -65,7 +65,7 @@ public sealed class RegistryComparisonTests
     }
 
     [Fact]
-    public void What_an_aggregated_api_keeps_somewhere_else_is_not_compared() =>
+    public void Objects_that_an_aggregated_api_stores_elsewhere_are_not_compared() =>
         Assert.Empty(
             Compare(Facts("widgets.example.com", "example.com/v1", 99) with { StoredElsewhere = ["example.com/v1"] })
         );

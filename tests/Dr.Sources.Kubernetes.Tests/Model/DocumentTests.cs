@@ -6,36 +6,36 @@ using Dr.Sources.Kubernetes.Selection;
 
 namespace Dr.Sources.Kubernetes.Tests.Model;
 
-/// <summary>The page says what the code does, and nothing else.</summary>
+/// <summary>The documentation page matches the code exactly.</summary>
 public sealed partial class DocumentTests
 {
     private static readonly string s_page = File.ReadAllText(PageOf());
 
     [Fact]
-    public void The_page_lists_every_rule_of_stripping_in_its_words() =>
+    public void The_page_lists_every_stripping_rule_verbatim() =>
         AssertTable("What is taken off an object", Stripping.Rules.Select(rule => (rule.Id, rule.Sentence)));
 
     [Fact]
-    public void The_page_lists_every_reason_to_leave_something_out_in_its_words() =>
+    public void The_page_lists_every_reason_to_exclude_an_object_verbatim() =>
         AssertTable(
             "What is left out",
             TypeRules.All.Concat(ObjectRules.All).Select(rule => (rule.Code, rule.Sentence))
         );
 
     [Fact]
-    public void The_page_lists_every_kind_of_leak_in_its_words() =>
+    public void The_page_lists_every_kind_of_leak_verbatim() =>
         AssertTable("Leaks", LeakKind.All.Select(kind => (kind.Code, kind.Sentence)));
 
     [Fact]
-    public void The_page_lists_every_reason_not_to_bring_something_back_in_its_words() =>
+    public void The_page_lists_every_reason_not_to_restore_an_object_verbatim() =>
         AssertTable("# What is not restored", RestoreRules.All.Select(rule => (rule.Code, rule.Sentence)));
 
     [Fact]
-    public void The_page_lists_every_difference_that_is_none_in_its_words() =>
+    public void The_page_lists_every_tolerated_difference_verbatim() =>
         AssertTable("# What may differ afterwards", ObjectComparison.Tolerated.Select(one => (one.Code, one.Why)));
 
     [Fact]
-    public void The_page_names_every_map_in_which_nothing_may_be_added_and_every_key_that_may() =>
+    public void The_page_names_every_exactly_compared_map_and_every_key_that_may_be_added() =>
         Assert.All(
             ObjectComparison.ExactMaps.Concat(ObjectComparison.AddedKeys),
             name => Assert.Contains($"`{name}`", Section("# What may differ afterwards"), StringComparison.Ordinal)

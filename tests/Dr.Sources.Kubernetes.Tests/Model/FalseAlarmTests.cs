@@ -20,7 +20,7 @@ public sealed class FalseAlarmTests
     [Theory]
     [InlineData(2, 0)]
     [InlineData(7, 1)]
-    public void A_sealed_secret_is_known_by_its_length_prefix(byte first, int leaks)
+    public void A_sealed_secret_is_recognized_by_its_length_prefix(byte first, int leaks)
     {
         var bytes = new byte[546];
         new Random(1).NextBytes(bytes);

@@ -14,7 +14,7 @@ public sealed class FieldPathTests
     [InlineData("spec[\"a]")]
     [InlineData("spec[\"\"]")]
     [InlineData("spec.[*].a")]
-    public void What_is_no_path_is_refused(string text) => Assert.Throws<FormatException>(() => FieldPath.Parse(text));
+    public void An_invalid_path_is_rejected(string text) => Assert.Throws<FormatException>(() => FieldPath.Parse(text));
 
     [Theory]
     [InlineData("*", "", true)]
@@ -27,6 +27,6 @@ public sealed class FieldPathTests
     [InlineData("*ab*ab*", "ab", false)]
     [InlineData("a", "ab", false)]
     [InlineData("a.c", "abc", false)]
-    public void A_star_stands_for_anything(string glob, string name, bool matches) =>
+    public void A_star_matches_anything(string glob, string name, bool matches) =>
         Assert.Equal(matches, new Glob(glob).Matches(name));
 }

@@ -5,7 +5,7 @@ using System.Text.Json;
 
 namespace Dr.Sources.Kubernetes.Tests.Model;
 
-/// <summary>Objects as clusters are full of them: they speak of secrets, look random, and hold none.</summary>
+/// <summary>Typical objects that mention secrets or look random, but contain no secret.</summary>
 internal static class HarmlessObjects
 {
     public static TheoryData<string> All { get; } = Create();

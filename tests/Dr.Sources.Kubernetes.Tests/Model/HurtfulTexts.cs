@@ -1,6 +1,6 @@
 namespace Dr.Sources.Kubernetes.Tests.Model;
 
-/// <summary>Texts that one YAML reader or another takes for something else, cuts, folds or refuses.</summary>
+/// <summary>Strings that some YAML reader misinterprets, truncates, folds or rejects.</summary>
 internal static class HurtfulTexts
 {
     public static IEnumerable<string> All => s_words.Concat(s_signs).Concat(s_lines).Concat(Made());

@@ -5,7 +5,7 @@ using FsCheck.Fluent;
 
 namespace Dr.Sources.Kubernetes.Tests.Model;
 
-/// <summary>Objects and rules that nobody would think of.</summary>
+/// <summary>Randomly generated objects and rules.</summary>
 public sealed class JoinedPartsTests
 {
     private static readonly string[] s_keys =
@@ -33,7 +33,7 @@ public sealed class JoinedPartsTests
     ];
 
     [Fact]
-    public void Joined_parts_are_exactly_the_object_whatever_the_object_and_the_rules() =>
+    public void Joined_parts_equal_the_original_for_any_object_and_any_rules() =>
         Prop.ForAll(
                 (from json in Object() from rules in Rules() select (json, rules)).ToArbitrary(),
                 sample =>

@@ -5,7 +5,7 @@ using System.Text.Json;
 
 namespace Dr.Sources.Kubernetes.Tests.Model;
 
-/// <summary>Objects that each hold one secret: the kind that is to be found, the secret, and the object.</summary>
+/// <summary>Objects that each hold one secret: the expected kind of leak, the secret, and the object.</summary>
 internal static class LeakCanaries
 {
     private const string Random = "q7Xw2Zp9Lm4Kd8Rt5Vb3Ny6Hc1Jf0Gs";

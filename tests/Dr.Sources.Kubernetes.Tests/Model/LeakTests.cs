@@ -14,7 +14,7 @@ public sealed class LeakTests
 
     [Theory]
     [MemberData(nameof(Canaries))]
-    public void A_canary_is_found_told_of_and_cut_out(string kind, string canary, string json)
+    public void A_canary_is_detected_reported_and_redacted(string kind, string canary, string json)
     {
         var content = JsonNode.Parse(json)!.AsObject();
 
@@ -31,7 +31,7 @@ public sealed class LeakTests
 
     [Theory]
     [MemberData(nameof(Canaries))]
-    public void Nothing_is_changed_unless_policy_says_so(string kind, string canary, string json)
+    public void Nothing_is_changed_unless_the_policy_requires_it(string kind, string canary, string json)
     {
         var content = JsonNode.Parse(json)!.AsObject();
         var before = content.DeepClone();
@@ -55,7 +55,7 @@ public sealed class LeakTests
     }
 
     [Fact]
-    public void A_last_applied_annotation_with_a_secret_goes_under_every_policy_and_a_harmless_one_stays()
+    public void A_last_applied_annotation_with_a_secret_is_removed_under_every_policy_and_a_harmless_one_is_kept()
     {
         const string Clean = """{"kind":"ConfigMap","data":{"a":"b"}}""";
         const string Leaking = """{"kind":"Secret","apiVersion":"v1","data":{"a":"Y2FuYXJ5LTEyMw=="}}""";
@@ -79,7 +79,7 @@ public sealed class LeakTests
     [InlineData("1")]
     [InlineData("12")]
     [InlineData("123")]
-    public void A_secret_in_Rancher_s_copy_of_an_object_goes_with_the_copy(string more)
+    public void Rancher_s_copy_of_an_object_is_removed_if_it_contains_a_secret(string more)
     {
         const string Annotation = "objectset.rio.cattle.io/applied";
         var copy = $$$"""{"kind":"Deployment","spec":{"env":[{"name":"DB_PASSWORD","value":"hunter2!{{{more}}}"}]}}""";
@@ -99,14 +99,14 @@ public sealed class LeakTests
         Assert.Null(map["metadata"]!["annotations"]);
     }
 
-    // As base64(1) prints it: lines of 76 letters, and a line end behind the last.
+    // As base64(1) prints it: lines of 76 characters, with a newline after the last.
     [Theory]
     [InlineData(0)]
     [InlineData(1)]
     [InlineData(2)]
     [InlineData(80)]
     [InlineData(81)]
-    public void Base64_in_lines_is_read_whatever_its_length(int more)
+    public void Line_wrapped_base64_of_any_length_is_decoded(int more)
     {
         var text = $"password = hunter2!\n{new string('#', 90 + more)}";
         var lines = Convert
@@ -120,7 +120,7 @@ public sealed class LeakTests
     }
 
     [Fact]
-    public void Literal_values_are_found_in_the_last_applied_annotation_as_deep_as_they_are()
+    public void Literal_values_are_found_at_any_depth_in_the_last_applied_annotation()
     {
         var inner = Sample.Object(
             Sample.ConfigMaps,
@@ -136,7 +136,7 @@ public sealed class LeakTests
     }
 
     [Fact]
-    public void A_leak_tells_the_object_the_place_the_line_and_the_kind()
+    public void A_leak_reports_the_object_path_line_and_kind()
     {
         var map = Sample.Object(
             Sample.ConfigMaps,
@@ -201,7 +201,7 @@ public sealed class LeakTests
     public void Every_kind_has_a_canary() =>
         Assert.Empty(LeakKind.All.Select(kind => kind.Code).Except(Canaries.Select(row => (string)row.Data.Item1)));
 
-    // why: escaped, a canary would not be seen
+    // why: an escaped canary would not be found
     private static string Text(JsonObject content) => content.ToJsonString(Dr.Json.DrJson.Line);
 
     private static JsonObject Annotated(string lastApplied) =>

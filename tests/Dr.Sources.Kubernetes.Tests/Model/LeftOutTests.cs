@@ -10,7 +10,7 @@ public sealed class LeftOutTests
     private readonly ServicesWithSelector _services = new();
 
     [Fact]
-    public void A_type_is_left_out_before_it_is_listed_and_the_rule_says_why()
+    public void A_type_is_left_out_before_it_is_listed_and_the_rule_gives_the_reason()
     {
         (LeftOutRule Rule, ResourceType Type)[] cases =
         [
@@ -35,7 +35,7 @@ public sealed class LeftOutTests
     }
 
     [Fact]
-    public void A_custom_type_that_is_also_called_secrets_is_not_one() =>
+    public void A_custom_type_named_secrets_is_not_treated_as_Secrets() =>
         Assert.Null(TypeRules.Why(Sample.Type("example.com", "Secret", "secrets")));
 
     [Fact]
@@ -53,7 +53,7 @@ public sealed class LeftOutTests
     }
 
     [Fact]
-    public void What_a_controller_makes_again_is_left_out_and_what_a_custom_resource_owns_is_kept()
+    public void Objects_that_a_controller_recreates_are_left_out_and_those_owned_by_a_custom_resource_are_kept()
     {
         Assert.Equal(ObjectRules.OwnedReplicaSet, Why(Sample.ReplicaSets, Owned(Sample.ReplicaSets, "Deployment")));
         Assert.Equal(ObjectRules.OwnedJob, Why(Sample.Jobs, Owned(Sample.Jobs, "CronJob")));
@@ -63,7 +63,7 @@ public sealed class LeftOutTests
     }
 
     [Fact]
-    public void Endpoints_that_a_controller_found_are_left_out_and_those_of_a_service_without_selector_are_kept()
+    public void Generated_endpoints_are_left_out_and_those_of_a_service_without_selector_are_kept()
     {
         _services.Note(Sample.Object(Sample.Services, "found", """ "spec": {"selector": {"app": "web"}} """));
         _services.Note(Sample.Object(Sample.Services, "manual", """ "spec": {"selector": {}} """));
@@ -76,7 +76,7 @@ public sealed class LeftOutTests
     }
 
     [Fact]
-    public void Leases_that_are_held_and_objects_that_only_say_who_leads_are_left_out()
+    public void Held_leases_and_leader_election_objects_are_left_out()
     {
         const string Leader = """ "annotations": {"control-plane.alpha.kubernetes.io/leader": "{}"} """;
 
@@ -97,7 +97,7 @@ public sealed class LeftOutTests
     [InlineData("""{"kind": "ServiceAccount", "name": "kube-dns", "namespace": "kube-system"}""", true)]
     [InlineData("""{"kind": "Group", "name": "operators"}""", false)]
     [InlineData("""{"kind": "ServiceAccount", "name": "deployer", "namespace": "shop"}""", false)]
-    public void A_default_binding_is_kept_for_whom_somebody_has_added_though_no_server_says_who_did(
+    public void A_default_binding_with_an_added_subject_is_kept_even_without_managed_fields(
         string subject,
         bool isLeftOut
     )
@@ -113,7 +113,7 @@ public sealed class LeftOutTests
     }
 
     [Fact]
-    public void What_the_api_server_makes_itself_is_left_out_unless_somebody_changed_it()
+    public void Objects_that_the_api_server_creates_are_left_out_unless_they_were_modified()
     {
         const string Label = """ "labels": {"kubernetes.io/bootstrapping": "rbac-defaults"} """;
         string Managed(string by) =>
@@ -170,7 +170,7 @@ public sealed class LeftOutTests
     }
 
     [Fact]
-    public void People_read_one_line_for_each_reason()
+    public void The_summary_has_one_line_for_each_reason()
     {
         const string Events = "event: Events expire.";
         const string Owned = "owned: A controller makes it.";
@@ -200,7 +200,7 @@ public sealed class LeftOutTests
     }
 
     [Fact]
-    public void Every_rule_has_a_code_of_its_own_and_a_sentence()
+    public void Every_rule_has_a_unique_code_and_a_description()
     {
         var rules = TypeRules.All.Concat(ObjectRules.All).ToList();
 

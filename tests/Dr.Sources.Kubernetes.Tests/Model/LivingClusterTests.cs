@@ -5,13 +5,13 @@ using Dr.Sources.Kubernetes.Planning;
 
 namespace Dr.Sources.Kubernetes.Tests.Model;
 
-/// <summary>A restore into a cluster that is at work does it no harm that nobody asked for.</summary>
+/// <summary>A restore into a running cluster makes no disruptive change that the user did not request.</summary>
 public sealed class LivingClusterTests
 {
     private static readonly ObjectsInventory s_byDefault = new();
 
     [Fact]
-    public void Cron_jobs_and_replicas_that_are_at_work_are_not_stopped()
+    public void Running_cron_jobs_and_replicas_are_not_stopped()
     {
         var changes = new ObjectChanges(s_byDefault with { Replicas = ReplicaMode.Hold });
         var nightly = Sample.Object(Sample.CronJobs, "nightly", """ "spec": {"suspend": false} """);
@@ -29,7 +29,7 @@ public sealed class LivingClusterTests
     [InlineData("resources.cattle.io", "restores", true)]
     [InlineData("tekton.dev", "pipelineruns", true)]
     [InlineData("example.com", "widgets", false)]
-    public void What_has_work_done_by_being_made_is_not_made_again(string group, string plural, bool isOrder)
+    public void Objects_whose_creation_triggers_work_are_not_recreated_by_default(string group, string plural, bool isOrder)
     {
         var name = Sample.Name(Sample.Type(group, "Any", plural), "x");
 
@@ -42,14 +42,14 @@ public sealed class LivingClusterTests
     [InlineData("""{"metadata": {"labels": {"kubernetes.io/metadata.name": "default"}}}""", true)]
     [InlineData("""{"metadata": {"annotations": {"team": "shop"}}}""", false)]
     [InlineData("""{"metadata": {}, "imagePullSecrets": [{"name": "new"}]}""", false)]
-    public void An_account_that_somebody_has_changed_is_somebody_s(string found, bool isUntouched) =>
+    public void A_modified_service_account_does_not_count_as_untouched(string found, bool isUntouched) =>
         Assert.Equal(
             isUntouched,
             RestoreRules.IsUntouched(Sample.Name(Sample.ServiceAccounts, "default"), JsonNode.Parse(found)!.AsObject())
         );
 
     [Fact]
-    public void A_living_server_goes_on_trusting_who_serves_its_webhooks_conversions_and_apis()
+    public void A_running_cluster_keeps_the_CA_bundles_of_its_webhooks_conversions_and_apis()
     {
         (ResourceType Type, string Members)[] cases =
         [
@@ -70,7 +70,7 @@ public sealed class LivingClusterTests
     }
 
     [Fact]
-    public void The_authority_in_a_custom_resource_is_its_authors_and_comes_back()
+    public void The_CA_bundle_in_a_custom_resource_is_restored_as_captured()
     {
         var captured = Sample.Object(Sample.Widgets, "x", """ "spec": {"caBundle": "OLD"} """);
         var living = Sample.Object(Sample.Widgets, "x", """ "spec": {"caBundle": "NEW"} """);
@@ -81,7 +81,7 @@ public sealed class LivingClusterTests
     }
 
     [Fact]
-    public void What_is_replaced_keeps_its_status_and_what_binds_it_to_its_claim()
+    public void A_replaced_object_keeps_its_status_and_its_claim_binding()
     {
         var living = Sample.Object(
             Sample.Volumes,

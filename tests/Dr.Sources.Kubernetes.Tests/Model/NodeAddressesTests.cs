@@ -7,7 +7,7 @@ public sealed class NodeAddressesTests
     private readonly NodeAddresses _nodes = new();
 
     [Fact]
-    public void Of_a_thousand_machines_a_few_are_kept_and_some_of_each_network()
+    public void A_thousand_nodes_give_a_small_sample_that_covers_each_network()
     {
         foreach (var number in Enumerable.Range(0, 1000))
         {
@@ -21,7 +21,7 @@ public sealed class NodeAddressesTests
     }
 
     [Fact]
-    public void Of_a_few_machines_each_is_kept_once_and_none_of_a_list_that_began_again()
+    public void A_few_nodes_are_each_kept_once_and_a_restarted_list_discards_earlier_ones()
     {
         Assert.Empty(_nodes.Sample());
         Note("10.0.0.9");

@@ -40,7 +40,7 @@ public sealed class ObjectArchiveWriterTests
     }
 
     [Fact]
-    public async Task Nothing_in_the_tar_changes_by_itself()
+    public async Task The_tar_contains_no_volatile_data()
     {
         var first = await WriteAsync(Rendered("shop", "a"), Rendered("shop", new string('x', 250)));
         var second = await WriteAsync(Rendered("shop", "a"), Rendered("shop", new string('x', 250)));
@@ -57,7 +57,7 @@ public sealed class ObjectArchiveWriterTests
     }
 
     [Fact]
-    public async Task A_path_of_any_length_comes_back_as_it_was()
+    public async Task A_path_of_any_length_round_trips()
     {
         ArchivedObject[] objects =
         [
@@ -94,7 +94,7 @@ public sealed class ObjectArchiveWriterTests
     }
 
     [Fact]
-    public async Task A_patched_object_has_two_files_and_a_whole_one_is_listed_in_the_deployment()
+    public async Task A_patched_object_has_two_files_and_a_deployment_specific_one_is_listed_in_the_deployment()
     {
         var name = new ObjectName(Sample.Deployments, "shop", "web");
         var content = Sample.Object(Sample.Deployments, "web");

@@ -19,7 +19,7 @@ public sealed class ObjectChangesTests
     [InlineData("cronjobs", """ "spec": {"suspend": false} """)]
     [InlineData("deployments", """ "spec": {"replicas": 3} """)]
     [InlineData("persistentvolumeclaims", """ "spec": {"volumeName": "pv", "storageClassName": "fast"} """)]
-    public void What_is_to_be_kept_is_not_touched(string plural, string members)
+    public void Fields_that_are_to_be_kept_are_not_changed(string plural, string members)
     {
         var type = new[] { Sample.Services, Sample.CronJobs, Sample.Deployments, Sample.Claims }.Single(type =>
             type.Plural == plural
@@ -35,7 +35,7 @@ public sealed class ObjectChangesTests
     [InlineData("""{"replicas": 3}""", """{"replicas": 0}""", true)]
     [InlineData("""{}""", """{"replicas": 0}""", true)]
     [InlineData("""{"replicas": 0}""", """{"replicas": 0}""", false)]
-    public void Held_workloads_begin_with_no_replicas_and_know_what_to_release(string spec, string expected, bool held)
+    public void Held_workloads_start_with_no_replicas_and_record_the_count_to_release(string spec, string expected, bool held)
     {
         var changes = new ObjectChanges(s_keep with { Replicas = ReplicaMode.Hold });
         foreach (var type in new[] { Sample.Deployments, Sample.StatefulSets, Sample.ReplicaSets })
@@ -56,7 +56,7 @@ public sealed class ObjectChangesTests
     }
 
     [Fact]
-    public void Cron_jobs_are_suspended_and_those_that_were_stay_so()
+    public void Cron_jobs_are_suspended_and_already_suspended_ones_stay_suspended()
     {
         var changes = new ObjectChanges(new ObjectsInventory());
         var name = Sample.Name(Sample.CronJobs, "x");
@@ -120,7 +120,7 @@ public sealed class ObjectChangesTests
     }
 
     [Fact]
-    public void Claims_of_lost_disks_ask_for_new_volumes_of_the_mapped_class()
+    public void Claims_of_lost_disks_request_new_volumes_of_the_mapped_class()
     {
         var content = Sample.Object(
             Sample.Claims,
@@ -143,7 +143,7 @@ public sealed class ObjectChangesTests
     }
 
     [Fact]
-    public void Classes_are_mapped_in_templates_of_claims_too()
+    public void Classes_are_mapped_in_claim_templates_too()
     {
         var content = Sample.Object(
             Sample.StatefulSets,
@@ -163,7 +163,7 @@ public sealed class ObjectChangesTests
     }
 
     [Fact]
-    public void A_definition_without_a_schema_gets_one_that_keeps_everything()
+    public void A_definition_without_a_schema_gets_one_that_preserves_all_fields()
     {
         var content = Sample.Object(
             Sample.Definitions,

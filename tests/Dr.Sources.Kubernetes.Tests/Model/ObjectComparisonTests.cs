@@ -14,7 +14,7 @@ public sealed class ObjectComparisonTests
     [InlineData("""{"a": 1e-7}""", """{"a": 0.0000001}""")]
     [InlineData("""{"apiVersion": "extensions/v1beta1"}""", """{"apiVersion": "apps/v1"}""")]
     [InlineData("""{"aggregationRule": {}, "rules": [1]}""", """{"aggregationRule": {}, "rules": [2]}""")]
-    public void What_a_server_spells_otherwise_is_no_difference(string wanted, string found) =>
+    public void A_value_that_the_server_normalizes_is_not_a_difference(string wanted, string found) =>
         Assert.Empty(ObjectComparison.Between(Sample.Deployments, Json(wanted), Json(found)));
 
     [Theory]
@@ -31,7 +31,7 @@ public sealed class ObjectComparisonTests
     [InlineData("""{"a": {"b": 1}}""", """{"a": "text"}""", "/a has another value")]
     [InlineData("""{"rules": [1]}""", """{"rules": [2]}""", "/rules/0 has another value")]
     [InlineData("""{"podSelector": {}}""", "{}", "/podSelector is missing")]
-    public void What_was_captured_and_is_not_there_so_is_a_difference(string wanted, string found, string expected)
+    public void A_captured_value_that_is_missing_or_changed_is_a_difference(string wanted, string found, string expected)
     {
         var difference = ObjectComparison.Between(Sample.Deployments, Json(wanted), Json(found))[0];
 
@@ -125,7 +125,7 @@ public sealed class ObjectComparisonTests
         """{"spec": {"a": 1, "protocol": "TCP"}}""",
         "/spec/protocol was not captured"
     )]
-    public void Nothing_is_added_where_everything_is_the_authors_own(
+    public void An_added_key_in_a_user_owned_map_is_a_difference(
         string type,
         string wanted,
         string found,
@@ -199,7 +199,7 @@ public sealed class ObjectComparisonTests
         """{"webhooks": [{"name": "a"}]}""",
         """{"webhooks": [{"name": "a", "matchPolicy": "Equivalent", "objectSelector": {}}]}"""
     )]
-    public void What_servers_fill_in_is_no_difference(string type, string wanted, string found) =>
+    public void Server_defaults_are_not_differences(string type, string wanted, string found) =>
         Assert.Empty(ObjectComparison.Between(TypeOf(type), Json(wanted), Json(found)).Select(one => $"{one}"));
 
     [Theory]
@@ -215,7 +215,7 @@ public sealed class ObjectComparisonTests
         """{"strategy": {"type": "RollingUpdate", "rollingUpdate": {"maxSurge": 7}}}""",
         "/strategy/rollingUpdate/maxSurge was not captured"
     )]
-    public void A_field_of_Kubernetes_with_a_value_that_is_no_default_is_told(
+    public void A_Kubernetes_field_with_a_non_default_value_is_reported(
         string wanted,
         string found,
         string expected
@@ -227,7 +227,7 @@ public sealed class ObjectComparisonTests
     }
 
     [Fact]
-    public void An_item_that_is_missing_of_a_list_that_may_grow_is_missed()
+    public void A_missing_item_is_reported_even_in_a_list_that_may_grow()
     {
         var differences = ObjectComparison.Between(
             Sample.ConfigMaps,
@@ -239,7 +239,7 @@ public sealed class ObjectComparisonTests
     }
 
     [Fact]
-    public void A_custom_resource_may_have_what_its_definition_has_a_default_for_and_nothing_else()
+    public void A_custom_resource_may_gain_only_the_defaults_of_its_definition()
     {
         var schema = Json(
             """
@@ -259,7 +259,7 @@ public sealed class ObjectComparisonTests
     }
 
     [Fact]
-    public void No_value_of_the_object_is_told()
+    public void Differences_never_contain_values_of_the_object()
     {
         var differences = ObjectComparison.Between(
             Sample.ConfigMaps,

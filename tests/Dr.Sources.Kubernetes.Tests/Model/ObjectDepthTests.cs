@@ -12,11 +12,11 @@ using Dr.Sources.Kubernetes.Trees;
 
 namespace Dr.Sources.Kubernetes.Tests.Model;
 
-/// <summary>An object that nests as deep as any that is taken.</summary>
+/// <summary>An object nested to the maximum supported depth.</summary>
 public sealed class ObjectDepthTests
 {
     [Fact]
-    public void The_deepest_object_goes_into_the_archive_and_comes_out_of_it()
+    public void An_object_of_maximum_depth_round_trips_through_the_archive()
     {
         var served = ServedJson.Read(Served(ObjectDepth.Most));
         var digest = CanonicalJson.DigestOf(served);
@@ -37,11 +37,11 @@ public sealed class ObjectDepthTests
     }
 
     [Fact]
-    public void One_level_more_is_refused() =>
+    public void An_object_one_level_deeper_is_refused() =>
         Assert.ThrowsAny<JsonException>(() => ServedJson.Read(Served(ObjectDepth.Most + 1)));
 
     [Fact]
-    public void A_password_at_the_bottom_of_its_last_applied_copy_is_found()
+    public void A_password_at_the_deepest_level_of_the_last_applied_copy_is_found()
     {
         const string Variables = """[{"name":"DB_PASSWORD","value":"hunter2!"}]""";
         var served = Sample.Object(Sample.Widgets, "deep");

@@ -8,7 +8,7 @@ namespace Dr.Sources.Kubernetes.Tests.Model;
 public sealed class ObjectNameTests
 {
     [Fact]
-    public void A_type_is_called_by_its_plural_and_group()
+    public void A_type_is_named_by_its_plural_and_group()
     {
         Assert.Equal("deployments.apps", Sample.Deployments.Name);
         Assert.Equal("pods", Sample.Pods.Name);
@@ -21,7 +21,7 @@ public sealed class ObjectNameTests
         Assert.Equal(Sample.Pods, Sample.Type("", "Pod", "pods", verbs: "list"));
 
     [Fact]
-    public void An_object_is_called_by_type_namespace_and_name()
+    public void An_object_is_named_by_type_namespace_and_name()
     {
         Assert.Equal("deployments.apps shop/web", Named(Sample.Deployments, "web"));
         Assert.Equal("namespaces shop", Named(Sample.Namespaces, "shop"));
@@ -47,7 +47,7 @@ public sealed class ObjectNameTests
     }
 
     [Fact]
-    public void The_index_keeps_what_the_trees_do_not_carry()
+    public void The_index_keeps_what_the_trees_omit()
     {
         var job = Sample.Object(
             Sample.Jobs,
@@ -74,7 +74,7 @@ public sealed class ObjectNameTests
     }
 
     [Fact]
-    public void A_job_that_runs_is_not_finished() =>
+    public void A_running_job_is_not_finished() =>
         Assert.False(IndexEntry.Of(Sample.Name(Sample.Jobs, "a"), Sample.Object(Sample.Jobs, "a")).Finished);
 
     private static string Named(ResourceType type, string name) =>

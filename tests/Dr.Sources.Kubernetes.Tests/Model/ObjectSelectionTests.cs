@@ -46,7 +46,7 @@ public sealed class ObjectSelectionTests
     }
 
     [Fact]
-    public void A_selected_namespace_is_its_objects_and_itself()
+    public void A_selected_namespace_covers_itself_and_no_other_cluster_scoped_object()
     {
         var selection = new ObjectSelection([], ["namespace/shop"]);
 
@@ -62,7 +62,7 @@ public sealed class ObjectSelectionTests
     [InlineData("label==x")]
     [InlineData("a/b/c/d")]
     [InlineData("namespace/")]
-    public void What_selects_nothing_is_a_mistake_that_says_how_to_write_it(string entry)
+    public void An_invalid_selector_is_an_error_that_shows_the_syntax(string entry)
     {
         var mistake = Assert.Throws<FormatException>(() => ObjectSelection.Check(entry));
 
@@ -70,7 +70,7 @@ public sealed class ObjectSelectionTests
     }
 
     [Fact]
-    public void Finished_jobs_lost_volumes_and_what_the_server_makes_for_itself_stay_away()
+    public void Finished_jobs_lost_volumes_and_server_generated_objects_are_not_selected()
     {
         var inventory = new ObjectsInventory();
         var everything = new ObjectsInventory { Jobs = JobMode.All, Volumes = VolumeMode.Keep };

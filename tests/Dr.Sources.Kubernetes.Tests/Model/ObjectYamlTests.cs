@@ -10,7 +10,7 @@ public sealed class ObjectYamlTests
     private static readonly JsonObject s_hurtful = Hurtful();
 
     [Fact]
-    public void The_form_is_what_people_expect_to_read()
+    public void The_output_uses_conventional_YAML_formatting()
     {
         var text = Write(
             JsonNode.Parse(
@@ -56,7 +56,7 @@ public sealed class ObjectYamlTests
     }
 
     [Fact]
-    public void Hurtful_texts_come_back_through_our_reader()
+    public void Edge_case_strings_round_trip_through_our_reader()
     {
         var text = Write(s_hurtful);
 
@@ -64,11 +64,11 @@ public sealed class ObjectYamlTests
     }
 
     [Fact]
-    public void Hurtful_texts_come_back_through_our_quick_reader() =>
+    public void Edge_case_strings_round_trip_through_our_fast_reader() =>
         Sample.AssertEqual(s_hurtful, ObjectYamlReader.TryRead(Write(s_hurtful)));
 
     [Fact]
-    public void Each_hurtful_text_comes_back_through_our_quick_reader_as_the_first_and_last_of_a_document()
+    public void Each_edge_case_string_round_trips_through_our_fast_reader_at_the_start_and_end_of_a_document()
     {
         foreach (var text in HurtfulTexts.All)
         {
@@ -106,12 +106,12 @@ public sealed class ObjectYamlTests
     [InlineData("a: b")]
     [InlineData("a\n")]
     [InlineData("")]
-    public void What_we_would_not_write_the_quick_reader_leaves_to_others(string text) =>
+    public void The_fast_reader_declines_YAML_that_Dr_would_not_write(string text) =>
         Assert.Null(ObjectYamlReader.TryRead(text));
 
-    /// <summary>PyYAML reads YAML 1.1 with all its words and numbers of other bases.</summary>
+    /// <summary>PyYAML reads YAML 1.1, with all its keywords and non-decimal numbers.</summary>
     [Fact]
-    public async Task Hurtful_texts_come_back_through_a_yaml_1_1_reader()
+    public async Task Edge_case_strings_round_trip_through_a_yaml_1_1_reader()
     {
         var yaml = Write(s_hurtful);
         const string Program = """
@@ -165,7 +165,7 @@ public sealed class ObjectYamlTests
         return text.ToString();
     }
 
-    // why: each text as a value, a name, in a list, as the first member of a list's item, and deep down
+    // why: each string as a value, as a key, in a list, as the first member of a list item, and deeply nested
     private static JsonObject Hurtful()
     {
         var (values, names, items, first, deep) = (

@@ -21,7 +21,7 @@ public sealed class ObjectsFactsTests
     }
 
     [Fact]
-    public void Contents_read_back_also_where_nobody_says_the_namespace_of_a_secret()
+    public void Contents_round_trip_when_the_namespace_of_a_secret_is_unknown()
     {
         var contents = new ObjectsContents(
             [new SecretNeed(null, "tls", ["tls.crt"], false, true, ["widgets.example.com a"])],
@@ -36,7 +36,7 @@ public sealed class ObjectsFactsTests
     }
 
     [Fact]
-    public void Status_is_kept_of_custom_resources_and_of_finished_jobs_alone()
+    public void Status_is_kept_only_for_custom_resources_and_finished_jobs()
     {
         var custom = new CustomTypes();
         custom.Note(Sample.Object(Sample.Definitions, Sample.Widgets.Name));

@@ -7,7 +7,7 @@ namespace Dr.Sources.Kubernetes.Tests.Model;
 public sealed class RestoreGraphTests
 {
     [Fact]
-    public void Stages_follow_one_another_whatever_the_order_of_the_objects()
+    public void Stages_are_in_order_regardless_of_the_order_of_the_objects()
     {
         ResourceType[] expected =
         [
@@ -81,7 +81,7 @@ public sealed class RestoreGraphTests
     }
 
     [Fact]
-    public void Owners_in_a_circle_are_written_first_and_linked_afterwards()
+    public void Owners_in_a_cycle_are_written_first_and_linked_afterwards()
     {
         var order = Order([
             Node(Sample.Widgets, "a", owner: "b"),
@@ -96,14 +96,14 @@ public sealed class RestoreGraphTests
     }
 
     [Fact]
-    public void An_owner_that_is_not_restored_holds_nothing_up() =>
+    public void An_owner_that_is_not_restored_blocks_nothing() =>
         Assert.Equal(
             "part",
             Assert.Single(Assert.Single(Order([Node(Sample.Widgets, "part", owner: "gone")]).Waves).Objects).Name
         );
 
     [Fact]
-    public void Every_object_is_in_exactly_one_wave_and_never_before_what_it_needs()
+    public void Every_object_is_in_exactly_one_wave_and_never_before_its_dependencies()
     {
         var random = new Random(7);
         var nodes = Enumerable

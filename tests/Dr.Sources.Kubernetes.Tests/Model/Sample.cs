@@ -4,7 +4,7 @@ using Dr.Sources.Kubernetes.Model;
 
 namespace Dr.Sources.Kubernetes.Tests.Model;
 
-/// <summary>Types and objects to try rules on.</summary>
+/// <summary>Types and objects for testing rules.</summary>
 internal static class Sample
 {
     private static readonly string[] s_all = ["get", "list", "watch", "create", "update", "patch", "delete"];
@@ -68,7 +68,7 @@ internal static class Sample
         namespaced: false
     );
 
-    /// <summary>Of an export, with something in every member.</summary>
+    /// <summary>The facts of an export, with every member set.</summary>
     public static ObjectsFacts Facts =>
         new()
         {

@@ -38,7 +38,7 @@ public sealed class SecretReferenceTests
     ];
 
     [Fact]
-    public void A_pod_and_every_template_of_pods_say_what_they_need()
+    public void Secret_references_are_found_in_pods_and_every_pod_template()
     {
         (ResourceType Type, string Members)[] holders =
         [
@@ -59,7 +59,7 @@ public sealed class SecretReferenceTests
     }
 
     [Fact]
-    public void Keys_places_and_whether_they_are_optional_are_told()
+    public void References_include_keys_locations_and_whether_they_are_optional()
     {
         var found = Find(Sample.Pods, $$""" "spec": {{PodSpec}} """);
 
@@ -70,7 +70,7 @@ public sealed class SecretReferenceTests
     }
 
     [Fact]
-    public void Accounts_ingresses_volumes_and_classes_say_what_they_need()
+    public void Secret_references_are_found_in_accounts_ingresses_volumes_and_classes()
     {
         AssertNeeds(
             ["shop/mine", "shop/pull"],
@@ -112,7 +112,7 @@ public sealed class SecretReferenceTests
     }
 
     [Fact]
-    public void Custom_resources_are_guessed_at_by_the_names_of_their_fields()
+    public void References_in_custom_resources_are_inferred_from_field_names()
     {
         var found = Find(
             Sample.Widgets,
@@ -131,7 +131,7 @@ public sealed class SecretReferenceTests
     }
 
     [Fact]
-    public void A_custom_resource_with_a_template_of_pods_is_read_like_any_other()
+    public void A_pod_template_in_a_custom_resource_is_read_like_any_other()
     {
         var found = Find(Sample.Widgets, $$""" "spec": {"template": {"spec": {{PodSpec}} } } """);
 
@@ -140,7 +140,7 @@ public sealed class SecretReferenceTests
     }
 
     [Fact]
-    public void The_inventory_sums_up_by_secret()
+    public void The_inventory_groups_references_by_secret()
     {
         var inventory = new SecretInventory();
         inventory.Add(Find(Sample.Pods, $$""" "spec": {{PodSpec}} """));

@@ -9,7 +9,7 @@ namespace Dr.Sources.Kubernetes.Tests.Model;
 public sealed class ServedJsonTests
 {
     [Fact]
-    public void What_is_read_is_what_a_common_reader_reads()
+    public void The_result_equals_that_of_a_standard_JSON_reader()
     {
         var texts = new JsonArray([.. HurtfulTexts.All.Select(text => JsonValue.Create(text))]);
         var content = new JsonObject
@@ -46,7 +46,7 @@ public sealed class ServedJsonTests
         Assert.Equal(number, ServedJson.Read(Encoding.UTF8.GetBytes($$"""{"m": {{number}} }"""))["m"]!.ToJsonString());
 
     [Fact]
-    public void Of_managed_fields_only_the_managers_are_kept_and_only_where_they_are_the_servers()
+    public void Only_top_level_managed_fields_are_reduced_to_their_managers()
     {
         const string Entry = """[{"manager": "kubectl", "operation": "Update", "fieldsV1": {"f:spec": {}}}]""";
         var json =
@@ -65,6 +65,6 @@ public sealed class ServedJsonTests
     [InlineData("{")]
     [InlineData("{} {}")]
     [InlineData("""{"a": 1, "a": 2}""")]
-    public void What_is_no_object_is_refused(string json) =>
+    public void JSON_that_is_not_an_object_is_rejected(string json) =>
         Assert.ThrowsAny<JsonException>(() => ServedJson.Read(Encoding.UTF8.GetBytes(json)));
 }

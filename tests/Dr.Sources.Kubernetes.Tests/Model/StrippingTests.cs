@@ -7,7 +7,7 @@ namespace Dr.Sources.Kubernetes.Tests.Model;
 public sealed class StrippingTests
 {
     [Fact]
-    public void What_the_server_writes_goes_and_everything_else_stays()
+    public void Server_written_fields_are_removed_and_everything_else_is_kept()
     {
         var served = Sample.Object(
             Sample.Deployments,
@@ -40,7 +40,7 @@ public sealed class StrippingTests
     }
 
     [Fact]
-    public void Annotations_that_are_empty_afterwards_go_too() =>
+    public void Annotations_left_empty_are_removed_too() =>
         AssertStripped(
             Sample.Object(Sample.Deployments, "web"),
             Sample.Deployments,
@@ -53,7 +53,7 @@ public sealed class StrippingTests
         );
 
     [Fact]
-    public void A_stripped_object_is_not_changed_by_stripping_it_again()
+    public void Stripping_is_idempotent()
     {
         var pod = Pod("kube-api-access-x7k2p", """ "projected": {} """);
         Stripping.Strip(Sample.Pods, pod);
@@ -64,7 +64,7 @@ public sealed class StrippingTests
     }
 
     [Fact]
-    public void The_selector_that_a_job_got_goes_and_one_that_its_author_wrote_stays()
+    public void A_generated_job_selector_is_removed_and_a_manual_one_is_kept()
     {
         const string Selector = """
             "selector": {"matchLabels": {"controller-uid": "u"}},
@@ -96,7 +96,7 @@ public sealed class StrippingTests
     [Theory]
     [InlineData("kube-api-access-x7k2p", """ "projected": {"sources": []} """)]
     [InlineData("default-token-x7k2p", """ "secret": {"secretName": "default-token-x7k2p"} """)]
-    public void The_token_that_admission_put_into_a_pod_goes_with_its_mounts(string volume, string source)
+    public void The_token_that_admission_added_to_a_pod_is_removed_with_its_mounts(string volume, string source)
     {
         var pod = Pod(volume, source);
         Stripping.Strip(Sample.Pods, pod);
@@ -112,7 +112,7 @@ public sealed class StrippingTests
     [Theory]
     [InlineData("my-token-x7k2p", """ "secret": {"secretName": "other"} """)]
     [InlineData("kube-api-access-x7k2p", """ "emptyDir": {} """)]
-    public void A_volume_that_only_looks_like_one_stays(string volume, string source)
+    public void A_volume_that_only_resembles_a_token_volume_is_kept(string volume, string source)
     {
         var pod = Pod(volume, source);
         Stripping.Strip(Sample.Pods, pod);
@@ -121,7 +121,7 @@ public sealed class StrippingTests
     }
 
     [Fact]
-    public void A_pod_loses_its_place_but_not_a_priority_of_its_own()
+    public void A_pod_loses_its_node_but_keeps_a_priority_without_a_class()
     {
         const string Rest = """ "containers": [], "hostNetwork": true """;
 
@@ -142,7 +142,7 @@ public sealed class StrippingTests
     }
 
     [Fact]
-    public void Generated_tokens_of_a_service_account_go_and_secrets_that_somebody_wrote_stay() =>
+    public void Generated_service_account_tokens_are_removed_and_user_added_secrets_are_kept() =>
         AssertStripped(
             Sample.Object(
                 Sample.ServiceAccounts,
@@ -158,7 +158,7 @@ public sealed class StrippingTests
         );
 
     [Fact]
-    public void A_volume_keeps_its_claim_by_name_alone_and_loses_what_binding_wrote()
+    public void A_volume_keeps_only_the_name_of_its_claim_and_loses_the_binding_fields()
     {
         AssertStripped(
             Sample.Object(

@@ -55,7 +55,7 @@ public sealed class TreeIndexTests
     }
 
     [Fact]
-    public void A_target_that_would_find_two_objects_is_written_as_an_expression()
+    public void A_target_that_would_match_two_objects_is_written_as_an_expression()
     {
         var targets = new PatchTargets();
         ObjectName[] names =

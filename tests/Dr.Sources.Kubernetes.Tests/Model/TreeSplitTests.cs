@@ -42,7 +42,7 @@ public sealed class TreeSplitTests
     }
 
     [Fact]
-    public void What_would_be_left_empty_goes_as_a_whole()
+    public void A_parent_that_would_be_left_empty_moves_as_a_whole()
     {
         var parts = Split(
             Sample.Widgets,
@@ -56,7 +56,7 @@ public sealed class TreeSplitTests
     }
 
     [Fact]
-    public void A_field_within_a_field_goes_once_whichever_rule_comes_first()
+    public void A_nested_field_moves_once_regardless_of_rule_order()
     {
         string[] paths = ["spec.a.b", "spec.a", "spec.a.b.c"];
         foreach (var order in new[] { paths, [.. paths.Reverse()] })
@@ -84,7 +84,7 @@ public sealed class TreeSplitTests
     }
 
     [Fact]
-    public void A_placeholder_stands_in_the_generic_tree_and_the_patch_replaces_it()
+    public void The_generic_tree_has_a_placeholder_and_the_patch_replaces_it()
     {
         var rule = new FieldRule(Pattern("*"), FieldPath.Parse("spec.replicas"), [], JsonValue.Create(1));
 
@@ -96,7 +96,7 @@ public sealed class TreeSplitTests
     }
 
     [Fact]
-    public void Pods_are_reached_wherever_they_are_specified()
+    public void Rules_apply_to_pod_specs_at_any_location()
     {
         const string Pod = """{"containers": [{"name": "c"}], "hostAliases": [{"ip": "10.0.0.1"}]}""";
         var rule = Rule("*", "$pod.hostAliases");
@@ -121,7 +121,7 @@ public sealed class TreeSplitTests
     }
 
     [Fact]
-    public void An_object_that_is_the_deployments_own_goes_whole()
+    public void A_deployment_specific_object_moves_as_a_whole()
     {
         var rules = new DeploymentRules([new ObjectPattern(new Glob("services"), new Glob("sh*"), new Glob("x"))], []);
 
@@ -135,7 +135,7 @@ public sealed class TreeSplitTests
     [InlineData("9007199254740993")]
     [InlineData("1.00000000000000001")]
     [InlineData("1e400")]
-    public void An_object_with_a_number_that_a_patch_would_round_goes_whole(string number)
+    public void An_object_with_a_number_that_a_patch_would_round_moves_as_a_whole(string number)
     {
         var rule = Rule("*", "spec.a");
 
@@ -145,7 +145,7 @@ public sealed class TreeSplitTests
     }
 
     [Fact]
-    public void An_object_with_a_text_that_a_patch_would_make_unreadable_goes_whole()
+    public void An_object_with_text_that_a_patch_would_make_unreadable_moves_as_a_whole()
     {
         var rule = Rule("*", "spec.a");
 
@@ -160,7 +160,7 @@ public sealed class TreeSplitTests
     [InlineData("""{"spec": {"\u2028": 1}}""")]
     [InlineData("""{"kind": "WidgetList", "items": []}""")]
     [InlineData("""{"metadata": {"annotations": {"config.kubernetes.io/local-config": "true"}}}""")]
-    public void An_object_that_kustomize_cannot_carry_lies_apart(string json)
+    public void An_object_that_kustomize_cannot_handle_is_stored_separately(string json)
     {
         var name = Sample.Name(Sample.Widgets, "x");
         var parts = new TreeSplit(new DeploymentRules([], [])).Split(name, JsonNode.Parse(json)!.AsObject());
@@ -181,7 +181,7 @@ public sealed class TreeSplitTests
     }
 
     [Fact]
-    public void What_says_which_object_it_is_stays_in_both_trees()
+    public void Identifying_fields_stay_in_both_trees()
     {
         Assert.All(
             ["kind", "metadata", "metadata.name"],

@@ -36,7 +36,7 @@ public sealed class VersionChangesTests
         """{"tls": [{"secretName": "x"}], "rules": [{"host": "a"}]}""",
         """{"tls": [{"secretName": "x"}], "rules": [{"host": "a"}]}"""
     )]
-    public void An_ingress_says_the_same_in_v1(string old, string expected)
+    public void An_ingress_converts_to_an_equivalent_v1_object(string old, string expected)
     {
         foreach (var version in new[] { "extensions/v1beta1", "networking.k8s.io/v1beta1" })
         {
@@ -81,7 +81,7 @@ public sealed class VersionChangesTests
         """{"preserveUnknownFields": false, "conversion": {"strategy": "None", "conversionReviewVersions": ["v1beta1"]}}""",
         """{"conversion": {"strategy": "None"}}"""
     )]
-    public void A_definition_says_the_same_in_v1(string old, string expected)
+    public void A_definition_converts_to_an_equivalent_v1_object(string old, string expected)
     {
         var content = Object("apiextensions.k8s.io/v1beta1", old);
 
@@ -108,7 +108,7 @@ public sealed class VersionChangesTests
         """{"x-kubernetes-preserve-unknown-fields": true}""",
         """{"type": "object", "x-kubernetes-preserve-unknown-fields": true}"""
     )]
-    public void A_schema_gets_the_types_that_v1_asks_for(string old, string expected)
+    public void A_schema_gets_the_types_that_v1_requires(string old, string expected)
     {
         var content = WithSchema(old);
 
@@ -135,7 +135,7 @@ public sealed class VersionChangesTests
         """{"properties": {"a": {"items": {}, "uniqueItems": true}}}""",
         "/properties/a/uniqueItems: v1 does not allow it"
     )]
-    public void What_v1_cannot_say_of_a_schema_is_named(string schema, string expected) =>
+    public void Schema_parts_that_v1_cannot_express_are_reported(string schema, string expected) =>
         Assert.Equal(
             $"/spec/versions/0/schema/openAPIV3Schema{expected}",
             Assert.Single(VersionChanges.Apply(WithSchema(schema), Sample.Definitions))
@@ -144,7 +144,7 @@ public sealed class VersionChangesTests
     [Theory]
     [InlineData("{}", false, 1)]
     [InlineData("""{"matchLabels": {"a": "b"}}""", true, 0)]
-    public void A_budget_of_no_pods_does_not_become_one_of_all(string selector, bool stays, int words)
+    public void A_budget_that_selects_no_pods_does_not_select_all_after_conversion(string selector, bool stays, int words)
     {
         var content = Object("policy/v1beta1", $$"""{"minAvailable": 1, "selector": {{selector}}}""");
 
@@ -170,7 +170,7 @@ public sealed class VersionChangesTests
         """{"type": "External", "external": {"metricName": "queue", "metricSelector": {"matchLabels": {"a": "b"}}, "targetValue": "30"}}""",
         """{"type": "External", "external": {"metric": {"name": "queue", "selector": {"matchLabels": {"a": "b"}}}, "target": {"type": "Value", "value": "30"}}}"""
     )]
-    public void An_autoscaler_says_the_same_in_v2(string old, string expected)
+    public void An_autoscaler_converts_to_an_equivalent_v2_object(string old, string expected)
     {
         var content = Object("autoscaling/v2beta1", $$"""{"maxReplicas": 3, "metrics": [{{old}}]}""");
 
@@ -180,7 +180,7 @@ public sealed class VersionChangesTests
     }
 
     [Fact]
-    public void An_autoscaler_of_the_second_beta_is_taken_as_it_is_and_v1_gets_a_list()
+    public void A_v2beta2_autoscaler_keeps_its_spec_and_a_v1_autoscaler_gets_a_metrics_list()
     {
         const string Metrics =
             """{"metrics": [{"type": "Resource", "resource": {"name": "cpu", "target": {"type": "Utilization", "averageUtilization": 75}}}]}""";
@@ -200,7 +200,7 @@ public sealed class VersionChangesTests
     [InlineData("NoneOnDryRun", 0)]
     [InlineData("Some", 1)]
     [InlineData("Unknown", 1)]
-    public void A_webhook_keeps_the_defaults_that_it_had_and_is_told_where_v1_cannot_say_it(string effects, int untold)
+    public void A_webhook_keeps_its_old_defaults_and_settings_that_v1_cannot_express_are_reported(string effects, int untold)
     {
         var content = Sample.Json(
             $$""" "apiVersion": "admissionregistration.k8s.io/v1beta1", "webhooks": [{"name": "a", "sideEffects": "{{effects}}"}] """
@@ -220,7 +220,7 @@ public sealed class VersionChangesTests
     }
 
     [Fact]
-    public void An_endpoint_slice_says_in_v1_what_it_can_and_names_the_rest()
+    public void An_endpoint_slice_converts_to_v1_and_unsupported_fields_are_reported()
     {
         var content = Sample.Json(
             """
@@ -251,7 +251,7 @@ public sealed class VersionChangesTests
     }
 
     [Fact]
-    public void What_the_target_serves_as_it_was_captured_is_left_alone()
+    public void An_object_whose_version_the_target_serves_is_not_converted()
     {
         const string Spec = """{"backend": {"serviceName": "web", "servicePort": 80}}""";
         var content = Object("networking.k8s.io/v1beta1", Spec);

@@ -5,7 +5,7 @@ using Dr.Testing.Servers;
 
 namespace Dr.Sources.Kubernetes.Tests.Recovery;
 
-/// <summary>The whole dataset, exported once from a real server that is gone since; by the first test that asks.</summary>
+/// <summary>The whole dataset, exported once on first use from a real server that is then shut down.</summary>
 public sealed class CapturedDataset : IDisposable
 {
     private readonly TestFolder _folder = TestFolder.Create("captured");
@@ -18,10 +18,10 @@ public sealed class CapturedDataset : IDisposable
 
     public string Archive => _folder.File("objects.tar");
 
-    /// <summary>By name, as a restore is to bring them back.</summary>
+    /// <summary>The objects that a restore should produce, by name.</summary>
     public SortedDictionary<string, JsonObject> Objects { get; private set; } = [];
 
-    /// <summary>How many the server had of each type but Secrets.</summary>
+    /// <summary>The number of objects of each type on the server, except Secrets.</summary>
     public IReadOnlyDictionary<string, int> Counts { get; private set; } = new Dictionary<string, int>();
 
     public async Task<CapturedDataset> GetAsync()

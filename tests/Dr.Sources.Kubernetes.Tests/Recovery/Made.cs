@@ -3,7 +3,7 @@ using Dr.Infrastructure.KubernetesApi;
 
 namespace Dr.Sources.Kubernetes.Tests.Recovery;
 
-/// <summary>Objects as a server might have served them, for archives that no server has made.</summary>
+/// <summary>Objects as a server might return them, for synthetic archives.</summary>
 internal static class Made
 {
     private static readonly ResourceType s_spaces = new("", "v1", "Namespace", "namespaces", false);

@@ -6,20 +6,20 @@ using Dr.Testing.Servers;
 namespace Dr.Sources.Kubernetes.Tests.Recovery;
 
 /// <summary>
-/// A cluster of 1.34 into which the dataset of 1.20 was brought back. What Kubernetes has learnt since was put beside it, and an account
-/// has the role that is printed there.
+/// A 1.34 cluster into which the 1.20 dataset was restored. It also has objects that use newer Kubernetes features, and an account with the
+/// role that Dr prints for it.
 /// </summary>
 public sealed class MovedCluster : IAsyncLifetime
 {
-    /// <summary>Stands in a Secret.</summary>
+    /// <summary>A value stored in a Secret.</summary>
     public const string Secret = "cAnary!passage43";
 
-    // why: they make claims for the pods of today's dataset, which are no objects to bring back
+    // why: they create claims for the pods of the newer dataset, and those claims are not to be restored
     private static readonly string[] s_controllers = ["ephemeral-volume-controller", "resourceclaim-controller"];
 
     public ApiServer Server { get; private set; } = null!;
 
-    /// <summary>Of bringing the dataset back.</summary>
+    /// <summary>The report of the dataset's restore.</summary>
     public RestoreReport Report { get; private set; } = null!;
 
     /// <summary>The kubeconfig of the account.</summary>

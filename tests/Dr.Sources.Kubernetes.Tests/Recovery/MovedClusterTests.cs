@@ -7,7 +7,7 @@ using Dr.Testing.Servers;
 
 namespace Dr.Sources.Kubernetes.Tests.Recovery;
 
-/// <summary>Out of Kubernetes 1.20 into 1.34, and from there into another one.</summary>
+/// <summary>From Kubernetes 1.20 into 1.34, and from there into another cluster.</summary>
 [Slow]
 public sealed class MovedClusterTests(MovedCluster moved, SharedApiServer shared)
     : IClassFixture<MovedCluster>,
@@ -18,7 +18,7 @@ public sealed class MovedClusterTests(MovedCluster moved, SharedApiServer shared
     private static CancellationToken Stop => TestContext.Current.CancellationToken;
 
     [Fact]
-    public async Task What_comes_from_1_20_says_the_same_in_1_34_and_what_cannot_come_is_named()
+    public async Task Objects_from_1_20_are_equivalent_in_1_34_and_unsupported_ones_are_reported()
     {
         var report = moved.Report;
 
@@ -50,14 +50,14 @@ public sealed class MovedClusterTests(MovedCluster moved, SharedApiServer shared
     }
 
     [Fact]
-    public async Task What_the_printed_role_exports_of_1_34_comes_back_whole_in_another_one()
+    public async Task An_export_of_1_34_with_the_printed_role_is_fully_restored_in_another_cluster()
     {
         using var export = new ExportLab();
         var exported = await export.ExportAsync(Clusters.Options(moved.Exporter));
         await File.WriteAllBytesAsync(_lab.Archive, exported.Tar, Stop);
         var target = await shared.GetAsync(KubernetesVersion.V134);
 
-        // why: other tests have made the namespace of the account there
+        // why: other tests have created the account's namespace there
         var report = await _lab.RunAsync(
             ObjectsLab.Inventory(
                 target,
@@ -89,7 +89,7 @@ public sealed class MovedClusterTests(MovedCluster moved, SharedApiServer shared
     }
 
     [Fact]
-    public async Task The_printed_role_lets_nobody_read_a_Secret()
+    public async Task The_printed_role_cannot_read_Secrets()
     {
         var account = Clusters.Options(moved.Exporter);
         using var client = await Clusters.ConnectAsync(account);

@@ -6,7 +6,7 @@ using Dr.Testing.Servers;
 
 namespace Dr.Sources.Kubernetes.Tests.Recovery;
 
-/// <summary>Into a server that has no beta versions any more, as every one from 1.22 on.</summary>
+/// <summary>Restores into a server without the beta versions, like every server since 1.22.</summary>
 public sealed class NewerServerTests(SharedApiServer shared) : IDisposable
 {
     private readonly ObjectsLab _lab = new();
@@ -14,7 +14,7 @@ public sealed class NewerServerTests(SharedApiServer shared) : IDisposable
     private static CancellationToken Stop => TestContext.Current.CancellationToken;
 
     [Fact]
-    public async Task Ingresses_and_definitions_of_beta_versions_come_back_in_the_words_of_today()
+    public async Task Beta_ingresses_and_definitions_are_restored_in_their_current_versions()
     {
         var server = await shared.GetAsync(KubernetesVersion.V134);
         await ExportedObjects.WriteAsync(

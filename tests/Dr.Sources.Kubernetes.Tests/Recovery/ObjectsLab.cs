@@ -33,7 +33,7 @@ internal sealed class ObjectsLab : IProgress<RunEvent>, IDisposable
         return new Inventory(ClusterName.Parse("north"), []) { Objects = change?.Invoke(objects) ?? objects };
     }
 
-    /// <summary>As they were: nothing held, nothing left away, nothing parked.</summary>
+    /// <summary>Restores objects unchanged: nothing is held, skipped or parked.</summary>
     public static ObjectsInventory Everything(ObjectsInventory objects) =>
         objects with
         {
@@ -88,7 +88,7 @@ internal sealed class ObjectsLab : IProgress<RunEvent>, IDisposable
         return found;
     }
 
-    /// <summary>With what no server of today takes as it was served: the definition of a type without a schema.</summary>
+    /// <summary>Adjusts the one object that current servers do not accept unchanged: a type definition without a schema.</summary>
     public static SortedDictionary<string, JsonObject> AsRestored(SortedDictionary<string, JsonObject> objects)
     {
         var spec = objects["customresourcedefinitions.apiextensions.k8s.io legacies.old.example"]["spec"]!.AsObject();
@@ -99,7 +99,7 @@ internal sealed class ObjectsLab : IProgress<RunEvent>, IDisposable
         return objects;
     }
 
-    /// <summary>Field for field, but for what each API server makes for itself.</summary>
+    /// <summary>Compares field by field, except for what each API server generates itself.</summary>
     public static void AssertSame(
         SortedDictionary<string, JsonObject> before,
         SortedDictionary<string, JsonObject> after

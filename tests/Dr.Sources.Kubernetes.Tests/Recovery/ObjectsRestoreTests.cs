@@ -16,7 +16,7 @@ public sealed class ObjectsRestoreTests(CapturedDataset dataset) : IClassFixture
     private static CancellationToken Stop => TestContext.Current.CancellationToken;
 
     [Fact]
-    public async Task The_dataset_has_objects_of_every_kind_that_must_come_through()
+    public async Task The_dataset_has_objects_of_every_kind_that_must_be_restored()
     {
         var counts = (await dataset.GetAsync()).Counts;
 
@@ -58,7 +58,7 @@ public sealed class ObjectsRestoreTests(CapturedDataset dataset) : IClassFixture
     }
 
     [Fact]
-    public async Task The_whole_dataset_comes_back_field_for_field_and_another_run_changes_nothing()
+    public async Task The_whole_dataset_is_restored_field_for_field_and_a_second_run_changes_nothing()
     {
         await using var target = await ApiServer.StartAsync(cancellationToken: Stop);
         var report = await RunAsync(target, ObjectsLab.Everything);
@@ -100,7 +100,7 @@ public sealed class ObjectsRestoreTests(CapturedDataset dataset) : IClassFixture
     }
 
     [Fact, Slow]
-    public async Task Without_being_told_otherwise_nothing_that_could_do_harm_comes_back_and_the_report_says_what_is_missing()
+    public async Task By_default_risky_objects_are_not_restored_and_the_report_lists_what_is_missing()
     {
         await using var target = await ApiServer.StartAsync(cancellationToken: Stop);
         var report = await RunAsync(target);
@@ -154,7 +154,7 @@ public sealed class ObjectsRestoreTests(CapturedDataset dataset) : IClassFixture
     }
 
     [Fact]
-    public async Task One_object_comes_back_with_what_it_is_of_and_nothing_else()
+    public async Task A_selected_object_is_restored_with_only_its_namespace_or_definition()
     {
         await using var target = await ApiServer.StartAsync(cancellationToken: Stop);
         await AssertMadeAsync("ConfigMap/shop/web", "configmaps shop/web", "namespaces shop");
@@ -179,7 +179,7 @@ public sealed class ObjectsRestoreTests(CapturedDataset dataset) : IClassFixture
     }
 
     [Fact, Slow]
-    public async Task Nothing_is_written_by_a_rehearsal_of_everything_nor_where_the_preflight_says_no()
+    public async Task A_full_rehearsal_and_a_failed_preflight_write_nothing()
     {
         await using var target = await ApiServer.StartAsync(cancellationToken: Stop);
         var nobody = target.KubeconfigOf("nobody");
@@ -206,7 +206,7 @@ public sealed class ObjectsRestoreTests(CapturedDataset dataset) : IClassFixture
     }
 
     [Fact, Slow]
-    public async Task A_server_that_is_killed_in_the_middle_and_comes_back_is_waited_for()
+    public async Task The_restore_waits_for_a_server_that_is_killed_and_restarted_mid_run()
     {
         await using var target = await ApiServer.StartAsync(cancellationToken: Stop);
         var killed = new TaskCompletionSource();
@@ -249,7 +249,7 @@ public sealed class ObjectsRestoreTests(CapturedDataset dataset) : IClassFixture
         Assert.Equal(expected, (await server.KubectlAsync(found, Stop)).Succeeded().Output);
     }
 
-    /// <summary>Every object but those that renew themselves, with the version that any write changes.</summary>
+    /// <summary>Every object except the self-renewing ones, with its resource version, which any write changes.</summary>
     private static async Task<string> VersionsAsync(ApiServer server)
     {
         var kinds =

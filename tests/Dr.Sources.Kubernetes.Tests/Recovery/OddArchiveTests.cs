@@ -7,7 +7,7 @@ using Dr.Testing.Servers;
 
 namespace Dr.Sources.Kubernetes.Tests.Recovery;
 
-/// <summary>Archives of clusters of another version, with parts of other things, and damaged ones.</summary>
+/// <summary>Archives from other cluster versions, archives with owned objects, and damaged archives.</summary>
 public sealed class OddArchiveTests(SharedApiServer shared) : IDisposable
 {
     private readonly ObjectsLab _lab = new();
@@ -15,7 +15,7 @@ public sealed class OddArchiveTests(SharedApiServer shared) : IDisposable
     private static CancellationToken Stop => TestContext.Current.CancellationToken;
 
     [Fact]
-    public async Task What_the_target_calls_otherwise_is_converted_and_what_it_lacks_is_named()
+    public async Task Types_that_the_target_serves_under_another_name_are_converted_and_missing_types_are_reported()
     {
         var server = await shared.GetAsync();
         var old = new ResourceType("apps", "v1beta2", "Deployment", "deployments", true);
@@ -38,7 +38,7 @@ public sealed class OddArchiveTests(SharedApiServer shared) : IDisposable
     }
 
     [Fact]
-    public async Task A_part_of_something_that_is_not_there_comes_back_without_its_owner()
+    public async Task An_object_whose_owner_is_missing_is_restored_without_the_owner()
     {
         var server = await shared.GetAsync();
         const string Owners =
@@ -54,7 +54,7 @@ public sealed class OddArchiveTests(SharedApiServer shared) : IDisposable
     }
 
     [Fact]
-    public async Task A_quota_of_the_target_that_lets_too_few_in_is_told_before()
+    public async Task An_insufficient_quota_in_the_target_is_reported_in_advance()
     {
         var server = await shared.GetAsync();
         await server.ApplyAsync(

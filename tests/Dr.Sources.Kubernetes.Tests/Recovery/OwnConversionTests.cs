@@ -6,7 +6,7 @@ using Dr.Testing.Servers;
 
 namespace Dr.Sources.Kubernetes.Tests.Recovery;
 
-/// <summary>A server that serves two versions of a kind says itself how the one is written in the other.</summary>
+/// <summary>A server that serves two versions of a kind is the reference for the conversion between them.</summary>
 [Slow]
 public sealed class OwnConversionTests(SharedApiServer shared)
 {
@@ -56,7 +56,7 @@ public sealed class OwnConversionTests(SharedApiServer shared)
     {
         var server = await shared.GetAsync(KubernetesVersion.V120);
         const string Group = "/apis/admissionregistration.k8s.io";
-        // why: it watches over a type that nobody has, so that no other test meets it
+        // why: it matches a type that does not exist, so it affects no other test
         await CreateAsync(
             server,
             $"{Group}/v1beta1/validatingwebhookconfigurations",
@@ -69,7 +69,7 @@ public sealed class OwnConversionTests(SharedApiServer shared)
 
         var ours = await AskAsync(server, $"{Group}/v1beta1/validatingwebhookconfigurations/translated");
         var theirs = await AskAsync(server, $"{Group}/v1/validatingwebhookconfigurations/translated");
-        // why: as one that was captured without what the server fills in
+        // why: imitates a webhook that was captured without the server's defaults
         foreach (var word in new[] { "failurePolicy", "matchPolicy", "timeoutSeconds", "admissionReviewVersions" })
         {
             ours["webhooks"]![0]!.AsObject().Remove(word);

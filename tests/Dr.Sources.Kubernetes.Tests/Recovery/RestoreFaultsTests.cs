@@ -11,7 +11,7 @@ using Dr.Testing.Servers;
 
 namespace Dr.Sources.Kubernetes.Tests.Recovery;
 
-/// <summary>Servers that are busy, refuse, or are written to by others meanwhile.</summary>
+/// <summary>Servers that are overloaded, reject requests, or have concurrent writers.</summary>
 public sealed class RestoreFaultsTests(SharedApiServer shared) : IDisposable
 {
     private const int Many = 120;
@@ -21,7 +21,7 @@ public sealed class RestoreFaultsTests(SharedApiServer shared) : IDisposable
     private static CancellationToken Stop => TestContext.Current.CancellationToken;
 
     [Fact, Slow]
-    public async Task A_storm_of_429_while_objects_are_written_costs_time_and_no_object()
+    public async Task Repeated_429_responses_during_writes_lose_no_object()
     {
         var server = await shared.GetAsync();
         await using var door = server.OpenPlainDoor();
@@ -39,7 +39,7 @@ public sealed class RestoreFaultsTests(SharedApiServer shared) : IDisposable
     }
 
     [Fact]
-    public async Task Requests_that_break_off_while_objects_are_written_are_made_good()
+    public async Task Interrupted_write_requests_are_retried()
     {
         var server = await shared.GetAsync();
         await using var door = server.OpenPlainDoor();
@@ -63,7 +63,7 @@ public sealed class RestoreFaultsTests(SharedApiServer shared) : IDisposable
     }
 
     [Fact]
-    public async Task What_a_quota_does_not_let_in_is_named_with_the_way_out_and_the_rest_is_written()
+    public async Task Objects_rejected_by_a_quota_are_reported_with_a_fix_and_the_rest_is_written()
     {
         var server = await shared.GetAsync();
         var space = await Clusters.NewSpaceAsync(server);
@@ -99,7 +99,7 @@ public sealed class RestoreFaultsTests(SharedApiServer shared) : IDisposable
     [Theory]
     [InlineData(ExistingMode.Update)]
     [InlineData(ExistingMode.Replace)]
-    public async Task A_webhook_that_got_another_authority_since_keeps_it(ExistingMode mode)
+    public async Task A_webhook_whose_CA_bundle_has_changed_keeps_the_new_one(ExistingMode mode)
     {
         var server = await shared.GetAsync();
         var type = new ResourceType(
@@ -123,7 +123,7 @@ public sealed class RestoreFaultsTests(SharedApiServer shared) : IDisposable
     }
 
     [Fact]
-    public async Task Two_restores_into_one_cluster_at_once_leave_what_one_would_have_left()
+    public async Task Two_concurrent_restores_into_one_cluster_give_the_same_result_as_one()
     {
         var server = await shared.GetAsync();
         await WriteAsync(_lab, "twice");
@@ -145,7 +145,7 @@ public sealed class RestoreFaultsTests(SharedApiServer shared) : IDisposable
     }
 
     [Fact]
-    public async Task What_somebody_changes_or_deletes_before_it_is_read_back_is_damage_and_named()
+    public async Task An_object_changed_or_deleted_before_verification_is_reported_as_damage()
     {
         var server = await shared.GetAsync();
         await WriteAsync(_lab, "meddled");
@@ -177,7 +177,7 @@ public sealed class RestoreFaultsTests(SharedApiServer shared) : IDisposable
         _other.Dispose();
     }
 
-    // why: it watches over a type that nobody has, so that no other test meets it
+    // why: it matches a type that does not exist, so it affects no other test
     private static string Webhook(string authority, int seconds) =>
         $$"""
             "webhooks": [{"name": "renewed.shop.example", "admissionReviewVersions": ["v1"], "failurePolicy": "Fail", "sideEffects": "None", "timeoutSeconds": {{seconds}},

@@ -9,7 +9,7 @@ using Dr.Testing.Servers;
 
 namespace Dr.Sources.Kubernetes.Tests.Recovery;
 
-/// <summary>What an inventory can say of objects, each on a real server.</summary>
+/// <summary>The inventory's settings for objects, each tested on a real server.</summary>
 public sealed class RestoreSettingsTests(SharedApiServer shared) : IDisposable
 {
     private const string NodePort =
@@ -23,7 +23,7 @@ public sealed class RestoreSettingsTests(SharedApiServer shared) : IDisposable
     private static CancellationToken Stop => TestContext.Current.CancellationToken;
 
     [Fact]
-    public async Task Addresses_and_ports_are_kept_mapped_or_given_out_anew()
+    public async Task Addresses_and_ports_are_kept_mapped_or_reassigned()
     {
         var server = await shared.GetAsync();
         await WriteAsync(
@@ -99,7 +99,7 @@ public sealed class RestoreSettingsTests(SharedApiServer shared) : IDisposable
     [Theory]
     [InlineData("namespace/set-3a", "set-3a", "set-3b")]
     [InlineData("namespace/set-3c,kind=ConfigMap", "set-3c", "set-3d")]
-    public async Task A_selected_namespace_comes_back_and_no_other(string select, string wanted, string other)
+    public async Task Only_the_selected_namespace_is_restored(string select, string wanted, string other)
     {
         var server = await shared.GetAsync();
         await WriteAsync(Made.Space(wanted), Made.Map(wanted, "one"), Made.Space(other), Made.Map(other, "two"));
@@ -114,7 +114,7 @@ public sealed class RestoreSettingsTests(SharedApiServer shared) : IDisposable
     [Theory]
     [InlineData(RehearsalMode.All)]
     [InlineData(RehearsalMode.Sample)]
-    public async Task A_rehearsal_of_everything_stops_where_one_object_would_be_refused_and_a_sample_goes_on(
+    public async Task A_rejected_object_stops_a_full_rehearsal_but_not_a_sample_rehearsal(
         RehearsalMode mode
     )
     {
@@ -143,7 +143,7 @@ public sealed class RestoreSettingsTests(SharedApiServer shared) : IDisposable
     [Theory]
     [InlineData(StatusMode.Custom, "Filled", "2026-01-01T00:00:00Z")]
     [InlineData(StatusMode.None, "", "")]
-    public async Task The_status_of_custom_resources_and_finished_jobs_comes_back_where_it_is_wanted(
+    public async Task The_status_of_custom_resources_and_finished_jobs_is_restored_on_request(
         StatusMode mode,
         string phase,
         string completed
@@ -171,7 +171,7 @@ public sealed class RestoreSettingsTests(SharedApiServer shared) : IDisposable
     }
 
     [Fact]
-    public async Task What_exists_is_kept_updated_or_replaced_and_what_an_update_cannot_take_away_is_told()
+    public async Task Existing_objects_are_kept_updated_or_replaced_and_fields_an_update_cannot_remove_are_reported()
     {
         var server = await shared.GetAsync();
         var space = await Clusters.NewSpaceAsync(server);
@@ -201,7 +201,7 @@ public sealed class RestoreSettingsTests(SharedApiServer shared) : IDisposable
     }
 
     [Fact]
-    public async Task A_value_that_was_cut_out_is_missing_in_a_new_object_and_written_over_no_living_one()
+    public async Task A_redacted_value_stays_redacted_in_a_new_object_and_never_overwrites_an_existing_one()
     {
         var server = await shared.GetAsync();
         var space = await Clusters.NewSpaceAsync(server);
@@ -225,7 +225,7 @@ public sealed class RestoreSettingsTests(SharedApiServer shared) : IDisposable
     }
 
     [Fact]
-    public async Task A_port_without_a_protocol_that_the_servers_apply_refuses_is_merged()
+    public async Task A_port_without_a_protocol_is_merged_if_server_side_apply_rejects_it()
     {
         var server = await shared.GetAsync();
         var space = await Clusters.NewSpaceAsync(server);
@@ -309,7 +309,7 @@ public sealed class RestoreSettingsTests(SharedApiServer shared) : IDisposable
     private Task<RestoreReport> RunAsync(ApiServer server, Func<ObjectsInventory, ObjectsInventory> change) =>
         _lab.RunAsync(ObjectsLab.Inventory(server, change));
 
-    /// <summary>Runs, and all is as it was to be.</summary>
+    /// <summary>Runs the restore and asserts that it fully succeeded.</summary>
     private async Task<RestoreReport> RunWholeAsync(ApiServer server, Func<ObjectsInventory, ObjectsInventory> change)
     {
         var report = await RunAsync(server, change);
