@@ -6,7 +6,7 @@ using EtcdMember = Dr.Sources.Etcd.Client.EtcdMember;
 
 namespace Dr.Sources.Etcd.Tests;
 
-/// <summary>Members that do not let us in, and members that we do not trust.</summary>
+/// <summary>Members that reject the client, and members that the client does not trust.</summary>
 public sealed class CaptureAccessTests(SecuredMembers members) : IClassFixture<SecuredMembers>, IDisposable
 {
     private readonly TestFolder _folder = TestFolder.Create("access");
@@ -14,7 +14,7 @@ public sealed class CaptureAccessTests(SecuredMembers members) : IClassFixture<S
     public void Dispose() => _folder.Dispose();
 
     [Fact]
-    public async Task A_wrong_password_is_said_to_be_one_and_does_not_appear()
+    public async Task A_wrong_password_is_reported_and_not_printed()
     {
         var connection = As("root", "sesame-open");
 
@@ -26,7 +26,7 @@ public sealed class CaptureAccessTests(SecuredMembers members) : IClassFixture<S
     }
 
     [Fact]
-    public async Task A_user_without_the_root_role_is_told_that_it_is_needed()
+    public async Task A_user_without_the_root_role_gets_an_error_that_names_the_role()
     {
         (await members.Password.ExecAsync(["user", "add", "reader:sesame"])).Succeeded();
 
@@ -37,7 +37,7 @@ public sealed class CaptureAccessTests(SecuredMembers members) : IClassFixture<S
     }
 
     [Fact]
-    public async Task No_user_at_all_is_told_that_the_root_role_is_needed()
+    public async Task Without_a_user_the_error_names_the_required_root_role()
     {
         var e = await FailAsync(CaptureScene.ConnectionTo(members.Password) with { User = null });
 
@@ -45,7 +45,7 @@ public sealed class CaptureAccessTests(SecuredMembers members) : IClassFixture<S
     }
 
     [Fact]
-    public async Task A_password_file_that_is_missing_is_a_mistake_of_the_configuration()
+    public async Task A_missing_password_file_is_a_configuration_error()
     {
         var connection = CaptureScene.ConnectionTo(members.Password) with
         {
@@ -59,7 +59,7 @@ public sealed class CaptureAccessTests(SecuredMembers members) : IClassFixture<S
     }
 
     [Fact]
-    public async Task A_token_that_the_member_forgot_is_fetched_again()
+    public async Task An_invalidated_token_is_fetched_again()
     {
         await using var cluster = await EtcdCluster.StartAsync(
             new EtcdClusterOptions
@@ -71,7 +71,7 @@ public sealed class CaptureAccessTests(SecuredMembers members) : IClassFixture<S
         );
         using var member = Member(CaptureScene.ConnectionTo(cluster));
         await member.HashKvAsync(0, TimeSpan.FromSeconds(5), TestContext.Current.CancellationToken);
-        // why: a restart forgets every token at once, where waiting for its end would be guessing
+        // why: a restart invalidates every token at once, whereas waiting for expiry would depend on timing
         await cluster.StopMemberAsync(0);
         await cluster.StartMemberAsync(0);
 
@@ -94,7 +94,7 @@ public sealed class CaptureAccessTests(SecuredMembers members) : IClassFixture<S
     }
 
     [Fact]
-    public async Task A_certificate_for_another_name_is_refused_and_its_names_are_told()
+    public async Task A_certificate_for_another_name_is_refused_and_its_names_are_reported()
     {
         var files = members.Tls.Certificates!;
         var tls = new EtcdTlsOptions(files.AuthorityFile, files.CertificateFile, files.KeyFile, "etcd.example.org");
@@ -105,7 +105,7 @@ public sealed class CaptureAccessTests(SecuredMembers members) : IClassFixture<S
     }
 
     [Fact]
-    public async Task A_configured_server_name_is_what_the_certificate_is_checked_for()
+    public async Task The_certificate_is_checked_against_the_configured_server_name()
     {
         var files = members.Tls.Certificates!;
         var tls = new EtcdTlsOptions(files.AuthorityFile, files.CertificateFile, files.KeyFile, "localhost");
@@ -134,7 +134,7 @@ public sealed class CaptureAccessTests(SecuredMembers members) : IClassFixture<S
     }
 
     [Fact]
-    public void An_expired_client_certificate_is_refused_before_anybody_is_asked()
+    public void An_expired_client_certificate_is_refused_before_any_request()
     {
         var clock = new FakeTimeProvider(TimeProvider.System.GetUtcNow().AddDays(30));
         var connection = CaptureScene.ConnectionTo(members.Tls);
@@ -146,7 +146,7 @@ public sealed class CaptureAccessTests(SecuredMembers members) : IClassFixture<S
     }
 
     [Fact]
-    public async Task A_missing_client_certificate_is_said_to_be_missing()
+    public async Task A_missing_client_certificate_is_reported_as_missing()
     {
         var connection = CaptureScene.ConnectionTo(members.Tls) with
         {
@@ -163,7 +163,7 @@ public sealed class CaptureAccessTests(SecuredMembers members) : IClassFixture<S
     }
 
     [Fact]
-    public async Task A_client_certificate_that_the_members_do_not_trust_is_a_failure_of_TLS()
+    public async Task A_client_certificate_that_the_members_do_not_trust_is_a_TLS_failure()
     {
         var other = TestCertificates.Create(_folder.SubFolder("stranger"), ["127.0.0.1"]);
         var tls = new EtcdTlsOptions(members.Tls.Certificates!.AuthorityFile, other.CertificateFile, other.KeyFile);
@@ -175,7 +175,7 @@ public sealed class CaptureAccessTests(SecuredMembers members) : IClassFixture<S
     }
 
     [Fact]
-    public async Task Endpoints_of_two_clusters_are_a_mistake_of_the_configuration()
+    public async Task Endpoints_of_two_clusters_are_a_configuration_error()
     {
         await using var other = await EtcdCluster.StartAsync(new EtcdClusterOptions { Members = 1 });
         await using var another = await EtcdCluster.StartAsync(new EtcdClusterOptions { Members = 1 });

@@ -6,7 +6,7 @@ namespace Dr.Sources.Etcd.Tests;
 public sealed class CaptureDeadlineTests
 {
     [Fact]
-    public void A_slow_way_to_the_store_gives_a_snapshot_more_time_and_a_dead_disk_none()
+    public void A_slow_store_extends_the_snapshot_deadline_but_not_the_hash_deadline()
     {
         var options = new EtcdCaptureOptions { TakenBytesPerSecond = 500_000 };
 

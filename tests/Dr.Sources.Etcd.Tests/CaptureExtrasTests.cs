@@ -28,7 +28,7 @@ public sealed class CaptureExtrasTests
     }
 
     [Fact]
-    public async Task An_empty_v2_store_is_left_out_and_the_report_says_so()
+    public async Task An_empty_v2_store_is_left_out_and_this_is_reported()
     {
         await using var cluster = await WithV2Async("3.5");
 
@@ -38,7 +38,7 @@ public sealed class CaptureExtrasTests
     }
 
     [Fact]
-    public async Task A_v2_store_that_is_not_served_is_left_out_and_the_report_says_so()
+    public async Task A_v2_store_that_is_not_served_is_left_out_and_this_is_reported()
     {
         await using var cluster = await EtcdCluster.StartAsync(new EtcdClusterOptions { Members = 1 });
 
@@ -49,9 +49,9 @@ public sealed class CaptureExtrasTests
     }
 
     [Fact]
-    public async Task Members_that_serve_gRPC_alone_where_clients_reach_them_are_captured()
+    public async Task Members_that_serve_only_gRPC_on_their_client_port_are_captured()
     {
-        // why: k3s and RKE2 start theirs so
+        // why: k3s and RKE2 start their members this way
         await using var cluster = await EtcdCluster.StartAsync(
             new EtcdClusterOptions
             {
@@ -74,7 +74,7 @@ public sealed class CaptureExtrasTests
     }
 
     [Fact]
-    public async Task Compactions_in_between_make_no_false_alarm()
+    public async Task Concurrent_compactions_cause_no_false_alarm()
     {
         await using var cluster = await EtcdCluster.StartAsync(new EtcdClusterOptions());
         using var ending = new CancellationTokenSource();

@@ -7,7 +7,7 @@ using Dr.Testing.Servers;
 
 namespace Dr.Sources.Etcd.Tests;
 
-/// <summary>Members that answer and are not to be trusted.</summary>
+/// <summary>Members that respond but must not be used as the source.</summary>
 public sealed class CaptureFromTheRightMemberTests
 {
     [Fact]
@@ -27,7 +27,7 @@ public sealed class CaptureFromTheRightMemberTests
     }
 
     [Fact]
-    public async Task Members_that_raised_an_alarm_are_passed_over_even_for_the_leader_and_reported()
+    public async Task Members_with_an_alarm_are_reported_and_skipped_even_if_that_leaves_only_the_leader()
     {
         await using var cluster = await EtcdCluster.StartAsync(new EtcdClusterOptions());
         var scene = new CaptureScene(CaptureScene.ConnectionTo(cluster));
@@ -47,7 +47,7 @@ public sealed class CaptureFromTheRightMemberTests
     }
 
     [Fact]
-    public async Task A_member_with_other_data_is_named_and_one_of_the_majority_is_used()
+    public async Task A_member_with_different_data_is_reported_and_one_of_the_majority_is_used()
     {
         await using var cluster = await EtcdCluster.StartAsync(new EtcdClusterOptions());
         var scene = new CaptureScene(CaptureScene.ConnectionTo(cluster));
@@ -69,7 +69,7 @@ public sealed class CaptureFromTheRightMemberTests
     }
 
     [Fact, Slow]
-    public async Task A_member_cut_off_from_its_peers_lags_and_is_passed_over()
+    public async Task A_member_cut_off_from_its_peers_lags_and_is_skipped()
     {
         await using var cluster = await PartitionedCluster.StartAsync();
         await cluster.CutFromPeersAsync(2);
@@ -87,7 +87,7 @@ public sealed class CaptureFromTheRightMemberTests
 
         async Task<int> PutAsync() => (await cluster.EtcdctlAsync(0, "put", "/registry/leases/one", "held")).ExitCode;
 
-        // names that are advertised mean nothing here, so this also proves that members are asked through the endpoints
+        // the advertised names do not resolve here, so this also proves that members are queried through the endpoints
         var connection = new EtcdConnectionOptions
         {
             Endpoints = cluster.Endpoints,
@@ -105,7 +105,7 @@ public sealed class CaptureFromTheRightMemberTests
 
     private static int IndexOf(string member) => member[^1] - '1';
 
-    // why: bbolt's pages carry no checksum, so this is what a bit that rots on a disk looks like
+    // why: bbolt's pages have no checksum, so this imitates bit rot on a disk
     private static async Task CorruptAsync(EtcdCluster cluster, int index, string from, string to)
     {
         await cluster.StopMemberAsync(index);

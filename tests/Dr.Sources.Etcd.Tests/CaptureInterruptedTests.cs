@@ -7,7 +7,7 @@ using Dr.Testing.Servers;
 
 namespace Dr.Sources.Etcd.Tests;
 
-/// <summary>Streams that do not reach their end.</summary>
+/// <summary>Streams that are interrupted.</summary>
 public sealed class CaptureInterruptedTests(LargeKeyspace keyspace) : IClassFixture<LargeKeyspace>
 {
     private const int InMidStream = 1 << 20;
@@ -15,7 +15,7 @@ public sealed class CaptureInterruptedTests(LargeKeyspace keyspace) : IClassFixt
     private EtcdCluster Cluster => keyspace.Cluster;
 
     [Fact, Slow]
-    public async Task A_member_that_freezes_in_mid_stream_is_given_up_and_the_next_is_used()
+    public async Task A_member_that_freezes_mid_stream_is_abandoned_and_the_next_is_used()
     {
         var (scene, frozen) = (Scene(), -1);
 
@@ -26,7 +26,7 @@ public sealed class CaptureInterruptedTests(LargeKeyspace keyspace) : IClassFixt
     }
 
     [Fact]
-    public async Task A_member_that_dies_in_mid_stream_is_given_up_and_the_next_is_used()
+    public async Task A_member_that_dies_mid_stream_is_abandoned_and_the_next_is_used()
     {
         var (scene, dead) = (Scene(), -1);
 
@@ -39,7 +39,7 @@ public sealed class CaptureInterruptedTests(LargeKeyspace keyspace) : IClassFixt
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
-    public async Task A_stream_that_the_network_cuts_or_holds_is_given_up_and_the_next_member_is_used(bool cut)
+    public async Task A_stream_that_the_network_cuts_or_stalls_is_abandoned_and_the_next_member_is_used(bool cut)
     {
         var proxies = Cluster.Members.Select(m => FaultProxy.Before(m.Address, 2379)).ToList();
         var connection = CaptureScene.ConnectionTo(Cluster) with
@@ -62,7 +62,7 @@ public sealed class CaptureInterruptedTests(LargeKeyspace keyspace) : IClassFixt
     }
 
     [Fact, Slow]
-    public async Task A_trickle_is_no_progress_that_counts_against_the_deadline()
+    public async Task A_very_slow_stream_fails_at_the_deadline()
     {
         await using var cluster = await LargeKeyspace.StartAsync(members: 1);
         await using var proxy = FaultProxy.Before(cluster.Members[0].Address, 2379);
@@ -82,7 +82,7 @@ public sealed class CaptureInterruptedTests(LargeKeyspace keyspace) : IClassFixt
     }
 
     [Fact]
-    public async Task A_sink_that_fails_is_not_the_members_fault()
+    public async Task A_sink_failure_is_not_blamed_on_the_member()
     {
         await using var capture = await Scene().BeginAsync();
         var full = new SinkHook(Stream.Null, InMidStream, () => throw new IOException("no space left"));

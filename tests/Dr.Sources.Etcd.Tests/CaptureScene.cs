@@ -10,7 +10,7 @@ using Dr.Testing.Servers;
 
 namespace Dr.Sources.Etcd.Tests;
 
-/// <summary>Captures from a real cluster as a backup run does: every artifact, again while there is a chance.</summary>
+/// <summary>Captures from a real cluster as a backup run does: every artifact, with retries while they are possible.</summary>
 internal sealed class CaptureScene(EtcdConnectionOptions connection) : IProgress<RunEvent>
 {
     public EtcdCaptureOptions Options { get; init; } = new();
@@ -63,7 +63,7 @@ internal sealed class CaptureScene(EtcdConnectionOptions connection) : IProgress
     }
 }
 
-/// <summary>What came of it.</summary>
+/// <summary>The result of a capture.</summary>
 internal sealed record Captured(IReadOnlyDictionary<string, byte[]> Artifacts, SourceReport Report)
 {
     public byte[] Snapshot => Artifacts["etcd/snapshot.db"];

@@ -4,7 +4,7 @@ using Dr.Testing.Servers;
 
 namespace Dr.Sources.Etcd.Tests;
 
-/// <summary>A healthy cluster, in each way it is secured and in both versions.</summary>
+/// <summary>A healthy cluster, with each security mode and in both versions.</summary>
 public sealed class CaptureTests
 {
     public enum Security
@@ -35,7 +35,7 @@ public sealed class CaptureTests
     [InlineData("3.5", Security.Plain)]
     [InlineData("3.5", Security.Tls)]
     [InlineData("3.5", Security.Password)]
-    public async Task The_snapshot_of_a_healthy_cluster_is_whole_and_stock_tools_restore_it(
+    public async Task The_snapshot_of_a_healthy_cluster_is_intact_and_stock_tools_restore_it(
         string number,
         Security security
     )

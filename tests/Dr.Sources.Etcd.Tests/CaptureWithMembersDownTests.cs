@@ -9,7 +9,7 @@ namespace Dr.Sources.Etcd.Tests;
 public sealed class CaptureWithMembersDownTests
 {
     [Fact]
-    public async Task With_one_and_with_two_members_down_the_capture_works_and_says_who_is_down()
+    public async Task With_one_or_two_members_down_the_capture_succeeds_and_reports_them()
     {
         await using var cluster = await StartedAsync(new EtcdClusterOptions());
         string[] down = [];
@@ -49,9 +49,9 @@ public sealed class CaptureWithMembersDownTests
         await AssertRestorableAsync(captured, revision);
     }
 
-    /// <summary>As etcd raises it where its members differ and no majority says who is right.</summary>
+    /// <summary>etcd raises this alarm when its members differ and there is no majority.</summary>
     [Fact, Slow]
-    public async Task An_alarm_that_names_no_member_is_told_also_without_quorum_and_keeps_none_from_being_read()
+    public async Task An_alarm_that_names_no_member_is_reported_without_quorum_and_excludes_no_member()
     {
         await using var cluster = await EtcdCluster.StartAsync(new EtcdClusterOptions { Members = 3 });
         await cluster.RaiseCorruptAlarmAsync();
@@ -67,7 +67,7 @@ public sealed class CaptureWithMembersDownTests
     }
 
     [Fact, Slow]
-    public async Task Without_quorum_a_password_opens_nothing_and_the_error_says_what_would()
+    public async Task Without_quorum_password_login_fails_and_the_hint_suggests_a_client_certificate()
     {
         await using var cluster = await StartedAsync(new EtcdClusterOptions { Authentication = true });
         await LoseQuorumAsync(cluster);
@@ -96,7 +96,7 @@ public sealed class CaptureWithMembersDownTests
     }
 
     [Fact]
-    public async Task Nobody_answering_is_an_error_that_names_every_endpoint()
+    public async Task If_no_member_responds_the_error_names_every_endpoint()
     {
         await using var cluster = await EtcdCluster.StartAsync(new EtcdClusterOptions { Members = 1 });
         await cluster.KillMemberAsync(0);

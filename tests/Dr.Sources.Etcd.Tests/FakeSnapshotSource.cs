@@ -3,7 +3,7 @@ using Dr.Sources.Etcd.Client;
 
 namespace Dr.Sources.Etcd.Tests;
 
-/// <summary>A transport inside this process for real snapshot bytes, so that each of thousands of faults takes a millisecond.</summary>
+/// <summary>An in-process transport for real snapshot bytes, so that each of thousands of faults takes a millisecond.</summary>
 internal sealed class FakeSnapshotSource(Stream body, string? endsBadly = null) : ISnapshotSource
 {
     public const int Page = 4096;

@@ -9,9 +9,9 @@ public sealed class HashComparisonTests
 {
     private static CancellationToken Cancellation => TestContext.Current.CancellationToken;
 
-    /// <summary>Two clusters of one stand for two survivors of five: only revisions and hashes are asked for.</summary>
+    /// <summary>Two single-member clusters imitate two survivors of five: only revisions and hashes are queried.</summary>
     [Fact]
-    public async Task Without_a_quorum_a_compaction_between_two_survivors_leaves_the_one_that_has_applied_more()
+    public async Task Without_quorum_the_most_advanced_survivor_is_used_if_a_compaction_prevents_comparison()
     {
         var alone = new EtcdClusterOptions { Members = 1 };
         await using var behind = await EtcdCluster.StartAsync(alone, Cancellation);
@@ -42,7 +42,7 @@ public sealed class HashComparisonTests
     }
 
     [Fact]
-    public async Task The_only_one_that_keeps_up_is_captured_and_it_is_told_that_nobody_could_be_compared_with_it()
+    public async Task The_only_up_to_date_member_is_captured_and_the_missing_comparison_is_reported()
     {
         await using var cluster = await EtcdCluster.StartAsync(new EtcdClusterOptions { Members = 1 }, Cancellation);
         var survey = Surveys.Healthy.With(1, member => Survivor(member, cluster, 100_000).Following(1));

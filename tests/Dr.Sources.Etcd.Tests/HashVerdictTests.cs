@@ -4,11 +4,11 @@ using Dr.Sources.Etcd.Capture;
 
 namespace Dr.Sources.Etcd.Tests;
 
-/// <summary>When members agree, when they disagree, and when nobody can tell.</summary>
+/// <summary>When members agree, when they disagree, and when the result is unknown.</summary>
 public sealed class HashVerdictTests
 {
     [Fact]
-    public void Four_against_one_is_a_majority_that_names_the_one()
+    public void Four_against_one_is_a_majority_that_identifies_the_outlier()
     {
         var verdict = Verdict(7, 7, 8, 7, 7)!;
 
@@ -32,7 +32,7 @@ public sealed class HashVerdictTests
     [InlineData(7, 7, 8, 8, 9)]
     [InlineData(7, 7, 8, 8)]
     [InlineData(7, 7, 8)]
-    public void A_majority_of_those_who_answer_is_not_enough(params int[] hashes)
+    public void A_majority_of_only_the_responding_members_is_not_enough(params int[] hashes)
     {
         var e = Assert.Throws<DrException>(() => Verdict([.. hashes.Select(h => (uint)h)]));
 
@@ -40,14 +40,14 @@ public sealed class HashVerdictTests
     }
 
     [Fact]
-    public void Who_does_not_answer_disagrees_with_nobody() => Assert.Equal(2, Verdict(7, 7)!.Majority.Count);
+    public void A_member_that_does_not_respond_does_not_count_as_disagreeing() => Assert.Equal(2, Verdict(7, 7)!.Majority.Count);
 
     [Fact]
     public void Different_compact_revisions_cannot_be_compared() =>
         Assert.Null(HashVerdict.Of([Surveys.Hash(1, 7), Surveys.Hash(2, 8, compactRevision: 11)], 5, true));
 
     [Fact]
-    public void Without_quorum_those_who_answer_must_agree()
+    public void Without_quorum_all_responding_members_must_agree()
     {
         Assert.Equal(2, HashVerdict.Of([Surveys.Hash(1, 7), Surveys.Hash(2, 7)], 5, false)!.Majority.Count);
         Assert.Throws<DrException>(() => HashVerdict.Of([Surveys.Hash(1, 7), Surveys.Hash(2, 8)], 5, false));

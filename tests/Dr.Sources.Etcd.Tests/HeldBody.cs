@@ -2,7 +2,7 @@ using System.Threading.Channels;
 
 namespace Dr.Sources.Etcd.Tests;
 
-/// <summary>A response body that gives what the test hands it and then waits, and tells the test when it waits.</summary>
+/// <summary>A response body that returns what the test supplies, then blocks and signals that to the test.</summary>
 internal sealed class HeldBody : Stream
 {
     private readonly Channel<byte[]> _chunks = Channel.CreateUnbounded<byte[]>();

@@ -3,8 +3,8 @@ using Dr.Testing.Servers;
 namespace Dr.Sources.Etcd.Tests;
 
 /// <summary>
-/// Three members whose keyspace is larger than everything that is buffered on the way, for all tests of a class: what a test stops it starts
-/// again.
+/// Three members whose keyspace is larger than all transport buffers, for all tests of a class. A test must restart any member that it
+/// stops.
 /// </summary>
 public sealed class LargeKeyspace : IAsyncLifetime
 {

@@ -5,7 +5,7 @@ using Dr.Sources.Etcd.Client.Wire;
 
 namespace Dr.Sources.Etcd.Tests;
 
-/// <summary>Who is chosen and what is said of the others, given what a survey saw.</summary>
+/// <summary>Which member is chosen for a given survey, and what is reported about the others.</summary>
 public sealed class MemberChoiceTests
 {
     private static readonly EtcdCaptureOptions s_options = new();
@@ -29,7 +29,7 @@ public sealed class MemberChoiceTests
     }
 
     [Fact]
-    public void A_member_that_follows_no_leader_while_the_others_do_lags()
+    public void A_member_without_a_leader_counts_as_lagging_if_the_others_have_one()
     {
         var survey = Surveys.Healthy.With(5, m => m.Following(0));
 
@@ -38,7 +38,7 @@ public sealed class MemberChoiceTests
     }
 
     [Fact]
-    public void A_learner_is_no_voter_however_advanced_it_is()
+    public void A_learner_is_not_a_voter_however_advanced_it_is()
     {
         var survey = Surveys.Healthy.With(5, m => m.Applied(100_500) with { IsLearner = true });
 
@@ -48,7 +48,7 @@ public sealed class MemberChoiceTests
     }
 
     [Fact]
-    public void A_full_member_comes_behind_all_others_and_a_corrupt_one_never()
+    public void A_full_member_is_chosen_last_and_a_corrupt_one_never()
     {
         var survey = Surveys
             .Healthy.With(2, m => m.Alarmed(AlarmType.Nospace))
@@ -60,7 +60,7 @@ public sealed class MemberChoiceTests
     }
 
     [Fact]
-    public void Members_that_are_all_corrupt_leave_nobody()
+    public void No_member_is_chosen_if_all_are_corrupt()
     {
         var survey = Enumerable
             .Range(1, 5)
@@ -76,7 +76,7 @@ public sealed class MemberChoiceTests
     [InlineData(2, true)]
     [InlineData(3, false)]
     [InlineData(4, false)]
-    public void Five_members_bear_two_down(int down, bool hasQuorum)
+    public void Five_members_tolerate_two_being_down(int down, bool hasQuorum)
     {
         var survey = Enumerable.Range(6 - down, down).Aggregate(Surveys.Healthy, (s, i) => s.With(i, m => m.Down()));
 
@@ -89,7 +89,7 @@ public sealed class MemberChoiceTests
     }
 
     [Fact]
-    public void Answering_members_without_a_leader_are_no_quorum()
+    public void Responding_members_without_a_leader_are_not_a_quorum()
     {
         var survey = Enumerable.Range(1, 5).Aggregate(Surveys.Healthy, (s, i) => s.With(i, m => m.Following(0)));
 

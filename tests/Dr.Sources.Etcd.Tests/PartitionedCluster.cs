@@ -4,8 +4,8 @@ using Dr.Testing.Servers;
 namespace Dr.Sources.Etcd.Tests;
 
 /// <summary>
-/// Three members whose peers talk on one network of the container engine and whose clients on another, so that a member can
-/// lose its peers and go on answering its clients. Sibling of the kit's clusters, which have one network for both.
+/// Three members with separate container networks for peers and clients, so that a member can lose its peers and still serve its clients.
+/// The test kit's clusters use one network for both.
 /// </summary>
 internal sealed class PartitionedCluster : IAsyncDisposable
 {

@@ -33,7 +33,7 @@ public sealed class PrometheusTextTests
         Assert.Equal(0.001, _metrics.Quantile("slow", 0.99));
 
     [Fact]
-    public void What_is_not_there_is_not_known()
+    public void A_missing_metric_is_unknown()
     {
         Assert.Null(_metrics.Value("etcd_nothing"));
         Assert.Null(_metrics.Quantile("nothing", 0.99));

@@ -2,7 +2,7 @@ using Dr.Testing.Servers;
 
 namespace Dr.Sources.Etcd.Tests;
 
-/// <summary>A member that wants a password and one that wants certificates, for all tests of a class.</summary>
+/// <summary>A member that requires a password and one that requires certificates, for all tests of a class.</summary>
 public sealed class SecuredMembers : IAsyncLifetime
 {
     public EtcdCluster Password { get; private set; } = null!;

@@ -1,6 +1,6 @@
 namespace Dr.Sources.Etcd.Tests;
 
-/// <summary>Passes bytes on, and does something once after so many of them: that is in mid-stream for certain.</summary>
+/// <summary>Forwards bytes and runs a hook once after a given count, so that the hook is certain to run mid-stream.</summary>
 internal sealed class SinkHook(Stream inner, long after, Func<Task> hook) : Stream
 {
     private Func<Task>? _hook = hook;

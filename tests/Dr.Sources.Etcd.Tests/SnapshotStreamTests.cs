@@ -6,7 +6,7 @@ using Microsoft.Extensions.Time.Testing;
 
 namespace Dr.Sources.Etcd.Tests;
 
-/// <summary>Every fault of a snapshot's bytes is found while they pass. The bytes are a real member's; only the transport is not.</summary>
+/// <summary>Every fault in a snapshot is detected while it is streamed. The bytes come from a real member; the transport is fake.</summary>
 public sealed class SnapshotStreamTests(CapturedSnapshot captured) : IClassFixture<CapturedSnapshot>
 {
     private readonly byte[] _file = [.. captured.Bytes];
@@ -40,14 +40,14 @@ public sealed class SnapshotStreamTests(CapturedSnapshot captured) : IClassFixtu
     }
 
     [Fact]
-    public async Task A_cut_at_any_page_and_at_any_of_the_last_64_bytes_is_found_even_if_the_member_says_that_all_is_well()
+    public async Task Truncation_at_any_page_or_in_the_last_64_bytes_is_detected_even_if_the_member_reports_success()
     {
         var pages = _file.Length - 32;
         foreach (var length in Cuts(_file.Length))
         {
             var cut = _file[..length];
             await Assert.ThrowsAsync<IntegrityException>(() => CopyAsync(FakeSnapshotSource.Of(cut, pages)));
-            // and by a member that believes its own short file to be whole
+            // and by a member that treats its own truncated file as complete
             await Assert.ThrowsAsync<IntegrityException>(() =>
                 CopyAsync(FakeSnapshotSource.Of(cut, Math.Max(0, length - 32)))
             );
@@ -67,7 +67,7 @@ public sealed class SnapshotStreamTests(CapturedSnapshot captured) : IClassFixtu
     }
 
     [Fact]
-    public async Task A_whole_file_counts_for_nothing_when_the_member_ends_the_call_with_an_error()
+    public async Task A_complete_file_is_rejected_if_the_member_ends_the_call_with_an_error()
     {
         var whole = FakeSnapshotSource.Of(_file).Body;
 
@@ -82,7 +82,7 @@ public sealed class SnapshotStreamTests(CapturedSnapshot captured) : IClassFixtu
     [InlineData(100, 200)]
     [InlineData(100, 100)]
     [InlineData(100, 50)]
-    public async Task A_count_of_remaining_bytes_that_does_not_fall_as_bytes_come_is_found(int first, int second)
+    public async Task A_remaining_byte_count_that_does_not_decrease_as_bytes_arrive_is_detected(int first, int second)
     {
         using var frames = new MemoryStream();
         FakeSnapshotSource.Frame(frames, (ulong)first, _file.AsSpan(0, 10));
@@ -105,7 +105,7 @@ public sealed class SnapshotStreamTests(CapturedSnapshot captured) : IClassFixtu
     }
 
     [Fact]
-    public async Task Silence_for_the_time_of_the_watchdog_ends_the_stream()
+    public async Task A_stream_that_is_idle_for_the_watchdog_timeout_is_aborted()
     {
         var clock = new FakeTimeProvider();
         var body = new HeldBody();
@@ -123,7 +123,7 @@ public sealed class SnapshotStreamTests(CapturedSnapshot captured) : IClassFixtu
     }
 
     [Fact]
-    public async Task Empty_messages_are_no_progress()
+    public async Task Empty_messages_do_not_count_as_progress()
     {
         var clock = new FakeTimeProvider();
         var body = new HeldBody();

@@ -3,7 +3,7 @@ using Dr.Testing.Servers;
 
 namespace Dr.Sources.Etcd.Tests;
 
-/// <summary>What stock tools say of a snapshot file.</summary>
+/// <summary>What stock tools report about a snapshot file.</summary>
 internal static class StockSnapshot
 {
     public static async Task<JsonNode> StatusAsync(EtcdVersion version, TestFolder folder, byte[] snapshot)

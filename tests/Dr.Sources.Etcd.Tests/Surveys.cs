@@ -3,7 +3,7 @@ using Dr.Sources.Etcd.Client.Wire;
 
 namespace Dr.Sources.Etcd.Tests;
 
-/// <summary>Surveys written by hand: five healthy members etcd1 to etcd5, etcd1 leading, and what a test changes of them.</summary>
+/// <summary>Synthetic surveys: five healthy members etcd1 to etcd5 with etcd1 as the leader, and helpers that modify them.</summary>
 internal static class Surveys
 {
     public static Survey Healthy { get; } = new([.. Enumerable.Range(1, 5).Select(i => Member((ulong)i))], false);

@@ -11,7 +11,7 @@ public sealed class KeyTextTests
     [InlineData("610a1b", @"a\x0a\x1b")]
     [InlineData("ffc3", @"\xff\xc3")]
     [InlineData("5c786666", @"\x5cxff")]
-    public void Every_key_has_a_printable_name_of_its_own(string hex, string name) =>
+    public void Every_key_has_a_unique_printable_name(string hex, string name) =>
         Assert.Equal(name, KeyText.Of(Convert.FromHexString(hex)));
 
     [Theory]

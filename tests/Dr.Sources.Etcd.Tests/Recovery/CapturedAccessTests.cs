@@ -61,7 +61,7 @@ public sealed class CapturedAccessTests
     }
 
     [Fact]
-    public async Task A_point_has_the_command_line_and_a_restore_waits_for_its_election_timeout()
+    public async Task A_point_records_the_command_line_and_a_restore_waits_for_its_election_timeout()
     {
         using var points = new PointLab();
         await using var cluster = await EtcdCluster.StartAsync(new() { Members = 1, Tls = true }, Cancellation);

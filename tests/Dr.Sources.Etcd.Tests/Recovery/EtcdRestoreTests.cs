@@ -52,7 +52,7 @@ public sealed class EtcdRestoreTests(EtcdSourceFixture source)
     }
 
     [Fact]
-    public async Task A_sealed_point_of_a_destroyed_cluster_becomes_five_members_of_the_recorded_truth()
+    public async Task A_sealed_point_of_a_destroyed_cluster_restores_five_members_with_the_recorded_data()
     {
         using var points = new PointLab();
         await using var cluster = await EtcdCluster.StartAsync(new EtcdClusterOptions(), Cancellation);
@@ -79,7 +79,7 @@ public sealed class EtcdRestoreTests(EtcdSourceFixture source)
     }
 
     [Fact]
-    public async Task A_client_that_cached_the_old_revision_is_told_to_relist_and_then_misses_nothing()
+    public async Task A_client_that_cached_the_old_revision_is_forced_to_relist_and_then_misses_nothing()
     {
         await using var lab = new RestoreLab(EtcdVersion.V35);
         await lab.RunAsync(File35, Cancellation);
@@ -106,7 +106,7 @@ public sealed class EtcdRestoreTests(EtcdSourceFixture source)
     }
 
     [Fact, Slow]
-    public async Task Without_the_flags_of_newer_tools_the_report_says_what_must_be_restarted()
+    public async Task Without_the_flags_of_newer_tools_the_report_lists_what_must_be_restarted()
     {
         await using var lab = new RestoreLab(EtcdVersion.V34);
 
@@ -139,7 +139,7 @@ public sealed class EtcdRestoreTests(EtcdSourceFixture source)
     }
 
     [Fact]
-    public async Task A_member_that_cannot_start_leaves_a_degraded_cluster_that_a_resume_makes_whole()
+    public async Task A_member_that_cannot_start_leaves_a_degraded_cluster_that_a_resume_repairs()
     {
         await using var lab = new RestoreLab(EtcdVersion.V35);
         lab.Script("etcd", """case "$*" in *--name=etcd-3*) echo "no such luck" >&2; exit 1;; esac""");
@@ -158,7 +158,7 @@ public sealed class EtcdRestoreTests(EtcdSourceFixture source)
     }
 
     [Fact]
-    public async Task Two_members_of_five_are_no_quorum_and_a_resume_finishes_once_the_cause_is_mended()
+    public async Task Two_members_of_five_are_not_a_quorum_and_a_resume_finishes_after_the_cause_is_fixed()
     {
         await using var lab = new RestoreLab(EtcdVersion.V35);
         lab.Script("etcd", """case "$*" in *--name=etcd-[345]*) exit 1;; esac""");
@@ -175,7 +175,7 @@ public sealed class EtcdRestoreTests(EtcdSourceFixture source)
     }
 
     [Fact]
-    public async Task A_cluster_that_dies_before_it_is_proven_is_told_and_a_resume_proves_it()
+    public async Task A_cluster_that_dies_before_verification_is_reported_and_a_resume_verifies_it()
     {
         await using var lab = new RestoreLab(EtcdVersion.V35, size: 1);
         lab.OnEvent = happened =>

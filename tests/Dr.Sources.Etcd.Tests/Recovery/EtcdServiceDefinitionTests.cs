@@ -6,7 +6,7 @@ using Dr.Sources.Etcd.Recovery;
 
 namespace Dr.Sources.Etcd.Tests.Recovery;
 
-/// <summary>etcd listens on addresses only, and answers nobody on one that it was not given.</summary>
+/// <summary>etcd listens only on IP addresses, and only on those that it was given.</summary>
 public sealed class EtcdServiceDefinitionTests
 {
     private static readonly EtcdSourceFacts s_source = new()
@@ -23,7 +23,7 @@ public sealed class EtcdServiceDefinitionTests
     [InlineData("ssh", "127.0.0.1", "http://127.0.0.1:2379", "http://127.0.0.1:2380")]
     [InlineData("local", "127.5.0.1", "http://127.5.0.1:2379", "http://127.5.0.1:2380")]
     [InlineData("local", "10.0.0.11", "http://10.0.0.11:2379", "http://10.0.0.11:2380")]
-    public void A_member_listens_where_it_can_and_where_its_own_machine_calls_it(
+    public void A_member_listens_on_addresses_that_it_can_bind_and_that_local_clients_use(
         string kind,
         string address,
         string clients,
@@ -45,7 +45,7 @@ public sealed class EtcdServiceDefinitionTests
     [Theory]
     [InlineData("ssh", "etcd-member")]
     [InlineData("local", "etcd-etcd-1")]
-    public void On_a_machine_of_its_own_a_member_is_the_unit_that_the_inventory_names(string kind, string name)
+    public void On_a_dedicated_machine_a_member_uses_the_unit_that_the_inventory_names(string kind, string name)
     {
         var inventory = Plan(kind, "10.0.0.11").Inventory;
         var etcd = inventory.RequiredEtcd with { Unit = "etcd-member" };

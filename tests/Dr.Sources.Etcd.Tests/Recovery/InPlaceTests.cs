@@ -13,7 +13,7 @@ using Google.Protobuf;
 
 namespace Dr.Sources.Etcd.Tests.Recovery;
 
-/// <summary>Restores onto the very machines that the old cluster is on.</summary>
+/// <summary>Restores onto the machines of the old cluster.</summary>
 [Collection(RestoreCollection.Name)]
 public sealed class InPlaceTests(EtcdSourceFixture source, LivingLab shared) : IClassFixture<LivingLab>, IAsyncLifetime
 {
@@ -34,7 +34,7 @@ public sealed class InPlaceTests(EtcdSourceFixture source, LivingLab shared) : I
     public ValueTask DisposeAsync() => ValueTask.CompletedTask;
 
     [Fact]
-    public async Task A_running_cluster_is_refused_until_somebody_agrees_and_then_rolled_back_with_its_data_kept_beside()
+    public async Task A_running_cluster_is_refused_until_accepted_and_then_rolled_back_with_its_old_data_kept()
     {
         var refused = await Assert.ThrowsAsync<DrException>(() => _lab.RunAsync(File35, Cancellation));
         Assert.Equal(1, await CountAsync(4, s_later));
@@ -55,7 +55,7 @@ public sealed class InPlaceTests(EtcdSourceFixture source, LivingLab shared) : I
     }
 
     [Fact, Slow]
-    public async Task Without_a_quorum_the_best_survivor_gives_all_members_its_data()
+    public async Task Without_a_quorum_all_members_are_restored_from_the_best_survivor()
     {
         await _lab.LoseAsync(0, 1, 2);
         _lab.Configure(setup => setup with { InPlace = true });
@@ -71,7 +71,7 @@ public sealed class InPlaceTests(EtcdSourceFixture source, LivingLab shared) : I
     }
 
     [Fact, Slow]
-    public async Task Survivors_that_answer_nobody_any_more_give_their_data_from_a_disk()
+    public async Task Survivors_that_no_longer_respond_are_read_from_disk()
     {
         await _lab.LoseAsync(0, 1, 2);
         var kept = await SaveAsync();
@@ -90,7 +90,7 @@ public sealed class InPlaceTests(EtcdSourceFixture source, LivingLab shared) : I
     }
 
     [Fact]
-    public async Task A_snapshot_that_cannot_be_staged_costs_no_cluster_that_serves()
+    public async Task A_snapshot_that_cannot_be_staged_leaves_the_running_cluster_intact()
     {
         _lab.Configure(setup => setup with { InPlace = true });
         File.Copy(source.File35, _lab.File("given.db"));
@@ -104,7 +104,7 @@ public sealed class InPlaceTests(EtcdSourceFixture source, LivingLab shared) : I
     }
 
     [Fact]
-    public async Task A_run_that_was_turned_away_does_not_replace_later_what_the_other_one_has_made()
+    public async Task A_run_that_never_claimed_its_hosts_cannot_be_resumed_over_the_result_of_another_run()
     {
         _lab.Configure(setup => setup with { InPlace = true });
         var claim = HostSteps.ClaimFile(_lab.Inventory.Hosts[0]);
@@ -124,7 +124,7 @@ public sealed class InPlaceTests(EtcdSourceFixture source, LivingLab shared) : I
     }
 
     [Fact, Slow]
-    public async Task Survivors_that_have_a_quorum_are_not_rolled_back_to_one_of_them_nor_those_that_get_it_back_meanwhile()
+    public async Task A_restore_from_a_survivor_is_refused_if_the_survivors_have_or_regain_a_quorum()
     {
         await _lab.LoseAsync(0);
         await _lab.LoseAsync(1);
@@ -143,7 +143,7 @@ public sealed class InPlaceTests(EtcdSourceFixture source, LivingLab shared) : I
     }
 
     [Fact, Slow]
-    public async Task What_somebody_made_in_an_emptied_place_is_not_taken_for_what_the_run_has_restored()
+    public async Task Foreign_data_in_an_emptied_directory_is_not_mistaken_for_restored_data()
     {
         _lab.Configure(setup => setup with { InPlace = true });
         _lab.Script("etcdutl", """case "$*" in *--name=etcd-4*) exit 1;; esac""");
@@ -165,7 +165,7 @@ public sealed class InPlaceTests(EtcdSourceFixture source, LivingLab shared) : I
     [Theory, Slow]
     [InlineData(EtcdSteps.Fence, 1)]
     [InlineData(EtcdSteps.Restore, 4)]
-    public async Task A_cluster_that_was_taken_back_by_hand_serves_on_when_somebody_resumes_the_run(
+    public async Task A_resume_is_refused_after_a_manual_rollback_and_the_cluster_keeps_serving(
         string action,
         int times
     )
@@ -191,7 +191,7 @@ public sealed class InPlaceTests(EtcdSourceFixture source, LivingLab shared) : I
     }
 
     [Fact, Slow]
-    public async Task Restored_members_that_some_tool_has_started_are_not_taken_for_the_quorum_of_the_survivors()
+    public async Task Restored_members_started_by_another_tool_are_not_mistaken_for_a_quorum_of_survivors()
     {
         await _lab.LoseAsync(0, 1, 2);
         _lab.Configure(setup => setup with { InPlace = true });
@@ -205,7 +205,7 @@ public sealed class InPlaceTests(EtcdSourceFixture source, LivingLab shared) : I
         Assert.Equal(1, await CountAsync(3, s_later));
     }
 
-    /// <summary>Leads to a member, as where it advertises another address than the inventory has for it.</summary>
+    /// <summary>A proxy to a member, as if the member advertised a different address from the one in the inventory.</summary>
     private FaultProxy AnotherAddress()
     {
         var door = FaultProxy.Before(_lab.Address(5), 2379);
@@ -213,7 +213,7 @@ public sealed class InPlaceTests(EtcdSourceFixture source, LivingLab shared) : I
         return door;
     }
 
-    /// <summary>A run that ended before any member was started: unless told, when all but the fourth had their data.</summary>
+    /// <summary>A run that ended before any member was started; by default, when all but the fourth had their data.</summary>
     private async Task<RunId> StoppedAsync(RestoreSource from, string action = EtcdSteps.Restore, int times = 4)
     {
         _lab.Script("etcdutl", """case "$*" in *--name=etcd-4*) sleep 600;; esac""");

@@ -8,8 +8,8 @@ using Dr.Testing.Servers;
 namespace Dr.Sources.Etcd.Tests.Recovery;
 
 /// <summary>
-/// A restored cluster for all tests of a class, one after the other. Where one leaves anything but five members that serve, on hosts that no
-/// run has claimed, the next gets a new one.
+/// A restored cluster that the tests of a class use one at a time. If a test leaves anything other than five serving members on unclaimed
+/// hosts, the next test gets a new cluster.
 /// </summary>
 public sealed class LivingLab(EtcdSourceFixture source) : IAsyncDisposable
 {
@@ -19,7 +19,7 @@ public sealed class LivingLab(EtcdSourceFixture source) : IAsyncDisposable
     {
         if (_lab is { } used && await IsWholeAsync(used, cancellationToken))
         {
-            // why: what a test has agreed to, or told of old members, is its own
+            // why: what one test has accepted, or configured about old members, must not affect the next
             used.Configure("");
             used.Configure(setup => setup with { InPlace = false });
             used.OnEvent = _ => { };
@@ -57,7 +57,7 @@ public sealed class LivingLab(EtcdSourceFixture source) : IAsyncDisposable
             return false;
         }
 
-        // why: who was added and never started is no member that serves, and is in the way of the next
+        // why: a member that was added but never started does not serve, and would block the next test
         using var client = lab.Connect(0);
         return (await client.ListMembersAsync(cancellationToken)).Members.Count == etcd.Members.Count;
     }

@@ -86,7 +86,7 @@ public sealed class MemberSettingsTests
     [InlineData(Tls, null, "/pki/crl", "client-crl-file")]
     [InlineData(Tls + ", maxRequestBytes: 1MiB, clientCertAuth: false", null, "", "")]
     [InlineData("", null, "", "TLS for clients,TLS for peers,listen-client-urls")]
-    public void A_difference_for_clients_or_security_is_not_reached_unless_the_inventory_asks_for_it(
+    public void A_client_or_security_difference_counts_as_not_restored_unless_the_inventory_requests_it(
         string inventory,
         string? obstacle,
         string missing,

@@ -6,7 +6,7 @@ namespace Dr.Sources.Etcd.Tests.Recovery;
 public sealed class OldMembersTests
 {
     [Fact]
-    public async Task An_old_member_whose_name_has_no_address_is_not_taken_for_a_silent_one()
+    public async Task An_old_member_whose_name_does_not_resolve_is_reported_as_unknown()
     {
         var etcd = new EtcdInventory { Members = [], OldEndpoints = [new Uri("http://etcd-1.old-site.invalid:2379")] };
         var source = new EtcdSourceFacts

@@ -7,14 +7,14 @@ using Dr.Testing.Servers;
 
 namespace Dr.Sources.Etcd.Tests.Recovery;
 
-/// <summary>The port of a member that is not there yet, on machines that boot.</summary>
+/// <summary>The port of a member that has not started yet, on machines that are booting.</summary>
 [Collection(LabCollection.Name)]
 public sealed class PeerPortListenerTests(LabFixture lab)
 {
     private static CancellationToken Stop => TestContext.Current.CancellationToken;
 
     [Fact]
-    public async Task A_firewall_that_rejects_is_told_from_an_empty_port_and_from_another_preflight()
+    public async Task A_rejecting_firewall_is_distinguished_from_an_unused_port_and_from_another_preflight()
     {
         var host = lab.Lab.Host("node2");
         var peer = new Uri($"http://{Lab.Address("node2")}:2380");
@@ -25,7 +25,7 @@ public sealed class PeerPortListenerTests(LabFixture lab)
         var blocked = await CallAsync(door);
         await lab.Lab.DoAsync("heal", "node2", Stop);
         await door.EnsureOpenAsync(Stop);
-        // why: another preflight begins with the same
+        // why: another preflight starts with the same call
         await PeerPortListener.CloseAsync(host, Stop);
 
         Assert.Equal((PortOutcome.Open, PortOutcome.Refused), (open, blocked));

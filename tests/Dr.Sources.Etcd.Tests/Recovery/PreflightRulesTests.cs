@@ -10,7 +10,7 @@ using Dr.Sources.Etcd.Recovery;
 
 namespace Dr.Sources.Etcd.Tests.Recovery;
 
-/// <summary>What would show only after the old cluster was stopped is refused before.</summary>
+/// <summary>Problems that would appear only after the old cluster is stopped are refused in advance.</summary>
 public sealed class PreflightRulesTests
 {
     private const long GiB = 1L << 30;
@@ -31,7 +31,7 @@ public sealed class PreflightRulesTests
     [InlineData("/dev/root", 1, true)]
     [InlineData("/dev/root", 3, false)]
     [InlineData("/dev/data", 1, false)]
-    public void The_snapshot_needs_room_where_it_is_sent(string fileSystem, long free, bool isRefused)
+    public void The_snapshot_needs_free_space_at_its_destination(string fileSystem, long free, bool isRefused)
     {
         var refused = Refused(Survey() with { Staging = new HostFreeSpace(free * GiB, fileSystem) });
 
@@ -41,7 +41,7 @@ public sealed class PreflightRulesTests
     [Theory]
     [InlineData("3.3.25", true)]
     [InlineData("3.4.0", false)]
-    public void An_etcd_that_does_not_know_how_members_are_started_is_refused(string version, bool isRefused)
+    public void An_etcd_version_that_is_too_old_is_refused(string version, bool isRefused)
     {
         var refused = Refused(Survey() with { Tools = new EtcdToolFacts(version, "etcd", "etcdctl", CanBump: false) });
 
@@ -49,7 +49,7 @@ public sealed class PreflightRulesTests
     }
 
     [Fact]
-    public void A_packages_etcd_that_would_run_beside_a_member_of_another_unit_is_refused() =>
+    public void A_packaged_etcd_that_would_run_beside_a_member_of_another_unit_is_refused() =>
         Assert.Equal(["etcd.second-unit"], Refused(Survey() with { HasSecondUnit = true }));
 
     [Theory]
@@ -58,7 +58,7 @@ public sealed class PreflightRulesTests
     [InlineData("10.0.0.11", "*", 2380, true)]
     [InlineData("10.0.0.11", "172.17.0.1", 2379, false)]
     [InlineData("node1.example", "172.17.0.1", 2379, true)]
-    public void A_port_is_wanted_wherever_the_member_is_to_listen(string own, string address, int port, bool isRefused)
+    public void The_port_must_be_free_on_every_address_that_the_member_will_listen_on(string own, string address, int port, bool isRefused)
     {
         var inventory = InventoryAt(own);
         var survey = Survey((address, port)) with { Member = inventory.RequiredEtcd.Members[0] };
@@ -68,11 +68,11 @@ public sealed class PreflightRulesTests
         Assert.Equal(isRefused ? ["host.port-taken"] : Array.Empty<string>(), refused);
     }
 
-    /// <summary>As a proxy for who calls etcd from there, while the old member listens on the machine's own address alone.</summary>
+    /// <summary>For example a proxy for local etcd clients, while the old member listens only on the machine's own address.</summary>
     [Theory]
     [InlineData("10.0.0.11")]
     [InlineData("node1.example")]
-    public async Task What_holds_the_port_beside_the_old_member_does_not_end_with_it_and_is_refused(string own)
+    public async Task A_port_held_by_a_process_other_than_the_old_member_is_refused(string own)
     {
         using var proxy = new TcpListener(IPAddress.Loopback, 0);
         proxy.Start();

@@ -14,7 +14,7 @@ using Dr.Testing.Servers;
 
 namespace Dr.Sources.Etcd.Tests.Recovery;
 
-/// <summary>What a restore does not begin, and that nothing has been touched then.</summary>
+/// <summary>Cases in which a restore refuses to start and changes nothing.</summary>
 [Collection(RestoreCollection.Name)]
 public sealed class RefusalTests(EtcdSourceFixture source)
 {
@@ -67,7 +67,7 @@ public sealed class RefusalTests(EtcdSourceFixture source)
     }
 
     [Fact]
-    public async Task A_second_run_on_the_same_hosts_is_told_which_run_has_them()
+    public async Task A_second_run_on_the_same_hosts_fails_and_names_the_run_that_holds_them()
     {
         await using var lab = new RestoreLab(EtcdVersion.V35);
         Exception? second = null;
@@ -91,7 +91,7 @@ public sealed class RefusalTests(EtcdSourceFixture source)
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
-    public async Task What_is_in_the_way_of_a_second_run_is_not_told_before_the_run_that_can_be_resumed(bool withEtcd)
+    public async Task A_resumable_run_is_reported_before_other_obstacles_to_a_second_run(bool withEtcd)
     {
         await using var lab = new RestoreLab(EtcdVersion.V35, size: 1);
         using var points = new PointLab();
@@ -104,7 +104,7 @@ public sealed class RefusalTests(EtcdSourceFixture source)
                 ["snapshotSize"] = 1,
             },
         };
-        // why: facts that nobody can read end the plan where a schema that holds tables does
+        // why: unreadable facts fail the plan at the same stage as a schema that has tables
         var point = await points.PointAsync(etcd, new BytesSource("mysql", ("mysql/a", [1])));
         var reader = new PointReader(points.Store, points.Layout, [points.Identity]);
         var inventory = lab.Inventory with
@@ -139,12 +139,12 @@ public sealed class RefusalTests(EtcdSourceFixture source)
         Assert.True(await cluster.AnswersAsync(0, Cancellation));
     }
 
-    /// <summary>Whoever cannot prove that the old cluster is silent must not take its silence for granted.</summary>
+    /// <summary>If Dr cannot prove that the old cluster is down, it must not assume so.</summary>
     [Theory, Slow]
     [InlineData("https", false)]
     [InlineData("http", false)]
     [InlineData("https", true)]
-    public async Task An_old_member_that_wants_certificates_or_hangs_is_refused_too(string scheme, bool hangs)
+    public async Task An_old_member_that_requires_certificates_or_hangs_is_refused_too(string scheme, bool hangs)
     {
         await using var cluster = await EtcdCluster.StartAsync(
             new EtcdClusterOptions { Members = 1, Tls = true },
@@ -163,7 +163,7 @@ public sealed class RefusalTests(EtcdSourceFixture source)
     }
 
     [Fact]
-    public async Task Certificates_that_the_same_run_brings_need_not_be_there_yet()
+    public async Task Certificates_that_the_same_run_restores_need_not_exist_yet()
     {
         await using var lab = new RestoreLab(
             EtcdVersion.V35,
@@ -194,7 +194,7 @@ public sealed class RefusalTests(EtcdSourceFixture source)
     }
 
     [Fact]
-    public async Task A_certificate_that_the_other_members_refuse_is_refused_whatever_is_accepted()
+    public async Task A_certificate_that_the_other_members_reject_is_refused_regardless_of_accepted_findings()
     {
         await using var lab = new RestoreLab(EtcdVersion.V35);
         var folder = Directory.CreateDirectory(lab.File("tls")).FullName;
@@ -227,7 +227,7 @@ public sealed class RefusalTests(EtcdSourceFixture source)
     }
 
     [Fact]
-    public async Task A_point_that_no_identity_opens_is_no_plan()
+    public async Task Planning_fails_if_no_identity_can_decrypt_the_point()
     {
         await using var lab = new RestoreLab(EtcdVersion.V35);
         using var points = new PointLab();
@@ -263,7 +263,7 @@ public sealed class RefusalTests(EtcdSourceFixture source)
     }
 
     [Fact]
-    public async Task Tools_that_are_missing_are_a_finding_for_every_host_and_no_plan()
+    public async Task Missing_tools_are_a_finding_for_every_host_and_planning_fails()
     {
         await using var lab = new RestoreLab(EtcdVersion.V35);
         lab.Script("etcd", "exit 1");
@@ -295,7 +295,7 @@ public sealed class RefusalTests(EtcdSourceFixture source)
     [InlineData(1)]
     [InlineData(4096)]
     [InlineData(4096 + 32)]
-    public async Task A_cut_file_is_damage_before_anything_is_touched(int missing)
+    public async Task A_truncated_file_is_damage_before_anything_is_touched(int missing)
     {
         await using var lab = new RestoreLab(EtcdVersion.V35);
         var bytes = await File.ReadAllBytesAsync(source.File35, Cancellation);

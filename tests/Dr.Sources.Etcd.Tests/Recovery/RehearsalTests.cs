@@ -14,7 +14,7 @@ using Dr.Testing.Servers;
 
 namespace Dr.Sources.Etcd.Tests.Recovery;
 
-/// <summary>Restores beside a cluster that lives and must not be touched.</summary>
+/// <summary>Restores beside a running cluster that must not be touched.</summary>
 [Collection(RestoreCollection.Name)]
 public sealed class RehearsalTests(EtcdSourceFixture source, SharedApiServer servers) : IAsyncDisposable
 {
@@ -27,7 +27,7 @@ public sealed class RehearsalTests(EtcdSourceFixture source, SharedApiServer ser
     public ValueTask DisposeAsync() => _lab.DisposeAsync();
 
     [Fact, Slow]
-    public async Task What_reaches_the_living_cluster_or_is_part_of_it_is_refused_until_somebody_goes_on_in_spite_of_it()
+    public async Task A_target_that_can_reach_or_is_part_of_the_running_cluster_is_refused_unless_accepted()
     {
         using var points = new PointLab();
         var server = await servers.GetAsync();
@@ -70,7 +70,7 @@ public sealed class RehearsalTests(EtcdSourceFixture source, SharedApiServer ser
     }
 
     [Fact, Slow]
-    public async Task Where_nothing_says_where_the_real_cluster_is_it_has_to_be_named_and_a_resume_looks_there_again()
+    public async Task A_rehearsal_requires_the_address_of_the_real_cluster_and_a_resume_checks_it_again()
     {
         _lab.Configure(setup => setup with { IsRehearsal = true });
         var refused = await Assert.ThrowsAsync<DrException>(() => _lab.RunAsync(File35, Cancellation));
@@ -102,7 +102,7 @@ public sealed class RehearsalTests(EtcdSourceFixture source, SharedApiServer ser
         Assert.DoesNotContain(report.Findings, finding => finding.Code == Acceptance.SourceReachable);
     }
 
-    /// <summary>What a point says of the objects of that server; it holds none.</summary>
+    /// <summary>The facts of a point about that server's objects. The point contains no objects.</summary>
     private static BytesSource ObjectsOf(ApiServer server) =>
         new(ObjectsFacts.SourceName, ($"{ObjectsFacts.Archive}", [0]))
         {

@@ -11,13 +11,13 @@ using Google.Protobuf;
 
 namespace Dr.Sources.Etcd.Tests.Recovery;
 
-/// <summary>One dead member of a cluster that lives.</summary>
+/// <summary>One dead member of a running cluster.</summary>
 [Collection(RestoreCollection.Name)]
 public sealed class ReplacementTests(LivingLab shared) : IClassFixture<LivingLab>, IAsyncLifetime
 {
     private const int Dead = 3;
 
-    // why: the cluster may have served another test before, whose key says nothing of this one
+    // why: another test may have used this cluster before, and its key proves nothing for this test
     private readonly ByteString _meanwhile = ByteString.CopyFromUtf8($"/registry/meanwhile-{Guid.CreateVersion7():n}");
     private RestoreLab _lab = null!;
 
@@ -30,7 +30,7 @@ public sealed class ReplacementTests(LivingLab shared) : IClassFixture<LivingLab
     public ValueTask DisposeAsync() => ValueTask.CompletedTask;
 
     [Fact]
-    public async Task A_dead_member_comes_back_with_what_was_written_meanwhile_while_a_worker_is_dead_too()
+    public async Task A_dead_member_is_replaced_and_gets_the_latest_writes_while_a_worker_is_also_down()
     {
         var old = await IdAsync();
         await _lab.LoseAsync(Dead);
@@ -55,7 +55,7 @@ public sealed class ReplacementTests(LivingLab shared) : IClassFixture<LivingLab
     }
 
     [Fact, Slow]
-    public async Task A_replacement_that_was_stopped_before_each_of_its_steps_is_resumed_to_its_end()
+    public async Task A_replacement_stopped_before_each_of_its_steps_is_resumed_to_completion()
     {
         await _lab.LoseAsync(Dead);
         await WriteAsync();
@@ -71,9 +71,9 @@ public sealed class ReplacementTests(LivingLab shared) : IClassFixture<LivingLab
         await AssertWholeAsync(report);
     }
 
-    /// <summary>It had agreed to writes, and would join the others' votes without a memory of them.</summary>
+    /// <summary>The member had acknowledged writes, and would vote again without any record of them.</summary>
     [Fact, Slow]
-    public async Task A_machine_that_was_exchanged_once_its_member_had_joined_gets_another_member_and_not_the_same()
+    public async Task A_machine_wiped_after_its_member_joined_gets_a_new_member_instead_of_the_same_one()
     {
         await _lab.LoseAsync(Dead);
         await WriteAsync();
@@ -94,7 +94,7 @@ public sealed class ReplacementTests(LivingLab shared) : IClassFixture<LivingLab
     }
 
     [Fact, Slow]
-    public async Task A_member_that_answers_is_replaced_only_when_that_was_agreed_to_and_its_data_are_kept()
+    public async Task A_responding_member_is_replaced_only_if_that_is_accepted_and_its_data_is_kept()
     {
         var refused = await Assert.ThrowsAsync<DrException>(() => _lab.RunAsync(Living, Cancellation));
         await WriteAsync();
@@ -109,7 +109,7 @@ public sealed class ReplacementTests(LivingLab shared) : IClassFixture<LivingLab
     }
 
     [Fact, Slow]
-    public async Task Two_dead_members_are_replaced_in_one_go_and_one_of_them_alone_is_refused()
+    public async Task Two_dead_members_are_replaced_together_and_replacing_only_one_is_refused()
     {
         await _lab.LoseAsync(Dead);
         await _lab.LoseAsync(0);
@@ -127,7 +127,7 @@ public sealed class ReplacementTests(LivingLab shared) : IClassFixture<LivingLab
     }
 
     [Fact, Slow]
-    public async Task Without_a_quorum_nobody_is_replaced_and_the_way_out_is_named()
+    public async Task Without_a_quorum_no_member_is_replaced_and_the_hint_names_the_alternative()
     {
         await _lab.LoseAsync(0, 1, Dead);
 
@@ -137,7 +137,7 @@ public sealed class ReplacementTests(LivingLab shared) : IClassFixture<LivingLab
     }
 
     [Fact]
-    public async Task A_name_that_the_inventory_does_not_have_and_a_learner_that_is_in_the_way_are_told_at_once()
+    public async Task An_unknown_member_name_and_a_blocking_learner_are_reported_at_once()
     {
         var typo = new RestoreSource.FromMembers("etcd-33");
         using var living = new RunningMembers(_lab.Inventory, [], TimeProvider.System);
@@ -155,7 +155,7 @@ public sealed class ReplacementTests(LivingLab shared) : IClassFixture<LivingLab
         Assert.Contains("dr-restore run latest-proven", nobodyLeft.Hint, StringComparison.Ordinal);
     }
 
-    /// <summary>Another run of that plan, whose new member nobody can call.</summary>
+    /// <summary>Another run of that plan, whose new member is unreachable.</summary>
     private RestorePlan OutOfReach(RestorePlan plan)
     {
         var etcd = plan.Inventory.RequiredEtcd;
@@ -168,7 +168,7 @@ public sealed class ReplacementTests(LivingLab shared) : IClassFixture<LivingLab
         };
     }
 
-    /// <summary>An inventory that has names of its own for the members.</summary>
+    /// <summary>An inventory that uses different names for the members.</summary>
     private Inventory Renamed()
     {
         var etcd = _lab.Inventory.RequiredEtcd;

@@ -15,7 +15,10 @@ using EtcdMember = Dr.Sources.Etcd.Client.EtcdMember;
 
 namespace Dr.Sources.Etcd.Tests.Recovery;
 
-/// <summary>Local hosts, five unless told, on loopback addresses of their own, a folder for runs, and what a restore needs. Ends what was started.</summary>
+/// <summary>
+/// Local hosts (five by default), each on its own loopback address, a folder for runs, and what a restore needs. Stops everything that was
+/// started.
+/// </summary>
 internal sealed class RestoreLab : IAsyncDisposable
 {
     private readonly TestFolder _folder = TestFolder.Create("restore");
@@ -75,14 +78,16 @@ internal sealed class RestoreLab : IAsyncDisposable
     public Task<RestoreReport> ResumeAsync(RunId run, RestoreSource source, CancellationToken cancellationToken) =>
         Restore.ResumeAsync(run, source, cancellationToken);
 
-    /// <summary>The run whose plan was begun last.</summary>
+    /// <summary>The most recently started run.</summary>
     public RunId LastRun => RunFolders.Last(Setup.RunsFolder);
 
     public string HostFolder(int member) => Inventory.Hosts[member].Directory;
 
     public string DataDirectory(int member) => Inventory.RequiredEtcd.Members[member].DataDirectory;
 
-    /// <summary>Puts a script before one of the stock tools; <c>exec "$STOCK" "$@"</c> in it goes on to the tool. An empty one takes it away.</summary>
+    /// <summary>
+    /// Wraps a stock tool in a script, in which <c>exec "$STOCK" "$@"</c> runs the tool. An empty script removes the wrapper.
+    /// </summary>
     public void Script(string tool, string script)
     {
         _binaries = Directory.CreateDirectory(_folder.File("bin")).FullName;
@@ -115,15 +120,15 @@ internal sealed class RestoreLab : IAsyncDisposable
 
     public Task StopAsync(int member) => Services.StopAsync(Service(member), CancellationToken.None);
 
-    /// <summary>Ends members as a power cut does.</summary>
+    /// <summary>Kills members, as a power cut does.</summary>
     public Task KillAsync(params IEnumerable<int> members) =>
         Task.WhenAll(members.Select(member => Services.KillAsync(Service(member), CancellationToken.None)));
 
-    /// <summary>Ends members, and their disks with them.</summary>
+    /// <summary>Stops members and deletes their data.</summary>
     public async Task LoseAsync(params IReadOnlyList<int> members)
     {
-        // why: a leader that is asked to end hands over first, so that the others serve on at once; where too few are left to take over, it
-        // waits for seven seconds
+        // why: a leader that is stopped gracefully hands over first, so the others keep serving. If too few members are left to take over,
+        // it waits for seven seconds
         await (members.Count > _size / 2 ? KillAsync(members) : Task.WhenAll(members.Select(StopAsync)));
         foreach (var member in members)
         {
@@ -150,7 +155,7 @@ internal sealed class RestoreLab : IAsyncDisposable
         + $"etcd:\n  binaries: {_binaries}\n"
         + string.Concat(etcdLines.Split('\n', StringSplitOptions.RemoveEmptyEntries).Select(line => $"  {line}\n"));
 
-    /// <summary>What is called with every event, while the step is held up.</summary>
+    /// <summary>Called for each event, while the step is blocked.</summary>
     public Action<RunEvent> OnEvent { get; set; } = _ => { };
 
     private sealed class Recorder(RestoreLab lab) : IProgress<RunEvent>

@@ -17,7 +17,7 @@ namespace Dr.Sources.Etcd.Tests.Recovery;
 [Collection(RestoreCollection.Name)]
 public sealed class ResumeTests(EtcdSourceFixture source)
 {
-    /// <summary>In the order in which a run comes to them.</summary>
+    /// <summary>In the order in which a run reaches them.</summary>
     private static readonly (string Step, RunEventKind At)[] s_stops =
     [
         (EtcdSteps.Preflight, RunEventKind.Begun),
@@ -39,7 +39,7 @@ public sealed class ResumeTests(EtcdSourceFixture source)
     private RestoreSource File35 => new RestoreSource.FromFile(source.File35);
 
     [Fact, Slow]
-    public async Task Stopped_at_any_step_a_run_has_started_no_member_on_half_its_data_and_resumes_bring_it_to_its_end()
+    public async Task A_run_stopped_at_any_step_starts_no_member_on_partial_data_and_is_resumed_to_completion()
     {
         await using var lab = new RestoreLab(EtcdVersion.V35);
         foreach (var (step, at) in s_stops)
@@ -96,7 +96,7 @@ public sealed class ResumeTests(EtcdSourceFixture source)
     }
 
     [Fact]
-    public async Task What_came_back_before_a_resume_is_left_alone_and_no_member_is_started_beside_it()
+    public async Task An_etcd_that_returned_before_a_resume_is_left_running_and_no_member_is_started_beside_it()
     {
         await using var lab = new RestoreLab(EtcdVersion.V35);
         lab.Script("etcdutl", """case "$*" in *--name=etcd-4*) exit 1;; esac""");
@@ -125,7 +125,7 @@ public sealed class ResumeTests(EtcdSourceFixture source)
     }
 
     [Fact, Slow]
-    public async Task An_old_site_that_has_its_power_back_once_members_were_started_is_told_and_these_run_on()
+    public async Task An_old_site_that_returns_after_members_were_started_is_reported_and_the_members_keep_running()
     {
         await using var old = await EtcdCluster.StartAsync(new EtcdClusterOptions { Members = 1 }, Cancellation);
         await old.StopMemberAsync(0, Cancellation);
@@ -153,7 +153,7 @@ public sealed class ResumeTests(EtcdSourceFixture source)
     }
 
     [Fact, Slow]
-    public async Task Members_that_died_after_a_run_are_started_again_by_its_resume_and_stay_proven_though_they_were_used()
+    public async Task A_resume_restarts_members_that_died_after_the_run_and_they_stay_verified_despite_use()
     {
         await using var lab = new RestoreLab(EtcdVersion.V35);
         var first = await lab.RunAsync(File35, Cancellation);
@@ -165,7 +165,7 @@ public sealed class ResumeTests(EtcdSourceFixture source)
         EtcdRestoreTests.AssertWhole(again);
         Assert.Equal(first.Etcd!.Keys, again.Etcd!.Keys);
 
-        // another run may have made another cluster there, of which nothing is proven
+        // another run may have created a different cluster there, which is not verified
         var journal = Path.Combine(lab.Setup.RunsFolder, $"{first.Run}", "journal.jsonl");
         var text = await File.ReadAllTextAsync(journal, Cancellation);
         var ofAnother = text.Replace("\"clusterId\":\"", "\"clusterId\":\"not-", StringComparison.Ordinal);
@@ -175,7 +175,7 @@ public sealed class ResumeTests(EtcdSourceFixture source)
     }
 
     [Fact]
-    public async Task Where_somebody_removed_the_data_meanwhile_no_empty_cluster_is_made_and_its_revisions_are_remembered()
+    public async Task A_resume_after_the_data_was_deleted_starts_no_empty_cluster_and_remembers_the_revisions()
     {
         await using var lab = new RestoreLab(EtcdVersion.V35);
         await StopUnprovenAsync(lab);
@@ -194,7 +194,7 @@ public sealed class ResumeTests(EtcdSourceFixture source)
     }
 
     [Fact]
-    public async Task A_cluster_that_was_used_before_it_was_proven_is_not_called_damaged()
+    public async Task A_cluster_that_was_used_before_verification_is_not_reported_as_damaged()
     {
         await using var lab = new RestoreLab(EtcdVersion.V35);
         await StopUnprovenAsync(lab);
@@ -202,7 +202,7 @@ public sealed class ResumeTests(EtcdSourceFixture source)
 
         var again = await lab.ResumeAsync(lab.LastRun, File35, Cancellation);
 
-        // why not of the disk's speed: other tests keep it busy
+        // why findings about disk speed are ignored: other tests keep the disk busy
         var finding = Assert.Single(
             again.Findings,
             finding => finding is { Severity: > Severity.Notice, Code: not ("host.disk-slow" or "host.disk-narrow") }
@@ -226,7 +226,7 @@ public sealed class ResumeTests(EtcdSourceFixture source)
         Assert.Equal(ErrorCode.Usage, error.Code);
     }
 
-    /// <summary>A run that ends when its members serve, and before anybody has proven them.</summary>
+    /// <summary>A run that ends when its members serve, before they are verified.</summary>
     private async Task StopUnprovenAsync(RestoreLab lab)
     {
         using var stop = CancellationTokenSource.CreateLinkedTokenSource(Cancellation);

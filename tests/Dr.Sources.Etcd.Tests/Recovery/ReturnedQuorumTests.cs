@@ -8,13 +8,13 @@ using Dr.Testing.Servers;
 
 namespace Dr.Sources.Etcd.Tests.Recovery;
 
-/// <summary>What a run from survivors leaves alone, and what only looks like it.</summary>
+/// <summary>Which clusters a restore from survivors leaves alone, and which only appear to have a quorum.</summary>
 public sealed class ReturnedQuorumTests
 {
     private static CancellationToken Cancellation => TestContext.Current.CancellationToken;
 
     [Fact]
-    public async Task A_cluster_that_serves_is_left_alone_and_a_learner_that_names_its_dead_leader_is_none()
+    public async Task A_serving_cluster_is_left_alone_and_a_learner_that_names_a_dead_leader_is_not_a_quorum()
     {
         await using var cluster = await EtcdCluster.StartAsync(new EtcdClusterOptions { Members = 1 }, Cancellation);
         var learner = new Uri((await cluster.AddLearnerAsync(Cancellation)).Endpoint);

@@ -15,7 +15,7 @@ public sealed class SnapshotStateTests
     private static CancellationToken Cancellation => TestContext.Current.CancellationToken;
 
     [Fact]
-    public async Task An_alarm_in_the_snapshot_survives_and_is_told_with_what_to_do()
+    public async Task An_alarm_in_the_snapshot_survives_and_is_reported_with_a_hint()
     {
         await using var lab = new RestoreLab(EtcdVersion.V35);
         var file = await CaptureAsync(
@@ -90,7 +90,7 @@ public sealed class SnapshotStateTests
     }
 
     [Fact]
-    public async Task A_member_with_other_data_at_the_same_revision_is_found_by_its_hash()
+    public async Task A_member_with_different_data_at_the_same_revision_is_detected_by_its_hash()
     {
         await using var lab = new RestoreLab(EtcdVersion.V35);
         var one = new EtcdClusterOptions { Members = 1 };

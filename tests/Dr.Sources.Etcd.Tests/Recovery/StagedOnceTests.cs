@@ -23,7 +23,7 @@ public sealed class StagedOnceTests : IDisposable
     public void Dispose() => _folder.Dispose();
 
     [Fact]
-    public async Task Only_a_machine_that_has_no_copy_or_another_one_is_sent_the_snapshot()
+    public async Task The_snapshot_is_sent_only_to_machines_whose_copy_is_missing_or_different()
     {
         var (file, copy, host) = (_folder.File("snapshot.db"), _folder.File("there/run.db"), new Elsewhere());
         await File.WriteAllTextAsync(file, "all keys", Stop);
@@ -39,7 +39,7 @@ public sealed class StagedOnceTests : IDisposable
     }
 
     [Fact]
-    public async Task A_snapshot_that_was_opened_whole_is_not_taken_out_of_the_store_again()
+    public async Task A_fully_decrypted_snapshot_is_not_read_from_the_store_again()
     {
         using var lab = new PointLab();
         var point = await lab.PointAsync(new BytesSource("etcd", ("etcd/snapshot.db", "all keys"u8.ToArray())));
@@ -54,7 +54,7 @@ public sealed class StagedOnceTests : IDisposable
         await Assert.ThrowsAnyAsync<DrException>(() => StageAsync(source));
     }
 
-    /// <returns>Whether all bytes were seen to be the captured ones.</returns>
+    /// <returns>Whether all bytes were verified against the capture.</returns>
     private async Task<bool> StageAsync(RestoreSource source)
     {
         var host = new HostEntry("one", "127.0.0.1", HostEntry.Local, _folder.File("one"));
@@ -70,7 +70,7 @@ public sealed class StagedOnceTests : IDisposable
         return action.HasCheckedBytes;
     }
 
-    /// <summary>Another machine, which is this one.</summary>
+    /// <summary>The local machine, posing as a remote host.</summary>
     private sealed class Elsewhere : IHost
     {
         private readonly LocalHost _host = new("elsewhere", TimeProvider.System);

@@ -14,7 +14,7 @@ using Dr.Testing.Servers;
 
 namespace Dr.Sources.Etcd.Tests.Recovery;
 
-/// <summary>Runs that one machine begins and another one ends. The second machine is another folder of runs.</summary>
+/// <summary>Runs that one machine starts and another finishes. A second runs folder simulates the second machine.</summary>
 [Collection(RestoreCollection.Name)]
 public sealed class TakeoverTests(EtcdSourceFixture source) : IAsyncDisposable
 {
@@ -30,7 +30,7 @@ public sealed class TakeoverTests(EtcdSourceFixture source) : IAsyncDisposable
     public ValueTask DisposeAsync() => _lab.DisposeAsync();
 
     [Fact]
-    public async Task A_run_whose_machine_is_gone_is_ended_by_another_one_that_has_only_the_inventory()
+    public async Task A_run_whose_machine_is_gone_is_finished_by_another_that_has_only_the_inventory()
     {
         var run = await StoppedAsync();
         Age(run, RunCopies.Dead);
@@ -48,7 +48,7 @@ public sealed class TakeoverTests(EtcdSourceFixture source) : IAsyncDisposable
     }
 
     [Fact, Slow]
-    public async Task The_copy_with_the_longest_journal_counts_and_hosts_without_a_whole_one_do_not_matter()
+    public async Task The_copy_with_the_longest_journal_wins_and_hosts_without_a_complete_copy_are_ignored()
     {
         var run = await StoppedAsync();
         await ClaimAsync(FirstMachine, since: -1);
@@ -67,7 +67,7 @@ public sealed class TakeoverTests(EtcdSourceFixture source) : IAsyncDisposable
     }
 
     [Fact]
-    public async Task A_run_that_gave_a_sign_of_life_just_now_is_left_to_the_machine_that_works_on_it()
+    public async Task A_run_with_a_recent_heartbeat_is_not_taken_over()
     {
         var run = await StoppedAsync();
 
@@ -99,7 +99,7 @@ public sealed class TakeoverTests(EtcdSourceFixture source) : IAsyncDisposable
     }
 
     [Fact, Slow]
-    public async Task A_machine_whose_run_was_taken_over_does_not_take_it_back_unasked()
+    public async Task A_machine_whose_run_was_taken_over_does_not_take_it_back_automatically()
     {
         var run = await StoppedAsync();
         await ClaimAsync("another-machine", since: 1);
@@ -110,7 +110,7 @@ public sealed class TakeoverTests(EtcdSourceFixture source) : IAsyncDisposable
     }
 
     [Fact]
-    public async Task A_machine_that_was_exchanged_in_mid_run_is_named_and_nothing_is_started()
+    public async Task A_machine_that_was_replaced_mid_run_is_reported_and_nothing_is_started()
     {
         var run = await StoppedAsync();
         Directory.Delete(_lab.HostFolder(2), recursive: true);
@@ -122,7 +122,7 @@ public sealed class TakeoverTests(EtcdSourceFixture source) : IAsyncDisposable
     }
 
     [Fact, Slow]
-    public async Task A_container_goes_on_with_its_run_though_it_has_another_name_by_now()
+    public async Task A_container_resumes_its_run_after_its_host_name_has_changed()
     {
         var run = await StoppedAsync(EtcdSteps.Fence);
 
@@ -160,7 +160,7 @@ public sealed class TakeoverTests(EtcdSourceFixture source) : IAsyncDisposable
     }
 
     [Fact]
-    public async Task A_run_that_is_here_keeps_to_its_own_inventory_and_says_so()
+    public async Task A_local_run_keeps_its_own_inventory_and_reports_that()
     {
         var run = await StoppedAsync(EtcdSteps.Preflight);
         await _lab.Restore.TakeOverAsync(run, _lab.Inventory, Cancellation);
@@ -174,7 +174,7 @@ public sealed class TakeoverTests(EtcdSourceFixture source) : IAsyncDisposable
     }
 
     [Fact, Slow]
-    public async Task A_run_that_is_taken_over_keeps_to_its_plan_and_takes_only_ways_and_paths_from_the_inventory()
+    public async Task A_run_that_is_taken_over_keeps_its_plan_and_takes_only_access_and_paths_from_the_inventory()
     {
         var told = new Uri("http://rehearsed:8080");
         var database = new MySqlInventory { Host = "db-1", User = "root" };
@@ -185,7 +185,7 @@ public sealed class TakeoverTests(EtcdSourceFixture source) : IAsyncDisposable
             change: inventory => inventory with { MySql = begun, Objects = objects }
         );
         Age(run, RunCopies.Dead);
-        // why the worker: a run in place is not about all machines of its inventory
+        // why the worker: an in-place run does not involve every machine in its inventory
         var worker = new HostEntry("worker-1", "127.0.0.1", HostEntry.Local, _lab.File("worker-1"));
         var here = _lab.Inventory with
         {
@@ -214,7 +214,7 @@ public sealed class TakeoverTests(EtcdSourceFixture source) : IAsyncDisposable
     }
 
     [Fact]
-    public async Task Of_a_run_that_no_host_knows_nothing_is_made_up()
+    public async Task Takeover_of_a_run_that_no_host_knows_fails()
     {
         var refused = await Assert.ThrowsAsync<DrException>(() =>
             Elsewhere.TakeOverAsync(RunId.Parse("run-20261122T031000Z-7f3a9c"), _lab.Inventory, Cancellation)
@@ -246,7 +246,7 @@ public sealed class TakeoverTests(EtcdSourceFixture source) : IAsyncDisposable
         return _lab.LastRun;
     }
 
-    /// <summary>Makes the claims those of another machine, that many minutes from now.</summary>
+    /// <summary>Assigns the claims to another machine, dated that many minutes from now.</summary>
     private async Task ClaimAsync(string machine, int since)
     {
         foreach (var file in _lab.Inventory.Hosts.Select(HostSteps.ClaimFile))

@@ -28,7 +28,7 @@ public sealed class V2KeysTests(EtcdSourceFixture source)
     [Theory]
     [InlineData("3.4", Traits = [Tier.Name, Tier.Slow])]
     [InlineData("3.5")]
-    public async Task They_come_back_from_a_point_to_every_member_with_the_leases_of_subnets(string number)
+    public async Task V2_keys_and_subnet_leases_are_restored_from_a_point_to_every_member(string number)
     {
         var version = number == "3.4" ? EtcdVersion.V34 : EtcdVersion.V35;
         var options = new EtcdClusterOptions
@@ -63,7 +63,7 @@ public sealed class V2KeysTests(EtcdSourceFixture source)
             Assert.Equal(Network, (string?)config["value"]);
             // a flannel that waits for the configuration finds the subnets of all hosts
             Assert.True((long)lease["modifiedIndex"]! < (long)config["modifiedIndex"]!);
-            // flannel finds its subnet again by the address in the value, and never lets go of one that is reserved
+            // flannel finds its subnet by the address in the value, and never releases a reserved one
             Assert.Equal(Holder, (string?)lease["value"]);
             Assert.InRange((int)lease["ttl"]!, Day - 600, Day);
             Assert.Null((await GetAsync(member, Reserved))["ttl"]);
@@ -73,13 +73,13 @@ public sealed class V2KeysTests(EtcdSourceFixture source)
     }
 
     [Fact, Slow]
-    public async Task They_outlive_a_lost_quorum_and_a_replaced_member_serves_them_too()
+    public async Task V2_keys_survive_a_lost_quorum_and_a_replaced_member_serves_them_too()
     {
         await using var lab = new RestoreLab(EtcdVersion.V35, $"extraArguments: [\"{V2Rule.Flag}\"]");
         await lab.RunAsync(new RestoreSource.FromFile(source.File35), Cancellation);
         var members = lab.Inventory.RequiredEtcd.Members;
         await PutAsync($"{members[0].ClientUrl}", Config, ("value", Network));
-        // why: nobody but the cluster itself says from now on that it serves the store
+        // why: from here on, only the cluster itself shows that it serves the v2 store
         lab.Configure("");
         lab.Configure(setup => setup with { InPlace = true });
 
@@ -115,7 +115,7 @@ public sealed class V2KeysTests(EtcdSourceFixture source)
         ).EnsureSuccessStatusCode();
     }
 
-    /// <summary>What that member itself has, which the others may not have told it.</summary>
+    /// <summary>The value on that member itself, which may lag behind the others.</summary>
     private static async Task<JsonNode> GetAsync(EtcdMemberEntry member, string key)
     {
         using var http = new HttpClient();

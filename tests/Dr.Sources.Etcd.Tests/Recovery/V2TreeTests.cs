@@ -3,7 +3,7 @@ using Dr.Sources.Etcd.Recovery;
 
 namespace Dr.Sources.Etcd.Tests.Recovery;
 
-/// <summary>Keys of the v2 store that do not last for ever.</summary>
+/// <summary>Keys of the v2 store that expire.</summary>
 public sealed class V2TreeTests
 {
     private const string Subnet = "/coreos.com/network/subnets/10.42.5.0-24";
@@ -11,7 +11,7 @@ public sealed class V2TreeTests
     [Theory]
     [InlineData("")]
     [InlineData(""","ttl":-7""")]
-    public void What_has_run_out_is_left_out_and_the_subnet_of_a_host_stays_for_a_day(string left)
+    public void Expired_keys_are_left_out_and_the_subnet_of_a_host_is_kept_for_a_day(string left)
     {
         var ended = $"\"expiration\":\"2026-12-22T22:22:35.386225642Z\"{left}";
 
@@ -26,7 +26,7 @@ public sealed class V2TreeTests
     }
 
     [Fact]
-    public void A_key_is_not_missed_once_its_time_is_up()
+    public void An_expired_key_is_not_reported_as_missing()
     {
         var written = Tree("""{"key":"/lock","value":"","expiration":"2026-12-22T22:22:35Z","ttl":5}""");
 

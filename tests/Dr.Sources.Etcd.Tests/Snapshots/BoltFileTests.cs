@@ -10,7 +10,7 @@ public sealed class BoltFileTests : IDisposable
     public void Dispose() => _folder.Dispose();
 
     [Fact]
-    public async Task The_newer_of_the_two_meta_pages_counts()
+    public async Task The_newer_of_the_two_meta_pages_is_used()
     {
         await using var server = await EtcdServer.Start(EtcdBinary.V35, _folder["source"]);
         for (var round = 0; round < 6; round++)
@@ -68,7 +68,7 @@ public sealed class BoltFileTests : IDisposable
     }
 
     [Fact]
-    public async Task A_bucket_that_is_not_there_has_no_records()
+    public async Task A_missing_bucket_has_no_records()
     {
         await using var server = await EtcdServer.Start(EtcdBinary.V35, _folder["source"]);
         await server.Ctl("snapshot", "save", _folder["file"]);

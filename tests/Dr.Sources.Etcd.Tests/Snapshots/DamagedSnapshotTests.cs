@@ -17,7 +17,7 @@ public sealed class DamagedSnapshotTests : IClassFixture<SoundSnapshot>, IDispos
     public void Dispose() => _folder.Dispose();
 
     [Fact]
-    public void Any_damage_gives_an_answer_or_a_clear_error_and_never_a_crash()
+    public void Any_damage_gives_a_result_or_a_clear_error_and_never_a_crash()
     {
         var random = new Random(20261122);
         var refused = 0;
@@ -44,7 +44,7 @@ public sealed class DamagedSnapshotTests : IClassFixture<SoundSnapshot>, IDispos
     [InlineData(4096)]
     [InlineData(8192 + 32)]
     [InlineData(40_000)]
-    public void A_file_that_is_cut_short_is_refused(int length) => Assert.True(IsRefused(_sound[..length]));
+    public void A_truncated_file_is_refused(int length) => Assert.True(IsRefused(_sound[..length]));
 
     [Fact]
     public void A_cycle_in_the_tree_is_refused()
@@ -75,7 +75,7 @@ public sealed class DamagedSnapshotTests : IClassFixture<SoundSnapshot>, IDispos
     }
 
     [Fact]
-    public void The_trailer_tells_one_changed_bit_from_none()
+    public void The_trailer_detects_a_single_changed_bit()
     {
         Assert.True(SnapshotTrailer.Read(_folder["file"]).IsIntact);
         _sound[_sound.Length / 2] ^= 1;
@@ -88,7 +88,7 @@ public sealed class DamagedSnapshotTests : IClassFixture<SoundSnapshot>, IDispos
     }
 
     [Fact]
-    public void A_database_file_without_a_trailer_is_readable_and_not_called_intact()
+    public void A_database_file_without_a_trailer_is_readable_and_not_reported_as_intact()
     {
         File.WriteAllBytes(_folder["bare"], _sound[..^32]);
 

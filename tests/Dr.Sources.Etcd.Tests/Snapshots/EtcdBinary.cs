@@ -3,7 +3,7 @@ using Dr.Testing.Servers;
 
 namespace Dr.Sources.Etcd.Tests.Snapshots;
 
-/// <summary>The etcd programs of one version, as eng/etcd.sh leaves them.</summary>
+/// <summary>The etcd programs of one version, as installed by eng/etcd.sh.</summary>
 internal sealed record EtcdBinary(string Version)
 {
     public static readonly EtcdBinary V35 = new("3.5.16");
@@ -16,7 +16,7 @@ internal sealed record EtcdBinary(string Version)
     public string Path(string program) =>
         System.IO.Path.Combine((this == V34 ? EtcdVersion.V34 : EtcdVersion.V35).Folder, program);
 
-    /// <summary>Runs a program to its end and gives what it printed; fails the test if it failed.</summary>
+    /// <summary>Runs a program to completion and returns its output; fails the test if the program fails.</summary>
     public async Task<string> Run(string program, params string[] arguments)
     {
         var start = new ProcessStartInfo(Path(program), arguments)

@@ -151,7 +151,7 @@ internal sealed class EtcdServer : IAsyncDisposable
 
     public async Task<long> Revision() => (await Hash()).Revision;
 
-    /// <summary>What the server answers to HashKV at a revision; 0 asks for its newest.</summary>
+    /// <summary>The server's HashKV response at a revision; 0 means the newest.</summary>
     public async Task<KeyspaceHash> Hash(long revision = 0)
     {
         var answer = await Ctl("endpoint", "hashkv", $"--rev={revision}", "-w", "json");

@@ -16,7 +16,7 @@ public sealed class SnapshotHashTests : IDisposable
     [InlineData("3.5.16", true)]
     [InlineData("3.4.23", false, Traits = [Tier.Name, Tier.Slow])]
     [InlineData("3.4.23", true, Traits = [Tier.Name, Tier.Slow])]
-    public async Task The_hash_of_a_file_is_that_of_its_source_and_of_what_is_restored_from_it(
+    public async Task The_hash_of_a_file_equals_that_of_its_source_and_of_a_restore_from_it(
         string version,
         bool compacted
     )
@@ -107,7 +107,7 @@ public sealed class SnapshotHashTests : IDisposable
     [Theory]
     [InlineData("3.5.16")]
     [InlineData("3.4.23", Traits = [Tier.Name, Tier.Slow])]
-    public async Task The_file_answers_for_every_revision_that_its_source_still_answers_for(string version)
+    public async Task The_file_has_a_hash_for_every_revision_that_its_source_still_has(string version)
     {
         await using var server = await EtcdServer.Start(EtcdBinary.Of(version), _folder["source"]);
         await Workload.Write(server);
@@ -166,19 +166,19 @@ public sealed class SnapshotHashTests : IDisposable
     }
 
     [Fact]
-    public async Task Etcd_answers_for_a_just_compacted_revision_with_an_older_compact_revision()
+    public async Task Etcd_returns_an_older_compact_revision_for_a_just_compacted_revision()
     {
         await using var server = await EtcdServer.Start(EtcdBinary.V35, _folder["source"]);
         await Workload.Write(server);
         var compacted = await Workload.CompactAtTombstone(server);
 
-        // why: the reason for the remark at SnapshotHash; should etcd change, the remark must
+        // why: this is the reason for the remark on SnapshotHash; if etcd changes, update the remark
         Assert.Equal(Compaction.Never, (await server.Hash(compacted)).CompactRevision);
         Assert.Equal(compacted, (await server.Hash()).CompactRevision);
     }
 
     [Fact]
-    public async Task A_revision_that_the_file_cannot_answer_is_refused()
+    public async Task A_revision_that_the_file_does_not_cover_is_refused()
     {
         var source = await Capture(
             EtcdBinary.V35,
@@ -197,7 +197,7 @@ public sealed class SnapshotHashTests : IDisposable
         Refused(source.Revision, source.CompactRevision - 1);
     }
 
-    /// <summary>Starts a server, lets it be written to, snapshots it into "file" and gives its own hash.</summary>
+    /// <summary>Starts a server, writes to it, snapshots it into "file" and returns the server's own hash.</summary>
     private async Task<KeyspaceHash> Capture(EtcdBinary binary, Func<EtcdServer, Task> write)
     {
         await using var server = await EtcdServer.Start(binary, _folder["source"]);

@@ -95,7 +95,7 @@ public sealed class SnapshotInspectorTests : IDisposable
     [Theory]
     [InlineData("3.5.16")]
     [InlineData("3.4.23", Traits = [Tier.Name, Tier.Slow])]
-    public async Task Users_and_auth_are_told_because_they_survive_a_restore(string version)
+    public async Task Users_and_auth_are_reported_because_they_survive_a_restore(string version)
     {
         await using var server = await EtcdServer.Start(EtcdBinary.Of(version), _folder["source"]);
         await server.Ctl("user", "add", "root:secret");
@@ -113,7 +113,7 @@ public sealed class SnapshotInspectorTests : IDisposable
     [Theory]
     [InlineData("3.5.16")]
     [InlineData("3.4.23", Traits = [Tier.Name, Tier.Slow])]
-    public async Task An_alarm_is_told_because_it_survives_a_restore(string version)
+    public async Task An_alarm_is_reported_because_it_survives_a_restore(string version)
     {
         await using var server = await EtcdServer.Start(
             EtcdBinary.Of(version),
@@ -130,7 +130,7 @@ public sealed class SnapshotInspectorTests : IDisposable
     }
 
     [Fact]
-    public async Task The_mark_of_a_bumped_restore_is_no_key()
+    public async Task The_marker_of_a_bumped_restore_is_not_counted_as_a_key()
     {
         await using (var source = await EtcdServer.Start(EtcdBinary.V35, _folder["source"]))
         {
@@ -149,7 +149,7 @@ public sealed class SnapshotInspectorTests : IDisposable
     }
 
     [Fact, Slow]
-    public async Task The_revision_of_a_server_is_told_where_compaction_took_the_newest_records()
+    public async Task The_server_revision_is_reported_even_if_compaction_removed_the_newest_records()
     {
         await using var server = await EtcdServer.Start(EtcdBinary.V34, _folder["source"]);
         await server.Put("kept", "1");

@@ -1,6 +1,6 @@
 namespace Dr.Sources.Etcd.Tests.Snapshots;
 
-/// <summary>A folder for one test, gone afterwards.</summary>
+/// <summary>A temporary folder for one test.</summary>
 internal sealed class TestFolder : IDisposable
 {
     private readonly string _path = Directory.CreateTempSubdirectory("dr-snapshots-").FullName;
