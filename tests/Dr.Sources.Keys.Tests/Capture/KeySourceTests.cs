@@ -7,10 +7,10 @@ using Microsoft.Extensions.Time.Testing;
 
 namespace Dr.Sources.Keys.Tests.Capture;
 
-/// <summary>What a capture of key material makes of hosts and files that are not as they should be.</summary>
+/// <summary>How a capture of key material handles faulty hosts and files.</summary>
 public sealed class KeySourceTests : IDisposable
 {
-    // why: not every machine has the tools for access lists. This one lets user 1000 read
+    // why: not every machine has the ACL tools. This ACL lets user 1000 read
     private const string GiveAccess = """
         import os, struct, sys
         rights = [(1, 6, -1), (2, 4, 1000), (4, 0, -1), (16, 4, -1), (32, 0, -1)]
@@ -25,12 +25,12 @@ public sealed class KeySourceTests : IDisposable
     [Theory]
     [InlineData("ssh: connect to host far port 22: Connection refused", 1)]
     [InlineData("Host key verification failed.", 0)]
-    public async Task A_host_that_is_away_for_a_minute_costs_no_bundle_and_one_that_refuses_us_is_not_asked_again(
+    public async Task A_briefly_unreachable_host_is_retried_and_one_that_rejects_the_login_is_not(
         string says,
         int bundles
     )
     {
-        // in the place of ssh: two logins fail, and then the command, which is the last argument, runs here
+        // replaces ssh: two logins fail, and then the command (the last argument) runs locally
         var ssh = $"""
             #!/bin/sh
             if mkdir "$0.1" 2>/dev/null || mkdir "$0.2" 2>/dev/null; then echo '{says}' >&2; exit 255; fi
@@ -47,7 +47,7 @@ public sealed class KeySourceTests : IDisposable
     }
 
     [Fact]
-    public async Task Files_with_an_access_list_are_named_since_no_restore_brings_it_back()
+    public async Task Files_with_an_ACL_are_reported_because_a_restore_does_not_preserve_it()
     {
         var (shared, own) = (_folder.File("shared.key"), _folder.File("own.key"));
         await File.WriteAllTextAsync(shared, "a key", Stop);
@@ -76,7 +76,7 @@ public sealed class KeySourceTests : IDisposable
         return source.BeginAsync(Stop);
     }
 
-    /// <summary>A pause before the next try is over at once; whoever waits to give something up has other times.</summary>
+    /// <summary>Retry delays end at once. Timeouts have other durations and are not affected.</summary>
     private sealed class QuickPauses : FakeTimeProvider
     {
         public override ITimer CreateTimer(TimerCallback callback, object? state, TimeSpan dueTime, TimeSpan period)

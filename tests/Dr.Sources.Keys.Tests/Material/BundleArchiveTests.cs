@@ -7,7 +7,7 @@ namespace Dr.Sources.Keys.Tests.Material;
 public sealed class BundleArchiveTests
 {
     [Fact]
-    public void What_is_written_is_read_with_its_mode_owner_and_links()
+    public void Files_round_trip_with_their_mode_owner_and_links()
     {
         BundleFile[] files =
         [
@@ -34,7 +34,7 @@ public sealed class BundleArchiveTests
     }
 
     [Fact]
-    public void The_same_files_are_the_same_bytes_in_whichever_order_they_came()
+    public void The_same_files_give_the_same_bytes_in_any_order()
     {
         BundleFile[] files = [TestAuthority.Text("/b", "2"), TestAuthority.Text("/a", "1")];
 
@@ -42,7 +42,7 @@ public sealed class BundleArchiveTests
     }
 
     [Fact]
-    public void A_link_to_what_was_not_captured_is_found()
+    public void A_link_to_a_file_that_was_not_captured_is_detected()
     {
         BundleFile[] files =
         [
@@ -61,7 +61,7 @@ public sealed class BundleArchiveTests
     }
 
     [Fact]
-    public void No_path_of_a_tar_leads_out_of_where_it_is_put()
+    public void No_path_in_a_tar_escapes_the_target_directory()
     {
         var tar = BundleArchive.Write([TestAuthority.Text("/etc/pki/../../../../root/.ssh/authorized_keys", "x")]);
 
@@ -69,7 +69,7 @@ public sealed class BundleArchiveTests
     }
 
     [Fact]
-    public void What_is_no_tar_is_damage() =>
+    public void An_invalid_tar_is_reported_as_damage() =>
         Assert.Throws<IntegrityException>(() =>
             BundleArchive.Read(new MemoryStream(Enumerable.Repeat((byte)7, 4096).ToArray()))
         );

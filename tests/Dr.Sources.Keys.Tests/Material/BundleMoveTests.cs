@@ -16,7 +16,7 @@ public sealed class BundleMoveTests : IDisposable
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
-    public void A_certificate_for_an_old_address_is_issued_anew_for_the_same_key_by_the_same_authority(bool rsa)
+    public void A_certificate_for_an_old_address_is_reissued_for_the_same_key_by_the_same_authority(bool rsa)
     {
         using var authority = new TestAuthority(rsa);
         var (certificate, key) = authority.Server(s_soon, "10.0.0.11", "10.43.0.1");
@@ -57,7 +57,7 @@ public sealed class BundleMoveTests : IDisposable
     [Theory]
     [InlineData("")]
     [InlineData("    ")]
-    public void A_certificate_in_one_file_with_its_key_is_issued_anew_and_the_key_stays(string indent)
+    public void A_certificate_in_one_file_with_its_key_is_reissued_and_the_key_is_kept(string indent)
     {
         var (certificate, key) = _authority.Server(s_soon, "10.0.0.11");
         var lines = $"{TestAuthority.TextOf(certificate)}\n{TestAuthority.TextOf(key)}\n# büro".Split('\n');
@@ -89,7 +89,7 @@ public sealed class BundleMoveTests : IDisposable
     }
 
     [Fact]
-    public void A_new_certificate_is_valid_already_where_it_was_issued_by_a_clock_half_a_day_ahead()
+    public void A_new_certificate_is_backdated_to_tolerate_a_clock_half_a_day_ahead()
     {
         var (certificate, key) = _authority.Server(s_soon, "10.0.0.1");
 
@@ -100,11 +100,11 @@ public sealed class BundleMoveTests : IDisposable
     }
 
     [Fact]
-    public void One_certificate_for_all_members_stays_where_it_names_the_new_address_already()
+    public void A_certificate_shared_by_all_members_is_kept_if_it_already_names_the_new_address()
     {
         var (certificate, key) = _authority.Server(s_soon, "10.0.0.11", "10.0.0.12");
 
-        // why without the authority's key: nobody has to have it there
+        // why without the authority's key: it is not needed in this case
         var (files, findings) = Move(("10.0.0.11", "10.0.0.12")).Apply([_authority.File, certificate, key]);
 
         Assert.Equal(certificate, files[1]);
@@ -112,7 +112,7 @@ public sealed class BundleMoveTests : IDisposable
     }
 
     [Fact]
-    public void Of_two_authorities_with_one_name_the_one_that_signed_it_signs_again()
+    public void Of_two_authorities_with_the_same_name_the_original_signer_reissues_the_certificate()
     {
         using var other = new TestAuthority();
         var (certificate, key) = _authority.Server(s_soon, "10.0.0.11");
@@ -141,7 +141,7 @@ public sealed class BundleMoveTests : IDisposable
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
-    public void A_certificate_whose_authority_has_no_private_key_that_opens_stays_and_is_told(bool isLocked)
+    public void A_certificate_whose_authority_has_no_usable_private_key_is_kept_and_reported(bool isLocked)
     {
         var (certificate, key) = _authority.Server(s_soon, "10.0.0.11");
         var authority = isLocked ? WithLockedKey(_authority) : _authority.File;
@@ -160,7 +160,7 @@ public sealed class BundleMoveTests : IDisposable
     [InlineData("10.0.0.111 10.0.0.1 110.0.0.11 10.0.0.11.nip.io", "10.0.0.111 10.0.0.1 110.0.0.11 10.0.0.11.nip.io")]
     [InlineData("the end is 10.0.0.11.", "the end is 10.66.0.7.")]
     [InlineData("--cluster-cidr=10.0.0.0/16 10.0.0.11-10.0.0.19", "--cluster-cidr=10.0.0.0/16 10.0.0.11-10.0.0.19")]
-    public void Text_gets_the_new_address_where_the_old_one_stands_alone(string before, string after)
+    public void The_old_address_in_text_is_replaced_only_as_a_whole_word(string before, string after)
     {
         var (files, _) = Move(("10.0.0.11", "10.66.0.7")).Apply([TestAuthority.Text("/etc/x.conf", before)]);
 
@@ -168,7 +168,7 @@ public sealed class BundleMoveTests : IDisposable
     }
 
     [Fact]
-    public void What_is_no_text_and_what_names_no_old_address_stays_byte_for_byte()
+    public void Binary_files_and_files_without_an_old_address_are_unchanged()
     {
         var binary = TestAuthority.Text("/etc/x.bin", "") with { Content = new byte[] { 0xFF, 0x00, (byte)'1' } };
         var (certificate, key) = _authority.Server(s_soon, "10.0.0.12");
@@ -191,7 +191,7 @@ public sealed class BundleMoveTests : IDisposable
     }
 
     [Fact]
-    public void Text_in_another_encoding_than_ours_gets_the_new_address_too()
+    public void Text_in_another_encoding_gets_the_new_address_too()
     {
         var unit = TestAuthority.Text("/etc/x.service", "") with
         {

@@ -9,7 +9,7 @@ public sealed class KeyRulesTests : IDisposable
     private readonly TestAuthority _authority = new();
 
     [Fact]
-    public void Whole_key_material_has_no_findings()
+    public void Complete_key_material_has_no_findings()
     {
         var (certificate, key) = _authority.Server(Day(60));
 
@@ -19,7 +19,7 @@ public sealed class KeyRulesTests : IDisposable
     [Theory]
     [InlineData(-1, "keys.expired")]
     [InlineData(29, "keys.expiring")]
-    public void A_certificate_that_has_ended_or_soon_will_is_told(int days, string code)
+    public void An_expired_or_expiring_certificate_is_reported(int days, string code)
     {
         var (certificate, key) = _authority.Server(Day(days));
 
@@ -30,7 +30,7 @@ public sealed class KeyRulesTests : IDisposable
     }
 
     [Fact]
-    public void The_certificate_inside_of_a_kubeconfig_is_looked_at_too()
+    public void The_certificate_inside_a_kubeconfig_is_checked_too()
     {
         var (certificate, _) = _authority.Server(Day(3));
         var data = Convert.ToBase64String(certificate.Content.Span);
@@ -46,7 +46,7 @@ public sealed class KeyRulesTests : IDisposable
     }
 
     [Fact]
-    public void A_certificate_beside_the_key_of_another_renewal_is_told()
+    public void A_certificate_beside_the_key_of_another_renewal_is_reported()
     {
         var (certificate, _) = _authority.Server(Day(60));
         var (_, key) = _authority.Server(Day(60));
@@ -58,7 +58,7 @@ public sealed class KeyRulesTests : IDisposable
     }
 
     [Fact]
-    public void A_path_with_nothing_at_it_is_told()
+    public void A_missing_path_is_reported()
     {
         var facts = new KeyFacts { Bundles = [new BundleFacts("pki", "master-1", [], ["/etc/gone"])] };
 
@@ -71,13 +71,13 @@ public sealed class KeyRulesTests : IDisposable
     [Theory]
     [InlineData("apiVersion: apiserver.config.k8s.io/v1\nkind: EncryptionConfiguration\nresources: []\n")]
     [InlineData("""{"kind":"EncryptionConfiguration","apiVersion":"apiserver.config.k8s.io/v1","resources":[]}""")]
-    public void What_unlocks_Secrets_is_known_however_it_is_written(string text) =>
+    public void An_encryption_configuration_is_recognized_in_any_notation(string text) =>
         Assert.Equal(KeyKind.EncryptionConfiguration, KeyReading.Facts(TestAuthority.Text("/etc/any", text)).Kind);
 
     [Theory]
     [InlineData("the recovery identity", false)]
     [InlineData("encryptionConfiguration of the API servers", true)]
-    public void Of_what_is_kept_elsewhere_only_that_by_its_name_unlocks_Secrets(string what, bool unlocks)
+    public void Whether_an_escrow_entry_unlocks_Secrets_depends_on_its_name(string what, bool unlocks)
     {
         var escrow = new EscrowFacts(what, 180);
 
@@ -97,7 +97,7 @@ public sealed class KeyRulesTests : IDisposable
     }
 
     [Fact]
-    public void A_key_that_k3s_has_named_after_its_time_is_found_by_what_etcd_says_of_it()
+    public void A_k3s_key_with_a_timestamp_in_its_name_matches_the_prefix_recorded_in_etcd()
     {
         const string Rotated = """
             {"kind":"EncryptionConfiguration","keys":[{"name":"aescbckey-2026-11-02T23:44:48+01:00","secret":"c2VjcmV0"}]}
@@ -110,7 +110,7 @@ public sealed class KeyRulesTests : IDisposable
     }
 
     [Fact]
-    public void A_file_whose_keys_an_older_release_has_not_named_is_taken_for_the_right_one()
+    public void A_file_whose_key_names_an_older_release_did_not_record_is_assumed_to_match()
     {
         var file = new KeyFileFacts("/etc/kubernetes/encryption.yaml", KeyKind.EncryptionConfiguration, 1);
         var facts = new KeyFacts { Bundles = [new BundleFacts("pki", "master-1", [file], [])] };
@@ -119,7 +119,7 @@ public sealed class KeyRulesTests : IDisposable
     }
 
     [Fact]
-    public void Another_key_than_in_the_point_before_is_worth_a_notice()
+    public void A_key_that_differs_from_the_previous_point_gives_a_notice()
     {
         var (certificate, key) = _authority.Server(Day(60));
         var before = Facts(certificate, key);
@@ -141,7 +141,7 @@ public sealed class KeyRulesTests : IDisposable
     [InlineData(0, false)]
     [InlineData(1, false)]
     [InlineData(2, true)]
-    public void What_is_kept_elsewhere_has_to_be_proven_as_often_as_declared(int? provenAgo, bool told)
+    public void Escrowed_material_must_be_verified_at_the_declared_interval(int? provenAgo, bool told)
     {
         var today = DateOnly.FromDateTime(TestAuthority.Now.UtcDateTime);
         var escrow = new EscrowFacts("the recovery identity", 180, provenAgo is { } days ? today.AddDays(days) : null);
@@ -152,7 +152,7 @@ public sealed class KeyRulesTests : IDisposable
     }
 
     [Fact]
-    public void Facts_hold_public_halves_only()
+    public void Facts_contain_only_public_key_data()
     {
         var (certificate, key) = _authority.Server(Day(60));
 

@@ -9,7 +9,7 @@ public sealed class LostAddressesTests : IDisposable
     private readonly TestAuthority _authority = new();
 
     [Fact]
-    public void A_file_that_names_machines_which_are_gone_is_told_once_with_each_of_them()
+    public void A_file_that_names_lost_machines_is_reported_once_with_all_of_them()
     {
         const string Balancer = "server b 10.0.0.12:80\nserver c 10.0.0.13:80\nserver d 10.0.0.133:80\n# 10.0.0.12";
 
@@ -20,7 +20,7 @@ public sealed class LostAddressesTests : IDisposable
     }
 
     [Fact]
-    public void What_stands_in_front_of_a_certificate_is_no_address_that_anybody_calls()
+    public void An_address_in_the_text_before_a_certificate_is_not_reported()
     {
         var (certificate, _) = _authority.Server(TestAuthority.Now.AddDays(9), "10.0.0.12");
         var text = $"X509v3 Subject Alternative Name:\n  IP Address:10.0.0.12\n{TestAuthority.TextOf(certificate)}";

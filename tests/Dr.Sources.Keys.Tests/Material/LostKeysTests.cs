@@ -13,7 +13,7 @@ public sealed class LostKeysTests : IDisposable
     private readonly TestAuthority _authority = new();
 
     [Fact]
-    public async Task A_key_that_vanishes_from_a_captured_folder_is_told_for_days_also_after_a_night_without_its_host()
+    public async Task A_key_that_vanishes_from_a_captured_folder_is_reported_for_days_even_after_a_night_without_its_host()
     {
         var encryption = TestAuthority.Text("/etc/kubernetes/encryption.yaml", "kind: EncryptionConfiguration\n");
         var whole = await _lab.PointAsync(Captured(_authority.File, _authority.KeyFile, encryption));
@@ -39,7 +39,7 @@ public sealed class LostKeysTests : IDisposable
     }
 
     [Fact]
-    public async Task A_certificate_that_has_lost_its_key_is_told_though_a_key_with_another_number_is_there()
+    public async Task A_certificate_that_has_lost_its_key_is_reported_even_if_a_key_with_another_number_exists()
     {
         var (one, oneKey) = Pair("/etc/etcd/pki/node-1");
         var (two, twoKey) = Pair("/etc/etcd/pki/node-2");
@@ -52,7 +52,7 @@ public sealed class LostKeysTests : IDisposable
     }
 
     [Fact]
-    public async Task Keys_of_a_bundle_that_was_taken_out_are_told_and_those_of_a_host_that_is_away_are_not()
+    public async Task Keys_of_a_removed_bundle_are_reported_and_those_of_an_unreachable_host_are_not()
     {
         var (one, oneKey) = Pair("/etc/etcd/server");
         var pki = Bundle("pki", _authority.File, _authority.KeyFile);
@@ -70,7 +70,7 @@ public sealed class LostKeysTests : IDisposable
     }
 
     [Fact]
-    public async Task Nobody_misses_a_key_that_was_never_captured_or_was_renewed_moved_or_rotated()
+    public async Task A_key_that_was_never_captured_or_was_renewed_moved_or_rotated_is_not_reported_as_lost()
     {
         var (certificate, key) = Pair("/etc/kubernetes/pki/apiserver");
         var (renewed, newKey) = Pair("/etc/kubernetes/pki/apiserver");

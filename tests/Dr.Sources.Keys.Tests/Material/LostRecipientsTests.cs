@@ -18,7 +18,7 @@ public sealed class LostRecipientsTests : IDisposable
     [Theory]
     [InlineData(Data, "clusters[].recipients")]
     [InlineData(Keys, "clusters[].keys.recipients")]
-    public async Task Who_could_open_the_last_points_and_not_the_new_one_is_missed(string artifact, string setting)
+    public async Task A_recipient_of_recent_points_that_is_missing_from_the_new_one_is_reported(string artifact, string setting)
     {
         _lab.Recent = [await PointAsync(artifact, recipients => [.. recipients, "age1safe"])];
 
@@ -33,7 +33,7 @@ public sealed class LostRecipientsTests : IDisposable
     }
 
     [Fact]
-    public async Task Nobody_misses_a_recipient_in_whose_place_there_is_another()
+    public async Task A_recipient_that_was_replaced_by_another_is_not_reported()
     {
         _lab.Recent = [await PointAsync(Data, _ => ["age1former"])];
 
@@ -42,7 +42,7 @@ public sealed class LostRecipientsTests : IDisposable
 
     public void Dispose() => _lab.Dispose();
 
-    /// <summary>A point of yesterday that says of one artifact that others can open it.</summary>
+    /// <summary>A point from yesterday that lists different recipients for one artifact.</summary>
     private async Task<RecoveryPoint> PointAsync(
         string artifact,
         Func<IReadOnlyList<string>, IReadOnlyList<string>> change

@@ -6,7 +6,7 @@ using Dr.Infrastructure.KeyMaterial;
 
 namespace Dr.Sources.Keys.Tests.Material;
 
-/// <summary>An authority of a cluster that burned down, and what it issued, as files.</summary>
+/// <summary>The certificate authority of a destroyed cluster, and the certificates that it issued, as files.</summary>
 internal sealed class TestAuthority : IDisposable
 {
     public static readonly DateTimeOffset Now = new(2026, 11, 22, 2, 0, 0, TimeSpan.Zero);

@@ -14,7 +14,7 @@ public sealed class UnprotectedAuthoritiesTests : IDisposable
     public UnprotectedAuthoritiesTests() => (_certificate, _key) = _authority.Server(TestAuthority.Now.AddDays(60));
 
     [Fact]
-    public void An_authority_of_the_cluster_whose_key_nobody_keeps_is_told_once()
+    public void A_cluster_authority_whose_key_is_not_backed_up_is_reported_once()
     {
         var copy = _authority.File with { Path = "/etc/flannel/ca.crt" };
 
@@ -25,22 +25,22 @@ public sealed class UnprotectedAuthoritiesTests : IDisposable
     }
 
     [Fact]
-    public void One_whose_key_is_captured_is_not_told() =>
+    public void An_authority_whose_key_is_captured_is_not_reported() =>
         Assert.Empty(UnprotectedAuthorities.Judge(Facts(_authority.File, _authority.KeyFile, _certificate, _key)));
 
     [Theory]
     [InlineData("the recovery identity", true)]
     [InlineData("key of CN=old authority", false)]
-    public void One_that_is_kept_elsewhere_has_to_be_called_by_its_name(string what, bool told)
+    public void An_escrowed_authority_counts_as_protected_only_if_the_entry_names_it(string what, bool told)
     {
         var facts = Facts(_authority.File, _certificate, _key) with { Escrow = [new EscrowFacts(what, 180)] };
 
         Assert.Equal(told, UnprotectedAuthorities.Judge(facts).Any());
     }
 
-    // As a kubelet makes one for itself and forgets its key, or a company has one for all.
+    // For example a kubelet's own authority, whose key it discards, or a company-wide authority.
     [Fact]
-    public void One_that_only_stands_behind_a_certificate_is_not_the_clusters_own()
+    public void An_authority_that_appears_only_in_a_certificate_chain_is_not_reported()
     {
         var (older, _) = _authority.Server(TestAuthority.Now.AddDays(30));
         var chain = $"{TestAuthority.TextOf(older)}\n{TestAuthority.TextOf(_authority.File)}\n";
@@ -50,7 +50,7 @@ public sealed class UnprotectedAuthoritiesTests : IDisposable
     }
 
     [Fact]
-    public void One_that_has_issued_nothing_with_a_captured_key_is_not_either() =>
+    public void An_authority_that_issued_no_certificate_with_a_captured_key_is_not_reported() =>
         Assert.Empty(UnprotectedAuthorities.Judge(Facts(_authority.File, _certificate)));
 
     public void Dispose() => _authority.Dispose();
