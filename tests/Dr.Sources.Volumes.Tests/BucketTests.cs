@@ -107,7 +107,7 @@ public sealed class BucketTests(SharedApiServer servers, SharedMinio minio)
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
-    public async Task A_hidden_newest_point_is_not_passed_over_by_latest_or_by_a_refill(bool deletes)
+    public async Task A_hidden_newest_point_is_not_skipped_by_latest_or_by_a_refill(bool deletes)
     {
         var (lab, bucket) = await StartAsync(null, isCopy: true);
         using var disposal = lab;
@@ -163,7 +163,7 @@ public sealed class BucketTests(SharedApiServer servers, SharedMinio minio)
             _clock.Offset = TimeSpan.FromDays(night) + TimeSpan.FromMinutes(night);
             await owner.ExpireLocksAsync(_clock.GetUtcNow());
 
-            // The content of the first night is given up, and comes back while its pack still waits for the end of its lock.
+            // The first night's content is released, and is needed again while its pack is still waiting for its lock to expire.
             if (night >= 5)
             {
                 await lab.ShellAsync("rm -r data; cp -a first data");

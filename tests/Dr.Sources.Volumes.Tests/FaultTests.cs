@@ -7,7 +7,7 @@ namespace Dr.Sources.Volumes.Tests;
 public sealed class FaultTests(SharedApiServer servers)
 {
     [Fact]
-    public async Task A_dead_node_costs_no_other_volume_and_its_last_snapshot_outlives_its_point_and_moves_to_another_node()
+    public async Task A_dead_node_affects_no_other_volume_and_its_last_snapshot_outlives_its_point_and_restores_elsewhere()
     {
         using var lab = await VolumeLab.StartAsync(servers);
         await lab.AddAsync("alive");
@@ -30,7 +30,7 @@ public sealed class FaultTests(SharedApiServer servers)
         Assert.Equal([$"volumes.not-captured {lab.Space}/lost"], VolumeLab.Codes(partial));
         Assert.Equal("volumes", $"{Assert.Single(partial["gaps"]!.AsArray())}");
         Assert.Equal(first, $"{Assert.Single(pruned["removed"]!.AsArray())}");
-        // Of three snapshots with 1 MiB each, the first of the living volume is gone.
+        // Of three snapshots with 1 MiB each, the first one of the reachable volume is gone.
         Assert.Equal(2, Directory.GetFiles($"{lab.Stored}/snapshots").Length);
         Assert.Equal(2, Packs(lab).Sum(pack => pack.Length) >> 20);
         Assert.Equal([$"volumes.partial {lab.Space}/lost"], VolumeLab.Codes(restored));
@@ -172,7 +172,7 @@ public sealed class FaultTests(SharedApiServer servers)
     }
 
     [Fact]
-    public async Task Check_says_where_to_get_restic_if_it_is_too_old()
+    public async Task Check_reports_where_to_get_restic_if_it_is_too_old()
     {
         using var folder = TestFolder.Create("restic");
         await File.WriteAllTextAsync(

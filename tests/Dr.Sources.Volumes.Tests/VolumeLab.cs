@@ -80,7 +80,7 @@ internal sealed class VolumeLab : IDisposable
     /// <summary>The folder of the restic repository.</summary>
     public string Stored => PathOf("store/dr/production/volumes");
 
-    /// <summary>With the nodes SPACE-a, SPACE-b and SPACE-c.</summary>
+    /// <summary>Starts a lab with the nodes SPACE-a, SPACE-b and SPACE-c.</summary>
     public static async Task<VolumeLab> StartAsync(SharedApiServer servers, string? resticFolder = null)
     {
         var lab = new VolumeLab(await servers.GetAsync(), resticFolder ?? Path.GetDirectoryName(StockTools.Restic)!);
@@ -176,7 +176,7 @@ internal sealed class VolumeLab : IDisposable
             .Succeeded()
             .Output.Trim();
 
-    /// <summary>Of a directory with all its files, owners, modes, times, links and extended attributes.</summary>
+    /// <summary>The digest of a directory with all its files, owners, modes, times, links and extended attributes.</summary>
     public Task<string> DigestAsync(string folder) =>
         ShellAsync(
             $"tar -C '{folder}' --sort=name --numeric-owner --xattrs --pax-option=exthdr.name=x,delete=atime,delete=ctime -c . | sha256sum"
