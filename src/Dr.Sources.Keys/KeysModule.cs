@@ -1,10 +1,10 @@
-using Dr.Infrastructure.Browsing;
-using Dr.Infrastructure.Modules;
-using Dr.Infrastructure.Restores;
-using Dr.Infrastructure.Topology;
 using Dr.Infrastructure.Wording;
 using Dr.Infrastructure.Yaml;
 using Dr.Manifests;
+using Dr.Modules.Browsing;
+using Dr.Modules.Restores;
+using Dr.Modules.Sources;
+using Dr.Modules.Topology;
 using Dr.Recovery;
 using Dr.Sources.Keys.Capture;
 using Dr.Sources.Keys.Planning;

@@ -1,9 +1,9 @@
-using Dr.Infrastructure.Modules;
-using Dr.Infrastructure.Restores;
-using Dr.Infrastructure.Topology;
 using Dr.Infrastructure.Wording;
 using Dr.Infrastructure.Yaml;
 using Dr.Manifests;
+using Dr.Modules.Restores;
+using Dr.Modules.Sources;
+using Dr.Modules.Topology;
 using Dr.Recovery;
 using Dr.Sources.Machines.LoadBalancing;
 using Dr.Sources.Machines.Planning;

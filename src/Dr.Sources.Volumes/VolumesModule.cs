@@ -1,13 +1,13 @@
 using Dr.Catalogs;
 using Dr.Errors;
 using Dr.Findings;
-using Dr.Infrastructure.Browsing;
-using Dr.Infrastructure.Modules;
-using Dr.Infrastructure.Restores;
-using Dr.Infrastructure.Topology;
 using Dr.Infrastructure.Wording;
 using Dr.Infrastructure.Yaml;
 using Dr.Manifests;
+using Dr.Modules.Browsing;
+using Dr.Modules.Restores;
+using Dr.Modules.Sources;
+using Dr.Modules.Topology;
 using Dr.Recovery;
 using Dr.Retention;
 using Dr.Sources.Volumes.Browsing;

@@ -9,6 +9,7 @@ internal static class House
 {
     public static readonly Assembly Core = Assembly.Load("Dr.Core");
     public static readonly Assembly Infrastructure = Assembly.Load("Dr.Infrastructure");
+    public static readonly Assembly Modules = Assembly.Load("Dr.Modules");
     public static readonly Assembly Application = Assembly.Load("Dr.Application");
     public static readonly Assembly Service = Assembly.Load("dr-service");
     public static readonly Assembly Restore = Assembly.Load("dr-restore");
@@ -25,6 +26,7 @@ internal static class House
     [
         [Core],
         [Infrastructure],
+        [Modules],
         Sources,
         [Application],
         [Service, Restore],

@@ -1,9 +1,9 @@
 using Dr.Capture;
-using Dr.Infrastructure.Checks;
-using Dr.Infrastructure.Modules;
-using Dr.Infrastructure.Restores;
 using Dr.Infrastructure.Yaml;
 using Dr.Manifests;
+using Dr.Modules.Checks;
+using Dr.Modules.Restores;
+using Dr.Modules.Sources;
 using Dr.Recovery;
 using Dr.Recovery.Running;
 using Dr.Testing.Points;

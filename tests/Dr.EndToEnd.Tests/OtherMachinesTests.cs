@@ -1,5 +1,5 @@
 using Dr.EndToEnd.Tests.Kit;
-using Dr.Infrastructure.Measurements;
+using Dr.Modules.Measurements;
 using Dr.Testing;
 using Dr.Testing.Servers;
 

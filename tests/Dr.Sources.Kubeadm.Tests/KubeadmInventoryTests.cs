@@ -1,7 +1,7 @@
 using Dr.Application.Configuration;
 using Dr.Application.Recovery;
 using Dr.Errors;
-using Dr.Infrastructure.Topology;
+using Dr.Modules.Topology;
 using Dr.Sources.Etcd.Planning;
 
 namespace Dr.Sources.Kubeadm.Tests;

@@ -1,9 +1,9 @@
 using Dr.Errors;
-using Dr.Infrastructure.Browsing;
 using Dr.Infrastructure.FileSystem;
-using Dr.Infrastructure.Modules;
-using Dr.Infrastructure.Restores;
 using Dr.Infrastructure.Wording;
+using Dr.Modules.Browsing;
+using Dr.Modules.Restores;
+using Dr.Modules.Sources;
 
 namespace Dr.Application.Browsing;
 

@@ -1,8 +1,8 @@
 using DiffPlex.Renderer;
 using Dr.Application.Configuration;
 using Dr.Errors;
-using Dr.Infrastructure.Browsing;
-using Dr.Infrastructure.Topology;
+using Dr.Modules.Browsing;
+using Dr.Modules.Topology;
 using Dr.Sources.Kubernetes.Browsing;
 using Dr.Sources.Kubernetes.Capture;
 

@@ -1,6 +1,6 @@
-using Dr.Infrastructure.Modules;
-using Dr.Infrastructure.Sandboxes;
 using Dr.Infrastructure.Yaml;
+using Dr.Modules.Sandboxes;
+using Dr.Modules.Sources;
 using Dr.Pipelines.Age;
 using Dr.Protection;
 using Dr.Retention;

@@ -1,6 +1,6 @@
 using Dr.Catalogs;
 using Dr.Infrastructure.CommandLine;
-using Dr.Infrastructure.Modules;
+using Dr.Modules.Sources;
 using Dr.Opening;
 using Dr.Retention;
 using Dr.Stores;

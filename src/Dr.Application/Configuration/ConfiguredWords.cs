@@ -67,7 +67,13 @@ public static class ConfiguredWords
         try
         {
             var file = ConfigurationFile.Find(Named(parsed), surroundings);
-            return [.. words(DrConfiguration.Read(file, surroundings.Variable, surroundings.Modules), surroundings)];
+            return
+            [
+                .. words(
+                    DrConfiguration.Read(file, surroundings.Variable, SourceModules.Of(surroundings)),
+                    surroundings
+                ),
+            ];
         }
         catch (DrException)
         {

@@ -1,10 +1,10 @@
 using Dr.Errors;
 using Dr.Infrastructure.CommandLine;
 using Dr.Infrastructure.Files;
-using Dr.Infrastructure.Modules;
 using Dr.Infrastructure.Wording;
 using Dr.Infrastructure.Yaml;
 using Dr.Manifests;
+using Dr.Modules.Sources;
 using Dr.Runs;
 using Dr.Schedules;
 using Dr.Sources.Kubernetes.Capture;

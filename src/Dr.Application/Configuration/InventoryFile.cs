@@ -1,7 +1,7 @@
 using Dr.Errors;
-using Dr.Infrastructure.Modules;
-using Dr.Infrastructure.Topology;
 using Dr.Infrastructure.Yaml;
+using Dr.Modules.Sources;
+using Dr.Modules.Topology;
 using Dr.Recovery;
 using Dr.Sources.Etcd.Planning;
 

@@ -23,7 +23,7 @@ public static class InvocationConfiguration
         var configuration = DrConfiguration.Read(
             file,
             invocation.Surroundings.Variable,
-            invocation.Surroundings.Modules
+            SourceModules.Of(invocation.Surroundings)
         );
         if (invocation.Options.OfType<StoreOption>().FirstOrDefault() is not { } store)
         {

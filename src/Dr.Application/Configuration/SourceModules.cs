@@ -1,7 +1,7 @@
 using Dr.Catalogs;
 using Dr.Infrastructure.CommandLine;
-using Dr.Infrastructure.Modules;
-using Dr.Infrastructure.Topology;
+using Dr.Modules.Sources;
+using Dr.Modules.Topology;
 using Dr.Sources.Etcd;
 using Dr.Sources.Keys;
 using Dr.Sources.Kubeadm;
@@ -27,7 +27,8 @@ public static class SourceModules
         new VolumesModule(),
     ];
 
-    public static IReadOnlyList<ISourceModule> Of(Surroundings surroundings) => surroundings.Modules ?? BuiltIn;
+    public static IReadOnlyList<ISourceModule> Of(Surroundings surroundings) =>
+        (surroundings as ModuleEnvironment)?.Modules ?? BuiltIn;
 
     public static IReadOnlyList<ISharedObjects> SharedObjects(Surroundings surroundings) =>
         [.. Of(surroundings).Select(module => module.SharedObjects).OfType<ISharedObjects>()];

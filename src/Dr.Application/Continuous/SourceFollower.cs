@@ -1,7 +1,7 @@
 using Dr.Application.Configuration;
 using Dr.Catalogs;
-using Dr.Infrastructure.Modules;
 using Dr.Leases;
+using Dr.Modules.Sources;
 using Dr.Proofs;
 using Dr.Segments;
 using Dr.Stores;

@@ -1,5 +1,5 @@
-using Dr.Infrastructure.Topology;
 using Dr.Manifests;
+using Dr.Modules.Topology;
 using Dr.Proofs;
 using Dr.Sources.Kubernetes.Model;
 using Dr.Sources.MySql.Format;

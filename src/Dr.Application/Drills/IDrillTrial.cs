@@ -1,6 +1,6 @@
 using Dr.Drills;
 using Dr.Errors;
-using Dr.Infrastructure.Restores;
+using Dr.Modules.Restores;
 using Dr.Proofs;
 using Dr.Runs;
 

@@ -2,7 +2,7 @@ using Dr.Application.Configuration;
 using Dr.Application.Proving;
 using Dr.Drills;
 using Dr.Infrastructure.CommandLine;
-using Dr.Infrastructure.Restores;
+using Dr.Modules.Restores;
 using Dr.Proofs;
 using Dr.Runs;
 

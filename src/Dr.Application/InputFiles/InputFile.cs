@@ -1,7 +1,7 @@
 using System.Text;
 using Dr.Errors;
 using Dr.Infrastructure.Hosts;
-using Dr.Infrastructure.Restores;
+using Dr.Modules.Restores;
 using Dr.Recovery;
 
 namespace Dr.Application.InputFiles;

@@ -3,7 +3,7 @@ using System.Text;
 using System.Text.RegularExpressions;
 using Dr.Errors;
 using Dr.Infrastructure.Files;
-using Dr.Infrastructure.Restores;
+using Dr.Modules.Restores;
 using Dr.Sources.Kubernetes.Archive;
 using Dr.Sources.Kubernetes.Trees;
 

@@ -1,9 +1,9 @@
 using Dr.Errors;
 using Dr.Findings;
-using Dr.Infrastructure.Restores;
-using Dr.Infrastructure.Sandboxes;
-using Dr.Infrastructure.Topology;
 using Dr.Infrastructure.Wording;
+using Dr.Modules.Restores;
+using Dr.Modules.Sandboxes;
+using Dr.Modules.Topology;
 using Dr.Proofs;
 using Dr.Runs;
 using Dr.Sources.Kubernetes.Planning;

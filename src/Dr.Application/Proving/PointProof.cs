@@ -1,8 +1,8 @@
 using Dr.Application.Configuration;
 using Dr.Errors;
 using Dr.Infrastructure.CommandLine;
-using Dr.Infrastructure.Restores;
-using Dr.Infrastructure.Sandboxes;
+using Dr.Modules.Restores;
+using Dr.Modules.Sandboxes;
 using Dr.Runs;
 
 namespace Dr.Application.Proving;

@@ -1,8 +1,8 @@
 using Dr.Errors;
 using Dr.Infrastructure.Hosts;
 using Dr.Infrastructure.KubernetesApi;
-using Dr.Infrastructure.Sandboxes;
-using Dr.Infrastructure.Topology;
+using Dr.Modules.Sandboxes;
+using Dr.Modules.Topology;
 using Dr.Recovery;
 using Dr.Sources.Etcd.Planning;
 

@@ -1,7 +1,7 @@
 using Dr.Errors;
-using Dr.Infrastructure.Topology;
 using Dr.Infrastructure.Wording;
 using Dr.Manifests;
+using Dr.Modules.Topology;
 
 namespace Dr.Application.Proving;
 

@@ -1,8 +1,8 @@
 using Dr.Errors;
 using Dr.Infrastructure.CommandLine;
-using Dr.Infrastructure.Restores;
-using Dr.Infrastructure.Sandboxes;
-using Dr.Infrastructure.Topology;
+using Dr.Modules.Restores;
+using Dr.Modules.Sandboxes;
+using Dr.Modules.Topology;
 using Dr.Recovery;
 using Dr.Runs;
 using Dr.Sources.Etcd.Planning;

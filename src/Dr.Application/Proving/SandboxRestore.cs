@@ -1,9 +1,10 @@
+using Dr.Application.Configuration;
 using Dr.Application.Recovery;
 using Dr.Findings;
 using Dr.Infrastructure.CommandLine;
-using Dr.Infrastructure.Measurements;
-using Dr.Infrastructure.Restores;
-using Dr.Infrastructure.Sandboxes;
+using Dr.Modules.Measurements;
+using Dr.Modules.Restores;
+using Dr.Modules.Sandboxes;
 using Dr.Recovery;
 using Dr.Runs;
 using Dr.Sources.Etcd.Recovery;
@@ -34,7 +35,7 @@ internal sealed class SandboxRestore(Sandbox sandbox, Surroundings surroundings,
             ReadyWithin = s_ready,
             Accepted = Acceptance.Codes,
         };
-        var restore = new ClusterRestore(setup, surroundings.Modules);
+        var restore = new ClusterRestore(setup, SourceModules.Of(surroundings));
         var plan = await restore.PlanAsync(inventory, source, [], cancellationToken);
         var report = await restore.RunAsync(plan, source, cancellationToken);
         var judged = OfThePoint(report.Judged);

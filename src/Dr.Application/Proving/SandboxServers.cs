@@ -1,9 +1,9 @@
 using Dr.Application.Configuration;
 using Dr.Errors;
 using Dr.Infrastructure.CommandLine;
-using Dr.Infrastructure.Modules;
-using Dr.Infrastructure.Sandboxes;
 using Dr.Manifests;
+using Dr.Modules.Sandboxes;
+using Dr.Modules.Sources;
 using Dr.Recovery;
 
 namespace Dr.Application.Proving;

@@ -2,10 +2,10 @@ using Dr.Application.Configuration;
 using Dr.Errors;
 using Dr.Infrastructure.CommandLine;
 using Dr.Infrastructure.Hosts;
-using Dr.Infrastructure.Restores;
-using Dr.Infrastructure.Sandboxes;
-using Dr.Infrastructure.Topology;
 using Dr.Infrastructure.Wording;
+using Dr.Modules.Restores;
+using Dr.Modules.Sandboxes;
+using Dr.Modules.Topology;
 using Dr.Proofs;
 using Dr.Recovery;
 using Dr.Runs;
@@ -179,7 +179,7 @@ public sealed class SandboxTrial(
             report,
             asked?.Covered,
             [.. recorded, .. kubeadm, .. asked?.Findings ?? []],
-            surroundings.Modules,
+            SourceModules.Of(surroundings),
             asked?.State ?? SourceProofState.NotTried
         );
     }

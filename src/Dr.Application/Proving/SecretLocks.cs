@@ -1,7 +1,7 @@
 using System.Text;
 using Dr.Findings;
 using Dr.Infrastructure.KeyMaterial;
-using Dr.Infrastructure.Topology;
+using Dr.Modules.Topology;
 using Dr.Sources.Etcd.Snapshots;
 
 namespace Dr.Application.Proving;

@@ -2,7 +2,7 @@ using System.Text.Json.Nodes;
 using Dr.Application.Verification;
 using Dr.Findings;
 using Dr.Infrastructure.KubernetesApi;
-using Dr.Infrastructure.Topology;
+using Dr.Modules.Topology;
 using Dr.Proofs;
 using Dr.Sources.Kubernetes.Leaks;
 using Dr.Sources.Kubernetes.Model;

@@ -2,9 +2,9 @@ using Dr.Application.Configuration;
 using Dr.Application.Recovery;
 using Dr.Errors;
 using Dr.Findings;
-using Dr.Infrastructure.Modules;
-using Dr.Infrastructure.Topology;
 using Dr.Manifests;
+using Dr.Modules.Sources;
+using Dr.Modules.Topology;
 using Dr.Proofs;
 using Dr.Recovery;
 

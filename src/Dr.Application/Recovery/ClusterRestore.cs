@@ -1,10 +1,10 @@
 using Dr.Application.Configuration;
 using Dr.Errors;
 using Dr.Infrastructure.Hosts;
-using Dr.Infrastructure.Measurements;
-using Dr.Infrastructure.Modules;
-using Dr.Infrastructure.Restores;
-using Dr.Infrastructure.Topology;
+using Dr.Modules.Measurements;
+using Dr.Modules.Restores;
+using Dr.Modules.Sources;
+using Dr.Modules.Topology;
 using Dr.Recovery;
 using Dr.Recovery.Running;
 using Dr.Sources.Etcd.Planning;

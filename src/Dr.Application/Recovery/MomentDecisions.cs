@@ -1,5 +1,5 @@
-using Dr.Infrastructure.Modules;
-using Dr.Infrastructure.Restores;
+using Dr.Modules.Restores;
+using Dr.Modules.Sources;
 using Dr.Recovery;
 using Dr.Segments;
 

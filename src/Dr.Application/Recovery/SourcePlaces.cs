@@ -1,7 +1,7 @@
 using System.Net;
 using Dr.Infrastructure.KeyMaterial;
-using Dr.Infrastructure.Topology;
 using Dr.Manifests;
+using Dr.Modules.Topology;
 using Dr.Recovery;
 using Dr.Sources.Kubernetes.Model;
 using Dr.Sources.MySql.Format;

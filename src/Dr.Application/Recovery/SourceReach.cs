@@ -1,7 +1,7 @@
 using Dr.Errors;
 using Dr.Findings;
 using Dr.Infrastructure.Hosts;
-using Dr.Infrastructure.Measurements;
+using Dr.Modules.Measurements;
 
 namespace Dr.Application.Recovery;
 

@@ -1,5 +1,5 @@
 using Dr.Application.Configuration;
-using Dr.Infrastructure.Topology;
+using Dr.Modules.Topology;
 using Dr.Proofs;
 
 namespace Dr.Application.Recovery;

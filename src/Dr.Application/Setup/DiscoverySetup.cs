@@ -5,7 +5,7 @@ using Dr.Infrastructure.CommandLine;
 using Dr.Infrastructure.Files;
 using Dr.Infrastructure.Hosts;
 using Dr.Infrastructure.KubernetesApi;
-using Dr.Infrastructure.Sandboxes;
+using Dr.Modules.Sandboxes;
 using Dr.Pipelines.Age;
 using Dr.Recovery;
 using Dr.Sources.Volumes.Restic;

@@ -1,5 +1,5 @@
-using Dr.Infrastructure.Topology;
 using Dr.Manifests;
+using Dr.Modules.Topology;
 using Dr.Recovery;
 using Dr.Sources.Etcd.Services;
 using Dr.Sources.Kubeadm.Model;

@@ -1,6 +1,6 @@
-using Dr.Infrastructure.Topology;
 using Dr.Infrastructure.Wording;
 using Dr.Manifests;
+using Dr.Modules.Topology;
 using Dr.Recovery;
 using Dr.Sources.Kubeadm.Model;
 using Dr.Sources.Volumes.Format;

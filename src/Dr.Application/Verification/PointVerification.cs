@@ -1,5 +1,5 @@
-using Dr.Infrastructure.Restores;
 using Dr.Manifests;
+using Dr.Modules.Restores;
 using Dr.Opening;
 using Dr.Verification;
 

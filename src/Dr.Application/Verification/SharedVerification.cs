@@ -1,8 +1,8 @@
 using Dr.Catalogs;
 using Dr.Errors;
 using Dr.Findings;
-using Dr.Infrastructure.Modules;
-using Dr.Infrastructure.Restores;
+using Dr.Modules.Restores;
+using Dr.Modules.Sources;
 using Dr.Opening;
 using Dr.Pipelines;
 using Dr.Stores;

@@ -1,10 +1,9 @@
-using Dr.Infrastructure.Modules;
 using Dr.Randomness;
 
 namespace Dr.Infrastructure.CommandLine;
 
 /// <summary>A program's streams, environment, clock and random source. Tests supply their own.</summary>
-public sealed record Surroundings
+public record Surroundings
 {
     /// <summary>Results only.</summary>
     public required TextWriter Out { get; init; }
@@ -38,9 +37,6 @@ public sealed record Surroundings
 
     /// <summary>Receives one line before each retry of a request to the store.</summary>
     public Action<string>? OnStoreRetry { get; init; }
-
-    /// <summary>The sources that the program knows; null: the built-in ones.</summary>
-    public IReadOnlyList<ISourceModule>? Modules { get; init; }
 
     public static Surroundings OfProcess() =>
         new()

@@ -2,7 +2,7 @@ using System.CommandLine;
 using Dr.Application.Browsing;
 using Dr.Application.Configuration;
 using Dr.Infrastructure.CommandLine;
-using Dr.Infrastructure.Topology;
+using Dr.Modules.Topology;
 
 namespace Dr.Restore.Commands;
 

@@ -3,8 +3,8 @@ using Dr.Application.Configuration;
 using Dr.Application.Drills;
 using Dr.Errors;
 using Dr.Infrastructure.CommandLine;
-using Dr.Infrastructure.Restores;
-using Dr.Infrastructure.Topology;
+using Dr.Modules.Restores;
+using Dr.Modules.Topology;
 using Dr.Recovery;
 using Dr.Restore.Views;
 
@@ -51,7 +51,7 @@ internal sealed class DrillCommand : DrCommand
     {
         var configuration = invocation.ReadConfiguration();
         var inventory = invocation.PathOf(_inventory) is { } file
-            ? InventoryFile.Read(file, invocation.Surroundings.Modules)
+            ? InventoryFile.Read(file, SourceModules.Of(invocation.Surroundings))
             : null;
         var cluster = configuration.Cluster(invocation.Value(_cluster) ?? inventory?.Cluster.ToString());
         using var run = new DrillRun(configuration, cluster, RestoreComposition.ProgramName, invocation.Surroundings);

@@ -4,7 +4,7 @@ using Dr.Application.Setup;
 using Dr.Errors;
 using Dr.Infrastructure.CommandLine;
 using Dr.Infrastructure.Files;
-using Dr.Infrastructure.Topology;
+using Dr.Modules.Topology;
 using Spectre.Console;
 
 namespace Dr.Restore.Commands;

@@ -4,8 +4,8 @@ using Dr.Application.Continuous;
 using Dr.Application.Recovery;
 using Dr.Errors;
 using Dr.Infrastructure.CommandLine;
-using Dr.Infrastructure.Restores;
 using Dr.Manifests;
+using Dr.Modules.Restores;
 using Dr.Segments;
 
 namespace Dr.Restore.Commands;

@@ -55,7 +55,7 @@ internal sealed class PlanCommand : DrCommand
     {
         var (inventory, only) = _scope.Apply(
             invocation,
-            InventoryFile.Read(invocation.PathOf(_inventory)!, invocation.Surroundings.Modules)
+            InventoryFile.Read(invocation.PathOf(_inventory)!, SourceModules.Of(invocation.Surroundings))
         );
         using var composition = new RestoreComposition(invocation);
         var source = invocation.Value(_replace) is { Count: > 0 } members

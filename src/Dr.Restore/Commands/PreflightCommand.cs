@@ -2,7 +2,7 @@ using System.CommandLine;
 using Dr.Application.Configuration;
 using Dr.Errors;
 using Dr.Infrastructure.CommandLine;
-using Dr.Infrastructure.Topology;
+using Dr.Modules.Topology;
 using Dr.Restore.Views;
 
 namespace Dr.Restore.Commands;
@@ -48,7 +48,7 @@ internal sealed class PreflightCommand : DrCommand
 
     protected override async Task<ErrorCode?> RunAsync(Invocation invocation, CancellationToken cancellationToken)
     {
-        var inventory = InventoryFile.Read(invocation.PathOf(_inventory)!, invocation.Surroundings.Modules);
+        var inventory = InventoryFile.Read(invocation.PathOf(_inventory)!, SourceModules.Of(invocation.Surroundings));
         using var composition = new RestoreComposition(invocation);
         var source = invocation.Value(_point) is { } point
             ? await composition.SourceAsync(

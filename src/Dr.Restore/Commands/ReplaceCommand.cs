@@ -2,7 +2,7 @@ using System.CommandLine;
 using Dr.Application.Configuration;
 using Dr.Errors;
 using Dr.Infrastructure.CommandLine;
-using Dr.Infrastructure.Restores;
+using Dr.Modules.Restores;
 
 namespace Dr.Restore.Commands;
 
@@ -42,7 +42,7 @@ internal sealed class ReplaceCommand : DrCommand
     protected override async Task<ErrorCode?> RunAsync(Invocation invocation, CancellationToken cancellationToken)
     {
         _consent.EnsurePossible(invocation);
-        var inventory = InventoryFile.Read(invocation.PathOf(_inventory)!, invocation.Surroundings.Modules);
+        var inventory = InventoryFile.Read(invocation.PathOf(_inventory)!, SourceModules.Of(invocation.Surroundings));
         using var composition = new RestoreComposition(invocation);
         var source = new RestoreSource.FromMembers(invocation.Required(_members));
         var plan = await invocation.WithProgressAsync(progress =>

@@ -3,7 +3,7 @@ using System.CommandLine.Parsing;
 using Dr.Application.Configuration;
 using Dr.Catalogs;
 using Dr.Infrastructure.CommandLine;
-using Dr.Infrastructure.Measurements;
+using Dr.Modules.Measurements;
 
 namespace Dr.Restore.Commands;
 

@@ -5,8 +5,8 @@ using Dr.Application.Proving;
 using Dr.Application.Recovery;
 using Dr.Errors;
 using Dr.Infrastructure.CommandLine;
-using Dr.Infrastructure.Restores;
-using Dr.Infrastructure.Topology;
+using Dr.Modules.Restores;
+using Dr.Modules.Topology;
 using Dr.Recovery;
 using Dr.Restore.Views;
 using Dr.Runs;
@@ -47,7 +47,7 @@ internal sealed class RestoreComposition(Invocation invocation) : IDisposable
                 InPlace = inPlace,
                 IsRehearsal = isRehearsal,
             },
-            invocation.Surroundings.Modules
+            SourceModules.Of(invocation.Surroundings)
         );
 
     /// <summary>Runs the restore, prints the report, and returns its outcome.</summary>

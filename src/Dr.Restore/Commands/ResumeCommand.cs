@@ -2,7 +2,7 @@ using System.CommandLine;
 using Dr.Application.Configuration;
 using Dr.Errors;
 using Dr.Infrastructure.CommandLine;
-using Dr.Infrastructure.Restores;
+using Dr.Modules.Restores;
 using Dr.Recovery;
 
 namespace Dr.Restore.Commands;
@@ -51,7 +51,7 @@ internal sealed class ResumeCommand : DrCommand
             {
                 await restoring.TakeOverAsync(
                     run,
-                    InventoryFile.Read(inventory, invocation.Surroundings.Modules),
+                    InventoryFile.Read(inventory, SourceModules.Of(invocation.Surroundings)),
                     cancellationToken
                 );
             }

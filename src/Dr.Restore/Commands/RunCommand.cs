@@ -70,7 +70,7 @@ internal sealed class RunCommand : DrCommand
         _consent.EnsurePossible(invocation);
         var (inventory, only) = _scope.Apply(
             invocation,
-            InventoryFile.Read(invocation.PathOf(_inventory)!, invocation.Surroundings.Modules)
+            InventoryFile.Read(invocation.PathOf(_inventory)!, SourceModules.Of(invocation.Surroundings))
         );
         using var composition = new RestoreComposition(invocation);
         var source = await _origin.ReadAsync(

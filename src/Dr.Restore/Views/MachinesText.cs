@@ -1,6 +1,6 @@
 using System.Globalization;
 using Dr.Infrastructure.CommandLine;
-using Dr.Infrastructure.Measurements;
+using Dr.Modules.Measurements;
 using Spectre.Console;
 
 namespace Dr.Restore.Views;

@@ -1,6 +1,6 @@
 using Dr.Infrastructure.CommandLine;
-using Dr.Infrastructure.Topology;
 using Dr.Infrastructure.Wording;
+using Dr.Modules.Topology;
 using Dr.Recovery;
 using Dr.Sources.Etcd.Planning;
 using Dr.Sources.Kubernetes.Planning;

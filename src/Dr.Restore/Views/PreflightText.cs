@@ -1,6 +1,6 @@
 using Dr.Infrastructure.CommandLine;
-using Dr.Infrastructure.Restores;
 using Dr.Infrastructure.Wording;
+using Dr.Modules.Restores;
 using Spectre.Console;
 
 namespace Dr.Restore.Views;

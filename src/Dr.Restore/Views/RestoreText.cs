@@ -1,7 +1,7 @@
 using Dr.Infrastructure.CommandLine;
-using Dr.Infrastructure.Modules;
-using Dr.Infrastructure.Topology;
 using Dr.Infrastructure.Wording;
+using Dr.Modules.Sources;
+using Dr.Modules.Topology;
 using Dr.Recovery;
 using Spectre.Console;
 

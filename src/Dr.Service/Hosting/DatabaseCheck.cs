@@ -1,8 +1,8 @@
 using Dr.Application.Configuration;
 using Dr.Errors;
 using Dr.Findings;
-using Dr.Infrastructure.Checks;
 using Dr.Infrastructure.CommandLine;
+using Dr.Modules.Checks;
 using Dr.Service.Alerts;
 
 namespace Dr.Service.Hosting;

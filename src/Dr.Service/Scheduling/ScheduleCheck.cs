@@ -1,6 +1,6 @@
 using Dr.Application.Configuration;
 using Dr.Errors;
-using Dr.Infrastructure.Checks;
+using Dr.Modules.Checks;
 using Dr.Service.Work;
 
 namespace Dr.Service.Scheduling;

@@ -1,6 +1,6 @@
-using Dr.Infrastructure.Browsing;
 using Dr.Infrastructure.FileSystem;
-using Dr.Infrastructure.Restores;
+using Dr.Modules.Browsing;
+using Dr.Modules.Restores;
 using Dr.Sources.Etcd.Changes;
 using Dr.Sources.Etcd.Snapshots;
 

@@ -1,9 +1,9 @@
 using Dr.Findings;
-using Dr.Infrastructure.Checks;
 using Dr.Infrastructure.KeyMaterial;
-using Dr.Infrastructure.Modules;
-using Dr.Infrastructure.Topology;
 using Dr.Infrastructure.Wording;
+using Dr.Modules.Checks;
+using Dr.Modules.Sources;
+using Dr.Modules.Topology;
 using Dr.Sources.Etcd.Client;
 using Dr.Sources.Etcd.Client.Wire;
 using Google.Protobuf;

@@ -1,8 +1,8 @@
 using Dr.Infrastructure.FileSystem;
-using Dr.Infrastructure.Modules;
-using Dr.Infrastructure.Restores;
-using Dr.Infrastructure.Topology;
 using Dr.Manifests;
+using Dr.Modules.Restores;
+using Dr.Modules.Sources;
+using Dr.Modules.Topology;
 using Dr.Recovery;
 using Dr.Segments;
 using Dr.Sources.Etcd.Capture;

@@ -1,7 +1,7 @@
 using Dr.Errors;
 using Dr.Infrastructure.FileSystem;
-using Dr.Infrastructure.Restores;
-using Dr.Infrastructure.Topology;
+using Dr.Modules.Restores;
+using Dr.Modules.Topology;
 using Dr.Segments;
 using Dr.Sources.Etcd.Capture;
 using Dr.Sources.Etcd.Client.Wire;

@@ -1,5 +1,5 @@
 using System.Globalization;
-using Dr.Infrastructure.Topology;
+using Dr.Modules.Topology;
 
 namespace Dr.Sources.Etcd.Planning;
 

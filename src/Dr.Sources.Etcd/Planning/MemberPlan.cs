@@ -1,4 +1,4 @@
-using Dr.Infrastructure.Topology;
+using Dr.Modules.Topology;
 
 namespace Dr.Sources.Etcd.Planning;
 

@@ -1,6 +1,6 @@
 using Dr.Errors;
-using Dr.Infrastructure.Topology;
 using Dr.Infrastructure.Wording;
+using Dr.Modules.Topology;
 using Dr.Recovery;
 
 namespace Dr.Sources.Etcd.Planning;

@@ -1,5 +1,5 @@
 using Dr.Findings;
-using Dr.Infrastructure.Topology;
+using Dr.Modules.Topology;
 using Dr.Segments;
 
 namespace Dr.Sources.Etcd.Planning;

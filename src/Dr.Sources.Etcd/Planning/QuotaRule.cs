@@ -1,6 +1,6 @@
 using Dr.Errors;
-using Dr.Infrastructure.Topology;
 using Dr.Infrastructure.Wording;
+using Dr.Modules.Topology;
 
 namespace Dr.Sources.Etcd.Planning;
 

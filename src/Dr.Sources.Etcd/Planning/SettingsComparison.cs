@@ -1,6 +1,6 @@
 using System.Globalization;
 using Dr.Findings;
-using Dr.Infrastructure.Topology;
+using Dr.Modules.Topology;
 using Dr.Sources.Etcd.Services;
 
 namespace Dr.Sources.Etcd.Planning;

@@ -1,6 +1,6 @@
 using Dr.Errors;
 using Dr.Findings;
-using Dr.Infrastructure.Topology;
+using Dr.Modules.Topology;
 using Dr.Recovery;
 using Dr.Sources.Etcd.Client;
 using Dr.Sources.Etcd.Client.Wire;

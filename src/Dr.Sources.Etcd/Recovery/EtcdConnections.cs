@@ -1,4 +1,4 @@
-using Dr.Infrastructure.Topology;
+using Dr.Modules.Topology;
 using Dr.Sources.Etcd.Client;
 using Dr.Sources.Etcd.Client.Wire;
 

@@ -1,7 +1,7 @@
 using System.Net;
 using System.Net.Sockets;
 using Dr.Findings;
-using Dr.Infrastructure.Topology;
+using Dr.Modules.Topology;
 using Dr.Sources.Etcd.Client;
 using Dr.Sources.Etcd.Client.Wire;
 using Dr.Sources.Etcd.Planning;

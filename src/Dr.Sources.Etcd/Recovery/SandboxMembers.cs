@@ -1,6 +1,6 @@
 using Dr.Infrastructure.Hosts;
-using Dr.Infrastructure.Sandboxes;
-using Dr.Infrastructure.Topology;
+using Dr.Modules.Sandboxes;
+using Dr.Modules.Topology;
 using Dr.Randomness;
 using Dr.Recovery;
 using Dr.Sources.Etcd.Planning;

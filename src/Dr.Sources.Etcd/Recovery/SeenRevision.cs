@@ -1,8 +1,8 @@
 using System.Text.Json;
 using Dr.Errors;
-using Dr.Infrastructure.Restores;
-using Dr.Infrastructure.Topology;
 using Dr.Json;
+using Dr.Modules.Restores;
+using Dr.Modules.Topology;
 using Dr.Recovery;
 using Dr.Recovery.Running;
 using Dr.Sources.Etcd.Planning;

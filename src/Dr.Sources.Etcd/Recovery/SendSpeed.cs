@@ -1,5 +1,5 @@
 using Dr.Infrastructure.Hosts;
-using Dr.Infrastructure.Restores;
+using Dr.Modules.Restores;
 
 namespace Dr.Sources.Etcd.Recovery;
 

@@ -1,5 +1,5 @@
 using Dr.Errors;
-using Dr.Infrastructure.Topology;
+using Dr.Modules.Topology;
 using Dr.Sources.Etcd.Snapshots;
 
 namespace Dr.Sources.Etcd.Recovery;

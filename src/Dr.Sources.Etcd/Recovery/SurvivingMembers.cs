@@ -1,7 +1,7 @@
 using Dr.Capture;
 using Dr.Errors;
-using Dr.Infrastructure.Restores;
-using Dr.Infrastructure.Topology;
+using Dr.Modules.Restores;
+using Dr.Modules.Topology;
 using Dr.Pipelines;
 using Dr.Recovery;
 using Dr.Runs;

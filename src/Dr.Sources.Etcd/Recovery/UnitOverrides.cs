@@ -1,6 +1,6 @@
 using System.Globalization;
 using Dr.Infrastructure.Hosts;
-using Dr.Infrastructure.Topology;
+using Dr.Modules.Topology;
 using Dr.Sources.Etcd.Planning;
 using Dr.Sources.Etcd.Services;
 

@@ -1,4 +1,4 @@
-using Dr.Infrastructure.Restores;
+using Dr.Modules.Restores;
 using Dr.Sources.Etcd.Capture;
 
 namespace Dr.Sources.Etcd.Recovery;

@@ -1,8 +1,8 @@
 using System.Text.Json;
 using Dr.Findings;
 using Dr.Infrastructure.Hosts;
-using Dr.Infrastructure.Restores;
 using Dr.Json;
+using Dr.Modules.Restores;
 using Dr.Recovery.Running;
 using Dr.Sources.Etcd.Planning;
 

@@ -1,5 +1,5 @@
 using Dr.Infrastructure.Hosts;
-using Dr.Infrastructure.Topology;
+using Dr.Modules.Topology;
 using Dr.Recovery.Running;
 using Dr.Sources.Etcd.Client.Wire;
 using Dr.Sources.Etcd.Planning;

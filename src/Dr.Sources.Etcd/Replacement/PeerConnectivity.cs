@@ -1,7 +1,7 @@
 using Dr.Findings;
 using Dr.Infrastructure.Hosts;
-using Dr.Infrastructure.Measurements;
-using Dr.Infrastructure.Topology;
+using Dr.Modules.Measurements;
+using Dr.Modules.Topology;
 using Dr.Recovery;
 
 namespace Dr.Sources.Etcd.Replacement;

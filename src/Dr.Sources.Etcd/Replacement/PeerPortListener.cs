@@ -1,5 +1,5 @@
 using Dr.Infrastructure.Hosts;
-using Dr.Infrastructure.Measurements;
+using Dr.Modules.Measurements;
 using Dr.Recovery;
 
 namespace Dr.Sources.Etcd.Replacement;

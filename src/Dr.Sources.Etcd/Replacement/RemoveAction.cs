@@ -1,5 +1,5 @@
 using System.Globalization;
-using Dr.Infrastructure.Topology;
+using Dr.Modules.Topology;
 using Dr.Recovery;
 using Dr.Recovery.Running;
 using Dr.Sources.Etcd.Planning;

@@ -1,5 +1,5 @@
 using Dr.Infrastructure.Hosts;
-using Dr.Infrastructure.Topology;
+using Dr.Modules.Topology;
 
 namespace Dr.Sources.Etcd.Services;
 

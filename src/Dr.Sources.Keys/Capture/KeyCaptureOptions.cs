@@ -1,8 +1,8 @@
 using Dr.Capture;
-using Dr.Infrastructure.Checks;
 using Dr.Infrastructure.KeyMaterial;
-using Dr.Infrastructure.Modules;
 using Dr.Infrastructure.Wording;
+using Dr.Modules.Checks;
+using Dr.Modules.Sources;
 using Dr.Pipelines.Age;
 using Dr.Recovery;
 

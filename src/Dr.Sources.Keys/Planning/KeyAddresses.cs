@@ -1,5 +1,5 @@
 using System.Net;
-using Dr.Infrastructure.Topology;
+using Dr.Modules.Topology;
 using Dr.Recovery;
 
 namespace Dr.Sources.Keys.Planning;

@@ -1,6 +1,6 @@
 using Dr.Errors;
 using Dr.Infrastructure.KeyMaterial;
-using Dr.Infrastructure.Topology;
+using Dr.Modules.Topology;
 using Dr.Recovery;
 
 namespace Dr.Sources.Keys.Planning;

@@ -1,4 +1,4 @@
-using Dr.Infrastructure.Topology;
+using Dr.Modules.Topology;
 using Dr.Recovery;
 
 namespace Dr.Sources.Keys.Planning;

@@ -1,7 +1,7 @@
 using Dr.Findings;
 using Dr.Infrastructure.KeyMaterial;
-using Dr.Infrastructure.Restores;
-using Dr.Infrastructure.Topology;
+using Dr.Modules.Restores;
+using Dr.Modules.Topology;
 using Dr.Recovery;
 using Dr.Sources.Keys.Planning;
 

@@ -1,9 +1,9 @@
 using Dr.Capture;
-using Dr.Infrastructure.Checks;
 using Dr.Infrastructure.Hosts;
-using Dr.Infrastructure.Modules;
-using Dr.Infrastructure.Topology;
 using Dr.Infrastructure.Yaml;
+using Dr.Modules.Checks;
+using Dr.Modules.Sources;
+using Dr.Modules.Topology;
 using Dr.Pipelines.Age;
 using Dr.Randomness;
 using Dr.Recovery;

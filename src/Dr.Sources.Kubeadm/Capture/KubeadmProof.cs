@@ -1,6 +1,6 @@
 using Dr.Findings;
-using Dr.Infrastructure.Topology;
 using Dr.Manifests;
+using Dr.Modules.Topology;
 using Dr.Opening;
 using Dr.Randomness;
 using Dr.Sources.Kubeadm.Model;

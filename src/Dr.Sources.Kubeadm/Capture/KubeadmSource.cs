@@ -1,8 +1,8 @@
 using Dr.Capture;
 using Dr.Infrastructure.KeyMaterial;
-using Dr.Infrastructure.Topology;
 using Dr.Json;
 using Dr.Manifests;
+using Dr.Modules.Topology;
 using Dr.Randomness;
 using Dr.Runs;
 using Dr.Sources.Kubeadm.Model;

@@ -1,6 +1,6 @@
 using System.Net;
-using Dr.Infrastructure.Topology;
 using Dr.Infrastructure.Yaml;
+using Dr.Modules.Topology;
 using Dr.Recovery;
 using Dr.Sources.Kubeadm.Model;
 

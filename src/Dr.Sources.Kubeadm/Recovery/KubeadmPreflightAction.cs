@@ -1,4 +1,4 @@
-using Dr.Infrastructure.Restores;
+using Dr.Modules.Restores;
 using Dr.Recovery.Running;
 using Dr.Sources.Kubeadm.Model;
 using Dr.Sources.Kubeadm.Planning;

@@ -1,7 +1,7 @@
 using System.Text.Json.Nodes;
 using Dr.Findings;
 using Dr.Infrastructure.KubernetesApi;
-using Dr.Infrastructure.Restores;
+using Dr.Modules.Restores;
 using Dr.Recovery.Running;
 using Dr.Sources.Kubeadm.Model;
 using Dr.Sources.Kubeadm.Planning;

@@ -1,7 +1,7 @@
-using Dr.Infrastructure.Browsing;
 using Dr.Infrastructure.FileSystem;
 using Dr.Infrastructure.KubernetesApi;
 using Dr.Manifests;
+using Dr.Modules.Browsing;
 using Dr.Sources.Kubernetes.Archive;
 using Dr.Sources.Kubernetes.Capture;
 using Dr.Sources.Kubernetes.Leaks;

@@ -1,8 +1,8 @@
 using System.Text;
-using Dr.Infrastructure.Browsing;
 using Dr.Infrastructure.FileSystem;
 using Dr.Infrastructure.KubernetesApi.Yaml;
-using Dr.Infrastructure.Restores;
+using Dr.Modules.Browsing;
+using Dr.Modules.Restores;
 using Dr.Sources.Kubernetes.Leaks;
 using Dr.Sources.Kubernetes.Model;
 using Dr.Sources.Kubernetes.Recovery;

@@ -1,5 +1,5 @@
-using Dr.Infrastructure.Browsing;
 using Dr.Infrastructure.KubernetesApi;
+using Dr.Modules.Browsing;
 using Dr.Sources.Kubernetes.Comparison;
 using Dr.Sources.Kubernetes.Model;
 

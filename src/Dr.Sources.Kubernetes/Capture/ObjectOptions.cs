@@ -1,12 +1,12 @@
 using Dr.Capture;
 using Dr.Catalogs;
 using Dr.Errors;
-using Dr.Infrastructure.Checks;
 using Dr.Infrastructure.KubernetesApi;
-using Dr.Infrastructure.Modules;
-using Dr.Infrastructure.Topology;
 using Dr.Infrastructure.Wording;
 using Dr.Infrastructure.Yaml;
+using Dr.Modules.Checks;
+using Dr.Modules.Sources;
+using Dr.Modules.Topology;
 using Dr.Sources.Kubernetes.Git;
 using Dr.Sources.Kubernetes.Leaks;
 

@@ -1,5 +1,5 @@
 using System.Text.Json.Serialization;
-using Dr.Infrastructure.Topology;
+using Dr.Modules.Topology;
 
 namespace Dr.Sources.Kubernetes.Planning;
 

@@ -1,5 +1,5 @@
-using Dr.Infrastructure.Restores;
-using Dr.Infrastructure.Topology;
+using Dr.Modules.Restores;
+using Dr.Modules.Topology;
 using Dr.Recovery;
 using Dr.Sources.Kubernetes.Comparison;
 using Dr.Sources.Kubernetes.Model;

@@ -1,7 +1,7 @@
 using System.Globalization;
 using System.Net;
-using Dr.Infrastructure.Topology;
 using Dr.Infrastructure.Yaml;
+using Dr.Modules.Topology;
 using Dr.Sources.Kubernetes.Comparison;
 using Dr.Sources.Kubernetes.Planning;
 

@@ -1,6 +1,6 @@
 using Dr.Errors;
 using Dr.Infrastructure.Hosts;
-using Dr.Infrastructure.Restores;
+using Dr.Modules.Restores;
 using Dr.Sources.Kubernetes.Model;
 using Dr.Sources.Kubernetes.Planning;
 

@@ -1,5 +1,5 @@
 using Dr.Findings;
-using Dr.Infrastructure.Restores;
+using Dr.Modules.Restores;
 using Dr.Recovery.Running;
 using Dr.Sources.Kubernetes.Planning;
 

@@ -1,4 +1,4 @@
-using Dr.Infrastructure.Measurements;
+using Dr.Modules.Measurements;
 
 namespace Dr.Sources.Machines.Grading;
 

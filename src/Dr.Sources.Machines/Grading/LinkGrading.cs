@@ -1,5 +1,5 @@
 using Dr.Findings;
-using Dr.Infrastructure.Measurements;
+using Dr.Modules.Measurements;
 
 namespace Dr.Sources.Machines.Grading;
 

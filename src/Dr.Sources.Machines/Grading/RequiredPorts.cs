@@ -1,8 +1,8 @@
-using Dr.Infrastructure.Measurements;
-using Dr.Infrastructure.Topology;
+using Dr.Modules.Measurements;
+using Dr.Modules.Topology;
 using Dr.Recovery;
-using static Dr.Infrastructure.Measurements.PortProtocol;
-using static Dr.Infrastructure.Topology.RoleNames;
+using static Dr.Modules.Measurements.PortProtocol;
+using static Dr.Modules.Topology.RoleNames;
 
 namespace Dr.Sources.Machines.Grading;
 

@@ -1,6 +1,6 @@
 using Dr.Findings;
-using Dr.Infrastructure.Measurements;
-using Dr.Infrastructure.Topology;
+using Dr.Modules.Measurements;
+using Dr.Modules.Topology;
 
 namespace Dr.Sources.Machines.Grading;
 

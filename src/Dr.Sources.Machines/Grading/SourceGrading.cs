@@ -1,7 +1,7 @@
 using System.Globalization;
 using Dr.Findings;
-using Dr.Infrastructure.Measurements;
-using Dr.Infrastructure.Topology;
+using Dr.Modules.Measurements;
+using Dr.Modules.Topology;
 using Dr.Recovery;
 
 namespace Dr.Sources.Machines.Grading;

@@ -1,5 +1,5 @@
 using Dr.Findings;
-using Dr.Infrastructure.Topology;
+using Dr.Modules.Topology;
 using Dr.Recovery;
 
 namespace Dr.Sources.Machines.Grading;

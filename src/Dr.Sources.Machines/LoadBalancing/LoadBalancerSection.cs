@@ -1,5 +1,5 @@
-using Dr.Infrastructure.Topology;
 using Dr.Infrastructure.Yaml;
+using Dr.Modules.Topology;
 using Dr.Recovery;
 using Dr.Sources.Machines.Planning;
 

@@ -1,4 +1,4 @@
-using Dr.Infrastructure.Measurements;
+using Dr.Modules.Measurements;
 using Dr.Recovery;
 
 namespace Dr.Sources.Machines.Planning;

@@ -1,5 +1,5 @@
 using System.Text.Json.Serialization;
-using Dr.Infrastructure.Topology;
+using Dr.Modules.Topology;
 using Dr.Recovery;
 
 namespace Dr.Sources.Machines.Planning;
@@ -31,7 +31,7 @@ public sealed record ServicesInventory(IReadOnlyList<ServiceGroup> Groups)
 }
 
 /// <summary>Units and containers that run on every host of a role.</summary>
-/// <param name="Role">See <see cref="Dr.Infrastructure.Topology.RoleNames"/>; unique.</param>
+/// <param name="Role">See <see cref="Dr.Modules.Topology.RoleNames"/>; unique.</param>
 /// <param name="Units">Of systemd, in the order in which a host starts them.</param>
 public sealed record ServiceGroup(string Role, IReadOnlyList<string> Units)
 {

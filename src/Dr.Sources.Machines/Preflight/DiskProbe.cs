@@ -1,7 +1,7 @@
 using System.Globalization;
 using System.Text.RegularExpressions;
 using Dr.Infrastructure.Hosts;
-using Dr.Infrastructure.Measurements;
+using Dr.Modules.Measurements;
 
 namespace Dr.Sources.Machines.Preflight;
 

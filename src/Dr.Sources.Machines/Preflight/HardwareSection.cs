@@ -1,5 +1,5 @@
-using Dr.Infrastructure.Measurements;
 using Dr.Infrastructure.Yaml;
+using Dr.Modules.Measurements;
 using Dr.Recovery;
 using Dr.Sources.Machines.Planning;
 

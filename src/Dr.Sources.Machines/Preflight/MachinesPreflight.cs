@@ -1,9 +1,9 @@
 using Dr.Findings;
 using Dr.Infrastructure.Hosts;
 using Dr.Infrastructure.KeyMaterial;
-using Dr.Infrastructure.Measurements;
-using Dr.Infrastructure.Restores;
-using Dr.Infrastructure.Topology;
+using Dr.Modules.Measurements;
+using Dr.Modules.Restores;
+using Dr.Modules.Topology;
 using Dr.Recovery;
 using Dr.Sources.Machines.Grading;
 using Dr.Sources.Machines.Planning;

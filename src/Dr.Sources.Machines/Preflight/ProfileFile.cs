@@ -1,7 +1,7 @@
 using System.Globalization;
-using Dr.Infrastructure.Measurements;
-using Dr.Infrastructure.Topology;
 using Dr.Infrastructure.Yaml;
+using Dr.Modules.Measurements;
+using Dr.Modules.Topology;
 using Dr.Recovery;
 
 namespace Dr.Sources.Machines.Preflight;

@@ -1,5 +1,5 @@
 using System.Text;
-using Dr.Infrastructure.Browsing;
+using Dr.Modules.Browsing;
 using Dr.Sources.MySql.Format;
 using Dr.Sources.MySql.Recovery;
 using Dr.Sources.MySql.Recovery.Tables;

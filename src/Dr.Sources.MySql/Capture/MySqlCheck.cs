@@ -1,6 +1,6 @@
-using Dr.Infrastructure.Checks;
-using Dr.Infrastructure.Modules;
 using Dr.Infrastructure.Wording;
+using Dr.Modules.Checks;
+using Dr.Modules.Sources;
 
 namespace Dr.Sources.MySql.Capture;
 

@@ -1,11 +1,11 @@
 using Dr.Capture;
 using Dr.Catalogs;
 using Dr.Errors;
-using Dr.Infrastructure.Checks;
 using Dr.Infrastructure.Files;
-using Dr.Infrastructure.Modules;
-using Dr.Infrastructure.Topology;
 using Dr.Infrastructure.Yaml;
+using Dr.Modules.Checks;
+using Dr.Modules.Sources;
+using Dr.Modules.Topology;
 using Dr.Sources.MySql.Client;
 
 namespace Dr.Sources.MySql.Capture;

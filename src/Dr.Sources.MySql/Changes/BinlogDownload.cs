@@ -1,7 +1,7 @@
 using Dr.Errors;
 using Dr.Infrastructure.Hosts;
-using Dr.Infrastructure.Modules;
-using Dr.Infrastructure.Sandboxes;
+using Dr.Modules.Sandboxes;
+using Dr.Modules.Sources;
 using Dr.Segments;
 using Dr.Sources.MySql.Client;
 

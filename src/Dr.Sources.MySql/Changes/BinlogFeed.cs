@@ -1,6 +1,6 @@
 using Dr.Errors;
 using Dr.Findings;
-using Dr.Infrastructure.Modules;
+using Dr.Modules.Sources;
 using Dr.Segments;
 using Dr.Sources.MySql.Binlog;
 using Dr.Sources.MySql.Capture;

@@ -1,7 +1,7 @@
-using Dr.Infrastructure.Modules;
-using Dr.Infrastructure.Restores;
-using Dr.Infrastructure.Topology;
 using Dr.Manifests;
+using Dr.Modules.Restores;
+using Dr.Modules.Sources;
+using Dr.Modules.Topology;
 using Dr.Recovery;
 using Dr.Segments;
 using Dr.Sources.MySql.Binlog;

@@ -1,4 +1,4 @@
-using Dr.Infrastructure.Sandboxes;
+using Dr.Modules.Sandboxes;
 
 namespace Dr.Sources.MySql.Recovery;
 

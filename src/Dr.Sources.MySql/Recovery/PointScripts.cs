@@ -1,7 +1,7 @@
 using Dr.Errors;
 using Dr.Infrastructure.Hosts;
-using Dr.Infrastructure.Restores;
 using Dr.Manifests;
+using Dr.Modules.Restores;
 using Dr.Segments;
 using Dr.Sources.MySql.Client;
 using Dr.Sources.MySql.Format;

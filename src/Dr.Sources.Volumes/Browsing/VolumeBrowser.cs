@@ -1,8 +1,8 @@
 using System.Text;
-using Dr.Infrastructure.Browsing;
-using Dr.Infrastructure.Restores;
 using Dr.Infrastructure.Wording;
 using Dr.Manifests;
+using Dr.Modules.Browsing;
+using Dr.Modules.Restores;
 using Dr.Sources.Volumes.Format;
 using Dr.Sources.Volumes.Restic;
 

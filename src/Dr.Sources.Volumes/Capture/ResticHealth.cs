@@ -1,7 +1,7 @@
 using Dr.Errors;
 using Dr.Findings;
-using Dr.Infrastructure.Modules;
 using Dr.Infrastructure.Wording;
+using Dr.Modules.Sources;
 using Dr.Sources.Volumes.Format;
 using Dr.Sources.Volumes.Gateway;
 using Dr.Sources.Volumes.Restic;

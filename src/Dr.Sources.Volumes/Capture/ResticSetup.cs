@@ -1,5 +1,5 @@
 using Dr.Errors;
-using Dr.Infrastructure.Modules;
+using Dr.Modules.Sources;
 using Dr.Sources.Volumes.Format;
 using Dr.Sources.Volumes.Gateway;
 using Dr.Sources.Volumes.Restic;

@@ -1,7 +1,7 @@
-using Dr.Infrastructure.Checks;
 using Dr.Infrastructure.Hosts;
-using Dr.Infrastructure.Modules;
 using Dr.Infrastructure.Wording;
+using Dr.Modules.Checks;
+using Dr.Modules.Sources;
 using Dr.Sources.Volumes.Gateway;
 using Dr.Sources.Volumes.Restic;
 

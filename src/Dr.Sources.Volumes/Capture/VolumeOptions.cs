@@ -1,8 +1,8 @@
 using Dr.Capture;
-using Dr.Infrastructure.Checks;
 using Dr.Infrastructure.KubernetesApi;
-using Dr.Infrastructure.Modules;
 using Dr.Infrastructure.Yaml;
+using Dr.Modules.Checks;
+using Dr.Modules.Sources;
 using Dr.Recovery;
 using Dr.Sources.Volumes.Cluster;
 using Dr.Sources.Volumes.Format;

@@ -1,4 +1,4 @@
-using Dr.Infrastructure.Restores;
+using Dr.Modules.Restores;
 using Dr.Recovery;
 using Dr.Sources.Volumes.Format;
 

@@ -1,7 +1,7 @@
 using Dr.Findings;
 using Dr.Infrastructure.Hosts;
-using Dr.Infrastructure.Restores;
 using Dr.Infrastructure.Wording;
+using Dr.Modules.Restores;
 using Dr.Recovery;
 using Dr.Recovery.Running;
 using Dr.Sources.Volumes.Gateway;

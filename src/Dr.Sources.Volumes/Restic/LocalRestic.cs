@@ -1,8 +1,8 @@
 using System.Text;
 using Dr.Errors;
 using Dr.Infrastructure.Hosts;
-using Dr.Infrastructure.Restores;
 using Dr.Infrastructure.Wording;
+using Dr.Modules.Restores;
 using Dr.Sources.Volumes.Gateway;
 
 namespace Dr.Sources.Volumes.Restic;

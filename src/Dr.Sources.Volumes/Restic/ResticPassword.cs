@@ -1,9 +1,9 @@
 using System.Security.Cryptography;
 using System.Text;
 using Dr.Errors;
-using Dr.Infrastructure.Modules;
-using Dr.Infrastructure.Restores;
 using Dr.Manifests;
+using Dr.Modules.Restores;
+using Dr.Modules.Sources;
 using Dr.Sources.Volumes.Format;
 
 namespace Dr.Sources.Volumes.Restic;

@@ -1,6 +1,6 @@
 using Dr.Errors;
 using Dr.Infrastructure.Hosts;
-using Dr.Infrastructure.Sandboxes;
+using Dr.Modules.Sandboxes;
 using Dr.Randomness;
 using Dr.Recovery;
 

@@ -1,8 +1,8 @@
 using Dr.Errors;
 using Dr.Findings;
-using Dr.Infrastructure.Modules;
 using Dr.Leases;
 using Dr.Manifests;
+using Dr.Modules.Sources;
 using Dr.Retention;
 using Dr.Sources.Volumes.Format;
 using Dr.Sources.Volumes.Gateway;

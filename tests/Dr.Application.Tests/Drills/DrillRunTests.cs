@@ -3,7 +3,7 @@ using Dr.Application.Drills;
 using Dr.Drills;
 using Dr.Errors;
 using Dr.Findings;
-using Dr.Infrastructure.Restores;
+using Dr.Modules.Restores;
 using Dr.Proofs;
 using Dr.Runs;
 using Dr.Testing.CommandLine;

@@ -1,6 +1,6 @@
 using Dr.Application.Drills;
-using Dr.Infrastructure.Restores;
-using Dr.Infrastructure.Topology;
+using Dr.Modules.Restores;
+using Dr.Modules.Topology;
 using Dr.Opening;
 using Dr.Sources.Etcd.Planning;
 using Dr.Sources.Etcd.Tests.Recovery;

@@ -1,7 +1,7 @@
 using System.Text;
 using Dr.Application.InputFiles;
 using Dr.Errors;
-using Dr.Infrastructure.Restores;
+using Dr.Modules.Restores;
 using Dr.Testing.Servers;
 
 namespace Dr.Application.Tests.InputFiles;

@@ -1,7 +1,7 @@
 using System.Runtime.CompilerServices;
 using System.Text.RegularExpressions;
 using Dr.Application.Configuration;
-using Dr.Infrastructure.Topology;
+using Dr.Modules.Topology;
 using Dr.Sources.Etcd.Planning;
 using Dr.Sources.Machines.Planning;
 using Dr.Sources.MySql.Planning;

@@ -1,6 +1,6 @@
 using Dr.Application.Configuration;
 using Dr.Errors;
-using Dr.Infrastructure.Topology;
+using Dr.Modules.Topology;
 using Dr.Recovery;
 using Dr.Sources.Kubernetes.Planning;
 

@@ -1,5 +1,5 @@
 using Dr.Infrastructure.KeyMaterial;
-using Dr.Infrastructure.Topology;
+using Dr.Modules.Topology;
 using Dr.Randomness;
 using Dr.Recovery;
 using Dr.Sources.Etcd.Planning;

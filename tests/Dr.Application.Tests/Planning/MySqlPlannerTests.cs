@@ -1,7 +1,7 @@
 using System.Text.Json;
 using Dr.Errors;
-using Dr.Infrastructure.Topology;
 using Dr.Json;
+using Dr.Modules.Topology;
 using Dr.Recovery;
 using Dr.Sources.Etcd.Planning;
 using Dr.Sources.MySql.Planning;

@@ -1,5 +1,5 @@
-using Dr.Infrastructure.Topology;
 using Dr.Json;
+using Dr.Modules.Topology;
 using Dr.Recovery;
 using Dr.Sources.Kubernetes.Planning;
 

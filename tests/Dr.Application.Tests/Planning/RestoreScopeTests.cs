@@ -1,6 +1,6 @@
 using Dr.Application.Recovery;
 using Dr.Infrastructure.KeyMaterial;
-using Dr.Infrastructure.Topology;
+using Dr.Modules.Topology;
 using Dr.Recovery;
 using Dr.Sources.Keys.Planning;
 using Dr.Sources.Machines.Planning;

@@ -1,4 +1,4 @@
-using Dr.Infrastructure.Topology;
+using Dr.Modules.Topology;
 using Dr.Recovery;
 using Dr.Recovery.Running;
 using Dr.Runs;
@@ -13,7 +13,10 @@ public sealed class ServicesStepsTests
     [InlineData("container rancher-server", RoleNames.Rancher, RoleNames.Worker)]
     [InlineData("container rancher-server", RoleNames.Rancher, RoleNames.Master)]
     [InlineData("", RoleNames.Worker)]
-    public void Rancher_is_stopped_without_stopping_the_Docker_that_other_services_need(string names, params string[] roles)
+    public void Rancher_is_stopped_without_stopping_the_Docker_that_other_services_need(
+        string names,
+        params string[] roles
+    )
     {
         var host = new HostEntry("one", "10.0.0.1", HostEntry.OverSsh, "/var/lib/dr") { Roles = roles };
         ServiceGroup[] groups =

@@ -1,7 +1,7 @@
 using Dr.Application.Recovery;
 using Dr.Core.Tests.Drills;
 using Dr.Drills;
-using Dr.Infrastructure.Topology;
+using Dr.Modules.Topology;
 using Dr.Recovery;
 using Dr.Recovery.Running;
 using Dr.Sources.Etcd.Planning;

@@ -1,4 +1,4 @@
-using Dr.Infrastructure.Topology;
+using Dr.Modules.Topology;
 using Dr.Sources.Etcd.Planning;
 
 namespace Dr.Application.Tests.Planning;

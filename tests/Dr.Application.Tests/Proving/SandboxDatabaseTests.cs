@@ -1,4 +1,4 @@
-using Dr.Infrastructure.Sandboxes;
+using Dr.Modules.Sandboxes;
 using Dr.Sources.MySql.Format;
 using Dr.Sources.MySql.Recovery;
 using Dr.Testing;

@@ -1,4 +1,4 @@
-using Dr.Infrastructure.Sandboxes;
+using Dr.Modules.Sandboxes;
 using Dr.Sources.Etcd.Recovery;
 using Dr.Testing.Servers;
 

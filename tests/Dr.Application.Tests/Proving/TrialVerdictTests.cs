@@ -2,7 +2,7 @@ using System.Text.Json.Nodes;
 using Dr.Application.Proving;
 using Dr.Application.Tests.Planning;
 using Dr.Findings;
-using Dr.Infrastructure.Topology;
+using Dr.Modules.Topology;
 using Dr.Proofs;
 using Dr.Recovery;
 using Dr.Sources.Etcd.Planning;

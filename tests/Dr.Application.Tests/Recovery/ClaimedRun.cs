@@ -1,6 +1,6 @@
 using Dr.Application.Recovery;
 using Dr.Infrastructure.Hosts;
-using Dr.Infrastructure.Restores;
+using Dr.Modules.Restores;
 using Dr.Recovery;
 using Dr.Recovery.Running;
 using Dr.Runs;

@@ -1,5 +1,5 @@
 using Dr.Catalogs;
-using Dr.Infrastructure.Restores;
+using Dr.Modules.Restores;
 using Dr.Opening;
 using Dr.Testing.Points;
 using Dr.Testing.Stores;

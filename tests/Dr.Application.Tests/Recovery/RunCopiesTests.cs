@@ -1,5 +1,5 @@
 using Dr.Application.Recovery;
-using Dr.Infrastructure.Restores;
+using Dr.Modules.Restores;
 using Dr.Randomness;
 using Dr.Runs;
 using Dr.Testing.Servers;

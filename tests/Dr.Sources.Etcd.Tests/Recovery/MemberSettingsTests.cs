@@ -1,7 +1,7 @@
 using System.Net;
 using Dr.Application.Configuration;
 using Dr.Infrastructure.Hosts;
-using Dr.Infrastructure.Topology;
+using Dr.Modules.Topology;
 using Dr.Recovery;
 using Dr.Sources.Etcd.Planning;
 using Dr.Sources.Etcd.Recovery;

@@ -1,4 +1,4 @@
-using Dr.Infrastructure.Topology;
+using Dr.Modules.Topology;
 using Dr.Sources.Etcd.Recovery;
 
 namespace Dr.Sources.Etcd.Tests.Recovery;

@@ -1,6 +1,6 @@
 using Dr.Infrastructure.Hosts;
-using Dr.Infrastructure.Measurements;
 using Dr.Infrastructure.Tests.Hosts;
+using Dr.Modules.Measurements;
 using Dr.Recovery;
 using Dr.Sources.Etcd.Replacement;
 using Dr.Testing.Servers;

@@ -3,7 +3,7 @@ using System.Net.Sockets;
 using Dr.Application.Configuration;
 using Dr.Findings;
 using Dr.Infrastructure.Hosts;
-using Dr.Infrastructure.Topology;
+using Dr.Modules.Topology;
 using Dr.Recovery;
 using Dr.Sources.Etcd.Planning;
 using Dr.Sources.Etcd.Recovery;
@@ -58,7 +58,12 @@ public sealed class PreflightRulesTests
     [InlineData("10.0.0.11", "*", 2380, true)]
     [InlineData("10.0.0.11", "172.17.0.1", 2379, false)]
     [InlineData("node1.example", "172.17.0.1", 2379, true)]
-    public void The_port_must_be_free_on_every_address_that_the_member_will_listen_on(string own, string address, int port, bool isRefused)
+    public void The_port_must_be_free_on_every_address_that_the_member_will_listen_on(
+        string own,
+        string address,
+        int port,
+        bool isRefused
+    )
     {
         var inventory = InventoryAt(own);
         var survey = Survey((address, port)) with { Member = inventory.RequiredEtcd.Members[0] };

@@ -1,7 +1,7 @@
 using Dr.Errors;
 using Dr.Findings;
-using Dr.Infrastructure.Restores;
-using Dr.Infrastructure.Topology;
+using Dr.Modules.Restores;
+using Dr.Modules.Topology;
 using Dr.Opening;
 using Dr.Recovery;
 using Dr.Sources.Etcd.Planning;

@@ -1,7 +1,7 @@
 using Dr.Errors;
-using Dr.Infrastructure.Measurements;
-using Dr.Infrastructure.Restores;
-using Dr.Infrastructure.Topology;
+using Dr.Modules.Measurements;
+using Dr.Modules.Restores;
+using Dr.Modules.Topology;
 using Dr.Opening;
 using Dr.Runs;
 using Dr.Sources.Etcd.Capture;

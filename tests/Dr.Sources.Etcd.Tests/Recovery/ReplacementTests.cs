@@ -1,6 +1,6 @@
 using Dr.Errors;
-using Dr.Infrastructure.Restores;
-using Dr.Infrastructure.Topology;
+using Dr.Modules.Restores;
+using Dr.Modules.Topology;
 using Dr.Recovery;
 using Dr.Runs;
 using Dr.Sources.Etcd.Client.Wire;

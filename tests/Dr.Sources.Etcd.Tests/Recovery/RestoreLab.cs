@@ -1,9 +1,9 @@
 using Dr.Application.Configuration;
 using Dr.Application.Recovery;
 using Dr.Infrastructure.Hosts;
-using Dr.Infrastructure.Measurements;
-using Dr.Infrastructure.Restores;
-using Dr.Infrastructure.Topology;
+using Dr.Modules.Measurements;
+using Dr.Modules.Restores;
+using Dr.Modules.Topology;
 using Dr.Randomness;
 using Dr.Recovery;
 using Dr.Runs;

@@ -1,8 +1,8 @@
 using Dr.Errors;
 using Dr.Findings;
 using Dr.Infrastructure.Hosts;
-using Dr.Infrastructure.Restores;
-using Dr.Infrastructure.Topology;
+using Dr.Modules.Restores;
+using Dr.Modules.Topology;
 using Dr.Recovery;
 using Dr.Runs;
 using Dr.Sources.Etcd.Client.Wire;

@@ -1,6 +1,6 @@
 using System.Text.Json.Nodes;
-using Dr.Infrastructure.Restores;
-using Dr.Infrastructure.Topology;
+using Dr.Modules.Restores;
+using Dr.Modules.Topology;
 using Dr.Opening;
 using Dr.Sources.Etcd.Capture;
 using Dr.Sources.Etcd.Planning;

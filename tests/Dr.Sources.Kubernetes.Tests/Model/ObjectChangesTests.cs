@@ -1,6 +1,6 @@
 using System.Text.Json.Nodes;
 using Dr.Infrastructure.KubernetesApi;
-using Dr.Infrastructure.Topology;
+using Dr.Modules.Topology;
 using Dr.Sources.Kubernetes.Comparison;
 using Dr.Sources.Kubernetes.Planning;
 
@@ -35,7 +35,11 @@ public sealed class ObjectChangesTests
     [InlineData("""{"replicas": 3}""", """{"replicas": 0}""", true)]
     [InlineData("""{}""", """{"replicas": 0}""", true)]
     [InlineData("""{"replicas": 0}""", """{"replicas": 0}""", false)]
-    public void Held_workloads_start_with_no_replicas_and_record_the_count_to_release(string spec, string expected, bool held)
+    public void Held_workloads_start_with_no_replicas_and_record_the_count_to_release(
+        string spec,
+        string expected,
+        bool held
+    )
     {
         var changes = new ObjectChanges(s_keep with { Replicas = ReplicaMode.Hold });
         foreach (var type in new[] { Sample.Deployments, Sample.StatefulSets, Sample.ReplicaSets })

@@ -2,7 +2,7 @@ using System.Text.Json.Nodes;
 using Dr.Application.InputFiles;
 using Dr.Application.Recovery;
 using Dr.Infrastructure.KubernetesApi;
-using Dr.Infrastructure.Restores;
+using Dr.Modules.Restores;
 using Dr.Randomness;
 using Dr.Recovery;
 using Dr.Runs;

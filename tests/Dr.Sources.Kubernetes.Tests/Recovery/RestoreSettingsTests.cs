@@ -2,7 +2,7 @@ using System.Text.Json.Nodes;
 using Dr.Errors;
 using Dr.Findings;
 using Dr.Infrastructure.KubernetesApi;
-using Dr.Infrastructure.Topology;
+using Dr.Modules.Topology;
 using Dr.Recovery;
 using Dr.Sources.Kubernetes.Planning;
 using Dr.Testing.Servers;
@@ -114,9 +114,7 @@ public sealed class RestoreSettingsTests(SharedApiServer shared) : IDisposable
     [Theory]
     [InlineData(RehearsalMode.All)]
     [InlineData(RehearsalMode.Sample)]
-    public async Task A_rejected_object_stops_a_full_rehearsal_but_not_a_sample_rehearsal(
-        RehearsalMode mode
-    )
+    public async Task A_rejected_object_stops_a_full_rehearsal_but_not_a_sample_rehearsal(RehearsalMode mode)
     {
         var server = await shared.GetAsync();
         var space = await Clusters.NewSpaceAsync(server);

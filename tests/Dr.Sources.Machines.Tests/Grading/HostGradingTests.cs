@@ -1,5 +1,5 @@
 using Dr.Findings;
-using Dr.Infrastructure.Measurements;
+using Dr.Modules.Measurements;
 using Dr.Sources.Machines.Grading;
 
 namespace Dr.Sources.Machines.Tests.Grading;

@@ -1,5 +1,5 @@
 using Dr.Findings;
-using Dr.Infrastructure.Measurements;
+using Dr.Modules.Measurements;
 using Dr.Sources.Machines.Grading;
 
 namespace Dr.Sources.Machines.Tests.Grading;
@@ -130,7 +130,8 @@ public sealed class LinkGradingTests
     }
 
     [Fact]
-    public void Open_ports_produce_no_finding() => Assert.Empty(LinkGrading.Ports([Link("a", Open(s_ssh), Open(s_peers))]));
+    public void Open_ports_produce_no_finding() =>
+        Assert.Empty(LinkGrading.Ports([Link("a", Open(s_ssh), Open(s_peers))]));
 
     [Theory]
     [InlineData(9.0, GradeResult.Pass)]

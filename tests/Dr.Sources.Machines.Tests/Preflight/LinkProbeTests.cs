@@ -3,7 +3,7 @@ using System.Net;
 using System.Net.Sockets;
 using System.Text;
 using Dr.Infrastructure.Hosts;
-using Dr.Infrastructure.Measurements;
+using Dr.Modules.Measurements;
 using Dr.Testing;
 
 namespace Dr.Sources.Machines.Tests.Preflight;

@@ -1,7 +1,7 @@
 using Dr.Application.Configuration;
 using Dr.Errors;
-using Dr.Infrastructure.Measurements;
-using Dr.Infrastructure.Topology;
+using Dr.Modules.Measurements;
+using Dr.Modules.Topology;
 using Dr.Sources.Machines.Planning;
 using Dr.Sources.Machines.Preflight;
 using Dr.Testing.Servers;

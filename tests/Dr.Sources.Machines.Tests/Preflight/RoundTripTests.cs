@@ -1,6 +1,6 @@
 using Dr.Infrastructure.Hosts;
-using Dr.Infrastructure.Measurements;
 using Dr.Infrastructure.Tests.Hosts;
+using Dr.Modules.Measurements;
 using Dr.Testing.Servers;
 
 namespace Dr.Sources.Machines.Tests.Preflight;

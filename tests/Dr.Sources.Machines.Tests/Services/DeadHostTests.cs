@@ -2,7 +2,7 @@ using Dr.Application.Configuration;
 using Dr.Application.Recovery;
 using Dr.Errors;
 using Dr.Infrastructure.Hosts;
-using Dr.Infrastructure.Restores;
+using Dr.Modules.Restores;
 using Dr.Recovery;
 using Dr.Recovery.Running;
 using Dr.Runs;

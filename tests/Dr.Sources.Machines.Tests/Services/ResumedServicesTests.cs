@@ -1,7 +1,7 @@
 using Dr.Application.Configuration;
 using Dr.Application.Recovery;
 using Dr.Infrastructure.Hosts;
-using Dr.Infrastructure.Restores;
+using Dr.Modules.Restores;
 using Dr.Randomness;
 using Dr.Recovery;
 using Dr.Recovery.Running;

@@ -1,7 +1,7 @@
 using Dr.Application.Configuration;
 using Dr.Errors;
-using Dr.Infrastructure.Restores;
 using Dr.Infrastructure.Yaml;
+using Dr.Modules.Restores;
 using Dr.Sources.MySql.Capture;
 using Dr.Sources.MySql.Client;
 using Dr.Testing.Servers;

@@ -1,6 +1,6 @@
 using System.Globalization;
 using Dr.Errors;
-using Dr.Infrastructure.Restores;
+using Dr.Modules.Restores;
 using Dr.Recovery;
 using Dr.Runs;
 using Dr.Sources.MySql.Planning;

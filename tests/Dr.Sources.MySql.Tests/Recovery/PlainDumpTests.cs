@@ -1,6 +1,6 @@
 using Dr.Application.InputFiles;
 using Dr.Errors;
-using Dr.Infrastructure.Restores;
+using Dr.Modules.Restores;
 using Dr.Recovery;
 using Dr.Runs;
 using Dr.Sources.MySql.Dumps;

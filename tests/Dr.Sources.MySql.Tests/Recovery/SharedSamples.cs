@@ -1,4 +1,4 @@
-using Dr.Infrastructure.Restores;
+using Dr.Modules.Restores;
 using Dr.Testing.Servers;
 
 namespace Dr.Sources.MySql.Tests.Recovery;

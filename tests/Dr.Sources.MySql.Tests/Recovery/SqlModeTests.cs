@@ -1,5 +1,5 @@
 using System.Text.RegularExpressions;
-using Dr.Infrastructure.Restores;
+using Dr.Modules.Restores;
 using Dr.Sources.MySql.Planning;
 using Dr.Testing;
 using Dr.Testing.Servers;

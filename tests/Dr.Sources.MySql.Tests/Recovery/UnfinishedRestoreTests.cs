@@ -1,5 +1,5 @@
 using Dr.Findings;
-using Dr.Infrastructure.Restores;
+using Dr.Modules.Restores;
 using Dr.Recovery;
 using Dr.Runs;
 using Dr.Sources.MySql.Capture;

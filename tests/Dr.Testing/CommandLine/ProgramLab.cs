@@ -1,7 +1,7 @@
 using System.Text;
 using Dr.Infrastructure.CommandLine;
 using Dr.Infrastructure.FileSystem;
-using Dr.Infrastructure.Modules;
+using Dr.Modules.Sources;
 using Dr.Randomness;
 using Dr.Testing.Points;
 using Dr.Testing.Servers;
@@ -95,7 +95,7 @@ public sealed class ProgramLab : IDisposable
         using var output = new StringWriter();
         using var raw = new MemoryStream();
         using var error = new StringWriter();
-        var surroundings = new Surroundings
+        var surroundings = new ModuleEnvironment
         {
             Out = output,
             RawOut = raw,

@@ -1,5 +1,5 @@
 using Dr.Errors;
-using Dr.Infrastructure.Restores;
+using Dr.Modules.Restores;
 using Dr.Sources.MySql.Client;
 using Dr.Sources.MySql.Dumps;
 using Dr.Sources.MySql.Planning;

@@ -1,5 +1,5 @@
 using Dr.Findings;
-using Dr.Infrastructure.Restores;
+using Dr.Modules.Restores;
 using Dr.Sources.MySql.Client;
 using Dr.Sources.MySql.Format;
 using Dr.Sources.MySql.Planning;

@@ -1,6 +1,6 @@
 using Dr.Errors;
-using Dr.Infrastructure.Restores;
 using Dr.Infrastructure.Wording;
+using Dr.Modules.Restores;
 using Dr.Recovery;
 using Dr.Recovery.Running;
 using Dr.Sources.MySql.Client;

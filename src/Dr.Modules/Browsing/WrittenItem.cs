@@ -1,0 +1,5 @@
+namespace Dr.Modules.Browsing;
+
+/// <summary>What the user must know about an item before using it.</summary>
+/// <param name="IsSecret">It is a Kubernetes Secret or key material, or contains such.</param>
+public sealed record WrittenItem(bool IsSecret, string? Warning = null);

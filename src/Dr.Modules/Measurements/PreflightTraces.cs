@@ -1,0 +1,65 @@
+using Dr.Infrastructure.Hosts;
+
+namespace Dr.Modules.Measurements;
+
+/// <summary>
+/// Creates and removes the files of a preflight on a host. Units are named <c>dr-preflight-*</c> and are below <c>/run</c> with their
+/// files, so a reboot removes them too. The disk is measured in a folder <c>.dr-preflight-HOST</c> on that disk.
+/// </summary>
+/// <param name="isOwn">Whether the host has its own machine. Hosts that share a machine use only the scratch folder.</param>
+internal sealed class PreflightTraces(IHost host, bool isOwn)
+{
+    public const string Folder = "/run/dr-preflight";
+
+    private const string Nothing = "-";
+
+    // systemd 219 treats a pattern without a unit type as a service pattern.
+    private const string SweepScript = """
+        if [ "$1" != - ] && [ "$(id -u)" = 0 ]; then
+          found=
+          for unit in /run/systemd/system/dr-preflight-*; do [ ! -e "$unit" ] || found=yes; done
+          if [ -n "$found" ]; then
+            systemctl stop 'dr-preflight-*.socket' 'dr-preflight-*.service' 2>/dev/null
+            systemctl reset-failed 'dr-preflight-*.socket' 'dr-preflight-*.service' 2>/dev/null
+            rm -f /run/systemd/system/dr-preflight-*
+            systemctl daemon-reload
+          fi
+          if [ -f "$1/scratch" ]; then
+            while IFS= read -r scratch; do case "$scratch" in */.dr-preflight-*) rm -rf -- "$scratch" ;; esac; done <"$1/scratch"
+          fi
+          rm -rf -- "$1"
+        fi
+        [ "$2" = - ] || rm -rf -- "$2"
+        """;
+
+    // Record the folder in /run, so that the run after a killed one can remove it even if it uses other directories.
+    private const string ScratchScript = """
+        umask 077
+        if [ "$1" != - ] && [ "$(id -u)" = 0 ]; then mkdir -p "$1" && printf '%s\n' "$2" >>"$1/scratch" || exit 1; fi
+        rm -rf -- "$2"; mkdir -p -- "$2"
+        """;
+
+    private string OwnFolder => isOwn ? Folder : Nothing;
+
+    /// <summary>The folder in which a disk is measured.</summary>
+    /// <param name="existing">A folder on that disk.</param>
+    public string Scratch(string existing) => $"{existing.TrimEnd('/')}/.dr-preflight-{host.Name}";
+
+    /// <summary>Removes what this preflight, or one that was killed, has left.</summary>
+    /// <param name="existing">A folder on the disk that is measured; null: not known yet.</param>
+    public Task SweepAsync(string? existing, CancellationToken cancellationToken) =>
+        host.RequireAsync(
+            "remove what a preflight left",
+            HostCommand.Shell(SweepScript, OwnFolder, existing is null ? Nothing : Scratch(existing)),
+            cancellationToken
+        );
+
+    /// <summary>Makes the folder in which the disk is measured, without what a killed preflight left in it.</summary>
+    /// <exception cref="HostException">It cannot be written there.</exception>
+    public Task MakeScratchAsync(string existing, CancellationToken cancellationToken) =>
+        host.RequireAsync(
+            $"write to {existing}",
+            HostCommand.Shell(ScratchScript, OwnFolder, Scratch(existing)),
+            cancellationToken
+        );
+}

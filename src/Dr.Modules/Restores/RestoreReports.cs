@@ -1,0 +1,44 @@
+using System.Text.Json;
+using Dr.Json;
+using Dr.Recovery;
+using Dr.Recovery.Running;
+
+namespace Dr.Modules.Restores;
+
+/// <summary>Summarises a finished run, before its parts add their observations.</summary>
+internal static class RestoreReports
+{
+    public static RestoreReport Of(RestorePlan plan, IReadOnlyList<JournalEntry> entries)
+    {
+        var steps = plan.Steps.ToDictionary(step => step.Id);
+        var judged = entries.SelectMany(entry => entry.Judged).ToList();
+        return new RestoreReport
+        {
+            Run = plan.Run,
+            Cluster = plan.Inventory.Cluster,
+            Origin = plan.Origin,
+
+            Steps =
+            [
+                .. entries.Select(entry => new StepTime(entry.Step, steps[entry.Step].Title, entry.Seconds, entry.Text)
+                {
+                    EstimatedSeconds = steps[entry.Step].EstimatedSeconds,
+                }),
+            ],
+            Seconds = Span(entries),
+            EstimatedSeconds = plan.EstimatedSeconds,
+            Findings = [.. entries.SelectMany(entry => entry.Outcome?.Findings ?? []).Union(plan.Notices)],
+            Judged = [.. judged.Distinct()],
+        };
+    }
+
+    /// <summary>A step's facts from the journal; null if the run did not get that far.</summary>
+    public static T? FactsOf<T>(this IReadOnlyList<JournalEntry> entries, string step)
+        where T : class =>
+        entries.FirstOrDefault(entry => entry.Step == step)?.Outcome?.Facts?.Deserialize<T>(DrJson.Line);
+
+    private static double Span(IReadOnlyList<JournalEntry> entries) =>
+        entries.Count == 0
+            ? 0
+            : (entries.Max(entry => entry.At) - entries.Min(entry => entry.At.AddSeconds(-entry.Seconds))).TotalSeconds;
+}

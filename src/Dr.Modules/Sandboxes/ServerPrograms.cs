@@ -1,0 +1,15 @@
+namespace Dr.Modules.Sandboxes;
+
+/// <summary>Finds programs of this machine.</summary>
+/// <param name="path">The PATH; null: none.</param>
+public sealed class ServerPrograms(string? path)
+{
+    // why: where packages put servers; the PATH of a service or of a plain user often lacks them
+    private static readonly string[] s_more = ["/usr/local/bin", "/usr/local/sbin", "/usr/bin", "/usr/sbin"];
+
+    /// <param name="folder">The only folder to search; null to search all.</param>
+    public string? Find(string? folder, string name) =>
+        (folder is null ? (path ?? "").Split(':', StringSplitOptions.RemoveEmptyEntries).Concat(s_more) : [folder])
+            .Select(one => Path.Combine(one, name))
+            .FirstOrDefault(File.Exists);
+}

@@ -1,0 +1,64 @@
+using Dr.Catalogs;
+using Dr.Findings;
+using Dr.Infrastructure.Yaml;
+using Dr.Manifests;
+using Dr.Modules.Browsing;
+using Dr.Modules.Restores;
+using Dr.Recovery;
+using Dr.Retention;
+
+namespace Dr.Modules.Sources;
+
+/// <summary>
+/// The one entry point of a source. Everything that Dr does with the source starts here: its sections of dr.yaml and the inventory, capture
+/// and check, restore, proof and report.
+/// </summary>
+public interface ISourceModule
+{
+    /// <summary>Its key below <c>clusters[]</c> in dr.yaml, its name under <c>sources</c> of a manifest, and the first segment of its artifacts.</summary>
+    string Name { get; }
+
+    /// <summary>Null if the source has no continuous protection.</summary>
+    IChangeLog? Changes => null;
+
+    /// <summary>Reads its section of one cluster in dr.yaml; null if there is none.</summary>
+    IConfiguredSource? Configure(YamlSection cluster);
+
+    /// <summary>Adds its sections of the inventory file. The hosts have been read.</summary>
+    Inventory ReadInventory(YamlSection root, Inventory inventory);
+
+    /// <summary>Limits its section of the inventory to the entries of <c>--select</c>; null if the source has no such selection.</summary>
+    Inventory? Narrow(Inventory inventory, IReadOnlyList<string> selection) => null;
+
+    /// <summary>What it keeps in that store outside the points; null if it never keeps anything there.</summary>
+    ISharedData? SharedData(SourceStorage storage) => null;
+
+    /// <summary>The objects of that data, for checking and copying them; null if it has none.</summary>
+    ISharedObjects? SharedObjects => null;
+
+    /// <summary>Opens that data with the point's keys, and checks that it has all that the point needs.</summary>
+    Task<IReadOnlyList<Finding>> CheckSharedAsync(
+        RestoreSource.FromPoint source,
+        CancellationToken cancellationToken
+    ) => Task.FromResult<IReadOnlyList<Finding>>([]);
+
+    /// <summary>What it adds to a restore: preflight, plan, step actions and report section.</summary>
+    IReadOnlyList<IRestorePart> Parts(RestoreSetup setup);
+
+    /// <summary>Starts empty servers in the sandbox of a proof, and adds them to the inventory. Called only if the point holds the source.</summary>
+    Task<Inventory> PrepareProofAsync(ProofContext context, Inventory inventory, CancellationToken cancellationToken) =>
+        Task.FromResult(inventory);
+
+    /// <summary>Reads single items of this source from a point that holds it; null if the source has none.</summary>
+    /// <param name="scratch">A private folder for temporary files.</param>
+    IPartBrowser? Browse(RestoreSource.FromPoint source, string scratch) => null;
+
+    /// <summary>What a restore shows about this source of the point; null if it was not restored.</summary>
+    SourceVerdict? Judge(Manifest manifest, RestorePlan plan, RestoreReport report);
+
+    /// <summary>Its sections of a report, as lines for people.</summary>
+    IEnumerable<ReportLines> Describe(RestoreReport report);
+}
+
+/// <param name="Lines">Each a label and a value.</param>
+public sealed record ReportLines(string Part, IEnumerable<(string Name, string Value)> Lines);

@@ -1,0 +1,60 @@
+using System.Net;
+using Dr.Errors;
+using Dr.Findings;
+using Dr.Infrastructure.Hosts;
+using Dr.Recovery;
+
+namespace Dr.Modules.Topology;
+
+/// <summary>Checks that the machine reached as a host is the intended one: it must have the address that its services listen on.</summary>
+internal static class HostIdentity
+{
+    /// <summary>The code of a host that is another machine.</summary>
+    public const string ElsewhereCode = "host.elsewhere";
+
+    /// <summary>Checks every host that is not local.</summary>
+    /// <exception cref="DrException">One of them is another machine; nothing was written anywhere.</exception>
+    public static async Task RefuseOthersAsync(HostSet hosts, Inventory inventory, CancellationToken cancellationToken)
+    {
+        var judged = await Task.WhenAll(
+            inventory
+                .Hosts.Where(entry => entry.Kind != HostEntry.Local)
+                .Select(async entry =>
+                    Judge(inventory, entry, await new HostProbe(hosts[entry.Name]).AddressesAsync(cancellationToken))
+                )
+        );
+        if (judged.FirstOrDefault(finding => finding is not null) is { } elsewhere)
+        {
+            throw new DrException(ErrorCode.Failed, elsewhere.Message, elsewhere.Hint);
+        }
+    }
+
+    /// <param name="there">The machine's own addresses; empty if unknown.</param>
+    /// <returns>Null if it is the intended machine, or if that cannot be determined.</returns>
+    public static Finding? Judge(Inventory inventory, HostEntry entry, IReadOnlyCollection<IPAddress> there) =>
+        Wanted(inventory, entry) is not { } address
+        || there.Count == 0
+        || IPAddress.IsLoopback(address)
+        || there.Contains(address)
+            ? null
+            : new Finding(
+                Severity.Critical,
+                ElsewhereCode,
+                entry.Name,
+                $"the machine that answers as {entry.Name} does not have the address {address}: it is a different machine",
+                $"compare address and `ssh` of {entry.Name} in the inventory, and your ssh configuration, with `ip address` on that machine; "
+                    + "behind NAT, `address` is the machine's own address and `ssh.address` is the one to connect to"
+            );
+
+    /// <summary>Null if only host names are known.</summary>
+    private static IPAddress? Wanted(Inventory inventory, HostEntry entry)
+    {
+        var member = inventory.Etcd?.Members.FirstOrDefault(member => member.Host == entry.Name);
+        // why: a local host without a member is a folder of this machine, whatever its address
+        return member is null && entry.Kind == HostEntry.Local
+            ? null
+            : new[] { member?.ClientUrl.Host, entry.Address }
+                .Select(text => IPAddress.TryParse(text?.Trim('[', ']'), out var address) ? address : null)
+                .FirstOrDefault(address => address is not null);
+    }
+}
