@@ -17,30 +17,64 @@ namespace Dr.Sources.Etcd;
 /// <summary>etcd: a snapshot of the whole keyspace, restored onto all members at once.</summary>
 public sealed class EtcdModule : ISourceModule
 {
+    /// <summary>The key under <c>proof.binaries</c> for etcd and its tools.</summary>
+    public const string ProofPrograms = "etcd";
+
     public string Name => RestoreParts.Etcd;
+
+    public IReadOnlyList<PartDefinition> Definitions =>
+        [
+            new(Name)
+            {
+                Order = 20,
+                ProofPrograms = ProofPrograms,
+                Sizes =
+                [
+                    new(
+                        Name,
+                        plan => plan.Etcd?.Source.LargestSize,
+                        EtcdSteps.Stage,
+                        EtcdSteps.Inspect,
+                        EtcdSteps.Restore,
+                        EtcdSteps.Quorum,
+                        EtcdSteps.Verify
+                    ),
+                ],
+                Transfer = new(EtcdSteps.Stage, SendSeconds),
+            },
+            new(RestoreParts.Member)
+            {
+                Order = 20,
+                Repairs = Name,
+                Sizes =
+                [
+                    new(RestoreParts.Member, plan => plan.Member?.DbSize, MemberSteps.Promote, MemberSteps.Verify),
+                ],
+            },
+        ];
+
+    public IReadOnlyList<(string Prefix, string Page)> Runbooks =>
+        [
+            ("etcd.", "alerts.md#etcd"),
+            ("etcd.member-down", "one-member-lost.md"),
+            ("etcd.no-quorum", "etcd-quorum-lost.md"),
+        ];
 
     public IChangeLog Changes { get; } = new EtcdChangeLog();
 
     public IConfiguredSource? Configure(YamlSection cluster) => cluster.Section(Name, EtcdOptions.Bind);
 
-    public Inventory ReadInventory(YamlSection root, Inventory inventory)
+    // The members' runtime, such as kubeadm, may have described them already.
+    public Inventory ReadInventory(YamlSection root, Inventory inventory) =>
+        inventory.Etcd is null && (root.Has(Name) || inventory.Hosts.Any(host => host.Roles.Contains(RoleNames.Etcd)))
+            ? ReadMembers(root, inventory)
+            : inventory;
+
+    /// <summary>Adds the members, or reports that the file names none.</summary>
+    public static Inventory ReadMembers(YamlSection root, Inventory inventory)
     {
-        // The members' runtime, such as kubeadm, has already described them.
-        if (inventory.Etcd is not null)
-        {
-            return inventory;
-        }
-
-        var (section, hosts) = (
-            root.Section(Name),
-            inventory.Hosts.Where(host => host.Roles.Contains(RoleNames.Etcd)).ToList()
-        );
-        if (section is null && hosts.Count == 0 && inventory.Places.Count > 0)
-        {
-            return inventory;
-        }
-
-        var etcd = EtcdSection.Read(section, root, hosts);
+        var hosts = inventory.Hosts.Where(host => host.Roles.Contains(RoleNames.Etcd)).ToList();
+        var etcd = EtcdSection.Read(root.Section(RestoreParts.Etcd), root, hosts);
         InventoryRules.CheckMembers(root, inventory.Hosts, etcd.Members);
         return inventory with { Etcd = etcd };
     }
@@ -54,9 +88,20 @@ public sealed class EtcdModule : ISourceModule
         CancellationToken cancellationToken
     )
     {
-        if (await SandboxMembers.CanRunAsync(context.Sandbox, context.Options.EtcdBinaries, cancellationToken))
+        if (
+            await SandboxMembers.CanRunAsync(
+                context.Sandbox,
+                context.Options.FolderOf(ProofPrograms),
+                cancellationToken
+            )
+        )
         {
-            return SandboxMembers.Add(inventory, context.Sandbox, context.Options.EtcdBinaries, context.Random);
+            return SandboxMembers.Add(
+                inventory,
+                context.Sandbox,
+                context.Options.FolderOf(ProofPrograms),
+                context.Random
+            );
         }
 
         context.Untried.Add(Name, "etcd and its tools are not installed on this machine", SandboxMembers.Hint);
@@ -98,4 +143,14 @@ public sealed class EtcdModule : ISourceModule
             .. isReplacement ? [] : new[] { ("keys", etcd.Keys is { } keys ? $"{keys}" : "not counted") },
             ("revision", $"{etcd.RevisionBefore} → {(etcd.RevisionAfter is { } after ? $"{after}" : "unknown")}"),
         ];
+
+    // A member on this machine reads the opened file in place.
+    private static double? SendSeconds(RestorePlan plan) =>
+        plan.Etcd is { SendBytesPerSecond: > 0 and var speed } etcd
+            ? etcd.Source.SnapshotSize
+                * plan.Inventory.RequiredEtcd.Members.Count(member =>
+                    plan.Inventory.Host(member.Host).Kind != HostEntry.Local
+                )
+                / speed
+            : null;
 }

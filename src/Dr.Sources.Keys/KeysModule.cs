@@ -1,3 +1,4 @@
+using Dr.Infrastructure.KeyMaterial;
 using Dr.Infrastructure.Wording;
 using Dr.Infrastructure.Yaml;
 using Dr.Manifests;
@@ -16,6 +17,22 @@ namespace Dr.Sources.Keys;
 public sealed class KeysModule : ISourceModule
 {
     public string Name => RestoreParts.Keys;
+
+    public IReadOnlyList<PartDefinition> Definitions =>
+        [
+            new(Name)
+            {
+                Order = 10,
+                IsExpectedIn = AreKeysExpected,
+                UsesHosts = true,
+                SandboxLimit = (
+                    "key material is installed only by a restore onto machines, not in a sandbox",
+                    "`dr-restore drill latest --inventory FILE` tries it on rehearsal machines"
+                ),
+            },
+        ];
+
+    public IReadOnlyList<(string Prefix, string Page)> Runbooks => [("keys.", "alerts.md#keys-and-certificates")];
 
     public IConfiguredSource? Configure(YamlSection cluster) => cluster.Section(Name, KeyOptions.Bind);
 
@@ -45,4 +62,9 @@ public sealed class KeysModule : ISourceModule
                     + (keys.Renewed == 0 ? "certificates as captured" : $"{keys.Renewed} certificates reissued")
             ),
         ];
+
+    // Not if all are declared to be in escrow. Skipped bundles count: their host was down, and a restore must report them as missing.
+    private static bool AreKeysExpected(Manifest manifest) =>
+        KeyFacts.TryOf(manifest) is not { Bundles.Count: 0 }
+        || manifest.LeftOut.Any(left => left.What.StartsWith($"{RestoreParts.Keys}/", StringComparison.Ordinal));
 }

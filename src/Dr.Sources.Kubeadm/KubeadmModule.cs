@@ -16,6 +16,29 @@ public sealed class KubeadmModule : ISourceModule
 {
     public string Name => RestoreParts.Kubeadm;
 
+    public IReadOnlyList<PartDefinition> Definitions =>
+        [
+            new(Name)
+            {
+                Order = 30,
+                // why: etcd as a static pod needs the certificates of kubeadm, and a control plane without the data would start an empty cluster
+                Needs = [RestoreParts.Etcd],
+                SandboxLimit = (
+                    "the sandbox checks that its files are complete, and does not run kubeadm",
+                    "`dr-restore drill latest --inventory FILE` rebuilds the cluster on rehearsal machines"
+                ),
+            },
+        ];
+
+    public IReadOnlyList<(string Prefix, string Page)> Runbooks =>
+        [
+            ("kubeadm.control-plane-skipped", "alerts.md#kubeadm"),
+            ("kubeadm.incomplete", "alerts.md#kubeadm"),
+            ("kubeadm.manual-step", "alerts.md#kubeadm"),
+            ("kubeadm.node-unread", "alerts.md#kubeadm"),
+            ("kubeadm.", "kubeadm-cluster-lost.md"),
+        ];
+
     public IConfiguredSource? Configure(YamlSection cluster) =>
         cluster.Section(Name, section => KubeadmOptions.Bind(section, cluster.Has(RestoreParts.Etcd)));
 

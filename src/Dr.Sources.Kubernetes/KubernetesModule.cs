@@ -17,6 +17,11 @@ namespace Dr.Sources.Kubernetes;
 /// <summary>The cluster's objects without Secrets: exported through the API, and written back through it.</summary>
 public sealed class KubernetesModule : ISourceModule
 {
+    /// <summary>The key under <c>proof.binaries</c> for kube-apiserver.</summary>
+    public const string ProofPrograms = "kubernetes";
+
+    private const string NeedsApiServer = "objects are written through the API server, which must keep running";
+
     private static readonly Finding s_used = new(
         Severity.Warning,
         "drill.cluster-used",
@@ -26,6 +31,34 @@ public sealed class KubernetesModule : ISourceModule
     );
 
     public string Name => RestoreParts.Objects;
+
+    public IReadOnlyList<PartDefinition> Definitions =>
+        [
+            new(Name)
+            {
+                Order = 50,
+                AlternativeTo = new(
+                    RestoreParts.Etcd,
+                    "the etcd snapshot contains every object and the Secrets; --only objects is the alternative"
+                ),
+                Excludes = [new(RestoreParts.Services, NeedsApiServer), new(RestoreParts.LoadBalancer, NeedsApiServer)],
+                ProofPrograms = ProofPrograms,
+                UsesOneServer = true,
+                Sizes =
+                [
+                    new(
+                        Name,
+                        plan => plan.Objects?.Source.Objects,
+                        ObjectsSteps.Stage,
+                        ObjectsSteps.Rehearse,
+                        ObjectsSteps.Load,
+                        ObjectsSteps.Verify
+                    ),
+                ],
+            },
+        ];
+
+    public IReadOnlyList<(string Prefix, string Page)> Runbooks => [("objects.", "alerts.md#cluster-objects")];
 
     public IConfiguredSource? Configure(YamlSection cluster) => cluster.Section(Name, ObjectOptions.Bind);
 

@@ -17,6 +17,33 @@ public sealed class MachinesModule : ISourceModule
 {
     public string Name => RestoreParts.Services;
 
+    public IReadOnlyList<PartDefinition> Definitions =>
+        [
+            new(RestoreParts.Services)
+            {
+                Order = 60,
+                IsStored = false,
+                UsesHosts = true,
+            },
+            new(RestoreParts.LoadBalancer)
+            {
+                Order = 70,
+                Section = "loadBalancer",
+                IsStored = false,
+                UsesHosts = true,
+            },
+        ];
+
+    public IReadOnlyList<(string Prefix, string Page)> Runbooks =>
+        [
+            ("api.", "whole-cluster-lost.md"),
+            ("docker.", "whole-cluster-lost.md"),
+            ("host.", "whole-cluster-lost.md"),
+            ("load-balancer.", "rancher-server-lost.md"),
+            ("network.", "whole-cluster-lost.md"),
+            ("services.", "whole-cluster-lost.md"),
+        ];
+
     public IConfiguredSource? Configure(YamlSection cluster) => null;
 
     public Inventory ReadInventory(YamlSection root, Inventory inventory) =>
@@ -30,6 +57,8 @@ public sealed class MachinesModule : ISourceModule
 
     public IReadOnlyList<IRestorePart> Parts(RestoreSetup setup) =>
         [new ServicesRestore(setup), new LoadBalancerRestore(setup)];
+
+    public IHostMeasurer CreateHostMeasurer(RestoreSetup setup) => new HostMeasurer(setup);
 
     public SourceVerdict? Judge(Manifest manifest, RestorePlan plan, RestoreReport report) => null;
 

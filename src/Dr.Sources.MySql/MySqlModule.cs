@@ -9,6 +9,7 @@ using Dr.Recovery;
 using Dr.Sources.MySql.Browsing;
 using Dr.Sources.MySql.Capture;
 using Dr.Sources.MySql.Changes;
+using Dr.Sources.MySql.Client;
 using Dr.Sources.MySql.Format;
 using Dr.Sources.MySql.Planning;
 using Dr.Sources.MySql.Recovery;
@@ -19,6 +20,30 @@ namespace Dr.Sources.MySql;
 public sealed class MySqlModule : ISourceModule
 {
     public string Name => RestoreParts.MySql;
+
+    public IReadOnlyList<PartDefinition> Definitions =>
+        [
+            new(Name)
+            {
+                Order = 40,
+                ProofPrograms = MySqlPrograms.Key,
+                UsesOneServer = true,
+                Sizes =
+                [
+                    new(
+                        Name,
+                        plan => plan.MySql?.Source.PlainSize,
+                        MySqlSteps.Load,
+                        MySqlSteps.Indexes,
+                        MySqlSteps.Verify,
+                        MySqlSteps.Replay
+                    ),
+                    new(MySqlSteps.Changes, plan => plan.MySql?.ChangesSize, MySqlSteps.Changes),
+                ],
+            },
+        ];
+
+    public IReadOnlyList<(string Prefix, string Page)> Runbooks => [("mysql.", "alerts.md#the-rancher-database")];
 
     public IChangeLog Changes { get; } = new MySqlChangeLog();
 

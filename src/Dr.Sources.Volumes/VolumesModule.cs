@@ -32,6 +32,20 @@ public sealed class VolumesModule : ISourceModule
 
     public string Name => VolumesFacts.Source;
 
+    public IReadOnlyList<PartDefinition> Definitions =>
+        [
+            new(Name)
+            {
+                Order = 80,
+                Sizes =
+                [
+                    new(Name, plan => plan.Volumes?.Targets.Sum(target => target.Snapshot.Bytes), VolumesSteps.Stage),
+                ],
+            },
+        ];
+
+    public IReadOnlyList<(string Prefix, string Page)> Runbooks => [("volumes.", "alerts.md#volumes")];
+
     public IConfiguredSource? Configure(YamlSection cluster) =>
         cluster.Section(Name, section => VolumeOptions.Bind(section, cluster.Has(RestoreParts.Objects), _tools));
 

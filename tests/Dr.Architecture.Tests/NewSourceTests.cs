@@ -19,12 +19,16 @@ public sealed class NewSourceTests : IDisposable
     public async Task A_new_source_is_configured_checked_backed_up_proven_restored_and_reported()
     {
         _lab.Write("notes.txt", "hello");
-        _lab.Reconfigure("etcd:\n      endpoints: [http://127.0.0.1:1]", "notes: {file: notes.txt}");
+        _lab.Reconfigure(
+            "etcd:\n      endpoints: [http://127.0.0.1:1]",
+            "notes: {file: notes.txt}\n    proof: {parts: [notes], binaries: {editor: /opt/editor}}"
+        );
         _lab.Write("inventory.yaml", "cluster: production\nnotes: {file: restored.txt}\n");
 
         var check = await SucceedsAsync(ServiceProgram.RunAsync, "check");
         await SucceedsAsync(ServiceProgram.RunAsync, "backup production");
         await SucceedsAsync(ServiceProgram.RunAsync, "prove production");
+        var preflight = await SucceedsAsync(RestoreProgram.RunAsync, "preflight --inventory inventory.yaml --json");
         var restored = await SucceedsAsync(
             RestoreProgram.RunAsync,
             "run latest-proven --inventory inventory.yaml --only notes --yes --json"
@@ -33,6 +37,8 @@ public sealed class NewSourceTests : IDisposable
         var resumed = await SucceedsAsync(RestoreProgram.RunAsync, $"resume {restored.Json["run"]}");
 
         Assert.Matches("(?m)^ok +notes .*5 bytes", check.Out);
+        Assert.False((bool)preflight.Json["notes"]!["exists"]!);
+        Assert.Empty(preflight.Json["hosts"]!.AsArray());
         Assert.Equal(5, (int)restored.Json["notes"]!["bytes"]!);
         Assert.Matches("(?m)^notes +5 bytes written", resumed.Out);
         Assert.Equal(

@@ -18,6 +18,21 @@ internal sealed class NotesModule : ISourceModule
 
     public string Name => Source;
 
+    public IReadOnlyList<PartDefinition> Definitions =>
+        [
+            new(Name)
+            {
+                Order = 90,
+                // Only an example. Most parts need and exclude no other.
+                Excludes = [new("load-balancer", "notes need no load balancer")],
+                ProofPrograms = "editor",
+                UsesOneServer = true,
+                Sizes = [new(Name, plan => plan.NotesSize, WriteAction.Id)],
+            },
+        ];
+
+    public IReadOnlyList<(string Prefix, string Page)> Runbooks => [("notes.", "notes-lost.md")];
+
     public IConfiguredSource? Configure(YamlSection cluster) =>
         cluster.Section(Name, section => new NotesOptions(section.RequiredPath("file")));
 
@@ -65,7 +80,8 @@ internal sealed class NotesModule : ISourceModule
             Inventory inventory,
             RestoreSource? source,
             CancellationToken cancellationToken
-        ) => Task.FromResult(new PreflightReport([], []));
+        ) =>
+            Task.FromResult(new PreflightReport([]) { Notes = new NotesPreflight(File.Exists(inventory.Notes!.File)) });
 
         public Task<RestorePlan> PlanAsync(
             RestorePlan plan,
@@ -73,7 +89,12 @@ internal sealed class NotesModule : ISourceModule
             CancellationToken cancellationToken
         ) =>
             Task.FromResult(
-                plan.With(
+                (
+                    plan with
+                    {
+                        NotesSize = (long)((RestoreSource.FromPoint)source).Point.Manifest.Sources[Source]!["bytes"]!,
+                    }
+                ).With(
                     [],
                     [
                         new RestoreStep(WriteAction.Id, "write the notes", [], "remove the file")
@@ -123,6 +144,8 @@ internal sealed class NotesModule : ISourceModule
 
 internal sealed record NotesTarget(string File);
 
+internal sealed record NotesPreflight(bool Exists);
+
 internal sealed record NotesObservation(long Bytes);
 
 internal static class NotesSections
@@ -133,6 +156,24 @@ internal static class NotesSections
         {
             get => inventory.Section<NotesTarget>("notes");
             set => inventory.SetSection("notes", value);
+        }
+    }
+
+    extension(PreflightReport report)
+    {
+        public NotesPreflight? Notes
+        {
+            get => report.Section<NotesPreflight>("notes");
+            set => report.SetSection("notes", value);
+        }
+    }
+
+    extension(RestorePlan plan)
+    {
+        public long? NotesSize
+        {
+            get => plan.Section<long?>("notesSize");
+            set => plan.SetSection("notesSize", value);
         }
     }
 

@@ -58,11 +58,17 @@ public sealed class KubeadmInventoryTests
 
         Assert.Equal(
             ["etcd", "kubeadm"],
-            RestoreScope.Of(["etcd", "kubeadm", "objects"], inventory, [only], inPlace: true).Parts
+            RestoreScope
+                .Of(SourceModules.BuiltInParts, ["etcd", "kubeadm", "objects"], inventory, [only], inPlace: true)
+                .Parts
         );
         Assert.Equal(
             ErrorCode.Usage,
-            Assert.Throws<DrException>(() => RestoreScope.Of([only], inventory, [], inPlace: false)).Code
+            Assert
+                .Throws<DrException>(() =>
+                    RestoreScope.Of(SourceModules.BuiltInParts, [only], inventory, [], inPlace: false)
+                )
+                .Code
         );
     }
 }

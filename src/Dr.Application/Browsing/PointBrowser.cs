@@ -1,3 +1,4 @@
+using Dr.Application.Configuration;
 using Dr.Errors;
 using Dr.Infrastructure.FileSystem;
 using Dr.Infrastructure.Wording;
@@ -15,7 +16,11 @@ public sealed class PointBrowser(RestoreSource.FromPoint source, IReadOnlyList<I
 
     /// <summary>The parts of the point that have items.</summary>
     public IReadOnlyList<string> Parts { get; } =
-    [.. source.Holds.Where(part => modules.Any(module => module.Name == part && CanBrowse(module, source, scratch)))];
+    [
+        .. new PartCatalog(modules)
+            .HeldBy(source)
+            .Where(part => modules.Any(module => module.Name == part && CanBrowse(module, source, scratch))),
+    ];
 
     private string Where => $"point {source.Point.Id}";
 

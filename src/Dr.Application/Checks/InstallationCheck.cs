@@ -129,9 +129,14 @@ public sealed class InstallationCheck(
     private async Task CheckRulesAsync(IObjectStore store, StoreLayout layout, CancellationToken cancellationToken) =>
         _list.Find(store is S3ObjectStore bucket ? await bucket.CheckRulesAsync(layout, cancellationToken) : []);
 
-    private static Task<string> LookAtSources(ClusterOptions cluster) =>
+    private Task<string> LookAtSources(ClusterOptions cluster) =>
         cluster.HasSource
-            ? Task.FromResult(string.Join(" and ", RestoreParts.InOrder(cluster.Sources.Select(source => source.Name))))
+            ? Task.FromResult(
+                string.Join(
+                    " and ",
+                    SourceModules.PartsOf(surroundings).InOrder(cluster.Sources.Select(source => source.Name))
+                )
+            )
             : throw new DrException(
                 ErrorCode.Usage,
                 $"cluster {cluster.Name} has no source, so there is nothing to capture",

@@ -59,6 +59,6 @@ public sealed record ClusterOptions
             Schedule = ScheduleBinding.Bind(section.SectionOrEmpty("schedule"), schedule),
             Continuous = section.Section("continuous", ContinuousOptions.Bind),
             Retention = RetentionBinding.Bind(section.SectionOrEmpty("retention")),
-            Proof = ProofOptions.Bind(section.SectionOrEmpty("proof")),
+            Proof = ProofOptions.Bind(section.SectionOrEmpty("proof"), new PartCatalog(modules).All),
         };
 }

@@ -3,6 +3,7 @@ using Dr.Infrastructure.Yaml;
 using Dr.Modules.Sources;
 using Dr.Modules.Topology;
 using Dr.Recovery;
+using Dr.Sources.Etcd;
 using Dr.Sources.Etcd.Planning;
 
 namespace Dr.Application.Configuration;
@@ -27,10 +28,16 @@ public static class InventoryFile
         var cluster = root.Required("cluster", YamlValues.Cluster);
         var defaults = HostSection.Defaults(root.Section("defaults"));
         var inventory = new Inventory(cluster, root.List("hosts", host => HostSection.Read(host, defaults)));
-        // etcd is read last, because an inventory without any other section describes etcd members.
+        // etcd is read last, because another module may describe its members.
         inventory = modules
             .OrderBy(module => module.Name == RestoreParts.Etcd)
             .Aggregate(inventory, (read, module) => module.ReadInventory(root, read));
+        // An inventory without any other section describes etcd members.
+        if (new PartCatalog(modules).PlacedIn(inventory).Count == 0)
+        {
+            inventory = EtcdModule.ReadMembers(root, inventory);
+        }
+
         if (inventory.Etcd is not null || inventory.Hosts.Count > 0)
         {
             InventoryRules.CheckHosts(root, inventory.Hosts);

@@ -27,13 +27,17 @@ public static class SourceModules
         new VolumesModule(),
     ];
 
+    public static PartCatalog BuiltInParts { get; } = new(BuiltIn);
+
     public static IReadOnlyList<ISourceModule> Of(Surroundings surroundings) =>
         (surroundings as ModuleEnvironment)?.Modules ?? BuiltIn;
 
     public static IReadOnlyList<ISharedObjects> SharedObjects(Surroundings surroundings) =>
         [.. Of(surroundings).Select(module => module.SharedObjects).OfType<ISharedObjects>()];
 
-    /// <summary>The names that <c>--only</c> takes.</summary>
-    public static IReadOnlyList<string> PartNames(Surroundings surroundings) =>
-        [.. RestoreParts.All.Union(Of(surroundings).Select(module => module.Name))];
+    public static PartCatalog PartsOf(Surroundings surroundings) => new(Of(surroundings));
+
+    /// <summary>The names of the modules whose data is in points.</summary>
+    public static IReadOnlyList<string> SourceNames(Surroundings surroundings) =>
+        [.. Of(surroundings).Select(module => module.Name).Where(name => PartsOf(surroundings)[name].IsStored)];
 }

@@ -57,7 +57,7 @@ public sealed class DrillRun : IDisposable
         var isProven = listing.Points.Any(entry => entry.State == PointState.Proven);
         return await FindAsync(
             isProven ? PointSelector.LatestProven : PointSelector.Latest,
-            RestoreParts.All,
+            SourceModules.PartsOf(_surroundings).Names,
             cancellationToken
         );
     }

@@ -44,7 +44,7 @@ public sealed class RehearsalDrill(
             var report = await restore.RunAsync(plan, source, cancellationToken);
             return TrialVerdict.Judge(source.Point.Manifest, plan, report, null, recorded, restore.Modules) with
             {
-                NotCovered = [.. source.Holds.Except(plan.Parts).Select(Untried)],
+                NotCovered = [.. restore.Catalog.HeldBy(source).Except(plan.Parts).Select(Untried)],
             };
         }
         catch (DrException exception) when (exception.Code == ErrorCode.Damaged)

@@ -189,7 +189,8 @@ internal sealed class ChangesProof(
     )
     {
         var manifest = source.Point.Manifest;
-        var untried = new UntriedParts(manifest, options.Parts, [module.Name]);
+        var catalog = new PartCatalog(_modules);
+        var untried = new UntriedParts(catalog.DefinitionsIn(manifest), options, [module.Name]);
         var context = new ProofContext(
             manifest,
             sandbox,
@@ -202,7 +203,7 @@ internal sealed class ChangesProof(
         inventory = untried.AreWithout(module.Name)
             ? await module.PrepareProofAsync(context, inventory, cancellationToken)
             : inventory;
-        if (inventory.Places.Count == 0)
+        if (catalog.PlacedIn(inventory).Count == 0)
         {
             return null;
         }

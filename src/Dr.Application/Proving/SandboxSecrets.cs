@@ -10,8 +10,10 @@ using Dr.Modules.Sandboxes;
 using Dr.Modules.Topology;
 using Dr.Recovery;
 using Dr.Runs;
+using Dr.Sources.Etcd;
 using Dr.Sources.Etcd.Capture;
 using Dr.Sources.Etcd.Recovery;
+using Dr.Sources.Kubernetes;
 
 namespace Dr.Application.Proving;
 
@@ -23,14 +25,14 @@ public sealed class SandboxSecrets(ProofOptions options, string folder, Surround
 
     private readonly ServerPrograms _programs = new(surroundings.Variable("PATH"));
 
-    private string? ApiServer => _programs.Find(options.KubernetesBinaries, "kube-apiserver");
+    private string? ApiServer => _programs.Find(options.FolderOf(KubernetesModule.ProofPrograms), "kube-apiserver");
 
     public void EnsurePossible(RestoreSource.FromPoint source)
     {
         var (why, hint) =
             !source.Holds.Contains(RestoreParts.Etcd)
                 ? ("it holds no etcd snapshot", "choose a point that holds etcd, or leave out --with-secrets")
-            : _programs.Find(options.EtcdBinaries, "etcd") is null
+            : _programs.Find(options.FolderOf(EtcdModule.ProofPrograms), "etcd") is null
                 ? ("etcd is not installed on this machine", SandboxMembers.Hint)
             : ApiServer is null ? ("there is no kube-apiserver on this machine", SandboxApiServer.Hint)
             : default;
@@ -51,7 +53,7 @@ public sealed class SandboxSecrets(ProofOptions options, string folder, Surround
         var inventory = SandboxMembers.Add(
             new Inventory(source.Point.Cluster, []),
             sandbox,
-            options.EtcdBinaries,
+            options.FolderOf(EtcdModule.ProofPrograms),
             surroundings.Random,
             count: 1
         );

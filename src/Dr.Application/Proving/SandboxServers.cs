@@ -5,6 +5,8 @@ using Dr.Manifests;
 using Dr.Modules.Sandboxes;
 using Dr.Modules.Sources;
 using Dr.Recovery;
+using Dr.Sources.Etcd;
+using Dr.Sources.Kubernetes;
 
 namespace Dr.Application.Proving;
 
@@ -14,11 +16,11 @@ internal sealed class SandboxServers(Sandbox sandbox, ProofOptions options, Surr
     private readonly ServerPrograms _programs = new(surroundings.Variable("PATH"));
 
     /// <summary>Null if it is not installed.</summary>
-    public string? ApiServer => _programs.Find(options.KubernetesBinaries, "kube-apiserver");
+    public string? ApiServer => _programs.Find(options.FolderOf(KubernetesModule.ProofPrograms), "kube-apiserver");
 
     /// <summary>Null if a required program is missing.</summary>
     public SandboxCluster? Cluster =>
-        ApiServer is { } server && _programs.Find(options.EtcdBinaries, "etcd") is { } etcd
+        ApiServer is { } server && _programs.Find(options.FolderOf(EtcdModule.ProofPrograms), "etcd") is { } etcd
             ? new SandboxCluster(sandbox, etcd, server, surroundings.Random)
             : null;
 

@@ -114,9 +114,10 @@ public sealed class SandboxTrial(
     )
     {
         var manifest = source.Point.Manifest;
+        var catalog = SourceModules.PartsOf(surroundings);
         var untried = new UntriedParts(
-            manifest,
-            options.Parts,
+            catalog.DefinitionsIn(manifest),
+            options,
             TrialVerdict.DataParts(manifest, SourceModules.Of(surroundings))
         );
         var servers = new SandboxServers(sandbox, options, surroundings);
@@ -126,11 +127,11 @@ public sealed class SandboxTrial(
             "proof/prepare",
             "start empty servers in a sandbox",
             () => servers.PrepareAsync(manifest, untried, cancellationToken),
-            Places
+            prepared => Describe(catalog.PlacedIn(prepared))
         );
         // If no part has a target, nothing has failed, and a retry would not help.
         var trial =
-            inventory.Places.Count > 0
+            catalog.PlacedIn(inventory).Count > 0
                 ? await CompareAsync(sandbox, source, inventory, restoring, objects, cancellationToken)
                 : TrialVerdict.WithoutRestore(
                     manifest,
@@ -184,6 +185,6 @@ public sealed class SandboxTrial(
         );
     }
 
-    private static string Places(Inventory inventory) =>
-        inventory.Places.Count == 0 ? "no servers started" : $"ready for {string.Join(" and ", inventory.Places)}";
+    private static string Describe(IReadOnlyList<string> placed) =>
+        placed.Count == 0 ? "no servers started" : $"ready for {string.Join(" and ", placed)}";
 }

@@ -14,18 +14,15 @@ namespace Dr.Application.Proving;
 public static class TrialVerdict
 {
     /// <summary>
-    /// The parts that hold the cluster's data. Each must be tested before a point counts as proven. Objects count only if the point has no
-    /// etcd snapshot.
+    /// The parts that hold the cluster's data. Each must be tested before a point counts as proven. An alternative counts only if the point
+    /// lacks the default part.
     /// </summary>
     public static IReadOnlyList<string> DataParts(Manifest manifest, IReadOnlyList<ISourceModule> modules)
     {
-        var cluster = manifest.Sources.ContainsKey(RestoreParts.Etcd) ? RestoreParts.Etcd : RestoreParts.Objects;
-        return
-        [
-            .. new[] { cluster, RestoreParts.MySql }
-                .Concat(modules.Select(module => module.Name).Except(RestoreParts.All))
-                .Where(manifest.Sources.ContainsKey),
-        ];
+        var catalog = new PartCatalog(modules);
+        return catalog.WithoutAlternatives([
+            .. catalog.Names.Where(name => manifest.Sources.ContainsKey(name) && catalog[name].SandboxLimit is null),
+        ]);
     }
 
     /// <param name="asked">A part that was checked without restoring it, if any.</param>
@@ -41,7 +38,7 @@ public static class TrialVerdict
     )
     {
         modules ??= SourceModules.BuiltIn;
-        var parts = DataParts(manifest, modules);
+        var (catalog, parts) = (new PartCatalog(modules), DataParts(manifest, modules));
         var verdicts = modules
             .Select(module => (Part: module.Name, Verdict: module.Judge(manifest, plan, report)))
             .Where(one => one.Verdict is not null)
@@ -63,6 +60,7 @@ public static class TrialVerdict
             .Concat(findings)
             .Where(finding => finding.Severity == Severity.Critical);
         var rows = Rows(
+            catalog,
             manifest,
             parts,
             [
@@ -85,14 +83,14 @@ public static class TrialVerdict
             Restore = report,
             Covered =
             [
-                .. RestoreParts.InOrder(verdicts.Keys).Select(part => new CoveredPart(part, verdicts[part].Covered)),
+                .. catalog.InOrder(verdicts.Keys).Select(part => new CoveredPart(part, verdicts[part].Covered)),
                 .. asked is null ? Array.Empty<CoveredPart>() : [asked],
             ],
-            Servers = RestoreParts
+            Servers = catalog
                 .InOrder(verdicts.Keys)
                 .Where(part => verdicts[part].Server is not null)
                 .ToDictionary(part => part, part => verdicts[part].Server!),
-            Sizes = Sizes(plan),
+            Sizes = catalog.SizesOf(plan),
             Findings =
             [
                 .. report.Findings.Union(findings),
@@ -131,6 +129,7 @@ public static class TrialVerdict
     )
     {
         var rows = Rows(
+            new PartCatalog(modules),
             manifest,
             DataParts(manifest, modules),
             objects is null ? [] : [new(objects.Covered.Part, objects.State, true, objects.Covered.Text)]
@@ -146,7 +145,12 @@ public static class TrialVerdict
     }
 
     /// <summary>The worst result of each source. One without a result was not tried.</summary>
-    private static List<ProofRow> Rows(Manifest manifest, IReadOnlyList<string> data, List<ProofRow> results)
+    private static List<ProofRow> Rows(
+        PartCatalog catalog,
+        Manifest manifest,
+        IReadOnlyList<string> data,
+        List<ProofRow> results
+    )
     {
         results.AddRange(
             data.Where(part => HasNoObjects(part, manifest))
@@ -160,7 +164,7 @@ public static class TrialVerdict
         );
         return
         [
-            .. RestoreParts
+            .. catalog
                 .InOrder(manifest.Policy.Sources.Union(data).Union(results.Select(row => row.Source)))
                 .Select(source =>
                     results.Where(row => row.Source == source).MaxBy(row => row.State)
@@ -184,20 +188,6 @@ public static class TrialVerdict
             isData && verdict is not { IsEmpty: true, MayBeEmpty: true },
             verdict.Covered
         );
-
-    private static Dictionary<string, long> Sizes(RestorePlan plan)
-    {
-        var sizes = new Dictionary<string, long>(StringComparer.Ordinal);
-        foreach (var part in plan.Parts)
-        {
-            if (plan.SizeOf(part) is { } size)
-            {
-                sizes[part] = size;
-            }
-        }
-
-        return sizes;
-    }
 
     // Empty data always compares equal, and a pass would hide that the wrong server, or an emptied one, is being captured.
     private static Finding Empty(string part) =>

@@ -21,16 +21,19 @@ namespace Dr.Application.Recovery;
 /// <param name="modules">Null: the built-in ones.</param>
 public sealed class ClusterRestore(RestoreSetup setup, IReadOnlyList<ISourceModule>? modules = null)
 {
-    private static readonly string[] s_onHosts = [RestoreParts.Keys, RestoreParts.Services, RestoreParts.LoadBalancer];
+    public IReadOnlyList<ISourceModule> Modules { get; } = modules ?? SourceModules.BuiltIn;
 
-    private readonly IReadOnlyList<IRestorePart> _parts =
-    [
-        .. (modules ?? SourceModules.BuiltIn)
-            .SelectMany(module => module.Parts(setup with { Measure = MachinesPreflight.For(setup) }))
-            .OrderBy(part => RestoreParts.Position(part.Name)),
-    ];
+    public PartCatalog Catalog => field ??= new(Modules);
 
-    public IReadOnlyList<ISourceModule> Modules => modules ?? SourceModules.BuiltIn;
+    private IHostMeasurer? HostMeasurer =>
+        Modules.Select(module => module.CreateHostMeasurer(setup)).OfType<IHostMeasurer>().FirstOrDefault();
+
+    private IReadOnlyList<IRestorePart> AllParts =>
+        field ??= [
+            .. Modules
+                .SelectMany(module => module.Parts(setup with { HostMeasurer = HostMeasurer }))
+                .OrderBy(part => Catalog[part.Name].Order),
+        ];
 
     /// <summary>Measures what the inventory names and grades it against what is to be restored, if that is given. Changes nothing.</summary>
     /// <param name="inventory">Where to restore.</param>
@@ -44,20 +47,28 @@ public sealed class ClusterRestore(RestoreSetup setup, IReadOnlyList<ISourceModu
     )
     {
         (inventory, var names, _) = RestoreScope.Of(
-            source?.Holds ?? [.. RestoreParts.All.Union(inventory.Places)],
+            Catalog,
+            source is null ? Catalog.Names : Catalog.HeldBy(source),
             inventory,
             only,
             setup.InPlace
         );
         inventory = await AuthorizeAsync(inventory, source, names, cancellationToken);
-        var looks = Parts(names).Select(part => part.PreflightAsync(inventory, source, cancellationToken));
-        // The etcd part measures the machines itself, against the size of its data.
-        if (!names.Contains(RestoreParts.Etcd) && names.Any(s_onHosts.Contains))
+        var report = PreflightReport.Join(
+            await Task.WhenAll(Parts(names).Select(part => part.PreflightAsync(inventory, source, cancellationToken)))
+        );
+        // A part may have measured the hosts itself, against the size of its data.
+        if (report.Machines is null && UseHosts(names))
         {
-            looks = looks.Append(LookAtMachinesAsync(inventory, source, cancellationToken));
+            var machines = await HostMeasurer!.MeasureAsync(inventory, source, null, cancellationToken);
+            report = report with
+            {
+                Findings = [.. report.Findings, .. Acceptance.Apply(machines.Findings, setup.Accepted)],
+                Machines = machines,
+            };
         }
 
-        var report = PreflightReport.Join(await Task.WhenAll(looks));
+        report = AllParts.Aggregate(report, (joined, part) => part.AddDefaults(joined));
         return setup.IsRehearsal ? await RehearsedAsync(report, inventory, source, cancellationToken) : report;
     }
 
@@ -71,28 +82,32 @@ public sealed class ClusterRestore(RestoreSetup setup, IReadOnlyList<ISourceModu
         CancellationToken cancellationToken
     )
     {
-        var requested = RestoreParts.NeededBy(inventory, only);
-        (inventory, var names, var left) = RestoreScope.Of(source.Holds, inventory, only, setup.InPlace);
+        var requested = Catalog.NeededBy(inventory, only);
+        (inventory, var names, var left) = RestoreScope.Of(
+            Catalog,
+            Catalog.HeldBy(source),
+            inventory,
+            only,
+            setup.InPlace
+        );
         var plan = Begin(source.Origin, await AuthorizeAsync(inventory, source, names, cancellationToken));
         foreach (var part in Parts(names))
         {
             plan = await AddAsync(part, plan, source, names, cancellationToken);
         }
 
-        plan = RequestedItems.Add(plan, source, Parts(names), requested);
-        // Decided last: the etcd addresses in the key material depend on whether this run restores etcd.
-        IReadOnlyList<Decision> moved = plan.Keys is null ? [] : [KeyAddresses.Decide(plan)];
+        plan = RequestedItems.Add(plan, source, Catalog, Parts(names), requested);
         plan = plan.With(
             [
                 .. MomentDecisions.Of(source, names, Modules),
-                .. moved,
+                .. Parts(names).SelectMany(part => part.Decide(plan)),
                 .. left,
                 .. OfAnother(source, inventory),
                 .. Decision.OfCapture(source.Findings),
             ],
             []
         );
-        return StepEstimates.Apply(
+        return new StepEstimates(Catalog).Apply(
             PlanBarrier.Apply(RehearsalSteps.Apply(HostSteps.Apply(plan))),
             RunFolder.Past(setup.RunsFolder),
             await source.ReadDrillsAsync(setup.Clock, cancellationToken)
@@ -112,10 +127,10 @@ public sealed class ClusterRestore(RestoreSetup setup, IReadOnlyList<ISourceModu
     {
         if (!RunFolder.Exists(setup.RunsFolder, run))
         {
-            return new RunTakeover(inventory, setup).TakeAsync(run, cancellationToken);
+            return new RunTakeover(inventory, setup, Catalog).TakeAsync(run, cancellationToken);
         }
 
-        new RunTakeover(inventory, setup).Update(run);
+        new RunTakeover(inventory, setup, Catalog).Update(run);
         return Task.CompletedTask;
     }
 
@@ -148,21 +163,11 @@ public sealed class ClusterRestore(RestoreSetup setup, IReadOnlyList<ISourceModu
     {
         var findings = await new RehearsalPreflight(HostSet.Of(inventory, setup.Clock), source).RunAsync(
             inventory,
-            [report.MySql?.Address, report.Cluster?.Address],
+            [.. report.Targets],
             setup.Accepted,
             cancellationToken
         );
         return report with { Findings = [.. report.Findings, .. findings] };
-    }
-
-    private async Task<PreflightReport> LookAtMachinesAsync(
-        Inventory inventory,
-        RestoreSource? source,
-        CancellationToken cancellationToken
-    )
-    {
-        var machines = await MachinesPreflight.For(setup)(inventory, source, null, cancellationToken);
-        return new PreflightReport([], Acceptance.Apply(machines.Findings, setup.Accepted), Machines: machines);
     }
 
     // Shown because it may be intended, as in a rehearsal, or caused by a mistyped name.
@@ -172,16 +177,16 @@ public sealed class ClusterRestore(RestoreSetup setup, IReadOnlyList<ISourceModu
             : [];
 
     private RestorePlan Begin(RestoreOrigin origin, Inventory inventory) =>
-        RestorePlan.Begin(RunId.New(setup.Clock, setup.Random), origin, inventory, setup.Clock.GetUtcNow()) with
-        {
-            Accepted = setup.Accepted,
-            InPlace = setup.InPlace,
-            IsRehearsal = setup.IsRehearsal,
-            Machine = HostClaim.Here,
-            // The JSON of a plan always has these two fields.
-            StartsServices = false,
-            VerifiesLoadBalancer = false,
-        };
+        AllParts.Aggregate(
+            RestorePlan.Begin(RunId.New(setup.Clock, setup.Random), origin, inventory, setup.Clock.GetUtcNow()) with
+            {
+                Accepted = setup.Accepted,
+                InPlace = setup.InPlace,
+                IsRehearsal = setup.IsRehearsal,
+                Machine = HostClaim.Here,
+            },
+            (plan, part) => part.AddDefaults(plan)
+        );
 
     private async Task<RestorePlan> AddAsync(
         IRestorePart part,
@@ -195,7 +200,7 @@ public sealed class ClusterRestore(RestoreSetup setup, IReadOnlyList<ISourceModu
         {
             return await part.PlanAsync(plan, source, cancellationToken);
         }
-        catch (DrException) when (plan.Etcd is not null || names.Any(s_onHosts.Contains))
+        catch (DrException) when (plan.Steps.Any(step => step.Action == HostSteps.Claim) || UseHosts(names))
         {
             // The obstacle may be data that a resumable run has loaded. The claims identify that run.
             await HostClaim.RefuseOthersAsync(HostSet.Of(plan.Inventory, setup.Clock), plan, cancellationToken);
@@ -212,7 +217,7 @@ public sealed class ClusterRestore(RestoreSetup setup, IReadOnlyList<ISourceModu
     {
         plan = plan with { Inventory = await AuthorizeAsync(plan.Inventory, source, plan.Parts, cancellationToken) };
         var parts = Parts(plan.Parts).ToList();
-        plan = plan.Items.Count == 0 ? RequestedItems.Add(plan, source, parts, []) : plan;
+        plan = plan.Items.Count == 0 ? RequestedItems.Add(plan, source, Catalog, parts, []) : plan;
         var hosts = HostSet.Of(plan.Inventory, setup.Clock);
         List<IStepAction> actions =
         [
@@ -248,6 +253,8 @@ public sealed class ClusterRestore(RestoreSetup setup, IReadOnlyList<ISourceModu
         return inventory;
     }
 
+    private bool UseHosts(IReadOnlyList<string> names) => names.Any(name => Catalog[name].UsesHosts);
+
     private IEnumerable<IRestorePart> Parts(IReadOnlyList<string> names) =>
-        _parts.Where(part => names.Contains(part.Name));
+        AllParts.Where(part => names.Contains(part.Name));
 }

@@ -43,7 +43,7 @@ internal sealed class RehearsalPreflightAction(HostSet hosts, RestoreSource sour
                 : before;
         }
 
-        new PreflightReport([], findings).RefuseCritical("the rehearsal");
+        new PreflightReport(findings).RefuseCritical("the rehearsal");
         return StepOutcome.Of(
             findings.Count > 0 ? "NOT isolated from the real cluster, as accepted"
                 : plan.Inventory.Hosts.Count == 0

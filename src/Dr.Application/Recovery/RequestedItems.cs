@@ -1,3 +1,4 @@
+using Dr.Application.Configuration;
 using Dr.Errors;
 using Dr.Findings;
 using Dr.Modules.Restores;
@@ -16,6 +17,7 @@ internal static class RequestedItems
     public static RestorePlan Add(
         RestorePlan plan,
         RestoreSource source,
+        PartCatalog catalog,
         IEnumerable<IRestorePart> parts,
         IEnumerable<string> requested
     )
@@ -29,8 +31,8 @@ internal static class RequestedItems
         [
             .. items.Select(item => AtMoment(item, point)),
             .. requested
-                .Except(point.Holds)
-                .Except(RestoreParts.OfInventory)
+                .Except(catalog.HeldBy(point))
+                .Where(part => catalog[part].IsStored)
                 .Select(part =>
                     new RestoreItem(part, part).AtBest(ItemState.NotRestored, "the point does not hold it")
                 ),

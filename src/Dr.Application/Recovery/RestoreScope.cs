@@ -1,3 +1,4 @@
+using Dr.Application.Configuration;
 using Dr.Errors;
 using Dr.Modules.Topology;
 using Dr.Recovery;
@@ -12,7 +13,7 @@ namespace Dr.Application.Recovery;
 /// Omits keys if none are restored, so that no step relies on those files. For an in-place restore of etcd only, omits the machines
 /// that are not involved.
 /// </param>
-/// <param name="Parts">See <see cref="RestoreParts"/>.</param>
+/// <param name="Parts">In the order of the plan.</param>
 /// <param name="Left">A decision for each part that the source or the inventory has, but that is left out.</param>
 public sealed record RestoreScope(Inventory Inventory, IReadOnlyList<string> Parts, IReadOnlyList<Decision> Left)
 {
@@ -26,8 +27,9 @@ public sealed record RestoreScope(Inventory Inventory, IReadOnlyList<string> Par
     /// <param name="inventory">All available targets.</param>
     /// <param name="only">What was asked for; empty: everything.</param>
     /// <param name="inPlace">See <see cref="RestorePlan.InPlace"/>.</param>
-    /// <exception cref="DrException">As <see cref="RestoreParts.Choose"/>.</exception>
+    /// <exception cref="DrException">As <see cref="PartChoice.Choose"/>.</exception>
     public static RestoreScope Of(
+        PartCatalog catalog,
         IReadOnlyList<string> held,
         Inventory inventory,
         IReadOnlyList<string> only,
@@ -48,7 +50,7 @@ public sealed record RestoreScope(Inventory Inventory, IReadOnlyList<string> Par
             inventory = inventory with { Services = new ServicesInventory(masters) };
         }
 
-        var (parts, left) = RestoreParts.Choose(held, inventory.Places, only);
+        var (parts, left) = catalog.Choose(held, catalog.PlacedIn(inventory), only);
         var others = inventory.Services?.Groups.Where(group => group.Role != RoleNames.Database).ToList() ?? [];
         if (
             parts.Contains(RestoreParts.MySql)

@@ -1,4 +1,5 @@
 using System.Globalization;
+using Dr.Application.Configuration;
 using Dr.Errors;
 using Dr.Infrastructure.Hosts;
 using Dr.Json;
@@ -17,7 +18,7 @@ using Dr.Sources.MySql.Planning;
 namespace Dr.Application.Recovery;
 
 /// <summary>Takes over a run that another machine started and cannot continue, using the copies on the hosts.</summary>
-internal sealed class RunTakeover(Inventory inventory, RestoreSetup setup)
+internal sealed class RunTakeover(Inventory inventory, RestoreSetup setup, PartCatalog parts)
 {
     private const string ReadScript = """
         [ -e "$1" ] || exit 1
@@ -171,7 +172,7 @@ internal sealed class RunTakeover(Inventory inventory, RestoreSetup setup)
             startedAt.Cluster == inventory.Cluster
             && startedAt.Hosts.Select(Place).SequenceEqual(hosts.Select(Place))
             && (startedAt.Etcd?.AsDeclared().Members ?? []).SequenceEqual(inventory.Etcd?.Members ?? [])
-            && !startedAt.Places.Except(inventory.Places).Any()
+            && !parts.PlacedIn(startedAt).Except(parts.PlacedIn(inventory)).Any()
             && IsSameServer(startedAt.MySql, inventory.MySql);
         if (!same)
         {

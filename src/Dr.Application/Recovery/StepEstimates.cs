@@ -1,5 +1,7 @@
+using Dr.Application.Configuration;
 using Dr.Drills;
 using Dr.Errors;
+using Dr.Modules.Restores;
 using Dr.Modules.Topology;
 using Dr.Recovery;
 using Dr.Recovery.Running;
@@ -14,7 +16,7 @@ namespace Dr.Application.Recovery;
 /// grow with the data are scaled by its size. Nothing is guessed: a step that never ran on such machines, even in a drill, has no
 /// estimate, and neither has its plan.
 /// </summary>
-public static class StepEstimates
+public sealed class StepEstimates(PartCatalog catalog)
 {
     // The request overhead of every step, which does not grow with the data.
     private const double FixedSeconds = 0.5;
@@ -22,32 +24,9 @@ public static class StepEstimates
     // One slow night, or one step that a resume found already done, must not determine the estimate.
     private const int Remembered = 3;
 
-    // All other steps take the same time regardless of the cluster's size.
-    private static readonly string[] s_growing =
-    [
-        EtcdSteps.Stage,
-        EtcdSteps.Inspect,
-        EtcdSteps.Restore,
-        EtcdSteps.Quorum,
-        EtcdSteps.Verify,
-        MemberSteps.Promote,
-        MemberSteps.Verify,
-        MySqlSteps.Load,
-        MySqlSteps.Indexes,
-        MySqlSteps.Verify,
-        MySqlSteps.Replay,
-        ObjectsSteps.Stage,
-        ObjectsSteps.Rehearse,
-        ObjectsSteps.Load,
-        ObjectsSteps.Verify,
-    ];
-
-    // These parts always use a single server, so sandbox times apply elsewhere too.
-    private static readonly string[] s_single = [RestoreParts.MySql, RestoreParts.Objects];
-
     /// <param name="past">Finished runs, newest first. Those on the same machines take precedence.</param>
     /// <param name="drills">The cluster's drills, newest first, for steps without a past run. Rehearsals take precedence over sandbox drills.</param>
-    public static RestorePlan Apply(RestorePlan plan, IReadOnlyList<PastRun> past, IReadOnlyList<DrillReport> drills)
+    public RestorePlan Apply(RestorePlan plan, IReadOnlyList<PastRun> past, IReadOnlyList<DrillReport> drills)
     {
         var places = past.Where(IsReadable).ToLookup(run => Machines(run.Plan).SequenceEqual(Machines(plan)));
         var others = places[false].ToLookup(run => IsOnOneMachine(run.Plan));
@@ -65,29 +44,18 @@ public static class StepEstimates
                             ?? Middle(held[DrillPlace.Rehearsal].Select(drill => Of(plan, step, drill)))
                             ?? Middle(others[true].Select(one => Crowded(plan, step, Of(plan, step, one))))
                             ?? Middle(held[DrillPlace.Sandbox].Select(one => Crowded(plan, step, Of(plan, step, one))))
-                            ?? (step.Action == EtcdSteps.Stage ? Sending(plan) : null),
+                            ?? TransferOf(step)?.Seconds(plan),
                     }
                 ),
             ],
         };
     }
 
-    /// <summary>How much of a part is restored: bytes, and of objects their number; null if the part has no data.</summary>
-    public static long? SizeOf(this RestorePlan plan, string part) =>
-        part switch
-        {
-            RestoreParts.Etcd => plan.Etcd?.Source.LargestSize,
-            RestoreParts.Member => plan.Member?.DbSize,
-            RestoreParts.MySql => plan.MySql?.Source.PlainSize,
-            RestoreParts.Objects => plan.Objects?.Source.Objects,
-            _ => null,
-        };
-
-    private static bool IsReadable(PastRun run)
+    private bool IsReadable(PastRun run)
     {
         try
         {
-            _ = (run.Plan.Inventory.Etcd, run.Plan.Parts.Sum(run.Plan.SizeOf));
+            _ = (catalog.SizesOf(run.Plan), run.Plan.Steps.Sum(step => TransferOf(step)?.Seconds(run.Plan)));
             return true;
         }
         catch (IntegrityException)
@@ -97,34 +65,34 @@ public static class StepEstimates
         }
     }
 
-    private static double? Of(RestorePlan plan, RestoreStep step, PastRun run) =>
-        Took(step, run) is { } took ? Scaled(took, Ratio(plan, run.Plan.SizeOf, step.Action)) : null;
+    private double? Of(RestorePlan plan, RestoreStep step, PastRun run) =>
+        Took(step, run) is { } took ? Scaled(took, Ratio(plan, catalog.SizesOf(run.Plan), step)) : null;
 
     /// <summary>
     /// Other machines may have a different transfer speed, so their transfer time is replaced by the one expected here. If it was shorter
     /// than the measured speed predicted, the same ratio is applied.
     /// </summary>
-    private static double? Elsewhere(RestorePlan plan, RestoreStep step, PastRun run) =>
-        step.Action == EtcdSteps.Stage
+    private double? Elsewhere(RestorePlan plan, RestoreStep step, PastRun run) =>
+        TransferOf(step) is { } transfer
         && Took(step, run) is { } took
-        && (Sending(run.Plan), Sending(plan)) is (> 0 and var then, { } now)
+        && (transfer.Seconds(run.Plan), transfer.Seconds(plan)) is (> 0 and var then, { } now)
         && Math.Min(took, then) is var sent
-            ? Scaled(took - sent, Ratio(plan, run.Plan.SizeOf, step.Action)) + (now * sent / then)
+            ? Scaled(took - sent, Ratio(plan, catalog.SizesOf(run.Plan), step)) + (now * sent / then)
             : Of(plan, step, run);
 
     /// <summary>The duration of the same step in a drill, on any host; with several hosts, the slowest.</summary>
-    private static double? Of(RestorePlan plan, RestoreStep step, DrillReport drill) =>
+    private double? Of(RestorePlan plan, RestoreStep step, DrillReport drill) =>
         drill.Steps.Where(done => done.Passed && IsSame(done, step)).Max(done => (double?)done.Seconds) is { } took
-            ? Scaled(took, Ratio(plan, part => drill.Sizes.GetValueOrDefault(part), step.Action))
+            ? Scaled(took, Ratio(plan, drill.Sizes, step))
             : null;
 
     /// <summary>
-    /// Adapts a time measured with all servers sharing one machine's CPUs and disk. For members on separate machines, it predicts only how
-    /// long opening the snapshot takes before it is sent.
+    /// Adapts a time measured with all servers sharing one machine's CPUs and disk. For separate machines, it predicts only how
+    /// long it takes to open data before it is sent.
     /// </summary>
-    private static double? Crowded(RestorePlan plan, RestoreStep step, double? took) =>
-        IsOnOneMachine(plan) || s_single.Contains(PartOf(step.Action)) ? took
-        : step.Action == EtcdSteps.Stage ? took + (Sending(plan) ?? 0)
+    private double? Crowded(RestorePlan plan, RestoreStep step, double? took) =>
+        IsOnOneMachine(plan) || catalog[step.Part].UsesOneServer ? took
+        : TransferOf(step) is { } transfer ? took + (transfer.Seconds(plan) ?? 0)
         : null;
 
     private static bool IsSame(DrillStep done, RestoreStep step) => done.Step.Split('@')[0] == step.Id.Split('@')[0];
@@ -136,14 +104,8 @@ public static class StepEstimates
         return done.Find(time => time.Step == step.Id)?.Seconds ?? done.Max(time => (double?)time.Seconds);
     }
 
-    private static double? Sending(RestorePlan plan) =>
-        plan.Etcd is { SendBytesPerSecond: > 0 and var speed } etcd
-            ? etcd.Source.SnapshotSize * Copies(plan) / speed
-            : null;
-
-    // A member on this machine reads the opened file in place.
-    private static int Copies(RestorePlan plan) =>
-        plan.Inventory.RequiredEtcd.Members.Count(member => !IsHere(plan.Inventory.Host(member.Host)));
+    private StepTransfer? TransferOf(RestoreStep step) =>
+        catalog[step.Part].Transfer is { } transfer && transfer.Action == step.Action ? transfer : null;
 
     /// <summary>The median of the newest known values; of two, the slower.</summary>
     private static double? Middle(IEnumerable<double?> seconds)
@@ -158,15 +120,12 @@ public static class StepEstimates
         return seconds - grows + (grows * ratio);
     }
 
-    private static double Ratio(RestorePlan plan, Func<string, long?> then, string action)
-    {
-        var part = PartOf(action);
-        return s_growing.Contains(action) && plan.SizeOf(part) is { } now && then(part) is > 0 and var before
+    private double Ratio(RestorePlan plan, IReadOnlyDictionary<string, long> earlier, RestoreStep step) =>
+        catalog[step.Part].Sizes.FirstOrDefault(size => size.Actions.Contains(step.Action)) is { } size
+        && size.Of(plan) is { } now
+        && earlier.GetValueOrDefault(size.Name) is > 0 and var before
             ? (double)now / before
             : 1;
-    }
-
-    private static string PartOf(string action) => action.Split('/')[0];
 
     private static IEnumerable<string> Machines(RestorePlan plan) => plan.Inventory.Hosts.Select(host => host.Address);
 

@@ -54,7 +54,7 @@ public sealed record DrillReport
     /// <summary>In the order in which they began.</summary>
     public required IReadOnlyList<DrillStep> Steps { get; init; }
 
-    /// <summary>By part: how much was restored, see <c>Recovery.RestorePlan.SizeOf</c>. Used to estimate larger restores.</summary>
+    /// <summary>By part: how much was restored. Used to estimate larger restores.</summary>
     public IReadOnlyDictionary<string, long> Sizes { get; init; } = new Dictionary<string, long>();
 
     public required IReadOnlyList<CoveredPart> Covered { get; init; }

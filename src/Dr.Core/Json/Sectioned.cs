@@ -19,6 +19,8 @@ public abstract record Sectioned
     private IDictionary<string, object> Sections { get; set; } =
         new SortedDictionary<string, object>(StringComparer.Ordinal);
 
+    public bool HasSection(string name) => Sections.ContainsKey(name);
+
     /// <summary>The default of its type if the document has no such section.</summary>
     /// <exception cref="IntegrityException">The stored section is not of that type.</exception>
     public T? Section<T>(string name)

@@ -31,7 +31,7 @@ public sealed record TrialReport
     /// <summary>By part: the server that it was restored onto.</summary>
     public IReadOnlyDictionary<string, string> Servers { get; init; } = new Dictionary<string, string>();
 
-    /// <summary>By part: how much was restored, see <c>RestorePlan.SizeOf</c>.</summary>
+    /// <summary>By part: how much was restored.</summary>
     public IReadOnlyDictionary<string, long> Sizes { get; init; } = new Dictionary<string, long>();
 
     public IReadOnlyList<Finding> Findings { get; init; } = [];

@@ -6,12 +6,12 @@ using Dr.Recovery.Running;
 namespace Dr.Modules.Restores;
 
 /// <summary>
-/// One part of a whole restore: etcd, the database. A part adds itself to a plan and to a report, and knows of no other part; what two
+/// One part of a whole restore. A part adds itself to a plan and to a report, and knows of no other part; what two
 /// parts share is the run, its journal and its report.
 /// </summary>
 public interface IRestorePart
 {
-    /// <summary>As <see cref="RestoreParts"/> calls it.</summary>
+    /// <summary>As in its <see cref="PartDefinition"/>.</summary>
     string Name { get; }
 
     /// <summary>Completes the inventory for all parts, for example with credentials. Called first, before planning and before each execution.</summary>
@@ -25,9 +25,18 @@ public interface IRestorePart
         CancellationToken cancellationToken
     );
 
+    /// <summary>Adds the fields that every plan has in its JSON, even if this part is not restored. Pure.</summary>
+    RestorePlan AddDefaults(RestorePlan plan) => plan;
+
+    /// <summary>The same for a preflight report.</summary>
+    PreflightReport AddDefaults(PreflightReport report) => report;
+
     /// <summary>The plan with this part in it. Changes nothing.</summary>
     /// <exception cref="DrException">The restore cannot work.</exception>
     Task<RestorePlan> PlanAsync(RestorePlan plan, RestoreSource source, CancellationToken cancellationToken);
+
+    /// <summary>The decisions that depend on other parts. Called when all parts are in the plan. Pure.</summary>
+    IEnumerable<Decision> Decide(RestorePlan plan) => [];
 
     /// <summary>What the request means for this part, including what the source lacks. Data has the moment of its capture. Pure.</summary>
     IEnumerable<RestoreItem> Items(RestorePlan plan, RestoreSource source) => [new(Name, Name)];

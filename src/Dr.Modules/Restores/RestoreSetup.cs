@@ -32,20 +32,6 @@ public sealed record RestoreSetup(
     /// <summary>Whether the old cluster runs on the same machines and may be stopped, see <see cref="RestorePlan.InPlace"/>.</summary>
     public bool InPlace { get; init; }
 
-    /// <summary>Measures and grades the hosts. The application sets it, so that a part need not know the module that does it.</summary>
-    internal MeasureHosts? Measure { get; init; }
-
-    /// <summary>A static pod needs longer than a unit: the kubelet starts first, and may have to pull the sandbox image.</summary>
-    internal TimeSpan ReadyWithinFor(RestorePlan plan) =>
-        (plan.Inventory.Etcd?.Runtime is not null ? 3 * ReadyWithin : ReadyWithin)
-        + (plan.Inventory.Etcd?.ElectionDelay ?? TimeSpan.Zero);
+    /// <summary>Set by the application, from the module that provides it.</summary>
+    public IHostMeasurer? HostMeasurer { get; init; }
 }
-
-/// <param name="origin">Says which keys the hosts get; null if that is not known.</param>
-/// <param name="source">The cluster that the hosts are compared with; null if it is not known.</param>
-internal delegate Task<MachinesReport> MeasureHosts(
-    Inventory inventory,
-    RestoreSource? origin,
-    EtcdSourceFacts? source,
-    CancellationToken cancellationToken
-);

@@ -35,7 +35,7 @@ public abstract record RestoreSource
 
     public abstract RestoreOrigin Origin { get; }
 
-    /// <summary>The parts that can be restored from it, see <see cref="RestoreParts"/>.</summary>
+    /// <summary>The names of its parts, in any order.</summary>
     public abstract IReadOnlyList<string> Holds { get; }
 
     /// <summary>Public facts about its key material; null if it holds none.</summary>
@@ -97,7 +97,7 @@ public abstract record RestoreSource
             from pair in (origin.Offsets ?? "").Split(',', StringSplitOptions.RemoveEmptyEntries)
             select (pair.Split('=')[0], long.Parse(pair.Split('=')[1], CultureInfo.InvariantCulture));
 
-        public override IReadOnlyList<string> Holds => RestoreParts.HeldBy(_manifest);
+        public override IReadOnlyList<string> Holds => [.. _manifest.Sources.Select(source => source.Key)];
 
         public override KeyFacts? Keys => KeyFacts.Of(_manifest);
 

@@ -1,15 +1,11 @@
 using Dr.Infrastructure.Yaml;
-using Dr.Modules.Topology;
+using Dr.Modules.Restores;
 
 namespace Dr.Modules.Sandboxes;
 
 /// <summary>How points of a cluster are proven on this machine.</summary>
 public sealed record ProofOptions
 {
-    /// <summary>What a proof can restore or ask: etcd, the database, an API server on the restored members.</summary>
-    public static IReadOnlyList<string> AllParts { get; } =
-    [RestoreParts.Etcd, RestoreParts.MySql, RestoreParts.Objects];
-
     /// <summary>The sandbox's parent folder; null for <c>proof</c> in the state folder.</summary>
     public string? Directory { get; init; }
 
@@ -19,32 +15,31 @@ public sealed record ProofOptions
     /// <value>30 days: how often every stored byte is read again.</value>
     public TimeSpan RereadEvery { get; init; } = TimeSpan.FromDays(30);
 
-    /// <summary>What is tried; a point whose data are not all tried is never proven.</summary>
-    public IReadOnlyList<string> Parts { get; init; } = AllParts;
+    /// <summary>The parts that are not tried. A point whose data are not all tried is never proven.</summary>
+    public IReadOnlyList<string> ExcludedParts { get; init; } = [];
 
-    /// <summary>The folder of <c>etcd</c> and its tools; null: the PATH.</summary>
-    public string? EtcdBinaries { get; init; }
+    /// <summary>The folders of stock programs, by <see cref="PartDefinition.ProofPrograms"/>.</summary>
+    public IReadOnlyDictionary<string, string> Binaries { get; init; } = new Dictionary<string, string>();
 
-    /// <summary>The folder of <c>mariadbd</c> or <c>mysqld</c>; null: the PATH, and where packages put servers.</summary>
-    public string? MySqlBinaries { get; init; }
+    /// <summary>Null to search the PATH, and where packages put servers.</summary>
+    public string? FolderOf(string programs) => Binaries.GetValueOrDefault(programs);
 
-    /// <summary>The folder of <c>kube-apiserver</c>; null: as above.</summary>
-    public string? KubernetesBinaries { get; init; }
-
-    internal static ProofOptions Bind(YamlSection section)
+    public static ProofOptions Bind(YamlSection section, IEnumerable<PartDefinition> parts)
     {
-        var defaults = new ProofOptions();
-        var parts = section.Values("parts", YamlValues.OneOf(AllParts));
+        var (defaults, optional) = (new ProofOptions(), parts.Where(part => part.ProofPrograms is not null).ToList());
+        var names = optional.ConvertAll(part => part.Name);
+        var wanted = section.Values("parts", YamlValues.OneOf(names));
         var binaries = section.SectionOrEmpty("binaries");
         return new ProofOptions
         {
             Directory = section.OptionalPath("directory"),
             Deadline = section.Optional("deadline", YamlValues.Duration, defaults.Deadline),
             RereadEvery = section.Optional("rereadEvery", AtLeastADay, defaults.RereadEvery),
-            Parts = parts.Count > 0 ? parts : AllParts,
-            EtcdBinaries = binaries.OptionalPath("etcd"),
-            MySqlBinaries = binaries.OptionalPath("mysql"),
-            KubernetesBinaries = binaries.OptionalPath("kubernetes"),
+            ExcludedParts = wanted.Count > 0 ? [.. names.Except(wanted)] : [],
+            Binaries = optional
+                .Select(part => (Key: part.ProofPrograms!, Folder: binaries.OptionalPath(part.ProofPrograms!)))
+                .Where(entry => entry.Folder is not null)
+                .ToDictionary(entry => entry.Key, entry => entry.Folder!),
         };
     }
 

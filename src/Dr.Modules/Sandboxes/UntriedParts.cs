@@ -1,6 +1,6 @@
 using Dr.Findings;
 using Dr.Manifests;
-using Dr.Modules.Topology;
+using Dr.Modules.Restores;
 using Dr.Proofs;
 
 namespace Dr.Modules.Sandboxes;
@@ -13,32 +13,20 @@ public sealed class UntriedParts
     private readonly List<LeftOut> _all = [];
     private readonly List<Finding> _findings = [];
 
-    /// <param name="wanted">What is to be tried.</param>
+    /// <param name="held">The parts of the point.</param>
     /// <param name="data">The parts without which the point is not proven.</param>
-    public UntriedParts(Manifest manifest, IReadOnlyList<string> wanted, IReadOnlyList<string> data)
+    public UntriedParts(IReadOnlyList<PartDefinition> held, ProofOptions options, IReadOnlyList<string> data)
     {
-        (_data, _held) = (data, RestoreParts.HeldBy(manifest));
-        foreach (var part in _held)
+        (_data, _held) = (data, [.. held.Select(part => part.Name)]);
+        foreach (var part in held)
         {
-            if (part == RestoreParts.Keys)
+            if (part.SandboxLimit is var (reason, hint))
             {
-                Add(
-                    part,
-                    "key material is installed only by a restore onto machines, not in a sandbox",
-                    "`dr-restore drill latest --inventory FILE` tries it on rehearsal machines"
-                );
+                Add(part.Name, reason, hint);
             }
-            else if (part == RestoreParts.Kubeadm)
+            else if (options.ExcludedParts.Contains(part.Name))
             {
-                Add(
-                    part,
-                    "the sandbox checks that its files are complete, and does not run kubeadm",
-                    "`dr-restore drill latest --inventory FILE` rebuilds the cluster on rehearsal machines"
-                );
-            }
-            else if (ProofOptions.AllParts.Except(wanted).Contains(part))
-            {
-                Add(part, "clusters[].proof.parts in dr.yaml leaves it out", "add it to that list");
+                Add(part.Name, "clusters[].proof.parts in dr.yaml leaves it out", "add it to that list");
             }
         }
     }

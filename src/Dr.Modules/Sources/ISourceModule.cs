@@ -18,6 +18,12 @@ public interface ISourceModule
     /// <summary>Its key below <c>clusters[]</c> in dr.yaml, its name under <c>sources</c> of a manifest, and the first segment of its artifacts.</summary>
     string Name { get; }
 
+    /// <summary>The facts of each part that <see cref="Parts"/> returns.</summary>
+    IReadOnlyList<PartDefinition> Definitions => [new(Name)];
+
+    /// <summary>By finding code, or by a prefix of codes: the page below <c>runbooks/</c> that helps.</summary>
+    IReadOnlyList<(string Prefix, string Page)> Runbooks => [];
+
     /// <summary>Null if the source has no continuous protection.</summary>
     IChangeLog? Changes => null;
 
@@ -44,6 +50,9 @@ public interface ISourceModule
 
     /// <summary>What it adds to a restore: preflight, plan, step actions and report section.</summary>
     IReadOnlyList<IRestorePart> Parts(RestoreSetup setup);
+
+    /// <summary>Null unless it is the module that measures hosts.</summary>
+    IHostMeasurer? CreateHostMeasurer(RestoreSetup setup) => null;
 
     /// <summary>Starts empty servers in the sandbox of a proof, and adds them to the inventory. Called only if the point holds the source.</summary>
     Task<Inventory> PrepareProofAsync(ProofContext context, Inventory inventory, CancellationToken cancellationToken) =>

@@ -5,9 +5,6 @@ namespace Dr.Modules.Topology;
 /// <summary>The sections that several modules read: where the members of etcd are, and which hosts get key material.</summary>
 public static class TopologySections
 {
-    // These sections are requirements for the hosts, and do not describe a part.
-    private static readonly string[] s_settings = ["hardware", "versions"];
-
     extension(Inventory inventory)
     {
         public EtcdInventory? Etcd
@@ -25,10 +22,6 @@ public static class TopologySections
         }
 
         public KeysInventory RequiredKeys => inventory.Required<KeysInventory>("keys");
-
-        /// <summary>The parts that have a section, the built-in ones first.</summary>
-        public IReadOnlyList<string> Places =>
-            RestoreParts.InOrder(inventory.SectionNames.Except(s_settings).Select(RestoreParts.OfSection));
     }
 
     extension(RestorePlan plan)

@@ -30,7 +30,7 @@ internal sealed class BrowseOptions
             HelpName = name,
             Arity = arity,
         };
-        item.CompletionSources.Add([.. SourceModules.Of(surroundings).Select(module => $"{module.Name}:")]);
+        item.CompletionSources.Add([.. SourceModules.SourceNames(surroundings).Select(name => $"{name}:")]);
         return item;
     }
 

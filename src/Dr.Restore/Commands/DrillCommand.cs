@@ -57,7 +57,9 @@ internal sealed class DrillCommand : DrCommand
         using var run = new DrillRun(configuration, cluster, RestoreComposition.ProgramName, invocation.Surroundings);
         var source = await run.FindAsync(
             invocation.Required(_point),
-            inventory is null ? RestoreParts.All : RestoreParts.NeededBy(inventory, []),
+            inventory is null
+                ? SourceModules.PartsOf(invocation.Surroundings).Names
+                : SourceModules.PartsOf(invocation.Surroundings).NeededBy(inventory, []),
             cancellationToken
         );
         if (source.Choice is { } choice)

@@ -47,7 +47,7 @@ internal sealed class FetchCommand : DrCommand
             invocation,
             points,
             invocation.Required(_point),
-            [.. modules.Select(module => module.Name)],
+            SourceModules.SourceNames(invocation.Surroundings),
             cancellationToken
         );
         var computed = modules

@@ -1,4 +1,5 @@
 using System.CommandLine;
+using Dr.Application.Configuration;
 using Dr.Errors;
 using Dr.Infrastructure.CommandLine;
 using Dr.Modules.Restores;
@@ -80,11 +81,16 @@ internal sealed class OriginOptions
                 file,
                 invocation.Value(_cluster),
                 inventory.Cluster,
-                RestoreParts.NeededBy(inventory, only),
+                SourceModules.PartsOf(invocation.Surroundings).NeededBy(inventory, only),
                 moment is null
                     ? null
                     : (choice, _) =>
-                        choice.ChooseAsync(point!, moment, RestoreParts.NeededBy(inventory, only), cancellationToken),
+                        choice.ChooseAsync(
+                            point!,
+                            moment,
+                            SourceModules.PartsOf(invocation.Surroundings).NeededBy(inventory, only),
+                            cancellationToken
+                        ),
                 cancellationToken
             );
     }

@@ -56,7 +56,7 @@ internal sealed class PreflightCommand : DrCommand
                 null,
                 invocation.Value(_cluster),
                 inventory.Cluster,
-                RestoreParts.NeededBy(inventory, invocation.Value(_only) ?? []),
+                SourceModules.PartsOf(invocation.Surroundings).NeededBy(inventory, invocation.Value(_only) ?? []),
                 atMoment: null,
                 cancellationToken
             )

@@ -30,9 +30,9 @@ internal static class RestoreArguments
         new("--only")
         {
             Description = "which parts; default: every part that both the point and the inventory have",
-            HelpName = string.Join(',', SourceModules.PartNames(surroundings)),
+            HelpName = string.Join(',', SourceModules.PartsOf(surroundings).Names),
             DefaultValueFactory = _ => [],
-            CustomParser = result => Parts(result, SourceModules.PartNames(surroundings)),
+            CustomParser = result => Parts(result, SourceModules.PartsOf(surroundings).Names),
         };
 
     /// <summary>Consent to stop what runs on the machines.</summary>

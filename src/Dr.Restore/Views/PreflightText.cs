@@ -1,6 +1,9 @@
 using Dr.Infrastructure.CommandLine;
 using Dr.Infrastructure.Wording;
 using Dr.Modules.Restores;
+using Dr.Sources.Etcd.Planning;
+using Dr.Sources.Kubernetes.Planning;
+using Dr.Sources.MySql.Planning;
 using Spectre.Console;
 
 namespace Dr.Restore.Views;

@@ -1,3 +1,4 @@
+using Dr.Application.Configuration;
 using Dr.Infrastructure.CommandLine;
 using Dr.Infrastructure.Wording;
 using Dr.Modules.Sources;
@@ -28,7 +29,7 @@ internal static class RestoreText
             ("took", Took(report)),
             .. modules
                 .SelectMany(module => module.Describe(report))
-                .OrderBy(section => RestoreParts.Position(section.Part))
+                .OrderBy(section => new PartCatalog(modules)[section.Part].Order)
                 .SelectMany(section => section.Lines),
             ("outcome", report.Headline),
         ]);

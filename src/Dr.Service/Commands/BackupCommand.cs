@@ -55,7 +55,7 @@ internal sealed class BackupCommand : DrCommand
             .ToList();
 
         // A source that was removed from dr.yaml can be accepted too.
-        var sources = SourceModules.Of(invocation.Surroundings).Select(module => module.Name);
+        var sources = SourceModules.SourceNames(invocation.Surroundings);
         if (accepted[false].FirstOrDefault(item => !sources.Contains(item.Split(':')[0])) is { } unknown)
         {
             throw new DrException(

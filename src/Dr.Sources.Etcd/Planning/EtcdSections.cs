@@ -1,3 +1,4 @@
+using Dr.Modules.Restores;
 using Dr.Recovery;
 
 namespace Dr.Sources.Etcd.Planning;
@@ -41,6 +42,15 @@ public static class EtcdSections
         {
             get => report.Section<EtcdObservation>("etcd");
             set => report.SetSection("etcd", value);
+        }
+    }
+
+    extension(PreflightReport report)
+    {
+        public IReadOnlyList<MeasuredHost> Hosts
+        {
+            get => report.Section<IReadOnlyList<MeasuredHost>>("hosts") ?? [];
+            set => report.SetSection("hosts", value);
         }
     }
 }

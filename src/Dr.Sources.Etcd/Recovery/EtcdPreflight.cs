@@ -22,7 +22,7 @@ internal sealed class EtcdPreflight(HostSet hosts, RestoreSetup setup, RestoreSo
     )
     {
         var members = inventory.RequiredEtcd.Members;
-        var machines = await setup.Measure!(inventory, origin, source, cancellationToken);
+        var machines = await setup.HostMeasurer!.MeasureAsync(inventory, origin, source, cancellationToken);
         var surveys = await Task.WhenAll(
             members.Select(member =>
                 HostSurvey.TakeAsync(
@@ -45,11 +45,11 @@ internal sealed class EtcdPreflight(HostSet hosts, RestoreSetup setup, RestoreSo
                 .Concat(setup.IsRehearsal ? [] : await OldMembersAsync(inventory, source, surveys, cancellationToken));
         }
 
-        return new PreflightReport(
-            [.. surveys.Select(survey => Measured(survey, machines))],
-            Acceptance.Apply([.. findings], setup.Accepted),
-            Machines: machines
-        );
+        return new PreflightReport(Acceptance.Apply([.. findings], setup.Accepted))
+        {
+            Hosts = [.. surveys.Select(survey => Measured(survey, machines))],
+            Machines = machines,
+        };
     }
 
     private Task<IReadOnlyList<Finding>> OldMembersAsync(

@@ -57,6 +57,8 @@ internal sealed class EtcdRestore(RestoreSetup setup) : IRestorePart
         );
     }
 
+    public PreflightReport AddDefaults(PreflightReport report) => report with { Hosts = report.Hosts };
+
     public async Task<RestorePlan> PlanAsync(
         RestorePlan plan,
         RestoreSource source,

@@ -68,7 +68,7 @@ internal sealed class MemberPreflightAction(HostSet hosts, MemberPreflight prefl
             look.Peers,
             cancellationToken
         );
-        var reach = new PreflightReport([], Acceptance.Apply(blocked, plan.Accepted));
+        var reach = new PreflightReport(Acceptance.Apply(blocked, plan.Accepted));
         reach.RefuseCritical();
         return StepOutcome.Of(
             $"{look.Serving} of {look.Others} others serve; {string.Join(" and ", replaced.Select(member => member.Host))} fit",

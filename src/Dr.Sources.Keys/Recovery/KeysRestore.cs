@@ -25,17 +25,20 @@ internal sealed class KeysRestore(RestoreSetup setup) : IRestorePart
     {
         if (source is null)
         {
-            return new PreflightReport([], []);
+            return new PreflightReport([]);
         }
 
         var run = RunId.New(setup.Clock, setup.Random);
         var plan = Plan(RestorePlan.Begin(run, source.Origin, inventory, setup.Clock.GetUtcNow()), source);
         using var bundles = new OpenedBundles(Point(source), setup);
-        return new PreflightReport([], OpenedBundles.Findings(await bundles.FitAsync(plan, cancellationToken)));
+        return new PreflightReport(OpenedBundles.Findings(await bundles.FitAsync(plan, cancellationToken)));
     }
 
     public Task<RestorePlan> PlanAsync(RestorePlan plan, RestoreSource source, CancellationToken cancellationToken) =>
         Task.FromResult(Plan(plan, source));
+
+    // The addresses of etcd in the key material depend on whether this run restores etcd.
+    public IEnumerable<Decision> Decide(RestorePlan plan) => plan.Keys is null ? [] : [KeyAddresses.Decide(plan)];
 
     public IReadOnlyList<IStepAction> Actions(RestorePlan plan, RestoreSource source)
     {

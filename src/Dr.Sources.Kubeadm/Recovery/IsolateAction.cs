@@ -63,7 +63,7 @@ internal sealed class IsolateAction(KubeadmSession session) : IStepAction
         catch (HostException exception) when (!exception.IsUnreachable)
         {
             var findings = Acceptance.Apply([NotIsolated(host.Name, exception.Message)], context.Plan.Accepted);
-            new PreflightReport([], findings).RefuseCritical("the rehearsal");
+            new PreflightReport(findings).RefuseCritical("the rehearsal");
             return StepOutcome.Of("NOT isolated, as accepted", findings);
         }
     }

@@ -24,7 +24,7 @@ internal sealed class KubeadmPreflightAction(KubeadmSession session) : IStepActi
             RestoresSnapshot = plan.Origin.Replaced is null,
         };
         var (findings, joined) = await preflight.RunAsync(KubeadmSteps.NodesOf(plan), cancellationToken);
-        new PreflightReport([], findings).RefuseCritical();
+        new PreflightReport(findings).RefuseCritical();
         return StepOutcome.With(
             $"the machines can run Kubernetes {session.Material.Cluster.KubernetesVersion}",
             joined,

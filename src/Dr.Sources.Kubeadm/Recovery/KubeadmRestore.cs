@@ -51,7 +51,7 @@ internal sealed class KubeadmRestore(RestoreSetup setup) : IRestorePart
             IsRehearsal = setup.IsRehearsal,
             RestoresSnapshot = replaced is null,
         };
-        return new PreflightReport([], (await preflight.RunAsync([.. nodes], cancellationToken)).Findings);
+        return new PreflightReport((await preflight.RunAsync([.. nodes], cancellationToken)).Findings);
     }
 
     public Task<RestorePlan> PlanAsync(RestorePlan plan, RestoreSource source, CancellationToken cancellationToken) =>

@@ -1,3 +1,4 @@
+using Dr.Modules.Restores;
 using Dr.Recovery;
 
 namespace Dr.Sources.Kubernetes.Planning;
@@ -33,6 +34,15 @@ public static class ObjectsSections
         {
             get => report.Section<ObjectsObservation>("objects");
             set => report.SetSection("objects", value);
+        }
+    }
+
+    extension(PreflightReport report)
+    {
+        public MeasuredCluster? Cluster
+        {
+            get => report.Section<MeasuredCluster>("cluster");
+            set => report.SetSection("cluster", value);
         }
     }
 }

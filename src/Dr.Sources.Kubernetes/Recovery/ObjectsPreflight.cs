@@ -25,13 +25,13 @@ internal sealed class ObjectsPreflight(TargetCluster target)
                 .. await new WritePermissions(client, target.Inventory).RunAsync(types, facts, cancellationToken),
             ];
             var measured = new MeasuredCluster(ClusterErrorMap.Name(client.Server), client.Capabilities.Text);
-            return new PreflightReport([], FindingList.Shorten(findings), Cluster: measured);
+            return Report(FindingList.Shorten(findings), measured);
         }
         catch (ClusterException e)
         {
             var place = target.Inventory.Place;
             var silent = new Finding(Severity.Critical, "objects.unusable", place, e.Message, e.Hint);
-            return new PreflightReport([], [silent], Cluster: new MeasuredCluster(place, null));
+            return Report([silent], new MeasuredCluster(place, null));
         }
     }
 
@@ -106,4 +106,7 @@ internal sealed class ObjectsPreflight(TargetCluster target)
             }
         }
     }
+
+    private static PreflightReport Report(IReadOnlyList<Finding> findings, MeasuredCluster cluster) =>
+        new(findings) { Cluster = cluster, Targets = [cluster.Address] };
 }

@@ -53,7 +53,7 @@ public static class RequiredPorts
     /// <summary>What this host has to serve, and from which address.</summary>
     public static IReadOnlyList<(RequiredPort Port, string Address)> Of(HostEntry host, Inventory inventory) =>
         [
-            .. (!inventory.Places.Contains(RestoreParts.Kubeadm) ? Table : s_ofKubeadm)
+            .. (!inventory.HasSection(RestoreParts.Kubeadm) ? Table : s_ofKubeadm)
                 .Where(port => port.Roles.Intersect(host.Roles).Any())
                 .Select(port => port.Number == Ssh ? port with { Number = host.Ssh?.Port ?? Ssh } : port)
                 .Select(port => (port, host.Address)),
@@ -62,7 +62,7 @@ public static class RequiredPorts
                 .SelectMany(member =>
                     Member(
                         member,
-                        !inventory.Places.Contains(RestoreParts.Kubeadm) ? [RoleNames.Etcd, Master, Worker] : [Master]
+                        !inventory.HasSection(RestoreParts.Kubeadm) ? [RoleNames.Etcd, Master, Worker] : [Master]
                     )
                 ),
         ];

@@ -13,6 +13,8 @@ internal sealed class LoadBalancerRestore(RestoreSetup setup) : IRestorePart
 {
     public string Name => RestoreParts.LoadBalancer;
 
+    public RestorePlan AddDefaults(RestorePlan plan) => plan with { VerifiesLoadBalancer = false };
+
     /// <summary>Read-only, so it starts no stand-ins.</summary>
     public async Task<PreflightReport> PreflightAsync(
         Inventory inventory,
@@ -31,33 +33,30 @@ internal sealed class LoadBalancerRestore(RestoreSetup setup) : IRestorePart
                 )
             )
         );
-        return new PreflightReport(
-            [],
-            [
-                // On new machines the load balancer does not run until the restore starts it.
-                .. answers
-                    .Where(one => one.Answer.IsNobody)
-                    .Select(one =>
-                        LoadBalancerFindings.NoAnswer(balancer, one.Port, one.Answer.Told) with
-                        {
-                            Severity = Severity.Notice,
-                        }
-                    ),
-                .. door.Refusals.Select(one =>
-                    LoadBalancerFindings.Certificate(one.Key, one.Value) with
+        return new PreflightReport([
+            // On new machines the load balancer does not run until the restore starts it.
+            .. answers
+                .Where(one => one.Answer.IsNobody)
+                .Select(one =>
+                    LoadBalancerFindings.NoAnswer(balancer, one.Port, one.Answer.Told) with
                     {
-                        Severity = Severity.Warning,
+                        Severity = Severity.Notice,
                     }
                 ),
-                new Finding(
-                    Severity.Notice,
-                    "load-balancer.only-looked",
-                    balancer.Address,
-                    "routes, headers, WebSockets and health checks of the load balancer are proven by a run, not by the preflight",
-                    "to prove only these, run `dr-restore run POINT --inventory FILE --only load-balancer,services`; it stops all services of FILE meanwhile"
-                ),
-            ]
-        );
+            .. door.Refusals.Select(one =>
+                LoadBalancerFindings.Certificate(one.Key, one.Value) with
+                {
+                    Severity = Severity.Warning,
+                }
+            ),
+            new Finding(
+                Severity.Notice,
+                "load-balancer.only-looked",
+                balancer.Address,
+                "routes, headers, WebSockets and health checks of the load balancer are proven by a run, not by the preflight",
+                "to prove only these, run `dr-restore run POINT --inventory FILE --only load-balancer,services`; it stops all services of FILE meanwhile"
+            ),
+        ]);
     }
 
     public Task<RestorePlan> PlanAsync(RestorePlan plan, RestoreSource source, CancellationToken cancellationToken) =>

@@ -14,14 +14,6 @@ namespace Dr.Sources.Machines.Preflight;
 /// <param name="keys">What is known about the keys that hosts receive; null if nothing is.</param>
 internal sealed class MachinesPreflight(HostSet hosts, RestoreSetup setup, KeyFacts? keys)
 {
-    public static MeasureHosts For(RestoreSetup setup) =>
-        (inventory, origin, source, cancellationToken) =>
-            new MachinesPreflight(HostSet.Of(inventory, setup.Clock), setup, origin?.Keys).RunAsync(
-                inventory,
-                source,
-                cancellationToken
-            );
-
     /// <param name="source">What is to be restored; null if unknown.</param>
     /// <param name="cancellationToken">The hosts are cleaned up even on cancellation.</param>
     public async Task<MachinesReport> RunAsync(

@@ -32,7 +32,7 @@ internal sealed class ServicesPreflight(IHost host, KeyFacts? keys)
                     new ServicesPreflight(hosts[host.Name], keys).RunAsync(inventory, host, cancellationToken)
                 )
         );
-        return new PreflightReport([], [.. findings.SelectMany(found => found)]);
+        return new PreflightReport([.. findings.SelectMany(found => found)]);
     }
 
     public async Task<IReadOnlyList<Finding>> RunAsync(

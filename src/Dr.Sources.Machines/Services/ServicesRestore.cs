@@ -13,6 +13,8 @@ internal sealed class ServicesRestore(RestoreSetup setup) : IRestorePart
 {
     public string Name => RestoreParts.Services;
 
+    public RestorePlan AddDefaults(RestorePlan plan) => plan with { StartsServices = false };
+
     public Task<PreflightReport> PreflightAsync(
         Inventory inventory,
         RestoreSource? source,

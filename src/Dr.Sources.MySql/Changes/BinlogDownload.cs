@@ -41,7 +41,9 @@ internal sealed class BinlogDownload(
         // MariaDB before 10.5 has only the old name.
         string[] names = isMariaDb ? ["mariadb-binlog", "mysqlbinlog"] : ["mysqlbinlog"];
         return names
-            .Select(name => programs.Find(context.Programs.MySqlBinaries, name) ?? programs.Find(null, name))
+            .Select(name =>
+                programs.Find(context.Programs.FolderOf(MySqlPrograms.Key), name) ?? programs.Find(null, name)
+            )
             .FirstOrDefault(path => path is not null);
     }
 

@@ -13,6 +13,9 @@ public sealed record MySqlRestorePlan(
 {
     /// <summary>Null unless single tables are restored.</summary>
     public IReadOnlyList<TablePlan>? Tables { get; init; }
+
+    /// <summary>Plain bytes of the changes that are replayed after the load; null if there is no replay.</summary>
+    public long? ChangesSize { get; init; }
 }
 
 /// <summary>One schema to restore.</summary>

@@ -1,3 +1,4 @@
+using Dr.Modules.Restores;
 using Dr.Recovery;
 
 namespace Dr.Sources.MySql.Planning;
@@ -32,6 +33,15 @@ public static class MySqlSections
         public MySqlObservation? MySql
         {
             get => report.Section<MySqlObservation>("mySql");
+            set => report.SetSection("mySql", value);
+        }
+    }
+
+    extension(PreflightReport report)
+    {
+        public MeasuredServer? MySql
+        {
+            get => report.Section<MeasuredServer>("mySql");
             set => report.SetSection("mySql", value);
         }
     }

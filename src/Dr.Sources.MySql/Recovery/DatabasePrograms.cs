@@ -1,4 +1,5 @@
 using Dr.Modules.Sandboxes;
+using Dr.Sources.MySql.Client;
 
 namespace Dr.Sources.MySql.Recovery;
 
@@ -13,7 +14,7 @@ internal sealed record DatabasePrograms(string Server, string? Installer)
     /// <summary>Null if none is installed.</summary>
     public static DatabasePrograms? Find(ProofOptions options, ServerPrograms programs)
     {
-        string? Program(string name) => programs.Find(options.MySqlBinaries, name);
+        string? Program(string name) => programs.Find(options.FolderOf(MySqlPrograms.Key), name);
         return (Program("mariadbd"), Program("mariadb-install-db")) is ({ } server, { } installer)
                 ? new DatabasePrograms(server, installer)
             : Program("mysqld") is { } mysql && Program("mariadb-install-db") is null

@@ -59,6 +59,7 @@ internal sealed class MySqlRestore(RestoreSetup setup) : IRestorePart
         }
 
         plan = MySqlPlanner.Add(plan, facts, target, changes is not null);
+        plan = plan with { MySql = plan.RequiredMySql with { ChangesSize = changes?.Replay?.PlainSize } };
         if (changes is { Replay: { } replay } && plan.RequiredMySql.Schemas.Any(schema => schema.Replaced > 0))
         {
             await new ReplayCheck(server, state, changes).RunAsync(plan.RequiredMySql, replay, cancellationToken);

@@ -21,7 +21,7 @@ internal sealed class TargetApi(Inventory inventory, HostSet hosts, TimeProvider
     private const string PortScript = """sed -n 's#^ *server: .*:\([0-9]*\)$#\1#p' /etc/kubernetes/scheduler.conf""";
 
     public bool IsKnown =>
-        inventory.RequiredVolumes.Kubeconfig is not null || inventory.Places.Contains(RestoreParts.Kubeadm);
+        inventory.RequiredVolumes.Kubeconfig is not null || inventory.HasSection(RestoreParts.Kubeadm);
 
     /// <exception cref="DrException">The inventory does not say how, or no API server answers.</exception>
     public async Task<ApiClient> ConnectAsync(CancellationToken cancellationToken)

@@ -30,14 +30,13 @@ internal sealed class VolumesRestore(VolumeTools tools, RestoreSetup setup) : IR
                 await tools.RequireAsync(cancellationToken);
             }
 
-            return new PreflightReport([], []);
+            return new PreflightReport([]);
         }
         catch (DrException exception)
         {
-            return new PreflightReport(
-                [],
-                [new Finding(Severity.Critical, "volumes.no-restic", "restic", exception.Message, exception.Hint)]
-            );
+            return new PreflightReport([
+                new Finding(Severity.Critical, "volumes.no-restic", "restic", exception.Message, exception.Hint),
+            ]);
         }
     }
 

@@ -1,4 +1,5 @@
 using Dr.Application.Configuration;
+using Dr.Application.Recovery;
 using Dr.Errors;
 using Dr.Modules.Topology;
 using Dr.Recovery;
@@ -85,7 +86,7 @@ public sealed class InventoryFileTests
             "/etc/dr/inventory.yaml"
         );
 
-        Assert.Equal(["mysql"], inventory.Places);
+        Assert.Equal(["mysql"], SourceModules.BuiltInParts.PlacedIn(inventory));
         var mysql = inventory.RequiredMySql;
         Assert.Equal(("10.0.0.21:3306", "/etc/dr/p"), (mysql.Address, mysql.PasswordFile));
         Assert.Equal(
@@ -99,7 +100,7 @@ public sealed class InventoryFileTests
     {
         var inventory = InventoryFile.Parse($"{TwoHosts}mysql: {{socket: s, user: root}}", "/etc/dr/inventory.yaml");
 
-        Assert.Equal(["etcd", "mysql"], inventory.Places);
+        Assert.Equal(["etcd", "mysql"], SourceModules.BuiltInParts.PlacedIn(inventory));
         Assert.Equal("/etc/dr/s", inventory.RequiredMySql.Address);
     }
 

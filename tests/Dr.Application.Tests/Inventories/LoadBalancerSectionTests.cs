@@ -1,4 +1,5 @@
 using Dr.Application.Configuration;
+using Dr.Application.Recovery;
 using Dr.Errors;
 using Dr.Modules.Topology;
 using Dr.Recovery;
@@ -36,7 +37,7 @@ public sealed class LoadBalancerSectionTests
         var inventory = Parse("loadBalancer: {routes: [{host: r.example, backend: [a]}]}");
 
         Assert.Null(inventory.Etcd);
-        Assert.Equal([RestoreParts.LoadBalancer], inventory.Places);
+        Assert.Equal([RestoreParts.LoadBalancer], SourceModules.BuiltInParts.PlacedIn(inventory));
     }
 
     [Theory]

@@ -1,4 +1,5 @@
 using Dr.Application.Configuration;
+using Dr.Application.Recovery;
 using Dr.Errors;
 using Dr.Modules.Topology;
 using Dr.Recovery;
@@ -13,7 +14,7 @@ public sealed class ObjectsSectionTests
     {
         var inventory = Parse("kubeconfig: admin.conf");
 
-        Assert.Equal([RestoreParts.Objects], inventory.Places);
+        Assert.Equal([RestoreParts.Objects], SourceModules.BuiltInParts.PlacedIn(inventory));
         var objects = inventory.RequiredObjects;
         Assert.Equal("/etc/dr/admin.conf", objects.Kubeconfig);
         Assert.Equal((ExistingMode.Keep, CronJobMode.Suspend), (objects.Existing, objects.CronJobs));

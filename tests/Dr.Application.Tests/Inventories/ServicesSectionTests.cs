@@ -1,4 +1,5 @@
 using Dr.Application.Configuration;
+using Dr.Application.Recovery;
 using Dr.Errors;
 using Dr.Modules.Topology;
 using Dr.Recovery;
@@ -52,7 +53,7 @@ public sealed class ServicesSectionTests
         );
 
         Assert.Null(inventory.Etcd);
-        Assert.Equal([RestoreParts.Services], inventory.Places);
+        Assert.Equal([RestoreParts.Services], SourceModules.BuiltInParts.PlacedIn(inventory));
     }
 
     [Theory]

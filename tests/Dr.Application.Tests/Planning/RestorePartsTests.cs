@@ -1,3 +1,5 @@
+using Dr.Application.Configuration;
+using Dr.Application.Recovery;
 using Dr.Errors;
 using Dr.Infrastructure.KeyMaterial;
 using Dr.Modules.Topology;
@@ -14,7 +16,7 @@ public sealed class RestorePartsTests
     [Fact]
     public void Every_captured_part_with_a_target_is_restored()
     {
-        var (parts, left) = RestoreParts.Choose([MySql, Etcd], [Etcd, MySql], []);
+        var (parts, left) = SourceModules.BuiltInParts.Choose([MySql, Etcd], [Etcd, MySql], []);
 
         Assert.Equal([Etcd, MySql], parts);
         Assert.Empty(left);
@@ -41,13 +43,13 @@ public sealed class RestorePartsTests
         var point = await lab.PointAsync(new BytesSource(Etcd, ("etcd/snapshot.db", [1, 2, 3])), keys);
 
         string[] expected = isPart ? [RestoreParts.Keys, Etcd] : [Etcd];
-        Assert.Equal(expected, RestoreParts.HeldBy(point.Manifest));
+        Assert.Equal(expected, SourceModules.BuiltInParts.HeldBy(point.Manifest));
     }
 
     [Fact]
     public void A_part_without_a_target_is_skipped_and_reported()
     {
-        var (parts, left) = RestoreParts.Choose([Etcd, MySql], [Etcd], []);
+        var (parts, left) = SourceModules.BuiltInParts.Choose([Etcd, MySql], [Etcd], []);
 
         Assert.Equal([Etcd], parts);
         var decision = Assert.Single(left);
@@ -58,7 +60,7 @@ public sealed class RestorePartsTests
     [Fact]
     public void A_target_without_captured_data_is_reported()
     {
-        var (parts, left) = RestoreParts.Choose([Etcd], [Etcd, MySql, Objects], []);
+        var (parts, left) = SourceModules.BuiltInParts.Choose([Etcd], [Etcd, MySql, Objects], []);
 
         Assert.Equal([Etcd], parts);
         var decision = Assert.Single(left);
@@ -69,7 +71,7 @@ public sealed class RestorePartsTests
     [Fact]
     public void Services_stay_as_they_are_while_objects_are_written_through_one_of_them()
     {
-        var (parts, left) = RestoreParts.Choose([Objects], [Objects, RestoreParts.Services], []);
+        var (parts, left) = SourceModules.BuiltInParts.Choose([Objects], [Objects, RestoreParts.Services], []);
 
         Assert.Equal([Objects], parts);
         Assert.Contains("must keep running", Assert.Single(left).Why, StringComparison.Ordinal);
@@ -78,11 +80,11 @@ public sealed class RestorePartsTests
     [Fact]
     public void Services_are_not_a_part_of_a_point_and_need_only_a_target()
     {
-        var (parts, left) = RestoreParts.Choose([Etcd], [Etcd, RestoreParts.Services], []);
+        var (parts, left) = SourceModules.BuiltInParts.Choose([Etcd], [Etcd, RestoreParts.Services], []);
 
         Assert.Equal([Etcd, RestoreParts.Services], parts);
         Assert.Empty(left);
-        Assert.Empty(RestoreParts.Choose([Etcd], [Etcd], []).Left);
+        Assert.Empty(SourceModules.BuiltInParts.Choose([Etcd], [Etcd], []).Left);
     }
 
     [Fact]
@@ -90,9 +92,11 @@ public sealed class RestorePartsTests
     {
         string[] places = [Etcd, Objects, RestoreParts.Services, RestoreParts.LoadBalancer];
 
-        var (alone, _) = RestoreParts.Choose([Etcd], places, [RestoreParts.LoadBalancer]);
-        var (beside, _) = RestoreParts.Choose([Objects], places, []);
-        var error = Assert.Throws<DrException>(() => RestoreParts.Choose([Etcd], [Etcd], [RestoreParts.LoadBalancer]));
+        var (alone, _) = SourceModules.BuiltInParts.Choose([Etcd], places, [RestoreParts.LoadBalancer]);
+        var (beside, _) = SourceModules.BuiltInParts.Choose([Objects], places, []);
+        var error = Assert.Throws<DrException>(() =>
+            SourceModules.BuiltInParts.Choose([Etcd], [Etcd], [RestoreParts.LoadBalancer])
+        );
 
         Assert.Equal([RestoreParts.LoadBalancer], alone);
         Assert.Equal([Objects], beside);
@@ -102,7 +106,7 @@ public sealed class RestorePartsTests
     [Fact]
     public void Parts_not_named_by_the_only_option_are_skipped_and_reported()
     {
-        var (parts, left) = RestoreParts.Choose([Etcd, MySql], [Etcd, MySql], [MySql]);
+        var (parts, left) = SourceModules.BuiltInParts.Choose([Etcd, MySql], [Etcd, MySql], [MySql]);
 
         Assert.Equal([MySql], parts);
         Assert.Contains("not asked for", Assert.Single(left).Why, StringComparison.Ordinal);
@@ -115,7 +119,9 @@ public sealed class RestorePartsTests
     [InlineData("", "etcd", "", "holds nothing")]
     public void An_impossible_selection_is_refused(string held, string placed, string only, string expected)
     {
-        var error = Assert.Throws<DrException>(() => RestoreParts.Choose(Words(held), Words(placed), Words(only)));
+        var error = Assert.Throws<DrException>(() =>
+            SourceModules.BuiltInParts.Choose(Words(held), Words(placed), Words(only))
+        );
 
         Assert.Equal(ErrorCode.Usage, error.Code);
         Assert.Contains(expected, error.Message, StringComparison.Ordinal);
@@ -127,14 +133,14 @@ public sealed class RestorePartsTests
     {
         string[] all = [Etcd, MySql, Objects];
 
-        var (parts, left) = RestoreParts.Choose(all, all, []);
-        var (asked, _) = RestoreParts.Choose(all, all, [Objects]);
-        var error = Assert.Throws<DrException>(() => RestoreParts.Choose(all, all, [Etcd, Objects]));
+        var (parts, left) = SourceModules.BuiltInParts.Choose(all, all, []);
+        var (asked, _) = SourceModules.BuiltInParts.Choose(all, all, [Objects]);
+        var error = Assert.Throws<DrException>(() => SourceModules.BuiltInParts.Choose(all, all, [Etcd, Objects]));
 
         Assert.Equal([Etcd, MySql], parts);
         Assert.Contains("etcd snapshot", Assert.Single(left).Why, StringComparison.Ordinal);
         Assert.Equal([Objects], asked);
-        Assert.Equal([MySql, Objects], RestoreParts.Choose(all, [MySql, Objects], []).Parts);
+        Assert.Equal([MySql, Objects], SourceModules.BuiltInParts.Choose(all, [MySql, Objects], []).Parts);
         Assert.Equal(ErrorCode.Usage, error.Code);
     }
 

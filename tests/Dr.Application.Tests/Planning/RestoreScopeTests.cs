@@ -1,3 +1,4 @@
+using Dr.Application.Configuration;
 using Dr.Application.Recovery;
 using Dr.Infrastructure.KeyMaterial;
 using Dr.Modules.Topology;
@@ -27,7 +28,13 @@ public sealed class RestoreScopeTests
     [Fact]
     public void Etcd_alone_is_rolled_back_while_the_API_servers_are_stopped_and_the_workers_keep_running()
     {
-        var scope = RestoreScope.Of(s_held, s_inventory, [RestoreParts.Etcd], inPlace: true);
+        var scope = RestoreScope.Of(
+            SourceModules.BuiltInParts,
+            s_held,
+            s_inventory,
+            [RestoreParts.Etcd],
+            inPlace: true
+        );
 
         Assert.Equal([RestoreParts.Etcd, RestoreParts.Services], scope.Parts);
         Assert.Equal([RoleNames.Master], scope.Inventory.RequiredServices.Groups.Select(group => group.Role));
@@ -38,7 +45,7 @@ public sealed class RestoreScopeTests
     {
         var inventory = s_inventory with { LoadBalancer = new LoadBalancerInventory("10.0.0.16", []) };
 
-        var scope = RestoreScope.Of([RestoreParts.Etcd], inventory, [], inPlace: true);
+        var scope = RestoreScope.Of(SourceModules.BuiltInParts, [RestoreParts.Etcd], inventory, [], inPlace: true);
 
         Assert.Equal([RestoreParts.Etcd, RestoreParts.Services], scope.Parts);
         Assert.Equal([RoleNames.Master], scope.Inventory.RequiredServices.Groups.Select(group => group.Role));
@@ -48,14 +55,19 @@ public sealed class RestoreScopeTests
     [InlineData(false, RestoreParts.Etcd)]
     [InlineData(true, RestoreParts.Keys)]
     public void Nothing_is_stopped_that_was_not_requested(bool inPlace, string only) =>
-        Assert.Equal([only], RestoreScope.Of(s_held, s_inventory, [only], inPlace).Parts);
+        Assert.Equal([only], RestoreScope.Of(SourceModules.BuiltInParts, s_held, s_inventory, [only], inPlace).Parts);
 
     [Fact]
     public void Requesting_services_selects_all_service_groups()
     {
         string[] only = [RestoreParts.Etcd, RestoreParts.Services];
 
-        Assert.Equal(2, RestoreScope.Of(s_held, s_inventory, only, true).Inventory.RequiredServices.Groups.Count);
+        Assert.Equal(
+            2,
+            RestoreScope
+                .Of(SourceModules.BuiltInParts, s_held, s_inventory, only, true)
+                .Inventory.RequiredServices.Groups.Count
+        );
     }
 
     [Fact]
@@ -64,8 +76,10 @@ public sealed class RestoreScopeTests
         var (master, worker) = (HostOf(RoleNames.Master), HostOf(RoleNames.Worker));
         var inventory = s_inventory with { Hosts = [.. s_inventory.Hosts, master, worker] };
 
-        var alone = RestoreScope.Of(s_held, inventory, [RestoreParts.Etcd], inPlace: true).Inventory;
-        var whole = RestoreScope.Of(s_held, inventory, [], inPlace: true).Inventory;
+        var alone = RestoreScope
+            .Of(SourceModules.BuiltInParts, s_held, inventory, [RestoreParts.Etcd], inPlace: true)
+            .Inventory;
+        var whole = RestoreScope.Of(SourceModules.BuiltInParts, s_held, inventory, [], inPlace: true).Inventory;
 
         Assert.Equal(inventory.Hosts.SkipLast(1), alone.Hosts);
         Assert.Equal(inventory.Hosts, whole.Hosts);
@@ -85,8 +99,14 @@ public sealed class RestoreScopeTests
             ]),
         };
 
-        var scope = RestoreScope.Of(s_held, inventory, [], inPlace: false);
-        var without = RestoreScope.Of(s_held, inventory, [RestoreParts.Keys, RestoreParts.Services], inPlace: false);
+        var scope = RestoreScope.Of(SourceModules.BuiltInParts, s_held, inventory, [], inPlace: false);
+        var without = RestoreScope.Of(
+            SourceModules.BuiltInParts,
+            s_held,
+            inventory,
+            [RestoreParts.Keys, RestoreParts.Services],
+            inPlace: false
+        );
 
         Assert.Equal([RoleNames.Rancher], scope.Inventory.RequiredServices.Groups.Select(group => group.Role));
         Assert.Contains(scope.Left, decision => decision.What == "database services");
@@ -96,8 +116,10 @@ public sealed class RestoreScopeTests
     [Fact]
     public void If_no_keys_are_restored_the_scope_has_no_keys_section()
     {
-        Assert.Null(RestoreScope.Of(s_held, s_inventory, [RestoreParts.Etcd], false).Inventory.Keys);
-        Assert.NotNull(RestoreScope.Of(s_held, s_inventory, [], false).Inventory.Keys);
+        Assert.Null(
+            RestoreScope.Of(SourceModules.BuiltInParts, s_held, s_inventory, [RestoreParts.Etcd], false).Inventory.Keys
+        );
+        Assert.NotNull(RestoreScope.Of(SourceModules.BuiltInParts, s_held, s_inventory, [], false).Inventory.Keys);
     }
 
     [Theory]

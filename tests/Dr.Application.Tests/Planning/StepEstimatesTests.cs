@@ -1,3 +1,4 @@
+using Dr.Application.Configuration;
 using Dr.Application.Recovery;
 using Dr.Core.Tests.Drills;
 using Dr.Drills;
@@ -7,17 +8,20 @@ using Dr.Recovery.Running;
 using Dr.Sources.Etcd.Planning;
 using Dr.Sources.Machines.Planning;
 using Dr.Sources.MySql.Planning;
+using Dr.Sources.Volumes.Format;
+using Dr.Sources.Volumes.Planning;
 
 namespace Dr.Application.Tests.Planning;
 
 public sealed class StepEstimatesTests
 {
+    private static readonly StepEstimates s_estimates = new(SourceModules.BuiltInParts);
     private static readonly RestorePlan s_past = Plans.Of(run: "run-20261101T031000Z-000001");
 
     [Fact]
     public void Without_an_earlier_run_nothing_is_guessed()
     {
-        var plan = StepEstimates.Apply(Plans.Of(), [], []);
+        var plan = s_estimates.Apply(Plans.Of(), [], []);
 
         Assert.All(plan.Steps, step => Assert.Null(step.EstimatedSeconds));
         Assert.Null(plan.EstimatedSeconds);
@@ -26,7 +30,7 @@ public sealed class StepEstimatesTests
     [Fact]
     public void The_same_data_on_the_same_machines_takes_as_long_as_before_along_the_critical_path()
     {
-        var plan = StepEstimates.Apply(
+        var plan = s_estimates.Apply(
             Plans.Of(),
             [Ended(s_past, step => step.Action == EtcdSteps.Restore ? 10 : 1)],
             []
@@ -41,7 +45,7 @@ public sealed class StepEstimatesTests
     {
         var large = Plans.Of(Plans.Source with { DbSize = 2 * Plans.Source.LargestSize });
 
-        var plan = StepEstimates.Apply(large, [Ended(s_past, _ => 10.5)], []);
+        var plan = s_estimates.Apply(large, [Ended(s_past, _ => 10.5)], []);
 
         Assert.Equal(20.5, plan.Steps.First(step => step.Action == EtcdSteps.Restore).EstimatedSeconds);
         Assert.Equal(10.5, plan.Steps.First(step => step.Action == HostSteps.Claim).EstimatedSeconds);
@@ -58,7 +62,7 @@ public sealed class StepEstimatesTests
         var moved = plan with { Steps = [.. plan.Steps.Select(step => step with { Id = $"{step.Id}-new" })] };
 
         Assert.All(
-            StepEstimates.Apply(moved, [past], []).Steps.Where(step => step.Action == ServicesSteps.Start),
+            s_estimates.Apply(moved, [past], []).Steps.Where(step => step.Action == ServicesSteps.Start),
             step => Assert.Equal(7, step.EstimatedSeconds)
         );
     }
@@ -66,7 +70,7 @@ public sealed class StepEstimatesTests
     [Fact]
     public void A_run_onto_these_machines_takes_precedence_over_a_newer_one_onto_others()
     {
-        var plan = StepEstimates.Apply(Plans.Of(), [Ended(Moved(s_past), _ => 1), Ended(s_past, _ => 3)], []);
+        var plan = s_estimates.Apply(Plans.Of(), [Ended(Moved(s_past), _ => 1), Ended(s_past, _ => 3)], []);
 
         Assert.All(plan.Steps, step => Assert.Equal(3, step.EstimatedSeconds));
     }
@@ -74,7 +78,7 @@ public sealed class StepEstimatesTests
     [Fact]
     public void One_slow_night_does_not_decide_alone()
     {
-        var plan = StepEstimates.Apply(
+        var plan = s_estimates.Apply(
             Plans.Of(),
             [Ended(s_past, _ => 60), Ended(s_past, _ => 3), Ended(s_past, _ => 4)],
             []
@@ -90,7 +94,7 @@ public sealed class StepEstimatesTests
         var near = Sending(s_past, size / 2);
         var far = Sending(Moved(Plans.Of()), size / 20);
 
-        var plan = StepEstimates.Apply(far, [Ended(near, _ => 3)], []);
+        var plan = s_estimates.Apply(far, [Ended(near, _ => 3)], []);
 
         Assert.All(
             plan.Steps,
@@ -103,7 +107,7 @@ public sealed class StepEstimatesTests
     {
         var speed = Plans.Source.SnapshotSize * 5 / 8;
 
-        var plan = StepEstimates.Apply(Sending(Moved(Plans.Of()), speed), [Ended(Sending(s_past, speed), _ => 4)], []);
+        var plan = s_estimates.Apply(Sending(Moved(Plans.Of()), speed), [Ended(Sending(s_past, speed), _ => 4)], []);
 
         Assert.All(plan.Steps, step => Assert.Equal(4, step.EstimatedSeconds));
     }
@@ -114,13 +118,13 @@ public sealed class StepEstimatesTests
         var plan = Sending(Plans.Of(), Plans.Source.SnapshotSize);
         plan = On(plan, host => host.Name == "host-1" ? host with { Kind = HostEntry.Local } : host);
 
-        Assert.Equal(4, StepEstimates.Apply(plan, [], []).LeastSeconds, 0.01);
+        Assert.Equal(4, s_estimates.Apply(plan, [], []).LeastSeconds, 0.01);
     }
 
     [Fact]
     public void Before_the_first_run_only_the_transfer_time_is_estimated()
     {
-        var plan = StepEstimates.Apply(Sending(Plans.Of(), Plans.Source.SnapshotSize), [], []);
+        var plan = s_estimates.Apply(Sending(Plans.Of(), Plans.Source.SnapshotSize), [], []);
 
         Assert.Null(plan.EstimatedSeconds);
         Assert.Equal(5, plan.LeastSeconds, 0.01);
@@ -132,9 +136,9 @@ public sealed class StepEstimatesTests
         var plan = Plans.Of();
         var (sandbox, rehearsal) = (Held(DrillPlace.Sandbox, 10.5), Held(DrillPlace.Rehearsal, 5.5));
 
-        var first = StepEstimates.Apply(plan, [], [sandbox]);
-        var second = StepEstimates.Apply(plan, [], [sandbox, rehearsal]);
-        var third = StepEstimates.Apply(plan, [Ended(s_past, _ => 3)], [sandbox, rehearsal]);
+        var first = s_estimates.Apply(plan, [], [sandbox]);
+        var second = s_estimates.Apply(plan, [], [sandbox, rehearsal]);
+        var third = s_estimates.Apply(plan, [Ended(s_past, _ => 3)], [sandbox, rehearsal]);
 
         // why: the drills restored half as much
         Assert.Equal((10.5, 20.5, 20.5), Of(first));
@@ -154,8 +158,8 @@ public sealed class StepEstimatesTests
         var load = new RestoreStep(MySqlSteps.Load, "", [], "");
         var plan = Sending(Moved(Plans.Of()), Plans.Source.SnapshotSize).With([], [load]);
 
-        var drilled = StepEstimates.Apply(plan, [], [Held(DrillPlace.Sandbox, 10.5)]);
-        var ran = StepEstimates.Apply(plan, [Ended(s_past.With([], [load]), _ => 20.5)], []);
+        var drilled = s_estimates.Apply(plan, [], [Held(DrillPlace.Sandbox, 10.5)]);
+        var ran = s_estimates.Apply(plan, [Ended(s_past.With([], [load]), _ => 20.5)], []);
 
         // why: the drill restored half as much; five copies are sent in 5 s; a database is one server wherever it is
         Assert.Equal([(EtcdSteps.Stage, 25.5), (MySqlSteps.Load, 10.5)], Known(drilled));
@@ -167,6 +171,43 @@ public sealed class StepEstimatesTests
                 .Select(step => (step.Action, step.EstimatedSeconds!.Value));
     }
 
+    [Theory]
+    [InlineData(VolumesSteps.Stage)]
+    [InlineData(MySqlSteps.Changes)]
+    public void The_estimate_grows_with_volumes_and_with_replayed_changes(string action)
+    {
+        var plan = s_estimates.Apply(Of(bytes: 3000), [Ended(Of(bytes: 1000), _ => 10.5)], []);
+
+        Assert.Equal(30.5, plan.Steps[^1].EstimatedSeconds);
+
+        RestorePlan Of(long bytes)
+        {
+            var snapshot = new VolumeSnapshot
+            {
+                Name = "shop/data",
+                Volume = "data",
+                Uid = "",
+                Node = "a",
+                IsPinned = true,
+                Path = "/data",
+                SnapshotPath = "/data",
+                Snapshot = "",
+                CapturedAt = Plans.Now,
+                Files = 1,
+                Bytes = bytes,
+                AddedBytes = 0,
+            };
+            return Plans.Of().With([], [new RestoreStep(action, "", [], "")]) with
+            {
+                Volumes = new VolumesRestorePlan(false, [new(snapshot, "data", "/data", "a", "a")], []),
+                MySql = new MySqlRestorePlan(new([]), new("", "", new Dictionary<string, int>()), [])
+                {
+                    ChangesSize = bytes,
+                },
+            };
+        }
+    }
+
     [Fact]
     public void A_plan_with_a_step_that_never_ran_has_no_estimate_and_its_other_steps_have()
     {
@@ -176,7 +217,7 @@ public sealed class StepEstimatesTests
             Report = past.Report with { Steps = [.. past.Report.Steps.Where(time => time.Step != EtcdSteps.Verify)] },
         };
 
-        var plan = StepEstimates.Apply(Plans.Of(), [past], []);
+        var plan = s_estimates.Apply(Plans.Of(), [past], []);
 
         Assert.Null(plan.EstimatedSeconds);
         Assert.Equal(1, plan.Steps[0].EstimatedSeconds);

@@ -32,7 +32,10 @@ public sealed class SandboxTrialTests(EtcdSourceFixture source) : IDisposable
     public async Task A_proof_whose_member_freezes_times_out_leaves_nothing_and_frees_its_slot()
     {
         var (sandbox, frost) = (_folder.File("sandbox"), new Frost(_folder.File("sandbox/node-3/.dr")));
-        var options = new ProofOptions { EtcdBinaries = EtcdVersion.V35.Folder };
+        var options = new ProofOptions
+        {
+            Binaries = new Dictionary<string, string> { ["etcd"] = EtcdVersion.V35.Folder },
+        };
         var trial = new SandboxTrial(options, sandbox, Around(frost), frost);
         var point = await PointAsync();
 
@@ -50,7 +53,7 @@ public sealed class SandboxTrialTests(EtcdSourceFixture source) : IDisposable
         await ExportedObjects.WriteAsync([Made.Space("shop"), Made.Map("shop", "prices")], tar, Cancellation);
         var bytes = await File.ReadAllBytesAsync(tar, Cancellation);
         var surroundings = Around(TimeProvider.System);
-        var options = new ProofOptions { KubernetesBinaries = "/none" };
+        var options = new ProofOptions { Binaries = new Dictionary<string, string> { ["kubernetes"] = "/none" } };
         var trial = new SandboxTrial(options, _folder.File("sandbox"), surroundings, _points.Silent);
 
         var whole = await trial.RunAsync(await ObjectsAsync(bytes), Cancellation);

@@ -5,6 +5,7 @@ using Dr.Opening;
 using Dr.Recovery;
 using Dr.Sources.Etcd.Capture;
 using Dr.Sources.Etcd.Client;
+using Dr.Sources.Etcd.Recovery;
 using Dr.Testing.Points;
 using Dr.Testing.Servers;
 

@@ -1,3 +1,4 @@
+using Dr.Application.Runbooks;
 using Dr.Findings;
 using Dr.Infrastructure.WebMarkup;
 using Markdig;

@@ -42,7 +42,7 @@ internal sealed class MySqlPreflight(MySqlInventory inventory, DatabaseFreeSpace
                     );
             }
 
-            return new PreflightReport([], [.. findings], Measured(state));
+            return Report([.. findings], Measured(state));
         }
         catch (DatabaseException exception)
         {
@@ -54,11 +54,7 @@ internal sealed class MySqlPreflight(MySqlInventory inventory, DatabaseFreeSpace
                 exception.Hint
             );
             var nothing = new Dictionary<string, int>();
-            return new PreflightReport(
-                [],
-                [silent],
-                new MeasuredServer(inventory.Address, null, null, null, null, nothing)
-            );
+            return Report([silent], new MeasuredServer(inventory.Address, null, null, null, null, nothing));
         }
     }
 
@@ -97,6 +93,9 @@ internal sealed class MySqlPreflight(MySqlInventory inventory, DatabaseFreeSpace
 
         return findings;
     }
+
+    private static PreflightReport Report(IReadOnlyList<Finding> findings, MeasuredServer server) =>
+        new(findings) { MySql = server, Targets = [server.Address] };
 
     private static MeasuredServer Measured(TargetState state) =>
         new(
