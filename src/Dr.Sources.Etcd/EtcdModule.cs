@@ -20,6 +20,8 @@ public sealed class EtcdModule : ISourceModule
     /// <summary>The key under <c>proof.binaries</c> for etcd and its tools.</summary>
     public const string ProofPrograms = "etcd";
 
+    public static ArtifactName Snapshot => SnapshotArtifact.TheName;
+
     public string Name => RestoreParts.Etcd;
 
     public IReadOnlyList<PartDefinition> Definitions =>

@@ -28,7 +28,7 @@ public sealed class VolumesModule : ISourceModule
     public VolumesModule()
         : this(VolumeTools.Standard) { }
 
-    internal VolumesModule(VolumeTools tools) => _tools = tools;
+    public VolumesModule(VolumeTools tools) => _tools = tools;
 
     public string Name => VolumesFacts.Source;
 

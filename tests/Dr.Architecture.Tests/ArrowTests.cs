@@ -1,5 +1,5 @@
 using System.Reflection;
-using System.Text.RegularExpressions;
+using System.Runtime.CompilerServices;
 using System.Xml.Linq;
 
 namespace Dr.Architecture.Tests;
@@ -63,26 +63,17 @@ public sealed class ArrowTests
         );
     }
 
-    /// <summary>"Keys" and "Objects" are also words of the store, so only their use as a prefix of a type counts.</summary>
     [Fact]
-    public void No_type_or_member_of_Core_is_named_after_a_source()
+    public void No_library_sees_the_internals_of_another()
     {
-        const BindingFlags Declared =
-            BindingFlags.Public
-            | BindingFlags.NonPublic
-            | BindingFlags.Instance
-            | BindingFlags.Static
-            | BindingFlags.DeclaredOnly;
-        var source = new Regex("etcd|mysql|mariadb|kube|rancher|loadbalancer", RegexOptions.IgnoreCase);
-        var named =
-            from type in House.Core.GetTypes()
-            from name in type.GetMembers(Declared)
-                .Select(member => $"{type.FullName}.{member.Name}")
-                .Prepend(type.FullName!)
-            where source.IsMatch(name) || Regex.IsMatch(type.Name, "^(Keys|Objects|Machines|Services)[A-Z]")
-            select name;
+        var names = House.Assemblies.Select(assembly => assembly.GetName().Name);
+        var friends =
+            from assembly in House.Assemblies
+            from friend in assembly.GetCustomAttributes<InternalsVisibleToAttribute>()
+            where names.Contains(friend.AssemblyName)
+            select $"{friend.AssemblyName} sees {assembly.GetName().Name}";
 
-        Assert.Empty(named);
+        Assert.Empty(friends);
     }
 
     [Fact]

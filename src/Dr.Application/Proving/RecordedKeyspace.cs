@@ -9,6 +9,7 @@ using Dr.Modules.Topology;
 using Dr.Opening;
 using Dr.Pipelines;
 using Dr.Runs;
+using Dr.Sources.Etcd;
 using Dr.Sources.Etcd.Capture;
 using Dr.Sources.Etcd.Snapshots;
 using Dr.Sources.Kubernetes.Model;
@@ -44,7 +45,7 @@ internal sealed class RecordedKeyspace(PointReader reader, string scratch, IProg
         await reader.OpenArtifactAsync(
             point,
             contents,
-            SnapshotArtifact.TheName,
+            EtcdModule.Snapshot,
             // This takes long on a slow link, and a job that reports no progress is treated as hung.
             (source, stop) => new ProgressStream(source, Step, null, progress).CopyToAsync(file.Content, 1 << 20, stop),
             cancellationToken

@@ -78,7 +78,7 @@ public sealed class SandboxSecrets(ProofOptions options, string folder, Surround
     )
     {
         using var snapshot = AnonymousFile.Create(sandbox.Folder, "snapshot");
-        await source.CopyAsync(SnapshotArtifact.TheName, snapshot.Content, cancellationToken);
+        await source.CopyAsync(EtcdModule.Snapshot, snapshot.Content, cancellationToken);
         var keys = SecretLocks.Read(snapshot.Path, cancellationToken).Keys;
         if (keys.Count == 0)
         {

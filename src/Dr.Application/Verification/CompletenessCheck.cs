@@ -4,6 +4,7 @@ using Dr.Infrastructure.FileSystem;
 using Dr.Manifests;
 using Dr.Opening;
 using Dr.Runs;
+using Dr.Sources.Etcd;
 using Dr.Sources.Etcd.Capture;
 using Dr.Sources.Etcd.Snapshots;
 using Dr.Sources.Kubernetes.Model;
@@ -42,7 +43,7 @@ public sealed class CompletenessCheck(PointReader reader, string scratch, IProgr
     }
 
     private static bool HoldsSnapshot(RecoveryPoint point) =>
-        point.Manifest.Artifacts.Any(artifact => artifact.Name == SnapshotArtifact.TheName);
+        point.Manifest.Artifacts.Any(artifact => artifact.Name == EtcdModule.Snapshot);
 
     private async Task<IReadOnlyDictionary<long, IReadOnlyDictionary<string, long>>> CountAsync(
         RecoveryPoint point,
@@ -55,7 +56,7 @@ public sealed class CompletenessCheck(PointReader reader, string scratch, IProgr
         await reader.OpenArtifactAsync(
             point,
             contents,
-            SnapshotArtifact.TheName,
+            EtcdModule.Snapshot,
             (source, stop) => source.CopyToAsync(file.Content, Buffer, stop),
             cancellationToken
         );

@@ -13,7 +13,7 @@ public sealed record SourceFailure(string Source, Exception Cause)
     internal static bool IsOfSource(Exception exception) =>
         !exception.Causes().Any(cause => cause is StoreException or IntegrityException { IsStoreFault: true });
 
-    internal Finding ToFinding()
+    public Finding ToFinding()
     {
         var hint = Cause is DrException known ? known.Hint : "see the output of the backup, then run it again";
         var isDamage = Cause is DrException { Code: ErrorCode.Damaged };

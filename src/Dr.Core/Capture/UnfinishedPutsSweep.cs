@@ -5,7 +5,7 @@ using Dr.Stores;
 namespace Dr.Capture;
 
 /// <summary>Removes the unfinished uploads of killed runs. A failure is only a notice and never fails the backup.</summary>
-internal sealed class UnfinishedPutsSweep(IObjectStore store, string prefix)
+public sealed class UnfinishedPutsSweep(IObjectStore store, string prefix)
 {
     // Longer than any upload plus clock skew. The lease already serializes the runs of this cluster.
     private static readonly TimeSpan s_stale = TimeSpan.FromHours(24);

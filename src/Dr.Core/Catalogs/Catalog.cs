@@ -50,7 +50,7 @@ public sealed class Catalog(
     }
 
     /// <summary>Reads the points in <paramref name="documents"/>, which were listed before <paramref name="proofs"/>.</summary>
-    internal async Task<CatalogListing> ListAsync(
+    public async Task<CatalogListing> ListAsync(
         Dictionary<RecoveryPointId, ListedObjects> documents,
         Dictionary<RecoveryPointId, ListedObjects> proofs,
         CancellationToken cancellationToken

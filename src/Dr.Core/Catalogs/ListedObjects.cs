@@ -7,7 +7,7 @@ using Dr.Stores;
 namespace Dr.Catalogs;
 
 /// <summary>The objects under one point's id. Artifacts are only summed up, because a fleet has tens of thousands of them.</summary>
-internal sealed class ListedObjects
+public sealed class ListedObjects
 {
     /// <summary>Everything that is not sealed.</summary>
     public List<ObjectEntry> Documents { get; } = [];

@@ -36,7 +36,7 @@ public sealed record CopyReport
             Findings = [.. Findings, .. other.Findings],
         };
 
-    internal static CopyReport Of(string subject, IntegrityException damage) =>
+    public static CopyReport Of(string subject, IntegrityException damage) =>
         new()
         {
             Findings =

@@ -19,7 +19,7 @@ public sealed class Lease : IAsyncDisposable
     /// <param name="taken">The first document of the lease.</param>
     /// <param name="number">The number of that document.</param>
     /// <param name="run">Cancelled when the run ends.</param>
-    internal Lease(LeaseLog log, LeaseDocument taken, long number, TimeProvider clock, CancellationToken run)
+    public Lease(LeaseLog log, LeaseDocument taken, long number, TimeProvider clock, CancellationToken run)
     {
         (_log, _taken, _number, _clock) = (log, taken, number, clock);
         // A hung run never reaches disposal, and must not block other runs forever.

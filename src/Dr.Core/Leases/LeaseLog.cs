@@ -10,7 +10,7 @@ namespace Dr.Leases;
 /// The lease of a cluster as the store has it: numbered documents, of which the newest counts. Creating the next number takes, renews or
 /// releases it, and create-only puts let one writer win.
 /// </summary>
-internal sealed class LeaseLog(IObjectStore store, StoreLayout layout, ILeaseHolders holders, TimeProvider clock)
+public sealed class LeaseLog(IObjectStore store, StoreLayout layout, ILeaseHolders holders, TimeProvider clock)
 {
     // A 13-digit number would sort before the last 12-digit one. At one lease per second, this limit is reached after 15,000 years.
     private const long Highest = 500_000_000_000;

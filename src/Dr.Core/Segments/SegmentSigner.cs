@@ -21,7 +21,7 @@ public sealed class SegmentSigner(
     Func<Stream> scratch
 )
 {
-    internal ChangeFingerprints Fingerprints { get; } = new(signingKey);
+    public ChangeFingerprints Fingerprints { get; } = new(signingKey);
 
     internal Stream NewScratch() => scratch();
 

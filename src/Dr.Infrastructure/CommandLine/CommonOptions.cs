@@ -3,7 +3,7 @@ using System.CommandLine;
 namespace Dr.Infrastructure.CommandLine;
 
 /// <summary>The options that every command has.</summary>
-internal static class CommonOptions
+public static class CommonOptions
 {
     public const string Config = "--config";
     public const string Json = "--json";

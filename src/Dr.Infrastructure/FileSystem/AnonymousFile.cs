@@ -4,7 +4,7 @@ using Microsoft.Win32.SafeHandles;
 namespace Dr.Infrastructure.FileSystem;
 
 /// <summary>An unlinked temporary file. Nothing is left behind, however the process ends.</summary>
-internal sealed class AnonymousFile : IDisposable
+public sealed class AnonymousFile : IDisposable
 {
     private static int s_made;
     private readonly FileStream _file;

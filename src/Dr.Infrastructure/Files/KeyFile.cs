@@ -3,7 +3,7 @@ using Dr.Errors;
 namespace Dr.Infrastructure.Files;
 
 /// <summary>Reads a file that holds keys.</summary>
-internal static class KeyFile
+public static class KeyFile
 {
     /// <param name="what">For messages, with its article.</param>
     /// <param name="missing">The hint if the file does not exist.</param>

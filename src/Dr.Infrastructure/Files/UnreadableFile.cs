@@ -1,7 +1,7 @@
 namespace Dr.Infrastructure.Files;
 
 /// <summary>Describes why a file cannot be read.</summary>
-internal static class UnreadableFile
+public static class UnreadableFile
 {
     public static string Why(Exception exception, string path) =>
         exception switch

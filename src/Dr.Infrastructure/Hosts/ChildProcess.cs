@@ -4,7 +4,7 @@ using System.Diagnostics;
 namespace Dr.Infrastructure.Hosts;
 
 /// <summary>Runs a child process, writes its input and reads its output.</summary>
-internal sealed class ChildProcess(IReadOnlyList<string> arguments, TimeProvider clock)
+public sealed class ChildProcess(IReadOnlyList<string> arguments, TimeProvider clock)
 {
     // The shared connection that ssh leaves open may hold stderr open after its first command has exited.
     private static readonly TimeSpan s_lastWords = TimeSpan.FromSeconds(2);

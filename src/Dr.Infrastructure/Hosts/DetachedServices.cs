@@ -6,7 +6,7 @@ public sealed class DetachedServices(IHost host, TimeProvider clock) : IHostServ
     private static readonly TimeSpan s_grace = TimeSpan.FromSeconds(10);
 
     // alive FILE: sets p to the id when that very process still runs; field 22 of stat is its start, 3 its state (Z: ended, unreaped)
-    internal const string Alive = """
+    public const string Alive = """
         born() { s=$(cat "/proc/$1/stat" 2>/dev/null) || return 1; s=${s##*) }; set -- $s; [ "$1" != Z ] || return 1; shift 19; echo "$1"; }
         alive() { read -r p t 2>/dev/null <"$1" || return 1; [ -n "$t" ] && [ "$(born "$p")" = "$t" ]; }
 

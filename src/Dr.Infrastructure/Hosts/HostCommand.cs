@@ -47,7 +47,7 @@ public sealed record HostCommand(IReadOnlyList<string> Arguments)
             Grace = Grace,
         };
 
-    internal HostException Late(string host) =>
+    public HostException Late(string host) =>
         new(
             $"{this} on {host} did not end within {Timeout.TotalSeconds:0} s",
             "check the load and the disk of that host"

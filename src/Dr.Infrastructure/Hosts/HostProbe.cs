@@ -19,7 +19,7 @@ public sealed partial class HostProbe(IHost host)
     /// A shell condition: Docker is stopped but its socket still listens, as after <c>systemctl stop docker</c>. Any request would start
     /// Docker, and with it all containers that have a restart policy.
     /// </summary>
-    internal const string DockerSleeps =
+    public const string DockerSleeps =
         "{ systemctl is-active -q docker.socket && ! systemctl is-active -q docker.service; } 2>/dev/null";
 
     private const string RoomScript = """

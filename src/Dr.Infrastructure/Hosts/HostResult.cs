@@ -11,9 +11,9 @@ public sealed record HostResult(int ExitCode, string Output, string Error)
     /// <summary>The output of a command that must succeed.</summary>
     /// <param name="attempt">What was attempted, for the message: <c>read /etc/x</c>.</param>
     /// <exception cref="HostException">It failed.</exception>
-    internal string Required(string attempt, string host) => Succeeded ? Output : throw Failure(attempt, host);
+    public string Required(string attempt, string host) => Succeeded ? Output : throw Failure(attempt, host);
 
-    internal HostException Failure(string attempt, string host) =>
+    public HostException Failure(string attempt, string host) =>
         new($"cannot {attempt} on {host}: {LastLine}", "check the path, its permissions and the disk of that host");
 
     private static string? Last(string text) =>

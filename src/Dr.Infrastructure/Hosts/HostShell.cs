@@ -1,7 +1,7 @@
 namespace Dr.Infrastructure.Hosts;
 
 /// <summary>Runs scripts that are expected to succeed.</summary>
-internal static class HostShell
+public static class HostShell
 {
     /// <param name="attempt">What is attempted, for the message: <c>read /etc/x</c>.</param>
     /// <exception cref="HostException">It failed.</exception>

@@ -2,7 +2,7 @@ namespace Dr.Infrastructure.Hosts;
 
 /// <summary>A service that is already installed on a host. Its own files are never changed; Dr only adds drop-ins.</summary>
 /// <param name="name">Without <c>.service</c>.</param>
-internal sealed class InstalledUnit(IHost host, string name)
+public sealed class InstalledUnit(IHost host, string name)
 {
     // systemd 219 prints EnvironmentFiles as EnvironmentFile.
     private const string ShowScript = """

@@ -4,7 +4,7 @@ using Microsoft.Win32.SafeHandles;
 namespace Dr.Infrastructure.Hosts;
 
 /// <summary>File operations that .NET does not provide.</summary>
-internal static partial class LocalFiles
+public static partial class LocalFiles
 {
     private const UnixFileMode OwnerOnly = UnixFileMode.UserRead | UnixFileMode.UserWrite;
 

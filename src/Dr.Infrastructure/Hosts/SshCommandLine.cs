@@ -5,7 +5,7 @@ using Dr.Recovery;
 namespace Dr.Infrastructure.Hosts;
 
 /// <summary>Builds the <c>ssh</c> command line for one host, including the remote command.</summary>
-internal sealed class SshCommandLine(string name, SshAccess access, string program)
+public sealed class SshCommandLine(string name, SshAccess access, string program)
 {
     // PATH is extended because sudo on RHEL and SUSE omits /usr/local, and non-root logins have no sbin.
     // $$ is the wrapper even inside $(…); field 5 of stat is the process group. 255 is ssh's own exit code for a failure.
@@ -133,5 +133,5 @@ internal sealed class SshCommandLine(string name, SshAccess access, string progr
     private static string Digest(string text) =>
         Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(text)))[..12];
 
-    internal static string Quote(string text) => $"'{text.Replace("'", "'\\''", StringComparison.Ordinal)}'";
+    public static string Quote(string text) => $"'{text.Replace("'", "'\\''", StringComparison.Ordinal)}'";
 }

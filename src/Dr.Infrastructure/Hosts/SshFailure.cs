@@ -3,7 +3,7 @@ using Dr.Recovery;
 namespace Dr.Infrastructure.Hosts;
 
 /// <summary>Turns the output of a failed <c>ssh</c> into an error with a hint.</summary>
-internal static class SshFailure
+public static class SshFailure
 {
     public const string ForwardRefused = "remote port forwarding failed";
 

@@ -3,7 +3,7 @@ namespace Dr.Infrastructure.Hosts;
 /// <summary>How systemd starts a service: its unit with all drop-ins and environment files. May hold secrets, so it is never stored.</summary>
 /// <param name="File">The unit file.</param>
 /// <param name="Command">The program and its arguments, with variables expanded.</param>
-internal sealed record UnitFacts(
+public sealed record UnitFacts(
     string File,
     IReadOnlyList<string> Command,
     IReadOnlyDictionary<string, string> Environment

@@ -55,7 +55,7 @@ public static partial class KeyReading
     }
 
     /// <summary>Whether it can be edited. Changing the length of an entry would corrupt an archive.</summary>
-    internal static bool IsText(BundleFile file) => file.IsFile && !file.Content.Span.Contains((byte)0);
+    public static bool IsText(BundleFile file) => file.IsFile && !file.Content.Span.Contains((byte)0);
 
     public static string Text(BundleFile file) => Encoding.UTF8.GetString(file.Content.Span);
 

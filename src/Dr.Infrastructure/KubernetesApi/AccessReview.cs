@@ -4,7 +4,7 @@ using System.Text.Json.Nodes;
 namespace Dr.Infrastructure.KubernetesApi;
 
 /// <summary>Asks a server whether Dr's account has a permission, without using it.</summary>
-internal static class AccessReview
+public static class AccessReview
 {
     private static readonly ResourceType s_type = new(
         "authorization.k8s.io",

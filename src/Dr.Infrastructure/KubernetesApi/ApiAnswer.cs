@@ -4,7 +4,7 @@ using System.Text.Json.Nodes;
 namespace Dr.Infrastructure.KubernetesApi;
 
 /// <summary>A response body, parsed on demand.</summary>
-internal readonly record struct ApiAnswer(ReadOnlyMemory<byte> Utf8Json)
+public readonly record struct ApiAnswer(ReadOnlyMemory<byte> Utf8Json)
 {
     // In a list, each object is nested two levels down.
     private static readonly JsonDocumentOptions s_deep = new() { MaxDepth = ObjectDepth.Most + 2 };

@@ -6,7 +6,7 @@ namespace Dr.Infrastructure.KubernetesApi;
 /// <summary>The features of an API server by version, from 1.8 up. All version checks belong here.</summary>
 /// <param name="Version">Major, minor and patch.</param>
 /// <param name="Text">As the server gives it: <c>v1.20.2+k3s1</c>.</param>
-internal sealed record ApiCapabilities(Version Version, string Text)
+public sealed record ApiCapabilities(Version Version, string Text)
 {
     public static Version Oldest { get; } = new(1, 8);
 

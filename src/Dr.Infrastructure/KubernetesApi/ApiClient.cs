@@ -7,7 +7,7 @@ namespace Dr.Infrastructure.KubernetesApi;
 /// A JSON client for objects of any type on one API server. Every failure is a <see cref="ClusterException"/> that names the server and
 /// the request. Waits for busy and restarting servers. Safe for concurrent use.
 /// </summary>
-internal sealed class ApiClient : IDisposable
+public sealed class ApiClient : IDisposable
 {
     // A wrong server address should fail fast. Later requests wait out an outage.
     private static readonly TimeSpan s_firstPatience = TimeSpan.FromSeconds(2);
@@ -32,7 +32,7 @@ internal sealed class ApiClient : IDisposable
 
     public ApiTraffic Traffic { get; }
 
-    internal TimeProvider Clock { get; }
+    public TimeProvider Clock { get; }
 
     /// <summary>Reads the configuration and asks the server for its version.</summary>
     /// <exception cref="ClusterException">The configuration cannot be used, or the server cannot be reached or is too old.</exception>

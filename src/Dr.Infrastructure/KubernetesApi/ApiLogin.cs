@@ -5,7 +5,7 @@ using k8s.Authentication;
 namespace Dr.Infrastructure.KubernetesApi;
 
 /// <summary>The server, the authorities to trust, and the client credentials. Owned by the transport that uses it.</summary>
-internal sealed record ApiLogin(Uri Server) : IDisposable
+public sealed record ApiLogin(Uri Server) : IDisposable
 {
     /// <summary>The trusted authorities; null for the system's trust store.</summary>
     public X509Certificate2Collection? Authorities { get; init; }

@@ -1,7 +1,7 @@
 namespace Dr.Infrastructure.KubernetesApi;
 
 /// <summary>URL paths of the Kubernetes API.</summary>
-internal static class ApiPath
+public static class ApiPath
 {
     public const string Version = "/version";
     public const string Readiness = "/readyz";

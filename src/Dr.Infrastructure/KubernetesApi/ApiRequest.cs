@@ -3,7 +3,7 @@ namespace Dr.Infrastructure.KubernetesApi;
 /// <summary>One request to an API server.</summary>
 /// <param name="Attempted">For messages: <c>list pods</c>.</param>
 /// <param name="Path">Path and query, from <see cref="ApiPath"/>.</param>
-internal sealed record ApiRequest(string Attempted, HttpMethod Method, string Path)
+public sealed record ApiRequest(string Attempted, HttpMethod Method, string Path)
 {
     public const string Json = "application/json";
 

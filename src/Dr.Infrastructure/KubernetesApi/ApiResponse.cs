@@ -4,7 +4,7 @@ using System.Net.Http.Headers;
 namespace Dr.Infrastructure.KubernetesApi;
 
 /// <summary>A response with a streamed body. The caller must dispose of it.</summary>
-internal sealed class ApiResponse(HttpResponseMessage response, StallWatch watch) : IDisposable
+public sealed class ApiResponse(HttpResponseMessage response, StallWatch watch) : IDisposable
 {
     private Stream? _body;
 

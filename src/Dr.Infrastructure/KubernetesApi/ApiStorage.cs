@@ -4,7 +4,7 @@ namespace Dr.Infrastructure.KubernetesApi;
 /// An API server that has lost its etcd still serves its version and its types, and lets every other request wait for a minute. Listing
 /// all types would then delay the other sources of a backup.
 /// </summary>
-internal static class ApiStorage
+public static class ApiStorage
 {
     private const int Attempts = 3;
 

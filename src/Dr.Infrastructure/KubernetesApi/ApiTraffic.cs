@@ -1,7 +1,7 @@
 namespace Dr.Infrastructure.KubernetesApi;
 
 /// <summary>A client's request counters, which only increase. Safe for concurrent use.</summary>
-internal sealed class ApiTraffic(TimeProvider clock)
+public sealed class ApiTraffic(TimeProvider clock)
 {
     private long _requests;
     private long _throttled;

@@ -1,7 +1,7 @@
 namespace Dr.Infrastructure.KubernetesApi;
 
 /// <summary>The options of a write request.</summary>
-internal sealed record ApiWrite
+public sealed record ApiWrite
 {
     /// <summary>The name under which the server records the fields that Dr writes.</summary>
     public const string FieldManager = "dr-restore";

@@ -27,15 +27,15 @@ public sealed record ClusterConnectionOptions
     public int PageSize { get; init; } = 500;
 
     /// <summary>Used instead of a kubeconfig: one API server, and a certificate that exists in memory only.</summary>
-    internal (Uri Server, ClientCredentials Credentials)? Direct { get; init; }
+    public (Uri Server, ClientCredentials Credentials)? Direct { get; init; }
 
     /// <summary>Where the kubelet puts the files of the pod's service account.</summary>
     internal string AccountFolder { get; init; } = PodLogin.Folder;
 
     /// <summary>Reads the environment, which gives a pod the API server's address.</summary>
-    internal Func<string, string?> Variable { get; init; } = Environment.GetEnvironmentVariable;
+    public Func<string, string?> Variable { get; init; } = Environment.GetEnvironmentVariable;
 
     /// <summary>The origin of the credentials, for messages.</summary>
-    internal string Place =>
+    public string Place =>
         Kubeconfig ?? (Direct is null ? "the service account of this pod" : "the certificate that Dr has issued");
 }

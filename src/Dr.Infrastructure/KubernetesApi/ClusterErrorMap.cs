@@ -4,7 +4,7 @@ using Dr.Errors;
 namespace Dr.Infrastructure.KubernetesApi;
 
 /// <summary>Maps HTTP statuses and transport failures to Dr's errors.</summary>
-internal static class ClusterErrorMap
+public static class ClusterErrorMap
 {
     /// <param name="attempted">What was attempted, for example <c>list pods</c>.</param>
     public static ClusterException OfStatus(string attempted, Uri server, ApiStatus status)

@@ -1,7 +1,7 @@
 namespace Dr.Infrastructure.KubernetesApi;
 
 /// <summary>Everything that a server serves, at every version.</summary>
-internal sealed class DiscoveredTypes
+public sealed class DiscoveredTypes
 {
     private readonly IReadOnlyList<DiscoveredGroup> _groups;
     private readonly Dictionary<(string ApiVersion, string Kind), ResourceType> _byKind = [];
@@ -61,10 +61,10 @@ internal sealed class DiscoveredTypes
 
 /// <summary>One group of the API; the core group has no name.</summary>
 /// <param name="Versions">In the server's order, the best first.</param>
-internal sealed record DiscoveredGroup(string Name, string PreferredVersion, IReadOnlyList<DiscoveredVersion> Versions);
+public sealed record DiscoveredGroup(string Name, string PreferredVersion, IReadOnlyList<DiscoveredVersion> Versions);
 
 /// <summary>What a group serves at one version.</summary>
-internal sealed record DiscoveredVersion(string Version, IReadOnlyList<DiscoveredType> Types);
+public sealed record DiscoveredVersion(string Version, IReadOnlyList<DiscoveredType> Types);
 
 /// <summary>A type and the subresources of its objects.</summary>
-internal sealed record DiscoveredType(ResourceType Type, IReadOnlySet<string> Subresources);
+public sealed record DiscoveredType(ResourceType Type, IReadOnlySet<string> Subresources);

@@ -8,7 +8,7 @@ namespace Dr.Infrastructure.KubernetesApi;
 /// otherwise be silently missing.
 /// </summary>
 /// <param name="mayLack">Allows aggregated APIs to be missing while their server is down. <see cref="Lacking"/> names them.</param>
-internal sealed class Discovery(ApiClient client, bool mayLack = false)
+public sealed class Discovery(ApiClient client, bool mayLack = false)
 {
     private const int AtOnce = 8;
     private readonly ConcurrentDictionary<string, bool> _lacking = new(StringComparer.Ordinal);

@@ -4,15 +4,15 @@ using System.Text.Json.Nodes;
 namespace Dr.Infrastructure.KubernetesApi;
 
 /// <summary>An event while a type is listed: a start, objects, possibly a restart and objects again, then the end.</summary>
-internal abstract record ListEvent;
+public abstract record ListEvent;
 
 /// <summary>The list starts from its first object. Discard any earlier objects: they belong to a failed attempt.</summary>
 /// <param name="Attempt">From 1.</param>
 /// <param name="Why">Why the previous attempt failed; empty for the first.</param>
-internal sealed record ListBegun(int Attempt, string Why) : ListEvent;
+public sealed record ListBegun(int Attempt, string Why) : ListEvent;
 
 /// <param name="Utf8Json">Its JSON as served, valid until the next event is asked for. In lists of built-in types it lacks apiVersion and kind.</param>
-internal sealed record ListedObject(ResourceType Type, ReadOnlyMemory<byte> Utf8Json) : ListEvent
+public sealed record ListedObject(ResourceType Type, ReadOnlyMemory<byte> Utf8Json) : ListEvent
 {
     /// <summary>The object with apiVersion and kind, see <see cref="ServedJson"/>.</summary>
     /// <exception cref="ClusterException">The JSON is not a readable object.</exception>
@@ -54,4 +54,4 @@ internal sealed record ListedObject(ResourceType Type, ReadOnlyMemory<byte> Utf8
 /// <summary>The objects since the last <see cref="ListBegun"/> are a complete, consistent snapshot.</summary>
 /// <param name="ResourceVersion">Comparable only within the type.</param>
 /// <param name="Pages">The page count of the successful attempt.</param>
-internal sealed record ListEnded(string ResourceVersion, int Pages) : ListEvent;
+public sealed record ListEnded(string ResourceVersion, int Pages) : ListEvent;

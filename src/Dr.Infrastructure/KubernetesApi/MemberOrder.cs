@@ -4,7 +4,7 @@ using System.Text.Json.Nodes;
 namespace Dr.Infrastructure.KubernetesApi;
 
 /// <summary>An object's members, sorted by the UTF-16 code units of their names, in a pooled array.</summary>
-internal readonly ref struct MemberOrder
+public readonly ref struct MemberOrder
 {
     // Most objects have few members, and insertion sort is fastest for those.
     private const int Few = 16;

@@ -13,7 +13,7 @@ namespace Dr.Infrastructure.KubernetesApi;
 /// The Accept header may ask for partial objects. The server drops an open page after a minute, so the consumer must not stall.
 /// The inconsistent token that servers offer with 410 is never used.
 /// </remarks>
-internal sealed class ObjectList(
+public sealed class ObjectList(
     ApiClient client,
     ResourceType type,
     string? space = null,

@@ -1,7 +1,7 @@
 namespace Dr.Infrastructure.KubernetesApi;
 
 /// <summary>Cancels a wait if the server sends nothing for too long.</summary>
-internal sealed class StallWatch : IDisposable
+public sealed class StallWatch : IDisposable
 {
     private readonly TimeSpan _limit;
     private readonly CancellationTokenSource _late;

@@ -3,4 +3,4 @@ namespace Dr.Infrastructure.Retrying;
 /// <summary>An attempt that threw an exception.</summary>
 /// <param name="Number">1 for the first attempt.</param>
 /// <param name="Elapsed">The time since the first attempt began.</param>
-internal readonly record struct FailedAttempt(Exception Error, int Number, TimeSpan Elapsed);
+public readonly record struct FailedAttempt(Exception Error, int Number, TimeSpan Elapsed);

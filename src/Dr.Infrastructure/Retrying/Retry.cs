@@ -5,7 +5,7 @@ using Polly.Retry;
 namespace Dr.Infrastructure.Retrying;
 
 /// <summary>Runs an operation in Polly's retry strategy. The caller decides which failures are retried, and after what delay.</summary>
-internal static class Retry
+public static class Retry
 {
     // Building a pipeline validates its options by reflection, which is too slow for each read of a stream.
     private static readonly ConditionalWeakTable<TimeProvider, ResiliencePipeline> s_pipelines = [];

@@ -4,7 +4,7 @@ using System.Security.Cryptography.X509Certificates;
 namespace Dr.Infrastructure.Tls;
 
 /// <summary>Describes why a server's certificate was rejected.</summary>
-internal static class CertificateRefusal
+public static class CertificateRefusal
 {
     public static string Describe(X509Certificate2? certificate, X509Chain? chain, SslPolicyErrors errors)
     {

@@ -1,7 +1,7 @@
 namespace Dr.Infrastructure.Wording;
 
 /// <summary>Suggests the intended word for a typo.</summary>
-internal static class Spelling
+public static class Spelling
 {
     // The edit distance takes microseconds, and a keyspace may have millions of keys.
     private const int MostCompared = 5000;

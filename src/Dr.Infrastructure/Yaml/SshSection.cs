@@ -3,7 +3,7 @@ using Dr.Recovery;
 namespace Dr.Infrastructure.Yaml;
 
 /// <summary>An <c>ssh:</c> section: how a host is reached.</summary>
-internal static class SshSection
+public static class SshSection
 {
     /// <param name="address">The default if the section has no address.</param>
     /// <param name="own">The host's section, if any.</param>

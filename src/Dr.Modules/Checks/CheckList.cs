@@ -11,7 +11,7 @@ public sealed class CheckList(IProgress<RunEvent> progress)
     private readonly List<Finding> _findings = [];
 
     /// <summary>Collects what several sources know of the server token of RKE2 and k3s.</summary>
-    internal ServerTokenCheck Tokens { get; } = new();
+    public ServerTokenCheck Tokens { get; } = new();
 
     public CheckReport Report => new(_items, _findings);
 

@@ -9,7 +9,7 @@ namespace Dr.Modules.Checks;
 /// k3s and RKE2 encrypt their certificate authorities with the server token, and store them under <c>/bootstrap/</c> and the first 12 hex
 /// digits of the SHA-256 of its password. Their snapshot cannot be restored without that token.
 /// </summary>
-internal sealed class ServerTokenCheck
+public sealed class ServerTokenCheck
 {
     public const string Prefix = "/bootstrap/";
 

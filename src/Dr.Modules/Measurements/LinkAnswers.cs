@@ -5,7 +5,7 @@ namespace Dr.Modules.Measurements;
 /// <summary>The results of one host's port probes.</summary>
 /// <param name="Outcomes">In probe order. A datagram sent without an error counts as open; only its receiver can confirm that.</param>
 /// <param name="RoundTrips">By peer, in milliseconds.</param>
-internal sealed record LinkAnswers(
+public sealed record LinkAnswers(
     IReadOnlyList<(PortOutcome Outcome, string Detail)> Outcomes,
     IReadOnlyDictionary<string, double> RoundTrips
 )

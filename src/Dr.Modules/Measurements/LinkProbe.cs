@@ -4,7 +4,7 @@ using Dr.Infrastructure.Hosts;
 namespace Dr.Modules.Measurements;
 
 /// <summary>Probes all peers from one host, in parallel.</summary>
-internal sealed class LinkProbe(IHost host)
+public sealed class LinkProbe(IHost host)
 {
     // The kernel retransmits its first packet after one and three seconds. Packet loss must not be reported as a blocked port.
     private const int ConnectSeconds = 5;
@@ -84,4 +84,4 @@ internal sealed class LinkProbe(IHost host)
 
 /// <summary>One port of a peer to probe.</summary>
 /// <param name="Word">TCP: the token that Dr's listener sends, or null if a service has the port. UDP: the token to send.</param>
-internal sealed record PortCall(string To, string Address, RequiredPort Port, string? Word);
+public sealed record PortCall(string To, string Address, RequiredPort Port, string? Word);

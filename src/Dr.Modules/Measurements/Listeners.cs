@@ -6,7 +6,7 @@ namespace Dr.Modules.Measurements;
 /// Listens on a host's unused ports during a measurement, with one systemd socket each. TCP replies with this run's token; UDP records
 /// what it receives. Needs only systemd, sh and cat, and never takes a port from another program.
 /// </summary>
-internal sealed class Listeners(IHost host, string word)
+public sealed class Listeners(IHost host, string word)
 {
     private const int NotAble = 17;
 

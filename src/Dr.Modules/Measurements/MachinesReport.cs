@@ -21,5 +21,5 @@ public sealed record MachinesReport(
 
     /// <summary>By host, for parts that check their own ports.</summary>
     [JsonIgnore]
-    internal IReadOnlyDictionary<string, HostFacts> Facts { get; init; } = new Dictionary<string, HostFacts>();
+    public IReadOnlyDictionary<string, HostFacts> Facts { get; init; } = new Dictionary<string, HostFacts>();
 }

@@ -7,7 +7,7 @@ namespace Dr.Modules.Measurements;
 /// files, so a reboot removes them too. The disk is measured in a folder <c>.dr-preflight-HOST</c> on that disk.
 /// </summary>
 /// <param name="isOwn">Whether the host has its own machine. Hosts that share a machine use only the scratch folder.</param>
-internal sealed class PreflightTraces(IHost host, bool isOwn)
+public sealed class PreflightTraces(IHost host, bool isOwn)
 {
     public const string Folder = "/run/dr-preflight";
 

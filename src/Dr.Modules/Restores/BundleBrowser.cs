@@ -4,7 +4,7 @@ using Dr.Modules.Browsing;
 namespace Dr.Modules.Restores;
 
 /// <summary>The files in a source's key material, named <c>BUNDLE/PATH</c>.</summary>
-internal sealed class BundleBrowser(RestoreSource.FromPoint source, string part) : IPartBrowser
+public sealed class BundleBrowser(RestoreSource.FromPoint source, string part) : IPartBrowser
 {
     public async Task<List<PointItem>> ListAsync(string prefix, bool withSizes, CancellationToken cancellationToken) =>
         [

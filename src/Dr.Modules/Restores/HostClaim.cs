@@ -10,7 +10,7 @@ using Dr.Recovery.Running;
 namespace Dr.Modules.Restores;
 
 /// <summary>The content of a claim file.</summary>
-internal sealed record HostClaim(RunId Run, DateTimeOffset At, string By)
+public sealed record HostClaim(RunId Run, DateTimeOffset At, string By)
 {
     /// <summary>This machine, as the claims of a plan that it makes or takes over name it.</summary>
     public static string Here => Environment.MachineName;

@@ -7,7 +7,7 @@ using Dr.Recovery.Running;
 namespace Dr.Modules.Restores;
 
 /// <summary>Releases the run's claims on the hosts.</summary>
-internal sealed class HostReleaseAction(HostSet hosts) : IStepAction
+public sealed class HostReleaseAction(HostSet hosts) : IStepAction
 {
     public string Name => HostSteps.Release;
 

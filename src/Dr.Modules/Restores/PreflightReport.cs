@@ -38,10 +38,10 @@ public sealed record PreflightReport(IReadOnlyList<Finding> Findings) : Sectione
     public bool Refused => Findings.Any(finding => finding.Severity == Severity.Critical);
 
     /// <exception cref="DrException">The hosts are refused, and why.</exception>
-    internal void RefuseCritical() => RefuseCritical("the hosts are refused", finding => finding.Message);
+    public void RefuseCritical() => RefuseCritical("the hosts are refused", finding => finding.Message);
 
     /// <exception cref="DrException">The server or the cluster is refused, and why.</exception>
-    internal void RefuseCritical(string place) =>
+    public void RefuseCritical(string place) =>
         RefuseCritical($"{place} is refused", finding => $"{finding.Subject}: {finding.Message}");
 
     private void RefuseCritical(string refused, Func<Finding, string> why)

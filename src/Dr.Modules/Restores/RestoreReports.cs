@@ -6,7 +6,7 @@ using Dr.Recovery.Running;
 namespace Dr.Modules.Restores;
 
 /// <summary>Summarises a finished run, before its parts add their observations.</summary>
-internal static class RestoreReports
+public static class RestoreReports
 {
     public static RestoreReport Of(RestorePlan plan, IReadOnlyList<JournalEntry> entries)
     {

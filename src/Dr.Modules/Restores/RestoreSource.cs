@@ -48,7 +48,7 @@ public abstract record RestoreSource
     public virtual IReadOnlyList<Finding> Findings => [];
 
     /// <summary>Its cluster's drills, newest first, for estimating step durations. Empty if they cannot be read.</summary>
-    internal virtual Task<IReadOnlyList<DrillReport>> ReadDrillsAsync(
+    public virtual Task<IReadOnlyList<DrillReport>> ReadDrillsAsync(
         TimeProvider clock,
         CancellationToken cancellationToken
     ) => Task.FromResult<IReadOnlyList<DrillReport>>([]);
@@ -126,7 +126,7 @@ public abstract record RestoreSource
             await output.FlushAsync(cancellationToken);
         }
 
-        internal override async Task<IReadOnlyList<DrillReport>> ReadDrillsAsync(
+        public override async Task<IReadOnlyList<DrillReport>> ReadDrillsAsync(
             TimeProvider clock,
             CancellationToken cancellationToken
         )

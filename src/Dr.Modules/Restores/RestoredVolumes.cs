@@ -5,7 +5,7 @@ using Dr.Recovery.Running;
 namespace Dr.Modules.Restores;
 
 /// <summary>The PersistentVolumes that one part has restored, for the part that verifies the cluster.</summary>
-internal static class RestoredVolumes
+public static class RestoredVolumes
 {
     // A step reports the names in this member of its facts.
     private const string Member = "restoredVolumes";

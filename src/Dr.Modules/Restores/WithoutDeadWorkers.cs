@@ -10,7 +10,7 @@ namespace Dr.Modules.Restores;
 /// Runs a host step, and skips a worker on which it fails: the cluster is restored without that worker. Later steps skip it too,
 /// until a resume runs all the skipped steps.
 /// </summary>
-internal sealed class WithoutDeadWorkers(IStepAction action) : IStepAction
+public sealed class WithoutDeadWorkers(IStepAction action) : IStepAction
 {
     /// <summary>The code of a host whose services are not ready, and of a worker that is dead.</summary>
     public const string NotReadyCode = "services.not-ready";

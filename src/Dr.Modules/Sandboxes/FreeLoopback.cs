@@ -9,7 +9,7 @@ namespace Dr.Modules.Sandboxes;
 /// <summary>Loopback addresses with free ports.</summary>
 /// <param name="Addresses">Of 127.0.0.0/8.</param>
 /// <param name="Port">The first of <see cref="Ports"/> that are free on each of them.</param>
-internal sealed record FreeLoopback(IReadOnlyList<string> Addresses, int Port)
+public sealed record FreeLoopback(IReadOnlyList<string> Addresses, int Port)
 {
     /// <summary>For clients, for peers, and for an API server.</summary>
     public const int Ports = 3;

@@ -12,7 +12,7 @@ namespace Dr.Modules.Sandboxes;
 /// </summary>
 /// <param name="Server">For every member and the API server.</param>
 /// <param name="Client">Authenticates as <c>root</c> to etcd, and as an administrator to an API server.</param>
-internal sealed record SandboxCertificates(TlsFiles Server, TlsFiles Client)
+public sealed record SandboxCertificates(TlsFiles Server, TlsFiles Client)
 {
     private const UnixFileMode OwnerOnly = UnixFileMode.UserRead | UnixFileMode.UserWrite;
 

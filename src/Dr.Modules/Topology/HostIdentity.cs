@@ -7,7 +7,7 @@ using Dr.Recovery;
 namespace Dr.Modules.Topology;
 
 /// <summary>Checks that the machine reached as a host is the intended one: it must have the address that its services listen on.</summary>
-internal static class HostIdentity
+public static class HostIdentity
 {
     /// <summary>The code of a host that is another machine.</summary>
     public const string ElsewhereCode = "host.elsewhere";

@@ -4,7 +4,7 @@ using Dr.Recovery;
 namespace Dr.Modules.Topology;
 
 /// <summary>What must hold between the entries of an inventory.</summary>
-internal static class InventoryRules
+public static class InventoryRules
 {
     public static void CheckHosts(YamlSection root, IReadOnlyList<HostEntry> hosts)
     {

@@ -11,7 +11,7 @@ namespace Dr.Sources.Etcd.Recovery;
 /// Distinguishes the data that a run restored from other data in the same place. Restored data has a marker file, which etcd ignores,
 /// until the hosts are released.
 /// </summary>
-internal static class RestoredData
+public static class RestoredData
 {
     /// <param name="folder">A complete data directory that has not been moved into place yet.</param>
     public static Task MarkAsync(HostFiles files, string folder, RunId run, CancellationToken cancellationToken) =>

@@ -8,7 +8,7 @@ using Dr.Sources.Etcd.Planning;
 namespace Dr.Sources.Etcd.Recovery;
 
 /// <summary>The sandbox hosts, five by default: folders, loopback addresses, and certificates that keep other clients out.</summary>
-internal static class SandboxMembers
+public static class SandboxMembers
 {
     public const string Hint =
         "install etcd with etcdutl on this machine (it need not run), or name its folder under clusters[].proof.binaries.etcd in dr.yaml";

@@ -14,7 +14,7 @@ using Dr.Sources.Etcd.Snapshots;
 namespace Dr.Sources.Etcd.Recovery;
 
 /// <summary>Opens the snapshot once on this machine, checks it, and gives each other machine one copy.</summary>
-internal sealed class StageAction(HostSet hosts, RestoreSource source) : IStepAction
+public sealed class StageAction(HostSet hosts, RestoreSource source) : IStepAction
 {
     public string Name => EtcdSteps.Stage;
 

@@ -4,7 +4,7 @@ using Dr.Sources.Etcd.Capture;
 namespace Dr.Sources.Etcd.Recovery;
 
 /// <summary>Where the keys of the v2 store come from.</summary>
-internal static class V2KeysSource
+public static class V2KeysSource
 {
     /// <summary>The v2 keys file of a snapshot file. It is in the same folder, where <c>dr-restore fetch</c> puts it.</summary>
     public static string Beside(string snapshot) =>

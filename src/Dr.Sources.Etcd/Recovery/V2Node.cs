@@ -6,7 +6,7 @@ namespace Dr.Sources.Etcd.Recovery;
 /// <param name="Key">The full path, starting with <c>/</c>.</param>
 /// <param name="Value">Null for a folder.</param>
 /// <param name="Seconds">The remaining TTL; null if it does not expire.</param>
-internal sealed partial record V2Node(string Key, string? Value, long? Seconds)
+public sealed partial record V2Node(string Key, string? Value, long? Seconds)
 {
     /// <summary>Whether this is a host's flannel subnet lease.</summary>
     public bool IsSubnet => Value is not null && Subnet().IsMatch(Key);

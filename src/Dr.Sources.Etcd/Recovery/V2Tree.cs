@@ -4,7 +4,7 @@ using Dr.Errors;
 namespace Dr.Sources.Etcd.Recovery;
 
 /// <summary>The content of a v2 store as <c>GET /v2/keys/?recursive=true</c> returns it, with folders before their children.</summary>
-internal sealed record V2Tree(IReadOnlyList<V2Node> Nodes)
+public sealed record V2Tree(IReadOnlyList<V2Node> Nodes)
 {
     // flannel's lease time. A running host renews its lease 23 hours after the last renewal, so a shorter one would expire.
     private const long LeaseSeconds = 24 * 60 * 60;

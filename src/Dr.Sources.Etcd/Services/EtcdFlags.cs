@@ -1,7 +1,7 @@
 namespace Dr.Sources.Etcd.Services;
 
 /// <summary>The flags of etcd 3.4 to 3.6, and how etcd reads them from its command line and its environment. Pure.</summary>
-internal static class EtcdFlags
+public static class EtcdFlags
 {
     public const string ConfigFile = "config-file";
     public const string MetricsUrls = "listen-metrics-urls";

@@ -3,7 +3,7 @@ using Dr.Modules.Topology;
 namespace Dr.Sources.Etcd.Services;
 
 /// <summary>The URLs that a member listens on. Pure.</summary>
-internal static class Listeners
+public static class Listeners
 {
     private const string Everywhere = "0.0.0.0";
 

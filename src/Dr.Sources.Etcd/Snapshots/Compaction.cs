@@ -14,5 +14,5 @@ public sealed record Compaction(long Finished, long Scheduled)
     public long Newest => Math.Max(Finished, Scheduled);
 
     /// <summary>The revision of a server that has started from the file: compaction may have taken the newest records.</summary>
-    internal long RevisionOf(long highestRecord) => Math.Max(Math.Max(highestRecord, Newest), 1);
+    public long RevisionOf(long highestRecord) => Math.Max(Math.Max(highestRecord, Newest), 1);
 }

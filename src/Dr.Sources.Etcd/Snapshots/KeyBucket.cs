@@ -1,14 +1,14 @@
 namespace Dr.Sources.Etcd.Snapshots;
 
 /// <summary>One record of etcd's <c>key</c> bucket, in the order of revisions.</summary>
-internal delegate void KeyBucketVisitor(
+public delegate void KeyBucketVisitor(
     KeyRevision revision,
     ReadOnlySpan<byte> recordKey,
     ReadOnlySpan<byte> recordValue
 );
 
 /// <summary>Shared by all snapshot readers: bucket names, revisions and compaction state.</summary>
-internal static class KeyBucket
+public static class KeyBucket
 {
     public const string Name = "key";
     public const string Meta = "meta";

@@ -5,7 +5,7 @@ namespace Dr.Sources.Etcd.Snapshots;
 /// <summary>The key of a record in etcd's <c>key</c> bucket: a revision, not the key of the user.</summary>
 /// <param name="Main">The revision of the transaction; a Kubernetes resourceVersion.</param>
 /// <param name="IsTombstone">The record says that the key was deleted.</param>
-internal readonly record struct KeyRevision(long Main, bool IsTombstone)
+public readonly record struct KeyRevision(long Main, bool IsTombstone)
 {
     /// <summary>main (8 bytes, big endian), '_', sub (8 bytes); a tombstone has a 't' appended.</summary>
     public const int Size = 17;

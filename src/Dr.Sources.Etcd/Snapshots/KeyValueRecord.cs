@@ -1,7 +1,7 @@
 namespace Dr.Sources.Etcd.Snapshots;
 
 /// <summary>The value of a record in etcd's <c>key</c> bucket: the protobuf message <c>mvccpb.KeyValue</c>.</summary>
-internal static class KeyValueRecord
+public static class KeyValueRecord
 {
     private const int KeyField = 1;
     private const int ValueField = 5;

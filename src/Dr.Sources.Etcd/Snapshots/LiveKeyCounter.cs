@@ -4,7 +4,7 @@ using System.Text;
 namespace Dr.Sources.Etcd.Snapshots;
 
 /// <summary>Counts records, the live keys after the last record, and those keys by Kubernetes type.</summary>
-internal sealed class LiveKeyCounter
+public sealed class LiveKeyCounter
 {
     private const uint Lives = 1;
     private static readonly byte[] Registry = [.. "/registry/"u8];
@@ -61,7 +61,7 @@ internal sealed class LiveKeyCounter
     }
 
     // Types in a named group, and services, are stored one level deeper: apps.example.org/widgets, services/specs.
-    internal static ReadOnlySpan<byte> TypeOf(ReadOnlySpan<byte> path)
+    public static ReadOnlySpan<byte> TypeOf(ReadOnlySpan<byte> path)
     {
         var first = path.IndexOf((byte)'/');
         if (first < 0)

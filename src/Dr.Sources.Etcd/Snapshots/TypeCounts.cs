@@ -1,7 +1,7 @@
 namespace Dr.Sources.Etcd.Snapshots;
 
 /// <summary>Live keys by Kubernetes type as they were at several revisions, read from one snapshot file.</summary>
-internal static class TypeCounts
+public static class TypeCounts
 {
     /// <summary>
     /// Reads every record once. Counts are exact only while the file still holds the history: from <see cref="Compaction.Newest"/> to the

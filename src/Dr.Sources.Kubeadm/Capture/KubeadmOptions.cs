@@ -17,7 +17,7 @@ namespace Dr.Sources.Kubeadm.Capture;
 public sealed record KubeadmOptions(IReadOnlyList<SshAccess> ControlPlanes, IReadOnlyList<Recipient> Recipients)
     : IConfiguredSource
 {
-    internal Task<KubeadmReading> ReadAsync(
+    public Task<KubeadmReading> ReadAsync(
         TimeProvider clock,
         IRandomSource random,
         CancellationToken cancellationToken

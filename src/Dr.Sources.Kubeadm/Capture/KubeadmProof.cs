@@ -8,7 +8,7 @@ using Dr.Sources.Kubeadm.Model;
 namespace Dr.Sources.Kubeadm.Capture;
 
 /// <summary>Checks that the point of a kubeadm cluster holds everything that a rebuild needs.</summary>
-internal sealed class KubeadmProof(TimeProvider clock, IRandomSource random)
+public sealed class KubeadmProof(TimeProvider clock, IRandomSource random)
 {
     /// <returns>A critical finding if something is missing, so that the point is not proven.</returns>
     /// <exception cref="Dr.Errors.IntegrityException">An artifact is damaged.</exception>

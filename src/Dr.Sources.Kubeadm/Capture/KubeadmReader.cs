@@ -13,7 +13,7 @@ using Dr.Sources.Kubeadm.Model;
 namespace Dr.Sources.Kubeadm.Capture;
 
 /// <summary>Reads the material for a rebuild from the first control plane that has all of it. Writes nothing there.</summary>
-internal sealed class KubeadmReader(TimeProvider clock, IRandomSource random)
+public sealed class KubeadmReader(TimeProvider clock, IRandomSource random)
 {
     private static readonly TimeSpan s_certificateLifetime = TimeSpan.FromHours(1);
     private static readonly TimeSpan s_expiryWarning = TimeSpan.FromDays(30);
@@ -133,7 +133,7 @@ internal sealed class KubeadmReader(TimeProvider clock, IRandomSource random)
 }
 
 /// <param name="Facts">What may be known of the files without an identity.</param>
-internal sealed record KubeadmReading(KubeadmMaterial Material, BundleFacts Facts, IReadOnlyList<Finding> Findings)
+public sealed record KubeadmReading(KubeadmMaterial Material, BundleFacts Facts, IReadOnlyList<Finding> Findings)
 {
     public string Describe() =>
         $"Kubernetes {Material.Cluster.KubernetesVersion}, {HumanText.Count(Material.Cluster.Nodes.Count, "node")}, {HumanText.Count(Facts.Files.Count, "file")} from {Facts.Host}";

@@ -5,7 +5,7 @@ using Dr.Sources.Kubeadm.Model;
 namespace Dr.Sources.Kubeadm.Capture;
 
 /// <summary>Finds what a rebuild of this cluster leaves to the operator. Pure.</summary>
-internal static class RebuildLimits
+public static class RebuildLimits
 {
     public const string Code = "kubeadm.manual-step";
 

@@ -5,7 +5,7 @@ using Dr.Sources.Kubeadm.Model;
 namespace Dr.Sources.Kubeadm.Capture;
 
 /// <summary>Reads small files and folders of a host into memory. Links are followed, and paths that do not exist are skipped.</summary>
-internal static class RemoteFiles
+public static class RemoteFiles
 {
     private const int Limit = 16 << 20;
     private const string Failed = "tar failed";

@@ -8,7 +8,7 @@ namespace Dr.Sources.Kubeadm.Model;
 /// <param name="Labels">Without those that describe the machine.</param>
 /// <param name="Taints">Without those that Kubernetes sets for conditions.</param>
 /// <param name="CriSocket">The annotation that <c>kubeadm upgrade</c> needs before 1.34.</param>
-internal sealed record ClusterNode(
+public sealed record ClusterNode(
     string Name,
     string? Address,
     bool IsControlPlane,

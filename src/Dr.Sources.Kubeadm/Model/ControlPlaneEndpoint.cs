@@ -4,7 +4,7 @@ namespace Dr.Sources.Kubeadm.Model;
 
 /// <summary>The address through which kubelets and users reach the API servers.</summary>
 /// <param name="Host">A DNS name or an IP address, without brackets.</param>
-internal sealed record ControlPlaneEndpoint(string Host, int Port)
+public sealed record ControlPlaneEndpoint(string Host, int Port)
 {
     public const int DefaultPort = 6443;
 

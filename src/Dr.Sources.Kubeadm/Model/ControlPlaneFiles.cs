@@ -9,7 +9,7 @@ namespace Dr.Sources.Kubeadm.Model;
 /// The static pod manifests of one control plane, and the files that they need. The manifests decide, not the ClusterConfiguration: they
 /// are often edited by hand, for example to encrypt Secrets.
 /// </summary>
-internal sealed class ControlPlaneFiles
+public sealed class ControlPlaneFiles
 {
     public static readonly ArtifactName Artifact = ArtifactName.Parse("kubeadm/keys.tar");
 

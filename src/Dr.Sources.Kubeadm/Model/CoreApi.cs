@@ -6,7 +6,7 @@ using Dr.Json;
 namespace Dr.Sources.Kubeadm.Model;
 
 /// <summary>Shorthands for the few built-in types that kubeadm support reads and writes.</summary>
-internal static class CoreApi
+public static class CoreApi
 {
     public const string KubeSystem = "kube-system";
 

@@ -1,7 +1,7 @@
 namespace Dr.Sources.Kubeadm.Model;
 
 /// <summary>A command-line flag, without the leading dashes.</summary>
-internal sealed record Flag(string Name, string Value)
+public sealed record Flag(string Name, string Value)
 {
     public static List<Flag> Parse(IReadOnlyList<string> words) =>
         [

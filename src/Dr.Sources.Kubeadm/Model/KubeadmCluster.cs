@@ -13,7 +13,7 @@ namespace Dr.Sources.Kubeadm.Model;
 /// <param name="DataDirectory">Of the stacked etcd; null if etcd is external.</param>
 /// <param name="StaticPods">File names of the manifests that kubeadm did not write.</param>
 /// <param name="ReadyWorkloads">Each as <c>Kind/namespace/name</c>.</param>
-internal sealed record KubeadmCluster(
+public sealed record KubeadmCluster(
     JsonObject ClusterConfiguration,
     JsonObject KubeletConfiguration,
     string Endpoint,

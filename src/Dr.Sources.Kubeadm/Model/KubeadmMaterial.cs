@@ -6,7 +6,7 @@ using Dr.Opening;
 namespace Dr.Sources.Kubeadm.Model;
 
 /// <summary>Everything except the etcd snapshot that the rebuild of a kubeadm cluster needs. Held in memory only.</summary>
-internal sealed record KubeadmMaterial(KubeadmCluster Cluster, ControlPlaneFiles Files)
+public sealed record KubeadmMaterial(KubeadmCluster Cluster, ControlPlaneFiles Files)
 {
     /// <summary>Empty in a point of an earlier release.</summary>
     public NodeFiles Nodes { get; init; } = new([]);

@@ -6,7 +6,7 @@ namespace Dr.Sources.Kubeadm.Model;
 /// <summary>How the kubelet of one node ran.</summary>
 /// <param name="Flags">Of the process, wherever they were set.</param>
 /// <param name="Configuration">The file that <c>--config</c> named; empty if there was none.</param>
-internal sealed record KubeletSettings(IReadOnlyList<Flag> Flags, JsonObject Configuration)
+public sealed record KubeletSettings(IReadOnlyList<Flag> Flags, JsonObject Configuration)
 {
     // These identify the machine or describe its runtime, or kubeadm sets them.
     private static readonly string[] s_machineFlags =

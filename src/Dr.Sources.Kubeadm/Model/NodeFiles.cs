@@ -3,7 +3,7 @@ using Dr.Infrastructure.KeyMaterial;
 namespace Dr.Sources.Kubeadm.Model;
 
 /// <summary>The artifact <c>kubeadm/nodes.tar</c>: the files of each machine, below a folder with the name of its node.</summary>
-internal sealed record NodeFiles(IReadOnlyList<BundleFile> Files)
+public sealed record NodeFiles(IReadOnlyList<BundleFile> Files)
 {
     /// <summary>The folder for the machines of an external etcd. No node can have this name.</summary>
     public const string ExternalEtcd = "_etcd";

@@ -9,7 +9,7 @@ namespace Dr.Sources.Kubeadm.Model;
 /// <summary>The first container of a static pod manifest.</summary>
 /// <param name="Path">Of the manifest.</param>
 /// <param name="Flags">Without the leading dashes, in their order.</param>
-internal sealed record StaticPod(
+public sealed record StaticPod(
     string Path,
     string Name,
     string Image,
@@ -108,4 +108,4 @@ internal sealed record StaticPod(
         ];
 }
 
-internal sealed record HostPathVolume(string Name, string HostPath, string MountPath, bool ReadOnly, string Type);
+public sealed record HostPathVolume(string Name, string HostPath, string MountPath, bool ReadOnly, string Type);

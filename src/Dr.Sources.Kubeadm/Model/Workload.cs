@@ -6,7 +6,7 @@ namespace Dr.Sources.Kubeadm.Model;
 /// <summary>A Deployment, StatefulSet or DaemonSet.</summary>
 /// <param name="Name">As <c>Kind/namespace/name</c>.</param>
 /// <param name="Ready">As its status says. After a restore that is stale until the controllers have caught up.</param>
-internal sealed record Workload(string Name, long Desired, long Ready)
+public sealed record Workload(string Name, long Desired, long Ready)
 {
     public static IReadOnlyList<ResourceType> Types { get; } =
     [

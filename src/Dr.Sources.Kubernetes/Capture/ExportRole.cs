@@ -59,7 +59,7 @@ public static class ExportRole
         return text.ToString();
     }
 
-    internal static IEnumerable<JsonObject> Documents(IEnumerable<ResourceType> types)
+    public static IEnumerable<JsonObject> Documents(IEnumerable<ResourceType> types)
     {
         yield return Document("v1", "Namespace", new JsonObject { ["name"] = Namespace });
         yield return Document("v1", ServiceAccount, new JsonObject { ["name"] = Name, ["namespace"] = Namespace });

@@ -10,7 +10,7 @@ using Dr.Sources.Kubernetes.Trees;
 namespace Dr.Sources.Kubernetes.Capture;
 
 /// <summary>Applies all rules to a served object and adds it to its type's export. Safe for concurrent use with different types.</summary>
-internal sealed class ObjectExporter(DeploymentRules rules, LeakPolicy leaks, TreePaths paths)
+public sealed class ObjectExporter(DeploymentRules rules, LeakPolicy leaks, TreePaths paths)
 {
     private const string ApiServices = "apiservices.apiregistration.k8s.io";
     private const string Pods = "pods";

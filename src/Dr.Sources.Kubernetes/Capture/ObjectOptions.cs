@@ -86,7 +86,7 @@ public sealed record ObjectOptions(ClusterConnectionOptions Connection, ObjectCa
         return $"Kubernetes {look.Version}, {HumanText.Count(look.Types, "type")} to export";
     }
 
-    internal static ObjectOptions Bind(YamlSection section)
+    public static ObjectOptions Bind(YamlSection section)
     {
         var kubeconfig = section.OptionalPath("kubeconfig");
         var context = section.OptionalText("context");

@@ -8,7 +8,7 @@ using Dr.Sources.Kubernetes.Selection;
 namespace Dr.Sources.Kubernetes.Capture;
 
 /// <summary>The export of one type. Complete when <see cref="End"/> is set; empty if the type was deleted meanwhile.</summary>
-internal sealed class TypeExport(ResourceType type, ScratchStream scratch) : IDisposable
+public sealed class TypeExport(ResourceType type, ScratchStream scratch) : IDisposable
 {
     public ResourceType Type => type;
 

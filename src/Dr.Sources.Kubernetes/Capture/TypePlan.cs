@@ -9,7 +9,7 @@ namespace Dr.Sources.Kubernetes.Capture;
 /// <param name="LeftOut">Counts whole types.</param>
 /// <param name="SameAs">Types whose objects are listed as those of another one.</param>
 /// <param name="Told">Names of all types that API discovery returned.</param>
-internal sealed record TypePlan(
+public sealed record TypePlan(
     IReadOnlyList<ResourceType> Types,
     LeftOutTally LeftOut,
     IReadOnlyList<SameTypeFacts> SameAs,

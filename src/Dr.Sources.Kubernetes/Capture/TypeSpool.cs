@@ -9,7 +9,7 @@ using Dr.Sources.Kubernetes.Trees;
 namespace Dr.Sources.Kubernetes.Capture;
 
 /// <summary>Spools the rendered objects of one type and returns them sorted by namespace and name. Keeps only names in memory.</summary>
-internal sealed class TypeSpool(ResourceType type, ScratchStream scratch) : IDisposable
+public sealed class TypeSpool(ResourceType type, ScratchStream scratch) : IDisposable
 {
     // Retains a buffer that fits most objects, not one sized for the largest.
     private const int MostKept = 128 << 10;

@@ -7,7 +7,7 @@ using Dr.Sources.Kubernetes.Planning;
 namespace Dr.Sources.Kubernetes.Recovery;
 
 /// <summary>Reports claims that were bound at the backup, and that the run created without their data.</summary>
-internal sealed class ClaimCheck(ApiClient client, ObjectsInventory inventory, RestoreSource source)
+public sealed class ClaimCheck(ApiClient client, ObjectsInventory inventory, RestoreSource source)
 {
     public const string EmptyCode = "objects.claim-empty";
     public const string UnboundCode = "objects.claim-unbound";

@@ -18,7 +18,7 @@ namespace Dr.Sources.Kubernetes.Recovery;
 /// Only the current object is held in memory.
 /// </summary>
 /// <param name="path">The tar, unsealed, on this machine.</param>
-internal sealed class ObjectArchive(string path)
+public sealed class ObjectArchive(string path)
 {
     private const string Hint = "restore from another point, or put back the file that was changed by hand";
 
@@ -210,7 +210,7 @@ internal sealed class ObjectArchive(string path)
 
 /// <param name="Size">Bytes of its files.</param>
 /// <param name="Parse">Assembles the object and verifies its digest.</param>
-internal sealed record StoredObject(IndexEntry Entry, ObjectName Name, long Size, Func<JsonObject> Parse);
+public sealed record StoredObject(IndexEntry Entry, ObjectName Name, long Size, Func<JsonObject> Parse);
 
 /// <summary>A file of the trees.</summary>
 internal sealed record StoredText(string File, string Text)

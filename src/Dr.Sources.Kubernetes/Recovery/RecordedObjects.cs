@@ -7,7 +7,7 @@ using Dr.Sources.Kubernetes.Planning;
 namespace Dr.Sources.Kubernetes.Recovery;
 
 /// <summary>Provides the facts and the archive of the objects to restore.</summary>
-internal static class RecordedObjects
+public static class RecordedObjects
 {
     /// <exception cref="DrException">It cannot be read, or holds no objects.</exception>
     public static ObjectsSourceFacts Facts(RestoreSource source) =>

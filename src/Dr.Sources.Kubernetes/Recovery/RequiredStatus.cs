@@ -7,7 +7,7 @@ namespace Dr.Sources.Kubernetes.Recovery;
 
 /// <summary>Writes the captured status together with an object whose schema requires one. Safe for concurrent use.</summary>
 /// <param name="file">One <see cref="ObjectStatus"/> a line.</param>
-internal sealed class RequiredStatus(string file)
+public sealed class RequiredStatus(string file)
 {
     // Few types need it, so only theirs are kept in memory.
     private readonly ConcurrentDictionary<string, Lazy<ILookup<(string?, string), JsonObject>>> _byType = new();

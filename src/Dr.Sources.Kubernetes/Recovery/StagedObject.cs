@@ -11,7 +11,7 @@ namespace Dr.Sources.Kubernetes.Recovery;
 /// <param name="Offset">The start of its content.</param>
 /// <param name="Length">The size of its content in bytes.</param>
 /// <param name="IsRelinked">Its owners are in the same or a later wave, so they are linked at the end.</param>
-internal sealed record StagedObject(
+public sealed record StagedObject(
     int Number,
     ObjectName Name,
     IReadOnlyList<OwnerReference> Owners,

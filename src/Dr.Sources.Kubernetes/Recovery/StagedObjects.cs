@@ -11,7 +11,7 @@ namespace Dr.Sources.Kubernetes.Recovery;
 /// The selected, verified and ordered objects of a run, stored in its folder. Only names and offsets are in memory. Written by
 /// <see cref="StagedObjectsWriter"/>; a resumed run opens the files of the earlier process.
 /// </summary>
-internal sealed class StagedObjects : IDisposable
+public sealed class StagedObjects : IDisposable
 {
     private readonly SafeFileHandle _file;
 

@@ -8,7 +8,7 @@ using Dr.Recovery;
 namespace Dr.Sources.Machines.Preflight;
 
 /// <summary>One host while it is measured. What fails is a finding, and what could not be measured stays null.</summary>
-internal sealed class Machine(IHost host, HostEntry entry, Inventory inventory, bool isOwn)
+public sealed class Machine(IHost host, HostEntry entry, Inventory inventory, bool isOwn)
 {
     private const string Etcd = "etcd";
     private const string ApiServer = "kube-apiserver";

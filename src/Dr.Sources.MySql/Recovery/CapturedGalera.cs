@@ -7,7 +7,7 @@ using Dr.Sources.MySql.Planning;
 namespace Dr.Sources.MySql.Recovery;
 
 /// <summary>Recognizes the captured Galera cluster from any node, because backups and writes use different nodes.</summary>
-internal static class CapturedGalera
+public static class CapturedGalera
 {
     /// <returns>Whether the server belongs to that cluster. False if it is unreachable, which its preflight check reports.</returns>
     public static async Task<bool> HoldsAsync(

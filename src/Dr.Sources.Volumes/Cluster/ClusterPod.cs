@@ -7,7 +7,7 @@ namespace Dr.Sources.Volumes.Cluster;
 /// <param name="Name"><c>NAMESPACE/NAME</c>.</param>
 /// <param name="Node">Null until it is scheduled.</param>
 /// <param name="Claims">Each as <c>NAMESPACE/CLAIM</c>.</param>
-internal sealed record ClusterPod(
+public sealed record ClusterPod(
     string Name,
     string? Node,
     IReadOnlyList<string> Claims,
@@ -53,4 +53,4 @@ internal sealed record ClusterPod(
 }
 
 /// <param name="Id"><c>RUNTIME://ID</c>; null unless it is running.</param>
-internal sealed record PodContainer(string Name, string? Id);
+public sealed record PodContainer(string Name, string? Id);

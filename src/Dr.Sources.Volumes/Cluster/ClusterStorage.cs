@@ -5,7 +5,7 @@ namespace Dr.Sources.Volumes.Cluster;
 
 /// <summary>A cluster's PersistentVolumes, and the nodes and pods that decide where their data is.</summary>
 /// <param name="Nodes">By name.</param>
-internal sealed record ClusterStorage(
+public sealed record ClusterStorage(
     IReadOnlyList<ClusterVolume> Volumes,
     IReadOnlyDictionary<string, JsonObject> Nodes,
     IReadOnlyList<ClusterPod> Pods

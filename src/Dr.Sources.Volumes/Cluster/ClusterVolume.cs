@@ -5,7 +5,7 @@ using Dr.Sources.Volumes.Format;
 namespace Dr.Sources.Volumes.Cluster;
 
 /// <summary>A PersistentVolume.</summary>
-internal sealed record ClusterVolume(JsonObject Content)
+public sealed record ClusterVolume(JsonObject Content)
 {
     public const string HostnameLabel = "kubernetes.io/hostname";
 

@@ -5,11 +5,7 @@ namespace Dr.Sources.Volumes.Format;
 /// <summary><c>sources.volumes</c> of the manifest. It holds no secret.</summary>
 /// <param name="PasswordId">Identifies the repository password; null if the point has no snapshot.</param>
 /// <param name="NotProtected">How many volumes are of a type that Dr cannot copy, and are not acknowledged.</param>
-internal sealed record VolumesFacts(
-    IReadOnlyList<VolumeSnapshot> Snapshots,
-    int NotProtected,
-    string? PasswordId = null
-)
+public sealed record VolumesFacts(IReadOnlyList<VolumeSnapshot> Snapshots, int NotProtected, string? PasswordId = null)
 {
     public const string Source = "volumes";
 

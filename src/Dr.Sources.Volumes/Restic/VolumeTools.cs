@@ -8,7 +8,7 @@ namespace Dr.Sources.Volumes.Restic;
 
 /// <summary>How the module finds restic and reaches a node.</summary>
 /// <param name="Path">The folders in which restic is looked for, as in PATH.</param>
-internal sealed record VolumeTools(string? Path, TimeProvider Clock, IRandomSource Random)
+public sealed record VolumeTools(string? Path, TimeProvider Clock, IRandomSource Random)
 {
     public const string InstallHint =
         "install restic 0.18 or later on this machine, as a static binary on the PATH: the release from restic.net, or the conda-forge package restic";

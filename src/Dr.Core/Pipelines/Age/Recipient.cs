@@ -14,7 +14,7 @@ public sealed record Recipient
 
     internal byte[] PublicKey { get; }
 
-    internal static Recipient Of(byte[] publicKey) => new(Bech32.Encode(Prefix, publicKey), publicKey);
+    public static Recipient Of(byte[] publicKey) => new(Bech32.Encode(Prefix, publicKey), publicKey);
 
     public static bool TryParse(string? text, [NotNullWhen(true)] out Recipient? recipient)
     {

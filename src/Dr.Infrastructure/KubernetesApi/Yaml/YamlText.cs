@@ -5,7 +5,7 @@ using System.Text;
 namespace Dr.Infrastructure.KubernetesApi.Yaml;
 
 /// <summary>Writes single-line strings: plain if every parser reads them as strings, otherwise in double quotes.</summary>
-internal static class YamlText
+public static class YamlText
 {
     private static readonly SearchValues<char> s_plain = SearchValues.Create([
         .. Enumerable.Range(0x20, 0x5f).Select(code => (char)code),

@@ -1,0 +1,47 @@
+using System.Text.RegularExpressions;
+
+namespace Dr.Architecture.Tests;
+
+/// <summary>Core, Infrastructure and the module contract do not know the sources.</summary>
+public sealed partial class SharedCodeTests
+{
+    private static readonly (string Path, string Reason)[] s_exceptions =
+    [
+        ("Dr.Core/Recovery/HostEntry.cs", "an inventory without roles has always described etcd members"),
+        ("Dr.Core/Recovery/HostSteps.cs", "stored journals have the step id etcd/claim, whichever parts they restore"),
+        ("Dr.Infrastructure/Hosts/Host", "the one script that probes a host also finds old etcd data"),
+        ("Dr.Infrastructure/KubernetesApi/Api", "an API server has an etcd of its own, whose health the client checks"),
+        ("Dr.Modules/Measurements/", "the hardware requirements are those of etcd, and their JSON names say so"),
+        ("Dr.Modules/Restores/IHostMeasurer.cs", "new hosts are compared with the captured etcd members"),
+        ("Dr.Modules/Restores/RestoreSource.cs", "a plain file holds one part, and its format decides which"),
+        ("Dr.Modules/Restores/RestoredVolumes.cs", "volumes report to the part that verifies the cluster"),
+        ("Dr.Modules/Topology/", "the names of parts, and the etcd members and key hosts that several modules read"),
+    ];
+
+    [Fact]
+    public void Shared_code_names_no_source_apart_from_the_listed_exceptions()
+    {
+        var named = (
+            from file in House.SourceFiles("src/Dr.Core", "src/Dr.Infrastructure", "src/Dr.Modules")
+            let match = Source().Match(Prose().Replace(File.ReadAllText(file), ""))
+            where match.Success
+            select $"{Path.GetRelativePath(Path.Combine(House.Root, "src"), file)}: {match.Value}"
+        ).ToList();
+
+        Assert.Equal(
+            "",
+            string.Join('\n', named.Where(name => !s_exceptions.Any(exception => name.StartsWith(exception.Path))))
+        );
+        Assert.All(s_exceptions, exception => Assert.Contains(named, name => name.StartsWith(exception.Path)));
+    }
+
+    // "Keys", "objects" and "volumes" are also words of stores and disks, so only a part's name or the prefix of a type counts.
+    [GeneratedRegex(
+        @"(?i:etcd|mysql|mariadb|kubeadm|restic|loadbalancer)|RestoreParts\.|""(keys|objects|volumes)""|(class|record) (Restored)?(Keys|Objects|Volumes|Services)\w*"
+    )]
+    private static partial Regex Source();
+
+    /// <summary>Comments, and strings of several words.</summary>
+    [GeneratedRegex(@"//.*|""(?=[^""\n]*\w \w+ \w)(\\.|[^""\\\n])*""")]
+    private static partial Regex Prose();
+}
