@@ -17,7 +17,7 @@ internal static class BrowseBench
     )
     {
         Directory.CreateDirectory(settings.Work);
-        var keyspace = new Surrounding(settings, CapturedMember.Source, new Dictionary<string, string>(), clock);
+        var keyspace = new BenchEnvironment(settings, CapturedMember.Source, new Dictionary<string, string>(), clock);
         await keyspace.PrepareAsync(cancellationToken);
         await using (await CapturedMember.StartAsync(settings, settings.LargeMiB, clock, cancellationToken))
         {
@@ -31,7 +31,7 @@ internal static class BrowseBench
             cancellationToken
         );
         var source = $"    objects:\n      kubeconfig: {KubernetesServer.Kubeconfig(settings)}";
-        var objects = new Surrounding(settings, source, new Dictionary<string, string>(), clock);
+        var objects = new BenchEnvironment(settings, source, new Dictionary<string, string>(), clock);
         await objects.PrepareAsync(cancellationToken);
         await using (await new StandingObjects(settings, clock).FullAsync(settings.Objects, cancellationToken))
         {
@@ -53,18 +53,18 @@ internal static class BrowseBench
         return MarkdownTable.Of(["command", "median", "peak memory"], rows);
     }
 
-    private static Command Dr(BenchSettings settings, Surrounding surrounding, string line) =>
-        new($"dr-restore {line}", line, [settings.Restore, .. line.Split(' '), "--config", surrounding.Configuration]);
+    private static Command Dr(BenchSettings settings, BenchEnvironment environment, string line) =>
+        new($"dr-restore {line}", line, [settings.Restore, .. line.Split(' '), "--config", environment.Configuration]);
 
     private static Task<string> OutputAsync(Command command, CancellationToken cancellationToken) =>
-        Surrounding.OutputAsync(command.Line[0], [.. command.Line.Skip(1)], cancellationToken);
+        BenchEnvironment.OutputAsync(command.Line[0], [.. command.Line.Skip(1)], cancellationToken);
 
-    private static Task<string> BackUpAsync(Surrounding surrounding, CancellationToken cancellationToken) =>
-        OutputAsync(surrounding.Backup, cancellationToken);
+    private static Task<string> BackUpAsync(BenchEnvironment environment, CancellationToken cancellationToken) =>
+        OutputAsync(environment.Backup, cancellationToken);
 
     private static async Task<List<string[]>> MeasureAsync(
         BenchSettings settings,
-        Surrounding surrounding,
+        BenchEnvironment environment,
         Command[] commands,
         CancellationToken cancellationToken
     )
@@ -75,7 +75,7 @@ internal static class BrowseBench
             runs.Add(
                 (
                     command.Name,
-                    await surrounding.Measured.RunAsync(command, surrounding.Environment, [], cancellationToken)
+                    await environment.Measured.RunAsync(command, environment.Environment, [], cancellationToken)
                 )
             );
         }

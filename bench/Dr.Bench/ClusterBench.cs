@@ -17,9 +17,9 @@ internal static class ClusterBench
         Directory.CreateDirectory(settings.Work);
         var machine = Machine.Describe(settings.Work, clock);
         var tools = new Dictionary<string, string> { ["ETCDCTL"] = settings.Etcdctl };
-        var surrounding = new Surrounding(settings, CapturedMember.Source, tools, clock);
-        await surrounding.PrepareAsync(cancellationToken);
-        var cluster = new ClusterComparison(settings, surrounding, clock);
+        var environment = new BenchEnvironment(settings, CapturedMember.Source, tools, clock);
+        await environment.PrepareAsync(cancellationToken);
+        var cluster = new ClusterComparison(settings, environment, clock);
         var figures = new ClusterFigures
         {
             Date = clock.GetUtcNow(),
@@ -31,7 +31,7 @@ internal static class ClusterBench
             Estimates = cluster.Estimates,
             LoadAtEnd = Machine.Load(),
         };
-        surrounding.Clear();
+        environment.Clear();
         return ClusterPage.Write(figures, cluster.Contenders, settings.Results);
     }
 }

@@ -18,7 +18,7 @@ internal sealed class ContinuousBench(BenchSettings settings, TimeProvider clock
     private const int PutsPerTransaction = 100;
     private const int Writers = 16;
 
-    private readonly Surrounding _site = new(
+    private readonly BenchEnvironment _site = new(
         settings,
         $"{CapturedMember.Source}\n    continuous: {{}}",
         new Dictionary<string, string>(),
@@ -40,7 +40,7 @@ internal sealed class ContinuousBench(BenchSettings settings, TimeProvider clock
         await _site.PrepareAsync(cancellationToken);
         await using var server = await CapturedMember.StartAsync(settings, settings.LargeMiB, clock, cancellationToken);
         using var member = server.Connect(clock);
-        await Surrounding.OutputAsync(settings.Service, [.. _site.Backup.Line.Skip(1)], cancellationToken);
+        await BenchEnvironment.OutputAsync(settings.Service, [.. _site.Backup.Line.Skip(1)], cancellationToken);
         var point = _site.StoredBytes();
         using var service = Process.Start(
             "/bin/sh",

@@ -17,10 +17,10 @@ internal static class EtcdBench
     {
         Directory.CreateDirectory(settings.Work);
         var machine = Machine.Describe(settings.Work, clock);
-        var surrounding = new Surrounding(settings, CapturedMember.Source, Tools(settings), clock);
-        await surrounding.PrepareAsync(cancellationToken);
-        var capture = new CaptureComparison(settings, surrounding, clock);
-        var restore = new RestoreComparison(settings, surrounding, clock);
+        var environment = new BenchEnvironment(settings, CapturedMember.Source, Tools(settings), clock);
+        await environment.PrepareAsync(cancellationToken);
+        var capture = new CaptureComparison(settings, environment, clock);
+        var restore = new RestoreComparison(settings, environment, clock);
         var figures = new Figures
         {
             Date = clock.GetUtcNow(),
@@ -35,12 +35,12 @@ internal static class EtcdBench
             Restores = await PartAsync("restore", () => restore.RunAsync(cancellationToken)),
             Latencies = await PartAsync(
                 "latency",
-                () => new LatencyComparison(settings, surrounding, clock).RunAsync(cancellationToken)
+                () => new LatencyComparison(settings, environment, clock).RunAsync(cancellationToken)
             ),
             Stages = await PartAsync("stages", () => new StageProfile(settings, clock).RunAsync(cancellationToken)),
             LoadAtEnd = Machine.Load(),
         };
-        surrounding.Clear();
+        environment.Clear();
         return ResultsPage.Write(figures, [.. capture.Contenders, .. restore.Contenders], settings.Results);
 
         async Task<IReadOnlyList<T>> PartAsync<T>(string part, Func<Task<IReadOnlyList<T>>> run) =>

@@ -67,7 +67,7 @@ internal static class ListBench
         var runs = new List<Measurement>();
         for (var round = 0; round < settings.Rounds; round++)
         {
-            Surrounding.Empty(configuration.State);
+            BenchEnvironment.Empty(configuration.State);
             File.Delete(log);
             foreach (var command in commands)
             {
@@ -87,7 +87,7 @@ internal static class ListBench
     )
     {
         using var model = await PointModel.ReadAsync(configuration, cancellationToken);
-        Surrounding.Empty(configuration.Store.File!.Root);
+        BenchEnvironment.Empty(configuration.Store.File!.Root);
         var layout = new StoreLayout(configuration.Store.Prefix, configuration.Clusters[0].Name);
         for (var age = 1; age <= count; age++)
         {
@@ -97,15 +97,15 @@ internal static class ListBench
         }
 
         // Sync now, or pending writes would be flushed during the measurement.
-        await Surrounding.OutputAsync("sync", [], cancellationToken);
+        await BenchEnvironment.OutputAsync("sync", [], cancellationToken);
     }
 
     /// <summary>Copies the store with the template point, and writes keys and a configuration for it.</summary>
     private static DrConfiguration Prepare(BenchSettings settings)
     {
         var (store, keys) = (Path.Join(settings.Work, "store"), Path.Join(settings.Work, "keys"));
-        Surrounding.Empty(store);
-        Surrounding.Empty(keys);
+        BenchEnvironment.Empty(store);
+        BenchEnvironment.Empty(keys);
         var template = Path.Join(settings.Site, "store");
         foreach (var file in Directory.GetFiles(template, "*", SearchOption.AllDirectories))
         {

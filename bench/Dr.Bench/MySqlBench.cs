@@ -17,10 +17,10 @@ internal static class MySqlBench
     {
         Directory.CreateDirectory(settings.Work);
         var machine = Machine.Describe(settings.Work, clock);
-        var surrounding = new Surrounding(settings, Source(settings), Tools(settings), clock);
-        await surrounding.PrepareAsync(cancellationToken);
-        var dump = new DumpComparison(settings, surrounding);
-        var load = new LoadComparison(settings, surrounding);
+        var environment = new BenchEnvironment(settings, Source(settings), Tools(settings), clock);
+        await environment.PrepareAsync(cancellationToken);
+        var dump = new DumpComparison(settings, environment);
+        var load = new LoadComparison(settings, environment);
         var data = await new StandingCattle(settings, clock).CopyAsync(settings.LargeMiB, cancellationToken);
         await using var server = await CattleServer.StartAsync(settings, data, [], clock, cancellationToken);
         var size = await SizeAsync(server, cancellationToken);
@@ -42,7 +42,7 @@ internal static class MySqlBench
             SecondsLocked = dump.SecondsLocked,
             LoadAtEnd = Machine.Load(),
         };
-        surrounding.Clear();
+        environment.Clear();
         return MySqlPage.Write(figures, [.. dump.Contenders, .. load.Contenders], settings.Results);
 
         string InFolder(string program) => Path.Join(settings.MariaDbPrograms, program);

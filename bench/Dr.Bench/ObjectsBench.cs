@@ -19,11 +19,11 @@ internal static class ObjectsBench
         var kubeconfig = KubernetesServer.Kubeconfig(settings);
         var tools = new Dictionary<string, string> { ["KUBECTL"] = settings.Kubectl, ["KUBECONFIG_FILE"] = kubeconfig };
         var source = $"    objects:\n      kubeconfig: {kubeconfig}";
-        var surrounding = new Surrounding(settings, source, tools, clock);
-        await surrounding.PrepareAsync(cancellationToken);
+        var environment = new BenchEnvironment(settings, source, tools, clock);
+        await environment.PrepareAsync(cancellationToken);
         var standing = new StandingObjects(settings, clock);
-        var export = new ExportComparison(settings, surrounding);
-        var dumps = new ObjectDumps(settings, surrounding);
+        var export = new ExportComparison(settings, environment);
+        var dumps = new ObjectDumps(settings, environment);
         var stages = new ObjectStages(settings, dumps, clock);
         await using (var server = await standing.FullAsync(settings.Objects, cancellationToken))
         {
@@ -39,7 +39,7 @@ internal static class ObjectsBench
             }
         }
 
-        var load = new ApplyComparison(settings, surrounding, standing, dumps, clock);
+        var load = new ApplyComparison(settings, environment, standing, dumps, clock);
         if (settings.Parts.Contains("load"))
         {
             await load.RunAsync(cancellationToken);
@@ -60,7 +60,7 @@ internal static class ObjectsBench
             ServedObjects = stages.Objects,
             LoadAtEnd = Machine.Load(),
         };
-        surrounding.Clear();
+        environment.Clear();
         return ObjectsPage.Write(figures, [.. export.Contenders, .. load.Contenders], settings.Results);
     }
 }

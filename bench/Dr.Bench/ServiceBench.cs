@@ -41,10 +41,10 @@ internal static class ServiceBench
         CancellationToken cancellationToken
     )
     {
-        var surrounding = await SurroundAsync(settings, YearsClusters, "", clock, cancellationToken);
+        var environment = await CreateEnvironmentAsync(settings, YearsClusters, "", clock, cancellationToken);
         await using var server = await CapturedMember.StartAsync(settings, 1, clock, cancellationToken);
-        var year = await new YearOfNights(settings, surrounding, Token, clock).RunAsync(cancellationToken);
-        surrounding.Clear();
+        var year = await new YearOfNights(settings, environment, Token, clock).RunAsync(cancellationToken);
+        environment.Clear();
         return year;
     }
 
@@ -56,10 +56,10 @@ internal static class ServiceBench
     {
         // The number of points that the default rules keep depends on the date, because one point can count for both its week and its month.
         var retention = $"retention: {{daily: {PastNights.Count}}}";
-        var surrounding = await SurroundAsync(settings, settings.Fleet, retention, clock, cancellationToken);
+        var environment = await CreateEnvironmentAsync(settings, settings.Fleet, retention, clock, cancellationToken);
         await using var server = await CapturedMember.StartNewAsync(settings, clock, cancellationToken);
-        var fleet = await new FleetNight(settings, surrounding, Token, clock).RunAsync(cancellationToken);
-        surrounding.Clear();
+        var fleet = await new FleetNight(settings, environment, Token, clock).RunAsync(cancellationToken);
+        environment.Clear();
         return fleet;
     }
 
@@ -69,15 +69,15 @@ internal static class ServiceBench
         CancellationToken cancellationToken
     )
     {
-        var surrounding = await SurroundAsync(settings, 1, "", clock, cancellationToken);
+        var environment = await CreateEnvironmentAsync(settings, 1, "", clock, cancellationToken);
         await using var server = await CapturedMember.StartAsync(settings, settings.SmallMiB, clock, cancellationToken);
-        var rounds = await new BusyPage(settings, surrounding, Token, clock).RunAsync(cancellationToken);
-        surrounding.Clear();
+        var rounds = await new BusyPage(settings, environment, Token, clock).RunAsync(cancellationToken);
+        environment.Clear();
         return rounds;
     }
 
     /// <param name="more">A further line of dr.yaml for each cluster.</param>
-    private static async Task<Surrounding> SurroundAsync(
+    private static async Task<BenchEnvironment> CreateEnvironmentAsync(
         BenchSettings settings,
         int clusters,
         string more,
@@ -102,10 +102,10 @@ internal static class ServiceBench
             await file.WriteAsync(System.Text.Encoding.ASCII.GetBytes(Token), cancellationToken);
         }
 
-        Surrounding.Empty(Path.Join(settings.Work, "state"));
+        BenchEnvironment.Empty(Path.Join(settings.Work, "state"));
         var proof = $"proof: {{binaries: {{etcd: {settings.EtcdPrograms}}}}}";
         var source = $"{CapturedMember.Source}\n    {proof}\n    {more}";
-        var surrounding = new Surrounding(settings, source, new Dictionary<string, string>(), clock)
+        var environment = new BenchEnvironment(settings, source, new Dictionary<string, string>(), clock)
         {
             Clusters = [.. Enumerable.Range(1, clusters).Select(number => $"bench-{number}")],
             More = $$"""
@@ -116,7 +116,7 @@ internal static class ServiceBench
 
                 """,
         };
-        await surrounding.PrepareAsync(cancellationToken);
-        return surrounding;
+        await environment.PrepareAsync(cancellationToken);
+        return environment;
     }
 }

@@ -15,14 +15,14 @@ internal static partial class Versions
     {
         var versions = new Dictionary<string, string>
         {
-            ["Dr"] = Number(await Surrounding.OutputAsync(settings.Service, ["--version"], cancellationToken)),
-            ["zstd"] = Number(await Surrounding.OutputAsync("zstd", ["--version"], cancellationToken)),
-            ["age"] = Number(await Surrounding.OutputAsync("age", ["--version"], cancellationToken)),
+            ["Dr"] = Number(await BenchEnvironment.OutputAsync(settings.Service, ["--version"], cancellationToken)),
+            ["zstd"] = Number(await BenchEnvironment.OutputAsync("zstd", ["--version"], cancellationToken)),
+            ["age"] = Number(await BenchEnvironment.OutputAsync("age", ["--version"], cancellationToken)),
             [".NET"] = Environment.Version.ToString(),
         };
         foreach (var program in programs)
         {
-            var said = await Surrounding.OutputAsync(program, ["--version"], cancellationToken);
+            var said = await BenchEnvironment.OutputAsync(program, ["--version"], cancellationToken);
             versions[Path.GetFileName(program)] = Number(said);
         }
 

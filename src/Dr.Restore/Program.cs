@@ -2,4 +2,4 @@ using Dr.Infrastructure.CommandLine;
 using Dr.Restore;
 
 CoreDumps.Forbid();
-return await RestoreProgram.RunAsync(args, Surroundings.OfProcess());
+return await RestoreProgram.RunAsync(args, ProgramEnvironment.OfProcess());

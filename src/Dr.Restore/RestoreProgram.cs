@@ -10,41 +10,41 @@ internal static class RestoreProgram
     public const string Name = RestoreComposition.ProgramName;
     private const string Description = "List, verify and restore the recovery points of a cluster.";
 
-    public static Task<int> RunAsync(IReadOnlyList<string> arguments, Surroundings surroundings) =>
+    public static Task<int> RunAsync(IReadOnlyList<string> arguments, ProgramEnvironment environment) =>
         CommandLineProgram.RunAsync(
             Name,
             Description,
-            Commands(surroundings),
+            Commands(environment),
             arguments,
-            surroundings,
-            Store(surroundings)
+            environment,
+            Store(environment)
         );
 
     /// <summary>The command tree, for checking command lines without running them.</summary>
-    public static RootCommand Root(Surroundings surroundings) =>
-        CommandLineProgram.Root(Name, Description, Commands(surroundings), surroundings, Store(surroundings));
+    public static RootCommand Root(ProgramEnvironment environment) =>
+        CommandLineProgram.Root(Name, Description, Commands(environment), environment, Store(environment));
 
-    private static Option[] Store(Surroundings surroundings) =>
-        [new StoreOption(surroundings) { Recursive = true }, new StoreAsOfOption { Recursive = true }];
+    private static Option[] Store(ProgramEnvironment environment) =>
+        [new StoreOption(environment) { Recursive = true }, new StoreAsOfOption { Recursive = true }];
 
-    private static DrCommand[] Commands(Surroundings surroundings)
+    private static DrCommand[] Commands(ProgramEnvironment environment)
     {
         DrCommand[] commands =
         [
-            new ListCommand(surroundings),
-            new ShowCommand(surroundings),
-            new LsCommand(surroundings),
-            new GetCommand(surroundings),
-            new DiffCommand(surroundings),
-            new VerifyCommand(surroundings),
-            new FetchCommand(surroundings),
-            new InventoryCommand(surroundings),
-            new PreflightCommand(surroundings),
-            new PlanCommand(surroundings),
-            new RunCommand(surroundings),
-            new ReplaceCommand(surroundings),
-            new ResumeCommand(surroundings),
-            new DrillCommand(surroundings),
+            new ListCommand(environment),
+            new ShowCommand(environment),
+            new LsCommand(environment),
+            new GetCommand(environment),
+            new DiffCommand(environment),
+            new VerifyCommand(environment),
+            new FetchCommand(environment),
+            new InventoryCommand(environment),
+            new PreflightCommand(environment),
+            new PlanCommand(environment),
+            new RunCommand(environment),
+            new ReplaceCommand(environment),
+            new ResumeCommand(environment),
+            new DrillCommand(environment),
         ];
         Array.ForEach(commands, command => command.Wrapper = CopyHint.RunAsync);
         return commands;

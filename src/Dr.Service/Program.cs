@@ -3,4 +3,4 @@ using Dr.Service;
 
 CoreDumps.Forbid();
 NativeHeap.Share();
-return await ServiceProgram.RunAsync(args, Surroundings.OfProcess());
+return await ServiceProgram.RunAsync(args, ProgramEnvironment.OfProcess());

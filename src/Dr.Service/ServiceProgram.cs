@@ -10,25 +10,25 @@ internal static class ServiceProgram
 {
     private const string Description = "Create recovery points of a cluster and prove that they can be restored.";
 
-    public static Task<int> RunAsync(IReadOnlyList<string> arguments, Surroundings surroundings) =>
-        CommandLineProgram.RunAsync(ServiceIdentity.Name, Description, Commands(surroundings), arguments, surroundings);
+    public static Task<int> RunAsync(IReadOnlyList<string> arguments, ProgramEnvironment environment) =>
+        CommandLineProgram.RunAsync(ServiceIdentity.Name, Description, Commands(environment), arguments, environment);
 
     /// <summary>The command tree, for validating command lines without running them.</summary>
-    public static RootCommand Root(Surroundings surroundings) =>
-        CommandLineProgram.Root(ServiceIdentity.Name, Description, Commands(surroundings), surroundings);
+    public static RootCommand Root(ProgramEnvironment environment) =>
+        CommandLineProgram.Root(ServiceIdentity.Name, Description, Commands(environment), environment);
 
-    private static DrCommand[] Commands(Surroundings surroundings) =>
+    private static DrCommand[] Commands(ProgramEnvironment environment) =>
         [
-            new InitCommand(surroundings),
-            new RunCommand(surroundings),
-            new BackupCommand(surroundings),
-            new CopyCommand(surroundings),
-            new PruneCommand(surroundings),
-            new HoldCommand(surroundings),
-            new ReleaseCommand(surroundings),
-            new ProveCommand(surroundings),
-            new CheckCommand(surroundings),
-            new RbacCommand(surroundings),
-            new KeygenCommand(surroundings),
+            new InitCommand(environment),
+            new RunCommand(environment),
+            new BackupCommand(environment),
+            new CopyCommand(environment),
+            new PruneCommand(environment),
+            new HoldCommand(environment),
+            new ReleaseCommand(environment),
+            new ProveCommand(environment),
+            new CheckCommand(environment),
+            new RbacCommand(environment),
+            new KeygenCommand(environment),
         ];
 }

@@ -9,7 +9,7 @@ namespace Dr.Architecture.Tests;
 /// <summary>The commands and options of both programs, read from their command definitions.</summary>
 internal static class CommandTree
 {
-    private static readonly Surroundings s_nowhere = Unattended.At("/", TimeProvider.System);
+    private static readonly ProgramEnvironment s_nowhere = Unattended.At("/", TimeProvider.System);
 
     private static readonly Dictionary<string, RootCommand> s_programs = new(StringComparer.Ordinal)
     {

@@ -50,7 +50,7 @@ public sealed class NewSourceTests : IDisposable
     public void Dispose() => _lab.Dispose();
 
     private async Task<ProgramRun> SucceedsAsync(
-        Func<IReadOnlyList<string>, Surroundings, Task<int>> program,
+        Func<IReadOnlyList<string>, ProgramEnvironment, Task<int>> program,
         string line
     )
     {

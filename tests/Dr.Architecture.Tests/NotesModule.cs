@@ -69,7 +69,7 @@ internal sealed class NotesModule : ISourceModule
             };
 
         public Task CheckAsync(SourceContext context, CheckList list, CancellationToken cancellationToken) =>
-            list.LookAsync(Name, Path, () => Task.FromResult($"{new FileInfo(Path).Length} bytes"));
+            list.CheckAsync(Name, Path, () => Task.FromResult($"{new FileInfo(Path).Length} bytes"));
     }
 
     private sealed class NotesRestore : IRestorePart

@@ -61,14 +61,14 @@ internal sealed class FollowLab : IFollowerObserver, IAsyncDisposable
 
     private DrConfiguration Configuration => DrConfiguration.Read(Lab.PathOf("dr.yaml"), _ => null);
 
-    private Surroundings Surroundings =>
+    private ProgramEnvironment ProgramEnvironment =>
         Unattended.At(Lab.Folder, TimeProvider.System) with
         {
             Variable = Lab.Variables.GetValueOrDefault,
         };
 
     private SourceContext Context =>
-        Configuration.ContextOf(Configuration.Clusters[0], [], Surroundings, Lab.Points.Silent);
+        Configuration.ContextOf(Configuration.Clusters[0], [], ProgramEnvironment, Lab.Points.Silent);
 
     public async Task<RecoveryPoint> BackUpAsync()
     {
@@ -163,13 +163,13 @@ internal sealed class FollowLab : IFollowerObserver, IAsyncDisposable
     public async Task<ChangesReport> ProveAsync(RecoveryPoint point)
     {
         var cluster = Configuration.Clusters[0];
-        using var points = new ConfiguredPoints(Configuration, cluster, Surroundings);
+        using var points = new ConfiguredPoints(Configuration, cluster, ProgramEnvironment);
         return (
             await new ChangesProof(
                 points,
                 cluster.Proof,
                 Lab.PathOf("sandbox"),
-                Surroundings,
+                ProgramEnvironment,
                 Lab.Points.Silent
             ).RunAsync(point, Stop)
         )!;

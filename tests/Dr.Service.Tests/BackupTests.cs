@@ -224,9 +224,9 @@ public sealed class BackupTests : IDisposable
             $"      user: root\n      passwordFile: open\n    mysql: {{host: {server.Address}, user: root, passwordFile: {server.Root.PasswordFile}}}\n    recipients:"
         );
         var configuration = DrConfiguration.Read(_lab.PathOf("dr.yaml"), _ => null);
-        var surroundings = Unattended.At(_lab.Folder, TimeProvider.System);
-        using var catalogs = new ClusterCatalogs(configuration, surroundings);
-        var work = new BackupWork(configuration, surroundings, catalogs);
+        var environment = Unattended.At(_lab.Folder, TimeProvider.System);
+        using var catalogs = new ClusterCatalogs(configuration, environment);
+        var work = new BackupWork(configuration, environment, catalogs);
         var dueAt = TimeProvider.System.GetUtcNow();
 
         var first = await Assert.ThrowsAsync<DrException>(BackUpAsync);

@@ -27,7 +27,7 @@ public sealed class CheckWorkTests : IDisposable
     private Task<WorkResult> CheckAsync()
     {
         var configuration = DrConfiguration.Read(_lab.PathOf("dr.yaml"), _ => null);
-        return new CheckWork(configuration, Surroundings.OfProcess()).DoAsync(
+        return new CheckWork(configuration, ProgramEnvironment.OfProcess()).DoAsync(
             configuration.Clusters[0],
             default,
             _lab.Points.Silent,

@@ -66,19 +66,19 @@ public sealed class CommandLineProgramTests : IDisposable
 
     private Task<ProgramRun> RunAsync(string program, Func<ErrorCode?> outcome, params string[] arguments) =>
         _lab.RunAsync(
-            (words, surroundings) =>
+            (words, environment) =>
                 CommandLineProgram.RunAsync(
                     program,
                     "A program for this test.",
-                    [new Outcome(surroundings, outcome)],
+                    [new Outcome(environment, outcome)],
                     words,
-                    surroundings
+                    environment
                 ),
             arguments
         );
 
-    private sealed class Outcome(Surroundings surroundings, Func<ErrorCode?> outcome)
-        : DrCommand(surroundings, "outcome", "Ends as it is told.")
+    private sealed class Outcome(ProgramEnvironment environment, Func<ErrorCode?> outcome)
+        : DrCommand(environment, "outcome", "Ends as it is told.")
     {
         public override IReadOnlyList<Example> Examples => [];
 

@@ -190,10 +190,10 @@ public sealed class PruneTests : IDisposable
     // Like a service that has just started.
     private async Task<WorkResult> PruneByItselfAsync()
     {
-        var surroundings = Surroundings.OfProcess() with { Clock = _lab.Points.Clock };
+        var environment = ProgramEnvironment.OfProcess() with { Clock = _lab.Points.Clock };
         var configuration = DrConfiguration.Read(_lab.PathOf("dr.yaml"), _ => null);
-        using var catalogs = new ClusterCatalogs(configuration, surroundings);
-        return await new PruneWork(configuration, surroundings, catalogs).DoAsync(
+        using var catalogs = new ClusterCatalogs(configuration, environment);
+        return await new PruneWork(configuration, environment, catalogs).DoAsync(
             configuration.Clusters[0],
             _lab.Points.Clock.GetUtcNow(),
             new Progress<RunEvent>(),

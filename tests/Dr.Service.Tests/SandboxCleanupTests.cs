@@ -63,7 +63,7 @@ public sealed class SandboxCleanupTests : IDisposable
 
     private SandboxCleanup Sweep(DrConfiguration configuration, TimeProvider clock)
     {
-        var surroundings = Unattended.At(_lab.Folder, clock);
-        return new SandboxCleanup(configuration, surroundings, NullLogger<SandboxCleanup>.Instance);
+        var environment = Unattended.At(_lab.Folder, clock);
+        return new SandboxCleanup(configuration, environment, NullLogger<SandboxCleanup>.Instance);
     }
 }

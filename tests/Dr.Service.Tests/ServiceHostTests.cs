@@ -21,10 +21,10 @@ public sealed class ServiceHostTests : IDisposable
                 + "schedule: {backup: never, proof: never, check: never, drill: never}"
         );
         using var log = new StringWriter();
-        var surroundings = Unattended.At(_lab.Folder, TimeProvider.System) with { Error = log };
+        var environment = Unattended.At(_lab.Folder, TimeProvider.System) with { Error = log };
         await using var host = ServiceHost.Build(
             DrConfiguration.Read(_lab.PathOf("dr.yaml"), _ => null),
-            surroundings,
+            environment,
             services => services.AddSingleton<IHostedService>(new SlowPart())
         );
         await host.BeginAsync(CancellationToken.None);

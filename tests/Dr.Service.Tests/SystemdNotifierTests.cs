@@ -27,9 +27,9 @@ public sealed class SystemdNotifierTests : IAsyncDisposable
 
         var reload = new TaskCompletionSource<Action>();
         _run = _lab.RunAsync(
-            async (_, surroundings) =>
+            async (_, environment) =>
             {
-                using var life = new ServiceReloadLoop(() => Read(surroundings.Variable), surroundings);
+                using var life = new ServiceReloadLoop(() => Read(environment.Variable), environment);
                 reload.SetResult(life.Reload);
                 await life.RunAsync(_stop.Token);
                 return 0;
@@ -63,16 +63,16 @@ public sealed class SystemdNotifierTests : IAsyncDisposable
         var page = new Uri($"http://{subnet.Address(1)}:8420");
         var (reads, reload) = (0, new TaskCompletionSource<Action>());
         _run = _lab.RunAsync(
-            async (_, surroundings) =>
+            async (_, environment) =>
             {
-                using var life = new ServiceReloadLoop(Next, surroundings);
+                using var life = new ServiceReloadLoop(Next, environment);
                 reload.SetResult(life.Reload);
                 await life.RunAsync(_stop.Token);
                 return 0;
 
                 DrConfiguration Next()
                 {
-                    var (read, missing) = (Read(surroundings.Variable), _lab.PathOf("not-there"));
+                    var (read, missing) = (Read(environment.Variable), _lab.PathOf("not-there"));
                     return read with
                     {
                         Service = ++reads switch

@@ -187,8 +187,8 @@ public sealed class VerifyWorkTests : IDisposable
     {
         _lab.Points.Clock.Advance(TimeSpan.FromDays(1));
         var configuration = Configuration;
-        var surroundings = Unattended.At(_lab.Folder, _lab.Points.Clock);
-        return await new VerifyWork(configuration, surroundings, _catalogs).DoAsync(
+        var environment = Unattended.At(_lab.Folder, _lab.Points.Clock);
+        return await new VerifyWork(configuration, environment, _catalogs).DoAsync(
             configuration.Clusters[0],
             _lab.Points.Clock.GetUtcNow(),
             new Listener(hear),

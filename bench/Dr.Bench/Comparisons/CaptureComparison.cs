@@ -4,7 +4,7 @@ using Dr.Bench.Measuring;
 namespace Dr.Bench.Comparisons;
 
 /// <summary>Captures one member with each contender in turn. The order rotates each round.</summary>
-internal sealed class CaptureComparison(BenchSettings settings, Surrounding surrounding, TimeProvider clock)
+internal sealed class CaptureComparison(BenchSettings settings, BenchEnvironment environment, TimeProvider clock)
 {
     public const string Floor = "etcdctl-alone";
     public const string Pipeline = "pipeline";
@@ -13,10 +13,10 @@ internal sealed class CaptureComparison(BenchSettings settings, Surrounding surr
     /// <summary>The three references and ours.</summary>
     public IReadOnlyList<Command> Contenders { get; } =
     [
-        surrounding.Script(Floor, "etcdctl snapshot save: unencrypted, unverified (the baseline)"),
-        surrounding.Script(Pipeline, "etcdctl snapshot save, then zstd -3 -T2 | age into the store"),
-        surrounding.Script(Careful, "the same with staged files, sha256sum of each and a compare"),
-        surrounding.Backup,
+        environment.Script(Floor, "etcdctl snapshot save: unencrypted, unverified (the baseline)"),
+        environment.Script(Pipeline, "etcdctl snapshot save, then zstd -3 -T2 | age into the store"),
+        environment.Script(Careful, "the same with staged files, sha256sum of each and a compare"),
+        environment.Backup,
     ];
 
     public async Task<IReadOnlyList<Measurement>> RunAsync(CancellationToken cancellationToken)
@@ -48,7 +48,7 @@ internal sealed class CaptureComparison(BenchSettings settings, Surrounding surr
         var all = new List<Measurement>();
         for (var round = 1; round <= settings.Rounds; round++)
         {
-            all.Add(await OneAsync(surrounding.Backup, round, server, cancellationToken));
+            all.Add(await OneAsync(environment.Backup, round, server, cancellationToken));
         }
 
         return all;
@@ -61,16 +61,16 @@ internal sealed class CaptureComparison(BenchSettings settings, Surrounding surr
         CancellationToken cancellationToken
     )
     {
-        surrounding.Clear();
-        var measured = await surrounding.Measured.RunAsync(
+        environment.Clear();
+        var measured = await environment.Measured.RunAsync(
             contender,
-            surrounding.Environment,
+            environment.Environment,
             [server.Pid],
             cancellationToken
         );
         Console.Error.WriteLine(
             $"capture {round}: {contender.Name} {measured.Wall:0.00} s, cpu {measured.Cpu:0.00} (system {measured.System:0.00}) + {measured.ServerCpu:0.00} s, {measured.PeakMiB:0} MiB"
         );
-        return measured with { Round = round, Bytes = surrounding.StoredBytes() };
+        return measured with { Round = round, Bytes = environment.StoredBytes() };
     }
 }

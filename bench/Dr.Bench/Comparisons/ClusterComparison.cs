@@ -12,7 +12,7 @@ namespace Dr.Bench.Comparisons;
 internal sealed record Estimate(int Round, double? Said, double AtLeast, double Took);
 
 /// <summary>Restores a sealed snapshot to five healthy members on five lab machines: with Dr, and manually one host at a time.</summary>
-internal sealed class ClusterComparison(BenchSettings settings, Surrounding surrounding, TimeProvider clock)
+internal sealed class ClusterComparison(BenchSettings settings, BenchEnvironment benchEnvironment, TimeProvider clock)
 {
     public const string Ours = "dr-restore run";
     public const string ByHand = "cluster-by-hand";
@@ -25,11 +25,11 @@ internal sealed class ClusterComparison(BenchSettings settings, Surrounding surr
     [
         Inside(
             settings,
-            surrounding.Script(Floor, "the plain file sent to all five at once and synced to their disks")
+            benchEnvironment.Script(Floor, "the plain file sent to all five at once and synced to their disks")
         ),
         Inside(
             settings,
-            surrounding.Script(
+            benchEnvironment.Script(
                 ByHand,
                 "age -d | zstd -d, then on each host in turn scp, sha256sum, etcdutl snapshot restore, systemctl enable --now; equal hashes"
             )
@@ -44,7 +44,7 @@ internal sealed class ClusterComparison(BenchSettings settings, Surrounding surr
                     "run",
                     "latest",
                     "--config",
-                    surrounding.Configuration,
+                    benchEnvironment.Configuration,
                     "--quiet",
                     "--json",
                     "--inventory",
@@ -60,13 +60,13 @@ internal sealed class ClusterComparison(BenchSettings settings, Surrounding surr
 
     public async Task<IReadOnlyList<Measurement>> RunAsync(CancellationToken cancellationToken)
     {
-        surrounding.Clear();
+        benchEnvironment.Clear();
         await File.WriteAllTextAsync(_inventory, Inventory(), cancellationToken);
         await using (await CapturedMember.StartAsync(settings, settings.LargeMiB, clock, cancellationToken))
         {
-            await surrounding.Measured.RunAsync(surrounding.Backup, surrounding.Environment, [], cancellationToken);
+            await benchEnvironment.Measured.RunAsync(benchEnvironment.Backup, benchEnvironment.Environment, [], cancellationToken);
             string[] save = ["--endpoints", $"http://{CapturedMember.Address}:2379", "snapshot", "save", _plain];
-            await Surrounding.OutputAsync(settings.Etcdctl, save, cancellationToken);
+            await BenchEnvironment.OutputAsync(settings.Etcdctl, save, cancellationToken);
         }
 
         var all = new List<Measurement>();
@@ -85,17 +85,17 @@ internal sealed class ClusterComparison(BenchSettings settings, Surrounding surr
 
     private async Task<Measurement> OneAsync(Command contender, int round, CancellationToken cancellationToken)
     {
-        var environment = surrounding.Environment;
+        var environment = benchEnvironment.Environment;
         environment["LAB_SSH"] = settings.LabSsh;
         environment["XDG_RUNTIME_DIR"] = settings.LabSsh;
         environment["PLAIN"] = _plain;
         environment["SEALED"] = Directory
-            .EnumerateFiles(surrounding.Store, "snapshot.db.zst.age", SearchOption.AllDirectories)
+            .EnumerateFiles(benchEnvironment.Store, "snapshot.db.zst.age", SearchOption.AllDirectories)
             .Single();
-        var clear = Inside(settings, surrounding.Script("cluster-clear", ""));
-        await surrounding.Measured.RunAsync(clear, environment, [], cancellationToken);
-        surrounding.ClearScratch();
-        var measured = await surrounding.Measured.RunAsync(contender, environment, [], cancellationToken);
+        var clear = Inside(settings, benchEnvironment.Script("cluster-clear", ""));
+        await benchEnvironment.Measured.RunAsync(clear, environment, [], cancellationToken);
+        benchEnvironment.ClearScratch();
+        var measured = await benchEnvironment.Measured.RunAsync(contender, environment, [], cancellationToken);
         Console.Error.WriteLine($"cluster {round}: {contender.Name} {measured.Wall:0.00} s, cpu {measured.Cpu:0.00} s");
         if (contender.Name == Ours)
         {

@@ -15,20 +15,20 @@ internal sealed record LatencyRound(
 );
 
 /// <summary>Measures the latency of small puts during back-to-back captures by Dr, by etcdctl, and without captures.</summary>
-internal sealed class LatencyComparison(BenchSettings settings, Surrounding surrounding, TimeProvider clock)
+internal sealed class LatencyComparison(BenchSettings settings, BenchEnvironment environment, TimeProvider clock)
 {
     public const string Idle = "no capture";
 
     public async Task<IReadOnlyList<LatencyRound>> RunAsync(CancellationToken cancellationToken)
     {
         await using var server = await CapturedMember.StartAsync(settings, settings.LargeMiB, clock, cancellationToken);
-        Command[] contenders = [surrounding.Script(CaptureComparison.Floor, ""), surrounding.Backup, new(Idle, "", [])];
+        Command[] contenders = [environment.Script(CaptureComparison.Floor, ""), environment.Backup, new(Idle, "", [])];
         var all = new List<LatencyRound>();
         for (var round = 0; round <= settings.Rounds; round++)
         {
             for (var turn = 0; turn < contenders.Length; turn++)
             {
-                surrounding.Clear();
+                environment.Clear();
                 var contender = contenders[(round + turn) % contenders.Length];
                 var measured = await OneAsync(contender, round, server, cancellationToken);
                 Console.Error.WriteLine(
@@ -78,7 +78,7 @@ internal sealed class LatencyComparison(BenchSettings settings, Surrounding surr
         var captures = 0;
         for (; clock.GetElapsedTime(started) < settings.LatencyRound; captures++)
         {
-            await surrounding.Measured.RunAsync(contender, surrounding.Environment, [], cancellationToken);
+            await environment.Measured.RunAsync(contender, environment.Environment, [], cancellationToken);
         }
 
         return captures;

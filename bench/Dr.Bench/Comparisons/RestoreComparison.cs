@@ -4,7 +4,7 @@ using Dr.Bench.Measuring;
 namespace Dr.Bench.Comparisons;
 
 /// <summary>Restores a sealed snapshot to five healthy members with equal hashes: with Dr, and by script sequentially and in parallel.</summary>
-internal sealed class RestoreComparison(BenchSettings settings, Surrounding surrounding, TimeProvider clock)
+internal sealed class RestoreComparison(BenchSettings settings, BenchEnvironment benchEnvironment, TimeProvider clock)
 {
     public const string InTurn = "restore-in-turn";
     public const string AtOnce = "restore-at-once";
@@ -13,11 +13,11 @@ internal sealed class RestoreComparison(BenchSettings settings, Surrounding surr
 
     public IReadOnlyList<Command> Contenders { get; } =
     [
-        surrounding.Script(
+        benchEnvironment.Script(
             InTurn,
             "age -d | zstd -d, then for each member in turn etcdutl snapshot restore, start, wait; equal hashes"
         ),
-        surrounding.Script(AtOnce, "the same with all five members at once"),
+        benchEnvironment.Script(AtOnce, "the same with all five members at once"),
         new(
             "dr-restore run",
             "preflight, five members at once, quorum, equal hashes, hash of the file, canary, old watch refused",
@@ -26,7 +26,7 @@ internal sealed class RestoreComparison(BenchSettings settings, Surrounding surr
                 "run",
                 "latest",
                 "--config",
-                surrounding.Configuration,
+                benchEnvironment.Configuration,
                 "--quiet",
                 "--json",
                 "--inventory",
@@ -38,11 +38,11 @@ internal sealed class RestoreComparison(BenchSettings settings, Surrounding surr
 
     public async Task<IReadOnlyList<Measurement>> RunAsync(CancellationToken cancellationToken)
     {
-        surrounding.Clear();
+        benchEnvironment.Clear();
         await WriteInventoryAsync(cancellationToken);
         await using (await CapturedMember.StartAsync(settings, settings.LargeMiB, clock, cancellationToken))
         {
-            await surrounding.Measured.RunAsync(surrounding.Backup, surrounding.Environment, [], cancellationToken);
+            await benchEnvironment.Measured.RunAsync(benchEnvironment.Backup, benchEnvironment.Environment, [], cancellationToken);
         }
 
         var all = new List<Measurement>();
@@ -63,15 +63,15 @@ internal sealed class RestoreComparison(BenchSettings settings, Surrounding surr
     {
         var members = new RestoredMembers(_target);
         await members.RemoveAsync(cancellationToken);
-        surrounding.ClearScratch();
-        var environment = surrounding.Environment;
+        benchEnvironment.ClearScratch();
+        var environment = benchEnvironment.Environment;
         environment["TARGET"] = _target;
         environment["SEALED"] = Directory
-            .EnumerateFiles(surrounding.Store, "snapshot.db.zst.age", SearchOption.AllDirectories)
+            .EnumerateFiles(benchEnvironment.Store, "snapshot.db.zst.age", SearchOption.AllDirectories)
             .Single();
         try
         {
-            var measured = await surrounding.Measured.RunAsync(contender, environment, [], cancellationToken);
+            var measured = await benchEnvironment.Measured.RunAsync(contender, environment, [], cancellationToken);
             Console.Error.WriteLine(
                 $"restore {round}: {contender.Name} {measured.Wall:0.00} s, cpu {measured.Cpu:0.00} (system {measured.System:0.00}) + {members.CpuSeconds():0.00} s, {measured.PeakMiB:0} MiB"
             );

@@ -30,7 +30,7 @@ internal sealed class RestoredMembers(string folder)
             await process.WaitForExitAsync(cancellationToken);
         }
 
-        Surrounding.Empty(folder);
+        BenchEnvironment.Empty(folder);
     }
 
     // The PID may have been reused since the file was written.

@@ -86,7 +86,7 @@ internal sealed class CattleServer : IAsyncDisposable
     /// <summary>What the stock client prints for a statement.</summary>
     /// <exception cref="BenchException">It failed.</exception>
     public Task<string> AskAsync(string sql, CancellationToken cancellationToken) =>
-        Surrounding.OutputAsync(
+        BenchEnvironment.OutputAsync(
             Path.Join(_settings.MariaDbPrograms, "mariadb"),
             ["--no-defaults", "--user=root", $"--socket={Socket}", "--batch", "--skip-column-names", "--execute", sql],
             cancellationToken

@@ -5,7 +5,7 @@ using Dr.Bench.Measuring;
 namespace Dr.Bench.MySql;
 
 /// <summary>Dumps one database with each contender in turn. The order rotates each round.</summary>
-internal sealed class DumpComparison(BenchSettings settings, Surrounding surrounding)
+internal sealed class DumpComparison(BenchSettings settings, BenchEnvironment environment)
 {
     public const string Pipeline = "mariadb-dump-pipeline";
     public const string Compressed = "mydumper-compressed";
@@ -13,13 +13,13 @@ internal sealed class DumpComparison(BenchSettings settings, Surrounding surroun
 
     public IReadOnlyList<Command> Contenders { get; } =
     [
-        surrounding.Script(Pipeline, "mariadb-dump --single-transaction, zstd -3, age, in one pipe into the store"),
-        surrounding.Script(
+        environment.Script(Pipeline, "mariadb-dump --single-transaction, zstd -3, age, in one pipe into the store"),
+        environment.Script(
             Compressed,
             "mydumper with four threads, the large tables split, its own compression; not encrypted"
         ),
-        surrounding.Script(Plain, "the same without compression: the cost of reading alone"),
-        surrounding.Backup with
+        environment.Script(Plain, "the same without compression: the cost of reading alone"),
+        environment.Backup with
         {
             What =
                 "two connections on one snapshot, digested row by row, sealed, signed, synced to disk, read back and compared",
@@ -56,14 +56,14 @@ internal sealed class DumpComparison(BenchSettings settings, Surrounding surroun
         CancellationToken cancellationToken
     )
     {
-        surrounding.Clear();
-        var measured = await surrounding.Measured.RunAsync(
+        environment.Clear();
+        var measured = await environment.Measured.RunAsync(
             contender,
-            surrounding.Environment,
+            environment.Environment,
             [server.Pid],
             cancellationToken
         );
-        if (contender.Name == surrounding.Backup.Name)
+        if (contender.Name == environment.Backup.Name)
         {
             SecondsLocked.Add(Locked());
         }
@@ -71,12 +71,12 @@ internal sealed class DumpComparison(BenchSettings settings, Surrounding surroun
         Console.Error.WriteLine(
             $"dump {round}: {contender.Name} {measured.Wall:0.00} s, cpu {measured.Cpu:0.00} + {measured.ServerCpu:0.00} s, {measured.PeakMiB:0} MiB"
         );
-        return measured with { Round = round, Bytes = surrounding.StoredBytes() };
+        return measured with { Round = round, Bytes = environment.StoredBytes() };
     }
 
     private double Locked()
     {
-        var file = Directory.EnumerateFiles(surrounding.Store, "manifest.json", SearchOption.AllDirectories).Single();
+        var file = Directory.EnumerateFiles(environment.Store, "manifest.json", SearchOption.AllDirectories).Single();
         using var manifest = JsonDocument.Parse(File.ReadAllText(file));
         return manifest
             .RootElement.GetProperty("sources")

@@ -4,7 +4,7 @@ using Dr.Bench.Measuring;
 namespace Dr.Bench.MySql;
 
 /// <summary>Loads each contender's dump into a usable schema, in turn, on one server.</summary>
-internal sealed class LoadComparison(BenchSettings settings, Surrounding surrounding)
+internal sealed class LoadComparison(BenchSettings settings, BenchEnvironment benchEnvironment)
 {
     public const string Pipeline = "mariadb-load-pipeline";
     public const string Loader = "myloader";
@@ -20,8 +20,8 @@ internal sealed class LoadComparison(BenchSettings settings, Surrounding surroun
 
     public IReadOnlyList<Command> Contenders { get; } =
     [
-        surrounding.Script(Pipeline, "age -d, zstd -d, mariadb, in one pipe"),
-        surrounding.Script(
+        benchEnvironment.Script(Pipeline, "age -d, zstd -d, mariadb, in one pipe"),
+        benchEnvironment.Script(
             Loader,
             "myloader -t 4 on the split, uncompressed dump of mydumper; no decryption and no comparison"
         ),
@@ -33,7 +33,7 @@ internal sealed class LoadComparison(BenchSettings settings, Surrounding surroun
                 "run",
                 "latest",
                 "--config",
-                surrounding.Configuration,
+                benchEnvironment.Configuration,
                 "--quiet",
                 "--json",
                 "--inventory",
@@ -68,16 +68,16 @@ internal sealed class LoadComparison(BenchSettings settings, Surrounding surroun
     /// <summary>Creates the dumps to load: one of each kind.</summary>
     private async Task PrepareAsync(CattleServer server, CancellationToken cancellationToken)
     {
-        Surrounding.Empty(Dumps);
-        surrounding.Clear();
-        var environment = surrounding.Environment;
+        BenchEnvironment.Empty(Dumps);
+        benchEnvironment.Clear();
+        var environment = benchEnvironment.Environment;
         environment["STORE"] = Dumps;
         foreach (var name in new[] { DumpComparison.Pipeline, DumpComparison.Plain })
         {
-            await surrounding.Measured.RunAsync(surrounding.Script(name, ""), environment, [], cancellationToken);
+            await benchEnvironment.Measured.RunAsync(benchEnvironment.Script(name, ""), environment, [], cancellationToken);
         }
 
-        await surrounding.Measured.RunAsync(surrounding.Backup, surrounding.Environment, [], cancellationToken);
+        await benchEnvironment.Measured.RunAsync(benchEnvironment.Backup, benchEnvironment.Environment, [], cancellationToken);
         await File.WriteAllTextAsync(
             Inventory,
             $"cluster: bench\nmysql:\n  socket: {server.Socket}\n  user: root\n  schemas: {{ {StandingCattle.Schema}: {Target} }}\n",
@@ -99,11 +99,11 @@ internal sealed class LoadComparison(BenchSettings settings, Surrounding surroun
             await server.AskAsync($"CREATE DATABASE {Target} CHARACTER SET utf8mb3", cancellationToken);
         }
 
-        surrounding.ClearScratch();
-        var environment = surrounding.Environment;
+        benchEnvironment.ClearScratch();
+        var environment = benchEnvironment.Environment;
         environment["DUMPS"] = Dumps;
         environment["TARGET"] = Target;
-        var process = surrounding.Measured;
+        var process = benchEnvironment.Measured;
         var measured = await process.RunAsync(contender, environment, [server.Pid], cancellationToken);
         if (contender.Name == Ours && round > 0)
         {

@@ -76,5 +76,5 @@ internal sealed class StandingCattle(BenchSettings settings, TimeProvider clock)
         string program,
         IReadOnlyList<string> arguments,
         CancellationToken cancellationToken
-    ) => Surrounding.OutputAsync(program, arguments, cancellationToken);
+    ) => BenchEnvironment.OutputAsync(program, arguments, cancellationToken);
 }

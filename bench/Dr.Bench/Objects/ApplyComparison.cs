@@ -10,7 +10,7 @@ namespace Dr.Bench.Objects;
 /// <summary>Restores one export with each contender in turn, each into its own new cluster.</summary>
 internal sealed class ApplyComparison(
     BenchSettings settings,
-    Surrounding surrounding,
+    BenchEnvironment benchEnvironment,
     StandingObjects standing,
     ObjectDumps dumps,
     TimeProvider clock
@@ -35,7 +35,7 @@ internal sealed class ApplyComparison(
 
     public IReadOnlyList<Command> Contenders { get; } =
     [
-        surrounding.Script(Kubectl, "kubectl apply --server-side of the same objects, namespaces and CRDs first"),
+        benchEnvironment.Script(Kubectl, "kubectl apply --server-side of the same objects, namespaces and CRDs first"),
         new(
             Floor,
             "the same objects posted as JSON over 16 connections, namespaces and CRDs first, the rest unordered (the baseline)",
@@ -49,7 +49,7 @@ internal sealed class ApplyComparison(
                 "run",
                 "latest",
                 "--config",
-                surrounding.Configuration,
+                benchEnvironment.Configuration,
                 "--quiet",
                 "--json",
                 "--inventory",
@@ -105,11 +105,11 @@ internal sealed class ApplyComparison(
         CancellationToken cancellationToken
     )
     {
-        surrounding.ClearScratch();
+        benchEnvironment.ClearScratch();
         await using var server = await standing.EmptyAsync(cancellationToken);
-        var environment = surrounding.Environment;
+        var environment = benchEnvironment.Environment;
         environment["DUMPS"] = dumps.Folder;
-        var process = surrounding.Measured;
+        var process = benchEnvironment.Measured;
         var measured =
             contender.Name == Floor
                 ? await FloorAsync(server, cancellationToken)

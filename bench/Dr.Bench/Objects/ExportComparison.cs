@@ -4,14 +4,14 @@ using Dr.Bench.Measuring;
 namespace Dr.Bench.Objects;
 
 /// <summary>Exports one cluster with each contender in turn. The order rotates each round.</summary>
-internal sealed class ExportComparison(BenchSettings settings, Surrounding surrounding)
+internal sealed class ExportComparison(BenchSettings settings, BenchEnvironment environment)
 {
     public const string Kubectl = "kubectl-get";
 
     public IReadOnlyList<Command> Contenders { get; } =
     [
-        surrounding.Script(Kubectl, "kubectl get of every listable type except Secrets, as YAML into one file"),
-        surrounding.Backup with
+        environment.Script(Kubectl, "kubectl get of every listable type except Secrets, as YAML into one file"),
+        environment.Backup with
         {
             What =
                 "listed, stripped, scanned for secrets, split into two trees, digested, sealed, signed, synced to disk, read back and compared",
@@ -48,16 +48,16 @@ internal sealed class ExportComparison(BenchSettings settings, Surrounding surro
         CancellationToken cancellationToken
     )
     {
-        surrounding.Clear();
-        var measured = await surrounding.Measured.RunAsync(
+        environment.Clear();
+        var measured = await environment.Measured.RunAsync(
             contender,
-            surrounding.Environment,
+            environment.Environment,
             server.Pids,
             cancellationToken
         );
         Console.Error.WriteLine(
             $"export {round}: {contender.Name} {measured.Wall:0.00} s, cpu {measured.Cpu:0.00} + {measured.ServerCpu:0.00} s, {measured.PeakMiB:0} MiB"
         );
-        return measured with { Round = round, Bytes = surrounding.StoredBytes() };
+        return measured with { Round = round, Bytes = environment.StoredBytes() };
     }
 }

@@ -7,7 +7,7 @@ using Dr.Sources.Kubernetes.Recovery;
 namespace Dr.Bench.Objects;
 
 /// <summary>The input of the restores: one sealed export, and the same objects as files for kubectl and as requests.</summary>
-internal sealed class ObjectDumps(BenchSettings settings, Surrounding surrounding)
+internal sealed class ObjectDumps(BenchSettings settings, BenchEnvironment environment)
 {
     private readonly List<(ObjectName Name, string Json)> _objects = [];
 
@@ -26,12 +26,12 @@ internal sealed class ObjectDumps(BenchSettings settings, Surrounding surroundin
     /// <summary>Exports what the server holds.</summary>
     public async Task MakeAsync(CancellationToken cancellationToken)
     {
-        Surrounding.Empty(Folder);
-        surrounding.Clear();
-        await surrounding.Measured.RunAsync(surrounding.Backup, surrounding.Environment, [], cancellationToken);
+        BenchEnvironment.Empty(Folder);
+        environment.Clear();
+        await environment.Measured.RunAsync(environment.Backup, environment.Environment, [], cancellationToken);
         var point = Path.Join(Folder, "point");
-        string[] fetch = ["fetch", "latest", "--to", point, "--config", surrounding.Configuration, "--quiet"];
-        await Surrounding.OutputAsync(settings.Restore, fetch, cancellationToken);
+        string[] fetch = ["fetch", "latest", "--to", point, "--config", environment.Configuration, "--quiet"];
+        await BenchEnvironment.OutputAsync(settings.Restore, fetch, cancellationToken);
         Tar = Directory.EnumerateFiles(point, "objects.tar", SearchOption.AllDirectories).Single();
         await using var first = File.CreateText(Path.Join(Folder, "first.yaml"));
         await using var rest = File.CreateText(Path.Join(Folder, "rest.yaml"));

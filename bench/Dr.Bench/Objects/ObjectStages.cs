@@ -166,7 +166,7 @@ internal sealed class ObjectStages(BenchSettings settings, ObjectDumps dumps, Ti
         stages.Measure("restore: read the archive, check each digest", size, () => _ = archive.ReadObjects().Count());
         var inventory = new ObjectsInventory();
         var folder = Path.Join(settings.Work, "stages");
-        Surrounding.Empty(folder);
+        BenchEnvironment.Empty(folder);
         await stages.MeasureAsync(
             "restore: the same, select, stage, order",
             size,

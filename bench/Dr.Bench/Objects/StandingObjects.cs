@@ -27,10 +27,10 @@ internal sealed class StandingObjects(BenchSettings settings, TimeProvider clock
     private async Task<KubernetesServer> StartAsync(string name, CancellationToken cancellationToken)
     {
         var copy = Path.Join(settings.Work, $"live-{name}");
-        await Surrounding.OutputAsync("rm", ["-rf", copy], cancellationToken);
+        await BenchEnvironment.OutputAsync("rm", ["-rf", copy], cancellationToken);
         var kept = Path.Join(settings.Work, name);
-        await Surrounding.OutputAsync("cp", ["-a", "--reflink=auto", kept, copy], cancellationToken);
-        await Surrounding.OutputAsync("sync", [], cancellationToken);
+        await BenchEnvironment.OutputAsync("cp", ["-a", "--reflink=auto", kept, copy], cancellationToken);
+        await BenchEnvironment.OutputAsync("sync", [], cancellationToken);
         return await KubernetesServer.StartAsync(settings, copy, [], clock, cancellationToken);
     }
 
@@ -45,7 +45,7 @@ internal sealed class StandingObjects(BenchSettings settings, TimeProvider clock
         Console.Error.WriteLine($"creating {name}");
         var started = clock.GetTimestamp();
         var building = Path.Join(settings.Work, "building");
-        await Surrounding.OutputAsync("rm", ["-rf", building], cancellationToken);
+        await BenchEnvironment.OutputAsync("rm", ["-rf", building], cancellationToken);
         // No fsync is needed: after a crash, the partial data is discarded.
         string[] fast = ["--unsafe-no-fsync"];
         await using (var server = await KubernetesServer.StartAsync(settings, building, fast, clock, cancellationToken))

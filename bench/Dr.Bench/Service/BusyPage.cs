@@ -11,7 +11,7 @@ namespace Dr.Bench.Service;
 internal sealed record BusyRound(int Round, double Quiet, double Busy, double PerSecond);
 
 /// <summary>Measures how much page load slows a backup.</summary>
-internal sealed class BusyPage(BenchSettings settings, Surrounding surrounding, string token, TimeProvider clock)
+internal sealed class BusyPage(BenchSettings settings, BenchEnvironment environment, string token, TimeProvider clock)
 {
     public const int PerSecond = 500;
     private const int Ticks = 100;
@@ -23,12 +23,12 @@ internal sealed class BusyPage(BenchSettings settings, Surrounding surrounding, 
     {
         await using var service = await ServiceProcess.StartAsync(
             settings,
-            surrounding,
+            environment,
             token,
             clock,
             cancellationToken
         );
-        var cluster = surrounding.Clusters[0];
+        var cluster = environment.Clusters[0];
         // Warm-up: the first run of each kind has cold files and JIT recompilation.
         await service.BackUpAsync(cluster, cancellationToken);
         await BackUpHammeredAsync(service, cancellationToken);
@@ -60,7 +60,7 @@ internal sealed class BusyPage(BenchSettings settings, Surrounding surrounding, 
             TaskCreationOptions.LongRunning,
             TaskScheduler.Default
         );
-        var seconds = await service.BackUpAsync(surrounding.Clusters[0], cancellationToken);
+        var seconds = await service.BackUpAsync(environment.Clusters[0], cancellationToken);
         var elapsed = clock.GetElapsedTime(started).TotalSeconds;
         await enough.CancelAsync();
         return (seconds, await hammer / elapsed);

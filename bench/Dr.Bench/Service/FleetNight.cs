@@ -28,17 +28,17 @@ internal sealed record FleetStage(string Done, double Seconds, double ResidentMi
 internal sealed record FleetProofs(int AtOnce, IReadOnlyList<double> Seconds, double NightHours);
 
 /// <summary>One service for many clusters with years of backups: it starts, serves pages, and runs one night's jobs.</summary>
-internal sealed class FleetNight(BenchSettings settings, Surrounding surrounding, string token, TimeProvider clock)
+internal sealed class FleetNight(BenchSettings settings, BenchEnvironment environment, string token, TimeProvider clock)
 {
     private static readonly int s_proofsAtOnce = new ServiceOptions().ProofsAtOnce;
 
     public async Task<FleetRun> RunAsync(CancellationToken cancellationToken)
     {
-        var clusters = surrounding.Clusters;
-        await new PastNights(settings, surrounding, clock).MakeAsync(cancellationToken);
+        var clusters = environment.Clusters;
+        await new PastNights(settings, environment, clock).MakeAsync(cancellationToken);
         await using var service = await ServiceProcess.StartAsync(
             settings,
-            surrounding,
+            environment,
             token,
             clock,
             cancellationToken
@@ -71,7 +71,7 @@ internal sealed class FleetNight(BenchSettings settings, Surrounding surrounding
         CancellationToken cancellationToken
     )
     {
-        var clusters = surrounding.Clusters;
+        var clusters = environment.Clusters;
         var begun = clock.GetTimestamp();
         var seconds = new List<double>();
         foreach (var some in clusters.Chunk(s_proofsAtOnce))
@@ -92,7 +92,7 @@ internal sealed class FleetNight(BenchSettings settings, Surrounding surrounding
     // The requests are sequential because this measures memory, not speed.
     private async Task LookAsync(ServiceProcess service, CancellationToken cancellationToken)
     {
-        foreach (var cluster in surrounding.Clusters)
+        foreach (var cluster in environment.Clusters)
         {
             var path = $"/api/v1/clusters/{cluster}/points";
             using var points = JsonDocument.Parse(await service.ReadAsync(path, cancellationToken));

@@ -6,7 +6,7 @@ using Dr.Stores;
 namespace Dr.Bench.Service;
 
 /// <summary>Fills a store with the points that retention keeps after years of nightly backups, for every cluster in dr.yaml.</summary>
-internal sealed class PastNights(BenchSettings settings, Surrounding surrounding, TimeProvider clock)
+internal sealed class PastNights(BenchSettings settings, BenchEnvironment environment, TimeProvider clock)
 {
     /// <summary>How many points each cluster gets: as many as the default retention keeps at most.</summary>
     public static int Count => s_ages.Length;
@@ -26,14 +26,14 @@ internal sealed class PastNights(BenchSettings settings, Surrounding surrounding
     public async Task MakeAsync(CancellationToken cancellationToken)
     {
         var started = clock.GetTimestamp();
-        await Surrounding.OutputAsync(
+        await BenchEnvironment.OutputAsync(
             settings.Service,
-            ["backup", surrounding.Clusters[0], "--config", surrounding.Configuration, "--quiet", "--json"],
+            ["backup", environment.Clusters[0], "--config", environment.Configuration, "--quiet", "--json"],
             cancellationToken
         );
-        var configuration = DrConfiguration.Read(surrounding.Configuration, _ => null);
+        var configuration = DrConfiguration.Read(environment.Configuration, _ => null);
         using var model = await PointModel.ReadAsync(configuration, cancellationToken);
-        surrounding.Clear();
+        environment.Clear();
         var now = clock.GetUtcNow();
         foreach (var cluster in configuration.Clusters)
         {
@@ -45,9 +45,9 @@ internal sealed class PastNights(BenchSettings settings, Surrounding surrounding
         }
 
         // Sync now, or pending writes would be flushed while the service is measured.
-        surrounding.ClearScratch();
+        environment.ClearScratch();
         Console.Error.WriteLine(
-            $"made {surrounding.Clusters.Count} × {Count} points in {clock.GetElapsedTime(started).TotalSeconds:0} s"
+            $"made {environment.Clusters.Count} × {Count} points in {clock.GetElapsedTime(started).TotalSeconds:0} s"
         );
     }
 

@@ -31,16 +31,16 @@ internal sealed class ServiceProcess : IAsyncDisposable
     /// <param name="token">The token that the API requires to start jobs.</param>
     public static async Task<ServiceProcess> StartAsync(
         BenchSettings settings,
-        Surrounding surrounding,
+        BenchEnvironment environment,
         string token,
         TimeProvider clock,
         CancellationToken cancellationToken
     )
     {
-        string[] line = [settings.Service, "run", "--config", surrounding.Configuration];
+        string[] line = [settings.Service, "run", "--config", environment.Configuration];
         var start = new ProcessStartInfo(
             "/bin/sh",
-            ["-c", "exec \"$@\" >>\"$0\" 2>&1 </dev/null", surrounding.Log, .. line]
+            ["-c", "exec \"$@\" >>\"$0\" 2>&1 </dev/null", environment.Log, .. line]
         );
         // The systemd unit and the container set this too.
         start.Environment["MALLOC_ARENA_MAX"] = "2";

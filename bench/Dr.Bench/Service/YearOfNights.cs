@@ -9,7 +9,7 @@ internal sealed record Month(int Nights, double ResidentMiB, double PeakMiB, int
 /// <summary>
 /// Runs nights back to back. Each is a backup, its verification and a prune, for all clusters at once. Each month ends with a proof.
 /// </summary>
-internal sealed class YearOfNights(BenchSettings settings, Surrounding surrounding, string token, TimeProvider clock)
+internal sealed class YearOfNights(BenchSettings settings, BenchEnvironment environment, string token, TimeProvider clock)
 {
     private const int Months = 12;
 
@@ -20,7 +20,7 @@ internal sealed class YearOfNights(BenchSettings settings, Surrounding surroundi
     {
         await using var service = await ServiceProcess.StartAsync(
             settings,
-            surrounding,
+            environment,
             token,
             clock,
             cancellationToken
@@ -28,12 +28,12 @@ internal sealed class YearOfNights(BenchSettings settings, Surrounding surroundi
         var seen = new List<Month>();
         for (var night = 1; night <= settings.Nights; night++)
         {
-            var work = surrounding.Clusters.Select(cluster => service.BackUpAsync(cluster, cancellationToken));
+            var work = environment.Clusters.Select(cluster => service.BackUpAsync(cluster, cancellationToken));
             await Task.WhenAll([.. work, Task.Delay(s_shortest, clock, cancellationToken)]);
             if (night >= settings.Nights * (seen.Count + 1) / Months)
             {
                 // Only one cluster is proven, because a proof takes as long as several nights.
-                var proven = surrounding.Clusters[seen.Count % surrounding.Clusters.Count];
+                var proven = environment.Clusters[seen.Count % environment.Clusters.Count];
                 var seconds = await service.ProveAsync(proven, cancellationToken);
                 seen.Add(new Month(night, service.ResidentMiB, service.PeakMiB, service.Threads, service.Handles));
                 Console.Error.WriteLine(

@@ -40,7 +40,7 @@ internal sealed class SealingStages(BenchSettings settings, StageClock stages, T
     private async Task StoreAsync(Blocks stored, CancellationToken cancellationToken)
     {
         var root = Path.Join(settings.Work, "stages");
-        Comparisons.Surrounding.Empty(root);
+        Comparisons.BenchEnvironment.Empty(root);
         var store = new FileSystemObjectStore(new FileSystemStoreOptions { Root = root }, clock, _random);
         var key = ObjectKey.Parse("stages/artifact.zst.age");
         var once = FingerprintTap.NewKey(_random);

@@ -21,7 +21,7 @@ namespace Dr.Application.Checks;
 /// <summary>Checks everything that a backup needs without taking one. The one object that it writes to the store is deleted again.</summary>
 public sealed class InstallationCheck(
     DrConfiguration configuration,
-    Surroundings surroundings,
+    ProgramEnvironment environment,
     IProgress<RunEvent> progress
 )
 {
@@ -29,14 +29,14 @@ public sealed class InstallationCheck(
         "create one for the nightly proof: `dr-service keygen --identity-only --to prover`, then `mv prover/identity.age keys/prover.age`; add it under identities and its recipient under clusters[].recipients; or run proofs on another machine";
 
     private readonly CheckList _list = new(progress);
-    private readonly ConfiguredKeys _keys = new(configuration, surroundings.Variable);
+    private readonly ConfiguredKeys _keys = new(configuration, environment.Variable);
 
     public async Task<CheckReport> RunAsync(IReadOnlyList<ClusterOptions> clusters, CancellationToken cancellationToken)
     {
-        _list.Look("configuration", configuration.File, () => HumanText.Count(configuration.Clusters.Count, "cluster"));
-        _list.Look("signing key", configuration.Signing.Key?.ToString() ?? "none", LookAtSigningKey);
+        _list.Check("configuration", configuration.File, () => HumanText.Count(configuration.Clusters.Count, "cluster"));
+        _list.Check("signing key", configuration.Signing.Key?.ToString() ?? "none", LookAtSigningKey);
         _list.Find(LookAtTrusted());
-        var store = ConfiguredStore.Open(configuration.Store, surroundings);
+        var store = ConfiguredStore.Open(configuration.Store, environment);
         using var connections = store as IDisposable;
         foreach (var cluster in clusters)
         {
@@ -50,15 +50,15 @@ public sealed class InstallationCheck(
     {
         var name = cluster.Name.ToString();
         var layout = new StoreLayout(configuration.Store.Prefix, cluster.Name);
-        _list.Look("recipients", name, () => LookAtRecipients(cluster));
-        var isUsable = await _list.LookAsync(
+        _list.Check("recipients", name, () => LookAtRecipients(cluster));
+        var isUsable = await _list.CheckAsync(
             "store",
             store.Description,
-            () => new StoreProbe(store, layout, surroundings.Random).RunAsync(cancellationToken)
+            () => new StoreProbe(store, layout, environment.Random).RunAsync(cancellationToken)
         );
         if (isUsable)
         {
-            await _list.LookAsync("lease", name, () => LookAtLeaseAsync(store, layout, cancellationToken));
+            await _list.CheckAsync("lease", name, () => LookAtLeaseAsync(store, layout, cancellationToken));
             await CheckRulesAsync(store, layout, cancellationToken);
         }
 
@@ -67,20 +67,20 @@ public sealed class InstallationCheck(
             await CheckCopyAsync(copy, cluster, cancellationToken);
         }
 
-        await _list.LookAsync("sources", name, () => LookAtSources(cluster));
-        _list.Find(OwnCertificates.EndingSoon(cluster, surroundings.Clock.GetUtcNow()));
-        var context = configuration.ContextOf(cluster, await FindNewestAsync(), surroundings, progress) with
+        await _list.CheckAsync("sources", name, () => LookAtSources(cluster));
+        _list.Find(OwnCertificates.EndingSoon(cluster, environment.Clock.GetUtcNow()));
+        var context = configuration.ContextOf(cluster, await FindNewestAsync(), environment, progress) with
         {
-            Storage = ConfiguredStorage.Of(store, layout, configuration, surroundings),
+            Storage = ConfiguredStorage.Of(store, layout, configuration, environment),
         };
         foreach (var source in cluster.Sources.OrderBy(source => source.Name, StringComparer.Ordinal))
         {
             await source.CheckAsync(context, _list, cancellationToken);
         }
 
-        foreach (var source in FollowedSource.Of(cluster, SourceModules.Of(surroundings), context))
+        foreach (var source in FollowedSource.Of(cluster, SourceModules.Of(environment), context))
         {
-            await _list.LookAsync("continuous", source.Name, () => CheckFeedAsync(source));
+            await _list.CheckAsync("continuous", source.Name, () => CheckFeedAsync(source));
         }
 
         _list.Find(_list.Tokens.Judge());
@@ -97,7 +97,7 @@ public sealed class InstallationCheck(
             try
             {
                 var catalog = new Catalog(store, layout, _keys.ReadTrusted());
-                return await catalog.ReadRecentAsync(surroundings.Clock.GetUtcNow(), cancellationToken);
+                return await catalog.ReadRecentAsync(environment.Clock.GetUtcNow(), cancellationToken);
             }
             catch (DrException exception) when (exception.Code != ErrorCode.Cancelled)
             {
@@ -110,12 +110,12 @@ public sealed class InstallationCheck(
     // Only a warning: a copy that is down never prevents a backup.
     private async Task CheckCopyAsync(CopyOptions copy, ClusterOptions cluster, CancellationToken cancellationToken)
     {
-        var store = ConfiguredStore.Open(copy.Store, surroundings);
+        var store = ConfiguredStore.Open(copy.Store, environment);
         using var connections = store as IDisposable;
         try
         {
             var layout = new StoreLayout(copy.Store.Prefix, cluster.Name);
-            var probe = new StoreProbe(store, layout, surroundings.Random);
+            var probe = new StoreProbe(store, layout, environment.Random);
             _list.Add(new CheckItem("copy", copy.Name, true, await probe.RunAsync(cancellationToken), "", null));
             await CheckRulesAsync(store, layout, cancellationToken);
         }
@@ -134,7 +134,7 @@ public sealed class InstallationCheck(
             ? Task.FromResult(
                 string.Join(
                     " and ",
-                    SourceModules.PartsOf(surroundings).InOrder(cluster.Sources.Select(source => source.Name))
+                    SourceModules.PartsOf(environment).InOrder(cluster.Sources.Select(source => source.Name))
                 )
             )
             : throw new DrException(
@@ -231,7 +231,7 @@ public sealed class InstallationCheck(
         CancellationToken cancellationToken
     )
     {
-        var leases = new StoreLeases(store, layout, new LinuxLeaseHolders(), surroundings.Clock);
+        var leases = new StoreLeases(store, layout, new LinuxLeaseHolders(), environment.Clock);
         return await leases.FindHeldAsync(cancellationToken) is { } held
             ? $"held by process {held.Holder.ProcessId} on {held.Holder.Host} for {held.Purpose}"
             : "free";

@@ -20,21 +20,21 @@ public static class ConfigurationFile
         """;
 
     /// <param name="named">The path from the command line, if any.</param>
-    /// <param name="surroundings">For <c>$DR_CONFIG</c> and the current folder.</param>
+    /// <param name="environment">For <c>$DR_CONFIG</c> and the current folder.</param>
     /// <exception cref="DrException">There is none (<see cref="ErrorCode.Usage"/>).</exception>
-    public static string Find(string? named, Surroundings surroundings) =>
-        TryFind(named, surroundings)
+    public static string Find(string? named, ProgramEnvironment environment) =>
+        TryFind(named, environment)
         ?? throw new DrException(
             ErrorCode.Usage,
-            $"there is no configuration file: looked at {string.Join(" and ", Places(surroundings))}",
+            $"there is no configuration file: looked at {string.Join(" and ", Places(environment))}",
             $"specify another path with --config FILE or ${Variable}, or create a file with `dr-service init`; for a restore, this is enough as {Name}:\n{ForRestore}"
         );
 
     /// <summary>Null if no path was specified and no default location has a file. A specified file need not exist.</summary>
-    public static string? TryFind(string? named, Surroundings surroundings) =>
-        (named ?? surroundings.Variable(Variable)) is { } path
-            ? surroundings.PathOf(path)
-            : Array.Find(Places(surroundings), File.Exists);
+    public static string? TryFind(string? named, ProgramEnvironment environment) =>
+        (named ?? environment.Variable(Variable)) is { } path
+            ? environment.PathOf(path)
+            : Array.Find(Places(environment), File.Exists);
 
-    private static string[] Places(Surroundings surroundings) => [surroundings.PathOf(Name), SystemWide];
+    private static string[] Places(ProgramEnvironment environment) => [environment.PathOf(Name), SystemWide];
 }

@@ -22,19 +22,19 @@ public sealed class ConfiguredPoints : IDisposable
     private readonly string _state;
     private readonly SharedVerification _shared;
 
-    public ConfiguredPoints(DrConfiguration configuration, ClusterOptions cluster, Surroundings surroundings)
+    public ConfiguredPoints(DrConfiguration configuration, ClusterOptions cluster, ProgramEnvironment environment)
     {
         _state = configuration.State;
-        _keys = new ConfiguredKeys(configuration, surroundings.Variable);
+        _keys = new ConfiguredKeys(configuration, environment.Variable);
         Layout = new StoreLayout(configuration.Store.Prefix, cluster.Name);
-        Reader = ConfiguredStore.OpenReader(configuration.Store, surroundings);
+        Reader = ConfiguredStore.OpenReader(configuration.Store, environment);
         Trusted = _keys.ReadTrusted();
-        Catalog = new Catalog(Reader, Layout, Trusted, SourceModules.SharedObjects(surroundings));
-        Locks = new LockCheck(Reader, Layout, SourceModules.SharedObjects(surroundings), surroundings.Clock)
+        Catalog = new Catalog(Reader, Layout, Trusted, SourceModules.SharedObjects(environment));
+        Locks = new LockCheck(Reader, Layout, SourceModules.SharedObjects(environment), environment.Clock)
         {
             IsCopy = configuration.Original is not null,
         };
-        _shared = new SharedVerification(SourceModules.Of(surroundings));
+        _shared = new SharedVerification(SourceModules.Of(environment));
     }
 
     public StoreLayout Layout { get; }

@@ -14,10 +14,10 @@ public static class ConfiguredStorage
         IObjectStore store,
         StoreLayout layout,
         DrConfiguration configuration,
-        Surroundings surroundings
+        ProgramEnvironment environment
     )
     {
-        var keys = new ConfiguredKeys(configuration, surroundings.Variable);
+        var keys = new ConfiguredKeys(configuration, environment.Variable);
         return new SourceStorage(
             store,
             layout,
@@ -40,11 +40,11 @@ public static class ConfiguredStorage
         IObjectStore store,
         StoreLayout layout,
         DrConfiguration configuration,
-        Surroundings surroundings
+        ProgramEnvironment environment
     )
     {
-        var storage = Of(store, layout, configuration, surroundings) with { ListPrimaryAsync = ListPrimaryAsync };
-        return [.. SourceModules.Of(surroundings).Select(module => module.SharedData(storage)).OfType<ISharedData>()];
+        var storage = Of(store, layout, configuration, environment) with { ListPrimaryAsync = ListPrimaryAsync };
+        return [.. SourceModules.Of(environment).Select(module => module.SharedData(storage)).OfType<ISharedData>()];
 
         async Task<IReadOnlyList<SharedObject>> ListPrimaryAsync(
             ISharedObjects shared,
@@ -56,7 +56,7 @@ public static class ConfiguredStorage
                 return [];
             }
 
-            var reader = ConfiguredStore.OpenReader(primary, surroundings);
+            var reader = ConfiguredStore.OpenReader(primary, environment);
             using var connections = reader as IDisposable;
             try
             {

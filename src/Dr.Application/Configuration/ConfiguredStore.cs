@@ -8,22 +8,22 @@ namespace Dr.Application.Configuration;
 /// <summary>Opens the configured store without sending a request.</summary>
 public static class ConfiguredStore
 {
-    public static IObjectStore Open(StoreOptions options, Surroundings surroundings) =>
+    public static IObjectStore Open(StoreOptions options, ProgramEnvironment environment) =>
         options.S3 is { } s3
             ? new S3ObjectStore(
                 s3 with
                 {
-                    Ca = s3.Ca ?? surroundings.Variable("AWS_CA_BUNDLE"),
-                    Retry = s3.Retry with { OnRetry = surroundings.OnStoreRetry },
+                    Ca = s3.Ca ?? environment.Variable("AWS_CA_BUNDLE"),
+                    Retry = s3.Retry with { OnRetry = environment.OnStoreRetry },
                 },
-                surroundings.Clock,
-                surroundings.Random
+                environment.Clock,
+                environment.Random
             )
-            : new FileSystemObjectStore(options.File!, surroundings.Clock, surroundings.Random);
+            : new FileSystemObjectStore(options.File!, environment.Clock, environment.Random);
 
     /// <summary>A read-only view that cannot be cast back to the writable store.</summary>
-    public static IObjectReader OpenReader(StoreOptions options, Surroundings surroundings) =>
-        new ReaderHalf(Open(options, surroundings), options.Reading);
+    public static IObjectReader OpenReader(StoreOptions options, ProgramEnvironment environment) =>
+        new ReaderHalf(Open(options, environment), options.Reading);
 
     private sealed class ReaderHalf(IObjectReader store, Pace? pace) : IObjectReader, ILockReader, IDisposable
     {

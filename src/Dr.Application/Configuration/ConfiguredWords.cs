@@ -11,39 +11,39 @@ public static class ConfiguredWords
 {
     public static void CompleteFromConfiguration(
         this Argument argument,
-        Surroundings surroundings,
-        Func<DrConfiguration, Surroundings, IEnumerable<string>> words
-    ) => argument.CompletionSources.Add(context => Read(context.ParseResult, surroundings, words));
+        ProgramEnvironment environment,
+        Func<DrConfiguration, ProgramEnvironment, IEnumerable<string>> words
+    ) => argument.CompletionSources.Add(context => Read(context.ParseResult, environment, words));
 
     public static void CompleteFromConfiguration(
         this Option option,
-        Surroundings surroundings,
-        Func<DrConfiguration, Surroundings, IEnumerable<string>> words
-    ) => option.CompletionSources.Add(context => Read(context.ParseResult, surroundings, words));
+        ProgramEnvironment environment,
+        Func<DrConfiguration, ProgramEnvironment, IEnumerable<string>> words
+    ) => option.CompletionSources.Add(context => Read(context.ParseResult, environment, words));
 
-    public static IEnumerable<string> Clusters(DrConfiguration configuration, Surroundings surroundings) =>
+    public static IEnumerable<string> Clusters(DrConfiguration configuration, ProgramEnvironment environment) =>
         configuration.Clusters.Select(cluster => cluster.Name.ToString());
 
-    public static IEnumerable<string> Stores(DrConfiguration configuration, Surroundings surroundings) =>
+    public static IEnumerable<string> Stores(DrConfiguration configuration, ProgramEnvironment environment) =>
         configuration.Copies.Select(copy => copy.Name).Prepend(CopyOptions.Primary);
 
     /// <summary>Ids are listed only from a file store, so that completion never waits for the network.</summary>
-    public static IEnumerable<string> Points(DrConfiguration configuration, Surroundings surroundings) =>
+    public static IEnumerable<string> Points(DrConfiguration configuration, ProgramEnvironment environment) =>
         [
             PointSelector.Latest,
             PointSelector.LatestProven,
             .. configuration.Store.File is null
                 ? []
-                : configuration.Clusters.SelectMany(Ids(configuration, surroundings)),
+                : configuration.Clusters.SelectMany(Ids(configuration, environment)),
         ];
 
     private static Func<ClusterOptions, IEnumerable<string>> Ids(
         DrConfiguration configuration,
-        Surroundings surroundings
+        ProgramEnvironment environment
     ) =>
         cluster =>
         {
-            var store = ConfiguredStore.Open(configuration.Store, surroundings);
+            var store = ConfiguredStore.Open(configuration.Store, environment);
             var layout = new StoreLayout(configuration.Store.Prefix, cluster.Name);
             return store
                 .ListAsync(layout.PointsPrefix, CancellationToken.None)
@@ -60,18 +60,18 @@ public static class ConfiguredWords
 
     private static IEnumerable<string> Read(
         ParseResult parsed,
-        Surroundings surroundings,
-        Func<DrConfiguration, Surroundings, IEnumerable<string>> words
+        ProgramEnvironment environment,
+        Func<DrConfiguration, ProgramEnvironment, IEnumerable<string>> words
     )
     {
         try
         {
-            var file = ConfigurationFile.Find(Named(parsed), surroundings);
+            var file = ConfigurationFile.Find(Named(parsed), environment);
             return
             [
                 .. words(
-                    DrConfiguration.Read(file, surroundings.Variable, SourceModules.Of(surroundings)),
-                    surroundings
+                    DrConfiguration.Read(file, environment.Variable, SourceModules.Of(environment)),
+                    environment
                 ),
             ];
         }

@@ -12,7 +12,7 @@ public static class CopyQuery
     public static async Task<(T? Answer, string? Problem)> AskAsync<T>(
         DrConfiguration copy,
         ClusterOptions cluster,
-        Surroundings surroundings,
+        ProgramEnvironment environment,
         Func<ConfiguredPoints, CancellationToken, Task<T?>> ask,
         CancellationToken cancellationToken
     )
@@ -30,12 +30,12 @@ public static class CopyQuery
             var answer = Task.Run(
                 async () =>
                 {
-                    using var points = new ConfiguredPoints(copy with { Store = store }, cluster, surroundings);
+                    using var points = new ConfiguredPoints(copy with { Store = store }, cluster, environment);
                     return await ask(points, cancellationToken);
                 },
                 cancellationToken
             );
-            return (await answer.WaitAsync(s_timeout, surroundings.Clock, cancellationToken), null);
+            return (await answer.WaitAsync(s_timeout, environment.Clock, cancellationToken), null);
         }
         catch (DrException exception)
         {

@@ -51,10 +51,10 @@ public sealed record DrConfiguration
     public SourceContext ContextOf(
         ClusterOptions cluster,
         IReadOnlyList<RecoveryPoint> recent,
-        Surroundings surroundings,
+        ProgramEnvironment environment,
         IProgress<RunEvent> progress
     ) =>
-        new(cluster.Name, recent, State, surroundings.Clock, surroundings.Random, surroundings.Variable, progress)
+        new(cluster.Name, recent, State, environment.Clock, environment.Random, environment.Variable, progress)
         {
             Bandwidth = Store.Bandwidth,
             Programs = cluster.Proof,

@@ -19,7 +19,7 @@ public static class HiddenPointsCheck
     public static async Task<Finding?> RunAsync(
         DrConfiguration configuration,
         ClusterName cluster,
-        Surroundings surroundings,
+        ProgramEnvironment environment,
         Func<RecoveryPointId, bool> isWanted,
         CancellationToken cancellationToken,
         bool newestOnly = false
@@ -35,7 +35,7 @@ public static class HiddenPointsCheck
         {
             S3 = s3 with { Retry = s3.Retry with { MaxAttempts = 1 } },
         };
-        using var bucket = (S3ObjectStore)ConfiguredStore.Open(once, surroundings);
+        using var bucket = (S3ObjectStore)ConfiguredStore.Open(once, environment);
         var layout = new StoreLayout(once.Prefix, cluster);
         try
         {

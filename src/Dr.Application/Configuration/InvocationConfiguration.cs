@@ -9,11 +9,11 @@ public static class InvocationConfiguration
     /// <exception cref="ConfigurationException">The file has errors; all are reported together.</exception>
     /// <exception cref="DrException">There is no configuration file (<see cref="ErrorCode.Usage"/>).</exception>
     public static DrConfiguration ReadConfiguration(this Invocation invocation) =>
-        Read(ConfigurationFile.Find(invocation.ConfigurationFile, invocation.Surroundings), invocation);
+        Read(ConfigurationFile.Find(invocation.ConfigurationFile, invocation.ProgramEnvironment), invocation);
 
     /// <summary>The same, or null if there is no file and none was named.</summary>
     public static DrConfiguration? FindConfiguration(this Invocation invocation) =>
-        ConfigurationFile.TryFind(invocation.ConfigurationFile, invocation.Surroundings) is { } file
+        ConfigurationFile.TryFind(invocation.ConfigurationFile, invocation.ProgramEnvironment) is { } file
             ? Read(file, invocation)
             : null;
 
@@ -22,8 +22,8 @@ public static class InvocationConfiguration
     {
         var configuration = DrConfiguration.Read(
             file,
-            invocation.Surroundings.Variable,
-            SourceModules.Of(invocation.Surroundings)
+            invocation.ProgramEnvironment.Variable,
+            SourceModules.Of(invocation.ProgramEnvironment)
         );
         if (invocation.Options.OfType<StoreOption>().FirstOrDefault() is not { } store)
         {

@@ -29,15 +29,15 @@ public static class SourceModules
 
     public static PartCatalog BuiltInParts { get; } = new(BuiltIn);
 
-    public static IReadOnlyList<ISourceModule> Of(Surroundings surroundings) =>
-        (surroundings as ModuleEnvironment)?.Modules ?? BuiltIn;
+    public static IReadOnlyList<ISourceModule> Of(ProgramEnvironment environment) =>
+        (environment as ModuleEnvironment)?.Modules ?? BuiltIn;
 
-    public static IReadOnlyList<ISharedObjects> SharedObjects(Surroundings surroundings) =>
-        [.. Of(surroundings).Select(module => module.SharedObjects).OfType<ISharedObjects>()];
+    public static IReadOnlyList<ISharedObjects> SharedObjects(ProgramEnvironment environment) =>
+        [.. Of(environment).Select(module => module.SharedObjects).OfType<ISharedObjects>()];
 
-    public static PartCatalog PartsOf(Surroundings surroundings) => new(Of(surroundings));
+    public static PartCatalog PartsOf(ProgramEnvironment environment) => new(Of(environment));
 
     /// <summary>The names of the modules whose data is in points.</summary>
-    public static IReadOnlyList<string> SourceNames(Surroundings surroundings) =>
-        [.. Of(surroundings).Select(module => module.Name).Where(name => PartsOf(surroundings)[name].IsStored)];
+    public static IReadOnlyList<string> SourceNames(ProgramEnvironment environment) =>
+        [.. Of(environment).Select(module => module.Name).Where(name => PartsOf(environment)[name].IsStored)];
 }

@@ -6,11 +6,11 @@ namespace Dr.Application.Configuration;
 /// <summary>The option <c>--store</c>. A command that has it reads a configuration in which that store is the store.</summary>
 public sealed class StoreOption : Option<string>
 {
-    public StoreOption(Surroundings surroundings)
+    public StoreOption(ProgramEnvironment environment)
         : base("--store")
     {
         Description = "use this entry of `copies` in dr.yaml instead of the primary store";
         HelpName = "NAME";
-        this.CompleteFromConfiguration(surroundings, ConfiguredWords.Stores);
+        this.CompleteFromConfiguration(environment, ConfiguredWords.Stores);
     }
 }

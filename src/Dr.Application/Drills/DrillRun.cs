@@ -26,16 +26,16 @@ public sealed class DrillRun : IDisposable
     private readonly ConfiguredPoints _points;
     private readonly ProofRecorder _recorder;
     private readonly DrConfiguration _configuration;
-    private readonly Surroundings _surroundings;
+    private readonly ProgramEnvironment _environment;
 
     /// <param name="program">The program name that is recorded in the signed documents.</param>
     /// <exception cref="KeyException">A key is missing: signing key, trusted key or identity.</exception>
-    public DrillRun(DrConfiguration configuration, ClusterOptions cluster, string program, Surroundings surroundings)
+    public DrillRun(DrConfiguration configuration, ClusterOptions cluster, string program, ProgramEnvironment environment)
     {
-        (_configuration, _cluster, _surroundings, _clock) = (configuration, cluster, surroundings, surroundings.Clock);
-        _points = new ConfiguredPoints(configuration, cluster, surroundings);
+        (_configuration, _cluster, _environment, _clock) = (configuration, cluster, environment, environment.Clock);
+        _points = new ConfiguredPoints(configuration, cluster, environment);
         _points.ReadIdentities();
-        _recorder = new ProofRecorder(configuration, _points.Layout, program, surroundings);
+        _recorder = new ProofRecorder(configuration, _points.Layout, program, environment);
     }
 
     /// <summary>The point to restore, with its reader.</summary>
@@ -57,7 +57,7 @@ public sealed class DrillRun : IDisposable
         var isProven = listing.Points.Any(entry => entry.State == PointState.Proven);
         return await FindAsync(
             isProven ? PointSelector.LatestProven : PointSelector.Latest,
-            SourceModules.PartsOf(_surroundings).Names,
+            SourceModules.PartsOf(_environment).Names,
             cancellationToken
         );
     }
@@ -111,7 +111,7 @@ public sealed class DrillRun : IDisposable
             return null;
         }
 
-        var store = ConfiguredStore.Open(primary, _surroundings);
+        var store = ConfiguredStore.Open(primary, _environment);
         using var connections = store as IDisposable;
         try
         {

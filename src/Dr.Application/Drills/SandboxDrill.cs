@@ -9,7 +9,7 @@ using Dr.Runs;
 namespace Dr.Application.Drills;
 
 /// <summary>A drill on this machine, run like the nightly proof.</summary>
-public sealed class SandboxDrill(DrConfiguration configuration, ClusterOptions cluster, Surroundings surroundings)
+public sealed class SandboxDrill(DrConfiguration configuration, ClusterOptions cluster, ProgramEnvironment environment)
     : IDrillTrial
 {
     public DrillPlace Place => DrillPlace.Sandbox;
@@ -20,5 +20,5 @@ public sealed class SandboxDrill(DrConfiguration configuration, ClusterOptions c
         RestoreSource.FromPoint source,
         IProgress<RunEvent> progress,
         CancellationToken cancellationToken
-    ) => SandboxTrial.Of(cluster, configuration, surroundings, progress).RunAsync(source, cancellationToken);
+    ) => SandboxTrial.Of(cluster, configuration, environment, progress).RunAsync(source, cancellationToken);
 }

@@ -20,11 +20,11 @@ internal sealed class ChangesProof(
     ConfiguredPoints points,
     ProofOptions options,
     string folder,
-    Surroundings surroundings,
+    ProgramEnvironment environment,
     IProgress<RunEvent> progress
 )
 {
-    private readonly IReadOnlyList<ISourceModule> _modules = SourceModules.Of(surroundings);
+    private readonly IReadOnlyList<ISourceModule> _modules = SourceModules.Of(environment);
 
     /// <returns>Null if no source of the cluster has segments.</returns>
     public async Task<ChangesReport?> RunAsync(RecoveryPoint point, CancellationToken cancellationToken)
@@ -75,12 +75,12 @@ internal sealed class ChangesProof(
     )
     {
         const string Hint = "moments after the new point are not affected; do not rely on those between the two points";
-        using var late = new CancellationTokenSource(options.Deadline, surroundings.Clock);
+        using var late = new CancellationTokenSource(options.Deadline, environment.Clock);
         using var stop = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, late.Token);
         try
         {
-            await using var sandbox = await Sandbox.OpenAsync(folder, surroundings.Clock);
-            var source = await new MomentChoice(points, _modules, sandbox.Folder, surroundings.Clock).BetweenAsync(
+            await using var sandbox = await Sandbox.OpenAsync(folder, environment.Clock);
+            var source = await new MomentChoice(points, _modules, sandbox.Folder, environment.Clock).BetweenAsync(
                 module.Name,
                 earlier,
                 later,
@@ -195,9 +195,9 @@ internal sealed class ChangesProof(
             manifest,
             sandbox,
             options,
-            new ServerPrograms(surroundings.Variable("PATH")),
+            new ServerPrograms(environment.Variable("PATH")),
             untried,
-            surroundings.Random
+            environment.Random
         );
         var inventory = new Inventory(manifest.Cluster, []);
         inventory = untried.AreWithout(module.Name)
@@ -208,7 +208,7 @@ internal sealed class ChangesProof(
             return null;
         }
 
-        await new SandboxRestore(sandbox, surroundings, progress).RunAsync(inventory, source, cancellationToken);
+        await new SandboxRestore(sandbox, environment, progress).RunAsync(inventory, source, cancellationToken);
         return inventory;
     }
 

@@ -14,18 +14,18 @@ public sealed class PointProof : IDisposable
     private static readonly EnumerationOptions s_whatCanBeRead = new() { IgnoreInaccessible = true };
     private readonly DrConfiguration _configuration;
     private readonly ClusterOptions _cluster;
-    private readonly Surroundings _surroundings;
+    private readonly ProgramEnvironment _environment;
     private readonly ConfiguredPoints _points;
     private readonly ProofRecorder _recorder;
 
     /// <param name="program">The program name that is recorded in the proof.</param>
     /// <exception cref="KeyException">A key is missing: signing key, trusted key or identity.</exception>
-    public PointProof(DrConfiguration configuration, ClusterOptions cluster, string program, Surroundings surroundings)
+    public PointProof(DrConfiguration configuration, ClusterOptions cluster, string program, ProgramEnvironment environment)
     {
-        (_configuration, _cluster, _surroundings) = (configuration, cluster, surroundings);
-        _points = new ConfiguredPoints(configuration, cluster, surroundings);
+        (_configuration, _cluster, _environment) = (configuration, cluster, environment);
+        _points = new ConfiguredPoints(configuration, cluster, environment);
         _points.ReadIdentities();
-        _recorder = new ProofRecorder(configuration, _points.Layout, program, surroundings);
+        _recorder = new ProofRecorder(configuration, _points.Layout, program, environment);
     }
 
     /// <summary>The folder of a cluster's sandbox.</summary>
@@ -69,14 +69,14 @@ public sealed class PointProof : IDisposable
     {
         var opened = await _points.OpenAsync(point, cancellationToken);
         var trial = await SandboxTrial
-            .Of(_cluster, _configuration, _surroundings, progress)
+            .Of(_cluster, _configuration, _environment, progress)
             .RunAsync(new RestoreSource.FromPoint(opened, _points.Opening()), cancellationToken);
         var proof = await _recorder.RecordAsync(opened, trial, cancellationToken);
         var changes = new ChangesProof(
             _points,
             _cluster.Proof,
             FolderOf(_configuration, _cluster),
-            _surroundings,
+            _environment,
             progress
         );
         return new ProofReport(opened.Id, _cluster.Name, trial, proof)

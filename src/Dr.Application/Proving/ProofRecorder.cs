@@ -17,12 +17,12 @@ public sealed class ProofRecorder : IDisposable
 
     /// <param name="program">The program name that is recorded in the proofs.</param>
     /// <exception cref="KeyException">There is no signing key on this machine.</exception>
-    public ProofRecorder(DrConfiguration configuration, StoreLayout layout, string program, Surroundings surroundings)
+    public ProofRecorder(DrConfiguration configuration, StoreLayout layout, string program, ProgramEnvironment environment)
     {
-        _clock = surroundings.Clock;
-        SigningKey = new ConfiguredKeys(configuration, surroundings.Variable).ReadSigningKey();
+        _clock = environment.Clock;
+        SigningKey = new ConfiguredKeys(configuration, environment.Variable).ReadSigningKey();
         StoreAsOfOption.Refuse(configuration, "recording a proof");
-        Store = ConfiguredStore.Open(configuration.Store, surroundings);
+        Store = ConfiguredStore.Open(configuration.Store, environment);
         Layout = layout;
         By = ProgramIdentity.Of(program);
     }

@@ -12,7 +12,7 @@ using Dr.Sources.Etcd.Recovery;
 namespace Dr.Application.Proving;
 
 /// <summary>Restores into the servers of a sandbox with the same plan that an operator runs.</summary>
-internal sealed class SandboxRestore(Sandbox sandbox, Surroundings surroundings, IProgress<RunEvent> progress)
+internal sealed class SandboxRestore(Sandbox sandbox, ProgramEnvironment environment, IProgress<RunEvent> progress)
 {
     private static readonly TimeSpan s_ready = TimeSpan.FromMinutes(5);
 
@@ -30,12 +30,12 @@ internal sealed class SandboxRestore(Sandbox sandbox, Surroundings surroundings,
     )
     {
         // This machine's speed is irrelevant to the point, and no cluster will run on it.
-        var setup = new RestoreSetup(sandbox.PathOf("runs"), surroundings.Clock, surroundings.Random, progress)
+        var setup = new RestoreSetup(sandbox.PathOf("runs"), environment.Clock, environment.Random, progress)
         {
             ReadyWithin = s_ready,
             Accepted = Acceptance.Codes,
         };
-        var restore = new ClusterRestore(setup, SourceModules.Of(surroundings));
+        var restore = new ClusterRestore(setup, SourceModules.Of(environment));
         var plan = await restore.PlanAsync(inventory, source, [], cancellationToken);
         var report = await restore.RunAsync(plan, source, cancellationToken);
         var judged = OfThePoint(report.Judged);

@@ -19,11 +19,11 @@ namespace Dr.Application.Proving;
 
 /// <summary>Reads Secrets by restoring a point's snapshot into a sandbox and asking an API server there, as a proof does.</summary>
 /// <param name="folder">The folder of the sandbox, which is removed afterwards.</param>
-public sealed class SandboxSecrets(ProofOptions options, string folder, Surroundings surroundings) : ISnapshotSecrets
+public sealed class SandboxSecrets(ProofOptions options, string folder, ProgramEnvironment environment) : ISnapshotSecrets
 {
     private static readonly ResourceType s_secrets = new("", "v1", "Secret", "secrets", true);
 
-    private readonly ServerPrograms _programs = new(surroundings.Variable("PATH"));
+    private readonly ServerPrograms _programs = new(environment.Variable("PATH"));
 
     private string? ApiServer => _programs.Find(options.FolderOf(KubernetesModule.ProofPrograms), "kube-apiserver");
 
@@ -49,16 +49,16 @@ public sealed class SandboxSecrets(ProofOptions options, string folder, Surround
         CancellationToken cancellationToken
     )
     {
-        await using var sandbox = await Sandbox.OpenAsync(folder, surroundings.Clock);
+        await using var sandbox = await Sandbox.OpenAsync(folder, environment.Clock);
         var inventory = SandboxMembers.Add(
             new Inventory(source.Point.Cluster, []),
             sandbox,
             options.FolderOf(EtcdModule.ProofPrograms),
-            surroundings.Random,
+            environment.Random,
             count: 1
         );
         var encryption = await WriteEncryptionAsync(sandbox, source, cancellationToken);
-        await new SandboxRestore(sandbox, surroundings, progress).RunAsync(inventory, source, cancellationToken);
+        await new SandboxRestore(sandbox, environment, progress).RunAsync(inventory, source, cancellationToken);
         using var client = await new SandboxApiServer(sandbox, ApiServer!, inventory)
         {
             EncryptionConfiguration = encryption,

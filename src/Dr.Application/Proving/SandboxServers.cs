@@ -11,9 +11,9 @@ using Dr.Sources.Kubernetes;
 namespace Dr.Application.Proving;
 
 /// <summary>Prepares an empty target in the sandbox for each part of a point for which this machine has the programs.</summary>
-internal sealed class SandboxServers(Sandbox sandbox, ProofOptions options, Surroundings surroundings)
+internal sealed class SandboxServers(Sandbox sandbox, ProofOptions options, ProgramEnvironment environment)
 {
-    private readonly ServerPrograms _programs = new(surroundings.Variable("PATH"));
+    private readonly ServerPrograms _programs = new(environment.Variable("PATH"));
 
     /// <summary>Null if it is not installed.</summary>
     public string? ApiServer => _programs.Find(options.FolderOf(KubernetesModule.ProofPrograms), "kube-apiserver");
@@ -21,7 +21,7 @@ internal sealed class SandboxServers(Sandbox sandbox, ProofOptions options, Surr
     /// <summary>Null if a required program is missing.</summary>
     public SandboxCluster? Cluster =>
         ApiServer is { } server && _programs.Find(options.FolderOf(EtcdModule.ProofPrograms), "etcd") is { } etcd
-            ? new SandboxCluster(sandbox, etcd, server, surroundings.Random)
+            ? new SandboxCluster(sandbox, etcd, server, environment.Random)
             : null;
 
     /// <returns>An inventory as an operator would write it, without the parts whose programs are missing.</returns>
@@ -33,8 +33,8 @@ internal sealed class SandboxServers(Sandbox sandbox, ProofOptions options, Surr
     )
     {
         var inventory = new Inventory(manifest.Cluster, []);
-        var context = new ProofContext(manifest, sandbox, options, _programs, untried, surroundings.Random);
-        foreach (var module in SourceModules.Of(surroundings).Where(module => untried.AreWithout(module.Name)))
+        var context = new ProofContext(manifest, sandbox, options, _programs, untried, environment.Random);
+        foreach (var module in SourceModules.Of(environment).Where(module => untried.AreWithout(module.Name)))
         {
             inventory = await module.PrepareProofAsync(context, inventory, cancellationToken);
         }

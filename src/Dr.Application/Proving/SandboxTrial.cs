@@ -24,24 +24,24 @@ namespace Dr.Application.Proving;
 public sealed class SandboxTrial(
     ProofOptions options,
     string folder,
-    Surroundings surroundings,
+    ProgramEnvironment environment,
     IProgress<RunEvent> progress,
     Pace? reading = null
 )
 {
-    private readonly TimeProvider _clock = surroundings.Clock;
+    private readonly TimeProvider _clock = environment.Clock;
 
     /// <summary>A trial as configured for a cluster in <c>dr.yaml</c>.</summary>
     public static SandboxTrial Of(
         ClusterOptions cluster,
         DrConfiguration configuration,
-        Surroundings surroundings,
+        ProgramEnvironment environment,
         IProgress<RunEvent> progress
     ) =>
         new(
             cluster.Proof,
             PointProof.FolderOf(configuration, cluster),
-            surroundings,
+            environment,
             progress,
             configuration.Store.Reading
         );
@@ -114,14 +114,14 @@ public sealed class SandboxTrial(
     )
     {
         var manifest = source.Point.Manifest;
-        var catalog = SourceModules.PartsOf(surroundings);
+        var catalog = SourceModules.PartsOf(environment);
         var untried = new UntriedParts(
             catalog.DefinitionsIn(manifest),
             options,
-            TrialVerdict.DataParts(manifest, SourceModules.Of(surroundings))
+            TrialVerdict.DataParts(manifest, SourceModules.Of(environment))
         );
-        var servers = new SandboxServers(sandbox, options, surroundings);
-        var restoring = new SandboxRestore(sandbox, surroundings, progress);
+        var servers = new SandboxServers(sandbox, options, environment);
+        var restoring = new SandboxRestore(sandbox, environment, progress);
         var objects = new SandboxObjects(sandbox, servers, restoring, untried, progress);
         var inventory = await progress.StepAsync(
             "proof/prepare",
@@ -136,7 +136,7 @@ public sealed class SandboxTrial(
                 : TrialVerdict.WithoutRestore(
                     manifest,
                     await objects.AskAsync(source, inventory, SnapshotHistory.None, cancellationToken),
-                    SourceModules.Of(surroundings)
+                    SourceModules.Of(environment)
                 );
         return trial.Passed is false && SandboxFreeSpace.IsFull(folder)
             ? throw SandboxFreeSpace.RanFull(folder)
@@ -167,7 +167,7 @@ public sealed class SandboxTrial(
     {
         var keyspace = new RecordedKeyspace(source.Reader, sandbox.Folder, progress);
         var recorded = inventory.Etcd is null ? [] : await keyspace.CompareAsync(source.Point, cancellationToken);
-        var kubeadm = await new KubeadmProof(_clock, surroundings.Random).CheckAsync(
+        var kubeadm = await new KubeadmProof(_clock, environment.Random).CheckAsync(
             source.Point,
             source.Reader,
             cancellationToken
@@ -180,7 +180,7 @@ public sealed class SandboxTrial(
             report,
             asked?.Covered,
             [.. recorded, .. kubeadm, .. asked?.Findings ?? []],
-            SourceModules.Of(surroundings),
+            SourceModules.Of(environment),
             asked?.State ?? SourceProofState.NotTried
         );
     }

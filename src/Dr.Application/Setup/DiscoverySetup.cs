@@ -19,7 +19,7 @@ public sealed class DiscoverySetup(
     ClusterName name,
     StoreChoice store,
     SshAccess ssh,
-    Surroundings surroundings
+    ProgramEnvironment environment
 )
 {
     private const UnixFileMode Private = UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute;
@@ -49,18 +49,18 @@ public sealed class DiscoverySetup(
         RefuseExisting();
         using var api = await ApiClient.ConnectAsync(
             new ClusterConnectionOptions { Kubeconfig = kubeconfig },
-            surroundings.Clock,
+            environment.Clock,
             cancellationToken
         );
         var cluster = WithLocalGaps(
-            await new ClusterDiscovery(api, ssh, surroundings.Random).RunAsync(cancellationToken)
+            await new ClusterDiscovery(api, ssh, environment.Random).RunAsync(cancellationToken)
         );
-        using var recovery = Identity.New(surroundings.Random);
-        using var prover = Identity.New(surroundings.Random);
+        using var recovery = Identity.New(environment.Random);
+        using var prover = Identity.New(environment.Random);
         var text =
             $"{new ConfigurationText(name, cluster, ssh, store, $"{recovery.Recipient}", $"{prover.Recipient}")}";
         // why now: a wrong store option must be reported before anything is changed
-        DrConfiguration.Parse(text, file, surroundings.Variable);
+        DrConfiguration.Parse(text, file, environment.Variable);
         await confirm(cluster);
         OnDisk(MakeFolders);
         var account = await ExportAccount.CreateAsync(api, cancellationToken);
@@ -95,7 +95,7 @@ public sealed class DiscoverySetup(
 
     private DiscoveredCluster WithLocalGaps(DiscoveredCluster cluster)
     {
-        var (programs, gaps) = (new ServerPrograms(surroundings.Variable("PATH")), cluster.NotDiscovered.ToList());
+        var (programs, gaps) = (new ServerPrograms(environment.Variable("PATH")), cluster.NotDiscovered.ToList());
         if (cluster.Etcd is not null && programs.Find(null, "etcd") is null)
         {
             gaps.Add(
@@ -126,9 +126,9 @@ public sealed class DiscoverySetup(
 
     private void WriteKeys(DiscoveredCluster cluster, Identity recovery, Identity prover, string account)
     {
-        new NewKeyFiles(PathOf("keys"), surroundings.Clock, surroundings.Random).Write(KeyKinds.Signing);
-        WriteSecret(ConfigurationText.RecoveryIdentity, NewKeyFiles.TextOf(recovery, surroundings.Clock));
-        WriteSecret(ConfigurationText.ProverIdentity, NewKeyFiles.TextOf(prover, surroundings.Clock));
+        new NewKeyFiles(PathOf("keys"), environment.Clock, environment.Random).Write(KeyKinds.Signing);
+        WriteSecret(ConfigurationText.RecoveryIdentity, NewKeyFiles.TextOf(recovery, environment.Clock));
+        WriteSecret(ConfigurationText.ProverIdentity, NewKeyFiles.TextOf(prover, environment.Clock));
         WriteSecret(ConfigurationText.Kubeconfig, account);
         if (cluster.EtcdCredentials is { } etcd)
         {

@@ -13,7 +13,7 @@ public static class CommandLineProgram
         string description,
         IReadOnlyList<DrCommand> commands,
         IReadOnlyList<string> arguments,
-        Surroundings surroundings,
+        ProgramEnvironment environment,
         params IEnumerable<Option> shared
     )
     {
@@ -24,7 +24,7 @@ public static class CommandLineProgram
         using var hangUp = PosixSignalRegistration.Create(PosixSignal.SIGHUP, signal => Cancel(signal, stop));
         try
         {
-            var parsed = Root(name, description, commands, surroundings, shared)
+            var parsed = Root(name, description, commands, environment, shared)
                 .Parse(arguments.Count == 0 ? ["--help"] : arguments, new ParserConfiguration());
             ParseErrors.ThrowIfAny(parsed, name);
             if (parsed.CommandResult.Command is DrCommand { EndsWithTerminal: false })
@@ -35,8 +35,8 @@ public static class CommandLineProgram
             return await parsed.InvokeAsync(
                 new InvocationConfiguration
                 {
-                    Output = surroundings.Out,
-                    Error = surroundings.Error,
+                    Output = environment.Out,
+                    Error = environment.Error,
                     EnableDefaultExceptionHandler = false,
                     ProcessTerminationTimeout = null,
                 },
@@ -46,7 +46,7 @@ public static class CommandLineProgram
         catch (Exception exception)
         {
             var error = PrintedError.Of(exception, stop.IsCancellationRequested);
-            error.Print(surroundings, json);
+            error.Print(environment, json);
             return ExitCodes.Of(error.Code);
         }
     }
@@ -57,19 +57,19 @@ public static class CommandLineProgram
         string name,
         string description,
         IReadOnlyList<DrCommand> commands,
-        Surroundings surroundings,
+        ProgramEnvironment environment,
         params IEnumerable<Option> shared
     )
     {
         var root = new RootCommand(description);
         var help = root.Options.OfType<HelpOption>().Single();
-        help.Action = new HelpText(new HelpAction { MaxWidth = surroundings.Width });
+        help.Action = new HelpText(new HelpAction { MaxWidth = environment.Width });
         foreach (var option in CommonOptions.Create().Concat(shared))
         {
             root.Options.Add(option);
         }
 
-        foreach (var command in commands.Append(new CompletionCommand(surroundings, name)))
+        foreach (var command in commands.Append(new CompletionCommand(environment, name)))
         {
             root.Subcommands.Add(command);
         }

@@ -8,8 +8,8 @@ internal sealed class CompletionCommand : DrCommand
     private readonly string _program;
     private readonly Argument<string> _shell = new("SHELL") { Description = "bash, zsh or fish" };
 
-    public CompletionCommand(Surroundings surroundings, string program)
-        : base(surroundings, "completion", "Print a shell completion script.")
+    public CompletionCommand(ProgramEnvironment environment, string program)
+        : base(environment, "completion", "Print a shell completion script.")
     {
         _program = program;
         _shell.AcceptOnlyFromAmong("bash", "zsh", "fish");

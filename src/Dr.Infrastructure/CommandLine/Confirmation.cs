@@ -4,12 +4,12 @@ using Spectre.Console;
 namespace Dr.Infrastructure.CommandLine;
 
 /// <summary>Prompts before a destructive action. The answer is a word that is not typed out of habit.</summary>
-internal sealed class Confirmation(Surroundings surroundings)
+internal sealed class Confirmation(ProgramEnvironment environment)
 {
     /// <summary>Fails at the start of a command, before any work, if there is no terminal to prompt on.</summary>
     public void EnsureSomebodyIsThere()
     {
-        if (!surroundings.IsInTerminal || !surroundings.IsErrorTerminal)
+        if (!environment.IsInTerminal || !environment.IsErrorTerminal)
         {
             throw new DrException(
                 ErrorCode.Usage,
@@ -22,11 +22,11 @@ internal sealed class Confirmation(Surroundings surroundings)
     public async Task AskAsync(Action<IAnsiConsole> consequences, string word, CancellationToken cancellationToken)
     {
         EnsureSomebodyIsThere();
-        var screen = Screens.ForProgress(surroundings);
+        var screen = Screens.ForProgress(environment);
         consequences(screen);
         screen.Markup($"Type [bold]{Markup.Escape(word)}[/] to continue: ");
         // ReadLine cannot be cancelled by Ctrl+C.
-        var answer = await Task.Run(surroundings.In.ReadLine, CancellationToken.None).WaitAsync(cancellationToken);
+        var answer = await Task.Run(environment.In.ReadLine, CancellationToken.None).WaitAsync(cancellationToken);
         if (answer?.Trim() != word)
         {
             throw new DrException(

@@ -8,16 +8,16 @@ namespace Dr.Infrastructure.CommandLine;
 public abstract class DrCommand : Command
 #pragma warning restore CA1010
 {
-    private readonly Surroundings _surroundings;
+    private readonly ProgramEnvironment _environment;
 
-    protected DrCommand(Surroundings surroundings, string name, string description)
+    protected DrCommand(ProgramEnvironment environment, string name, string description)
         : base(name, description)
     {
-        _surroundings = surroundings;
+        _environment = environment;
         SetAction(
             async (parsed, cancellationToken) =>
             {
-                var invocation = new Invocation(parsed, _surroundings);
+                var invocation = new Invocation(parsed, _environment);
                 return ExitCodes.Of(
                     await Wrapper(invocation, () => RunAsync(invocation, cancellationToken), cancellationToken)
                 );

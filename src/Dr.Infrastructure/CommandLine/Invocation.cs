@@ -9,13 +9,13 @@ using Spectre.Console;
 namespace Dr.Infrastructure.CommandLine;
 
 /// <summary>One run of one command: its arguments, its progress and the one result that it prints.</summary>
-public sealed class Invocation(ParseResult parsed, Surroundings surroundings)
+public sealed class Invocation(ParseResult parsed, ProgramEnvironment environment)
 {
     private static readonly TimeSpan s_patience = TimeSpan.FromSeconds(10);
 
-    public Surroundings Surroundings => Quiet ? surroundings : surroundings with { OnStoreRetry = NoteRetry };
+    public ProgramEnvironment ProgramEnvironment => Quiet ? environment : environment with { OnStoreRetry = NoteRetry };
 
-    public TimeProvider Clock => surroundings.Clock;
+    public TimeProvider Clock => environment.Clock;
 
     /// <summary>The value of <c>--config</c>.</summary>
     public string? ConfigurationFile => parsed.GetValue<string>(CommonOptions.Config);
@@ -40,49 +40,49 @@ public sealed class Invocation(ParseResult parsed, Surroundings surroundings)
 
     /// <summary>The option's path, resolved against the working directory; null if it is not given.</summary>
     public string? PathOf(Option<string> option) =>
-        parsed.GetValue(option) is { } path ? surroundings.PathOf(path) : null;
+        parsed.GetValue(option) is { } path ? environment.PathOf(path) : null;
 
     /// <summary>Runs the work and shows its progress on stderr.</summary>
     public async Task<T> WithProgressAsync<T>(Func<IProgress<RunEvent>, Task<T>> work)
     {
-        await using var progress = await ProgressView.CreateAsync(surroundings, Quiet);
+        await using var progress = await ProgressView.CreateAsync(environment, Quiet);
         return await work(progress);
     }
 
     /// <summary>Awaits a response that is usually immediate. If it is late, says on stderr what Dr is waiting for.</summary>
     public async Task<T> WaitForAsync<T>(string whom, Task<T> answer)
     {
-        var late = Task.Delay(s_patience, surroundings.Clock, CancellationToken.None);
+        var late = Task.Delay(s_patience, environment.Clock, CancellationToken.None);
         if (await Task.WhenAny(answer, late) == late && !Quiet)
         {
-            surroundings.Error.WriteLine($"still waiting for {whom}: it is slow or not responding");
+            environment.Error.WriteLine($"still waiting for {whom}: it is slow or not responding");
         }
 
         return await answer;
     }
 
     /// <summary>Prints a warning on stderr, also with <c>--quiet</c>.</summary>
-    public void Warn(string text) => surroundings.Error.WriteLine($"warning: {TerminalText.Escape(text)}");
+    public void Warn(string text) => environment.Error.WriteLine($"warning: {TerminalText.Escape(text)}");
 
     /// <summary>Prints the result as JSON or as text.</summary>
     public void Write<T>(T document, Action<IAnsiConsole> text)
     {
         if (Json)
         {
-            surroundings.Out.WriteLine(JsonSerializer.Serialize(document, DrJson.Options));
+            environment.Out.WriteLine(JsonSerializer.Serialize(document, DrJson.Options));
             return;
         }
 
-        Screens.WriteResult(surroundings, text);
+        Screens.WriteResult(environment, text);
     }
 
     /// <summary>Prints a result that may have millions of lines. Each line is escaped for the terminal.</summary>
     public async Task WriteLinesAsync<T>(T document, IEnumerable<string> lines, CancellationToken cancellationToken)
     {
-        await using var writer = new StreamWriter(surroundings.RawOut, bufferSize: 1 << 16, leaveOpen: true);
+        await using var writer = new StreamWriter(environment.RawOut, bufferSize: 1 << 16, leaveOpen: true);
         if (Json)
         {
-            await JsonSerializer.SerializeAsync(surroundings.RawOut, document, DrJson.Options, cancellationToken);
+            await JsonSerializer.SerializeAsync(environment.RawOut, document, DrJson.Options, cancellationToken);
         }
 
         foreach (var line in Json ? [""] : lines)
@@ -101,31 +101,31 @@ public sealed class Invocation(ParseResult parsed, Surroundings surroundings)
             await content.ReadExactlyAsync(bytes, cancellationToken);
             await WriteLinesAsync(document(bytes), [], cancellationToken);
         }
-        else if (surroundings.IsOutTerminal)
+        else if (environment.IsOutTerminal)
         {
             using var reader = new StreamReader(content, leaveOpen: true);
             while (await reader.ReadLineAsync(cancellationToken) is { } line)
             {
-                surroundings.Out.WriteLine(TerminalText.Escape(line));
+                environment.Out.WriteLine(TerminalText.Escape(line));
             }
         }
         else
         {
-            await content.CopyToAsync(surroundings.RawOut, cancellationToken);
+            await content.CopyToAsync(environment.RawOut, cancellationToken);
         }
     }
 
     /// <summary>Fails early if <see cref="ConfirmAsync"/> could not prompt.</summary>
     /// <exception cref="DrException">This is not a terminal (<see cref="ErrorCode.Usage"/>).</exception>
-    public void EnsureCanConfirm() => new Confirmation(surroundings).EnsureSomebodyIsThere();
+    public void EnsureCanConfirm() => new Confirmation(environment).EnsureSomebodyIsThere();
 
     /// <summary>Shows what is about to happen and asks the user to type the word.</summary>
     /// <exception cref="DrException">There is no terminal (<see cref="ErrorCode.Usage"/>), or the answer is wrong.</exception>
     public Task ConfirmAsync(Action<IAnsiConsole> consequences, string word, CancellationToken cancellationToken) =>
-        new Confirmation(surroundings).AskAsync(consequences, word, cancellationToken);
+        new Confirmation(environment).AskAsync(consequences, word, cancellationToken);
 
     private void NoteRetry(string text) =>
-        new LineProgress(surroundings.Error, surroundings.Clock).Report(
+        new LineProgress(environment.Error, environment.Clock).Report(
             new RunEvent("store", RunEventKind.Progressed, text)
         );
 }

@@ -33,7 +33,7 @@ internal sealed record PrintedError(ErrorCode Code, string Message, string Hint,
             ),
         };
 
-    public void Print(Surroundings surroundings, bool json)
+    public void Print(ProgramEnvironment environment, bool json)
     {
         if (json)
         {
@@ -47,19 +47,19 @@ internal sealed record PrintedError(ErrorCode Code, string Message, string Hint,
                 },
             };
             // The failure may be stdout itself.
-            using var output = new BrokenPipeTolerantWriter(surroundings.Out);
+            using var output = new BrokenPipeTolerantWriter(environment.Out);
             output.WriteLine(System.Text.Json.JsonSerializer.Serialize(document, DrJson.Options));
         }
 
-        surroundings.Error.WriteLine($"error: {TerminalText.Escape(Message)}");
+        environment.Error.WriteLine($"error: {TerminalText.Escape(Message)}");
         if (Hint.Length > 0)
         {
-            surroundings.Error.WriteLine($"hint: {TerminalText.Escape(Hint)}");
+            environment.Error.WriteLine($"hint: {TerminalText.Escape(Hint)}");
         }
 
-        if (surroundings.Variable("DR_DEBUG") == "1")
+        if (environment.Variable("DR_DEBUG") == "1")
         {
-            surroundings.Error.WriteLine(TerminalText.Escape(Cause.ToString()));
+            environment.Error.WriteLine(TerminalText.Escape(Cause.ToString()));
         }
     }
 

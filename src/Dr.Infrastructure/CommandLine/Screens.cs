@@ -9,44 +9,44 @@ internal static class Screens
     private const int Unwrapped = 4096;
 
     /// <summary>Writes a complete result. If the output is piped, trailing table padding is removed.</summary>
-    public static void WriteResult(Surroundings surroundings, Action<IAnsiConsole> write)
+    public static void WriteResult(ProgramEnvironment environment, Action<IAnsiConsole> write)
     {
-        if (surroundings.IsOutTerminal)
+        if (environment.IsOutTerminal)
         {
-            write(Create(surroundings, surroundings.Out, isTerminal: true));
+            write(Create(environment, environment.Out, isTerminal: true));
             return;
         }
 
         using var text = new StringWriter();
-        write(Create(surroundings, text, isTerminal: false));
+        write(Create(environment, text, isTerminal: false));
         foreach (var line in text.ToString().TrimEnd('\n').Split('\n'))
         {
-            surroundings.Out.WriteLine(line.TrimEnd());
+            environment.Out.WriteLine(line.TrimEnd());
         }
 
-        surroundings.Out.Flush();
+        environment.Out.Flush();
     }
 
-    public static IAnsiConsole ForProgress(Surroundings surroundings) =>
-        Create(surroundings, surroundings.Error, surroundings.IsErrorTerminal);
+    public static IAnsiConsole ForProgress(ProgramEnvironment environment) =>
+        Create(environment, environment.Error, environment.IsErrorTerminal);
 
-    private static IAnsiConsole Create(Surroundings surroundings, TextWriter writer, bool isTerminal)
+    private static IAnsiConsole Create(ProgramEnvironment environment, TextWriter writer, bool isTerminal)
     {
         // A dumb terminal prints escape codes literally.
-        var hasCodes = isTerminal && surroundings.Variable("TERM") != "dumb";
+        var hasCodes = isTerminal && environment.Variable("TERM") != "dumb";
         var console = AnsiConsole.Create(
             new AnsiConsoleSettings
             {
                 Ansi = hasCodes ? AnsiSupport.Yes : AnsiSupport.No,
                 ColorSystem =
-                    hasCodes && surroundings.Variable("NO_COLOR") is null
+                    hasCodes && environment.Variable("NO_COLOR") is null
                         ? ColorSystemSupport.Standard
                         : ColorSystemSupport.NoColors,
                 Interactive = isTerminal ? InteractionSupport.Yes : InteractionSupport.No,
                 Out = new AnsiConsoleOutput(writer),
             }
         );
-        console.Profile.Width = isTerminal ? surroundings.Width : Unwrapped;
+        console.Profile.Width = isTerminal ? environment.Width : Unwrapped;
         console.Pipeline.Attach(new EscapingHook());
         return console;
     }

@@ -16,7 +16,7 @@ public sealed class CheckList(IProgress<RunEvent> progress)
     public CheckReport Report => new(_items, _findings);
 
     /// <returns>Whether it passed.</returns>
-    public async Task<bool> LookAsync(string name, string subject, Func<Task<string>> look)
+    public async Task<bool> CheckAsync(string name, string subject, Func<Task<string>> look)
     {
         var step = $"check/{name.Replace(' ', '-')}/{subject.TrimStart('/')}";
         progress.Report(new RunEvent(step, RunEventKind.Begun, $"{name} {subject}"));
@@ -26,8 +26,8 @@ public sealed class CheckList(IProgress<RunEvent> progress)
         return item.Passed;
     }
 
-    public void Look(string name, string subject, Func<string> look) =>
-        LookAsync(name, subject, () => Task.FromResult(look())).GetAwaiter().GetResult();
+    public void Check(string name, string subject, Func<string> look) =>
+        CheckAsync(name, subject, () => Task.FromResult(look())).GetAwaiter().GetResult();
 
     public void Add(CheckItem item) => _items.Add(item);
 

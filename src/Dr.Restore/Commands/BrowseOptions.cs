@@ -13,16 +13,16 @@ internal sealed class BrowseOptions
 
     private readonly MomentOptions _moment;
 
-    public BrowseOptions(Command command, Surroundings surroundings)
+    public BrowseOptions(Command command, ProgramEnvironment environment)
     {
-        command.Options.Add(_cluster = RestoreArguments.Cluster(surroundings));
+        command.Options.Add(_cluster = RestoreArguments.Cluster(environment));
         _moment = new MomentOptions(command);
     }
 
     public bool HasMoment(Invocation invocation) => _moment.Read(invocation) is not null;
 
     /// <summary>Only the parts are completed, because the names of items are encrypted.</summary>
-    public static Argument<string> Item(Surroundings surroundings, string name, string description, ArgumentArity arity)
+    public static Argument<string> Item(ProgramEnvironment environment, string name, string description, ArgumentArity arity)
     {
         var item = new Argument<string>(name)
         {
@@ -30,7 +30,7 @@ internal sealed class BrowseOptions
             HelpName = name,
             Arity = arity,
         };
-        item.CompletionSources.Add([.. SourceModules.SourceNames(surroundings).Select(name => $"{name}:")]);
+        item.CompletionSources.Add([.. SourceModules.SourceNames(environment).Select(name => $"{name}:")]);
         return item;
     }
 
@@ -50,7 +50,7 @@ internal sealed class BrowseOptions
         CancellationToken cancellationToken
     )
     {
-        var modules = SourceModules.Of(invocation.Surroundings);
+        var modules = SourceModules.Of(invocation.ProgramEnvironment);
         // Tables are replayed only by a server, so a listing of everything has those of the point.
         IReadOnlyList<string> parts = path is null ? [RestoreParts.Etcd, RestoreParts.Objects] : [path.Part];
         var source = await _moment.OpenAsync(

@@ -23,7 +23,7 @@ internal static class CopyHint
             var code = await run();
             if (code == ErrorCode.Damaged && await FindAsync(invocation, cancellationToken) is { } hint)
             {
-                invocation.Surroundings.Error.WriteLine($"hint: {hint}");
+                invocation.ProgramEnvironment.Error.WriteLine($"hint: {hint}");
             }
 
             return code;
@@ -61,7 +61,7 @@ internal static class CopyHint
                 await HiddenPointsCheck.RunAsync(
                     configuration,
                     cluster.Name,
-                    invocation.Surroundings,
+                    invocation.ProgramEnvironment,
                     _ => true,
                     cancellationToken,
                     newestOnly: true
@@ -105,7 +105,7 @@ internal static class CopyHint
                 && await HiddenPointsCheck.RunAsync(
                     configuration,
                     one.Name,
-                    invocation.Surroundings,
+                    invocation.ProgramEnvironment,
                     id => !isId || id == wanted,
                     cancellationToken
                 )
@@ -134,7 +134,7 @@ internal static class CopyHint
             var (id, _) = await CopyQuery.AskAsync(
                 configuration.Using(name),
                 cluster,
-                invocation.Surroundings,
+                invocation.ProgramEnvironment,
                 async (points, stop) =>
                     await points.SelectAsync(point, stop)
                         is { State: not Proofs.PointState.Suspect, Archived: null } entry

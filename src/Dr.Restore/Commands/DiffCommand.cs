@@ -14,24 +14,24 @@ internal sealed class DiffCommand : DrCommand
     private readonly BrowseOptions _browse;
     private readonly Option<bool> _patch = new("--patch") { Description = "print a unified diff of each object" };
 
-    public DiffCommand(Surroundings surroundings)
-        : base(surroundings, "diff", "List what was added, removed and changed between two recovery points.")
+    public DiffCommand(ProgramEnvironment environment)
+        : base(environment, "diff", "List what was added, removed and changed between two recovery points.")
     {
-        Arguments.Add(_before = Side(surroundings, "A", "the earlier point"));
+        Arguments.Add(_before = Side(environment, "A", "the earlier point"));
         Arguments.Add(
-            _after = Side(surroundings, "B", "the later point, or live for the objects of the running cluster")
+            _after = Side(environment, "B", "the later point, or live for the objects of the running cluster")
         );
         _after.CompletionSources.Add(PointDiff.Live);
         Arguments.Add(
             _item = BrowseOptions.Item(
-                surroundings,
+                environment,
                 "PART[:PREFIX]",
                 "what to compare; default: everything",
                 ArgumentArity.ZeroOrOne
             )
         );
         Options.Add(_patch);
-        _browse = new BrowseOptions(this, surroundings);
+        _browse = new BrowseOptions(this, environment);
     }
 
     public override IReadOnlyList<Example> Examples =>
@@ -95,10 +95,10 @@ internal sealed class DiffCommand : DrCommand
         return report.NotCompared.Count > 0 ? ErrorCode.Degraded : older;
     }
 
-    private static Argument<string> Side(Surroundings surroundings, string name, string description)
+    private static Argument<string> Side(ProgramEnvironment environment, string name, string description)
     {
         var point = new Argument<string>(name) { Description = description, HelpName = name };
-        point.CompleteFromConfiguration(surroundings, ConfiguredWords.Points);
+        point.CompleteFromConfiguration(environment, ConfiguredWords.Points);
         return point;
     }
 

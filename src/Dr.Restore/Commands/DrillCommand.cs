@@ -30,12 +30,12 @@ internal sealed class DrillCommand : DrCommand
         DefaultValueFactory = _ => ".",
     };
 
-    public DrillCommand(Surroundings surroundings)
-        : base(surroundings, "drill", "Rehearse a restore, time every step, and keep signed evidence.")
+    public DrillCommand(ProgramEnvironment environment)
+        : base(environment, "drill", "Rehearse a restore, time every step, and keep signed evidence.")
     {
-        Arguments.Add(_point = RestoreArguments.DrilledPoint(surroundings));
+        Arguments.Add(_point = RestoreArguments.DrilledPoint(environment));
         Options.Add(_inventory);
-        Options.Add(_cluster = RestoreArguments.Cluster(surroundings));
+        Options.Add(_cluster = RestoreArguments.Cluster(environment));
         Options.Add(_to);
         Options.Add(_accept);
         _consent = new Consent(this);
@@ -51,15 +51,15 @@ internal sealed class DrillCommand : DrCommand
     {
         var configuration = invocation.ReadConfiguration();
         var inventory = invocation.PathOf(_inventory) is { } file
-            ? InventoryFile.Read(file, SourceModules.Of(invocation.Surroundings))
+            ? InventoryFile.Read(file, SourceModules.Of(invocation.ProgramEnvironment))
             : null;
         var cluster = configuration.Cluster(invocation.Value(_cluster) ?? inventory?.Cluster.ToString());
-        using var run = new DrillRun(configuration, cluster, RestoreComposition.ProgramName, invocation.Surroundings);
+        using var run = new DrillRun(configuration, cluster, RestoreComposition.ProgramName, invocation.ProgramEnvironment);
         var source = await run.FindAsync(
             invocation.Required(_point),
             inventory is null
-                ? SourceModules.PartsOf(invocation.Surroundings).Names
-                : SourceModules.PartsOf(invocation.Surroundings).NeededBy(inventory, []),
+                ? SourceModules.PartsOf(invocation.ProgramEnvironment).Names
+                : SourceModules.PartsOf(invocation.ProgramEnvironment).NeededBy(inventory, []),
             cancellationToken
         );
         if (source.Choice is { } choice)
@@ -68,7 +68,7 @@ internal sealed class DrillCommand : DrCommand
         }
 
         IDrillTrial trial = inventory is null
-            ? new SandboxDrill(configuration, cluster, invocation.Surroundings)
+            ? new SandboxDrill(configuration, cluster, invocation.ProgramEnvironment)
             : await RehearseAsync(invocation, inventory, source, configuration.State, cancellationToken);
         var held = await invocation.WithProgressAsync(progress =>
             run.HoldAsync(source, trial, progress, cancellationToken)

@@ -21,12 +21,12 @@ internal sealed class FetchCommand : DrCommand
         Required = true,
     };
 
-    public FetchCommand(Surroundings surroundings)
-        : base(surroundings, "fetch", "Write the decrypted artifacts of a recovery point to files, never overwriting.")
+    public FetchCommand(ProgramEnvironment environment)
+        : base(environment, "fetch", "Write the decrypted artifacts of a recovery point to files, never overwriting.")
     {
-        Arguments.Add(_point = RestoreArguments.Point(surroundings));
+        Arguments.Add(_point = RestoreArguments.Point(environment));
         Options.Add(_to);
-        Options.Add(_cluster = RestoreArguments.Cluster(surroundings));
+        Options.Add(_cluster = RestoreArguments.Cluster(environment));
         _moment = new MomentOptions(this);
     }
 
@@ -42,12 +42,12 @@ internal sealed class FetchCommand : DrCommand
     protected override async Task<ErrorCode?> RunAsync(Invocation invocation, CancellationToken cancellationToken)
     {
         var points = Points.Of(invocation, invocation.Value(_cluster));
-        var modules = SourceModules.Of(invocation.Surroundings);
+        var modules = SourceModules.Of(invocation.ProgramEnvironment);
         var source = await _moment.OpenAsync(
             invocation,
             points,
             invocation.Required(_point),
-            SourceModules.SourceNames(invocation.Surroundings),
+            SourceModules.SourceNames(invocation.ProgramEnvironment),
             cancellationToken
         );
         var computed = modules

@@ -16,20 +16,20 @@ internal sealed class GetCommand : DrCommand
         Description = "allow printing the etcd key of a Secret, or key material",
     };
 
-    public GetCommand(Surroundings surroundings)
-        : base(surroundings, "get", "Write one object, key or table of a recovery point to stdout.")
+    public GetCommand(ProgramEnvironment environment)
+        : base(environment, "get", "Write one object, key or table of a recovery point to stdout.")
     {
-        Arguments.Add(_point = RestoreArguments.Point(surroundings));
+        Arguments.Add(_point = RestoreArguments.Point(environment));
         Arguments.Add(
             _item = BrowseOptions.Item(
-                surroundings,
+                environment,
                 "PART:NAME",
                 "the item, as `ls` names it",
                 ArgumentArity.ExactlyOne
             )
         );
         Options.Add(_showSecrets);
-        _browse = new BrowseOptions(this, surroundings);
+        _browse = new BrowseOptions(this, environment);
     }
 
     public override IReadOnlyList<Example> Examples =>

@@ -30,17 +30,17 @@ internal sealed class InventoryCommand : DrCommand
         DefaultValueFactory = _ => "inventory.yaml",
     };
 
-    public InventoryCommand(Surroundings surroundings)
+    public InventoryCommand(ProgramEnvironment environment)
         : base(
-            surroundings,
+            environment,
             "inventory",
             "Generate the inventory for a kubeadm or etcd cluster from a point and the new addresses."
         )
     {
-        Arguments.Add(_point = RestoreArguments.Point(surroundings));
+        Arguments.Add(_point = RestoreArguments.Point(environment));
         foreach (
             var option in (Option[])
-                [_controlPlanes, _workers, _etcd, _to, .. _ssh.All, _cluster = RestoreArguments.Cluster(surroundings)]
+                [_controlPlanes, _workers, _etcd, _to, .. _ssh.All, _cluster = RestoreArguments.Cluster(environment)]
         )
         {
             Options.Add(option);

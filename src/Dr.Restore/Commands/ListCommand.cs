@@ -16,10 +16,10 @@ internal sealed class ListCommand : DrCommand
 {
     private readonly Option<string> _cluster;
 
-    public ListCommand(Surroundings surroundings)
-        : base(surroundings, "list", "List the recovery points of a cluster, newest first.")
+    public ListCommand(ProgramEnvironment environment)
+        : base(environment, "list", "List the recovery points of a cluster, newest first.")
     {
-        Options.Add(_cluster = RestoreArguments.Cluster(surroundings));
+        Options.Add(_cluster = RestoreArguments.Cluster(environment));
     }
 
     public override IReadOnlyList<Example> Examples =>
@@ -32,7 +32,7 @@ internal sealed class ListCommand : DrCommand
     {
         var configuration = invocation.ReadConfiguration();
         var cluster = configuration.Cluster(invocation.Value(_cluster));
-        using var points = new ConfiguredPoints(configuration, cluster, invocation.Surroundings);
+        using var points = new ConfiguredPoints(configuration, cluster, invocation.ProgramEnvironment);
         var cache = new ListCache(configuration.StoreState, points, invocation.Clock);
         var listing = await invocation.WaitForAsync(points.Reader.Description, cache.ListAsync(cancellationToken));
         var holds = await KnownHolds.ReadAsync(points.Catalog, cancellationToken);
@@ -65,7 +65,7 @@ internal sealed class ListCommand : DrCommand
                 ? await HiddenPointsCheck.RunAsync(
                     configuration,
                     cluster.Name,
-                    invocation.Surroundings,
+                    invocation.ProgramEnvironment,
                     id => !intact.Contains(id),
                     cancellationToken
                 )

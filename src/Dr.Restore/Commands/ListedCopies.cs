@@ -27,7 +27,7 @@ internal static class ListedCopies
             var (listed, problem) = await CopyQuery.AskAsync<ListedCopy>(
                 configuration.Using(copy.Name),
                 cluster,
-                invocation.Surroundings,
+                invocation.ProgramEnvironment,
                 async (points, stop) =>
                 {
                     var now = invocation.Clock.GetUtcNow();

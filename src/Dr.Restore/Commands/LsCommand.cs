@@ -12,19 +12,19 @@ internal sealed class LsCommand : DrCommand
     private readonly Argument<string> _item;
     private readonly BrowseOptions _browse;
 
-    public LsCommand(Surroundings surroundings)
-        : base(surroundings, "ls", "List the objects, keys and tables in a recovery point.")
+    public LsCommand(ProgramEnvironment environment)
+        : base(environment, "ls", "List the objects, keys and tables in a recovery point.")
     {
-        Arguments.Add(_point = RestoreArguments.Point(surroundings));
+        Arguments.Add(_point = RestoreArguments.Point(environment));
         Arguments.Add(
             _item = BrowseOptions.Item(
-                surroundings,
+                environment,
                 "PART[:PREFIX]",
                 "what to list; default: everything",
                 ArgumentArity.ZeroOrOne
             )
         );
-        _browse = new BrowseOptions(this, surroundings);
+        _browse = new BrowseOptions(this, environment);
     }
 
     public override IReadOnlyList<Example> Examples =>

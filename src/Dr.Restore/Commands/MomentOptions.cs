@@ -34,7 +34,7 @@ internal sealed class MomentOptions
     }
 
     public static MomentChoice ChoiceOf(Invocation invocation, ConfiguredPoints points) =>
-        new(points, SourceModules.Of(invocation.Surroundings), BrowseOptions.ScratchOf(invocation), invocation.Clock);
+        new(points, SourceModules.Of(invocation.ProgramEnvironment), BrowseOptions.ScratchOf(invocation), invocation.Clock);
 
     /// <summary>Warns of each of these parts that does not reach the requested moment.</summary>
     /// <returns>The exit code of a command that reads them.</returns>
@@ -111,11 +111,11 @@ internal sealed class MomentOptions
             var decision in MomentDecisions.Of(
                 source,
                 [.. source.Holds.Intersect(parts ?? [])],
-                SourceModules.Of(invocation.Surroundings)
+                SourceModules.Of(invocation.ProgramEnvironment)
             )
         )
         {
-            invocation.Surroundings.Error.WriteLine($"{decision.What}: {decision.Value}; {decision.Why}");
+            invocation.ProgramEnvironment.Error.WriteLine($"{decision.What}: {decision.Value}; {decision.Why}");
         }
 
         return source;

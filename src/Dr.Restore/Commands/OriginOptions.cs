@@ -32,12 +32,12 @@ internal sealed class OriginOptions
             "instead of POINT, if etcd has lost quorum: snapshot the surviving member that has the newest data",
     };
 
-    public OriginOptions(Command command, Surroundings surroundings)
+    public OriginOptions(Command command, ProgramEnvironment environment)
     {
-        command.Arguments.Add(_point = RestoreArguments.OptionalPoint(surroundings));
+        command.Arguments.Add(_point = RestoreArguments.OptionalPoint(environment));
         command.Options.Add(_fromFile);
         command.Options.Add(_fromSurvivors);
-        command.Options.Add(_cluster = RestoreArguments.Cluster(surroundings));
+        command.Options.Add(_cluster = RestoreArguments.Cluster(environment));
         _moment = new MomentOptions(command);
     }
 
@@ -81,14 +81,14 @@ internal sealed class OriginOptions
                 file,
                 invocation.Value(_cluster),
                 inventory.Cluster,
-                SourceModules.PartsOf(invocation.Surroundings).NeededBy(inventory, only),
+                SourceModules.PartsOf(invocation.ProgramEnvironment).NeededBy(inventory, only),
                 moment is null
                     ? null
                     : (choice, _) =>
                         choice.ChooseAsync(
                             point!,
                             moment,
-                            SourceModules.PartsOf(invocation.Surroundings).NeededBy(inventory, only),
+                            SourceModules.PartsOf(invocation.ProgramEnvironment).NeededBy(inventory, only),
                             cancellationToken
                         ),
                 cancellationToken

@@ -28,12 +28,12 @@ internal sealed class PlanCommand : DrCommand
         Description = "print the steps and their dependencies as a Mermaid flowchart",
     };
 
-    public PlanCommand(Surroundings surroundings)
-        : base(surroundings, "plan", "Show what `run` or `replace` would do, and why, without changing anything.")
+    public PlanCommand(ProgramEnvironment environment)
+        : base(environment, "plan", "Show what `run` or `replace` would do, and why, without changing anything.")
     {
-        _origin = new OriginOptions(this, surroundings);
+        _origin = new OriginOptions(this, environment);
         Options.Add(_inventory);
-        _scope = new ScopeOptions(this, surroundings);
+        _scope = new ScopeOptions(this, environment);
         Options.Add(_inPlace);
         Options.Add(_rehearsal);
         Options.Add(_replace);
@@ -55,7 +55,7 @@ internal sealed class PlanCommand : DrCommand
     {
         var (inventory, only) = _scope.Apply(
             invocation,
-            InventoryFile.Read(invocation.PathOf(_inventory)!, SourceModules.Of(invocation.Surroundings))
+            InventoryFile.Read(invocation.PathOf(_inventory)!, SourceModules.Of(invocation.ProgramEnvironment))
         );
         using var composition = new RestoreComposition(invocation);
         var source = invocation.Value(_replace) is { Count: > 0 } members

@@ -10,6 +10,6 @@ internal static class Points
     public static ConfiguredPoints Of(Invocation invocation, string? cluster)
     {
         var configuration = invocation.ReadConfiguration();
-        return new ConfiguredPoints(configuration, configuration.Cluster(cluster), invocation.Surroundings);
+        return new ConfiguredPoints(configuration, configuration.Cluster(cluster), invocation.ProgramEnvironment);
     }
 }

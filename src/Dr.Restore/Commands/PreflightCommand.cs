@@ -22,21 +22,21 @@ internal sealed class PreflightCommand : DrCommand
     private readonly Option<bool> _rehearsal = RestoreArguments.Rehearsal();
     private readonly Option<string> _cluster;
 
-    public PreflightCommand(Surroundings surroundings)
+    public PreflightCommand(ProgramEnvironment environment)
         : base(
-            surroundings,
+            environment,
             "preflight",
             "Check the machines of an inventory and the network between them. Leaves nothing behind."
         )
     {
         Options.Add(_inventory);
         Options.Add(_point);
-        Options.Add(_only = RestoreArguments.Only(surroundings));
+        Options.Add(_only = RestoreArguments.Only(environment));
         Options.Add(_accept);
         Options.Add(_inPlace);
         Options.Add(_rehearsal);
-        Options.Add(_cluster = RestoreArguments.Cluster(surroundings));
-        _point.CompleteFromConfiguration(surroundings, ConfiguredWords.Points);
+        Options.Add(_cluster = RestoreArguments.Cluster(environment));
+        _point.CompleteFromConfiguration(environment, ConfiguredWords.Points);
     }
 
     public override IReadOnlyList<Example> Examples =>
@@ -48,7 +48,7 @@ internal sealed class PreflightCommand : DrCommand
 
     protected override async Task<ErrorCode?> RunAsync(Invocation invocation, CancellationToken cancellationToken)
     {
-        var inventory = InventoryFile.Read(invocation.PathOf(_inventory)!, SourceModules.Of(invocation.Surroundings));
+        var inventory = InventoryFile.Read(invocation.PathOf(_inventory)!, SourceModules.Of(invocation.ProgramEnvironment));
         using var composition = new RestoreComposition(invocation);
         var source = invocation.Value(_point) is { } point
             ? await composition.SourceAsync(
@@ -56,7 +56,7 @@ internal sealed class PreflightCommand : DrCommand
                 null,
                 invocation.Value(_cluster),
                 inventory.Cluster,
-                SourceModules.PartsOf(invocation.Surroundings).NeededBy(inventory, invocation.Value(_only) ?? []),
+                SourceModules.PartsOf(invocation.ProgramEnvironment).NeededBy(inventory, invocation.Value(_only) ?? []),
                 atMoment: null,
                 cancellationToken
             )

@@ -20,8 +20,8 @@ internal sealed class ReplaceCommand : DrCommand
     private readonly Option<IReadOnlyList<string>> _accept = RestoreArguments.Accept();
     private readonly Consent _consent;
 
-    public ReplaceCommand(Surroundings surroundings)
-        : base(surroundings, "replace", "Replace dead etcd members of a cluster that still has quorum. Needs no point.")
+    public ReplaceCommand(ProgramEnvironment environment)
+        : base(environment, "replace", "Replace dead etcd members of a cluster that still has quorum. Needs no point.")
     {
         Arguments.Add(_members);
         Options.Add(_inventory);
@@ -42,7 +42,7 @@ internal sealed class ReplaceCommand : DrCommand
     protected override async Task<ErrorCode?> RunAsync(Invocation invocation, CancellationToken cancellationToken)
     {
         _consent.EnsurePossible(invocation);
-        var inventory = InventoryFile.Read(invocation.PathOf(_inventory)!, SourceModules.Of(invocation.Surroundings));
+        var inventory = InventoryFile.Read(invocation.PathOf(_inventory)!, SourceModules.Of(invocation.ProgramEnvironment));
         using var composition = new RestoreComposition(invocation);
         var source = new RestoreSource.FromMembers(invocation.Required(_members));
         var plan = await invocation.WithProgressAsync(progress =>

@@ -10,10 +10,10 @@ namespace Dr.Restore.Commands;
 /// <summary>Arguments and options that several commands share.</summary>
 internal static class RestoreArguments
 {
-    public static Argument<string> Point(Surroundings surroundings)
+    public static Argument<string> Point(ProgramEnvironment environment)
     {
         var point = new Argument<string>("POINT") { Description = PointSelector.Help, HelpName = "POINT" };
-        point.CompleteFromConfiguration(surroundings, ConfiguredWords.Points);
+        point.CompleteFromConfiguration(environment, ConfiguredWords.Points);
         return point;
     }
 
@@ -26,13 +26,13 @@ internal static class RestoreArguments
         };
 
     /// <summary>Parts of a point; empty means all.</summary>
-    public static Option<IReadOnlyList<string>> Only(Surroundings surroundings) =>
+    public static Option<IReadOnlyList<string>> Only(ProgramEnvironment environment) =>
         new("--only")
         {
             Description = "which parts; default: every part that both the point and the inventory have",
-            HelpName = string.Join(',', SourceModules.PartsOf(surroundings).Names),
+            HelpName = string.Join(',', SourceModules.PartsOf(environment).Names),
             DefaultValueFactory = _ => [],
-            CustomParser = result => Parts(result, SourceModules.PartsOf(surroundings).Names),
+            CustomParser = result => Parts(result, SourceModules.PartsOf(environment).Names),
         };
 
     /// <summary>Consent to stop what runs on the machines.</summary>
@@ -62,29 +62,29 @@ internal static class RestoreArguments
         };
 
     /// <summary>An optional point that defaults to the newest.</summary>
-    public static Argument<string> DrilledPoint(Surroundings surroundings)
+    public static Argument<string> DrilledPoint(ProgramEnvironment environment)
     {
-        var point = Point(surroundings);
+        var point = Point(environment);
         point.DefaultValueFactory = _ => PointSelector.Latest;
         return point;
     }
 
     /// <summary>A point that may be omitted if a file is given instead.</summary>
-    public static Argument<string> OptionalPoint(Surroundings surroundings)
+    public static Argument<string> OptionalPoint(ProgramEnvironment environment)
     {
-        var point = Point(surroundings);
+        var point = Point(environment);
         point.Arity = ArgumentArity.ZeroOrOne;
         return point;
     }
 
-    public static Option<string> Cluster(Surroundings surroundings)
+    public static Option<string> Cluster(ProgramEnvironment environment)
     {
         var cluster = new Option<string>("--cluster")
         {
             Description = "the cluster, if dr.yaml has several",
             HelpName = "NAME",
         };
-        cluster.CompleteFromConfiguration(surroundings, ConfiguredWords.Clusters);
+        cluster.CompleteFromConfiguration(environment, ConfiguredWords.Clusters);
         return cluster;
     }
 

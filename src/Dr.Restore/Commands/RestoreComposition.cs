@@ -39,7 +39,7 @@ internal sealed class RestoreComposition(Invocation invocation) : IDisposable
             new RestoreSetup(
                 Path.Combine(StateFolderPath(invocation), "runs"),
                 invocation.Clock,
-                invocation.Surroundings.Random,
+                invocation.ProgramEnvironment.Random,
                 progress
             )
             {
@@ -47,7 +47,7 @@ internal sealed class RestoreComposition(Invocation invocation) : IDisposable
                 InPlace = inPlace,
                 IsRehearsal = isRehearsal,
             },
-            SourceModules.Of(invocation.Surroundings)
+            SourceModules.Of(invocation.ProgramEnvironment)
         );
 
     /// <summary>Runs the restore, prints the report, and returns its outcome.</summary>
@@ -58,7 +58,7 @@ internal sealed class RestoreComposition(Invocation invocation) : IDisposable
         );
         invocation.Write(
             report,
-            screen => RestoreText.Write(screen, report, SourceModules.Of(invocation.Surroundings))
+            screen => RestoreText.Write(screen, report, SourceModules.Of(invocation.ProgramEnvironment))
         );
         return report.Outcome;
     }
@@ -145,7 +145,7 @@ internal sealed class RestoreComposition(Invocation invocation) : IDisposable
                 Secrets = new SandboxSecrets(
                     options.Proof,
                     PointProof.SecretsFolderOf(configuration, options),
-                    invocation.Surroundings
+                    invocation.ProgramEnvironment
                 ),
             };
         }
@@ -194,5 +194,5 @@ internal sealed class RestoreComposition(Invocation invocation) : IDisposable
 
     // A user with only a file and a few machines may have no dr.yaml.
     private static string StateFolderPath(Invocation invocation) =>
-        invocation.FindConfiguration()?.State ?? StateFolder.Default(invocation.Surroundings.Variable);
+        invocation.FindConfiguration()?.State ?? StateFolder.Default(invocation.ProgramEnvironment.Variable);
 }

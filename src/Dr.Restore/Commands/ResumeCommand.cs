@@ -23,12 +23,12 @@ internal sealed class ResumeCommand : DrCommand
         HelpName = "FILE",
     };
 
-    public ResumeCommand(Surroundings surroundings)
-        : base(surroundings, "resume", "Resume an interrupted restore.")
+    public ResumeCommand(ProgramEnvironment environment)
+        : base(environment, "resume", "Resume an interrupted restore.")
     {
         Arguments.Add(_run);
         Options.Add(_inventory);
-        Options.Add(_cluster = RestoreArguments.Cluster(surroundings));
+        Options.Add(_cluster = RestoreArguments.Cluster(environment));
     }
 
     public override IReadOnlyList<Example> Examples =>
@@ -51,7 +51,7 @@ internal sealed class ResumeCommand : DrCommand
             {
                 await restoring.TakeOverAsync(
                     run,
-                    InventoryFile.Read(inventory, SourceModules.Of(invocation.Surroundings)),
+                    InventoryFile.Read(inventory, SourceModules.Of(invocation.ProgramEnvironment)),
                     cancellationToken
                 );
             }

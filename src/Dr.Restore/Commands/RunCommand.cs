@@ -15,12 +15,12 @@ internal sealed class RunCommand : DrCommand
     private readonly Option<IReadOnlyList<string>> _accept = RestoreArguments.Accept();
     private readonly Consent _consent;
 
-    public RunCommand(Surroundings surroundings)
-        : base(surroundings, "run", "Restore a cluster onto the machines of an inventory, and verify it.")
+    public RunCommand(ProgramEnvironment environment)
+        : base(environment, "run", "Restore a cluster onto the machines of an inventory, and verify it.")
     {
-        _origin = new OriginOptions(this, surroundings);
+        _origin = new OriginOptions(this, environment);
         Options.Add(_inventory);
-        _scope = new ScopeOptions(this, surroundings);
+        _scope = new ScopeOptions(this, environment);
         _consent = new Consent(this);
         Options.Add(_accept);
         Options.Add(_inPlace);
@@ -70,7 +70,7 @@ internal sealed class RunCommand : DrCommand
         _consent.EnsurePossible(invocation);
         var (inventory, only) = _scope.Apply(
             invocation,
-            InventoryFile.Read(invocation.PathOf(_inventory)!, SourceModules.Of(invocation.Surroundings))
+            InventoryFile.Read(invocation.PathOf(_inventory)!, SourceModules.Of(invocation.ProgramEnvironment))
         );
         using var composition = new RestoreComposition(invocation);
         var source = await _origin.ReadAsync(

@@ -40,9 +40,9 @@ internal sealed class ScopeOptions
         CustomParser = result => [.. result.Tokens.Select(token => token.Value)],
     };
 
-    public ScopeOptions(Command command, Surroundings surroundings)
+    public ScopeOptions(Command command, ProgramEnvironment environment)
     {
-        command.Options.Add(_only = RestoreArguments.Only(surroundings));
+        command.Options.Add(_only = RestoreArguments.Only(environment));
         command.Options.Add(_select);
         command.Options.Add(_withSecrets);
         command.Options.Add(_table);
@@ -100,7 +100,7 @@ internal sealed class ScopeOptions
         var isTaken = false;
         foreach (
             var module in SourceModules
-                .Of(invocation.Surroundings)
+                .Of(invocation.ProgramEnvironment)
                 .Where(module => select.Count > 0 && only.Contains(module.Name))
         )
         {

@@ -16,11 +16,11 @@ internal sealed class ShowCommand : DrCommand
     private readonly Argument<string> _point;
     private readonly Option<string> _cluster;
 
-    public ShowCommand(Surroundings surroundings)
-        : base(surroundings, "show", "Show the contents and state of a recovery point.")
+    public ShowCommand(ProgramEnvironment environment)
+        : base(environment, "show", "Show the contents and state of a recovery point.")
     {
-        Arguments.Add(_point = RestoreArguments.Point(surroundings));
-        Options.Add(_cluster = RestoreArguments.Cluster(surroundings));
+        Arguments.Add(_point = RestoreArguments.Point(environment));
+        Options.Add(_cluster = RestoreArguments.Cluster(environment));
     }
 
     public override IReadOnlyList<Example> Examples =>

@@ -27,13 +27,13 @@ internal sealed class VerifyCommand : DrCommand
         Description = "add the outcome to the point's signed proofs (needs signing.key)",
     };
 
-    public VerifyCommand(Surroundings surroundings)
-        : base(surroundings, "verify", "Check a stored recovery point against its signed manifest.")
+    public VerifyCommand(ProgramEnvironment environment)
+        : base(environment, "verify", "Check a stored recovery point against its signed manifest.")
     {
-        Arguments.Add(_point = RestoreArguments.Point(surroundings));
+        Arguments.Add(_point = RestoreArguments.Point(environment));
         Options.Add(_depth);
         Options.Add(_record);
-        Options.Add(_cluster = RestoreArguments.Cluster(surroundings));
+        Options.Add(_cluster = RestoreArguments.Cluster(environment));
         _depth.AcceptOnlyFromAmong(StringComparer.OrdinalIgnoreCase, "stored", "opened");
     }
 
@@ -74,7 +74,7 @@ internal sealed class VerifyCommand : DrCommand
     }
 
     private static ProofRecorder Recording(Invocation invocation, ConfiguredPoints points) =>
-        new(invocation.ReadConfiguration(), points.Layout, RestoreComposition.ProgramName, invocation.Surroundings);
+        new(invocation.ReadConfiguration(), points.Layout, RestoreComposition.ProgramName, invocation.ProgramEnvironment);
 
     private static void Show(IAnsiConsole screen, VerificationView view)
     {

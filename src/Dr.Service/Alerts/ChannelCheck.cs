@@ -8,7 +8,7 @@ using Dr.Service.Alerts.Channels;
 namespace Dr.Service.Alerts;
 
 /// <summary>Checks the alert channels. A failing channel does not prevent a backup, so it is only a finding.</summary>
-internal sealed class ChannelCheck(DrConfiguration configuration, Surroundings surroundings)
+internal sealed class ChannelCheck(DrConfiguration configuration, ProgramEnvironment environment)
 {
     private const string Name = "alert channel";
     private readonly List<CheckItem> _items = [];
@@ -17,7 +17,7 @@ internal sealed class ChannelCheck(DrConfiguration configuration, Surroundings s
     /// <param name="sendTest">Whether to send a test alert.</param>
     public async Task<CheckReport> AddToAsync(CheckReport report, bool sendTest, CancellationToken cancellationToken)
     {
-        using var configured = new ConfiguredChannels(configuration, surroundings);
+        using var configured = new ConfiguredChannels(configuration, environment);
         foreach (var channel in configured.Channels)
         {
             await LookAsync(
@@ -75,7 +75,7 @@ internal sealed class ChannelCheck(DrConfiguration configuration, Surroundings s
             "none"
         );
         // No resolution follows, so the alert must expire.
-        var notice = new Notice(alert, surroundings.Clock.GetUtcNow(), null) { Lasts = TimeSpan.FromMinutes(20) };
+        var notice = new Notice(alert, environment.Clock.GetUtcNow(), null) { Lasts = TimeSpan.FromMinutes(20) };
         await channel.SendAsync([notice], cancellationToken);
         return "sent a test alert; confirm it arrived";
     }

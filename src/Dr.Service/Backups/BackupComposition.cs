@@ -22,7 +22,7 @@ internal sealed class BackupComposition : IDisposable
 {
     private readonly DrConfiguration _configuration;
     private readonly ClusterOptions _cluster;
-    private readonly Surroundings _surroundings;
+    private readonly ProgramEnvironment _environment;
     private readonly Pace? _pace;
     private readonly SigningKey _signingKey;
     private readonly IReadOnlyList<TrustedKey> _trusted;
@@ -35,7 +35,7 @@ internal sealed class BackupComposition : IDisposable
     public BackupComposition(
         DrConfiguration configuration,
         ClusterOptions cluster,
-        Surroundings surroundings,
+        ProgramEnvironment environment,
         Pace? pace
     )
     {
@@ -48,12 +48,12 @@ internal sealed class BackupComposition : IDisposable
             );
         }
 
-        (_configuration, _cluster, _surroundings, _pace) = (configuration, cluster, surroundings, pace);
+        (_configuration, _cluster, _environment, _pace) = (configuration, cluster, environment, pace);
         _recipients = ConfiguredKeys.ReadRecipients(cluster);
-        var keys = new ConfiguredKeys(configuration, surroundings.Variable);
+        var keys = new ConfiguredKeys(configuration, environment.Variable);
         _signingKey = keys.ReadSigningKey();
         _trusted = [_signingKey.Public, .. TrustedBy(keys)];
-        _store = ConfiguredStore.Open(configuration.Store, surroundings);
+        _store = ConfiguredStore.Open(configuration.Store, environment);
         _layout = new StoreLayout(configuration.Store.Prefix, cluster.Name);
     }
 
@@ -61,8 +61,8 @@ internal sealed class BackupComposition : IDisposable
     public IReadOnlyList<string> Accepted { get; init; } = [];
 
     /// <summary>The rate limiter for uploads. Backups of several clusters must share one.</summary>
-    public static Pace? PaceOf(DrConfiguration configuration, Surroundings surroundings) =>
-        configuration.Store.Bandwidth is { } bandwidth ? new Pace(bandwidth, surroundings.Clock) : null;
+    public static Pace? PaceOf(DrConfiguration configuration, ProgramEnvironment environment) =>
+        configuration.Store.Bandwidth is { } bandwidth ? new Pace(bandwidth, environment.Clock) : null;
 
     /// <param name="look">See <see cref="BackupRun"/>. Null to create a point unconditionally.</param>
     public async Task<BackupReport> RunAsync(
@@ -71,14 +71,14 @@ internal sealed class BackupComposition : IDisposable
         CancellationToken cancellationToken
     )
     {
-        var clock = _surroundings.Clock;
-        var random = _surroundings.Random;
+        var clock = _environment.Clock;
+        var random = _environment.Random;
         var catalog = new Catalog(_store, _layout, _trusted);
         var recent = await catalog.ReadRecentAsync(clock.GetUtcNow() - Shrinkage.Memory, cancellationToken);
-        var context = _configuration.ContextOf(_cluster, recent, _surroundings, progress) with
+        var context = _configuration.ContextOf(_cluster, recent, _environment, progress) with
         {
             Accepted = Accepted,
-            Storage = ConfiguredStorage.Of(_store, _layout, _configuration, _surroundings) with { Pace = _pace },
+            Storage = ConfiguredStorage.Of(_store, _layout, _configuration, _environment) with { Pace = _pace },
         };
         var run = new BackupRun(
             [.. _cluster.Sources.Select(source => new DeferredSource(source.Name, () => source.CreateSource(context)))],
@@ -98,7 +98,7 @@ internal sealed class BackupComposition : IDisposable
             // Accepting one item does not accept a loss in the rest of its source.
             Accepted = [.. Accepted.Where(item => !item.Contains(':', StringComparison.Ordinal)).Distinct()],
             Compared = recent.Count > 0 ? recent : await ReadRecentOfCopiesAsync(cancellationToken),
-            LockAsync = new PointLocks(_store, _layout, SourceModules.SharedObjects(_surroundings), clock).LockAsync,
+            LockAsync = new PointLocks(_store, _layout, SourceModules.SharedObjects(_environment), clock).LockAsync,
         };
         return await run.RunAsync(cancellationToken);
     }
@@ -108,7 +108,7 @@ internal sealed class BackupComposition : IDisposable
     public async Task<Finding?> CheckKnownPointsAsync(CancellationToken cancellationToken)
     {
         var ids = await KnownPoints.ListAsync(_store, _layout, cancellationToken);
-        return await new KnownPoints(_configuration.State, _store, _layout, _surroundings.Clock).CheckAsync(
+        return await new KnownPoints(_configuration.State, _store, _layout, _environment.Clock).CheckAsync(
             ids,
             cancellationToken
         );
@@ -129,9 +129,9 @@ internal sealed class BackupComposition : IDisposable
             var (recent, _) = await CopyQuery.AskAsync<IReadOnlyList<RecoveryPoint>>(
                 _configuration.Using(copy.Name),
                 _cluster,
-                _surroundings,
+                _environment,
                 async (store, stop) =>
-                    await store.Catalog.ReadRecentAsync(_surroundings.Clock.GetUtcNow() - Shrinkage.Memory, stop),
+                    await store.Catalog.ReadRecentAsync(_environment.Clock.GetUtcNow() - Shrinkage.Memory, stop),
                 cancellationToken
             );
             points.AddRange(recent ?? []);

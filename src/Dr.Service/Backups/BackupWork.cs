@@ -14,10 +14,10 @@ using Dr.Stores;
 namespace Dr.Service.Backups;
 
 /// <summary>The scheduled <c>dr-service backup</c>. Creates one point per due time, however many instances start it.</summary>
-internal sealed class BackupWork(DrConfiguration configuration, Surroundings surroundings, ClusterCatalogs catalogs)
+internal sealed class BackupWork(DrConfiguration configuration, ProgramEnvironment environment, ClusterCatalogs catalogs)
     : IClusterWork
 {
-    private readonly Pace? _pace = BackupComposition.PaceOf(configuration, surroundings);
+    private readonly Pace? _pace = BackupComposition.PaceOf(configuration, environment);
 
     public WorkKind Kind => WorkKind.Backup;
 
@@ -29,7 +29,7 @@ internal sealed class BackupWork(DrConfiguration configuration, Surroundings sur
     )
     {
         await AwaitAsync(dueAt, cancellationToken);
-        using var composition = new BackupComposition(configuration, cluster, surroundings, _pace);
+        using var composition = new BackupComposition(configuration, cluster, environment, _pace);
         var report = await composition.RunAsync(
             token => RefuseMadeAsync(cluster.Name, dueAt, token),
             progress,
@@ -61,10 +61,10 @@ internal sealed class BackupWork(DrConfiguration configuration, Surroundings sur
     // An instance whose clock is ahead may have queued the job, and a point from before the due time would not count.
     private async Task AwaitAsync(DateTimeOffset dueAt, CancellationToken cancellationToken)
     {
-        var early = dueAt - surroundings.Clock.GetUtcNow();
+        var early = dueAt - environment.Clock.GetUtcNow();
         if (early > TimeSpan.Zero && early <= ClockSkew.Tolerated)
         {
-            await Task.Delay(early, surroundings.Clock, cancellationToken);
+            await Task.Delay(early, environment.Clock, cancellationToken);
         }
     }
 
@@ -86,11 +86,11 @@ internal sealed class BackupWork(DrConfiguration configuration, Surroundings sur
             return [];
         }
 
-        if (listing.HasPointSince(dueAt, surroundings.Clock.GetUtcNow()))
+        if (listing.HasPointSince(dueAt, environment.Clock.GetUtcNow()))
         {
             throw new LeaseHeldException($"another run has just backed up {cluster}", "no action is needed");
         }
 
-        return listing.MissingSince(dueAt, surroundings.Clock.GetUtcNow());
+        return listing.MissingSince(dueAt, environment.Clock.GetUtcNow());
     }
 }

@@ -24,14 +24,14 @@ internal sealed class BackupCommand : DrCommand
         HelpName = "SOURCE[:NAME]",
     };
 
-    public BackupCommand(Surroundings surroundings)
+    public BackupCommand(ProgramEnvironment environment)
         : base(
-            surroundings,
+            environment,
             "backup",
             "Create a recovery point of a cluster. If a source fails, the point contains the others."
         )
     {
-        Arguments.Add(_cluster = ServiceArguments.Cluster(surroundings));
+        Arguments.Add(_cluster = ServiceArguments.Cluster(environment));
         Options.Add(_accept);
     }
 
@@ -55,7 +55,7 @@ internal sealed class BackupCommand : DrCommand
             .ToList();
 
         // A source that was removed from dr.yaml can be accepted too.
-        var sources = SourceModules.SourceNames(invocation.Surroundings);
+        var sources = SourceModules.SourceNames(invocation.ProgramEnvironment);
         if (accepted[false].FirstOrDefault(item => !sources.Contains(item.Split(':')[0])) is { } unknown)
         {
             throw new DrException(
@@ -65,8 +65,8 @@ internal sealed class BackupCommand : DrCommand
             );
         }
 
-        var pace = BackupComposition.PaceOf(configuration, invocation.Surroundings);
-        using var composition = new BackupComposition(configuration, cluster, invocation.Surroundings, pace)
+        var pace = BackupComposition.PaceOf(configuration, invocation.ProgramEnvironment);
+        using var composition = new BackupComposition(configuration, cluster, invocation.ProgramEnvironment, pace)
         {
             Accepted = [.. accepted[false]],
         };
@@ -76,7 +76,7 @@ internal sealed class BackupCommand : DrCommand
         );
         foreach (var options in stores.Select(one => one.Store))
         {
-            var store = ConfiguredStore.Open(options, invocation.Surroundings);
+            var store = ConfiguredStore.Open(options, invocation.ProgramEnvironment);
             using var connections = store as IDisposable;
             await StoreMarkers.AddAsync(
                 store,

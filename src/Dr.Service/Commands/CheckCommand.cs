@@ -25,12 +25,12 @@ internal sealed class CheckCommand : DrCommand
         Description = "send a test alert to every channel",
     };
 
-    public CheckCommand(Surroundings surroundings)
-        : base(surroundings, "check", "Check the configuration, keys, store and sources without taking a backup.")
+    public CheckCommand(ProgramEnvironment environment)
+        : base(environment, "check", "Check the configuration, keys, store and sources without taking a backup.")
     {
         Options.Add(_cluster);
         Options.Add(_test);
-        _cluster.CompleteFromConfiguration(surroundings, ConfiguredWords.Clusters);
+        _cluster.CompleteFromConfiguration(environment, ConfiguredWords.Clusters);
     }
 
     public override IReadOnlyList<Example> Examples =>
@@ -45,7 +45,7 @@ internal sealed class CheckCommand : DrCommand
         var configuration = invocation.ReadConfiguration();
         var clusters = invocation.Value(_cluster) is { } name ? [configuration.Cluster(name)] : configuration.Clusters;
         var report = await invocation.WithProgressAsync(progress =>
-            new InstallationCheck(configuration, invocation.Surroundings, progress).RunAsync(
+            new InstallationCheck(configuration, invocation.ProgramEnvironment, progress).RunAsync(
                 clusters,
                 cancellationToken
             )
@@ -54,10 +54,10 @@ internal sealed class CheckCommand : DrCommand
             ScheduleCheck.FindFailures(cluster, invocation.Clock.GetUtcNow())
         );
         report = report with { Items = [.. report.Items, .. schedules] };
-        report = await DatabaseCheck.AddToAsync(report, configuration, invocation.Surroundings, cancellationToken);
-        var page = WebCredentialsCheck.Check(configuration, invocation.Surroundings);
+        report = await DatabaseCheck.AddToAsync(report, configuration, invocation.ProgramEnvironment, cancellationToken);
+        var page = WebCredentialsCheck.Check(configuration, invocation.ProgramEnvironment);
         report = report with { Findings = [.. report.Findings, .. page.Findings] };
-        report = await new ChannelCheck(configuration, invocation.Surroundings).AddToAsync(
+        report = await new ChannelCheck(configuration, invocation.ProgramEnvironment).AddToAsync(
             report,
             invocation.Value(_test),
             cancellationToken

@@ -28,13 +28,13 @@ internal sealed class CopyCommand : DrCommand
 
     private readonly StoreAsOfOption _asOf = new();
 
-    public CopyCommand(Surroundings surroundings)
-        : base(surroundings, "copy", "Copy what is new in the primary store to its copies, or refill it from one.")
+    public CopyCommand(ProgramEnvironment environment)
+        : base(environment, "copy", "Copy what is new in the primary store to its copies, or refill it from one.")
     {
-        Arguments.Add(_cluster = ServiceArguments.Cluster(surroundings));
+        Arguments.Add(_cluster = ServiceArguments.Cluster(environment));
         foreach (var option in new[] { _from, _to })
         {
-            option.CompleteFromConfiguration(surroundings, ConfiguredWords.Stores);
+            option.CompleteFromConfiguration(environment, ConfiguredWords.Stores);
             Options.Add(option);
         }
 
@@ -57,7 +57,7 @@ internal sealed class CopyCommand : DrCommand
         var results = await invocation.WithProgressAsync(async progress =>
             await targets
                 .ToAsyncEnumerable()
-                .Select(async (to, stop) => await CopyAsync(from, to, cluster, invocation.Surroundings, progress, stop))
+                .Select(async (to, stop) => await CopyAsync(from, to, cluster, invocation.ProgramEnvironment, progress, stop))
                 .ToListAsync(cancellationToken)
         );
         if (results.TrueForAll(result => result.Failure is not null))
@@ -100,13 +100,13 @@ internal sealed class CopyCommand : DrCommand
         DrConfiguration from,
         DrConfiguration to,
         ClusterName cluster,
-        Surroundings surroundings,
+        ProgramEnvironment environment,
         IProgress<RunEvent> progress,
         CancellationToken cancellationToken
     )
     {
-        var pace = BackupComposition.PaceOf(to, surroundings);
-        using var composition = new CopyComposition(from, to, cluster, surroundings, progress, pace);
+        var pace = BackupComposition.PaceOf(to, environment);
+        using var composition = new CopyComposition(from, to, cluster, environment, progress, pace);
         var report = new CopyReport();
         try
         {
@@ -121,7 +121,7 @@ internal sealed class CopyCommand : DrCommand
                 var hidden = await HiddenPointsCheck.RunAsync(
                     from,
                     cluster,
-                    surroundings,
+                    environment,
                     _ => true,
                     cancellationToken,
                     newestOnly: from.Store.S3?.ObjectLock is null

@@ -13,13 +13,13 @@ internal sealed class HoldCommand : DrCommand
     private readonly Argument<string> _point;
     private readonly Option<string> _because = ServiceArguments.Because(required: true);
 
-    public HoldCommand(Surroundings surroundings)
-        : base(surroundings, "hold", "Protect a recovery point from pruning until it is released.")
+    public HoldCommand(ProgramEnvironment environment)
+        : base(environment, "hold", "Protect a recovery point from pruning until it is released.")
     {
-        Arguments.Add(_cluster = ServiceArguments.Cluster(surroundings));
-        Arguments.Add(_point = ServiceArguments.Point(surroundings));
+        Arguments.Add(_cluster = ServiceArguments.Cluster(environment));
+        Arguments.Add(_point = ServiceArguments.Point(environment));
         Options.Add(_because);
-        Options.Add(new StoreOption(surroundings));
+        Options.Add(new StoreOption(environment));
     }
 
     public override IReadOnlyList<Example> Examples =>
@@ -34,11 +34,11 @@ internal sealed class HoldCommand : DrCommand
     {
         var configuration = invocation.ReadConfiguration();
         var cluster = configuration.Cluster(invocation.Required(_cluster));
-        using var composition = new PruneComposition(configuration, cluster, invocation.Surroundings);
+        using var composition = new PruneComposition(configuration, cluster, invocation.ProgramEnvironment);
         var hold = await composition.HoldAsync(
             invocation.Required(_point),
             invocation.Value(_because)!,
-            ServiceArguments.Who(invocation.Surroundings),
+            ServiceArguments.Who(invocation.ProgramEnvironment),
             cancellationToken
         );
         invocation.Write(

@@ -21,8 +21,8 @@ internal sealed class InitCommand : DrCommand
         DefaultValueFactory = _ => ConfigurationFile.Name,
     };
 
-    public InitCommand(Surroundings surroundings)
-        : base(surroundings, "init", "Write a dr.yaml from a running cluster or a template. Never overwrites a file.")
+    public InitCommand(ProgramEnvironment environment)
+        : base(environment, "init", "Write a dr.yaml from a running cluster or a template. Never overwrites a file.")
     {
         foreach (var option in _discovery.Options.Prepend(_to))
         {

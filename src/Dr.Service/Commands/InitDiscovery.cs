@@ -65,9 +65,9 @@ internal sealed class InitDiscovery
             name,
             store,
             _ssh.Read(invocation),
-            invocation.Surroundings
+            invocation.ProgramEnvironment
         ).RunAsync(
-            invocation.PathOf(_kubeconfig) ?? DefaultKubeconfig(invocation.Surroundings),
+            invocation.PathOf(_kubeconfig) ?? DefaultKubeconfig(invocation.ProgramEnvironment),
             cluster =>
                 isConfirmed
                     ? Task.CompletedTask
@@ -81,10 +81,10 @@ internal sealed class InitDiscovery
         invocation.Write(report, screen => Show(screen, report));
     }
 
-    private static string DefaultKubeconfig(Surroundings surroundings) =>
-        surroundings.PathOf(
-            surroundings.Variable("KUBECONFIG")?.Split(':')[0]
-                ?? Path.Combine(surroundings.Variable("HOME") ?? "", ".kube/config")
+    private static string DefaultKubeconfig(ProgramEnvironment environment) =>
+        environment.PathOf(
+            environment.Variable("KUBECONFIG")?.Split(':')[0]
+                ?? Path.Combine(environment.Variable("HOME") ?? "", ".kube/config")
         );
 
     private static void Show(IAnsiConsole screen, SetupReport report)

@@ -25,8 +25,8 @@ internal sealed class KeygenCommand : DrCommand
         Description = "generate only a signing key, for another backup machine",
     };
 
-    public KeygenCommand(Surroundings surroundings)
-        : base(surroundings, "keygen", "Generate a signing key and an identity. Never overwrites a key.")
+    public KeygenCommand(ProgramEnvironment environment)
+        : base(environment, "keygen", "Generate a signing key and an identity. Never overwrites a key.")
     {
         Options.Add(_to);
         Options.Add(_identityOnly);
@@ -41,7 +41,7 @@ internal sealed class KeygenCommand : DrCommand
 
     protected override Task<ErrorCode?> RunAsync(Invocation invocation, CancellationToken cancellationToken)
     {
-        var files = new NewKeyFiles(invocation.PathOf(_to)!, invocation.Clock, invocation.Surroundings.Random);
+        var files = new NewKeyFiles(invocation.PathOf(_to)!, invocation.Clock, invocation.ProgramEnvironment.Random);
         var keys = files.Write(KindsOf(invocation));
         invocation.Write(keys, screen => Show(screen, keys));
         return Task.FromResult<ErrorCode?>(null);

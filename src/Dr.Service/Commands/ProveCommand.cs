@@ -21,17 +21,17 @@ internal sealed class ProveCommand : DrCommand
         DefaultValueFactory = _ => PointSelector.Latest,
     };
 
-    public ProveCommand(Surroundings surroundings)
+    public ProveCommand(ProgramEnvironment environment)
         : base(
-            surroundings,
+            environment,
             "prove",
             "Restore a recovery point into a temporary sandbox on this machine and compare the data."
         )
     {
-        Arguments.Add(_cluster = ServiceArguments.Cluster(surroundings));
+        Arguments.Add(_cluster = ServiceArguments.Cluster(environment));
         Arguments.Add(_point);
-        Options.Add(new StoreOption(surroundings));
-        _point.CompleteFromConfiguration(surroundings, ConfiguredWords.Points);
+        Options.Add(new StoreOption(environment));
+        _point.CompleteFromConfiguration(environment, ConfiguredWords.Points);
     }
 
     public override IReadOnlyList<Example> Examples =>
@@ -42,9 +42,9 @@ internal sealed class ProveCommand : DrCommand
 
     protected override async Task<ErrorCode?> RunAsync(Invocation invocation, CancellationToken cancellationToken)
     {
-        var configuration = invocation.ReadConfiguration().WithBoundedReading(invocation.Surroundings.Clock);
+        var configuration = invocation.ReadConfiguration().WithBoundedReading(invocation.ProgramEnvironment.Clock);
         var cluster = configuration.Cluster(invocation.Required(_cluster));
-        using var proof = new PointProof(configuration, cluster, ServiceIdentity.Name, invocation.Surroundings);
+        using var proof = new PointProof(configuration, cluster, ServiceIdentity.Name, invocation.ProgramEnvironment);
         var report = await invocation.WithProgressAsync(progress =>
             proof.RunAsync(invocation.Required(_point), progress, cancellationToken)
         );

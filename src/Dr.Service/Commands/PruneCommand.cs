@@ -20,13 +20,13 @@ internal sealed class PruneCommand : DrCommand
         Description = "for a nightly cron job: warn for three days before removing many points",
     };
 
-    public PruneCommand(Surroundings surroundings)
-        : base(surroundings, "prune", "Remove the recovery points that no retention rule keeps.")
+    public PruneCommand(ProgramEnvironment environment)
+        : base(environment, "prune", "Remove the recovery points that no retention rule keeps.")
     {
-        Arguments.Add(_cluster = ServiceArguments.Cluster(surroundings));
+        Arguments.Add(_cluster = ServiceArguments.Cluster(environment));
         Options.Add(_dryRun);
         Options.Add(_unattended);
-        Options.Add(new StoreOption(surroundings));
+        Options.Add(new StoreOption(environment));
     }
 
     public override IReadOnlyList<Example> Examples =>
@@ -40,7 +40,7 @@ internal sealed class PruneCommand : DrCommand
     {
         var configuration = invocation.ReadConfiguration();
         var cluster = configuration.Cluster(invocation.Required(_cluster));
-        using var composition = new PruneComposition(configuration, cluster, invocation.Surroundings);
+        using var composition = new PruneComposition(configuration, cluster, invocation.ProgramEnvironment);
         return invocation.Value(_dryRun)
             ? await ShowAsync(invocation, composition, cancellationToken)
             : await PruneAsync(invocation, composition, RemoveAsync);

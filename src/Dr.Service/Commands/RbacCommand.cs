@@ -15,11 +15,11 @@ internal sealed class RbacCommand : DrCommand
         Arity = ArgumentArity.ZeroOrOne,
     };
 
-    public RbacCommand(Surroundings surroundings)
-        : base(surroundings, "rbac", "Print the RBAC manifests for the object export: all types except Secrets.")
+    public RbacCommand(ProgramEnvironment environment)
+        : base(environment, "rbac", "Print the RBAC manifests for the object export: all types except Secrets.")
     {
         Arguments.Add(_cluster);
-        _cluster.CompleteFromConfiguration(surroundings, ConfiguredWords.Clusters);
+        _cluster.CompleteFromConfiguration(environment, ConfiguredWords.Clusters);
     }
 
     public override IReadOnlyList<Example> Examples =>

@@ -18,13 +18,13 @@ internal sealed class ReleaseCommand : DrCommand
     };
     private readonly Option<string> _because = ServiceArguments.Because(required: false);
 
-    public ReleaseCommand(Surroundings surroundings)
-        : base(surroundings, "release", "Release all holds on a recovery point, so that retention applies again.")
+    public ReleaseCommand(ProgramEnvironment environment)
+        : base(environment, "release", "Release all holds on a recovery point, so that retention applies again.")
     {
-        Arguments.Add(_cluster = ServiceArguments.Cluster(surroundings));
+        Arguments.Add(_cluster = ServiceArguments.Cluster(environment));
         Arguments.Add(_point);
         Options.Add(_because);
-        Options.Add(new StoreOption(surroundings));
+        Options.Add(new StoreOption(environment));
     }
 
     public override IReadOnlyList<Example> Examples =>
@@ -39,12 +39,12 @@ internal sealed class ReleaseCommand : DrCommand
     {
         var configuration = invocation.ReadConfiguration();
         var cluster = configuration.Cluster(invocation.Required(_cluster));
-        using var composition = new PruneComposition(configuration, cluster, invocation.Surroundings);
+        using var composition = new PruneComposition(configuration, cluster, invocation.ProgramEnvironment);
         var id = await composition.IdentifyAsync(invocation.Required(_point), cancellationToken);
         var ended = await composition.ReleaseAsync(
             id,
             invocation.Value(_because) ?? "no reason was given",
-            ServiceArguments.Who(invocation.Surroundings),
+            ServiceArguments.Who(invocation.ProgramEnvironment),
             cancellationToken
         );
         invocation.Write(new Released(id, ended), screen => Show(screen, id, ended));

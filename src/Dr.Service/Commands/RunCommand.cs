@@ -6,8 +6,8 @@ using Dr.Service.Hosting;
 
 namespace Dr.Service.Commands;
 
-internal sealed class RunCommand(Surroundings surroundings)
-    : DrCommand(surroundings, "run", "Run the scheduler and the web interface.")
+internal sealed class RunCommand(ProgramEnvironment environment)
+    : DrCommand(environment, "run", "Run the scheduler and the web interface.")
 {
     public override IReadOnlyList<Example> Examples =>
         [new("dr-service run", "run in the foreground; SIGTERM stops it cleanly, SIGHUP reloads dr.yaml")];
@@ -16,7 +16,7 @@ internal sealed class RunCommand(Surroundings surroundings)
 
     protected override async Task<ErrorCode?> RunAsync(Invocation invocation, CancellationToken cancellationToken)
     {
-        using var life = new ServiceReloadLoop(invocation.ReadConfiguration, invocation.Surroundings);
+        using var life = new ServiceReloadLoop(invocation.ReadConfiguration, invocation.ProgramEnvironment);
         using var hangUp = PosixSignalRegistration.Create(
             PosixSignal.SIGHUP,
             signal =>

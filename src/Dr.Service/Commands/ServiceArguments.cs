@@ -8,17 +8,17 @@ namespace Dr.Service.Commands;
 /// <summary>Arguments and options that several commands share.</summary>
 internal static class ServiceArguments
 {
-    public static Argument<string> Cluster(Surroundings surroundings)
+    public static Argument<string> Cluster(ProgramEnvironment environment)
     {
         var cluster = new Argument<string>("CLUSTER") { Description = "its name in dr.yaml", HelpName = "CLUSTER" };
-        cluster.CompleteFromConfiguration(surroundings, ConfiguredWords.Clusters);
+        cluster.CompleteFromConfiguration(environment, ConfiguredWords.Clusters);
         return cluster;
     }
 
-    public static Argument<string> Point(Surroundings surroundings)
+    public static Argument<string> Point(ProgramEnvironment environment)
     {
         var point = new Argument<string>("POINT") { Description = PointSelector.Help, HelpName = "POINT" };
-        point.CompleteFromConfiguration(surroundings, ConfiguredWords.Points);
+        point.CompleteFromConfiguration(environment, ConfiguredWords.Points);
         return point;
     }
 
@@ -31,6 +31,6 @@ internal static class ServiceArguments
         };
 
     /// <summary>The user who runs the command, according to the environment.</summary>
-    public static string Who(Surroundings surroundings) =>
-        surroundings.Variable("SUDO_USER") ?? surroundings.Variable("USER") ?? "somebody";
+    public static string Who(ProgramEnvironment environment) =>
+        environment.Variable("SUDO_USER") ?? environment.Variable("USER") ?? "somebody";
 }

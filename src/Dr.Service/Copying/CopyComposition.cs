@@ -27,31 +27,31 @@ internal sealed class CopyComposition : IDisposable
         DrConfiguration from,
         DrConfiguration to,
         ClusterName cluster,
-        Surroundings surroundings,
+        ProgramEnvironment environment,
         IProgress<RunEvent> progress,
         Pace? pace
     )
     {
-        _keys = new ConfiguredKeys(from, surroundings.Variable);
+        _keys = new ConfiguredKeys(from, environment.Variable);
         _trusted = _keys.ReadTrusted();
-        _source = ConfiguredStore.OpenReader(from.Store, surroundings);
-        _target = ConfiguredStore.Open(to.Store, surroundings);
+        _source = ConfiguredStore.OpenReader(from.Store, environment);
+        _target = ConfiguredStore.Open(to.Store, environment);
         var (read, written) = (new StoreLayout(from.Store.Prefix, cluster), new StoreLayout(to.Store.Prefix, cluster));
         var objects = new ObjectCopier(_source, read, _target, written, _trusted, progress, pace)
         {
-            Clock = surroundings.Clock,
+            Clock = environment.Clock,
         };
-        var leases = new StoreLeases(_target, written, new LinuxLeaseHolders(), surroundings.Clock);
-        Points = new PointCopier(objects, to.Cluster($"{cluster}").Retention, leases, surroundings.Clock)
+        var leases = new StoreLeases(_target, written, new LinuxLeaseHolders(), environment.Clock);
+        Points = new PointCopier(objects, to.Cluster($"{cluster}").Retention, leases, environment.Clock)
         {
             TargetName = to.StoreName,
-            Shared = SourceModules.SharedObjects(surroundings),
+            Shared = SourceModules.SharedObjects(environment),
             Known = to.Original is null
                 ? null
-                : new KnownPoints(to.StoreState, _target, written, surroundings.Clock, to.StoreName),
-            Segments = PruneComposition.SegmentRetentionOf(_source, read, _trusted, surroundings),
+                : new KnownPoints(to.StoreState, _target, written, environment.Clock, to.StoreName),
+            Segments = PruneComposition.SegmentRetentionOf(_source, read, _trusted, environment),
         };
-        Segments = new SegmentCopier(objects, surroundings.Clock);
+        Segments = new SegmentCopier(objects, environment.Clock);
     }
 
     public PointCopier Points { get; }

@@ -22,7 +22,7 @@ namespace Dr.Service.Copying;
 internal sealed class CopyLoops(
     DrConfiguration copy,
     ClusterOptions cluster,
-    Surroundings surroundings,
+    ProgramEnvironment environment,
     CopyBoard board,
     SemaphoreSlim uploads,
     Pace? pace,
@@ -45,7 +45,7 @@ internal sealed class CopyLoops(
 
     public ClusterName Cluster => cluster.Name;
 
-    private TimeProvider Clock => surroundings.Clock;
+    private TimeProvider Clock => environment.Clock;
 
     /// <summary>Starts the next run at once. After a prune of the primary, that run also prunes the copy.</summary>
     public void After(WorkItem job)
@@ -89,7 +89,7 @@ internal sealed class CopyLoops(
                     copy.Using(null),
                     copy,
                     Cluster,
-                    surroundings,
+                    environment,
                     new Progress<RunEvent>(),
                     pace
                 );
@@ -171,7 +171,7 @@ internal sealed class CopyLoops(
 
     private async Task PruneAsync(WorkItem due, CancellationToken cancellationToken)
     {
-        using var composition = new PruneComposition(copy, cluster, surroundings);
+        using var composition = new PruneComposition(copy, cluster, environment);
         var pruner = composition.Pruner(new Progress<RunEvent>());
         var report = await _prune.RunAsync(pruner, cluster, PruneWork.Previous(cluster, due.DueAt), cancellationToken);
         var hint = $"run `dr-service prune {Cluster} --store {copy.StoreName} --dry-run`";

@@ -11,7 +11,7 @@ namespace Dr.Service.Copying;
 /// <summary>Copies every cluster to every copy, and keeps their alerts current.</summary>
 internal sealed class CopyService(
     DrConfiguration configuration,
-    Surroundings surroundings,
+    ProgramEnvironment environment,
     CopyBoard board,
     AlertDispatcher alerts,
     ILogger<CopyService> logger
@@ -26,9 +26,9 @@ internal sealed class CopyService(
         .. from name in configuration.Copies.Select(copy => copy.Name)
         let copy = configuration.Using(name)
         let uploads = new SemaphoreSlim(UploadsAtOnce)
-        let pace = BackupComposition.PaceOf(copy, surroundings)
+        let pace = BackupComposition.PaceOf(copy, environment)
         from cluster in copy.Clusters
-        select new CopyLoops(copy, cluster, surroundings, board, uploads, pace, logger),
+        select new CopyLoops(copy, cluster, environment, board, uploads, pace, logger),
     ];
 
     public void Ended(WorkOutcome outcome) =>
@@ -41,12 +41,12 @@ internal sealed class CopyService(
 
     private async Task AlertAsync(CancellationToken cancellationToken)
     {
-        using var timer = new PeriodicTimer(s_alertEvery, surroundings.Clock);
+        using var timer = new PeriodicTimer(s_alertEvery, environment.Clock);
         while (await timer.WaitForNextTickAsync(cancellationToken))
         {
             foreach (var cluster in configuration.Clusters.Select(cluster => cluster.Name))
             {
-                var findings = board.Of(cluster).SelectMany(status => status.Findings(surroundings.Clock.GetUtcNow()));
+                var findings = board.Of(cluster).SelectMany(status => status.Findings(environment.Clock.GetUtcNow()));
                 alerts.Replace($"{cluster}", CopyStatus.Codes, findings);
             }
         }

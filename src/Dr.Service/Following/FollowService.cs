@@ -20,7 +20,7 @@ namespace Dr.Service.Following;
 /// <summary>Follows the sources of every cluster that has continuous protection, and keeps their alerts current.</summary>
 internal sealed class FollowService(
     DrConfiguration configuration,
-    Surroundings surroundings,
+    ProgramEnvironment environment,
     ClusterCatalogs catalogs,
     FollowBoard board,
     AlertDispatcher alerts,
@@ -35,7 +35,7 @@ internal sealed class FollowService(
 
     private readonly ConcurrentDictionary<ClusterName, DateTimeOffset> _polled = new();
 
-    private TimeProvider Clock => surroundings.Clock;
+    private TimeProvider Clock => environment.Clock;
 
     protected override Task ExecuteAsync(CancellationToken stoppingToken) =>
         Task.WhenAll(
@@ -46,8 +46,8 @@ internal sealed class FollowService(
 
     private Task ProtectAsync(ClusterOptions cluster, CancellationToken cancellationToken)
     {
-        var context = configuration.ContextOf(cluster, [], surroundings, new Progress<RunEvent>());
-        var sources = FollowedSource.Of(cluster, SourceModules.Of(surroundings), context).ToList();
+        var context = configuration.ContextOf(cluster, [], environment, new Progress<RunEvent>());
+        var sources = FollowedSource.Of(cluster, SourceModules.Of(environment), context).ToList();
         sources.ForEach(source => board.Add(new FollowStatus(cluster.Name, source.Name, Clock.GetUtcNow())));
         return Task.WhenAll([
             .. sources.Select(source =>
@@ -73,9 +73,9 @@ internal sealed class FollowService(
         {
             try
             {
-                var keys = new ConfiguredKeys(configuration, surroundings.Variable);
+                var keys = new ConfiguredKeys(configuration, environment.Variable);
                 using var signingKey = keys.ReadSigningKey();
-                var store = ConfiguredStore.Open(configuration.Store, surroundings);
+                var store = ConfiguredStore.Open(configuration.Store, environment);
                 using var connections = store as IDisposable;
                 var layout = new StoreLayout(configuration.Store.Prefix, cluster.Name);
                 var signer = new SegmentSigner(
@@ -83,7 +83,7 @@ internal sealed class FollowService(
                     layout,
                     signingKey,
                     ConfiguredKeys.ReadRecipients(cluster),
-                    surroundings.Random,
+                    environment.Random,
                     () => new ScratchStream(configuration.State)
                 );
                 var segments = new SegmentStore(

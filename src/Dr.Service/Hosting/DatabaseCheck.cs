@@ -16,7 +16,7 @@ internal static class DatabaseCheck
     public static async Task<CheckReport> AddToAsync(
         CheckReport report,
         DrConfiguration configuration,
-        Surroundings surroundings,
+        ProgramEnvironment environment,
         CancellationToken cancellationToken
     )
     {
@@ -28,7 +28,7 @@ internal static class DatabaseCheck
         var place = reference.ToString();
         try
         {
-            return await SharedDatabase.WhyAwayAsync(configuration, surroundings, cancellationToken) is { } why
+            return await SharedDatabase.WhyAwayAsync(configuration, environment, cancellationToken) is { } why
                 ? new CheckReport(
                     [.. report.Items, new CheckItem(Name, place, true, "does not work: see the findings", "", null)],
                     [.. report.Findings, Away(place, why)]

@@ -35,28 +35,28 @@ internal static class ServiceHost
     /// <param name="away">Why the shared database is unavailable, in which case this instance works alone; otherwise null.</param>
     public static WebApplication Build(
         DrConfiguration configuration,
-        Surroundings surroundings,
+        ProgramEnvironment environment,
         Action<IServiceCollection>? change = null,
         string? away = null
     )
     {
         // A problem with the web interface must not prevent backups.
-        (configuration, var unusable) = WebCredentialsCheck.Check(configuration, surroundings);
-        configuration = configuration.WithBoundedReading(surroundings.Clock);
+        (configuration, var unusable) = WebCredentialsCheck.Check(configuration, environment);
+        configuration = configuration.WithBoundedReading(environment.Clock);
         var builder = WebApplication.CreateSlimBuilder(s_ownFolderOnly);
         builder.WebHost.UseUrls(configuration.Service.Listen.ToString());
-        builder.Services.AddSingleton(configuration).AddSingleton(surroundings.Clock);
+        builder.Services.AddSingleton(configuration).AddSingleton(environment.Clock);
         builder.Services.AddSingleton(services =>
-            surroundings with
+            environment with
             {
-                OnStoreRetry = services.GetRequiredService<ILogger<Surroundings>>().StoreRetried,
+                OnStoreRetry = services.GetRequiredService<ILogger<ProgramEnvironment>>().StoreRetried,
             }
         );
         // The program handles signals itself.
         builder.Services.AddSingleton<IHostLifetime, NoLifetime>();
-        builder.Logging.AddLines(configuration, surroundings);
-        builder.AddTelemetry(surroundings);
-        var database = SharedDatabase.ReadConnection(configuration, surroundings);
+        builder.Logging.AddLines(configuration, environment);
+        builder.AddTelemetry(environment);
+        var database = SharedDatabase.ReadConnection(configuration, environment);
         builder
             .Services.AddScheduling(configuration, database, away)
             .AddQueues(configuration.Service, away is null ? database : null)

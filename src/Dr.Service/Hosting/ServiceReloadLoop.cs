@@ -12,7 +12,7 @@ using Microsoft.Extensions.DependencyInjection;
 namespace Dr.Service.Hosting;
 
 /// <summary>Runs one host per configuration, in sequence. The next host restarts the jobs that were running.</summary>
-internal sealed class ServiceReloadLoop(Func<DrConfiguration> read, Surroundings surroundings) : IDisposable
+internal sealed class ServiceReloadLoop(Func<DrConfiguration> read, ProgramEnvironment environment) : IDisposable
 {
     private static readonly TimeSpan s_look = TimeSpan.FromSeconds(10);
     private static readonly TimeSpan s_lookAhead = TimeSpan.FromMinutes(5);
@@ -33,8 +33,8 @@ internal sealed class ServiceReloadLoop(Func<DrConfiguration> read, Surroundings
             try
             {
                 // An unavailable database must not prevent backups, even after a reboot.
-                var away = await SharedDatabase.PrepareAsync(configuration, surroundings, cancellationToken);
-                await using var host = ServiceHost.Build(configuration, surroundings, away: away);
+                var away = await SharedDatabase.PrepareAsync(configuration, environment, cancellationToken);
+                await using var host = ServiceHost.Build(configuration, environment, away: away);
                 TellRefusal(host);
                 await host.BeginAsync(cancellationToken);
                 worked = configuration;
@@ -79,7 +79,7 @@ internal sealed class ServiceReloadLoop(Func<DrConfiguration> read, Surroundings
                     if (!isAlone)
                     {
                         // A typo must not disconnect this instance from the others.
-                        await SharedDatabase.RefuseAwayAsync(next, surroundings, either.Token);
+                        await SharedDatabase.RefuseAwayAsync(next, environment, either.Token);
                     }
 
                     _refusal = null;
@@ -138,7 +138,7 @@ internal sealed class ServiceReloadLoop(Func<DrConfiguration> read, Surroundings
 
         try
         {
-            return await SharedDatabase.PrepareAsync(configuration, surroundings, end) is null;
+            return await SharedDatabase.PrepareAsync(configuration, environment, end) is null;
         }
         catch (DrException)
         {

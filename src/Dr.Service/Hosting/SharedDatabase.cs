@@ -26,14 +26,14 @@ internal static class SharedDatabase
     /// <returns>The connection string; null for a single instance.</returns>
     /// <exception cref="KeyException">It cannot be read.</exception>
     /// <exception cref="DrException">It is invalid.</exception>
-    public static string? ReadConnection(DrConfiguration configuration, Surroundings surroundings)
+    public static string? ReadConnection(DrConfiguration configuration, ProgramEnvironment environment)
     {
         if (configuration.Service.Database is not { } reference)
         {
             return null;
         }
 
-        var text = reference.ReadText("the connection string of the database", surroundings.Variable).Trim();
+        var text = reference.ReadText("the connection string of the database", environment.Variable).Trim();
         try
         {
             using var connection = new NpgsqlConnection(text);
@@ -59,11 +59,11 @@ internal static class SharedDatabase
     /// <exception cref="DrException">As <see cref="ReadConnection"/>.</exception>
     public static async Task<string?> WhyAwayAsync(
         DrConfiguration configuration,
-        Surroundings surroundings,
+        ProgramEnvironment environment,
         CancellationToken cancellationToken
     )
     {
-        if (ReadConnection(configuration, surroundings) is not { } text)
+        if (ReadConnection(configuration, environment) is not { } text)
         {
             return null;
         }
@@ -96,11 +96,11 @@ internal static class SharedDatabase
     /// <exception cref="DrException">As <see cref="ReadConnection"/>.</exception>
     public static async Task<string?> PrepareAsync(
         DrConfiguration configuration,
-        Surroundings surroundings,
+        ProgramEnvironment environment,
         CancellationToken cancellationToken
     ) =>
-        ReadConnection(configuration, surroundings) is { } database
-            ? await WhyAwayAsync(configuration, surroundings, cancellationToken)
+        ReadConnection(configuration, environment) is { } database
+            ? await WhyAwayAsync(configuration, environment, cancellationToken)
                 ?? await SchedulingServices.Shared(configuration, database).PrepareAsync(cancellationToken)
             : null;
 
@@ -108,11 +108,11 @@ internal static class SharedDatabase
     /// <exception cref="DrException">As <see cref="ReadConnection"/>, or the database is not writable.</exception>
     public static async Task RefuseAwayAsync(
         DrConfiguration configuration,
-        Surroundings surroundings,
+        ProgramEnvironment environment,
         CancellationToken cancellationToken
     )
     {
-        if (await WhyAwayAsync(configuration, surroundings, cancellationToken) is { } why)
+        if (await WhyAwayAsync(configuration, environment, cancellationToken) is { } why)
         {
             throw new DrException(
                 ErrorCode.Failed,

@@ -8,11 +8,11 @@ namespace Dr.Service.Hosting;
 
 /// <summary>Sends readiness and watchdog notifications to systemd (sd_notify(3)), if it requests them.</summary>
 /// <remarks>Never reports stopping: a reload stops one host and starts the next, and systemd would end the process.</remarks>
-internal sealed class SystemdNotifier(Surroundings surroundings, IHostApplicationLifetime lifetime) : BackgroundService
+internal sealed class SystemdNotifier(ProgramEnvironment environment, IHostApplicationLifetime lifetime) : BackgroundService
 {
     protected override async Task ExecuteAsync(CancellationToken stoppingToken)
     {
-        if (surroundings.Variable("NOTIFY_SOCKET") is not { } address)
+        if (environment.Variable("NOTIFY_SOCKET") is not { } address)
         {
             return;
         }
@@ -20,7 +20,7 @@ internal sealed class SystemdNotifier(Surroundings surroundings, IHostApplicatio
         using var socket = new Socket(AddressFamily.Unix, SocketType.Dgram, ProtocolType.Unspecified);
         // A leading @ represents the zero byte of an abstract socket name.
         socket.Connect(new UnixDomainSocketEndPoint(address[0] == '@' ? $"\0{address[1..]}" : address));
-        using var timer = new PeriodicTimer(Interval(), surroundings.Clock);
+        using var timer = new PeriodicTimer(Interval(), environment.Clock);
         await AwaitStartAsync(stoppingToken);
         // After a reload, the watchdog has not been reset since the previous host stopped.
         Tell(socket, "READY=1\nWATCHDOG=1");
@@ -32,7 +32,7 @@ internal sealed class SystemdNotifier(Surroundings surroundings, IHostApplicatio
 
     // Half of the watchdog timeout, as the manual advises. Without a watchdog, systemd ignores the notification.
     private TimeSpan Interval() =>
-        long.TryParse(surroundings.Variable("WATCHDOG_USEC"), CultureInfo.InvariantCulture, out var microseconds)
+        long.TryParse(environment.Variable("WATCHDOG_USEC"), CultureInfo.InvariantCulture, out var microseconds)
             ? TimeSpan.FromMicroseconds(microseconds) / 2
             : TimeSpan.FromHours(1);
 

@@ -10,13 +10,13 @@ using Microsoft.Extensions.Logging.Console;
 namespace Dr.Service.Logging;
 
 /// <summary>Formats each event of the console logger as text or as one line of JSON.</summary>
-internal sealed class LogFormatter(Surroundings surroundings, LogFormat format) : ConsoleFormatter(FormatterName)
+internal sealed class LogFormatter(ProgramEnvironment environment, LogFormat format) : ConsoleFormatter(FormatterName)
 {
     public const string FormatterName = "dr";
 
     private readonly Lock _writing = new();
     private readonly bool _isText =
-        format == LogFormat.Text || (format == LogFormat.Auto && surroundings.IsErrorTerminal);
+        format == LogFormat.Text || (format == LogFormat.Auto && environment.IsErrorTerminal);
 
     public override void Write<TState>(
         in LogEntry<TState> logEntry,
@@ -31,8 +31,8 @@ internal sealed class LogFormatter(Surroundings surroundings, LogFormat format) 
         // why: the lock keeps timestamps in order. textWriter is not used, because it can only reach System.Console, and does so later
         lock (_writing)
         {
-            var time = surroundings.Clock.GetUtcNow().UtcDateTime;
-            surroundings.Error.WriteLine(
+            var time = environment.Clock.GetUtcNow().UtcDateTime;
+            environment.Error.WriteLine(
                 _isText
                     ? Text($"{time:yyyy-MM-dd HH:mm:ss}Z {level, -8} {id, 4}  {text}", logEntry.Exception)
                     : JsonSerializer.Serialize(

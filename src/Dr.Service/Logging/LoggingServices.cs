@@ -13,13 +13,13 @@ internal static class LoggingServices
     public static ILoggingBuilder AddLines(
         this ILoggingBuilder logging,
         DrConfiguration configuration,
-        Surroundings surroundings
+        ProgramEnvironment environment
     )
     {
         logging.ClearProviders().AddConsole(console => console.FormatterName = LogFormatter.FormatterName);
         logging.SetMinimumLevel(LogLevel.Warning).AddFilter("Dr", LogLevel.Information);
         logging
-            .Services.AddSingleton<ConsoleFormatter>(new LogFormatter(surroundings, configuration.Service.Log))
+            .Services.AddSingleton<ConsoleFormatter>(new LogFormatter(environment, configuration.Service.Log))
             .AddSingleton<EventLog>()
             .AddSingleton<IWorkObserver>(provider => provider.GetRequiredService<EventLog>())
             .AddSingleton<IProtectionObserver>(provider => provider.GetRequiredService<EventLog>());

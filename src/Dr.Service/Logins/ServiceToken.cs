@@ -15,14 +15,14 @@ internal sealed class ServiceToken
     private readonly byte[]? _digest;
 
     /// <exception cref="KeyException">The file is missing or readable by others, or the token is too short.</exception>
-    public ServiceToken(DrConfiguration configuration, Surroundings surroundings)
+    public ServiceToken(DrConfiguration configuration, ProgramEnvironment environment)
     {
         if (configuration.Service.Login.TokenFile is not { } file)
         {
             return;
         }
 
-        var text = SecretReference.Parse(file, file).ReadText("the login token", surroundings.Variable).Trim();
+        var text = SecretReference.Parse(file, file).ReadText("the login token", environment.Variable).Trim();
         _digest =
             text.Length >= ShortestLength
                 ? DigestOf(text)

@@ -8,7 +8,7 @@ using Dr.Service.Work;
 namespace Dr.Service.Proving;
 
 /// <summary>Runs the scheduled drill in this machine's sandbox and stores its evidence.</summary>
-internal sealed class DrillWork(DrConfiguration configuration, Surroundings surroundings) : IClusterWork
+internal sealed class DrillWork(DrConfiguration configuration, ProgramEnvironment environment) : IClusterWork
 {
     public WorkKind Kind => WorkKind.Drill;
 
@@ -20,9 +20,9 @@ internal sealed class DrillWork(DrConfiguration configuration, Surroundings surr
     )
     {
         var from = configuration.Using(configuration.Copies.FirstOrDefault(copy => copy.Drill)?.Name);
-        using var run = new DrillRun(from, cluster, ServiceIdentity.Name, surroundings);
+        using var run = new DrillRun(from, cluster, ServiceIdentity.Name, environment);
         var source = await run.FindAsync(cancellationToken);
-        var trial = new SandboxDrill(from, cluster, surroundings);
+        var trial = new SandboxDrill(from, cluster, environment);
         var held = await run.HoldAsync(source, trial, progress, cancellationToken);
         var text = $"drill {held.Report.Outcome.Word()}; its evidence is {held.Key}";
         IReadOnlyList<Finding> findings =

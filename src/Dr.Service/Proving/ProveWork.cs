@@ -8,7 +8,7 @@ using Dr.Service.Work;
 namespace Dr.Service.Proving;
 
 /// <summary>Restores the newest point into the sandbox of this machine.</summary>
-internal sealed class ProveWork(DrConfiguration configuration, Surroundings surroundings) : IClusterWork
+internal sealed class ProveWork(DrConfiguration configuration, ProgramEnvironment environment) : IClusterWork
 {
     public WorkKind Kind => WorkKind.Prove;
 
@@ -19,7 +19,7 @@ internal sealed class ProveWork(DrConfiguration configuration, Surroundings surr
         CancellationToken cancellationToken
     )
     {
-        using var proof = new PointProof(configuration, cluster, ServiceIdentity.Name, surroundings);
+        using var proof = new PointProof(configuration, cluster, ServiceIdentity.Name, environment);
         var report = await proof.RunAsync(PointSelector.Latest, progress, cancellationToken);
 
         return WorkResult.Of(report.Outcome, $"{report.Id} is {report.Headline}", report.Findings) with

@@ -11,7 +11,7 @@ namespace Dr.Service.Proving;
 /// <summary>Removes the sandboxes of interrupted proofs at startup, so that unencrypted data does not remain until the next night.</summary>
 internal sealed class SandboxCleanup(
     DrConfiguration configuration,
-    Surroundings surroundings,
+    ProgramEnvironment environment,
     ILogger<SandboxCleanup> logger
 ) : BackgroundService
 {
@@ -21,7 +21,7 @@ internal sealed class SandboxCleanup(
         {
             try
             {
-                await PointProof.SweepAsync(folder, surroundings.Clock);
+                await PointProof.SweepAsync(folder, environment.Clock);
             }
             catch (DrException exception)
             {

@@ -15,7 +15,7 @@ using Dr.Verification;
 namespace Dr.Service.Proving;
 
 /// <summary>Reads and decrypts every object of the newest point, and of enough older points to reread all within their interval.</summary>
-internal sealed class VerifyWork(DrConfiguration configuration, Surroundings surroundings, ClusterCatalogs catalogs)
+internal sealed class VerifyWork(DrConfiguration configuration, ProgramEnvironment environment, ClusterCatalogs catalogs)
     : IClusterWork
 {
     // During a store outage each point waits for minutes, and with a full disk every point fails.
@@ -33,20 +33,20 @@ internal sealed class VerifyWork(DrConfiguration configuration, Surroundings sur
         CancellationToken cancellationToken
     )
     {
-        using var points = new ConfiguredPoints(configuration, cluster, surroundings);
+        using var points = new ConfiguredPoints(configuration, cluster, environment);
         var opening = points.Opening();
-        using var recorder = new ProofRecorder(configuration, points.Layout, ServiceIdentity.Name, surroundings);
+        using var recorder = new ProofRecorder(configuration, points.Layout, ServiceIdentity.Name, environment);
         var listing = await ReadAllAsync(points, cluster.Name, cancellationToken);
         // Archived points have their own finding.
         var (left, now) = (
             listing.Points.Where((entry, index) => index == 0 || entry.Archived is null).ToList(),
-            surroundings.Clock.GetUtcNow()
+            environment.Clock.GetUtcNow()
         );
         var (reports, unread) = (new List<VerificationReport>(), new List<Finding>());
         var inVain = 0;
         while (inVain < MostInVain && Next(cluster, left, reports, now) is { } entry)
         {
-            if (surroundings.Clock.GetUtcNow() - now > s_longest)
+            if (environment.Clock.GetUtcNow() - now > s_longest)
             {
                 unread.Add(Late(entry));
                 break;
@@ -55,7 +55,7 @@ internal sealed class VerifyWork(DrConfiguration configuration, Surroundings sur
             // Points encrypted to other identities can also be corrupted, so their stored bytes are checked. The newest point must decrypt.
             var isOurs = entry == listing.Points[0] || opening.CanOpen(entry.Point.Manifest.Contents);
             var depth = isOurs ? VerificationDepth.Opened : VerificationDepth.Stored;
-            var began = surroundings.Clock.GetTimestamp();
+            var began = environment.Clock.GetTimestamp();
             try
             {
                 // Proofs read the shared data in rotation. Only a full read may clear an earlier failure.
@@ -63,7 +63,7 @@ internal sealed class VerifyWork(DrConfiguration configuration, Surroundings sur
                 reports.Add(
                     await points.Verifying(depth, progress).RunAsync(entry.Point, readsSharedData, cancellationToken)
                 );
-                var seconds = surroundings.Clock.GetElapsedTime(began).TotalSeconds;
+                var seconds = environment.Clock.GetElapsedTime(began).TotalSeconds;
                 await recorder.RecordAsync(entry.Point, reports[^1], seconds, cancellationToken);
                 if (entry == listing.Points[0] && reports[^1].Passed)
                 {

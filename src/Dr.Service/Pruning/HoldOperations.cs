@@ -7,7 +7,7 @@ using Dr.Service.Watching;
 namespace Dr.Service.Pruning;
 
 /// <summary><c>dr-service hold</c> and <c>release</c> for the web interface.</summary>
-internal sealed class HoldOperations(DrConfiguration configuration, Surroundings surroundings, ClusterCatalogs catalogs)
+internal sealed class HoldOperations(DrConfiguration configuration, ProgramEnvironment environment, ClusterCatalogs catalogs)
 {
     // Holds are in the store, which must not be queried for every page view.
     private static readonly TimeSpan s_fresh = TimeSpan.FromMinutes(1);
@@ -15,7 +15,7 @@ internal sealed class HoldOperations(DrConfiguration configuration, Surroundings
     // A user is waiting, and a page without holds is better than no page.
     private static readonly TimeSpan s_patience = TimeSpan.FromSeconds(20);
     private readonly ConcurrentDictionary<ClusterName, Reading> _readings = new();
-    private readonly StoreProbeWithTimeout _look = new(s_patience, surroundings.Clock);
+    private readonly StoreProbeWithTimeout _look = new(s_patience, environment.Clock);
 
     /// <summary>The active holds. Null if the store is unavailable; the cluster's page then reports that, and nothing is pruned either.</summary>
     public Task<IReadOnlyList<KeptPoint>?> ReadAsync(ClusterName cluster) =>
@@ -50,9 +50,9 @@ internal sealed class HoldOperations(DrConfiguration configuration, Surroundings
         _readings.TryRemove(cluster, out _);
     }
 
-    private bool IsFresh(Reading reading) => (surroundings.Clock.GetUtcNow() - reading.At).Duration() < s_fresh;
+    private bool IsFresh(Reading reading) => (environment.Clock.GetUtcNow() - reading.At).Duration() < s_fresh;
 
-    private Reading Begin(ClusterName cluster) => new(surroundings.Clock.GetUtcNow(), new(() => AskAsync(cluster)));
+    private Reading Begin(ClusterName cluster) => new(environment.Clock.GetUtcNow(), new(() => AskAsync(cluster)));
 
     private async Task<IReadOnlyList<KeptPoint>?> AskAsync(ClusterName cluster)
     {
@@ -77,7 +77,7 @@ internal sealed class HoldOperations(DrConfiguration configuration, Surroundings
     }
 
     private PruneComposition Composition(ClusterName cluster) =>
-        new(configuration, configuration.Cluster($"{cluster}"), surroundings, catalogs.Of(cluster));
+        new(configuration, configuration.Cluster($"{cluster}"), environment, catalogs.Of(cluster));
 
     private sealed record Reading(DateTimeOffset At, Lazy<Task<IReadOnlyList<KeptPoint>?>> Points);
 }

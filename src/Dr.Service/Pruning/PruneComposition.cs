@@ -18,41 +18,41 @@ namespace Dr.Service.Pruning;
 internal sealed class PruneComposition(
     DrConfiguration configuration,
     ClusterOptions cluster,
-    Surroundings surroundings,
+    ProgramEnvironment environment,
     Catalog? catalog = null
 ) : IDisposable
 {
-    private readonly ConfiguredKeys _keys = new(configuration, surroundings.Variable);
-    private readonly IObjectStore _store = ConfiguredStore.Open(configuration.Store, surroundings);
+    private readonly ConfiguredKeys _keys = new(configuration, environment.Variable);
+    private readonly IObjectStore _store = ConfiguredStore.Open(configuration.Store, environment);
     private readonly StoreLayout _layout = new(configuration.Store.Prefix, cluster.Name);
 
     private Catalog? _catalog = catalog;
 
     private Catalog Catalog =>
-        _catalog ??= new Catalog(_store, _layout, _keys.ReadTrusted(), SourceModules.SharedObjects(surroundings));
+        _catalog ??= new Catalog(_store, _layout, _keys.ReadTrusted(), SourceModules.SharedObjects(environment));
 
-    private StoreLeases Leases => new(_store, _layout, new LinuxLeaseHolders(), surroundings.Clock);
+    private StoreLeases Leases => new(_store, _layout, new LinuxLeaseHolders(), environment.Clock);
 
     /// <exception cref="KeyException">No trusted key is configured, or one cannot be read.</exception>
     public Pruner Pruner(IProgress<RunEvent> progress) =>
-        new(_store, Catalog, cluster.Retention, Leases, surroundings.Clock, progress)
+        new(_store, Catalog, cluster.Retention, Leases, environment.Clock, progress)
         {
-            Shared = ConfiguredStorage.SharedData(_store, _layout, configuration, surroundings),
-            Segments = SegmentRetentionOf(_store, _layout, _keys.ReadTrusted(), surroundings),
+            Shared = ConfiguredStorage.SharedData(_store, _layout, configuration, environment),
+            Segments = SegmentRetentionOf(_store, _layout, _keys.ReadTrusted(), environment),
         };
 
     public static SegmentRetention SegmentRetentionOf(
         IObjectReader reader,
         StoreLayout layout,
         IReadOnlyList<TrustedKey> trusted,
-        Surroundings surroundings
+        ProgramEnvironment environment
     ) =>
         new(
             layout,
             new SegmentReader(reader, layout, trusted),
             (source, manifest) =>
                 SourceModules
-                    .Of(surroundings)
+                    .Of(environment)
                     .FirstOrDefault(module => module.Name == source)
                     ?.Changes?.PositionOf(manifest)
         );
@@ -105,6 +105,6 @@ internal sealed class PruneComposition(
             _keys.ReadTrusted(),
             Leases,
             ProgramIdentity.Of(ServiceIdentity.Name),
-            surroundings.Clock
+            environment.Clock
         );
 }

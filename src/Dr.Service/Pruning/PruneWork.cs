@@ -12,7 +12,7 @@ using Dr.Service.Work;
 namespace Dr.Service.Pruning;
 
 /// <summary>The scheduled prune. If pruning is left to another machine, checks that it happens there.</summary>
-internal sealed class PruneWork(DrConfiguration configuration, Surroundings surroundings, ClusterCatalogs catalogs)
+internal sealed class PruneWork(DrConfiguration configuration, ProgramEnvironment environment, ClusterCatalogs catalogs)
     : IClusterWork
 {
     // The other machine may prune weekly, and warns for three days before removing many points.
@@ -29,11 +29,11 @@ internal sealed class PruneWork(DrConfiguration configuration, Surroundings surr
         CancellationToken cancellationToken
     )
     {
-        using var composition = new PruneComposition(configuration, cluster, surroundings, catalogs.Of(cluster.Name));
+        using var composition = new PruneComposition(configuration, cluster, environment, catalogs.Of(cluster.Name));
         var pruner = composition.Pruner(progress);
         if (!cluster.Retention.Unattended)
         {
-            return Left(await pruner.PlanAsync(surroundings.Clock.GetUtcNow() - s_surelyLate, cancellationToken));
+            return Left(await pruner.PlanAsync(environment.Clock.GetUtcNow() - s_surelyLate, cancellationToken));
         }
 
         var report = await _prune.RunAsync(pruner, cluster, Previous(cluster, dueAt), cancellationToken);

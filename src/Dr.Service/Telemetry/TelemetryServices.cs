@@ -32,11 +32,11 @@ internal static class TelemetryServices
     ];
 
     /// <summary>Serves metrics for scraping. If a collector is configured, also exports metrics and traces to it.</summary>
-    public static void AddTelemetry(this WebApplicationBuilder builder, Surroundings surroundings)
+    public static void AddTelemetry(this WebApplicationBuilder builder, ProgramEnvironment environment)
     {
         foreach (var variable in s_variables)
         {
-            builder.Configuration[variable] = surroundings.Variable(variable);
+            builder.Configuration[variable] = environment.Variable(variable);
         }
 
         builder
@@ -50,7 +50,7 @@ internal static class TelemetryServices
             .ConfigureResource(resource => resource.AddService(ServiceIdentity.Name, serviceVersion: version))
             .WithMetrics(metrics => metrics.AddMeter(ServiceMetrics.MeterName).AddPrometheusExporter())
             .WithTracing(traces => traces.AddSource(WorkTraces.SourceName));
-        if (surroundings.Variable(Endpoint) is not null)
+        if (environment.Variable(Endpoint) is not null)
         {
             telemetry.UseOtlpExporter();
         }

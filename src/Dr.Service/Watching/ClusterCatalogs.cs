@@ -11,20 +11,20 @@ using Dr.Stores;
 namespace Dr.Service.Watching;
 
 /// <summary>One catalog per cluster, shared across this process so that each document is read once.</summary>
-internal sealed class ClusterCatalogs(DrConfiguration configuration, Surroundings surroundings) : IDisposable
+internal sealed class ClusterCatalogs(DrConfiguration configuration, ProgramEnvironment environment) : IDisposable
 {
     // Callers poll again soon, and one lost object must not delay every poll for minutes.
     private static readonly TimeSpan s_patience = TimeSpan.FromSeconds(20);
 
     private readonly ConcurrentDictionary<ClusterName, (string Keys, Catalog Catalog)> _catalogs = new();
     private readonly ConcurrentDictionary<ClusterName, KnownPoints> _known = new();
-    private readonly IObjectReader _reader = ConfiguredStore.OpenReader(Impatient(configuration.Store), surroundings);
+    private readonly IObjectReader _reader = ConfiguredStore.OpenReader(Impatient(configuration.Store), environment);
 
     /// <remarks>Replaced key files take effect at once, as they do for signing. Otherwise new points would not be trusted.</remarks>
     /// <exception cref="KeyException">No trusted key is configured, or one cannot be read.</exception>
     public Catalog Of(ClusterName cluster)
     {
-        var trusted = new ConfiguredKeys(configuration, surroundings.Variable).ReadTrusted();
+        var trusted = new ConfiguredKeys(configuration, environment.Variable).ReadTrusted();
         var keys = string.Join(' ', trusted.Select(key => key.Id));
         if (_catalogs.TryGetValue(cluster, out var known) && known.Keys == keys)
         {
@@ -35,7 +35,7 @@ internal sealed class ClusterCatalogs(DrConfiguration configuration, Surrounding
             _reader,
             new StoreLayout(configuration.Store.Prefix, cluster),
             trusted,
-            SourceModules.SharedObjects(surroundings)
+            SourceModules.SharedObjects(environment)
         );
         _catalogs[cluster] = (keys, catalog);
         return catalog;
@@ -46,7 +46,7 @@ internal sealed class ClusterCatalogs(DrConfiguration configuration, Surrounding
         new(
             _reader,
             new StoreLayout(configuration.Store.Prefix, cluster),
-            new ConfiguredKeys(configuration, surroundings.Variable).ReadTrusted()
+            new ConfiguredKeys(configuration, environment.Variable).ReadTrusted()
         );
 
     public KnownPoints KnownOf(ClusterName cluster) =>
@@ -56,7 +56,7 @@ internal sealed class ClusterCatalogs(DrConfiguration configuration, Surrounding
                 configuration.State,
                 _reader,
                 new StoreLayout(configuration.Store.Prefix, name),
-                surroundings.Clock
+                environment.Clock
             )
         );
 
@@ -66,7 +66,7 @@ internal sealed class ClusterCatalogs(DrConfiguration configuration, Surrounding
         SignedDocuments.ReadAsync(
             _reader,
             new StoreLayout(configuration.Store.Prefix, drill.Cluster).DrillPage(drill.At),
-            new ConfiguredKeys(configuration, surroundings.Variable).ReadTrusted(),
+            new ConfiguredKeys(configuration, environment.Variable).ReadTrusted(),
             cancellationToken
         );
 

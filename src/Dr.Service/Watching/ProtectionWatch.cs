@@ -7,7 +7,7 @@ using Microsoft.Extensions.Hosting;
 namespace Dr.Service.Watching;
 
 /// <summary>Polls each cluster's protection status at startup, after each of its jobs, and every few minutes.</summary>
-internal sealed class ProtectionWatch(DrConfiguration configuration, Surroundings surroundings, ProtectionBoard board)
+internal sealed class ProtectionWatch(DrConfiguration configuration, ProgramEnvironment environment, ProtectionBoard board)
     : BackgroundService,
         IWorkObserver
 {
@@ -22,7 +22,7 @@ internal sealed class ProtectionWatch(DrConfiguration configuration, Surrounding
 
     private async Task RefreshAllAsync(CancellationToken cancellationToken)
     {
-        using var timer = new PeriodicTimer(s_every, surroundings.Clock);
+        using var timer = new PeriodicTimer(s_every, environment.Clock);
         do
         {
             foreach (var cluster in configuration.Clusters)

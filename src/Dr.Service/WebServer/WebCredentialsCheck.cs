@@ -21,7 +21,7 @@ internal static class WebCredentialsCheck
     /// <returns>The configuration without an unusable token, and a finding for each unusable credential.</returns>
     public static (DrConfiguration Usable, IReadOnlyList<Finding> Findings) Check(
         DrConfiguration configuration,
-        Surroundings surroundings
+        ProgramEnvironment environment
     )
     {
         var (service, here) = (configuration.Service, Environment.MachineName);
@@ -37,7 +37,7 @@ internal static class WebCredentialsCheck
             TokenCode,
             $"token login to the web interface on {here} is disabled",
             "then restart dr-service",
-            () => new ServiceToken(configuration, surroundings)
+            () => new ServiceToken(configuration, environment)
         );
         var usable = token is null ? service : service with { Login = service.Login with { TokenFile = null } };
         return (configuration with { Service = usable }, [.. new[] { certificate, token }.OfType<Finding>()]);

@@ -6,7 +6,7 @@ using Dr.Runs;
 namespace Dr.Service.Work;
 
 /// <summary>The scheduled <c>dr-service check</c>.</summary>
-internal sealed class CheckWork(DrConfiguration configuration, Surroundings surroundings) : IClusterWork
+internal sealed class CheckWork(DrConfiguration configuration, ProgramEnvironment environment) : IClusterWork
 {
     public WorkKind Kind => WorkKind.Check;
 
@@ -23,7 +23,7 @@ internal sealed class CheckWork(DrConfiguration configuration, Surroundings surr
             return new WorkResult(null, "nothing to check: this machine makes no backups");
         }
 
-        var check = new InstallationCheck(configuration, surroundings, progress);
+        var check = new InstallationCheck(configuration, environment, progress);
         var report = await check.RunAsync([cluster], cancellationToken);
         var failed = report.Items.Where(item => !item.Passed).ToList();
         return new WorkResult(

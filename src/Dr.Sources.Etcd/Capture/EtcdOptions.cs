@@ -64,7 +64,7 @@ public sealed record EtcdOptions(EtcdConnectionOptions Connection, EtcdCaptureOp
     }
 
     public Task CheckAsync(SourceContext context, CheckList list, CancellationToken cancellationToken) =>
-        list.LookAsync(
+        list.CheckAsync(
             Name,
             $"{context.Cluster}",
             () => new EtcdCheck(context, list).SurveyAsync(this, cancellationToken)

@@ -38,7 +38,7 @@ public sealed record KubeadmOptions(IReadOnlyList<SshAccess> ControlPlanes, IRea
 
     /// <summary>Reads a control plane as a backup does, and keeps nothing.</summary>
     public Task CheckAsync(SourceContext context, CheckList list, CancellationToken cancellationToken) =>
-        list.LookAsync(
+        list.CheckAsync(
             Name,
             $"{context.Cluster}",
             async () =>

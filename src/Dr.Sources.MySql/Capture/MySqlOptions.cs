@@ -38,7 +38,7 @@ public sealed record MySqlOptions(MySqlConnectionOptions Connection, MySqlCaptur
     }
 
     public Task CheckAsync(SourceContext context, CheckList list, CancellationToken cancellationToken) =>
-        list.LookAsync(
+        list.CheckAsync(
             Name,
             Connection.Endpoint,
             () => new MySqlCheck(context, list).LookAsync(this, cancellationToken)

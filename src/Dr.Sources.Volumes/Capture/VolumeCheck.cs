@@ -22,8 +22,8 @@ internal sealed class VolumeCheck(VolumeOptions options, SourceContext context, 
     {
         VolumeSurvey? survey = null;
         LocalRestic? restic = null;
-        await list.LookAsync(options.Name, $"{context.Cluster}", SurveyAsync);
-        if (survey is not { Wanted.Count: > 0 } || !await list.LookAsync("restic", $"{context.Cluster}", OpenAsync))
+        await list.CheckAsync(options.Name, $"{context.Cluster}", SurveyAsync);
+        if (survey is not { Wanted.Count: > 0 } || !await list.CheckAsync("restic", $"{context.Cluster}", OpenAsync))
         {
             return;
         }
@@ -35,7 +35,7 @@ internal sealed class VolumeCheck(VolumeOptions options, SourceContext context, 
         )
         {
             var subject = volumes.Key ?? string.Join(", ", volumes.Select(one => one.Volume.Name));
-            await list.LookAsync(
+            await list.CheckAsync(
                 "volume node",
                 subject,
                 () => LookAtNodeAsync(survey, restic!, volumes, cancellationToken)

@@ -75,7 +75,7 @@ public abstract class S3RoleTests(S3RoleScene scene)
         var files = new BytesSource("files", ("files/one", [1, 2, 3]));
         var made = await scene.Lab.Backup(scene.As("dr-writer"), files).RunAsync(Stop);
         var configuration = scene.Configure("dr-prover");
-        using var run = new DrillRun(configuration, configuration.Clusters[0], "dr-restore", Surroundings.OfProcess());
+        using var run = new DrillRun(configuration, configuration.Clusters[0], "dr-restore", ProgramEnvironment.OfProcess());
 
         var held = await run.HoldAsync(
             await run.FindAsync($"{made.Id}", [], Stop),

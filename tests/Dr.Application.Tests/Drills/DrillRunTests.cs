@@ -52,8 +52,8 @@ public sealed class DrillRunTests : IDisposable
     private async Task<HeldDrill> HoldAsync(IDrillTrial trial)
     {
         var configuration = DrConfiguration.Read(_lab.PathOf("dr.yaml"), _ => null);
-        var surroundings = Unattended.At(_lab.Folder, _lab.Points.Clock);
-        using var run = new DrillRun(configuration, configuration.Clusters[0], "dr-test", surroundings);
+        var environment = Unattended.At(_lab.Folder, _lab.Points.Clock);
+        using var run = new DrillRun(configuration, configuration.Clusters[0], "dr-test", environment);
         var source = await run.FindAsync(Cancellation);
         return await run.HoldAsync(source, trial, _lab.Points.Silent, Cancellation);
     }

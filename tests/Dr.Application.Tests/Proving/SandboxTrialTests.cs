@@ -52,9 +52,9 @@ public sealed class SandboxTrialTests(EtcdSourceFixture source) : IDisposable
         var tar = _folder.File("objects.tar");
         await ExportedObjects.WriteAsync([Made.Space("shop"), Made.Map("shop", "prices")], tar, Cancellation);
         var bytes = await File.ReadAllBytesAsync(tar, Cancellation);
-        var surroundings = Around(TimeProvider.System);
+        var environment = Around(TimeProvider.System);
         var options = new ProofOptions { Binaries = new Dictionary<string, string> { ["kubernetes"] = "/none" } };
-        var trial = new SandboxTrial(options, _folder.File("sandbox"), surroundings, _points.Silent);
+        var trial = new SandboxTrial(options, _folder.File("sandbox"), environment, _points.Silent);
 
         var whole = await trial.RunAsync(await ObjectsAsync(bytes), Cancellation);
         "k: other"u8.CopyTo(bytes.AsSpan(bytes.AsSpan().IndexOf("k: value"u8)));
@@ -140,7 +140,7 @@ public sealed class SandboxTrialTests(EtcdSourceFixture source) : IDisposable
     private async Task<RestoreSource.FromPoint> PointAsync(BytesSource held) =>
         new(await _points.PointAsync(held), new PointReader(_points.Store, _points.Layout, [_points.Identity]));
 
-    private Surroundings Around(TimeProvider clock) => Unattended.At(_folder.Path, clock);
+    private ProgramEnvironment Around(TimeProvider clock) => Unattended.At(_folder.Path, clock);
 
     /// <summary>Freezes a member once the proof waits for all of them, then shortens its deadline. Uses the real clock.</summary>
     private sealed class Frost(string member) : TimeProvider, IProgress<RunEvent>

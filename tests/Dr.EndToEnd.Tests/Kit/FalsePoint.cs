@@ -25,26 +25,26 @@ internal static class FalsePoint
         CancellationToken cancellationToken
     )
     {
-        var surroundings = Surroundings.OfProcess();
-        var configuration = DrConfiguration.Read(stage.File("dr.yaml"), surroundings.Variable);
-        var points = new ConfiguredPoints(configuration, configuration.Clusters[0], surroundings);
+        var environment = ProgramEnvironment.OfProcess();
+        var configuration = DrConfiguration.Read(stage.File("dr.yaml"), environment.Variable);
+        var points = new ConfiguredPoints(configuration, configuration.Clusters[0], environment);
         var point = await points.OpenAsync("latest", cancellationToken);
         var sources = await ReadAsync(points, point, change, cancellationToken);
-        using var key = new ConfiguredKeys(configuration, surroundings.Variable).ReadSigningKey();
-        var store = ConfiguredStore.Open(configuration.Store, surroundings);
+        using var key = new ConfiguredKeys(configuration, environment.Variable).ReadSigningKey();
+        var store = ConfiguredStore.Open(configuration.Store, environment);
         IReadOnlyList<Recipient> recipients = [.. points.ReadIdentities().Select(identity => identity.Recipient)];
         var silent = new Progress<RunEvent>();
         await new BackupRun(
             sources,
             store,
             points.Layout,
-            new ArtifactSealer(store, points.Layout, recipients, surroundings.Random, silent),
-            new StoreLeases(store, points.Layout, new LinuxLeaseHolders(), surroundings.Clock),
+            new ArtifactSealer(store, points.Layout, recipients, environment.Random, silent),
+            new StoreLeases(store, points.Layout, new LinuxLeaseHolders(), environment.Clock),
             key,
             point.Manifest.CreatedBy,
             [point],
-            surroundings.Clock,
-            surroundings.Random,
+            environment.Clock,
+            environment.Random,
             silent
         ).RunAsync(cancellationToken);
     }

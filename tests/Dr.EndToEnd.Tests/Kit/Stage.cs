@@ -86,9 +86,9 @@ internal sealed class Stage : IAsyncDisposable
     /// <summary>Reads the store in-process. It cannot see what only the programs see, such as a privately mounted disk.</summary>
     public ConfiguredPoints Points(string? store = null)
     {
-        var surroundings = Surroundings.OfProcess();
-        var configuration = DrConfiguration.Read(File("dr.yaml"), surroundings.Variable).Using(store);
-        return new ConfiguredPoints(configuration, configuration.Clusters[0], surroundings);
+        var environment = ProgramEnvironment.OfProcess();
+        var configuration = DrConfiguration.Read(File("dr.yaml"), environment.Variable).Using(store);
+        return new ConfiguredPoints(configuration, configuration.Clusters[0], environment);
     }
 
     public void Configure(Func<Settings, Settings> change)

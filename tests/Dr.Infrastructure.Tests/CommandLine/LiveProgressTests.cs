@@ -14,8 +14,8 @@ public sealed class LiveProgressTests
         var clock = new FakeTimeProvider();
         using var text = new StringWriter();
         var screen = TextWriter.Synchronized(text);
-        var surroundings = Unattended.At("/", clock) with { Error = screen, IsErrorTerminal = true, Width = 80 };
-        await using var progress = await LiveProgress.CreateAsync(surroundings);
+        var environment = Unattended.At("/", clock) with { Error = screen, IsErrorTerminal = true, Width = 80 };
+        await using var progress = await LiveProgress.CreateAsync(environment);
 
         progress.Report(
             new RunEvent(

@@ -14,14 +14,14 @@ public sealed class StoppingTests
     {
         using var keyboard = new AnonymousPipeServerStream(PipeDirection.In);
         using var stop = new CancellationTokenSource();
-        var surroundings = Unattended.At("/", TimeProvider.System) with
+        var environment = Unattended.At("/", TimeProvider.System) with
         {
             In = new StreamReader(keyboard),
             IsInTerminal = true,
             IsErrorTerminal = true,
         };
 
-        var asked = new Confirmation(surroundings).AskAsync(_ => { }, "production", stop.Token);
+        var asked = new Confirmation(environment).AskAsync(_ => { }, "production", stop.Token);
         await stop.CancelAsync();
 
         await Assert.ThrowsAnyAsync<OperationCanceledException>(() => asked.WaitAsync(Waiting.Patience));

@@ -215,7 +215,7 @@ public sealed class ChannelTests : IDisposable
               {{alerts}}
             """
         );
-        var surroundings = Unattended.At(_folder.Path, clock ?? TimeProvider.System);
-        return new ConfiguredChannels(DrConfiguration.Read(_folder.File("dr.yaml"), _ => null), surroundings);
+        var environment = Unattended.At(_folder.Path, clock ?? TimeProvider.System);
+        return new ConfiguredChannels(DrConfiguration.Read(_folder.File("dr.yaml"), _ => null), environment);
     }
 }

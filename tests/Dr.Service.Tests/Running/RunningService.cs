@@ -66,9 +66,9 @@ internal sealed class RunningService : IAsyncDisposable
         TextWriter? log = null
     )
     {
-        var surroundings = Unattended.At(lab.Folder, TimeProvider.System) with { Error = log ?? TextWriter.Null };
+        var environment = Unattended.At(lab.Folder, TimeProvider.System) with { Error = log ?? TextWriter.Null };
         var configuration = DrConfiguration.Read(lab.PathOf("dr.yaml"), _ => null);
-        var host = ServiceHost.Build(configuration, surroundings, change);
+        var host = ServiceHost.Build(configuration, environment, change);
         await host.StartAsync();
         return new RunningService(host);
     }

@@ -120,7 +120,7 @@ public sealed class SharedDatabaseTests : IDisposable
         var configuration = service.Get<DrConfiguration>();
         // the check that SIGHUP runs before it stops anything
         await Assert.ThrowsAsync<DrException>(() =>
-            SharedDatabase.RefuseAwayAsync(configuration, service.Get<Surroundings>(), CancellationToken.None)
+            SharedDatabase.RefuseAwayAsync(configuration, service.Get<ProgramEnvironment>(), CancellationToken.None)
         );
 
         var point = Assert.Single(await _lab.ListAsync());
@@ -262,9 +262,9 @@ public sealed class SharedDatabaseTests : IDisposable
 
         var refusal = await Assert.ThrowsAsync<DrException>(() =>
             _lab.Programs.RunAsync(
-                async (_, surroundings) =>
+                async (_, environment) =>
                 {
-                    await SharedDatabase.RefuseAwayAsync(configuration, surroundings, CancellationToken.None);
+                    await SharedDatabase.RefuseAwayAsync(configuration, environment, CancellationToken.None);
                     return 0;
                 }
             )

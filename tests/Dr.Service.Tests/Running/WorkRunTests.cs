@@ -19,17 +19,17 @@ public sealed class WorkRunTests : IDisposable
 {
     private readonly ProgramLab _lab = new("work");
     private readonly WorkBoard _board = new([]);
-    private readonly Surroundings _surroundings;
+    private readonly ProgramEnvironment _environment;
     private readonly DrConfiguration _configuration;
     private readonly ClusterCatalogs _catalogs;
     private readonly ProtectionBoard _protection;
 
     public WorkRunTests()
     {
-        _surroundings = Unattended.At(_lab.Folder, _lab.Points.Clock);
+        _environment = Unattended.At(_lab.Folder, _lab.Points.Clock);
         _configuration = DrConfiguration.Read(_lab.PathOf("dr.yaml"), _ => null);
-        _catalogs = new ClusterCatalogs(_configuration, _surroundings);
-        _protection = new ProtectionBoard(_configuration, _catalogs, _surroundings.Clock, []);
+        _catalogs = new ClusterCatalogs(_configuration, _environment);
+        _protection = new ProtectionBoard(_configuration, _catalogs, _environment.Clock, []);
     }
 
     [Fact]
@@ -63,7 +63,7 @@ public sealed class WorkRunTests : IDisposable
     {
         var dueAt = _lab.Points.Clock.GetUtcNow();
         await _lab.Points.PointAsync(new BytesSource("etcd", ("a", [1])));
-        var backup = new BackupWork(_configuration, _surroundings, _catalogs);
+        var backup = new BackupWork(_configuration, _environment, _catalogs);
 
         await Assert.ThrowsAsync<LeaseHeldException>(() =>
             backup.DoAsync(_configuration.Clusters[0], dueAt, _lab.Points.Silent, CancellationToken.None)

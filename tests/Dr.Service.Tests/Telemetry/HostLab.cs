@@ -44,7 +44,7 @@ internal sealed class HostLab : IAsyncDisposable
         var names = Enumerable.Range(1, clusters).Select(number => $"  - name: cluster-{number}\n");
         var text = Programs.Configuration.Replace("clusters:\n", $"clusters:\n{string.Concat(names)}");
         Programs.Write("dr.yaml", $"{text}service:\n  listen: http://127.0.0.1:0\n{more}");
-        var surroundings = Unattended.At(Programs.Folder, Programs.Points.Clock) with
+        var environment = Unattended.At(Programs.Folder, Programs.Points.Clock) with
         {
             Error = new LogWriter(_log),
             Variable = name => Programs.Variables.GetValueOrDefault(name),
@@ -52,7 +52,7 @@ internal sealed class HostLab : IAsyncDisposable
         // why: only the test's own events must be reported, not those of real jobs running meanwhile
         Host = ServiceHost.Build(
             DrConfiguration.Read(Programs.PathOf("dr.yaml"), _ => null),
-            surroundings,
+            environment,
             services =>
             {
                 services.RemoveAll<IClusterWork>();

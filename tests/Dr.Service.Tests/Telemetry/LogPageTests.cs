@@ -39,8 +39,8 @@ public sealed class LogPageTests
     public void No_library_log_line_uses_one_of_our_event_ids()
     {
         using var log = new StringWriter();
-        var surroundings = Unattended.At("", new FakeTimeProvider()) with { Error = log };
-        var formatter = new LogFormatter(surroundings, LogFormat.Json);
+        var environment = Unattended.At("", new FakeTimeProvider()) with { Error = log };
+        var formatter = new LogFormatter(environment, LogFormat.Json);
         var number = new EventId(1102, "Failed");
         foreach (var source in new[] { "Quartz.Core.QuartzScheduler", "dr-service" })
         {

@@ -88,14 +88,14 @@ public sealed class ProgramLab : IDisposable
     /// <param name="program">The entry point.</param>
     /// <param name="arguments">The command line.</param>
     public async Task<ProgramRun> RunAsync(
-        Func<IReadOnlyList<string>, Surroundings, Task<int>> program,
+        Func<IReadOnlyList<string>, ProgramEnvironment, Task<int>> program,
         params string[] arguments
     )
     {
         using var output = new StringWriter();
         using var raw = new MemoryStream();
         using var error = new StringWriter();
-        var surroundings = new ModuleEnvironment
+        var environment = new ModuleEnvironment
         {
             Out = output,
             RawOut = raw,
@@ -111,7 +111,7 @@ public sealed class ProgramLab : IDisposable
             Clock = Clock ?? Points.Clock,
             Random = new SystemRandomSource(),
         };
-        var code = await program(arguments, surroundings);
+        var code = await program(arguments, environment);
         return new ProgramRun(code, output + Encoding.UTF8.GetString(raw.ToArray()), error.ToString());
     }
 

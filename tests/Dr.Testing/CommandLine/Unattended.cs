@@ -7,7 +7,7 @@ namespace Dr.Testing.CommandLine;
 public static class Unattended
 {
     /// <param name="folder">The base for relative paths.</param>
-    public static Surroundings At(string folder, TimeProvider clock) =>
+    public static ProgramEnvironment At(string folder, TimeProvider clock) =>
         new()
         {
             Out = TextWriter.Null,

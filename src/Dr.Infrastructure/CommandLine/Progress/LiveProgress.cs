@@ -27,18 +27,18 @@ internal sealed class LiveProgress : ProgressView
     private readonly Task _drawing;
     private ProgressContext? _context;
 
-    private LiveProgress(Surroundings surroundings)
+    private LiveProgress(ProgramEnvironment environment)
     {
-        _screen = Screens.ForProgress(surroundings);
-        _clock = surroundings.Clock;
-        _titleWidth = Math.Max(surroundings.Width - WidthOfFigures, 12);
+        _screen = Screens.ForProgress(environment);
+        _clock = environment.Clock;
+        _titleWidth = Math.Max(environment.Width - WidthOfFigures, 12);
         _drawing = new SpectreProgress(_screen)
             .AutoClear(true)
             .HideCompleted(true)
             .Columns([
                 new SpinnerColumn(Spinner.Known.Dots),
                 new TaskDescriptionColumn { Alignment = Justify.Left },
-                .. surroundings.Width >= WidthForBars
+                .. environment.Width >= WidthForBars
                     ? [new ProgressBarColumn { Width = 30 }]
                     : Array.Empty<ProgressColumn>(),
                 new StepFiguresColumn(StepOf, _clock),
@@ -50,9 +50,9 @@ internal sealed class LiveProgress : ProgressView
             });
     }
 
-    public static async Task<LiveProgress> CreateAsync(Surroundings surroundings)
+    public static async Task<LiveProgress> CreateAsync(ProgramEnvironment environment)
     {
-        var view = new LiveProgress(surroundings);
+        var view = new LiveProgress(environment);
         view._context = await view._ready.Task;
         return view;
     }

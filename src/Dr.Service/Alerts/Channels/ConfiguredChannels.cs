@@ -9,18 +9,18 @@ namespace Dr.Service.Alerts.Channels;
 internal sealed class ConfiguredChannels : IDisposable
 {
     private readonly List<Webhook> _webhooks = [];
-    private readonly Surroundings _surroundings;
+    private readonly ProgramEnvironment _environment;
     private readonly AlertOptions _options;
     private readonly ILogger _logger;
 
     public ConfiguredChannels(
         DrConfiguration configuration,
-        Surroundings surroundings,
+        ProgramEnvironment environment,
         ILogger<ConfiguredChannels>? logger = null
     )
     {
         _logger = logger ?? NullLogger<ConfiguredChannels>.Instance;
-        _surroundings = surroundings;
+        _environment = environment;
         _options = configuration.Alerts;
         Channels = [.. _options.Channels.Select(Open)];
         Heartbeat = _options.Heartbeat is { } heartbeat
@@ -43,17 +43,17 @@ internal sealed class ConfiguredChannels : IDisposable
                 options,
                 Open("Alertmanager", manager),
                 text,
-                _surroundings.Clock
+                _environment.Clock
             ),
             { Slack: { } slack } => new SlackChannel(options, _options.Repeat, Open("the chat's webhook", slack), text),
-            { Email: { } email } => new EmailChannel(options, email, _options.Repeat, text, _surroundings, _logger),
+            { Email: { } email } => new EmailChannel(options, email, _options.Repeat, text, _environment, _logger),
             _ => throw new ArgumentException($"channel {options.Name} has no type", nameof(options)),
         };
     }
 
     private Webhook Open(string what, WebhookOptions options)
     {
-        var webhook = new Webhook(what, options, _surroundings);
+        var webhook = new Webhook(what, options, _environment);
         _webhooks.Add(webhook);
         return webhook;
     }

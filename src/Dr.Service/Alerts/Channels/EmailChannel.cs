@@ -20,7 +20,7 @@ internal sealed class EmailChannel(
     EmailOptions email,
     TimeSpan repeat,
     NoticeText text,
-    Surroundings surroundings,
+    ProgramEnvironment environment,
     ILogger logger
 ) : IAlertChannel
 {
@@ -41,7 +41,7 @@ internal sealed class EmailChannel(
         {
             Subject = NoticeText.Subject(notices),
             Body = new TextPart("plain") { Text = text.Body(notices) },
-            Date = surroundings.Clock.GetUtcNow(),
+            Date = environment.Clock.GetUtcNow(),
         };
         message.From.Add(MailboxAddress.Parse(email.From));
         message.To.AddRange(email.To.Select(MailboxAddress.Parse));
@@ -80,7 +80,7 @@ internal sealed class EmailChannel(
             await client.ConnectAsync(email.Host, email.Port, Encryption(email.Tls), cancellationToken);
             if (email is { User: { } user, Password: { } password })
             {
-                var secret = password.ReadText("the password for e-mail", surroundings.Variable).Trim();
+                var secret = password.ReadText("the password for e-mail", environment.Variable).Trim();
                 await client.AuthenticateAsync(user, secret, cancellationToken);
             }
 
@@ -113,7 +113,7 @@ internal sealed class EmailChannel(
             return;
         }
 
-        var policy = TrustedAuthorities.PolicyOf(AuthoritiesFile.Read(file), surroundings.Clock);
+        var policy = TrustedAuthorities.PolicyOf(AuthoritiesFile.Read(file), environment.Clock);
         client.ServerCertificateValidationCallback = (_, certificate, sent, errors) =>
         {
             using var chain = new X509Chain { ChainPolicy = policy };

@@ -14,10 +14,10 @@ namespace Dr.Service.Alerts.Channels;
 /// An HTTP endpoint whose URL contains a token. The URL is read on each use. Messages include only the host, port and status code,
 /// never the full URL or the response body.
 /// </summary>
-internal sealed class Webhook(string what, WebhookOptions options, Surroundings surroundings) : IDisposable
+internal sealed class Webhook(string what, WebhookOptions options, ProgramEnvironment environment) : IDisposable
 {
     private readonly Lazy<HttpClient> _client = new(
-        () => Client(options, surroundings.Clock),
+        () => Client(options, environment.Clock),
         // Does not cache exceptions, so an unreadable file is read again after it is fixed.
         LazyThreadSafetyMode.PublicationOnly
     );
@@ -94,7 +94,7 @@ internal sealed class Webhook(string what, WebhookOptions options, Surroundings 
 
     private Uri ReadUrl()
     {
-        var text = options.Url.ReadText($"the address of {what}", surroundings.Variable).Trim();
+        var text = options.Url.ReadText($"the address of {what}", environment.Variable).Trim();
         return Uri.TryCreate(text, UriKind.Absolute, out var url) && url.Scheme is "http" or "https"
             ? url
             : throw new DrException(

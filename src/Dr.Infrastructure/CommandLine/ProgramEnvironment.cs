@@ -3,7 +3,7 @@ using Dr.Randomness;
 namespace Dr.Infrastructure.CommandLine;
 
 /// <summary>A program's streams, environment, clock and random source. Tests supply their own.</summary>
-public record Surroundings
+public record ProgramEnvironment
 {
     /// <summary>Results only.</summary>
     public required TextWriter Out { get; init; }
@@ -38,7 +38,7 @@ public record Surroundings
     /// <summary>Receives one line before each retry of a request to the store.</summary>
     public Action<string>? OnStoreRetry { get; init; }
 
-    public static Surroundings OfProcess() =>
+    public static ProgramEnvironment OfProcess() =>
         new()
         {
             Out = System.Console.Out,

@@ -7,7 +7,7 @@ namespace Dr.Bench.Comparisons;
 /// <summary>The environment that all contenders share: keys, a configuration, a scratch folder and a store, all on one disk.</summary>
 /// <param name="source">The lines of dr.yaml that define the source.</param>
 /// <param name="tools">Additional environment variables for the scripts.</param>
-internal sealed class Surrounding(
+internal sealed class BenchEnvironment(
     BenchSettings settings,
     string source,
     IReadOnlyDictionary<string, string> tools,
