@@ -12,14 +12,14 @@ public sealed class TerminalTests(SharedPoint point)
     {
         await using var stage = (await point.GetAsync()).Stage.Copy();
 
-        var (code, screen) = await TerminalCall.RunAsync(Run(stage), Stage.Cluster, Stop);
+        var (code, console) = await TerminalCall.RunAsync(Run(stage), Stage.Cluster, Stop);
 
-        Assert.True(code == 0, screen);
-        Assert.Contains($"Type \e[1m{Stage.Cluster}\e[0m to continue", screen, StringComparison.Ordinal);
+        Assert.True(code == 0, console);
+        Assert.Contains($"Type \e[1m{Stage.Cluster}\e[0m to continue", console, StringComparison.Ordinal);
         // why: redrawing a line starts by moving the cursor up, which only a live view does
-        Assert.Matches("\e\\[[0-9]+A", screen);
-        Assert.Contains("✓", screen, StringComparison.Ordinal);
-        Assert.Contains("5/5 healthy", screen, StringComparison.Ordinal);
+        Assert.Matches("\e\\[[0-9]+A", console);
+        Assert.Contains("✓", console, StringComparison.Ordinal);
+        Assert.Contains("5/5 healthy", console, StringComparison.Ordinal);
     }
 
     [Theory]
@@ -29,10 +29,10 @@ public sealed class TerminalTests(SharedPoint point)
     {
         await using var stage = (await point.GetAsync()).Stage.Copy();
 
-        var (code, screen) = await TerminalCall.RunAsync(Run(stage), word, Stop);
+        var (code, console) = await TerminalCall.RunAsync(Run(stage), word, Stop);
 
         Assert.Equal(130, code);
-        Assert.Contains("nothing was changed", screen, StringComparison.Ordinal);
+        Assert.Contains("nothing was changed", console, StringComparison.Ordinal);
         Assert.False(stage.Machines.Serve);
         Assert.DoesNotContain(stage.Machines.DataDirectories, Directory.Exists);
     }

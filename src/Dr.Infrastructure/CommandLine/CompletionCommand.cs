@@ -26,7 +26,7 @@ internal sealed class CompletionCommand : DrCommand
     {
         var shell = invocation.Required(_shell);
         var script = ScriptFor(shell).Replace("PROGRAM", _program).Replace("FUNCTION", _program.Replace('-', '_'));
-        invocation.Write(new { shell, script }, screen => screen.Profile.Out.Writer.Write(script));
+        invocation.Write(new { shell, script }, console => console.Profile.Out.Writer.Write(script));
         return Task.FromResult<ErrorCode?>(null);
     }
 

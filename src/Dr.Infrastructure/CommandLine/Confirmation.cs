@@ -22,9 +22,9 @@ internal sealed class Confirmation(ProgramEnvironment environment)
     public async Task AskAsync(Action<IAnsiConsole> consequences, string word, CancellationToken cancellationToken)
     {
         EnsureSomebodyIsThere();
-        var screen = Screens.ForProgress(environment);
-        consequences(screen);
-        screen.Markup($"Type [bold]{Markup.Escape(word)}[/] to continue: ");
+        var console = Consoles.ForProgress(environment);
+        consequences(console);
+        console.Markup($"Type [bold]{Markup.Escape(word)}[/] to continue: ");
         // ReadLine cannot be cancelled by Ctrl+C.
         var answer = await Task.Run(environment.In.ReadLine, CancellationToken.None).WaitAsync(cancellationToken);
         if (answer?.Trim() != word)

@@ -73,7 +73,7 @@ public sealed class Invocation(ParseResult parsed, ProgramEnvironment environmen
             return;
         }
 
-        Screens.WriteResult(environment, text);
+        Consoles.WriteResult(environment, text);
     }
 
     /// <summary>Prints a result that may have millions of lines. Each line is escaped for the terminal.</summary>

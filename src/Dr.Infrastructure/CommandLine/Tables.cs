@@ -29,38 +29,38 @@ public static class Tables
         table.AddRow([.. cells.Select(cell => new Text(TerminalText.Escape(cell)))]);
 
     /// <summary>Writes one name and value per line.</summary>
-    public static void Facts(this IAnsiConsole screen, params IReadOnlyList<(string Name, string Value)> facts)
+    public static void Facts(this IAnsiConsole console, params IReadOnlyList<(string Name, string Value)> facts)
     {
         var width = facts.Max(fact => fact.Name.Length);
         foreach (var (name, value) in facts)
         {
-            screen.MarkupLine($"[grey]{Markup.Escape(name.PadRight(width))}[/]  {Markup.Escape(value)}");
+            console.MarkupLine($"[grey]{Markup.Escape(name.PadRight(width))}[/]  {Markup.Escape(value)}");
         }
     }
 
-    public static void Heading(this IAnsiConsole screen, string text)
+    public static void Heading(this IAnsiConsole console, string text)
     {
-        screen.WriteLine();
-        screen.MarkupLine($"[bold]{Markup.Escape(text)}[/]");
+        console.WriteLine();
+        console.MarkupLine($"[bold]{Markup.Escape(text)}[/]");
     }
 
     /// <summary>Writes the findings, if any, with their hints, most severe first.</summary>
-    public static void Findings(this IAnsiConsole screen, IReadOnlyList<Finding> findings)
+    public static void Findings(this IAnsiConsole console, IReadOnlyList<Finding> findings)
     {
         if (findings.Count == 0)
         {
             return;
         }
 
-        screen.Heading("Findings");
+        console.Heading("Findings");
         foreach (var finding in findings.OrderByDescending(finding => finding.Severity))
         {
-            screen.MarkupLine(
+            console.MarkupLine(
                 $"{Mark(finding.Severity)} {Markup.Escape($"{finding.Code} {finding.Subject}: {finding.Message}")}"
             );
             if (finding.Hint.Length > 0)
             {
-                screen.MarkupLine($"          [grey]hint: {Markup.Escape(finding.Hint)}[/]");
+                console.MarkupLine($"          [grey]hint: {Markup.Escape(finding.Hint)}[/]");
             }
         }
     }

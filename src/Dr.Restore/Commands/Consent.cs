@@ -25,7 +25,7 @@ internal sealed class Consent
         invocation.Value(_yes)
             ? Task.CompletedTask
             : invocation.ConfirmAsync(
-                screen => PlanText.WriteConsequences(screen, plan),
+                console => PlanText.WriteConsequences(console, plan),
                 $"{plan.Inventory.Cluster}",
                 cancellationToken
             );

@@ -80,7 +80,7 @@ internal sealed class DrillCommand : DrCommand
 
         var page = WritePage(invocation.PathOf(_to)!, held);
         var view = new DrillView(held.Report, $"{held.Key}", page);
-        invocation.Write(view, screen => DrillText.Write(screen, view));
+        invocation.Write(view, console => DrillText.Write(console, view));
         return held.Report.Code;
     }
 

@@ -64,7 +64,7 @@ internal sealed class FetchCommand : DrCommand
                 cancellationToken
             )
         );
-        invocation.Write(report, screen => Show(screen, report));
+        invocation.Write(report, console => Show(console, report));
         var older = MomentOptions.ReportOlder(
             invocation,
             source,
@@ -74,7 +74,7 @@ internal sealed class FetchCommand : DrCommand
         return report.NotOpened.Count > 0 || isHalfRestored ? ErrorCode.Degraded : older;
     }
 
-    private static void Show(IAnsiConsole screen, FetchReport report)
+    private static void Show(IAnsiConsole console, FetchReport report)
     {
         var table = Tables.Create("FILE", ">SIZE", "DIGEST");
         foreach (var file in report.Files)
@@ -82,16 +82,16 @@ internal sealed class FetchCommand : DrCommand
             table.Row(file.Path, HumanText.Size(file.Size), $"{file.Digest}");
         }
 
-        screen.Write(table);
-        screen.WriteLine();
+        console.Write(table);
+        console.WriteLine();
         if (report.NotOpened.Count > 0)
         {
-            screen.WriteLine(
+            console.WriteLine(
                 $"NOT fetched, encrypted for separate recipients: {string.Join(", ", report.NotOpened)}. Add an identity for the keys under identities in dr.yaml."
             );
         }
 
-        screen.WriteLine(
+        console.WriteLine(
             "All digests match the capture. The files contain the cluster's secrets: remove them after use."
         );
     }

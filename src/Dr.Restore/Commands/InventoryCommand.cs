@@ -114,7 +114,7 @@ internal sealed class InventoryCommand : DrCommand
         NewFile.Write(file, $"{EditorSchema.Inventory.Line}\n{generated.Text}");
         EditorSchema.Inventory.WriteBeside(file, typeof(InventoryCommand).Assembly);
         var written = new Written(file, chosen.Point.Id, generated.Endpoint, generated.Machines, generated.Notes);
-        invocation.Write(written, screen => Show(screen, written, isEtcdAlone ? "etcd" : "worker"));
+        invocation.Write(written, console => Show(console, written, isEtcdAlone ? "etcd" : "worker"));
         return null;
     }
 
@@ -131,7 +131,7 @@ internal sealed class InventoryCommand : DrCommand
                 ],
         };
 
-    private static void Show(IAnsiConsole screen, Written written, string otherRole)
+    private static void Show(IAnsiConsole console, Written written, string otherRole)
     {
         var table = Tables.Create("NODE", "ADDRESS", "ROLE", "REPLACES");
         foreach (var machine in written.Machines)
@@ -147,15 +147,15 @@ internal sealed class InventoryCommand : DrCommand
             );
         }
 
-        screen.Write(table);
-        screen.WriteLine();
+        console.Write(table);
+        console.WriteLine();
         foreach (var note in written.Notes)
         {
-            screen.WriteLine(TerminalText.Escape(note));
+            console.WriteLine(TerminalText.Escape(note));
         }
 
-        screen.WriteLine($"Wrote {written.File}. Next:");
-        screen.WriteLine($"  dr-restore run {written.Point} --inventory {written.File}");
+        console.WriteLine($"Wrote {written.File}. Next:");
+        console.WriteLine($"  dr-restore run {written.Point} --inventory {written.File}");
     }
 
     private sealed record Written(

@@ -75,7 +75,7 @@ internal sealed class ListCommand : DrCommand
             view = view with { Findings = [hidden, .. view.Findings] };
         }
 
-        invocation.Write(view, screen => Show(screen, view, points.Layout.PointsPrefix, invocation.Clock.GetUtcNow()));
+        invocation.Write(view, console => Show(console, view, points.Layout.PointsPrefix, invocation.Clock.GetUtcNow()));
         return listing.Findings.Append(hidden).Any(finding => finding?.Severity == Severity.Critical)
             ? ErrorCode.Damaged
             : null;
@@ -100,11 +100,11 @@ internal sealed class ListCommand : DrCommand
         }
     }
 
-    private static void Show(IAnsiConsole screen, ListView view, string folder, DateTimeOffset now)
+    private static void Show(IAnsiConsole console, ListView view, string folder, DateTimeOffset now)
     {
         if (view.Points.Count == 0)
         {
-            screen.WriteLine(
+            console.WriteLine(
                 view.Findings.Any(finding => finding.IsDegrading)
                     ? $"No recovery point of cluster {view.Cluster} in {view.Store} can be trusted or read."
                     // With a different name or prefix in dr.yaml, a full store looks empty.
@@ -114,7 +114,7 @@ internal sealed class ListCommand : DrCommand
         else
         {
             LongTable.Write(
-                screen,
+                console,
                 ["POINT", ">AGE", "STATE", ">SIZE", "HOLDS", "NOTES"],
                 [.. view.Points.Select(point => Cells(point, now))]
             );
@@ -122,8 +122,8 @@ internal sealed class ListCommand : DrCommand
 
         if (view.Covered.Count > 0)
         {
-            screen.Heading("Moments that --at can restore");
-            screen.Facts([
+            console.Heading("Moments that --at can restore");
+            console.Facts([
                 .. view.Covered.Select(window =>
                     (
                         window.Source,
@@ -135,17 +135,17 @@ internal sealed class ListCommand : DrCommand
 
         if (view.Copies.Count > 0)
         {
-            screen.Heading("Copies");
-            screen.Facts([.. view.Copies.Select(copy => (copy.Name, Describe(copy)))]);
+            console.Heading("Copies");
+            console.Facts([.. view.Copies.Select(copy => (copy.Name, Describe(copy)))]);
         }
 
         if (view.Unfinished.Count > 0)
         {
-            screen.WriteLine();
-            screen.WriteLine($"Unfinished captures (not restorable): {string.Join(", ", view.Unfinished)}");
+            console.WriteLine();
+            console.WriteLine($"Unfinished captures (not restorable): {string.Join(", ", view.Unfinished)}");
         }
 
-        screen.Findings(view.Findings);
+        console.Findings(view.Findings);
     }
 
     private static string Describe(ListedCopy copy) =>

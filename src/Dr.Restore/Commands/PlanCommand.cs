@@ -73,19 +73,19 @@ internal sealed class PlanCommand : DrCommand
                 .Restoring(progress, inPlace: invocation.Value(_inPlace), isRehearsal: invocation.Value(_rehearsal))
                 .PlanAsync(inventory, source, only, cancellationToken)
         );
-        invocation.Write(plan, screen => Show(screen, plan, invocation.Value(_diagram)));
+        invocation.Write(plan, console => Show(console, plan, invocation.Value(_diagram)));
         return null;
     }
 
-    private static void Show(IAnsiConsole screen, RestorePlan plan, bool isDiagram)
+    private static void Show(IAnsiConsole console, RestorePlan plan, bool isDiagram)
     {
         if (isDiagram)
         {
             // Bypass the console's wrapping and colours, which would break the diagram.
-            screen.Profile.Out.Writer.Write(PlanDiagram.Of(plan));
+            console.Profile.Out.Writer.Write(PlanDiagram.Of(plan));
             return;
         }
 
-        PlanText.Write(screen, plan);
+        PlanText.Write(console, plan);
     }
 }

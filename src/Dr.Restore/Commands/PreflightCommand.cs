@@ -71,7 +71,7 @@ internal sealed class PreflightCommand : DrCommand
                 )
                 .PreflightAsync(inventory, source, invocation.Value(_only) ?? [], cancellationToken)
         );
-        invocation.Write(report, screen => PreflightText.Write(screen, report));
+        invocation.Write(report, console => PreflightText.Write(console, report));
         return report.Refused ? ErrorCode.Failed
             : report.Findings.Any(finding => finding.IsDegrading) ? ErrorCode.Degraded
             : null;

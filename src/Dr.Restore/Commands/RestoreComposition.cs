@@ -58,7 +58,7 @@ internal sealed class RestoreComposition(Invocation invocation) : IDisposable
         );
         invocation.Write(
             report,
-            screen => RestoreText.Write(screen, report, SourceModules.Of(invocation.ProgramEnvironment))
+            console => RestoreText.Write(console, report, SourceModules.Of(invocation.ProgramEnvironment))
         );
         return report.Outcome;
     }

@@ -37,14 +37,14 @@ internal sealed class ShowCommand : DrCommand
             points.SelectAsync(invocation.Required(_point), cancellationToken)
         );
         var view = PointView.Of(entry, await KnownHolds.ReadAsync(points.Catalog, cancellationToken));
-        invocation.Write(view, screen => Show(screen, view, invocation.Clock.GetUtcNow()));
+        invocation.Write(view, console => Show(console, view, invocation.Clock.GetUtcNow()));
         return null;
     }
 
-    private static void Show(IAnsiConsole screen, PointView view, DateTimeOffset now)
+    private static void Show(IAnsiConsole console, PointView view, DateTimeOffset now)
     {
         var manifest = view.Manifest;
-        screen.Facts(
+        console.Facts(
             ("point", $"{manifest.Id}"),
             ("cluster", $"{manifest.Cluster}"),
             (
@@ -62,27 +62,27 @@ internal sealed class ShowCommand : DrCommand
             ("signed by", manifest.SignedBy),
             ("manifest", $"{view.ManifestDigest}")
         );
-        ShowObjects(screen, view);
-        ShowSources(screen, view);
-        ShowContainers(screen, view);
-        ShowProofs(screen, view);
+        ShowObjects(console, view);
+        ShowSources(console, view);
+        ShowContainers(console, view);
+        ShowProofs(console, view);
         if (view.Holds.Count > 0)
         {
-            screen.Heading("Holds");
-            screen.Facts([.. view.Holds.Select(hold => (HumanText.Time(hold.At), $"{hold.Who}: {hold.Because}"))]);
+            console.Heading("Holds");
+            console.Facts([.. view.Holds.Select(hold => (HumanText.Time(hold.At), $"{hold.Who}: {hold.Because}"))]);
         }
 
-        screen.Findings([.. manifest.Findings, .. view.Findings]);
+        console.Findings([.. manifest.Findings, .. view.Findings]);
         if (manifest.LeftOut.Count > 0)
         {
-            screen.Heading("Left out");
-            screen.Facts([.. LeftOutTally.Shorten(manifest.LeftOut).Select(left => (left.What, left.Why))]);
+            console.Heading("Left out");
+            console.Facts([.. LeftOutTally.Shorten(manifest.LeftOut).Select(left => (left.What, left.Why))]);
         }
     }
 
-    private static void ShowObjects(IAnsiConsole screen, PointView view)
+    private static void ShowObjects(IAnsiConsole console, PointView view)
     {
-        screen.Heading("Objects");
+        console.Heading("Objects");
         var table = Tables.Create("NAME", ">STORED", "RECIPIENTS", "STORED DIGEST");
         foreach (var entry in view.Manifest.Objects())
         {
@@ -95,31 +95,31 @@ internal sealed class ShowCommand : DrCommand
             );
         }
 
-        screen.Write(table);
+        console.Write(table);
     }
 
     // Each source defines its own facts. Scalars are shown here; lists only with --json.
-    private static void ShowSources(IAnsiConsole screen, PointView view)
+    private static void ShowSources(IAnsiConsole console, PointView view)
     {
         foreach (var (name, facts) in view.Manifest.Sources)
         {
             var plain = (facts as JsonObject ?? []).Where(fact => fact.Value is JsonValue).ToList();
             if (plain.Count > 0)
             {
-                screen.Heading(name);
-                screen.Facts([.. plain.Select(fact => (fact.Key, $"{fact.Value}"))]);
+                console.Heading(name);
+                console.Facts([.. plain.Select(fact => (fact.Key, $"{fact.Value}"))]);
             }
         }
     }
 
     // To recreate a container, the user needs its image before the keys are decrypted.
-    private static void ShowContainers(IAnsiConsole screen, PointView view)
+    private static void ShowContainers(IAnsiConsole console, PointView view)
     {
         var bundles = KeyFacts.Of(view.Manifest)?.Bundles ?? [];
         if (bundles.Any(bundle => bundle.Containers.Count > 0))
         {
-            screen.Heading("Containers");
-            screen.Facts([
+            console.Heading("Containers");
+            console.Facts([
                 .. bundles.SelectMany(bundle =>
                     bundle.Containers.Select(container => (container.Name, $"{container.Image} on {bundle.Host}"))
                 ),
@@ -127,9 +127,9 @@ internal sealed class ShowCommand : DrCommand
         }
     }
 
-    private static void ShowProofs(IAnsiConsole screen, PointView view)
+    private static void ShowProofs(IAnsiConsole console, PointView view)
     {
-        screen.Heading("Proofs");
+        console.Heading("Proofs");
         var table = Tables.Create("TIME", "LEVEL", "OUTCOME", "BY");
         foreach (var proof in view.Proofs)
         {
@@ -141,6 +141,6 @@ internal sealed class ShowCommand : DrCommand
             );
         }
 
-        screen.Write(table);
+        console.Write(table);
     }
 }

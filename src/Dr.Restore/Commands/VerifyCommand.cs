@@ -69,23 +69,23 @@ internal sealed class VerifyCommand : DrCommand
                 proof
             );
         });
-        invocation.Write(view, screen => Show(screen, view));
+        invocation.Write(view, console => Show(console, view));
         return view.Report.Code();
     }
 
     private static ProofRecorder Recording(Invocation invocation, ConfiguredPoints points) =>
         new(invocation.ReadConfiguration(), points.Layout, RestoreComposition.ProgramName, invocation.ProgramEnvironment);
 
-    private static void Show(IAnsiConsole screen, VerificationView view)
+    private static void Show(IAnsiConsole console, VerificationView view)
     {
         var report = view.Report;
-        screen.Facts(
+        console.Facts(
             ("point", $"{report.Id}"),
             ("depth", report.Depth.Word()),
             ("checked", $"{HumanText.Count(report.ObjectsChecked, "object")}, {HumanText.Size(report.BytesRead)}"),
             ("outcome", view.Passed ? "as recorded" : $"DAMAGED: {HumanText.Count(report.Findings.Count, "finding")}"),
             ("proof", view.Proof is null ? "not recorded" : "recorded")
         );
-        screen.Findings(report.Findings);
+        console.Findings(report.Findings);
     }
 }

@@ -8,7 +8,7 @@ namespace Dr.Restore.Views;
 /// <summary>Renders a drill report for the terminal.</summary>
 internal static class DrillText
 {
-    public static void Write(IAnsiConsole screen, DrillView view)
+    public static void Write(IAnsiConsole console, DrillView view)
     {
         var drill = view.Report;
         var steps = Tables.Create("STEP", ">TOOK", "RESULT");
@@ -17,9 +17,9 @@ internal static class DrillText
             steps.Row(step.Step, Duration(step.Seconds), step.Passed ? step.Result : $"FAILED: {step.Result}");
         }
 
-        screen.Write(steps);
-        screen.WriteLine();
-        screen.Facts([
+        console.Write(steps);
+        console.WriteLine();
+        console.Facts([
             ("cluster", $"{drill.Cluster}"),
             ("point", $"{drill.Point}"),
             ("restore took", drill.RestoreSeconds is { } took ? Duration(took) : "did not finish"),
@@ -32,10 +32,10 @@ internal static class DrillText
         ]);
         foreach (var change in drill.Before?.Deviations ?? [])
         {
-            screen.WriteLine($"  {change.Step}: {Took(change.Before)} then, {Took(change.Now)} now");
+            console.WriteLine($"  {change.Step}: {Took(change.Before)} then, {Took(change.Now)} now");
         }
 
-        screen.Findings(drill.Findings);
+        console.Findings(drill.Findings);
     }
 
     private static string Compared(DrillComparison before) =>

@@ -11,11 +11,11 @@ internal static class LongTable
     private const string Gap = "   ";
 
     /// <param name="columns">As for <see cref="Tables.Create"/>.</param>
-    public static void Write(IAnsiConsole screen, IReadOnlyList<string> columns, IReadOnlyList<string[]> rows)
+    public static void Write(IAnsiConsole console, IReadOnlyList<string> columns, IReadOnlyList<string[]> rows)
     {
         var titles = columns.Select(title => title.TrimStart('>')).ToArray();
         var widths = titles.Select((_, column) => rows.Append(titles).Max(row => row[column].Length)).ToArray();
-        if (widths.Sum(width => width + Gap.Length) > screen.Profile.Width || !rows.All(row => row.All(IsPlain)))
+        if (widths.Sum(width => width + Gap.Length) > console.Profile.Width || !rows.All(row => row.All(IsPlain)))
         {
             var table = Tables.Create(columns);
             foreach (var row in rows)
@@ -23,18 +23,18 @@ internal static class LongTable
                 table.Row(row);
             }
 
-            screen.Write(table);
+            console.Write(table);
             return;
         }
 
-        screen.MarkupLine($"[bold]{Markup.Escape(Line(titles))}[/]");
+        console.MarkupLine($"[bold]{Markup.Escape(Line(titles))}[/]");
         var text = new StringBuilder();
         foreach (var row in rows)
         {
             text.AppendLine(Line(row));
         }
 
-        screen.Profile.Out.Writer.Write(text);
+        console.Profile.Out.Writer.Write(text);
 
         string Line(string[] cells) => string.Join(Gap, cells.Select(Pad)).TrimEnd();
 

@@ -8,25 +8,25 @@ namespace Dr.Restore.Views;
 /// <summary>Renders the host and network measurements of a preflight.</summary>
 internal static class MachinesText
 {
-    public static void Write(IAnsiConsole screen, MachinesReport report)
+    public static void Write(IAnsiConsole console, MachinesReport report)
     {
         if (report.Hosts.Count == 0)
         {
             return;
         }
 
-        screen.Heading($"Machines, graded against {report.Profile}: ! warns, !! fails");
-        screen.Write(Hosts(report));
-        screen.WriteLine();
-        screen.Write(Systems(report.Hosts));
-        screen.WriteLine();
-        screen.Write(Programs(report.Hosts));
+        console.Heading($"Machines, graded against {report.Profile}: ! warns, !! fails");
+        console.Write(Hosts(report));
+        console.WriteLine();
+        console.Write(Systems(report.Hosts));
+        console.WriteLine();
+        console.Write(Programs(report.Hosts));
         if (report.Links.Count > 0)
         {
-            screen.Heading("Round trips in ms, from the row to the column");
-            screen.Write(RoundTrips(report));
-            screen.Heading("Ports, as seen from their peers");
-            screen.Write(Ports(report.Links));
+            console.Heading("Round trips in ms, from the row to the column");
+            console.Write(RoundTrips(report));
+            console.Heading("Ports, as seen from their peers");
+            console.Write(Ports(report.Links));
         }
     }
 

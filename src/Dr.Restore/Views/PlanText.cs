@@ -12,21 +12,21 @@ namespace Dr.Restore.Views;
 /// <summary>Renders a plan for the terminal.</summary>
 internal static class PlanText
 {
-    public static void Write(IAnsiConsole screen, RestorePlan plan)
+    public static void Write(IAnsiConsole console, RestorePlan plan)
     {
-        WriteConsequences(screen, plan);
-        screen.Heading("Steps");
+        WriteConsequences(console, plan);
+        console.Heading("Steps");
         var steps = Tables.Create("STEP", "WHAT", ">ABOUT", "TO UNDO");
         foreach (var step in plan.Steps)
         {
             steps.Row(step.Id, step.Title, About(step.EstimatedSeconds) ?? "-", step.Undo);
         }
 
-        screen.Write(steps);
+        console.Write(steps);
     }
 
     /// <summary>Writes what the user confirms: what will be created and destroyed, and the decisions.</summary>
-    public static void WriteConsequences(IAnsiConsole screen, RestorePlan plan)
+    public static void WriteConsequences(IAnsiConsole console, RestorePlan plan)
     {
         var captured = (
             plan.Etcd?.Source.CapturedAt ?? plan.MySql?.Source.CapturedAt ?? plan.Objects?.Source.CapturedAt
@@ -34,7 +34,7 @@ internal static class PlanText
             is { } at
             ? $", captured {HumanText.Time(at)}"
             : "";
-        screen.Facts([
+        console.Facts([
             ("cluster", $"{plan.Inventory.Cluster}"),
             ("from", $"{ItemsText.Origin(plan.Origin, plan.Items)}{captured}"),
             .. plan.Etcd is { } held ? [Held(held.Source)] : Array.Empty<(string, string)>(),
@@ -48,22 +48,22 @@ internal static class PlanText
         ]);
         if (plan.Etcd is { } etcd)
         {
-            WriteMembers(screen, plan.Inventory.RequiredEtcd, etcd);
+            WriteMembers(console, plan.Inventory.RequiredEtcd, etcd);
         }
 
         if (plan.MySql is { Tables: null } mysql)
         {
-            WriteSchemas(screen, mysql);
+            WriteSchemas(console, mysql);
         }
 
-        screen.Heading("Decisions");
+        console.Heading("Decisions");
         foreach (var decision in plan.Decisions)
         {
-            screen.MarkupLine($"[bold]{Markup.Escape(decision.What)}[/]: {Markup.Escape(decision.Value)}");
-            screen.MarkupLine($"  [grey]{Markup.Escape(decision.Why)}[/]");
+            console.MarkupLine($"[bold]{Markup.Escape(decision.What)}[/]: {Markup.Escape(decision.Value)}");
+            console.MarkupLine($"  [grey]{Markup.Escape(decision.Why)}[/]");
         }
-        ItemsText.Write(screen, plan.Items, "can be reached");
-        screen.Findings(plan.Notices);
+        ItemsText.Write(console, plan.Items, "can be reached");
+        console.Findings(plan.Notices);
     }
 
     private static string? About(double? seconds) =>
@@ -92,9 +92,9 @@ internal static class PlanText
             ("into", $"Kubernetes {objects.Target.Version} at {objects.Target.Server}"),
         ];
 
-    private static void WriteMembers(IAnsiConsole screen, EtcdInventory inventory, EtcdRestorePlan etcd)
+    private static void WriteMembers(IAnsiConsole console, EtcdInventory inventory, EtcdRestorePlan etcd)
     {
-        screen.Heading("Members to be created; the old cluster must not be responding");
+        console.Heading("Members to be created; the old cluster must not be responding");
         var members = Tables.Create("MEMBER", "HOST", "ADDRESS", "ETCD", "DATA DIRECTORY");
         foreach (var member in inventory.Members)
         {
@@ -107,12 +107,12 @@ internal static class PlanText
             );
         }
 
-        screen.Write(members);
+        console.Write(members);
     }
 
-    private static void WriteSchemas(IAnsiConsole screen, MySqlRestorePlan mysql)
+    private static void WriteSchemas(IAnsiConsole console, MySqlRestorePlan mysql)
     {
-        screen.Heading(
+        console.Heading(
             $"Schemas to be created on {mysql.Target.Server} at {mysql.Target.Address}; stop every Rancher server first"
         );
         var schemas = Tables.Create("SCHEMA", "RESTORED AS", ">TABLES", ">ROWS", ">SCRIPTS", "IN THE WAY");
@@ -130,6 +130,6 @@ internal static class PlanText
             );
         }
 
-        screen.Write(schemas);
+        console.Write(schemas);
     }
 }

@@ -11,36 +11,36 @@ namespace Dr.Restore.Views;
 /// <summary>Renders a preflight report for the terminal.</summary>
 internal static class PreflightText
 {
-    public static void Write(IAnsiConsole screen, PreflightReport report)
+    public static void Write(IAnsiConsole console, PreflightReport report)
     {
         if (report.Hosts.Count > 0)
         {
-            screen.Write(Hosts(report.Hosts));
+            console.Write(Hosts(report.Hosts));
         }
 
         if (report.Machines is { } machines)
         {
-            MachinesText.Write(screen, machines);
+            MachinesText.Write(console, machines);
         }
 
         if (report.MySql is { } server)
         {
-            screen.Heading("Database server");
-            screen.Facts([.. Server(server)]);
+            console.Heading("Database server");
+            console.Facts([.. Server(server)]);
         }
 
         if (report.Cluster is { } cluster)
         {
-            screen.Heading("Cluster");
-            screen.Facts(
+            console.Heading("Cluster");
+            console.Facts(
                 ("API server", cluster.Address),
                 ("version", cluster.Version is { } version ? $"Kubernetes {version}" : "does not answer")
             );
         }
 
-        screen.Findings(report.Findings);
-        screen.WriteLine();
-        screen.WriteLine(
+        console.Findings(report.Findings);
+        console.WriteLine();
+        console.WriteLine(
             (report.Refused ? "A restore onto these machines is refused." : "These machines can be restored onto.")
                 + (report.Machines is { } measured ? $" Measured in {measured.Seconds:0.0} s." : "")
         );

@@ -11,7 +11,7 @@ namespace Dr.Restore.Views;
 /// <summary>Renders a restore report for the terminal.</summary>
 internal static class RestoreText
 {
-    public static void Write(IAnsiConsole screen, RestoreReport report, IReadOnlyList<ISourceModule> modules)
+    public static void Write(IAnsiConsole console, RestoreReport report, IReadOnlyList<ISourceModule> modules)
     {
         var steps = Tables.Create("STEP", ">TOOK", "RESULT");
         foreach (var step in report.Steps)
@@ -19,10 +19,10 @@ internal static class RestoreText
             steps.Row(step.Step, HumanText.Duration(TimeSpan.FromSeconds(step.Seconds)), step.Result);
         }
 
-        screen.Write(steps);
-        ItemsText.Write(screen, report.Rows, "reached");
-        screen.WriteLine();
-        screen.Facts([
+        console.Write(steps);
+        ItemsText.Write(console, report.Rows, "reached");
+        console.WriteLine();
+        console.Facts([
             ("cluster", $"{report.Cluster}"),
             ("from", ItemsText.Origin(report.Origin, report.Rows)),
             ("run", $"{report.Run}"),
@@ -33,13 +33,13 @@ internal static class RestoreText
                 .SelectMany(section => section.Lines),
             ("outcome", report.Headline),
         ]);
-        screen.Findings(report.Findings);
+        console.Findings(report.Findings);
         if (report.MustBeRestarted.Count > 0)
         {
-            screen.Heading("Restart these: they hold revisions of the old cluster");
+            console.Heading("Restart these: they hold revisions of the old cluster");
             foreach (var component in report.MustBeRestarted)
             {
-                screen.WriteLine($"  {component}");
+                console.WriteLine($"  {component}");
             }
         }
     }

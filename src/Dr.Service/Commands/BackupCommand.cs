@@ -89,13 +89,13 @@ internal sealed class BackupCommand : DrCommand
 
         var vanished = await composition.CheckKnownPointsAsync(cancellationToken);
         report = vanished is null ? report : report with { Findings = [vanished, .. report.Findings] };
-        invocation.Write(report, screen => Show(screen, report));
+        invocation.Write(report, console => Show(console, report));
         return report.Outcome ?? (vanished is null ? null : ErrorCode.Degraded);
     }
 
-    private static void Show(IAnsiConsole screen, BackupReport report)
+    private static void Show(IAnsiConsole console, BackupReport report)
     {
-        screen.Facts(
+        console.Facts(
             ("point", $"{report.Id}"),
             ("cluster", $"{report.Cluster}"),
             (
@@ -108,15 +108,15 @@ internal sealed class BackupCommand : DrCommand
             ("took", HumanText.Duration(TimeSpan.FromSeconds(report.Seconds))),
             ("manifest", $"{report.ManifestDigest}")
         );
-        screen.Findings(report.Findings);
+        console.Findings(report.Findings);
         if (report.LeftOut.Count > 0)
         {
-            screen.Heading("Left out");
-            screen.Facts([.. LeftOutTally.Shorten(report.LeftOut).Select(left => (left.What, left.Why))]);
+            console.Heading("Left out");
+            console.Facts([.. LeftOutTally.Shorten(report.LeftOut).Select(left => (left.What, left.Why))]);
         }
 
-        screen.WriteLine();
-        screen.WriteLine("Next, on a machine that has an identity:");
-        screen.WriteLine($"  dr-restore verify {report.Id} --cluster {report.Cluster} --depth opened");
+        console.WriteLine();
+        console.WriteLine("Next, on a machine that has an identity:");
+        console.WriteLine($"  dr-restore verify {report.Id} --cluster {report.Cluster} --depth opened");
     }
 }

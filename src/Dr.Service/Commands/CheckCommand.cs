@@ -64,12 +64,12 @@ internal sealed class CheckCommand : DrCommand
         );
         invocation.Write(
             report,
-            screen => Show(screen, report, clusters.Count == 1 ? $"{clusters[0].Name}" : "CLUSTER")
+            console => Show(console, report, clusters.Count == 1 ? $"{clusters[0].Name}" : "CLUSTER")
         );
         return report.Code();
     }
 
-    private static void Show(IAnsiConsole screen, CheckReport report, string cluster)
+    private static void Show(IAnsiConsole console, CheckReport report, string cluster)
     {
         var table = Tables.Create("", "CHECK", "SUBJECT", "SEEN");
         foreach (var item in report.Items)
@@ -77,20 +77,20 @@ internal sealed class CheckCommand : DrCommand
             table.Row(item.Passed ? "ok" : "FAILED", item.Name, item.Subject, item.Passed ? item.Text : "see below");
         }
 
-        screen.Write(table);
+        console.Write(table);
         foreach (var item in report.Items.Where(item => !item.Passed))
         {
-            screen.WriteLine();
-            screen.WriteLine($"{item.Name} {item.Subject}: {item.Text}");
-            screen.WriteLine($"hint: {item.Hint}");
+            console.WriteLine();
+            console.WriteLine($"{item.Name} {item.Subject}: {item.Text}");
+            console.WriteLine($"hint: {item.Hint}");
         }
 
-        screen.Findings(report.Findings);
-        screen.WriteLine();
-        screen.WriteLine(Verdict(report));
+        console.Findings(report.Findings);
+        console.WriteLine();
+        console.WriteLine(Verdict(report));
         if (report.Passed)
         {
-            screen.WriteLine($"Run `dr-service backup {cluster}` now, or `dr-service run` for nightly backups.");
+            console.WriteLine($"Run `dr-service backup {cluster}` now, or `dr-service run` for nightly backups.");
         }
     }
 

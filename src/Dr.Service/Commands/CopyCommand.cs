@@ -66,7 +66,7 @@ internal sealed class CopyCommand : DrCommand
         }
 
         var view = new CopyView(cluster, from.StoreName, [.. results.Select(result => result.Copied)]);
-        invocation.Write(view, screen => Show(screen, view));
+        invocation.Write(view, console => Show(console, view));
         var findings = view.Stores.SelectMany(store => store.Findings).ToList();
         return findings.Exists(finding => finding.IsDamage) ? ErrorCode.Damaged
             : findings.Exists(finding => finding.IsDegrading) ? ErrorCode.Degraded
@@ -150,10 +150,10 @@ internal sealed class CopyCommand : DrCommand
         }
     }
 
-    private static void Show(IAnsiConsole screen, CopyView view)
+    private static void Show(IAnsiConsole console, CopyView view)
     {
-        screen.Facts([.. view.Stores.Select(store => (store.Name, Describe(store)))]);
-        screen.Findings([.. view.Stores.SelectMany(store => store.Findings)]);
+        console.Facts([.. view.Stores.Select(store => (store.Name, Describe(store)))]);
+        console.Findings([.. view.Stores.SelectMany(store => store.Findings)]);
     }
 
     private static string Describe(CopiedStore store) =>

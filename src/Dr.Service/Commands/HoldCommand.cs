@@ -43,11 +43,11 @@ internal sealed class HoldCommand : DrCommand
         );
         invocation.Write(
             hold,
-            screen =>
+            console =>
             {
-                screen.Facts(("point", $"{hold.Id}"), ("held by", hold.Who), ("because", hold.Because));
-                screen.WriteLine();
-                screen.WriteLine($"The point is kept until you run `dr-service release {cluster.Name} {hold.Id}`.");
+                console.Facts(("point", $"{hold.Id}"), ("held by", hold.Who), ("because", hold.Because));
+                console.WriteLine();
+                console.WriteLine($"The point is kept until you run `dr-service release {cluster.Name} {hold.Id}`.");
             }
         );
         return null;

@@ -54,19 +54,19 @@ internal sealed class InitCommand : DrCommand
 
         NewFile.Write(file, $"{EditorSchema.Configuration.Line}\n{Assets.Read(Template)}");
         EditorSchema.Configuration.WriteBeside(file, typeof(InitCommand).Assembly);
-        invocation.Write(new Written(file), screen => Show(screen, file));
+        invocation.Write(new Written(file), console => Show(console, file));
         return null;
     }
 
-    private static void Show(IAnsiConsole screen, string file)
+    private static void Show(IAnsiConsole console, string file)
     {
         var keys = Path.Combine(Path.GetDirectoryName(file)!, "keys");
-        screen.WriteLine($"Wrote {file}.");
-        screen.WriteLine();
-        screen.WriteLine("Next:");
-        screen.WriteLine($"  1. dr-service keygen --to {keys}");
-        screen.WriteLine($"  2. replace the <…> placeholders in {file}");
-        screen.WriteLine($"  3. dr-service check --config {file}");
+        console.WriteLine($"Wrote {file}.");
+        console.WriteLine();
+        console.WriteLine("Next:");
+        console.WriteLine($"  1. dr-service keygen --to {keys}");
+        console.WriteLine($"  2. replace the <…> placeholders in {file}");
+        console.WriteLine($"  3. dr-service check --config {file}");
     }
 
     private sealed record Written(string File);

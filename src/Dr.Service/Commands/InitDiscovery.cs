@@ -72,13 +72,13 @@ internal sealed class InitDiscovery
                 isConfirmed
                     ? Task.CompletedTask
                     : invocation.ConfirmAsync(
-                        screen => Describe(screen, cluster, "Will be created in the cluster"),
+                        console => Describe(console, cluster, "Will be created in the cluster"),
                         $"{name}",
                         cancellationToken
                     ),
             cancellationToken
         );
-        invocation.Write(report, screen => Show(screen, report));
+        invocation.Write(report, console => Show(console, report));
     }
 
     private static string DefaultKubeconfig(ProgramEnvironment environment) =>
@@ -87,11 +87,11 @@ internal sealed class InitDiscovery
                 ?? Path.Combine(environment.Variable("HOME") ?? "", ".kube/config")
         );
 
-    private static void Show(IAnsiConsole screen, SetupReport report)
+    private static void Show(IAnsiConsole console, SetupReport report)
     {
-        Describe(screen, report.Discovered, "Created in the cluster");
+        Describe(console, report.Discovered, "Created in the cluster");
         List(
-            screen,
+            console,
             "Put into the safe now",
             [
                 $"move {report.MoveToSafe}: without it the cluster cannot be rebuilt",
@@ -99,15 +99,15 @@ internal sealed class InitDiscovery
             ]
         );
         List(
-            screen,
+            console,
             $"Wrote {report.File}. Next",
             [$"dr-service check --config {report.File}", $"dr-service backup {report.Cluster} --config {report.File}"]
         );
     }
 
-    private static void Describe(IAnsiConsole screen, DiscoveredCluster cluster, string changes)
+    private static void Describe(IAnsiConsole console, DiscoveredCluster cluster, string changes)
     {
-        screen.Facts(
+        console.Facts(
             ("distribution", $"{cluster.Distribution}, Kubernetes {cluster.KubernetesVersion}"),
             ("control planes", string.Join(", ", cluster.ControlPlanes.DefaultIfEmpty("none found"))),
             (
@@ -121,18 +121,18 @@ internal sealed class InitDiscovery
                     ?? (cluster.Distribution == DiscoveredCluster.Kubeadm ? "off" : "not checked")
             )
         );
-        List(screen, "Not discovered", cluster.NotDiscovered);
-        List(screen, changes, DiscoverySetup.Changes);
+        List(console, "Not discovered", cluster.NotDiscovered);
+        List(console, changes, DiscoverySetup.Changes);
     }
 
-    private static void List(IAnsiConsole screen, string heading, IReadOnlyList<string> lines)
+    private static void List(IAnsiConsole console, string heading, IReadOnlyList<string> lines)
     {
         if (lines.Count > 0)
         {
-            screen.Heading(heading);
+            console.Heading(heading);
             foreach (var line in lines)
             {
-                screen.WriteLine($"  {TerminalText.Escape(line)}");
+                console.WriteLine($"  {TerminalText.Escape(line)}");
             }
         }
     }

@@ -43,7 +43,7 @@ internal sealed class KeygenCommand : DrCommand
     {
         var files = new NewKeyFiles(invocation.PathOf(_to)!, invocation.Clock, invocation.ProgramEnvironment.Random);
         var keys = files.Write(KindsOf(invocation));
-        invocation.Write(keys, screen => Show(screen, keys));
+        invocation.Write(keys, console => Show(console, keys));
         return Task.FromResult<ErrorCode?>(null);
     }
 
@@ -60,12 +60,12 @@ internal sealed class KeygenCommand : DrCommand
             _ => KeyKinds.Identity | KeyKinds.Signing,
         };
 
-    private static void Show(IAnsiConsole screen, NewKeys keys)
+    private static void Show(IAnsiConsole console, NewKeys keys)
     {
         if (keys.Signing is { } signing)
         {
-            screen.Heading("Signing key");
-            screen.Facts(
+            console.Heading("Signing key");
+            console.Facts(
                 ("private", $"{signing.KeyFile}   stays on this machine; dr.yaml: signing.key"),
                 ("public", $"{signing.PublicKeyFile}   copy to the safe and restore hosts; dr.yaml: signing.trusted"),
                 ("key id", signing.KeyId)
@@ -74,25 +74,25 @@ internal sealed class KeygenCommand : DrCommand
 
         if (keys.Identity is { } identity)
         {
-            screen.Heading("Identity");
-            screen.Facts(
+            console.Heading("Identity");
+            console.Facts(
                 ("private", $"{identity.IdentityFile}   decrypts every point encrypted to it"),
                 ("recipient", $"{identity.Recipient}   dr.yaml: clusters[].recipients")
             );
-            screen.WriteLine();
+            console.WriteLine();
             if (keys.Signing is null)
             {
-                screen.WriteLine("For the nightly proof keep it here, as keys/prover.age beside dr.yaml. Otherwise:");
+                console.WriteLine("For the nightly proof keep it here, as keys/prover.age beside dr.yaml. Otherwise:");
             }
 
-            screen.WriteLine("Escrow the identity now: without it no recovery point can be decrypted.");
-            screen.WriteLine("  1. print it or copy it to two offline media, kept in separate places");
-            screen.WriteLine($"  2. compare both copies: sha256sum {identity.IdentityFile}");
-            screen.WriteLine("  3. put it on the machine that restores (dr.yaml: identities), then remove it here:");
-            screen.WriteLine($"     shred -u {identity.IdentityFile}");
+            console.WriteLine("Escrow the identity now: without it no recovery point can be decrypted.");
+            console.WriteLine("  1. print it or copy it to two offline media, kept in separate places");
+            console.WriteLine($"  2. compare both copies: sha256sum {identity.IdentityFile}");
+            console.WriteLine("  3. put it on the machine that restores (dr.yaml: identities), then remove it here:");
+            console.WriteLine($"     shred -u {identity.IdentityFile}");
         }
 
-        screen.WriteLine();
-        screen.WriteLine("Next: add the keys to dr.yaml, then run `dr-service check`.");
+        console.WriteLine();
+        console.WriteLine("Next: add the keys to dr.yaml, then run `dr-service check`.");
     }
 }

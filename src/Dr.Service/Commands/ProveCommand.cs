@@ -48,14 +48,14 @@ internal sealed class ProveCommand : DrCommand
         var report = await invocation.WithProgressAsync(progress =>
             proof.RunAsync(invocation.Required(_point), progress, cancellationToken)
         );
-        invocation.Write(report, screen => Show(screen, report));
+        invocation.Write(report, console => Show(console, report));
         return report.Outcome;
     }
 
-    private static void Show(IAnsiConsole screen, ProofReport report)
+    private static void Show(IAnsiConsole console, ProofReport report)
     {
         var trial = report.Trial;
-        screen.Facts([
+        console.Facts([
             ("point", $"{report.Id}"),
             ("cluster", $"{report.Cluster}"),
             .. trial.Restore is { } restore
@@ -66,6 +66,6 @@ internal sealed class ProveCommand : DrCommand
             .. (report.Changes?.Covered ?? []).Select(part => ($"changes of {part.Part}", part.Text)),
             ("outcome", report.Headline),
         ]);
-        screen.Findings(report.Findings);
+        console.Findings(report.Findings);
     }
 }

@@ -68,12 +68,12 @@ internal sealed class PruneCommand : DrCommand
         );
         invocation.Write(
             plan,
-            screen =>
+            console =>
             {
-                screen.Plan(plan);
-                screen.Findings(plan.Findings);
-                screen.WriteLine();
-                screen.WriteLine(
+                console.Plan(plan);
+                console.Findings(plan.Findings);
+                console.WriteLine();
+                console.WriteLine(
                     $"Nothing was removed. {plan.Going.Count()} of {plan.Decisions.Count} would be removed."
                 );
             }
@@ -90,17 +90,17 @@ internal sealed class PruneCommand : DrCommand
         var report = await invocation.WithProgressAsync(progress => prune(composition.Pruner(progress)));
         invocation.Write(
             report,
-            screen =>
+            console =>
             {
                 // cron mails the output, and the same table every morning would be noise.
                 if (!invocation.Value(_unattended))
                 {
-                    screen.Plan(report.Plan);
+                    console.Plan(report.Plan);
                 }
 
-                screen.Findings(report.Findings);
-                screen.WriteLine();
-                screen.WriteLine($"{PruneText.Summary(report)}.");
+                console.Findings(report.Findings);
+                console.WriteLine();
+                console.WriteLine($"{PruneText.Summary(report)}.");
             }
         );
         return report.Code();

@@ -47,7 +47,7 @@ internal sealed class RbacCommand : DrCommand
             invocation.Clock,
             cancellationToken
         );
-        invocation.Write(new Printed(yaml), screen => screen.Profile.Out.Writer.Write(yaml));
+        invocation.Write(new Printed(yaml), console => console.Profile.Out.Writer.Write(yaml));
         return null;
     }
 

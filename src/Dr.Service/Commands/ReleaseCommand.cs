@@ -47,16 +47,16 @@ internal sealed class ReleaseCommand : DrCommand
             ServiceArguments.Who(invocation.ProgramEnvironment),
             cancellationToken
         );
-        invocation.Write(new Released(id, ended), screen => Show(screen, id, ended));
+        invocation.Write(new Released(id, ended), console => Show(console, id, ended));
         return null;
     }
 
-    private static void Show(IAnsiConsole screen, RecoveryPointId id, IReadOnlyList<Hold> ended)
+    private static void Show(IAnsiConsole console, RecoveryPointId id, IReadOnlyList<Hold> ended)
     {
-        screen.WriteLine($"Released {id}. It was:");
+        console.WriteLine($"Released {id}. It was:");
         foreach (var hold in ended)
         {
-            screen.WriteLine($"  {hold}");
+            console.WriteLine($"  {hold}");
         }
     }
 

@@ -8,7 +8,7 @@ namespace Dr.Service.Pruning;
 /// <summary>Formats prune plans and reports.</summary>
 internal static class PruneText
 {
-    public static void Plan(this IAnsiConsole screen, PrunePlan plan)
+    public static void Plan(this IAnsiConsole console, PrunePlan plan)
     {
         var table = Tables.Create("POINT", "STATE", ">SIZE", "", "WHY");
         foreach (var decision in plan.Decisions)
@@ -22,7 +22,7 @@ internal static class PruneText
             );
         }
 
-        screen.Write(table);
+        console.Write(table);
     }
 
     public static string Summary(PruneReport report)

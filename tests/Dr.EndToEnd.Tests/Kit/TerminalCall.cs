@@ -6,7 +6,7 @@ namespace Dr.EndToEnd.Tests.Kit;
 internal static class TerminalCall
 {
     /// <returns>The exit code and all output: a terminal does not separate results from progress.</returns>
-    public static async Task<(int ExitCode, string Screen)> RunAsync(
+    public static async Task<(int ExitCode, string Output)> RunAsync(
         ProgramCall call,
         string typed,
         CancellationToken cancellationToken
@@ -28,10 +28,10 @@ internal static class TerminalCall
 
         start.Environment["TERM"] = "xterm-256color";
         using var process = Process.Start(start) ?? throw new InvalidOperationException("script did not start");
-        var screen = process.StandardOutput.ReadToEndAsync(cancellationToken);
+        var console = process.StandardOutput.ReadToEndAsync(cancellationToken);
         await process.StandardInput.WriteLineAsync(typed.AsMemory(), cancellationToken);
         await process.StandardInput.FlushAsync(cancellationToken);
         await process.WaitForExitAsync(cancellationToken);
-        return (process.ExitCode, await screen);
+        return (process.ExitCode, await console);
     }
 }

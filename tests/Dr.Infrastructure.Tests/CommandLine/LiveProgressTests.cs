@@ -13,8 +13,8 @@ public sealed class LiveProgressTests
     {
         var clock = new FakeTimeProvider();
         using var text = new StringWriter();
-        var screen = TextWriter.Synchronized(text);
-        var environment = Unattended.At("/", clock) with { Error = screen, IsErrorTerminal = true, Width = 80 };
+        var console = TextWriter.Synchronized(text);
+        var environment = Unattended.At("/", clock) with { Error = console, IsErrorTerminal = true, Width = 80 };
         await using var progress = await LiveProgress.CreateAsync(environment);
 
         progress.Report(
@@ -40,7 +40,7 @@ public sealed class LiveProgressTests
         string Drawn()
         {
             // A synchronized writer locks itself.
-            lock (screen)
+            lock (console)
             {
                 return text.ToString();
             }

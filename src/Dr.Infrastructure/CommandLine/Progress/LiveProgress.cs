@@ -15,7 +15,7 @@ internal sealed class LiveProgress : ProgressView
     // A narrower terminal cannot fit a bar next to the title and the figures.
     private const int WidthForBars = 120;
 
-    private readonly IAnsiConsole _screen;
+    private readonly IAnsiConsole _console;
     private readonly TimeProvider _clock;
     private readonly int _titleWidth;
     private readonly Lock _lock = new();
@@ -29,10 +29,10 @@ internal sealed class LiveProgress : ProgressView
 
     private LiveProgress(ProgramEnvironment environment)
     {
-        _screen = Screens.ForProgress(environment);
+        _console = Consoles.ForProgress(environment);
         _clock = environment.Clock;
         _titleWidth = Math.Max(environment.Width - WidthOfFigures, 12);
-        _drawing = new SpectreProgress(_screen)
+        _drawing = new SpectreProgress(_console)
             .AutoClear(true)
             .HideCompleted(true)
             .Columns([
@@ -110,7 +110,7 @@ internal sealed class LiveProgress : ProgressView
 
         if (value.Text.Length > 0)
         {
-            _screen.MarkupLine($"[yellow]·[/] {Markup.Escape(step.Title)}: {Markup.Escape(value.Text)}");
+            _console.MarkupLine($"[yellow]·[/] {Markup.Escape(step.Title)}: {Markup.Escape(value.Text)}");
         }
 
         step.Advance(value.Done, value.Total);
@@ -123,7 +123,7 @@ internal sealed class LiveProgress : ProgressView
         var mark = value.Kind == RunEventKind.Ended ? "[green]✓[/]" : "[red]✗[/]";
         var took = step is null ? "" : HumanText.Duration(_clock.GetElapsedTime(step.Started));
         var title = step is null || step.Title == value.Text ? "" : $"{Markup.Escape(step.Title)}: ";
-        _screen.MarkupLine($"{mark} [grey]{took, 9}[/]  {title}{Markup.Escape(value.Text)}");
+        _console.MarkupLine($"{mark} [grey]{took, 9}[/]  {title}{Markup.Escape(value.Text)}");
     }
 
     // Cut the middle, because a title begins with its verb and ends with a file name.

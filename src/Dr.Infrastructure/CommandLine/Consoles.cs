@@ -3,7 +3,7 @@ using Spectre.Console;
 namespace Dr.Infrastructure.CommandLine;
 
 /// <summary>Consoles for text output: coloured on a terminal that supports it, otherwise plain and unwrapped.</summary>
-internal static class Screens
+internal static class Consoles
 {
     // why: a pipe has no width, and a wrapped line cannot be grepped
     private const int Unwrapped = 4096;
