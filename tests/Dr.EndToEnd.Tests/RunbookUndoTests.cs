@@ -40,7 +40,7 @@ public sealed class RunbookUndoTests
         await desk.ProveAsync(Stop);
         (await server.KubectlAsync(["create", "namespace", "shop"], Stop)).Succeeded();
         await database.ExecuteAsync("INSERT INTO host VALUES (7)", schema, Stop);
-        var written = new List<(DateTimeOffset Began, DateTimeOffset Ended)>();
+        var written = new List<(DateTimeOffset Started, DateTimeOffset Ended)>();
         async Task WriteUntilStoredAsync()
         {
             var until = TimeProvider.System.GetUtcNow().AddSeconds(2);
@@ -54,10 +54,10 @@ public sealed class RunbookUndoTests
 
         async Task<bool> WriteAsync()
         {
-            var began = TimeProvider.System.GetUtcNow();
+            var startedAt = TimeProvider.System.GetUtcNow();
             await server.Etcd.Gateway.PutAsync($"/journal/{written.Count}", "-", Stop);
             await database.ExecuteAsync($"INSERT INTO journal VALUES ({written.Count})", schema, Stop);
-            written.Add((began, TimeProvider.System.GetUtcNow()));
+            written.Add((startedAt, TimeProvider.System.GetUtcNow()));
             return true;
         }
 
@@ -94,7 +94,7 @@ public sealed class RunbookUndoTests
 
         await PageRun.FollowAsync("undo-a-change", desk, Stop);
 
-        var before = written.Count(write => write.Began < moment);
+        var before = written.Count(write => write.Started < moment);
         var rows = (await database.RowsAsync("SELECT id FROM journal ORDER BY id", schema, Stop))
             .Select(row => int.Parse(row[0]!))
             .ToList();

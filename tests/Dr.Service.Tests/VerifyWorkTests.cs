@@ -126,7 +126,7 @@ public sealed class VerifyWorkTests : IDisposable
         var old = await PointAsync();
         _lab.Points.Clock.Advance(TimeSpan.FromDays(1));
         await PointAsync();
-        var begun = 0;
+        var started = 0;
 
         var result = await NightAsync(isTime ? TakeHours : TakeRoom);
 
@@ -137,9 +137,9 @@ public sealed class VerifyWorkTests : IDisposable
 
         void TakeRoom(RunEvent step)
         {
-            begun += step.Kind == RunEventKind.Begun ? 1 : 0;
+            started += step.Kind == RunEventKind.Started ? 1 : 0;
             // each point has two objects
-            if (begun > 2)
+            if (started > 2)
             {
                 throw new IOException("no room");
             }

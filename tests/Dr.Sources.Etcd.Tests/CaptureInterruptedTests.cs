@@ -19,7 +19,7 @@ public sealed class CaptureInterruptedTests(LargeKeyspace keyspace) : IClassFixt
     {
         var (scene, frozen) = (Scene(), -1);
 
-        var captured = await scene.CaptureAsync(Once(() => Cluster.PauseMemberAsync(frozen = Begun(scene))));
+        var captured = await scene.CaptureAsync(Once(() => Cluster.PauseMemberAsync(frozen = Started(scene))));
         await Cluster.UnpauseMemberAsync(frozen);
 
         await AssertNextWasUsedAsync(captured, scene, "no data received for 2 seconds");
@@ -30,7 +30,7 @@ public sealed class CaptureInterruptedTests(LargeKeyspace keyspace) : IClassFixt
     {
         var (scene, dead) = (Scene(), -1);
 
-        var captured = await scene.CaptureAsync(Once(() => Cluster.KillMemberAsync(dead = Begun(scene))));
+        var captured = await scene.CaptureAsync(Once(() => Cluster.KillMemberAsync(dead = Started(scene))));
         await Cluster.StartMemberAsync(dead);
 
         await AssertNextWasUsedAsync(captured, scene, "cannot stream the etcd snapshot");
@@ -51,7 +51,7 @@ public sealed class CaptureInterruptedTests(LargeKeyspace keyspace) : IClassFixt
             ? ProxyFault.CutAfter(InMidStream, ProxyDirection.FromServer)
             : ProxyFault.StallAfter(InMidStream, ProxyDirection.FromServer);
 
-        var captured = await scene.CaptureAsync(Once(() => Task.FromResult(proxies[Begun(scene)].Add(fault))));
+        var captured = await scene.CaptureAsync(Once(() => Task.FromResult(proxies[Started(scene)].Add(fault))));
 
         await AssertNextWasUsedAsync(captured, scene, "cannot stream the etcd snapshot");
         Assert.Equal(1, fault.Exercised);
@@ -107,12 +107,12 @@ public sealed class CaptureInterruptedTests(LargeKeyspace keyspace) : IClassFixt
     private CaptureScene Scene() => new(CaptureScene.ConnectionTo(Cluster)) { Options = Patience };
 
     // the member whose snapshot is being streamed, by its index
-    private static int Begun(CaptureScene scene) =>
-        scene.Events.Last(e => e is { Step: "etcd/snapshot.db", Kind: RunEventKind.Begun }).Text[^1] - '1';
+    private static int Started(CaptureScene scene) =>
+        scene.Events.Last(e => e is { Step: "etcd/snapshot.db", Kind: RunEventKind.Started }).Text[^1] - '1';
 
     private static async Task AssertNextWasUsedAsync(Captured captured, CaptureScene scene, string why)
     {
-        var tries = scene.Events.Where(e => e is { Step: "etcd/snapshot.db", Kind: RunEventKind.Begun }).ToList();
+        var tries = scene.Events.Where(e => e is { Step: "etcd/snapshot.db", Kind: RunEventKind.Started }).ToList();
         Assert.Equal(2, tries.Count);
         var finding = Assert.Single(captured.Degrading, f => f.Code == "etcd.snapshot-failed");
         Assert.EndsWith(finding.Subject, tries[0].Text, StringComparison.Ordinal);

@@ -43,13 +43,13 @@ internal static class Clusters
     public static async Task<Listing> TakeAsync(ObjectList list, Func<int, Task>? afterEach = null)
     {
         var names = new List<string>();
-        var begun = new List<ListBegun>();
+        var started = new List<ListStarted>();
         await foreach (var what in list.ReadAsync(TestContext.Current.CancellationToken))
         {
             switch (what)
             {
-                case ListBegun one:
-                    begun.Add(one);
+                case ListStarted one:
+                    started.Add(one);
                     names.Clear();
                     break;
                 case ListedObject one:
@@ -63,12 +63,12 @@ internal static class Clusters
 
                     break;
                 case ListEnded end:
-                    return new Listing(names, begun, end);
+                    return new Listing(names, started, end);
             }
         }
 
         throw new InvalidOperationException("the list ended without saying so");
     }
 
-    internal sealed record Listing(IReadOnlyList<string> Names, IReadOnlyList<ListBegun> Begun, ListEnded End);
+    internal sealed record Listing(IReadOnlyList<string> Names, IReadOnlyList<ListStarted> Started, ListEnded End);
 }

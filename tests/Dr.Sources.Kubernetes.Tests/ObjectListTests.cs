@@ -31,7 +31,7 @@ public sealed class ObjectListTests(SharedApiServer shared, BareServer bare) : I
 
         Assert.Equal(Enumerable.Range(0, 120).Select(Clusters.MapName), found.Names);
         Assert.True(found.End.Pages >= 6);
-        Assert.Single(found.Begun);
+        Assert.Single(found.Started);
         Assert.NotEqual("", found.End.ResourceVersion);
     }
 
@@ -75,8 +75,8 @@ public sealed class ObjectListTests(SharedApiServer shared, BareServer bare) : I
         );
 
         Assert.Equal(Enumerable.Range(1, 99).Append(9999).Select(Clusters.MapName), found.Names);
-        Assert.Equal(2, found.Begun.Count);
-        Assert.Contains("resource version", found.Begun[1].Why, StringComparison.Ordinal);
+        Assert.Equal(2, found.Started.Count);
+        Assert.Contains("resource version", found.Started[1].Why, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -99,7 +99,7 @@ public sealed class ObjectListTests(SharedApiServer shared, BareServer bare) : I
         );
 
         Assert.Equal(Enumerable.Range(0, 60).Select(Clusters.MapName), found.Names);
-        Assert.Equal((1, 4), (found.End.Pages, found.Begun.Count));
+        Assert.Equal((1, 4), (found.End.Pages, found.Started.Count));
     }
 
     [Fact, Slow]

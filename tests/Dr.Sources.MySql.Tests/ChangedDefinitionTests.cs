@@ -100,7 +100,7 @@ public sealed class ChangedDefinitionTests(SharedMariaDb mariaDb, SharedMySql my
         {
             // why at this step: all definitions have been read, and nothing is locked yet
             if (
-                told is { Step: "mysql/snapshot", Kind: RunEventKind.Begun }
+                told is { Step: "mysql/snapshot", Kind: RunEventKind.Started }
                 && Interlocked.Exchange(ref changed, 1) == 0
             )
             {
@@ -124,7 +124,7 @@ public sealed class ChangedDefinitionTests(SharedMariaDb mariaDb, SharedMySql my
         await server.ExecuteAsync($"{OneMoment.Accounts}; CREATE VIEW last_ AS SELECT 1", schema, Stop);
         var account = await server.CreateUserAsync($"altered_{schema}", [grant], Stop);
         const string alter = "SET SESSION lock_wait_timeout = 30; ALTER TABLE a ADD COLUMN w INT";
-        _lab.Begun = name => DumpLab.IsCode(name) ? server.ExecuteAsync(alter, schema, Stop) : Task.CompletedTask;
+        _lab.Started = name => DumpLab.IsCode(name) ? server.ExecuteAsync(alter, schema, Stop) : Task.CompletedTask;
 
         var options = new MySqlCaptureOptions { Schemas = [schema], Connections = 1 };
         var failure = await Assert.ThrowsAnyAsync<DrException>(() => _lab.DumpAsync(server, options, account));
@@ -139,7 +139,7 @@ public sealed class ChangedDefinitionTests(SharedMariaDb mariaDb, SharedMySql my
         var schema = await server.CreateSchemaAsync("", Stop);
         await server.ExecuteAsync($"{OneMoment.Accounts}; CREATE VIEW last_ AS SELECT 1", schema, Stop);
         const string empty = "SET SESSION lock_wait_timeout = 30; TRUNCATE TABLE a";
-        _lab.Begun = name => DumpLab.IsCode(name) ? server.ExecuteAsync(empty, schema, Stop) : Task.CompletedTask;
+        _lab.Started = name => DumpLab.IsCode(name) ? server.ExecuteAsync(empty, schema, Stop) : Task.CompletedTask;
 
         var dump = await _lab.DumpAsync(server, new MySqlCaptureOptions { Schemas = [schema], Connections = 1 });
 

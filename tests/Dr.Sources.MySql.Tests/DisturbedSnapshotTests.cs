@@ -46,7 +46,7 @@ public sealed class DisturbedSnapshotTests(SharedMariaDb mariaDb) : IDisposable
         var account = await server.CreateUserAsync($"killed_{schema}", ["ALL ON *.*"], Stop);
         var before = await DumpLab.DigestsAsync(server, schema);
         var killed = false;
-        _lab.Begun = async name =>
+        _lab.Started = async name =>
         {
             if (!killed && name.ToString().Contains("10-data-00003", StringComparison.Ordinal))
             {
@@ -100,7 +100,7 @@ public sealed class DisturbedSnapshotTests(SharedMariaDb mariaDb) : IDisposable
             write = server.ExecuteAsync("INSERT INTO m VALUES (2)", schema, Stop);
             await DumpLab.AwaitSessionAsync(server, "state LIKE 'Waiting for table%'");
         };
-        _lab.Begun = name => DumpLab.IsCode(name) ? write.WaitAsync(Waiting.Patience, Stop) : Task.CompletedTask;
+        _lab.Started = name => DumpLab.IsCode(name) ? write.WaitAsync(Waiting.Patience, Stop) : Task.CompletedTask;
 
         var dump = await DumpAsync(server, schema);
 

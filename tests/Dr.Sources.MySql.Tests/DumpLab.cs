@@ -18,7 +18,7 @@ internal sealed class DumpLab : IDisposable, IProgress<RunEvent>
     private readonly TestFolder _folder = TestFolder.Create("dump");
 
     /// <summary>Called when an artifact is started, while the others are being written.</summary>
-    public Func<ArtifactName, Task> Begun { get; set; } = _ => Task.CompletedTask;
+    public Func<ArtifactName, Task> Started { get; set; } = _ => Task.CompletedTask;
 
     /// <summary>Called when the snapshot is established and nothing has been read.</summary>
     public Func<Task> Standing { get; set; } = () => Task.CompletedTask;
@@ -131,7 +131,7 @@ internal sealed class DumpLab : IDisposable, IProgress<RunEvent>
             parallel,
             async (artifact, token) =>
             {
-                await Begun(artifact.Name);
+                await Started(artifact.Name);
                 await WriteAsync(artifact, token);
             }
         );

@@ -82,14 +82,14 @@ public sealed class GaleraTests(SharedGalera shared)
         await Dataset.FilledCattle.LoadAsync(galera.Nodes[0], schema, Stop);
         await GaleraCluster.AwaitSyncedAsync(node, cancellationToken: Stop);
         var options = new MySqlCaptureOptions { Schemas = [schema], ChunkSize = 64 << 10 };
-        lab.Begun = name =>
+        lab.Started = name =>
             $"{name}".Contains("10-data-00003", StringComparison.Ordinal) ? node.KillAsync(Stop) : Task.CompletedTask;
 
         var failure = await Assert.ThrowsAnyAsync<DrException>(() => lab.DumpAsync(node, options));
 
         await node.StartAgainAsync(Stop);
         await galera.AwaitAllSyncedAsync(Stop);
-        lab.Begun = _ => Task.CompletedTask;
+        lab.Started = _ => Task.CompletedTask;
         var next = await lab.DumpAsync(node, options);
         Assert.Contains(node.Address, failure.Message, StringComparison.Ordinal);
         Assert.Equal("OFF", await DesyncAsync(node));

@@ -26,7 +26,7 @@ internal sealed class OneMoment(DumpLab lab)
             .Range(1, 3)
             .Select(writer => MoveAsync(server, schema, writer, () => Interlocked.Increment(ref moved), enough.Token))
             .ToList();
-        lab.Begun = _ => GoOnAsync();
+        lab.Started = _ => GoOnAsync();
 
         await GoOnAsync();
         var left = await DumpLab.AskEachAsync(server, schema, $"SELECT SUM(v) FROM {schema}.a", account);

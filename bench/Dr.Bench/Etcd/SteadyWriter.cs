@@ -18,17 +18,17 @@ internal sealed class SteadyWriter(EtcdMember member, TimeProvider clock)
     {
         var latencies = new ConcurrentQueue<double>();
         var puts = new List<Task>();
-        var begun = clock.GetTimestamp();
+        var startedAt = clock.GetTimestamp();
         var other = meanwhile();
         for (var number = 0; !other.IsCompleted; number++)
         {
             var due = TimeSpan.FromSeconds((double)number / PerSecond);
-            if (due - clock.GetElapsedTime(begun) is { Ticks: > 0 } early)
+            if (due - clock.GetElapsedTime(startedAt) is { Ticks: > 0 } early)
             {
                 await Task.Delay(early, clock, cancellationToken);
             }
 
-            puts.Add(PutAsync(number, begun, due, latencies, cancellationToken));
+            puts.Add(PutAsync(number, startedAt, due, latencies, cancellationToken));
         }
 
         await other;
@@ -38,7 +38,7 @@ internal sealed class SteadyWriter(EtcdMember member, TimeProvider clock)
 
     private async Task PutAsync(
         int number,
-        long begun,
+        long startedAt,
         TimeSpan due,
         ConcurrentQueue<double> latencies,
         CancellationToken cancellationToken
@@ -46,8 +46,8 @@ internal sealed class SteadyWriter(EtcdMember member, TimeProvider clock)
     {
         var put = new PutRequest { Key = ByteString.CopyFromUtf8($"bench/latency/{number % Keys}"), Value = s_value };
         // The timer fires up to a millisecond late, which must not count against the member.
-        var started = Math.Max(due.TotalMilliseconds, clock.GetElapsedTime(begun).TotalMilliseconds - 1.5);
+        var started = Math.Max(due.TotalMilliseconds, clock.GetElapsedTime(startedAt).TotalMilliseconds - 1.5);
         await member.PutAsync(put, cancellationToken);
-        latencies.Enqueue(clock.GetElapsedTime(begun).TotalMilliseconds - started);
+        latencies.Enqueue(clock.GetElapsedTime(startedAt).TotalMilliseconds - started);
     }
 }

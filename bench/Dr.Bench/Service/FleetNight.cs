@@ -45,16 +45,16 @@ internal sealed class FleetNight(BenchSettings settings, BenchEnvironment enviro
         );
         var stages = new List<FleetStage>();
         Add("started, and read all points", service.AllRead);
-        var begun = clock.GetTimestamp();
+        var started = clock.GetTimestamp();
         await LookAsync(service, cancellationToken);
-        Add($"showed every kind of page {clusters.Count} times", clock.GetElapsedTime(begun).TotalSeconds);
-        begun = clock.GetTimestamp();
+        Add($"showed every kind of page {clusters.Count} times", clock.GetElapsedTime(started).TotalSeconds);
+        started = clock.GetTimestamp();
         await Task.WhenAll(service.BackUpAllAsync(clusters, cancellationToken), LookAsync(service, cancellationToken));
-        var backups = clock.GetElapsedTime(begun).TotalSeconds;
+        var backups = clock.GetElapsedTime(started).TotalSeconds;
         Add("backed up, verified and pruned every cluster, and showed the same again meanwhile", backups);
-        begun = clock.GetTimestamp();
+        started = clock.GetTimestamp();
         var proofs = await ProveAsync(service, backups, cancellationToken);
-        Add($"proved {proofs.Seconds.Count} of the clusters", clock.GetElapsedTime(begun).TotalSeconds);
+        Add($"proved {proofs.Seconds.Count} of the clusters", clock.GetElapsedTime(started).TotalSeconds);
         return new FleetRun(clusters.Count, clusters.Count * PastNights.Count, service.FirstPage, stages, proofs);
 
         void Add(string done, double seconds)
@@ -72,11 +72,11 @@ internal sealed class FleetNight(BenchSettings settings, BenchEnvironment enviro
     )
     {
         var clusters = environment.Clusters;
-        var begun = clock.GetTimestamp();
+        var started = clock.GetTimestamp();
         var seconds = new List<double>();
         foreach (var some in clusters.Chunk(s_proofsAtOnce))
         {
-            if (clock.GetElapsedTime(begun) >= settings.Proving)
+            if (clock.GetElapsedTime(started) >= settings.Proving)
             {
                 break;
             }

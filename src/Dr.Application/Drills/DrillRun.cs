@@ -76,9 +76,9 @@ public sealed class DrillRun : IDisposable
             Remembered,
             cancellationToken
         );
-        var (began, times) = (_clock.GetUtcNow(), new StepTimes(progress, _clock));
+        var (startedAt, times) = (_clock.GetUtcNow(), new StepTimes(progress, _clock));
         var seen = await TryAsync(source, trial, times, cancellationToken);
-        var report = Report(source.Point, trial, times, seen, began, past);
+        var report = Report(source.Point, trial, times, seen, startedAt, past);
         var page = DrillPage.Render(report, past);
         var key = await new DrillLog(_points.Layout, _points.Trusted).AppendAsync(
             _recorder.Store,
@@ -185,14 +185,14 @@ public sealed class DrillRun : IDisposable
         CancellationToken cancellationToken
     )
     {
-        var began = _clock.GetTimestamp();
+        var startedAt = _clock.GetTimestamp();
         var report = await times.TimeAsync(
             "drill/open",
             "read and open every stored object",
             progress => _points.Verifying(VerificationDepth.Opened, progress).RunAsync(point, cancellationToken),
             seen => ($"{HumanText.Count(seen.ObjectsChecked, "object")}, {HumanText.Size(seen.BytesRead)}", seen.Passed)
         );
-        var seconds = _clock.GetElapsedTime(began).TotalSeconds;
+        var seconds = _clock.GetElapsedTime(startedAt).TotalSeconds;
         await _recorder.RecordAsync(point, report, seconds, cancellationToken);
         return report;
     }
@@ -202,7 +202,7 @@ public sealed class DrillRun : IDisposable
         IDrillTrial trial,
         StepTimes times,
         TrialReport seen,
-        DateTimeOffset began,
+        DateTimeOffset startedAt,
         IReadOnlyList<DrillReport> past
     )
     {
@@ -213,7 +213,7 @@ public sealed class DrillRun : IDisposable
             Point = point.Id,
             ManifestDigest = point.ManifestDigest,
             CapturedAt = point.StartedAt,
-            At = began,
+            At = startedAt,
             By = _recorder.By,
             HeldBy = Environment.UserName,
             Place = trial.Place,

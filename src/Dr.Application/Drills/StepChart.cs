@@ -16,7 +16,7 @@ internal static class StepChart
 
     public static Html Draw(IReadOnlyList<DrillStep> steps)
     {
-        var end = Math.Max(0.1, steps.Select(step => step.Begun + step.Seconds).DefaultIfEmpty().Max());
+        var end = Math.Max(0.1, steps.Select(step => step.Started + step.Seconds).DefaultIfEmpty().Max());
         var height = Head + (steps.Count * Row) + 4;
         var grid = Ticks.Upto(end).Select(tick => GridLine(tick, Names + X(tick, end), height));
         var rows = steps.Select((step, i) => Draw(step, Head + (i * Row), end));
@@ -31,7 +31,7 @@ internal static class StepChart
 
     private static Html Draw(DrillStep step, int y, double end)
     {
-        var (x, width) = (Names + X(step.Begun, end), Math.Max(2, X(step.Seconds, end)));
+        var (x, width) = (Names + X(step.Started, end), Math.Max(2, X(step.Seconds, end)));
         var took = HumanText.Duration(TimeSpan.FromSeconds(step.Seconds));
         var (top, middle) = (y + ((Row - Bar) / 2), y + (Row / 2) + 4);
         var look = step.Passed ? "bar" : "broken";

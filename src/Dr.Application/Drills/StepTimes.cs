@@ -6,7 +6,7 @@ namespace Dr.Application.Drills;
 /// <summary>Records the start and duration of each step, and forwards all events.</summary>
 internal sealed class StepTimes(IProgress<RunEvent> progress, TimeProvider clock) : IProgress<RunEvent>
 {
-    private readonly long _began = clock.GetTimestamp();
+    private readonly long _startedAt = clock.GetTimestamp();
     private readonly Lock _writing = new();
     private readonly List<DrillStep> _steps = [];
 
@@ -22,7 +22,7 @@ internal sealed class StepTimes(IProgress<RunEvent> progress, TimeProvider clock
         }
     }
 
-    public double Seconds => Math.Round(clock.GetElapsedTime(_began).TotalSeconds, 3);
+    public double Seconds => Math.Round(clock.GetElapsedTime(_startedAt).TotalSeconds, 3);
 
     public void Report(RunEvent value)
     {
@@ -42,7 +42,7 @@ internal sealed class StepTimes(IProgress<RunEvent> progress, TimeProvider clock
         Func<T, (string Text, bool Passed)> report
     )
     {
-        Report(new RunEvent(step, RunEventKind.Begun, title));
+        Report(new RunEvent(step, RunEventKind.Started, title));
         try
         {
             var result = await work(progress);
@@ -60,7 +60,7 @@ internal sealed class StepTimes(IProgress<RunEvent> progress, TimeProvider clock
     private void Write(RunEvent value)
     {
         var at = _steps.FindLastIndex(step => step.Step == value.Step);
-        if (value.Kind == RunEventKind.Begun && at < 0)
+        if (value.Kind == RunEventKind.Started && at < 0)
         {
             _steps.Add(new DrillStep(value.Step, value.Text, Seconds, 0, "did not end", false));
         }
@@ -68,7 +68,7 @@ internal sealed class StepTimes(IProgress<RunEvent> progress, TimeProvider clock
         {
             _steps[at] = _steps[at] with
             {
-                Seconds = Math.Round(Seconds - _steps[at].Begun, 3),
+                Seconds = Math.Round(Seconds - _steps[at].Started, 3),
                 Result = value.Text,
                 Passed = value.Kind == RunEventKind.Ended,
             };

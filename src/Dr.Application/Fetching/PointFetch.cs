@@ -59,7 +59,7 @@ public sealed class PointFetch(PointReader reader, string folder, IProgress<RunE
     private async Task<FetchedFile> FetchAsync(ArtifactName name, long? size, Func<Stream, string, Task<Digest>> write)
     {
         var (path, step) = (PathOf(name), $"fetch/{name}");
-        progress.Report(new RunEvent(step, RunEventKind.Begun, $"fetch {name}", 0, size));
+        progress.Report(new RunEvent(step, RunEventKind.Started, $"fetch {name}", 0, size));
         try
         {
             Directory.CreateDirectory(Path.GetDirectoryName(path)!, OwnerOnly | UnixFileMode.UserExecute);

@@ -50,7 +50,7 @@ internal sealed class SandboxCluster(Sandbox sandbox, string etcd, string apiSer
     private async Task AwaitReadyAsync(ApiClient client, CancellationToken cancellationToken)
     {
         var request = ApiRequest.Get("ask for readiness", ApiPath.Readiness) with { IsRepeatable = false };
-        var began = sandbox.Clock.GetTimestamp();
+        var startedAt = sandbox.Clock.GetTimestamp();
         while (true)
         {
             try
@@ -59,7 +59,7 @@ internal sealed class SandboxCluster(Sandbox sandbox, string etcd, string apiSer
                 return;
             }
             catch (ClusterException exception)
-                when (exception.Status is not null && sandbox.Clock.GetElapsedTime(began) < s_ready)
+                when (exception.Status is not null && sandbox.Clock.GetElapsedTime(startedAt) < s_ready)
             {
                 await Task.Delay(s_pause, sandbox.Clock, cancellationToken);
             }

@@ -71,7 +71,7 @@ internal sealed class ServedObjects(ApiClient client, TimeProvider clock)
     /// <summary>Waits for types that are not served yet.</summary>
     private async Task CountAsync(List<ObjectTypeFacts> types, CancellationToken cancellationToken)
     {
-        var began = clock.GetTimestamp();
+        var startedAt = clock.GetTimestamp();
         while (true)
         {
             foreach (var type in types.Where(type => !_counts.ContainsKey(type.Type)))
@@ -79,7 +79,7 @@ internal sealed class ServedObjects(ApiClient client, TimeProvider clock)
                 await CountAsync(type, cancellationToken);
             }
 
-            if (_counts.Count == types.Count || clock.GetElapsedTime(began) > s_patience)
+            if (_counts.Count == types.Count || clock.GetElapsedTime(startedAt) > s_patience)
             {
                 return;
             }
@@ -124,7 +124,7 @@ internal sealed class ServedObjects(ApiClient client, TimeProvider clock)
             {
                 switch (what)
                 {
-                    case ListBegun:
+                    case ListStarted:
                         comparison.Begin();
                         break;
                     case ListedObject listed:

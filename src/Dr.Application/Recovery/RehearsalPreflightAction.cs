@@ -23,7 +23,7 @@ internal sealed class RehearsalPreflightAction(HostSet hosts, RestoreSource sour
     {
         var (plan, before) = (context.Plan, context.Before);
         // From then on, the rehearsal's own members and servers may answer at the addresses of the real ones.
-        if (before is not null && (context.HadBegun(EtcdSteps.Start) || context.HadBegun(ServicesSteps.Start)))
+        if (before is not null && (context.HadStarted(EtcdSteps.Start) || context.HadStarted(ServicesSteps.Start)))
         {
             return before;
         }

@@ -29,7 +29,7 @@ public sealed class CompletenessCheck(PointReader reader, string scratch, IProgr
             return [];
         }
 
-        progress.Report(new RunEvent(Step, RunEventKind.Begun, "compare the objects with the etcd snapshot"));
+        progress.Report(new RunEvent(Step, RunEventKind.Started, "compare the objects with the etcd snapshot"));
         var counts = await CountAsync(point, facts, cancellationToken);
         var findings = RegistryComparison.Compare(facts, counts);
         var differing = findings.Count(finding => finding.IsDegrading);

@@ -31,7 +31,7 @@ public sealed class ArtifactSealer(
         var key = layout.InPoint(id, relativeKey);
         var step = $"seal/{artifact.Name}";
         var readers = artifact.Recipients ?? recipients;
-        progress.Report(new RunEvent(step, RunEventKind.Begun, $"capture and seal {artifact.Name}"));
+        progress.Report(new RunEvent(step, RunEventKind.Started, $"capture and seal {artifact.Name}"));
         var digests = await SealWithRetriesAsync(key, artifact, readers, step, cancellationToken);
         progress.Report(
             new RunEvent(step, RunEventKind.Ended, $"{digests.PlainSize} bytes sealed into {digests.StoredSize}")
@@ -85,7 +85,7 @@ public sealed class ArtifactSealer(
     private async Task ReadBackAsync(ObjectKey key, SealedDigests sent, CancellationToken cancellationToken)
     {
         var step = $"read-back/{key}";
-        progress.Report(new RunEvent(step, RunEventKind.Begun, $"read {key} back"));
+        progress.Report(new RunEvent(step, RunEventKind.Started, $"read {key} back"));
         var stored = new ProgressReader(store, step, sent.StoredSize, progress);
         var (size, equal) = await sent.Sent.CompareAsync(stored, key, cancellationToken);
         if (!equal)

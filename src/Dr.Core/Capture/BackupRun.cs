@@ -175,7 +175,7 @@ public sealed class BackupRun(
 
     private async Task<RecoveryPoint> CommitAsync(Manifest manifest, CancellationToken cancellationToken)
     {
-        progress.Report(new RunEvent("commit", RunEventKind.Begun, $"sign and commit {manifest.Id}"));
+        progress.Report(new RunEvent("commit", RunEventKind.Started, $"sign and commit {manifest.Id}"));
         var bytes = DrJson.ToBytes(manifest);
         await SignedDocuments.CommitAsync(store, layout.Manifest(manifest.Id), bytes, signingKey, cancellationToken);
         progress.Report(new RunEvent("commit", RunEventKind.Ended, $"point {manifest.Id} exists"));

@@ -215,7 +215,7 @@ public sealed class PointCopier(ObjectCopier objects, RetentionPolicy policy, St
         }
 
         var step = $"copy/{point.Id}";
-        objects.Progress.Report(new RunEvent(step, RunEventKind.Begun, $"copy {point.Id}"));
+        objects.Progress.Report(new RunEvent(step, RunEventKind.Started, $"copy {point.Id}"));
         var report = await CopyOrReportAsync();
         objects.Progress.Report(
             report is { Points: [], Findings: [var finding] }

@@ -86,12 +86,12 @@ public sealed record DrillReport
 
 /// <summary>One step as it was timed.</summary>
 /// <param name="Step">Its stable id, for example <c>etcd/verify</c>.</param>
-/// <param name="Begun">Seconds after the drill started.</param>
+/// <param name="Started">Seconds after the drill started.</param>
 /// <param name="Result">What it achieved, or why it failed.</param>
 public sealed record DrillStep(
     string Step,
     string Title,
-    [property: JsonPropertyName("begun")] double Begun,
+    [property: JsonPropertyName("begun")] double Started,
     double Seconds,
     string Result,
     bool Passed

@@ -144,7 +144,7 @@ public sealed class Pruner(
     private async Task<Finding?> RemoveAsync(PruneDecision decision, CancellationToken cancellationToken)
     {
         var step = $"prune/{decision.Id}";
-        progress.Report(new RunEvent(step, RunEventKind.Begun, $"remove {decision.Id}"));
+        progress.Report(new RunEvent(step, RunEventKind.Started, $"remove {decision.Id}"));
         var refused = await new PointRemoval(store, catalog.Layout).RemoveAsync(decision, cancellationToken);
         progress.Report(
             refused is null

@@ -5,7 +5,7 @@ namespace Dr.Runs;
 public enum RunEventKind
 {
     [JsonStringEnumMemberName("begun")]
-    Begun,
+    Started,
     Progressed,
     Ended,
     Failed,

@@ -12,7 +12,7 @@ public static class StepReporter
         Func<T, string> report
     )
     {
-        progress.Report(new RunEvent(step, RunEventKind.Begun, title));
+        progress.Report(new RunEvent(step, RunEventKind.Started, title));
         try
         {
             var result = await work();

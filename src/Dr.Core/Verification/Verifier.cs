@@ -38,7 +38,7 @@ public sealed class Verifier(
                 layout,
                 identities
             );
-            progress.Report(new RunEvent(step, RunEventKind.Begun, $"verify {entry.Name}", 0, entry.StoredSize));
+            progress.Report(new RunEvent(step, RunEventKind.Started, $"verify {entry.Name}", 0, entry.StoredSize));
             var finding = await CheckAsync(points, point.Id, entry, depth, contents, cancellationToken);
             findings.AddRange(finding is null || findings.Contains(finding) ? [] : [finding]);
             progress.Report(

@@ -56,8 +56,8 @@ public static partial class LocalFiles
         var times = new List<TimeSpan>(measurement.Writes);
         var block = new byte[SyncMeasurement.BlockSize];
         using var file = Create(path);
-        var began = clock.GetTimestamp();
-        while (times.Count < measurement.Writes && clock.GetElapsedTime(began) < measurement.Budget)
+        var startedAt = clock.GetTimestamp();
+        while (times.Count < measurement.Writes && clock.GetElapsedTime(startedAt) < measurement.Budget)
         {
             cancellationToken.ThrowIfCancellationRequested();
             RandomAccess.Write(file.SafeFileHandle, block, (long)times.Count * block.Length);

@@ -9,7 +9,7 @@ public abstract record ListEvent;
 /// <summary>The list starts from its first object. Discard any earlier objects: they belong to a failed attempt.</summary>
 /// <param name="Attempt">From 1.</param>
 /// <param name="Why">Why the previous attempt failed; empty for the first.</param>
-public sealed record ListBegun(int Attempt, string Why) : ListEvent;
+public sealed record ListStarted(int Attempt, string Why) : ListEvent;
 
 /// <param name="Utf8Json">Its JSON as served, valid until the next event is asked for. In lists of built-in types it lacks apiVersion and kind.</param>
 public sealed record ListedObject(ResourceType Type, ReadOnlyMemory<byte> Utf8Json) : ListEvent
@@ -51,7 +51,7 @@ public sealed record ListedObject(ResourceType Type, ReadOnlyMemory<byte> Utf8Js
     }
 }
 
-/// <summary>The objects since the last <see cref="ListBegun"/> are a complete, consistent snapshot.</summary>
+/// <summary>The objects since the last <see cref="ListStarted"/> are a complete, consistent snapshot.</summary>
 /// <param name="ResourceVersion">Comparable only within the type.</param>
 /// <param name="Pages">The page count of the successful attempt.</param>
 public sealed record ListEnded(string ResourceVersion, int Pages) : ListEvent;

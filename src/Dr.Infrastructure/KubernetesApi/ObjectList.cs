@@ -35,7 +35,7 @@ public sealed class ObjectList(
         var why = "";
         for (var attempt = 1; attempt <= MostAttempts; attempt++)
         {
-            yield return new ListBegun(attempt, why);
+            yield return new ListStarted(attempt, why);
             var cursor = new ListCursor(LimitOf(attempt));
             await using var pages = ReadPagesAsync(cursor, cancellationToken).GetAsyncEnumerator(cancellationToken);
             while (true)
@@ -78,7 +78,7 @@ public sealed class ObjectList(
             switch (what)
             {
                 // Earlier objects belong to a failed attempt.
-                case ListBegun:
+                case ListStarted:
                     made.Clear();
                     break;
                 case ListedObject listed:

@@ -20,11 +20,11 @@ public static class Retry
         CancellationToken cancellationToken
     )
     {
-        var began = clock.GetTimestamp();
+        var startedAt = clock.GetTimestamp();
         var context = ResilienceContextPool.Shared.Get(cancellationToken);
         context.Properties.Set(
             s_delayAfter,
-            (error, number) => delayAfter(new(error, number, clock.GetElapsedTime(began)))
+            (error, number) => delayAfter(new(error, number, clock.GetElapsedTime(startedAt)))
         );
         try
         {

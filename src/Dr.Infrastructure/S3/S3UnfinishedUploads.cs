@@ -5,14 +5,14 @@ namespace Dr.Infrastructure.S3;
 /// <summary>Abandoned multipart uploads, which are invisible but still billed.</summary>
 internal sealed class S3UnfinishedUploads(S3Requests requests)
 {
-    public async Task<int> AbortAsync(string prefix, DateTimeOffset begunBefore, CancellationToken cancellationToken)
+    public async Task<int> AbortAsync(string prefix, DateTimeOffset startedBefore, CancellationToken cancellationToken)
     {
         var aborted = 0;
         ListMultipartUploadsResponse? page = null;
         do
         {
             page = await PageAsync(prefix, page, cancellationToken);
-            var stale = (page.MultipartUploads ?? []).Where(upload => IsStale(upload, prefix, begunBefore)).ToList();
+            var stale = (page.MultipartUploads ?? []).Where(upload => IsStale(upload, prefix, startedBefore)).ToList();
             foreach (var upload in stale)
             {
                 await AbortAsync(upload, cancellationToken);
@@ -24,10 +24,10 @@ internal sealed class S3UnfinishedUploads(S3Requests requests)
     }
 
     // Check the prefix here too: if a server ignores it, Dr would abort other clients' uploads.
-    private static bool IsStale(MultipartUpload upload, string prefix, DateTimeOffset begunBefore) =>
+    private static bool IsStale(MultipartUpload upload, string prefix, DateTimeOffset startedBefore) =>
         upload.Key.StartsWith(prefix, StringComparison.Ordinal)
         && upload.Initiated is { } started
-        && new DateTimeOffset(started.ToUniversalTime()) <= begunBefore;
+        && new DateTimeOffset(started.ToUniversalTime()) <= startedBefore;
 
     private Task<ListMultipartUploadsResponse> PageAsync(
         string prefix,

@@ -19,7 +19,7 @@ public sealed class CheckList(IProgress<RunEvent> progress)
     public async Task<bool> CheckAsync(string name, string subject, Func<Task<string>> look)
     {
         var step = $"check/{name.Replace(' ', '-')}/{subject.TrimStart('/')}";
-        progress.Report(new RunEvent(step, RunEventKind.Begun, $"{name} {subject}"));
+        progress.Report(new RunEvent(step, RunEventKind.Started, $"{name} {subject}"));
         var item = await OutcomeAsync(name, subject, look);
         _items.Add(item);
         progress.Report(new RunEvent(step, item.Passed ? RunEventKind.Ended : RunEventKind.Failed, item.Text));

@@ -89,7 +89,7 @@ public sealed class Sandbox : IAsyncDisposable
     )
     {
         await Host.Services.StartAsync(service, cancellationToken);
-        var began = Clock.GetTimestamp();
+        var startedAt = Clock.GetTimestamp();
         while (true)
         {
             try
@@ -99,7 +99,7 @@ public sealed class Sandbox : IAsyncDisposable
             catch (DrException exception) when (exception.Code == ErrorCode.Failed)
             {
                 var state = await Host.Services.StateAsync(service, cancellationToken);
-                if (state == ServiceState.Stopped || Clock.GetElapsedTime(began) > s_ready)
+                if (state == ServiceState.Stopped || Clock.GetElapsedTime(startedAt) > s_ready)
                 {
                     var log = await Host.Services.LogEndAsync(service, 3, cancellationToken);
                     throw new DrException(
@@ -131,7 +131,7 @@ public sealed class Sandbox : IAsyncDisposable
     // Not cancellable, or a cancelled proof would leave a cluster's unencrypted data on disk.
     private async Task ClearAsync()
     {
-        var began = Clock.GetTimestamp();
+        var startedAt = Clock.GetTimestamp();
         while (Directory.Exists(Folder))
         {
             try
@@ -142,7 +142,7 @@ public sealed class Sandbox : IAsyncDisposable
                 await new HostFiles(Host).RemoveAsync(Folder, CancellationToken.None);
             }
             catch (Exception exception)
-                when (exception is HostException or IOException && Clock.GetElapsedTime(began) < s_patience)
+                when (exception is HostException or IOException && Clock.GetElapsedTime(startedAt) < s_patience)
             {
                 await Task.Delay(s_pause, Clock, CancellationToken.None);
             }

@@ -52,9 +52,9 @@ internal sealed class VerifyCommand : DrCommand
         {
             var verifier = points.Verifying(depth, progress);
             var point = await points.OpenAsync(invocation.Required(_point), cancellationToken);
-            var began = invocation.Clock.GetTimestamp();
+            var startedAt = invocation.Clock.GetTimestamp();
             var report = await verifier.RunAsync(point, cancellationToken);
-            var took = invocation.Clock.GetElapsedTime(began).TotalSeconds;
+            var took = invocation.Clock.GetElapsedTime(startedAt).TotalSeconds;
             var proof = recorder is null ? null : await recorder.RecordAsync(point, report, took, cancellationToken);
             var ofProofs = await points.Catalog.CheckProofsAsync(point, cancellationToken);
             var ofLocks = report.Passed

@@ -71,7 +71,7 @@ internal sealed class AlertDispatcher(
     private IEnumerable<Alert> OpenOfService =>
         _memory.Open.Values.Where(open => open is { OverSince: null, Alert.Subject: "" }).Select(open => open.Alert);
 
-    public void Begun(WorkItem item, DateTimeOffset at) => _heard[item] = at;
+    public void Started(WorkItem item, DateTimeOffset at) => _heard[item] = at;
 
     public void Progressed(WorkItem item, RunEvent step)
     {

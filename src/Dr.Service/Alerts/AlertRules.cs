@@ -28,7 +28,7 @@ internal static class AlertRules
     {
         var gone = memory
             .Outages.Where(entry => entry.Value.Ended is null)
-            .OrderBy(entry => entry.Value.Begun)
+            .OrderBy(entry => entry.Value.Started)
             .ToList();
         if (gone.Count == 0)
         {

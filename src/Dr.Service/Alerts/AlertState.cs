@@ -76,7 +76,7 @@ internal sealed record AlertState
     public AlertState With(ClusterName cluster, Exception reason, DateTimeOffset now)
     {
         var name = cluster.ToString();
-        var started = Outages.GetValueOrDefault(name) is { Ended: null } lasting ? lasting.Begun : now;
+        var started = Outages.GetValueOrDefault(name) is { Ended: null } lasting ? lasting.Started : now;
         // Names the machine, because another one may be able to read the store.
         var why = $"{reason.Message} (seen on {Environment.MachineName})";
         var outage = new Outage(started, null, why, (reason as DrException)?.Hint ?? "");

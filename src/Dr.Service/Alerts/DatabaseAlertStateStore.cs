@@ -58,7 +58,7 @@ internal sealed class DatabaseAlertStateStore(string database) : IAlertStateStor
         memory with
         {
             Seen = memory.Seen.Joined(_last.Seen, seen => seen.At),
-            Outages = memory.Outages.Joined(_last.Outages, outage => outage.Ended ?? outage.Begun),
+            Outages = memory.Outages.Joined(_last.Outages, outage => outage.Ended ?? outage.Started),
             Done = memory.Done.Joined(_last.Done, at => at),
             Open = memory.Open.Joined(_last.Open, open => open.Since),
             GoodSince = memory.GoodSince ?? _last.GoodSince,

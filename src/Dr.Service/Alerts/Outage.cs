@@ -3,10 +3,10 @@ using System.Text.Json.Serialization;
 namespace Dr.Service.Alerts;
 
 /// <summary>A period in which a cluster's part of the store was unreadable.</summary>
-/// <param name="Begun">When it was first detected.</param>
+/// <param name="Started">When it was first detected.</param>
 /// <param name="Ended">Null while it lasts.</param>
 internal sealed record Outage(
-    [property: JsonPropertyName("begun")] DateTimeOffset Begun,
+    [property: JsonPropertyName("begun")] DateTimeOffset Started,
     DateTimeOffset? Ended,
     string Reason,
     string Hint
@@ -19,7 +19,7 @@ internal sealed record Outage(
     public static readonly TimeSpan CatchingUp = TimeSpan.FromHours(6);
 
     public bool Explains(DateTimeOffset failure) =>
-        failure >= Begun - s_betweenLooks && (Ended is null || (IsLong && failure <= Ended));
+        failure >= Started - s_betweenLooks && (Ended is null || (IsLong && failure <= Ended));
 
     /// <summary>Whether the outage can explain late backups. A single failed poll cannot.</summary>
     public bool IsFelt(DateTimeOffset now) =>
@@ -27,5 +27,5 @@ internal sealed record Outage(
         // The last condition keeps a timestamp from a clock that was ahead from hiding late backups.
         || (IsLong && now < ended + CatchingUp && now > ended - s_betweenLooks);
 
-    private bool IsLong => Ended is { } ended && ended - Begun >= s_betweenLooks;
+    private bool IsLong => Ended is { } ended && ended - Started >= s_betweenLooks;
 }

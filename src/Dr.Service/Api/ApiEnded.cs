@@ -13,7 +13,7 @@ namespace Dr.Service.Api;
 internal sealed record ApiEnded(
     ClusterName Cluster,
     WorkKind Kind,
-    [property: JsonPropertyName("begunAt")] DateTimeOffset BegunAt,
+    [property: JsonPropertyName("begunAt")] DateTimeOffset StartedAt,
     DateTimeOffset EndedAt,
     ErrorCode? Code,
     string Text,
@@ -26,7 +26,7 @@ internal sealed record ApiEnded(
         new(
             outcome.Item.Cluster,
             outcome.Item.Kind,
-            outcome.BegunAt,
+            outcome.StartedAt,
             outcome.EndedAt,
             outcome.Result.Code,
             outcome.Result.Text,

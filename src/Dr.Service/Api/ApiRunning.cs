@@ -8,9 +8,9 @@ namespace Dr.Service.Api;
 internal sealed record ApiRunning(
     ClusterName Cluster,
     WorkKind Kind,
-    [property: JsonPropertyName("begunAt")] DateTimeOffset BegunAt,
+    [property: JsonPropertyName("begunAt")] DateTimeOffset StartedAt,
     IReadOnlyList<RunEvent> Steps
 )
 {
-    public static ApiRunning Of(RunningWork work) => new(work.Item.Cluster, work.Item.Kind, work.BegunAt, work.Steps);
+    public static ApiRunning Of(RunningWork work) => new(work.Item.Cluster, work.Item.Kind, work.StartedAt, work.Steps);
 }

@@ -193,12 +193,12 @@ internal sealed class CopyLoops(
 
     private async Task CopySegmentsAsync(CopyComposition composition, CancellationToken cancellationToken)
     {
-        var (copier, began) = (composition.Segments, Clock.GetTimestamp());
+        var (copier, startedAt) = (composition.Segments, Clock.GetTimestamp());
         Show(await copier.RunAsync(cancellationToken));
         using var timer = new PeriodicTimer(s_appendEvery, Clock);
         // Each of the primary's newest segments is tried once, also if it is damaged or has expired.
         var tried = new Dictionary<string, Digest>(StringComparer.Ordinal);
-        while (Clock.GetElapsedTime(began) < s_listSegmentsEvery && await timer.WaitForNextTickAsync(cancellationToken))
+        while (Clock.GetElapsedTime(startedAt) < s_listSegmentsEvery && await timer.WaitForNextTickAsync(cancellationToken))
         {
             foreach (
                 var last in board

@@ -177,5 +177,5 @@ internal sealed class WorkRun(
         && WorkEvidence.IsDone(item, seen, clock.GetUtcNow());
 
     private void End(RunningWork running, WorkResult result) =>
-        board.End(new WorkOutcome(running.Item, running.BegunAt, clock.GetUtcNow(), result));
+        board.End(new WorkOutcome(running.Item, running.StartedAt, clock.GetUtcNow(), result));
 }

@@ -14,7 +14,7 @@ internal sealed class EventLog(ILogger<EventLog> logger) : IWorkObserver, IProte
     public void Ended(WorkOutcome outcome)
     {
         var work = outcome.Item.ToString();
-        var seconds = Math.Round((outcome.EndedAt - outcome.BegunAt).TotalSeconds, 1);
+        var seconds = Math.Round((outcome.EndedAt - outcome.StartedAt).TotalSeconds, 1);
         var (text, hint) = (TextOf(outcome.Result), outcome.Result.Hint);
         switch (outcome.Result.Code)
         {

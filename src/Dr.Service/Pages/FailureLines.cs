@@ -44,7 +44,7 @@ internal static class FailureLines
         var attempts = failure.Attempts > 1 ? $" · {failure.Attempts} attempts" : "";
         return $"""
             <li class="{(isCurrent ? "critical" : "")}"><p><b>{PageLabels.Exactly(
-                failure.BegunAt
+                failure.StartedAt
             )} UTC:</b> {failure.Cause}</p>
             {(isCurrent ? NextStep.Of(failure.Hint) : Html.None)}
             <p class="small">{PageLabels.When(failure.EndedAt, cluster.At)}{attempts} · {Link(

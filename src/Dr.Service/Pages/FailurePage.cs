@@ -10,12 +10,12 @@ internal static class FailurePage
 {
     public static Html Of(ClusterStatus cluster, FailedBackup failure)
     {
-        var took = PageLabels.Rough(failure.EndedAt - failure.BegunAt);
+        var took = PageLabels.Rough(failure.EndedAt - failure.StartedAt);
         var attempts = failure.Attempts > 1 ? $" It is the last of {failure.Attempts} attempts with this cause." : "";
         return $"""
             <h1>Failed backup</h1>
             <p>This backup of <a href="/clusters/{cluster.Name}">{cluster.Name}</a> started at
-            {PageLabels.Exactly(failure.BegunAt)} UTC and failed after <span class="whole">{took}</span>.{attempts}</p>
+            {PageLabels.Exactly(failure.StartedAt)} UTC and failed after <span class="whole">{took}</span>.{attempts}</p>
             <ul class="findings"><li class="critical"><p><b>Cause:</b> {failure.Cause}</p>{NextStep.Of(
                 failure.Hint
             )}</li></ul>
@@ -40,7 +40,7 @@ internal static class FailurePage
     private static Html Label(RunEventKind kind) =>
         kind switch
         {
-            RunEventKind.Begun => $"<b>started</b>",
+            RunEventKind.Started => $"<b>started</b>",
             RunEventKind.Ended => $"""<b class="good">done</b>""",
             RunEventKind.Failed => $"""<b class="critical">failed</b>""",
             _ => Html.None,

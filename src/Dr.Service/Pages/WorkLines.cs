@@ -41,7 +41,7 @@ internal static class WorkLines
 
     private static Html Running(RunningWork work, DateTimeOffset now) =>
         $"""
-            <li><b>{PageLabels.Of(work.Item.Kind)} of {work.Item.Cluster}</b> for {PageLabels.Rough(now - work.BegunAt)}
+            <li><b>{PageLabels.Of(work.Item.Kind)} of {work.Item.Cluster}</b> for {PageLabels.Rough(now - work.StartedAt)}
             <ul>{work.Steps.Select(Step)}</ul></li>
             """;
 
@@ -59,7 +59,7 @@ internal static class WorkLines
             <tr><th scope="row">{PageLabels.Of(
                 outcome.Item.Kind
             )} of <a href="/clusters/{outcome.Item.Cluster}">{outcome.Item.Cluster}</a></th>
-            <td>{PageLabels.When(outcome.EndedAt, now)}</td><td>{PageLabels.Rough(outcome.EndedAt - outcome.BegunAt)}</td>
+            <td>{PageLabels.When(outcome.EndedAt, now)}</td><td>{PageLabels.Rough(outcome.EndedAt - outcome.StartedAt)}</td>
             <td><b class="{Tone(outcome.Result.Code)}">{outcome.Result.Code?.Word() ?? "done"}</b> {outcome.Result.Text}
             {Hint(outcome.Result)}{FindingList.InBrief(outcome.Result.Findings)}</td></tr>
             """;

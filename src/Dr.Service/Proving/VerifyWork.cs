@@ -55,7 +55,7 @@ internal sealed class VerifyWork(DrConfiguration configuration, ProgramEnvironme
             // Points encrypted to other identities can also be corrupted, so their stored bytes are checked. The newest point must decrypt.
             var isOurs = entry == listing.Points[0] || opening.CanOpen(entry.Point.Manifest.Contents);
             var depth = isOurs ? VerificationDepth.Opened : VerificationDepth.Stored;
-            var began = environment.Clock.GetTimestamp();
+            var startedAt = environment.Clock.GetTimestamp();
             try
             {
                 // Proofs read the shared data in rotation. Only a full read may clear an earlier failure.
@@ -63,7 +63,7 @@ internal sealed class VerifyWork(DrConfiguration configuration, ProgramEnvironme
                 reports.Add(
                     await points.Verifying(depth, progress).RunAsync(entry.Point, readsSharedData, cancellationToken)
                 );
-                var seconds = environment.Clock.GetElapsedTime(began).TotalSeconds;
+                var seconds = environment.Clock.GetElapsedTime(startedAt).TotalSeconds;
                 await recorder.RecordAsync(entry.Point, reports[^1], seconds, cancellationToken);
                 if (entry == listing.Points[0] && reports[^1].Passed)
                 {

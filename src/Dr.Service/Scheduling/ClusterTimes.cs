@@ -46,7 +46,7 @@ internal sealed record ClusterTimes(
         // Checks and prunes leave no record in the store, so they would be lost.
         return times is null && WorkEvidence.Knows(kind)
             ? null
-            : new WorkItem(name, kind, times?.Begun(fired) ?? fired);
+            : new WorkItem(name, kind, times?.Started(fired) ?? fired);
     }
 
     private static (WorkKind, CronTimes)? Timed(WorkKind kind, CronTimes? times) =>

@@ -32,7 +32,7 @@ internal sealed class CronTimes
     public DateTimeOffset? Last(DateTimeOffset now) => LastFiring(now - _shift) + _shift;
 
     /// <summary>The due time of the latest firing. The jitter may put it in the future.</summary>
-    public DateTimeOffset? Begun(DateTimeOffset now) => LastFiring(now) + _shift;
+    public DateTimeOffset? Started(DateTimeOffset now) => LastFiring(now) + _shift;
 
     /// <summary>Null if there is no future time.</summary>
     public DateTimeOffset? Next(DateTimeOffset now) => Expression.GetNextValidTimeAfter(now - _shift) + _shift;

@@ -79,7 +79,7 @@ internal sealed class StatusBoard(
     {
         var stored = seen is null ? new Dictionary<DateOnly, NightState>() : Nights.Of(seen.Listing, today);
         // A backup that fails early leaves nothing in the store.
-        var failed = failures.Of(cluster).Select(failure => Nights.DateOf(failure.BegunAt)).ToHashSet();
+        var failed = failures.Of(cluster).Select(failure => Nights.DateOf(failure.StartedAt)).ToHashSet();
         return
         [
             .. Nights

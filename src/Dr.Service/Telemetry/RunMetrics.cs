@@ -26,7 +26,7 @@ internal sealed class RunMetrics : IWorkObserver
     public void Ended(WorkOutcome outcome)
     {
         var (cluster, kind) = (outcome.Item.Cluster, outcome.Item.Kind);
-        _took[(cluster, kind)] = outcome.EndedAt - outcome.BegunAt;
+        _took[(cluster, kind)] = outcome.EndedAt - outcome.StartedAt;
         _runs.Add(1, [.. Tags.Of(cluster, kind), new("outcome", OutcomeOf(outcome.Result.Code))]);
     }
 

@@ -105,7 +105,7 @@ internal sealed class ServiceMetrics
             "Elapsed time of the running job",
             () =>
                 work.Running.Select(running => new Measurement<double>(
-                    (_clock.GetUtcNow() - running.BegunAt).TotalSeconds,
+                    (_clock.GetUtcNow() - running.StartedAt).TotalSeconds,
                     Tags.Of(running.Item.Cluster, running.Item.Kind)
                 ))
         );

@@ -13,7 +13,7 @@ internal sealed class WorkTraces(TimeProvider clock) : IWorkObserver, IDisposabl
     private readonly ConcurrentDictionary<string, Activity> _works = new();
     private readonly ConcurrentDictionary<(string Work, string Step), Activity> _steps = new();
 
-    public void Begun(WorkItem item, DateTimeOffset at)
+    public void Started(WorkItem item, DateTimeOffset at)
     {
         var kind = item.Kind.Word();
         if (Start(kind, default, at) is { } work)
@@ -24,7 +24,7 @@ internal sealed class WorkTraces(TimeProvider clock) : IWorkObserver, IDisposabl
 
     public void Progressed(WorkItem item, RunEvent step)
     {
-        if (step.Kind == RunEventKind.Begun && _works.TryGetValue(item.ToString(), out var work))
+        if (step.Kind == RunEventKind.Started && _works.TryGetValue(item.ToString(), out var work))
         {
             if (Start(step.Step, work.Context, clock.GetUtcNow()) is { } started)
             {

@@ -24,7 +24,7 @@ internal sealed class FailureHistory(DrConfiguration configuration, TimeProvider
     /// <summary>Newest first.</summary>
     public IReadOnlyList<FailedBackup> Of(ClusterName cluster) => _failures.GetOrAdd(cluster, Read);
 
-    public void Begun(WorkItem item, DateTimeOffset at)
+    public void Started(WorkItem item, DateTimeOffset at)
     {
         if (item.Kind == WorkKind.Backup)
         {
@@ -66,14 +66,14 @@ internal sealed class FailureHistory(DrConfiguration configuration, TimeProvider
         var failure = new FailedBackup(
             (last?.Number ?? 0) + 1,
             1,
-            outcome.BegunAt,
+            outcome.StartedAt,
             outcome.EndedAt,
             cause,
             hint,
             lines
         );
         // The retries of one night must not displace earlier nights.
-        return last?.Cause == cause && Nights.DateOf(last.BegunAt) == Nights.DateOf(failure.BegunAt)
+        return last?.Cause == cause && Nights.DateOf(last.StartedAt) == Nights.DateOf(failure.StartedAt)
             ? [failure with { Number = last.Number, Attempts = last.Attempts + 1 }, .. before.Skip(1)]
             : [failure, .. before.Take(Kept - 1)];
     }

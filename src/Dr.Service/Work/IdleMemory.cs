@@ -5,7 +5,7 @@ internal sealed class IdleMemory : IWorkObserver
 {
     private int _running;
 
-    public void Begun(WorkItem item, DateTimeOffset at) => Interlocked.Increment(ref _running);
+    public void Started(WorkItem item, DateTimeOffset at) => Interlocked.Increment(ref _running);
 
     public void Ended(WorkOutcome outcome)
     {

@@ -4,7 +4,7 @@ using Dr.Runs;
 namespace Dr.Service.Work;
 
 /// <summary>A job running in this process, and its progress.</summary>
-internal sealed class RunningWork(WorkItem item, DateTimeOffset begunAt, Action<RunEvent> report) : IProgress<RunEvent>
+internal sealed class RunningWork(WorkItem item, DateTimeOffset startedAt, Action<RunEvent> report) : IProgress<RunEvent>
 {
     /// <summary>A job that reports no progress for this long may be stuck.</summary>
     /// <remarks>
@@ -18,7 +18,7 @@ internal sealed class RunningWork(WorkItem item, DateTimeOffset begunAt, Action<
 
     public WorkItem Item { get; } = item;
 
-    public DateTimeOffset BegunAt { get; } = begunAt;
+    public DateTimeOffset StartedAt { get; } = startedAt;
 
     /// <summary>The newest event of every step that has not ended.</summary>
     public IReadOnlyList<RunEvent> Steps => [.. _steps.Values.OrderBy(step => step.Step, StringComparer.Ordinal)];

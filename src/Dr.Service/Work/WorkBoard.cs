@@ -12,7 +12,7 @@ internal sealed class WorkBoard(IEnumerable<IWorkObserver> observers)
     private readonly ConcurrentQueue<WorkOutcome> _ended = new();
 
     /// <summary>Longest running first.</summary>
-    public IReadOnlyList<RunningWork> Running => [.. _running.Values.OrderBy(work => work.BegunAt)];
+    public IReadOnlyList<RunningWork> Running => [.. _running.Values.OrderBy(work => work.StartedAt)];
 
     /// <summary>Newest first.</summary>
     public IReadOnlyList<WorkOutcome> Ended => [.. _ended.Reverse()];
@@ -27,7 +27,7 @@ internal sealed class WorkBoard(IEnumerable<IWorkObserver> observers)
             throw new LeaseHeldException($"the {item} is already running here", "wait for it to finish");
         }
 
-        Tell(observer => observer.Begun(item, now));
+        Tell(observer => observer.Started(item, now));
         return running;
     }
 

@@ -3,7 +3,7 @@ using Dr.Errors;
 namespace Dr.Service.Work;
 
 /// <summary>How and when a job ended.</summary>
-internal sealed record WorkOutcome(WorkItem Item, DateTimeOffset BegunAt, DateTimeOffset EndedAt, WorkResult Result)
+internal sealed record WorkOutcome(WorkItem Item, DateTimeOffset StartedAt, DateTimeOffset EndedAt, WorkResult Result)
 {
     /// <summary>The job produced a valid result.</summary>
     public bool IsGood => Result.Code is null or ErrorCode.Degraded;

@@ -12,7 +12,7 @@ namespace Dr.Sources.Etcd.Capture;
 internal sealed record CaptureView(
     Survey Survey,
     HashVerdict Verdict,
-    DateTimeOffset Begun,
+    DateTimeOffset Started,
     PreviousPosition? Previous,
     IReadOnlyList<Finding> Findings,
     LeftOut? V2LeftOut,
@@ -128,7 +128,7 @@ internal sealed class EtcdCapture : ICapture
 
     private WriteRate Rate(SnapshotTaken taken, Dictionary<ulong, MemberStatus> after)
     {
-        var begin = new CapturePosition(_view.Verdict.Agreed.Revision, _view.Begun);
+        var begin = new CapturePosition(_view.Verdict.Agreed.Revision, _view.Started);
         var highest = after.Values.Select(s => s.Revision).Append(taken.Before.Revision).Max();
         var previous = PreviousOf(taken) is { } known ? new CapturePosition(known.Revision, known.Time) : null;
         return WriteRate.Of(begin, new CapturePosition(highest, _clock.GetUtcNow()), previous);

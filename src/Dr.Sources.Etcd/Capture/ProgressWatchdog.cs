@@ -37,7 +37,7 @@ internal sealed class ProgressWatchdog : IDisposable
     /// <exception cref="TimeoutException">It stalled, or the deadline has passed.</exception>
     public async ValueTask<T> WaitAsync<T>(Func<CancellationToken, ValueTask<T>> wait)
     {
-        var began = _clock.GetTimestamp();
+        var startedAt = _clock.GetTimestamp();
         try
         {
             ThrowIfOver();
@@ -51,7 +51,7 @@ internal sealed class ProgressWatchdog : IDisposable
         finally
         {
             _stalled.CancelAfter(Timeout.InfiniteTimeSpan);
-            _left -= _clock.GetElapsedTime(began);
+            _left -= _clock.GetElapsedTime(startedAt);
         }
     }
 

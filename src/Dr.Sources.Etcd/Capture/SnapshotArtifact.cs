@@ -35,7 +35,7 @@ internal sealed class SnapshotArtifact(
     {
         var member = CanRetry ? ranked[_next] : throw NobodyLeft();
         progress.Report(
-            new RunEvent(Name.ToString(), RunEventKind.Begun, $"snapshot of {member.Label}", 0, member.Status!.DbSize)
+            new RunEvent(Name.ToString(), RunEventKind.Started, $"snapshot of {member.Label}", 0, member.Status!.DbSize)
         );
         try
         {

@@ -57,7 +57,7 @@ internal sealed class V2KeysArtifact(IReadOnlyList<EtcdMember> members, TimeSpan
                 "cannot export the v2 keys: every member was tried",
                 "read the findings of this run"
             );
-        progress.Report(new RunEvent(Name.ToString(), RunEventKind.Begun, $"v2 keys of {member.Endpoint}"));
+        progress.Report(new RunEvent(Name.ToString(), RunEventKind.Started, $"v2 keys of {member.Endpoint}"));
         try
         {
             var bytes = await CopyAsync(member, sink, cancellationToken);

@@ -38,7 +38,7 @@ internal sealed class WatchSession(EtcdMember member, WatchInbox inbox, SegmentW
     {
         for (var round = 0L; ; round++)
         {
-            var (began, now) = (clock.GetTimestamp(), clock.GetUtcNow());
+            var (startedAt, now) = (clock.GetTimestamp(), clock.GetUtcNow());
             var header = await ReadHeaderAsync(member, cancellationToken);
             _history.CheckHeader(header);
             if (round == 0)
@@ -64,7 +64,7 @@ internal sealed class WatchSession(EtcdMember member, WatchInbox inbox, SegmentW
             );
             await writer.ConfirmAsync(now, cancellationToken);
             while (
-                every - clock.GetElapsedTime(began) is { Ticks: > 0 } left
+                every - clock.GetElapsedTime(startedAt) is { Ticks: > 0 } left
                 && await inbox.ReadAsync(left, cancellationToken) is { } next
             )
             {

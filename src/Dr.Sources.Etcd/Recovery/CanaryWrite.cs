@@ -53,9 +53,9 @@ internal sealed class CanaryWrite(RunId run, IReadOnlyList<RestoredMember> healt
 
     private async Task<bool> SeesAsync(RestoredMember member, CancellationToken cancellationToken)
     {
-        var began = clock.GetTimestamp();
+        var startedAt = clock.GetTimestamp();
         var read = new RangeRequest { Key = _key, Serializable = true };
-        while (clock.GetElapsedTime(began) < s_patience)
+        while (clock.GetElapsedTime(startedAt) < s_patience)
         {
             var answer = await member.Connection.RangeAsync(read, cancellationToken);
             if (answer.Kvs.Any(pair => pair.Value == _value))

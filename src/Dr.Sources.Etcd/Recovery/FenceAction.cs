@@ -22,7 +22,7 @@ internal sealed class FenceAction(HostSet hosts, TimeProvider clock) : IStepActi
     public async Task<StepOutcome> ExecuteAsync(StepContext context, CancellationToken cancellationToken)
     {
         // Once the start step has run, the members on the targets belong to this run.
-        if (context.HadBegun(EtcdSteps.Start) && context.Before is { } before)
+        if (context.HadStarted(EtcdSteps.Start) && context.Before is { } before)
         {
             await RefuseOldAsync(context, cancellationToken);
             return before;
@@ -74,7 +74,7 @@ internal sealed class FenceAction(HostSet hosts, TimeProvider clock) : IStepActi
         var old = new OldMembers(etcd, plan.RequiredEtcd.Source, clock);
         var ours = etcd.Members.Select(member => member.ClientUrl);
         // Members that are waiting for quorum accept connections without responding, at every address that leads to them.
-        var findings = context.HadBegun(EtcdSteps.Start)
+        var findings = context.HadStarted(EtcdSteps.Start)
             ? await old.FindAsync([.. ours], old.Endpoints, cancellationToken)
             : await old.FindAsync([], DetoursOf(context), cancellationToken);
         return findings.FirstOrDefault(finding => finding.Severity == Severity.Critical) is { } answers

@@ -128,8 +128,8 @@ internal sealed class RestoredCluster : IDisposable
         CancellationToken cancellationToken
     )
     {
-        var began = _clock.GetTimestamp();
-        var looked = began;
+        var startedAt = _clock.GetTimestamp();
+        var looked = startedAt;
         while (true)
         {
             cancellationToken.ThrowIfCancellationRequested();
@@ -139,7 +139,7 @@ internal sealed class RestoredCluster : IDisposable
                 return true;
             }
 
-            if (member.RefusesPassword || enough.IsCancellationRequested || _clock.GetElapsedTime(began) > within)
+            if (member.RefusesPassword || enough.IsCancellationRequested || _clock.GetElapsedTime(startedAt) > within)
             {
                 return false;
             }

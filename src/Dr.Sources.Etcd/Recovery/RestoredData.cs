@@ -66,7 +66,7 @@ public static class RestoredData
         }
 
         // Releasing the hosts removes the marker.
-        if (!context.HadBegun(EtcdSteps.Release))
+        if (!context.HadStarted(EtcdSteps.Release))
         {
             throw new DrException(
                 ErrorCode.Failed,

@@ -68,8 +68,8 @@ internal static class SendSpeed
             Input = Convert.ToBase64String(noise),
             Timeout = s_patience,
         };
-        var began = setup.Clock.GetTimestamp();
+        var startedAt = setup.Clock.GetTimestamp();
         await Task.WhenAll(hosts.Select(host => host.RunAsync(command, cancellationToken)));
-        return setup.Clock.GetElapsedTime(began);
+        return setup.Clock.GetElapsedTime(startedAt);
     }
 }

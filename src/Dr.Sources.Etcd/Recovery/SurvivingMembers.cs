@@ -125,7 +125,7 @@ public sealed class SurvivingMembers(IProgress<RunEvent> progress, TimeProvider 
         CancellationToken cancellationToken
     )
     {
-        var began = clock.GetTimestamp();
+        var startedAt = clock.GetTimestamp();
         while (true)
         {
             RefuseQuorum(survey);
@@ -134,7 +134,7 @@ public sealed class SurvivingMembers(IProgress<RunEvent> progress, TimeProvider 
                 return survey;
             }
 
-            if (clock.GetElapsedTime(began) > timeout)
+            if (clock.GetElapsedTime(startedAt) > timeout)
             {
                 throw new DrException(
                     ErrorCode.Usage,

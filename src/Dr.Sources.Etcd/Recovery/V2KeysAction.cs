@@ -29,10 +29,10 @@ internal sealed class V2KeysAction(HostSet hosts, RestoreSetup setup, RestoreSou
         var within = QuorumAction.ReadyWithin(setup, context.Plan);
         var members = await cluster.AwaitAsync(cluster.Quorum, within, cancellationToken);
         await cluster.RequireQuorumAsync(members, context.Plan.Run, cancellationToken);
-        var began = setup.Clock.GetTimestamp();
+        var startedAt = setup.Clock.GetTimestamp();
         await new V2Store(members[0].Connection, s_patience).WriteAsync(tree, cancellationToken);
         var findings = await Task.WhenAll(
-            members.Select(member => CompareAsync(tree, began, member, cancellationToken))
+            members.Select(member => CompareAsync(tree, startedAt, member, cancellationToken))
         );
         var keys = tree.Nodes.Count(node => node.Value is not null);
         return StepOutcome.Of($"{keys} keys, read back from {members.Count} members", [.. findings.OfType<Finding>()]);
@@ -46,7 +46,7 @@ internal sealed class V2KeysAction(HostSet hosts, RestoreSetup setup, RestoreSou
     )
     {
         var store = new V2Store(member.Connection, s_patience);
-        var began = setup.Clock.GetTimestamp();
+        var startedAt = setup.Clock.GetTimestamp();
         while (true)
         {
             var there = await store.ReadAsync(cancellationToken);
@@ -57,7 +57,7 @@ internal sealed class V2KeysAction(HostSet hosts, RestoreSetup setup, RestoreSou
             }
 
             // A member returns what it has applied, which may lag briefly.
-            if (setup.Clock.GetElapsedTime(began) > s_patience)
+            if (setup.Clock.GetElapsedTime(startedAt) > s_patience)
             {
                 return new Finding(
                     Severity.Critical,

@@ -45,18 +45,18 @@ internal sealed class PromoteAction(HostSet hosts, RestoreSetup setup) : IStepAc
 
         var within =
             setup.ReadyWithinFor(plan) + TimeSpan.FromSeconds(plan.RequiredMember.DbSize / SlowestBytesPerSecond);
-        var began = setup.Clock.GetTimestamp();
+        var startedAt = setup.Clock.GetTimestamp();
         while (true)
         {
             try
             {
                 await running.ChangeAsync(leader => leader.PromoteAsync(id, cancellationToken), cancellationToken);
-                return StepOutcome.Of($"caught up after {setup.Clock.GetElapsedTime(began).TotalSeconds:0.0} s");
+                return StepOutcome.Of($"caught up after {setup.Clock.GetElapsedTime(startedAt).TotalSeconds:0.0} s");
             }
             catch (EtcdException exception) when (exception.Kind is EtcdErrorKind.LearnerBehind)
             {
                 await RefuseDeadAsync(context, cancellationToken);
-                if (setup.Clock.GetElapsedTime(began) > within)
+                if (setup.Clock.GetElapsedTime(startedAt) > within)
                 {
                     throw;
                 }

@@ -141,11 +141,11 @@ internal sealed class KubeadmSession
         CancellationToken cancellationToken
     )
     {
-        var began = Clock.GetTimestamp();
+        var startedAt = Clock.GetTimestamp();
         while (true)
         {
             var result = await read();
-            if (isFinal(result) || Clock.GetElapsedTime(began) > timeout)
+            if (isFinal(result) || Clock.GetElapsedTime(startedAt) > timeout)
             {
                 return result;
             }

@@ -65,8 +65,8 @@ internal sealed class TypeReader(ApiClient client, ObjectExporter exporter, stri
         {
             switch (happened)
             {
-                case ListBegun begun:
-                    export.Begin(begun.Attempt);
+                case ListStarted started:
+                    export.Begin(started.Attempt);
                     exporter.Forget(export.Type);
                     break;
                 case ListedObject listed:

@@ -96,7 +96,7 @@ internal sealed class ReadBack(ApiClient client, TypeMatch types)
             switch (what)
             {
                 // Earlier results belong to a failed attempt.
-                case ListBegun:
+                case ListStarted:
                     verdicts.Clear();
                     break;
                 case ListedObject listed:

@@ -217,7 +217,7 @@ internal sealed class SecretsAction(TargetCluster target, RestoreSource source) 
     {
         public void Report(RunEvent value)
         {
-            if (value.Kind == RunEventKind.Begun)
+            if (value.Kind == RunEventKind.Started)
             {
                 context.Tell($"sandbox: {value.Text}");
             }

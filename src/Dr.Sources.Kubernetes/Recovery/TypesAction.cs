@@ -44,7 +44,7 @@ internal sealed class TypesAction(TargetCluster target, TimeProvider clock) : IS
         CancellationToken cancellationToken
     )
     {
-        var began = clock.GetTimestamp();
+        var startedAt = clock.GetTimestamp();
         var open = definitions.Where(one => !result.NotWritten.Contains($"{one.Name}")).ToList();
         while (open.Count > 0)
         {
@@ -59,7 +59,7 @@ internal sealed class TypesAction(TargetCluster target, TimeProvider clock) : IS
             }
 
             open = waiting;
-            if (open.Count == 0 || clock.GetElapsedTime(began) > s_patience)
+            if (open.Count == 0 || clock.GetElapsedTime(startedAt) > s_patience)
             {
                 break;
             }

@@ -179,13 +179,13 @@ internal sealed class RouteProof(
         CancellationToken cancellationToken
     )
     {
-        var began = clock.GetTimestamp();
+        var startedAt = clock.GetTimestamp();
         while (true)
         {
             var before = clock.GetTimestamp();
             var answer = await door.AskAsync(true, route.Host, _path, cancellationToken);
             var asked = new Asked(answer, EchoAnswer.Find(answer, word), clock.GetElapsedTime(before));
-            if (isEnough(asked) || (clock.GetElapsedTime(began) > balancer.Within && !isOnItsWay()))
+            if (isEnough(asked) || (clock.GetElapsedTime(startedAt) > balancer.Within && !isOnItsWay()))
             {
                 return asked;
             }

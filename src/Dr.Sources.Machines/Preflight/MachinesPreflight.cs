@@ -22,7 +22,7 @@ internal sealed class MachinesPreflight(HostSet hosts, RestoreSetup setup, KeyFa
         CancellationToken cancellationToken
     )
     {
-        var began = setup.Clock.GetTimestamp();
+        var startedAt = setup.Clock.GetTimestamp();
         var profile = inventory.Hardware ?? ProfileFile.DefaultFor(inventory.Hosts);
         var machines = inventory.Hosts.Select(entry => Machine(inventory, entry)).ToList();
         IReadOnlyList<LinkMeasurement> links = [];
@@ -39,7 +39,7 @@ internal sealed class MachinesPreflight(HostSet hosts, RestoreSetup setup, KeyFa
 
         return Graded(inventory, profile, source, machines, links) with
         {
-            Seconds = Math.Round(setup.Clock.GetElapsedTime(began).TotalSeconds, 1),
+            Seconds = Math.Round(setup.Clock.GetElapsedTime(startedAt).TotalSeconds, 1),
         };
     }
 

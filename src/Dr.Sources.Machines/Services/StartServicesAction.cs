@@ -130,7 +130,7 @@ internal sealed class StartServicesAction(HostSet hosts, TimeProvider clock) : I
     private async Task AwaitAsync(HostEntry entry, ServiceGroup group, CancellationToken cancellationToken)
     {
         using var door = new ReadinessProbe();
-        var began = clock.GetTimestamp();
+        var startedAt = clock.GetTimestamp();
         var (looks, before) = (0, "");
         while (true)
         {
@@ -144,9 +144,9 @@ internal sealed class StartServicesAction(HostSet hosts, TimeProvider clock) : I
                 return;
             }
 
-            if (isFinal || clock.GetElapsedTime(began) > group.Within)
+            if (isFinal || clock.GetElapsedTime(startedAt) > group.Within)
             {
-                var waited = clock.GetElapsedTime(began);
+                var waited = clock.GetElapsedTime(startedAt);
                 throw await NotReadyAsync(entry, group, answer, failed, waited, cancellationToken);
             }
 

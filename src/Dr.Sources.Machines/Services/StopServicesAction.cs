@@ -22,7 +22,7 @@ internal sealed class StopServicesAction(HostSet hosts) : IStepAction
     {
         var entry = context.Plan.Inventory.Host(context.Step.Host!);
         var groups = context.Plan.Inventory.RequiredServices.Groups;
-        if (context.HadBegun(ServicesSteps.Start))
+        if (context.HadStarted(ServicesSteps.Start))
         {
             // By now everything except Rancher's database is restored and serving. A Rancher started in the meantime would write to that database.
             if (

@@ -17,7 +17,7 @@ internal sealed class TransactionFilter(BinlogEvent format, IReadOnlySet<string>
     private readonly List<BinlogEvent> _rows = [];
     private readonly List<BinlogEvent> _savepoints = [];
     private int _size;
-    private bool _hasBegun;
+    private bool _hasStarted;
     private bool _hasRecords;
 
     /// <summary>Whether a transaction has started and not ended.</summary>
@@ -29,7 +29,7 @@ internal sealed class TransactionFilter(BinlogEvent format, IReadOnlySet<string>
         switch (next.Type)
         {
             case BinlogEventType.MariaDbGtid:
-                (IsOpen, _hasBegun) = (true, (next.Body[12] & StandaloneFlag) == 0);
+                (IsOpen, _hasStarted) = (true, (next.Body[12] & StandaloneFlag) == 0);
                 break;
             case BinlogEventType.MySqlGtid or BinlogEventType.AnonymousGtid or BinlogEventType.TaggedGtid:
                 IsOpen = true;
@@ -65,12 +65,12 @@ internal sealed class TransactionFilter(BinlogEvent format, IReadOnlySet<string>
         switch (statement.EffectOn(schemas))
         {
             case Effect.Begin:
-                (IsOpen, _hasBegun) = (true, true);
+                (IsOpen, _hasStarted) = (true, true);
                 break;
             case Effect.Rollback when _hasRecords:
                 throw new GapException("the binary log has a transaction that was rolled back in part");
             case Effect.Commit or Effect.Rollback:
-                _hasBegun = false;
+                _hasStarted = false;
                 break;
             case Effect.Savepoint:
                 _savepoints.Add(next);
@@ -95,7 +95,7 @@ internal sealed class TransactionFilter(BinlogEvent format, IReadOnlySet<string>
                 );
         }
 
-        if (!_hasBegun)
+        if (!_hasStarted)
         {
             End();
         }
@@ -153,7 +153,7 @@ internal sealed class TransactionFilter(BinlogEvent format, IReadOnlySet<string>
 
     private void End()
     {
-        (IsOpen, _hasBegun, _hasRecords) = (false, false, false);
+        (IsOpen, _hasStarted, _hasRecords) = (false, false, false);
         _savepoints.Clear();
     }
 }

@@ -30,7 +30,7 @@ internal static class LongQueryGuard
         CancellationToken cancellationToken
     )
     {
-        var began = clock.GetTimestamp();
+        var startedAt = clock.GetTimestamp();
         while (await SlowestAsync(session, cancellationToken) is { } slowest)
         {
             var seconds = slowest.Number("Time") ?? 0;
@@ -40,7 +40,7 @@ internal static class LongQueryGuard
             }
 
             // The time limit is for servers that always have a slow statement, but never one that is too long.
-            if (seconds < Slow || clock.GetElapsedTime(began) > options.LongestQuery)
+            if (seconds < Slow || clock.GetElapsedTime(startedAt) > options.LongestQuery)
             {
                 return;
             }

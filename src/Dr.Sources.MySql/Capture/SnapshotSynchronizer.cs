@@ -38,7 +38,7 @@ internal sealed class SnapshotSynchronizer(
             await LongQueryGuard.AwaitQuietAsync(still.Control, options, clock, cancellationToken);
         }
 
-        var began = clock.GetTimestamp();
+        var startedAt = clock.GetTimestamp();
         try
         {
             await SilenceLimit.SetAsync(still.Control, options.SilenceLimit, cancellationToken);
@@ -53,14 +53,14 @@ internal sealed class SnapshotSynchronizer(
             }
 
             // A Galera node is already paused from the preceding stage.
-            began = survey.Galera is null ? clock.GetTimestamp() : began;
+            startedAt = survey.Galera is null ? clock.GetTimestamp() : startedAt;
             await RunAsync(still.Control, strategy.Lock, Attempted, cancellationToken);
             var moment = await AllBeginAsync(cancellationToken);
             var isKept = strategy.StopsEverything && await KeepDefinitionsAsync(cancellationToken);
 
             // This fails if the server has closed the session. The lock was then released early, and the snapshot is not consistent.
             await RunAsync(still.Control, strategy.Release, GoOn, CancellationToken.None);
-            moment = moment with { Locked = strategy.Lock is null ? TimeSpan.Zero : clock.GetElapsedTime(began) };
+            moment = moment with { Locked = strategy.Lock is null ? TimeSpan.Zero : clock.GetElapsedTime(startedAt) };
 
             // Only after the release: DDL may wait for the locked tables while this waits for the DDL, and MySQL releases this lock with them.
             isKept = isKept || (!strategy.StopsEverything && await KeepDefinitionsAsync(cancellationToken));

@@ -71,7 +71,7 @@ internal sealed class BinlogFeed(MySqlOptions options, SourceContext context) : 
         var isChecked = false;
         while (true)
         {
-            var began = _clock.GetTimestamp();
+            var startedAt = _clock.GetTimestamp();
             times.Add(
                 await SampleAsync(session, writer.Position with { Offset = times.Newest.End }, cancellationToken)
             );
@@ -88,7 +88,7 @@ internal sealed class BinlogFeed(MySqlOptions options, SourceContext context) : 
 
             await writer.ConfirmAsync(times.Newest.Asked, cancellationToken);
             times.ForgetOlder();
-            while (_clock.GetElapsedTime(began) + s_sampleEvery < every)
+            while (_clock.GetElapsedTime(startedAt) + s_sampleEvery < every)
             {
                 times.Add(
                     await SampleAsync(session, writer.Position with { Offset = times.Newest.End }, cancellationToken)

@@ -18,7 +18,7 @@ internal sealed class ServerRestartWait(TargetServer server, Action<string> repo
     public async Task EndAsync(CancellationToken cancellationToken)
     {
         var isFirst = Interlocked.Increment(ref _count) == 1;
-        var began = clock.GetTimestamp();
+        var startedAt = clock.GetTimestamp();
         for (var isTold = !isFirst; ; isTold = true)
         {
             try
@@ -29,7 +29,7 @@ internal sealed class ServerRestartWait(TargetServer server, Action<string> repo
             }
             catch (DatabaseException exception) when (IsAway(exception))
             {
-                if (clock.GetElapsedTime(began) > s_patience)
+                if (clock.GetElapsedTime(startedAt) > s_patience)
                 {
                     throw StaysAway(exception);
                 }

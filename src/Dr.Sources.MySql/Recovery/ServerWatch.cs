@@ -104,8 +104,8 @@ internal sealed class ServerWatch(IStepAction action, TargetServer server, TimeP
         var question = session.Flavour.IsMariaDb
             ? "SELECT 1 FROM information_schema.PROCESSLIST WHERE STATE LIKE 'Waiting for someone to free space%'"
             : $"SELECT 1 FROM performance_schema.error_log WHERE LOGGED > {Sql.Text(_started.Text("now"))} AND DATA LIKE 'Disk is full writing%' LIMIT 1";
-        var (committing, began) = ((string?)null, 0L);
-        while (committing is null || clock.GetElapsedTime(began) < s_longestCommit)
+        var (committing, startedAt) = ((string?)null, 0L);
+        while (committing is null || clock.GetElapsedTime(startedAt) < s_longestCommit)
         {
             await Task.Delay(s_interval, clock, cancellationToken);
             if (await AskAsync(session, question, cancellationToken) is [_, ..])
@@ -116,7 +116,7 @@ internal sealed class ServerWatch(IStepAction action, TargetServer server, TimeP
             var oldest = session.Flavour.IsMariaDb ? null : await OldestCommitAsync(session, cancellationToken);
             if (oldest != committing)
             {
-                (committing, began) = (oldest, clock.GetTimestamp());
+                (committing, startedAt) = (oldest, clock.GetTimestamp());
             }
         }
 

@@ -126,7 +126,7 @@ internal sealed class VolumeSource(VolumeOptions options, SourceContext context)
         {
             var step = $"volumes/{wanted.Volume.Name}";
             context.Progress.Report(
-                new RunEvent(step, RunEventKind.Begun, $"copy {wanted.Volume.Name} from {wanted.Node ?? "its node"}")
+                new RunEvent(step, RunEventKind.Started, $"copy {wanted.Volume.Name} from {wanted.Node ?? "its node"}")
             );
             try
             {

@@ -20,13 +20,13 @@ public sealed class RunFailuresTests
     [InlineData(MySqlSteps.Schema, ErrorCode.LeaseHeld)]
     [InlineData(EtcdSteps.Fence, ErrorCode.Failed)]
     public void A_locked_schema_is_the_only_reported_error_unless_the_run_has_changed_another_part(
-        string begun,
+        string started,
         ErrorCode expected
     )
     {
         var held = new LeaseHeldException("cattle is taken", "ask who has it");
 
-        var error = ErrorOf(held, new JournalEntry(Plans.Now, begun, RunEventKind.Begun, "", 0));
+        var error = ErrorOf(held, new JournalEntry(Plans.Now, started, RunEventKind.Started, "", 0));
 
         Assert.Equal(expected, error.Code);
         Assert.Equal(expected == ErrorCode.Failed, error.Hint.Contains("dr-restore resume", StringComparison.Ordinal));

@@ -157,7 +157,7 @@ public sealed class SandboxTrialTests(EtcdSourceFixture source) : IDisposable
 
         public void Report(RunEvent value)
         {
-            if (value is { Step: EtcdSteps.Verify, Kind: RunEventKind.Begun })
+            if (value is { Step: EtcdSteps.Verify, Kind: RunEventKind.Started })
             {
                 var process = File.ReadAllText(Directory.GetFiles(member, "*.process").Single()).Split(' ')[0];
                 Signals.Send(int.Parse(process, CultureInfo.InvariantCulture), Signals.Stop);

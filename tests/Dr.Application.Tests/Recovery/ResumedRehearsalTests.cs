@@ -43,8 +43,8 @@ public sealed class ResumedRehearsalTests
     {
         var run = RunId.Parse("run-20261122T031000Z-000001");
         var origin = new RestoreOrigin(File: "/snapshot.db");
-        var begun = RestorePlan.Begin(run, origin, inventory, DateTimeOffset.UnixEpoch) with { IsRehearsal = true };
-        var plan = RehearsalSteps.Apply(begun);
+        var started = RestorePlan.Begin(run, origin, inventory, DateTimeOffset.UnixEpoch) with { IsRehearsal = true };
+        var plan = RehearsalSteps.Apply(started);
         var step = plan.Steps[0];
         var none = new Dictionary<string, StepOutcome>();
         var context = new StepContext(plan, step, "", 1, none, new Progress<RunEvent>())

@@ -20,7 +20,7 @@ public sealed class LiveProgressTests
         progress.Report(
             new RunEvent(
                 "seal",
-                RunEventKind.Begun,
+                RunEventKind.Started,
                 "read dr/production/points/20261122T020000Z-7f3a9c/etcd/snapshot.db back",
                 0,
                 800L << 20

@@ -111,7 +111,7 @@ internal sealed class AlertLab : IDisposable
     public WorkItem Begin(WorkKind kind = WorkKind.Backup)
     {
         var item = new WorkItem(Cluster, kind, Clock.GetUtcNow());
-        Dispatcher.Begun(item, item.DueAt);
+        Dispatcher.Started(item, item.DueAt);
         return item;
     }
 

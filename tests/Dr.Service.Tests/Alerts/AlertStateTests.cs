@@ -130,10 +130,10 @@ public sealed class AlertStateTests : IDisposable
     public void Alerts_of_a_dead_process_are_resolved_after_an_hour()
     {
         const string Process = AlertState.OfProcess + "1 on another machine)";
-        var begun = DateTimeOffset.UtcNow;
+        var started = DateTimeOffset.UtcNow;
         Alert[] alerts = [new(Severity.Warning, "keys.page", "", "it has no certificate")];
-        var memory = new AlertState().With(Process, begun, alerts);
-        var (before, after) = (begun.AddMinutes(59), begun.AddMinutes(61));
+        var memory = new AlertState().With(Process, started, alerts);
+        var (before, after) = (started.AddMinutes(59), started.AddMinutes(61));
 
         Assert.Single(AlertTracker.Update(memory, before).Open);
         Assert.Empty(AlertTracker.Update(memory, after).Open);
@@ -144,7 +144,7 @@ public sealed class AlertStateTests : IDisposable
     [Fact]
     public void A_channel_that_received_a_critical_alert_is_notified_once_of_its_downgrade()
     {
-        var (book, begun, memory) = (new AlertTracker(TimeSpan.Zero), DateTimeOffset.UtcNow, new AlertState());
+        var (book, started, memory) = (new AlertTracker(TimeSpan.Zero), DateTimeOffset.UtcNow, new AlertState());
 
         Assert.Single(Tell(Severity.Critical, day: 0));
         Assert.Empty(Tell(Severity.Warning, day: 1));
@@ -154,7 +154,7 @@ public sealed class AlertStateTests : IDisposable
 
         IReadOnlyList<Notice> Tell(Severity severity, int day)
         {
-            var now = begun.AddDays(day);
+            var now = started.AddDays(day);
             var alert = new Alert(severity, "etcd.alarm", "production", "etcd-1 has no space");
             memory = AlertTracker.Update(memory.With("production", now, [alert]), now);
             var due = book.DueFor(_lab.Pager, memory, now);

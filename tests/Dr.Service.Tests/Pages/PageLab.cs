@@ -93,7 +93,7 @@ internal sealed class PageLab : IAsyncDisposable
         var work = Work.Begin(new(Programs.Points.Layout.Cluster, WorkKind.Backup, default), clock.GetUtcNow());
         Array.ForEach(steps, work.Report);
         var result = new WorkResult(ErrorCode.Failed, cause, "run `dr-service check`");
-        Work.End(new WorkOutcome(work.Item, work.BegunAt, clock.GetUtcNow(), result));
+        Work.End(new WorkOutcome(work.Item, work.StartedAt, clock.GetUtcNow(), result));
         clock.Advance(TimeSpan.FromSeconds(1));
     }
 

@@ -121,7 +121,7 @@ public sealed partial class PageTests : IAsyncLifetime
         await _lab.Programs.Points.ProveAsync(point, new Finding(Severity.Critical, "etcd.hash", Evil, Evil, Evil));
         await _lab.StartAsync();
         var item = new WorkItem(point.Cluster, WorkKind.Backup, default);
-        _lab.Work.Begin(item, default).Report(new(Evil, Runs.RunEventKind.Begun, Evil));
+        _lab.Work.Begin(item, default).Report(new(Evil, Runs.RunEventKind.Started, Evil));
         _lab.Work.End(
             new(
                 item with

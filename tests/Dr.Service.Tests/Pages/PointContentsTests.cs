@@ -67,7 +67,7 @@ public sealed class PointContentsTests(Chromium chromium) : IClassFixture<Chromi
         const string Cause = "cannot reach etcd at https://10.0.1.11:2379: connection refused";
         _lab.FailBackup(
             Cause,
-            new("lease", RunEventKind.Begun, "take the lock"),
+            new("lease", RunEventKind.Started, "take the lock"),
             new("lease", RunEventKind.Ended, ""),
             new("etcd/capture", RunEventKind.Failed, Cause)
         );

@@ -31,7 +31,7 @@ public sealed class StreamedPageResultTests
     [Fact]
     public async Task An_aborted_page_does_not_appear_complete()
     {
-        var connection = new BegunAnswer();
+        var connection = new StartedResponse();
         var context = new DefaultHttpContext();
         context.Features.Set<IHttpResponseFeature>(connection);
         context.Features.Set<IHttpRequestLifetimeFeature>(connection);
@@ -50,7 +50,7 @@ public sealed class StreamedPageResultTests
     }
 
     /// <summary>Its first bytes have been sent.</summary>
-    private sealed class BegunAnswer : HttpResponseFeature, IHttpRequestLifetimeFeature
+    private sealed class StartedResponse : HttpResponseFeature, IHttpRequestLifetimeFeature
     {
         public override bool HasStarted => true;
 

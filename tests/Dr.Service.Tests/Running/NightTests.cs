@@ -118,18 +118,18 @@ public sealed class NightTests : IDisposable
     [Fact]
     public async Task A_job_running_at_shutdown_is_cancelled_without_an_alert_and_rerun_at_the_next_start()
     {
-        var begun = new TaskCompletionSource();
+        var started = new TaskCompletionSource();
         var endless = new ScriptedWork(
             WorkKind.Backup,
             (_, token) =>
             {
-                begun.TrySetResult();
+                started.TrySetResult();
                 return Task.Delay(Timeout.InfiniteTimeSpan, token);
             }
         );
         var service = await RunningService.StartAsync(_lab.Programs, endless);
         var board = service.Get<WorkBoard>();
-        await begun.Task.WaitAsync(Waiting.Patience);
+        await started.Task.WaitAsync(Waiting.Patience);
         await service.DisposeAsync();
         Assert.Empty(board.Ended);
         Assert.Empty(board.Running);

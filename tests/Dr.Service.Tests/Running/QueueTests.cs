@@ -22,7 +22,7 @@ public sealed class QueueTests : IDisposable
     {
         var clusters = Enumerable.Range(0, 21).Select(number => ClusterName.Parse($"cluster-{number}")).ToList();
         RunningService.Configure(_lab, "backup: never, check: never, drill: never", clusters, atOnce: 3);
-        var (order, begun, now, most) = (new ClusterName[clusters.Count], 0, 0, 0);
+        var (order, started, now, most) = (new ClusterName[clusters.Count], 0, 0, 0);
         // none ends before all three concurrent jobs have started, so the next three start after them in any thread order
         var threes = clusters.Chunk(3).Select(_ => new TaskCompletionSource()).ToList();
         var check = new ScriptedWork(
@@ -31,7 +31,7 @@ public sealed class QueueTests : IDisposable
             {
                 var here = Interlocked.Increment(ref now);
                 most = Math.Max(most, here);
-                var place = Interlocked.Increment(ref begun) - 1;
+                var place = Interlocked.Increment(ref started) - 1;
                 order[place] = cluster;
                 if (place % 3 == 2)
                 {

@@ -90,19 +90,19 @@ public sealed class SharedDatabaseTests : IDisposable
         _lab.Programs.WriteSecret("database", database.ConnectionString);
         _lab.Programs.Reconfigure("127.0.0.1:0'", "127.0.0.1:0', database: database, takeOver: 5s");
         _lab.Programs.Reconfigure("check: never", "check: '* * * * * ?'");
-        var (begun, gate) = (new TaskCompletionSource(), new TaskCompletionSource());
+        var (started, gate) = (new TaskCompletionSource(), new TaskCompletionSource());
         var backup = new ScriptedWork(
             WorkKind.Backup,
             async (_, token) =>
             {
-                begun.TrySetResult();
+                started.TrySetResult();
                 await gate.Task.WaitAsync(token);
                 await _lab.BackupAsync(TimeProvider.System, token);
             }
         );
         var check = new ScriptedWork(WorkKind.Check, (_, _) => Task.CompletedTask);
         await using var service = await RunningService.StartAsync(_lab.Programs, backup, check);
-        await begun.Task.WaitAsync(Waiting.Patience);
+        await started.Task.WaitAsync(Waiting.Patience);
 
         database.Fill();
         gate.SetResult();

@@ -55,21 +55,21 @@ public sealed class CronTimesTests
     {
         var policy = SchedulePolicy.Default with { Jitter = TimeSpan.FromHours(2) };
         var two = Utc(5, 1, 2, 0);
-        var begun = Enumerable.Range(0, 200).Select(number => FirstAfterTwo($"cluster-{number}")).ToList();
+        var started = Enumerable.Range(0, 200).Select(number => FirstAfterTwo($"cluster-{number}")).ToList();
 
-        Assert.All(begun, time => Assert.InRange(time, two, two.AddHours(2).AddSeconds(-1)));
+        Assert.All(started, time => Assert.InRange(time, two, two.AddHours(2).AddSeconds(-1)));
         // 50 per half hour if spread evenly
         Assert.All(
-            begun.GroupBy(time => (int)((time - two).TotalMinutes / 30)),
+            started.GroupBy(time => (int)((time - two).TotalMinutes / 30)),
             part => Assert.InRange(part.Count(), 25, 75)
         );
-        Assert.Equal(begun[7], FirstAfterTwo("cluster-7"));
+        Assert.Equal(started[7], FirstAfterTwo("cluster-7"));
 
         DateTimeOffset FirstAfterTwo(string name)
         {
             var times = CronTimes.Of(policy.Backup, policy, ClusterName.Parse(name))!;
             var next = times.Next(two.AddSeconds(-1))!.Value;
-            Assert.Equal(next, times.Begun(two));
+            Assert.Equal(next, times.Started(two));
             Assert.Equal(next, times.Last(next));
             Assert.Equal(next.AddDays(-1), times.Last(next.AddSeconds(-1)));
             return next;

@@ -22,7 +22,7 @@ public sealed class CollectorTests
             lab.Programs.Variables["OTEL_EXPORTER_OTLP_ENDPOINT"] = server.Url;
             await lab.StartAsync();
             var work = lab.Begin(WorkKind.Backup);
-            work.Report(new RunEvent("etcd/snapshot.db", RunEventKind.Begun, "snapshot"));
+            work.Report(new RunEvent("etcd/snapshot.db", RunEventKind.Started, "snapshot"));
             lab.End(work, new WorkResult(null, "done"));
             // why: disposal waits five seconds for what is still to be sent, and a busy machine may need longer
             lab.Host.Services.GetRequiredService<TracerProvider>().ForceFlush();

@@ -77,7 +77,7 @@ internal sealed class HostLab : IAsyncDisposable
     public void End(RunningWork work, WorkResult result) =>
         Host
             .Services.GetRequiredService<WorkBoard>()
-            .End(new WorkOutcome(work.Item, work.BegunAt, Programs.Points.Clock.GetUtcNow(), result));
+            .End(new WorkOutcome(work.Item, work.StartedAt, Programs.Points.Clock.GetUtcNow(), result));
 
     public Task<string> MetricsAsync() => _client.GetStringAsync(new Uri($"{Host.Urls.First()}/metrics"));
 

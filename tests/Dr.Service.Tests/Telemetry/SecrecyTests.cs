@@ -35,7 +35,7 @@ public sealed class SecrecyTests
             await lab.StartAsync(Alerts);
 
             var work = lab.Begin(WorkKind.Backup);
-            work.Report(new RunEvent("etcd/snapshot.db", RunEventKind.Begun, "snapshot"));
+            work.Report(new RunEvent("etcd/snapshot.db", RunEventKind.Started, "snapshot"));
             work.Report(new RunEvent("etcd/snapshot.db", RunEventKind.Failed, "no connection"));
             lab.End(work, new WorkResult(ErrorCode.Failed, "no member answers", "check the network"));
             string[] channels = ["chat", "manager", "mail", "wrong", "good"];

@@ -180,7 +180,7 @@ public sealed class EtcdRestoreTests(EtcdSourceFixture source)
         await using var lab = new RestoreLab(EtcdVersion.V35, size: 1);
         lab.OnEvent = happened =>
         {
-            if (happened is { Step: EtcdSteps.Verify, Kind: RunEventKind.Begun })
+            if (happened is { Step: EtcdSteps.Verify, Kind: RunEventKind.Started })
             {
                 lab.OnEvent = _ => { };
                 lab.KillAsync(0).GetAwaiter().GetResult();

@@ -73,7 +73,7 @@ public sealed class RefusalTests(EtcdSourceFixture source)
         Exception? second = null;
         lab.OnEvent = happened =>
         {
-            if (happened is { Step: EtcdSteps.Stage, Kind: Dr.Runs.RunEventKind.Begun })
+            if (happened is { Step: EtcdSteps.Stage, Kind: Dr.Runs.RunEventKind.Started })
             {
                 lab.OnEvent = _ => { };
                 second = Record.Exception(() => lab.RunAsync(File35, Cancellation).GetAwaiter().GetResult());

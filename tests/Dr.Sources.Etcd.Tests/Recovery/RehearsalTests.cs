@@ -79,7 +79,7 @@ public sealed class RehearsalTests(EtcdSourceFixture source, SharedApiServer ser
         using var stop = CancellationTokenSource.CreateLinkedTokenSource(Cancellation);
         _lab.OnEvent = happened =>
         {
-            if (happened is { Step: EtcdSteps.Fence, Kind: RunEventKind.Begun })
+            if (happened is { Step: EtcdSteps.Fence, Kind: RunEventKind.Started })
             {
                 stop.Cancel();
             }

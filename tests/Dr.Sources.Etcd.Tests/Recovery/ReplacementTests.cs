@@ -181,7 +181,7 @@ public sealed class ReplacementTests(LivingLab shared) : IClassFixture<LivingLab
         using var stop = CancellationTokenSource.CreateLinkedTokenSource(Cancellation);
         _lab.OnEvent = happened =>
         {
-            if (happened.Kind == RunEventKind.Begun && happened.Step.StartsWith(before, StringComparison.Ordinal))
+            if (happened.Kind == RunEventKind.Started && happened.Step.StartsWith(before, StringComparison.Ordinal))
             {
                 stop.Cancel();
             }

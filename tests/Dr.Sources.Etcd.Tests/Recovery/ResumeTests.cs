@@ -20,18 +20,18 @@ public sealed class ResumeTests(EtcdSourceFixture source)
     /// <summary>In the order in which a run reaches them.</summary>
     private static readonly (string Step, RunEventKind At)[] s_stops =
     [
-        (EtcdSteps.Preflight, RunEventKind.Begun),
-        (HostSteps.Claim, RunEventKind.Begun),
+        (EtcdSteps.Preflight, RunEventKind.Started),
+        (HostSteps.Claim, RunEventKind.Started),
         (HostSteps.Claim, RunEventKind.Ended),
         (EtcdSteps.Stage, RunEventKind.Ended),
         (EtcdSteps.Fence, RunEventKind.Ended),
-        (EtcdSteps.Restore + "@etcd-2", RunEventKind.Begun),
+        (EtcdSteps.Restore + "@etcd-2", RunEventKind.Started),
         (EtcdSteps.Restore + "@etcd-4", RunEventKind.Ended),
-        (EtcdSteps.Start + "@etcd-1", RunEventKind.Begun),
+        (EtcdSteps.Start + "@etcd-1", RunEventKind.Started),
         (EtcdSteps.Start + "@etcd-5", RunEventKind.Ended),
         (EtcdSteps.Quorum, RunEventKind.Ended),
-        (EtcdSteps.Verify, RunEventKind.Begun),
-        (EtcdSteps.Release, RunEventKind.Begun),
+        (EtcdSteps.Verify, RunEventKind.Started),
+        (EtcdSteps.Release, RunEventKind.Started),
     ];
 
     private static CancellationToken Cancellation => TestContext.Current.CancellationToken;
@@ -133,7 +133,7 @@ public sealed class ResumeTests(EtcdSourceFixture source)
         using var stop = CancellationTokenSource.CreateLinkedTokenSource(Cancellation);
         lab.OnEvent = happened =>
         {
-            if (happened is { Step: EtcdSteps.Quorum, Kind: RunEventKind.Begun })
+            if (happened is { Step: EtcdSteps.Quorum, Kind: RunEventKind.Started })
             {
                 stop.Cancel();
             }
@@ -232,7 +232,7 @@ public sealed class ResumeTests(EtcdSourceFixture source)
         using var stop = CancellationTokenSource.CreateLinkedTokenSource(Cancellation);
         lab.OnEvent = happened =>
         {
-            if (happened is { Step: EtcdSteps.Verify, Kind: RunEventKind.Begun })
+            if (happened is { Step: EtcdSteps.Verify, Kind: RunEventKind.Started })
             {
                 stop.Cancel();
             }

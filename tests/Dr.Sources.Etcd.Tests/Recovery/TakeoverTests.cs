@@ -178,11 +178,11 @@ public sealed class TakeoverTests(EtcdSourceFixture source) : IAsyncDisposable
     {
         var told = new Uri("http://rehearsed:8080");
         var database = new MySqlInventory { Host = "db-1", User = "root" };
-        var begun = database with { HostRegistrationUrl = told };
+        var started = database with { HostRegistrationUrl = told };
         var objects = new ObjectsInventory { Kubeconfig = "/first/admin.conf", Select = ["namespace/shop"] };
         var run = await StoppedAsync(
             EtcdSteps.Fence,
-            change: inventory => inventory with { MySql = begun, Objects = objects }
+            change: inventory => inventory with { MySql = started, Objects = objects }
         );
         Age(run, RunCopies.Dead);
         // why the worker: an in-place run does not involve every machine in its inventory
@@ -236,7 +236,7 @@ public sealed class TakeoverTests(EtcdSourceFixture source) : IAsyncDisposable
         using var stop = CancellationTokenSource.CreateLinkedTokenSource(Cancellation);
         _lab.OnEvent = happened =>
         {
-            if (happened.Kind == RunEventKind.Begun && happened.Step.StartsWith(before, StringComparison.Ordinal))
+            if (happened.Kind == RunEventKind.Started && happened.Step.StartsWith(before, StringComparison.Ordinal))
             {
                 stop.Cancel();
             }

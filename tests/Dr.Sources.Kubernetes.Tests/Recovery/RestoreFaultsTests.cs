@@ -151,7 +151,7 @@ public sealed class RestoreFaultsTests(SharedApiServer shared) : IDisposable
         await WriteAsync(_lab, "meddled");
         _lab.Told = told =>
         {
-            if (told is { Step: ObjectsSteps.Verify, Kind: RunEventKind.Begun })
+            if (told is { Step: ObjectsSteps.Verify, Kind: RunEventKind.Started })
             {
                 MeddleAsync(server).GetAwaiter().GetResult();
             }

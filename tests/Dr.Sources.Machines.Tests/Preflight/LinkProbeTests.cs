@@ -49,7 +49,7 @@ public sealed class LinkProbeTests
         while (true)
         {
             using var caller = await peer.AcceptTcpClientAsync(end);
-            var begun = Stopwatch.GetTimestamp();
+            var started = Stopwatch.GetTimestamp();
             try
             {
                 await caller.GetStream().WriteAsync(Encoding.ASCII.GetBytes(words), end);
@@ -60,7 +60,7 @@ public sealed class LinkProbeTests
                 // why: a client that disconnects before the reply arrives resets the connection
             }
 
-            words = Stopwatch.GetElapsedTime(begun) > TimeSpan.FromSeconds(1) ? $"{whole}\n" : words;
+            words = Stopwatch.GetElapsedTime(started) > TimeSpan.FromSeconds(1) ? $"{whole}\n" : words;
         }
     }
 }

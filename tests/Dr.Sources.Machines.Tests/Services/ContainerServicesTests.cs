@@ -85,14 +85,14 @@ public sealed class ContainerServicesTests
         var first = Step(plan, ServicesSteps.Start);
 
         var late = await start.ExecuteAsync(first, Stop);
-        var began = await BeganAsync();
+        var startedAt = await StartedAtAsync();
 
         Assert.Contains("if it is only slow", Assert.Single(late.Findings).Hint, StringComparison.Ordinal);
-        Assert.Equal(began, await ResumeAsync());
-        Assert.Equal(began, await ResumeAsync(Ended(late)));
-        Assert.NotEqual(began, await ResumeAsync(Ended(late with { Text = "left out" })));
+        Assert.Equal(startedAt, await ResumeAsync());
+        Assert.Equal(startedAt, await ResumeAsync(Ended(late)));
+        Assert.NotEqual(startedAt, await ResumeAsync(Ended(late with { Text = "left out" })));
 
-        Task<string> BeganAsync() => slow.InspectAsync("{{.State.StartedAt}}", Stop);
+        Task<string> StartedAtAsync() => slow.InspectAsync("{{.State.StartedAt}}", Stop);
 
         JournalEntry Ended(StepOutcome outcome) =>
             new(default, first.Step.Id, RunEventKind.Ended, outcome.Text, 1, outcome);
@@ -100,7 +100,7 @@ public sealed class ContainerServicesTests
         async Task<string> ResumeAsync(params IReadOnlyList<JournalEntry> earlier)
         {
             await start.ExecuteAsync(first with { Attempt = 2, Earlier = earlier }, Stop);
-            return await BeganAsync();
+            return await StartedAtAsync();
         }
     }
 

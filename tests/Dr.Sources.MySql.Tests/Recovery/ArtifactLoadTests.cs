@@ -41,7 +41,7 @@ public sealed class ArtifactLoadTests(SharedMariaDb mariaDb) : IAsyncLifetime
         );
         await _lab.StopAsync(
             MySqlSteps.Load,
-            RunEventKind.Begun,
+            RunEventKind.Started,
             stop => _lab.Restore.RunAsync(plan, source, stop),
             Cancellation
         );

@@ -212,7 +212,7 @@ internal sealed class DatabaseLab : IDisposable, IProgress<RunEvent>
     {
         await StopAsync(
             MySqlSteps.Schema,
-            RunEventKind.Begun,
+            RunEventKind.Started,
             stop => RunAsync(inventory, source, stop),
             cancellationToken
         );
@@ -220,10 +220,10 @@ internal sealed class DatabaseLab : IDisposable, IProgress<RunEvent>
             var (step, at) in new[]
             {
                 (MySqlSteps.Load, RunEventKind.Progressed),
-                (MySqlSteps.Indexes, RunEventKind.Begun),
-                (MySqlSteps.Code, RunEventKind.Begun),
-                (MySqlSteps.Verify, RunEventKind.Begun),
-                (MySqlSteps.Activate, RunEventKind.Begun),
+                (MySqlSteps.Indexes, RunEventKind.Started),
+                (MySqlSteps.Code, RunEventKind.Started),
+                (MySqlSteps.Verify, RunEventKind.Started),
+                (MySqlSteps.Activate, RunEventKind.Started),
             }
         )
         {

@@ -104,7 +104,7 @@ public sealed class InterruptedLoadTests(SharedMariaDb mariaDb, SharedSamples sa
         var given = 0;
         _lab.OnEvent = happened =>
         {
-            if (happened is { Step: MySqlSteps.Load, Kind: RunEventKind.Begun })
+            if (happened is { Step: MySqlSteps.Load, Kind: RunEventKind.Started })
             {
                 dead.Open();
                 const string rows = "START TRANSACTION; INSERT INTO big (id) SELECT seq FROM seq_1_to_20000";
@@ -141,7 +141,7 @@ public sealed class InterruptedLoadTests(SharedMariaDb mariaDb, SharedSamples sa
         var given = 0;
         _lab.OnEvent = happened =>
         {
-            if (happened is { Step: MySqlSteps.Indexes, Kind: RunEventKind.Begun })
+            if (happened is { Step: MySqlSteps.Indexes, Kind: RunEventKind.Started })
             {
                 new MySqlCommand($"LOCK TABLES {_target}.big WRITE", dead).ExecuteNonQuery();
             }
@@ -209,7 +209,7 @@ public sealed class InterruptedLoadTests(SharedMariaDb mariaDb, SharedSamples sa
     {
         await _lab.StopAsync(
             MySqlSteps.Load,
-            RunEventKind.Begun,
+            RunEventKind.Started,
             stop => _lab.RunAsync(Inventory, _source, stop),
             Cancellation
         );

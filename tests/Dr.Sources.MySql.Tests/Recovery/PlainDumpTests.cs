@@ -158,7 +158,7 @@ public sealed class PlainDumpTests(SharedMariaDb mariaDb, SharedSamples samples)
         {
             await _lab.StopAsync(
                 step,
-                RunEventKind.Begun,
+                RunEventKind.Started,
                 stop => _lab.Restore.ResumeAsync(_lab.LastRun, source, stop),
                 Cancellation
             );

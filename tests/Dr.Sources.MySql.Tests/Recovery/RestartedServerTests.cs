@@ -75,7 +75,7 @@ public sealed class RestartedServerTests(SharedMariaDb mariaDb, SharedSamples sa
 
         // and once more, after all rows were in
         _lab.Clock = TimeProvider.System;
-        At(MySqlSteps.Indexes, RunEventKind.Begun, () => _target.KillAsync(Cancellation));
+        At(MySqlSteps.Indexes, RunEventKind.Started, () => _target.KillAsync(Cancellation));
         await Assert.ThrowsAnyAsync<DrException>(() => _lab.Restore.ResumeAsync(_lab.LastRun, _source, Cancellation));
         Assert.Equal(1, _befallen);
         await _target.StartAgainAsync(Cancellation);
@@ -121,7 +121,7 @@ public sealed class RestartedServerTests(SharedMariaDb mariaDb, SharedSamples sa
         _target = await MariaDbServer.StartAsync(cancellationToken: Cancellation);
         await _lab.StopAsync(
             MySqlSteps.Load,
-            RunEventKind.Begun,
+            RunEventKind.Started,
             stop => _lab.RunAsync(_lab.Inventory(_target), _source, stop),
             Cancellation
         );

@@ -24,7 +24,7 @@ public sealed class UnfinishedRestoreTests(SharedMariaDb mariaDb, SharedSamples 
         var (used, back) = (server.UnusedSchema(), server.UnusedSchema());
         await _lab.StopAsync(
             MySqlSteps.Activate,
-            RunEventKind.Begun,
+            RunEventKind.Started,
             stop => _lab.RunAsync(server, schema, used, source, stop),
             Cancellation
         );

@@ -77,9 +77,9 @@ public sealed class RestoreRun(IReadOnlyList<IStepAction> actions, TimeProvider 
         CancellationToken cancellationToken
     )
     {
-        var began = clock.GetTimestamp();
-        journal.Append(Entry(step, RunEventKind.Begun, step.Title, 0));
-        progress.Report(new RunEvent(step.Id, RunEventKind.Begun, step.Title));
+        var startedAt = clock.GetTimestamp();
+        journal.Append(Entry(step, RunEventKind.Started, step.Title, 0));
+        progress.Report(new RunEvent(step.Id, RunEventKind.Started, step.Title));
         try
         {
             var context = new StepContext(plan, step, folder.Path, state.Attempt(step), state.Outcomes, progress)
@@ -90,14 +90,14 @@ public sealed class RestoreRun(IReadOnlyList<IStepAction> actions, TimeProvider 
                 () => _actions[step.Action].ExecuteAsync(context, cancellationToken),
                 cancellationToken
             );
-            var entry = Entry(step, RunEventKind.Ended, outcome.Text, Seconds(began)) with { Outcome = outcome };
+            var entry = Entry(step, RunEventKind.Ended, outcome.Text, Seconds(startedAt)) with { Outcome = outcome };
             journal.Append(entry);
             state.End(entry);
             progress.Report(new RunEvent(step.Id, RunEventKind.Ended, outcome.Text));
         }
         catch (Exception exception)
         {
-            journal.Append(Entry(step, RunEventKind.Failed, exception.Message, Seconds(began)));
+            journal.Append(Entry(step, RunEventKind.Failed, exception.Message, Seconds(startedAt)));
             throw;
         }
     }
@@ -105,7 +105,7 @@ public sealed class RestoreRun(IReadOnlyList<IStepAction> actions, TimeProvider 
     private JournalEntry Entry(RestoreStep step, RunEventKind kind, string text, double seconds) =>
         new(clock.GetUtcNow(), step.Id, kind, text, seconds);
 
-    private double Seconds(long began) => clock.GetElapsedTime(began).TotalSeconds;
+    private double Seconds(long startedAt) => clock.GetElapsedTime(startedAt).TotalSeconds;
 
     // The hint is shown immediately: the other steps may take hours, in which the operator can fix the cause.
     private static string TextOf(Exception? error) =>

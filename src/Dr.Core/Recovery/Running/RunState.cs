@@ -21,7 +21,7 @@ internal sealed class RunState
             .GroupBy(entry => entry.Step)
             .ToDictionary(group => group.Key, group => group.Max(entry => entry.Seconds));
         _started = earlier
-            .Where(entry => entry.Kind == RunEventKind.Begun)
+            .Where(entry => entry.Kind == RunEventKind.Started)
             .GroupBy(entry => entry.Step)
             .ToDictionary(group => group.Key, group => group.Count());
         var ended = earlier.Where(entry => entry.Kind == RunEventKind.Ended).ToList();

@@ -26,7 +26,7 @@ public sealed record StepContext(
         Earlier.LastOrDefault(entry => entry.Step == Step.Id && entry.Kind == RunEventKind.Ended)?.Outcome;
 
     /// <summary>Whether an earlier process started that action, on any host.</summary>
-    public bool HadBegun(string action) =>
+    public bool HadStarted(string action) =>
         Earlier.Any(entry => entry.Step.StartsWith(action, StringComparison.Ordinal));
 
     /// <summary>Whether an earlier process finished that step.</summary>

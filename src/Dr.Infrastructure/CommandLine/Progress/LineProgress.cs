@@ -36,7 +36,7 @@ internal sealed class LineProgress(TextWriter writer, TimeProvider clock) : Prog
     private static string Word(RunEventKind kind) =>
         kind switch
         {
-            RunEventKind.Begun => "begin",
+            RunEventKind.Started => "begin",
             RunEventKind.Progressed => "note",
             RunEventKind.Ended => "end",
             _ => "fail",

@@ -63,7 +63,7 @@ internal sealed class LiveProgress : ProgressView
         {
             switch (value.Kind)
             {
-                case RunEventKind.Begun:
+                case RunEventKind.Started:
                     Begin(value);
                     break;
                 case RunEventKind.Progressed:

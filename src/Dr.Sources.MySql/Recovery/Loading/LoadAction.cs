@@ -17,7 +17,7 @@ internal sealed class LoadAction(TargetServer server, PointScripts scripts, Time
     public async Task<StepOutcome> ExecuteAsync(StepContext context, CancellationToken cancellationToken)
     {
         // Triggers would fire on rows loaded now, and the journal table may be gone.
-        if (context.Before is { } loaded && context.HadBegun(MySqlSteps.Code))
+        if (context.Before is { } loaded && context.HadStarted(MySqlSteps.Code))
         {
             return loaded;
         }

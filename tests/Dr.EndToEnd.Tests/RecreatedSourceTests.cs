@@ -13,7 +13,7 @@ namespace Dr.EndToEnd.Tests;
 /// written on another machine, which has the same keys and store but no journal of the run.
 /// </summary>
 [Slow]
-public sealed class BegunAnewTests
+public sealed class RecreatedSourceTests
 {
     private const string Page = "../docs/operations/restore";
 
