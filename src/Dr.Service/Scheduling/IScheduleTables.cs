@@ -6,5 +6,5 @@ namespace Dr.Service.Scheduling;
 internal interface IScheduleTables
 {
     /// <summary>Recreates the tables, without triggers, if they were removed while the scheduler is running.</summary>
-    Task MendAsync(SchedulerException failure, CancellationToken cancellationToken);
+    Task RepairAsync(SchedulerException failure, CancellationToken cancellationToken);
 }

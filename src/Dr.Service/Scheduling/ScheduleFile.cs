@@ -70,7 +70,7 @@ internal sealed class ScheduleFile(
 
     public Task StopAsync(CancellationToken cancellationToken) => Task.CompletedTask;
 
-    public async Task MendAsync(SchedulerException failure, CancellationToken cancellationToken)
+    public async Task RepairAsync(SchedulerException failure, CancellationToken cancellationToken)
     {
         if (WhyUnwritable(path) is not { } why)
         {

@@ -55,7 +55,7 @@ internal sealed class SharedSchedule(string database, Action<IPersistentStoreBui
         }
     }
 
-    public async Task MendAsync(SchedulerException failure, CancellationToken cancellationToken)
+    public async Task RepairAsync(SchedulerException failure, CancellationToken cancellationToken)
     {
         // Only missing tables and columns need repair. An outage is reported elsewhere and loses no data.
         if (IsOfTables(failure))

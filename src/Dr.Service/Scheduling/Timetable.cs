@@ -73,7 +73,7 @@ internal sealed class Timetable(
         {
             if (tables is not null)
             {
-                await tables.MendAsync(exception, cancellationToken);
+                await tables.RepairAsync(exception, cancellationToken);
             }
         }
     }

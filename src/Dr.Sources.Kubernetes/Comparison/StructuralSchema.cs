@@ -14,7 +14,7 @@ internal sealed class StructuralSchema
     private readonly List<string> _words = [];
 
     /// <summary>Modifies the schema in place. Returns what cannot be expressed, with pointers.</summary>
-    public IReadOnlyList<string> Mend(JsonObject schema, string pointer)
+    public IReadOnlyList<string> Repair(JsonObject schema, string pointer)
     {
         Place(schema, pointer, isRoot: true);
         return _words;

@@ -82,7 +82,7 @@ internal sealed class VerifyLoadBalancerAction(HostSet hosts, TimeProvider clock
                 // Rancher's containers stay stopped, as in ServicesSteps.ToStart.
                 var rancher = ServicesSteps.OfRancherAlone(entry, plan.Inventory.RequiredServices.Groups);
                 var names = services with { Later = rancher.Containers };
-                await ServiceTool.StartAsync(hosts[entry.Name], names, anew: true, cancellationToken);
+                await ServiceTool.StartAsync(hosts[entry.Name], names, reconnect: true, cancellationToken);
             }
             catch (DrException exception)
             {

@@ -110,16 +110,16 @@ internal sealed record ServiceTool(string Start, string Stop, string Look, strin
             ),
         ];
 
-    /// <summary>Starts the services on a host. Those already running are restarted only if <paramref name="anew"/> is set.</summary>
+    /// <summary>Starts the services on a host. Those already running are restarted only if <paramref name="reconnect"/> is set.</summary>
     /// <exception cref="HostException">A service did not start. The message includes the tool's last output line.</exception>
     public static async Task StartAsync(
         IHost host,
         ServiceNames services,
-        bool anew,
+        bool reconnect,
         CancellationToken cancellationToken
     )
     {
-        var how = $"how={(anew ? "restart" : "start")} later='{string.Join(' ', services.Later)}'\n";
+        var how = $"how={(reconnect ? "restart" : "start")} later='{string.Join(' ', services.Later)}'\n";
         foreach (var (tool, names) in For(services))
         {
             var start = HostCommand.Syncing(how + EchoHost.FreePorts + tool.Start, names);

@@ -115,7 +115,7 @@ internal sealed class StartServicesAction(HostSet hosts, TimeProvider clock) : I
             && context.Before?.Text is null or NotReadyText
             && await IsReadyAsync(entry, group, cancellationToken);
         var names = ServicesSteps.ToStart(context, group);
-        await ServiceTool.StartAsync(hosts[entry.Name], names, anew: !wasSlow, cancellationToken);
+        await ServiceTool.StartAsync(hosts[entry.Name], names, reconnect: !wasSlow, cancellationToken);
         await AwaitAsync(entry, group, cancellationToken);
     }
 

@@ -65,11 +65,11 @@ public sealed class SshCommandLineTests
     {
         var (pause, silence) = Patience();
         // why: a command that the silent connection had not started is retried on a new one
-        var anew = int.Parse(Option(s_access, "ConnectTimeout"));
+        var reconnect = int.Parse(Option(s_access, "ConnectTimeout"));
 
         // why: the last response is up to one interval older than the first lost packet; a round trip of 300 ms adds a second to the
         // doubled time, and ssh counts whole seconds
-        Assert.InRange(silence, pause + (2 * 20) + 2, new HostCommand(["true"]).Timeout.TotalSeconds - anew - 1);
+        Assert.InRange(silence, pause + (2 * 20) + 2, new HostCommand(["true"]).Timeout.TotalSeconds - reconnect - 1);
     }
 
     [Fact]

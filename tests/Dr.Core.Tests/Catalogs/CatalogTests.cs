@@ -220,11 +220,11 @@ public sealed class CatalogTests : IDisposable
     {
         var noticed = new Finding(Severity.Notice, "etcd.alarm", "etcd-1", "there was an alarm");
         await _lab.ProveAsync(await _lab.NextAsync(), ProofLevel.Opened, passed: true, findings: [noticed]);
-        var (kept, anew) = (_lab.Catalog, _lab.Catalog);
+        var (kept, reconnect) = (_lab.Catalog, _lab.Catalog);
         var before = await kept.ListAsync(CancellationToken.None);
-        await anew.ListAsync(CancellationToken.None);
+        await reconnect.ListAsync(CancellationToken.None);
 
-        kept.Adopt(anew);
+        kept.Adopt(reconnect);
 
         var after = await kept.ListAsync(CancellationToken.None);
         Assert.Same(Assert.Single(before.Points), Assert.Single(after.Points));

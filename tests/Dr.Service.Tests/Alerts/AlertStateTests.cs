@@ -94,8 +94,8 @@ public sealed class AlertStateTests : IDisposable
 
         Assert.Single(memory!.Open);
         Assert.Empty(book.DueFor(_lab.Chat, AlertTracker.Update(memory, now), now));
-        var mended = AlertTracker.Update(memory.With("production/backup", now, []), now);
-        Assert.True(Assert.Single(book.DueFor(_lab.Chat, mended, now + AlertLab.Hour)).IsOver);
+        var repaired = AlertTracker.Update(memory.With("production/backup", now, []), now);
+        Assert.True(Assert.Single(book.DueFor(_lab.Chat, repaired, now + AlertLab.Hour)).IsOver);
     }
 
     [Fact]

@@ -39,7 +39,7 @@ public sealed class ScheduleFileTests
         // why: root can write anywhere, but cannot create a database at the path of a folder
         var file = new ScheduleFile(folder.Path, _ => { }, alerts.Dispatcher, NullLogger<ScheduleFile>.Instance);
 
-        await file.MendAsync(new SchedulerException("it does not open"), CancellationToken.None);
+        await file.RepairAsync(new SchedulerException("it does not open"), CancellationToken.None);
 
         Assert.Equal("work.database-away", Assert.Single(alerts.Dispatcher.Troubles).Code);
     }

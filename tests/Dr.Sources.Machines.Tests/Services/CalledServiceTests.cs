@@ -31,7 +31,7 @@ public sealed class CalledServiceTests(LabFixture lab)
         var stop = HostCommand.Syncing(ServiceTool.For(names).Single().Tool.Stop, Name, Name);
         await host.RequireAsync("stop it", stop, Stop);
         var stopped = await LookAsync();
-        await ServiceTool.StartAsync(host, names, anew: true, Stop);
+        await ServiceTool.StartAsync(host, names, reconnect: true, Stop);
         var started = await LookAsync();
 
         await ShellAsync(

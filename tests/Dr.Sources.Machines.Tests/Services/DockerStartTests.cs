@@ -27,7 +27,7 @@ public sealed class DockerStartTests
         );
         var worker = new ServiceNames(["docker", "kubelet"], []) { Later = ["rancher-server"] };
 
-        await ServiceTool.StartAsync(host, worker, anew: false, Stop);
+        await ServiceTool.StartAsync(host, worker, reconnect: false, Stop);
 
         Assert.Equal(
             [

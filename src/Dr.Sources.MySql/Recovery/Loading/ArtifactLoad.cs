@@ -92,12 +92,12 @@ internal sealed class ArtifactLoad(PlannedLoad load, PointScripts scripts, LoadP
         }
         catch (DatabaseException exception) when (exception is { IsLost: false } && part.Where is null)
         {
-            await MakeAnewAsync(session, part.Table, cancellationToken);
+            await RecreateAsync(session, part.Table, cancellationToken);
         }
     }
 
     // A corrupt table that cannot be repaired accepts only TRUNCATE. That resets AUTO_INCREMENT, so the counter is set again.
-    private async Task MakeAnewAsync(MySqlSession session, string table, CancellationToken cancellationToken)
+    private async Task RecreateAsync(MySqlSession session, string table, CancellationToken cancellationToken)
     {
         var facts = await scripts.SchemaAsync(load.Schema.Name, cancellationToken);
         var script = await scripts.DefinitionsAsync(facts.Structure, cancellationToken);
