@@ -205,8 +205,8 @@ public sealed class ClusterAccessTests(SharedApiServer shared)
     public async Task A_server_that_does_not_respond_times_out()
     {
         var server = await shared.GetAsync();
-        await using var door = server.OpenPlainDoor();
-        await using var proxy = FaultProxy.BeforeHttp(door.Endpoint);
+        await using var gateway = server.OpenPlainProxy();
+        await using var proxy = FaultProxy.BeforeHttp(gateway.Endpoint);
         var options = Clusters.Options(server.WriteKubeconfigFor(new Uri($"http://{proxy.Address}"))) with
         {
             StallTimeout = TimeSpan.FromSeconds(1),

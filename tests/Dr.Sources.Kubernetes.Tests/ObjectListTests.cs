@@ -160,8 +160,8 @@ public sealed class ObjectListTests(SharedApiServer shared, BareServer bare) : I
     {
         var server = await shared.GetAsync();
         var space = await Clusters.NewSpaceAsync(server, 150);
-        await using var door = server.OpenPlainDoor();
-        await using var proxy = FaultProxy.BeforeHttp(door.Endpoint);
+        await using var gateway = server.OpenPlainProxy();
+        await using var proxy = FaultProxy.BeforeHttp(gateway.Endpoint);
         var kubeconfig = server.WriteKubeconfigFor(new Uri($"http://{proxy.Address}"));
         using var client = await ConnectAsync(kubeconfig, 50);
         proxy.Add(ProxyFault.CutAfter(bytes, ProxyDirection.FromServer));
@@ -177,8 +177,8 @@ public sealed class ObjectListTests(SharedApiServer shared, BareServer bare) : I
     {
         var server = await shared.GetAsync();
         var space = await Clusters.NewSpaceAsync(server, 30);
-        await using var door = server.OpenPlainDoor();
-        await using var proxy = FaultProxy.BeforeHttp(door.Endpoint);
+        await using var gateway = server.OpenPlainProxy();
+        await using var proxy = FaultProxy.BeforeHttp(gateway.Endpoint);
         var kubeconfig = server.WriteKubeconfigFor(new Uri($"http://{proxy.Address}"));
         using var client = await ConnectAsync(kubeconfig, 10);
         proxy.Add(ProxyFault.Answer(HttpStatusCode.TooManyRequests, 2, TimeSpan.FromSeconds(1)));
@@ -195,8 +195,8 @@ public sealed class ObjectListTests(SharedApiServer shared, BareServer bare) : I
     public async Task Endless_429_responses_give_a_clear_error()
     {
         var server = await shared.GetAsync();
-        await using var door = server.OpenPlainDoor();
-        await using var proxy = FaultProxy.BeforeHttp(door.Endpoint);
+        await using var gateway = server.OpenPlainProxy();
+        await using var proxy = FaultProxy.BeforeHttp(gateway.Endpoint);
         var kubeconfig = server.WriteKubeconfigFor(new Uri($"http://{proxy.Address}"));
         var options = Clusters.Options(kubeconfig) with { ThrottlePatience = TimeSpan.FromSeconds(2) };
         using var client = await Clusters.ConnectAsync(options);

@@ -37,7 +37,7 @@ internal sealed class PeerConnectivity(HostSet hosts, IReadOnlyList<EtcdMemberEn
                     .Select(member => CallAsync(member.Host, others, cancellationToken))
                     .Concat(running.Select(member => CallAsync(member.Host, there, cancellationToken)))
             );
-            await Task.WhenAll(there.Select(door => door.EnsureOpenAsync(cancellationToken)));
+            await Task.WhenAll(there.Select(listener => listener.EnsureOpenAsync(cancellationToken)));
             return
             [
                 .. called
@@ -59,13 +59,13 @@ internal sealed class PeerConnectivity(HostSet hosts, IReadOnlyList<EtcdMemberEn
 
     private async Task<IEnumerable<PeerCall>> CallAsync(
         string from,
-        IReadOnlyList<PeerPortListener> doors,
+        IReadOnlyList<PeerPortListener> listeners,
         CancellationToken cancellationToken
     )
     {
-        var calls = doors.Select(door => door.Call).ToList();
+        var calls = listeners.Select(listener => listener.Call).ToList();
         var answers = await new LinkProbe(hosts[from]).CallAsync(calls, cancellationToken);
-        return doors.Zip(answers.Outcomes, (door, answer) => new PeerCall(from, door, door.Judge(answer)));
+        return listeners.Zip(answers.Outcomes, (listener, answer) => new PeerCall(from, listener, listener.Judge(answer)));
     }
 
     private static Finding Blocked(IReadOnlyList<PeerCall> calls)

@@ -29,21 +29,21 @@ internal sealed record PeerPortListener(Uri Peer)
         CancellationToken cancellationToken
     )
     {
-        var door = new PeerPortListener(peer);
+        var listener = new PeerPortListener(peer);
         if (IsInSandbox(host))
         {
-            return door with { Refused = (PortOutcome.Open, "") };
+            return listener with { Refused = (PortOutcome.Open, "") };
         }
 
         var listeners = new Listeners(host, Listeners.Word($"{run}", host.Name));
         try
         {
-            var opened = await listeners.OpenAsync([door.Port], cancellationToken);
-            return opened.Count > 0 ? door with { Ours = listeners } : door;
+            var opened = await listeners.OpenAsync([listener.Port], cancellationToken);
+            return opened.Count > 0 ? listener with { Ours = listeners } : listener;
         }
         catch (HostException exception)
         {
-            return door with { Refused = (PortOutcome.Unmeasured, exception.Message) };
+            return listener with { Refused = (PortOutcome.Unmeasured, exception.Message) };
         }
     }
 

@@ -29,8 +29,8 @@ internal sealed class LoadBalancerProof(
         CancellationToken cancellationToken
     )
     {
-        var door = new LoadBalancerClient(balancer, clock);
-        var routes = balancer.Routes.Select(route => new RouteProof(balancer, route, door, word, clock)).ToList();
+        var client = new LoadBalancerClient(balancer, clock);
+        var routes = balancer.Routes.Select(route => new RouteProof(balancer, route, client, word, clock)).ToList();
         var echoes = balancer
             .Backends.GroupBy(place => place.Host)
             .ToDictionary(
@@ -50,7 +50,7 @@ internal sealed class LoadBalancerProof(
             await Task.WhenAll(echoes.Values.Select(echo => CloseAsync(echo, findings)));
         }
 
-        findings.AddRange(door.Refusals.Select(one => LoadBalancerFindings.Certificate(one.Key, one.Value)));
+        findings.AddRange(client.Refusals.Select(one => LoadBalancerFindings.Certificate(one.Key, one.Value)));
         var proven = routes.Count(route =>
             IsOpen(route, open) && !findings.Exists(finding => Concerns(finding, route))
         );

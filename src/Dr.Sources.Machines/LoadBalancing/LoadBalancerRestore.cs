@@ -23,13 +23,13 @@ internal sealed class LoadBalancerRestore(RestoreSetup setup) : IRestorePart
     )
     {
         var balancer = inventory.RequiredLoadBalancer;
-        var door = new LoadBalancerClient(balancer, setup.Clock);
+        var client = new LoadBalancerClient(balancer, setup.Clock);
         var route = balancer.Routes[0];
         var answers = await Task.WhenAll(
             ((bool[])[true, false]).Select(async isSecure =>
                 (
-                    Port: door.Port(isSecure),
-                    Answer: await door.AskAsync(isSecure, route.Host, route.Path, cancellationToken)
+                    Port: client.Port(isSecure),
+                    Answer: await client.AskAsync(isSecure, route.Host, route.Path, cancellationToken)
                 )
             )
         );
@@ -43,7 +43,7 @@ internal sealed class LoadBalancerRestore(RestoreSetup setup) : IRestorePart
                         Severity = Severity.Notice,
                     }
                 ),
-            .. door.Refusals.Select(one =>
+            .. client.Refusals.Select(one =>
                 LoadBalancerFindings.Certificate(one.Key, one.Value) with
                 {
                     Severity = Severity.Warning,

@@ -9,7 +9,7 @@ namespace Dr.Sources.Machines.LoadBalancing;
 internal sealed class RouteProof(
     LoadBalancerInventory balancer,
     LoadBalancerRoute route,
-    LoadBalancerClient door,
+    LoadBalancerClient client,
     string word,
     TimeProvider clock
 )
@@ -30,10 +30,10 @@ internal sealed class RouteProof(
         List<Finding> findings = [];
         foreach (var isSecure in (bool[])[true, false])
         {
-            var answer = await door.AskAsync(isSecure, route.Host, _path, cancellationToken);
+            var answer = await client.AskAsync(isSecure, route.Host, _path, cancellationToken);
             if (answer.IsNobody || (isServed && answer.Status is null or >= 500))
             {
-                findings.Add(Wrong(answer, door.Port(isSecure)));
+                findings.Add(Wrong(answer, client.Port(isSecure)));
             }
         }
 
@@ -54,7 +54,7 @@ internal sealed class RouteProof(
             return [Misrouted(route, balancer.Https, echo.Host)];
         }
 
-        var socket = new WebSocketProbe(door, word, clock).TryAsync(
+        var socket = new WebSocketProbe(client, word, clock).TryAsync(
             route.Host,
             _path,
             balancer.Silence,
@@ -108,7 +108,7 @@ internal sealed class RouteProof(
 
     private async Task<IReadOnlyList<Finding>> PlainAsync(CancellationToken cancellationToken)
     {
-        var answer = await door.AskAsync(false, route.Host, _path, cancellationToken);
+        var answer = await client.AskAsync(false, route.Host, _path, cancellationToken);
         var location = answer.Headers.GetValueOrDefault("Location") ?? "";
         if (
             answer.Status is { } status
@@ -165,7 +165,7 @@ internal sealed class RouteProof(
     /// <summary>Returns the finding, or a no-answer finding if the load balancer itself has gone down, which fails every check.</summary>
     private async Task<Finding> UnlessGoneAsync(Finding broken, CancellationToken cancellationToken)
     {
-        var answer = await door.AskAsync(true, route.Host, _path, cancellationToken);
+        var answer = await client.AskAsync(true, route.Host, _path, cancellationToken);
         return answer.IsNobody ? NoAnswer(balancer, balancer.Https, answer.Told) : broken;
     }
 
@@ -183,7 +183,7 @@ internal sealed class RouteProof(
         while (true)
         {
             var before = clock.GetTimestamp();
-            var answer = await door.AskAsync(true, route.Host, _path, cancellationToken);
+            var answer = await client.AskAsync(true, route.Host, _path, cancellationToken);
             var asked = new Asked(answer, EchoAnswer.Find(answer, word), clock.GetElapsedTime(before));
             if (isEnough(asked) || (clock.GetElapsedTime(startedAt) > balancer.Within && !isOnItsWay()))
             {

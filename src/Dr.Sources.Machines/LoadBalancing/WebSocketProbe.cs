@@ -5,7 +5,7 @@ namespace Dr.Sources.Machines.LoadBalancing;
 
 /// <summary>Opens a WebSocket through the load balancer, sends a message, stays idle for a while, and sends another.</summary>
 /// <remarks>Does not use a WebSocket library, because the accept value must be known in advance: see <see cref="EchoHost.AcceptOf"/>.</remarks>
-internal sealed class WebSocketProbe(LoadBalancerClient door, string word, TimeProvider clock)
+internal sealed class WebSocketProbe(LoadBalancerClient client, string word, TimeProvider clock)
 {
     private const int MostHead = 16 << 10;
 
@@ -21,7 +21,7 @@ internal sealed class WebSocketProbe(LoadBalancerClient door, string word, TimeP
         try
         {
             using var opening = LoadBalancerClient.Limit(cancellationToken);
-            await using var stream = await door.OpenAsync(true, host, opening.Token);
+            await using var stream = await client.OpenAsync(true, host, opening.Token);
             if (await UpgradeAsync(stream, host, path, opening.Token) is { } refused)
             {
                 return refused;

@@ -121,20 +121,20 @@ internal sealed class StartServicesAction(HostSet hosts, TimeProvider clock) : I
 
     private async Task<bool> IsReadyAsync(HostEntry entry, ServiceGroup group, CancellationToken cancellationToken)
     {
-        using var door = new ReadinessProbe();
+        using var probe = new ReadinessProbe();
         return group.ReadyOn(entry) is { } url
-            ? await door.AskAsync(url, cancellationToken) is null
+            ? await probe.AskAsync(url, cancellationToken) is null
             : (await LookAsync(entry, group, cancellationToken)).Failed is null;
     }
 
     private async Task AwaitAsync(HostEntry entry, ServiceGroup group, CancellationToken cancellationToken)
     {
-        using var door = new ReadinessProbe();
+        using var probe = new ReadinessProbe();
         var startedAt = clock.GetTimestamp();
         var (looks, before) = (0, "");
         while (true)
         {
-            var answer = group.ReadyOn(entry) is { } url ? await door.AskAsync(url, cancellationToken) : null;
+            var answer = group.ReadyOn(entry) is { } url ? await probe.AskAsync(url, cancellationToken) : null;
             // A successful start does not mean much: the program may exit a moment later.
             var (seen, failed, isFinal) = await LookAsync(entry, group, cancellationToken);
             looks = answer is null && failed is null && (looks == 0 || seen == before) ? looks + 1 : 0;

@@ -67,8 +67,8 @@ internal sealed class StopServicesAction(HostSet hosts) : IStepAction
 
     private static async Task RefuseAnswerAsync(HostEntry entry, Uri url, CancellationToken cancellationToken)
     {
-        using var door = new ReadinessProbe();
-        if (await door.IsAnsweredAsync(url, cancellationToken))
+        using var client = new ReadinessProbe();
+        if (await client.IsAnsweredAsync(url, cancellationToken))
         {
             throw new DrException(
                 ErrorCode.Failed,

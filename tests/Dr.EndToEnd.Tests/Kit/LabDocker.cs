@@ -8,7 +8,7 @@ namespace Dr.EndToEnd.Tests.Kit;
 internal sealed class LabDocker : IAsyncDisposable
 {
     private const string Client = "/usr/bin/docker";
-    private const string Door = "/run/docker.sock";
+    private const string Socket = "/run/docker.sock";
     private readonly Process _way;
     private readonly string _client;
 
@@ -28,7 +28,7 @@ internal sealed class LabDocker : IAsyncDisposable
             "-o",
             "ExitOnForwardFailure=yes",
             "-R",
-            $"{Door}:{Door}",
+            $"{Socket}:{Socket}",
             $"root@{Lab.Address(node)}",
         ];
         var docker = new LabDocker(Process.Start(lab.Ssh, way), client);

@@ -40,7 +40,7 @@ public sealed class InPlaceTests(EtcdSourceFixture source, LivingLab shared) : I
         Assert.Equal(1, await CountAsync(4, s_later));
 
         _lab.Configure(setup => setup with { InPlace = true });
-        await using var door = AnotherAddress();
+        await using var proxy = AnotherAddress();
         var report = await _lab.RunAsync(File35, Cancellation);
 
         Assert.Contains("--in-place", refused.Hint, StringComparison.Ordinal);
@@ -147,7 +147,7 @@ public sealed class InPlaceTests(EtcdSourceFixture source, LivingLab shared) : I
     {
         _lab.Configure(setup => setup with { InPlace = true });
         _lab.Script("etcdutl", """case "$*" in *--name=etcd-4*) exit 1;; esac""");
-        await using var door = AnotherAddress();
+        await using var proxy = AnotherAddress();
         await Assert.ThrowsAsync<DrException>(() => _lab.RunAsync(File35, Cancellation));
         _lab.Script("etcdutl", "");
         var run = _lab.LastRun;
@@ -208,9 +208,9 @@ public sealed class InPlaceTests(EtcdSourceFixture source, LivingLab shared) : I
     /// <summary>A proxy to a member, as if the member advertised a different address from the one in the inventory.</summary>
     private FaultProxy AnotherAddress()
     {
-        var door = FaultProxy.Before(_lab.Address(5), 2379);
-        _lab.Configure($"oldEndpoints: [\"http://{door.Address}\"]");
-        return door;
+        var proxy = FaultProxy.Before(_lab.Address(5), 2379);
+        _lab.Configure($"oldEndpoints: [\"http://{proxy.Address}\"]");
+        return proxy;
     }
 
     /// <summary>A run that ended before any member was started; by default, when all but the fourth had their data.</summary>

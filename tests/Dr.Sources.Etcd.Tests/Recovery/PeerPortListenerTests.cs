@@ -18,23 +18,23 @@ public sealed class PeerPortListenerTests(LabFixture lab)
     {
         var host = lab.Lab.Host("node2");
         var peer = new Uri($"http://{Lab.Address("node2")}:2380");
-        var door = await PeerPortListener.OpenAsync(host, peer, RunId.Parse("run-20261122T031000Z-000001"), Stop);
+        var listener = await PeerPortListener.OpenAsync(host, peer, RunId.Parse("run-20261122T031000Z-000001"), Stop);
 
-        var open = await CallAsync(door);
+        var open = await CallAsync(listener);
         await lab.Lab.DoAsync(["block", "node2", "2380", "reject", "node1"], Stop);
-        var blocked = await CallAsync(door);
+        var blocked = await CallAsync(listener);
         await lab.Lab.DoAsync("heal", "node2", Stop);
-        await door.EnsureOpenAsync(Stop);
+        await listener.EnsureOpenAsync(Stop);
         // why: another preflight starts with the same call
         await PeerPortListener.CloseAsync(host, Stop);
 
         Assert.Equal((PortOutcome.Open, PortOutcome.Refused), (open, blocked));
-        await Assert.ThrowsAsync<HostException>(() => door.EnsureOpenAsync(Stop));
+        await Assert.ThrowsAsync<HostException>(() => listener.EnsureOpenAsync(Stop));
     }
 
-    private async Task<PortOutcome> CallAsync(PeerPortListener door)
+    private async Task<PortOutcome> CallAsync(PeerPortListener listener)
     {
-        var answers = await new LinkProbe(lab.Lab.Host("node1")).CallAsync([door.Call], Stop);
-        return door.Judge(answers.Outcomes[0]).Outcome;
+        var answers = await new LinkProbe(lab.Lab.Host("node1")).CallAsync([listener.Call], Stop);
+        return listener.Judge(answers.Outcomes[0]).Outcome;
     }
 }

@@ -24,8 +24,8 @@ public sealed class RestoreFaultsTests(SharedApiServer shared) : IDisposable
     public async Task Repeated_429_responses_during_writes_lose_no_object()
     {
         var server = await shared.GetAsync();
-        await using var door = server.OpenPlainDoor();
-        await using var proxy = FaultProxy.BeforeHttp(door.Endpoint);
+        await using var client = server.OpenPlainProxy();
+        await using var proxy = FaultProxy.BeforeHttp(client.Endpoint);
         await WriteAsync(_lab, "storm-1");
         var storm = proxy.Add(
             ProxyFault.Answer(HttpStatusCode.TooManyRequests, 40, TimeSpan.FromSeconds(1), IsWriting)
@@ -42,8 +42,8 @@ public sealed class RestoreFaultsTests(SharedApiServer shared) : IDisposable
     public async Task Interrupted_write_requests_are_retried()
     {
         var server = await shared.GetAsync();
-        await using var door = server.OpenPlainDoor();
-        await using var proxy = FaultProxy.BeforeHttp(door.Endpoint);
+        await using var client = server.OpenPlainProxy();
+        await using var proxy = FaultProxy.BeforeHttp(client.Endpoint);
         await WriteAsync(_lab, "storm-2");
         var cut = 0;
         _lab.Told = told =>

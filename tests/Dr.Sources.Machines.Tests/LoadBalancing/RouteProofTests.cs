@@ -12,8 +12,8 @@ public sealed class RouteProofTests
     {
         var route = new LoadBalancerRoute("app.example", "/", ["node1", "node2"], LoadBalancerRoute.DefaultPort);
         var balancer = new LoadBalancerInventory("127.0.0.1", [route]) { Https = 1, Within = TimeSpan.Zero };
-        var door = new LoadBalancerClient(balancer, TimeProvider.System);
-        var proof = new RouteProof(balancer, route, door, "word", TimeProvider.System);
+        var client = new LoadBalancerClient(balancer, TimeProvider.System);
+        var proof = new RouteProof(balancer, route, client, "word", TimeProvider.System);
 
         var without = await proof.GoesOnWithoutAsync("node1", Stop);
         var again = await proof.ComesBackAsync("node1", Stop);

@@ -69,15 +69,15 @@ public sealed class ContainerServicesTests
     [Fact]
     public async Task Resume_leaves_a_slow_container_running_and_restarts_a_skipped_one()
     {
-        using var door = new TcpListener(IPAddress.Loopback, 0);
-        door.Start();
-        _ = AnswerAsync(door);
+        using var client = new TcpListener(IPAddress.Loopback, 0);
+        client.Start();
+        _ = AnswerAsync(client);
         await using var slow = await NamedContainer.CreateAsync($"{s_mark}-slow", [], Steady, Stop);
         var plan = PlanOf(
             new ServiceGroup(RoleNames.Rancher, [])
             {
                 Containers = [slow.Name],
-                Ready = $"http://{door.LocalEndpoint}/ping",
+                Ready = $"http://{client.LocalEndpoint}/ping",
                 Within = TimeSpan.Zero,
             }
         );
@@ -123,13 +123,13 @@ public sealed class ContainerServicesTests
     private static HostSet Hosts(RestorePlan plan) => HostSet.Of(plan.Inventory, TimeProvider.System);
 
     /// <summary>Responds "try again later" to the first request, and "ready" to all later ones.</summary>
-    private static async Task AnswerAsync(TcpListener door)
+    private static async Task AnswerAsync(TcpListener client)
     {
         try
         {
             for (var status = 503; ; status = 200)
             {
-                using var caller = await door.AcceptTcpClientAsync(Stop);
+                using var caller = await client.AcceptTcpClientAsync(Stop);
                 var stream = caller.GetStream();
                 _ = await stream.ReadAtLeastAsync(new byte[4096], 1, cancellationToken: Stop);
                 var answer = $"HTTP/1.1 {status} -\r\nContent-Length: 0\r\nConnection: close\r\n\r\n";

@@ -23,9 +23,9 @@ public sealed class ReadinessProbeTests
     {
         using var server = new TcpListener(IPAddress.Loopback, 0);
         server.Start();
-        using var door = new ReadinessProbe();
+        using var probe = new ReadinessProbe();
 
-        var asked = door.AskAsync(new Uri($"http://{server.LocalEndpoint}/healthz"), Stop);
+        var asked = probe.AskAsync(new Uri($"http://{server.LocalEndpoint}/healthz"), Stop);
         using var caller = await server.AcceptTcpClientAsync(Stop);
         var stream = caller.GetStream();
         _ = await stream.ReadAtLeastAsync(new byte[4096], 1, cancellationToken: Stop);

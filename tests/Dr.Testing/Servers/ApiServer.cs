@@ -109,8 +109,8 @@ public sealed class ApiServer : IAsyncDisposable
     }
 
     /// <summary>Opens a plain HTTP proxy to the server that authenticates as the administrator.</summary>
-    public PlainDoor OpenPlainDoor() =>
-        PlainDoor.To(Endpoint, Certificates.AuthorityFile, AdminFiles.Certificate, AdminFiles.Key);
+    public PlainProxy OpenPlainProxy() =>
+        PlainProxy.To(Endpoint, Certificates.AuthorityFile, AdminFiles.Certificate, AdminFiles.Key);
 
     public async ValueTask DisposeAsync()
     {

@@ -9,7 +9,7 @@ namespace Dr.Testing.Servers;
 /// A plain HTTP proxy on 127.0.0.1 for a TLS-only server, with its own client certificate. It only forwards bytes, so that a
 /// <see cref="FaultProxy"/> in front of it can read requests and respond to them.
 /// </summary>
-public sealed class PlainDoor : IAsyncDisposable
+public sealed class PlainProxy : IAsyncDisposable
 {
     private readonly Uri _server;
     private readonly X509Certificate2 _certificate;
@@ -18,7 +18,7 @@ public sealed class PlainDoor : IAsyncDisposable
     private readonly Socket _listener = new(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp);
     private readonly Task _accepting;
 
-    private PlainDoor(Uri server, X509Certificate2 certificate, X509ChainPolicy trust)
+    private PlainProxy(Uri server, X509Certificate2 certificate, X509ChainPolicy trust)
     {
         _server = server;
         _certificate = certificate;
@@ -31,7 +31,7 @@ public sealed class PlainDoor : IAsyncDisposable
     public Uri Endpoint => new($"http://127.0.0.1:{((IPEndPoint)_listener.LocalEndPoint!).Port}");
 
     /// <summary>Every client of the proxy authenticates as the user of these PEM files.</summary>
-    public static PlainDoor To(Uri server, string authorityFile, string certificateFile, string keyFile)
+    public static PlainProxy To(Uri server, string authorityFile, string certificateFile, string keyFile)
     {
         var trust = new X509ChainPolicy
         {
@@ -39,7 +39,7 @@ public sealed class PlainDoor : IAsyncDisposable
             RevocationMode = X509RevocationMode.NoCheck,
         };
         trust.CustomTrustStore.ImportFromPemFile(authorityFile);
-        return new PlainDoor(server, X509Certificate2.CreateFromPemFile(certificateFile, keyFile), trust);
+        return new PlainProxy(server, X509Certificate2.CreateFromPemFile(certificateFile, keyFile), trust);
     }
 
     public async ValueTask DisposeAsync()
