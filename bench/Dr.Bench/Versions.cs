@@ -22,8 +22,8 @@ internal static partial class Versions
         };
         foreach (var program in programs)
         {
-            var said = await BenchEnvironment.OutputAsync(program, ["--version"], cancellationToken);
-            versions[Path.GetFileName(program)] = Number(said);
+            var output = await BenchEnvironment.OutputAsync(program, ["--version"], cancellationToken);
+            versions[Path.GetFileName(program)] = Number(output);
         }
 
         return versions;

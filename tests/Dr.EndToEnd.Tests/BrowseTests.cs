@@ -112,13 +112,13 @@ public sealed class BrowseTests(SharedMariaDb databases)
             (await RunAsync(stage, "ls", first, "objects:configmaps/shop/settings")).EndedWith(0).Output,
             StringComparison.Ordinal
         );
-        (await RunAsync(stage, "get", first, "objects:ConfigMap/shop/setings")).ComplainsOf(
+        (await RunAsync(stage, "get", first, "objects:ConfigMap/shop/setings")).AssertError(
             2,
             "objects:ConfigMap/shop/settings,"
         );
         Assert.Empty(
             (await RunAsync(stage, "get", first, "etcd:/registry/secrets/shop/db"))
-                .ComplainsOf(2, "--show-secrets")
+                .AssertError(2, "--show-secrets")
                 .Output
         );
         Assert.Contains(
@@ -184,7 +184,7 @@ public sealed class BrowseTests(SharedMariaDb databases)
             "--json",
         ];
 
-        (await RunAsync(stage, run)).ComplainsOf(12, "encrypted with lab");
+        (await RunAsync(stage, run)).AssertError(12, "encrypted with lab");
         stage.Configure(settings => settings with { Identity = $"{settings.Identity}, escrow/identity.age" });
         var restored = (await RunAsync(stage, run)).EndedWith(0);
 
@@ -203,7 +203,7 @@ public sealed class BrowseTests(SharedMariaDb databases)
                 )
         );
         var name = $"keys:api{folder.File("encryption.yaml")}";
-        (await RunAsync(stage, "get", "latest", name)).ComplainsOf(2, "--show-secrets");
+        (await RunAsync(stage, "get", "latest", name)).AssertError(2, "--show-secrets");
         Assert.Contains(
             key,
             (await RunAsync(stage, "get", "latest", name, "--show-secrets")).EndedWith(0).Output,

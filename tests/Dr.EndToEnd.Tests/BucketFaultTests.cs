@@ -19,7 +19,7 @@ public sealed class BucketFaultTests(SharedSource source, SharedRadosGateway gat
         await using var scene = await SceneAsync();
         await scene.Proxy.RefuseAsync();
         await scene.FailsAsync(Stop);
-        (await scene.Stage.Restore("list").RunAsync(Stop)).ComplainsOf(1, "bucket-");
+        (await scene.Stage.Restore("list").RunAsync(Stop)).AssertError(1, "bucket-");
         scene.Proxy.AcceptAgain();
         await scene.RecoversAsync(0, Stop);
     }
@@ -38,7 +38,7 @@ public sealed class BucketFaultTests(SharedSource source, SharedRadosGateway gat
             Stop
         );
         await scene.Proxy.RefuseAsync();
-        (await backup.EndAsync(Stop)).ComplainsOf(1, "bucket-");
+        (await backup.EndAsync(Stop)).AssertError(1, "bucket-");
         scene.Proxy.AcceptAgain();
         await scene.RecoversAsync(1, Stop);
     }
@@ -50,8 +50,8 @@ public sealed class BucketFaultTests(SharedSource source, SharedRadosGateway gat
         await scene.BackUpOnceAsync(Stop);
         scene.Proxy.Add(ProxyFault.Answer(HttpStatusCode.InternalServerError, int.MaxValue, when: IsList));
         await scene.FailsAsync(Stop);
-        (await scene.Stage.Restore("list", "--json").RunAsync(Stop)).ComplainsOf(1, "list");
-        (await scene.Stage.RunOf().RunAsync(Stop)).ComplainsOf(1, "list");
+        (await scene.Stage.Restore("list", "--json").RunAsync(Stop)).AssertError(1, "list");
+        (await scene.Stage.RunOf().RunAsync(Stop)).AssertError(1, "list");
         await scene.RecoversAsync(1, Stop);
     }
 

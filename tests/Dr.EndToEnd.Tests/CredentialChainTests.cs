@@ -38,7 +38,7 @@ public sealed class CredentialChainTests(SharedMinio shared)
         stage.Environment["AWS_WEB_IDENTITY_TOKEN_FILE"] = stage.File("token");
         stage.Environment["AWS_ROLE_ARN"] = "arn:aws:iam::123456789012:role/dr";
 
-        (await stage.Restore("list").RunAsync(Stop)).ComplainsOf(1, "no credentials", "trust policy");
+        (await stage.Restore("list").RunAsync(Stop)).AssertError(1, "no credentials", "trust policy");
     }
 
     [Theory]

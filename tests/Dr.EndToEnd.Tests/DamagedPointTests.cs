@@ -19,9 +19,9 @@ public sealed class DamagedPointTests(SharedPoint point)
         var shallow = (await stage.Restore("verify", "latest", "--json").RunAsync(Stop)).EndedWith(4).Json;
         Assert.False((bool)shallow["passed"]!);
         (await stage.Restore("verify", "latest", "--depth", "opened").RunAsync(Stop)).EndedWith(4);
-        (await stage.Restore("fetch", "latest", "--to", "fetched").RunAsync(Stop)).ComplainsOf(4);
+        (await stage.Restore("fetch", "latest", "--to", "fetched").RunAsync(Stop)).AssertError(4);
         Assert.False(File.Exists(stage.File("fetched/etcd/snapshot.db")));
-        (await stage.RunOf().RunAsync(Stop)).ComplainsOf(4, "etcd/stage");
+        (await stage.RunOf().RunAsync(Stop)).AssertError(4, "etcd/stage");
         NothingWasMade(stage);
     }
 
@@ -34,9 +34,9 @@ public sealed class DamagedPointTests(SharedPoint point)
         await using var stage = lost.Stage.Copy();
         Bits.Flip(FileOf(stage, lost.Point, stored));
 
-        (await stage.Restore("verify", lost.Point).RunAsync(Stop)).ComplainsOf(4, lost.Point);
-        (await stage.Restore("show", lost.Point).RunAsync(Stop)).ComplainsOf(4, lost.Point);
-        (await stage.RunOf(lost.Point).RunAsync(Stop)).ComplainsOf(4, lost.Point);
+        (await stage.Restore("verify", lost.Point).RunAsync(Stop)).AssertError(4, lost.Point);
+        (await stage.Restore("show", lost.Point).RunAsync(Stop)).AssertError(4, lost.Point);
+        (await stage.RunOf(lost.Point).RunAsync(Stop)).AssertError(4, lost.Point);
         var list = (await stage.Restore("list", "--json").RunAsync(Stop)).EndedWith(4).Json;
         Assert.Empty(list["points"]!.AsArray());
         NothingWasMade(stage);
@@ -58,7 +58,7 @@ public sealed class DamagedPointTests(SharedPoint point)
         }
 
         (await stage.Restore("verify", "latest").RunAsync(Stop)).EndedWith(4);
-        (await stage.RunOf().RunAsync(Stop)).ComplainsOf(4);
+        (await stage.RunOf().RunAsync(Stop)).AssertError(4);
         NothingWasMade(stage);
     }
 
@@ -70,8 +70,8 @@ public sealed class DamagedPointTests(SharedPoint point)
         const string Other = "20990101T000000Z-abcdef";
         var points = Path.Combine(stage.Store, Stage.Cluster, "points");
         Directory.Move(Path.Combine(points, lost.Point), Path.Combine(points, Other));
-        (await stage.Restore("verify", Other).RunAsync(Stop)).ComplainsOf(4, Other);
-        (await stage.RunOf(Other).RunAsync(Stop)).ComplainsOf(4, Other);
+        (await stage.Restore("verify", Other).RunAsync(Stop)).AssertError(4, Other);
+        (await stage.RunOf(Other).RunAsync(Stop)).AssertError(4, Other);
         NothingWasMade(stage);
     }
 

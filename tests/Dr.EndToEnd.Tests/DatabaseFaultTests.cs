@@ -29,7 +29,7 @@ public sealed class DatabaseFaultTests(SharedMariaDb mariaDb, SharedMySql mySql)
             stage.Aim(server, server.UnusedSchema());
             var restored = (await stage.Stage.RunOf().RunAsync(Stop)).EndedWith(0);
             stage.Read(server.Address, server.Root with { PasswordFile = file });
-            var refused = (await stage.Stage.Service("backup", Stage.Cluster).RunAsync(Stop)).ComplainsOf(
+            var refused = (await stage.Stage.Service("backup", Stage.Cluster).RunAsync(Stop)).AssertError(
                 1,
                 server.Address,
                 "root"
@@ -65,7 +65,7 @@ public sealed class DatabaseFaultTests(SharedMariaDb mariaDb, SharedMySql mySql)
         await File.WriteAllTextAsync(file, SqlServer.RootPassword, Stop);
         File.SetUnixFileMode(file, UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.GroupRead);
         stage.Read(server.Address, server.Root with { PasswordFile = file });
-        (await stage.Stage.Service("backup", Stage.Cluster).RunAsync(Stop)).ComplainsOf(12, file);
+        (await stage.Stage.Service("backup", Stage.Cluster).RunAsync(Stop)).AssertError(12, file);
     }
 
     [Fact, Slow]
@@ -77,7 +77,7 @@ public sealed class DatabaseFaultTests(SharedMariaDb mariaDb, SharedMySql mySql)
             await server.ExecuteAsync("CREATE TABLE t (id INT PRIMARY KEY)", schema, Stop);
             var blind = await server.CreateUserAsync($"blind_{schema}", [$"SELECT ON {schema}.*"], Stop);
             await using var stage = DatabaseStage.Create(server, schema, blind);
-            (await stage.Stage.Service("backup", Stage.Cluster).RunAsync(Stop)).ComplainsOf(
+            (await stage.Stage.Service("backup", Stage.Cluster).RunAsync(Stop)).AssertError(
                 1,
                 "TRIGGER",
                 "EVENT",
@@ -90,7 +90,7 @@ public sealed class DatabaseFaultTests(SharedMariaDb mariaDb, SharedMySql mySql)
     public async Task A_missing_schema_is_an_error_and_not_an_empty_point()
     {
         await using var stage = DatabaseStage.Create(await mariaDb.GetAsync(), "no_such_schema");
-        (await stage.Stage.Service("backup", Stage.Cluster).RunAsync(Stop)).ComplainsOf(1, "no_such_schema");
+        (await stage.Stage.Service("backup", Stage.Cluster).RunAsync(Stop)).AssertError(1, "no_such_schema");
         Assert.Empty(await StoreProof.HoldsOnlyWholePointsAsync(stage.Stage, Stop));
     }
 
@@ -115,7 +115,7 @@ public sealed class DatabaseFaultTests(SharedMariaDb mariaDb, SharedMySql mySql)
             await stage
                 .Stage.Restore("run", "latest", "--inventory", stage.Stage.Machines.Inventory, "--yes")
                 .RunAsync(Stop)
-        ).ComplainsOf(1, taken);
+        ).AssertError(1, taken);
         Assert.Equal("1", await server.ScalarAsync("SELECT COUNT(*) FROM precious", taken, Stop));
         stage.Aim(server, taken, "overwrite: replace");
         (await stage.Stage.RunOf().RunAsync(Stop)).EndedWith(0);
@@ -149,6 +149,6 @@ public sealed class DatabaseFaultTests(SharedMariaDb mariaDb, SharedMySql mySql)
             await stage
                 .Stage.Restore("run", "latest", "--inventory", stage.Stage.Machines.Inventory, "--yes")
                 .RunAsync(Stop)
-        ).ComplainsOf(1, target.Address);
+        ).AssertError(1, target.Address);
     }
 }

@@ -54,7 +54,7 @@ public sealed class DatabaseMomentTests(SharedMariaDb mariaDb, SharedMySql mySql
         // A statement that waited runs as soon as its table has been read: before or after the last comparison of definitions.
         if (!waits || ended.ExitCode != 0)
         {
-            ended.ComplainsOf(1, stage.Schema, change.Split(' ')[2]);
+            ended.AssertError(1, stage.Schema, change.Split(' ')[2]);
             Assert.Empty(await StoreProof.HoldsOnlyWholePointsAsync(stage.Stage, Stop));
             return;
         }
@@ -78,7 +78,7 @@ public sealed class DatabaseMomentTests(SharedMariaDb mariaDb, SharedMySql mySql
         await slow.StandStillAsync(Stop);
         Assert.True(await source.KillConnectionsAsync(account.User, Stop) > 1);
         slow.GoOn();
-        (await backup.EndAsync(Stop)).ComplainsOf(1, slow.Address);
+        (await backup.EndAsync(Stop)).AssertError(1, slow.Address);
         Assert.Empty(await StoreProof.HoldsOnlyWholePointsAsync(stage.Stage, Stop));
     }
 
@@ -97,7 +97,7 @@ public sealed class DatabaseMomentTests(SharedMariaDb mariaDb, SharedMySql mySql
             await slow.StandStillAsync(Stop);
             await source.KillAsync(Stop);
             slow.GoOn();
-            (await backup.EndAsync(Stop)).ComplainsOf(1, slow.Address);
+            (await backup.EndAsync(Stop)).AssertError(1, slow.Address);
         }
 
         Assert.Empty(await StoreProof.HoldsOnlyWholePointsAsync(stage.Stage, Stop));

@@ -82,7 +82,7 @@ public sealed class DatabaseRoundTripTests(SharedMariaDb mariaDb, SharedMySql my
         var variables = new Dictionary<string, string> { ["max_allowed_packet"] = "4M" };
         await using var target = await MariaDbServer.StartAsync(new SqlServerOptions { Variables = variables }, Stop);
         stage.Aim(target);
-        var refused = (await stage.Stage.RunOf().RunAsync(Stop)).ComplainsOf(1, "max_allowed_packet");
+        var refused = (await stage.Stage.RunOf().RunAsync(Stop)).AssertError(1, "max_allowed_packet");
         Assert.True(await CountAsync(target, schema) == "0", refused.Error);
     }
 

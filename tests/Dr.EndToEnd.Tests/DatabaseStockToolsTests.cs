@@ -125,7 +125,7 @@ public sealed class DatabaseStockToolsTests(SharedMariaDb mariaDb, TargetMariaDb
         var target = await targets.GetAsync();
         stage.Aim(target);
         string[] words = ["run", "--from-file", file, "--inventory", stage.Stage.Machines.Inventory, "--yes"];
-        (await stage.Stage.Restore(words).RunAsync(Stop)).ComplainsOf(4, file);
+        (await stage.Stage.Restore(words).RunAsync(Stop)).AssertError(4, file);
     }
 
     /// <summary>Dumps the source with mariadb-dump, restores the dump, and returns its file.</summary>

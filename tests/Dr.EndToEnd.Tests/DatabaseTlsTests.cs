@@ -82,10 +82,10 @@ public sealed class DatabaseTlsTests(TlsServers servers) : IClassFixture<TlsServ
             var backup = await stage.Service("backup", Stage.Cluster).RunAsync(Stop);
             var restore = await stage.RunOf().RunAsync(Stop);
             var host = access[0]["host: ".Length..];
-            backup.ComplainsOf(1, host, reason);
-            restore.ComplainsOf(1, host, reason);
-            var said = string.Concat(backup.Output, backup.Error, restore.Output, restore.Error);
-            Assert.DoesNotContain(server.Account.Password, said, StringComparison.Ordinal);
+            backup.AssertError(1, host, reason);
+            restore.AssertError(1, host, reason);
+            var message = string.Concat(backup.Output, backup.Error, restore.Output, restore.Error);
+            Assert.DoesNotContain(server.Account.Password, message, StringComparison.Ordinal);
         }
 
         Assert.Single(await StoreProof.HoldsOnlyWholePointsAsync(stage, Stop));

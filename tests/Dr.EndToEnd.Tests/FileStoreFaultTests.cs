@@ -17,9 +17,9 @@ public sealed class FileStoreFaultTests(SharedSource source)
         // why: enough space for a lease and the first bytes, but not for the snapshot, half of which does not compress
         using var disk = await SmallDisk.MountAsync(stage.Store, (int)(size / 8 / 1024), Stop);
         stage.Prefix = disk.Prefix;
-        (await stage.BackUpAsync(Stop)).ComplainsOf(1, stage.Store);
+        (await stage.BackUpAsync(Stop)).AssertError(1, stage.Store);
         Assert.Empty(await ListedAsync(stage));
-        (await stage.BackUpAsync(Stop)).ComplainsOf(1, stage.Store);
+        (await stage.BackUpAsync(Stop)).AssertError(1, stage.Store);
         await disk.GrowAsync("64m", Stop);
         var next = (await stage.BackUpAsync(Stop)).EndedWith(0).Json;
         Assert.Equal([(string)next["id"]!], await ListedAsync(stage));
@@ -31,8 +31,8 @@ public sealed class FileStoreFaultTests(SharedSource source)
     {
         await using var stage = await source.StageAsync();
         Directory.Delete(stage.Store);
-        (await stage.BackUpAsync(Stop)).ComplainsOf(1, stage.Store);
-        (await stage.Restore("list").RunAsync(Stop)).ComplainsOf(1, stage.Store);
+        (await stage.BackUpAsync(Stop)).AssertError(1, stage.Store);
+        (await stage.Restore("list").RunAsync(Stop)).AssertError(1, stage.Store);
         Assert.False(Directory.Exists(stage.Store));
         Directory.CreateDirectory(stage.Store);
         await StoreProof.NextBackupIsUndisturbedAsync(stage, [], Stop);

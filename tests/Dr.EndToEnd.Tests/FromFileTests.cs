@@ -47,7 +47,7 @@ public sealed class FromFileTests(SharedMariaDb mariaDb, SharedSource source)
         );
 
         var piped = Run(stage, "/dev/stdin") with { Prefix = ["bash", "-c", "gzip <dump.sql | \"$@\"", "bash"] };
-        (await piped.RunAsync(Stop)).ComplainsOf(1, $"{schema}_other");
+        (await piped.RunAsync(Stop)).AssertError(1, $"{schema}_other");
         await server.ExecuteAsync(
             $"CREATE DATABASE {schema}_other; CREATE TABLE {schema}_other.t (id INT)",
             null,

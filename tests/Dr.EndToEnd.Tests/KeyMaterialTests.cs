@@ -20,7 +20,7 @@ public sealed class KeyMaterialTests
         // the identity for the data cannot decrypt the keys, and Dr reports that before it changes anything
         stage.Identities("keys/identity.age");
         var refused = await stage.RestoreAsync(Stop);
-        refused.ComplainsOf(12, "keys/pki.tar", "identities in dr.yaml");
+        refused.AssertError(12, "keys/pki.tar", "identities in dr.yaml");
         Assert.Empty(stage.Restored());
         var verified = (
             await stage.Stage.Restore("verify", "latest", "--depth", "opened", "--json").RunAsync(Stop)

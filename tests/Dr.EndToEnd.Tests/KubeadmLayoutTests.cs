@@ -21,7 +21,7 @@ public sealed class KubeadmLayoutTests : IAsyncDisposable
         await _site.LoseAsync(7, 10, 11);
         await _site.LabAsync("install-etcd", "7", "10", "11");
 
-        (await _site.RunAsync(inventory)).ComplainsOf(2, "--etcd");
+        (await _site.RunAsync(inventory)).AssertError(2, "--etcd");
         (await _site.RunAsync($"{inventory} --etcd {KubeadmSite.Addresses(7, 10, 11)}")).EndedWith(0);
         var report = (await _site.RunAsync(Run)).EndedWith(0).Json;
 
@@ -55,7 +55,7 @@ public sealed class KubeadmLayoutTests : IAsyncDisposable
         );
         const string Run = "dr-restore run latest --inventory new.yaml --rehearsal --yes";
         await _site.LabAsync("ssh", "8", "mv /usr/sbin/iptables /root");
-        (await _site.RunAsync(Run)).ComplainsOf(1, "rehearsal.not-isolated");
+        (await _site.RunAsync(Run)).AssertError(1, "rehearsal.not-isolated");
         await _site.LabAsync("ssh", "8", "mv /root/iptables /usr/sbin");
 
         (await _site.RunAsync(Run)).EndedWith(0);

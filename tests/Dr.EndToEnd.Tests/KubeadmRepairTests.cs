@@ -44,7 +44,7 @@ public sealed class KubeadmRepairTests : IAsyncDisposable
             TestContext.Current.CancellationToken
         );
 
-        (await _site.RunAsync("dr-restore run latest --inventory same.yaml --yes")).ComplainsOf(1, "--in-place");
+        (await _site.RunAsync("dr-restore run latest --inventory same.yaml --yes")).AssertError(1, "--in-place");
         var report = (await _site.RunAsync("dr-restore run latest --inventory same.yaml --in-place --yes --json"))
             .EndedWith(3)
             .Json;
@@ -64,7 +64,7 @@ public sealed class KubeadmRepairTests : IAsyncDisposable
             "dr-restore run latest --inventory same.yaml --only volumes --select PersistentVolumeClaim/default/data-db-0 --yes";
         var captured = await _site.VolumeAsync(1);
         await _site.LabAsync("ssh", "1", "echo later >/srv/data/files/random");
-        (await _site.RunAsync(Restore)).ComplainsOf(1, "default/db-0");
+        (await _site.RunAsync(Restore)).AssertError(1, "default/db-0");
         await _site.KubectlAsync("scale", "statefulset/db", "--replicas=0");
         await _site.KubectlAsync("wait", "--for=delete", "pod/db-0", "--timeout=300s");
 

@@ -40,7 +40,7 @@ public sealed class KubeadmTests : IAsyncDisposable
         AssertSchemaIsBeside("dr");
         AssertSchemaIsBeside("inventory");
         File.Move(_site.File("keys/recovery.age"), _site.File("safe.age"));
-        (await _site.RunAsync("dr-restore run latest --inventory inventory.yaml --yes")).ComplainsOf(
+        (await _site.RunAsync("dr-restore run latest --inventory inventory.yaml --yes")).AssertError(
             12,
             "recovery identity"
         );
@@ -129,7 +129,7 @@ public sealed class KubeadmTests : IAsyncDisposable
             TestContext.Current.CancellationToken
         );
 
-        (await _site.RunAsync("dr-restore plan latest --inventory unit.yaml --in-place")).ComplainsOf(
+        (await _site.RunAsync("dr-restore plan latest --inventory unit.yaml --in-place")).AssertError(
             1,
             "/etc/kubernetes/manifests/etcd.yaml",
             "dr-restore inventory"

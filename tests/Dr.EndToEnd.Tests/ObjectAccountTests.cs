@@ -41,7 +41,7 @@ public sealed class ObjectAccountTests(SharedObjects shared)
         var check = (await stage.Stage.Service("check", "--json").RunAsync(Stop)).EndedWith(1);
         Assert.Contains("403", check.Output, StringComparison.Ordinal);
         Assert.Contains("dr-service rbac", check.Output, StringComparison.Ordinal);
-        (await stage.Stage.BackUpAsync(Stop)).ComplainsOf(1, "cannot list", "403", "dr-service rbac");
+        (await stage.Stage.BackUpAsync(Stop)).AssertError(1, "cannot list", "403", "dr-service rbac");
     }
 
     [Fact]

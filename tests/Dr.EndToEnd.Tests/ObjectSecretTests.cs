@@ -18,7 +18,7 @@ public sealed class ObjectSecretTests
         stage.Stage.Environment["DR_DEBUG"] = "1";
 
         stage.Read(server.Kubeconfig, "leaks: block");
-        var refused = (await stage.Stage.BackUpAsync(Stop)).ComplainsOf(1, "like a secret", $"{Canaries.Space}/env");
+        var refused = (await stage.Stage.BackUpAsync(Stop)).AssertError(1, "like a secret", $"{Canaries.Space}/env");
         AssertClean(canaries, refused.Output + refused.Error);
         Assert.Empty(await StoreProof.HoldsOnlyWholePointsAsync(stage.Stage, Stop));
 

@@ -36,7 +36,7 @@ public sealed class OffsiteCopyTests(SharedMinio minio, SharedSource shared)
         Directory.Delete(stage.File("state"), recursive: true);
         string[] run = ["run", "latest", "--inventory", stage.Machines.Inventory, "--yes", "--at", moment];
 
-        (await stage.Restore(run).RunAsync(Stop)).ComplainsOf(1, point, "--store offsite");
+        (await stage.Restore(run).RunAsync(Stop)).AssertError(1, point, "--store offsite");
         (await stage.Restore([.. run, "--store", "offsite"]).RunAsync(Stop)).EndedWith(0);
 
         var keys = await StockTools.RunAsync(

@@ -41,7 +41,7 @@ public sealed class OtherMachinesTests(SharedLab labs)
             using (var restore = machines.Start(stage.Restore([.. run, "--rehearsal"])))
             {
                 // why the master: the networks are restored without it, but its API server is not
-                (await PowerCut.AtAsync(machines, restore, "etcd/v2-keys", Master, Stop)).ComplainsOf(1, "resume");
+                (await PowerCut.AtAsync(machines, restore, "etcd/v2-keys", Master, Stop)).AssertError(1, "resume");
             }
 
             (await machines.ResumeAsync(stage, Stop)).EndedWith(0);
@@ -80,7 +80,7 @@ public sealed class OtherMachinesTests(SharedLab labs)
         try
         {
             await lab.DoAsync(["block", Lab.Servers, "3306", "reject"], Stop);
-            (await machines.CallAsync(stage, Stop, drill)).ComplainsOf(1, $"real cluster: it reaches {real}");
+            (await machines.CallAsync(stage, Stop, drill)).AssertError(1, $"real cluster: it reaches {real}");
 
             await lab.DoAsync(["block", Lab.Servers, "8080", "reject"], Stop);
             (await machines.CallAsync(stage, Stop, drill)).EndedWith(0);
@@ -102,7 +102,7 @@ public sealed class OtherMachinesTests(SharedLab labs)
         try
         {
             using var early = machines.Start(run);
-            (await early.EndAsync(Stop)).ComplainsOf(
+            (await early.EndAsync(Stop)).AssertError(
                 1,
                 $"an old member still answers at https://{Lab.Address("node1")}:2379",
                 "clock skew of node4",
@@ -110,7 +110,7 @@ public sealed class OtherMachinesTests(SharedLab labs)
             );
             string[] words = [.. run.Arguments, "--rehearsal", "--only", "keys"];
             using var drill = machines.Start(run with { Arguments = words });
-            (await drill.EndAsync(Stop)).ComplainsOf(
+            (await drill.EndAsync(Stop)).AssertError(
                 1,
                 "node4 of this rehearsal is not isolated from the real cluster: it reaches ",
                 $"{Lab.Address("node1")}:6443",

@@ -67,7 +67,7 @@ public sealed class PowerCutTests(SharedLab labs)
             else
             {
                 // 130: it waited for the server
-                left.ComplainsOf(left.ExitCode == 130 ? 130 : 1, "step ", "resume");
+                left.AssertError(left.ExitCode == 130 ? 130 : 1, "step ", "resume");
             }
 
             ended.UnionWith(left.Progress.Where(line => line.Word == "end").Select(line => line.Step));

@@ -43,7 +43,7 @@ public sealed class ProofTests(SharedPoint point, WholePoint whole) : IClassFixt
 
         Assert.Contains("mysql.rows-differ", Codes(report["trial"]!));
         Assert.Equal(PointState.Suspect, await stage.StateAsync(Stop));
-        (await stage.RunOf().RunAsync(Stop)).ComplainsOf(4, "did not pass its last check");
+        (await stage.RunOf().RunAsync(Stop)).AssertError(4, "did not pass its last check");
         stage.HasNoSandbox();
     }
 
@@ -137,7 +137,7 @@ public sealed class ProofTests(SharedPoint point, WholePoint whole) : IClassFixt
         // why: the leader election alone takes longer
         stage.CanProve(more: "deadline: 500ms");
 
-        (await stage.Prove().RunAsync(Stop)).ComplainsOf(1, "did not end within 0.50 s", "clusters[].proof.deadline");
+        (await stage.Prove().RunAsync(Stop)).AssertError(1, "did not end within 0.50 s", "clusters[].proof.deadline");
 
         stage.HasNoSandbox();
         Assert.Equal(PointState.Stored, await stage.StateAsync(Stop));
@@ -152,7 +152,7 @@ public sealed class ProofTests(SharedPoint point, WholePoint whole) : IClassFixt
         using (var disk = await SmallDisk.MountAsync(stage.File("small"), 4096, Stop))
         {
             var proof = stage.Prove() with { Prefix = disk.Prefix };
-            (await proof.RunAsync(Stop)).ComplainsOf(1, "too little free space", "clusters[].proof.directory");
+            (await proof.RunAsync(Stop)).AssertError(1, "too little free space", "clusters[].proof.directory");
         }
 
         Assert.Equal(PointState.Stored, await stage.StateAsync(Stop));
@@ -170,7 +170,7 @@ public sealed class ProofTests(SharedPoint point, WholePoint whole) : IClassFixt
             Assert.True(await filled.ReachesAsync(line => line.Point.StartsWith("begin etcd/restore@"), Stop));
             Ballast.Fill(Path.Combine(disk.Path, "ballast"));
             HeldTools.LetGo(stage);
-            (await filled.EndAsync(Stop)).ComplainsOf(1, "filled up", "clusters[].proof.directory");
+            (await filled.EndAsync(Stop)).AssertError(1, "filled up", "clusters[].proof.directory");
         }
 
         Assert.Equal(PointState.Stored, await stage.StateAsync(Stop));

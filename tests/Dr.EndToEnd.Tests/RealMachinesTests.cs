@@ -100,7 +100,7 @@ public sealed class RealMachinesTests(SharedLab labs, SharedPoint point)
 
         Assert.Equal(5, look["machines"]!["hosts"]!.AsArray().Count);
         Assert.Contains(look["findings"]!.AsArray(), finding => (string)finding!["code"]! == "host.elsewhere");
-        run.ComplainsOf(1, "answers as node1", "it is a different machine");
+        run.AssertError(1, "answers as node1", "it is a different machine");
         Assert.Equal("", await machines.ShellAsync("node2", "ls -A /var/lib/dr", Stop));
     }
 
@@ -129,8 +129,8 @@ public sealed class RealMachinesTests(SharedLab labs, SharedPoint point)
         Assert.Equal(expected, told.Keys.Order(StringComparer.Ordinal));
         Assert.Contains("hostKey", told[expected[0]], StringComparison.Ordinal);
         Assert.Contains("sudo without a password", told[expected[1]], StringComparison.Ordinal);
-        stranger.ComplainsOf(1, "cannot reach node2", "hostKey");
-        asking.ComplainsOf(1, "cannot reach node4", "a password is required", "sudo without a password");
+        stranger.AssertError(1, "cannot reach node2", "hostKey");
+        asking.AssertError(1, "cannot reach node4", "a password is required", "sudo without a password");
         foreach (var node in Lab.Nodes)
         {
             Assert.Equal("", await machines.ShellAsync(node, "ls -A /var/lib/dr", Stop));

@@ -27,11 +27,11 @@ public sealed class RoughNightTests(SharedLab labs, SharedPoint point)
 
         using (var second = machines.StartAt("desk-2", other.Restore(words)))
         {
-            (await second.EndAsync(Stop)).ComplainsOf(11, "claimed", run, "desk-1");
+            (await second.EndAsync(Stop)).AssertError(11, "claimed", run, "desk-1");
         }
 
         Signals.Send(first.Id, Signals.HangUp);
-        (await first.EndAsync(Stop)).ComplainsOf(130, "resume", run);
+        (await first.EndAsync(Stop)).AssertError(130, "resume", run);
         await machines.LetToolGoAsync("node3", Stop);
         await machines.LetTimePassAsync(Stop);
         string[] resume = ["resume", run, "--inventory", machines.Inventory, "--json"];
@@ -64,7 +64,7 @@ public sealed class RoughNightTests(SharedLab labs, SharedPoint point)
                 await machines.AwaitHeldToolAsync("node2", Stop);
                 await machines.ShellAsync("node2", "mount -t tmpfs -o size=64k tmpfs /var/lib/dr/etcd", Stop);
                 await machines.LetToolGoAsync("node2", Stop);
-                (await full.EndAsync(Stop)).ComplainsOf(1, "node2", "no space left on device", "resume");
+                (await full.EndAsync(Stop)).AssertError(1, "node2", "no space left on device", "resume");
             }
 
             await machines.ShellAsync("node2", "umount /var/lib/dr/etcd", Stop);
@@ -97,7 +97,7 @@ public sealed class RoughNightTests(SharedLab labs, SharedPoint point)
         try
         {
             var refused = await machines.CallAsync(stage, Stop, "run", "latest", "--yes");
-            refused.ComplainsOf(1, "of node2:", "--accept host.disk-slow");
+            refused.AssertError(1, "of node2:", "--accept host.disk-slow");
             Assert.Equal("", await machines.ShellAsync("node2", "ls -A /var/lib/dr", Stop));
 
             // why on all hosts: their shared disk may be busy

@@ -78,7 +78,7 @@ public sealed class RunbookEtcdTests(SharedLab labs)
 
         string[] back = ["run", "latest", "--only", "etcd", "--in-place", "--yes", "--accept", $"{Slow}@node2"];
         var refused = await machines.CallAsync(stage, Stop, back);
-        refused.ComplainsOf(1, "node1", "node3", "node4", "node5", $"--accept {Slow}");
+        refused.AssertError(1, "node1", "node3", "node4", "node5", $"--accept {Slow}");
         Assert.DoesNotContain("node2", refused.Complaint, StringComparison.Ordinal);
         await RestoredProof.HoldsAsync(keyspace, keys, Stop);
 
@@ -182,7 +182,7 @@ public sealed class RunbookEtcdTests(SharedLab labs)
         await machines.Lab.DoAsync(["block", "node4", "2380", "reject", "node1"], Stop);
         try
         {
-            (await machines.CallAsync(stage, Stop, "replace", "node4", "--yes", "--accept", Slow)).ComplainsOf(
+            (await machines.CallAsync(stage, Stop, "replace", "node4", "--yes", "--accept", Slow)).AssertError(
                 1,
                 "step member/preflight",
                 "TCP 2380 of ",

@@ -86,7 +86,7 @@ public sealed class RunbookMachineTests(SharedLab labs, SharedSource sources, Sh
         {
             using var program = machines.Start(stage.Restore(next));
             var left = await PowerCut.AtAsync(machines, program, step, step.Split('@')[1], Stop);
-            left.ComplainsOf(1, step, "resume");
+            left.AssertError(1, step, "resume");
             next = ["resume", Path.GetFileName(stage.NewestRun), "--json"];
         }
 
@@ -292,8 +292,8 @@ public sealed class RunbookMachineTests(SharedLab labs, SharedSource sources, Sh
                     "--selector=app=post",
                     "--output=jsonpath={.items[*].status.hostIP} {.items[*].status.phase}",
                 ];
-                var said = (await plane.KubectlAsync("node1", pods, token)).Succeeded().Output;
-                return said == $"{Lab.Address(Lab.Spare)} Running";
+                var message = (await plane.KubectlAsync("node1", pods, token)).Succeeded().Output;
+                return message == $"{Lab.Address(Lab.Spare)} Running";
             },
             Stop
         );

@@ -20,7 +20,7 @@ public sealed class SecondRunTests(SharedSource source, SharedPoint point)
 
         var second = await stage.BackUpAsync(Stop);
 
-        second.ComplainsOf(11, "another run holds the lock", Stage.Cluster, $"process {first.Id}");
+        second.AssertError(11, "another run holds the lock", Stage.Cluster, $"process {first.Id}");
         Assert.Equal(11, (int)second.Json["error"]!["code"]!);
         proxies.GoOn();
         (await first.EndAsync(Stop)).EndedWith(0);
@@ -54,7 +54,7 @@ public sealed class SecondRunTests(SharedSource source, SharedPoint point)
         var run = Path.GetFileName(
             Directory.GetDirectories(stage.File("state/runs")).Order(StringComparer.Ordinal).First()
         );
-        second.ComplainsOf(11, "claimed", run);
+        second.AssertError(11, "claimed", run);
         HeldTools.LetGo(stage);
         (await first.EndAsync(Stop)).EndedWith(0);
         await RestoredProof.HoldsAsync(new Keyspace(stage.Machines.Endpoints), lost.Keys, Stop);

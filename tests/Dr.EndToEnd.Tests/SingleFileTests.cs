@@ -33,15 +33,15 @@ public sealed class SingleFileTests(SharedLab labs, SharedPoint point)
                 host,
                 "! command -v dotnet || exit 1; dr-restore --version; dr-restore fetch latest --to point"
             );
-            var said = "";
+            var message = "";
             foreach (var step in RunbookPage.Read(Path.Combine(Desk.Pages, "rescue-card.md")).Steps)
             {
-                said += await ShellAsync(host, step.Script);
+                message += await ShellAsync(host, step.Script);
             }
 
-            Assert.Contains(lost.Point, said, StringComparison.Ordinal);
-            Assert.Contains("as recorded", said, StringComparison.Ordinal);
-            Assert.Contains("restored and verified", said, StringComparison.Ordinal);
+            Assert.Contains(lost.Point, message, StringComparison.Ordinal);
+            Assert.Contains("as recorded", message, StringComparison.Ordinal);
+            Assert.Contains("restored and verified", message, StringComparison.Ordinal);
             await RestoredProof.HoldsAsync(machines.Keyspace, lost.Keys, Stop);
             // the tools that one machine lacks are reported, and did not prevent its restore
             var report = await ShellAsync(host, "cat state/runs/*/report.json");

@@ -75,7 +75,7 @@ public sealed class SiteEtcdTests(SharedLab labs)
             Cancellation
         );
         machines.Write();
-        (await machines.CallAsync(stage, Cancellation, "plan", "latest", "--in-place")).ComplainsOf(1, "etcd.tls");
+        (await machines.CallAsync(stage, Cancellation, "plan", "latest", "--in-place")).AssertError(1, "etcd.tls");
         machines.Write([.. members.Tls, "maxRequestBytes: 5000000"]);
         await machines.ShellAsync(
             "node3",
@@ -84,7 +84,7 @@ public sealed class SiteEtcdTests(SharedLab labs)
         );
         var refused = await machines.CallAsync(stage, Cancellation, "run", "--from-survivors", "--in-place", "--yes");
         await machines.ShellAsync("node3", "sed -i '$d' /etc/fstab", Cancellation);
-        refused.ComplainsOf(1, "/var/lib/etcd is not mounted on node3");
+        refused.AssertError(1, "/var/lib/etcd is not mounted on node3");
 
         var report = (await machines.CallAsync(stage, Cancellation, "run", "--from-survivors", "--in-place", "--yes"))
             .EndedWith(3)

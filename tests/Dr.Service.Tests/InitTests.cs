@@ -20,10 +20,10 @@ public sealed partial class InitTests : IDisposable
     {
         await using var cluster = await EtcdCluster.StartAsync(new EtcdClusterOptions { Members = 1, Tls = true });
 
-        Complains(await RunAsync("check"), 2, "there is no configuration file", "create a file with `dr-service init`");
+        AssertError(await RunAsync("check"), 2, "there is no configuration file", "create a file with `dr-service init`");
         _lab.Write("dr.yaml", "\n");
         Assert.Equal(0, (await RunAsync("init")).ExitCode);
-        Complains(
+        AssertError(
             await RunAsync("check"),
             2,
             "has 3 mistakes",
@@ -34,7 +34,7 @@ public sealed partial class InitTests : IDisposable
         FillIn("<https:", cluster.Endpoints[0]);
         FillIn("<the recipient", (string)keys["identity"]!["recipient"]!);
         FillIn("<a folder", "store");
-        Complains(await RunAsync("check"), 2, "keys/etcd-ca.pem: there is no such file", "--etcd-cafile");
+        AssertError(await RunAsync("check"), 2, "keys/etcd-ca.pem: there is no such file", "--etcd-cafile");
         Copy(cluster.Certificates!.AuthorityFile, "keys/etcd-ca.pem");
         Copy(cluster.Certificates!.CertificateFile, "keys/etcd-client.pem");
         Copy(cluster.Certificates!.KeyFile, "keys/etcd-client.key");
@@ -89,7 +89,7 @@ public sealed partial class InitTests : IDisposable
 
         var run = await RunAsync("init", "--to", to);
 
-        Complains(run, 2, "will not overwrite", "use the existing file");
+        AssertError(run, 2, "will not overwrite", "use the existing file");
         Assert.Equal("precious", await File.ReadAllTextAsync(_lab.PathOf("dr.yaml")));
     }
 
@@ -107,12 +107,12 @@ public sealed partial class InitTests : IDisposable
     {
         _lab.Write("dr.yaml", text);
 
-        Complains(await RunAsync("check"), 2, what, how);
+        AssertError(await RunAsync("check"), 2, what, how);
     }
 
     public void Dispose() => _lab.Dispose();
 
-    private static void Complains(ProgramRun run, int code, params string[] words)
+    private static void AssertError(ProgramRun run, int code, params string[] words)
     {
         Assert.True(run.ExitCode == code, run.ToString());
         Assert.All(words, word => Assert.Contains(word, run.Out + run.Error, StringComparison.Ordinal));

@@ -36,17 +36,17 @@ public sealed class SystemdNotifierTests : IAsyncDisposable
             }
         );
 
-        Assert.Equal(Ready, await HearAsync());
-        Assert.Equal("WATCHDOG=1", await HearAsync());
+        Assert.Equal(Ready, await ReceiveAsync());
+        Assert.Equal("WATCHDOG=1", await ReceiveAsync());
         (await reload.Task)();
-        var next = await HearAsync();
+        var next = await ReceiveAsync();
         while (next == "WATCHDOG=1")
         {
-            next = await HearAsync();
+            next = await ReceiveAsync();
         }
 
         Assert.Equal(Ready, next);
-        Assert.Equal("WATCHDOG=1", await HearAsync());
+        Assert.Equal("WATCHDOG=1", await ReceiveAsync());
         await _stop.CancelAsync();
         Assert.Equal(0, (await _run).ExitCode);
     }
@@ -86,11 +86,11 @@ public sealed class SystemdNotifierTests : IAsyncDisposable
             }
         );
 
-        Assert.Equal(Ready, await HearAsync());
+        Assert.Equal(Ready, await ReceiveAsync());
         // why: the first reload stops nothing, so only the second one restarts the service
         (await reload.Task)();
         (await reload.Task)();
-        Assert.Equal(Ready, await HearAsync());
+        Assert.Equal(Ready, await ReceiveAsync());
         using var visitor = new HttpClient();
         Assert.Contains($"{taken.LocalEndpoint}", await visitor.GetStringAsync(page), StringComparison.Ordinal);
         await _stop.CancelAsync();
@@ -118,13 +118,13 @@ public sealed class SystemdNotifierTests : IAsyncDisposable
             Service = new ServiceOptions { Listen = new Uri("http://127.0.0.1:0") },
         };
 
-    private async Task<string> HearAsync()
+    private async Task<string> ReceiveAsync()
     {
-        var heard = new byte[64];
+        var received = new byte[64];
         var length = await _socket
-            .ReceiveAsync(heard, TestContext.Current.CancellationToken)
+            .ReceiveAsync(received, TestContext.Current.CancellationToken)
             .AsTask()
             .WaitAsync(TimeSpan.FromMinutes(2));
-        return Encoding.ASCII.GetString(heard, 0, length);
+        return Encoding.ASCII.GetString(received, 0, length);
     }
 }

@@ -6,10 +6,10 @@ namespace Dr.Bench.Comparisons;
 
 /// <summary>A plan's estimate and the actual duration, in seconds.</summary>
 /// <param name="Round">0 is Dr's first run on these machines, when the plan has no history.</param>
-/// <param name="Said">The estimate for the whole run, or null if there is none.</param>
+/// <param name="Requests">The estimate for the whole run, or null if there is none.</param>
 /// <param name="AtLeast">The sum of the steps that had an estimate.</param>
 /// <param name="Took">The actual duration.</param>
-internal sealed record Estimate(int Round, double? Said, double AtLeast, double Took);
+internal sealed record Estimate(int Round, double? Requests, double AtLeast, double Took);
 
 /// <summary>Restores a sealed snapshot to five healthy members on five lab machines: with Dr, and manually one host at a time.</summary>
 internal sealed class ClusterComparison(BenchSettings settings, BenchEnvironment benchEnvironment, TimeProvider clock)

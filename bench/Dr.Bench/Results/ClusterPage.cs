@@ -47,7 +47,7 @@ internal static class ClusterPage
             one.Round == 0 ? "0, the first run" : $"{one.Round}",
             one switch
             {
-                { Said: { } whole } => $"{whole:0.0}",
+                { Requests: { } whole } => $"{whole:0.0}",
                 { AtLeast: > 0 and var known } => $"at least {known:0.0}",
                 _ => "nothing",
             },
@@ -67,7 +67,7 @@ internal static class ClusterPage
                 // A missing estimate counts as an error of 100 %.
                 figures
                     .Estimates.Where(one => one.Round > 0)
-                    .Max(one => Math.Abs((one.Said ?? 0) - one.Took) / one.Took * 100),
+                    .Max(one => Math.Abs((one.Requests ?? 0) - one.Took) / one.Took * 100),
                 25,
                 " %"
             ),

@@ -10,7 +10,7 @@ namespace Dr.Bench.Service;
 internal sealed class Visitor : IDisposable
 {
     private readonly Socket _socket = new(SocketType.Stream, ProtocolType.Tcp) { NoDelay = true };
-    private readonly byte[] _heard = new byte[256 * 1024];
+    private readonly byte[] _received = new byte[256 * 1024];
     private readonly byte[] _request;
     private readonly byte[] _expected;
 
@@ -29,7 +29,7 @@ internal sealed class Visitor : IDisposable
         var answers = 0;
         while (_socket.Available > 0)
         {
-            answers += _heard.AsSpan(0, _socket.Receive(_heard)).Count(_expected);
+            answers += _received.AsSpan(0, _socket.Receive(_received)).Count(_expected);
         }
 
         _socket.Send(_request);

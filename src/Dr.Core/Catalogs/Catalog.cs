@@ -35,7 +35,7 @@ public sealed class Catalog(
     public void Adopt(Catalog other)
     {
         // The nightly job rereads all points. Without sharing, a fleet would be in memory twice until the old objects are collected.
-        other._points.Share(_points, SaysTheSame);
+        other._points.Share(_points, IsEquivalent);
         _points = other._points;
     }
 
@@ -96,11 +96,11 @@ public sealed class Catalog(
 
         async Task<Look> LookAsync(RecoveryPointId id)
         {
-            var (listed, said) = (documents[id], proofs.GetValueOrDefault(id)?.Documents ?? []);
+            var (listed, message) = (documents[id], proofs.GetValueOrDefault(id)?.Documents ?? []);
             var look = await _points.ReadAsync(
                 id,
-                listed.Documents.Concat(said),
-                () => ReadAsync(id, said, cancellationToken)
+                listed.Documents.Concat(message),
+                () => ReadAsync(id, message, cancellationToken)
             );
             return look.Entry is { } entry && listed.SealedSize != entry.Point.StoredSize
                 ? await CountAsync(look, entry, cancellationToken)
@@ -208,14 +208,14 @@ public sealed class Catalog(
 
     private async Task<Look> ReadAsync(
         RecoveryPointId id,
-        IReadOnlyList<ObjectEntry> said,
+        IReadOnlyList<ObjectEntry> message,
         CancellationToken cancellationToken
     )
     {
         try
         {
             var point = await OpenAsync(id, cancellationToken);
-            var proofs = await new ProofLog(layout, trusted).ReadAsync(reader, point, said, cancellationToken);
+            var proofs = await new ProofLog(layout, trusted).ReadAsync(reader, point, message, cancellationToken);
             var entry = new CatalogEntry(point, proofs.State, proofs.Valid)
             {
                 Refusal = proofs.Refusal,
@@ -257,7 +257,7 @@ public sealed class Catalog(
             : look;
     }
 
-    private static bool SaysTheSame(Look one, Look other) =>
+    private static bool IsEquivalent(Look one, Look other) =>
         one.Entry is { } before && other.Entry is { } now && before.HasSameDocuments(now);
 
     private static IEnumerable<StoreException> RefusalsOf(IEnumerable<Look> looks) =>

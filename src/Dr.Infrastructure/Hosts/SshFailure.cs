@@ -10,7 +10,7 @@ public static class SshFailure
     private const string Nameless = "Could not resolve";
 
     // Order matters: ssh reports an unreadable key even if the login succeeded with another key.
-    private static readonly (string Says, string Hint)[] s_known =
+    private static readonly (string Mentions, string Hint)[] s_known =
     [
         (
             "REMOTE HOST IDENTIFICATION HAS CHANGED",
@@ -40,17 +40,17 @@ public static class SshFailure
 
     public static HostException Of(string name, SshAccess access, HostResult result)
     {
-        var (says, hint) = s_known.FirstOrDefault(known => result.Error.Contains(known.Says, StringComparison.Ordinal));
+        var (expected, hint) = s_known.FirstOrDefault(known => result.Error.Contains(known.Mentions, StringComparison.Ordinal));
         var why = result
             .Error.Split('\n', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries)
-            .LastOrDefault(line => says is null || line.Contains(says, StringComparison.Ordinal));
+            .LastOrDefault(line => expected is null || line.Contains(expected, StringComparison.Ordinal));
         return new HostException(
             $"cannot reach {name} by ssh to {access.Address}: {why ?? result.LastLine}",
             hint?.Replace("{0}", Login(access), StringComparison.Ordinal)
                 ?? $"check that the host is up and that `{Login(access)}` works from here"
         )
         {
-            IsUnreachable = says is null or Nameless,
+            IsUnreachable = expected is null or Nameless,
         };
     }
 

@@ -114,11 +114,11 @@ internal sealed class S3ErrorMap(S3StoreOptions options, TimeProvider clock)
                 "raise the quota of the bucket or its owner, or free space"
             ),
             // MinIO passes its disk's error on like this.
-            "InternalError" when Says("no space left on device") => (StoreErrorKind.Full, "free space on the store"),
+            "InternalError" when Mentions("no space left on device") => (StoreErrorKind.Full, "free space on the store"),
             // For a missing lock, S3 returns 404 and MinIO 400.
             "NoSuchObjectLockConfiguration" => JudgeStatus(HttpStatusCode.NotFound),
             // For the deletion of a locked object, S3 denies access and MinIO reports a bad request.
-            "InvalidRequest" when Says("WORM protected") => (
+            "InvalidRequest" when Mentions("WORM protected") => (
                 StoreErrorKind.Denied,
                 "wait until the object's lock expires"
             ),
@@ -142,7 +142,7 @@ internal sealed class S3ErrorMap(S3StoreOptions options, TimeProvider clock)
         };
         return (kind, reason, hint);
 
-        bool Says(string words) => answer.Message.Contains(words, StringComparison.Ordinal);
+        bool Mentions(string words) => answer.Message.Contains(words, StringComparison.Ordinal);
     }
 
     private static (StoreErrorKind Kind, string Hint) JudgeStatus(HttpStatusCode status) =>

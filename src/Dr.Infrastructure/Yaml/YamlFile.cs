@@ -114,8 +114,8 @@ public static class YamlFile
     private static long LineOf(YamlException exception, Scanner scanner, Parser parser) =>
         exception.Message switch
         {
-            var said when said.Contains(" tab ", StringComparison.Ordinal) => scanner.CurrentPosition.Line,
-            var said when said.Contains(" flow ", StringComparison.Ordinal) => LineRead(parser),
+            var output when output.Contains(" tab ", StringComparison.Ordinal) => scanner.CurrentPosition.Line,
+            var output when output.Contains(" flow ", StringComparison.Ordinal) => LineRead(parser),
             _ => exception.Start.Line,
         };
 

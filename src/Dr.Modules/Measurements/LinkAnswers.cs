@@ -58,17 +58,17 @@ public sealed record LinkAnswers(
                 : (PortOutcome.Stranger, text["open".Length..].Trim()),
             0 when !isTcp => (PortOutcome.Open, ""),
             TimedOut => (PortOutcome.Silent, "no answer"),
-            _ when Says(text, "refused") => (PortOutcome.Refused, "connection refused"),
-            _ when Says(text, "No route to host") => (PortOutcome.Unreachable, "no route to host"),
-            _ when Says(text, "unreachable") => (PortOutcome.Unreachable, "network is unreachable"),
-            _ when Says(text, "Operation not permitted") => (
+            _ when Mentions(text, "refused") => (PortOutcome.Refused, "connection refused"),
+            _ when Mentions(text, "No route to host") => (PortOutcome.Unreachable, "no route to host"),
+            _ when Mentions(text, "unreachable") => (PortOutcome.Unreachable, "network is unreachable"),
+            _ when Mentions(text, "Operation not permitted") => (
                 PortOutcome.Unreachable,
                 "the caller's own firewall forbids it"
             ),
-            _ when Says(text, "timed out") => (PortOutcome.Silent, "no answer"),
+            _ when Mentions(text, "timed out") => (PortOutcome.Silent, "no answer"),
             _ => (PortOutcome.Unmeasured, text.Length > 0 ? text : $"exit code {code}"),
         };
     }
 
-    private static bool Says(string text, string words) => text.Contains(words, StringComparison.OrdinalIgnoreCase);
+    private static bool Mentions(string text, string words) => text.Contains(words, StringComparison.OrdinalIgnoreCase);
 }

@@ -107,7 +107,7 @@ public sealed class Listeners(IHost host, string word)
     /// <summary>The tokens received on each UDP port.</summary>
     /// <param name="expected">The wait ends once this many have arrived.</param>
     /// <exception cref="HostException">Another preflight has taken the listeners over.</exception>
-    public async Task<IReadOnlySet<(int Port, string Word)>> HeardAsync(
+    public async Task<IReadOnlySet<(int Port, string Word)>> ReceivedAsync(
         int expected,
         CancellationToken cancellationToken
     )

@@ -47,8 +47,8 @@ internal static class RestoreText
     private static string Took(RestoreReport report)
     {
         var took = HumanText.Duration(TimeSpan.FromSeconds(report.Seconds));
-        return report.EstimatedSeconds is { } said
-            ? $"{took}; the plan said {HumanText.Duration(TimeSpan.FromSeconds(said))}"
+        return report.EstimatedSeconds is { } message
+            ? $"{took}; the plan said {HumanText.Duration(TimeSpan.FromSeconds(message))}"
             : took;
     }
 }

@@ -31,7 +31,7 @@ internal sealed class AlertDispatcher(
     private readonly ConcurrentQueue<Func<AlertState, AlertState>> _notes = new([memory => memory.Only(names)]);
 
     // The running jobs of this process, with the time of their last progress report.
-    private readonly ConcurrentDictionary<WorkItem, DateTimeOffset> _heard = new();
+    private readonly ConcurrentDictionary<WorkItem, DateTimeOffset> _lastProgress = new();
 
     // The predicted restore time of each cluster, or its RTO until a restore has been timed.
     private readonly ConcurrentDictionary<ClusterName, TimeSpan> _restores = new();
@@ -71,20 +71,20 @@ internal sealed class AlertDispatcher(
     private IEnumerable<Alert> OpenOfService =>
         _memory.Open.Values.Where(open => open is { OverSince: null, Alert.Subject: "" }).Select(open => open.Alert);
 
-    public void Started(WorkItem item, DateTimeOffset at) => _heard[item] = at;
+    public void Started(WorkItem item, DateTimeOffset at) => _lastProgress[item] = at;
 
     public void Progressed(WorkItem item, RunEvent step)
     {
         // An abandoned job may still report progress. Adding it again would leave an entry that is never removed.
-        if (_heard.TryGetValue(item, out var before))
+        if (_lastProgress.TryGetValue(item, out var before))
         {
-            _heard.TryUpdate(item, clock.GetUtcNow(), before);
+            _lastProgress.TryUpdate(item, clock.GetUtcNow(), before);
         }
     }
 
     public void Ended(WorkOutcome outcome)
     {
-        _heard.TryRemove(outcome.Item, out _);
+        _lastProgress.TryRemove(outcome.Item, out _);
         _notes.Enqueue(memory => memory.With(outcome));
     }
 
@@ -171,7 +171,7 @@ internal sealed class AlertDispatcher(
 
     private void NoteSilence(DateTimeOffset now)
     {
-        var silent = _heard
+        var silent = _lastProgress
             .Where(work => now - work.Value >= SilenceOf(work.Key))
             .Select(work => WorkAlerts.Silent(work.Key, work.Value))
             .ToList();

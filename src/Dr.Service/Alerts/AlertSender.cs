@@ -42,13 +42,13 @@ internal sealed class AlertSender(
         );
         foreach (var (channel, notices) in channels.Zip(reported))
         {
-            memory = AlertTracker.Heard(memory, channel.Name, notices, now);
+            memory = AlertTracker.Received(memory, channel.Name, notices, now);
         }
 
         if (heartbeat is not null && book.IsBeatDue(memory, now))
         {
-            var heard = await TryAsync(HeartbeatName, now, heartbeat.BeatAsync, cancellationToken);
-            memory = heard ? memory with { GoodSince = null } : memory;
+            var received = await TryAsync(HeartbeatName, now, heartbeat.BeatAsync, cancellationToken);
+            memory = received ? memory with { GoodSince = null } : memory;
         }
 
         return memory.With(Source, now, [.. Failing()]);

@@ -48,7 +48,7 @@ internal sealed class AlertTracker(TimeSpan patience)
         ];
 
     /// <summary>Records a successful delivery.</summary>
-    public static AlertState Heard(AlertState memory, string channel, IReadOnlyList<Notice> notices, DateTimeOffset now)
+    public static AlertState Received(AlertState memory, string channel, IReadOnlyList<Notice> notices, DateTimeOffset now)
     {
         var open = memory.Open.ToDictionary();
         foreach (var notice in notices.Where(notice => open.ContainsKey(notice.Alert.Key)))

@@ -32,9 +32,9 @@ internal sealed class SnapshotCopies(string file)
         }
 
         var look = HostCommand.Shell(DigestScript, path) with { Timeout = s_reading };
-        var said = await host.RequireAsync($"read {path}", look, cancellationToken);
+        var message = await host.RequireAsync($"read {path}", look, cancellationToken);
         if (
-            !Digest.TryParse($"sha256:{said.Split(' ')[0]}", out var there)
+            !Digest.TryParse($"sha256:{message.Split(' ')[0]}", out var there)
             || there != await _digest.Value.WaitAsync(cancellationToken)
         )
         {

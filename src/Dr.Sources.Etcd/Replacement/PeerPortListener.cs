@@ -55,7 +55,7 @@ internal sealed record PeerPortListener(Uri Peer)
 
     /// <exception cref="HostException">Another preflight removed the listener, so a refused connection does not indicate a firewall.</exception>
     public Task EnsureOpenAsync(CancellationToken cancellationToken) =>
-        Ours?.HeardAsync(0, cancellationToken) ?? Task.CompletedTask;
+        Ours?.ReceivedAsync(0, cancellationToken) ?? Task.CompletedTask;
 
     /// <summary>Interprets the result of a connection attempt.</summary>
     public (PortOutcome Outcome, string Detail) Judge((PortOutcome Outcome, string Detail) answer) =>

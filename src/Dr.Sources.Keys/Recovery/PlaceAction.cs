@@ -127,12 +127,12 @@ internal sealed class PlaceAction(HostSet hosts, OpenedBundles bundles) : IStepA
             await host.PutAsync(part, content, cancellationToken);
         }
 
-        var said = await host.RequireAsync(
+        var message = await host.RequireAsync(
             $"put {path} in place",
             HostCommand.Syncing(NameScript, part, path, Mode(file), owner, aside),
             cancellationToken
         );
-        if (!said.Contains(Convert.ToHexStringLower(SHA256.HashData(file.Content.Span)), StringComparison.Ordinal))
+        if (!message.Contains(Convert.ToHexStringLower(SHA256.HashData(file.Content.Span)), StringComparison.Ordinal))
         {
             throw new HostException(
                 $"{path} on {host.Name} differs from what was written",
@@ -140,7 +140,7 @@ internal sealed class PlaceAction(HostSet hosts, OpenedBundles bundles) : IStepA
             );
         }
 
-        return !said.StartsWith(Nobody, StringComparison.Ordinal);
+        return !message.StartsWith(Nobody, StringComparison.Ordinal);
     }
 
     private Task MakeFoldersAsync(HostEntry entry, IReadOnlyList<BundleFile> files, CancellationToken cancellationToken)

@@ -35,7 +35,7 @@ internal sealed class FieldWalk(AddedFields added)
         {
             Node(wanted, found, at);
         }
-        else if (!SaysNothing(wanted, at))
+        else if (!IsEmptyValue(wanted, at))
         {
             _differences.Add(new FieldDifference(at.Pointer, "is missing"));
         }
@@ -43,7 +43,7 @@ internal sealed class FieldWalk(AddedFields added)
 
     private void More(JsonNode found, ComparedPlace at)
     {
-        if (SaysNothing(found, at) || added.Judge(at, found) is not { } kind)
+        if (IsEmptyValue(found, at) || added.Judge(at, found) is not { } kind)
         {
             return;
         }
@@ -162,7 +162,7 @@ internal sealed class FieldWalk(AddedFields added)
         new(at.Pointer, $"has {found.Count} items instead of {wanted.Count}", kind);
 
     // An empty selector selects everything, while an absent one selects nothing or defers to another setting.
-    private static bool SaysNothing(JsonNode? node, ComparedPlace at) =>
+    private static bool IsEmptyValue(JsonNode? node, ComparedPlace at) =>
         node is null
         || (
             node is JsonObject { Count: 0 } or JsonArray { Count: 0 }

@@ -111,7 +111,7 @@ public sealed class ObjectRules(ServicesWithSelector services)
         || name is { Namespace: "default", Name: "kubernetes" }
         || services.Has(name.Namespace, name.Name)
             ? FoundEndpoints
-        : OnlySaysWhoLeads(endpoints, "subsets") ? LeaderElection
+        : IsOnlyLeaderRecord(endpoints, "subsets") ? LeaderElection
         : null;
 
     private LeftOutRule? WhySlice(JsonObject slice)
@@ -135,10 +135,10 @@ public sealed class ObjectRules(ServicesWithSelector services)
     private static LeftOutRule? WhyConfigMap(ObjectName name, JsonObject map) =>
         name.Name == "kube-root-ca.crt" ? RootCertificate
         : name.Namespace == "kube-system" && s_mapsOfServer.Contains(name.Name) ? Bootstrap
-        : OnlySaysWhoLeads(map, "data", "binaryData") ? LeaderElection
+        : IsOnlyLeaderRecord(map, "data", "binaryData") ? LeaderElection
         : null;
 
-    private static bool OnlySaysWhoLeads(JsonObject content, params string[] payload) =>
+    private static bool IsOnlyLeaderRecord(JsonObject content, params string[] payload) =>
         content.Annotation("control-plane.alpha.kubernetes.io/leader") is not null
         && payload.All(key => content.At(key) is null or JsonObject { Count: 0 } or JsonArray { Count: 0 });
 

@@ -25,11 +25,11 @@ internal sealed class LinkMeasuring(Inventory inventory, string run)
         var served = await Task.WhenAll(machines.Select(machine => ServeAsync(machine, cancellationToken)));
         var called = await Task.WhenAll(machines.Select(machine => CallAsync(machine, served, cancellationToken)));
         var links = called.SelectMany(from => from).ToList();
-        var heard = await Task.WhenAll(served.Select(host => HearAsync(host, machines, links, cancellationToken)));
+        var received = await Task.WhenAll(served.Select(host => ReceiveAsync(host, machines, links, cancellationToken)));
         return
         [
             .. links.Select(link =>
-                WithHeard(link, served.Zip(heard).First(pair => pair.First.Name == link.To).Second)
+                WithReceived(link, served.Zip(received).First(pair => pair.First.Name == link.To).Second)
             ),
         ];
     }
@@ -133,7 +133,7 @@ internal sealed class LinkMeasuring(Inventory inventory, string run)
                 : null
         );
 
-    private async Task<IReadOnlySet<(int Port, string From)>> HearAsync(
+    private async Task<IReadOnlySet<(int Port, string From)>> ReceiveAsync(
         ServedHost host,
         IReadOnlyList<Machine> machines,
         IReadOnlyList<LinkMeasurement> links,
@@ -149,8 +149,8 @@ internal sealed class LinkMeasuring(Inventory inventory, string run)
             return new HashSet<(int, string)>();
         }
 
-        var heard = await host.Listeners.HeardAsync(sent, cancellationToken);
-        return heard
+        var received = await host.Listeners.ReceivedAsync(sent, cancellationToken);
+        return received
             .Where(one => callers.ContainsKey(one.Word))
             .Select(one => (one.Port, callers[one.Word]))
             .ToHashSet();
@@ -161,22 +161,22 @@ internal sealed class LinkMeasuring(Inventory inventory, string run)
 
     private string Datagram(Machine from) => $"{run} {from.Entry.Name}";
 
-    private static LinkMeasurement WithHeard(LinkMeasurement link, IReadOnlySet<(int Port, string From)> heard) =>
+    private static LinkMeasurement WithReceived(LinkMeasurement link, IReadOnlySet<(int Port, string From)> received) =>
         link with
         {
             Ports =
             [
                 .. link.Ports.Select(port =>
                     port is { Port.Protocol: PortProtocol.Udp, Listener: PortMeasurement.OurListener }
-                        ? WithHeard(port, heard.Contains((port.Port.Number, link.From)))
+                        ? WithReceived(port, received.Contains((port.Port.Number, link.From)))
                         : port
                 ),
             ],
         };
 
-    private static PortMeasurement WithHeard(PortMeasurement port, bool isHeard)
+    private static PortMeasurement WithReceived(PortMeasurement port, bool isReceived)
     {
-        if (isHeard)
+        if (isReceived)
         {
             return port with { Outcome = PortOutcome.Open, Detail = "" };
         }

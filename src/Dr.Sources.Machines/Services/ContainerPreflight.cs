@@ -33,10 +33,10 @@ internal sealed class ContainerPreflight(IHost host)
         }
 
         var look = HostCommand.Shell(Script, services.Containers);
-        var said = await host.RequireAsync("look for containers", look, cancellationToken);
+        var text = await host.RequireAsync("look for containers", look, cancellationToken);
         return
         [
-            .. said.Split('\n', StringSplitOptions.RemoveEmptyEntries)
+            .. text.Split('\n', StringSplitOptions.RemoveEmptyEntries)
                 .Select(line => line.Split(' ', 2))
                 .Select(words => Of(entry.Name, words[0], words[1], services.StartsDocker)),
         ];

@@ -165,8 +165,8 @@ internal sealed class StartServicesAction(HostSet hosts, TimeProvider clock) : I
         foreach (var (tool, names) in ServiceTool.For(group.Names))
         {
             var look = HostCommand.Shell(tool.Look, names);
-            var said = await hosts[entry.Name].RequireAsync("check the services", look, cancellationToken);
-            lines.AddRange(said.Split('\n'));
+            var message = await hosts[entry.Name].RequireAsync("check the services", look, cancellationToken);
+            lines.AddRange(message.Split('\n'));
         }
 
         return (

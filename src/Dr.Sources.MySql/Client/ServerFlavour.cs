@@ -34,7 +34,7 @@ public sealed record ServerFlavour(FlavourName Name, Version Version, string Ver
     public bool HasChecks => IsMariaDb || Version >= new Version(8, 0, 16);
 
     /// <summary>Prints geometrycollection as geomcollection, which other servers do not accept.</summary>
-    public bool SaysGeomcollection => !IsMariaDb && Version.Major >= 8;
+    public bool UsesGeomcollection => !IsMariaDb && Version.Major >= 8;
 
     public bool HasPartitionsOfInnoDbAlone => !IsMariaDb && Version.Major >= 8;
 

@@ -84,8 +84,8 @@ public abstract class S3RoleTests(S3RoleScene scene)
             Stop
         );
 
-        var said = string.Join('\n', held.Report.Findings);
-        Assert.True(held.Report.Outcome == DrillOutcome.Passed, said);
+        var message = string.Join('\n', held.Report.Findings);
+        Assert.True(held.Report.Outcome == DrillOutcome.Passed, message);
         var proofs = await KeysAsync($"{scene.Lab.Layout.ProofsPrefix}{made.Id}/");
         Assert.Contains(proofs, key => key.EndsWith("-opened.json", StringComparison.Ordinal));
         Assert.Contains(proofs, key => key.EndsWith("-proven.json", StringComparison.Ordinal));

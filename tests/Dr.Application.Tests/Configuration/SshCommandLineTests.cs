@@ -51,12 +51,12 @@ public sealed class SshCommandLineTests
         var remote = new SshCommandLine("node1", s_access, "ssh").Of(["/bin/sh", "-c", "echo $PATH"])[^1];
         string[] there = ["/usr/bin/env", "PATH=/sbin:/bin:/usr/sbin:/usr/bin", "/bin/sh", "-c", remote];
 
-        var said = await new LocalHost("node1", TimeProvider.System).RunAsync(
+        var output = await new LocalHost("node1", TimeProvider.System).RunAsync(
             new HostCommand(there),
             TestContext.Current.CancellationToken
         );
 
-        Assert.Contains("/usr/local/bin", said.Output.Trim().Split(':'));
+        Assert.Contains("/usr/local/bin", output.Output.Trim().Split(':'));
     }
 
     /// <summary>TCP doubles its retry interval: after a failed attempt just before the link recovers, it waits as long again.</summary>

@@ -173,10 +173,10 @@ public sealed class KeyAddressesTests
     [Fact]
     public void A_plan_shows_what_becomes_of_each_address()
     {
-        var said = KeyAddresses.Decide(Plan()).Value;
+        var message = KeyAddresses.Decide(Plan()).Value;
 
-        Assert.Contains("10.0.0.1 becomes that of each host that gets its keys", said, StringComparison.Ordinal);
-        Assert.Contains("10.0.0.5:2379 becomes 127.0.0.5:2379", said, StringComparison.Ordinal);
+        Assert.Contains("10.0.0.1 becomes that of each host that gets its keys", message, StringComparison.Ordinal);
+        Assert.Contains("10.0.0.5:2379 becomes 127.0.0.5:2379", message, StringComparison.Ordinal);
     }
 
     private static IReadOnlyDictionary<string, string> On(string host, RestorePlan plan) =>

@@ -81,12 +81,12 @@ public sealed class LeaseTests
     [Theory]
     [InlineData(StoreErrorKind.NotFound)]
     [InlineData(StoreErrorKind.Unavailable)]
-    public async Task A_lease_that_the_store_has_lost_expires_like_any_other(StoreErrorKind said)
+    public async Task A_lease_that_the_store_has_lost_expires_like_any_other(StoreErrorKind message)
     {
         var (store, script) = (new InMemoryObjectStore(_clock), new FaultScript());
         await store.PutAsync("production/leases/000000000007.json", [1], CancellationToken.None);
-        script.On(StoreVerb.Open, nth: 1).Fail(said);
-        script.On(StoreVerb.Open, nth: 2).Fail(said);
+        script.On(StoreVerb.Open, nth: 1).Fail(message);
+        script.On(StoreVerb.Open, nth: 2).Fail(message);
         var leases = new StoreLeases(new FaultyObjectStore(store, script), Layout, _holders, _clock);
 
         await Assert.ThrowsAsync<LeaseHeldException>(() => leases.AcquireAsync("too early", CancellationToken.None));

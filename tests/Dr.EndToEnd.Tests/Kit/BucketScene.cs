@@ -34,7 +34,7 @@ internal sealed class BucketScene : IAsyncDisposable
     public async Task<ProgramResult> FailsAsync(CancellationToken cancellationToken)
     {
         var failed = await Stage.BackUpAsync(cancellationToken).WaitAsync(Waiting.Patience, cancellationToken);
-        return failed.ComplainsOf(1, "bucket-");
+        return failed.AssertError(1, "bucket-");
     }
 
     /// <summary>Asserts that, once the fault ends, the store has exactly its earlier points and the next backup succeeds.</summary>

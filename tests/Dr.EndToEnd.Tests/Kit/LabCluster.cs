@@ -112,8 +112,8 @@ internal sealed class LabCluster : IAsyncDisposable
     {
         foreach (var node in nodes.Length == 0 ? _nodes : nodes)
         {
-            var said = await AskAsync(node, [], cancellationToken);
-            Assert.Contains(Range, said, StringComparison.Ordinal);
+            var output = await AskAsync(node, [], cancellationToken);
+            Assert.Contains(Range, output, StringComparison.Ordinal);
         }
     }
 

@@ -86,7 +86,7 @@ internal sealed class PodSite(
         Waiting.UntilAsync(
             $"'{answer}' is what kubectl answers to {string.Join(' ', question)}",
             Waiting.Patience,
-            async token => await KubectlAsync(question, token) is { ExitCode: 0, Output: var said } && said == answer,
+            async token => await KubectlAsync(question, token) is { ExitCode: 0, Output: var message } && message == answer,
             cancellationToken
         );
 

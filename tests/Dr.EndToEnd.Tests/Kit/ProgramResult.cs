@@ -47,7 +47,7 @@ internal sealed record ProgramResult(string Command, int ExitCode, string Output
         );
 
     /// <summary>Asserts the exit code, that the error contains all of these strings, and that it has a hint.</summary>
-    public ProgramResult ComplainsOf(int code, params string[] words)
+    public ProgramResult AssertError(int code, params string[] words)
     {
         EndedWith(code);
         Assert.All(

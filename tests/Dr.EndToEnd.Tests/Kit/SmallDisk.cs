@@ -38,8 +38,8 @@ internal sealed class SmallDisk : IDisposable
             RedirectStandardOutput = true,
         };
         var holder = Process.Start(start) ?? throw new InvalidOperationException("unshare did not start");
-        var said = await holder.StandardOutput.ReadLineAsync(cancellationToken);
-        return said == "mounted"
+        var message = await holder.StandardOutput.ReadLineAsync(cancellationToken);
+        return message == "mounted"
             ? new SmallDisk(holder, folder)
             : throw new InvalidOperationException($"cannot mount a small disk at {folder}");
     }

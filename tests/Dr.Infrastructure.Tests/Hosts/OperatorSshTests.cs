@@ -26,9 +26,9 @@ public sealed class OperatorSshTests(LabFixture lab)
         var access = new SshAccess(Lab.Address("node1")) { User = "root" };
         var host = new SshHost("node1", access, TimeProvider.System, program);
 
-        var said = await host.RunAsync(HostCommand.Shell("id -un"), Cancellation);
+        var output = await host.RunAsync(HostCommand.Shell("id -un"), Cancellation);
 
-        Assert.Equal("root\n", said.Output);
+        Assert.Equal("root\n", output.Output);
     }
 
     [Fact]

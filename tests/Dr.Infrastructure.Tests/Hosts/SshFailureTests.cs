@@ -11,9 +11,9 @@ public sealed class SshFailureTests
     [InlineData("sudo: sorry, you must have a tty to run sudo", "must have a tty", "requiretty")]
     [InlineData("root@h: Permission denied (publickey).", "Permission denied", "sudo -E")]
     [InlineData("ssh: Could not resolve hostname h: Name or service not known", "Could not resolve", "IP addresses")]
-    public void The_root_cause_is_reported_instead_of_follow_up_errors_or_harmless_warnings(string said, string cause, string next)
+    public void The_root_cause_is_reported_instead_of_follow_up_errors_or_harmless_warnings(string output, string cause, string next)
     {
-        var failure = SshFailure.Of("node1", new SshAccess("10.0.0.1"), new HostResult(255, "", said));
+        var failure = SshFailure.Of("node1", new SshAccess("10.0.0.1"), new HostResult(255, "", output));
 
         Assert.Contains(cause, failure.Message, StringComparison.Ordinal);
         Assert.Contains(next, failure.Hint, StringComparison.Ordinal);
@@ -22,7 +22,7 @@ public sealed class SshFailureTests
     [Theory]
     [InlineData("root@h: Permission denied (publickey).")]
     [InlineData("ssh: connect to host 10.0.0.1 port 2222: Connection refused")]
-    public void The_suggested_manual_command_uses_the_same_login(string said)
+    public void The_suggested_manual_command_uses_the_same_login(string output)
     {
         var access = new SshAccess("10.0.0.1")
         {
@@ -31,7 +31,7 @@ public sealed class SshFailureTests
             IdentityFile = "/k",
         };
 
-        var failure = SshFailure.Of("node1", access, new HostResult(255, "", said));
+        var failure = SshFailure.Of("node1", access, new HostResult(255, "", output));
 
         Assert.Contains("`ssh -p 2222 -i /k dr@10.0.0.1`", failure.Hint, StringComparison.Ordinal);
     }

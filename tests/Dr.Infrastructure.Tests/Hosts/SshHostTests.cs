@@ -49,10 +49,10 @@ public sealed class SshHostTests(LabFixture lab) : HostConformance
         await Target.Host.RunAsync(HostCommand.Shell(Greet), Cancellation);
         var host = lab.Lab.Host("node1", access => access with { User = "engineer" });
 
-        var said = await host.RunAsync(HostCommand.Shell("""echo "$GREETED" """), Cancellation);
+        var output = await host.RunAsync(HostCommand.Shell("""echo "$GREETED" """), Cancellation);
 
         await Target.Host.RunAsync(HostCommand.Shell($"mv {Read}.old {Read}"), Cancellation);
-        Assert.Equal("yes\n", said.Output);
+        Assert.Equal("yes\n", output.Output);
     }
 
     [Fact]

@@ -20,7 +20,7 @@ public sealed class AlertDispatcherTests : IDisposable
         _lab.End(WorkKind.Backup);
         await _lab.PassAsync(AlertLab.Hour);
 
-        Assert.Empty(_lab.Chat.Heard);
+        Assert.Empty(_lab.Chat.Received);
 
         _lab.End(WorkKind.Backup, ErrorCode.Failed);
         await _lab.PassAsync(AlertLab.Hour);
@@ -41,7 +41,7 @@ public sealed class AlertDispatcherTests : IDisposable
         await _lab.FailBehindPointAsync();
         await _lab.PassAsync(AlertLab.Hour);
 
-        Assert.Empty(_lab.Chat.Heard);
+        Assert.Empty(_lab.Chat.Received);
     }
 
     [Fact]
@@ -50,15 +50,15 @@ public sealed class AlertDispatcherTests : IDisposable
         await _lab.GoodNightAsync();
         var backup = _lab.Begin();
         await _lab.PassAsync(AlertLab.Hour);
-        Assert.Equal(["+work.backup-silent"], _lab.Chat.Heard);
+        Assert.Equal(["+work.backup-silent"], _lab.Chat.Received);
 
         _lab.Dispatcher.Progressed(backup, new RunEvent("etcd/snapshot.db", RunEventKind.Progressed, "", 1));
         await _lab.PassAsync(AlertLab.Hour);
-        Assert.Equal(["-work.backup-silent", "+work.backup-silent"], _lab.Chat.Heard.Skip(1));
+        Assert.Equal(["-work.backup-silent", "+work.backup-silent"], _lab.Chat.Received.Skip(1));
 
         _lab.Dispatcher.Ended(new WorkOutcome(backup, backup.DueAt, backup.DueAt, new WorkResult(null, "done")));
         await _lab.PassAsync(AlertLab.Hour);
-        Assert.Equal(["-work.backup-silent"], _lab.Chat.Heard.Skip(3));
+        Assert.Equal(["-work.backup-silent"], _lab.Chat.Received.Skip(3));
     }
 
     [Theory]
@@ -72,10 +72,10 @@ public sealed class AlertDispatcherTests : IDisposable
         await _lab.GoodNightAsync(restore: TimeSpan.FromMinutes(restoreMinutes));
         _lab.Begin(WorkKind.Prove);
         await _lab.PassAsync(TimeSpan.FromMinutes(toldAfter));
-        Assert.Empty(_lab.Chat.Heard);
+        Assert.Empty(_lab.Chat.Received);
 
         await _lab.PassAsync(TimeSpan.FromMinutes(5));
-        Assert.Equal(["+work.prove-silent"], _lab.Chat.Heard);
+        Assert.Equal(["+work.prove-silent"], _lab.Chat.Received);
     }
 
     [Fact]
@@ -86,15 +86,15 @@ public sealed class AlertDispatcherTests : IDisposable
         await _lab.PassAsync(AlertLab.Hour);
         _lab.Dispatcher.Over("work.database-away");
         await _lab.PassAsync(AlertLab.Hour);
-        Assert.Equal(["+work.database-away", "-work.database-away"], _lab.Chat.Heard);
+        Assert.Equal(["+work.database-away", "-work.database-away"], _lab.Chat.Received);
 
         _lab.Dispatcher.Found(new Alert(Severity.Warning, "work.configuration-refused", "", "dr.yaml has a mistake"));
         await _lab.PassAsync(AlertLab.Hour);
-        Assert.Equal(["+work.configuration-refused"], _lab.Chat.Heard.Skip(2));
+        Assert.Equal(["+work.configuration-refused"], _lab.Chat.Received.Skip(2));
 
         await _lab.RestartAsync();
         await _lab.PassAsync(AlertLab.Hour);
-        Assert.Equal(["-work.configuration-refused"], _lab.Chat.Heard.Skip(3));
+        Assert.Equal(["-work.configuration-refused"], _lab.Chat.Received.Skip(3));
     }
 
     [Fact]
@@ -116,12 +116,12 @@ public sealed class AlertDispatcherTests : IDisposable
         await _lab.GoodNightAsync();
         _lab.End(WorkKind.Drill, ErrorCode.Failed, new Finding(Severity.Warning, "drill.failed", "", "no room"));
         await _lab.PassAsync(AlertLab.Hour);
-        Assert.Equal(["+drill.failed", "+work.drill-failed"], _lab.Chat.Heard.Order(StringComparer.Ordinal));
+        Assert.Equal(["+drill.failed", "+work.drill-failed"], _lab.Chat.Received.Order(StringComparer.Ordinal));
 
         await _lab.DrillAsync();
         await _lab.PassAsync(AlertLab.Hour);
 
-        Assert.Equal(["-drill.failed", "-work.drill-failed"], _lab.Chat.Heard.Skip(2).Order(StringComparer.Ordinal));
+        Assert.Equal(["-drill.failed", "-work.drill-failed"], _lab.Chat.Received.Skip(2).Order(StringComparer.Ordinal));
     }
 
     [Fact]
@@ -144,7 +144,7 @@ public sealed class AlertDispatcherTests : IDisposable
 
         Assert.Equal(3, _lab.Chat.Notices.Count);
         // why: the pager is only for urgent alerts
-        Assert.Empty(_lab.Pager.Heard);
+        Assert.Empty(_lab.Pager.Received);
     }
 
     [Fact]
@@ -158,7 +158,7 @@ public sealed class AlertDispatcherTests : IDisposable
         _lab.End(WorkKind.Verify);
         await _lab.PassAsync(AlertLab.Hour);
 
-        Assert.Equal(["+work.verify-failed", "+point.damaged", "-work.verify-failed"], _lab.Pager.Heard);
+        Assert.Equal(["+work.verify-failed", "+point.damaged", "-work.verify-failed"], _lab.Pager.Received);
     }
 
     [Fact]
@@ -167,7 +167,7 @@ public sealed class AlertDispatcherTests : IDisposable
         await _lab.GoodNightAsync(passed: false);
         await _lab.PassAsync(AlertLab.Hour);
 
-        Assert.Equal(["+protection.suspect"], _lab.Chat.Heard);
+        Assert.Equal(["+protection.suspect"], _lab.Chat.Received);
     }
 
     public void Dispose() => _lab.Dispose();

@@ -22,13 +22,13 @@ public sealed class AlertStateTests : IDisposable
         await _lab.RestartAsync();
         await _lab.PassAsync(AlertLab.Hour);
 
-        Assert.Equal(["+work.backup-failed"], _lab.Chat.Heard);
+        Assert.Equal(["+work.backup-failed"], _lab.Chat.Received);
 
         await _lab.RestartAsync();
         _lab.End(WorkKind.Backup);
         await _lab.PassAsync(AlertLab.Hour);
 
-        Assert.Equal(["+work.backup-failed", "-work.backup-failed"], _lab.Chat.Heard);
+        Assert.Equal(["+work.backup-failed", "-work.backup-failed"], _lab.Chat.Received);
     }
 
     [Fact]
@@ -40,7 +40,7 @@ public sealed class AlertStateTests : IDisposable
         await _lab.PassWithoutStoreAsync(AlertLab.Hour);
         await _lab.PassAsync(AlertLab.Hour);
 
-        Assert.Equal(["+store.unreadable", "-store.unreadable"], _lab.Chat.Heard);
+        Assert.Equal(["+store.unreadable", "-store.unreadable"], _lab.Chat.Received);
     }
 
     [Fact]
@@ -107,7 +107,7 @@ public sealed class AlertStateTests : IDisposable
         await _lab.RestartAsync(without: WorkKind.Check);
         await _lab.PassAsync(AlertLab.Hour);
 
-        Assert.Equal(["+work.check-failed", "-work.check-failed"], _lab.Chat.Heard);
+        Assert.Equal(["+work.check-failed", "-work.check-failed"], _lab.Chat.Received);
         Assert.Contains("no longer monitored here", _lab.Chat.Notices[1].Alert.Message, StringComparison.Ordinal);
     }
 
@@ -158,7 +158,7 @@ public sealed class AlertStateTests : IDisposable
             var alert = new Alert(severity, "etcd.alarm", "production", "etcd-1 has no space");
             memory = AlertTracker.Update(memory.With("production", now, [alert]), now);
             var due = book.DueFor(_lab.Pager, memory, now);
-            memory = AlertTracker.Heard(memory, _lab.Pager.Name, due, now);
+            memory = AlertTracker.Received(memory, _lab.Pager.Name, due, now);
             return due;
         }
     }

@@ -31,7 +31,7 @@ public sealed class ChannelCheckTests : IDisposable
         var quiet = await _lab.RunAsync(ServiceProgram.RunAsync, "check");
 
         Assert.Matches(@"(?m)^ok +alert channel +chat +127\.0\.0\.1 answers", quiet.Out);
-        Assert.All(server.Said, said => Assert.Equal("HEAD", said.Method));
+        Assert.All(server.Requests, message => Assert.Equal("HEAD", message.Method));
         Assert.DoesNotContain("alerts.no-channel", quiet.Out, StringComparison.Ordinal);
 
         var loud = await _lab.RunAsync(ServiceProgram.RunAsync, "check", "--send-test-alert");
@@ -40,7 +40,7 @@ public sealed class ChannelCheckTests : IDisposable
         Assert.Matches(@"alerts\.channel-failing +old-chat: the chat's webhook at 127\.0\.0\.1 answered 404", loud.Out);
         Assert.Contains(
             "nothing is wrong: alerts for production are sent here",
-            Assert.Single(server.Said, said => said.Path == "/services/x").Body,
+            Assert.Single(server.Requests, message => message.Path == "/services/x").Body,
             StringComparison.Ordinal
         );
     }

@@ -166,9 +166,9 @@ public sealed class ChannelTests : IDisposable
                 CancellationToken.None
             );
 
-        var said = Assert.Single(server.Said);
-        var text = JsonNode.Parse(said.Body)!["text"]!.GetValue<string>();
-        Assert.Equal(("POST", "/services/token"), (said.Method, said.Path));
+        var message = Assert.Single(server.Requests);
+        var text = JsonNode.Parse(message.Body)!["text"]!.GetValue<string>();
+        Assert.Equal(("POST", "/services/token"), (message.Method, message.Path));
         Assert.Contains("production, work.backup-failed and 1 more", text, StringComparison.Ordinal);
         Assert.Contains("&lt;no&gt; connection", text, StringComparison.Ordinal);
         Assert.Contains("staging, work.backup-failed", text, StringComparison.Ordinal);
@@ -189,8 +189,8 @@ public sealed class ChannelTests : IDisposable
 
         await channels.Heartbeat!.BeatAsync(CancellationToken.None);
 
-        var said = Assert.Single(server.Said);
-        Assert.Equal((arrives, "/beat", ""), (said.Method, said.Path, said.Body));
+        var message = Assert.Single(server.Requests);
+        Assert.Equal((arrives, "/beat", ""), (message.Method, message.Path, message.Body));
     }
 
     private string Secret(string name, string text)

@@ -16,7 +16,7 @@ public sealed class DeliveryTests : IDisposable
         _lab.End(WorkKind.Backup, ErrorCode.Failed);
         await _lab.PassAsync(3 * AlertLab.Hour);
 
-        Assert.Equal(["+work.backup-failed", "+alerts.channel-failing"], _lab.Chat.Heard);
+        Assert.Equal(["+work.backup-failed", "+alerts.channel-failing"], _lab.Chat.Received);
         Assert.Contains(
             "pager is failing: the line is cut",
             _lab.Chat.Notices[1].Alert.Message,
@@ -26,8 +26,8 @@ public sealed class DeliveryTests : IDisposable
         _lab.Pager.IsBroken = false;
         await _lab.PassAsync(2 * AlertLab.Hour);
 
-        Assert.Equal(["+work.backup-failed"], _lab.Pager.Heard);
-        Assert.Equal("-alerts.channel-failing", _lab.Chat.Heard.Last());
+        Assert.Equal(["+work.backup-failed"], _lab.Pager.Received);
+        Assert.Equal("-alerts.channel-failing", _lab.Chat.Received.Last());
     }
 
     [Fact]
@@ -40,7 +40,7 @@ public sealed class DeliveryTests : IDisposable
         _lab.End(WorkKind.Backup);
         await _lab.PassAsync(AlertLab.Day);
 
-        Assert.DoesNotContain("-alerts.channel-failing", _lab.Chat.Heard);
+        Assert.DoesNotContain("-alerts.channel-failing", _lab.Chat.Received);
     }
 
     [Fact]
@@ -54,7 +54,7 @@ public sealed class DeliveryTests : IDisposable
         await _lab.RestartWithinTurnAsync();
         await _lab.PassAsync(AlertLab.Hour);
 
-        Assert.Equal(["+work.backup-failed", "+work.check-failed"], _lab.Chat.Heard);
+        Assert.Equal(["+work.backup-failed", "+work.check-failed"], _lab.Chat.Received);
     }
 
     [Fact]

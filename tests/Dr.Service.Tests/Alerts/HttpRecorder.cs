@@ -16,7 +16,7 @@ namespace Dr.Service.Tests.Alerts;
 internal sealed class HttpRecorder : IAsyncDisposable
 {
     private readonly WebApplication _server;
-    private readonly ConcurrentQueue<HttpSaid> _said = new();
+    private readonly ConcurrentQueue<RecordedRequest> _requests = new();
 
     private HttpRecorder(HttpProtocols protocols)
     {
@@ -32,7 +32,7 @@ internal sealed class HttpRecorder : IAsyncDisposable
 
     public string Url => _server.Urls.First();
 
-    public IReadOnlyList<HttpSaid> Said => [.. _said];
+    public IReadOnlyList<RecordedRequest> Requests => [.. _requests];
 
     /// <param name="protocols">gRPC needs <see cref="HttpProtocols.Http2"/>, which cannot be negotiated without TLS.</param>
     public static async Task<HttpRecorder> StartAsync(HttpProtocols protocols = HttpProtocols.Http1)
@@ -50,7 +50,7 @@ internal sealed class HttpRecorder : IAsyncDisposable
         await context.Request.Body.CopyToAsync(body);
         var headers = string.Join('\n', context.Request.Headers.Select(header => $"{header.Key}: {header.Value}"));
         var path = context.Request.Path.ToString();
-        _said.Enqueue(new HttpSaid(context.Request.Method, path, headers, Encoding.UTF8.GetString(body.ToArray())));
+        _requests.Enqueue(new RecordedRequest(context.Request.Method, path, headers, Encoding.UTF8.GetString(body.ToArray())));
         if (context.Request.ContentType == "application/grpc")
         {
             await ThankAsync(context.Response);
@@ -74,4 +74,4 @@ internal sealed class HttpRecorder : IAsyncDisposable
     }
 }
 
-internal sealed record HttpSaid(string Method, string Path, string Headers, string Body);
+internal sealed record RecordedRequest(string Method, string Path, string Headers, string Body);

@@ -45,11 +45,11 @@ public sealed class LossAlertTests
         await Waiting.UntilAsync(
             "the chat has an alert before the next minute",
             TimeSpan.FromSeconds(50),
-            _ => Task.FromResult(chat.Said.Any(said => said.Body.Length > 0)),
+            _ => Task.FromResult(chat.Requests.Any(message => message.Body.Length > 0)),
             CancellationToken.None
         );
 
-        var text = $"{JsonNode.Parse(chat.Said.First(said => said.Body.Length > 0).Body)!["text"]}";
+        var text = $"{JsonNode.Parse(chat.Requests.First(message => message.Body.Length > 0).Body)!["text"]}";
         Assert.Matches($"CRITICAL .*store.points-vanished\n1 point disappeared .*{good.Id}", text);
         Assert.Contains($"etcd: has 0 keys, and had 300 in {good.Id}", text, StringComparison.Ordinal);
         Assert.Contains("mysql: is no longer configured", text, StringComparison.Ordinal);

@@ -16,11 +16,11 @@ public sealed class MissedNightTests : IDisposable
         await _lab.GoodNightAsync();
         _lab.End(WorkKind.Backup, null, s_late);
         await _lab.PassAsync(AlertLab.Day);
-        Assert.Equal(["+schedule.late"], _lab.Chat.Heard);
+        Assert.Equal(["+schedule.late"], _lab.Chat.Received);
 
         await _lab.GoodNightAsync();
         await _lab.PassAsync(AlertLab.Hour);
-        Assert.Equal(["-schedule.late"], _lab.Chat.Heard.Skip(1));
+        Assert.Equal(["-schedule.late"], _lab.Chat.Received.Skip(1));
     }
 
     [Fact]
@@ -31,13 +31,13 @@ public sealed class MissedNightTests : IDisposable
         await _lab.PassAsync(AlertLab.Hour);
         _lab.End(WorkKind.Backup, null, s_late);
         await _lab.PassAsync(AlertLab.Hour);
-        Assert.Equal(["+work.backup-failed", "-work.backup-failed"], _lab.Chat.Heard);
+        Assert.Equal(["+work.backup-failed", "-work.backup-failed"], _lab.Chat.Received);
 
         await _lab.PassWithoutStoreAsync(AlertLab.Hour);
         await _lab.PassAsync(TimeSpan.FromMinutes(5));
         _lab.End(WorkKind.Backup, null, s_late);
         await _lab.PassAsync(AlertLab.Hour);
-        Assert.Equal(["+store.unreadable", "-store.unreadable"], _lab.Chat.Heard.Skip(2));
+        Assert.Equal(["+store.unreadable", "-store.unreadable"], _lab.Chat.Received.Skip(2));
     }
 
     public void Dispose() => _lab.Dispose();

@@ -26,15 +26,15 @@ public sealed class OutageAlertTests : IDisposable
             _lab.End(WorkKind.Prove, ErrorCode.Failed);
         }
 
-        Assert.Equal(["+store.unreadable"], _lab.Pager.Heard);
+        Assert.Equal(["+store.unreadable"], _lab.Pager.Received);
         Assert.Contains("production", _lab.Pager.Notices[0].Alert.Message, StringComparison.Ordinal);
 
         await _lab.PassAsync(3 * AlertLab.Hour);
         await _lab.GoodNightAsync();
         await _lab.PassAsync(12 * AlertLab.Hour);
 
-        Assert.Equal(["+store.unreadable", "-store.unreadable"], _lab.Pager.Heard);
-        Assert.Equal(_lab.Pager.Heard, _lab.Chat.Heard);
+        Assert.Equal(["+store.unreadable", "-store.unreadable"], _lab.Pager.Received);
+        Assert.Equal(_lab.Pager.Received, _lab.Chat.Received);
     }
 
     [Fact]
@@ -44,7 +44,7 @@ public sealed class OutageAlertTests : IDisposable
         await _lab.PassWithoutStoreAsync(2 * AlertLab.Day);
         await _lab.PassAsync(8 * AlertLab.Hour);
 
-        Assert.Equal(["+store.unreadable", "-store.unreadable", "+protection.rpo-missed"], _lab.Pager.Heard);
+        Assert.Equal(["+store.unreadable", "-store.unreadable", "+protection.rpo-missed"], _lab.Pager.Received);
     }
 
     [Fact]
@@ -58,7 +58,7 @@ public sealed class OutageAlertTests : IDisposable
             await _lab.PassAsync(3 * AlertLab.Hour);
         }
 
-        Assert.Equal(["+protection.rpo-missed"], _lab.Pager.Heard);
+        Assert.Equal(["+protection.rpo-missed"], _lab.Pager.Received);
     }
 
     [Fact]
@@ -74,7 +74,7 @@ public sealed class OutageAlertTests : IDisposable
 
         Assert.Equal(
             ["+store.unreadable", "-store.unreadable", "+work.backup-failed", "+store.unreadable", "-store.unreadable"],
-            _lab.Pager.Heard
+            _lab.Pager.Received
         );
     }
 
@@ -119,7 +119,7 @@ public sealed class OutageAlertTests : IDisposable
         database.MakeRoom();
         await lab.PassAsync(2 * AlertLab.Hour);
 
-        Assert.Equal(["+work.backup-failed", "+work.database-away", "-work.database-away"], lab.Chat.Heard);
+        Assert.Equal(["+work.backup-failed", "+work.database-away", "-work.database-away"], lab.Chat.Received);
     }
 
     [Fact]
@@ -131,7 +131,7 @@ public sealed class OutageAlertTests : IDisposable
 
         await lab.PassAsync(AlertLab.Hour);
 
-        Assert.Equal(["+work.database-away"], lab.Chat.Heard);
+        Assert.Equal(["+work.database-away"], lab.Chat.Received);
     }
 
     [Fact]
@@ -143,26 +143,26 @@ public sealed class OutageAlertTests : IDisposable
         await lab.GoodNightAsync();
         lab.End(WorkKind.Backup, ErrorCode.Failed);
         await lab.PassAsync(TimeSpan.FromMinutes(10));
-        Assert.Empty(lab.Chat.Heard);
+        Assert.Empty(lab.Chat.Received);
 
         lab.KillFirst();
         lab.AddInstance();
         await lab.PassAsync(AlertLab.Hour);
-        Assert.Equal(["+work.backup-failed"], lab.Chat.Heard);
+        Assert.Equal(["+work.backup-failed"], lab.Chat.Received);
 
         lab.KillFirst();
         lab.End(WorkKind.Backup);
         await lab.PassAsync(AlertLab.Hour);
-        Assert.Equal(["+work.backup-failed", "-work.backup-failed"], lab.Chat.Heard);
+        Assert.Equal(["+work.backup-failed", "-work.backup-failed"], lab.Chat.Received);
 
         await lab.PassWithoutStoreAsync(AlertLab.Hour);
         await lab.PassAsync(AlertLab.Hour);
-        Assert.Equal(["+store.unreadable", "-store.unreadable"], lab.Chat.Heard.Skip(2));
+        Assert.Equal(["+store.unreadable", "-store.unreadable"], lab.Chat.Received.Skip(2));
 
         await database.DisposeAsync();
         lab.End(WorkKind.Check, ErrorCode.Failed);
         await lab.PassAsync(AlertLab.Hour);
-        Assert.Equal(["+work.check-failed", "+work.database-away"], lab.Chat.Heard.Skip(4));
+        Assert.Equal(["+work.check-failed", "+work.database-away"], lab.Chat.Received.Skip(4));
     }
 
     public void Dispose() => _lab.Dispose();

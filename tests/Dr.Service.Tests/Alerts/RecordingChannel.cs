@@ -26,7 +26,7 @@ internal sealed class RecordingChannel(string name) : IAlertChannel, IHeartbeat
     public List<Notice> Notices { get; } = [];
 
     /// <summary>One word per event: <c>+work.backup-failed</c> when it fired, <c>-work.backup-failed</c> when it was resolved.</summary>
-    public IEnumerable<string> Heard => Notices.Select(notice => (notice.IsOver ? "-" : "+") + notice.Alert.Code);
+    public IEnumerable<string> Received => Notices.Select(notice => (notice.IsOver ? "-" : "+") + notice.Alert.Code);
 
     public async Task SendAsync(IReadOnlyList<Notice> notices, CancellationToken cancellationToken)
     {

@@ -121,7 +121,7 @@ public sealed class CopyTests : IDisposable
         await service.UntilAsync("it is raised", _ => alerts.Troubles.Any(trouble => trouble.Code == "copy.damaged"));
         await alerts.TurnAsync(Stop);
 
-        Assert.Contains(chat.Said, said => said.Body.Contains("not copied", StringComparison.Ordinal));
+        Assert.Contains(chat.Requests, text => text.Body.Contains("not copied", StringComparison.Ordinal));
         Assert.Empty((await Near().ListAsync(Stop)).Points);
     }
 

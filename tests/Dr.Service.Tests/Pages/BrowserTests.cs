@@ -208,8 +208,8 @@ public sealed class BrowserTests(Chromium chromium) : IClassFixture<Chromium>, I
         Assert.Equal("Yes.", await page.Locator(".verdict").TextContentAsync());
         Assert.Equal(90, await page.Locator(".nights .proven, .nights .degraded").CountAsync());
         // a screen reader gets the same text for each night as the tooltip of its bar
-        const string Heard = "getComputedStyle(document.querySelector('.nights li'), '::before').content";
-        Assert.NotEqual("none", await page.EvaluateAsync<string>(Heard));
+        const string Received = "getComputedStyle(document.querySelector('.nights li'), '::before').content";
+        Assert.NotEqual("none", await page.EvaluateAsync<string>(Received));
         const string End = "Math.ceil(document.querySelector('.legend').getBoundingClientRect().bottom)";
         var end = await page.EvaluateAsync<int>(End);
         Assert.InRange(end, 1, 800);

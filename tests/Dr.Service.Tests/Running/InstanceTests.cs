@@ -19,7 +19,7 @@ public sealed class InstanceTests : IDisposable
         service.Signal(Signals.HangUp);
         await InstanceLab.UntilAsync(
             "it refuses",
-            () => Task.FromResult(service.HasSaid("keeping the current configuration"))
+            () => Task.FromResult(service.HasLogged("keeping the current configuration"))
         );
         // why not at once: the page cached for this second may be stale
         await InstanceLab.UntilAsync(

@@ -72,7 +72,7 @@ public sealed class KilledInstanceTests : IDisposable
 
         await InstanceLab.UntilAsync(
             "the second has done it all",
-            () => Task.FromResult(works.All(work => EndsOf(work).Any(second.HasSaid)))
+            () => Task.FromResult(works.All(work => EndsOf(work).Any(second.HasLogged)))
         );
         const string Left =
             "select count(*) from dr_queue.job where statename in ('Enqueued', 'Scheduled', 'Processing')";
@@ -111,7 +111,7 @@ public sealed class KilledInstanceTests : IDisposable
         await using var next = _lab.Start();
         await InstanceLab.UntilAsync(
             "the check ended",
-            () => Task.FromResult(next.HasSaid("check of production failed"))
+            () => Task.FromResult(next.HasLogged("check of production failed"))
         );
         await InstanceLab.UntilAsync(
             "the drill has left its evidence",
@@ -158,7 +158,7 @@ public sealed class KilledInstanceTests : IDisposable
         await using var next = _lab.Start();
         await InstanceLab.UntilAsync(
             "the prune ended",
-            () => Task.FromResult(next.HasSaid("prune of production done"))
+            () => Task.FromResult(next.HasLogged("prune of production done"))
         );
         Assert.Single((await Points.Catalog.ListAsync(CancellationToken.None)).Points);
     }
@@ -185,7 +185,7 @@ public sealed class KilledInstanceTests : IDisposable
         await _lab.OrderAsync("backup of production");
         await InstanceLab.UntilAsync(
             "the backup is made",
-            () => Task.FromResult(service.HasSaid("backup of production done"))
+            () => Task.FromResult(service.HasLogged("backup of production done"))
         );
 
         var point = Assert.Single((await Points.Catalog.ListAsync(CancellationToken.None)).Points).Point;

@@ -204,12 +204,12 @@ public sealed class SharedDatabaseTests : IDisposable
             _ =>
             {
                 Array.ForEach(both, service => service.MustRun());
-                return Task.FromResult(Array.TrueForAll(both, service => service.HasSaid("listens on")));
+                return Task.FromResult(Array.TrueForAll(both, service => service.HasLogged("listens on")));
             },
             CancellationToken.None
         );
 
-        Assert.All(both, service => Assert.False(service.HasSaid("the schedule is kept in memory")));
+        Assert.All(both, service => Assert.False(service.HasLogged("the schedule is kept in memory")));
         Assert.Equal("Backup", await database.AskAsync(Arranged));
         Assert.Equal(
             $"{cluster}: somebody",
@@ -280,7 +280,7 @@ public sealed class SharedDatabaseTests : IDisposable
         await Waiting.UntilAsync(
             "the night is begun without it",
             Waiting.Patience,
-            _ => Task.FromResult(service.HasSaid("backup of production failed")),
+            _ => Task.FromResult(service.HasLogged("backup of production failed")),
             CancellationToken.None
         );
         await database.BeginAsync();

@@ -86,8 +86,8 @@ public sealed class StoreOutageTests
         IReadOnlyList<string> Told() =>
             [
                 .. chat
-                    .Said.Where(said => said.Method == "POST")
-                    .Select(said => JsonNode.Parse(said.Body)!["text"]!.GetValue<string>())
+                    .Requests.Where(message => message.Method == "POST")
+                    .Select(message => JsonNode.Parse(message.Body)!["text"]!.GetValue<string>())
                     // One message can hold several alerts.
                     .SelectMany(text => Regex.Matches(text, @"(CRITICAL|WARNING|OVER) since .* UTC: (.*)"))
                     .Select(match => $"{match.Groups[1]} {match.Groups[2]}")

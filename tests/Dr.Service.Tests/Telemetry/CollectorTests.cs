@@ -35,7 +35,7 @@ public sealed class CollectorTests
         // why: it may come in several parts
         string Sent(string service) =>
             string.Concat(
-                server.Said.Where(said => said.Path == $"{Collector}.{service}/Export").Select(said => said.Body)
+                server.Requests.Where(message => message.Path == $"{Collector}.{service}/Export").Select(message => message.Body)
             );
     }
 }

@@ -45,7 +45,7 @@ public sealed class SecrecyTests
                     Task.FromResult(
                         channels[..4]
                             .All(name => lab.Log.Contains($"delivery to {name} failed", StringComparison.Ordinal))
-                            && server.Said.Any(said => said.Body.Contains("is failing:", StringComparison.Ordinal))
+                            && server.Requests.Any(message => message.Body.Contains("is failing:", StringComparison.Ordinal))
                     )
             );
             metrics = await lab.MetricsAsync();
@@ -58,14 +58,14 @@ public sealed class SecrecyTests
 
         Assert.Contains("dr_alert_channel_up", metrics, StringComparison.Ordinal);
         Assert.DoesNotContain(Canary, metrics + state, StringComparison.OrdinalIgnoreCase);
-        Assert.DoesNotContain(server.Said, said => said.Body.Contains(Canary, StringComparison.OrdinalIgnoreCase));
+        Assert.DoesNotContain(server.Requests, message => message.Body.Contains(Canary, StringComparison.OrdinalIgnoreCase));
         // the messages did arrive
-        Assert.Contains(server.Said, said => said.Path == $"/404/{Canary}-chat");
+        Assert.Contains(server.Requests, message => message.Path == $"/404/{Canary}-chat");
         // why: the spans of one trace may come in several parts
-        var traces = server.Said.Where(said => said.Path == "/v1/traces").ToList();
+        var traces = server.Requests.Where(message => message.Path == "/v1/traces").ToList();
         Assert.Contains(traces, trace => trace.Body.Contains("etcd/snapshot.db", StringComparison.Ordinal));
         Assert.All(traces, trace => Assert.Contains($"{Canary}-collector", trace.Headers, StringComparison.Ordinal));
-        Assert.Contains(server.Said, said => said.Path == "/v1/metrics" && said.Body.Contains("dr_build_info"));
+        Assert.Contains(server.Requests, message => message.Path == "/v1/metrics" && message.Body.Contains("dr_build_info"));
     }
 
     [Theory]
@@ -128,7 +128,7 @@ public sealed class SecrecyTests
         await Waiting.UntilAsync(
             "it says why it is alone",
             Waiting.Patience,
-            _ => Task.FromResult(service.HasSaid("127.0.0.1:1")),
+            _ => Task.FromResult(service.HasLogged("127.0.0.1:1")),
             CancellationToken.None
         );
 

@@ -26,14 +26,14 @@ public sealed class KeySourceTests : IDisposable
     [InlineData("ssh: connect to host far port 22: Connection refused", 1)]
     [InlineData("Host key verification failed.", 0)]
     public async Task A_briefly_unreachable_host_is_retried_and_one_that_rejects_the_login_is_not(
-        string says,
+        string expected,
         int bundles
     )
     {
         // replaces ssh: two logins fail, and then the command (the last argument) runs locally
         var ssh = $"""
             #!/bin/sh
-            if mkdir "$0.1" 2>/dev/null || mkdir "$0.2" 2>/dev/null; then echo '{says}' >&2; exit 255; fi
+            if mkdir "$0.1" 2>/dev/null || mkdir "$0.2" 2>/dev/null; then echo '{expected}' >&2; exit 255; fi
             for command; do :; done
             exec sh -c "$command"
 

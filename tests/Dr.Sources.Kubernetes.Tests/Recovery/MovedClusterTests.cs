@@ -36,17 +36,17 @@ public sealed class MovedClusterTests(MovedCluster moved, SharedApiServer shared
             finding => finding is { Code: "objects.remarked", Subject: "daemonsets.apps shop/log-shipper" }
         );
         Assert.Contains("\"seccompProfile\"", remark.Message, StringComparison.Ordinal);
-        await AssertSaysAsync(
+        await AssertOutputAsync(
             "shop",
             "ingress/old-style",
             "{.spec.rules[0].http.paths[0].backend.service.name}",
             "web"
         );
-        await AssertSaysAsync("shop", "hpa/web", "{.spec.behavior.scaleDown.stabilizationWindowSeconds}", "120");
-        await AssertSaysAsync("shop", "pdb/web", "{.apiVersion} {.spec.maxUnavailable}", "policy/v1 30%");
-        await AssertSaysAsync("shop-data", "cronjob/nightly-report", "{.spec.schedule}", "30 2 * * 1-5");
+        await AssertOutputAsync("shop", "hpa/web", "{.spec.behavior.scaleDown.stabilizationWindowSeconds}", "120");
+        await AssertOutputAsync("shop", "pdb/web", "{.apiVersion} {.spec.maxUnavailable}", "policy/v1 30%");
+        await AssertOutputAsync("shop-data", "cronjob/nightly-report", "{.spec.schedule}", "30 2 * * 1-5");
         const string Shares = "{.spec.limited.nominalConcurrencyShares}";
-        await AssertSaysAsync("shop", "prioritylevelconfiguration/backups", Shares, "5");
+        await AssertOutputAsync("shop", "prioritylevelconfiguration/backups", Shares, "5");
     }
 
     [Fact]
@@ -105,7 +105,7 @@ public sealed class MovedClusterTests(MovedCluster moved, SharedApiServer shared
 
     public void Dispose() => _lab.Dispose();
 
-    private async Task AssertSaysAsync(string space, string what, string path, string expected)
+    private async Task AssertOutputAsync(string space, string what, string path, string expected)
     {
         string[] question = ["-n", space, "get", what, "-o", $"jsonpath={path}"];
         Assert.Equal(expected, (await moved.Server.KubectlAsync(question, Stop)).Succeeded().Output);

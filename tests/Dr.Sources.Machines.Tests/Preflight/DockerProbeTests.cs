@@ -19,14 +19,14 @@ public sealed class DockerProbeTests(LabFixture lab)
     {
         var host = lab.Lab.Host(Lab.Servers);
         const string Ask = "systemctl start docker && docker info -f '{{.ServerVersion}} {{.Driver}}'";
-        var said = await host.RunAsync(HostCommand.Shell(Ask), Cancellation);
+        var message = await host.RunAsync(HostCommand.Shell(Ask), Cancellation);
 
         var facts = await new HostProbe(host).LookAsync("/", Cancellation);
 
         await host.RunAsync(HostCommand.Shell("systemctl stop docker docker.socket containerd"), Cancellation);
-        Assert.True(said.Succeeded, $"{said}");
+        Assert.True(message.Succeeded, $"{message}");
         var docker = DockerFacts.Parse(facts.DockerInfo!);
-        Assert.Equal(said.Output, $"{docker.Version} {docker.StorageDriver}\n");
+        Assert.Equal(message.Output, $"{docker.Version} {docker.StorageDriver}\n");
         Assert.Null(docker.ThinPoolFree);
     }
 

@@ -22,7 +22,7 @@ public abstract class HostServicesConformance
             Environment = new Dictionary<string, string> { ["GREETING"] = "a \"b\"" },
         };
         await Services.StartAsync(service, Cancellation);
-        await SaysAsync(service, "up a \"b\" ");
+        await AwaitLogAsync(service, "up a \"b\" ");
         var first = await Services.LogEndAsync(service, 10, Cancellation);
         await Services.StartAsync(service, Cancellation);
 
@@ -47,7 +47,7 @@ public abstract class HostServicesConformance
             async token => await Services.StateAsync(service, token) != ServiceState.Running,
             Cancellation
         );
-        await SaysAsync(service, "no such luck\n");
+        await AwaitLogAsync(service, "no such luck\n");
         await Services.StopAsync(service, Cancellation);
     }
 
@@ -75,7 +75,7 @@ public abstract class HostServicesConformance
     private ServiceDefinition Service(string script, string name = "service") =>
         new($"dr-test-{name}", $"{Target.Folder}/services", ["/bin/sh", "-c", script]);
 
-    private Task SaysAsync(ServiceDefinition service, string text) =>
+    private Task AwaitLogAsync(ServiceDefinition service, string text) =>
         Waiting.UntilAsync(
             $"the service says {text}",
             Waiting.Patience,

@@ -39,7 +39,7 @@ public sealed class ServiceProcess : IAsyncDisposable
     }
 
     /// <summary>Whether its error output so far contains the text.</summary>
-    public bool HasSaid(string words) => _complaints.Any(line => line.Contains(words, StringComparison.Ordinal));
+    public bool HasLogged(string words) => _complaints.Any(line => line.Contains(words, StringComparison.Ordinal));
 
     /// <exception cref="InvalidOperationException">The process has exited. The message includes its output.</exception>
     public void MustRun()

@@ -10,7 +10,7 @@ internal static partial class FlavourTranslation
     /// <returns>The statement unchanged if it creates neither a table nor indexes, or if both servers use the same syntax.</returns>
     public static string Of(string statement, ServerFlavour from, ServerFlavour to)
     {
-        if (from.SaysGeomcollection && !to.SaysGeomcollection)
+        if (from.UsesGeomcollection && !to.UsesGeomcollection)
         {
             statement = Replaced(statement, ShortCollection(), "geometrycollection");
         }
