@@ -112,7 +112,7 @@ public sealed class EtcdModule : ISourceModule
 
     public IPartBrowser Browse(RestoreSource.FromPoint source, string scratch) => new KeyBrowser(source, scratch);
 
-    public SourceVerdict? Judge(Manifest manifest, RestorePlan plan, RestoreReport report) =>
+    public SourceVerdict? Evaluate(Manifest manifest, RestorePlan plan, RestoreReport report) =>
         report.Etcd is { } etcd
             ? new SourceVerdict(
                 $"{etcd.Keys ?? 0} keys on {etcd.Healthy} of {etcd.Members} members, {(etcd.Hash is null ? "NOT" : "all")} with the hash of the file",

@@ -46,7 +46,7 @@ public sealed class KeysModule : ISourceModule
 
     public IPartBrowser Browse(RestoreSource.FromPoint source, string scratch) => new BundleBrowser(source, Name);
 
-    public SourceVerdict? Judge(Manifest manifest, RestorePlan plan, RestoreReport report) =>
+    public SourceVerdict? Evaluate(Manifest manifest, RestorePlan plan, RestoreReport report) =>
         report.Keys is { } keys
             ? new SourceVerdict($"{keys.Files} files on {keys.Hosts} hosts, each read back", IsEqual: true)
             : null;

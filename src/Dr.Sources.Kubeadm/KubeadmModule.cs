@@ -58,7 +58,7 @@ public sealed class KubeadmModule : ISourceModule
 
     public IPartBrowser Browse(RestoreSource.FromPoint source, string scratch) => new BundleBrowser(source, Name);
 
-    public SourceVerdict? Judge(Manifest manifest, RestorePlan plan, RestoreReport report) =>
+    public SourceVerdict? Evaluate(Manifest manifest, RestorePlan plan, RestoreReport report) =>
         report.Kubeadm is { } kubeadm
             ? new SourceVerdict($"{kubeadm.Nodes} nodes and {kubeadm.Workloads} workloads ready", IsEqual: true)
             : null;

@@ -72,7 +72,7 @@ public sealed class KubernetesModule : ISourceModule
 
     public IPartBrowser Browse(RestoreSource.FromPoint source, string scratch) => ObjectBrowser.Of(source, scratch);
 
-    public SourceVerdict? Judge(Manifest manifest, RestorePlan plan, RestoreReport report)
+    public SourceVerdict? Evaluate(Manifest manifest, RestorePlan plan, RestoreReport report)
     {
         if (report.Objects is not { } objects)
         {

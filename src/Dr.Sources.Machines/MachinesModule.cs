@@ -60,7 +60,7 @@ public sealed class MachinesModule : ISourceModule
 
     public IHostMeasurer CreateHostMeasurer(RestoreSetup setup) => new HostMeasurer(setup);
 
-    public SourceVerdict? Judge(Manifest manifest, RestorePlan plan, RestoreReport report) => null;
+    public SourceVerdict? Evaluate(Manifest manifest, RestorePlan plan, RestoreReport report) => null;
 
     public IEnumerable<ReportLines> Describe(RestoreReport report) =>
         [

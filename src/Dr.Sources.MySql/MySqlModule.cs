@@ -79,7 +79,7 @@ public sealed class MySqlModule : ISourceModule
     public IPartBrowser Browse(RestoreSource.FromPoint source, string scratch) =>
         new TableBrowser(new PointScripts(source));
 
-    public SourceVerdict? Judge(Manifest manifest, RestorePlan plan, RestoreReport report) =>
+    public SourceVerdict? Evaluate(Manifest manifest, RestorePlan plan, RestoreReport report) =>
         report.MySql is { } mysql
             ? new SourceVerdict(
                 $"{mysql.Rows} rows in {mysql.Tables} tables, {mysql.Equal ?? 0} of them with the captured digest",

@@ -117,7 +117,7 @@ public sealed class VolumesModule : ISourceModule
     public IPartBrowser Browse(RestoreSource.FromPoint source, string scratch) =>
         new VolumeBrowser(_tools, source, scratch);
 
-    public SourceVerdict? Judge(Manifest manifest, RestorePlan plan, RestoreReport report) =>
+    public SourceVerdict? Evaluate(Manifest manifest, RestorePlan plan, RestoreReport report) =>
         report.Volumes is { } volumes
             ? new SourceVerdict(
                 Summary(volumes),

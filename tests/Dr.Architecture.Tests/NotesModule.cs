@@ -50,7 +50,7 @@ internal sealed class NotesModule : ISourceModule
         CancellationToken cancellationToken
     ) => Task.FromResult(inventory with { Notes = new NotesTarget(context.Sandbox.PathOf("notes.txt")) });
 
-    public SourceVerdict? Judge(Manifest manifest, RestorePlan plan, RestoreReport report) =>
+    public SourceVerdict? Evaluate(Manifest manifest, RestorePlan plan, RestoreReport report) =>
         report.Notes is { } notes
             ? new SourceVerdict($"{notes.Bytes} bytes", notes.Bytes == (long)manifest.Sources[Name]!["bytes"]!)
             : null;

@@ -15,12 +15,12 @@ public sealed class DeployedUnitTests
         // Out of 100; network access accounts for it. It is 15 without NoNewPrivileges or ProtectSystem, 31 without capability bounds.
         const string Exposure = "--threshold=14";
 
-        var judged = await StockTools.RunAsync(
+        var evaluated = await StockTools.RunAsync(
             "systemd-analyze",
             ["security", "--offline=true", "--no-pager", Exposure, s_unit]
         );
 
-        Assert.True(judged.ExitCode == 0, judged.Output + judged.Error);
+        Assert.True(evaluated.ExitCode == 0, evaluated.Output + evaluated.Error);
     }
 
     // Since systemd 255 they are owned by root, and their ACL makes them appear group-readable.

@@ -199,24 +199,24 @@ public sealed class ServerRulesTests
     [InlineData("10.11.11-MariaDB", "mysql.version")]
     [InlineData("5.7.44", "")]
     public void A_version_is_checked_for_Dr_and_for_Rancher(string version, string told) =>
-        Assert.Equal(told, Judge(survey => survey with { Flavour = ServerFlavour.Parse(version, "") }));
+        Assert.Equal(told, Evaluate(survey => survey with { Flavour = ServerFlavour.Parse(version, "") }));
 
     [Fact]
     public void A_server_in_recovery_mode_or_a_replica_is_refused_as_a_target()
     {
         Assert.Equal(
             "mysql.force-recovery",
-            Judge(survey =>
+            Evaluate(survey =>
                 survey with
                 {
                     Variables = new Dictionary<string, string>(Good) { ["innodb_force_recovery"] = "1" },
                 }
             )
         );
-        Assert.Equal("mysql.target-replica", Judge(survey => survey with { Replication = [new SqlRow([], [])] }));
+        Assert.Equal("mysql.target-replica", Evaluate(survey => survey with { Replication = [new SqlRow([], [])] }));
     }
 
-    private static string Judge(Func<ServerSurvey, ServerSurvey> change)
+    private static string Evaluate(Func<ServerSurvey, ServerSurvey> change)
     {
         var state = new TargetState
         {
@@ -231,7 +231,7 @@ public sealed class ServerRulesTests
         };
         return string.Join(
             ' ',
-            TargetRules.Judge(state, new MySqlInventory { User = "root" }).Select(finding => finding.Code)
+            TargetRules.Evaluate(state, new MySqlInventory { User = "root" }).Select(finding => finding.Code)
         );
     }
 

@@ -83,7 +83,7 @@ public sealed class InstallationCheck(
             await _list.CheckAsync("continuous", source.Name, () => CheckFeedAsync(source));
         }
 
-        _list.Find(_list.Tokens.Judge());
+        _list.Find(_list.Tokens.Evaluate());
 
         async Task<string> CheckFeedAsync(FollowedSource source)
         {

@@ -42,7 +42,7 @@ public sealed class RehearsalDrill(
                 );
             var restore = restoring(progress);
             var report = await restore.RunAsync(plan, source, cancellationToken);
-            return TrialVerdict.Judge(source.Point.Manifest, plan, report, null, recorded, restore.Modules) with
+            return TrialVerdict.Evaluate(source.Point.Manifest, plan, report, null, recorded, restore.Modules) with
             {
                 NotCovered = [.. restore.Catalog.HeldBy(source).Except(plan.Parts).Select(Untried)],
             };

@@ -53,7 +53,7 @@ internal sealed class ChangesProof(
             var found = await progress.StepAsync(
                 $"proof/changes/{module.Name}",
                 $"replay the changes since {earlier.Id}",
-                () => JudgeAsync(module, earlier, point, cancellationToken),
+                () => EvaluateAsync(module, earlier, point, cancellationToken),
                 result => result.FirstOrDefault()?.Message ?? "equal to the point"
             );
             findings.AddRange(found);
@@ -67,7 +67,7 @@ internal sealed class ChangesProof(
         return new ChangesReport(covered, findings);
     }
 
-    private async Task<IReadOnlyList<Finding>> JudgeAsync(
+    private async Task<IReadOnlyList<Finding>> EvaluateAsync(
         ISourceModule module,
         RecoveryPoint earlier,
         RecoveryPoint later,

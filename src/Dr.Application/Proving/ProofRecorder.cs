@@ -57,7 +57,7 @@ public sealed class ProofRecorder : IDisposable
                 point,
                 ProofLevel.Proven,
                 passed,
-                [.. trial.Judged()],
+                [.. trial.OutcomeFindings()],
                 trial.Restore?.Seconds,
                 null,
                 cancellationToken

@@ -52,10 +52,10 @@ internal sealed class RecordedKeyspace(PointReader reader, string scratch, IProg
         );
         await file.Content.FlushAsync(cancellationToken);
         var manifest = point.Manifest;
-        return await Task.Run(() => Judge(file.Path, manifest, cancellationToken), cancellationToken);
+        return await Task.Run(() => Evaluate(file.Path, manifest, cancellationToken), cancellationToken);
     }
 
-    private IReadOnlyList<Finding> Judge(string path, Manifest manifest, CancellationToken cancellationToken)
+    private IReadOnlyList<Finding> Evaluate(string path, Manifest manifest, CancellationToken cancellationToken)
     {
         if (!SnapshotTrailer.Read(path, cancellationToken).IsIntact)
         {
@@ -73,7 +73,7 @@ internal sealed class RecordedKeyspace(PointReader reader, string scratch, IProg
             return
             [
                 .. Compare(path, recorded, cancellationToken),
-                .. SecretLocks.Read(path, cancellationToken).Judge(KeyFacts.OfAllSources(manifest)),
+                .. SecretLocks.Read(path, cancellationToken).Evaluate(KeyFacts.OfAllSources(manifest)),
             ];
         }
         catch (BoltFormatException exception)

@@ -38,8 +38,8 @@ internal sealed class SandboxRestore(Sandbox sandbox, ProgramEnvironment environ
         var restore = new ClusterRestore(setup, SourceModules.Of(environment));
         var plan = await restore.PlanAsync(inventory, source, [], cancellationToken);
         var report = await restore.RunAsync(plan, source, cancellationToken);
-        var judged = OfThePoint(report.Judged);
-        return (plan, report with { Findings = judged, Judged = judged });
+        var evaluated = OfThePoint(report.OutcomeFindings);
+        return (plan, report with { Findings = evaluated, OutcomeFindings = evaluated });
     }
 
     /// <summary>Removes the findings that the sandbox itself causes. Pure.</summary>

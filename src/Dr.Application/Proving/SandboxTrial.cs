@@ -174,7 +174,7 @@ public sealed class SandboxTrial(
         );
         var (plan, report) = await restoring.RunAsync(inventory, source, cancellationToken);
         var asked = await objects.AskAsync(source, inventory, keyspace.History, cancellationToken);
-        return TrialVerdict.Judge(
+        return TrialVerdict.Evaluate(
             source.Point.Manifest,
             plan,
             report,

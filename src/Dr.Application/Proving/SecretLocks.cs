@@ -31,7 +31,7 @@ internal sealed class SecretLocks
 
     /// <summary>Reports the keys that a restore of the snapshot would lack.</summary>
     /// <param name="kept">The point's facts about key material, if any.</param>
-    public IEnumerable<Finding> Judge(KeyFacts? kept)
+    public IEnumerable<Finding> Evaluate(KeyFacts? kept)
     {
         // Bundles must exist: if no machine could be read, the backup has already reported that.
         if (_isOfKubernetes && (kept is null || (kept.Bundles.Count > 0 && !kept.KnowsAnyKey())))

@@ -27,7 +27,7 @@ public static class TrialVerdict
 
     /// <param name="asked">A part that was checked without restoring it, if any.</param>
     /// <param name="findings">The findings of other checks. A critical one prevents the point from being proven.</param>
-    public static TrialReport Judge(
+    public static TrialReport Evaluate(
         Manifest manifest,
         RestorePlan plan,
         RestoreReport report,
@@ -40,7 +40,7 @@ public static class TrialVerdict
         modules ??= SourceModules.BuiltIn;
         var (catalog, parts) = (new PartCatalog(modules), DataParts(manifest, modules));
         var verdicts = modules
-            .Select(module => (Part: module.Name, Verdict: module.Judge(manifest, plan, report)))
+            .Select(module => (Part: module.Name, Verdict: module.Evaluate(manifest, plan, report)))
             .Where(one => one.Verdict is not null)
             .ToDictionary(one => one.Part, one => one.Verdict!);
         List<Finding> hollow =
@@ -56,7 +56,7 @@ public static class TrialVerdict
 
         // Database findings do not count: such problems were captured with the data, and the digests show that it was restored exactly.
         var doubts = report
-            .Judged.Where(finding => finding.Code.Split('.')[0] is RestoreParts.Etcd or RestoreParts.Kubeadm)
+            .OutcomeFindings.Where(finding => finding.Code.Split('.')[0] is RestoreParts.Etcd or RestoreParts.Kubeadm)
             .Concat(findings)
             .Where(finding => finding.Severity == Severity.Critical);
         var rows = Rows(

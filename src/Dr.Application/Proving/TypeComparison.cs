@@ -28,7 +28,7 @@ internal sealed class TypeComparison(ObjectTypeFacts type, LeakPolicy leaks, Sna
     /// <summary>Every object that was added, by namespace and name.</summary>
     public IEnumerable<(string Name, ObjectMatch Standing)> Standings =>
         _listed.Select(one =>
-            (one.Key, _served.TryGetValue(one.Key, out var standing) ? standing : Judge(one.Key, one.Value, null))
+            (one.Key, _served.TryGetValue(one.Key, out var standing) ? standing : Evaluate(one.Key, one.Value, null))
         );
 
     public void Add(IndexEntry entry) =>
@@ -47,11 +47,11 @@ internal sealed class TypeComparison(ObjectTypeFacts type, LeakPolicy leaks, Sna
         {
             var (uid, revision) = ((string?)metadata?["uid"] ?? "", (string?)metadata?["resourceVersion"] ?? "");
             var digest = ObjectExporter.DigestOf(new ObjectName(Resource, space, name), served, leaks);
-            _served[key] = Judge(key, listed, ObjectState.Of(uid, revision, digest));
+            _served[key] = Evaluate(key, listed, ObjectState.Of(uid, revision, digest));
         }
     }
 
-    private ObjectMatch Judge(string name, ObjectState listed, ObjectState? served)
+    private ObjectMatch Evaluate(string name, ObjectState listed, ObjectState? served)
     {
         // A different uid means that the object was recreated, and the listed one is gone.
         if (served is not { } found || found.Uid != listed.Uid)

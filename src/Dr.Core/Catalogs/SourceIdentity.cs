@@ -45,9 +45,9 @@ public sealed record SourceIdentity(string Source, string Field, string Kind, st
     /// <summary>The source, which also reports if recent points of that name are of other servers.</summary>
     /// <param name="recent">Newest first.</param>
     public ISource Watch(ISource source, ClusterName cluster, IReadOnlyList<RecoveryPoint> recent) =>
-        new ComparedSource(source, report => Judge(report.Facts, cluster, recent));
+        new ComparedSource(source, report => Evaluate(report.Facts, cluster, recent));
 
-    private IEnumerable<Finding> Judge(JsonObject facts, ClusterName cluster, IReadOnlyList<RecoveryPoint> recent)
+    private IEnumerable<Finding> Evaluate(JsonObject facts, ClusterName cluster, IReadOnlyList<RecoveryPoint> recent)
     {
         var here = Of(facts);
         var known = recent

@@ -37,8 +37,8 @@ public sealed record TrialReport
     public IReadOnlyList<Finding> Findings { get; init; } = [];
 
     /// <summary>Those of the findings that are about the point, and not about the machines that it was restored onto.</summary>
-    public IEnumerable<Finding> Judged() =>
-        Restore is null ? Findings : Findings.Except(Restore.Findings.Except(Restore.Judged));
+    public IEnumerable<Finding> OutcomeFindings() =>
+        Restore is null ? Findings : Findings.Except(Restore.Findings.Except(Restore.OutcomeFindings));
 
     /// <summary>Null if the point is proven.</summary>
     public ErrorCode? Outcome => ProofOutcome.Of(Rows, Passed is false).Code;

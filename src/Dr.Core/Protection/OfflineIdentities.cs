@@ -11,7 +11,7 @@ internal static class OfflineIdentities
     // One drill per quarter, plus some days of slack.
     private static readonly TimeSpan s_tried = TimeSpan.FromDays(100);
 
-    public static IEnumerable<Finding> Judge(ClusterProtection seen)
+    public static IEnumerable<Finding> Evaluate(ClusterProtection seen)
     {
         var newest = seen.Newest!.Point;
         // Not counted from the first point, because proofs of earlier releases do not record which identity opened it.

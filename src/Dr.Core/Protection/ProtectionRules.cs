@@ -10,7 +10,7 @@ namespace Dr.Protection;
 /// <summary>Produces the findings about a cluster's protection. Pure.</summary>
 internal static class ProtectionRules
 {
-    public static IEnumerable<Finding> Judge(ClusterProtection seen) =>
+    public static IEnumerable<Finding> Evaluate(ClusterProtection seen) =>
         seen.Newest is null
             ? [.. seen.Listing.Findings, Nothing(seen)]
             :
@@ -23,7 +23,7 @@ internal static class ProtectionRules
                 .. ArchivedObjects.Findings(seen.Listing.Points.Select(entry => (entry.Point.Id, entry.Archived))),
                 .. LastProof(seen),
                 .. Unchecked(seen),
-                .. OfflineIdentities.Judge(seen),
+                .. OfflineIdentities.Evaluate(seen),
             ];
 
     private static Finding Nothing(ClusterProtection seen) =>

@@ -27,7 +27,7 @@ public sealed record RestoreReport : Sectioned
 
     /// <summary>Null if the run succeeded without warnings.</summary>
     [JsonIgnore]
-    public ErrorCode? Outcome => RestoreOutcome.Of(Rows, Judged).Code;
+    public ErrorCode? Outcome => RestoreOutcome.Of(Rows, OutcomeFindings).Code;
 
     /// <summary>In the order of the plan, those that ended.</summary>
     public required IReadOnlyList<StepTime> Steps { get; init; }
@@ -42,7 +42,7 @@ public sealed record RestoreReport : Sectioned
 
     /// <summary>Those of them that are about what was restored, and not about the machines that it was restored onto.</summary>
     [JsonIgnore]
-    public IReadOnlyList<Finding> Judged { get; init; } = [];
+    public IReadOnlyList<Finding> OutcomeFindings { get; init; } = [];
 
     /// <summary>Components that hold revisions of the old cluster and must be restarted; empty if they detect the restore themselves.</summary>
     public IReadOnlyList<string> MustBeRestarted { get; init; } = [];
@@ -50,7 +50,7 @@ public sealed record RestoreReport : Sectioned
     /// <summary>This report with its rows, and the fields that follow from them.</summary>
     public RestoreReport WithRows(IReadOnlyList<RestoreItem> rows)
     {
-        var (code, headline) = RestoreOutcome.Of(rows, Judged);
+        var (code, headline) = RestoreOutcome.Of(rows, OutcomeFindings);
         return this with
         {
             Rows = rows,

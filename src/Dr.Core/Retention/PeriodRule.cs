@@ -16,15 +16,15 @@ internal sealed record PeriodRule(string Adverb, string Noun, int Count, Func<Da
             new("yearly", "year", policy.Yearly, day => new DateOnly(day.Year, 1, 1)),
         }.Where(rule => rule.Count > 0);
 
-    public IEnumerable<Verdict> Judge(IEnumerable<PointFacts> points, TimeZoneInfo timeZone) =>
+    public IEnumerable<Verdict> Evaluate(IEnumerable<PointFacts> points, TimeZoneInfo timeZone) =>
         points
             .GroupBy(point => FirstDayOf(DayOf(point.StartedAt, timeZone)))
             .OrderByDescending(period => period.Key)
-            .SelectMany((period, index) => Judge([.. period], index + 1));
+            .SelectMany((period, index) => Evaluate([.. period], index + 1));
 
     // The best point represents its period, the newest if several are equal. Removing any other point does not change this choice,
     // so a prune can be interrupted anywhere and run again.
-    private IEnumerable<Verdict> Judge(IReadOnlyList<PointFacts> period, int number)
+    private IEnumerable<Verdict> Evaluate(IReadOnlyList<PointFacts> period, int number)
     {
         var best = period.MaxBy(point => (point.State, !point.IsDegraded, point.Id))!;
         return period.Select(point =>

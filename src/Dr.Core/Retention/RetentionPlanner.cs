@@ -16,7 +16,7 @@ public static class RetentionPlanner
 
     public static PrunePlan Plan(ClusterName cluster, RetentionPolicy policy, RetentionFacts facts, DateTimeOffset now)
     {
-        var verdicts = RetentionRules.Judge(policy, facts.Points, now);
+        var verdicts = RetentionRules.Evaluate(policy, facts.Points, now);
         var lost = facts.Remains.Where(remains => IsLostPoint(policy, facts, remains, now)).ToList();
         IEnumerable<PruneDecision> decisions =
         [
@@ -94,7 +94,7 @@ public static class RetentionPlanner
         return remains is { WasPoint: true, WrittenAt: not null }
             && (
                 facts.Holds.Contains(remains.Id)
-                || RetentionRules.Judge(policy, [whole, .. facts.Points], now)[remains.Id].Any(verdict => verdict.Stays)
+                || RetentionRules.Evaluate(policy, [whole, .. facts.Points], now)[remains.Id].Any(verdict => verdict.Stays)
             );
     }
 

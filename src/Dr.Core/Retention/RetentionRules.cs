@@ -5,7 +5,7 @@ namespace Dr.Retention;
 /// <summary>All that the rules say of all points. Pure.</summary>
 internal static class RetentionRules
 {
-    public static ILookup<RecoveryPointId, Verdict> Judge(
+    public static ILookup<RecoveryPointId, Verdict> Evaluate(
         RetentionPolicy policy,
         IReadOnlyList<PointFacts> points,
         DateTimeOffset now
@@ -108,7 +108,7 @@ internal static class RetentionRules
                 true,
                 policy.AtLeast == 1 ? "newest" : $"one of the newest {policy.AtLeast}"
             ))
-            .Concat(PeriodRule.Of(policy).SelectMany(rule => rule.Judge(counted, policy.TimeZone)));
+            .Concat(PeriodRule.Of(policy).SelectMany(rule => rule.Evaluate(counted, policy.TimeZone)));
     }
 
     // Counted separately, so that suspect points never displace good ones.

@@ -9,7 +9,7 @@ namespace Dr.Infrastructure.KeyMaterial;
 public sealed class KeyRules(DateTimeOffset now, TimeSpan expiry)
 {
     /// <param name="previous">The facts of the previous point, if there is one.</param>
-    public IReadOnlyList<Finding> Judge(KeyFacts facts, KeyFacts? previous) =>
+    public IReadOnlyList<Finding> Evaluate(KeyFacts facts, KeyFacts? previous) =>
         [
             .. facts.Bundles.SelectMany(Missing),
             .. facts.Bundles.SelectMany(bundle => bundle.Files.SelectMany(file => Expired(bundle, file))),

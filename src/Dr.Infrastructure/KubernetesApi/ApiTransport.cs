@@ -85,13 +85,13 @@ internal sealed class ApiTransport : IDisposable
             CertificateChainPolicy = _login.Authorities is { } authorities
                 ? TrustedAuthorities.PolicyOf(authorities, _clock)
                 : null,
-            RemoteCertificateValidationCallback = (_, certificate, chain, errors) => Judge(certificate, chain, errors),
+            RemoteCertificateValidationCallback = (_, certificate, chain, errors) => Evaluate(certificate, chain, errors),
             ClientCertificateContext = _login.Certificate is { } own
                 ? SslStreamCertificateContext.Create(own, _login.CertificateChain, offline: true)
                 : null,
         };
 
-    private bool Judge(X509Certificate? certificate, X509Chain? chain, SslPolicyErrors errors)
+    private bool Evaluate(X509Certificate? certificate, X509Chain? chain, SslPolicyErrors errors)
     {
         if (_login.TrustsAnybody || errors == SslPolicyErrors.None)
         {

@@ -19,7 +19,7 @@ internal sealed class S3ErrorMap(S3StoreOptions options, TimeProvider clock)
     /// <param name="error">What the SDK or a stream of it threw.</param>
     public StoreException Map(string attempt, string subject, Exception error)
     {
-        var (kind, reason, hint) = Judge(error);
+        var (kind, reason, hint) = Evaluate(error);
         // The SDK quotes a non-S3 response in full, and a proxy's error page may echo secrets from the request.
         var words = reason.Split("Response Body:");
         return new StoreException(
@@ -34,10 +34,10 @@ internal sealed class S3ErrorMap(S3StoreOptions options, TimeProvider clock)
         };
     }
 
-    private (StoreErrorKind Kind, string Reason, string Hint) Judge(Exception error) =>
+    private (StoreErrorKind Kind, string Reason, string Hint) Evaluate(Exception error) =>
         error switch
         {
-            AmazonS3Exception answer when Enum.IsDefined(answer.StatusCode) => JudgeAnswer(answer),
+            AmazonS3Exception answer when Enum.IsDefined(answer.StatusCode) => EvaluateAnswer(answer),
             _ when Find<AuthenticationException>(error) is { } tls => (
                 StoreErrorKind.Failed,
                 $"TLS failed: {tls.Message}",
@@ -80,7 +80,7 @@ internal sealed class S3ErrorMap(S3StoreOptions options, TimeProvider clock)
             _ => (StoreErrorKind.Failed, error.Message, "report this together with the version of the server"),
         };
 
-    private (StoreErrorKind Kind, string Reason, string Hint) JudgeAnswer(AmazonS3Exception answer)
+    private (StoreErrorKind Kind, string Reason, string Hint) EvaluateAnswer(AmazonS3Exception answer)
     {
         var reason = $"{answer.ErrorCode ?? "no code"} ({(int)answer.StatusCode}) {answer.Message}".TrimEnd();
         var (kind, hint) = answer.ErrorCode switch
@@ -116,7 +116,7 @@ internal sealed class S3ErrorMap(S3StoreOptions options, TimeProvider clock)
             // MinIO passes its disk's error on like this.
             "InternalError" when Mentions("no space left on device") => (StoreErrorKind.Full, "free space on the store"),
             // For a missing lock, S3 returns 404 and MinIO 400.
-            "NoSuchObjectLockConfiguration" => JudgeStatus(HttpStatusCode.NotFound),
+            "NoSuchObjectLockConfiguration" => EvaluateStatus(HttpStatusCode.NotFound),
             // For the deletion of a locked object, S3 denies access and MinIO reports a bad request.
             "InvalidRequest" when Mentions("WORM protected") => (
                 StoreErrorKind.Denied,
@@ -138,14 +138,14 @@ internal sealed class S3ErrorMap(S3StoreOptions options, TimeProvider clock)
                 StoreErrorKind.Unavailable,
                 "check that the store is up behind its proxy or load balancer, and that the endpoint is correct"
             ),
-            _ => JudgeStatus(answer.StatusCode),
+            _ => EvaluateStatus(answer.StatusCode),
         };
         return (kind, reason, hint);
 
         bool Mentions(string words) => answer.Message.Contains(words, StringComparison.Ordinal);
     }
 
-    private static (StoreErrorKind Kind, string Hint) JudgeStatus(HttpStatusCode status) =>
+    private static (StoreErrorKind Kind, string Hint) EvaluateStatus(HttpStatusCode status) =>
         status switch
         {
             HttpStatusCode.NotFound => (StoreErrorKind.NotFound, "list the store to see which objects it holds"),

@@ -29,7 +29,7 @@ public sealed class ServerTokenCheck
     }
 
     /// <summary>Evaluates what was added for one cluster, and resets.</summary>
-    public IReadOnlyList<Finding> Judge()
+    public IReadOnlyList<Finding> Evaluate()
     {
         var findings = Compare();
         _keys.Clear();

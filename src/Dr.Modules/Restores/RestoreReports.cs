@@ -11,7 +11,7 @@ public static class RestoreReports
     public static RestoreReport Of(RestorePlan plan, IReadOnlyList<JournalEntry> entries)
     {
         var steps = plan.Steps.ToDictionary(step => step.Id);
-        var judged = entries.SelectMany(entry => entry.Judged).ToList();
+        var evaluated = entries.SelectMany(entry => entry.OutcomeFindings).ToList();
         return new RestoreReport
         {
             Run = plan.Run,
@@ -28,7 +28,7 @@ public static class RestoreReports
             Seconds = Span(entries),
             EstimatedSeconds = plan.EstimatedSeconds,
             Findings = [.. entries.SelectMany(entry => entry.Outcome?.Findings ?? []).Union(plan.Notices)],
-            Judged = [.. judged.Distinct()],
+            OutcomeFindings = [.. evaluated.Distinct()],
         };
     }
 

@@ -63,7 +63,7 @@ public interface ISourceModule
     IPartBrowser? Browse(RestoreSource.FromPoint source, string scratch) => null;
 
     /// <summary>What a restore shows about this source of the point; null if it was not restored.</summary>
-    SourceVerdict? Judge(Manifest manifest, RestorePlan plan, RestoreReport report);
+    SourceVerdict? Evaluate(Manifest manifest, RestorePlan plan, RestoreReport report);
 
     /// <summary>Its sections of a report, as lines for people.</summary>
     IEnumerable<ReportLines> Describe(RestoreReport report);

@@ -16,14 +16,14 @@ public static class HostIdentity
     /// <exception cref="DrException">One of them is another machine; nothing was written anywhere.</exception>
     public static async Task RefuseOthersAsync(HostSet hosts, Inventory inventory, CancellationToken cancellationToken)
     {
-        var judged = await Task.WhenAll(
+        var evaluated = await Task.WhenAll(
             inventory
                 .Hosts.Where(entry => entry.Kind != HostEntry.Local)
                 .Select(async entry =>
-                    Judge(inventory, entry, await new HostProbe(hosts[entry.Name]).AddressesAsync(cancellationToken))
+                    Evaluate(inventory, entry, await new HostProbe(hosts[entry.Name]).AddressesAsync(cancellationToken))
                 )
         );
-        if (judged.FirstOrDefault(finding => finding is not null) is { } elsewhere)
+        if (evaluated.FirstOrDefault(finding => finding is not null) is { } elsewhere)
         {
             throw new DrException(ErrorCode.Failed, elsewhere.Message, elsewhere.Hint);
         }
@@ -31,7 +31,7 @@ public static class HostIdentity
 
     /// <param name="there">The machine's own addresses; empty if unknown.</param>
     /// <returns>Null if it is the intended machine, or if that cannot be determined.</returns>
-    public static Finding? Judge(Inventory inventory, HostEntry entry, IReadOnlyCollection<IPAddress> there) =>
+    public static Finding? Evaluate(Inventory inventory, HostEntry entry, IReadOnlyCollection<IPAddress> there) =>
         Wanted(inventory, entry) is not { } address
         || there.Count == 0
         || IPAddress.IsLoopback(address)

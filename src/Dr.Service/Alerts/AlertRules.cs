@@ -10,7 +10,7 @@ internal static class AlertRules
     public const string LateCode = "schedule.late";
     private const int Named = 3;
 
-    public static IReadOnlyList<Alert> Judge(AlertState memory) =>
+    public static IReadOnlyList<Alert> Evaluate(AlertState memory) =>
         [
             .. Store(memory)
                 .Concat(

@@ -10,7 +10,7 @@ internal sealed class AlertTracker(TimeSpan patience)
     public static AlertState Update(AlertState memory, DateTimeOffset now)
     {
         memory = memory.Living(now);
-        var current = AlertRules.Judge(memory).ToDictionary(alert => alert.Key);
+        var current = AlertRules.Evaluate(memory).ToDictionary(alert => alert.Key);
         var known = memory
             .Open.Values.Where(open => open.Told.Count > 0 || current.ContainsKey(open.Alert.Key))
             .Select(open => open.Until(now))

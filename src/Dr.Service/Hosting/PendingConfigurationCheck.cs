@@ -12,7 +12,7 @@ internal static class PendingConfigurationCheck
 
     /// <param name="read">Reads the file as a start would.</param>
     /// <returns>Null if a reload is not urgent.</returns>
-    public static Alert? Judge(Func<DrConfiguration> read, DrConfiguration running)
+    public static Alert? Evaluate(Func<DrConfiguration> read, DrConfiguration running)
     {
         try
         {

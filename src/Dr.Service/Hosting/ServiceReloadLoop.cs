@@ -115,7 +115,7 @@ internal sealed class ServiceReloadLoop(Func<DrConfiguration> read, ProgramEnvir
     {
         var dispatcher = host.Services.GetRequiredService<AlertDispatcher>();
         // A rejected file has already been reported.
-        if (_refusal is null && PendingConfigurationCheck.Judge(read, running) is { } alert)
+        if (_refusal is null && PendingConfigurationCheck.Evaluate(read, running) is { } alert)
         {
             dispatcher.Found(alert);
         }

@@ -28,7 +28,7 @@ internal sealed class RequestGuardMiddleware(
         var needsLogin = configuration.Service.Login.Required;
         var mustWait = failed.MustWait(context.Connection.RemoteIpAddress);
         var refusal =
-            RequestRules.Judge(context.Request, needsLogin, mustWait)
+            RequestRules.Evaluate(context.Request, needsLogin, mustWait)
             ?? await TryAsync(context, next)
             ?? Silent(context);
         if (refusal is null)

@@ -10,7 +10,7 @@ internal static class RequestRules
 {
     /// <param name="needsLogin">Whether reading needs a login.</param>
     /// <param name="mustWait">Whether its address sent too many wrong tokens.</param>
-    public static Refusal? Judge(HttpRequest request, bool needsLogin, bool mustWait)
+    public static Refusal? Evaluate(HttpRequest request, bool needsLogin, bool mustWait)
     {
         if (!needsLogin && !IsThisMachine(request.Host.Host))
         {

@@ -48,7 +48,7 @@ internal sealed class TlsTrust : IDisposable
         {
             CertificateRevocationCheckMode = X509RevocationMode.NoCheck,
             CertificateChainPolicy = TrustedAuthorities.PolicyOf(_authorities, _clock),
-            RemoteCertificateValidationCallback = (_, certificate, chain, errors) => Judge(certificate, chain, errors),
+            RemoteCertificateValidationCallback = (_, certificate, chain, errors) => Evaluate(certificate, chain, errors),
             LocalCertificateSelectionCallback = _client is null ? (_, _, _, remote, _) => AskedInVain(remote) : null,
             ClientCertificateContext = _client is null
                 ? null
@@ -71,7 +71,7 @@ internal sealed class TlsTrust : IDisposable
         return null!;
     }
 
-    private bool Judge(X509Certificate? certificate, X509Chain? chain, SslPolicyErrors errors)
+    private bool Evaluate(X509Certificate? certificate, X509Chain? chain, SslPolicyErrors errors)
     {
         Refusal =
             errors == SslPolicyErrors.None

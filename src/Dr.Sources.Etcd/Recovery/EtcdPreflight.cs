@@ -36,7 +36,7 @@ internal sealed class EtcdPreflight(HostSet hosts, RestoreSetup setup, RestoreSo
         );
         var findings = machines
             .Findings.Concat(surveys.SelectMany(survey => survey.Failures))
-            .Concat(PreflightRules.Judge(inventory, source, surveys, setup.InPlace));
+            .Concat(PreflightRules.Evaluate(inventory, source, surveys, setup.InPlace));
         if (source is not null)
         {
             findings = findings

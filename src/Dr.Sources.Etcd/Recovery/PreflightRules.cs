@@ -21,7 +21,7 @@ internal static class PreflightRules
     /// <summary>Whether the finding reports a data directory that is not empty.</summary>
     public static bool IsOfData(Finding finding) => finding.Code is KeptData.Code or DataPresent;
 
-    public static IEnumerable<Finding> Judge(
+    public static IEnumerable<Finding> Evaluate(
         Inventory inventory,
         EtcdSourceFacts? source,
         IReadOnlyList<HostSurvey> surveys,

@@ -58,7 +58,7 @@ internal sealed record PeerPortListener(Uri Peer)
         Ours?.ReceivedAsync(0, cancellationToken) ?? Task.CompletedTask;
 
     /// <summary>Interprets the result of a connection attempt.</summary>
-    public (PortOutcome Outcome, string Detail) Judge((PortOutcome Outcome, string Detail) answer) =>
+    public (PortOutcome Outcome, string Detail) Evaluate((PortOutcome Outcome, string Detail) answer) =>
         answer.Outcome == PortOutcome.Refused ? Refused : answer;
 
     // Sandbox members are processes on this machine, with no firewall between them.

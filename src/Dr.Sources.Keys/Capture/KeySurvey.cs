@@ -36,9 +36,9 @@ internal sealed class KeySurvey(
                 .. bundles.Select(bundle => bundle.Failure).OfType<Finding>(),
                 .. bundles.SelectMany(bundle => bundle.Unread),
                 .. bundles.SelectMany(LinksOutside),
-                .. new KeyRules(clock.GetUtcNow(), options.Expiry).Judge(facts, previous),
+                .. new KeyRules(clock.GetUtcNow(), options.Expiry).Evaluate(facts, previous),
                 // An unread bundle may contain the key.
-                .. facts.Bundles.Count < bundles.Length ? [] : UnprotectedAuthorities.Judge(facts),
+                .. facts.Bundles.Count < bundles.Length ? [] : UnprotectedAuthorities.Evaluate(facts),
             ]
         );
     }

@@ -7,7 +7,7 @@ namespace Dr.Sources.Keys.Capture;
 public static class UnprotectedAuthorities
 {
     /// <param name="facts">All bundles: a CA's key and certificate may be in different ones.</param>
-    public static IEnumerable<Finding> Judge(KeyFacts facts)
+    public static IEnumerable<Finding> Evaluate(KeyFacts facts)
     {
         var files = facts.Bundles.SelectMany(bundle => bundle.Files).ToList();
         var keys = files

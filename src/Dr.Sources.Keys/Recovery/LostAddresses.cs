@@ -7,7 +7,7 @@ namespace Dr.Sources.Keys.Recovery;
 public static class LostAddresses
 {
     /// <param name="files">The files as they will be written to a host.</param>
-    public static IEnumerable<Finding> Judge(IEnumerable<BundleFile> files, IReadOnlyList<string> lost)
+    public static IEnumerable<Finding> Evaluate(IEnumerable<BundleFile> files, IReadOnlyList<string> lost)
     {
         if (lost.Count == 0)
         {

@@ -46,7 +46,7 @@ internal sealed class OpenedBundles(RestoreSource.FromPoint source, RestoreSetup
             [.. files.Where(pair => IsRenewed(pair.First.File, pair.Second)).Select(pair => pair.Second.Path)],
             [
                 .. findings.Where(finding => paths.Contains(finding.Subject)),
-                .. LostAddresses.Judge(files.Select(pair => pair.Second), KeyAddresses.Lost(plan)),
+                .. LostAddresses.Evaluate(files.Select(pair => pair.Second), KeyAddresses.Lost(plan)),
             ]
         );
     }

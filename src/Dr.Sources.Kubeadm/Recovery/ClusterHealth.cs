@@ -36,7 +36,7 @@ internal sealed class ClusterHealth(
 
     /// <summary>A workload that no longer exists was deleted between the snapshot and the reading of the control plane.</summary>
     public IReadOnlyList<Readiness> Workloads =>
-        field ??= [.. workloads.IntersectBy(expected.Workloads, workload => workload.Name).Select(Judge)];
+        field ??= [.. workloads.IntersectBy(expected.Workloads, workload => workload.Name).Select(Evaluate)];
 
     public bool IsReady => Nodes.Concat(ControlPlanePods).Concat(Workloads).All(one => one.Problem is null);
 
@@ -90,7 +90,7 @@ internal sealed class ClusterHealth(
                 : "the pod does not exist"
         );
 
-    private Readiness Judge(Workload workload)
+    private Readiness Evaluate(Workload workload)
     {
         var own = _byOwner[workload.Name]
             .Select(pod => (Pod: pod, Problem: ProblemOf(pod, expected.NewNodes.Contains(pod.Node))))

@@ -69,7 +69,7 @@ internal sealed class AddedFields(ResourceType type)
         s_exact.Contains(key) || s_exactAtTheTop.Contains(pointer);
 
     /// <summary>Null if the addition is tolerated.</summary>
-    public DifferenceKind? Judge(ComparedPlace at, JsonNode value) =>
+    public DifferenceKind? Evaluate(ComparedPlace at, JsonNode value) =>
         IsKnownKey(at, value) || Grows(at) || IsLimitOfPod(at) || IsSelectorOfWebhook(at, value) ? null
         : !_isKubernetes && !IsMetadata(at)
             ? HasDefault(at) ? null

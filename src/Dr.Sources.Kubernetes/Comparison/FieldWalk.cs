@@ -43,7 +43,7 @@ internal sealed class FieldWalk(AddedFields added)
 
     private void More(JsonNode found, ComparedPlace at)
     {
-        if (IsEmptyValue(found, at) || added.Judge(at, found) is not { } kind)
+        if (IsEmptyValue(found, at) || added.Evaluate(at, found) is not { } kind)
         {
             return;
         }

@@ -19,7 +19,7 @@ internal static partial class EmbeddedObjects
         {
             var value = variable.Groups["v"];
             if (
-                SensitiveKey.Judge(variable.Groups["key"].Value) is { } kind
+                SensitiveKey.Evaluate(variable.Groups["key"].Value) is { } kind
                 && LiteralValue.IsSecret(kind, value.Value)
             )
             {

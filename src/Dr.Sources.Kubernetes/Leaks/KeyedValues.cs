@@ -33,7 +33,7 @@ internal static partial class KeyedValues
                 end++;
             }
 
-            if (end - start <= LongestKey && Judge(text, start, end) is { } leak)
+            if (end - start <= LongestKey && Evaluate(text, start, end) is { } leak)
             {
                 yield return leak;
             }
@@ -42,10 +42,10 @@ internal static partial class KeyedValues
         }
     }
 
-    private static TextLeak? Judge(string text, int start, int end)
+    private static TextLeak? Evaluate(string text, int start, int end)
     {
         var isVariable = start > 1 && text[start - 1] == '{' && text[start - 2] == '$';
-        if (isVariable || SensitiveKey.Judge(text[start..end]) is not { } kind || IsComment(text, start))
+        if (isVariable || SensitiveKey.Evaluate(text[start..end]) is not { } kind || IsComment(text, start))
         {
             return null;
         }

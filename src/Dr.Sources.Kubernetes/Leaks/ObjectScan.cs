@@ -149,7 +149,7 @@ internal sealed class ObjectScan(bool redacts, int layers = 0)
             return Whole(LeakKind.RegistryLogin, text);
         }
 
-        if (SensitiveKey.Judge(key) is { } kind && !text.Contains('\n') && LiteralValue.IsSecret(kind, text))
+        if (SensitiveKey.Evaluate(key) is { } kind && !text.Contains('\n') && LiteralValue.IsSecret(kind, text))
         {
             return Whole(kind, text);
         }

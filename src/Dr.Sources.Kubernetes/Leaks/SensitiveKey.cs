@@ -61,7 +61,7 @@ internal static partial class SensitiveKey
     ];
 
     /// <summary>Null if the name does not suggest a secret.</summary>
-    public static LeakKind? Judge(string key)
+    public static LeakKind? Evaluate(string key)
     {
         if (key.AsSpan().IndexOfAny(Marks) < 0)
         {

@@ -30,7 +30,7 @@ internal sealed class ObjectExamination(
 
     public IReadOnlyList<Finding> Findings => _findings;
 
-    public ObjectVerdict Judge(StagedObject one, JsonObject? found)
+    public ObjectVerdict Evaluate(StagedObject one, JsonObject? found)
     {
         var wanted = staged.Read(one);
         var type = types.For(one.Name.Type);

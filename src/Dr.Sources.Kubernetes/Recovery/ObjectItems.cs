@@ -57,7 +57,7 @@ internal static class ObjectItems
                     .Require(objects.Objects > 0 || objects.Secrets > 0, "the selection matches nothing")
                 : all.Require(plan.Inventory.RequiredObjects.Rehearse == RehearsalMode.Only, "they were not read back"),
             .. report
-                .Judged.Where(finding => s_notRestored.Contains(finding.Code))
+                .OutcomeFindings.Where(finding => s_notRestored.Contains(finding.Code))
                 .Select(finding =>
                     new RestoreItem(Part, finding.Subject).AtBest(ItemState.NotRestored, finding.Message)
                 ),

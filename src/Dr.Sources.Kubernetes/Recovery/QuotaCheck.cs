@@ -16,14 +16,14 @@ internal sealed class QuotaCheck(ApiClient client)
             .Objects.Where(one => one.Name.Namespace is not null && !one.WasThere)
             .GroupBy(one => (one.Name.Namespace!, one.Name.Type.Name))
             .ToDictionary(group => group.Key, group => group.Count());
-        var judged = await new ObjectList(client, s_quotas).SelectAsync(
-            quota => Judge(quota, counts).ToList(),
+        var evaluated = await new ObjectList(client, s_quotas).SelectAsync(
+            quota => Evaluate(quota, counts).ToList(),
             cancellationToken
         );
-        return [.. judged.SelectMany(findings => findings)];
+        return [.. evaluated.SelectMany(findings => findings)];
     }
 
-    private static IEnumerable<Finding> Judge(JsonObject quota, IReadOnlyDictionary<(string, string), int> counts)
+    private static IEnumerable<Finding> Evaluate(JsonObject quota, IReadOnlyDictionary<(string, string), int> counts)
     {
         var space = (string)quota["metadata"]!["namespace"]!;
         foreach (var (key, value) in quota["spec"]?["hard"] as JsonObject ?? [])

@@ -14,10 +14,10 @@ internal sealed class ReadBack(ApiClient client, TypeMatch types)
     private const int TypesAtOnce = 4;
 
     /// <summary>Each object with its verdict.</summary>
-    /// <param name="judge">Receives the served object, or null if it is missing, and must not retain it. Called concurrently.</param>
+    /// <param name="evaluate">Receives the served object, or null if it is missing, and must not retain it. Called concurrently.</param>
     public async IAsyncEnumerable<(StagedObject Object, T Verdict)> ReadAsync<T>(
         IEnumerable<StagedObject> objects,
-        Func<StagedObject, JsonObject?, T> judge,
+        Func<StagedObject, JsonObject?, T> evaluate,
         [EnumeratorCancellation] CancellationToken cancellationToken
     )
     {
@@ -32,13 +32,13 @@ internal sealed class ReadBack(ApiClient client, TypeMatch types)
             {
                 while (started.Count < TypesAtOnce && waiting.TryDequeue(out var next))
                 {
-                    started.Enqueue((next, Task.Run(() => OfTypeAsync(next, judge, stop.Token), stop.Token)));
+                    started.Enqueue((next, Task.Run(() => OfTypeAsync(next, evaluate, stop.Token), stop.Token)));
                 }
 
                 var verdicts = await started.Peek().Verdicts;
                 foreach (var one in started.Dequeue().Objects)
                 {
-                    yield return (one, verdicts.TryGetValue(one, out var verdict) ? verdict : judge(one, null));
+                    yield return (one, verdicts.TryGetValue(one, out var verdict) ? verdict : evaluate(one, null));
                 }
             }
         }
@@ -52,20 +52,20 @@ internal sealed class ReadBack(ApiClient client, TypeMatch types)
 
     private Task<Dictionary<StagedObject, T>> OfTypeAsync<T>(
         List<StagedObject> objects,
-        Func<StagedObject, JsonObject?, T> judge,
+        Func<StagedObject, JsonObject?, T> evaluate,
         CancellationToken cancellationToken
     ) =>
         types.For(objects[0].Name.Type) switch
         {
             null => Task.FromResult<Dictionary<StagedObject, T>>([]),
-            var type when objects.Count <= FewObjects => OneByOneAsync(type, objects, judge, cancellationToken),
-            var type => ListAsync(type, objects, judge, cancellationToken),
+            var type when objects.Count <= FewObjects => OneByOneAsync(type, objects, evaluate, cancellationToken),
+            var type => ListAsync(type, objects, evaluate, cancellationToken),
         };
 
     private async Task<Dictionary<StagedObject, T>> OneByOneAsync<T>(
         ResourceType type,
         List<StagedObject> objects,
-        Func<StagedObject, JsonObject?, T> judge,
+        Func<StagedObject, JsonObject?, T> evaluate,
         CancellationToken cancellationToken
     )
     {
@@ -75,7 +75,7 @@ internal sealed class ReadBack(ApiClient client, TypeMatch types)
             var found = await client.FindAsync(one.Name with { Type = type }, cancellationToken);
             if (found is not null)
             {
-                verdicts[one] = judge(one, found);
+                verdicts[one] = evaluate(one, found);
             }
         }
 
@@ -85,7 +85,7 @@ internal sealed class ReadBack(ApiClient client, TypeMatch types)
     private async Task<Dictionary<StagedObject, T>> ListAsync<T>(
         ResourceType type,
         List<StagedObject> objects,
-        Func<StagedObject, JsonObject?, T> judge,
+        Func<StagedObject, JsonObject?, T> evaluate,
         CancellationToken cancellationToken
     )
     {
@@ -105,7 +105,7 @@ internal sealed class ReadBack(ApiClient client, TypeMatch types)
                     var key = ((string?)metadata?["namespace"] ?? "", (string?)metadata?["name"] ?? "");
                     if (wanted.TryGetValue(key, out var one))
                     {
-                        verdicts[one] = judge(one, found);
+                        verdicts[one] = evaluate(one, found);
                     }
 
                     break;

@@ -21,7 +21,7 @@ internal sealed class VerifyAction(TargetCluster target, RestoreSource source) :
         var facts = context.Facts<StageFacts>(ObjectsSteps.Stage);
         var schemas = await DefinitionSchemas.ReadAsync(client, types, staged.Objects, cancellationToken);
         var examination = new ObjectExamination(staged, types, schemas, target.Inventory, loaded);
-        var read = new ReadBack(client, types).ReadAsync(staged.Objects, examination.Judge, cancellationToken);
+        var read = new ReadBack(client, types).ReadAsync(staged.Objects, examination.Evaluate, cancellationToken);
         await foreach (var (one, verdict) in read)
         {
             examination.Add(one, verdict);

@@ -22,7 +22,7 @@ public static class HostGrading
     ];
 
     /// <param name="hosts">The hosts that could be measured. Hosts on one machine share one disk measurement.</param>
-    public static IReadOnlyList<Graded> Judge(IReadOnlyList<HostMeasurement> hosts, HardwareProfile profile)
+    public static IReadOnlyList<Graded> Evaluate(IReadOnlyList<HostMeasurement> hosts, HardwareProfile profile)
     {
         var graded = new List<Graded>();
         var reference = Reference(hosts);

@@ -14,7 +14,7 @@ public static class SoftwareGrading
 
     /// <param name="comes">Whether the run restores a file before it is needed.</param>
     /// <param name="startsDocker">Whether the run starts Docker before it is needed.</param>
-    public static IEnumerable<Finding> Judge(
+    public static IEnumerable<Finding> Evaluate(
         HostMeasurement host,
         DateTimeOffset now,
         Func<string, bool> comes,

@@ -12,7 +12,7 @@ public static class SourceGrading
     // A smaller factor is not noticeable, and two histograms of a busy disk can differ by this much.
     private const double Worse = 2;
 
-    public static IEnumerable<Finding> Judge(
+    public static IEnumerable<Finding> Evaluate(
         Inventory inventory,
         IReadOnlyList<HostMeasurement> hosts,
         EtcdSourceFacts source

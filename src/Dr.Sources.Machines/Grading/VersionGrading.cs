@@ -10,7 +10,7 @@ public static class VersionGrading
 {
     private const string Declared = "the inventory wants";
 
-    public static IEnumerable<Finding> Judge(
+    public static IEnumerable<Finding> Evaluate(
         WantedVersions wanted,
         IReadOnlyList<HostMeasurement> hosts,
         EtcdSourceFacts? source
@@ -22,15 +22,15 @@ public static class VersionGrading
         return hosts.SelectMany(host =>
             new[]
             {
-                Judge(host, "Docker", host.Docker?.Version, Declared, wanted.Docker),
-                Judge(host, "etcd", host.EtcdVersion, Declared, wanted.Etcd),
-                Judge(host, "kube-apiserver", host.ApiServerVersion, asks, kubernetes),
-                Judge(host, "kubelet", host.KubeletVersion, asks, kubernetes),
+                Evaluate(host, "Docker", host.Docker?.Version, Declared, wanted.Docker),
+                Evaluate(host, "etcd", host.EtcdVersion, Declared, wanted.Etcd),
+                Evaluate(host, "kube-apiserver", host.ApiServerVersion, asks, kubernetes),
+                Evaluate(host, "kubelet", host.KubeletVersion, asks, kubernetes),
             }.OfType<Finding>()
         );
     }
 
-    private static Finding? Judge(
+    private static Finding? Evaluate(
         HostMeasurement host,
         string program,
         string? version,

@@ -8,7 +8,7 @@ namespace Dr.Sources.Machines.Grading;
 /// <remarks>Five members should be spread 2/2/1, so that three remain after the loss of any zone.</remarks>
 public static class ZoneGrading
 {
-    public static IEnumerable<Finding> Judge(Inventory inventory)
+    public static IEnumerable<Finding> Evaluate(Inventory inventory)
     {
         var zones = (inventory.Etcd?.Members ?? [])
             .Select(member => (member.Name, inventory.Host(member.Host).Zone))

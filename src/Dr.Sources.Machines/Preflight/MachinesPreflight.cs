@@ -97,7 +97,7 @@ internal sealed class MachinesPreflight(HostSet hosts, RestoreSetup setup, KeyFa
         HostMeasurement[] measured = [.. seen.Select(machine => machine.Measurement)];
         Graded[] graded =
         [
-            .. HostGrading.Judge(measured, profile),
+            .. HostGrading.Evaluate(measured, profile),
             .. LinkGrading.RoundTrips(links, measured, profile),
         ];
         Finding[] findings =
@@ -108,16 +108,16 @@ internal sealed class MachinesPreflight(HostSet hosts, RestoreSetup setup, KeyFa
             .. LinkGrading.Ports(links),
             .. seen.Where(machine => machine.IsOwn).SelectMany(machine => LinkMeasuring.Taken(machine, inventory)),
             .. measured.SelectMany(host =>
-                SoftwareGrading.Judge(
+                SoftwareGrading.Evaluate(
                     host,
                     setup.Clock.GetUtcNow(),
                     path => inventory.Keys?.Brings(inventory.Host(host.Host), path, keys) == true,
                     ServicesSteps.On(inventory.Host(host.Host), inventory.Services?.Groups ?? []).StartsDocker
                 )
             ),
-            .. VersionGrading.Judge(inventory.Versions, measured, source),
-            .. ZoneGrading.Judge(inventory),
-            .. source is null ? [] : SourceGrading.Judge(inventory, measured, source),
+            .. VersionGrading.Evaluate(inventory.Versions, measured, source),
+            .. ZoneGrading.Evaluate(inventory),
+            .. source is null ? [] : SourceGrading.Evaluate(inventory, measured, source),
         ];
         return new MachinesReport(
             profile.Name,
@@ -133,7 +133,7 @@ internal sealed class MachinesPreflight(HostSet hosts, RestoreSetup setup, KeyFa
 
     private static IEnumerable<Finding> Elsewhere(Inventory inventory, IReadOnlyList<Machine> machines) =>
         machines
-            .Select(machine => HostIdentity.Judge(inventory, machine.Entry, machine.Facts?.Addresses ?? []))
+            .Select(machine => HostIdentity.Evaluate(inventory, machine.Entry, machine.Facts?.Addresses ?? []))
             .OfType<Finding>();
 
     // If an address leads to the wrong machine, the network findings for that host are misleading.

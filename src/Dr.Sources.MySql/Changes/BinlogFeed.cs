@@ -27,7 +27,7 @@ internal sealed class BinlogFeed(MySqlOptions options, SourceContext context) : 
         await using var session = await _dialer.OpenAsync(cancellationToken);
         var survey = await ServerSurvey.ReadAsync(session, cancellationToken);
         var status = survey["log_bin"] == "ON" ? await StatusAsync(session, cancellationToken) : null;
-        var obstacle = BinlogRequirements.Judge(survey, status, Schemas);
+        var obstacle = BinlogRequirements.Evaluate(survey, status, Schemas);
         if (obstacle is null && BinlogDownload.Find(context, session.Flavour.IsMariaDb) is null)
         {
             obstacle = (

@@ -118,7 +118,7 @@ internal sealed class MySqlRestore(RestoreSetup setup) : IRestorePart
                 "it is empty in the point, and has replaced a schema with tables"
             )
             .AtBest(
-                report.Judged.Any(finding => finding.Code == DefinitionWarnings.Code)
+                report.OutcomeFindings.Any(finding => finding.Code == DefinitionWarnings.Code)
                     ? ItemState.NotChecked
                     : ItemState.Reached,
                 "the log does not determine the result of a replayed statement"

@@ -34,7 +34,7 @@ internal static class VolumeItems
         plan.Volumes?.Targets.Select(target =>
             new RestoreItem(Part, target.Snapshot.Name).Require(
                 report.Volumes?.RestoredVolumes.Contains(target.Volume) == true,
-                report.Judged.LastOrDefault(finding => finding.Subject == target.Snapshot.Name)?.Message
+                report.OutcomeFindings.LastOrDefault(finding => finding.Subject == target.Snapshot.Name)?.Message
                     ?? "its files are not in place"
             )
         )

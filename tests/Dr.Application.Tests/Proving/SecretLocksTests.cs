@@ -28,16 +28,16 @@ public sealed class SecretLocksTests
     {
         var locks = new SecretLocks();
         locks.Add(Record("/registry/namespaces/kube-system-of-mine", "another program's"));
-        Assert.Empty(locks.Judge(null));
+        Assert.Empty(locks.Evaluate(null));
 
         locks.Add(Record("/registry/namespaces/kube-system", "an API server's"));
 
-        Assert.Equal("keys.none", Assert.Single(locks.Judge(null)).Code);
+        Assert.Equal("keys.none", Assert.Single(locks.Evaluate(null)).Code);
         var container = new KeyFileFacts("/etc/dr/containers/rancher-server.json", KeyKind.Other, 1);
-        Assert.Equal("keys.none", Assert.Single(locks.Judge(Captured(container))).Code);
-        Assert.Empty(locks.Judge(new KeyFacts { Bundles = [], Escrow = [new EscrowFacts("all of them", 180)] }));
+        Assert.Equal("keys.none", Assert.Single(locks.Evaluate(Captured(container))).Code);
+        Assert.Empty(locks.Evaluate(new KeyFacts { Bundles = [], Escrow = [new EscrowFacts("all of them", 180)] }));
         // why: they are declared, and no machine answered that night
-        Assert.Empty(locks.Judge(new KeyFacts { Bundles = [] }));
+        Assert.Empty(locks.Evaluate(new KeyFacts { Bundles = [] }));
     }
 
     [Fact]
@@ -48,8 +48,8 @@ public sealed class SecretLocksTests
         var file = new KeyFileFacts("/etc/kubernetes/encryption.yaml", KeyKind.EncryptionConfiguration, 1);
         var captured = Captured(file with { KeyNames = ["plugin"] });
 
-        Assert.Equal("proof.secrets-locked", Assert.Single(locks.Judge(captured)).Code);
-        Assert.Empty(locks.Judge(captured with { Escrow = [new EscrowFacts("the KMS of the cluster", 180)] }));
+        Assert.Equal("proof.secrets-locked", Assert.Single(locks.Evaluate(captured)).Code);
+        Assert.Empty(locks.Evaluate(captured with { Escrow = [new EscrowFacts("the KMS of the cluster", 180)] }));
     }
 
     private static KeyFacts Captured(KeyFileFacts file) =>

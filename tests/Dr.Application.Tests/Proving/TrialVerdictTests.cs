@@ -23,22 +23,22 @@ public sealed class TrialVerdictTests : IDisposable
     public void Dispose() => _lab.Dispose();
 
     [Fact]
-    public async Task All_data_restored_and_equal_is_proven() => Assert.True(await JudgeAsync(Report(s_etcd, s_mysql)));
+    public async Task All_data_restored_and_equal_is_proven() => Assert.True(await EvaluateAsync(Report(s_etcd, s_mysql)));
 
     [Fact]
     public async Task One_data_part_alone_proves_nothing()
     {
-        Assert.Null(await JudgeAsync(Report(s_etcd, null)));
-        Assert.Null(await JudgeAsync(Report(null, s_mysql)));
+        Assert.Null(await EvaluateAsync(Report(s_etcd, null)));
+        Assert.Null(await EvaluateAsync(Report(null, s_mysql)));
     }
 
     [Fact]
     public async Task Data_that_could_not_be_compared_is_neither_proven_nor_damaged()
     {
-        Assert.Null(await JudgeAsync(Report(s_etcd with { Hash = null }, s_mysql)));
-        Assert.Null(await JudgeAsync(Report(s_etcd with { Healthy = 4 }, s_mysql)));
-        Assert.Null(await JudgeAsync(Report(s_etcd, s_mysql with { Equal = 2 })));
-        Assert.Null(await JudgeAsync(Report(s_etcd, s_mysql with { Tables = 0, Equal = 0 })));
+        Assert.Null(await EvaluateAsync(Report(s_etcd with { Hash = null }, s_mysql)));
+        Assert.Null(await EvaluateAsync(Report(s_etcd with { Healthy = 4 }, s_mysql)));
+        Assert.Null(await EvaluateAsync(Report(s_etcd, s_mysql with { Equal = 2 })));
+        Assert.Null(await EvaluateAsync(Report(s_etcd, s_mysql with { Tables = 0, Equal = 0 })));
     }
 
     [Fact]
@@ -49,14 +49,14 @@ public sealed class TrialVerdictTests : IDisposable
             IsDamage = true,
         };
 
-        Assert.False(await JudgeAsync(Report(s_etcd, s_mysql) with { Damaged = true }));
-        Assert.False(await JudgeAsync(Report(s_etcd, s_mysql), damage));
+        Assert.False(await EvaluateAsync(Report(s_etcd, s_mysql) with { Damaged = true }));
+        Assert.False(await EvaluateAsync(Report(s_etcd, s_mysql), damage));
     }
 
     [Fact]
     public async Task Any_doubt_prevents_a_proven_verdict() =>
         Assert.Null(
-            await JudgeAsync(
+            await EvaluateAsync(
                 Report(s_etcd, s_mysql),
                 new Finding(Severity.Critical, "proof.objects-missing", "pods", "none are served")
             )
@@ -67,7 +67,7 @@ public sealed class TrialVerdictTests : IDisposable
     {
         var canary = new Finding(Severity.Critical, "etcd.canary-failed", "etcd", "no write was taken");
 
-        Assert.Null(await JudgeAsync(Report(s_etcd, s_mysql) with { Judged = [canary] }));
+        Assert.Null(await EvaluateAsync(Report(s_etcd, s_mysql) with { OutcomeFindings = [canary] }));
     }
 
     [Fact]
@@ -75,12 +75,12 @@ public sealed class TrialVerdictTests : IDisposable
     {
         var slow = new Finding(Severity.Warning, "host.disk-slow", "node-1", "a slow disk");
         var orphans = new Finding(Severity.Warning, "mysql.orphans", "cattle.host", "2 rows have no parent");
-        var report = Report(s_etcd, s_mysql) with { Findings = [slow, orphans], Judged = [orphans] };
+        var report = Report(s_etcd, s_mysql) with { Findings = [slow, orphans], OutcomeFindings = [orphans] };
 
         var trial = await TryAsync(Plans.Of(), report, s_both);
 
         Assert.Equal([slow, orphans], trial.Findings);
-        Assert.Equal([orphans], trial.Judged());
+        Assert.Equal([orphans], trial.OutcomeFindings());
     }
 
     [Theory]
@@ -100,7 +100,7 @@ public sealed class TrialVerdictTests : IDisposable
 
     [Fact]
     public async Task Tables_without_a_row_prove_nothing() =>
-        Assert.Null(await JudgeAsync(Report(s_etcd, s_mysql with { Rows = 0 })));
+        Assert.Null(await EvaluateAsync(Report(s_etcd, s_mysql with { Rows = 0 })));
 
     [Fact]
     public async Task An_export_without_objects_proves_nothing_though_it_was_read()
@@ -109,7 +109,7 @@ public sealed class TrialVerdictTests : IDisposable
         var point = await _lab.PointAsync(Source("mysql"), none);
         var read = new CoveredPart("objects", "0 objects read");
 
-        var trial = TrialVerdict.Judge(point.Manifest, Plans.Of(), Report(null, s_mysql), read, []);
+        var trial = TrialVerdict.Evaluate(point.Manifest, Plans.Of(), Report(null, s_mysql), read, []);
 
         Assert.Null(trial.Passed);
         Assert.Equal("proof.empty", Assert.Single(trial.Findings).Code);
@@ -174,7 +174,7 @@ public sealed class TrialVerdictTests : IDisposable
         Assert.Equal(expected is null, trial.Findings.Any(finding => finding.Code == "drill.cluster-used"));
     }
 
-    private async Task<bool?> JudgeAsync(RestoreReport report, params IReadOnlyList<Finding> findings) =>
+    private async Task<bool?> EvaluateAsync(RestoreReport report, params IReadOnlyList<Finding> findings) =>
         (await TryAsync(Plans.Of(), report, s_both, findings: findings)).Passed;
 
     private async Task<TrialReport> TryAsync(
@@ -186,7 +186,7 @@ public sealed class TrialVerdictTests : IDisposable
     )
     {
         var point = await _lab.PointAsync([.. sources.Select(Source)]);
-        return TrialVerdict.Judge(point.Manifest, plan, report, asked, findings ?? []);
+        return TrialVerdict.Evaluate(point.Manifest, plan, report, asked, findings ?? []);
     }
 
     private static BytesSource Source(string name) => new(name, ($"{name}/data", [1])) { Facts = new JsonObject() };

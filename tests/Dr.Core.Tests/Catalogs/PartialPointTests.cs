@@ -172,7 +172,7 @@ public sealed class PartialPointTests : IDisposable
             new Objective(TimeSpan.FromHours(26), TimeSpan.FromHours(4)),
             now
         );
-        var verdicts = RetentionRules.Judge(
+        var verdicts = RetentionRules.Evaluate(
             new RetentionPolicy(),
             [.. listing.Points.Select(RetentionReader.FactsOf)],
             now

@@ -59,9 +59,9 @@ public sealed class BrowserTests(Chromium chromium) : IClassFixture<Chromium>, I
         foreach (var scheme in new[] { ColorScheme.Light, ColorScheme.Dark })
         {
             var page = await OpenAsync(scheme);
-            await JudgeAsync(page, ["/", .. withForms, "/work", "/runbooks/README.md", "/login"]);
+            await EvaluateAsync(page, ["/", .. withForms, "/work", "/runbooks/README.md", "/login"]);
             await LogInAsync(page);
-            await JudgeAsync(page, withForms);
+            await EvaluateAsync(page, withForms);
         }
 
         Assert.Empty(_complaints);
@@ -73,18 +73,18 @@ public sealed class BrowserTests(Chromium chromium) : IClassFixture<Chromium>, I
         var page = await OpenAsync(ColorScheme.Light);
 
         _lab.Programs.Points.Clock.Advance(TimeSpan.FromDays(2));
-        await JudgeAllAsync("unprotected");
+        await EvaluateAllAsync("unprotected");
         Directory.Move(_lab.Programs.PathOf("store"), _lab.Programs.PathOf("unplugged"));
-        await JudgeAllAsync("unknown");
+        await EvaluateAllAsync("unknown");
 
-        async Task JudgeAllAsync(string standing)
+        async Task EvaluateAllAsync(string standing)
         {
             await _lab.LookAsync();
             foreach (var path in new[] { "/", "/clusters/production" })
             {
                 await page.GotoAsync(path);
                 Assert.Equal(1, await page.Locator($".standing.{standing}").CountAsync());
-                await JudgeLightAndDarkAsync(page);
+                await EvaluateLightAndDarkAsync(page);
             }
         }
     }
@@ -158,7 +158,7 @@ public sealed class BrowserTests(Chromium chromium) : IClassFixture<Chromium>, I
 
         await _lab.StopAsync();
         await page.Locator("body.stale").WaitForAsync();
-        await JudgeLightAndDarkAsync(page);
+        await EvaluateLightAndDarkAsync(page);
     }
 
     [Fact, Slow]
@@ -240,7 +240,7 @@ public sealed class BrowserTests(Chromium chromium) : IClassFixture<Chromium>, I
         Assert.Empty(_complaints);
     }
 
-    private static async Task JudgeAsync(IPage page, IEnumerable<string> paths)
+    private static async Task EvaluateAsync(IPage page, IEnumerable<string> paths)
     {
         foreach (var path in paths)
         {
@@ -255,7 +255,7 @@ public sealed class BrowserTests(Chromium chromium) : IClassFixture<Chromium>, I
         }
     }
 
-    private static async Task JudgeLightAndDarkAsync(IPage page)
+    private static async Task EvaluateLightAndDarkAsync(IPage page)
     {
         foreach (var scheme in new[] { ColorScheme.Light, ColorScheme.Dark })
         {

@@ -37,9 +37,9 @@ public sealed class DrillPageTests(Chromium chromium) : IClassFixture<Chromium>,
             DrillReport[] past = [Held(DrillOutcome.Passed, 1), Held(DrillOutcome.Failed, 2), Held(outcome, 3)];
             await File.WriteAllBytesAsync(file, DrillPage.Render(Held(outcome), past));
             await page.GotoAsync(address);
-            await JudgeAsync(page, Media.Screen, ColorScheme.Light);
-            await JudgeAsync(page, Media.Screen, ColorScheme.Dark);
-            await JudgeAsync(page, Media.Print, ColorScheme.Dark);
+            await EvaluateAsync(page, Media.Screen, ColorScheme.Light);
+            await EvaluateAsync(page, Media.Screen, ColorScheme.Dark);
+            await EvaluateAsync(page, Media.Print, ColorScheme.Dark);
         }
 
         await page.SetViewportSizeAsync(SheetWidth, SheetHeight);
@@ -76,7 +76,7 @@ public sealed class DrillPageTests(Chromium chromium) : IClassFixture<Chromium>,
 
     public void Dispose() => _folder.Dispose();
 
-    private static async Task JudgeAsync(IPage page, Media media, ColorScheme scheme)
+    private static async Task EvaluateAsync(IPage page, Media media, ColorScheme scheme)
     {
         await page.EmulateMediaAsync(new() { Media = media, ColorScheme = scheme });
         Assert.Empty(await page.EvaluateAsync<string[]>(Chromium.Script("contrast.js")));

@@ -24,7 +24,7 @@ public sealed class PendingConfigurationCheckTests : IDisposable
         var running = Read();
         _lab.Reconfigure(from, to);
 
-        var alert = PendingConfigurationCheck.Judge(Read, running);
+        var alert = PendingConfigurationCheck.Evaluate(Read, running);
 
         Assert.Equal(told is null, alert is null);
         Assert.Contains(told ?? "", alert?.Message ?? "", StringComparison.Ordinal);

@@ -35,6 +35,6 @@ public sealed class PeerPortListenerTests(LabFixture lab)
     private async Task<PortOutcome> CallAsync(PeerPortListener listener)
     {
         var answers = await new LinkProbe(lab.Lab.Host("node1")).CallAsync([listener.Call], Stop);
-        return listener.Judge(answers.Outcomes[0]).Outcome;
+        return listener.Evaluate(answers.Outcomes[0]).Outcome;
     }
 }

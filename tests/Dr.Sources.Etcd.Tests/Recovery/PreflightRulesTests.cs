@@ -122,7 +122,7 @@ public sealed class PreflightRulesTests
 
     private static IEnumerable<string> Refused(HostSurvey survey, Inventory? inventory = null, bool inPlace = false) =>
         PreflightRules
-            .Judge(inventory ?? s_inventory, s_source, [survey], inPlace)
+            .Evaluate(inventory ?? s_inventory, s_source, [survey], inPlace)
             .Where(finding => finding.Severity == Severity.Critical)
             .Select(finding => finding.Code);
 }

@@ -13,7 +13,7 @@ public sealed class KeyRulesTests : IDisposable
     {
         var (certificate, key) = _authority.Server(Day(60));
 
-        Assert.Empty(Judge(Facts(_authority.File, _authority.KeyFile, certificate, key)));
+        Assert.Empty(Evaluate(Facts(_authority.File, _authority.KeyFile, certificate, key)));
     }
 
     [Theory]
@@ -23,7 +23,7 @@ public sealed class KeyRulesTests : IDisposable
     {
         var (certificate, key) = _authority.Server(Day(days));
 
-        var finding = Assert.Single(Judge(Facts(certificate, key)));
+        var finding = Assert.Single(Evaluate(Facts(certificate, key)));
 
         Assert.Equal((code, Severity.Warning), (finding.Code, finding.Severity));
         Assert.Contains("CN=kube-apiserver", finding.Message, StringComparison.Ordinal);
@@ -39,7 +39,7 @@ public sealed class KeyRulesTests : IDisposable
             $"apiVersion: v1\nkind: Config\nusers:\n- name: admin\n  user:\n    client-certificate-data: {data}\n"
         );
 
-        var finding = Assert.Single(Judge(Facts(kubeconfig)));
+        var finding = Assert.Single(Evaluate(Facts(kubeconfig)));
 
         Assert.Equal("keys.expiring", finding.Code);
         Assert.Equal(KeyKind.Kubeconfig, KeyReading.Facts(kubeconfig).Kind);
@@ -51,7 +51,7 @@ public sealed class KeyRulesTests : IDisposable
         var (certificate, _) = _authority.Server(Day(60));
         var (_, key) = _authority.Server(Day(60));
 
-        var finding = Assert.Single(Judge(Facts(certificate, key)));
+        var finding = Assert.Single(Evaluate(Facts(certificate, key)));
 
         Assert.Equal("keys.not-a-pair", finding.Code);
         Assert.Contains("apiserver.key", finding.Message, StringComparison.Ordinal);
@@ -62,7 +62,7 @@ public sealed class KeyRulesTests : IDisposable
     {
         var facts = new KeyFacts { Bundles = [new BundleFacts("pki", "master-1", [], ["/etc/gone"])] };
 
-        var finding = Assert.Single(Judge(facts));
+        var finding = Assert.Single(Evaluate(facts));
 
         Assert.Equal(("keys.missing", Severity.Warning), (finding.Code, finding.Severity));
         Assert.Contains("/etc/gone on master-1", finding.Message, StringComparison.Ordinal);
@@ -125,7 +125,7 @@ public sealed class KeyRulesTests : IDisposable
         var before = Facts(certificate, key);
         var (renewed, newKey) = _authority.Server(Day(90));
 
-        var findings = new KeyRules(TestAuthority.Now, TimeSpan.FromDays(30)).Judge(Facts(renewed, newKey), before);
+        var findings = new KeyRules(TestAuthority.Now, TimeSpan.FromDays(30)).Evaluate(Facts(renewed, newKey), before);
 
         Assert.All(
             findings,
@@ -146,7 +146,7 @@ public sealed class KeyRulesTests : IDisposable
         var today = DateOnly.FromDateTime(TestAuthority.Now.UtcDateTime);
         var escrow = new EscrowFacts("the recovery identity", 180, provenAgo is { } days ? today.AddDays(days) : null);
 
-        var findings = Judge(new KeyFacts { Bundles = [], Escrow = [escrow] });
+        var findings = Evaluate(new KeyFacts { Bundles = [], Escrow = [escrow] });
 
         Assert.Equal(told, findings.Any(finding => finding.Code == "keys.escrow-unproven"));
     }
@@ -169,6 +169,6 @@ public sealed class KeyRulesTests : IDisposable
     private static KeyFacts Facts(params BundleFile[] files) =>
         new() { Bundles = [new BundleFacts("pki", "master-1", [.. files.Select(KeyReading.Facts)], [])] };
 
-    private static IReadOnlyList<Finding> Judge(KeyFacts facts) =>
-        new KeyRules(TestAuthority.Now, TimeSpan.FromDays(30)).Judge(facts, null);
+    private static IReadOnlyList<Finding> Evaluate(KeyFacts facts) =>
+        new KeyRules(TestAuthority.Now, TimeSpan.FromDays(30)).Evaluate(facts, null);
 }

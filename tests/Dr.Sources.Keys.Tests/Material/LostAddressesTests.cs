@@ -13,7 +13,7 @@ public sealed class LostAddressesTests : IDisposable
     {
         const string Balancer = "server b 10.0.0.12:80\nserver c 10.0.0.13:80\nserver d 10.0.0.133:80\n# 10.0.0.12";
 
-        var finding = Assert.Single(Judge(TestAuthority.Text("/etc/haproxy/haproxy.cfg", Balancer)));
+        var finding = Assert.Single(Evaluate(TestAuthority.Text("/etc/haproxy/haproxy.cfg", Balancer)));
 
         Assert.Equal((Severity.Warning, "/etc/haproxy/haproxy.cfg"), (finding.Severity, finding.Subject));
         Assert.Contains(" refers to 10.0.0.12, 10.0.0.13 of ", finding.Message, StringComparison.Ordinal);
@@ -25,11 +25,11 @@ public sealed class LostAddressesTests : IDisposable
         var (certificate, _) = _authority.Server(TestAuthority.Now.AddDays(9), "10.0.0.12");
         var text = $"X509v3 Subject Alternative Name:\n  IP Address:10.0.0.12\n{TestAuthority.TextOf(certificate)}";
 
-        Assert.Empty(Judge(TestAuthority.Text("/etc/etcd/pki/server.crt", text)));
+        Assert.Empty(Evaluate(TestAuthority.Text("/etc/etcd/pki/server.crt", text)));
     }
 
     public void Dispose() => _authority.Dispose();
 
-    private static IEnumerable<Finding> Judge(BundleFile file) =>
-        LostAddresses.Judge([file], ["10.0.0.12", "10.0.0.13"]);
+    private static IEnumerable<Finding> Evaluate(BundleFile file) =>
+        LostAddresses.Evaluate([file], ["10.0.0.12", "10.0.0.13"]);
 }

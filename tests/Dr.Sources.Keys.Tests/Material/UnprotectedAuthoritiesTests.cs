@@ -18,7 +18,7 @@ public sealed class UnprotectedAuthoritiesTests : IDisposable
     {
         var copy = _authority.File with { Path = "/etc/flannel/ca.crt" };
 
-        var finding = Assert.Single(UnprotectedAuthorities.Judge(Facts(_authority.File, copy, _certificate, _key)));
+        var finding = Assert.Single(UnprotectedAuthorities.Evaluate(Facts(_authority.File, copy, _certificate, _key)));
 
         Assert.Equal(("keys.authority-unkept", Severity.Warning), (finding.Code, finding.Severity));
         Assert.Contains("CN=old authority", finding.Message, StringComparison.Ordinal);
@@ -26,7 +26,7 @@ public sealed class UnprotectedAuthoritiesTests : IDisposable
 
     [Fact]
     public void An_authority_whose_key_is_captured_is_not_reported() =>
-        Assert.Empty(UnprotectedAuthorities.Judge(Facts(_authority.File, _authority.KeyFile, _certificate, _key)));
+        Assert.Empty(UnprotectedAuthorities.Evaluate(Facts(_authority.File, _authority.KeyFile, _certificate, _key)));
 
     [Theory]
     [InlineData("the recovery identity", true)]
@@ -35,7 +35,7 @@ public sealed class UnprotectedAuthoritiesTests : IDisposable
     {
         var facts = Facts(_authority.File, _certificate, _key) with { Escrow = [new EscrowFacts(what, 180)] };
 
-        Assert.Equal(told, UnprotectedAuthorities.Judge(facts).Any());
+        Assert.Equal(told, UnprotectedAuthorities.Evaluate(facts).Any());
     }
 
     // For example a kubelet's own authority, whose key it discards, or a company-wide authority.
@@ -46,12 +46,12 @@ public sealed class UnprotectedAuthoritiesTests : IDisposable
         var chain = $"{TestAuthority.TextOf(older)}\n{TestAuthority.TextOf(_authority.File)}\n";
         var file = TestAuthority.Text("/var/lib/kubelet/pki/kubelet.crt", chain);
 
-        Assert.Empty(UnprotectedAuthorities.Judge(Facts(file, _certificate, _key)));
+        Assert.Empty(UnprotectedAuthorities.Evaluate(Facts(file, _certificate, _key)));
     }
 
     [Fact]
     public void An_authority_that_issued_no_certificate_with_a_captured_key_is_not_reported() =>
-        Assert.Empty(UnprotectedAuthorities.Judge(Facts(_authority.File, _certificate)));
+        Assert.Empty(UnprotectedAuthorities.Evaluate(Facts(_authority.File, _certificate)));
 
     public void Dispose() => _authority.Dispose();
 

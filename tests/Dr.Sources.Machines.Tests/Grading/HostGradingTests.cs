@@ -39,7 +39,7 @@ public sealed class HostGradingTests
         GradeResult expected
     )
     {
-        var graded = Judge(Fit("a") with { SyncP99 = measured }).Single(one => one.Grade.Figure == "fdatasyncP99");
+        var graded = Evaluate(Fit("a") with { SyncP99 = measured }).Single(one => one.Grade.Figure == "fdatasyncP99");
 
         Assert.Equal(expected, graded.Grade.Result);
         Assert.Equal(
@@ -56,7 +56,7 @@ public sealed class HostGradingTests
     [Fact]
     public void A_finding_has_the_measured_value_the_required_value_and_a_hint()
     {
-        var finding = Judge(Fit("a") with { SyncP99 = 48.21 }).Select(one => one.Finding).OfType<Finding>().Single();
+        var finding = Evaluate(Fit("a") with { SyncP99 = 48.21 }).Select(one => one.Finding).OfType<Finding>().Single();
 
         Assert.Equal(("host.disk-slow", "a"), (finding.Code, finding.Subject));
         Assert.Equal(
@@ -71,7 +71,7 @@ public sealed class HostGradingTests
     {
         var both = Fit("a") with { Roles = ["etcd", "master"], Cores = 3, SyncP99 = 61 };
 
-        var grades = Judge(both).Select(one => one.Grade).ToDictionary(grade => grade.Figure);
+        var grades = Evaluate(both).Select(one => one.Grade).ToDictionary(grade => grade.Figure);
 
         Assert.Equal((4, GradeResult.Warn), (grades["cores"].Want, grades["cores"].Result));
         Assert.Equal(
@@ -83,7 +83,7 @@ public sealed class HostGradingTests
     [Fact]
     public void Memory_reserved_by_the_kernel_does_not_count_as_missing()
     {
-        var grades = Judge(Fit("a") with { MemoryBytes = (long)(7.4 * (1L << 30)) });
+        var grades = Evaluate(Fit("a") with { MemoryBytes = (long)(7.4 * (1L << 30)) });
 
         Assert.Equal(GradeResult.Pass, grades.Single(one => one.Grade.Figure == "memory").Grade.Result);
     }
@@ -112,7 +112,7 @@ public sealed class HostGradingTests
             },
         ];
 
-        var failed = HostGrading.Judge(hosts, s_profile).Select(one => one.Finding).OfType<Finding>().ToList();
+        var failed = HostGrading.Evaluate(hosts, s_profile).Select(one => one.Finding).OfType<Finding>().ToList();
 
         var only = Assert.Single(failed);
         Assert.Equal(("host.clock-skewed", "c", Severity.Critical), (only.Code, only.Subject, only.Severity));
@@ -123,7 +123,7 @@ public sealed class HostGradingTests
     [InlineData(510, 20, GradeResult.Pass)]
     public void Clock_skew_counts_only_beyond_its_uncertainty(double offset, double uncertainty, GradeResult expected)
     {
-        var graded = Judge(Fit("a") with { ClockOffset = offset, ClockUncertainty = uncertainty });
+        var graded = Evaluate(Fit("a") with { ClockOffset = offset, ClockUncertainty = uncertainty });
 
         Assert.Equal(expected, graded.Single(one => one.Grade.Figure == "clockSkew").Grade.Result);
     }
@@ -135,8 +135,8 @@ public sealed class HostGradingTests
         var with = Fit("a") with { Roles = ["master"], Docker = docker };
         var without = with with { Docker = docker with { StorageDriver = "overlay2", ThinPoolFree = null } };
 
-        Assert.Contains(Judge(with), one => one.Finding?.Code == "docker.pool-full");
-        Assert.DoesNotContain(Judge(without), one => one.Grade.Figure == "thinPoolFree");
+        Assert.Contains(Evaluate(with), one => one.Finding?.Code == "docker.pool-full");
+        Assert.DoesNotContain(Evaluate(without), one => one.Grade.Figure == "thinPoolFree");
     }
 
     [Theory]
@@ -144,12 +144,12 @@ public sealed class HostGradingTests
     [InlineData(null, null)]
     public void Inodes_are_graded_if_the_file_system_counts_them(long? free, GradeResult? expected)
     {
-        var graded = Judge(Fit("a") with { FreeInodes = free });
+        var graded = Evaluate(Fit("a") with { FreeInodes = free });
 
         Assert.Equal(expected, graded.SingleOrDefault(one => one.Grade.Figure == "freeInodes")?.Grade.Result);
     }
 
-    private static List<Graded> Judge(HostMeasurement host) => [.. HostGrading.Judge([host], s_profile)];
+    private static List<Graded> Evaluate(HostMeasurement host) => [.. HostGrading.Evaluate([host], s_profile)];
 
     private static HostMeasurement Fit(string name) =>
         new(name, ["etcd"])

@@ -32,7 +32,7 @@ public sealed class SoftwareGradingTests
 
         Assert.Equal(("17.03.2-ce", "devicemapper", true), (docker.Version, docker.StorageDriver, docker.IsLoop));
         Assert.Equal(2.3, docker.ThinPoolFree);
-        Assert.Contains(Judge(new("a", ["master"]) { Docker = docker }), finding => finding.Code == "docker.loop");
+        Assert.Contains(Evaluate(new("a", ["master"]) { Docker = docker }), finding => finding.Code == "docker.loop");
     }
 
     [Fact]
@@ -43,7 +43,7 @@ public sealed class SoftwareGradingTests
         );
 
         Assert.False(docker.IsLoop);
-        Assert.Empty(Judge(new("a", ["master"]) { Docker = docker }));
+        Assert.Empty(Evaluate(new("a", ["master"]) { Docker = docker }));
     }
 
     [Theory]
@@ -61,18 +61,18 @@ public sealed class SoftwareGradingTests
     {
         var host = new HostMeasurement("a", [role]) { Docker = DockerFacts.Parse(info) };
 
-        Assert.Equal(code, Judge(host).SingleOrDefault()?.Code);
+        Assert.Equal(code, Evaluate(host).SingleOrDefault()?.Code);
     }
 
     [Fact]
     public void Stopped_Docker_produces_no_finding_if_the_run_will_start_it() =>
-        Assert.Empty(Judge(new("a", ["worker"]) { Docker = DockerFacts.Parse("") }, startsDocker: true));
+        Assert.Empty(Evaluate(new("a", ["worker"]) { Docker = DockerFacts.Parse("") }, startsDocker: true));
 
     [Theory]
     [InlineData(218, "host.systemd-old")]
     [InlineData(219, null)]
     public void A_systemd_older_than_that_of_RHEL_7_is_reported(int version, string? code) =>
-        Assert.Equal(code, Judge(new("a", ["etcd"]) { SystemdVersion = version }).SingleOrDefault()?.Code);
+        Assert.Equal(code, Evaluate(new("a", ["etcd"]) { SystemdVersion = version }).SingleOrDefault()?.Code);
 
     [Theory]
     [InlineData(-400, -1, "certificate.expired", Severity.Critical)]
@@ -81,7 +81,7 @@ public sealed class SoftwareGradingTests
     [InlineData(-400, 31, null, null)]
     public void A_certificate_is_graded_by_its_validity_dates(int from, int until, string? code, Severity? severity)
     {
-        var findings = Judge(
+        var findings = Evaluate(
             new("a", ["etcd"])
             {
                 Certificates =
@@ -97,7 +97,7 @@ public sealed class SoftwareGradingTests
     [Fact]
     public void A_certificate_that_is_missing_or_issued_for_other_names_is_reported()
     {
-        var findings = Judge(
+        var findings = Evaluate(
             new("a", ["etcd"])
             {
                 Certificates =
@@ -128,7 +128,7 @@ public sealed class SoftwareGradingTests
             ],
         };
 
-        var findings = SoftwareGrading.Judge(host, s_now, path => path == "/etc/x.pem", false);
+        var findings = SoftwareGrading.Evaluate(host, s_now, path => path == "/etc/x.pem", false);
 
         Assert.Equal([Severity.Notice, Severity.Critical], findings.Select(finding => finding.Severity));
     }
@@ -152,7 +152,7 @@ public sealed class SoftwareGradingTests
         };
         var host = new HostMeasurement("a", ["etcd"]) { Certificates = [certificate] };
 
-        var finding = Assert.Single(SoftwareGrading.Judge(host, s_now, _ => comes, false));
+        var finding = Assert.Single(SoftwareGrading.Evaluate(host, s_now, _ => comes, false));
 
         Assert.Equal((Severity.Critical, code), (finding.Severity, finding.Code));
         Assert.DoesNotContain("certificate.peer-name", Acceptance.Codes);
@@ -174,6 +174,6 @@ public sealed class SoftwareGradingTests
         Assert.Equal("slow (accepted)", applied[0].Message);
     }
 
-    private static List<Finding> Judge(HostMeasurement host, bool startsDocker = false) =>
-        [.. SoftwareGrading.Judge(host, s_now, _ => false, startsDocker)];
+    private static List<Finding> Evaluate(HostMeasurement host, bool startsDocker = false) =>
+        [.. SoftwareGrading.Evaluate(host, s_now, _ => false, startsDocker)];
 }

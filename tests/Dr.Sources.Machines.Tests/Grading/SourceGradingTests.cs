@@ -28,7 +28,7 @@ public sealed class SourceGradingTests
     {
         HostMeasurement[] hosts = [new("x", ["etcd"]) { SyncP99 = measured }, new("w", ["worker"]) { SyncP99 = 999 }];
 
-        var codes = Judge(hosts, s_source).Where(code => code == "source.disk-faster x");
+        var codes = Evaluate(hosts, s_source).Where(code => code == "source.disk-faster x");
 
         Assert.Equal(isTold ? 1 : 0, codes.Count());
     }
@@ -38,16 +38,16 @@ public sealed class SourceGradingTests
     {
         var silent = s_source with { Members = [] };
 
-        Assert.Empty(Judge([new("x", ["etcd"]) { SyncP99 = 999 }], silent));
+        Assert.Empty(Evaluate([new("x", ["etcd"]) { SyncP99 = 999 }], silent));
     }
 
     [Fact]
     public void Fewer_members_than_before_are_reported() =>
-        Assert.Contains("source.more-members inventory", Judge([], s_source));
+        Assert.Contains("source.more-members inventory", Evaluate([], s_source));
 
-    private static IEnumerable<string> Judge(IReadOnlyList<HostMeasurement> hosts, EtcdSourceFacts source) =>
+    private static IEnumerable<string> Evaluate(IReadOnlyList<HostMeasurement> hosts, EtcdSourceFacts source) =>
         SourceGrading
-            .Judge(
+            .Evaluate(
                 new Inventory(ClusterName.Parse("production"), []) { Etcd = new EtcdInventory { Members = [] } },
                 hosts,
                 source

@@ -30,12 +30,12 @@ public sealed class VersionGradingTests
     [InlineData("19.03.1", true)]
     [InlineData("20.10", true)]
     public void A_wanted_version_matches_all_versions_that_it_is_a_prefix_of(string docker, bool isTold) =>
-        Assert.Equal(isTold, Judge(new WantedVersions(Docker: docker)).Count > 0);
+        Assert.Equal(isTold, Evaluate(new WantedVersions(Docker: docker)).Count > 0);
 
     [Fact]
     public void A_version_mismatch_is_reported_with_both_versions_and_the_setting_to_change()
     {
-        var finding = Assert.Single(Judge(new WantedVersions(Etcd: "3.4")));
+        var finding = Assert.Single(Evaluate(new WantedVersions(Etcd: "3.4")));
 
         Assert.Equal("etcd of a is 3.5.16; the inventory wants 3.4", finding.Message);
         Assert.Contains("versions", finding.Hint, StringComparison.Ordinal);
@@ -46,21 +46,21 @@ public sealed class VersionGradingTests
     {
         Assert.Equal(
             "kubelet of a is 1.19.16; the captured cluster had 1.20",
-            Assert.Single(Judge(new WantedVersions(), s_source)).Message
+            Assert.Single(Evaluate(new WantedVersions(), s_source)).Message
         );
         Assert.Equal(
             "kube-apiserver of a is 1.20.2; the inventory wants 1.19",
-            Assert.Single(Judge(new WantedVersions(Kubernetes: "1.19"), s_source)).Message
+            Assert.Single(Evaluate(new WantedVersions(Kubernetes: "1.19"), s_source)).Message
         );
     }
 
     [Fact]
     public void Unknown_versions_are_not_compared()
     {
-        Assert.Empty(Judge(new WantedVersions(), s_source with { KubernetesVersion = null }));
-        Assert.Empty(VersionGrading.Judge(new WantedVersions("1.0", "1.0", "1.0"), [new("b", ["worker"])], null));
+        Assert.Empty(Evaluate(new WantedVersions(), s_source with { KubernetesVersion = null }));
+        Assert.Empty(VersionGrading.Evaluate(new WantedVersions("1.0", "1.0", "1.0"), [new("b", ["worker"])], null));
     }
 
-    private static List<Finding> Judge(WantedVersions wanted, EtcdSourceFacts? source = null) =>
-        [.. VersionGrading.Judge(wanted, [s_host], source)];
+    private static List<Finding> Evaluate(WantedVersions wanted, EtcdSourceFacts? source = null) =>
+        [.. VersionGrading.Evaluate(wanted, [s_host], source)];
 }

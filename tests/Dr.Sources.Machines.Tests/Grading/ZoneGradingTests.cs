@@ -12,7 +12,7 @@ public sealed class ZoneGradingTests
     [InlineData("a a b b c")]
     [InlineData("a b c d e")]
     [InlineData("a b c")]
-    public void Zones_that_tolerate_the_loss_of_any_one_produce_no_finding(string zones) => Assert.Empty(Judge(zones));
+    public void Zones_that_tolerate_the_loss_of_any_one_produce_no_finding(string zones) => Assert.Empty(Evaluate(zones));
 
     [Theory]
     [InlineData("a a a b c", "a")]
@@ -20,7 +20,7 @@ public sealed class ZoneGradingTests
     [InlineData("a a a a a", "a")]
     public void A_zone_that_holds_a_majority_is_reported(string zones, string majority)
     {
-        var finding = Assert.Single(Judge(zones));
+        var finding = Assert.Single(Evaluate(zones));
 
         Assert.Equal(("zones.majority", majority, Severity.Warning), (finding.Code, finding.Subject, finding.Severity));
     }
@@ -28,16 +28,16 @@ public sealed class ZoneGradingTests
     [Fact]
     public void The_hint_for_five_members_recommends_a_2_2_1_spread()
     {
-        Assert.EndsWith("2/2/1 over zones", Assert.Single(Judge("a a a b b")).Hint, StringComparison.Ordinal);
-        var unknown = Assert.Single(Judge("a a b b -"));
+        Assert.EndsWith("2/2/1 over zones", Assert.Single(Evaluate("a a a b b")).Hint, StringComparison.Ordinal);
+        var unknown = Assert.Single(Evaluate("a a b b -"));
         Assert.Equal(("zones.unknown", Severity.Notice), (unknown.Code, unknown.Severity));
         Assert.EndsWith("members 2/2/1", unknown.Hint, StringComparison.Ordinal);
     }
 
     [Fact]
-    public void A_single_member_has_no_quorum_to_lose() => Assert.Empty(Judge("a"));
+    public void A_single_member_has_no_quorum_to_lose() => Assert.Empty(Evaluate("a"));
 
-    private static IEnumerable<Finding> Judge(string zones)
+    private static IEnumerable<Finding> Evaluate(string zones)
     {
         var hosts = zones
             .Split(' ')
@@ -45,7 +45,7 @@ public sealed class ZoneGradingTests
                 (zone, index) => new HostEntry($"h{index}", "10.0.0.1", "ssh", "/var/lib/dr", zone == "-" ? null : zone)
             )
             .ToList();
-        return ZoneGrading.Judge(
+        return ZoneGrading.Evaluate(
             new Inventory(ClusterName.Parse("production"), hosts)
             {
                 Etcd = new EtcdInventory

@@ -18,13 +18,13 @@ public sealed class ContentsRulesTests
     private static readonly TargetState s_logging = Server("log_bin=ON", "log_bin_trust_function_creators=OFF");
 
     [Fact]
-    public void A_server_that_supports_everything_captured_has_no_findings() => Assert.Equal("", Judge(Captured, Server()));
+    public void A_server_that_supports_everything_captured_has_no_findings() => Assert.Equal("", Evaluate(Captured, Server()));
 
     [Fact]
     public void An_unsupported_engine_collation_or_sequence_is_refused() =>
         Assert.Equal(
             "Critical mysql.engine-missing, Critical mysql.sequence-missing, Critical mysql.collation-missing",
-            Judge(
+            Evaluate(
                 Captured with
                 {
                     Tables = [Table("Aria", "utf8mb4_uca1400_ai_ci")],
@@ -41,10 +41,10 @@ public sealed class ContentsRulesTests
 
         Assert.Equal(
             "Critical mysql.function-creators",
-            Judge(captured, Server("log_bin=ON", "log_bin_trust_function_creators=OFF"))
+            Evaluate(captured, Server("log_bin=ON", "log_bin_trust_function_creators=OFF"))
         );
-        Assert.Equal("", Judge(captured, Server("log_bin=ON", "log_bin_trust_function_creators=ON")));
-        Assert.Equal("", Judge(captured, Server("log_bin=OFF", "log_bin_trust_function_creators=OFF")));
+        Assert.Equal("", Evaluate(captured, Server("log_bin=ON", "log_bin_trust_function_creators=ON")));
+        Assert.Equal("", Evaluate(captured, Server("log_bin=OFF", "log_bin_trust_function_creators=OFF")));
     }
 
     [Theory]
@@ -57,8 +57,8 @@ public sealed class ContentsRulesTests
     {
         var code = $"DELIMITER ;;\nCREATE DEFINER=`a b`@`%` FUNCTION {function}\n;;\nDELIMITER ;\n";
 
-        Assert.Equal(isTold, CodeRules.Judge(With(s_logging, "SUPER"), "cattle", code).Any());
-        Assert.Empty(CodeRules.Judge(Server(), "cattle", code));
+        Assert.Equal(isTold, CodeRules.Evaluate(With(s_logging, "SUPER"), "cattle", code).Any());
+        Assert.Empty(CodeRules.Evaluate(Server(), "cattle", code));
     }
 
     [Fact]
@@ -70,8 +70,8 @@ public sealed class ContentsRulesTests
             Routines = [new MySqlObjectFacts("procedure", "p", s_text, "root@%")],
         };
 
-        Assert.Equal("Critical mysql.routines-hidden", Judge(captured, May("")));
-        Assert.Equal("", Judge(captured, May(", SHOW_ROUTINE")));
+        Assert.Equal("Critical mysql.routines-hidden", Evaluate(captured, May("")));
+        Assert.Equal("", Evaluate(captured, May(", SHOW_ROUTINE")));
 
         static TargetState May(string rights) =>
             With(Server(), $"SET_ANY_DEFINER, SYSTEM_USER{rights}") with
@@ -87,10 +87,10 @@ public sealed class ContentsRulesTests
         var server = With(Server(), "SET_ANY_DEFINER, ALLOW_NONEXISTENT_DEFINER");
         var nobody = new HashSet<string>();
 
-        Assert.Equal("Warning mysql.definer-right", Judge(captured, server with { Accounts = s_root }));
-        Assert.Equal("Warning mysql.definer-missing", Judge(captured, server with { Accounts = nobody }));
+        Assert.Equal("Warning mysql.definer-right", Evaluate(captured, server with { Accounts = s_root }));
+        Assert.Equal("Warning mysql.definer-missing", Evaluate(captured, server with { Accounts = nobody }));
         var mighty = With(Server(), "SET_ANY_DEFINER, SYSTEM_USER");
-        Assert.Equal("", Judge(captured, mighty with { Accounts = s_root }));
+        Assert.Equal("", Evaluate(captured, mighty with { Accounts = s_root }));
     }
 
     [Fact]
@@ -99,7 +99,7 @@ public sealed class ContentsRulesTests
         var captured = Captured with { Definers = ["root@%", "ghost@nowhere"] };
         var server = With(Server(), "SET_ANY_DEFINER, SYSTEM_USER") with { Accounts = s_root };
 
-        Assert.Equal("Warning mysql.definer-missing, Critical mysql.definer-right", Judge(captured, server));
+        Assert.Equal("Warning mysql.definer-missing, Critical mysql.definer-right", Evaluate(captured, server));
     }
 
     [Theory]
@@ -120,7 +120,7 @@ public sealed class ContentsRulesTests
         var server = With(Server(), rights);
         server = server with { Survey = server.Survey with { Flavour = ServerFlavour.Parse(version, "") } };
 
-        var findings = DefinerRules.Judge(server, Captured with { Definers = ["ghost@nowhere"] }).ToList();
+        var findings = DefinerRules.Evaluate(server, Captured with { Definers = ["ghost@nowhere"] }).ToList();
 
         Assert.Contains("ghost@nowhere", findings[0].Message, StringComparison.Ordinal);
         Assert.Equal(
@@ -138,7 +138,7 @@ public sealed class ContentsRulesTests
             "SET SESSION sql_mode = '', character_set_client = utf8mb4, collation_connection = utf8mb4_0900_ai_ci;\nCREATE OR REPLACE VIEW `w` AS select 1;\n"
         );
 
-        var findings = FlavourRules.Judge(Server(), ServerFlavour.Parse("9.1.0", ""), Captured, definitions);
+        var findings = FlavourRules.Evaluate(Server(), ServerFlavour.Parse("9.1.0", ""), Captured, definitions);
 
         Assert.Equal(["cattle.t", "cattle.w"], findings.Select(finding => finding.Subject));
     }
@@ -172,8 +172,8 @@ public sealed class ContentsRulesTests
     {
         var captured = Captured with { Events = [new MySqlObjectFacts("event", "e", s_text, Enabled: true)] };
 
-        Assert.Equal("Notice mysql.event-scheduler", Judge(captured, Server("event_scheduler=OFF")));
-        Assert.Equal("", Judge(captured, Server("event_scheduler=ON")));
+        Assert.Equal("Notice mysql.event-scheduler", Evaluate(captured, Server("event_scheduler=OFF")));
+        Assert.Equal("", Evaluate(captured, Server("event_scheduler=ON")));
     }
 
     [Fact]
@@ -181,8 +181,8 @@ public sealed class ContentsRulesTests
     {
         var captured = Captured with { Tables = [Table("MyISAM", "utf8mb4_general_ci")] };
 
-        Assert.Equal("Warning mysql.galera-unreplicated", Judge(captured, Node()));
-        Assert.Equal("", Judge(captured, Server()));
+        Assert.Equal("Warning mysql.galera-unreplicated", Evaluate(captured, Node()));
+        Assert.Equal("", Evaluate(captured, Server()));
     }
 
     [Fact]
@@ -190,10 +190,10 @@ public sealed class ContentsRulesTests
     {
         var captured = Captured with { Data = [new MySqlDataFacts(s_rows, [new MySqlPartFacts("t", default)])] };
 
-        Assert.Equal("Warning mysql.galera-write-set", Judge(captured, Node("wsrep_max_ws_size=99")));
-        Assert.Equal("", Judge(captured, Node("wsrep_max_ws_size=99", "wsrep_trx_fragment_size=9")));
-        Assert.Equal("", Judge(captured, Node("wsrep_max_ws_size=100")));
-        Assert.Equal("", Judge(captured, Server("wsrep_max_ws_size=99")));
+        Assert.Equal("Warning mysql.galera-write-set", Evaluate(captured, Node("wsrep_max_ws_size=99")));
+        Assert.Equal("", Evaluate(captured, Node("wsrep_max_ws_size=99", "wsrep_trx_fragment_size=9")));
+        Assert.Equal("", Evaluate(captured, Node("wsrep_max_ws_size=100")));
+        Assert.Equal("", Evaluate(captured, Server("wsrep_max_ws_size=99")));
     }
 
     private static MySqlSchemaFacts Captured { get; } =
@@ -213,17 +213,17 @@ public sealed class ContentsRulesTests
             Definers = [],
         };
 
-    private static string Judge(MySqlSchemaFacts captured, TargetState server) =>
+    private static string Evaluate(MySqlSchemaFacts captured, TargetState server) =>
         string.Join(
             ", ",
             ContentsRules
-                .Judge(server, new MySqlContents([captured]), new Dictionary<ArtifactName, long> { [s_rows] = 100 })
+                .Evaluate(server, new MySqlContents([captured]), new Dictionary<ArtifactName, long> { [s_rows] = 100 })
                 .Select(finding => $"{finding.Severity} {finding.Code}")
         );
 
     private static Finding? KeyRequired(TargetState server) =>
         TargetRules
-            .Judge(server, new MySqlInventory { User = "dr" })
+            .Evaluate(server, new MySqlInventory { User = "dr" })
             .SingleOrDefault(finding => finding.Code == "mysql.key-required");
 
     private static TargetState With(TargetState server, string rights) =>

@@ -140,7 +140,7 @@ public sealed class DatabaseRefusalTests(SharedMariaDb mariaDb, SharedSamples sa
             Existing = new Dictionary<string, int> { [_back] = isReplaced ? 1 : 0 },
         };
 
-        var findings = SourceRules.Judge(state, inventory.RequiredMySql, facts);
+        var findings = SourceRules.Evaluate(state, inventory.RequiredMySql, facts);
 
         var told = findings.SingleOrDefault(finding => finding.Code == "mysql.no-room");
         Assert.Equal(severity, told?.Severity.ToString());

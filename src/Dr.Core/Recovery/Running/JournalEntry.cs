@@ -21,6 +21,6 @@ public sealed record JournalEntry(
     /// The findings about the restored data, without preflight findings: a slow disk deserves a warning but does not degrade the restore.
     /// </summary>
     [JsonIgnore]
-    public IReadOnlyList<Finding> Judged =>
+    public IReadOnlyList<Finding> OutcomeFindings =>
         Step.EndsWith("/preflight", StringComparison.Ordinal) ? [] : Outcome?.Findings ?? [];
 }

@@ -41,7 +41,7 @@ internal sealed class RunFailures(RestorePlan plan)
         var known = errors.Cast<DrException>().ToList();
         var found = state
             .Ended()
-            .SelectMany(entry => entry.Judged)
+            .SelectMany(entry => entry.OutcomeFindings)
             .Where(finding => finding.IsDegrading)
             .Distinct()
             .ToList();

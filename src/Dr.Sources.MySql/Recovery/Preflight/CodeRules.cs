@@ -7,7 +7,7 @@ namespace Dr.Sources.MySql.Recovery.Preflight;
 internal static partial class CodeRules
 {
     /// <param name="code">The schema's routine script.</param>
-    public static IEnumerable<Finding> Judge(TargetState state, string schema, string code)
+    public static IEnumerable<Finding> Evaluate(TargetState state, string schema, string code)
     {
         // Without SUPER, no function can be created at all, which is already reported.
         if (

@@ -8,7 +8,7 @@ namespace Dr.Sources.MySql.Recovery.Preflight;
 internal static class ContentsRules
 {
     /// <param name="sizes">Plain bytes of each artifact.</param>
-    public static IEnumerable<Finding> Judge(
+    public static IEnumerable<Finding> Evaluate(
         TargetState state,
         MySqlContents contents,
         IReadOnlyDictionary<ArtifactName, long> sizes
@@ -19,7 +19,7 @@ internal static class ContentsRules
                 .Concat(WriteSets(state, schema, sizes))
                 .Concat(Sequences(state, schema))
                 .Concat(Collations(state, schema))
-                .Concat(DefinerRules.Judge(state, schema))
+                .Concat(DefinerRules.Evaluate(state, schema))
                 .Concat(HasFunctions(schema) ? FunctionCreators(state, schema.Name) : [])
                 .Concat(Events(state, schema))
         );

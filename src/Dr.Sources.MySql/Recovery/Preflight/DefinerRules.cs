@@ -12,7 +12,7 @@ internal static class DefinerRules
     private static readonly Version s_setUser = new(10, 5, 2);
     private static readonly Version s_twoRights = new(8, 2);
 
-    public static IEnumerable<Finding> Judge(TargetState state, MySqlSchemaFacts schema)
+    public static IEnumerable<Finding> Evaluate(TargetState state, MySqlSchemaFacts schema)
     {
         var others = schema.Definers.Where(definer => definer != state.Account).ToList();
         return others.Count == 0

@@ -10,7 +10,7 @@ namespace Dr.Sources.MySql.Recovery.Preflight;
 /// <summary>Finds features in the captured definitions that the target server lacks. Pure.</summary>
 internal static partial class FlavourRules
 {
-    public static IEnumerable<Finding> Judge(
+    public static IEnumerable<Finding> Evaluate(
         TargetState state,
         ServerFlavour captured,
         MySqlSchemaFacts schema,

@@ -26,14 +26,14 @@ internal sealed class MySqlPreflight(MySqlInventory inventory, DatabaseFreeSpace
             {
                 FreeBytes = state.FreeBytes ?? await room.FreeBytesAsync(state.Survey, cancellationToken),
             };
-            var findings = TargetRules.Judge(state, inventory).Concat(SourceRules.Judge(state, inventory, facts));
+            var findings = TargetRules.Evaluate(state, inventory).Concat(SourceRules.Evaluate(state, inventory, facts));
             if (source is RestoreSource.FromPoint point)
             {
                 var scripts = new PointScripts(point);
                 var contents = await scripts.ContentsAsync(cancellationToken);
                 var selected = inventory.Tables is { } tables ? Only(tables, contents) : contents;
                 findings = findings
-                    .Concat(ContentsRules.Judge(state, selected, await scripts.SizesAsync(cancellationToken)))
+                    .Concat(ContentsRules.Evaluate(state, selected, await scripts.SizesAsync(cancellationToken)))
                     // The server checks the definition of a single table when it is staged, before anything is dropped.
                     .Concat(
                         inventory.Tables is null
@@ -87,8 +87,8 @@ internal sealed class MySqlPreflight(MySqlInventory inventory, DatabaseFreeSpace
         foreach (var schema in contents.Schemas)
         {
             var definitions = await SchemaDefinitions.ReadAsync(scripts, schema, cancellationToken);
-            findings.AddRange(FlavourRules.Judge(state, scripts.Flavour, schema, definitions));
-            findings.AddRange(CodeRules.Judge(state, schema.Name, definitions.Code));
+            findings.AddRange(FlavourRules.Evaluate(state, scripts.Flavour, schema, definitions));
+            findings.AddRange(CodeRules.Evaluate(state, schema.Name, definitions.Code));
         }
 
         return findings;

@@ -27,7 +27,7 @@ internal static class SourceRules
         "EVENT",
     ];
 
-    public static IEnumerable<Finding> Judge(TargetState state, MySqlInventory inventory, MySqlSourceFacts? source) =>
+    public static IEnumerable<Finding> Evaluate(TargetState state, MySqlInventory inventory, MySqlSourceFacts? source) =>
         source is null
             ? []
             :

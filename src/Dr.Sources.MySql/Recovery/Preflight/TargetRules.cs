@@ -16,7 +16,7 @@ internal static class TargetRules
         ("pxc_strict_mode", ["ENFORCING", "MASTER"], "PERMISSIVE"),
     ];
 
-    public static IEnumerable<Finding> Judge(TargetState state, MySqlInventory inventory) =>
+    public static IEnumerable<Finding> Evaluate(TargetState state, MySqlInventory inventory) =>
         [
             .. RancherRequirements.Of(state.Survey, inventory.RancherNodes, state.Endpoint),
             .. Writable(state),

@@ -123,11 +123,11 @@ internal sealed class SchemaExamination(TargetServer server, SchemaModel model, 
         );
         foreach (var (table, answer) in tables.Zip(answers))
         {
-            Judge(table, answer);
+            Evaluate(table, answer);
         }
     }
 
-    private void Judge(TableModel table, IReadOnlyList<SqlRow> rows)
+    private void Evaluate(TableModel table, IReadOnlyList<SqlRow> rows)
     {
         var last = rows[^1];
         if (last.Text("Msg_text") is "OK" or "Table is already up to date" || last.Text("Msg_type") == "note")
