@@ -83,8 +83,8 @@ public sealed class ObjectStockToolsTests(SharedObjects shared)
             inventory,
             $"cluster: {Stage.Cluster}\nobjects: {{kubeconfig: {target.Kubeconfig}, volumes: keep, cronJobs: keep, jobs: all, webhooks: write}}\n"
         );
-        string[] look = ["preflight", "--inventory", inventory, "--point", "latest", "--json"];
-        var seen = (await stage.Stage.Restore(look).RunAsync(Stop)).EndedWith(0).Json["cluster"]!;
+        string[] inspection = ["preflight", "--inventory", inventory, "--point", "latest", "--json"];
+        var seen = (await stage.Stage.Restore(inspection).RunAsync(Stop)).EndedWith(0).Json["cluster"]!;
         Assert.StartsWith("v1.34", (string)seen["version"]!, StringComparison.Ordinal);
         string[] words = ["run", "latest", "--inventory", inventory, "--yes", "--json"];
         // why: points contain no Secrets, and the report lists them as missing

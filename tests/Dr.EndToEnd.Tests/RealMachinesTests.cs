@@ -95,11 +95,11 @@ public sealed class RealMachinesTests(SharedLab labs, SharedPoint point)
         machines.MakeMasters();
         machines.Mislead("node1", "node2");
 
-        var look = (await machines.CallAsync(stage, Stop, "preflight")).EndedWith(1).Json;
+        var inspection = (await machines.CallAsync(stage, Stop, "preflight")).EndedWith(1).Json;
         var run = await machines.CallAsync(stage, Stop, "run", "latest", "--only", "services", "--yes");
 
-        Assert.Equal(5, look["machines"]!["hosts"]!.AsArray().Count);
-        Assert.Contains(look["findings"]!.AsArray(), finding => (string)finding!["code"]! == "host.elsewhere");
+        Assert.Equal(5, inspection["machines"]!["hosts"]!.AsArray().Count);
+        Assert.Contains(inspection["findings"]!.AsArray(), finding => (string)finding!["code"]! == "host.elsewhere");
         run.AssertError(1, "answers as node1", "it is a different machine");
         Assert.Equal("", await machines.ShellAsync("node2", "ls -A /var/lib/dr", Stop));
     }
@@ -115,13 +115,13 @@ public sealed class RealMachinesTests(SharedLab labs, SharedPoint point)
 
         machines.Reach("node2", $"hostKey: {machines.Lab.HostKey("node3")}");
         machines.Reach("node4", asks);
-        var look = (await machines.CallAsync(stage, Stop, "preflight")).EndedWith(1).Json;
+        var inspection = (await machines.CallAsync(stage, Stop, "preflight")).EndedWith(1).Json;
         var stranger = await machines.CallAsync(stage, Stop, run);
         machines.Write();
         machines.Reach("node4", asks);
         var asking = await machines.CallAsync(stage, Stop, run);
 
-        var told = look["findings"]!
+        var told = inspection["findings"]!
             .AsArray()
             .Where(finding => (string)finding!["severity"]! == "critical")
             .ToDictionary(finding => $"{finding!["code"]} {finding["subject"]}", finding => (string)finding!["hint"]!);

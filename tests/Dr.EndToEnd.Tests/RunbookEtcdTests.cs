@@ -177,7 +177,7 @@ public sealed class RunbookEtcdTests(SharedLab labs)
             printf '[Service]\nExecStart=-/bin/true\n' >dr-preflight-tcp-2380@.service
             systemctl daemon-reload; systemctl start dr-preflight-tcp-2380.socket
             """;
-        const string Look = "ls -d /run/dr-preflight /run/systemd/system/dr-preflight-* 2>/dev/null";
+        const string Inspect = "ls -d /run/dr-preflight /run/systemd/system/dr-preflight-* 2>/dev/null";
         await machines.ShellAsync("node4", Leave, Stop);
         await machines.Lab.DoAsync(["block", "node4", "2380", "reject", "node1"], Stop);
         try
@@ -194,7 +194,7 @@ public sealed class RunbookEtcdTests(SharedLab labs)
             await machines.Lab.DoAsync("heal", "node4", Stop);
         }
 
-        Assert.Empty(await machines.ShellAsync("node4", Look, Stop));
+        Assert.Empty(await machines.ShellAsync("node4", Inspect, Stop));
     }
 
     private static Task LoseQuorumAsync(SiteEtcd site) =>

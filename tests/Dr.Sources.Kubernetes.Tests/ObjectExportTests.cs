@@ -245,11 +245,11 @@ public sealed class ObjectExportTests(SharedApiServer shared, BareServer bare)
         var uid = (await server.KubectlAsync(question, Stop)).Succeeded().Output;
 
         var exported = await _lab.ExportAsync(Clusters.Options(server.Kubeconfig));
-        var look = await ListPermissions.RunAsync(Clusters.Options(server.Kubeconfig), TimeProvider.System, Stop);
+        var inspection = await ListPermissions.RunAsync(Clusters.Options(server.Kubeconfig), TimeProvider.System, Stop);
 
         Assert.NotEqual("", uid);
         Assert.Equal(uid, ObjectOptions.Identity.Of(exported.Report.Facts));
-        Assert.Equal(uid, look.ClusterUid);
+        Assert.Equal(uid, inspection.ClusterUid);
     }
 
     public void Dispose() => _lab.Dispose();

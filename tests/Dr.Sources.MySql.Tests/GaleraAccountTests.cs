@@ -24,10 +24,10 @@ public sealed class GaleraAccountTests(SharedGalera shared)
         await GaleraCluster.AwaitSyncedAsync(node, cancellationToken: Stop);
         var options = new MySqlCaptureOptions { Schemas = [schema] };
 
-        var look = await ServerCheck.RunAsync(DumpLab.Connection(node, account), options, _ => null, Stop);
+        var inspection = await ServerCheck.RunAsync(DumpLab.Connection(node, account), options, _ => null, Stop);
         var dump = await lab.DumpAsync(node, options, account);
 
-        Assert.Single(look.Findings, finding => finding.Code == "mysql.no-desync");
+        Assert.Single(inspection.Findings, finding => finding.Code == "mysql.no-desync");
         Assert.Single(dump.Report.Findings, finding => finding.Code == "mysql.no-desync");
         Assert.Equal(("backup-stage", 1L), (dump.Facts.LockStrategy, dump.Facts.Rows));
     }

@@ -236,21 +236,21 @@ public sealed class GaleraTests(SharedGalera shared)
         await galera.Nodes[2].StopAsync(Stop);
         await GaleraCluster.AwaitSyncedAsync(galera.Nodes[0], 2, Stop);
 
-        var look = await LookAsync(galera.Nodes[0], schema);
+        var inspection = await InspectAsync(galera.Nodes[0], schema);
 
         await galera.Nodes[2].StartAgainAsync(Stop);
         await galera.AwaitAllSyncedAsync(Stop);
-        var told = Assert.Single(look.Findings, finding => finding.Code == "mysql.galera-small");
+        var told = Assert.Single(inspection.Findings, finding => finding.Code == "mysql.galera-small");
         Assert.Contains("has 2 members", told.Message, StringComparison.Ordinal);
     }
 
-    private static Task<ServerLook> LookAsync(SqlServer node, string schema) =>
+    private static Task<ServerInspection> InspectAsync(SqlServer node, string schema) =>
         ServerCheck.RunAsync(DumpLab.Connection(node), new MySqlCaptureOptions { Schemas = [schema] }, _ => null, Stop);
 
     private static async Task<IReadOnlyList<string>> CodesAsync(SqlServer node, string schema)
     {
-        var look = await LookAsync(node, schema);
-        var findings = look.Findings.Concat(RancherRequirements.Of(look.Survey, nodes: 1, node.Address));
+        var inspection = await InspectAsync(node, schema);
+        var findings = inspection.Findings.Concat(RancherRequirements.Of(inspection.Survey, nodes: 1, node.Address));
         return [.. findings.Select(finding => finding.Code)];
     }
 

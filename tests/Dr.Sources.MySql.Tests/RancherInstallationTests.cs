@@ -31,10 +31,10 @@ public sealed class RancherInstallationTests(SharedMariaDb mariaDb) : IDisposabl
         var options = new MySqlCaptureOptions { Schemas = [schema] };
 
         var dump = await _lab.DumpAsync(server, options);
-        var look = await ServerCheck.RunAsync(DumpLab.Connection(server), options, _ => null, Stop);
+        var inspection = await ServerCheck.RunAsync(DumpLab.Connection(server), options, _ => null, Stop);
 
         Assert.Equal(expected, MySqlOptions.Identity.Of(dump.Report.Facts));
-        Assert.Equal(expected, look.Survey.Rancher?.Id);
+        Assert.Equal(expected, inspection.Survey.Rancher?.Id);
     }
 
     [Theory]

@@ -52,9 +52,9 @@ public abstract class ReplicaTests : IAsyncLifetime
 
         var dump = await DumpAsync(TimeSpan.FromSeconds(1));
         var options = new MySqlCaptureOptions { Schemas = [ReplicaPair.Schema], MaximumLag = TimeSpan.FromSeconds(1) };
-        var look = await ServerCheck.RunAsync(DumpLab.Connection(Pair.Replica), options, _ => null, Stop);
+        var inspection = await ServerCheck.RunAsync(DumpLab.Connection(Pair.Replica), options, _ => null, Stop);
 
-        Assert.Contains(look.Findings, finding => finding.Code == "mysql.replication-lag");
+        Assert.Contains(inspection.Findings, finding => finding.Code == "mysql.replication-lag");
         var told = Assert.Single(dump.Report.Findings, finding => finding.Code == "mysql.replication-lag");
         Assert.Contains("1 s are allowed", told.Message, StringComparison.Ordinal);
         Assert.Equal(Pair.Replica.Address, told.Subject.Split(':')[0]);

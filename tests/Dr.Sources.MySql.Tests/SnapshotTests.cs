@@ -87,9 +87,9 @@ public sealed class SnapshotTests(SharedMariaDb mariaDb, SharedMySql mySql) : ID
         var schema = await server.CreateSchemaAsync("CHARACTER SET latin1", Stop);
         var options = new MySqlCaptureOptions { Schemas = [schema] };
 
-        var look = await ServerCheck.RunAsync(DumpLab.Connection(server), options, _ => null, Stop);
+        var inspection = await ServerCheck.RunAsync(DumpLab.Connection(server), options, _ => null, Stop);
 
-        var told = Assert.Single(look.Findings, finding => finding.Code == "mysql.character-set");
+        var told = Assert.Single(inspection.Findings, finding => finding.Code == "mysql.character-set");
         Assert.Equal($"`{schema}`", told.Subject);
         Assert.Contains("latin1", told.Message, StringComparison.Ordinal);
     }

@@ -46,10 +46,10 @@ internal sealed class FleetNight(BenchSettings settings, BenchEnvironment enviro
         var stages = new List<FleetStage>();
         Add("started, and read all points", service.AllRead);
         var started = clock.GetTimestamp();
-        await LookAsync(service, cancellationToken);
+        await InspectAsync(service, cancellationToken);
         Add($"showed every kind of page {clusters.Count} times", clock.GetElapsedTime(started).TotalSeconds);
         started = clock.GetTimestamp();
-        await Task.WhenAll(service.BackUpAllAsync(clusters, cancellationToken), LookAsync(service, cancellationToken));
+        await Task.WhenAll(service.BackUpAllAsync(clusters, cancellationToken), InspectAsync(service, cancellationToken));
         var backups = clock.GetElapsedTime(started).TotalSeconds;
         Add("backed up, verified and pruned every cluster, and showed the same again meanwhile", backups);
         started = clock.GetTimestamp();
@@ -90,7 +90,7 @@ internal sealed class FleetNight(BenchSettings settings, BenchEnvironment enviro
     }
 
     // The requests are sequential because this measures memory, not speed.
-    private async Task LookAsync(ServiceProcess service, CancellationToken cancellationToken)
+    private async Task InspectAsync(ServiceProcess service, CancellationToken cancellationToken)
     {
         foreach (var cluster in environment.Clusters)
         {

@@ -34,8 +34,8 @@ public sealed class InstallationCheck(
     public async Task<CheckReport> RunAsync(IReadOnlyList<ClusterOptions> clusters, CancellationToken cancellationToken)
     {
         _list.Check("configuration", configuration.File, () => HumanText.Count(configuration.Clusters.Count, "cluster"));
-        _list.Check("signing key", configuration.Signing.Key?.ToString() ?? "none", LookAtSigningKey);
-        _list.Find(LookAtTrusted());
+        _list.Check("signing key", configuration.Signing.Key?.ToString() ?? "none", CheckSigningKey);
+        _list.Find(CheckTrusted());
         var store = ConfiguredStore.Open(configuration.Store, environment);
         using var connections = store as IDisposable;
         foreach (var cluster in clusters)
@@ -50,7 +50,7 @@ public sealed class InstallationCheck(
     {
         var name = cluster.Name.ToString();
         var layout = new StoreLayout(configuration.Store.Prefix, cluster.Name);
-        _list.Check("recipients", name, () => LookAtRecipients(cluster));
+        _list.Check("recipients", name, () => CheckRecipients(cluster));
         var isUsable = await _list.CheckAsync(
             "store",
             store.Description,
@@ -58,7 +58,7 @@ public sealed class InstallationCheck(
         );
         if (isUsable)
         {
-            await _list.CheckAsync("lease", name, () => LookAtLeaseAsync(store, layout, cancellationToken));
+            await _list.CheckAsync("lease", name, () => CheckLeaseAsync(store, layout, cancellationToken));
             await CheckRulesAsync(store, layout, cancellationToken);
         }
 
@@ -67,7 +67,7 @@ public sealed class InstallationCheck(
             await CheckCopyAsync(copy, cluster, cancellationToken);
         }
 
-        await _list.CheckAsync("sources", name, () => LookAtSources(cluster));
+        await _list.CheckAsync("sources", name, () => CheckSources(cluster));
         _list.Find(OwnCertificates.EndingSoon(cluster, environment.Clock.GetUtcNow()));
         var context = configuration.ContextOf(cluster, await FindNewestAsync(), environment, progress) with
         {
@@ -129,7 +129,7 @@ public sealed class InstallationCheck(
     private async Task CheckRulesAsync(IObjectStore store, StoreLayout layout, CancellationToken cancellationToken) =>
         _list.Find(store is S3ObjectStore bucket ? await bucket.CheckRulesAsync(layout, cancellationToken) : []);
 
-    private Task<string> LookAtSources(ClusterOptions cluster) =>
+    private Task<string> CheckSources(ClusterOptions cluster) =>
         cluster.HasSource
             ? Task.FromResult(
                 string.Join(
@@ -143,14 +143,14 @@ public sealed class InstallationCheck(
                 "configure its etcd under clusters[].etcd, its objects under clusters[].objects, its database under clusters[].mysql, or its key material under clusters[].keys"
             );
 
-    private string LookAtRecipients(ClusterOptions cluster)
+    private string CheckRecipients(ClusterOptions cluster)
     {
         var recipients = ConfiguredKeys.ReadRecipients(cluster);
-        _list.Find(LookForIdentities(cluster, recipients));
+        _list.Find(FindIdentities(cluster, recipients));
         return $"{HumanText.Count(recipients.Count, "recipient")} can open its points";
     }
 
-    private IReadOnlyList<Finding> LookForIdentities(ClusterOptions cluster, IReadOnlyList<Recipient> recipients)
+    private IReadOnlyList<Finding> FindIdentities(ClusterOptions cluster, IReadOnlyList<Recipient> recipients)
     {
         try
         {
@@ -205,7 +205,7 @@ public sealed class InstallationCheck(
         );
 
     // Not a failure: backups still work, and another machine may trust them.
-    private IReadOnlyList<Finding> LookAtTrusted()
+    private IReadOnlyList<Finding> CheckTrusted()
     {
         try
         {
@@ -219,13 +219,13 @@ public sealed class InstallationCheck(
         }
     }
 
-    private string LookAtSigningKey()
+    private string CheckSigningKey()
     {
         using var key = _keys.ReadSigningKey();
         return $"signs as {key.Public.Id}";
     }
 
-    private async Task<string> LookAtLeaseAsync(
+    private async Task<string> CheckLeaseAsync(
         IObjectStore store,
         StoreLayout layout,
         CancellationToken cancellationToken

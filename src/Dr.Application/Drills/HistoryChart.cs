@@ -32,21 +32,21 @@ internal static class HistoryChart
     private static Html GridLine(double tick, double y) =>
         $"""{Line("grid", y)}<text class="soft" x="0" y="{y + 4:0.#}">{Ticks.Text(tick)}</text>""";
 
-    private static Html Line(string look, double y) =>
-        $"""<line class="{look}" x1="{Left}" x2="{Width}" y1="{y:0.#}" y2="{y:0.#}"/>""";
+    private static Html Line(string style, double y) =>
+        $"""<line class="{style}" x1="{Left}" x2="{Width}" y1="{y:0.#}" y2="{y:0.#}"/>""";
 
     private static Html Draw(DrillReport drill, double x, double slot, double top, bool isThis)
     {
         var (width, middle) = (Math.Min(56, slot * 0.6), x + (slot / 2));
         var y = Math.Min(Y(Seconds(drill), top), Floor - 2);
-        var look =
+        var style =
             drill.Outcome == DrillOutcome.Failed ? "broken"
             : isThis ? "bar"
             : "past";
         var text = drill.RestoreSeconds is { } took ? HumanText.Duration(TimeSpan.FromSeconds(took)) : "failed";
         var (left, height) = (middle - (width / 2), Floor - y);
         return $"""
-            <rect class="{look}" rx="3" x="{left:0.#}" y="{y:0.#}" width="{width:0.#}" height="{height:0.#}"/>
+            <rect class="{style}" rx="3" x="{left:0.#}" y="{y:0.#}" width="{width:0.#}" height="{height:0.#}"/>
             <text x="{middle:0.#}" y="{y - 6:0.#}" text-anchor="middle">{text}</text>
             <text class="soft" x="{middle:0.#}" y="{Height - 8}" text-anchor="middle">{drill.At:yyyy-MM-dd}</text>
             """;

@@ -34,10 +34,10 @@ internal static class StepChart
         var (x, width) = (Names + X(step.Started, end), Math.Max(2, X(step.Seconds, end)));
         var took = HumanText.Duration(TimeSpan.FromSeconds(step.Seconds));
         var (top, middle) = (y + ((Row - Bar) / 2), y + (Row / 2) + 4);
-        var look = step.Passed ? "bar" : "broken";
+        var style = step.Passed ? "bar" : "broken";
         return $"""
             <g><title>{step.Title}: {step.Result}</title><text x="0" y="{middle}">{step.Step}</text>
-            <rect class="{look}" rx="2" x="{x:0.#}" y="{top}" width="{width:0.#}" height="{Bar}"/>
+            <rect class="{style}" rx="2" x="{x:0.#}" y="{top}" width="{width:0.#}" height="{Bar}"/>
             <text class="soft" x="{x + width + 6:0.#}" y="{middle}">{took}</text></g>
             """;
     }

@@ -18,7 +18,7 @@ namespace Dr.Capture;
 /// guarantee that the point can be restored: proofs check that.
 /// </remarks>
 /// <param name="recent">The points of the last days, newest first. The new point sorts after them and is compared with them.</param>
-/// <param name="look">Called under the lease, before the first capture. Throws if no point is needed.
+/// <param name="inspection">Called under the lease, before the first capture. Throws if no point is needed.
 /// Returns the sources that an earlier attempt missed, see <see cref="SourceCaptures"/>.</param>
 public sealed class BackupRun(
     IReadOnlyList<ISource> sources,
@@ -32,7 +32,7 @@ public sealed class BackupRun(
     TimeProvider clock,
     IRandomSource random,
     IProgress<RunEvent> progress,
-    Func<CancellationToken, Task<IReadOnlyList<string>>>? look = null
+    Func<CancellationToken, Task<IReadOnlyList<string>>>? inspection = null
 )
 {
     /// <summary>The points with which the sources are compared, newest first; null for the recent ones.</summary>
@@ -50,7 +50,7 @@ public sealed class BackupRun(
         var id = RecoveryPointId.New(startedAt, recent.FirstOrDefault()?.Id, random);
         await using var lease = await leases.AcquireAsync($"backup {id}", cancellationToken);
         var unswept = await new UnfinishedPutsSweep(store, layout.PointsPrefix).RunAsync(cancellationToken);
-        var captures = new SourceCaptures(id, sealer, look is null ? [] : await look(cancellationToken), progress);
+        var captures = new SourceCaptures(id, sealer, inspection is null ? [] : await inspection(cancellationToken), progress);
         await captures.RunAsync(sources, cancellationToken);
         var contents = await SealContentsAsync(id, captures.Captured, cancellationToken);
         var full = Shrinkage.Compare(ManifestOf(id, startedAt, captures, contents, unswept), Compared ?? recent);

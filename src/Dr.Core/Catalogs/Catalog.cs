@@ -23,10 +23,10 @@ public sealed class Catalog(
     // Each point and each proof takes two round trips. With this concurrency, a year of points lists in seconds from a remote store.
     private const int AtOnce = 8;
 
-    private volatile ReadOnce<RecoveryPointId, Look> _points = new(look => look.Entry is { Refusal: null });
+    private volatile ReadOnce<RecoveryPointId, PointReading> _points = new(reading => reading.Entry is { Refusal: null });
     private readonly ReadOnce<string, ILookup<RecoveryPointId, Hold>> _holds = new(_ => true);
     private readonly ReadOnce<string, (IReadOnlyList<DrillReport> Drills, StoreException? Refusal)> _drills = new(
-        look => look.Refusal is null
+        reading => reading.Refusal is null
     );
 
     public StoreLayout Layout => layout;
@@ -58,15 +58,15 @@ public sealed class Catalog(
     {
         var committed = Committed(documents);
         _points.Keep(committed.ToHashSet());
-        var found = new List<Look>();
+        var found = new List<PointReading>();
         foreach (var batch in committed.Chunk(AtOnce))
         {
-            found.AddRange(await Task.WhenAll(batch.Select(LookAsync)));
+            found.AddRange(await Task.WhenAll(batch.Select(InspectAsync)));
             RefusalsOf(found).ThrowIfAway();
         }
 
         // One unreadable object affects only its point, but a store that returns no point at all must not look empty.
-        if (found.TrueForAll(look => look.Entry is null) && found.Find(look => look.Refusal is not null) is { } refused)
+        if (found.TrueForAll(reading => reading.Entry is null) && found.Find(reading => reading.Refusal is not null) is { } refused)
         {
             throw refused.Refusal!;
         }
@@ -83,9 +83,9 @@ public sealed class Catalog(
             .Where(async (id, stop) => !await HasManifestAsync(id, stop))
             .ToListAsync(cancellationToken);
         var listing = new CatalogListing(
-            [.. found.Select(look => look.Entry).OfType<CatalogEntry>()],
+            [.. found.Select(reading => reading.Entry).OfType<CatalogEntry>()],
             [.. documents.Keys.Except(committed).Except(lost).OrderDescending()],
-            [.. found.Select(look => look.Finding).OfType<Finding>(), .. lost.Select(CatalogListing.ManifestLost)]
+            [.. found.Select(reading => reading.Finding).OfType<Finding>(), .. lost.Select(CatalogListing.ManifestLost)]
         )
         {
             Lost = lost,
@@ -94,17 +94,17 @@ public sealed class Catalog(
         listing = await ArchivedObjects.MarkAsync(reader, listing, documents, cancellationToken);
         return await new SharedDataCheck(reader, layout, shared ?? []).ApplyAsync(listing, cancellationToken);
 
-        async Task<Look> LookAsync(RecoveryPointId id)
+        async Task<PointReading> InspectAsync(RecoveryPointId id)
         {
             var (listed, message) = (documents[id], proofs.GetValueOrDefault(id)?.Documents ?? []);
-            var look = await _points.ReadAsync(
+            var reading = await _points.ReadAsync(
                 id,
                 listed.Documents.Concat(message),
                 () => ReadAsync(id, message, cancellationToken)
             );
-            return look.Entry is { } entry && listed.SealedSize != entry.Point.StoredSize
-                ? await CountAsync(look, entry, cancellationToken)
-                : look;
+            return reading.Entry is { } entry && listed.SealedSize != entry.Point.StoredSize
+                ? await CountAsync(reading, entry, cancellationToken)
+                : reading;
         }
     }
 
@@ -114,17 +114,17 @@ public sealed class Catalog(
         CancellationToken cancellationToken
     )
     {
-        var found = new List<Look>();
+        var found = new List<PointReading>();
         foreach (var id in Committed(await ListedObjects.ReadAsync(reader, layout.PointsPrefix, cancellationToken)))
         {
-            if (id.Time < since && found.Exists(look => look.Entry is not null))
+            if (id.Time < since && found.Exists(reading => reading.Entry is not null))
             {
                 break;
             }
 
             var next = await ReadAsync(id, [], cancellationToken);
             // The start time is checked too: after one future-dated point, all later ids are in the future.
-            if (next.Entry?.Point.StartedAt < since && found.Exists(look => look.Entry is not null))
+            if (next.Entry?.Point.StartedAt < since && found.Exists(reading => reading.Entry is not null))
             {
                 break;
             }
@@ -133,7 +133,7 @@ public sealed class Catalog(
             RefusalsOf(found).ThrowIfAway();
         }
 
-        return [.. found.Select(look => look.Entry).OfType<CatalogEntry>().Select(entry => entry.Point)];
+        return [.. found.Select(reading => reading.Entry).OfType<CatalogEntry>().Select(entry => entry.Point)];
     }
 
     /// <summary>One finding for each damaged or missing proof of a point.</summary>
@@ -170,7 +170,7 @@ public sealed class Catalog(
         var (drills, _) = await _drills.ReadAsync(
             layout.DrillsPrefix,
             await reader.ListAsync(layout.DrillsPrefix, cancellationToken).ToListAsync(cancellationToken),
-            () => new DrillLog(layout, trusted).LookAsync(reader, 4, cancellationToken)
+            () => new DrillLog(layout, trusted).InspectAsync(reader, 4, cancellationToken)
         );
         return drills;
     }
@@ -206,7 +206,7 @@ public sealed class Catalog(
             );
     }
 
-    private async Task<Look> ReadAsync(
+    private async Task<PointReading> ReadAsync(
         RecoveryPointId id,
         IReadOnlyList<ObjectEntry> message,
         CancellationToken cancellationToken
@@ -221,7 +221,7 @@ public sealed class Catalog(
                 Refusal = proofs.Refusal,
                 DamagedProofs = proofs.Damaged,
             };
-            return new Look(
+            return new PointReading(
                 entry,
                 proofs.Refusal is { } refusal ? InDoubt(id, refusal) : entry.OpenDamage?.ToFinding(point, proofs.Valid),
                 null
@@ -231,17 +231,17 @@ public sealed class Catalog(
         {
             // A prune may have removed the point since the listing. If the store is unavailable, this call fails too.
             return await HasManifestAsync(id, cancellationToken)
-                ? new Look(
+                ? new PointReading(
                     null,
                     new Finding(Severity.Critical, "point.unreadable", $"{id}", exception.Message, exception.Hint),
                     exception as StoreException
                 )
-                : new Look(null, null, null);
+                : new PointReading(null, null, null);
         }
     }
 
     /// <summary>Rechecks a point whose listed size differs from its manifest. Proofs only show what existed when they were made.</summary>
-    private async Task<Look> CountAsync(Look look, CatalogEntry entry, CancellationToken cancellationToken)
+    private async Task<PointReading> CountAsync(PointReading reading, CatalogEntry entry, CancellationToken cancellationToken)
     {
         var point = entry.Point;
         // Listed again because the point may have been committed during the first listing. Its objects precede its manifest, so all exist now.
@@ -252,16 +252,16 @@ public sealed class Catalog(
         var keys = point.Manifest.Objects().Select(one => layout.InPoint(point.Id, one.Key)).ToHashSet();
         var lost = point.StoredSize - there.Where(one => keys.Contains(one.Key)).Sum(one => one.Size);
         // A prune removes the manifest first, and may have started since the listing.
-        return !there.Exists(one => one.Key == layout.Manifest(point.Id)) ? new Look(null, null, null)
-            : lost > 0 ? look with { Entry = entry with { OwnState = PointState.Suspect, LostSize = lost } }
-            : look;
+        return !there.Exists(one => one.Key == layout.Manifest(point.Id)) ? new PointReading(null, null, null)
+            : lost > 0 ? reading with { Entry = entry with { OwnState = PointState.Suspect, LostSize = lost } }
+            : reading;
     }
 
-    private static bool IsEquivalent(Look one, Look other) =>
+    private static bool IsEquivalent(PointReading one, PointReading other) =>
         one.Entry is { } before && other.Entry is { } now && before.HasSameDocuments(now);
 
-    private static IEnumerable<StoreException> RefusalsOf(IEnumerable<Look> looks) =>
-        looks.Select(look => look.Refusal ?? look.Entry?.Refusal).OfType<StoreException>();
+    private static IEnumerable<StoreException> RefusalsOf(IEnumerable<PointReading> checks) =>
+        checks.Select(reading => reading.Refusal ?? reading.Entry?.Refusal).OfType<StoreException>();
 
     private static Finding InDoubt(RecoveryPointId id, StoreException refusal) =>
         new(
@@ -291,5 +291,5 @@ public sealed class Catalog(
     /// <param name="Entry">Null if the point cannot be read or was removed in the meantime.</param>
     /// <param name="Finding">Why the point or one of its proofs cannot be read.</param>
     /// <param name="Refusal">The store's error if it did not return the manifest.</param>
-    private sealed record Look(CatalogEntry? Entry, Finding? Finding, StoreException? Refusal);
+    private sealed record PointReading(CatalogEntry? Entry, Finding? Finding, StoreException? Refusal);
 }

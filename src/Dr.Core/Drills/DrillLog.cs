@@ -14,11 +14,11 @@ public sealed class DrillLog(StoreLayout layout, IReadOnlyList<TrustedKey> trust
         IObjectReader reader,
         int most,
         CancellationToken cancellationToken
-    ) => (await LookAsync(reader, most, cancellationToken)).Drills;
+    ) => (await InspectAsync(reader, most, cancellationToken)).Drills;
 
     /// <inheritdoc cref="ReadAsync"/>
     /// <returns>The drills, and the store's error if it did not return one of them.</returns>
-    internal async Task<(IReadOnlyList<DrillReport> Drills, StoreException? Refusal)> LookAsync(
+    internal async Task<(IReadOnlyList<DrillReport> Drills, StoreException? Refusal)> InspectAsync(
         IObjectReader reader,
         int most,
         CancellationToken cancellationToken

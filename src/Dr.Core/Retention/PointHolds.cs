@@ -18,7 +18,7 @@ public sealed class PointHolds(
     TimeProvider clock
 )
 {
-    private static readonly TimeSpan s_lookAgain = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan s_pollInterval = TimeSpan.FromSeconds(1);
     private readonly Catalog _catalog = new(store, layout, trusted);
     private readonly HoldLog _book = new(layout, trusted);
 
@@ -108,7 +108,7 @@ public sealed class PointHolds(
                 return;
             }
 
-            await Task.Delay(s_lookAgain, clock, cancellationToken);
+            await Task.Delay(s_pollInterval, clock, cancellationToken);
         }
     }
 }

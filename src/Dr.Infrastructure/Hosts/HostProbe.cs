@@ -47,7 +47,7 @@ public sealed partial class HostProbe(IHost host)
         """;
 
     /// <param name="folder">Selects the file system for free space. It need not exist yet.</param>
-    public async Task<HostFacts> LookAsync(string folder, CancellationToken cancellationToken)
+    public async Task<HostFacts> InspectAsync(string folder, CancellationToken cancellationToken)
     {
         var output = await host.RequireAsync("measure", HostCommand.Shell(Script, folder), cancellationToken);
         var lines = Lines(output);

@@ -29,7 +29,7 @@ internal sealed class WatchedConnection : Stream
         (_socket, _timeout, _clock) = (socket, timeout, clock);
         _inner = new NetworkStream(socket, ownsSocket: true);
         _seenAt = clock.GetTimestamp();
-        _timer = clock.CreateTimer(_ => Look(), null, timeout / 4, timeout / 4);
+        _timer = clock.CreateTimer(_ => Inspect(), null, timeout / 4, timeout / 4);
     }
 
     public override bool CanRead => true;
@@ -122,7 +122,7 @@ internal sealed class WatchedConnection : Stream
         }
     }
 
-    private void Look()
+    private void Inspect()
     {
         var moved = Moved();
         if (moved != _seen || Volatile.Read(ref _waiting) == 0)

@@ -16,28 +16,28 @@ public sealed class CheckList(IProgress<RunEvent> progress)
     public CheckReport Report => new(_items, _findings);
 
     /// <returns>Whether it passed.</returns>
-    public async Task<bool> CheckAsync(string name, string subject, Func<Task<string>> look)
+    public async Task<bool> CheckAsync(string name, string subject, Func<Task<string>> check)
     {
         var step = $"check/{name.Replace(' ', '-')}/{subject.TrimStart('/')}";
         progress.Report(new RunEvent(step, RunEventKind.Started, $"{name} {subject}"));
-        var item = await OutcomeAsync(name, subject, look);
+        var item = await OutcomeAsync(name, subject, check);
         _items.Add(item);
         progress.Report(new RunEvent(step, item.Passed ? RunEventKind.Ended : RunEventKind.Failed, item.Text));
         return item.Passed;
     }
 
-    public void Check(string name, string subject, Func<string> look) =>
-        CheckAsync(name, subject, () => Task.FromResult(look())).GetAwaiter().GetResult();
+    public void Check(string name, string subject, Func<string> check) =>
+        CheckAsync(name, subject, () => Task.FromResult(check())).GetAwaiter().GetResult();
 
     public void Add(CheckItem item) => _items.Add(item);
 
     public void Find(IEnumerable<Finding> findings) => _findings.AddRange(findings);
 
-    private static async Task<CheckItem> OutcomeAsync(string name, string subject, Func<Task<string>> look)
+    private static async Task<CheckItem> OutcomeAsync(string name, string subject, Func<Task<string>> check)
     {
         try
         {
-            return new CheckItem(name, subject, true, await look(), "", null);
+            return new CheckItem(name, subject, true, await check(), "", null);
         }
         catch (DrException exception)
         {

@@ -27,7 +27,7 @@ internal sealed class AlertSender(
     private static readonly TimeSpan s_limit = TimeSpan.FromSeconds(60);
 
     // Idle channels are probed, so that a broken one can be fixed before it is needed.
-    private static readonly TimeSpan s_lookEvery = TimeSpan.FromDays(1);
+    private static readonly TimeSpan s_checkInterval = TimeSpan.FromDays(1);
 
     private readonly ConcurrentDictionary<string, ChannelHealth> _health = new();
 
@@ -88,7 +88,7 @@ internal sealed class AlertSender(
             return reported ? notices : [];
         }
 
-        if (health is not { Works: true } || now - health.At >= s_lookEvery)
+        if (health is not { Works: true } || now - health.At >= s_checkInterval)
         {
             await TryAsync(channel.Name, now, channel.ReachAsync, cancellationToken);
         }

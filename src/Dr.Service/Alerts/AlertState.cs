@@ -68,8 +68,8 @@ internal sealed record AlertState
         var alerts = Alert
             .Of(cluster, protection.Findings.Concat(ofPoint))
             .Where(alert => !isExcused || alert.Code != Late);
-        var look = new Observation(protection.At, [.. alerts]) { LateSince = lateSince };
-        return this with { Outages = outages, Seen = seen.With(cluster, look) };
+        var inspection = new Observation(protection.At, [.. alerts]) { LateSince = lateSince };
+        return this with { Outages = outages, Seen = seen.With(cluster, inspection) };
     }
 
     /// <summary>The store could not be read.</summary>

@@ -20,7 +20,7 @@ internal sealed class ChannelCheck(DrConfiguration configuration, ProgramEnviron
         using var configured = new ConfiguredChannels(configuration, environment);
         foreach (var channel in configured.Channels)
         {
-            await LookAsync(
+            await InspectAsync(
                 channel.Name,
                 () => sendTest ? SendTestAsync(channel, cancellationToken) : channel.ReachAsync(cancellationToken)
             );
@@ -28,7 +28,7 @@ internal sealed class ChannelCheck(DrConfiguration configuration, ProgramEnviron
 
         if (configured.Heartbeat is { } heartbeat)
         {
-            await LookAsync(AlertSender.HeartbeatName, () => heartbeat.ReachAsync(cancellationToken));
+            await InspectAsync(AlertSender.HeartbeatName, () => heartbeat.ReachAsync(cancellationToken));
         }
 
         _findings.AddRange(Silence(configuration.Alerts));
@@ -49,11 +49,11 @@ internal sealed class ChannelCheck(DrConfiguration configuration, ProgramEnviron
             "add a channel under alerts.channels, and a dead-man's switch under alerts.heartbeat to detect when dr-service is down"
         );
 
-    private async Task LookAsync(string name, Func<Task<string>> look)
+    private async Task InspectAsync(string name, Func<Task<string>> inspection)
     {
         try
         {
-            _items.Add(new CheckItem(Name, name, true, await look(), "", null));
+            _items.Add(new CheckItem(Name, name, true, await inspection(), "", null));
         }
         catch (DrException exception)
         {

@@ -13,19 +13,19 @@ internal sealed record Outage(
 )
 {
     // The store is polled every five minutes and after each job. A failure shortly before the first failed poll counts as part of the outage.
-    private static readonly TimeSpan s_betweenLooks = TimeSpan.FromMinutes(10);
+    private static readonly TimeSpan s_checkInterval = TimeSpan.FromMinutes(10);
 
     // Missed backups and proofs run when the store recovers. That takes a few hours at most and needs no separate alert.
     public static readonly TimeSpan CatchingUp = TimeSpan.FromHours(6);
 
     public bool Explains(DateTimeOffset failure) =>
-        failure >= Started - s_betweenLooks && (Ended is null || (IsLong && failure <= Ended));
+        failure >= Started - s_checkInterval && (Ended is null || (IsLong && failure <= Ended));
 
     /// <summary>Whether the outage can explain late backups. A single failed poll cannot.</summary>
     public bool IsFelt(DateTimeOffset now) =>
         Ended is not { } ended
         // The last condition keeps a timestamp from a clock that was ahead from hiding late backups.
-        || (IsLong && now < ended + CatchingUp && now > ended - s_betweenLooks);
+        || (IsLong && now < ended + CatchingUp && now > ended - s_checkInterval);
 
-    private bool IsLong => Ended is { } ended && ended - Started >= s_betweenLooks;
+    private bool IsLong => Ended is { } ended && ended - Started >= s_checkInterval;
 }

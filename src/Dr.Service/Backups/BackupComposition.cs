@@ -64,9 +64,9 @@ internal sealed class BackupComposition : IDisposable
     public static Pace? PaceOf(DrConfiguration configuration, ProgramEnvironment environment) =>
         configuration.Store.Bandwidth is { } bandwidth ? new Pace(bandwidth, environment.Clock) : null;
 
-    /// <param name="look">See <see cref="BackupRun"/>. Null to create a point unconditionally.</param>
+    /// <param name="inspection">See <see cref="BackupRun"/>. Null to create a point unconditionally.</param>
     public async Task<BackupReport> RunAsync(
-        Func<CancellationToken, Task<IReadOnlyList<string>>>? look,
+        Func<CancellationToken, Task<IReadOnlyList<string>>>? inspection,
         IProgress<RunEvent> progress,
         CancellationToken cancellationToken
     )
@@ -92,7 +92,7 @@ internal sealed class BackupComposition : IDisposable
             clock,
             random,
             progress,
-            look
+            inspection
         )
         {
             // Accepting one item does not accept a loss in the rest of its source.

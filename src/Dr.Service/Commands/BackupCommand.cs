@@ -72,7 +72,7 @@ internal sealed class BackupCommand : DrCommand
         };
         // A manual backup always creates a point, even if another run has just created one.
         var report = await invocation.WithProgressAsync(progress =>
-            composition.RunAsync(look: null, progress, cancellationToken)
+            composition.RunAsync(inspection: null, progress, cancellationToken)
         );
         foreach (var options in stores.Select(one => one.Store))
         {

@@ -25,7 +25,7 @@ internal sealed class WorkRun(
     // Releasing the lease is retried for three minutes if the store is unavailable.
     private static readonly TimeSpan s_ending = TimeSpan.FromMinutes(5);
 
-    private static readonly TimeSpan s_look = TimeSpan.FromMinutes(5);
+    private static readonly TimeSpan s_checkInterval = TimeSpan.FromMinutes(5);
 
     // Stays below the kill timeout of service managers, even after the queue has waited as long for jobs that hold a slot.
     private static readonly TimeSpan s_patience = TimeSpan.FromSeconds(20);
@@ -131,9 +131,9 @@ internal sealed class WorkRun(
     private async Task AwaitSilenceAsync(Task<WorkResult> work, RunningWork running)
     {
         var silence = TimeSpan.Zero;
-        while (await Task.WhenAny(work, Task.Delay(s_look, clock, CancellationToken.None)) != work)
+        while (await Task.WhenAny(work, Task.Delay(s_checkInterval, clock, CancellationToken.None)) != work)
         {
-            silence = running.HasMoved() ? TimeSpan.Zero : silence + s_look;
+            silence = running.HasMoved() ? TimeSpan.Zero : silence + s_checkInterval;
             if (silence >= RunningWork.Silence && TryLeave(running.Item, work))
             {
                 log.WorkSilent($"{running.Item}", RunningWork.Silence.TotalMinutes);

@@ -14,8 +14,8 @@ namespace Dr.Service.Hosting;
 /// <summary>Runs one host per configuration, in sequence. The next host restarts the jobs that were running.</summary>
 internal sealed class ServiceReloadLoop(Func<DrConfiguration> read, ProgramEnvironment environment) : IDisposable
 {
-    private static readonly TimeSpan s_look = TimeSpan.FromSeconds(10);
-    private static readonly TimeSpan s_lookAhead = TimeSpan.FromMinutes(5);
+    private static readonly TimeSpan s_checkInterval = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan s_horizon = TimeSpan.FromMinutes(5);
     private readonly SemaphoreSlim _reloads = new(0);
 
     // Why the newest dr.yaml was rejected; null if it is in use.
@@ -73,7 +73,7 @@ internal sealed class ServiceReloadLoop(Func<DrConfiguration> read, ProgramEnvir
         {
             try
             {
-                if (await _reloads.WaitAsync(isAlone ? s_look : s_lookAhead, either.Token))
+                if (await _reloads.WaitAsync(isAlone ? s_checkInterval : s_horizon, either.Token))
                 {
                     var next = read();
                     if (!isAlone)
@@ -86,7 +86,7 @@ internal sealed class ServiceReloadLoop(Func<DrConfiguration> read, ProgramEnvir
                     return next;
                 }
 
-                LookAhead(host, configuration);
+                Horizon(host, configuration);
                 if (isAlone && await MayJoinAsync(host, configuration, either.Token))
                 {
                     return configuration;
@@ -111,7 +111,7 @@ internal sealed class ServiceReloadLoop(Func<DrConfiguration> read, ProgramEnvir
     }
 
     /// <summary>Warns about an edited dr.yaml. Without a reload, an error in it would show only when the next start fails.</summary>
-    private void LookAhead(WebApplication host, DrConfiguration running)
+    private void Horizon(WebApplication host, DrConfiguration running)
     {
         var dispatcher = host.Services.GetRequiredService<AlertDispatcher>();
         // A rejected file has already been reported.

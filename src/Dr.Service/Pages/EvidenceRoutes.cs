@@ -14,7 +14,7 @@ internal sealed class EvidenceRoutes(StatusBoard status, ClusterCatalogs catalog
 {
     // Short, because a user is waiting.
     private static readonly TimeSpan s_patience = TimeSpan.FromSeconds(20);
-    private readonly StoreProbeWithTimeout _look = new(s_patience, clock);
+    private readonly StoreProbeWithTimeout _probe = new(s_patience, clock);
 
     public static string AddressOf(DrillReport drill) =>
         string.Create(CultureInfo.InvariantCulture, $"/clusters/{drill.Cluster}/drills/{drill.At.UtcDateTime:O}");
@@ -29,7 +29,7 @@ internal sealed class EvidenceRoutes(StatusBoard status, ClusterCatalogs catalog
         }
 
         // Not cancellable, because other requests may wait for this response after the first client disconnects.
-        var page = await _look.RunAsync(
+        var page = await _probe.RunAsync(
             () => catalogs.ReadPageAsync(held, CancellationToken.None),
             CancellationToken.None
         );

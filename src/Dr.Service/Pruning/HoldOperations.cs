@@ -15,7 +15,7 @@ internal sealed class HoldOperations(DrConfiguration configuration, ProgramEnvir
     // A user is waiting, and a page without holds is better than no page.
     private static readonly TimeSpan s_patience = TimeSpan.FromSeconds(20);
     private readonly ConcurrentDictionary<ClusterName, Reading> _readings = new();
-    private readonly StoreProbeWithTimeout _look = new(s_patience, environment.Clock);
+    private readonly StoreProbeWithTimeout _probe = new(s_patience, environment.Clock);
 
     /// <summary>The active holds. Null if the store is unavailable; the cluster's page then reports that, and nothing is pruned either.</summary>
     public Task<IReadOnlyList<KeptPoint>?> ReadAsync(ClusterName cluster) =>
@@ -58,7 +58,7 @@ internal sealed class HoldOperations(DrConfiguration configuration, ProgramEnvir
     {
         try
         {
-            return await _look.RunAsync(() => ReadHoldsAsync(cluster), CancellationToken.None);
+            return await _probe.RunAsync(() => ReadHoldsAsync(cluster), CancellationToken.None);
         }
         catch (DrException)
         {

@@ -37,7 +37,7 @@ internal sealed class Pauses(DrConfiguration configuration, ISchedulerFactory sc
         }
 
         // Not cancellable: the cluster is already paused, even if the client has disconnected.
-        await LookAsync(CancellationToken.None);
+        await InspectAsync(CancellationToken.None);
     }
 
     /// <summary>Resumes scheduling. Missed jobs are made up for according to the policy.</summary>
@@ -54,7 +54,7 @@ internal sealed class Pauses(DrConfiguration configuration, ISchedulerFactory sc
             throw Away($"resume cluster {cluster}", exception);
         }
 
-        await LookAsync(CancellationToken.None);
+        await InspectAsync(CancellationToken.None);
     }
 
     /// <summary>Null if the cluster is not paused.</summary>
@@ -89,11 +89,11 @@ internal sealed class Pauses(DrConfiguration configuration, ISchedulerFactory sc
         using var timer = new PeriodicTimer(s_every, clock);
         do
         {
-            await LookAsync(stoppingToken);
+            await InspectAsync(stoppingToken);
         } while (await timer.WaitForNextTickAsync(stoppingToken));
     }
 
-    private async Task LookAsync(CancellationToken cancellationToken)
+    private async Task InspectAsync(CancellationToken cancellationToken)
     {
         try
         {

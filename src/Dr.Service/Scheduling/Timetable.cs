@@ -22,7 +22,7 @@ internal sealed class Timetable(
 ) : BackgroundService
 {
     private static readonly JobKey s_job = new("falls-due");
-    private static readonly TimeSpan s_look = TimeSpan.FromMinutes(5);
+    private static readonly TimeSpan s_checkInterval = TimeSpan.FromMinutes(5);
 
     private static IJobDetail Job => JobBuilder.Create<FallsDueJob>().WithIdentity(s_job).StoreDurably().Build();
 
@@ -53,7 +53,7 @@ internal sealed class Timetable(
     }
 
     /// <summary>Repairs the schedule after a clock error or a manual change. The next poll retries anything that fails.</summary>
-    public async Task LookAsync(CancellationToken cancellationToken)
+    public async Task InspectAsync(CancellationToken cancellationToken)
     {
         try
         {
@@ -80,10 +80,10 @@ internal sealed class Timetable(
 
     protected override async Task ExecuteAsync(CancellationToken stoppingToken)
     {
-        using var timer = new PeriodicTimer(s_look, clock);
+        using var timer = new PeriodicTimer(s_checkInterval, clock);
         while (await timer.WaitForNextTickAsync(stoppingToken))
         {
-            await LookAsync(stoppingToken);
+            await InspectAsync(stoppingToken);
         }
     }
 

@@ -22,7 +22,7 @@ internal sealed class ProtectionBoard(
     private readonly ConcurrentDictionary<ClusterName, ClusterProtection> _seen = new();
     private readonly ConcurrentDictionary<ClusterName, IReadOnlyList<DrillReport>> _drills = new();
     private readonly ConcurrentDictionary<ClusterName, string> _unknown = new();
-    private readonly StoreProbeWithTimeout _look = new(s_patience, clock);
+    private readonly StoreProbeWithTimeout _probe = new(s_patience, clock);
     private readonly Dictionary<ClusterName, long> _shown = [];
     private readonly Lock _showing = new();
     private long _started;
@@ -43,7 +43,7 @@ internal sealed class ProtectionBoard(
         var number = Interlocked.Increment(ref _started);
         try
         {
-            var (listing, vanished, drills) = await _look.RunAsync(
+            var (listing, vanished, drills) = await _probe.RunAsync(
                 () => ReadAsync(cluster.Name, cancellationToken),
                 cancellationToken
             );
@@ -77,16 +77,16 @@ internal sealed class ProtectionBoard(
     }
 
     // Polls can finish out of order, and one that started before tonight's backup would remove its point from the page.
-    private bool TryShow(ClusterName cluster, long look, Action show)
+    private bool TryShow(ClusterName cluster, long inspection, Action show)
     {
         lock (_showing)
         {
-            if (look < _shown.GetValueOrDefault(cluster))
+            if (inspection < _shown.GetValueOrDefault(cluster))
             {
                 return false;
             }
 
-            _shown[cluster] = look;
+            _shown[cluster] = inspection;
             show();
             return true;
         }

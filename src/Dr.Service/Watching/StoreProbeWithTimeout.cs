@@ -13,14 +13,14 @@ internal sealed class StoreProbeWithTimeout(TimeSpan patience, TimeProvider cloc
     private volatile Task _hanging = Task.CompletedTask;
 
     /// <exception cref="StoreException">The read timed out, or an earlier one is still hanging.</exception>
-    public async Task<T> RunAsync<T>(Func<Task<T>> look, CancellationToken cancellationToken)
+    public async Task<T> RunAsync<T>(Func<Task<T>> inspection, CancellationToken cancellationToken)
     {
         if (!_hanging.IsCompleted)
         {
             throw Hangs();
         }
 
-        var running = Task.Run(look, cancellationToken);
+        var running = Task.Run(inspection, cancellationToken);
         try
         {
             return await running.WaitAsync(patience, clock, cancellationToken);

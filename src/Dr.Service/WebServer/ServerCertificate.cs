@@ -13,7 +13,7 @@ namespace Dr.Service.WebServer;
 /// <summary>The TLS certificate of the web interface. Its file is reread, because it is renewed while the service runs.</summary>
 internal sealed class ServerCertificate
 {
-    private static readonly TimeSpan s_lookAgain = TimeSpan.FromMinutes(1);
+    private static readonly TimeSpan s_pollInterval = TimeSpan.FromMinutes(1);
 
     // Short, so that the fallback certificate does not become permanent.
     private static readonly TimeSpan s_ownLife = TimeSpan.FromDays(1);
@@ -51,7 +51,7 @@ internal sealed class ServerCertificate
         {
             lock (_reading)
             {
-                if ((_clock.GetUtcNow() - _current.ReadAt).Duration() >= s_lookAgain)
+                if ((_clock.GetUtcNow() - _current.ReadAt).Duration() >= s_pollInterval)
                 {
                     _current = (ReadAgain(), _clock.GetUtcNow());
                 }

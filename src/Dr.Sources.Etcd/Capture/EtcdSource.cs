@@ -43,16 +43,16 @@ public sealed class EtcdSource(
         var started = clock.GetUtcNow();
         var (verdict, unhashed) = await CompareAsync(survey, connections, cancellationToken);
         var ranked = MemberChoice.Of(survey, verdict, options);
-        var look = await V2KeysArtifact.LookAsync(connections.At(ranked[0].Status!.Endpoint), cancellationToken);
+        var inspection = await V2KeysArtifact.InspectAsync(connections.At(ranked[0].Status!.Endpoint), cancellationToken);
         IReadOnlyList<Finding> findings =
         [
             .. SurveyFindings.Of(survey, verdict, options),
             .. unhashed,
             .. services.Findings,
-            .. look.Finding is null ? [] : new[] { look.Finding },
+            .. inspection.Finding is null ? [] : new[] { inspection.Finding },
         ];
         return new EtcdCapture(
-            new CaptureView(survey, verdict, started, previous, findings, look.LeftOut, services),
+            new CaptureView(survey, verdict, started, previous, findings, inspection.LeftOut, services),
             ranked,
             connections,
             options,

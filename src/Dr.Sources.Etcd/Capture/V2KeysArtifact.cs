@@ -23,7 +23,7 @@ internal sealed class V2KeysArtifact(IReadOnlyList<EtcdMember> members, TimeSpan
     public bool CanRetry => _next < members.Count;
 
     /// <summary>Checks for v2 keys. If there are none to capture, returns the reason, and a finding if that is a problem.</summary>
-    public static async Task<(LeftOut? LeftOut, Finding? Finding)> LookAsync(
+    public static async Task<(LeftOut? LeftOut, Finding? Finding)> InspectAsync(
         EtcdMember member,
         CancellationToken cancellationToken
     )

@@ -129,7 +129,7 @@ internal sealed class RestoredCluster : IDisposable
     )
     {
         var startedAt = _clock.GetTimestamp();
-        var looked = startedAt;
+        var checkedAt = startedAt;
         while (true)
         {
             cancellationToken.ThrowIfCancellationRequested();
@@ -144,9 +144,9 @@ internal sealed class RestoredCluster : IDisposable
                 return false;
             }
 
-            if (_clock.GetElapsedTime(looked) > TimeSpan.FromSeconds(1))
+            if (_clock.GetElapsedTime(checkedAt) > TimeSpan.FromSeconds(1))
             {
-                looked = _clock.GetTimestamp();
+                checkedAt = _clock.GetTimestamp();
                 if (await DeathAsync(member, cancellationToken) is { } death)
                 {
                     member.Trouble = death;

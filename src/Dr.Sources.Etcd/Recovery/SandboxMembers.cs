@@ -19,7 +19,7 @@ public static class SandboxMembers
 
     private const int Count = 5;
 
-    private const string Look = """
+    private const string Inspect = """
         has() { if [ -n "$1" ]; then [ -x "$1/$2" ]; else command -v "$2"; fi; }
         has "$1" etcd && { has "$1" etcdutl || has "$1" etcdctl; }
         """;
@@ -28,7 +28,7 @@ public static class SandboxMembers
     /// <exception cref="HostException">The check could not be run.</exception>
     public static async Task<bool> CanRunAsync(Sandbox sandbox, string? binaries, CancellationToken cancellationToken)
     {
-        var result = await sandbox.Host.RunAsync(HostCommand.Shell(Look, binaries ?? ""), cancellationToken);
+        var result = await sandbox.Host.RunAsync(HostCommand.Shell(Inspect, binaries ?? ""), cancellationToken);
         return result.Succeeded;
     }
 

@@ -31,8 +31,8 @@ internal sealed class SnapshotCopies(string file)
             return file;
         }
 
-        var look = HostCommand.Shell(DigestScript, path) with { Timeout = s_reading };
-        var message = await host.RequireAsync($"read {path}", look, cancellationToken);
+        var inspection = HostCommand.Shell(DigestScript, path) with { Timeout = s_reading };
+        var message = await host.RequireAsync($"read {path}", inspection, cancellationToken);
         if (
             !Digest.TryParse($"sha256:{message.Split(' ')[0]}", out var there)
             || there != await _digest.Value.WaitAsync(cancellationToken)

@@ -41,7 +41,7 @@ public sealed class SurvivingMembers(IProgress<RunEvent> progress, TimeProvider 
         var endpoints = etcd.Members.Select(member => member.ClientUrl).Union(etcd.OldEndpoints ?? []);
         var connection = EtcdConnections.Options(etcd, s_patience) with { Endpoints = [.. endpoints] };
         using var connections = new MemberConnections(connection, clock);
-        var (survey, services) = await LookAsync(connections, inventory, folder, cancellationToken);
+        var (survey, services) = await InspectAsync(connections, inventory, folder, cancellationToken);
         var (verdict, unhashed) = await new HashComparison(connections, s_options, clock).RunAsync(
             survey,
             cancellationToken
@@ -57,7 +57,7 @@ public sealed class SurvivingMembers(IProgress<RunEvent> progress, TimeProvider 
         var path = Path.Combine(own, SnapshotName);
         await SaveAsync(snapshot, path, cancellationToken);
         var best = connections.At(ranked[0].Status!.Endpoint);
-        if ((await V2KeysArtifact.LookAsync(best, cancellationToken)).LeftOut is null)
+        if ((await V2KeysArtifact.InspectAsync(best, cancellationToken)).LeftOut is null)
         {
             var keys = new V2KeysArtifact([best], s_options.MinimumDeadline, progress);
             await SaveAsync(keys, V2KeysSource.Beside(path), cancellationToken);
@@ -66,7 +66,7 @@ public sealed class SurvivingMembers(IProgress<RunEvent> progress, TimeProvider 
         return new RestoreSource.FromFile(path) { Old = Recorded(survey, services, snapshot.Taken!) };
     }
 
-    private async Task<(Survey, CapturedServices)> LookAsync(
+    private async Task<(Survey, CapturedServices)> InspectAsync(
         MemberConnections connections,
         Inventory inventory,
         string folder,

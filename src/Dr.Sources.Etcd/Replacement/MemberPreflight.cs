@@ -55,8 +55,8 @@ internal sealed class MemberPreflightAction(HostSet hosts, MemberPreflight prefl
         IReadOnlyList<string> names = [.. replaced.Select(member => member.Name)];
         IReadOnlyList<EtcdMemberEntry> joining = [.. names.Select(plan.Inventory.RequiredEtcd.Required)];
         using var running = RunningMembers.Of(plan, clock);
-        var look = await running.LookAsync(cancellationToken);
-        MemberPlanner.Refuse(plan, joining, look);
+        var inspection = await running.InspectAsync(cancellationToken);
+        MemberPlanner.Refuse(plan, joining, inspection);
         var ways = new PeerConnectivity(hosts, joining);
         // A listener left by a killed preflight holds the member's port, and would be mistaken for another program.
         await ways.CloseAsync(cancellationToken);
@@ -65,14 +65,14 @@ internal sealed class MemberPreflightAction(HostSet hosts, MemberPreflight prefl
         var blocked = await ways.FindBlockedAsync(
             plan.Run,
             plan.Inventory.RequiredEtcd.Members.Except(joining),
-            look.Peers,
+            inspection.Peers,
             cancellationToken
         );
         var reach = new PreflightReport(Acceptance.Apply(blocked, plan.Accepted));
         reach.RefuseCritical();
         return StepOutcome.Of(
-            $"{look.Serving} of {look.Others} others serve; {string.Join(" and ", replaced.Select(member => member.Host))} fit",
-            [.. report.Findings, .. reach.Findings, .. replaced.SelectMany(member => VersionApart(member, look))]
+            $"{inspection.Serving} of {inspection.Others} others serve; {string.Join(" and ", replaced.Select(member => member.Host))} fit",
+            [.. report.Findings, .. reach.Findings, .. replaced.SelectMany(member => VersionApart(member, inspection))]
         );
     }
 

@@ -51,19 +51,19 @@ internal sealed class MemberReplacement(RestoreSetup setup) : IRestorePart
 
         var hosts = HostSet.Of(plan.Inventory, setup.Clock);
         using var running = new RunningMembers(plan.Inventory, names, setup.Clock);
-        var look = await running.LookAsync(cancellationToken);
+        var inspection = await running.InspectAsync(cancellationToken);
         var tools = await Task.WhenAll(
             members.Select(member =>
-                EtcdTools.FindAsync(hosts[member.Host], plan.Inventory, look.Source, cancellationToken)
+                EtcdTools.FindAsync(hosts[member.Host], plan.Inventory, inspection.Source, cancellationToken)
             )
         );
         plan = MemberPlanner.Add(
             plan,
             members,
-            look,
+            inspection,
             members.Zip(tools).ToDictionary(pair => pair.First.Host, pair => pair.Second)
         );
-        return await SetupPlanner.AddAsync(plan, members, look.Source, hosts, cancellationToken);
+        return await SetupPlanner.AddAsync(plan, members, inspection.Source, hosts, cancellationToken);
     }
 
     public IReadOnlyList<IStepAction> Actions(RestorePlan plan, RestoreSource source)

@@ -62,7 +62,7 @@ internal sealed class RunningMembers : IDisposable
     }
 
     /// <summary>What a plan needs to know.</summary>
-    public async Task<LivingCluster> LookAsync(CancellationToken cancellationToken)
+    public async Task<LivingCluster> InspectAsync(CancellationToken cancellationToken)
     {
         var survey = await SurveyAsync(cancellationToken);
         var listed = _replaced
@@ -161,7 +161,7 @@ internal sealed class RunningMembers : IDisposable
     }
 
     private async Task<bool> HasV2KeysAsync(Uri endpoint, CancellationToken cancellationToken) =>
-        (await V2KeysArtifact.LookAsync(_connections.At(endpoint), cancellationToken)).LeftOut is null;
+        (await V2KeysArtifact.InspectAsync(_connections.At(endpoint), cancellationToken)).LeftOut is null;
 
     // etcd's name may differ from the inventory's, and Dr's commands take the inventory's.
     private string NameOf(SurveyedMember member) =>

@@ -100,11 +100,11 @@ internal sealed class BundleCollector(IHost host)
         CancellationToken cancellationToken
     )
     {
-        var look = HostCommand.Shell(ListedScript) with
+        var inspection = HostCommand.Shell(ListedScript) with
         {
             Input = string.Concat(files.Select(file => $"{file.Path}\n")),
         };
-        var seen = await host.RequireAsync($"check the permissions of {bundle.Name}", look, cancellationToken);
+        var seen = await host.RequireAsync($"check the permissions of {bundle.Name}", inspection, cancellationToken);
         var listed = seen.Split('\n', StringSplitOptions.RemoveEmptyEntries);
         return listed.Length == 0
             ? []

@@ -8,7 +8,7 @@ namespace Dr.Sources.Kubernetes.Capture;
 /// <param name="ClusterUid">See <see cref="KubeSystem"/>.</param>
 /// <param name="Types">The number of types that would be exported.</param>
 /// <param name="Findings">Problems that do not prevent an export.</param>
-internal sealed record AccessLook(string Version, string? ClusterUid, int Types, IReadOnlyList<Finding> Findings);
+internal sealed record AccessFacts(string Version, string? ClusterUid, int Types, IReadOnlyList<Finding> Findings);
 
 /// <summary>Checks whether an account can list every exported type, and whether it may read Secrets. Reads no object data.</summary>
 internal static class ListPermissions
@@ -16,7 +16,7 @@ internal static class ListPermissions
     private const int AtOnce = 8;
 
     /// <exception cref="ClusterException">The server cannot be queried, or refuses to list every type.</exception>
-    public static async Task<AccessLook> RunAsync(
+    public static async Task<AccessFacts> RunAsync(
         ClusterConnectionOptions connection,
         TimeProvider clock,
         CancellationToken cancellationToken
@@ -43,7 +43,7 @@ internal static class ListPermissions
         }
 
         var maySecrets = await client.MayAsync("list", "", "secrets", null, cancellationToken);
-        return new AccessLook(
+        return new AccessFacts(
             client.Capabilities.Text,
             ordered.Exists(one => one.Type.Name == "namespaces")
                 ? null

@@ -61,13 +61,13 @@ public sealed record ObjectOptions(ClusterConnectionOptions Connection, ObjectCa
 
     /// <summary>Checks that the account may list everything that would be exported, and no Secret.</summary>
     public Task CheckAsync(SourceContext context, CheckList list, CancellationToken cancellationToken) =>
-        list.CheckAsync(Name, Connection.Kubeconfig ?? "in-cluster", () => LookAsync(context, list, cancellationToken));
+        list.CheckAsync(Name, Connection.Kubeconfig ?? "in-cluster", () => InspectAsync(context, list, cancellationToken));
 
-    private async Task<string> LookAsync(SourceContext context, CheckList list, CancellationToken cancellationToken)
+    private async Task<string> InspectAsync(SourceContext context, CheckList list, CancellationToken cancellationToken)
     {
         var rules = ReadRules();
-        var look = await ListPermissions.RunAsync(Connection, context.Clock, cancellationToken);
-        list.Find(look.Findings);
+        var inspection = await ListPermissions.RunAsync(Connection, context.Clock, cancellationToken);
+        list.Find(inspection.Findings);
         if (Capture.Leaks == LeakPolicy.Block)
         {
             using var client = await ApiClient.ConnectAsync(Connection, context.Clock, cancellationToken);
@@ -82,8 +82,8 @@ public sealed record ObjectOptions(ClusterConnectionOptions Connection, ObjectCa
             );
         }
 
-        list.Find(Identity.Compare(context.Cluster, look.ClusterUid, context.Newest));
-        return $"Kubernetes {look.Version}, {HumanText.Count(look.Types, "type")} to export";
+        list.Find(Identity.Compare(context.Cluster, inspection.ClusterUid, context.Newest));
+        return $"Kubernetes {inspection.Version}, {HumanText.Count(inspection.Types, "type")} to export";
     }
 
     public static ObjectOptions Bind(YamlSection section)

@@ -91,14 +91,14 @@ internal static partial class LiteralValue
             return false;
         }
 
-        return kind == LeakKind.Password ? !IsPlaceholder(text) : LooksRandom(text);
+        return kind == LeakKind.Password ? !IsPlaceholder(text) : AppearsRandom(text);
     }
 
     /// <summary>
     /// Whether some part of the text is long and mixes letters and digits more than a name would. Object names
     /// (<c>web-token-v2</c>) and generated five-letter suffixes are not random.
     /// </summary>
-    public static bool LooksRandom(string text) =>
+    public static bool AppearsRandom(string text) =>
         !text.Contains(' ') && (Uuid().IsMatch(text) || Part().Matches(text).Any(part => IsRandom(part.Value)));
 
     private static bool IsRandom(string part)

@@ -72,7 +72,7 @@ internal static partial class ValuePatterns
         (LeakKind.CloudKey, CloudKey(), value => !value.EndsWith("EXAMPLE", StringComparison.Ordinal)),
         (LeakKind.ServiceToken, ServiceToken(), _ => true),
         (LeakKind.UrlPassword, UrlPassword(), IsLiteral),
-        (LeakKind.Authorization, Bearer(), LiteralValue.LooksRandom),
+        (LeakKind.Authorization, Bearer(), LiteralValue.AppearsRandom),
         (LeakKind.Authorization, Basic(), IsLogin),
         (LeakKind.RegistryLogin, RegistryLogin(), IsLogin),
         (LeakKind.PasswordHash, PasswordHash(), _ => true),

@@ -18,21 +18,21 @@ public static class ObjectsSteps
     /// <summary>The field manager that the server records for restored objects.</summary>
     public const string FieldManager = ApiWrite.FieldManager;
 
-    private const string OnlyLooks = "nothing: it only reads";
+    private const string ReadOnly = "nothing: it only reads";
 
     internal static IReadOnlyList<RestoreStep> For(ObjectsInventory inventory, ObjectsRestorePlan plan)
     {
         var undo = $"delete the objects with field manager {FieldManager} (kubectl get -o yaml --show-managed-fields)";
         List<RestoreStep> looking =
         [
-            new(Preflight, $"run preflight checks on {plan.Target.Server}", [], OnlyLooks),
+            new(Preflight, $"run preflight checks on {plan.Target.Server}", [], ReadOnly),
             new RestoreStep(
                 Stage,
                 "unpack the objects, check each, choose and order them",
                 [Preflight],
                 "remove the run's folder"
             ).Needing(PlanBarrier.Isolated),
-            new(Rehearse, $"try with dryRun=All: {Words(inventory.Rehearse)}", [Stage], OnlyLooks),
+            new(Rehearse, $"try with dryRun=All: {Words(inventory.Rehearse)}", [Stage], ReadOnly),
         ];
         RestoreStep[] secrets = inventory.WithSecrets
             ?
@@ -58,7 +58,7 @@ public static class ObjectsSteps
                     undo
                 ).Needing(PlanBarrier.Claimed),
                 new(Load, "write the objects in dependency order", [Types], undo),
-                new(Verify, "read every object back and compare it", [Load], OnlyLooks),
+                new(Verify, "read every object back and compare it", [Load], ReadOnly),
                 new RestoreStep(
                     Release,
                     inventory.Release ? "release held objects" : "list held objects",

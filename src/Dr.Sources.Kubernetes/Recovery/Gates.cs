@@ -14,7 +14,7 @@ internal sealed class Gates(ApiClient client, GateMode mode)
     public static bool Are(ResourceType type) => RestoreStages.Of(type) == RestoreStage.Gates;
 
     /// <summary>Null if the object can be written. Otherwise the finding, and whether the object is parked.</summary>
-    public async Task<(Finding Finding, bool IsParked)?> LookAsync(
+    public async Task<(Finding Finding, bool IsParked)?> InspectAsync(
         ObjectName name,
         JsonObject content,
         CancellationToken cancellationToken

@@ -145,15 +145,15 @@ internal sealed class ObjectLoad(ApiClient client, TypeMatch types, StagedObject
         }
 
         _changes.Apply(one.Name, content, one.WasThere);
-        if (Gates.Are(one.Name.Type) && await _gates.LookAsync(one.Name, content, cancellationToken) is { } look)
+        if (Gates.Are(one.Name.Type) && await _gates.InspectAsync(one.Name, content, cancellationToken) is { } inspection)
         {
-            if (look.IsParked)
+            if (inspection.IsParked)
             {
-                tally.Refuse(one.Name, look.Finding);
+                tally.Refuse(one.Name, inspection.Finding);
                 return;
             }
 
-            tally.Tell(look.Finding);
+            tally.Tell(inspection.Finding);
         }
 
         if (one.Owners.Count > 0 && !one.IsRelinked)

@@ -124,7 +124,7 @@ internal sealed class LoadBalancerProof(
             routes.Select(route =>
                 IsOpen(route, open)
                     ? route.ProveAsync(cancellationToken)
-                    : route.LookAsync(!findings.Exists(finding => Ends(finding, route)), cancellationToken)
+                    : route.InspectAsync(!findings.Exists(finding => Ends(finding, route)), cancellationToken)
             )
         );
         findings.AddRange(proven.SelectMany(found => found));

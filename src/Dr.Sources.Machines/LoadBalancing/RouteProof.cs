@@ -25,7 +25,7 @@ internal sealed class RouteProof(
 
     /// <summary>The only check that needs no stand-ins: whether the route responds.</summary>
     /// <param name="isServed">Whether its backends are known to be up. If not, an error from the load balancer is expected.</param>
-    public async Task<IReadOnlyList<Finding>> LookAsync(bool isServed, CancellationToken cancellationToken)
+    public async Task<IReadOnlyList<Finding>> InspectAsync(bool isServed, CancellationToken cancellationToken)
     {
         List<Finding> findings = [];
         foreach (var isSecure in (bool[])[true, false])

@@ -10,7 +10,7 @@ namespace Dr.Sources.Machines.Preflight;
 internal sealed class CertificateProbe(IHost host)
 {
     /// <summary>The certificates of both of a member's ports; none if it uses plain HTTP.</summary>
-    public async Task<IReadOnlyList<CertificateFacts>> LookAsync(
+    public async Task<IReadOnlyList<CertificateFacts>> InspectAsync(
         EtcdInventory etcd,
         EtcdMemberEntry member,
         CancellationToken cancellationToken

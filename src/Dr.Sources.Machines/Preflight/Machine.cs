@@ -40,14 +40,14 @@ public sealed class Machine(IHost host, HostEntry entry, Inventory inventory, bo
         ];
 
     /// <summary>Removes what an earlier preflight left, then collects the host's facts.</summary>
-    public Task LookAsync(TimeProvider clock, CancellationToken cancellationToken) =>
+    public Task InspectAsync(TimeProvider clock, CancellationToken cancellationToken) =>
         TryAsync(
             "host.unmeasured",
             async () =>
             {
                 await _traces.SweepAsync(null, cancellationToken);
                 var path = Member?.DataDirectory ?? entry.Directory;
-                Facts = await new HostProbe(host).LookAsync(path, cancellationToken);
+                Facts = await new HostProbe(host).InspectAsync(path, cancellationToken);
                 var (offset, uncertainty) = await new ClockProbe(host, clock).CompareAsync(cancellationToken);
                 var versions = await new VersionProbe(host).AskAsync(Programs, cancellationToken);
                 Measurement = Measurement with
@@ -68,7 +68,7 @@ public sealed class Machine(IHost host, HostEntry entry, Inventory inventory, bo
                     KubeletVersion = versions.GetValueOrDefault(Kubelet),
                     OldData = isOwn ? [.. Facts.EtcdData.Where(folder => folder != Member?.DataDirectory)] : [],
                     Certificates = Member is { } member
-                        ? await new CertificateProbe(host).LookAsync(inventory.RequiredEtcd, member, cancellationToken)
+                        ? await new CertificateProbe(host).InspectAsync(inventory.RequiredEtcd, member, cancellationToken)
                         : [],
                 };
                 if (inventory.Etcd?.IssuesCertificates == true)

@@ -28,7 +28,7 @@ internal sealed class MachinesPreflight(HostSet hosts, RestoreSetup setup, KeyFa
         IReadOnlyList<LinkMeasurement> links = [];
         try
         {
-            await Task.WhenAll(machines.Select(machine => machine.LookAsync(setup.Clock, cancellationToken)));
+            await Task.WhenAll(machines.Select(machine => machine.InspectAsync(setup.Clock, cancellationToken)));
             links = await LinksAsync(inventory, machines, cancellationToken);
             await MeasureDisksAsync(machines, cancellationToken);
         }

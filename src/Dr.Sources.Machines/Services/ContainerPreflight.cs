@@ -32,8 +32,8 @@ internal sealed class ContainerPreflight(IHost host)
             return [];
         }
 
-        var look = HostCommand.Shell(Script, services.Containers);
-        var text = await host.RequireAsync("look for containers", look, cancellationToken);
+        var inspection = HostCommand.Shell(Script, services.Containers);
+        var text = await host.RequireAsync("look for containers", inspection, cancellationToken);
         return
         [
             .. text.Split('\n', StringSplitOptions.RemoveEmptyEntries)

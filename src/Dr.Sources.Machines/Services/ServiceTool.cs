@@ -8,9 +8,9 @@ namespace Dr.Sources.Machines.Services;
 /// Enables and starts them in order. Running services are restarted only if <c>$how</c> is <c>restart</c>. Containers in <c>$later</c> stay stopped.
 /// </param>
 /// <param name="Stop">Stops them in order, so that neither a reboot nor socket activation restarts them. Skips missing services.</param>
-/// <param name="Look">Prints an identifier of each running instance, or the name after <see cref="Failed"/> or <see cref="GivenUp"/>.</param>
+/// <param name="Status">Prints an identifier of each running instance, or the name after <see cref="Failed"/> or <see cref="GivenUp"/>.</param>
 /// <param name="Log">Prints the end of one service's log. The second parameter is the number of lines.</param>
-internal sealed record ServiceTool(string Start, string Stop, string Look, string Log)
+internal sealed record ServiceTool(string Start, string Stop, string Status, string Log)
 {
     /// <summary>It does not run now.</summary>
     public const string Failed = "failed ";

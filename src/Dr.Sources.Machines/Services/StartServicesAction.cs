@@ -20,7 +20,7 @@ internal sealed class StartServicesAction(HostSet hosts, TimeProvider clock) : I
     private static readonly TimeSpan s_pause = TimeSpan.FromMilliseconds(500);
 
     // Most programs that cannot run exit within two seconds. A service with a readiness URL is probed instead.
-    private const int LooksWithoutQuestion = 4;
+    private const int ChecksWithoutProbe = 4;
 
     public string Name => ServicesSteps.Start;
 
@@ -124,22 +124,22 @@ internal sealed class StartServicesAction(HostSet hosts, TimeProvider clock) : I
         using var probe = new ReadinessProbe();
         return group.ReadyOn(entry) is { } url
             ? await probe.AskAsync(url, cancellationToken) is null
-            : (await LookAsync(entry, group, cancellationToken)).Failed is null;
+            : (await InspectAsync(entry, group, cancellationToken)).Failed is null;
     }
 
     private async Task AwaitAsync(HostEntry entry, ServiceGroup group, CancellationToken cancellationToken)
     {
         using var probe = new ReadinessProbe();
         var startedAt = clock.GetTimestamp();
-        var (looks, before) = (0, "");
+        var (checks, before) = (0, "");
         while (true)
         {
             var answer = group.ReadyOn(entry) is { } url ? await probe.AskAsync(url, cancellationToken) : null;
             // A successful start does not mean much: the program may exit a moment later.
-            var (seen, failed, isFinal) = await LookAsync(entry, group, cancellationToken);
-            looks = answer is null && failed is null && (looks == 0 || seen == before) ? looks + 1 : 0;
+            var (seen, failed, isFinal) = await InspectAsync(entry, group, cancellationToken);
+            checks = answer is null && failed is null && (checks == 0 || seen == before) ? checks + 1 : 0;
             before = seen;
-            if (looks > (group.Ready is null ? LooksWithoutQuestion : 0))
+            if (checks > (group.Ready is null ? ChecksWithoutProbe : 0))
             {
                 return;
             }
@@ -155,7 +155,7 @@ internal sealed class StartServicesAction(HostSet hosts, TimeProvider clock) : I
     }
 
     /// <summary>The running instances, the first service that is not running, and whether it has failed permanently.</summary>
-    private async Task<(string Seen, string? Failed, bool IsFinal)> LookAsync(
+    private async Task<(string Seen, string? Failed, bool IsFinal)> InspectAsync(
         HostEntry entry,
         ServiceGroup group,
         CancellationToken cancellationToken
@@ -164,8 +164,8 @@ internal sealed class StartServicesAction(HostSet hosts, TimeProvider clock) : I
         var lines = new List<string>();
         foreach (var (tool, names) in ServiceTool.For(group.Names))
         {
-            var look = HostCommand.Shell(tool.Look, names);
-            var message = await hosts[entry.Name].RequireAsync("check the services", look, cancellationToken);
+            var inspection = HostCommand.Shell(tool.Status, names);
+            var message = await hosts[entry.Name].RequireAsync("check the services", inspection, cancellationToken);
             lines.AddRange(message.Split('\n'));
         }
 

@@ -27,7 +27,7 @@ internal sealed class GaleraDesync(MySqlSession session, MySqlDialer dialer)
         var findings = new List<Finding>();
         try
         {
-            var (isOn, isMarked) = await LookAsync(session, cancellationToken);
+            var (isOn, isMarked) = await InspectAsync(session, cancellationToken);
             if (isOn && !isMarked)
             {
                 return [SomebodyElses()];
@@ -72,7 +72,7 @@ internal sealed class GaleraDesync(MySqlSession session, MySqlDialer dialer)
         {
             await using var another = await dialer.OpenAsync(cancellationToken);
             // A proxy may now route to another node, whose desync is not Dr's.
-            if (await LookAsync(another, cancellationToken) is { IsOn: true, IsMarked: true })
+            if (await InspectAsync(another, cancellationToken) is { IsOn: true, IsMarked: true })
             {
                 await another.ExecuteAsync(Off, Undo, cancellationToken);
             }
@@ -84,7 +84,7 @@ internal sealed class GaleraDesync(MySqlSession session, MySqlDialer dialer)
     /// <summary>Why the node is desynced; null if it is synced or a backup is reading it. Changes nothing.</summary>
     public async Task<Finding?> ExplainAsync(CancellationToken cancellationToken)
     {
-        var (isOn, isMarked) = await LookAsync(session, cancellationToken);
+        var (isOn, isMarked) = await InspectAsync(session, cancellationToken);
         if (!isOn || !isMarked)
         {
             return isOn ? SomebodyElses() : null;
@@ -97,7 +97,7 @@ internal sealed class GaleraDesync(MySqlSession session, MySqlDialer dialer)
         return reader is null ? StillThere() : null;
     }
 
-    private static async Task<(bool IsOn, bool IsMarked)> LookAsync(
+    private static async Task<(bool IsOn, bool IsMarked)> InspectAsync(
         MySqlSession member,
         CancellationToken cancellationToken
     )

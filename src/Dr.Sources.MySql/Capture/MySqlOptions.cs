@@ -41,7 +41,7 @@ public sealed record MySqlOptions(MySqlConnectionOptions Connection, MySqlCaptur
         list.CheckAsync(
             Name,
             Connection.Endpoint,
-            () => new MySqlCheck(context, list).LookAsync(this, cancellationToken)
+            () => new MySqlCheck(context, list).InspectAsync(this, cancellationToken)
         );
 
     internal static MySqlOptions Bind(YamlSection section) => new(BindConnection(section), BindCapture(section));

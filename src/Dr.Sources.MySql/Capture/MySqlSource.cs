@@ -29,7 +29,7 @@ public sealed class MySqlSource(
     {
         for (var attempt = 1; ; attempt++)
         {
-            var view = await LookAsync(cancellationToken);
+            var view = await InspectAsync(cancellationToken);
             try
             {
                 if (view.Survey.Flavour.HasInstanceLock)
@@ -56,7 +56,7 @@ public sealed class MySqlSource(
     private static bool IsPassing(DrException exception) =>
         exception is SourceUnavailableException or DatabaseException { Number: MySqlErrorCode.LockWaitTimeout };
 
-    private async Task<CaptureView> LookAsync(CancellationToken cancellationToken)
+    private async Task<CaptureView> InspectAsync(CancellationToken cancellationToken)
     {
         var startedAt = clock.GetUtcNow();
         var dialer = new MySqlDialer(connection, variable);

@@ -9,7 +9,7 @@ namespace Dr.Sources.MySql.Capture;
 public static class ServerCheck
 {
     /// <exception cref="DrException">A capture would fail, with the reason.</exception>
-    public static async Task<ServerLook> RunAsync(
+    public static async Task<ServerInspection> RunAsync(
         MySqlConnectionOptions connection,
         MySqlCaptureOptions options,
         Func<string, string?> variable,
@@ -19,12 +19,12 @@ public static class ServerCheck
         var dialer = new MySqlDialer(connection, variable);
         await using var session = await dialer.OpenAsync(cancellationToken);
         var survey = await SurveyAsync(session, connection.User, options, cancellationToken);
-        var schemas = new List<SchemaLook>();
+        var schemas = new List<SchemaInspection>();
         var findings = SurveyFindings.Of(survey, options, connection).ToList();
         foreach (var schema in options.Schemas)
         {
-            var row = await LookAsync(session, schema, cancellationToken);
-            schemas.Add(new SchemaLook(schema, row?.Number("tables") ?? 0, row?.Number("size") ?? 0));
+            var row = await InspectAsync(session, schema, cancellationToken);
+            schemas.Add(new SchemaInspection(schema, row?.Number("tables") ?? 0, row?.Number("size") ?? 0));
             findings.AddRange(Uncovered(schema, row?.Number("uncovered") ?? 0));
             var characterSet = await CharacterSetAsync(session, schema, cancellationToken);
             findings.AddRange(RancherRequirements.OfSchema(schema, characterSet));
@@ -48,7 +48,7 @@ public static class ServerCheck
         findings.AddRange(
             SurveyFindings.OfRoom(survey.FreeBytes(), schemas.Sum(schema => schema.Size), connection.Endpoint)
         );
-        return new ServerLook(survey, schemas, strategy.Name, findings);
+        return new ServerInspection(survey, schemas, strategy.Name, findings);
     }
 
     /// <exception cref="DrException">The server or the account is not suitable for a capture.</exception>
@@ -84,7 +84,7 @@ public static class ServerCheck
         session.Flavour is { IsMariaDb: true, RefusesEmptied: true }
         && (await new TableNumberReader(session).ReadAsync("mysql", cancellationToken)).Count == 0;
 
-    private static async Task<SqlRow?> LookAsync(
+    private static async Task<SqlRow?> InspectAsync(
         MySqlSession session,
         string schema,
         CancellationToken cancellationToken
@@ -159,12 +159,12 @@ public static class ServerCheck
 
 /// <summary>The result of a server check.</summary>
 /// <param name="Strategy">The lock strategy that a backup would use.</param>
-public sealed record ServerLook(
+public sealed record ServerInspection(
     ServerSurvey Survey,
-    IReadOnlyList<SchemaLook> Schemas,
+    IReadOnlyList<SchemaInspection> Schemas,
     string Strategy,
     IReadOnlyList<Finding> Findings
 );
 
 /// <param name="Size">Bytes, as estimated by the server.</param>
-public sealed record SchemaLook(string Name, long Tables, long Size);
+public sealed record SchemaInspection(string Name, long Tables, long Size);

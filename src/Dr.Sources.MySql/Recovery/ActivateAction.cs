@@ -52,7 +52,7 @@ internal sealed class ActivateAction(TargetServer server, IEventScript script) :
             {
                 done.Add($"events of {schema.Target} created");
                 findings.AddRange(events.Findings);
-                findings.AddRange(await LookAsync(context.Plan, schema, events.Captured, cancellationToken));
+                findings.AddRange(await InspectAsync(context.Plan, schema, events.Captured, cancellationToken));
             }
 
             await journal.RemoveAsync(session, cancellationToken);
@@ -74,7 +74,7 @@ internal sealed class ActivateAction(TargetServer server, IEventScript script) :
         return rows.Count;
     }
 
-    private async Task<IReadOnlyList<Finding>> LookAsync(
+    private async Task<IReadOnlyList<Finding>> InspectAsync(
         RestorePlan plan,
         SchemaPlan schema,
         IReadOnlyList<MySqlObjectFacts> captured,

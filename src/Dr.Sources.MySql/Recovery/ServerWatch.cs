@@ -56,7 +56,7 @@ internal sealed class ServerWatch(IStepAction action, TargetServer server, TimeP
     /// <returns>The failure. Connection errors are left for the step itself to report.</returns>
     private async Task<DrException> WatchAsync(CancellationToken cancellationToken)
     {
-        var looking = LookAsync(cancellationToken);
+        var looking = InspectAsync(cancellationToken);
         while (!looking.IsCompletedSuccessfully)
         {
             if (Volatile.Read(ref _asked) is not 0 and var asked && clock.GetElapsedTime(asked) > s_longestAnswer)
@@ -79,14 +79,14 @@ internal sealed class ServerWatch(IStepAction action, TargetServer server, TimeP
     }
 
     /// <summary>Completes when the disk is full, with a message that says how that was detected.</summary>
-    private async Task<string> LookAsync(CancellationToken cancellationToken)
+    private async Task<string> InspectAsync(CancellationToken cancellationToken)
     {
         while (true)
         {
             try
             {
                 await using var session = await server.OpenAsync(cancellationToken);
-                return await LookAsync(session, cancellationToken);
+                return await InspectAsync(session, cancellationToken);
             }
             catch (DatabaseException)
             {
@@ -96,7 +96,7 @@ internal sealed class ServerWatch(IStepAction action, TargetServer server, TimeP
         }
     }
 
-    private async Task<string> LookAsync(MySqlSession session, CancellationToken cancellationToken)
+    private async Task<string> InspectAsync(MySqlSession session, CancellationToken cancellationToken)
     {
         _started ??= (await AskAsync(session, "SELECT CAST(NOW(6) AS CHAR) AS now, USER() AS me", cancellationToken))[
             0

@@ -38,7 +38,7 @@ internal sealed class VolumeCheck(VolumeOptions options, SourceContext context, 
             await list.CheckAsync(
                 "volume node",
                 subject,
-                () => LookAtNodeAsync(survey, restic!, volumes, cancellationToken)
+                () => CheckNodeAsync(survey, restic!, volumes, cancellationToken)
             );
         }
 
@@ -69,7 +69,7 @@ internal sealed class VolumeCheck(VolumeOptions options, SourceContext context, 
         }
     }
 
-    private async Task<string> LookAtNodeAsync(
+    private async Task<string> CheckNodeAsync(
         VolumeSurvey survey,
         LocalRestic restic,
         IGrouping<string?, WantedVolume> volumes,

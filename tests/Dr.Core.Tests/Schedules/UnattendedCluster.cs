@@ -53,7 +53,7 @@ internal sealed class UnattendedCluster : IDisposable
 
     /// <summary>Runs due jobs until none is left or one fails. The next poll retries it.</summary>
     /// <param name="last">The last scheduled backup time.</param>
-    public async Task LookAsync(DateTimeOffset now, DateTimeOffset last)
+    public async Task InspectAsync(DateTimeOffset now, DateTimeOffset last)
     {
         _lab.Clock.SetUtcNow(now);
         try
@@ -70,7 +70,7 @@ internal sealed class UnattendedCluster : IDisposable
     }
 
     /// <summary>The store is unavailable: every attempt fails and changes nothing.</summary>
-    public async Task LookInVainAsync(DateTimeOffset now)
+    public async Task FailCheckAsync(DateTimeOffset now)
     {
         _lab.Clock.SetUtcNow(now);
         var before = await _lab.Store.KeysAsync("", Cancellation);

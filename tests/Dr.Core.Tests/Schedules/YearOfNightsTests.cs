@@ -48,16 +48,16 @@ public sealed class YearOfNightsTests
         var (store, random) = (new SimulatedStore(NameOf(number)), new Random(number));
         var retention = RetentionOf(number);
         var nights = new HashSet<DateTimeOffset>();
-        foreach (var look in Looks().Where(look => !IsStoreAway(number, look)))
+        foreach (var inspection in CheckTimes().Where(inspection => !IsStoreAway(number, inspection)))
         {
-            var last = LastBackup(number, look);
+            var last = LastBackup(number, inspection);
             var answers = random.Next(8) > 0;
             if (answers)
             {
                 nights.Add(last);
             }
 
-            Work(store, retention, last, look, answers, random);
+            Work(store, retention, last, inspection, answers, random);
         }
 
         Assert.Equal(nights.Count, CountNights(number, store.Made));
@@ -69,16 +69,16 @@ public sealed class YearOfNightsTests
     {
         using var cluster = new UnattendedCluster(new Random(number));
         var retention = RetentionOf(number);
-        foreach (var look in Looks())
+        foreach (var inspection in CheckTimes())
         {
-            cluster.Retention = look < s_stricter ? retention : retention with { Daily = 0, Monthly = 0 };
-            if (IsStoreAway(number, look))
+            cluster.Retention = inspection < s_stricter ? retention : retention with { Daily = 0, Monthly = 0 };
+            if (IsStoreAway(number, inspection))
             {
-                await cluster.LookInVainAsync(look);
+                await cluster.FailCheckAsync(inspection);
             }
             else
             {
-                await cluster.LookAsync(look, LastBackup(number, look));
+                await cluster.InspectAsync(inspection, LastBackup(number, inspection));
             }
         }
 
@@ -105,14 +105,14 @@ public sealed class YearOfNightsTests
         };
 
     /// <summary>Four a day, as if the service were started four times.</summary>
-    private static IEnumerable<DateTimeOffset> Looks() =>
+    private static IEnumerable<DateTimeOffset> CheckTimes() =>
         Enumerable.Range(0, 365 * 4).Select(number => s_begin.AddHours((6 * number) - 1));
 
     /// <summary>Every tenth cluster has no store for three nights.</summary>
-    private static bool IsStoreAway(int number, DateTimeOffset look)
+    private static bool IsStoreAway(int number, DateTimeOffset inspection)
     {
         var gone = s_begin.AddDays(200).AddHours(-1);
-        return number % 10 == 0 && look >= gone && look < gone.AddDays(3);
+        return number % 10 == 0 && inspection >= gone && inspection < gone.AddDays(3);
     }
 
     private static DateTimeOffset LastBackup(int number, DateTimeOffset now)

@@ -35,10 +35,10 @@ internal sealed class ArgumentWatch : IDisposable
     {
         HashSet<string> known = [];
         HashSet<string> last = [];
-        for (var look = 0; !_ending.IsCancellationRequested; look++)
+        for (var inspection = 0; !_ending.IsCancellationRequested; inspection++)
         {
             var all = Directory.EnumerateDirectories("/proc").Where(IsProcess).ToList();
-            if (look % Round == 0)
+            if (inspection % Round == 0)
             {
                 // why the last but one: every process in that set has been polled for a whole round
                 (known, last) = (last, all.ToHashSet());

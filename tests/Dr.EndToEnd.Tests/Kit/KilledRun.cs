@@ -7,10 +7,10 @@ internal static class KilledRun
 {
     /// <summary>Kills the run at the start of every step and at the very end, and resumes it after each kill.</summary>
     /// <param name="stage">Its newest point is restored.</param>
-    /// <param name="look">Checks the state after each kill.</param>
+    /// <param name="inspection">Checks the state after each kill.</param>
     /// <param name="cancellationToken">Cancels the test.</param>
     /// <returns>The last resume, which is not killed.</returns>
-    public static async Task<ProgramResult> OfAsync(Stage stage, Func<Task> look, CancellationToken cancellationToken)
+    public static async Task<ProgramResult> OfAsync(Stage stage, Func<Task> inspection, CancellationToken cancellationToken)
     {
         var steps = await StepsAsync(stage, cancellationToken);
         // why: a step ends as the next one begins, unless it runs on every host: then one host can finish while others are still working
@@ -43,7 +43,7 @@ internal static class KilledRun
                 ended.UnionWith(killed.Progress.Where(line => line.Word == "end").Select(line => line.Step));
             }
 
-            await look();
+            await inspection();
             call = Resume(stage);
         }
 

@@ -20,7 +20,7 @@ public sealed class LocalHostTests : HostConformance, IDisposable
         using var listener = new System.Net.Sockets.TcpListener(System.Net.IPAddress.Parse(subnet.Address(7)), 2379);
         listener.Start();
 
-        var facts = await new HostProbe(Target.Host).LookAsync("/", TestContext.Current.CancellationToken);
+        var facts = await new HostProbe(Target.Host).InspectAsync("/", TestContext.Current.CancellationToken);
 
         Assert.True(facts.Listens(subnet.Address(7), 2379));
         Assert.False(facts.Listens(subnet.Address(8), 2379));
@@ -32,11 +32,11 @@ public sealed class LocalHostTests : HostConformance, IDisposable
     {
         var probe = new HostProbe(Target.Host);
 
-        var (some, none) = (await LookAsync("/"), await LookAsync("/proc"));
+        var (some, none) = (await InspectAsync("/"), await InspectAsync("/proc"));
 
         Assert.NotNull(some.FreeInodes);
         Assert.Null(none.FreeInodes);
 
-        Task<HostFacts> LookAsync(string folder) => probe.LookAsync(folder, TestContext.Current.CancellationToken);
+        Task<HostFacts> InspectAsync(string folder) => probe.InspectAsync(folder, TestContext.Current.CancellationToken);
     }
 }

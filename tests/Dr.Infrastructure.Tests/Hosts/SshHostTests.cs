@@ -21,8 +21,8 @@ public sealed class SshHostTests(LabFixture lab) : HostConformance
         var host = lab.Lab.Host("node1", access => access with { User = "engineer", Sudo = true });
 
         await host.PutAsync($"{_folder}/file", new MemoryStream("whole"u8.ToArray()), Cancellation);
-        var look = HostCommand.Shell("""id -un; stat -c '%U %a' "$1"; cat "$1" """, $"{_folder}/file");
-        var result = await host.RunAsync(look, Cancellation);
+        var inspection = HostCommand.Shell("""id -un; stat -c '%U %a' "$1"; cat "$1" """, $"{_folder}/file");
+        var result = await host.RunAsync(inspection, Cancellation);
 
         Assert.Equal("root\nroot 600\nwhole", result.Output);
     }

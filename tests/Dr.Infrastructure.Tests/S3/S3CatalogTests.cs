@@ -38,26 +38,26 @@ public sealed class S3CatalogTests(SharedRadosGateway shared)
         }
 
         var catalog = new Catalog(watched, lab.Layout, [lab.SigningKey.Public]);
-        var (first, documents) = await LookAsync();
+        var (first, documents) = await InspectAsync();
         // each backup writes a manifest and a proof, each with a signature
         Assert.Equal((3, 12), (first.Points.Count, documents));
-        (_, documents) = await LookAsync();
+        (_, documents) = await InspectAsync();
         Assert.Equal(0, documents);
 
         await ProveAsync(lab, points[2]);
-        (var proven, documents) = await LookAsync();
+        (var proven, documents) = await InspectAsync();
         Assert.Equal((PointState.Proven, 6), (proven.Points[0].State, documents));
 
         await direct.DeleteAsync(lab.Layout.Manifest(points[0].Id), Cancellation);
         await direct.DeleteAsync(lab.Layout.Manifest(points[1].Id), Cancellation);
         await direct.PutAsync(lab.Layout.Manifest(points[1].Id), new MemoryStream([1, 2, 3]), Cancellation);
-        (var changed, documents) = await LookAsync();
+        (var changed, documents) = await InspectAsync();
         Assert.Equal([points[2].Id], changed.Points.Select(entry => entry.Point.Id));
         Assert.Equal([points[0].Id], changed.Lost);
         Assert.Equal([$"{points[1].Id}", $"{points[0].Id}"], changed.Findings.Select(finding => finding.Subject));
         Assert.Equal(2, documents);
 
-        async Task<(CatalogListing Listing, int Documents)> LookAsync()
+        async Task<(CatalogListing Listing, int Documents)> InspectAsync()
         {
             read.Clear();
             var listing = await catalog.ListAsync(Cancellation);

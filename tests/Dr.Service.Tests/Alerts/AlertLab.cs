@@ -81,12 +81,12 @@ internal sealed class AlertLab : IDisposable
     }
 
     /// <summary>Advances time and polls the store every five minutes, or less often over a long period.</summary>
-    public async Task PassAsync(TimeSpan time, Func<Task>? look = null)
+    public async Task PassAsync(TimeSpan time, Func<Task>? inspection = null)
     {
         var step = TimeSpan.FromMinutes(Math.Max(5, time.TotalMinutes / 24));
         for (var end = Clock.GetUtcNow() + time; Clock.GetUtcNow() < end; Clock.Advance(step))
         {
-            await (look ?? SeeAsync)();
+            await (inspection ?? SeeAsync)();
             await Task.WhenAll(
                 _others.Append(Dispatcher).Select(dispatcher => dispatcher.TurnAsync(CancellationToken.None))
             );

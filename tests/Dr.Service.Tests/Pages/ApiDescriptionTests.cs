@@ -39,12 +39,12 @@ public sealed class ApiDescriptionTests : IAsyncLifetime
             // a held point can be released, and a paused cluster can be resumed
             orderby way.Key
             select (Verb: verb.Key, Path: way.Key, Promise: verb.Value!["responses"]!);
-        var looks = ways.Where(way => way.Verb == "get").ToList();
+        var reads = ways.Where(way => way.Verb == "get").ToList();
 
-        await AskAllAsync(looks);
+        await AskAllAsync(reads);
         foreach (var order in ways.Where(way => way.Verb == "post").ToList())
         {
-            await AskAllAsync([order, .. looks]);
+            await AskAllAsync([order, .. reads]);
         }
 
         // documents from the store have their own schemas too

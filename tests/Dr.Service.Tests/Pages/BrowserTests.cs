@@ -79,7 +79,7 @@ public sealed class BrowserTests(Chromium chromium) : IClassFixture<Chromium>, I
 
         async Task EvaluateAllAsync(string standing)
         {
-            await _lab.LookAsync();
+            await _lab.InspectAsync();
             foreach (var path in new[] { "/", "/clusters/production" })
             {
                 await page.GotoAsync(path);
@@ -93,7 +93,7 @@ public sealed class BrowserTests(Chromium chromium) : IClassFixture<Chromium>, I
     public async Task The_evidence_of_a_drill_opens_and_keeps_its_styles()
     {
         await _lab.Programs.Points.DrillAsync(_point);
-        await _lab.LookAsync();
+        await _lab.InspectAsync();
         var page = await OpenAsync(ColorScheme.Light);
         await page.GotoAsync("/work");
         var link = await page.GetByRole(AriaRole.Link, new() { Name = "evidence" }).GetAttributeAsync("href");

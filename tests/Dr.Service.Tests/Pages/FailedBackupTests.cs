@@ -49,7 +49,7 @@ public sealed class FailedBackupTests : IAsyncLifetime
         _lab.FailBackup("no member answers");
 
         await _lab.Programs.Points.PointAsync(new BytesSource("etcd", ("etcd/snapshot.db", [1])));
-        await _lab.LookAsync();
+        await _lab.InspectAsync();
 
         Assert.Equal((0, 1), (Links(await ReadAsync("/")), Links(await ReadAsync(Cluster))));
         Assert.Contains("title=\"22 Nov: stored\"", await ReadAsync("/"), StringComparison.Ordinal);

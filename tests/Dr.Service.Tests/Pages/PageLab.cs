@@ -72,7 +72,7 @@ internal sealed class PageLab : IAsyncDisposable
         _host = builder.Build();
         _host.MapPages();
         await _host.StartAsync();
-        await LookAsync();
+        await InspectAsync();
     }
 
     /// <summary>Starts a new service with the same state directory.</summary>
@@ -98,7 +98,7 @@ internal sealed class PageLab : IAsyncDisposable
     }
 
     /// <summary>Makes the service read the store now.</summary>
-    public Task LookAsync()
+    public Task InspectAsync()
     {
         var configuration = _host!.Services.GetRequiredService<DrConfiguration>();
         return _host.Services.GetRequiredService<ProtectionBoard>().RefreshAsync(configuration.Clusters[0], default);

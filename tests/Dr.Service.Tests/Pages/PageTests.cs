@@ -292,7 +292,7 @@ public sealed partial class PageTests : IAsyncLifetime
 
     private async Task<string> ReadAsync(string path)
     {
-        await _lab.LookAsync();
+        await _lab.InspectAsync();
         using var visitor = _lab.Visitor();
         return await visitor.GetStringAsync(path);
     }

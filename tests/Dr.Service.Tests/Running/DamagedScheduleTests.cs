@@ -82,8 +82,8 @@ public sealed class DamagedScheduleTests : IDisposable
             .Found(new Alert(Severity.Warning, "work.database-away", "", "nobody may write there"));
         File.Delete(_lab.Programs.PathOf("state/schedule.db"));
         // the first check finds no tables and creates them, the second one fills them
-        await service.Get<Timetable>().LookAsync(CancellationToken.None);
-        await service.Get<Timetable>().LookAsync(CancellationToken.None);
+        await service.Get<Timetable>().InspectAsync(CancellationToken.None);
+        await service.Get<Timetable>().InspectAsync(CancellationToken.None);
 
         Assert.Equal(["work.pauses-lost"], service.Get<AlertDispatcher>().Troubles.Select(trouble => trouble.Code));
         var before = service.Ended.Count;

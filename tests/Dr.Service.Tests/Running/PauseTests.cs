@@ -55,16 +55,16 @@ public sealed class PauseTests : IDisposable
 
         await using (var early = await StartAsync())
         {
-            Assert.Empty(await LookAsync(early));
+            Assert.Empty(await InspectAsync(early));
         }
 
         await AgePauseAsync(lab.Programs.PathOf("state/schedule.db"));
         await using var service = await StartAsync();
-        Assert.Contains("somebody", Assert.Single(await LookAsync(service)).Message, StringComparison.Ordinal);
+        Assert.Contains("somebody", Assert.Single(await InspectAsync(service)).Message, StringComparison.Ordinal);
         Assert.Empty(service.Ended);
 
         await service.Get<IWorkSchedule>().ResumeAsync(cluster, CancellationToken.None);
-        Assert.Empty(await LookAsync(service));
+        Assert.Empty(await InspectAsync(service));
         await service.UntilAsync("the backup is made", one => one.Ended.Count > 0);
 
         async Task<RunningService> StartAsync()
@@ -166,7 +166,7 @@ public sealed class PauseTests : IDisposable
     public void Dispose() => _lab.Dispose();
 
     /// <summary>The pause alerts after the next poll of the store.</summary>
-    private static async Task<IEnumerable<Finding>> LookAsync(RunningService service)
+    private static async Task<IEnumerable<Finding>> InspectAsync(RunningService service)
     {
         var (cluster, dispatcher) = (service.Get<DrConfiguration>().Clusters[0], service.Get<AlertDispatcher>());
         await service.Get<ProtectionBoard>().RefreshAsync(cluster, CancellationToken.None);

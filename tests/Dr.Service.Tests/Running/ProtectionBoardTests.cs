@@ -45,9 +45,9 @@ public sealed class ProtectionBoardTests : IDisposable
         var point = await PointAsync();
         var manifest = await HangAtAsync(point);
 
-        var look = _protection.RefreshAsync(_cluster, CancellationToken.None);
+        var inspection = _protection.RefreshAsync(_cluster, CancellationToken.None);
         _lab.Points.Clock.Advance(TimeSpan.FromMinutes(11));
-        await look;
+        await inspection;
         await _protection.RefreshAsync(_cluster, CancellationToken.None);
 
         Assert.Contains("hangs", _protection.WhyUnknown(_cluster.Name), StringComparison.Ordinal);

@@ -173,8 +173,8 @@ public sealed class SharedDatabaseTests : IDisposable
             "alter schema public rename to aside; alter schema dr_queue rename to queue_aside; create schema public"
         );
         // the first check finds no tables and creates them, the second one fills them
-        await one.Get<Timetable>().LookAsync(CancellationToken.None);
-        await one.Get<Timetable>().LookAsync(CancellationToken.None);
+        await one.Get<Timetable>().InspectAsync(CancellationToken.None);
+        await one.Get<Timetable>().InspectAsync(CancellationToken.None);
 
         Assert.Equal("1", await database.AskAsync(Queues));
         Assert.Contains(one.Get<AlertDispatcher>().Troubles, trouble => trouble.Code == "work.pauses-lost");
@@ -227,8 +227,8 @@ public sealed class SharedDatabaseTests : IDisposable
         await database.AskAsync(Aged);
 
         // the first check finds old tables and creates new ones, the second one fills them
-        await service.Get<Timetable>().LookAsync(CancellationToken.None);
-        await service.Get<Timetable>().LookAsync(CancellationToken.None);
+        await service.Get<Timetable>().InspectAsync(CancellationToken.None);
+        await service.Get<Timetable>().InspectAsync(CancellationToken.None);
         Assert.Equal("Backup", await database.AskAsync(Arranged));
     }
 

@@ -94,12 +94,12 @@ public sealed class MovedClusterTests(MovedCluster moved, SharedApiServer shared
         var account = Clusters.Options(moved.Exporter);
         using var client = await Clusters.ConnectAsync(account);
 
-        var look = await ListPermissions.RunAsync(account, TimeProvider.System, Stop);
+        var inspection = await ListPermissions.RunAsync(account, TimeProvider.System, Stop);
         var denied = await Assert.ThrowsAsync<ClusterException>(() =>
             Clusters.TakeAsync(new ObjectList(client, Clusters.Secrets, "shop"))
         );
 
-        Assert.Empty(look.Findings);
+        Assert.Empty(inspection.Findings);
         Assert.Equal(403, denied.Status?.Code);
     }
 

@@ -21,7 +21,7 @@ public sealed class DockerProbeTests(LabFixture lab)
         const string Ask = "systemctl start docker && docker info -f '{{.ServerVersion}} {{.Driver}}'";
         var message = await host.RunAsync(HostCommand.Shell(Ask), Cancellation);
 
-        var facts = await new HostProbe(host).LookAsync("/", Cancellation);
+        var facts = await new HostProbe(host).InspectAsync("/", Cancellation);
 
         await host.RunAsync(HostCommand.Shell("systemctl stop docker docker.socket containerd"), Cancellation);
         Assert.True(message.Succeeded, $"{message}");
@@ -38,12 +38,12 @@ public sealed class DockerProbeTests(LabFixture lab)
         // the state after a plain `systemctl stop docker`
         await host.RunAsync(HostCommand.Shell("systemctl stop docker; systemctl start docker.socket"), Cancellation);
 
-        var facts = await new HostProbe(host).LookAsync("/", Cancellation);
+        var facts = await new HostProbe(host).InspectAsync("/", Cancellation);
         var containers = new ServiceNames([], ["rancher-server"]);
         var findings = await new ContainerPreflight(host).RunAsync(entry, containers, Cancellation);
 
-        const string Look = "systemctl is-active docker; systemctl stop docker docker.socket containerd";
-        Assert.Equal("inactive\n", (await host.RunAsync(HostCommand.Shell(Look), Cancellation)).Output);
+        const string Inspect = "systemctl is-active docker; systemctl stop docker docker.socket containerd";
+        Assert.Equal("inactive\n", (await host.RunAsync(HostCommand.Shell(Inspect), Cancellation)).Output);
         Assert.Null(DockerFacts.Parse(facts.DockerInfo!).Version);
         Assert.Equal("services.no-docker", Assert.Single(findings).Code);
     }

@@ -25,14 +25,14 @@ public sealed class CalledServiceTests(LabFixture lab)
             systemctl daemon-reload; systemctl enable -q --now {Name}.socket
             """
         );
-        var before = await LookAsync();
+        var before = await InspectAsync();
 
         // why twice: a resume stops everything again
         var stop = HostCommand.Syncing(ServiceTool.For(names).Single().Tool.Stop, Name, Name);
         await host.RequireAsync("stop it", stop, Stop);
-        var stopped = await LookAsync();
+        var stopped = await InspectAsync();
         await ServiceTool.StartAsync(host, names, reconnect: true, Stop);
-        var started = await LookAsync();
+        var started = await InspectAsync();
 
         await ShellAsync(
             $"systemctl disable -q --now {Name}.socket {Name}.service; rm -r /etc/systemd/system/{Name}.*; systemctl daemon-reload"
@@ -41,7 +41,7 @@ public sealed class CalledServiceTests(LabFixture lab)
 
         Task<string> ShellAsync(string script) => host.RequireAsync("try it", HostCommand.Shell(script), Stop);
 
-        Task<string> LookAsync() =>
+        Task<string> InspectAsync() =>
             ShellAsync(
                 $"printf %s \"$(systemctl is-active {Name}.socket)\"; [ ! -L /etc/systemd/system/sockets.target.wants/{Name}.socket ] || printf ', at every boot'"
             );

@@ -124,7 +124,7 @@ public sealed class DeadHostTests
         var (plan, hosts) = Plan(role);
         var machine = new Machine(hosts["one"], plan.Inventory.Host("one"), plan.Inventory, isOwn: false);
 
-        await machine.LookAsync(TimeProvider.System, Stop);
+        await machine.InspectAsync(TimeProvider.System, Stop);
 
         var hint = Assert.Single(machine.Failures).Hint;
         Assert.Equal(does, hint.EndsWith("to restore the cluster without it", StringComparison.Ordinal));

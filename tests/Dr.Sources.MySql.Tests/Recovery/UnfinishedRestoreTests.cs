@@ -31,13 +31,13 @@ public sealed class UnfinishedRestoreTests(SharedMariaDb mariaDb, SharedSamples 
         var run = _lab.LastRun;
 
         var point = (RestoreSource.FromPoint)await _lab.CaptureAsync(server, 1 << 20, used);
-        var look = await LookAsync(server, used);
+        var inspection = await InspectAsync(server, used);
         var report = await _lab.RunAsync(server, used, back, point, Cancellation);
 
         Assert.Equal(ItemState.NotChecked, Assert.Single(report.Rows).State);
         Assert.Equal(report.MySql!.Tables, report.MySql!.Equal);
         AssertNames(run, point.Point.Manifest.Findings);
-        AssertNames(run, look.Findings);
+        AssertNames(run, inspection.Findings);
     }
 
     [Fact]
@@ -49,9 +49,9 @@ public sealed class UnfinishedRestoreTests(SharedMariaDb mariaDb, SharedSamples 
         const string journal = "CREATE TABLE dr_restore_journal (what VARCHAR(99) PRIMARY KEY, run_id VARCHAR(64))";
         await server.ExecuteAsync(journal, schema, Cancellation);
 
-        var look = await LookAsync(server, schema);
+        var inspection = await InspectAsync(server, schema);
 
-        var told = Assert.Single(look.Findings, finding => finding.Code == "mysql.restore-unfinished");
+        var told = Assert.Single(inspection.Findings, finding => finding.Code == "mysql.restore-unfinished");
         Assert.DoesNotContain("dr-restore resume", told.Hint, StringComparison.Ordinal);
         Assert.Contains("DROP TABLE", told.Hint, StringComparison.Ordinal);
     }
@@ -79,7 +79,7 @@ public sealed class UnfinishedRestoreTests(SharedMariaDb mariaDb, SharedSamples 
 
     public void Dispose() => _lab.Dispose();
 
-    private static Task<ServerLook> LookAsync(SqlServer server, string schema) =>
+    private static Task<ServerInspection> InspectAsync(SqlServer server, string schema) =>
         ServerCheck.RunAsync(
             DumpLab.Connection(server),
             new MySqlCaptureOptions { Schemas = [schema] },

@@ -146,7 +146,7 @@ public abstract class HostConformance
     [Fact]
     public async Task The_measured_host_has_cores_memory_space_and_a_clock_near_ours()
     {
-        var facts = await new HostProbe(Target.Host).LookAsync($"{Target.Folder}/not/yet", Cancellation);
+        var facts = await new HostProbe(Target.Host).InspectAsync($"{Target.Folder}/not/yet", Cancellation);
 
         Assert.True(facts is { Cores: > 0, MemoryBytes: > 1 << 20, FreeBytes: > 1 << 20 });
         var (offset, uncertainty) = await new ClockProbe(Target.Host, TimeProvider.System).CompareAsync(Cancellation);

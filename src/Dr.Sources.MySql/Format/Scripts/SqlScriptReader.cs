@@ -15,7 +15,7 @@ namespace Dr.Sources.MySql.Format.Scripts;
 public sealed class SqlScriptReader : IDisposable
 {
     private const int FirstBuffer = 256 * 1024;
-    private const int LookAhead = 64;
+    private const int Horizon = 64;
 
     private readonly Stream _script;
     private readonly long _most;
@@ -90,7 +90,7 @@ public sealed class SqlScriptReader : IDisposable
     {
         while (true)
         {
-            await HaveAsync(LookAhead, cancellationToken);
+            await HaveAsync(Horizon, cancellationToken);
             var blank = SqlLexer.BlankAt(Window(), _ended);
             if (blank > 0)
             {

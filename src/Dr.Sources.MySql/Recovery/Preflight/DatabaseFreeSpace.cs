@@ -27,8 +27,8 @@ internal sealed class DatabaseFreeSpace(IReadOnlyList<IHost> hosts)
         {
             try
             {
-                var look = await host.RunAsync(HostCommand.Shell(IsThere, name, folder), cancellationToken);
-                if (look.Succeeded)
+                var inspection = await host.RunAsync(HostCommand.Shell(IsThere, name, folder), cancellationToken);
+                if (inspection.Succeeded)
                 {
                     return (await new HostProbe(host).RoomAsync(folder, cancellationToken)).FreeBytes;
                 }

@@ -22,7 +22,7 @@ internal sealed class SchemaExamination(TargetServer server, SchemaModel model, 
     private long _orphans;
     private int _sound;
 
-    private delegate Task Look(MySqlSession session, CancellationToken cancellationToken);
+    private delegate Task Inspect(MySqlSession session, CancellationToken cancellationToken);
 
     public async Task<(SchemaObservation Seen, IReadOnlyList<Finding> Findings)> RunAsync(
         int connections,
@@ -36,11 +36,11 @@ internal sealed class SchemaExamination(TargetServer server, SchemaModel model, 
             CancellationToken = cancellationToken,
         };
         // One server thread checks each table, so the largest would run alone at the end if it started last.
-        IEnumerable<Look> work = [.. Checks(), .. ForeignKeys(), .. Contents()];
+        IEnumerable<Inspect> work = [.. Checks(), .. ForeignKeys(), .. Contents()];
         await Parallel.ForEachAsync(
             work,
             parallel,
-            async (look, stop) => await sessions.UseAsync(model.Name, session => look(session, stop), stop)
+            async (inspection, stop) => await sessions.UseAsync(model.Name, session => inspection(session, stop), stop)
         );
         return (Observation(), [.. Differences(), .. _findings]);
     }
@@ -57,7 +57,7 @@ internal sealed class SchemaExamination(TargetServer server, SchemaModel model, 
 
     private bool Has(string table) => _tables.ContainsKey(table);
 
-    private IEnumerable<Look> Contents() =>
+    private IEnumerable<Inspect> Contents() =>
         facts is null
             ? model.Tables.Select(table => Counting(table))
             : facts
@@ -65,7 +65,7 @@ internal sealed class SchemaExamination(TargetServer server, SchemaModel model, 
                 .Where(part => Has(part.Table))
                 .Select(part => Digesting(part, facts.Tables.Single(table => table.Name == part.Table)));
 
-    private Look Digesting(MySqlPartFacts part, MySqlTableFacts table) =>
+    private Inspect Digesting(MySqlPartFacts part, MySqlTableFacts table) =>
         async (session, stop) =>
         {
             var rules = TableColumns.InOrderOf(table.Columns, _tables[table.Name].Columns, table.Name);
@@ -73,7 +73,7 @@ internal sealed class SchemaExamination(TargetServer server, SchemaModel model, 
             Add(table.Name, await TableDigests.ComputeAsync(session, query, stop));
         };
 
-    private Look Counting(TableModel table) =>
+    private Inspect Counting(TableModel table) =>
         async (session, stop) =>
         {
             var name = Sql.Name(model.Name, table.Name);
@@ -84,10 +84,10 @@ internal sealed class SchemaExamination(TargetServer server, SchemaModel model, 
     private void Add(string table, TableDigest content) =>
         _contents.AddOrUpdate(table, content, (_, sum) => sum + content);
 
-    private IEnumerable<Look> ForeignKeys() =>
+    private IEnumerable<Inspect> ForeignKeys() =>
         from table in LargestFirst()
         from key in table.ForeignKeys
-        select (Look)(
+        select (Inspect)(
             async (session, stop) =>
             {
                 if (await new OrphanCheck(model.Name, table.Name, key).FindAsync(session, stop) is { } orphans)
@@ -98,13 +98,13 @@ internal sealed class SchemaExamination(TargetServer server, SchemaModel model, 
             }
         );
 
-    private IEnumerable<Look> Checks()
+    private IEnumerable<Inspect> Checks()
     {
         var bySize = LargestFirst().ToLookup(table => table.DataLength > SmallTable);
         return bySize[true]
             .Chunk(1)
             .Concat(bySize[false].Chunk(SmallTablesAtOnce))
-            .Select(tables => (Look)((session, stop) => CheckAsync(tables, session, stop)));
+            .Select(tables => (Inspect)((session, stop) => CheckAsync(tables, session, stop)));
     }
 
     private IEnumerable<TableModel> LargestFirst() => model.Tables.OrderByDescending(table => table.DataLength);
