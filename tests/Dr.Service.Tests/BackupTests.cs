@@ -243,7 +243,7 @@ public sealed class BackupTests : IDisposable
     [Fact]
     public async Task A_concurrent_run_is_refused_and_names_the_lease_holder()
     {
-        var other = new StoreLeases(_lab.Points.Store, _lab.Points.Layout, new SomebodyElse(), _lab.Points.Clock);
+        var other = new StoreLeases(_lab.Points.Store, _lab.Points.Layout, new OtherHolder(), _lab.Points.Clock);
         await using var lease = await other.AcquireAsync("backup of somebody else", CancellationToken.None);
 
         var run = await RunAsync("backup", "production");
@@ -300,7 +300,7 @@ public sealed class BackupTests : IDisposable
 
     private Task<ProgramRun> RunAsync(params string[] arguments) => _lab.RunAsync(ServiceProgram.RunAsync, arguments);
 
-    private sealed class SomebodyElse : ILeaseHolders
+    private sealed class OtherHolder : ILeaseHolders
     {
         public LeaseHolder Current { get; } = new("elsewhere", "boot", 4711, 1);
 

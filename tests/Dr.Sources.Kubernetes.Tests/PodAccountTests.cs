@@ -44,12 +44,12 @@ public sealed class PodAccountTests(SharedApiServer shared)
             Stop
         );
         var found = await Clusters.TakeAsync(new ObjectList(client, Clusters.ConfigMaps, "kube-system"));
-        var nobody = await Assert.ThrowsAsync<ClusterException>(() =>
+        var anonymous = await Assert.ThrowsAsync<ClusterException>(() =>
             Clusters.ConnectAsync(options with { Variable = _ => null })
         );
 
         Assert.Contains("system:serviceaccount:default:pod", refused.Message, StringComparison.Ordinal);
         Assert.Contains("extension-apiserver-authentication", found.Names);
-        Assert.Contains("not running in a pod", nobody.Message, StringComparison.Ordinal);
+        Assert.Contains("not running in a pod", anonymous.Message, StringComparison.Ordinal);
     }
 }

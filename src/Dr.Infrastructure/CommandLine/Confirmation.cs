@@ -7,7 +7,7 @@ namespace Dr.Infrastructure.CommandLine;
 internal sealed class Confirmation(ProgramEnvironment environment)
 {
     /// <summary>Fails at the start of a command, before any work, if there is no terminal to prompt on.</summary>
-    public void EnsureSomebodyIsThere()
+    public void EnsureInteractive()
     {
         if (!environment.IsInTerminal || !environment.IsErrorTerminal)
         {
@@ -21,7 +21,7 @@ internal sealed class Confirmation(ProgramEnvironment environment)
 
     public async Task AskAsync(Action<IAnsiConsole> consequences, string word, CancellationToken cancellationToken)
     {
-        EnsureSomebodyIsThere();
+        EnsureInteractive();
         var console = Consoles.ForProgress(environment);
         consequences(console);
         console.Markup($"Type [bold]{Markup.Escape(word)}[/] to continue: ");

@@ -117,7 +117,7 @@ public sealed class Invocation(ParseResult parsed, ProgramEnvironment environmen
 
     /// <summary>Fails early if <see cref="ConfirmAsync"/> could not prompt.</summary>
     /// <exception cref="DrException">This is not a terminal (<see cref="ErrorCode.Usage"/>).</exception>
-    public void EnsureCanConfirm() => new Confirmation(environment).EnsureSomebodyIsThere();
+    public void EnsureCanConfirm() => new Confirmation(environment).EnsureInteractive();
 
     /// <summary>Shows what is about to happen and asks the user to type the word.</summary>
     /// <exception cref="DrException">There is no terminal (<see cref="ErrorCode.Usage"/>), or the answer is wrong.</exception>

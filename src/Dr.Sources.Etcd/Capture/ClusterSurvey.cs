@@ -88,10 +88,10 @@ internal sealed class ClusterSurvey(MemberConnections connections, TimeProvider 
     private static IReadOnlyList<Member> MemberList(IReadOnlyList<EndpointAnswer> answers)
     {
         var voice = answers.Where(a => a.Status is not null).MaxBy(a => a.Status!.AppliedIndex);
-        return voice?.Members ?? throw Nobody(answers);
+        return voice?.Members ?? throw NoMemberError(answers);
     }
 
-    private static DrException Nobody(IReadOnlyList<EndpointAnswer> answers)
+    private static DrException NoMemberError(IReadOnlyList<EndpointAnswer> answers)
     {
         var telling = answers.Select(a => a.Failure!).FirstOrDefault(f => !f.IsUnreachable);
         var reasons = string.Join("; ", answers.Select(a => a.Failure!.Message));

@@ -33,7 +33,7 @@ internal sealed class SnapshotArtifact(
 
     public async Task WriteAsync(HashedSink sink, CancellationToken cancellationToken)
     {
-        var member = CanRetry ? ranked[_next] : throw NobodyLeft();
+        var member = CanRetry ? ranked[_next] : throw NoMemberLeft();
         progress.Report(
             new RunEvent(Name.ToString(), RunEventKind.Started, $"snapshot of {member.Label}", 0, member.Status!.DbSize)
         );
@@ -94,7 +94,7 @@ internal sealed class SnapshotArtifact(
             e.Hint
         );
 
-    private SourceUnavailableException NobodyLeft() =>
+    private SourceUnavailableException NoMemberLeft() =>
         new(
             $"cannot stream an etcd snapshot: all {ranked.Count} eligible members were tried",
             "see the findings of this run for each member's error"

@@ -173,10 +173,10 @@ internal sealed class EtcdMember : IDisposable
         const string Question = "ask whether authentication is on";
         try
         {
-            var nobody = new AuthenticateRequest();
+            var anonymous = new AuthenticateRequest();
             await _transport.GuardAsync(
                 Question,
-                () => _auth.AuthenticateAsync(nobody, _calls.Options(null, null, cancellationToken)).ResponseAsync,
+                () => _auth.AuthenticateAsync(anonymous, _calls.Options(null, null, cancellationToken)).ResponseAsync,
                 cancellationToken
             );
             return null;

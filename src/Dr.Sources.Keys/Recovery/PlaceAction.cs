@@ -46,7 +46,7 @@ internal sealed class PlaceAction(HostSet hosts, OpenedBundles bundles) : IStepA
 
     // Each file takes several sequential commands, and an SSH connection allows ten sessions at once.
     private const int AtOnce = 4;
-    private const string Nobody = "unowned";
+    private const string UnprivilegedUser = "unowned";
 
     public string Name => KeysSteps.Place;
 
@@ -140,7 +140,7 @@ internal sealed class PlaceAction(HostSet hosts, OpenedBundles bundles) : IStepA
             );
         }
 
-        return !message.StartsWith(Nobody, StringComparison.Ordinal);
+        return !message.StartsWith(UnprivilegedUser, StringComparison.Ordinal);
     }
 
     private Task MakeFoldersAsync(HostEntry entry, IReadOnlyList<BundleFile> files, CancellationToken cancellationToken)

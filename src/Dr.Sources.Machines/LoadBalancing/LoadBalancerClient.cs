@@ -44,18 +44,18 @@ internal sealed class LoadBalancerClient
     )
     {
         using var limit = Limit(cancellationToken);
-        var isNobody = true;
+        var isUnanswered = true;
         try
         {
             await using var stream = await OpenAsync(isSecure, host, limit.Token);
-            isNobody = false;
+            isUnanswered = false;
             var request = $"GET {path} HTTP/1.1\r\nHost: {host}\r\nUser-Agent: dr-restore\r\nConnection: close\r\n\r\n";
             await stream.WriteAsync(Encoding.ASCII.GetBytes(request), limit.Token);
             return LoadBalancerResponse.Parse(await ReadAsync(stream, limit.Token));
         }
         catch (Exception exception) when (IsFailure(exception, cancellationToken))
         {
-            return LoadBalancerResponse.Failed(Words(exception), isNobody);
+            return LoadBalancerResponse.Failed(Words(exception), isUnanswered);
         }
     }
 

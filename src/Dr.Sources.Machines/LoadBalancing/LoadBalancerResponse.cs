@@ -12,13 +12,13 @@ internal sealed record LoadBalancerResponse(int? Status, IReadOnlyDictionary<str
     public string? Failure { get; init; }
 
     /// <summary>Whether the connection could not be established.</summary>
-    public bool IsNobody { get; init; }
+    public bool IsUnanswered { get; init; }
 
     /// <summary>In words, for messages.</summary>
     public string Told => Failure ?? (Status is { } status ? $"it answers {status}" : "it answers, but not in HTTP");
 
-    public static LoadBalancerResponse Failed(string why, bool isNobody = false) =>
-        new(null, new Dictionary<string, string>(), "") { Failure = why, IsNobody = isNobody };
+    public static LoadBalancerResponse Failed(string why, bool isUnanswered = false) =>
+        new(null, new Dictionary<string, string>(), "") { Failure = why, IsUnanswered = isUnanswered };
 
     public static LoadBalancerResponse Parse(string text)
     {

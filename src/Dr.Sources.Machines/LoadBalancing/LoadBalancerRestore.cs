@@ -36,7 +36,7 @@ internal sealed class LoadBalancerRestore(RestoreSetup setup) : IRestorePart
         return new PreflightReport([
             // On new machines the load balancer does not run until the restore starts it.
             .. answers
-                .Where(one => one.Answer.IsNobody)
+                .Where(one => one.Answer.IsUnanswered)
                 .Select(one =>
                     LoadBalancerFindings.NoAnswer(balancer, one.Port, one.Answer.Told) with
                     {

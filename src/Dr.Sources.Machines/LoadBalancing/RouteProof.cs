@@ -31,7 +31,7 @@ internal sealed class RouteProof(
         foreach (var isSecure in (bool[])[true, false])
         {
             var answer = await client.AskAsync(isSecure, route.Host, _path, cancellationToken);
-            if (answer.IsNobody || (isServed && answer.Status is null or >= 500))
+            if (answer.IsUnanswered || (isServed && answer.Status is null or >= 500))
             {
                 findings.Add(Wrong(answer, client.Port(isSecure)));
             }
@@ -160,13 +160,13 @@ internal sealed class RouteProof(
     }
 
     private Finding Wrong(LoadBalancerResponse answer, int port) =>
-        answer.IsNobody ? NoAnswer(balancer, port, answer.Told) : Unrouted(route, port, answer.Told);
+        answer.IsUnanswered ? NoAnswer(balancer, port, answer.Told) : Unrouted(route, port, answer.Told);
 
     /// <summary>Returns the finding, or a no-answer finding if the load balancer itself has gone down, which fails every check.</summary>
     private async Task<Finding> UnlessGoneAsync(Finding broken, CancellationToken cancellationToken)
     {
         var answer = await client.AskAsync(true, route.Host, _path, cancellationToken);
-        return answer.IsNobody ? NoAnswer(balancer, balancer.Https, answer.Told) : broken;
+        return answer.IsUnanswered ? NoAnswer(balancer, balancer.Https, answer.Told) : broken;
     }
 
     private Task<Asked> UntilAsync(Func<Asked, bool> isEnough, CancellationToken cancellationToken) =>

@@ -30,7 +30,7 @@ internal sealed class GaleraDesync(MySqlSession session, MySqlDialer dialer)
             var (isOn, isMarked) = await InspectAsync(session, cancellationToken);
             if (isOn && !isMarked)
             {
-                return [SomebodyElses()];
+                return [DesyncedByOther()];
             }
 
             if (isOn)
@@ -87,7 +87,7 @@ internal sealed class GaleraDesync(MySqlSession session, MySqlDialer dialer)
         var (isOn, isMarked) = await InspectAsync(session, cancellationToken);
         if (!isOn || !isMarked)
         {
-            return isOn ? SomebodyElses() : null;
+            return isOn ? DesyncedByOther() : null;
         }
 
         // A running backup has sessions on the node. The server closes those of a dead machine; see SilenceLimit.
@@ -125,7 +125,7 @@ internal sealed class GaleraDesync(MySqlSession session, MySqlDialer dialer)
             $"{Off}; or take a backup, which does the same"
         );
 
-    private Finding SomebodyElses() =>
+    private Finding DesyncedByOther() =>
         new(
             Severity.Warning,
             "mysql.desynced",

@@ -24,8 +24,8 @@ public sealed class ResumedRehearsalTests
         using var subnet = LoopbackSubnet.Claim();
         using var real = new TcpListener(IPAddress.Parse(subnet.Address(1)), 2379);
         string[] roles = [RoleNames.Worker];
-        var nobody = new SshAccess("127.0.0.1") { Port = 1 };
-        var dead = new HostEntry("dead", "127.0.0.1", HostEntry.OverSsh, "/dead") { Roles = roles, Ssh = nobody };
+        var unreachable = new SshAccess("127.0.0.1") { Port = 1 };
+        var dead = new HostEntry("dead", "127.0.0.1", HostEntry.OverSsh, "/dead") { Roles = roles, Ssh = unreachable };
         var living = new HostEntry("living", "127.0.0.1", HostEntry.Local, "/living") { Roles = roles };
         var etcd = new EtcdInventory { Members = [], OldEndpoints = [new Uri($"http://{real.LocalEndpoint}")] };
         var inventory = new Inventory(ClusterName.Parse("rehearsal"), [dead, living]) { Etcd = etcd };

@@ -72,7 +72,7 @@ public sealed class FileSystemFaultTests : IDisposable
     public async Task Files_that_root_puts_into_another_users_store_belong_to_that_user()
     {
         var root = _folder.SubFolder("theirs");
-        Assert.Equal(0, Posix.ChangeOwner(root, OtherUser.Nobody, OtherUser.Nobody));
+        Assert.Equal(0, Posix.ChangeOwner(root, OtherUser.UnprivilegedUser, OtherUser.UnprivilegedUser));
         var store = Open(root);
 
         await store.PutAsync("leases/1", [1], Cancellation);

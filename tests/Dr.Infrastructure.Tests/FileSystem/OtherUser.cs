@@ -5,7 +5,7 @@ namespace Dr.Infrastructure.Tests.FileSystem;
 /// <summary>Runs an action as a user who owns no files. This affects only file access, and only one thread (setfsuid(2)).</summary>
 internal static class OtherUser
 {
-    public const uint Nobody = 65534;
+    public const uint UnprivilegedUser = 65534;
 
     public static void Run(Action action)
     {
@@ -14,9 +14,9 @@ internal static class OtherUser
         {
             try
             {
-                _ = SetFileSystemGroup(Nobody);
-                _ = SetFileSystemUser(Nobody);
-                Assert.Equal((int)Nobody, SetFileSystemUser(Nobody));
+                _ = SetFileSystemGroup(UnprivilegedUser);
+                _ = SetFileSystemUser(UnprivilegedUser);
+                Assert.Equal((int)UnprivilegedUser, SetFileSystemUser(UnprivilegedUser));
                 action();
             }
             catch (Exception error)

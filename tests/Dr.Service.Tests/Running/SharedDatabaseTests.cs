@@ -296,10 +296,10 @@ public sealed class SharedDatabaseTests : IDisposable
     public async Task An_unresolvable_database_host_is_treated_as_an_outage()
     {
         // the name is too long to be valid, so no DNS query is needed
-        var nobody = new string('n', 64);
+        var anonymous = new string('n', 64);
         _lab.Programs.Reconfigure("127.0.0.1:0'", "127.0.0.1:0', database: database");
 
-        Assert.Contains(nobody, await WhyAwayAsync($"Host={nobody};Username=dr"), StringComparison.Ordinal);
+        Assert.Contains(anonymous, await WhyAwayAsync($"Host={anonymous};Username=dr"), StringComparison.Ordinal);
     }
 
     public void Dispose() => _lab.Dispose();

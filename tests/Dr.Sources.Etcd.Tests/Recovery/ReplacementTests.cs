@@ -147,12 +147,12 @@ public sealed class ReplacementTests(LivingLab shared) : IClassFixture<LivingLab
         var refused = await Assert.ThrowsAsync<DrException>(() => _lab.RunAsync(typo, Cancellation));
         var second = await Assert.ThrowsAsync<DrException>(() => _lab.PlanAsync(Living, Cancellation));
         var everybody = new RestoreSource.FromMembers("etcd-1", "etcd-2", "etcd-3", "etcd-4", "etcd-5");
-        var nobodyLeft = await Assert.ThrowsAsync<DrException>(() => _lab.PlanAsync(everybody, Cancellation));
+        var noMemberLeft = await Assert.ThrowsAsync<DrException>(() => _lab.PlanAsync(everybody, Cancellation));
 
         Assert.Equal(ErrorCode.Usage, refused.Code);
         Assert.Contains("etcd-3", refused.Hint, StringComparison.Ordinal);
         Assert.Contains($"etcdctl member remove {learner.Member.ID:x16}", second.Hint, StringComparison.Ordinal);
-        Assert.Contains("dr-restore run latest-proven", nobodyLeft.Hint, StringComparison.Ordinal);
+        Assert.Contains("dr-restore run latest-proven", noMemberLeft.Hint, StringComparison.Ordinal);
     }
 
     /// <summary>Another run of that plan, whose new member is unreachable.</summary>

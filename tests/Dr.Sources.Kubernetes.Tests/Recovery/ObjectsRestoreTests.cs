@@ -182,11 +182,11 @@ public sealed class ObjectsRestoreTests(CapturedDataset dataset) : IClassFixture
     public async Task A_full_rehearsal_and_a_failed_preflight_write_nothing()
     {
         await using var target = await ApiServer.StartAsync(cancellationToken: Stop);
-        var nobody = target.KubeconfigOf("nobody");
+        var anonymous = target.KubeconfigOf("nobody");
         var before = await VersionsAsync(target);
 
         var refused = await Assert.ThrowsAsync<DrException>(() =>
-            RunAsync(target, objects => objects with { Kubeconfig = nobody })
+            RunAsync(target, objects => objects with { Kubeconfig = anonymous })
         );
         Assert.Equal(before, await VersionsAsync(target));
         var report = await RunAsync(

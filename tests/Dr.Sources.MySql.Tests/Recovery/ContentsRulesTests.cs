@@ -85,10 +85,10 @@ public sealed class ContentsRulesTests
     {
         var captured = Captured with { Definers = ["root@%"] };
         var server = With(Server(), "SET_ANY_DEFINER, ALLOW_NONEXISTENT_DEFINER");
-        var nobody = new HashSet<string>();
+        var anonymous = new HashSet<string>();
 
         Assert.Equal("Warning mysql.definer-right", Evaluate(captured, server with { Accounts = s_root }));
-        Assert.Equal("Warning mysql.definer-missing", Evaluate(captured, server with { Accounts = nobody }));
+        Assert.Equal("Warning mysql.definer-missing", Evaluate(captured, server with { Accounts = anonymous }));
         var mighty = With(Server(), "SET_ANY_DEFINER, SYSTEM_USER");
         Assert.Equal("", Evaluate(captured, mighty with { Accounts = s_root }));
     }
