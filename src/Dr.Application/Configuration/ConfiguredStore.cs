@@ -25,7 +25,7 @@ public static class ConfiguredStore
     public static IObjectReader OpenReader(StoreOptions options, ProgramEnvironment environment) =>
         new ReaderHalf(Open(options, environment), options.Reading);
 
-    private sealed class ReaderHalf(IObjectReader store, Pace? pace) : IObjectReader, ILockReader, IDisposable
+    private sealed class ReaderHalf(IObjectReader store, BandwidthLimiter? limiter) : IObjectReader, ILockReader, IDisposable
     {
         public string Description => store.Description;
 
@@ -43,8 +43,8 @@ public static class ConfiguredStore
         {
             var stored = await store.OpenAsync(key, offset, count, cancellationToken);
             // Documents are small and not rate-limited, so that a listing does not wait behind the proof of another cluster.
-            return pace is not null && key.ToString().EndsWith(StoreLayout.SealedSuffix, StringComparison.Ordinal)
-                ? pace.Slow(stored)
+            return limiter is not null && key.ToString().EndsWith(StoreLayout.SealedSuffix, StringComparison.Ordinal)
+                ? limiter.Slow(stored)
                 : stored;
         }
 

@@ -22,7 +22,7 @@ public sealed record StoreOptions
     public long? Bandwidth { get; init; }
 
     /// <summary>The rate limit for reading points. Only <c>dr-service</c> sets it; a restore is never throttled.</summary>
-    public Pace? Reading { get; init; }
+    public BandwidthLimiter? Reading { get; init; }
 
     /// <summary>Equal for two stores that are evidently the same; null if it is not configured correctly.</summary>
     internal string? Location =>

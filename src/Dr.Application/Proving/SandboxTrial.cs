@@ -26,7 +26,7 @@ public sealed class SandboxTrial(
     string folder,
     ProgramEnvironment environment,
     IProgress<RunEvent> progress,
-    Pace? reading = null
+    BandwidthLimiter? reading = null
 )
 {
     private readonly TimeProvider _clock = environment.Clock;

@@ -8,7 +8,7 @@ using Dr.Stores;
 namespace Dr.Copies;
 
 /// <summary>Copies objects of one cluster from one store to another, and verifies both ends against a known digest.</summary>
-/// <param name="Pace">Limits uploads; null for no limit.</param>
+/// <param name="BandwidthLimiter">Limits uploads; null for no limit.</param>
 public sealed record ObjectCopier(
     IObjectReader Source,
     StoreLayout From,
@@ -16,7 +16,7 @@ public sealed record ObjectCopier(
     StoreLayout To,
     IReadOnlyList<TrustedKey> Trusted,
     IProgress<RunEvent> Progress,
-    Pace? Pace = null
+    BandwidthLimiter? BandwidthLimiter = null
 )
 {
     public TimeProvider Clock { get; init; } = TimeProvider.System;
@@ -38,7 +38,7 @@ public sealed record ObjectCopier(
         var step = $"copy/{key}";
         await using var original = await Source.OpenAsync(key, 0, null, cancellationToken);
         await using var verified = new VerifiedStream(original, digest, $"{key} in {Source.Description}");
-        await using var sent = new ProgressStream(Pace?.Slow(verified) ?? verified, step, null, Progress);
+        await using var sent = new ProgressStream(BandwidthLimiter?.Slow(verified) ?? verified, step, null, Progress);
         await PutAsync(key, sent, digest, cancellationToken);
         return verified.Size;
     }

@@ -23,7 +23,7 @@ public sealed record SourceStorage(
     public bool IsCopy { get; init; }
 
     /// <summary>Limits uploads; null if they are unlimited.</summary>
-    public Pace? Pace { get; init; }
+    public BandwidthLimiter? BandwidthLimiter { get; init; }
 
     /// <summary>If this store is a copy, lists the objects in the primary. Empty for the primary itself, and if that cannot be read.</summary>
     public Func<ISharedObjects, CancellationToken, Task<IReadOnlyList<SharedObject>>> ListPrimaryAsync { get; init; } =

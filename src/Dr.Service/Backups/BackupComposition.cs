@@ -23,7 +23,7 @@ internal sealed class BackupComposition : IDisposable
     private readonly DrConfiguration _configuration;
     private readonly ClusterOptions _cluster;
     private readonly ProgramEnvironment _environment;
-    private readonly Pace? _pace;
+    private readonly BandwidthLimiter? _limiter;
     private readonly SigningKey _signingKey;
     private readonly IReadOnlyList<TrustedKey> _trusted;
     private readonly IReadOnlyList<Recipient> _recipients;
@@ -36,7 +36,7 @@ internal sealed class BackupComposition : IDisposable
         DrConfiguration configuration,
         ClusterOptions cluster,
         ProgramEnvironment environment,
-        Pace? pace
+        BandwidthLimiter? limiter
     )
     {
         if (!cluster.HasSource)
@@ -48,7 +48,7 @@ internal sealed class BackupComposition : IDisposable
             );
         }
 
-        (_configuration, _cluster, _environment, _pace) = (configuration, cluster, environment, pace);
+        (_configuration, _cluster, _environment, _limiter) = (configuration, cluster, environment, limiter);
         _recipients = ConfiguredKeys.ReadRecipients(cluster);
         var keys = new ConfiguredKeys(configuration, environment.Variable);
         _signingKey = keys.ReadSigningKey();
@@ -61,8 +61,8 @@ internal sealed class BackupComposition : IDisposable
     public IReadOnlyList<string> Accepted { get; init; } = [];
 
     /// <summary>The rate limiter for uploads. Backups of several clusters must share one.</summary>
-    public static Pace? PaceOf(DrConfiguration configuration, ProgramEnvironment environment) =>
-        configuration.Store.Bandwidth is { } bandwidth ? new Pace(bandwidth, environment.Clock) : null;
+    public static BandwidthLimiter? LimiterOf(DrConfiguration configuration, ProgramEnvironment environment) =>
+        configuration.Store.Bandwidth is { } bandwidth ? new BandwidthLimiter(bandwidth, environment.Clock) : null;
 
     /// <param name="inspection">See <see cref="BackupRun"/>. Null to create a point unconditionally.</param>
     public async Task<BackupReport> RunAsync(
@@ -78,13 +78,13 @@ internal sealed class BackupComposition : IDisposable
         var context = _configuration.ContextOf(_cluster, recent, _environment, progress) with
         {
             Accepted = Accepted,
-            Storage = ConfiguredStorage.Of(_store, _layout, _configuration, _environment) with { Pace = _pace },
+            Storage = ConfiguredStorage.Of(_store, _layout, _configuration, _environment) with { BandwidthLimiter = _limiter },
         };
         var run = new BackupRun(
             [.. _cluster.Sources.Select(source => new DeferredSource(source.Name, () => source.CreateSource(context)))],
             _store,
             _layout,
-            new ArtifactSealer(_store, _layout, _recipients, random, progress, _pace),
+            new ArtifactSealer(_store, _layout, _recipients, random, progress, _limiter),
             new StoreLeases(_store, _layout, new LinuxLeaseHolders(), clock),
             _signingKey,
             ProgramIdentity.Of(ServiceIdentity.Name),

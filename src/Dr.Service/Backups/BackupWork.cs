@@ -17,7 +17,7 @@ namespace Dr.Service.Backups;
 internal sealed class BackupWork(DrConfiguration configuration, ProgramEnvironment environment, ClusterCatalogs catalogs)
     : IClusterWork
 {
-    private readonly Pace? _pace = BackupComposition.PaceOf(configuration, environment);
+    private readonly BandwidthLimiter? _limiter = BackupComposition.LimiterOf(configuration, environment);
 
     public WorkKind Kind => WorkKind.Backup;
 
@@ -29,7 +29,7 @@ internal sealed class BackupWork(DrConfiguration configuration, ProgramEnvironme
     )
     {
         await AwaitAsync(dueAt, cancellationToken);
-        using var composition = new BackupComposition(configuration, cluster, environment, _pace);
+        using var composition = new BackupComposition(configuration, cluster, environment, _limiter);
         var report = await composition.RunAsync(
             token => RefuseMadeAsync(cluster.Name, dueAt, token),
             progress,

@@ -65,8 +65,8 @@ internal sealed class BackupCommand : DrCommand
             );
         }
 
-        var pace = BackupComposition.PaceOf(configuration, invocation.ProgramEnvironment);
-        using var composition = new BackupComposition(configuration, cluster, invocation.ProgramEnvironment, pace)
+        var limiter = BackupComposition.LimiterOf(configuration, invocation.ProgramEnvironment);
+        using var composition = new BackupComposition(configuration, cluster, invocation.ProgramEnvironment, limiter)
         {
             Accepted = [.. accepted[false]],
         };

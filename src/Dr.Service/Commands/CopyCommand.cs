@@ -105,8 +105,8 @@ internal sealed class CopyCommand : DrCommand
         CancellationToken cancellationToken
     )
     {
-        var pace = BackupComposition.PaceOf(to, environment);
-        using var composition = new CopyComposition(from, to, cluster, environment, progress, pace);
+        var limiter = BackupComposition.LimiterOf(to, environment);
+        using var composition = new CopyComposition(from, to, cluster, environment, progress, limiter);
         var report = new CopyReport();
         try
         {

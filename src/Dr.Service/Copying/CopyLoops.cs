@@ -25,7 +25,7 @@ internal sealed class CopyLoops(
     ProgramEnvironment environment,
     CopyBoard board,
     SemaphoreSlim uploads,
-    Pace? pace,
+    BandwidthLimiter? limiter,
     ILogger logger
 )
 {
@@ -91,7 +91,7 @@ internal sealed class CopyLoops(
                     Cluster,
                     environment,
                     new Progress<RunEvent>(),
-                    pace
+                    limiter
                 );
                 // On its own thread, because a directory store blocks.
                 await Task.Run(() => loop(composition, cancellationToken), cancellationToken);

@@ -26,9 +26,9 @@ internal sealed class CopyService(
         .. from name in configuration.Copies.Select(copy => copy.Name)
         let copy = configuration.Using(name)
         let uploads = new SemaphoreSlim(UploadsAtOnce)
-        let pace = BackupComposition.PaceOf(copy, environment)
+        let limiter = BackupComposition.LimiterOf(copy, environment)
         from cluster in copy.Clusters
-        select new CopyLoops(copy, cluster, environment, board, uploads, pace, logger),
+        select new CopyLoops(copy, cluster, environment, board, uploads, limiter, logger),
     ];
 
     public void Ended(WorkOutcome outcome) =>

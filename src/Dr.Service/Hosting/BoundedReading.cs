@@ -12,7 +12,7 @@ internal static class BoundedReading
         configuration.Store.Bandwidth is { } bandwidth
             ? configuration with
             {
-                Store = configuration.Store with { Reading = new Pace(bandwidth, clock) },
+                Store = configuration.Store with { Reading = new BandwidthLimiter(bandwidth, clock) },
             }
             : configuration;
 }

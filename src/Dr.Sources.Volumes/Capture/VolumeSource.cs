@@ -54,7 +54,7 @@ internal sealed class VolumeSource(VolumeOptions options, SourceContext context)
         DateTimeOffset? replacedAt =
             loss is not null && !stored.ContainsKey(ResticFile.Configuration) ? context.Clock.GetUtcNow() : null;
         await new ResticSetup(options.Tools, _storage, restic).RunAsync(stored.Keys, survey.Earlier, cancellationToken);
-        var writer = new ResticWriter(_storage.Store, files, _storage.Pace);
+        var writer = new ResticWriter(_storage.Store, files, _storage.BandwidthLimiter);
         var results = new ConcurrentBag<CopyResult>();
         await Parallel.ForEachAsync(
             (await health.WithStoredSnapshotsAsync(survey.Wanted, stored, cancellationToken)).GroupBy(one => one.Node),

@@ -8,7 +8,7 @@ using Dr.Stores;
 namespace Dr.Sources.Volumes.Gateway;
 
 /// <summary>Adds files to a repository. A file is stored only if it matches its name, and is then read back. Safe for concurrent use.</summary>
-internal sealed class ResticWriter(IObjectStore store, ResticFiles files, Pace? pace)
+internal sealed class ResticWriter(IObjectStore store, ResticFiles files, BandwidthLimiter? limiter)
 {
     private const int CopySize = 1 << 17;
 
@@ -52,7 +52,7 @@ internal sealed class ResticWriter(IObjectStore store, ResticFiles files, Pace? 
     /// <exception cref="DrException">The store failed, or returned other bytes.</exception>
     public async Task PutAsync(ResticFile file, Stream content, CancellationToken cancellationToken)
     {
-        await using var upload = new Upload(file, pace?.Slow(content) ?? content);
+        await using var upload = new Upload(file, limiter?.Slow(content) ?? content);
         try
         {
             await store.PutAsync(files.KeyOf(file), upload, cancellationToken);

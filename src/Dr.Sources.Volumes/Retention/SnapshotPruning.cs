@@ -94,7 +94,7 @@ internal sealed class SnapshotPruning(VolumeTools tools, SourceStorage storage) 
         // A copy marks nothing: its new points come from the primary, and need whatever is in use there.
         var marks = restic.Files.Hidden.Count > 0 || (isLocked && !storage.IsCopy);
         var rights = new GatewayRights(
-            new ResticWriter(storage.Store, _files, storage.Pace),
+            new ResticWriter(storage.Store, _files, storage.BandwidthLimiter),
             [ResticFile.Data, ResticFile.Index]
         )
         {

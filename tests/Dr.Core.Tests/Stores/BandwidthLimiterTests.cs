@@ -3,19 +3,19 @@ using Dr.Testing;
 
 namespace Dr.Core.Tests.Stores;
 
-public sealed class PaceTests
+public sealed class BandwidthLimiterTests
 {
     [Fact]
     public async Task Streams_that_share_a_rate_limit_together_run_at_just_below_that_limit()
     {
         var clock = new SkippingClock();
-        var pace = new Pace(bytesPerSecond: 4 << 20, clock);
+        var limiter = new BandwidthLimiter(bytesPerSecond: 4 << 20, clock);
         var start = clock.GetUtcNow();
 
         await Task.WhenAll(
             Enumerable
                 .Range(0, 4)
-                .Select(_ => pace.Slow(new MemoryStream(new byte[1 << 20])).CopyToAsync(Stream.Null, 16 << 10))
+                .Select(_ => limiter.Slow(new MemoryStream(new byte[1 << 20])).CopyToAsync(Stream.Null, 16 << 10))
         );
 
         // one second for 4 MiB, less the 100 ms that a stream may run ahead
@@ -26,7 +26,7 @@ public sealed class PaceTests
     public async Task A_cancelled_stream_does_not_wait_for_its_turn()
     {
         using var cancellation = new CancellationTokenSource();
-        var slow = new Pace(bytesPerSecond: 1, TimeProvider.System).Slow(new MemoryStream(new byte[100]));
+        var slow = new BandwidthLimiter(bytesPerSecond: 1, TimeProvider.System).Slow(new MemoryStream(new byte[100]));
         var read = slow.CopyToAsync(Stream.Null, cancellation.Token);
 
         await cancellation.CancelAsync();
@@ -39,7 +39,7 @@ public sealed class PaceTests
     {
         var content = new MemoryStream();
 
-        await new Pace(bytesPerSecond: 1, TimeProvider.System).Slow(content).DisposeAsync();
+        await new BandwidthLimiter(bytesPerSecond: 1, TimeProvider.System).Slow(content).DisposeAsync();
 
         Assert.False(content.CanRead);
     }

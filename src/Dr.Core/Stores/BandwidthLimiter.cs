@@ -1,7 +1,7 @@
 namespace Dr.Stores;
 
 /// <summary>A limit in bytes per second, shared by several streams.</summary>
-public sealed class Pace(long bytesPerSecond, TimeProvider clock)
+public sealed class BandwidthLimiter(long bytesPerSecond, TimeProvider clock)
 {
     // Timers are not much finer, and a connection needs data to send between two reads.
     private static readonly TimeSpan s_ahead = TimeSpan.FromMilliseconds(100);
@@ -32,7 +32,7 @@ public sealed class Pace(long bytesPerSecond, TimeProvider clock)
         }
     }
 
-    private sealed class PacedStream(Stream content, Pace pace) : ForwardReadStream
+    private sealed class PacedStream(Stream content, BandwidthLimiter limiter) : ForwardReadStream
     {
         public override async ValueTask<int> ReadAsync(
             Memory<byte> buffer,
@@ -40,7 +40,7 @@ public sealed class Pace(long bytesPerSecond, TimeProvider clock)
         )
         {
             var count = await content.ReadAsync(buffer, cancellationToken);
-            await pace.PassAsync(count, cancellationToken);
+            await limiter.PassAsync(count, cancellationToken);
             return count;
         }
 
