@@ -47,7 +47,7 @@ public sealed class ContainerTests(WholePoint whole) : IClassFixture<WholePoint>
         string[] often = ["--detach", $"--volume={folder.Path}:/etc/dr:ro", "--health-interval=1s", image];
         (await DockerAsync([.. s_run, .. often])).Succeeded();
 
-        await Waiting.UntilAsync("Docker finds it healthy", Waiting.Patience, _ => IsHealthyAsync(), Stop);
+        await Waiting.UntilAsync("Docker finds it healthy", Waiting.WaitTimeout, _ => IsHealthyAsync(), Stop);
     }
 
     [Fact]

@@ -11,7 +11,7 @@ namespace Dr.EndToEnd.Tests;
 [Slow]
 public sealed class DatabaseClusterTests(SharedGalera shared) : IClassFixture<SharedGalera>
 {
-    private static readonly TimeSpan s_patience = TimeSpan.FromSeconds(20);
+    private static readonly TimeSpan s_timeout = TimeSpan.FromSeconds(20);
 
     private static CancellationToken Stop => TestContext.Current.CancellationToken;
 
@@ -110,10 +110,10 @@ public sealed class DatabaseClusterTests(SharedGalera shared) : IClassFixture<Sh
                 schema,
                 Stop
             )
-            .WaitAsync(s_patience, TimeProvider.System, Stop);
+            .WaitAsync(s_timeout, TimeProvider.System, Stop);
         await Waiting.UntilAsync(
             $"{table} has arrived at {other.Address}",
-            s_patience,
+            s_timeout,
             async token =>
                 await other.ScalarAsync(
                     $"SELECT COUNT(*) FROM information_schema.columns WHERE table_schema = '{schema}' AND table_name = '{table}'",

@@ -39,7 +39,7 @@ public sealed class DatabaseMomentTests(SharedMariaDb mariaDb, SharedMySql mySql
         var changing = source.ExecuteAsync(change, stage.Schema, Stop);
         await Waiting.UntilAsync(
             "the statement has completed or waits for a lock",
-            Waiting.Patience,
+            Waiting.WaitTimeout,
             // Any statement may wait briefly for a lock of the server's own, such as that of the purge.
             async _ =>
                 changing.IsCompleted || (waits && await WaitsAsync(source, stage.Schema)),

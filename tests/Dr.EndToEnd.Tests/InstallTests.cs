@@ -43,7 +43,7 @@ public sealed class InstallTests(SharedLab labs)
 
         await Waiting.UntilAsync(
             "two machines are at the database",
-            Waiting.Patience,
+            Waiting.WaitTimeout,
             async token => await database.AskAsync(Sharing, token) == "2",
             Stop
         );

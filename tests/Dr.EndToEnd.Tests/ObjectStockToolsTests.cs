@@ -13,7 +13,7 @@ public sealed class ObjectStockToolsTests(SharedObjects shared)
 {
     // why: a server serves a type without a schema as v1, but rejects it on creation; a restore adds a schema
     private static readonly string[] s_refused = ["legacies.old.example", "keeps-everything"];
-    private static readonly TimeSpan s_patience = TimeSpan.FromSeconds(90);
+    private static readonly TimeSpan s_timeout = TimeSpan.FromSeconds(90);
 
     private static CancellationToken Stop => TestContext.Current.CancellationToken;
 
@@ -129,7 +129,7 @@ public sealed class ObjectStockToolsTests(SharedObjects shared)
             // why: kubectl does not wait for types, accounts and quota counts; a retry creates what failed at first
             await Waiting.UntilAsync(
                 "kubectl has applied the overlay",
-                s_patience,
+                s_timeout,
                 async token => (last = await server.KubectlAsync(apply, token)).ExitCode == 0,
                 Stop
             );

@@ -120,7 +120,7 @@ public sealed class OffsiteCopyTests(SharedMinio minio, SharedSource shared)
         using var copy = stage.Points("offsite");
         await Waiting.UntilAsync(
             "the changes are in the copy",
-            Waiting.Patience,
+            Waiting.WaitTimeout,
             async stop =>
                 await CoveredWindow.ReadAsync(copy.Segments, (await copy.ListAsync(stop)).UsableSince(), stop)
                     is [.., var window]

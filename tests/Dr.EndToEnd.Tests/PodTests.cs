@@ -48,7 +48,7 @@ public sealed class PodTests(SharedLab labs)
             await site.LetLeaseEndAsync(Stop);
             await Waiting.UntilAsync(
                 "the other pod has done the backup",
-                Waiting.Patience,
+                Waiting.WaitTimeout,
                 async token => await database.AskAsync(BackupsLeft, token) == "0",
                 Stop
             );
@@ -69,7 +69,7 @@ public sealed class PodTests(SharedLab labs)
     {
         await Waiting.UntilAsync(
             "the pod has made a point and proven it",
-            Waiting.Patience,
+            Waiting.WaitTimeout,
             async token => (await stage.Restore("show", "latest-proven").RunAsync(token)).ExitCode == 0,
             Stop
         );

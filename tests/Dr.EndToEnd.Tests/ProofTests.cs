@@ -104,7 +104,7 @@ public sealed class ProofTests(SharedPoint point, WholePoint whole) : IClassFixt
 
         await Waiting.UntilAsync(
             "the servers have ended",
-            Waiting.Patience,
+            Waiting.WaitTimeout,
             _ => Task.FromResult(Machines.Processes(stage.Sandbox()).Count == 0),
             Stop
         );

@@ -67,7 +67,7 @@ public sealed class RealMachinesTests(SharedLab labs, SharedPoint point)
         await machines.Lab.DoAsync("power-on", "node2", Stop);
         await Waiting.UntilAsync(
             "the member on node2 is back",
-            Waiting.Patience,
+            Waiting.WaitTimeout,
             async token => await machines.Keyspace.HealthyAsync(token) == 5,
             Stop
         );

@@ -282,7 +282,7 @@ public sealed class RunbookMachineTests(SharedLab labs, SharedSource sources, Sh
     private static Task RunsPodAsync(ControlPlane plane) =>
         Waiting.UntilAsync(
             "the deployment's pod runs on its worker",
-            Waiting.Patience,
+            Waiting.WaitTimeout,
             async token =>
             {
                 string[] pods =

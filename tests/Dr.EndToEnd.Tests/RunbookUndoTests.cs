@@ -46,7 +46,7 @@ public sealed class RunbookUndoTests
             var until = TimeProvider.System.GetUtcNow().AddSeconds(2);
             await Waiting.UntilAsync(
                 "the writes are stored",
-                Waiting.Patience,
+                Waiting.WaitTimeout,
                 async _ => await WriteAsync() && await IsStoredAsync(stage, until),
                 Stop
             );

@@ -49,7 +49,7 @@ public sealed class SecondRunTests(SharedSource source, SharedPoint point)
         Assert.True(await first.ReachesAsync("begin etcd/restore@node-1", Stop));
 
         // why: a run that is not refused would block at the gate, like the first one
-        var second = await stage.RunOf().RunAsync(Stop).WaitAsync(Waiting.Patience, TimeProvider.System, Stop);
+        var second = await stage.RunOf().RunAsync(Stop).WaitAsync(Waiting.WaitTimeout, TimeProvider.System, Stop);
 
         var run = Path.GetFileName(
             Directory.GetDirectories(stage.File("state/runs")).Order(StringComparer.Ordinal).First()

@@ -171,7 +171,7 @@ public sealed class UntidyClusterTests(SharedMariaDb databases)
         );
         await Waiting.UntilAsync(
             $"{plural} are served",
-            Waiting.Patience,
+            Waiting.WaitTimeout,
             async stop => (await server.KubectlAsync(["get", $"{plural}.{group}"], stop)).ExitCode == 0,
             Stop
         );

@@ -64,7 +64,7 @@ public sealed class ContinuousDatabaseTests(SharedMariaDb shared)
         // The server keeps a file until its transactions are checkpointed.
         await Waiting.UntilAsync(
             "the log is purged",
-            Waiting.Patience,
+            Waiting.WaitTimeout,
             async stop =>
             {
                 await server.ExecuteAsync("PURGE BINARY LOGS BEFORE NOW() + INTERVAL 1 DAY", schema, stop);

@@ -56,7 +56,7 @@ public sealed class ContinuousEtcdTests
         await lab.RestoreAsync(0, "fetch", "latest", "--at-revision", $"{revision}", "--to", "out");
 
         var file = lab.Lab.PathOf("out/etcd/snapshot.db");
-        var live = await client.HashKvAsync(revision, Waiting.Patience, Stop);
+        var live = await client.HashKvAsync(revision, Waiting.WaitTimeout, Stop);
         Assert.Equal(live.Hash, SnapshotHash.OfSource(file, revision, live.CompactRevision, Stop).Hash);
         var facts = SnapshotInspector.Inspect(file, Stop);
         Assert.Equal((revision, 108, 1), (facts.Revision, facts.LiveKeys, facts.Leases));
@@ -266,7 +266,7 @@ public sealed class ContinuousEtcdTests
     private static EtcdClient Connect(EtcdCluster etcd) =>
         new(
             new Uri(etcd.Endpoints[0]),
-            new EtcdConnectionOptions { Endpoints = [], CallTimeout = Waiting.Patience },
+            new EtcdConnectionOptions { Endpoints = [], CallTimeout = Waiting.WaitTimeout },
             TimeProvider.System
         );
 

@@ -181,7 +181,7 @@ public sealed class PointCommandTests : IDisposable
         _lab.Reconfigure("  prefix: dr", "  prefix: dr\n  bandwidth: 1MiB");
 
         // the clock is frozen here, so any wait would last forever
-        var run = await RunAsync("fetch", "latest", "--to", "out").WaitAsync(Waiting.Patience);
+        var run = await RunAsync("fetch", "latest", "--to", "out").WaitAsync(Waiting.WaitTimeout);
 
         Assert.Equal(0, run.ExitCode);
     }

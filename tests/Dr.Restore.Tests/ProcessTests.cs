@@ -50,7 +50,7 @@ public sealed class ProcessTests : IDisposable
 
         using var connection = await silent.AcceptTcpClientAsync();
         await process.StandardInput.WriteLineAsync();
-        await process.WaitForExitAsync().WaitAsync(Waiting.Patience);
+        await process.WaitForExitAsync().WaitAsync(Waiting.WaitTimeout);
 
         Assert.Equal(130, process.ExitCode);
     }

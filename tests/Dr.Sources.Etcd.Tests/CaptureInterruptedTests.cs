@@ -46,7 +46,7 @@ public sealed class CaptureInterruptedTests(LargeKeyspace keyspace) : IClassFixt
         {
             Endpoints = [.. proxies.Select(p => new Uri($"http://{p.Address}"))],
         };
-        var scene = new CaptureScene(connection) { Options = Patience };
+        var scene = new CaptureScene(connection) { Options = WaitTimeout };
         var fault = cut
             ? ProxyFault.CutAfter(InMidStream, ProxyDirection.FromServer)
             : ProxyFault.StallAfter(InMidStream, ProxyDirection.FromServer);
@@ -67,7 +67,7 @@ public sealed class CaptureInterruptedTests(LargeKeyspace keyspace) : IClassFixt
         await using var cluster = await LargeKeyspace.StartAsync(members: 1);
         await using var proxy = FaultProxy.Before(cluster.Members[0].Address, 2379);
         var connection = CaptureScene.ConnectionTo(cluster) with { Endpoints = [new Uri($"http://{proxy.Address}")] };
-        var options = Patience with { MinimumDeadline = TimeSpan.FromSeconds(3), SlowestBytesPerSecond = 1 << 30 };
+        var options = WaitTimeout with { MinimumDeadline = TimeSpan.FromSeconds(3), SlowestBytesPerSecond = 1 << 30 };
         var scene = new CaptureScene(connection) { Options = options };
         await using var capture = await scene.BeginAsync();
         proxy.Add(ProxyFault.Throttle(1 << 20, ProxyDirection.FromServer));
@@ -96,7 +96,7 @@ public sealed class CaptureInterruptedTests(LargeKeyspace keyspace) : IClassFixt
         Assert.DoesNotContain(report.Findings, f => f.IsDegrading);
     }
 
-    private static EtcdCaptureOptions Patience { get; } = new() { Stall = TimeSpan.FromSeconds(2) };
+    private static EtcdCaptureOptions WaitTimeout { get; } = new() { Stall = TimeSpan.FromSeconds(2) };
 
     private static Func<Stream, Stream> Once(Func<Task> inMidStream)
     {
@@ -104,7 +104,7 @@ public sealed class CaptureInterruptedTests(LargeKeyspace keyspace) : IClassFixt
         return sink => tries++ == 0 ? new SinkHook(sink, InMidStream, inMidStream) : sink;
     }
 
-    private CaptureScene Scene() => new(CaptureScene.ConnectionTo(Cluster)) { Options = Patience };
+    private CaptureScene Scene() => new(CaptureScene.ConnectionTo(Cluster)) { Options = WaitTimeout };
 
     // the member whose snapshot is being streamed, by its index
     private static int Started(CaptureScene scene) =>

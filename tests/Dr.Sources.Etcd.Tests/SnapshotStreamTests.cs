@@ -118,7 +118,7 @@ public sealed class SnapshotStreamTests(CapturedSnapshot captured) : IClassFixtu
         Assert.False(copying.IsCompleted);
         clock.Advance(TimeSpan.FromSeconds(1));
 
-        var e = await Assert.ThrowsAsync<SourceUnavailableException>(() => copying.WaitAsync(Waiting.Patience));
+        var e = await Assert.ThrowsAsync<SourceUnavailableException>(() => copying.WaitAsync(Waiting.WaitTimeout));
         Assert.Contains("no data received for 30 seconds", e.Message, StringComparison.Ordinal);
     }
 
@@ -138,7 +138,7 @@ public sealed class SnapshotStreamTests(CapturedSnapshot captured) : IClassFixtu
         }
         clock.Advance(TimeSpan.FromSeconds(2));
 
-        await Assert.ThrowsAsync<SourceUnavailableException>(() => copying.WaitAsync(Waiting.Patience));
+        await Assert.ThrowsAsync<SourceUnavailableException>(() => copying.WaitAsync(Waiting.WaitTimeout));
     }
 
     [Fact]
@@ -155,7 +155,7 @@ public sealed class SnapshotStreamTests(CapturedSnapshot captured) : IClassFixtu
         Assert.False(copying.IsCompleted);
         clock.Advance(TimeSpan.FromSeconds(2));
 
-        var e = await Assert.ThrowsAsync<SourceUnavailableException>(() => copying.WaitAsync(Waiting.Patience));
+        var e = await Assert.ThrowsAsync<SourceUnavailableException>(() => copying.WaitAsync(Waiting.WaitTimeout));
         Assert.Contains("deadline", e.Message, StringComparison.Ordinal);
     }
 

@@ -210,7 +210,7 @@ public sealed class ClusterAccessTests(SharedApiServer shared)
         var options = Clusters.Options(server.WriteKubeconfigFor(new Uri($"http://{proxy.Address}"))) with
         {
             StallTimeout = TimeSpan.FromSeconds(1),
-            OutagePatience = TimeSpan.Zero,
+            OutageTimeout = TimeSpan.Zero,
         };
         using var client = await Clusters.ConnectAsync(options);
         proxy.Add(ProxyFault.StallAfter(0, ProxyDirection.FromServer, times: int.MaxValue));

@@ -130,7 +130,7 @@ public sealed class ObjectExportTests(SharedApiServer shared, BareServer bare)
             await bare.Server.ApplyAsync(Definition("latecomers", "late.example", served), Stop);
             await Waiting.UntilAsync(
                 "the server has seen the definition",
-                Waiting.Patience,
+                Waiting.WaitTimeout,
                 async token =>
                 {
                     var path = new Uri("/apis/late.example/v1", UriKind.Relative);

@@ -198,7 +198,7 @@ public sealed class ObjectListTests(SharedApiServer shared, BareServer bare) : I
         await using var gateway = server.OpenPlainProxy();
         await using var proxy = FaultProxy.BeforeHttp(gateway.Endpoint);
         var kubeconfig = server.WriteKubeconfigFor(new Uri($"http://{proxy.Address}"));
-        var options = Clusters.Options(kubeconfig) with { ThrottlePatience = TimeSpan.FromSeconds(2) };
+        var options = Clusters.Options(kubeconfig) with { ThrottleTimeout = TimeSpan.FromSeconds(2) };
         using var client = await Clusters.ConnectAsync(options);
         proxy.Add(ProxyFault.Answer(HttpStatusCode.TooManyRequests, 100, TimeSpan.FromSeconds(1)));
 

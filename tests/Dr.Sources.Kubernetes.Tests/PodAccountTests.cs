@@ -39,7 +39,7 @@ public sealed class PodAccountTests(SharedApiServer shared)
         string[] question = ["auth", "can-i", "list", "configmaps", "--as=system:serviceaccount:default:pod"];
         await Waiting.UntilAsync(
             "the grant counts",
-            Waiting.Patience,
+            Waiting.WaitTimeout,
             async token => (await server.KubectlAsync(question, token)).ExitCode == 0,
             Stop
         );

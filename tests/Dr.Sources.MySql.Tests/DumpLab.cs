@@ -52,7 +52,7 @@ internal sealed class DumpLab : IDisposable, IProgress<RunEvent>
     public static Task AwaitSessionAsync(SqlServer server, string which) =>
         Waiting.UntilAsync(
             $"a session with {which}",
-            Waiting.Patience,
+            Waiting.WaitTimeout,
             async stop =>
                 await server.ScalarAsync($"SELECT COUNT(*) FROM {server.Sessions} WHERE {which}", null, stop) != "0",
             TestContext.Current.CancellationToken

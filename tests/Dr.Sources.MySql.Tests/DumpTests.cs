@@ -74,7 +74,7 @@ public sealed partial class DumpTests(SharedMariaDb mariaDb, SharedMySql mySql) 
         // why: probing every key between them would take years. Also, for a forced index MySQL 9 estimates one row in every range, so no
         // table would be split
         var ranges = await CutAsync(session, schema, table with { EstimatedRows = 2 }, 1)
-            .WaitAsync(Waiting.Patience, Stop);
+            .WaitAsync(Waiting.WaitTimeout, Stop);
 
         Assert.Equal(2, ranges.Count);
     }

@@ -45,7 +45,7 @@ public sealed class GaleraTests(SharedGalera shared)
         Assert.Equal("ON", await DesyncAsync(node));
         await Waiting.UntilAsync(
             "a check tells of it",
-            Waiting.Patience,
+            Waiting.WaitTimeout,
             async _ => (await CodesAsync(node, schema)).Contains("mysql.desync-left"),
             Stop
         );
@@ -113,7 +113,7 @@ public sealed class GaleraTests(SharedGalera shared)
             var behind = await other.CreateSchemaAsync("", Stop);
             await Waiting.UntilAsync(
                 "the change has arrived",
-                Waiting.Patience,
+                Waiting.WaitTimeout,
                 async token => (await node.RowsAsync($"SHOW DATABASES LIKE '{behind}'", null, token)).Count > 0,
                 Stop
             );

@@ -61,7 +61,7 @@ internal sealed class OneMoment(DumpLab lab)
             var now = Volatile.Read(ref moved);
             return Waiting.UntilAsync(
                 "the writers go on",
-                Waiting.Patience,
+                Waiting.WaitTimeout,
                 _ => Task.FromResult(Volatile.Read(ref moved) > now + 20),
                 Stop
             );

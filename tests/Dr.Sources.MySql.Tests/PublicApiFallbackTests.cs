@@ -73,7 +73,7 @@ public sealed class PublicApiFallbackTests(SharedMariaDb mariaDb, SharedMySql my
         var running = $"SELECT COUNT(*) FROM {server.Sessions} WHERE id = {session.Id} AND info LIKE '%endless%'";
         await Waiting.UntilAsync(
             "the statement has ended",
-            Waiting.Patience,
+            Waiting.WaitTimeout,
             async token => await server.ScalarAsync(running, null, token) == "0",
             Stop
         );

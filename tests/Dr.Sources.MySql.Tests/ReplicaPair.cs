@@ -58,7 +58,7 @@ public abstract class ReplicaPair : IAsyncLifetime
         var end = long.Parse((await Source.RowsAsync(SourceLog, null, Stop))[0][1]!);
         await Waiting.UntilAsync(
             "the replica knows its position",
-            Waiting.Patience,
+            Waiting.WaitTimeout,
             async _ => await StatusAsync("Exec_Master_Log_Pos") == end,
             Stop
         );
@@ -82,7 +82,7 @@ public abstract class ReplicaPair : IAsyncLifetime
         await StartWithAsync(delay: 0);
         await Waiting.UntilAsync(
             "the replica has caught up",
-            Waiting.Patience,
+            Waiting.WaitTimeout,
             async token =>
                 await Replica.ScalarAsync($"SELECT @@GLOBAL.{AppliedGtid}", null, token)
                 == await Source.ScalarAsync($"SELECT @@GLOBAL.{SourceGtid}", null, token),

@@ -48,7 +48,7 @@ public abstract class ReplicaTests : IAsyncLifetime
     {
         await Pair.HoldUpAsync();
         await Pair.Source.ExecuteAsync("UPDATE t SET v = v + 1 WHERE id = 1", ReplicaPair.Schema, Stop);
-        await Waiting.UntilAsync("it lags", Waiting.Patience, async _ => await LagAsync() >= 2, Stop);
+        await Waiting.UntilAsync("it lags", Waiting.WaitTimeout, async _ => await LagAsync() >= 2, Stop);
 
         var dump = await DumpAsync(TimeSpan.FromSeconds(1));
         var options = new MySqlCaptureOptions { Schemas = [ReplicaPair.Schema], MaximumLag = TimeSpan.FromSeconds(1) };

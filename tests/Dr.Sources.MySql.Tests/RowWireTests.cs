@@ -104,7 +104,7 @@ public sealed class RowWireTests(SharedMariaDb mariaDb, SharedMySql mySql)
         };
 
         var error = await Assert.ThrowsAsync<DatabaseException>(() =>
-            new MySqlDialer(connection, _ => null).OpenAsync(Stop).WaitAsync(Waiting.Patience, Stop)
+            new MySqlDialer(connection, _ => null).OpenAsync(Stop).WaitAsync(Waiting.WaitTimeout, Stop)
         );
 
         proxy.AssertAllExercised();

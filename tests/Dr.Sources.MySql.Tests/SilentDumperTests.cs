@@ -13,7 +13,7 @@ namespace Dr.Sources.MySql.Tests;
 public sealed class SilentDumperTests(SharedMariaDb mariaDb, SharedMySql mySql) : IDisposable
 {
     private static readonly TimeSpan s_limit = TimeSpan.FromSeconds(5);
-    private static readonly TimeSpan s_patience = TimeSpan.FromSeconds(23);
+    private static readonly TimeSpan s_timeout = TimeSpan.FromSeconds(23);
     private readonly DumpLab _lab = new();
 
     private static CancellationToken Stop => TestContext.Current.CancellationToken;
@@ -38,14 +38,14 @@ public sealed class SilentDumperTests(SharedMariaDb mariaDb, SharedMySql mySql) 
         var taking = new SnapshotSynchronizer(still, locking, options, survey, TimeProvider.System).TakeAsync(Stop);
         await Waiting.UntilAsync(
             "the lock is held",
-            Waiting.Patience,
+            Waiting.WaitTimeout,
             _ => Task.FromResult(silence.Exercised > 0),
             Stop
         );
 
         var writing = server.ExecuteAsync("INSERT INTO t VALUES (2)", schema, Stop);
         await UntilAsync("the writer waits", () => IsWaitingAsync(server, schema));
-        await writing.WaitAsync(s_patience, Stop);
+        await writing.WaitAsync(s_timeout, Stop);
         proxy.Clear();
 
         var failure = await Assert.ThrowsAsync<DatabaseException>(() => taking);
@@ -65,7 +65,7 @@ public sealed class SilentDumperTests(SharedMariaDb mariaDb, SharedMySql mySql) 
 
         var writing = server.ExecuteAsync("INSERT INTO t VALUES (2)", schema, Stop);
         await UntilAsync("the writer waits", () => IsWaitingAsync(server, schema));
-        await writing.WaitAsync(s_patience, Stop);
+        await writing.WaitAsync(s_timeout, Stop);
         proxy.Clear();
 
         await Assert.ThrowsAnyAsync<DrException>(() => capture.EndAsync(Stop));
@@ -81,7 +81,7 @@ public sealed class SilentDumperTests(SharedMariaDb mariaDb, SharedMySql mySql) 
         // why: its clock is frozen, so it sends nothing, like a dead process
         await using var snapshot = await OfOldServerAsync(server, options, new FakeTimeProvider());
 
-        await server.ExecuteAsync("TRUNCATE TABLE t", schema, Stop).WaitAsync(s_patience, Stop);
+        await server.ExecuteAsync("TRUNCATE TABLE t", schema, Stop).WaitAsync(s_timeout, Stop);
 
         var error = await Assert.ThrowsAsync<DatabaseException>(() => snapshot.EndAsync(Stop));
         Assert.True(error.IsLost, error.Message);
@@ -115,7 +115,7 @@ public sealed class SilentDumperTests(SharedMariaDb mariaDb, SharedMySql mySql) 
             }
 
             var view = new CaptureView(DumpLab.Connection(server), survey, [model], snapshot, DateTimeOffset.UnixEpoch);
-            await view.RefuseChangesAsync(Stop).WaitAsync(s_patience, Stop);
+            await view.RefuseChangesAsync(Stop).WaitAsync(s_timeout, Stop);
         }
 
         await emptying;
@@ -131,7 +131,7 @@ public sealed class SilentDumperTests(SharedMariaDb mariaDb, SharedMySql mySql) 
         var source = new MySqlSource(DumpLab.Connection(server), Options(schema), _ => null, _lab, clock);
         await using var capture = await source.BeginAsync(Stop);
 
-        await server.ExecuteAsync("INSERT INTO t VALUES (2)", schema, Stop).WaitAsync(s_patience, Stop);
+        await server.ExecuteAsync("INSERT INTO t VALUES (2)", schema, Stop).WaitAsync(s_timeout, Stop);
 
         var error = await Assert.ThrowsAsync<DatabaseException>(() => capture.EndAsync(Stop));
         Assert.True(error.IsLost, error.Message);
@@ -230,7 +230,7 @@ public sealed class SilentDumperTests(SharedMariaDb mariaDb, SharedMySql mySql) 
     }
 
     private static Task UntilAsync(string what, Func<Task<bool>> condition) =>
-        Waiting.UntilAsync(what, s_patience, _ => condition(), Stop);
+        Waiting.UntilAsync(what, s_timeout, _ => condition(), Stop);
 
     private static async Task<bool> IsWaitingAsync(SqlServer server, string schema) =>
         await server.ScalarAsync(

@@ -162,7 +162,7 @@ public sealed class SnapshotTests(SharedMariaDb mariaDb, SharedMySql mySql) : ID
             .ToList();
         await Waiting.UntilAsync(
             "the writers write",
-            Waiting.Patience,
+            Waiting.WaitTimeout,
             _ => Task.FromResult(Volatile.Read(ref written) > 100),
             Stop
         );

@@ -234,7 +234,7 @@ public sealed class BucketTests(SharedApiServer servers, SharedMinio minio)
         var alerts = service.Services.GetRequiredService<AlertDispatcher>();
         await Waiting.UntilAsync(
             key,
-            Waiting.Patience,
+            Waiting.WaitTimeout,
             _ => Task.FromResult(alerts.Memory.Open.ContainsKey(key)),
             Cancellation
         );

@@ -7,7 +7,7 @@ namespace Dr.Bench.Etcd;
 /// <summary>A single-member cluster, stopped on dispose. Its PID is written to a file in case this process is killed.</summary>
 internal sealed class EtcdServer : IAsyncDisposable
 {
-    private static readonly TimeSpan s_patience = TimeSpan.FromMinutes(2);
+    private static readonly TimeSpan s_timeout = TimeSpan.FromMinutes(2);
     private readonly Process _process;
     private readonly string _pidFile;
 
@@ -83,7 +83,7 @@ internal sealed class EtcdServer : IAsyncDisposable
     }
 
     public EtcdMember Connect(TimeProvider clock) =>
-        new(Endpoint, new EtcdConnectionOptions { Endpoints = [Endpoint], CallTimeout = s_patience }, clock);
+        new(Endpoint, new EtcdConnectionOptions { Endpoints = [Endpoint], CallTimeout = s_timeout }, clock);
 
     public async ValueTask DisposeAsync()
     {
@@ -111,7 +111,7 @@ internal sealed class EtcdServer : IAsyncDisposable
                 );
                 return;
             }
-            catch (EtcdException) when (!_process.HasExited && clock.GetElapsedTime(started) < s_patience)
+            catch (EtcdException) when (!_process.HasExited && clock.GetElapsedTime(started) < s_timeout)
             {
                 await Task.Delay(TimeSpan.FromMilliseconds(50), clock, cancellationToken);
             }

@@ -7,7 +7,7 @@ namespace Dr.Bench.MySql;
 /// <summary>A stock MariaDB with default durability, stopped on dispose. Its PID is written to a file in case this process is killed.</summary>
 internal sealed class CattleServer : IAsyncDisposable
 {
-    private static readonly TimeSpan s_patience = TimeSpan.FromMinutes(2);
+    private static readonly TimeSpan s_timeout = TimeSpan.FromMinutes(2);
     private readonly BenchSettings _settings;
     private readonly Process _process;
     private readonly string _pidFile;
@@ -127,7 +127,7 @@ internal sealed class CattleServer : IAsyncDisposable
 
                 throw new BenchException("there is no socket yet");
             }
-            catch (BenchException) when (!_process.HasExited && clock.GetElapsedTime(started) < s_patience)
+            catch (BenchException) when (!_process.HasExited && clock.GetElapsedTime(started) < s_timeout)
             {
                 await Task.Delay(TimeSpan.FromMilliseconds(100), clock, cancellationToken);
             }

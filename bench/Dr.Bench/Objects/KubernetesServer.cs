@@ -15,7 +15,7 @@ internal sealed class KubernetesServer : IAsyncDisposable
 {
     public const string Address = "127.0.0.27";
     private const string Token = "bench-only";
-    private static readonly TimeSpan s_patience = TimeSpan.FromMinutes(2);
+    private static readonly TimeSpan s_timeout = TimeSpan.FromMinutes(2);
     private readonly BenchSettings _settings;
     private readonly EtcdServer _etcd;
     private Process? _process;
@@ -115,7 +115,7 @@ internal sealed class KubernetesServer : IAsyncDisposable
         var started = clock.GetTimestamp();
         while (!await IsReadyAsync(cancellationToken))
         {
-            if (_process.HasExited || clock.GetElapsedTime(started) > s_patience)
+            if (_process.HasExited || clock.GetElapsedTime(started) > s_timeout)
             {
                 throw new BenchException($"kube-apiserver did not become ready; see {log}");
             }

@@ -13,7 +13,7 @@ public sealed record AlertOptions
 
     /// <summary>How long a problem must last before an alert is sent, and be absent before it counts as resolved.</summary>
     /// <value>15 minutes: a retry may succeed, and the delay does not matter for a nightly backup.</value>
-    public TimeSpan Patience { get; init; } = TimeSpan.FromMinutes(15);
+    public TimeSpan WaitTimeout { get; init; } = TimeSpan.FromMinutes(15);
 
     /// <summary>The interval at which an alert is repeated.</summary>
     /// <value>A week: an alert that repeats daily gets ignored.</value>
@@ -29,7 +29,7 @@ public sealed record AlertOptions
         {
             Channels = section.List("channels", AlertChannelOptions.Bind),
             Heartbeat = section.Section("heartbeat", HeartbeatOptions.Bind),
-            Patience = section.Optional("patience", YamlValues.Duration, defaults.Patience),
+            WaitTimeout = section.Optional("patience", YamlValues.Duration, defaults.WaitTimeout),
             Repeat = section.Optional("repeat", YamlValues.Duration, defaults.Repeat),
             Runbooks = section.Optional<Uri?>("runbooks", YamlValues.HttpUrl, null),
         };

@@ -42,7 +42,7 @@ public sealed record ServiceOptions
             Database = section.Optional<SecretReference?>("database", section.Secret, null),
             AtOnce = section.Optional("atOnce", YamlValues.Between(1, 100), defaults.AtOnce),
             ProofsAtOnce = section.Optional("proofsAtOnce", YamlValues.Between(1, 100), defaults.ProofsAtOnce),
-            TakeOver = section.Optional("takeOver", Patience, defaults.TakeOver),
+            TakeOver = section.Optional("takeOver", WaitTimeout, defaults.TakeOver),
             Log = section.Optional("log", YamlValues.Word<LogFormat>, defaults.Log),
         };
         RefuseContradictions(section, options);
@@ -72,7 +72,7 @@ public sealed record ServiceOptions
     }
 
     // Instances send five heartbeats in that time, and the database counts whole seconds.
-    private static TimeSpan Patience(string text) =>
+    private static TimeSpan WaitTimeout(string text) =>
         YamlValues.Duration(text) is var time && time >= TimeSpan.FromSeconds(5)
             ? time
             : throw new FormatException($"'{text}' is too short; at least 5s are needed");

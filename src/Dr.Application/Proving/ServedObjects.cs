@@ -16,7 +16,7 @@ namespace Dr.Application.Proving;
 internal sealed class ServedObjects(ApiClient client, TimeProvider clock)
 {
     // Custom resources are served a few seconds later than built-in types.
-    private static readonly TimeSpan s_patience = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan s_timeout = TimeSpan.FromSeconds(30);
     private static readonly TimeSpan s_pause = TimeSpan.FromMilliseconds(500);
     private readonly Dictionary<string, long> _counts = new(StringComparer.Ordinal);
     private readonly SortedDictionary<string, string> _unread = new(StringComparer.Ordinal);
@@ -79,7 +79,7 @@ internal sealed class ServedObjects(ApiClient client, TimeProvider clock)
                 await CountAsync(type, cancellationToken);
             }
 
-            if (_counts.Count == types.Count || clock.GetElapsedTime(startedAt) > s_patience)
+            if (_counts.Count == types.Count || clock.GetElapsedTime(startedAt) > s_timeout)
             {
                 return;
             }

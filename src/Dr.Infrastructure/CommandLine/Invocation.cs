@@ -11,7 +11,7 @@ namespace Dr.Infrastructure.CommandLine;
 /// <summary>One run of one command: its arguments, its progress and the one result that it prints.</summary>
 public sealed class Invocation(ParseResult parsed, ProgramEnvironment environment)
 {
-    private static readonly TimeSpan s_patience = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan s_timeout = TimeSpan.FromSeconds(10);
 
     public ProgramEnvironment ProgramEnvironment => Quiet ? environment : environment with { OnStoreRetry = NoteRetry };
 
@@ -52,7 +52,7 @@ public sealed class Invocation(ParseResult parsed, ProgramEnvironment environmen
     /// <summary>Awaits a response that is usually immediate. If it is late, says on stderr what Dr is waiting for.</summary>
     public async Task<T> WaitForAsync<T>(string whom, Task<T> answer)
     {
-        var late = Task.Delay(s_patience, environment.Clock, CancellationToken.None);
+        var late = Task.Delay(s_timeout, environment.Clock, CancellationToken.None);
         if (await Task.WhenAny(answer, late) == late && !Quiet)
         {
             environment.Error.WriteLine($"still waiting for {whom}: it is slow or not responding");

@@ -10,7 +10,7 @@ namespace Dr.Infrastructure.KubernetesApi;
 public sealed class ApiClient : IDisposable
 {
     // A wrong server address should fail fast. Later requests wait out an outage.
-    private static readonly TimeSpan s_firstPatience = TimeSpan.FromSeconds(2);
+    private static readonly TimeSpan s_firstTimeout = TimeSpan.FromSeconds(2);
     private readonly ApiTransport _transport;
     private readonly ApiSender _sender;
 
@@ -161,7 +161,7 @@ public sealed class ApiClient : IDisposable
     private async Task<ApiCapabilities> ReadVersionAsync(CancellationToken cancellationToken)
     {
         const string attempted = "read the version";
-        var request = ApiRequest.Get(attempted, ApiPath.Version) with { OutagePatience = s_firstPatience };
+        var request = ApiRequest.Get(attempted, ApiPath.Version) with { OutageTimeout = s_firstTimeout };
         var answer = await AskAsync(request, cancellationToken);
         try
         {

@@ -20,7 +20,7 @@ public sealed record ApiRequest(string Attempted, HttpMethod Method, string Path
     public bool MayBeMissing { get; init; }
 
     /// <summary>Null for the connection's default.</summary>
-    public TimeSpan? OutagePatience { get; init; }
+    public TimeSpan? OutageTimeout { get; init; }
 
     public static ApiRequest Get(string attempted, string path) => new(attempted, HttpMethod.Get, path);
 

@@ -141,7 +141,7 @@ internal sealed class ApiSender(
     {
         var started = clock.GetTimestamp();
         var pause = TimeSpan.FromMilliseconds(100);
-        while (await IsStartingAsync(cancellationToken) && clock.GetElapsedTime(started) < options.OutagePatience)
+        while (await IsStartingAsync(cancellationToken) && clock.GetElapsedTime(started) < options.OutageTimeout)
         {
             await Task.Delay(pause, clock, cancellationToken);
             pause = pause < TimeSpan.FromSeconds(1) ? pause * 2 : pause;

@@ -35,7 +35,7 @@ public static class ApiStorage
         {
             IsRepeatable = false,
             MayBeMissing = true,
-            OutagePatience = TimeSpan.Zero,
+            OutageTimeout = TimeSpan.Zero,
         };
         try
         {

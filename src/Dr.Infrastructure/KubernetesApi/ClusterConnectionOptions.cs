@@ -18,10 +18,10 @@ public sealed record ClusterConnectionOptions
     public TimeSpan StallTimeout { get; init; } = TimeSpan.FromSeconds(75);
 
     /// <value>2 minutes: how long one request is retried while the server is unreachable, as during a restart.</value>
-    public TimeSpan OutagePatience { get; init; } = TimeSpan.FromMinutes(2);
+    public TimeSpan OutageTimeout { get; init; } = TimeSpan.FromMinutes(2);
 
     /// <value>5 minutes: how long one request waits in total while the server is busy (429, 503).</value>
-    public TimeSpan ThrottlePatience { get; init; } = TimeSpan.FromMinutes(5);
+    public TimeSpan ThrottleTimeout { get; init; } = TimeSpan.FromMinutes(5);
 
     /// <value>500 objects: the initial page size of a list.</value>
     public int PageSize { get; init; } = 500;

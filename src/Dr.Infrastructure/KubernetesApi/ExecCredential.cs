@@ -15,7 +15,7 @@ namespace Dr.Infrastructure.KubernetesApi;
 internal sealed partial class ExecCredential(ExternalExecution command, TimeProvider clock) : RenewableToken(clock)
 {
     private const int MostWords = 300;
-    private static readonly TimeSpan s_patience = TimeSpan.FromMinutes(1);
+    private static readonly TimeSpan s_timeout = TimeSpan.FromMinutes(1);
 
     // A token that expires while the request is in flight is rejected.
     private static readonly TimeSpan s_margin = TimeSpan.FromSeconds(10);
@@ -48,7 +48,7 @@ internal sealed partial class ExecCredential(ExternalExecution command, TimeProv
         variables["KUBERNETES_EXEC_INFO"] = question.ToJsonString();
         var child = new ChildProcess([command.Command, .. command.Arguments ?? []], Clock)
         {
-            Timeout = s_patience,
+            Timeout = s_timeout,
             // Paths in its arguments are relative to Dr's working directory.
             Folder = Environment.CurrentDirectory,
             Variables = variables,
@@ -57,7 +57,7 @@ internal sealed partial class ExecCredential(ExternalExecution command, TimeProv
         {
             return await child.RunAsync(cancellationToken) switch
             {
-                null => throw Failure($"it did not end within {s_patience.TotalSeconds:0} s"),
+                null => throw Failure($"it did not end within {s_timeout.TotalSeconds:0} s"),
                 { Succeeded: true } done => Parse(done.Output)
                     ?? throw Failure($"it printed no ExecCredential{Words(done.Error)}"),
                 { } failed => throw Failure($"it exited with {failed.ExitCode}{Words(failed.Error)}"),

@@ -15,7 +15,7 @@ internal sealed class RetryPlan(
     private static readonly TimeSpan s_first = TimeSpan.FromMilliseconds(200);
     private static readonly TimeSpan s_learning = TimeSpan.FromSeconds(20);
     private static readonly TimeSpan s_longest = TimeSpan.FromSeconds(5);
-    private readonly TimeSpan _outagePatience = request.OutagePatience ?? options.OutagePatience;
+    private readonly TimeSpan _outageTimeout = request.OutageTimeout ?? options.OutageTimeout;
     private TimeSpan _throttled;
     private long? _awaySince;
     private int _serverErrors;
@@ -51,7 +51,7 @@ internal sealed class RetryPlan(
 
         var pause = failure.Status?.RetryAfter ?? Backoff();
         _throttled += pause;
-        if (_throttled > options.ThrottlePatience)
+        if (_throttled > options.ThrottleTimeout)
         {
             return null;
         }
@@ -64,7 +64,7 @@ internal sealed class RetryPlan(
     {
         _awaySince ??= clock.GetTimestamp();
         var mayRepeat = request.IsRepeatable || NeverArrived(failure);
-        if (!mayRepeat || clock.GetElapsedTime(_awaySince.Value) >= _outagePatience)
+        if (!mayRepeat || clock.GetElapsedTime(_awaySince.Value) >= _outageTimeout)
         {
             return null;
         }

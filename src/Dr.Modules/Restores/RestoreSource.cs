@@ -57,7 +57,7 @@ public abstract record RestoreSource
     public sealed record FromPoint(RecoveryPoint Point, PointReader Reader) : RestoreSource
     {
         // A bucket that has lost an object may report for minutes that it is busy.
-        private static readonly TimeSpan s_patience = TimeSpan.FromSeconds(10);
+        private static readonly TimeSpan s_timeout = TimeSpan.FromSeconds(10);
 
         // A restore needs the manifest for each artifact, and a point unpacks it again unless a reference is held.
         private readonly Manifest _manifest = Point.Manifest;
@@ -131,8 +131,8 @@ public abstract record RestoreSource
             CancellationToken cancellationToken
         )
         {
-            using var patience = new CancellationTokenSource(s_patience, clock);
-            using var either = CancellationTokenSource.CreateLinkedTokenSource(patience.Token, cancellationToken);
+            using var timeout = new CancellationTokenSource(s_timeout, clock);
+            using var either = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, cancellationToken);
             try
             {
                 return Catalog is null ? [] : await Catalog.ReadDrillsAsync(either.Token);

@@ -13,7 +13,7 @@ public sealed class Sandbox : IAsyncDisposable
     private const string ProcessFiles = "*.process";
 
     // Tools of a killed proof may still be writing; they exit on their own.
-    private static readonly TimeSpan s_patience = TimeSpan.FromMinutes(1);
+    private static readonly TimeSpan s_timeout = TimeSpan.FromMinutes(1);
     private static readonly TimeSpan s_pause = TimeSpan.FromMilliseconds(200);
 
     // An API server waits for its etcd, and a database first creates its files.
@@ -142,7 +142,7 @@ public sealed class Sandbox : IAsyncDisposable
                 await new HostFiles(Host).RemoveAsync(Folder, CancellationToken.None);
             }
             catch (Exception exception)
-                when (exception is HostException or IOException && Clock.GetElapsedTime(startedAt) < s_patience)
+                when (exception is HostException or IOException && Clock.GetElapsedTime(startedAt) < s_timeout)
             {
                 await Task.Delay(s_pause, Clock, CancellationToken.None);
             }

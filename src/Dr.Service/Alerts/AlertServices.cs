@@ -32,7 +32,7 @@ internal static class AlertServices
         return new AlertSender(
             configured.Channels,
             configured.Heartbeat,
-            new AlertTracker(provider.GetRequiredService<DrConfiguration>().Alerts.Patience),
+            new AlertTracker(provider.GetRequiredService<DrConfiguration>().Alerts.WaitTimeout),
             provider.GetRequiredService<TimeProvider>(),
             provider.GetRequiredService<ILogger<AlertSender>>()
         );

@@ -3,8 +3,8 @@ using Dr.Findings;
 namespace Dr.Service.Alerts;
 
 /// <summary>Tracks open alerts and decides which notifications are due. Pure.</summary>
-/// <param name="patience">How long an alert must be open, or resolved, before a notification is sent.</param>
-internal sealed class AlertTracker(TimeSpan patience)
+/// <param name="timeout">How long an alert must be open, or resolved, before a notification is sent.</param>
+internal sealed class AlertTracker(TimeSpan timeout)
 {
     /// <summary>Opens new alerts, resolves those that ended, and drops those that ended before any notification.</summary>
     public static AlertState Update(AlertState memory, DateTimeOffset now)
@@ -75,7 +75,7 @@ internal sealed class AlertTracker(TimeSpan patience)
     /// <summary>Whether a backup or proof succeeded since the last heartbeat and no critical alert is open, sent or not.</summary>
     public bool IsBeatDue(AlertState memory, DateTimeOffset now) =>
         memory.GoodSince is { } good
-        && now - good >= patience
+        && now - good >= timeout
         && !memory.Open.Values.Any(open => open is { OverSince: null, Alert.Severity: Severity.Critical });
 
     // A channel that received an alert is notified once when its severity drops, even below the channel's threshold.
@@ -83,8 +83,8 @@ internal sealed class AlertTracker(TimeSpan patience)
     {
         var reported = open.Told.GetValueOrDefault(channel.Name);
         var isTimeAgain = now - reported?.At >= channel.Repeat;
-        return open.OverSince is { } over ? reported is not null && now - over >= patience
-            : reported is null ? open.Alert.Severity >= channel.From && now - open.Since >= patience
+        return open.OverSince is { } over ? reported is not null && now - over >= timeout
+            : reported is null ? open.Alert.Severity >= channel.From && now - open.Since >= timeout
             : open.Alert.Severity >= channel.From ? isTimeAgain || reported.IsOutdoneBy(open.Alert)
             : isTimeAgain && reported.Severity >= channel.From;
     }

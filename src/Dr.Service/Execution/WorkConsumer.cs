@@ -9,14 +9,14 @@ namespace Dr.Service.Execution;
 internal sealed class WorkConsumer(WorkRun run, WorkSlots places, Pauses pauses) : IWorkConsumer
 {
     // Another instance may have a free slot. Returning jobs at once would drain the queue and leave the other instances idle.
-    private static readonly TimeSpan s_patience = TimeSpan.FromMinutes(1);
+    private static readonly TimeSpan s_timeout = TimeSpan.FromMinutes(1);
 
     /// <exception cref="LeaseHeldException">No slot was free for a minute, or another run is doing the job.</exception>
     /// <exception cref="DrException">Its cluster is paused (<see cref="ErrorCode.Cancelled"/>), or it failed.</exception>
     public async Task RunAsync(WorkItem item, CancellationToken cancellationToken)
     {
         var place = places.Of(item.Kind);
-        if (!await place.WaitAsync(s_patience, cancellationToken))
+        if (!await place.WaitAsync(s_timeout, cancellationToken))
         {
             throw new LeaseHeldException($"no job slot is free for the {item}", "wait for other jobs to finish");
         }

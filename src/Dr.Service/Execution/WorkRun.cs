@@ -28,7 +28,7 @@ internal sealed class WorkRun(
     private static readonly TimeSpan s_checkInterval = TimeSpan.FromMinutes(5);
 
     // Stays below the kill timeout of service managers, even after the queue has waited as long for jobs that hold a slot.
-    private static readonly TimeSpan s_patience = TimeSpan.FromSeconds(20);
+    private static readonly TimeSpan s_timeout = TimeSpan.FromSeconds(20);
 
     private readonly CancellationTokenSource _end = new();
     private readonly ConcurrentDictionary<WorkItem, Task<WorkResult>> _placeless = new();
@@ -70,7 +70,7 @@ internal sealed class WorkRun(
     {
         // Not awaited directly, because a hung job may also block the cancellation.
         var ended = Task.WhenAll(_placeless.Values.Append<Task>(_end.CancelAsync()));
-        await Task.WhenAny(ended, Task.Delay(s_patience, clock, CancellationToken.None));
+        await Task.WhenAny(ended, Task.Delay(s_timeout, clock, CancellationToken.None));
         _end.Dispose();
     }
 

@@ -13,8 +13,8 @@ namespace Dr.Service.Pages;
 internal sealed class EvidenceRoutes(StatusBoard status, ClusterCatalogs catalogs, TimeProvider clock)
 {
     // Short, because a user is waiting.
-    private static readonly TimeSpan s_patience = TimeSpan.FromSeconds(20);
-    private readonly StoreProbeWithTimeout _probe = new(s_patience, clock);
+    private static readonly TimeSpan s_timeout = TimeSpan.FromSeconds(20);
+    private readonly StoreProbeWithTimeout _probe = new(s_timeout, clock);
 
     public static string AddressOf(DrillReport drill) =>
         string.Create(CultureInfo.InvariantCulture, $"/clusters/{drill.Cluster}/drills/{drill.At.UtcDateTime:O}");

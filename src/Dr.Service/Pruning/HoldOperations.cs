@@ -13,9 +13,9 @@ internal sealed class HoldOperations(DrConfiguration configuration, ProgramEnvir
     private static readonly TimeSpan s_fresh = TimeSpan.FromMinutes(1);
 
     // A user is waiting, and a page without holds is better than no page.
-    private static readonly TimeSpan s_patience = TimeSpan.FromSeconds(20);
+    private static readonly TimeSpan s_timeout = TimeSpan.FromSeconds(20);
     private readonly ConcurrentDictionary<ClusterName, Reading> _readings = new();
-    private readonly StoreProbeWithTimeout _probe = new(s_patience, environment.Clock);
+    private readonly StoreProbeWithTimeout _probe = new(s_timeout, environment.Clock);
 
     /// <summary>The active holds. Null if the store is unavailable; the cluster's page then reports that, and nothing is pruned either.</summary>
     public Task<IReadOnlyList<KeptPoint>?> ReadAsync(ClusterName cluster) =>

@@ -18,7 +18,7 @@ internal static class QueueServices
     public const string Schema = "dr_queue";
 
     // Below the kill timeout of service managers.
-    private static readonly TimeSpan s_patience = TimeSpan.FromSeconds(20);
+    private static readonly TimeSpan s_timeout = TimeSpan.FromSeconds(20);
 
     // Longer than any job, and the maximum that Hangfire allows.
     private static readonly TimeSpan s_day = TimeSpan.FromDays(1);
@@ -82,7 +82,7 @@ internal static class QueueServices
         server.Queues = queues;
         server.WorkerCount = atOnce;
         server.SchedulePollingInterval = TimeSpan.FromSeconds(1);
-        server.ShutdownTimeout = s_patience;
+        server.ShutdownTimeout = s_timeout;
         // Otherwise Hangfire cancels healthy jobs after a five-minute database outage, or when another instance took them over meanwhile.
         // The jobs of a dead instance are still taken over after `takeOver`.
         server.ServerTimeout = s_day;

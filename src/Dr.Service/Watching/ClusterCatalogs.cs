@@ -14,7 +14,7 @@ namespace Dr.Service.Watching;
 internal sealed class ClusterCatalogs(DrConfiguration configuration, ProgramEnvironment environment) : IDisposable
 {
     // Callers poll again soon, and one lost object must not delay every poll for minutes.
-    private static readonly TimeSpan s_patience = TimeSpan.FromSeconds(20);
+    private static readonly TimeSpan s_timeout = TimeSpan.FromSeconds(20);
 
     private readonly ConcurrentDictionary<ClusterName, (string Keys, Catalog Catalog)> _catalogs = new();
     private readonly ConcurrentDictionary<ClusterName, KnownPoints> _known = new();
@@ -73,10 +73,10 @@ internal sealed class ClusterCatalogs(DrConfiguration configuration, ProgramEnvi
     public void Dispose() => (_reader as IDisposable)?.Dispose();
 
     private static StoreOptions Impatient(StoreOptions store) =>
-        store.S3 is { } s3 && s3.Retry.MaxTime > s_patience
+        store.S3 is { } s3 && s3.Retry.MaxTime > s_timeout
             ? store with
             {
-                S3 = s3 with { Retry = s3.Retry with { MaxTime = s_patience } },
+                S3 = s3 with { Retry = s3.Retry with { MaxTime = s_timeout } },
             }
             : store;
 }

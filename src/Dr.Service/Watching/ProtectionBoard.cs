@@ -17,12 +17,12 @@ internal sealed class ProtectionBoard(
 )
 {
     // The first poll of years of points in a remote store takes a minute or two.
-    private static readonly TimeSpan s_patience = TimeSpan.FromMinutes(10);
+    private static readonly TimeSpan s_timeout = TimeSpan.FromMinutes(10);
 
     private readonly ConcurrentDictionary<ClusterName, ClusterProtection> _seen = new();
     private readonly ConcurrentDictionary<ClusterName, IReadOnlyList<DrillReport>> _drills = new();
     private readonly ConcurrentDictionary<ClusterName, string> _unknown = new();
-    private readonly StoreProbeWithTimeout _probe = new(s_patience, clock);
+    private readonly StoreProbeWithTimeout _probe = new(s_timeout, clock);
     private readonly Dictionary<ClusterName, long> _shown = [];
     private readonly Lock _showing = new();
     private long _started;

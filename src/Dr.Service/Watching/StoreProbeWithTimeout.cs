@@ -7,8 +7,8 @@ namespace Dr.Service.Watching;
 /// Reads a store that may hang. A call to a lost network file system can block without being cancellable.
 /// That may block one thread, but neither the caller nor a second thread.
 /// </summary>
-/// <param name="patience">The timeout of one read.</param>
-internal sealed class StoreProbeWithTimeout(TimeSpan patience, TimeProvider clock)
+/// <param name="timeout">The timeout of one read.</param>
+internal sealed class StoreProbeWithTimeout(TimeSpan timeout, TimeProvider clock)
 {
     private volatile Task _hanging = Task.CompletedTask;
 
@@ -23,7 +23,7 @@ internal sealed class StoreProbeWithTimeout(TimeSpan patience, TimeProvider cloc
         var running = Task.Run(inspection, cancellationToken);
         try
         {
-            return await running.WaitAsync(patience, clock, cancellationToken);
+            return await running.WaitAsync(timeout, clock, cancellationToken);
         }
         catch (TimeoutException) when (!running.IsCompleted)
         {
@@ -35,7 +35,7 @@ internal sealed class StoreProbeWithTimeout(TimeSpan patience, TimeProvider cloc
     private StoreException Hangs() =>
         new(
             StoreErrorKind.Unavailable,
-            $"the store hangs: a read did not finish within {HumanText.Age(patience)}",
+            $"the store hangs: a read did not finish within {HumanText.Age(timeout)}",
             "check that the store is up; for a network file system, you may need to remount it and restart dr-service"
         );
 }

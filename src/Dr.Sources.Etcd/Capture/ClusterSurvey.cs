@@ -12,14 +12,14 @@ namespace Dr.Sources.Etcd.Capture;
 internal sealed class ClusterSurvey(MemberConnections connections, TimeProvider clock)
 {
     // An election takes a second or two, and a backup that coincides with one should not raise an alert.
-    private const int ElectionPatience = 5;
+    private const int ElectionWait = 5;
 
     /// <exception cref="SourceUnavailableException">No member responds.</exception>
     /// <exception cref="DrException">No member grants access, or the endpoints belong to several clusters.</exception>
     public async Task<Survey> RunAsync(CancellationToken cancellationToken)
     {
         var survey = await AskOnceAsync(cancellationToken);
-        for (var i = 0; i < ElectionPatience && IsElecting(survey); i++)
+        for (var i = 0; i < ElectionWait && IsElecting(survey); i++)
         {
             await Task.Delay(TimeSpan.FromSeconds(1), clock, cancellationToken);
             survey = await AskOnceAsync(cancellationToken);

@@ -26,11 +26,11 @@ internal sealed class WatchInbox : IAsyncDisposable
 
     /// <summary>The next response; null if none arrives in time.</summary>
     /// <exception cref="EtcdException">The watch has ended.</exception>
-    public async Task<Received?> ReadAsync(TimeSpan patience, CancellationToken cancellationToken)
+    public async Task<Received?> ReadAsync(TimeSpan timeout, CancellationToken cancellationToken)
     {
         if (!_received.Reader.TryRead(out var next))
         {
-            using var late = new CancellationTokenSource(patience, _clock);
+            using var late = new CancellationTokenSource(timeout, _clock);
             using var either = CancellationTokenSource.CreateLinkedTokenSource(late.Token, cancellationToken);
             try
             {

@@ -10,7 +10,7 @@ namespace Dr.Sources.Etcd.Recovery;
 internal sealed class CanaryWrite(RunId run, IReadOnlyList<RestoredMember> healthy, TimeProvider clock)
 {
     private static readonly TimeSpan s_pause = TimeSpan.FromMilliseconds(50);
-    private static readonly TimeSpan s_patience = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan s_timeout = TimeSpan.FromSeconds(10);
 
     // Outside /registry, so that no API server sees it.
     private readonly ByteString _key = ByteString.CopyFromUtf8($"dr/canary/{run}");
@@ -55,7 +55,7 @@ internal sealed class CanaryWrite(RunId run, IReadOnlyList<RestoredMember> healt
     {
         var startedAt = clock.GetTimestamp();
         var read = new RangeRequest { Key = _key, Serializable = true };
-        while (clock.GetElapsedTime(startedAt) < s_patience)
+        while (clock.GetElapsedTime(startedAt) < s_timeout)
         {
             var answer = await member.Connection.RangeAsync(read, cancellationToken);
             if (answer.Kvs.Any(pair => pair.Value == _value))
@@ -74,7 +74,7 @@ internal sealed class CanaryWrite(RunId run, IReadOnlyList<RestoredMember> healt
             Severity.Critical,
             "etcd.canary-unseen",
             member.Entry.Name,
-            $"{member.Entry.Name} does not have a key that was written {s_patience.TotalSeconds:0} s ago",
+            $"{member.Entry.Name} does not have a key that was written {s_timeout.TotalSeconds:0} s ago",
             "check its log and the network between the members"
         );
 }

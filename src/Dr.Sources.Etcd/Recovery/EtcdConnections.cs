@@ -7,7 +7,7 @@ namespace Dr.Sources.Etcd.Recovery;
 /// <summary>Connects to members with the inventory's credentials.</summary>
 internal static class EtcdConnections
 {
-    private static readonly TimeSpan s_patience = TimeSpan.FromSeconds(2);
+    private static readonly TimeSpan s_timeout = TimeSpan.FromSeconds(2);
 
     public static EtcdConnectionOptions Options(EtcdInventory etcd, TimeSpan timeout) =>
         new()
@@ -38,7 +38,7 @@ internal static class EtcdConnections
     {
         try
         {
-            using var member = new EtcdMember(endpoint, Options(etcd, s_patience), clock);
+            using var member = new EtcdMember(endpoint, Options(etcd, s_timeout), clock);
             return await member.GetStatusAsync(cancellationToken);
         }
         catch (EtcdException)

@@ -12,7 +12,7 @@ namespace Dr.Sources.Etcd.Recovery;
 /// <param name="etcd">May list the old endpoints. Otherwise those recorded in the source are used.</param>
 internal sealed class OldMembers(EtcdInventory etcd, EtcdSourceFacts source, TimeProvider clock)
 {
-    private static readonly TimeSpan s_patience = TimeSpan.FromSeconds(2);
+    private static readonly TimeSpan s_timeout = TimeSpan.FromSeconds(2);
 
     public IReadOnlyList<Uri> Endpoints =>
         etcd.OldEndpoints ?? [.. source.Members.SelectMany(member => member.ClientUrls).Distinct()];
@@ -86,7 +86,7 @@ internal sealed class OldMembers(EtcdInventory etcd, EtcdSourceFacts source, Tim
 
         try
         {
-            using var member = new EtcdMember(endpoint, EtcdConnections.Options(etcd, s_patience), clock);
+            using var member = new EtcdMember(endpoint, EtcdConnections.Options(etcd, s_timeout), clock);
             var status = await member.GetStatusAsync(cancellationToken);
             return (status.Header.MemberId, Answers(endpoint, $"cluster {status.Header.ClusterId:x16}"));
         }
@@ -121,7 +121,7 @@ internal sealed class OldMembers(EtcdInventory etcd, EtcdSourceFacts source, Tim
         try
         {
             var asked = Dns.GetHostAddressesAsync(endpoint.IdnHost, cancellationToken);
-            return (await asked.WaitAsync(s_patience, clock, cancellationToken)).Length > 0;
+            return (await asked.WaitAsync(s_timeout, clock, cancellationToken)).Length > 0;
         }
         catch (Exception unknown) when (unknown is SocketException or TimeoutException)
         {
@@ -131,8 +131,8 @@ internal sealed class OldMembers(EtcdInventory etcd, EtcdSourceFacts source, Tim
 
     private async Task<bool> AcceptsConnectionsAsync(Uri endpoint, CancellationToken cancellationToken)
     {
-        using var patience = new CancellationTokenSource(s_patience, clock);
-        using var either = CancellationTokenSource.CreateLinkedTokenSource(patience.Token, cancellationToken);
+        using var timeout = new CancellationTokenSource(s_timeout, clock);
+        using var either = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, cancellationToken);
         try
         {
             using var socket = new Socket(SocketType.Stream, ProtocolType.Tcp);

@@ -10,7 +10,7 @@ namespace Dr.Sources.Etcd.Recovery;
 /// <summary>Watches from the last revision that a client of the old cluster may have: after a bump this must be refused as compacted.</summary>
 internal sealed class OldWatch(RestorePlan plan, ExpectedState expected, RestoredMember member, TimeProvider clock)
 {
-    private static readonly TimeSpan s_patience = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan s_timeout = TimeSpan.FromSeconds(5);
 
     public async Task RunAsync(List<Finding> findings, CancellationToken cancellationToken)
     {
@@ -31,7 +31,7 @@ internal sealed class OldWatch(RestorePlan plan, ExpectedState expected, Restore
 
     private async Task<bool> IsRefusedAsync(CancellationToken cancellationToken)
     {
-        using var late = new CancellationTokenSource(s_patience, clock);
+        using var late = new CancellationTokenSource(s_timeout, clock);
         using var stop = CancellationTokenSource.CreateLinkedTokenSource(late.Token, cancellationToken);
         var key = ByteString.CopyFromUtf8("/registry/");
         try

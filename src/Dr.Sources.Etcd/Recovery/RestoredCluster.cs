@@ -14,7 +14,7 @@ namespace Dr.Sources.Etcd.Recovery;
 internal sealed class RestoredCluster : IDisposable
 {
     private static readonly TimeSpan s_pause = TimeSpan.FromMilliseconds(50);
-    private static readonly TimeSpan s_patience = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan s_timeout = TimeSpan.FromSeconds(5);
     private readonly HostSet _hosts;
     private readonly Inventory _inventory;
     private readonly TimeProvider _clock;
@@ -22,7 +22,7 @@ internal sealed class RestoredCluster : IDisposable
     public RestoredCluster(Inventory inventory, HostSet hosts, TimeProvider clock)
     {
         (_inventory, _hosts, _clock) = (inventory, hosts, clock);
-        var options = EtcdConnections.Options(inventory.RequiredEtcd, s_patience);
+        var options = EtcdConnections.Options(inventory.RequiredEtcd, s_timeout);
         Members =
         [
             .. inventory.RequiredEtcd.Members.Select(entry => new RestoredMember(

@@ -8,7 +8,7 @@ internal static class SendSpeed
 {
     // Subtracting the time of a tiny transfer removes the fixed cost of running a command.
     private const int Small = 1 << 14;
-    private static readonly TimeSpan s_patience = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan s_timeout = TimeSpan.FromSeconds(10);
 
     // 1 MB per host takes seconds even on a slow link. On a fast link it mostly measures connection ramp-up, and so do the first 8 MB:
     // the next 8 MB take half as long.
@@ -66,7 +66,7 @@ internal static class SendSpeed
         var command = HostCommand.Shell("cat >/dev/null") with
         {
             Input = Convert.ToBase64String(noise),
-            Timeout = s_patience,
+            Timeout = s_timeout,
         };
         var startedAt = setup.Clock.GetTimestamp();
         await Task.WhenAll(hosts.Select(host => host.RunAsync(command, cancellationToken)));

@@ -17,7 +17,7 @@ namespace Dr.Sources.Etcd.Recovery;
 public sealed class SurvivingMembers(IProgress<RunEvent> progress, TimeProvider clock)
 {
     private const string SnapshotName = "snapshot.db";
-    private static readonly TimeSpan s_patience = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan s_timeout = TimeSpan.FromSeconds(5);
     private static readonly TimeSpan s_forgetting = TimeSpan.FromSeconds(20);
     private static readonly TimeSpan s_recent = TimeSpan.FromHours(12);
     private static readonly EtcdCaptureOptions s_options = new();
@@ -39,7 +39,7 @@ public sealed class SurvivingMembers(IProgress<RunEvent> progress, TimeProvider 
         );
         var etcd = inventory.RequiredEtcd;
         var endpoints = etcd.Members.Select(member => member.ClientUrl).Union(etcd.OldEndpoints ?? []);
-        var connection = EtcdConnections.Options(etcd, s_patience) with { Endpoints = [.. endpoints] };
+        var connection = EtcdConnections.Options(etcd, s_timeout) with { Endpoints = [.. endpoints] };
         using var connections = new MemberConnections(connection, clock);
         var (survey, services) = await InspectAsync(connections, inventory, folder, cancellationToken);
         var (verdict, unhashed) = await new HashComparison(connections, s_options, clock).RunAsync(

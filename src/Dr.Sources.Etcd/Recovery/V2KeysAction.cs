@@ -11,7 +11,7 @@ namespace Dr.Sources.Etcd.Recovery;
 internal sealed class V2KeysAction(HostSet hosts, RestoreSetup setup, RestoreSource source) : IStepAction
 {
     private static readonly TimeSpan s_pause = TimeSpan.FromMilliseconds(100);
-    private static readonly TimeSpan s_patience = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan s_timeout = TimeSpan.FromSeconds(10);
 
     public string Name => EtcdSteps.V2Keys;
 
@@ -30,7 +30,7 @@ internal sealed class V2KeysAction(HostSet hosts, RestoreSetup setup, RestoreSou
         var members = await cluster.AwaitAsync(cluster.Quorum, within, cancellationToken);
         await cluster.RequireQuorumAsync(members, context.Plan.Run, cancellationToken);
         var startedAt = setup.Clock.GetTimestamp();
-        await new V2Store(members[0].Connection, s_patience).WriteAsync(tree, cancellationToken);
+        await new V2Store(members[0].Connection, s_timeout).WriteAsync(tree, cancellationToken);
         var findings = await Task.WhenAll(
             members.Select(member => CompareAsync(tree, startedAt, member, cancellationToken))
         );
@@ -45,7 +45,7 @@ internal sealed class V2KeysAction(HostSet hosts, RestoreSetup setup, RestoreSou
         CancellationToken cancellationToken
     )
     {
-        var store = new V2Store(member.Connection, s_patience);
+        var store = new V2Store(member.Connection, s_timeout);
         var startedAt = setup.Clock.GetTimestamp();
         while (true)
         {
@@ -57,7 +57,7 @@ internal sealed class V2KeysAction(HostSet hosts, RestoreSetup setup, RestoreSou
             }
 
             // A member returns what it has applied, which may lag briefly.
-            if (setup.Clock.GetElapsedTime(startedAt) > s_patience)
+            if (setup.Clock.GetElapsedTime(startedAt) > s_timeout)
             {
                 return new Finding(
                     Severity.Critical,

@@ -7,8 +7,8 @@ using Grpc.Core;
 namespace Dr.Sources.Etcd.Recovery;
 
 /// <summary>The v2 store as one member serves it.</summary>
-/// <param name="patience">The timeout of each request.</param>
-internal sealed class V2Store(EtcdMember member, TimeSpan patience)
+/// <param name="timeout">The timeout of each request.</param>
+internal sealed class V2Store(EtcdMember member, TimeSpan timeout)
 {
     /// <summary>What the member has applied.</summary>
     /// <exception cref="Dr.Errors.DrException">It does not answer, or does not serve that store.</exception>
@@ -72,7 +72,7 @@ internal sealed class V2Store(EtcdMember member, TimeSpan patience)
     )
     {
         using var late = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-        late.CancelAfter(patience);
+        late.CancelAfter(timeout);
         try
         {
             using var response = await ask(late.Token);

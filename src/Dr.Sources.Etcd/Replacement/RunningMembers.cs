@@ -14,7 +14,7 @@ namespace Dr.Sources.Etcd.Replacement;
 /// <summary>Queries the remaining members and changes the membership during a replacement.</summary>
 internal sealed class RunningMembers : IDisposable
 {
-    private static readonly TimeSpan s_patience = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan s_timeout = TimeSpan.FromSeconds(5);
 
     // A leader refuses membership changes until it has been connected to the others for five seconds.
     private static readonly TimeSpan s_settling = TimeSpan.FromSeconds(30);
@@ -33,7 +33,7 @@ internal sealed class RunningMembers : IDisposable
         _replaced = [.. replaced.Select(etcd.Required)];
         (_clock, _electionDelay) = (clock, etcd.ElectionDelay);
         var others = etcd.Members.Except(_replaced).Select(member => member.ClientUrl);
-        var options = EtcdConnections.Options(etcd, s_patience) with { Endpoints = [.. others] };
+        var options = EtcdConnections.Options(etcd, s_timeout) with { Endpoints = [.. others] };
         _connections = new MemberConnections(options, clock);
     }
 

@@ -12,7 +12,7 @@ internal sealed class BundleCollector(IHost host)
     public const int Limit = 16 << 20;
 
     private const string Failed = "tar could not read all";
-    private static readonly TimeSpan s_patience = TimeSpan.FromMinutes(2);
+    private static readonly TimeSpan s_timeout = TimeSpan.FromMinutes(2);
 
     // With an empty IFS, patterns are expanded but paths with spaces are not split.
     private const string FindScript = """
@@ -73,7 +73,7 @@ internal sealed class BundleCollector(IHost host)
         var command = HostCommand.Shell(ReadScript, paths) with
         {
             OutputLimit = (Limit / 3 * 4) + 1024,
-            Timeout = s_patience,
+            Timeout = s_timeout,
         };
         var result = await host.RunAsync(command, cancellationToken);
         if (!result.Succeeded || result.Error.Contains(Failed, StringComparison.Ordinal))

@@ -50,7 +50,7 @@ internal sealed class ApiServersAction(KubeadmSession session) : IStepAction
             await api.AnswerAsync(
                 ApiRequest.Get("check the readiness", ApiPath.Readiness) with
                 {
-                    OutagePatience = TimeSpan.Zero,
+                    OutageTimeout = TimeSpan.Zero,
                 },
                 cancellationToken
             );

@@ -37,7 +37,7 @@ internal sealed class KubeletConnections(KubeadmSession session, ApiClient api)
             await api.AnswerAsync(
                 ApiRequest.Get($"reach the kubelet of {node}", path) with
                 {
-                    OutagePatience = TimeSpan.Zero,
+                    OutageTimeout = TimeSpan.Zero,
                 },
                 cancellationToken
             );

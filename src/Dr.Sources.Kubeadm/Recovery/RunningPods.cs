@@ -53,7 +53,7 @@ internal sealed class RunningPods(ApiClient api)
             var running = await api.AskAsync(
                 ApiRequest.Get($"list the pods that run on {node}", path) with
                 {
-                    OutagePatience = s_outageTimeout,
+                    OutageTimeout = s_outageTimeout,
                 },
                 cancellationToken
             );

@@ -8,7 +8,7 @@ namespace Dr.Sources.Kubernetes.Git;
 internal sealed class GitWorkTree(string folder, TimeProvider clock)
 {
     private const int MostWords = 300;
-    private static readonly TimeSpan s_patience = TimeSpan.FromMinutes(5);
+    private static readonly TimeSpan s_timeout = TimeSpan.FromMinutes(5);
 
     /// <exception cref="DrException">The folder is not a work tree, or git is not installed.</exception>
     public Task RefuseOthersAsync(CancellationToken cancellationToken) =>
@@ -39,14 +39,14 @@ internal sealed class GitWorkTree(string folder, TimeProvider clock)
     {
         var git = new ChildProcess(["git", "-C", folder, .. arguments], clock)
         {
-            Timeout = s_patience,
+            Timeout = s_timeout,
             Variables = new Dictionary<string, string> { ["GIT_TERMINAL_PROMPT"] = "0" },
         };
         try
         {
             return await git.RunAsync(cancellationToken) switch
             {
-                null => throw Failure(arguments, $"it did not end within {s_patience.TotalMinutes:0} minutes"),
+                null => throw Failure(arguments, $"it did not end within {s_timeout.TotalMinutes:0} minutes"),
                 { Succeeded: true } done => done.Output,
                 { } failed => throw Failure(arguments, failed.Error.Trim()),
             };

@@ -10,7 +10,7 @@ namespace Dr.Sources.Kubernetes.Recovery;
 /// <summary>Writes the definitions of custom types and waits until the server serves them.</summary>
 internal sealed class TypesAction(TargetCluster target, TimeProvider clock) : IStepAction
 {
-    private static readonly TimeSpan s_patience = TimeSpan.FromSeconds(60);
+    private static readonly TimeSpan s_timeout = TimeSpan.FromSeconds(60);
     private static readonly TimeSpan s_pause = TimeSpan.FromMilliseconds(200);
 
     public string Name => ObjectsSteps.Types;
@@ -59,7 +59,7 @@ internal sealed class TypesAction(TargetCluster target, TimeProvider clock) : IS
             }
 
             open = waiting;
-            if (open.Count == 0 || clock.GetElapsedTime(startedAt) > s_patience)
+            if (open.Count == 0 || clock.GetElapsedTime(startedAt) > s_timeout)
             {
                 break;
             }
@@ -73,7 +73,7 @@ internal sealed class TypesAction(TargetCluster target, TimeProvider clock) : IS
                 Severity.Critical,
                 "objects.definition-not-served",
                 $"{one.Name}",
-                $"the server does not serve it within {s_patience.TotalSeconds:0} s",
+                $"the server does not serve it within {s_timeout.TotalSeconds:0} s",
                 "check its conditions with kubectl get crd -o yaml; until it is served, its objects are refused"
             )),
         ];

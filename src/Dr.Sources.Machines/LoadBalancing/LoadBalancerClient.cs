@@ -17,7 +17,7 @@ namespace Dr.Sources.Machines.LoadBalancing;
 internal sealed class LoadBalancerClient
 {
     private const int MostBytes = 64 << 10;
-    private static readonly TimeSpan s_patience = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan s_timeout = TimeSpan.FromSeconds(5);
     private readonly LoadBalancerInventory _balancer;
     private readonly TimeProvider _clock;
     private readonly X509Certificate2Collection? _authorities;
@@ -80,7 +80,7 @@ internal sealed class LoadBalancerClient
     public static CancellationTokenSource Limit(CancellationToken cancellationToken)
     {
         var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-        limit.CancelAfter(s_patience);
+        limit.CancelAfter(s_timeout);
         return limit;
     }
 
@@ -91,7 +91,7 @@ internal sealed class LoadBalancerClient
 
     public static string Words(Exception exception) =>
         exception is OperationCanceledException
-            ? $"it does not answer within {s_patience.TotalSeconds:0} s"
+            ? $"it does not answer within {s_timeout.TotalSeconds:0} s"
             : exception.GetBaseException().Message;
 
     [SuppressMessage(

@@ -12,7 +12,7 @@ namespace Dr.Sources.Machines.Services;
 )]
 internal sealed class ReadinessProbe : IDisposable
 {
-    private static readonly TimeSpan s_patience = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan s_timeout = TimeSpan.FromSeconds(5);
 
     private readonly HttpClient _client = new(
         new BrokenConnections(
@@ -28,7 +28,7 @@ internal sealed class ReadinessProbe : IDisposable
         )
     )
     {
-        Timeout = s_patience,
+        Timeout = s_timeout,
     };
 
     /// <summary>401 counts as ready. 403 does not, because an API server returns it until it has loaded its authorization rules.</summary>
@@ -46,7 +46,7 @@ internal sealed class ReadinessProbe : IDisposable
         }
         catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
         {
-            return $"does not answer within {s_patience.TotalSeconds:0} s";
+            return $"does not answer within {s_timeout.TotalSeconds:0} s";
         }
     }
 

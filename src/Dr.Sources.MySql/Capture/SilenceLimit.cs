@@ -22,7 +22,7 @@ internal static class SilenceLimit
     /// <exception cref="DatabaseException">The server failed, or has ended the session by then.</exception>
     public static Task LiftAsync(MySqlSession session, CancellationToken cancellationToken) =>
         session.ExecuteAsync(
-            $"SET {string.Join(",", ServerFlavour.Patience.Select(setting => $"SESSION {setting}"))}",
+            $"SET {string.Join(",", ServerFlavour.SessionTimeouts.Select(setting => $"SESSION {setting}"))}",
             "set up the session",
             cancellationToken
         );

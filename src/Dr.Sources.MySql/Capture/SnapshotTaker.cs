@@ -14,7 +14,7 @@ internal sealed class SnapshotTaker(
 )
 {
     // A waiting reader blocks no other client. Shorter than `stallTimeout`.
-    private static readonly TimeSpan s_patience = TimeSpan.FromSeconds(45);
+    private static readonly TimeSpan s_timeout = TimeSpan.FromSeconds(45);
 
     /// <param name="control">Owned by the snapshot on success; on failure, the caller still owns it.</param>
     /// <param name="cancellationToken">Cancelling leaves nothing locked.</param>
@@ -51,7 +51,7 @@ internal sealed class SnapshotTaker(
             );
             var (still, strategy, moment) = await HoldAsync(all, strategies, cancellationToken);
             var reading = still.Readers.Concat(still.Lasting);
-            await Task.WhenAll(reading.Select(session => BoundAsync(session, s_patience, cancellationToken)));
+            await Task.WhenAll(reading.Select(session => BoundAsync(session, s_timeout, cancellationToken)));
             return Of(still, strategy, moment with { Findings = [.. found, .. moment.Findings] }, desync);
         }
         catch

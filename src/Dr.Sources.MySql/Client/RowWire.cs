@@ -20,19 +20,19 @@ internal sealed class RowWire : IRowReader
     private const byte End = 0xFE;
     private readonly object _session;
     private readonly Stream _stream;
-    private readonly TimeSpan _patience;
+    private readonly TimeSpan _timeout;
     private byte[] _buffer = ArrayPool<byte>.Shared.Rent(Capacity);
     private MemoryStream? _joined;
     private int _begin;
     private int _filled;
 
     /// <param name="connection">Busy until the last row is read.</param>
-    /// <param name="patience">The read timeout.</param>
-    public RowWire(MySqlConnection connection, TimeSpan patience)
+    /// <param name="timeout">The read timeout.</param>
+    public RowWire(MySqlConnection connection, TimeSpan timeout)
     {
-        (_session, _patience) = (StatementWire.SessionOf(connection), patience);
+        (_session, _timeout) = (StatementWire.SessionOf(connection), timeout);
         _stream = StatementWire.StreamOf(_session);
-        _stream.ReadTimeout = (int)Math.Min(int.MaxValue, patience.TotalMilliseconds);
+        _stream.ReadTimeout = (int)Math.Min(int.MaxValue, timeout.TotalMilliseconds);
     }
 
     public bool HasEnded { get; private set; }
@@ -166,7 +166,7 @@ internal sealed class RowWire : IRowReader
             throw StatementWire.Failure(
                 MySqlErrorCode.CommandTimeoutExpired,
                 "HY000",
-                $"the server has sent nothing for {_patience.TotalSeconds:0} s"
+                $"the server has sent nothing for {_timeout.TotalSeconds:0} s"
             );
         }
     }

@@ -106,7 +106,7 @@ public sealed record ServerFlavour(FlavourName Name, Version Version, string Ver
     }
 
     /// <summary>Long timeouts, so that the server does not disconnect while the store is slow.</summary>
-    public static IReadOnlyList<string> Patience { get; } =
+    public static IReadOnlyList<string> SessionTimeouts { get; } =
     ["net_read_timeout=3600", "net_write_timeout=3600", "wait_timeout=86400"];
 
     /// <summary>For how many seconds a session waits for a lock on a table.</summary>
@@ -126,7 +126,7 @@ public sealed record ServerFlavour(FlavourName Name, Version Version, string Ver
             "sql_quote_show_create=1",
             "sql_select_limit=18446744073709551615",
             "sql_big_selects=1",
-            .. Patience,
+            .. SessionTimeouts,
             LockWait,
             "group_concat_max_len=1048576",
             IsMariaDb ? "max_statement_time=0" : "max_execution_time=0",

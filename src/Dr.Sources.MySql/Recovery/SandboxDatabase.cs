@@ -13,7 +13,7 @@ internal sealed class SandboxDatabase(Sandbox sandbox, DatabasePrograms programs
 
     // The kernel's limit for a socket path, allowing for the terminating NUL.
     private const int LongestSocket = 107;
-    private static readonly TimeSpan s_patience = TimeSpan.FromMinutes(5);
+    private static readonly TimeSpan s_timeout = TimeSpan.FromMinutes(5);
 
     private string Hint =>
         $"check the free space in {sandbox.Folder}, and whether {programs.Server} works on this machine";
@@ -83,7 +83,7 @@ internal sealed class SandboxDatabase(Sandbox sandbox, DatabasePrograms programs
         string[] command = programs.Installer is { } installer
             ? [installer, "--no-defaults", .. arguments, "--skip-test-db", "--auth-root-authentication-method=normal"]
             : [programs.Server, "--no-defaults", "--initialize-insecure", .. arguments];
-        var result = await sandbox.Host.RunAsync(new HostCommand(command) { Timeout = s_patience }, cancellationToken);
+        var result = await sandbox.Host.RunAsync(new HostCommand(command) { Timeout = s_timeout }, cancellationToken);
         if (!result.Succeeded)
         {
             throw new DrException(

@@ -6,7 +6,7 @@ namespace Dr.Sources.MySql.Recovery;
 /// <summary>Waits for an unreachable server. A restarted server is available within minutes, with all its committed data.</summary>
 internal sealed class ServerRestartWait(TargetServer server, Action<string> report, TimeProvider clock)
 {
-    private static readonly TimeSpan s_patience = TimeSpan.FromMinutes(3);
+    private static readonly TimeSpan s_timeout = TimeSpan.FromMinutes(3);
     private static readonly TimeSpan s_pause = TimeSpan.FromSeconds(1);
     private int _count;
 
@@ -29,7 +29,7 @@ internal sealed class ServerRestartWait(TargetServer server, Action<string> repo
             }
             catch (DatabaseException exception) when (IsAway(exception))
             {
-                if (clock.GetElapsedTime(startedAt) > s_patience)
+                if (clock.GetElapsedTime(startedAt) > s_timeout)
                 {
                     throw StaysAway(exception);
                 }
@@ -67,7 +67,7 @@ internal sealed class ServerRestartWait(TargetServer server, Action<string> repo
     private static DatabaseException StaysAway(DatabaseException last) =>
         new(
             last.Number,
-            $"the server has been unreachable for {s_patience.TotalMinutes:0} minutes: {last.Message}",
+            $"the server has been unreachable for {s_timeout.TotalMinutes:0} minutes: {last.Message}",
             "check the server's error log and start it, then resume this run",
             last
         );

@@ -14,7 +14,7 @@ namespace Dr.Sources.MySql.Recovery;
 internal sealed class ServerWatch(IStepAction action, TargetServer server, TimeProvider clock) : IStepAction
 {
     private static readonly TimeSpan s_interval = TimeSpan.FromSeconds(3);
-    private static readonly TimeSpan s_patience = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan s_timeout = TimeSpan.FromSeconds(10);
 
     // An index build may take hours, but the server still answers other queries.
     private static readonly TimeSpan s_longestAnswer = TimeSpan.FromMinutes(5);
@@ -39,7 +39,7 @@ internal sealed class ServerWatch(IStepAction action, TargetServer server, TimeP
         {
             // Wait only briefly: the server may ignore the cancellation until the problem is fixed.
             var ending = Task.WhenAll(stop.CancelAsync(), working);
-            await Task.WhenAny(ending, Task.Delay(s_patience, clock, CancellationToken.None));
+            await Task.WhenAny(ending, Task.Delay(s_timeout, clock, CancellationToken.None));
             throw await watching;
         }
 

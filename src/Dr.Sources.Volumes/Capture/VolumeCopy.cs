@@ -62,14 +62,14 @@ internal sealed class VolumeCopy(
         var hook = container is null ? null : wanted.Hook;
         var parent = wanted.Earlier is { } earlier && earlier.Node == wanted.Node ? earlier.Snapshot : null;
         var directories = await NodeDirectories.ReadAsync(restic.Host, [volume.Path!], cancellationToken);
-        var patience = hook?.Timeout ?? TimeSpan.Zero;
+        var timeLimit = hook?.Timeout ?? TimeSpan.Zero;
         var result = await restic.RunAsync(
             rights,
             Script,
             [
                 volume.Path!,
                 container ?? "",
-                $"{(long)patience.TotalSeconds}",
+                $"{(long)timeLimit.TotalSeconds}",
                 Words(hook?.Before),
                 Words(hook?.After),
                 $"--host={wanted.Node}",
@@ -81,7 +81,7 @@ internal sealed class VolumeCopy(
                 .. parent is null ? (string[])["--force"] : [$"--parent={parent}", "--skip-if-unchanged"],
             ],
             timeout,
-            (2 * patience) + s_cleanup,
+            (2 * timeLimit) + s_cleanup,
             cancellationToken
         );
         var lines = result.Output.Split('\n');

@@ -63,7 +63,7 @@ public sealed class SshCommandLineTests
     [Fact]
     public void A_connection_survives_a_twenty_second_link_outage_and_a_command_outlasts_the_connection()
     {
-        var (pause, silence) = Patience();
+        var (pause, silence) = WaitTimeout();
         // why: a command that the silent connection had not started is retried on a new one
         var reconnect = int.Parse(Option(s_access, "ConnectTimeout"));
 
@@ -74,10 +74,10 @@ public sealed class SshCommandLineTests
 
     [Fact]
     public void A_run_behind_a_silent_link_is_not_considered_dead_before_its_connections_time_out() =>
-        Assert.InRange(Patience().Silence, 0, RunCopies.Dead.TotalSeconds);
+        Assert.InRange(WaitTimeout().Silence, 0, RunCopies.Dead.TotalSeconds);
 
     /// <summary>Seconds between two keepalive probes to a silent host, and until its connection is closed.</summary>
-    private static (int Pause, int Silence) Patience()
+    private static (int Pause, int Silence) WaitTimeout()
     {
         var pause = int.Parse(Option(s_access, "ServerAliveInterval"));
         return (pause, pause * (1 + int.Parse(Option(s_access, "ServerAliveCountMax"))));

@@ -11,7 +11,7 @@ namespace Dr.Application.Tests.Planning;
 /// <summary>A database restore that fails while an etcd restore succeeds.</summary>
 public sealed class IndependentStepsTests : IDisposable
 {
-    private static readonly TimeSpan s_patience = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan s_timeout = TimeSpan.FromSeconds(30);
 
     private readonly string _runs = Directory.CreateTempSubdirectory("dr-runs-").FullName;
     private readonly List<string> _calls = [];
@@ -35,7 +35,7 @@ public sealed class IndependentStepsTests : IDisposable
     {
         var (folder, failures) = (RunFolder.Create(_runs, _plan), new Failures());
         // why: the etcd step keeps running until the database has failed
-        var run = Run(failures, load: Fail("disk full"), stage: stop => failures.First.WaitAsync(s_patience, stop));
+        var run = Run(failures, load: Fail("disk full"), stage: stop => failures.First.WaitAsync(s_timeout, stop));
 
         await Assert.ThrowsAsync<DrException>(() => run.ExecuteAsync(_plan, folder, Cancellation));
         var first = _calls.Order(StringComparer.Ordinal).ToList();
@@ -75,7 +75,7 @@ public sealed class IndependentStepsTests : IDisposable
             load: Fail("disk full"),
             stage: async cancelled =>
             {
-                await failures.First.WaitAsync(s_patience, cancelled);
+                await failures.First.WaitAsync(s_timeout, cancelled);
                 await stop.CancelAsync();
             }
         );

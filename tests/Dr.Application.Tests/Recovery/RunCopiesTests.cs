@@ -39,7 +39,7 @@ public sealed class RunCopiesTests
                 copies.Report(new RunEvent(note, RunEventKind.Ended, ""));
                 await Waiting.UntilAsync(
                     "the host has it",
-                    Waiting.Patience,
+                    Waiting.WaitTimeout,
                     _ => Task.FromResult(run.ReadCopy().Contains(note, StringComparison.Ordinal)),
                     Stop
                 );

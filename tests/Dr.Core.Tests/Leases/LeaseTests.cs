@@ -134,7 +134,7 @@ public sealed class LeaseTests
         wrong.Advance(TimeSpan.FromMinutes(2));
         await Waiting.UntilAsync(
             "the lease is renewed",
-            Waiting.Patience,
+            Waiting.WaitTimeout,
             async token => await _store.ListAsync("", token).CountAsync(token) > 1,
             CancellationToken.None
         );
@@ -187,7 +187,7 @@ public sealed class LeaseTests
         _clock.Advance(TimeSpan.FromMinutes(2));
         await Waiting.UntilAsync(
             "the lease is renewed",
-            Waiting.Patience,
+            Waiting.WaitTimeout,
             async token => await _store.ListAsync("", token).CountAsync(token) > 1,
             CancellationToken.None
         );

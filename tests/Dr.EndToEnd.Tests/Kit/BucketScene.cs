@@ -33,7 +33,7 @@ internal sealed class BucketScene : IAsyncDisposable
     /// <summary>Asserts that the backup stops retrying, fails, and reports the cause and the next step.</summary>
     public async Task<ProgramResult> FailsAsync(CancellationToken cancellationToken)
     {
-        var failed = await Stage.BackUpAsync(cancellationToken).WaitAsync(Waiting.Patience, cancellationToken);
+        var failed = await Stage.BackUpAsync(cancellationToken).WaitAsync(Waiting.WaitTimeout, cancellationToken);
         return failed.AssertError(1, "bucket-");
     }
 

@@ -107,7 +107,7 @@ internal sealed class ControlPlane : IAsyncDisposable
     public Task AwaitReadyAsync(string node, CancellationToken cancellationToken) =>
         Waiting.UntilAsync(
             $"the API server of {node} is ready",
-            Waiting.Patience,
+            Waiting.WaitTimeout,
             async token => (await KubectlAsync(node, ["get", "--raw", "/readyz"], token)).ExitCode == 0,
             cancellationToken
         );

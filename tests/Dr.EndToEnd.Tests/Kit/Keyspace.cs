@@ -23,7 +23,7 @@ internal sealed record Keyspace(IReadOnlyList<string> Endpoints)
     public Task PutAsync(string key, CancellationToken cancellationToken) =>
         Waiting.UntilAsync(
             $"{key} is taken",
-            Waiting.Patience,
+            Waiting.WaitTimeout,
             async token => (await EtcdctlAsync(["put", key, "now"], token)).ExitCode == 0,
             cancellationToken
         );

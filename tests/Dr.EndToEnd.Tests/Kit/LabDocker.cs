@@ -34,7 +34,7 @@ internal sealed class LabDocker : IAsyncDisposable
         var docker = new LabDocker(Process.Start(lab.Ssh, way), client);
         await Waiting.UntilAsync(
             $"docker answers on {node}",
-            Waiting.Patience,
+            Waiting.WaitTimeout,
             async token => (await lab.Host(node).RunAsync(new HostCommand([Client, "version"]), token)).Succeeded,
             cancellationToken
         );

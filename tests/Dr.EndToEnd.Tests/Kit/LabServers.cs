@@ -111,7 +111,7 @@ internal sealed class LabServers : IAsyncDisposable
         ]);
         return Waiting.UntilAsync(
             "Rancher answers behind the load balancer",
-            Waiting.Patience,
+            Waiting.WaitTimeout,
             async token =>
                 (await StockTools.RunAsync(ask[0], ask.Skip(1), cancellationToken: token)).Output == "pong\n",
             cancellationToken
@@ -164,7 +164,7 @@ internal sealed class LabServers : IAsyncDisposable
     private async Task<string> ShellAsync(string script, CancellationToken cancellationToken)
     {
         var result = await _lab.Host(Lab.Servers)
-            .RunAsync(HostCommand.Shell(script) with { Timeout = Waiting.Patience }, cancellationToken);
+            .RunAsync(HostCommand.Shell(script) with { Timeout = Waiting.WaitTimeout }, cancellationToken);
         Assert.True(result.Succeeded, result.Error);
         return result.Output;
     }

@@ -46,7 +46,7 @@ internal sealed class LabWorker : IAsyncDisposable
         await worker.ShellAsync("systemctl daemon-reload; systemctl enable -q --now kubelet", cancellationToken);
         await Waiting.UntilAsync(
             "the cluster has its worker",
-            Waiting.Patience,
+            Waiting.WaitTimeout,
             async token => (await plane.KubectlAsync("node1", ["get", "node", node], token)).ExitCode == 0,
             cancellationToken
         );
@@ -121,7 +121,7 @@ internal sealed class LabWorker : IAsyncDisposable
     private async Task ShellAsync(string script, CancellationToken cancellationToken)
     {
         var result = await _lab.Host(_node)
-            .RunAsync(HostCommand.Shell($"set -e\n{script}") with { Timeout = Waiting.Patience }, cancellationToken);
+            .RunAsync(HostCommand.Shell($"set -e\n{script}") with { Timeout = Waiting.WaitTimeout }, cancellationToken);
         Assert.True(result.Succeeded, result.ToString());
     }
 }

@@ -29,7 +29,7 @@ internal sealed class LoneMember : IAsyncDisposable
     public Task AwaitAsync(CancellationToken cancellationToken) =>
         Waiting.UntilAsync(
             "the member is healthy",
-            Waiting.Patience,
+            Waiting.WaitTimeout,
             async token =>
                 _serving.IsCompleted
                     ? throw new InvalidOperationException((await _serving).Error)

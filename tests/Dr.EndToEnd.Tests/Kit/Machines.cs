@@ -69,7 +69,7 @@ internal sealed class Machines : IAsyncDisposable
     public Task StopAsync(CancellationToken cancellationToken) =>
         Waiting.UntilAsync(
             $"nothing works in {_folder}",
-            Waiting.Patience,
+            Waiting.WaitTimeout,
             _ =>
             {
                 var found = Processes();

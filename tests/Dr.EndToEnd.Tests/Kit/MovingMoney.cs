@@ -48,7 +48,7 @@ internal sealed class MovingMoney : IAsyncDisposable
 
         await Waiting.UntilAsync(
             "the writers write",
-            Waiting.Patience,
+            Waiting.WaitTimeout,
             _ => Task.FromResult(money.Moves > 20),
             cancellationToken
         );

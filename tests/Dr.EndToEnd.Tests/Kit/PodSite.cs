@@ -85,7 +85,7 @@ internal sealed class PodSite(
     public Task AwaitAsync(string answer, CancellationToken cancellationToken, params string[] question) =>
         Waiting.UntilAsync(
             $"'{answer}' is what kubectl answers to {string.Join(' ', question)}",
-            Waiting.Patience,
+            Waiting.WaitTimeout,
             async token => await KubectlAsync(question, token) is { ExitCode: 0, Output: var message } && message == answer,
             cancellationToken
         );
@@ -102,7 +102,7 @@ internal sealed class PodSite(
         string[] read = ["cat", $"{Leases}000000000001.json"];
         await Waiting.UntilAsync(
             "a pod makes a backup",
-            Waiting.Patience,
+            Waiting.WaitTimeout,
             async token => (await store.AskAsync(read, token)).ExitCode == 0,
             cancellationToken
         );
@@ -167,8 +167,8 @@ internal sealed class PodSite(
         {
             Replace("#database:", ["database: keys/database", "takeOver: 30s"]);
             // why: a backup waits for each endpoint, and this one is for HoldBackups
-            string[] patient = ["connectTimeout: 10m", "callTimeout: 10m"];
-            Replace("endpoints:", [.. patient, "endpoints:", $"  - https://{Lab.Outside}:2379"]);
+            string[] retrying = ["connectTimeout: 10m", "callTimeout: 10m"];
+            Replace("endpoints:", [.. retrying, "endpoints:", $"  - https://{Lab.Outside}:2379"]);
         }
 
         return string.Join('\n', lines);

@@ -213,7 +213,7 @@ internal sealed class RealMachines : IAsyncDisposable
     public Task AwaitHeldToolAsync(string node, CancellationToken cancellationToken) =>
         Waiting.UntilAsync(
             $"the tool of {node} is held",
-            Waiting.Patience,
+            Waiting.WaitTimeout,
             async token => await new HostFiles(Lab.Host(node)).FindAsync(Gate, token) is not null,
             cancellationToken
         );

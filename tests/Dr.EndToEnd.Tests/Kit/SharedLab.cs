@@ -13,7 +13,7 @@ public sealed class SharedLab : IAsyncDisposable
     internal static Task AwaitBootAsync(Lab lab, string node, CancellationToken cancellationToken) =>
         Waiting.UntilAsync(
             $"{node} lets everybody in",
-            Waiting.Patience,
+            Waiting.WaitTimeout,
             _ => Task.FromResult(!File.Exists($"/proc/{lab.FirstProcess(node)}/root/run/nologin")),
             cancellationToken
         );

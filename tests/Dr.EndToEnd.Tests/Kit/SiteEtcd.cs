@@ -77,7 +77,7 @@ internal sealed class SiteEtcd(RealMachines machines) : IAsyncDisposable
     public static Task AwaitHealthAsync(Keyspace keyspace) =>
         Waiting.UntilAsync(
             "all members serve",
-            Waiting.Patience,
+            Waiting.WaitTimeout,
             async token => await keyspace.HealthyAsync(token) == 5,
             Cancellation
         );

@@ -21,7 +21,7 @@ internal sealed class SlowDatabase : IAsyncDisposable
     public Task StandStillAsync(CancellationToken cancellationToken) =>
         Waiting.UntilAsync(
             "the rows stand still",
-            Waiting.Patience,
+            Waiting.WaitTimeout,
             _ => Task.FromResult(_stall.Exercised > 0),
             cancellationToken
         );

@@ -28,7 +28,7 @@ internal sealed class SlowMembers : IAsyncDisposable
     public Task StandStillAsync(CancellationToken cancellationToken) =>
         Waiting.UntilAsync(
             "the snapshot stands still",
-            Waiting.Patience,
+            Waiting.WaitTimeout,
             _ => Task.FromResult(_stalls.Exists(stall => stall.Exercised > 0)),
             cancellationToken
         );

@@ -86,7 +86,7 @@ public sealed class DebianPackageTests(SharedLab labs)
 
         await Waiting.UntilAsync(
             "the service has made a point and proven it",
-            Waiting.Patience,
+            Waiting.WaitTimeout,
             async _ => (await RunAsync(host, "as-dr-service dr-restore list --json")).Contains("\"proven\""),
             Stop
         );
@@ -118,7 +118,7 @@ public sealed class DebianPackageTests(SharedLab labs)
 
     private static async Task<string> RunAsync(IHost host, string script)
     {
-        var command = HostCommand.Shell($"set -e; cd /root/install\n{script}") with { Timeout = Waiting.Patience };
+        var command = HostCommand.Shell($"set -e; cd /root/install\n{script}") with { Timeout = Waiting.WaitTimeout };
         var result = await host.RunAsync(command, Stop);
         Assert.True(result.ExitCode == 0, $"{script}\n{result}");
         return result.Output.Trim();

@@ -50,7 +50,7 @@ public sealed class HelmChartTests : IAsyncDisposable
         JsonNode? point = null;
         await Waiting.UntilAsync(
             "the pod has made a point and proven it",
-            Waiting.Patience,
+            Waiting.WaitTimeout,
             async _ => (string?)(point = await NewestPointAsync())?["state"] == "proven",
             Stop
         );

@@ -31,7 +31,7 @@ public sealed class LiveProgressTests
 
         await Waiting.UntilAsync(
             "the figures are drawn",
-            Waiting.Patience,
+            Waiting.WaitTimeout,
             _ => Task.FromResult(Drawn().Contains("300", StringComparison.Ordinal)),
             CancellationToken.None
         );

@@ -24,7 +24,7 @@ public sealed class StoppingTests
         var asked = new Confirmation(environment).AskAsync(_ => { }, "production", stop.Token);
         await stop.CancelAsync();
 
-        await Assert.ThrowsAnyAsync<OperationCanceledException>(() => asked.WaitAsync(Waiting.Patience));
+        await Assert.ThrowsAnyAsync<OperationCanceledException>(() => asked.WaitAsync(Waiting.WaitTimeout));
     }
 
     [Fact]

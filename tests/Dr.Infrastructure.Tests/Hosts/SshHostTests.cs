@@ -119,7 +119,7 @@ public sealed class SshHostTests(LabFixture lab) : HostConformance
         await content.Writer.WriteAsync(half, Cancellation);
         await Waiting.UntilAsync(
             "a part of the file is there",
-            Waiting.Patience,
+            Waiting.WaitTimeout,
             async token => (await host.RunAsync(HostCommand.Shell("""[ -s "$1.part" ]""", path), token)).Succeeded,
             Cancellation
         );
@@ -146,7 +146,7 @@ public sealed class SshHostTests(LabFixture lab) : HostConformance
         var running = host.RunAsync(command, Cancellation);
         await Waiting.UntilAsync(
             "the command runs",
-            Waiting.Patience,
+            Waiting.WaitTimeout,
             async token => (await host.RunAsync(HostCommand.Shell("pgrep -f '[s]leep 1000'"), token)).Succeeded,
             Cancellation
         );
@@ -251,7 +251,7 @@ public sealed class SystemdServicesTests(LabFixture lab) : HostServicesConforman
 
         await Waiting.UntilAsync(
             "the service runs again",
-            Waiting.Patience,
+            Waiting.WaitTimeout,
             async token => await lab.Lab.Host("node3").Services.StateAsync(service, token) == ServiceState.Running,
             cancellation
         );

@@ -89,7 +89,7 @@ public sealed class UnitStateTests(LabFixture lab)
     private Task AwaitStateAsync(ServiceDefinition service, ServiceState state) =>
         Waiting.UntilAsync(
             $"the service is {state}",
-            Waiting.Patience,
+            Waiting.WaitTimeout,
             async token => await Host.Services.StateAsync(service, token) == state,
             Cancellation
         );

@@ -28,8 +28,8 @@ public sealed class S3FaultTests(SharedRadosGateway shared) : S3FaultScene(share
     public async Task A_store_that_recovers_in_time_is_used()
     {
         await Proxy.RefuseAsync();
-        using var patient = S3TestStores.Open(Options with { Retry = new() });
-        var put = patient.PutAsync("key", Small, Cancellation);
+        using var retrying = S3TestStores.Open(Options with { Retry = new() });
+        var put = retrying.PutAsync("key", Small, Cancellation);
 
         Proxy.AcceptAgain();
         await put;

@@ -36,7 +36,7 @@ public sealed class FaultProxyTests(SharedRadosGateway shared)
         var reading = ReadAllAsync(proxy);
         await Waiting.UntilAsync(
             "it stalls",
-            Waiting.Patience,
+            Waiting.WaitTimeout,
             _ => Task.FromResult(stall.Exercised == 1),
             Cancellation
         );
@@ -54,7 +54,7 @@ public sealed class FaultProxyTests(SharedRadosGateway shared)
         var reading = ReadAllAsync(proxy);
         await Waiting.UntilAsync(
             "three slices have passed",
-            Waiting.Patience,
+            Waiting.WaitTimeout,
             _ => Task.FromResult(throttle.Exercised >= 3),
             Cancellation
         );

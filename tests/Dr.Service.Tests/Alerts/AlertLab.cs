@@ -18,7 +18,7 @@ internal sealed class AlertLab : IDisposable
 {
     public static readonly TimeSpan Hour = TimeSpan.FromHours(1);
     public static readonly TimeSpan Day = TimeSpan.FromDays(1);
-    private static readonly TimeSpan s_patience = TimeSpan.FromMinutes(15);
+    private static readonly TimeSpan s_timeout = TimeSpan.FromMinutes(15);
     private readonly PointLab _points = new();
     private readonly TestFolder _folder = TestFolder.Create("alerts");
     private readonly List<AlertDispatcher> _others = [];
@@ -193,7 +193,7 @@ internal sealed class AlertLab : IDisposable
         var deliveries = new AlertSender(
             [Pager, Chat],
             Heartbeat,
-            new AlertTracker(s_patience),
+            new AlertTracker(s_timeout),
             Clock,
             NullLogger.Instance
         );

@@ -114,16 +114,16 @@ public sealed class AlertStateTests : IDisposable
     [Fact]
     public void State_written_with_a_clock_a_year_ahead_suppresses_no_alert()
     {
-        var (now, patience) = (DateTimeOffset.UtcNow, TimeSpan.FromMinutes(15));
+        var (now, timeout) = (DateTimeOffset.UtcNow, TimeSpan.FromMinutes(15));
         var alert = new Alert(Severity.Warning, "etcd.member-down", "production", "etcd-1 does not answer");
         var memory = new AlertState { GoodSince = now.AddYears(1) }.With("production", now.AddYears(1), [alert]);
         memory = AlertTracker.Update(memory, now.AddYears(1));
 
         memory = AlertTracker.Update(memory, now);
 
-        var book = new AlertTracker(patience);
-        Assert.Equal(alert, Assert.Single(book.DueFor(_lab.Chat, memory, now + patience)).Alert);
-        Assert.True(book.IsBeatDue(memory, now + patience));
+        var book = new AlertTracker(timeout);
+        Assert.Equal(alert, Assert.Single(book.DueFor(_lab.Chat, memory, now + timeout)).Alert);
+        Assert.True(book.IsBeatDue(memory, now + timeout));
     }
 
     [Fact]

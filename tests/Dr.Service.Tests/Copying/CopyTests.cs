@@ -46,7 +46,7 @@ public sealed class CopyTests : IDisposable
         var newest = (await _lab.ListAsync())[0];
         await Waiting.UntilAsync(
             "the copy has only the new point, proven",
-            Waiting.Patience,
+            Waiting.WaitTimeout,
             async stop =>
                 (await Near().ListAsync(stop)).Points is [{ State: PointState.Proven } only] && only.Point.Id == newest,
             Stop

@@ -79,7 +79,7 @@ public sealed partial class PageTests : IAsyncLifetime
         var page = visitor.GetStringAsync("/clusters/production");
         await Waiting.UntilAsync(
             "the page comes without the holds",
-            Waiting.Patience,
+            Waiting.WaitTimeout,
             _ =>
             {
                 _lab.Programs.Points.Clock.Advance(TimeSpan.FromSeconds(20));

@@ -175,7 +175,7 @@ public sealed class WebServerTests : IAsyncLifetime
         Assert.Equal(whole, await ShownAsync());
         await Waiting.UntilAsync(
             "the page says so no more",
-            Waiting.Patience,
+            Waiting.WaitTimeout,
             async token =>
             {
                 await _lab.Dispatcher.TurnAsync(token);

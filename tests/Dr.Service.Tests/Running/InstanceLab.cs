@@ -39,7 +39,7 @@ internal sealed class InstanceLab : IDisposable
         );
 
     public static Task UntilAsync(string what, Func<Task<bool>> condition) =>
-        Waiting.UntilAsync(what, Waiting.Patience, _ => condition(), CancellationToken.None);
+        Waiting.UntilAsync(what, Waiting.WaitTimeout, _ => condition(), CancellationToken.None);
 
     public void Dispose()
     {

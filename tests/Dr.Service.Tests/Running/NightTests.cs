@@ -129,7 +129,7 @@ public sealed class NightTests : IDisposable
         );
         var service = await RunningService.StartAsync(_lab.Programs, endless);
         var board = service.Get<WorkBoard>();
-        await started.Task.WaitAsync(Waiting.Patience);
+        await started.Task.WaitAsync(Waiting.WaitTimeout);
         await service.DisposeAsync();
         Assert.Empty(board.Ended);
         Assert.Empty(board.Running);

@@ -124,7 +124,7 @@ public sealed class OddNightsTests : IAsyncDisposable
     private Task UntilAsync(string what, Func<Task<bool>> condition) =>
         Waiting.UntilAsync(
             what,
-            Waiting.Patience,
+            Waiting.WaitTimeout,
             _ =>
             {
                 _lab.Programs.Points.Clock.Advance(TimeSpan.FromMilliseconds(25));

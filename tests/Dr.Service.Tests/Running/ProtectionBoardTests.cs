@@ -56,7 +56,7 @@ public sealed class ProtectionBoardTests : IDisposable
         File.Move($"{manifest}.aside", manifest, overwrite: true);
         await Waiting.UntilAsync(
             "the store is read again",
-            Waiting.Patience,
+            Waiting.WaitTimeout,
             async token =>
             {
                 await _protection.RefreshAsync(_cluster, token);
@@ -114,7 +114,7 @@ public sealed class ProtectionBoardTests : IDisposable
         {
             if (Asked.TrySetResult())
             {
-                Released.Task.Wait(Waiting.Patience);
+                Released.Task.Wait(Waiting.WaitTimeout);
             }
 
             return clock.GetUtcNow();

@@ -102,7 +102,7 @@ internal sealed class RunningService : IAsyncDisposable
         where T : notnull => _host.Services.GetRequiredService<T>();
 
     public Task UntilAsync(string what, Func<RunningService, bool> condition) =>
-        Waiting.UntilAsync(what, Waiting.Patience, _ => Task.FromResult(condition(this)), CancellationToken.None);
+        Waiting.UntilAsync(what, Waiting.WaitTimeout, _ => Task.FromResult(condition(this)), CancellationToken.None);
 
     public async ValueTask DisposeAsync()
     {

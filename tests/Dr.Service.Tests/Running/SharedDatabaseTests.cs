@@ -73,7 +73,7 @@ public sealed class SharedDatabaseTests : IDisposable
         Task CheckAsync() =>
             Waiting.UntilAsync(
                 "what somebody wants is done through the database",
-                Waiting.Patience,
+                Waiting.WaitTimeout,
                 async token =>
                 {
                     service.Get<WorkQueue>().RunNow(cluster.Name, WorkKind.Check);
@@ -102,14 +102,14 @@ public sealed class SharedDatabaseTests : IDisposable
         );
         var check = new ScriptedWork(WorkKind.Check, (_, _) => Task.CompletedTask);
         await using var service = await RunningService.StartAsync(_lab.Programs, backup, check);
-        await started.Task.WaitAsync(Waiting.Patience);
+        await started.Task.WaitAsync(Waiting.WaitTimeout);
 
         database.Fill();
         gate.SetResult();
         await service.UntilAsync("the backup is done", _ => CountOf(WorkKind.Backup) == 1);
         await Waiting.UntilAsync(
             "the queue stands still",
-            Waiting.Patience,
+            Waiting.WaitTimeout,
             async token => (await database.LogAsync(token)).Contains(NoRoom, StringComparison.Ordinal),
             CancellationToken.None
         );
@@ -151,7 +151,7 @@ public sealed class SharedDatabaseTests : IDisposable
         {
             await Waiting.UntilAsync(
                 "both keep the schedule",
-                Waiting.Patience,
+                Waiting.WaitTimeout,
                 async token => await database.AskAsync(Scheduling, token) == "2",
                 CancellationToken.None
             );
@@ -200,7 +200,7 @@ public sealed class SharedDatabaseTests : IDisposable
         ServiceProcess[] both = [one, other];
         await Waiting.UntilAsync(
             "both are up",
-            Waiting.Patience,
+            Waiting.WaitTimeout,
             _ =>
             {
                 Array.ForEach(both, service => service.MustRun());
@@ -279,14 +279,14 @@ public sealed class SharedDatabaseTests : IDisposable
         await using var service = ServiceProcess.Start("dr-service.dll", _lab.Programs.Folder, "run");
         await Waiting.UntilAsync(
             "the night is begun without it",
-            Waiting.Patience,
+            Waiting.WaitTimeout,
             _ => Task.FromResult(service.HasLogged("backup of production failed")),
             CancellationToken.None
         );
         await database.BeginAsync();
         await Waiting.UntilAsync(
             "the service shares its work again",
-            Waiting.Patience,
+            Waiting.WaitTimeout,
             async token => await database.AskAsync(Queues, token) == "1",
             CancellationToken.None
         );
@@ -340,7 +340,7 @@ public sealed class SharedDatabaseTests : IDisposable
     private static Task AwaitBackupsAsync(PostgresServer database) =>
         Waiting.UntilAsync(
             "no backup is left to do",
-            Waiting.Patience,
+            Waiting.WaitTimeout,
             async token => await database.AskAsync(Left, token) == "0",
             CancellationToken.None
         );

@@ -97,5 +97,5 @@ public sealed class StoreOutageTests
     }
 
     private static Task UntilAsync(string what, Func<bool> condition) =>
-        Waiting.UntilAsync(what, Waiting.Patience, _ => Task.FromResult(condition()), CancellationToken.None);
+        Waiting.UntilAsync(what, Waiting.WaitTimeout, _ => Task.FromResult(condition()), CancellationToken.None);
 }

@@ -183,7 +183,7 @@ public sealed class WorkRunTests : IDisposable
         await Assert.ThrowsAsync<LeaseHeldException>(() => place);
 
         var ending = run.DisposeAsync().AsTask();
-        await told.Task.WaitAsync(Waiting.Patience);
+        await told.Task.WaitAsync(Waiting.WaitTimeout);
         Assert.False(ending.IsCompleted);
         undone.SetResult();
         await ending;
@@ -214,7 +214,7 @@ public sealed class WorkRunTests : IDisposable
     private Task PassUntilAsync(string what, Func<bool> condition) =>
         Waiting.UntilAsync(
             what,
-            Waiting.Patience,
+            Waiting.WaitTimeout,
             _ =>
             {
                 var isSo = condition();

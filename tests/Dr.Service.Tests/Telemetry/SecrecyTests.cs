@@ -127,7 +127,7 @@ public sealed class SecrecyTests
         await using var service = ServiceProcess.Start("dr-service.dll", lab.Folder, "run");
         await Waiting.UntilAsync(
             "it says why it is alone",
-            Waiting.Patience,
+            Waiting.WaitTimeout,
             _ => Task.FromResult(service.HasLogged("127.0.0.1:1")),
             CancellationToken.None
         );

@@ -244,7 +244,7 @@ public sealed class InPlaceTests(EtcdSourceFixture source, LivingLab shared) : I
         await services.StartAsync(EtcdServiceDefinition.Of(plan, entry), Cancellation);
         await Waiting.UntilAsync(
             "the members have a leader again",
-            Waiting.Patience,
+            Waiting.WaitTimeout,
             async token =>
                 await EtcdConnections.FindStatusAsync(entry.ClientUrl, etcd, TimeProvider.System, token)
                     is { Leader: not 0 },

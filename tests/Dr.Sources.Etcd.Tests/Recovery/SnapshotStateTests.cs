@@ -73,11 +73,11 @@ public sealed class SnapshotStateTests
 
         lab.Configure($"user: {EtcdCluster.RootUser}\npasswordFile: password");
         lab.Configure(setup => setup with { ReadyWithin = TimeSpan.FromHours(1) });
-        using var patience = CancellationTokenSource.CreateLinkedTokenSource(Cancellation);
-        patience.CancelAfter(TimeSpan.FromMinutes(3));
+        using var timeout = CancellationTokenSource.CreateLinkedTokenSource(Cancellation);
+        timeout.CancelAfter(TimeSpan.FromMinutes(3));
 
         var refused = await Assert.ThrowsAsync<DrException>(() =>
-            lab.RunAsync(new RestoreSource.FromFile(file), patience.Token)
+            lab.RunAsync(new RestoreSource.FromFile(file), timeout.Token)
         );
         await File.WriteAllTextAsync(lab.File("password"), right, Cancellation);
         var report = await lab.ResumeAsync(lab.LastRun, new RestoreSource.FromFile(file), Cancellation);

@@ -87,7 +87,7 @@ public sealed class V2KeysTests(EtcdSourceFixture source)
         await lab.LoseAsync(0, 1, 2);
         await Waiting.UntilAsync(
             "the lease has run out, and nobody can remove it",
-            Waiting.Patience,
+            Waiting.WaitTimeout,
             async _ => (int?)(await GetAsync(members[4], Lease))["ttl"] < 0,
             Cancellation
         );

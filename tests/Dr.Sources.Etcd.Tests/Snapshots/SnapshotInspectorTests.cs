@@ -59,7 +59,7 @@ public sealed class SnapshotInspectorTests : IDisposable
         using var http = new HttpClient();
         await Waiting.UntilAsync(
             "the leader has written down the oldest version that there is",
-            Waiting.Patience,
+            Waiting.WaitTimeout,
             async token =>
                 (await http.GetStringAsync($"{first.Endpoint}/version", token)).Contains(
                     "3.0.0",

@@ -41,7 +41,7 @@ public sealed class MovedCluster : IAsyncLifetime
             [ObjectDataset.Deep("shop"), NewObject.Secret("shop", "canary", "password", Secret)],
             stop
         );
-        await Waiting.UntilAsync("the pod of today has its claims", Waiting.Patience, HasClaimsAsync, stop);
+        await Waiting.UntilAsync("the pod of today has its claims", Waiting.WaitTimeout, HasClaimsAsync, stop);
         var admin = Clusters.Options(Server.Kubeconfig);
         await Server.ApplyAsync(await ExportRole.PrintAsync(admin, TimeProvider.System, stop), stop);
         Exporter = await Server.KubeconfigOfAccountAsync(ExportRole.Namespace, ExportRole.Name, stop);

@@ -14,7 +14,7 @@ namespace Dr.Sources.MySql.Tests.Recovery;
 [Collection(nameof(DatabaseCollection))]
 public sealed class RestartedServerTests(SharedMariaDb mariaDb, SharedSamples samples) : IAsyncLifetime
 {
-    private static readonly TimeSpan s_patience = TimeSpan.FromMinutes(1);
+    private static readonly TimeSpan s_timeout = TimeSpan.FromMinutes(1);
     private readonly DatabaseLab _lab = new();
     private SqlServer _target = null!;
     private RestoreSource _source = null!;
@@ -109,7 +109,7 @@ public sealed class RestartedServerTests(SharedMariaDb mariaDb, SharedSamples sa
         var running = _lab.RunAsync(_lab.Inventory(_target), _source, Cancellation);
         await DumpLab.AwaitSessionAsync(_target, "info LIKE 'CREATE DATABASE %'");
         await _target.PauseAsync(Cancellation);
-        var error = await Assert.ThrowsAnyAsync<DrException>(() => running.WaitAsync(s_patience, Cancellation));
+        var error = await Assert.ThrowsAnyAsync<DrException>(() => running.WaitAsync(s_timeout, Cancellation));
 
         Assert.Contains("is not responding", error.Message, StringComparison.Ordinal);
         await _target.UnpauseAsync(Cancellation);

@@ -43,7 +43,7 @@ public abstract class HostServicesConformance
 
         await Waiting.UntilAsync(
             "the service has ended",
-            Waiting.Patience,
+            Waiting.WaitTimeout,
             async token => await Services.StateAsync(service, token) != ServiceState.Running,
             Cancellation
         );
@@ -78,7 +78,7 @@ public abstract class HostServicesConformance
     private Task AwaitLogAsync(ServiceDefinition service, string text) =>
         Waiting.UntilAsync(
             $"the service says {text}",
-            Waiting.Patience,
+            Waiting.WaitTimeout,
             async token => (await Services.LogEndAsync(service, 10, token)).Contains(text, StringComparison.Ordinal),
             Cancellation
         );

@@ -123,7 +123,7 @@ public static class ObjectDataset
     private static Task AwaitAccountsAsync(ApiServer server, CancellationToken cancellationToken) =>
         Waiting.UntilAsync(
             "the accounts of the dataset's namespaces have tokens",
-            Waiting.Patience,
+            Waiting.WaitTimeout,
             async token => await server.HasTokenAsync("shop", token) && await server.HasTokenAsync("shop-data", token),
             cancellationToken
         );

@@ -173,7 +173,7 @@ public sealed class ApiServer : IAsyncDisposable
     {
         try
         {
-            await Waiting.UntilAsync(what, Waiting.Patience, condition, cancellationToken);
+            await Waiting.UntilAsync(what, Waiting.WaitTimeout, condition, cancellationToken);
         }
         catch (TimeoutException late)
         {

@@ -109,7 +109,7 @@ public sealed class EtcdCluster : IAsyncDisposable
         // why: members refuse membership changes until they have been connected to each other for five seconds
         await Waiting.UntilAsync(
             $"the members accept {learner.Name}",
-            Waiting.Patience,
+            Waiting.WaitTimeout,
             async token => (await ExecAsync(add, token)).ExitCode == 0,
             cancellationToken
         );
@@ -119,7 +119,7 @@ public sealed class EtcdCluster : IAsyncDisposable
         await runner.StartAsync(cancellationToken);
         await Waiting.UntilAsync(
             $"learner {learner.Name} serves",
-            Waiting.Patience,
+            Waiting.WaitTimeout,
             async token => (await ExecOnAsync(learner, ["endpoint", "status"], token)).ExitCode == 0,
             cancellationToken
         );
@@ -191,7 +191,7 @@ public sealed class EtcdCluster : IAsyncDisposable
         {
             await Waiting.UntilAsync(
                 $"{_members[index].Name} is healthy",
-                Waiting.Patience,
+                Waiting.WaitTimeout,
                 token => Gateway.IsHealthyAsync(_members[index], token),
                 cancellationToken
             );

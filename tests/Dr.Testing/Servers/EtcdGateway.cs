@@ -144,7 +144,7 @@ public sealed class EtcdGateway : IDisposable
         JsonNode? answer = null;
         await Waiting.UntilAsync(
             $"a member answers {path}",
-            Waiting.Patience,
+            Waiting.WaitTimeout,
             async token => (answer = await TryMembersAsync(path, body, token)) is not null,
             cancellationToken
         );

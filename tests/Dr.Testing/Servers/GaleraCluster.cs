@@ -64,7 +64,7 @@ public sealed class GaleraCluster : IAsyncDisposable
         {
             await Waiting.UntilAsync(
                 $"{node.Address} is synced in a cluster of {size}",
-                Waiting.Patience,
+                Waiting.WaitTimeout,
                 token => IsSyncedAsync(node, size, token),
                 cancellationToken
             );

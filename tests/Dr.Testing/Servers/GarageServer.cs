@@ -52,7 +52,7 @@ public sealed class GarageServer : IAsyncLifetime
         await _process.StartAsync(stop);
         await Waiting.UntilAsync(
             "Garage answers",
-            Waiting.Patience,
+            Waiting.WaitTimeout,
             async token => (await RunAsync(["status"], token)).ExitCode == 0,
             stop
         );

@@ -96,7 +96,7 @@ public sealed class MailServer : IAsyncDisposable
         await server._process.StartAsync(CancellationToken.None);
         await Waiting.UntilAsync(
             $"the mail server listens ({await server._process.LogAsync(CancellationToken.None)})",
-            Waiting.Patience,
+            Waiting.WaitTimeout,
             _ => Task.FromResult(File.Exists(server._folder.File("mail/ready"))),
             CancellationToken.None
         );

@@ -70,7 +70,7 @@ public sealed class MinioServer : IAsyncDisposable
         {
             server._disk = await Mount.TmpfsAsync(server._folder.SubFolder("disk"), disk, cancellationToken);
             await server._process.StartAsync(cancellationToken);
-            await Waiting.UntilAsync("MinIO answers", Waiting.Patience, server.IsReadyAsync, cancellationToken);
+            await Waiting.UntilAsync("MinIO answers", Waiting.WaitTimeout, server.IsReadyAsync, cancellationToken);
             return server;
         }
         catch

@@ -103,7 +103,7 @@ public sealed class PostgresServer : IAsyncDisposable
         string[] ask = ["-h", Address, "-U", Account];
         await Waiting.UntilAsync(
             "PostgreSQL is ready",
-            Waiting.Patience,
+            Waiting.WaitTimeout,
             async token => (await RunAsync("pg_isready", ask, token)).ExitCode == 0,
             cancellationToken
         );

@@ -69,7 +69,7 @@ internal sealed class ProcessRunner(string program, IReadOnlyList<string> argume
         Signals.Send(_process.Id, signal);
         await _process
             .WaitForExitAsync(cancellationToken)
-            .WaitAsync(Waiting.Patience, TimeProvider.System, cancellationToken);
+            .WaitAsync(Waiting.WaitTimeout, TimeProvider.System, cancellationToken);
     }
 
     private Task SignalAsync(int signal) =>

@@ -117,7 +117,7 @@ public sealed class RadosGateway : IAsyncDisposable
         );
         await Waiting.UntilAsync(
             "the gateway is gone",
-            Waiting.Patience,
+            Waiting.WaitTimeout,
             async token => !await AnswersAsync(token),
             cancellationToken
         );
@@ -140,7 +140,7 @@ public sealed class RadosGateway : IAsyncDisposable
     {
         try
         {
-            await Waiting.UntilAsync("the S3 gateway answers", Waiting.Patience, AnswersAsync, cancellationToken);
+            await Waiting.UntilAsync("the S3 gateway answers", Waiting.WaitTimeout, AnswersAsync, cancellationToken);
         }
         catch (TimeoutException late)
         {

@@ -6,7 +6,7 @@ namespace Dr.Testing.Servers;
 /// <summary>Runs a Dr program as a separate process, for testing signals and kills.</summary>
 public sealed class ServiceProcess : IAsyncDisposable
 {
-    private static readonly TimeSpan s_patience = TimeSpan.FromSeconds(60);
+    private static readonly TimeSpan s_timeout = TimeSpan.FromSeconds(60);
     private readonly Process _process;
     private readonly Task<string> _output;
     private readonly ConcurrentQueue<string> _complaints = new();
@@ -57,7 +57,7 @@ public sealed class ServiceProcess : IAsyncDisposable
     public async Task<(int Code, string Text)> EndAsync(int signal)
     {
         Signal(signal);
-        await _process.WaitForExitAsync().WaitAsync(s_patience, TimeProvider.System);
+        await _process.WaitForExitAsync().WaitAsync(s_timeout, TimeProvider.System);
         await _error;
         return (_process.ExitCode, await _output + string.Join('\n', _complaints));
     }

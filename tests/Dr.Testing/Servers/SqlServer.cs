@@ -225,7 +225,7 @@ public abstract class SqlServer : IAsyncDisposable
         {
             await Waiting.UntilAsync(
                 $"the server on {Address} answers",
-                Waiting.Patience,
+                Waiting.WaitTimeout,
                 AnswersAsync,
                 cancellationToken
             );

@@ -7,7 +7,7 @@ public static class Waiting
     /// The timeout for test setup, such as servers starting or processes exiting. Setup takes seconds on an idle machine and minutes on a
     /// busy one. Never use it to check the product's own time limits.
     /// </summary>
-    public static readonly TimeSpan Patience = TimeSpan.FromMinutes(5);
+    public static readonly TimeSpan WaitTimeout = TimeSpan.FromMinutes(5);
 
     private static readonly TimeSpan s_pause = TimeSpan.FromMilliseconds(25);
     private static readonly TimeSpan s_longestPause = TimeSpan.FromMilliseconds(200);

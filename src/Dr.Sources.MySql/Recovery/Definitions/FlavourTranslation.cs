@@ -101,37 +101,37 @@ internal static partial class FlavourTranslation
     }
 
     private const RegexOptions Style = RegexOptions.CultureInvariant | RegexOptions.ExplicitCapture;
-    private const int Patience = 10_000;
+    private const int WaitTimeout = 10_000;
 
-    [GeneratedRegex(@" DEFAULT ", Style, Patience)]
+    [GeneratedRegex(@" DEFAULT ", Style, WaitTimeout)]
     private static partial Regex Default();
 
-    [GeneratedRegex(@" (ON UPDATE|COMMENT|CHECK|AUTO_INCREMENT|INVISIBLE|/\*)", Style, Patience)]
+    [GeneratedRegex(@" (ON UPDATE|COMMENT|CHECK|AUTO_INCREMENT|INVISIBLE|/\*)", Style, WaitTimeout)]
     private static partial Regex BehindDefault();
 
-    [GeneratedRegex(@"^current_timestamp\(\d?\)$", Style, Patience)]
+    [GeneratedRegex(@"^current_timestamp\(\d?\)$", Style, WaitTimeout)]
     private static partial Regex TimeOfTheClock();
 
-    [GeneratedRegex(@"^((_\w+|[bx])?'\.*'|0x[0-9A-Fa-f]+|[-+]?[0-9.]+(e[-+]?[0-9]+)?)$", Style, Patience)]
+    [GeneratedRegex(@"^((_\w+|[bx])?'\.*'|0x[0-9A-Fa-f]+|[-+]?[0-9.]+(e[-+]?[0-9]+)?)$", Style, WaitTimeout)]
     private static partial Regex Literal();
 
-    [GeneratedRegex(@"(?<= )IGNORED\b", Style, Patience)]
+    [GeneratedRegex(@"(?<= )IGNORED\b", Style, WaitTimeout)]
     private static partial Regex IgnoredIndex();
 
-    [GeneratedRegex(@"/\*!80000 INVISIBLE \*/", Style, Patience)]
+    [GeneratedRegex(@"/\*!80000 INVISIBLE \*/", Style, WaitTimeout)]
     private static partial Regex InvisibleIndex();
 
-    [GeneratedRegex(@"/\*!80023 INVISIBLE \*/", Style, Patience)]
+    [GeneratedRegex(@"/\*!80023 INVISIBLE \*/", Style, WaitTimeout)]
     private static partial Regex InvisibleColumn();
 
-    [GeneratedRegex(@" (DEFAULT|AUTO_INCREMENT|GENERATED)\b", Style, Patience)]
+    [GeneratedRegex(@" (DEFAULT|AUTO_INCREMENT|GENERATED)\b", Style, WaitTimeout)]
     private static partial Regex Unasked();
 
-    [GeneratedRegex(@"(?<=^ *`\.*` )geomcollection\b", Style | RegexOptions.Multiline, Patience)]
+    [GeneratedRegex(@"(?<=^ *`\.*` )geomcollection\b", Style | RegexOptions.Multiline, WaitTimeout)]
     private static partial Regex ShortCollection();
 
     // MySQL writes this introducer before every string. MariaDB stores a generated column's expression as text, and fails to escape
     // the quotes in a string that has it. DDL scripts are read as utf8mb4 anyway.
-    [GeneratedRegex(@"\b_utf8mb4(?=')", Style, Patience)]
+    [GeneratedRegex(@"\b_utf8mb4(?=')", Style, WaitTimeout)]
     private static partial Regex Introducer();
 }

@@ -57,11 +57,11 @@ internal sealed class LoadAction(TargetServer server, PointScripts scripts, Time
         {
             missed = absence.Count;
             await using var sessions = new ConnectionPool(server);
-            var patient = new RetryingLoad(sessions, absence, new LockWait(context.Tell, clock), clock);
+            var retrying = new RetryingLoad(sessions, absence, new LockWait(context.Tell, clock), clock);
             await Parallel.ForEachAsync(
                 left,
                 parallel,
-                async (load, stop) => await patient.RunAsync(new ArtifactLoad(load, scripts, progress), stop)
+                async (load, stop) => await retrying.RunAsync(new ArtifactLoad(load, scripts, progress), stop)
             );
             left = missed == absence.Count ? [] : Left(await LoadsAsync(context, cancellationToken));
         } while (left.Count > 0);

@@ -138,17 +138,17 @@ internal sealed partial class ScriptRunner(MySqlSession session)
 
     private const RegexOptions Style =
         RegexOptions.IgnoreCase | RegexOptions.CultureInvariant | RegexOptions.ExplicitCapture;
-    private const int Patience = 10_000;
+    private const int WaitTimeout = 10_000;
 
-    [GeneratedRegex(@"^(/\*!\d* *)?(USE|(CREATE|DROP)\s+(/\*!\d* *)?(DATABASE|SCHEMA))\b", Style, Patience)]
+    [GeneratedRegex(@"^(/\*!\d* *)?(USE|(CREATE|DROP)\s+(/\*!\d* *)?(DATABASE|SCHEMA))\b", Style, WaitTimeout)]
     private static partial Regex ChoosesASchema();
 
-    [GeneratedRegex(@"^CREATE TABLE (?s:.*)\b(ucs2|utf32)\b", Style, Patience)]
+    [GeneratedRegex(@"^CREATE TABLE (?s:.*)\b(ucs2|utf32)\b", Style, WaitTimeout)]
     private static partial Regex MakesHalfLetters();
 
-    [GeneratedRegex(@"^/\*M?!\d+ *SET\b", Style, Patience)]
+    [GeneratedRegex(@"^/\*M?!\d+ *SET\b", Style, WaitTimeout)]
     private static partial Regex ConditionalSetting();
 
-    [GeneratedRegex(@"^(/\*M?!\d+ *)?SET\b[^;]*\b(sql_mode|names|character_set_client|charset)\b", Style, Patience)]
+    [GeneratedRegex(@"^(/\*M?!\d+ *)?SET\b[^;]*\b(sql_mode|names|character_set_client|charset)\b", Style, WaitTimeout)]
     private static partial Regex ChangesTheSession();
 }

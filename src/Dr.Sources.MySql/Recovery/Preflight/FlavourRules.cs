@@ -96,28 +96,28 @@ internal static partial class FlavourRules
         match.Groups["name"].Value.Replace("``", "`", StringComparison.Ordinal);
 
     private const RegexOptions Style = RegexOptions.CultureInvariant | RegexOptions.ExplicitCapture;
-    private const int Patience = 10_000;
+    private const int WaitTimeout = 10_000;
 
     [GeneratedRegex(
         @"PERIOD FOR|WITHOUT OVERLAPS|WITH(OUT)? SYSTEM VERSIONING|AS ROW (START|END)|\bnextval\(",
         Style,
-        Patience
+        WaitTimeout
     )]
     private static partial Regex OfMariaDb();
 
-    [GeneratedRegex(@"NOT ENFORCED", Style, Patience)]
+    [GeneratedRegex(@"NOT ENFORCED", Style, WaitTimeout)]
     private static partial Regex OfMySql();
 
-    [GeneratedRegex(@" `\.+`=('\.*'|\w+)", Style, Patience)]
+    [GeneratedRegex(@" `\.+`=('\.*'|\w+)", Style, WaitTimeout)]
     private static partial Regex OwnOption();
 
-    [GeneratedRegex(@"(CHARACTER SET|COLLATE) (?<name>\w+)", Style, Patience)]
+    [GeneratedRegex(@"(CHARACTER SET|COLLATE) (?<name>\w+)", Style, WaitTimeout)]
     private static partial Regex Charset();
 
     [GeneratedRegex(
         @"^CREATE (DEFINER=\S+ )?AGGREGATE FUNCTION `(?<name>([^`]|``)+)`",
         Style | RegexOptions.Multiline,
-        Patience
+        WaitTimeout
     )]
     private static partial Regex Aggregate();
 
@@ -125,7 +125,7 @@ internal static partial class FlavourRules
     [GeneratedRegex(
         @"^SET SESSION .*\bcollation_connection = (?<collation>\w+).*\n(DELIMITER \S+\n)?CREATE .*?\b(VIEW|FUNCTION|PROCEDURE|TRIGGER|EVENT|PACKAGE|BODY) [`""](?<name>([^`""]|``)+)",
         Style | RegexOptions.Multiline,
-        Patience
+        WaitTimeout
     )]
     private static partial Regex UnderCollation();
 }

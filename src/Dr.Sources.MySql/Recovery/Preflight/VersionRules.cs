@@ -73,18 +73,18 @@ internal static partial class VersionRules
                 .Select(engine => $"partitions of {engine}");
 
     private const RegexOptions Style = RegexOptions.CultureInvariant | RegexOptions.ExplicitCapture;
-    private const int Patience = 10_000;
+    private const int WaitTimeout = 10_000;
 
-    [GeneratedRegex(@"^(ALTER TABLE `\.*`\s+ADD )?((UNIQUE|FULLTEXT|SPATIAL) )?(KEY|INDEX) ", Style, Patience)]
+    [GeneratedRegex(@"^(ALTER TABLE `\.*`\s+ADD )?((UNIQUE|FULLTEXT|SPATIAL) )?(KEY|INDEX) ", Style, WaitTimeout)]
     private static partial Regex Index();
 
-    [GeneratedRegex(@"[(,]\(", Style, Patience)]
+    [GeneratedRegex(@"[(,]\(", Style, WaitTimeout)]
     private static partial Regex Expression();
 
     // Not inside a versioned comment: a server that lacks the keyword ignores those, and SkippedClauses reports it.
-    [GeneratedRegex(@"(?<!/\*!\d{5}) (INVISIBLE|IGNORED)\b", Style, Patience)]
+    [GeneratedRegex(@"(?<!/\*!\d{5}) (INVISIBLE|IGNORED)\b", Style, WaitTimeout)]
     private static partial Regex Hidden();
 
-    [GeneratedRegex(@" ENGINE=(?<engine>\w+)\b.*\bPARTITION BY ", Style | RegexOptions.Singleline, Patience)]
+    [GeneratedRegex(@" ENGINE=(?<engine>\w+)\b.*\bPARTITION BY ", Style | RegexOptions.Singleline, WaitTimeout)]
     private static partial Regex Partitioned();
 }
