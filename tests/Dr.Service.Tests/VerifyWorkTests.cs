@@ -128,14 +128,14 @@ public sealed class VerifyWorkTests : IDisposable
         await PointAsync();
         var started = 0;
 
-        var result = await NightAsync(isTime ? TakeHours : TakeRoom);
+        var result = await NightAsync(isTime ? TakeHours : FillDisk);
 
         Assert.Equal(ErrorCode.Degraded, result.Code);
         Assert.Equal(("point.unread", $"{old.Id}"), Assert.Single(result.Findings.Select(f => (f.Code, f.Subject))));
 
         void TakeHours(RunEvent step) => _lab.Points.Clock.Advance(TimeSpan.FromHours(6));
 
-        void TakeRoom(RunEvent step)
+        void FillDisk(RunEvent step)
         {
             started += step.Kind == RunEventKind.Started ? 1 : 0;
             // each point has two objects

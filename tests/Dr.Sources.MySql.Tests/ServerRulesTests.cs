@@ -143,7 +143,7 @@ public sealed class ServerRulesTests
     [InlineData(100L, false)]
     [InlineData(null, false)]
     public void A_disk_with_less_free_space_than_the_captured_data_is_reported(long? free, bool isTold) =>
-        Assert.Equal(isTold, SurveyFindings.OfRoom(free, 100, "db:3306").Any());
+        Assert.Equal(isTold, SurveyFindings.OfFreeSpace(free, 100, "db:3306").Any());
 
     [Theory]
     [InlineData("Synced", false, 3, "")]

@@ -22,7 +22,7 @@ public sealed partial class HostProbe(IHost host)
     public const string DockerSleeps =
         "{ systemctl is-active -q docker.socket && ! systemctl is-active -q docker.service; } 2>/dev/null";
 
-    private const string RoomScript = """
+    private const string FreeSpaceScript = """
         dir=$1; while [ ! -d "$dir" ]; do dir=$(dirname "$dir"); done
         df -Pk "$dir" | { read -r head; read -r fs blocks used free rest; echo "free $free"; echo "filesystem $fs"; }
         """;
@@ -32,7 +32,7 @@ public sealed partial class HostProbe(IHost host)
         LC_ALL=C; export LC_ALL
         echo "cores $(getconf _NPROCESSORS_ONLN)"
         while read -r name size unit; do [ "$name" != MemTotal: ] || echo "memory $size"; done </proc/meminfo
-        {{RoomScript}}
+        {{FreeSpaceScript}}
         echo "existing $dir"
         df -Pi "$dir" | { read -r head; read -r fs inodes used free rest; [ "$inodes" = 0 ] || echo "inodes $free"; }
         cat /proc/net/tcp /proc/net/tcp6 2>/dev/null | while read -r n local remote state rest; do [ "$state" != 0A ] || echo "listen $local"; done
@@ -51,12 +51,12 @@ public sealed partial class HostProbe(IHost host)
     {
         var output = await host.RequireAsync("measure", HostCommand.Shell(Script, folder), cancellationToken);
         var lines = Lines(output);
-        var room = Room(lines);
+        var space = ParseFreeSpace(lines);
         return new HostFacts(
             (int)Number(lines["cores"].First()),
             Number(lines["memory"].First()) * 1024,
-            room.FreeBytes,
-            room.FileSystem,
+            space.FreeBytes,
+            space.FileSystem,
             lines["listen"].Select(Endpoint).ToHashSet()
         )
         {
@@ -73,8 +73,8 @@ public sealed partial class HostProbe(IHost host)
     }
 
     /// <param name="folder">It need not exist yet.</param>
-    public async Task<HostFreeSpace> RoomAsync(string folder, CancellationToken cancellationToken) =>
-        Room(Lines(await host.RequireAsync("measure", HostCommand.Shell(RoomScript, folder), cancellationToken)));
+    public async Task<HostFreeSpace> FreeSpaceAsync(string folder, CancellationToken cancellationToken) =>
+        ParseFreeSpace(Lines(await host.RequireAsync("measure", HostCommand.Shell(FreeSpaceScript, folder), cancellationToken)));
 
     /// <summary>The machine's own addresses.</summary>
     public async Task<IReadOnlyList<IPAddress>> AddressesAsync(CancellationToken cancellationToken) =>
@@ -82,7 +82,7 @@ public sealed partial class HostProbe(IHost host)
             Lines(await host.RequireAsync("ask for addresses", HostCommand.Shell(AddressScript), cancellationToken))
         );
 
-    private static HostFreeSpace Room(ILookup<string, string> lines) =>
+    private static HostFreeSpace ParseFreeSpace(ILookup<string, string> lines) =>
         new(Number(lines["free"].First()) * 1024, lines["filesystem"].First());
 
     private static ILookup<string, string> Lines(string output) =>

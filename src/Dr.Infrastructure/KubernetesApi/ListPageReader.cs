@@ -57,7 +57,7 @@ internal sealed class ListPageReader(Func<Memory<byte>, ValueTask<int>> read)
     // Fill as much as fits, so that a long object is not rescanned for each packet.
     private async ValueTask FillAsync()
     {
-        MakeRoom();
+        EnsureCapacity();
         do
         {
             var count = await read(_buffer.AsMemory(_end));
@@ -67,7 +67,7 @@ internal sealed class ListPageReader(Func<Memory<byte>, ValueTask<int>> read)
         } while (!_final && _end - _start < FirstBuffer && _end < _buffer.Length);
     }
 
-    private void MakeRoom()
+    private void EnsureCapacity()
     {
         var held = _end - _start;
         var target = held > _buffer.Length / 2 ? new byte[_buffer.Length * 2] : _buffer;

@@ -21,8 +21,8 @@ internal sealed class PartBuffer(BlockPool pool) : IDisposable
                 _blocks.Add(pool.Rent());
             }
 
-            var room = (int)Math.Min(BlockPool.BlockSize - used, size - Length);
-            var read = await content.ReadAsync(_blocks[^1].AsMemory(used, room), cancellationToken);
+            var space = (int)Math.Min(BlockPool.BlockSize - used, size - Length);
+            var read = await content.ReadAsync(_blocks[^1].AsMemory(used, space), cancellationToken);
             if (read == 0)
             {
                 return false;

@@ -52,7 +52,7 @@ internal sealed class PartSender(
         for (var (number, more) = (2, true); more; number++)
         {
             var size = PartPlan.SizeOf(number, options);
-            await MakeRoomAsync(size);
+            await EnsureCapacityAsync(size);
             var part = new PartBuffer(blocks);
             try
             {
@@ -78,7 +78,7 @@ internal sealed class PartSender(
         _underWay.Add((sending, part.Length));
     }
 
-    private async Task MakeRoomAsync(long size)
+    private async Task EnsureCapacityAsync(long size)
     {
         while (
             _underWay.Count >= options.Concurrency

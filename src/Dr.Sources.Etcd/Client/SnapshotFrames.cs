@@ -40,7 +40,7 @@ internal sealed class SnapshotFrames(Stream body) : IDisposable
     /// <summary>Reads more data, which invalidates all messages taken so far. False at the end of the stream.</summary>
     public async ValueTask<bool> ReadAsync(CancellationToken cancellationToken)
     {
-        MakeRoom();
+        EnsureCapacity();
         var read = await body.ReadAsync(_buffer.AsMemory(_end), cancellationToken);
         _end += read;
         return read > 0
@@ -72,7 +72,7 @@ internal sealed class SnapshotFrames(Stream body) : IDisposable
             : throw new InvalidDataException($"a message of {length} bytes is too large for a snapshot message");
     }
 
-    private void MakeRoom()
+    private void EnsureCapacity()
     {
         _buffer.AsSpan(_start, _end - _start).CopyTo(_buffer);
         (_start, _end) = (0, _end - _start);

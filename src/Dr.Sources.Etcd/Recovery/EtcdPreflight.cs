@@ -40,7 +40,7 @@ internal sealed class EtcdPreflight(HostSet hosts, RestoreSetup setup, RestoreSo
         if (source is not null)
         {
             findings = findings
-                .Concat(RunFolderRoom(runFolder, source))
+                .Concat(CheckRunFolderSpace(runFolder, source))
                 // The real members keep running during a rehearsal.
                 .Concat(setup.IsRehearsal ? [] : await OldMembersAsync(inventory, source, surveys, cancellationToken));
         }
@@ -70,7 +70,7 @@ internal sealed class EtcdPreflight(HostSet hosts, RestoreSetup setup, RestoreSo
         );
     }
 
-    private static IEnumerable<Finding> RunFolderRoom(string folder, EtcdSourceFacts source)
+    private static IEnumerable<Finding> CheckRunFolderSpace(string folder, EtcdSourceFacts source)
     {
         var existing = Path.GetFullPath(folder);
         while (!Directory.Exists(existing))

@@ -80,7 +80,7 @@ internal sealed record HostSurvey(EtcdMemberEntry Member, string Machine)
             host.Machine == LocalHost.ThisMachine
                 ? Task.FromResult<HostFreeSpace?>(null)
                 : AskAsync(() =>
-                    new HostProbe(host).RoomAsync(inventory.Host(member.Host).Directory, cancellationToken)
+                    new HostProbe(host).FreeSpaceAsync(inventory.Host(member.Host).Directory, cancellationToken)
                 );
         var named = EtcdServiceDefinition.Named(inventory, member);
         var service = AskAsync(() =>

@@ -189,12 +189,12 @@ internal static class PreflightRules
 
     // On the data disk, the staged snapshot is already counted as one of the three database copies.
     private static Finding? Staged(HostSurvey survey, long size) =>
-        survey.Staging is { } room && room.FileSystem != survey.Facts!.FileSystem && room.FreeBytes < size
+        survey.Staging is { } space && space.FileSystem != survey.Facts!.FileSystem && space.FreeBytes < size
             ? new Finding(
                 Severity.Critical,
                 "host.disk-full",
                 survey.Member.Host,
-                $"{room.FileSystem} of {survey.Member.Host} has {HumanText.Capacity(room.FreeBytes)} free, and the snapshot of {HumanText.Capacity(size)} is sent there",
+                $"{space.FileSystem} of {survey.Member.Host} has {HumanText.Capacity(space.FreeBytes)} free, and the snapshot of {HumanText.Capacity(size)} is sent there",
                 "free up space there, or set `directory` in the inventory to a folder on another disk"
             )
             : null;

@@ -46,7 +46,7 @@ public static class ServerCheck
         findings.AddRange(SurveyFindings.OfLock(strategy, connection.Endpoint));
         findings.AddRange(WantedRights(survey, connection.Endpoint));
         findings.AddRange(
-            SurveyFindings.OfRoom(survey.FreeBytes(), schemas.Sum(schema => schema.Size), connection.Endpoint)
+            SurveyFindings.OfFreeSpace(survey.FreeBytes(), schemas.Sum(schema => schema.Size), connection.Endpoint)
         );
         return new ServerInspection(survey, schemas, strategy.Name, findings);
     }

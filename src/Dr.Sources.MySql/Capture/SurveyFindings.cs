@@ -59,7 +59,7 @@ internal static class SurveyFindings
     /// <summary>Reports that the server's disk is nearly full.</summary>
     /// <param name="free">Free bytes; null if unknown.</param>
     /// <param name="taken">Estimated size of the captured schemas.</param>
-    public static IEnumerable<Finding> OfRoom(long? free, long taken, string endpoint) =>
+    public static IEnumerable<Finding> OfFreeSpace(long? free, long taken, string endpoint) =>
         free >= taken || free is null
             ? []
             :

@@ -126,7 +126,7 @@ internal sealed class RowWire : IRowReader
     {
         if (_filled - _begin < bytes)
         {
-            MakeRoom(bytes);
+            EnsureCapacity(bytes);
             while (_filled < bytes)
             {
                 Fill();
@@ -135,7 +135,7 @@ internal sealed class RowWire : IRowReader
     }
 
     // Shrinks the buffer again after a large row.
-    private void MakeRoom(int bytes)
+    private void EnsureCapacity(int bytes)
     {
         var held = _filled - _begin;
         var isOversized = _buffer.Length > 2 * Capacity && Math.Max(bytes, held) <= Capacity;

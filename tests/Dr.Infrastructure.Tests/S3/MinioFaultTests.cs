@@ -37,7 +37,7 @@ public sealed class MinioFaultTests(SharedMinio shared)
 
         var small = await Assert.ThrowsAsync<StoreException>(() => store.PutAsync("small", [1], Cancellation));
         var large = await Assert.ThrowsAsync<StoreException>(() => store.PutAsync("large", Large, Cancellation));
-        minio.MakeRoom();
+        minio.ReleaseSpace();
         await store.PutAsync("large", Large, Cancellation);
 
         Assert.Equal((StoreErrorKind.Full, StoreErrorKind.Full), (small.Kind, large.Kind));

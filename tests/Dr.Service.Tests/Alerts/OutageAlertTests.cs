@@ -116,7 +116,7 @@ public sealed class OutageAlertTests : IDisposable
         database.Fill();
         lab.End(WorkKind.Backup, ErrorCode.Failed);
         await lab.PassAsync(AlertLab.Hour);
-        database.MakeRoom();
+        database.ReleaseSpace();
         await lab.PassAsync(2 * AlertLab.Hour);
 
         Assert.Equal(["+work.backup-failed", "+work.database-away", "-work.database-away"], lab.Chat.Received);

@@ -17,7 +17,7 @@ namespace Dr.Service.Tests.Running;
 /// <summary>How failures of the shared database affect the nightly jobs.</summary>
 public sealed class SharedDatabaseTests : IDisposable
 {
-    private const string NoRoom = "No space left on device";
+    private const string DiskFull = "No space left on device";
     private const string Checked =
         "select count(*) from dr_queue.job where statename = 'Succeeded' and arguments::text like '%Check%'";
     private const string Left =
@@ -110,13 +110,13 @@ public sealed class SharedDatabaseTests : IDisposable
         await Waiting.UntilAsync(
             "the queue stands still",
             Waiting.WaitTimeout,
-            async token => (await database.LogAsync(token)).Contains(NoRoom, StringComparison.Ordinal),
+            async token => (await database.LogAsync(token)).Contains(DiskFull, StringComparison.Ordinal),
             CancellationToken.None
         );
         // why: one turn detects it, and the next one reports it
         await service.Get<AlertDispatcher>().TurnAsync(CancellationToken.None);
         await service.Get<AlertDispatcher>().TurnAsync(CancellationToken.None);
-        Assert.Contains(NoRoom, await service.ReadPageAsync(), StringComparison.Ordinal);
+        Assert.Contains(DiskFull, await service.ReadPageAsync(), StringComparison.Ordinal);
         var configuration = service.Get<DrConfiguration>();
         // the check that SIGHUP runs before it stops anything
         await Assert.ThrowsAsync<DrException>(() =>
@@ -128,7 +128,7 @@ public sealed class SharedDatabaseTests : IDisposable
         await service.Get<ProtectionBoard>().RefreshAsync(configuration.Clusters[0], CancellationToken.None);
         await service.UntilAsync("a backup takes place without it", _ => CountOf(WorkKind.Backup) == 2);
 
-        database.MakeRoom();
+        database.ReleaseSpace();
         var before = CountOf(WorkKind.Check);
         await service.UntilAsync("the schedule goes on", _ => CountOf(WorkKind.Check) > before + 3);
         await AwaitBackupsAsync(database);

@@ -191,8 +191,8 @@ public sealed class OddTargetTests(SharedMariaDb mariaDb, SharedMySql mySql, Sha
         var preflight = await _lab.Restore.PreflightAsync(_lab.Inventory(target), source, [], Cancellation);
         var error = await Assert.ThrowsAnyAsync<DrException>(() => RunAsync(target, large));
 
-        var room = Assert.Single(preflight.Findings, finding => finding.Code == "mysql.room-unknown");
-        Assert.Contains("df -h /small/data", room.Hint, StringComparison.Ordinal);
+        var space = Assert.Single(preflight.Findings, finding => finding.Code == "mysql.room-unknown");
+        Assert.Contains("df -h /small/data", space.Hint, StringComparison.Ordinal);
         Assert.Equal(ErrorCode.Failed, error.Code);
         Assert.Contains(MySqlSteps.Load, error.Message, StringComparison.Ordinal);
         Assert.Contains("resume", error.Hint, StringComparison.Ordinal);

@@ -121,7 +121,7 @@ public sealed class MinioServer : IAsyncDisposable
     public void Fill() => Ballast.Fill(Filler);
 
     /// <summary>Frees the space used by <see cref="Fill"/>.</summary>
-    public void MakeRoom() => File.Delete(Filler);
+    public void ReleaseSpace() => File.Delete(Filler);
 
     public async ValueTask DisposeAsync()
     {

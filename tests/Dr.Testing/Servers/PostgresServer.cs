@@ -113,7 +113,7 @@ public sealed class PostgresServer : IAsyncDisposable
     public void Fill() => Ballast.Fill(Filler);
 
     /// <summary>Frees the space used by <see cref="Fill"/>.</summary>
-    public void MakeRoom() => File.Delete(Filler);
+    public void ReleaseSpace() => File.Delete(Filler);
 
     /// <summary>The end of its log.</summary>
     public Task<string> LogAsync(CancellationToken cancellationToken = default) => _runner.LogAsync(cancellationToken);

@@ -155,16 +155,16 @@ public sealed class SqlScriptReader : IDisposable
     {
         while (_filled - _begin < bytes && !_ended)
         {
-            MakeRoom();
+            EnsureCapacity();
             // Do not fill the whole buffer just because it once grew for a large statement.
-            var room = Math.Min(Piece, _buffer.Length - _filled);
-            var read = await _script.ReadAsync(_buffer.AsMemory(_filled, room), cancellationToken);
+            var space = Math.Min(Piece, _buffer.Length - _filled);
+            var read = await _script.ReadAsync(_buffer.AsMemory(_filled, space), cancellationToken);
             _filled += read;
             _ended = read == 0;
         }
     }
 
-    private void MakeRoom()
+    private void EnsureCapacity()
     {
         var size = _filled - _begin;
         var isWorthMoving = _begin >= Piece && size <= _begin;

@@ -30,7 +30,7 @@ internal sealed class DatabaseFreeSpace(IReadOnlyList<IHost> hosts)
                 var inspection = await host.RunAsync(HostCommand.Shell(IsThere, name, folder), cancellationToken);
                 if (inspection.Succeeded)
                 {
-                    return (await new HostProbe(host).RoomAsync(folder, cancellationToken)).FreeBytes;
+                    return (await new HostProbe(host).FreeSpaceAsync(folder, cancellationToken)).FreeBytes;
                 }
             }
             catch (HostException)

@@ -8,8 +8,8 @@ using Dr.Sources.MySql.Recovery.Definitions;
 namespace Dr.Sources.MySql.Recovery.Preflight;
 
 /// <summary>Checks an inventory's database server. Changes nothing.</summary>
-/// <param name="room">Used if the server's disk is not visible from this machine.</param>
-internal sealed class MySqlPreflight(MySqlInventory inventory, DatabaseFreeSpace room)
+/// <param name="space">Used if the server's disk is not visible from this machine.</param>
+internal sealed class MySqlPreflight(MySqlInventory inventory, DatabaseFreeSpace space)
 {
     /// <param name="facts">What will be restored; null to check only the server.</param>
     public async Task<PreflightReport> RunAsync(
@@ -24,7 +24,7 @@ internal sealed class MySqlPreflight(MySqlInventory inventory, DatabaseFreeSpace
             var state = await new TargetSurvey(new TargetServer(inventory)).RunAsync(names, cancellationToken);
             state = state with
             {
-                FreeBytes = state.FreeBytes ?? await room.FreeBytesAsync(state.Survey, cancellationToken),
+                FreeBytes = state.FreeBytes ?? await space.FreeBytesAsync(state.Survey, cancellationToken),
             };
             var findings = TargetRules.Evaluate(state, inventory).Concat(SourceRules.Evaluate(state, inventory, facts));
             if (source is RestoreSource.FromPoint point)
