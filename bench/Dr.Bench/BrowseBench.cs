@@ -33,7 +33,7 @@ internal static class BrowseBench
         var source = $"    objects:\n      kubeconfig: {KubernetesServer.Kubeconfig(settings)}";
         var objects = new BenchEnvironment(settings, source, new Dictionary<string, string>(), clock);
         await objects.PrepareAsync(cancellationToken);
-        await using (await new StandingObjects(settings, clock).FullAsync(settings.Objects, cancellationToken))
+        await using (await new PreparedObjects(settings, clock).FullAsync(settings.Objects, cancellationToken))
         {
             await BackUpAsync(objects, cancellationToken);
         }

@@ -21,7 +21,7 @@ internal static class MySqlBench
         await environment.PrepareAsync(cancellationToken);
         var dump = new DumpComparison(settings, environment);
         var load = new LoadComparison(settings, environment);
-        var data = await new StandingCattle(settings, clock).CopyAsync(settings.LargeMiB, cancellationToken);
+        var data = await new PreparedCattle(settings, clock).CopyAsync(settings.LargeMiB, cancellationToken);
         await using var server = await CattleServer.StartAsync(settings, data, [], clock, cancellationToken);
         var size = await SizeAsync(server, cancellationToken);
         Console.Error.WriteLine($"{size.MiB:0} MiB, {size.LargestShare:0.00} of them in the largest table");
@@ -51,7 +51,7 @@ internal static class MySqlBench
     private static IReadOnlyList<string> Programs => ["mariadbd", "mydumper"];
 
     private static string Source(BenchSettings settings) =>
-        $"    mysql:\n      socket: {CattleServer.SocketOf(settings)}\n      user: root\n      schemas: [{StandingCattle.Schema}]";
+        $"    mysql:\n      socket: {CattleServer.SocketOf(settings)}\n      user: root\n      schemas: [{PreparedCattle.Schema}]";
 
     private static Dictionary<string, string> Tools(BenchSettings settings) =>
         new() { ["MARIADB"] = settings.MariaDbPrograms, ["SOCKET"] = CattleServer.SocketOf(settings) };

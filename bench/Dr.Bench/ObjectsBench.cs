@@ -21,11 +21,11 @@ internal static class ObjectsBench
         var source = $"    objects:\n      kubeconfig: {kubeconfig}";
         var environment = new BenchEnvironment(settings, source, tools, clock);
         await environment.PrepareAsync(cancellationToken);
-        var standing = new StandingObjects(settings, clock);
+        var prepared = new PreparedObjects(settings, clock);
         var export = new ExportComparison(settings, environment);
         var dumps = new ObjectDumps(settings, environment);
         var stages = new ObjectStages(settings, dumps, clock);
-        await using (var server = await standing.FullAsync(settings.Objects, cancellationToken))
+        await using (var server = await prepared.FullAsync(settings.Objects, cancellationToken))
         {
             if (settings.Parts.Contains("export"))
             {
@@ -39,7 +39,7 @@ internal static class ObjectsBench
             }
         }
 
-        var load = new ApplyComparison(settings, environment, standing, dumps, clock);
+        var load = new ApplyComparison(settings, environment, prepared, dumps, clock);
         if (settings.Parts.Contains("load"))
         {
             await load.RunAsync(cancellationToken);

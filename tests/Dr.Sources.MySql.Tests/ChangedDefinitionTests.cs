@@ -34,7 +34,7 @@ public sealed class ChangedDefinitionTests(SharedMariaDb mariaDb, SharedMySql my
         // why: an account with BACKUP_ADMIN would block the change
         string[] rights = ["SELECT, SHOW VIEW, TRIGGER, EVENT, LOCK TABLES ON *.*"];
         var account = isMySql ? await server.CreateUserAsync($"changed_{schema}", rights, Stop) : server.Root;
-        _lab.Standing = () =>
+        _lab.Health = () =>
             server.ExecuteAsync(string.Format(CultureInfo.InvariantCulture, change, schema), null, Stop);
 
         var failure = await Assert.ThrowsAnyAsync<DrException>(() => DumpAsync(server, schema, account));
@@ -74,7 +74,7 @@ public sealed class ChangedDefinitionTests(SharedMariaDb mariaDb, SharedMySql my
         string[] grants = [$"SELECT, SHOW VIEW, TRIGGER, EVENT, BACKUP_ADMIN, {rights} ON *.*"];
         var account = await server.CreateUserAsync($"keeper_{schema}", grants, Stop);
         Task changing = Task.CompletedTask;
-        _lab.Standing = () =>
+        _lab.Health = () =>
         {
             changing = server.ExecuteAsync(change, schema, Stop);
             // why: readers also block changes to tables that they have read, but nothing has been read yet

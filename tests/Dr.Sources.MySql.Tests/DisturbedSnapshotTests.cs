@@ -25,7 +25,7 @@ public sealed class DisturbedSnapshotTests(SharedMariaDb mariaDb) : IDisposable
             + "CREATE TABLE new (id INT PRIMARY KEY); INSERT INTO new VALUES (1), (2)";
         await server.ExecuteAsync(tables, schema, Stop);
         var flushing = Task.CompletedTask;
-        _lab.Standing = async () =>
+        _lab.Health = async () =>
         {
             flushing = server.ExecuteAsync("FLUSH TABLES", schema, Stop);
             await DumpLab.AwaitSessionAsync(server, "info = 'FLUSH TABLES' AND state LIKE 'Waiting%'");
@@ -75,7 +75,7 @@ public sealed class DisturbedSnapshotTests(SharedMariaDb mariaDb) : IDisposable
         var schema = await server.CreateSchemaAsync("", Stop);
         await Dataset.FilledCattle.LoadAsync(server, schema, Stop);
         var account = await server.CreateUserAsync($"gone_{schema}", ["ALL ON *.*"], Stop);
-        _lab.Standing = () => server.KillConnectionsAsync(account.User, Stop);
+        _lab.Health = () => server.KillConnectionsAsync(account.User, Stop);
 
         var failure = await Assert.ThrowsAsync<SourceUnavailableException>(() => DumpAsync(server, schema, account));
 
@@ -95,7 +95,7 @@ public sealed class DisturbedSnapshotTests(SharedMariaDb mariaDb) : IDisposable
             Stop
         );
         Task write = Task.CompletedTask;
-        _lab.Standing = async () =>
+        _lab.Health = async () =>
         {
             write = server.ExecuteAsync("INSERT INTO m VALUES (2)", schema, Stop);
             await DumpLab.AwaitSessionAsync(server, "state LIKE 'Waiting for table%'");

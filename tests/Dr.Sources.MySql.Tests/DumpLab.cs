@@ -21,7 +21,7 @@ internal sealed class DumpLab : IDisposable, IProgress<RunEvent>
     public Func<ArtifactName, Task> Started { get; set; } = _ => Task.CompletedTask;
 
     /// <summary>Called when the snapshot is established and nothing has been read.</summary>
-    public Func<Task> Standing { get; set; } = () => Task.CompletedTask;
+    public Func<Task> Health { get; set; } = () => Task.CompletedTask;
 
     /// <summary>Called before each write to the store, while the reader is blocked.</summary>
     public Action Storing { get; set; } = () => { };
@@ -124,7 +124,7 @@ internal sealed class DumpLab : IDisposable, IProgress<RunEvent>
     {
         var stop = TestContext.Current.CancellationToken;
         await using var capture = await Source(server, options, account).BeginAsync(stop);
-        await Standing();
+        await Health();
         var parallel = new ParallelOptions { MaxDegreeOfParallelism = capture.Parallelism, CancellationToken = stop };
         await Parallel.ForEachAsync(
             capture.Artifacts,

@@ -30,7 +30,7 @@ public sealed class GaleraTests(SharedGalera shared)
         var options = new MySqlCaptureOptions { Schemas = [schema] };
         var during = "";
         IReadOnlyList<string> told = [];
-        lab.Standing = async () => (during, told) = (await DesyncAsync(node), await CodesAsync(node, schema));
+        lab.Health = async () => (during, told) = (await DesyncAsync(node), await CodesAsync(node, schema));
 
         var dump = await lab.DumpAsync(node, options);
 
@@ -49,7 +49,7 @@ public sealed class GaleraTests(SharedGalera shared)
             async _ => (await CodesAsync(node, schema)).Contains("mysql.desync-left"),
             Stop
         );
-        lab.Standing = () => Task.CompletedTask;
+        lab.Health = () => Task.CompletedTask;
         var next = await lab.DumpAsync(node, options);
 
         Assert.Contains(next.Report.Findings, finding => finding.Code == "mysql.desync-left");
@@ -106,7 +106,7 @@ public sealed class GaleraTests(SharedGalera shared)
         using var lab = new DumpLab();
         var (node, other) = (galera.Nodes[2], galera.Nodes[0]);
         var schema = await TableAsync(galera, node);
-        lab.Standing = async () =>
+        lab.Health = async () =>
         {
             await other.ExecuteAsync(change, schema, Stop);
             // why: DDL is applied in the same order on every node, so a node that has this change has the other one too
@@ -220,7 +220,7 @@ public sealed class GaleraTests(SharedGalera shared)
         var schema = await node.CreateSchemaAsync("", Stop);
         await Dataset.FilledCattle.LoadAsync(node, schema, Stop);
         var during = "";
-        lab.Standing = async () => during = await DesyncAsync(node);
+        lab.Health = async () => during = await DesyncAsync(node);
 
         var dump = await lab.DumpAsync(node, new MySqlCaptureOptions { Schemas = [schema] });
 

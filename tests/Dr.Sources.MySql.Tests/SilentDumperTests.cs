@@ -160,7 +160,7 @@ public sealed class SilentDumperTests(SharedMariaDb mariaDb, SharedMySql mySql) 
         var server = await mariaDb.GetAsync();
         var schema = await TableAsync(server, "MyISAM");
         var writing = Task.CompletedTask;
-        _lab.Standing = async () =>
+        _lab.Health = async () =>
         {
             writing = server.ExecuteAsync("INSERT INTO t VALUES (2)", schema, Stop);
             await server.ScalarAsync($"SELECT SLEEP({3 * s_limit.TotalSeconds})", null, Stop);

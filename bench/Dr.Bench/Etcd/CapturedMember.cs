@@ -18,7 +18,7 @@ internal static class CapturedMember
         CancellationToken cancellationToken
     )
     {
-        var data = await new StandingKeyspace(settings, clock).CopyAsync(mib, cancellationToken);
+        var data = await new PreparedKeyspace(settings, clock).CopyAsync(mib, cancellationToken);
         return await EtcdServer.StartAsync(settings, Address, data, [], clock, cancellationToken);
     }
 

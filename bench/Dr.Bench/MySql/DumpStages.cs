@@ -15,8 +15,8 @@ internal sealed class DumpStages(BenchSettings settings, TimeProvider clock)
     {
         var options = new MySqlConnectionOptions { Socket = server.Socket, User = "root" };
         await using var session = await new MySqlDialer(options, _ => null).OpenAsync(cancellationToken);
-        var columns = await TableColumns.ReadAsync(session, StandingCattle.Schema, cancellationToken);
-        var tables = columns.Select(table => new RowQuery(StandingCattle.Schema, table.Key, [.. table])).ToList();
+        var columns = await TableColumns.ReadAsync(session, PreparedCattle.Schema, cancellationToken);
+        var tables = columns.Select(table => new RowQuery(PreparedCattle.Schema, table.Key, [.. table])).ToList();
         var plain = new Blocks();
         Write(session, tables, plain, cancellationToken);
         var stages = new StageClock(clock, server.Pid) { PlainSize = plain.Size };

@@ -46,7 +46,7 @@ internal sealed class LoadComparison(BenchSettings settings, BenchEnvironment be
     public async Task<IReadOnlyList<Measurement>> RunAsync(CattleServer server, CancellationToken cancellationToken)
     {
         await PrepareAsync(server, cancellationToken);
-        var expected = await CountAsync(server, StandingCattle.Schema, cancellationToken);
+        var expected = await CountAsync(server, PreparedCattle.Schema, cancellationToken);
         var all = new List<Measurement>();
         for (var round = 0; round <= settings.Rounds; round++)
         {
@@ -80,7 +80,7 @@ internal sealed class LoadComparison(BenchSettings settings, BenchEnvironment be
         await benchEnvironment.Measured.RunAsync(benchEnvironment.Backup, benchEnvironment.Environment, [], cancellationToken);
         await File.WriteAllTextAsync(
             Inventory,
-            $"cluster: bench\nmysql:\n  socket: {server.Socket}\n  user: root\n  schemas: {{ {StandingCattle.Schema}: {Target} }}\n",
+            $"cluster: bench\nmysql:\n  socket: {server.Socket}\n  user: root\n  schemas: {{ {PreparedCattle.Schema}: {Target} }}\n",
             cancellationToken
         );
     }

@@ -11,7 +11,7 @@ namespace Dr.Bench.Objects;
 internal sealed class ApplyComparison(
     BenchSettings settings,
     BenchEnvironment benchEnvironment,
-    StandingObjects standing,
+    PreparedObjects health,
     ObjectDumps dumps,
     TimeProvider clock
 )
@@ -106,7 +106,7 @@ internal sealed class ApplyComparison(
     )
     {
         benchEnvironment.ClearScratch();
-        await using var server = await standing.EmptyAsync(cancellationToken);
+        await using var server = await health.EmptyAsync(cancellationToken);
         var environment = benchEnvironment.Environment;
         environment["DUMPS"] = dumps.Folder;
         var process = benchEnvironment.Measured;

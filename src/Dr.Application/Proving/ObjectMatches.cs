@@ -7,7 +7,7 @@ namespace Dr.Application.Proving;
 internal sealed class ObjectMatches
 {
     private const int MostNamed = 5;
-    private readonly Dictionary<(ObjectMatch Standing, string Type), long> _counts = [];
+    private readonly Dictionary<(ObjectMatch Health, string Type), long> _counts = [];
     private readonly Dictionary<ObjectMatch, List<string>> _first = [];
 
     private long All => _counts.Values.Sum();
@@ -16,13 +16,13 @@ internal sealed class ObjectMatches
 
     public void Add(TypeComparison type)
     {
-        foreach (var (name, standing) in type.Standings)
+        foreach (var (name, health) in type.Matches)
         {
-            var key = (standing, type.Name);
+            var key = (health, type.Name);
             _counts[key] = _counts.GetValueOrDefault(key) + 1;
-            if (standing != ObjectMatch.AsCaptured && First(standing).Count < MostNamed)
+            if (health != ObjectMatch.AsCaptured && First(health).Count < MostNamed)
             {
-                First(standing).Add($"{type.Name} {name}");
+                First(health).Add($"{type.Name} {name}");
             }
         }
     }
@@ -82,38 +82,38 @@ internal sealed class ObjectMatches
         );
 
     // Proofs are not encrypted, so they must not reveal object names from the snapshot.
-    private Finding Naming(Finding finding, ObjectMatch standing) =>
+    private Finding Naming(Finding finding, ObjectMatch health) =>
         finding with
         {
-            Message = $"{finding.Message}: {Names(standing)}",
-            Unsealed = finding with { Message = $"{finding.Message}: {Types(standing)}" },
+            Message = $"{finding.Message}: {Names(health)}",
+            Unsealed = finding with { Message = $"{finding.Message}: {Types(health)}" },
         };
 
-    private long Count(ObjectMatch standing) =>
-        _counts.Where(count => count.Key.Standing == standing).Sum(count => count.Value);
+    private long Count(ObjectMatch health) =>
+        _counts.Where(count => count.Key.Health == health).Sum(count => count.Value);
 
-    private List<string> First(ObjectMatch standing)
+    private List<string> First(ObjectMatch health)
     {
-        if (!_first.TryGetValue(standing, out var first))
+        if (!_first.TryGetValue(health, out var first))
         {
-            _first.Add(standing, first = []);
+            _first.Add(health, first = []);
         }
 
         return first;
     }
 
-    private string Types(ObjectMatch standing) =>
+    private string Types(ObjectMatch health) =>
         string.Join(
             ", ",
             _counts
-                .Where(count => count.Key.Standing == standing)
+                .Where(count => count.Key.Health == health)
                 .OrderBy(count => count.Key.Type, StringComparer.Ordinal)
                 .Select(count => $"{count.Value} of {count.Key.Type}")
         );
 
-    private string Names(ObjectMatch standing)
+    private string Names(ObjectMatch health)
     {
-        var rest = Count(standing) - First(standing).Count;
-        return string.Join(", ", First(standing)) + (rest > 0 ? $" and {rest} more" : "");
+        var rest = Count(health) - First(health).Count;
+        return string.Join(", ", First(health)) + (rest > 0 ? $" and {rest} more" : "");
     }
 }

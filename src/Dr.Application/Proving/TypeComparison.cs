@@ -26,9 +26,9 @@ internal sealed class TypeComparison(ObjectTypeFacts type, LeakPolicy leaks, Sna
     public ResourceType Resource { get; } = type.ToResource();
 
     /// <summary>Every object that was added, by namespace and name.</summary>
-    public IEnumerable<(string Name, ObjectMatch Standing)> Standings =>
+    public IEnumerable<(string Name, ObjectMatch Match)> Matches =>
         _listed.Select(one =>
-            (one.Key, _served.TryGetValue(one.Key, out var standing) ? standing : Evaluate(one.Key, one.Value, null))
+            (one.Key, _served.TryGetValue(one.Key, out var match) ? match : Evaluate(one.Key, one.Value, null))
         );
 
     public void Add(IndexEntry entry) =>

@@ -8,7 +8,7 @@ namespace Dr.Service.Api;
 
 /// <summary>The current protection status of a cluster. Durations are in seconds, and null if unknown.</summary>
 /// <param name="Name">As in dr.yaml.</param>
-/// <param name="Standing">protected, attention, unknown or unprotected.</param>
+/// <param name="Health">protected, attention, unknown or unprotected.</param>
 /// <param name="ReadAt">When its points were last read.</param>
 /// <param name="WhyUnknown">Why the last read failed.</param>
 /// <param name="Newest">The newest point.</param>
@@ -25,7 +25,7 @@ namespace Dr.Service.Api;
 /// <param name="Pause">Who paused it and when; null if it is not paused.</param>
 internal sealed record ApiCluster(
     ClusterName Name,
-    [property: JsonPropertyName("standing")] string Standing,
+    [property: JsonPropertyName("standing")] string Health,
     DateTimeOffset? ReadAt,
     string? WhyUnknown,
     ApiPoint? Newest,
@@ -47,7 +47,7 @@ internal sealed record ApiCluster(
         var seen = status.Protection;
         return new ApiCluster(
             status.Name,
-            status.Standing.Word(),
+            status.Health.Word(),
             seen?.At,
             status.WhyUnknown,
             seen?.Newest is { } newest ? ApiPoint.Of(newest) : null,

@@ -19,7 +19,7 @@ internal static class ClusterPage
     {
         var points = cluster.Points;
         return $"""
-            <header class="head"><h1>{cluster.Name}</h1>{StandingMark.Of(cluster.Standing)}</header>
+            <header class="head"><h1>{cluster.Name}</h1>{HealthMark.Of(cluster.Health)}</header>
             {(cluster.WhyUnknown is { } why ? $"""<p class="why">Its points cannot be read: {why}</p>""" : Html.None)}
             {WorkLines.Paused(cluster.Pause)}
             {ClusterFacts.Of(cluster)}

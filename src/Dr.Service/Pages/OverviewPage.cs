@@ -31,8 +31,8 @@ internal static class OverviewPage
     private static Html Cluster(ClusterStatus cluster) =>
         $"""
             <article class="cluster">
-            <header><h2><a href="/clusters/{cluster.Name}">{cluster.Name}</a></h2>{StandingMark.Of(
-                cluster.Standing
+            <header><h2><a href="/clusters/{cluster.Name}">{cluster.Name}</a></h2>{HealthMark.Of(
+                cluster.Health
             )}</header>
             {ClusterFacts.Of(cluster)}
             {NightStrip.Of(cluster.Nights)}

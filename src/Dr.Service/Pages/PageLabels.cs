@@ -11,12 +11,12 @@ namespace Dr.Service.Pages;
 /// <summary>The labels of the web interface. Every colour is accompanied by text.</summary>
 internal static class PageLabels
 {
-    public static string Of(Standing standing) =>
-        standing switch
+    public static string Of(Health health) =>
+        health switch
         {
-            Standing.Protected => "Protected",
-            Standing.Attention => "Needs attention",
-            Standing.Unprotected => "Not protected",
+            Health.Protected => "Protected",
+            Health.Attention => "Needs attention",
+            Health.Unprotected => "Not protected",
             _ => "Unknown",
         };
 

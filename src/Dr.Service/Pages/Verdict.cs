@@ -7,23 +7,23 @@ internal sealed record Verdict(string Answer, string Detail)
 {
     public static Verdict Of(IReadOnlyList<ClusterStatus> clusters)
     {
-        var worst = clusters.Max(cluster => cluster.Standing);
-        var named = Names([.. clusters.Where(cluster => cluster.Standing == worst)]);
+        var worst = clusters.Max(cluster => cluster.Health);
+        var named = Names([.. clusters.Where(cluster => cluster.Health == worst)]);
         return worst switch
         {
             // "Not all clusters" would imply that some are protected.
-            Standing.Unprotected when clusters.All(cluster => cluster.Standing == worst) => new(
+            Health.Unprotected when clusters.All(cluster => cluster.Health == worst) => new(
                 "Not protected.",
                 Return(clusters)
             ),
-            Standing.Unprotected => new("Not all clusters.", $"Check {named}."),
-            Standing.Unknown when clusters.All(cluster => cluster.WhyUnknown is null) => new(
+            Health.Unprotected => new("Not all clusters.", $"Check {named}."),
+            Health.Unknown when clusters.All(cluster => cluster.WhyUnknown is null) => new(
                 "One moment.",
                 "The recovery points are being read."
             ),
-            Standing.Unknown => new("Unknown.", $"The recovery points of {named} cannot be read."),
+            Health.Unknown => new("Unknown.", $"The recovery points of {named} cannot be read."),
             _ when clusters.Any(cluster => cluster.ProvenAge is null) => new("Not tested yet.", Return(clusters)),
-            Standing.Attention => new("Yes, but …", $"Check {named}. {Return(clusters)}"),
+            Health.Attention => new("Yes, but …", $"Check {named}. {Return(clusters)}"),
             _ => new("Yes.", Return(clusters)),
         };
     }

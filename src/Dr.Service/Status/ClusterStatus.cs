@@ -55,15 +55,15 @@ internal sealed record ClusterStatus
     /// <summary>Null if the cluster is not paused.</summary>
     public required WorkPause? Pause { get; init; }
 
-    public Standing Standing =>
+    public Health Health =>
         Protection is null || WhyUnknown is not null
-            ? Standing.Unknown
+            ? Health.Unknown
             : Protection.Worst switch
             {
-                Severity.Critical => Standing.Unprotected,
-                Severity.Warning => Standing.Attention,
+                Severity.Critical => Health.Unprotected,
+                Severity.Warning => Health.Attention,
                 // On the first day nothing is late, but nothing is proven either. A forgotten pause stops all backups.
-                _ => NewestProven is null || Pause is not null ? Standing.Attention : Standing.Protected,
+                _ => NewestProven is null || Pause is not null ? Health.Attention : Health.Protected,
             };
 
     public CatalogEntry? Find(RecoveryPointId point) => Points.FirstOrDefault(entry => entry.Point.Id == point);

@@ -46,7 +46,7 @@ internal sealed class StatusBoard(
         [
             .. configuration
                 .Clusters.Select(Of)
-                .OrderByDescending(status => status.Standing)
+                .OrderByDescending(status => status.Health)
                 .ThenBy(status => status.Name.ToString(), StringComparer.Ordinal),
         ];
 

@@ -19,7 +19,7 @@ public sealed class BundleMove(IReadOnlyDictionary<string, string> addresses, Da
     /// <summary>The finding code for a certificate that keeps an old address.</summary>
     public const string NotRenewed = "keys.not-renewed";
 
-    private readonly Regex? _names = addresses.Count == 0 ? null : StandingAlone(addresses.Keys);
+    private readonly Regex? _names = addresses.Count == 0 ? null : WholeWords(addresses.Keys);
 
     /// <param name="files">The files of all bundles: a certificate's CA may be in a different one.</param>
     /// <returns>The same files in the same order, and what could not be done.</returns>
@@ -156,7 +156,7 @@ public sealed class BundleMove(IReadOnlyDictionary<string, string> addresses, Da
     }
 
     /// <summary>Matches whole names only: not 10.0.0.1 in 10.0.0.11, or node1 in node1.example.</summary>
-    internal static Regex StandingAlone(IEnumerable<string> names) =>
+    internal static Regex WholeWords(IEnumerable<string> names) =>
         new(
             $@"(?<![\w.-])(?:{string.Join('|', names.OrderByDescending(name => name.Length).Select(Regex.Escape))})(?![\w-]|\.[\w])",
             RegexOptions.CultureInvariant

@@ -14,7 +14,7 @@ public static class LostAddresses
             return [];
         }
 
-        var names = BundleMove.StandingAlone(lost);
+        var names = BundleMove.WholeWords(lost);
         return files
             .Where(IsCalledFrom)
             .Select(file => (File: file, Found: names.Matches(KeyReading.Text(file)).Select(match => match.Value)))

@@ -77,13 +77,13 @@ public sealed class BrowserTests(Chromium chromium) : IClassFixture<Chromium>, I
         Directory.Move(_lab.Programs.PathOf("store"), _lab.Programs.PathOf("unplugged"));
         await EvaluateAllAsync("unknown");
 
-        async Task EvaluateAllAsync(string standing)
+        async Task EvaluateAllAsync(string health)
         {
             await _lab.InspectAsync();
             foreach (var path in new[] { "/", "/clusters/production" })
             {
                 await page.GotoAsync(path);
-                Assert.Equal(1, await page.Locator($".standing.{standing}").CountAsync());
+                Assert.Equal(1, await page.Locator($".standing.{health}").CountAsync());
                 await EvaluateLightAndDarkAsync(page);
             }
         }

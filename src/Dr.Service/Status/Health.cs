@@ -1,7 +1,7 @@
 namespace Dr.Service.Status;
 
 /// <summary>The status of a cluster, from best to worst.</summary>
-internal enum Standing
+internal enum Health
 {
     /// <summary>Green: it can be restored within its objectives.</summary>
     Protected,

@@ -4,7 +4,7 @@ using Dr.Bench.Comparisons;
 namespace Dr.Bench.MySql;
 
 /// <summary>A data directory with the database that is dumped: made once and kept; every run of the benchmark works on a copy of it.</summary>
-internal sealed class StandingCattle(BenchSettings settings, TimeProvider clock)
+internal sealed class PreparedCattle(BenchSettings settings, TimeProvider clock)
 {
     public const string Schema = "cattle";
 

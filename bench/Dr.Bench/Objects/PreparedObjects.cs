@@ -5,7 +5,7 @@ namespace Dr.Bench.Objects;
 /// <summary>
 /// etcd data directories of a cluster with many objects and of a new cluster. They are created once and kept; every run works on a copy.
 /// </summary>
-internal sealed class StandingObjects(BenchSettings settings, TimeProvider clock)
+internal sealed class PreparedObjects(BenchSettings settings, TimeProvider clock)
 {
     private const string Empty = "objects-none";
 

@@ -3,7 +3,7 @@ using System.Diagnostics;
 namespace Dr.Bench.Etcd;
 
 /// <summary>A data directory that is loaded once and kept; every run of the benchmark works on a copy of it.</summary>
-internal sealed class StandingKeyspace(BenchSettings settings, TimeProvider clock)
+internal sealed class PreparedKeyspace(BenchSettings settings, TimeProvider clock)
 {
     private const string LoaderAddress = "127.0.0.29";
 
