@@ -88,7 +88,7 @@ public sealed class ReleasedInterfaceTests
         );
 
     [Fact]
-    public void Finding_codes_stay() => Release.AssertKept("findings", TellingTests.Codes());
+    public void Finding_codes_stay() => Release.AssertKept("findings", MessageTests.Codes());
 
     [Fact]
     public void Log_event_ids_stay() =>

@@ -40,8 +40,8 @@ public sealed class RunbookReadingTests
         var read = RunbookPage.Parse("page", Page);
 
         Assert.Equal(["Steps"], read.Sections);
-        Assert.Equal(("dr-restore list", 0, 2, ""), Told(read.Steps[0]));
-        Assert.Equal(("dr-restore verify latest", 12, 0, "Another part"), Told(read.Steps[1]));
+        Assert.Equal(("dr-restore list", 0, 2, ""), Reported(read.Steps[0]));
+        Assert.Equal(("dr-restore verify latest", 12, 0, "Another part"), Reported(read.Steps[1]));
         Assert.Throws<FormatException>(() => RunbookPage.Parse("page", "```sh\ndr-restore list\n"));
     }
 
@@ -56,6 +56,6 @@ public sealed class RunbookReadingTests
             ExpectedOutput.FirstMissing(["POINT … STATE", "", "…", missing ?? "20261122T020000Z-… stored"], output)
         );
 
-    private static (string, int, int, string) Told(RunbookStep step) =>
+    private static (string, int, int, string) Reported(RunbookStep step) =>
         (step.Script, step.ExitCode, step.Expected.Count, step.Part);
 }

@@ -99,12 +99,12 @@ public sealed class DatabaseRoundTripTests(SharedMariaDb mariaDb, SharedMySql my
         await server.RowsAsync(row, schema, Stop);
         await using var stage = DatabaseStage.Create(server, schema);
         var backup = (await stage.Stage.BackUpAsync(Stop)).EndedWith(3).Json;
-        var told = Assert.Single(
+        var reported = Assert.Single(
             backup["findings"]!.AsArray(),
             finding => (string?)finding!["code"] == "mysql.json-types"
         );
-        Assert.Equal($"`{schema}`.`documents`", (string?)told!["subject"]);
-        Assert.StartsWith("1 documents in `doc`", (string?)told["message"], StringComparison.Ordinal);
+        Assert.Equal($"`{schema}`.`documents`", (string?)reported!["subject"]);
+        Assert.StartsWith("1 documents in `doc`", (string?)reported["message"], StringComparison.Ordinal);
         var restored = Unused(server);
         stage.Aim(server, restored);
 

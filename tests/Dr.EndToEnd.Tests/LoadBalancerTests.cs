@@ -49,7 +49,7 @@ public sealed class LoadBalancerTests(SharedLab labs, SharedPoint point)
             promises.Select(promise => $"load-balancer.{promise} 3"),
             Findings(report)
                 .GroupBy(finding => (string)finding["code"]!, finding => (string)finding["subject"]!)
-                .Select(told => $"{told.Key} {told.Distinct().Count()}")
+                .Select(reported => $"{reported.Key} {reported.Distinct().Count()}")
                 .Order(StringComparer.Ordinal)
         );
     }

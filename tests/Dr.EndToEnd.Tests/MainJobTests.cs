@@ -37,13 +37,13 @@ public sealed class MainJobTests(SharedRadosGateway gateways, SharedMinio minio)
         var report = (await stage.RunOf().RunAsync(Stop)).EndedWith(0).Json;
         var after = new Keyspace(stage.Machines.Endpoints);
         await RestoredProof.HoldsAsync(after, keys, Stop);
-        await TellsTheTruthAsync(report, after, point, revision);
+        await AssertReportIsTrueAsync(report, after, point, revision);
         var bump = (long)
             JsonNode.Parse(await File.ReadAllTextAsync(PlanOf(stage, report), Stop))!["etcd"]!["bumpRevision"]!;
         Assert.InRange(await after.RevisionAsync(Stop), revision + bump, long.MaxValue);
     }
 
-    private static async Task TellsTheTruthAsync(JsonNode report, Keyspace after, string point, long revision)
+    private static async Task AssertReportIsTrueAsync(JsonNode report, Keyspace after, string point, long revision)
     {
         Assert.Equal(point, (string?)report["origin"]!["point"]);
         Assert.False((bool)report["degraded"]!);

@@ -63,10 +63,10 @@ public sealed class ObjectBackupTests(SharedObjects shared)
 
         var resources = await server.KubectlAsync(["api-resources", "--verbs=list,create", "-o", "name"], Stop);
         var served = resources.Succeeded().Output.Split('\n', StringSplitOptions.RemoveEmptyEntries);
-        var told = export.Manifest["leftOut"]!.AsArray().Select(left => (string)left!["what"]!).ToHashSet();
+        var reported = export.Manifest["leftOut"]!.AsArray().Select(left => (string)left!["what"]!).ToHashSet();
         Assert.Empty(
             served.Where(name =>
-                types.All(type => (string)type!["type"]! != name) && !told.Contains($"objects: {name}")
+                types.All(type => (string)type!["type"]! != name) && !reported.Contains($"objects: {name}")
             )
         );
     }

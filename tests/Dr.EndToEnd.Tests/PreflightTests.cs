@@ -104,14 +104,14 @@ public sealed class PreflightTests(SharedLab labs, SharedPoint point)
         {
             var result = (await preflight.RunAsync(Stop, "--json")).EndedWith(1);
 
-            var told = Critical(result.Json)
+            var reported = Critical(result.Json)
                 .Select(finding => $"{finding["code"]} {finding["subject"]}: {finding["message"]}")
                 .ToList();
             Assert.All(
                 s_closed,
                 rule =>
                     Assert.Single(
-                        told,
+                        reported,
                         line =>
                             line.StartsWith($"network.port-blocked {rule.Node}: ", StringComparison.Ordinal)
                             && line.Contains($"{rule.Name} of {rule.Node}", StringComparison.Ordinal)
@@ -124,7 +124,7 @@ public sealed class PreflightTests(SharedLab labs, SharedPoint point)
                 others
                     .Concat(s_closed.Select(rule => $"network.port-blocked {rule.Node}"))
                     .Order(StringComparer.Ordinal),
-                told.Select(line => line.Split(':')[0]).Order(StringComparer.Ordinal)
+                reported.Select(line => line.Split(':')[0]).Order(StringComparer.Ordinal)
             );
             var grade = Assert.Single(
                 result.Json["machines"]!["grades"]!.AsArray(),

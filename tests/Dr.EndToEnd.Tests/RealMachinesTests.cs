@@ -46,9 +46,9 @@ public sealed class RealMachinesTests(SharedLab labs, SharedPoint point)
             var left = await run.EndAsync(Stop);
             await machines.PowerOnAsync(node, Stop);
             Assert.True(left.ExitCode is 1 or 3, $"{node} died in {struck[^1]}: {left.ExitCode}\n{left.Error}");
-            Assert.Matches($"{node}|{Lab.Address(node)}", left.Told);
+            Assert.Matches($"{node}|{Lab.Address(node)}", left.Reported);
             // a dead machine is not reported as slow
-            Assert.DoesNotContain(HostTimeout.Wording, left.Told, StringComparison.Ordinal);
+            Assert.DoesNotContain(HostTimeout.Wording, left.Reported, StringComparison.Ordinal);
             Assert.Contains("resume", left.Output, StringComparison.Ordinal);
             run.Dispose();
             run = machines.Resume(stage);
@@ -121,14 +121,14 @@ public sealed class RealMachinesTests(SharedLab labs, SharedPoint point)
         machines.Reach("node4", asks);
         var asking = await machines.CallAsync(stage, Stop, run);
 
-        var told = inspection["findings"]!
+        var reported = inspection["findings"]!
             .AsArray()
             .Where(finding => (string)finding!["severity"]! == "critical")
             .ToDictionary(finding => $"{finding!["code"]} {finding["subject"]}", finding => (string)finding!["hint"]!);
         string[] expected = ["host.unmeasured node2", "host.unmeasured node4"];
-        Assert.Equal(expected, told.Keys.Order(StringComparer.Ordinal));
-        Assert.Contains("hostKey", told[expected[0]], StringComparison.Ordinal);
-        Assert.Contains("sudo without a password", told[expected[1]], StringComparison.Ordinal);
+        Assert.Equal(expected, reported.Keys.Order(StringComparer.Ordinal));
+        Assert.Contains("hostKey", reported[expected[0]], StringComparison.Ordinal);
+        Assert.Contains("sudo without a password", reported[expected[1]], StringComparison.Ordinal);
         stranger.AssertError(1, "cannot reach node2", "hostKey");
         asking.AssertError(1, "cannot reach node4", "a password is required", "sudo without a password");
         foreach (var node in Lab.Nodes)

@@ -150,7 +150,7 @@ public sealed class RunbookEtcdTests(SharedLab labs)
                         : machines.Resume(stage);
                 var left = await PowerCut.AtAsync(machines, run, step, "node4", Stop);
                 Assert.True(left.ExitCode is 1 or 3, $"node4 died in {step}: {left.ExitCode}\n{left.Error}");
-                Assert.True(Regex.IsMatch(left.Told, $"node4|{Lab.Address("node4")}"), $"{step}: {left.Told}");
+                Assert.True(Regex.IsMatch(left.Reported, $"node4|{Lab.Address("node4")}"), $"{step}: {left.Reported}");
                 Assert.Contains(
                     $"dr-restore resume {Path.GetFileName(stage.NewestRun)}",
                     left.Output,

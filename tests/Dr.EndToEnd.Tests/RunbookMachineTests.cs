@@ -95,7 +95,7 @@ public sealed class RunbookMachineTests(SharedLab labs, SharedSource sources, Sh
         using (var program = machines.Start(stage.Restore(next)))
         {
             var left = await PowerCut.AtAsync(machines, program, StartRancher, Lab.Servers, Stop);
-            Assert.Contains(Lab.Servers, left.EndedWith(3).Told, StringComparison.Ordinal);
+            Assert.Contains(Lab.Servers, left.EndedWith(3).Reported, StringComparison.Ordinal);
         }
 
         await servers.StartDatabaseAsync(Stop);

@@ -272,11 +272,11 @@ public sealed class PointCommandTests : IDisposable
     {
         await _lab.Points.PointAsync(Source);
 
-        var told = await RunAsync("verify", "latest");
+        var reported = await RunAsync("verify", "latest");
         var quiet = await RunAsync("verify", "latest", "--quiet");
 
-        Assert.Matches(@"(?m)^\d{4}-\d\d-\d\dT[\d:.]+Z begin verify/etcd/snapshot\.db ", told.Error);
-        Assert.Matches(@"(?m)^\d{4}-\d\d-\d\dT[\d:.]+Z end verify/etcd/snapshot\.db as recorded$", told.Error);
+        Assert.Matches(@"(?m)^\d{4}-\d\d-\d\dT[\d:.]+Z begin verify/etcd/snapshot\.db ", reported.Error);
+        Assert.Matches(@"(?m)^\d{4}-\d\d-\d\dT[\d:.]+Z end verify/etcd/snapshot\.db as recorded$", reported.Error);
         Assert.Empty(quiet.Error);
     }
 

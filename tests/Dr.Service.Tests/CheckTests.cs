@@ -166,11 +166,11 @@ public sealed class CheckTests : IDisposable
     [InlineData("signing.pub.pem", "is not an Ed25519 private key")]
     [InlineData("gone/signing.key", "`dr-service keygen --signing-only --to")]
     [InlineData("store", "it is a folder")]
-    public async Task Check_names_what_is_wrong_with_a_signing_key(string key, string told)
+    public async Task Check_names_what_is_wrong_with_a_signing_key(string key, string reported)
     {
         _lab.Reconfigure("key: signing.key", $"key: {key}");
 
-        Assert.Contains(told, (await CheckAsync()).Out, StringComparison.Ordinal);
+        Assert.Contains(reported, (await CheckAsync()).Out, StringComparison.Ordinal);
     }
 
     [Theory]

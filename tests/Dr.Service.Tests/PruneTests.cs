@@ -104,9 +104,9 @@ public sealed class PruneTests : IDisposable
     {
         var points = await NightsAsync(10);
 
-        var told = await PruneByItselfAsync();
-        Assert.Equal(ErrorCode.Degraded, told.Code);
-        Assert.Equal("prune.many", Assert.Single(told.Findings).Code);
+        var reported = await PruneByItselfAsync();
+        Assert.Equal(ErrorCode.Degraded, reported.Code);
+        Assert.Equal("prune.many", Assert.Single(reported.Findings).Code);
         _lab.Points.Clock.Advance(TimeSpan.FromDays(3) - TimeSpan.FromMinutes(1));
         await PruneByItselfAsync();
         Assert.Equal(points, await IdsAsync());
@@ -147,10 +147,10 @@ public sealed class PruneTests : IDisposable
     {
         var points = await NightsAsync(12);
 
-        var told = await RunAsync("prune", "production", "--unattended");
+        var reported = await RunAsync("prune", "production", "--unattended");
 
-        Assert.True(told.ExitCode == 3, told.ToString());
-        Assert.Contains("prune.many", told.Out, StringComparison.Ordinal);
+        Assert.True(reported.ExitCode == 3, reported.ToString());
+        Assert.Contains("prune.many", reported.Out, StringComparison.Ordinal);
         Assert.Equal(points, await IdsAsync());
 
         _lab.Points.Clock.Advance(TimeSpan.FromDays(3));

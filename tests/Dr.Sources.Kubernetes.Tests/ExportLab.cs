@@ -29,26 +29,26 @@ internal sealed class ExportLab : IDisposable
     )
     {
         var token = stop ?? TestContext.Current.CancellationToken;
-        var told = new Told();
+        var reported = new Reported();
         var source = new ObjectSource(
             connection,
             options ?? new ObjectCaptureOptions(),
             ExportRules.BuiltIn,
             ClusterName.Parse("north"),
             Scratch,
-            told,
+            reported,
             TimeProvider.System
         );
         await using var capture = await source.BeginAsync(token);
         await (asked?.Invoke() ?? Task.CompletedTask);
         using var tar = new MemoryStream();
         await capture.Artifacts.Single().WriteAsync(new HashedSink(tar), token);
-        return await Exported.ReadAsync(tar.ToArray(), await capture.EndAsync(token), told.Lines);
+        return await Exported.ReadAsync(tar.ToArray(), await capture.EndAsync(token), reported.Lines);
     }
 
     public void Dispose() => _folder.Dispose();
 
-    private sealed class Told : IProgress<RunEvent>
+    private sealed class Reported : IProgress<RunEvent>
     {
         private readonly List<string> _lines = [];
 
@@ -69,7 +69,7 @@ internal sealed record Exported(
     byte[] Tar,
     IReadOnlyDictionary<string, string> Files,
     SourceReport Report,
-    IReadOnlyList<string> Told
+    IReadOnlyList<string> Reported
 )
 {
     public ObjectsFacts Facts =>
@@ -92,7 +92,7 @@ internal sealed record Exported(
     public IReadOnlyList<string> NamesIn(string space, string type = "configmaps") =>
         [.. Index.Where(entry => entry.Type == type && entry.Namespace == space).Select(entry => entry.Name)];
 
-    public static async Task<Exported> ReadAsync(byte[] tar, SourceReport report, IReadOnlyList<string> told)
+    public static async Task<Exported> ReadAsync(byte[] tar, SourceReport report, IReadOnlyList<string> reported)
     {
         var files = new Dictionary<string, string>();
         await using var reader = new TarReader(new MemoryStream(tar));
@@ -102,6 +102,6 @@ internal sealed record Exported(
             files.Add(entry.Name, text);
         }
 
-        return new Exported(tar, files, report, told);
+        return new Exported(tar, files, report, reported);
     }
 }

@@ -204,7 +204,7 @@ public sealed class ObjectExportTests(SharedApiServer shared, BareServer bare)
         Assert.Contains("REDACTED-BY-DR", redacted.Files[file], StringComparison.Ordinal);
         Assert.Contains(Value, reported.Files[file], StringComparison.Ordinal);
         Assert.DoesNotContain("REDACTED-BY-DR", reported.Files[file], StringComparison.Ordinal);
-        Assert.All(new[] { redacted, reported }, exported => AssertTold(exported, space, Value));
+        Assert.All(new[] { redacted, reported }, exported => AssertReported(exported, space, Value));
     }
 
     [Fact]
@@ -281,7 +281,7 @@ public sealed class ObjectExportTests(SharedApiServer shared, BareServer bare)
     }
 
     /// <summary>Asserts that the location of the secret is reported and its value is not.</summary>
-    private static void AssertTold(Exported exported, string space, string value)
+    private static void AssertReported(Exported exported, string space, string value)
     {
         Assert.Equal(1, exported.Facts.Leaks["password"]);
         var place = Assert.Single(exported.Contents.Leaks);
@@ -291,8 +291,8 @@ public sealed class ObjectExportTests(SharedApiServer shared, BareServer bare)
             exported.Report.Facts.ToJsonString() + Findings(exported),
             StringComparison.Ordinal
         );
-        Assert.Contains(exported.Told, line => line.Contains($"{space}/leaky", StringComparison.Ordinal));
-        Assert.DoesNotContain(exported.Told, line => line.Contains(value, StringComparison.Ordinal));
+        Assert.Contains(exported.Reported, line => line.Contains($"{space}/leaky", StringComparison.Ordinal));
+        Assert.DoesNotContain(exported.Reported, line => line.Contains(value, StringComparison.Ordinal));
     }
 
     private static IEnumerable<(string Type, string? Namespace, string Name)> Counts(Exported exported) =>

@@ -26,7 +26,7 @@ public sealed class ChangedDefinitionTests(SharedMariaDb mariaDb, SharedMySql my
     [InlineData(true, "TRUNCATE TABLE {0}.b", "1412", Traits = [Tier.Name, Tier.Slow])]
     [InlineData(true, "DROP TABLE {0}.b", "1146", Traits = [Tier.Name, Tier.Slow])]
     [InlineData(true, "RENAME TABLE {0}.b TO {0}.c", "1146", Traits = [Tier.Name, Tier.Slow])]
-    public async Task A_definition_change_during_the_dump_is_detected(bool isMySql, string change, string told)
+    public async Task A_definition_change_during_the_dump_is_detected(bool isMySql, string change, string reported)
     {
         var server = await ServerAsync(isMySql);
         var schema = await server.CreateSchemaAsync("", Stop);
@@ -39,7 +39,7 @@ public sealed class ChangedDefinitionTests(SharedMariaDb mariaDb, SharedMySql my
 
         var failure = await Assert.ThrowsAnyAsync<DrException>(() => DumpAsync(server, schema, account));
 
-        Assert.Matches(told, failure.Message);
+        Assert.Matches(reported, failure.Message);
         Assert.Contains("definitions", failure.Hint, StringComparison.Ordinal);
     }
 
@@ -56,8 +56,8 @@ public sealed class ChangedDefinitionTests(SharedMariaDb mariaDb, SharedMySql my
 
         var dump = await DumpAsync(server, schema, account);
 
-        var told = Assert.Single(dump.Report.Findings, finding => finding.Code == code);
-        Assert.Contains("swap names", told.Message, StringComparison.Ordinal);
+        var reported = Assert.Single(dump.Report.Findings, finding => finding.Code == code);
+        Assert.Contains("swap names", reported.Message, StringComparison.Ordinal);
     }
 
     [Theory, Slow]
@@ -96,11 +96,11 @@ public sealed class ChangedDefinitionTests(SharedMariaDb mariaDb, SharedMySql my
         var schema = await server.CreateSchemaAsync("", Stop);
         await server.ExecuteAsync(OneMoment.Accounts, schema, Stop);
         var changed = 0;
-        _lab.Told = told =>
+        _lab.Reported = reported =>
         {
             // why at this step: all definitions have been read, and nothing is locked yet
             if (
-                told is { Step: "mysql/snapshot", Kind: RunEventKind.Started }
+                reported is { Step: "mysql/snapshot", Kind: RunEventKind.Started }
                 && Interlocked.Exchange(ref changed, 1) == 0
             )
             {

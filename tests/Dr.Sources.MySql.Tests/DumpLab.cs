@@ -27,7 +27,7 @@ internal sealed class DumpLab : IDisposable, IProgress<RunEvent>
     public Action Storing { get; set; } = () => { };
 
     /// <summary>Called for each step, while that step is blocked.</summary>
-    public Action<RunEvent> Told { get; set; } = _ => { };
+    public Action<RunEvent> Reported { get; set; } = _ => { };
 
     public TimeProvider Clock { get; set; } = TimeProvider.System;
 
@@ -147,7 +147,7 @@ internal sealed class DumpLab : IDisposable, IProgress<RunEvent>
         return new Dump(report, facts, contents, [.. files]);
     }
 
-    public void Report(RunEvent value) => Told(value);
+    public void Report(RunEvent value) => Reported(value);
 
     public void Dispose() => _folder.Dispose();
 

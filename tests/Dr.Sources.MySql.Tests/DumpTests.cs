@@ -119,10 +119,10 @@ public sealed partial class DumpTests(SharedMariaDb mariaDb, SharedMySql mySql) 
         await using var session = await DumpLab.OpenAsync(server);
         var model = await new SchemaReader(session).ReadAsync(schema, Stop);
 
-        var told = ModelFindings.Of(model, chunkSize: 1).Where(finding => finding.Code == "mysql.no-key");
+        var reported = ModelFindings.Of(model, chunkSize: 1).Where(finding => finding.Code == "mysql.no-key");
 
         string[] uncut = [$"`{schema}`.`a`", $"`{schema}`.`b`", $"`{schema}`.`c`"];
-        Assert.Equal(uncut, told.Select(finding => finding.Subject));
+        Assert.Equal(uncut, reported.Select(finding => finding.Subject));
     }
 
     [Theory]
@@ -155,8 +155,8 @@ public sealed partial class DumpTests(SharedMariaDb mariaDb, SharedMySql mySql) 
         }
 
         Assert.Equal(lost, described.Doubtful);
-        var told = ModelFindings.Of(model, long.MaxValue).Count(finding => finding.Code == "mysql.definition-doubtful");
-        Assert.Equal(lost.Count > 0 ? 1 : 0, told);
+        var reported = ModelFindings.Of(model, long.MaxValue).Count(finding => finding.Code == "mysql.definition-doubtful");
+        Assert.Equal(lost.Count > 0 ? 1 : 0, reported);
     }
 
     [Fact, Slow]

@@ -29,13 +29,13 @@ public sealed class GaleraTests(SharedGalera shared)
         await GaleraCluster.AwaitSyncedAsync(galera.Nodes[1], cancellationToken: Stop);
         var options = new MySqlCaptureOptions { Schemas = [schema] };
         var during = "";
-        IReadOnlyList<string> told = [];
-        lab.Health = async () => (during, told) = (await DesyncAsync(node), await CodesAsync(node, schema));
+        IReadOnlyList<string> reported = [];
+        lab.Health = async () => (during, reported) = (await DesyncAsync(node), await CodesAsync(node, schema));
 
         var dump = await lab.DumpAsync(node, options);
 
         Assert.Equal("ON", during);
-        Assert.DoesNotContain("mysql.desync-left", told);
+        Assert.DoesNotContain("mysql.desync-left", reported);
         Assert.Equal("OFF", await DesyncAsync(node));
         Assert.Equal("galera", dump.Facts.Role);
         Assert.Contains(':', dump.Facts.Position!.Galera!);
@@ -240,8 +240,8 @@ public sealed class GaleraTests(SharedGalera shared)
 
         await galera.Nodes[2].StartAgainAsync(Stop);
         await galera.AwaitAllSyncedAsync(Stop);
-        var told = Assert.Single(inspection.Findings, finding => finding.Code == "mysql.galera-small");
-        Assert.Contains("has 2 members", told.Message, StringComparison.Ordinal);
+        var reported = Assert.Single(inspection.Findings, finding => finding.Code == "mysql.galera-small");
+        Assert.Contains("has 2 members", reported.Message, StringComparison.Ordinal);
     }
 
     private static Task<ServerInspection> InspectAsync(SqlServer node, string schema) =>

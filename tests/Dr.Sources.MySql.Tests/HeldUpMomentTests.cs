@@ -123,9 +123,9 @@ public sealed class HeldUpMomentTests(SharedMariaDb mariaDb, SharedMySql mySql) 
         await using var snapshot = await taker.TakeAsync(control, [model], Stop);
 
         Assert.Equal((strategy, connections), (snapshot.Strategy.Name, snapshot.Connections));
-        var told = snapshot.Findings.Select(finding => finding.Code).ToList();
-        Assert.Contains("mysql.lock-refused", told);
-        Assert.Equal(connections == 1, told.Contains("mysql.no-global-lock"));
+        var reported = snapshot.Findings.Select(finding => finding.Code).ToList();
+        Assert.Contains("mysql.lock-refused", reported);
+        Assert.Equal(connections == 1, reported.Contains("mysql.no-global-lock"));
     }
 
     [Fact]

@@ -55,9 +55,9 @@ public abstract class ReplicaTests : IAsyncLifetime
         var inspection = await ServerCheck.RunAsync(DumpLab.Connection(Pair.Replica), options, _ => null, Stop);
 
         Assert.Contains(inspection.Findings, finding => finding.Code == "mysql.replication-lag");
-        var told = Assert.Single(dump.Report.Findings, finding => finding.Code == "mysql.replication-lag");
-        Assert.Contains("1 s are allowed", told.Message, StringComparison.Ordinal);
-        Assert.Equal(Pair.Replica.Address, told.Subject.Split(':')[0]);
+        var reported = Assert.Single(dump.Report.Findings, finding => finding.Code == "mysql.replication-lag");
+        Assert.Contains("1 s are allowed", reported.Message, StringComparison.Ordinal);
+        Assert.Equal(Pair.Replica.Address, reported.Subject.Split(':')[0]);
     }
 
     [Fact]
@@ -73,8 +73,8 @@ public abstract class ReplicaTests : IAsyncLifetime
 
         var events = await File.ReadAllTextAsync(dump.Files.Single(file => file.Contains("90-events")), Stop);
         Assert.Contains(" ENABLE DO DELETE", events, StringComparison.Ordinal);
-        var told = Assert.Single(dump.Report.Findings, finding => finding.Code == "mysql.event-state");
-        Assert.Equal($"`{ReplicaPair.Schema}`.`yearly`", told.Subject);
+        var reported = Assert.Single(dump.Report.Findings, finding => finding.Code == "mysql.event-state");
+        Assert.Equal($"`{ReplicaPair.Schema}`.`yearly`", reported.Subject);
     }
 
     [Fact]

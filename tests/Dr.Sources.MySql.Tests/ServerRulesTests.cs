@@ -46,7 +46,7 @@ public sealed class ServerRulesTests
         string? host,
         string? socket,
         bool hasTls,
-        string told
+        string reported
     )
     {
         var connection = new MySqlConnectionOptions
@@ -59,7 +59,7 @@ public sealed class ServerRulesTests
 
         var findings = SurveyFindings.Of(Survey(Good), new MySqlCaptureOptions(), connection);
 
-        Assert.Equal(told, string.Join(' ', findings.Select(finding => finding.Code)));
+        Assert.Equal(reported, string.Join(' ', findings.Select(finding => finding.Code)));
     }
 
     [Fact]
@@ -113,13 +113,13 @@ public sealed class ServerRulesTests
     [InlineData("Antelope", "dynamic", "mysql.row-format")]
     [InlineData("Barracuda", "dynamic", "")]
     [InlineData("Barracuda", "compact", "mysql.row-format")]
-    public void The_required_row_format_depends_on_the_file_format(string file, string rows, string told)
+    public void The_required_row_format_depends_on_the_file_format(string file, string rows, string reported)
     {
         var survey = Survey(new(Good) { ["innodb_file_format"] = file, ["innodb_default_row_format"] = rows });
 
         var findings = RancherRequirements.Of(survey, nodes: 3, "db:3306");
 
-        Assert.Equal(told, string.Join(' ', findings.Select(finding => finding.Code)));
+        Assert.Equal(reported, string.Join(' ', findings.Select(finding => finding.Code)));
     }
 
     [Theory]
@@ -127,7 +127,7 @@ public sealed class ServerRulesTests
     [InlineData(100, 256, "")]
     [InlineData(256, 48, "")]
     [InlineData(16, 256, "mysql.redo-log")]
-    public void The_redo_log_is_checked_by_the_setting_that_MySQL_uses(long capacity, long file, string told)
+    public void The_redo_log_is_checked_by_the_setting_that_MySQL_uses(long capacity, long file, string reported)
     {
         var survey = Survey(
             new(Good) { ["innodb_redo_log_capacity"] = $"{capacity << 20}", ["innodb_log_file_size"] = $"{file << 20}" }
@@ -135,29 +135,29 @@ public sealed class ServerRulesTests
 
         var findings = RancherRequirements.Of(survey, nodes: 3, "db:3306");
 
-        Assert.Equal(told, string.Join(' ', findings.Select(finding => finding.Code)));
+        Assert.Equal(reported, string.Join(' ', findings.Select(finding => finding.Code)));
     }
 
     [Theory]
     [InlineData(99L, true)]
     [InlineData(100L, false)]
     [InlineData(null, false)]
-    public void A_disk_with_less_free_space_than_the_captured_data_is_reported(long? free, bool isTold) =>
-        Assert.Equal(isTold, SurveyFindings.OfFreeSpace(free, 100, "db:3306").Any());
+    public void A_disk_with_less_free_space_than_the_captured_data_is_reported(long? free, bool isReported) =>
+        Assert.Equal(isReported, SurveyFindings.OfFreeSpace(free, 100, "db:3306").Any());
 
     [Theory]
     [InlineData("Synced", false, 3, "")]
     [InlineData("Joined", false, 3, "mysql.galera-not-synced")]
     [InlineData("Donor/Desynced", true, 3, "")]
     [InlineData("Synced", false, 2, "mysql.galera-small")]
-    public void A_Galera_node_is_evaluated_by_its_status(string state, bool isDesynced, int members, string told)
+    public void A_Galera_node_is_evaluated_by_its_status(string state, bool isDesynced, int members, string reported)
     {
         var galera = new GaleraState(members, "Primary", state, true, "", "", isDesynced);
 
         var here = new MySqlConnectionOptions { Host = "127.0.0.1", User = "dr" };
         var findings = SurveyFindings.Of(Survey(Good) with { Galera = galera }, new MySqlCaptureOptions(), here);
 
-        Assert.Equal(told, string.Join(' ', findings.Select(finding => finding.Code)));
+        Assert.Equal(reported, string.Join(' ', findings.Select(finding => finding.Code)));
     }
 
     [Theory]
@@ -168,7 +168,7 @@ public sealed class ServerRulesTests
     [InlineData("Replicate_Do_DB", "mysql", true)]
     [InlineData("Replicate_Wild_Do_Table", "cattle.%", false)]
     [InlineData("Replicate_Do_Table", "cattle.agent", true)]
-    public void A_replica_that_filters_part_of_a_captured_schema_is_reported(string filter, string value, bool isTold)
+    public void A_replica_that_filters_part_of_a_captured_schema_is_reported(string filter, string value, bool isReported)
     {
         var replica = new SqlRow([filter, "Seconds_Behind_Source"], [value, "0"]);
         var here = new MySqlConnectionOptions { Host = "127.0.0.1", User = "dr" };
@@ -176,8 +176,8 @@ public sealed class ServerRulesTests
 
         var findings = SurveyFindings.Of(survey, new MySqlCaptureOptions(), here);
 
-        var told = string.Join(' ', findings.Select(finding => finding.Code));
-        Assert.Equal(isTold ? "mysql.replication-filtered" : "", told);
+        var reported = string.Join(' ', findings.Select(finding => finding.Code));
+        Assert.Equal(isReported ? "mysql.replication-filtered" : "", reported);
     }
 
     [Theory]
@@ -198,8 +198,8 @@ public sealed class ServerRulesTests
     [InlineData("8.0.40", "mysql.version")]
     [InlineData("10.11.11-MariaDB", "mysql.version")]
     [InlineData("5.7.44", "")]
-    public void A_version_is_checked_for_Dr_and_for_Rancher(string version, string told) =>
-        Assert.Equal(told, Evaluate(survey => survey with { Flavour = ServerFlavour.Parse(version, "") }));
+    public void A_version_is_checked_for_Dr_and_for_Rancher(string version, string reported) =>
+        Assert.Equal(reported, Evaluate(survey => survey with { Flavour = ServerFlavour.Parse(version, "") }));
 
     [Fact]
     public void A_server_in_recovery_mode_or_a_replica_is_refused_as_a_target()

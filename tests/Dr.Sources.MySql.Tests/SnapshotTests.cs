@@ -73,8 +73,8 @@ public sealed class SnapshotTests(SharedMariaDb mariaDb, SharedMySql mySql) : ID
         var socket = new MySqlConnectionOptions { Socket = server.Socket, User = server.Root.User };
         var rich = await ServerCheck.RunAsync(socket, options, _ => null, Stop);
 
-        string[] told = ["mysql.replication-hidden", "mysql.renames-hidden", "mysql.tables-kept", "mysql.no-position"];
-        Assert.Equal(told, poor.Findings.Select(finding => finding.Code));
+        string[] reported = ["mysql.replication-hidden", "mysql.renames-hidden", "mysql.tables-kept", "mysql.no-position"];
+        Assert.Equal(reported, poor.Findings.Select(finding => finding.Code));
         Assert.Empty(rich.Findings);
     }
 
@@ -89,9 +89,9 @@ public sealed class SnapshotTests(SharedMariaDb mariaDb, SharedMySql mySql) : ID
 
         var inspection = await ServerCheck.RunAsync(DumpLab.Connection(server), options, _ => null, Stop);
 
-        var told = Assert.Single(inspection.Findings, finding => finding.Code == "mysql.character-set");
-        Assert.Equal($"`{schema}`", told.Subject);
-        Assert.Contains("latin1", told.Message, StringComparison.Ordinal);
+        var reported = Assert.Single(inspection.Findings, finding => finding.Code == "mysql.character-set");
+        Assert.Equal($"`{schema}`", reported.Subject);
+        Assert.Contains("latin1", reported.Message, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -123,8 +123,8 @@ public sealed class SnapshotTests(SharedMariaDb mariaDb, SharedMySql mySql) : ID
 
         var dump = await DumpAsync(server, schema);
 
-        var told = Assert.Single(dump.Report.Findings, finding => finding.Code == "mysql.liquibase-locked");
-        Assert.Contains("rancher-1", told.Message, StringComparison.Ordinal);
+        var reported = Assert.Single(dump.Report.Findings, finding => finding.Code == "mysql.liquibase-locked");
+        Assert.Contains("rancher-1", reported.Message, StringComparison.Ordinal);
     }
 
     [Fact]

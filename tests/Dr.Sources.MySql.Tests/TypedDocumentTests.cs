@@ -53,9 +53,9 @@ public sealed class TypedDocumentTests(SharedMySql mySql)
         var server = await mySql.GetAsync();
         var question = TypedDocument.Question("doc", ServerFlavour.Parse("8.0.4", ""));
 
-        var told = await server.ScalarAsync($"SELECT {question} FROM (SELECT {document} AS doc) documents", null, Stop);
+        var reported = await server.ScalarAsync($"SELECT {question} FROM (SELECT {document} AS doc) documents", null, Stop);
 
-        Assert.Equal(expected, told);
+        Assert.Equal(expected, reported);
     }
 
     [Theory, Slow]
@@ -71,9 +71,9 @@ public sealed class TypedDocumentTests(SharedMySql mySql)
         var server = await mySql.GetAsync();
         var question = TypedDocument.Question("doc", ServerFlavour.Parse("5.7.44", ""));
 
-        var told = await server.ScalarAsync($"SELECT {question} FROM (SELECT {document} AS doc) documents", null, Stop);
+        var reported = await server.ScalarAsync($"SELECT {question} FROM (SELECT {document} AS doc) documents", null, Stop);
 
-        Assert.Equal(expected, told);
+        Assert.Equal(expected, reported);
     }
 
     [Fact]

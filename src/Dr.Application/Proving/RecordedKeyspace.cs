@@ -89,7 +89,7 @@ internal sealed class RecordedKeyspace(PointReader reader, string scratch, IProg
             // At exactly the compaction revision, some servers return an older result that no file can reproduce.
             return recorded is not { HashRevision: { } at, CompactRevision: { } compacted, Hash: { } hash }
                 || at <= compacted
-                    ? [Untold()]
+                    ? [Unknown()]
                 : SnapshotHash.OfSource(path, at, compacted, cancellationToken).Hash is var own && own != hash
                     ?
                     [
@@ -101,11 +101,11 @@ internal sealed class RecordedKeyspace(PointReader reader, string scratch, IProg
         }
         catch (ArgumentOutOfRangeException)
         {
-            return [Untold()];
+            return [Unknown()];
         }
     }
 
-    private static Finding Untold() =>
+    private static Finding Unknown() =>
         new(
             Severity.Notice,
             "proof.keyspace-untold",

@@ -38,12 +38,12 @@ internal static class RegistryComparison
             )
             .Where(one => one.Stored != one.Type.Listed)
             .ToLookup(one => one.Stored == 0);
-        var untold = own.Except(reported).Select(type => type.Type).ToList();
+        var unreported = own.Except(reported).Select(type => type.Type).ToList();
         var elsewhere = differing[true].Select(one => one.Type.Type).ToList();
         return
         [
             .. differing[false].Select(one => Differs(one.Type, one.Stored)),
-            .. untold.Count == 0 ? [] : new[] { Untold(untold, reported.Count == 0) },
+            .. unreported.Count == 0 ? [] : new[] { Unknown(unreported, reported.Count == 0) },
             .. elsewhere.Count == 0 ? [] : new[] { NotInSnapshot(elsewhere) },
         ];
     }
@@ -71,7 +71,7 @@ internal static class RegistryComparison
         };
 
     // An API server compacts to the revision of five minutes earlier, so if both are of one cluster, some list is nearly always comparable.
-    private static Finding Untold(List<string> types, bool isAll) =>
+    private static Finding Unknown(List<string> types, bool isAll) =>
         new(
             isAll ? Severity.Warning : Severity.Notice,
             "objects.count-untold",

@@ -8,7 +8,7 @@ namespace Dr.Catalogs;
 internal sealed class ReadOnce<TSubject, T>(Func<T, bool> isFinal)
     where TSubject : notnull
 {
-    private readonly ConcurrentDictionary<TSubject, (UInt128 Listed, T Told)> _known = new();
+    private readonly ConcurrentDictionary<TSubject, (UInt128 Listed, T Reported)> _known = new();
 
     /// <param name="documents">All documents about the subject, from a current listing.</param>
     public async Task<T> ReadAsync(TSubject subject, IEnumerable<ObjectEntry> documents, Func<Task<T>> read)
@@ -16,7 +16,7 @@ internal sealed class ReadOnce<TSubject, T>(Func<T, bool> isFinal)
         var listed = ListedObjects.DigestOf(documents);
         if (_known.TryGetValue(subject, out var known) && known.Listed == listed)
         {
-            return known.Told;
+            return known.Reported;
         }
 
         var reported = await read();
@@ -42,9 +42,9 @@ internal sealed class ReadOnce<TSubject, T>(Func<T, bool> isFinal)
     {
         foreach (var (subject, (listed, reported)) in _known)
         {
-            if (before._known.TryGetValue(subject, out var known) && isSame(known.Told, reported))
+            if (before._known.TryGetValue(subject, out var known) && isSame(known.Reported, reported))
             {
-                _known[subject] = (listed, known.Told);
+                _known[subject] = (listed, known.Reported);
             }
         }
     }

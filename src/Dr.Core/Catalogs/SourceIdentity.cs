@@ -16,7 +16,7 @@ namespace Dr.Catalogs;
 public sealed record SourceIdentity(string Source, string Field, string Kind, string Code)
 {
     /// <summary>Whether a finding reports that the points under one name come from different clusters.</summary>
-    public static bool IsToldBy(Finding finding) =>
+    public static bool IsReportedBy(Finding finding) =>
         finding.Code.Split('.')[^1] is "other-cluster" or "other-installation";
 
     /// <summary>The id in a source's facts, if any.</summary>

@@ -21,7 +21,7 @@ public static class PruneLimit
     public static bool IsExceeded(PrunePlan plan, DateTimeOffset? last) => plan.PointsGoing > Of(plan, last);
 
     /// <summary>How many points may be removed now.</summary>
-    /// <param name="toldSince">When Dr first warned that the limit is exceeded; null if it is not.</param>
-    public static int Now(PrunePlan plan, DateTimeOffset? last, DateTimeOffset? toldSince) =>
-        toldSince + Notice > plan.At ? 0 : Of(plan, last);
+    /// <param name="reportedSince">When Dr first warned that the limit is exceeded; null if it is not.</param>
+    public static int Now(PrunePlan plan, DateTimeOffset? last, DateTimeOffset? reportedSince) =>
+        reportedSince + Notice > plan.At ? 0 : Of(plan, last);
 }

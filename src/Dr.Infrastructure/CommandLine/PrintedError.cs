@@ -10,14 +10,14 @@ internal sealed record PrintedError(ErrorCode Code, string Message, string Hint,
         exception switch
         {
             // An operation that was cancelled between its steps has its own hint on how to resume.
-            DrException { Code: ErrorCode.Cancelled } stopped => Told(stopped),
+            DrException { Code: ErrorCode.Cancelled } stopped => Reported(stopped),
             _ when cancelled && IsCancellation(exception) => new PrintedError(
                 ErrorCode.Cancelled,
                 "cancelled",
                 "uncommitted work is discarded; run the command again",
                 exception
             ),
-            DrException known => Told(known),
+            DrException known => Reported(known),
             // Data that is too large for memory is spooled to a local disk.
             _ when FullDisk.Caused(exception) => new PrintedError(
                 ErrorCode.Failed,
@@ -63,7 +63,7 @@ internal sealed record PrintedError(ErrorCode Code, string Message, string Hint,
         }
     }
 
-    private static PrintedError Told(DrException known) => new(known.Code, known.Message, known.Hint, known);
+    private static PrintedError Reported(DrException known) => new(known.Code, known.Message, known.Hint, known);
 
     private static bool IsCancellation(Exception exception) =>
         exception.Causes().Any(cause => cause is OperationCanceledException);

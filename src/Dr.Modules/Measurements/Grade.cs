@@ -30,10 +30,10 @@ public sealed record Grade(
             _ => GradeResult.Pass,
         };
         var grade = new Grade(subject, figure.Key, measured, asked.Want, asked.Must, result);
-        return new Graded(grade, result == GradeResult.Pass ? null : Tell(figure, grade, source));
+        return new Graded(grade, result == GradeResult.Pass ? null : ToFinding(figure, grade, source));
     }
 
-    private static Finding Tell(Figure figure, Grade grade, string source)
+    private static Finding ToFinding(Figure figure, Grade grade, string source)
     {
         var bound = figure.MoreIsBetter ? "at least" : "at most";
         string[] asked =

@@ -136,7 +136,7 @@ internal sealed class AlertDispatcher(
         NoteSilence(clock.GetUtcNow());
         NoteFound(clock.GetUtcNow());
         return ChangeAsync(
-            memory => deliveries.TellAsync(AlertTracker.Update(memory, clock.GetUtcNow()), cancellationToken),
+            memory => deliveries.NotifyAsync(AlertTracker.Update(memory, clock.GetUtcNow()), cancellationToken),
             cancellationToken
         );
     }

@@ -55,7 +55,7 @@ internal static class AlertRules
         || (
             (source == $"{alert.Subject}/verify" || source == $"{alert.Subject}/prove")
             && alert.Severity == Severity.Critical
-            && Tells(memory, alert.Subject, "protection.suspect")
+            && Reports(memory, alert.Subject, "protection.suspect")
         );
 
     // The backup's own findings already explain why the point is degraded.
@@ -63,6 +63,6 @@ internal static class AlertRules
         alert.Code == "protection.degraded"
         && memory.Seen.GetValueOrDefault($"{alert.Subject}/backup") is { Alerts.Count: > 0 };
 
-    private static bool Tells(AlertState memory, string cluster, string code) =>
+    private static bool Reports(AlertState memory, string cluster, string code) =>
         memory.Seen.GetValueOrDefault(cluster)?.Alerts.Any(alert => alert.Code == code) == true;
 }

@@ -34,11 +34,11 @@ internal sealed class AlertSender(
     /// <summary>By channel name. A channel that has not been used yet has no entry.</summary>
     public IReadOnlyDictionary<string, ChannelHealth> Health => _health;
 
-    public async Task<AlertState> TellAsync(AlertState memory, CancellationToken cancellationToken)
+    public async Task<AlertState> NotifyAsync(AlertState memory, CancellationToken cancellationToken)
     {
         var now = clock.GetUtcNow();
         var reported = await Task.WhenAll(
-            channels.Select(channel => TellAsync(channel, memory, now, cancellationToken))
+            channels.Select(channel => NotifyAsync(channel, memory, now, cancellationToken))
         );
         foreach (var (channel, notices) in channels.Zip(reported))
         {
@@ -54,7 +54,7 @@ internal sealed class AlertSender(
         return memory.With(Source, now, [.. Failing()]);
     }
 
-    private async Task<IReadOnlyList<Notice>> TellAsync(
+    private async Task<IReadOnlyList<Notice>> NotifyAsync(
         IAlertChannel channel,
         AlertState memory,
         DateTimeOffset now,
@@ -77,7 +77,7 @@ internal sealed class AlertSender(
             );
             foreach (var notice in reported ? notices : [])
             {
-                logger.AlertTold(
+                logger.AlertSent(
                     notice.Alert.Code,
                     notice.Alert.Subject,
                     channel.Name,

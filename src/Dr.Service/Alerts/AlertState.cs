@@ -149,8 +149,8 @@ internal sealed record AlertState
                     entry.Value with
                     {
                         Alert = forgotten.Contains(entry.Key) ? Unwatched(entry.Value.Alert) : entry.Value.Alert,
-                        Told = entry
-                            .Value.Told.Where(reported => watched.Channels.Contains(reported.Key))
+                        Reported = entry
+                            .Value.Reported.Where(reported => watched.Channels.Contains(reported.Key))
                             .ToDictionary(),
                     }
             ),
@@ -163,7 +163,7 @@ internal sealed record AlertState
         var cluster = made.Item.Cluster.ToString();
         return made.IsGood
             && Outages.GetValueOrDefault(cluster)?.IsFelt(made.EndedAt) != true
-            && !s_whyLate.Any(code => Open.GetValueOrDefault($"{cluster}/{code}")?.Told.Count > 0);
+            && !s_whyLate.Any(code => Open.GetValueOrDefault($"{cluster}/{code}")?.Reported.Count > 0);
     }
 
     // Takes the earlier time: a timestamp from a clock that was ahead would suppress the alert until then.

@@ -12,7 +12,7 @@ internal sealed class AlertTracker(TimeSpan timeout)
         memory = memory.Living(now);
         var current = AlertRules.Evaluate(memory).ToDictionary(alert => alert.Key);
         var known = memory
-            .Open.Values.Where(open => open.Told.Count > 0 || current.ContainsKey(open.Alert.Key))
+            .Open.Values.Where(open => open.Reported.Count > 0 || current.ContainsKey(open.Alert.Key))
             .Select(open => open.Until(now))
             .Select(open =>
                 current.TryGetValue(open.Alert.Key, out var alert)
@@ -43,7 +43,7 @@ internal sealed class AlertTracker(TimeSpan timeout)
                 .ThenBy(open => open.Since)
                 .Select(open => new Notice(open.Alert, open.Since, open.OverSince)
                 {
-                    ToldAs = open.Told.GetValueOrDefault(channel.Name)?.Severity,
+                    ReportedAs = open.Reported.GetValueOrDefault(channel.Name)?.Severity,
                 }),
         ];
 
@@ -57,9 +57,9 @@ internal sealed class AlertTracker(TimeSpan timeout)
             var alert = notice.Alert;
             open[alert.Key] = entry with
             {
-                Told = notice.IsOver
-                    ? entry.Told.Without(channel)
-                    : entry.Told.With(
+                Reported = notice.IsOver
+                    ? entry.Reported.Without(channel)
+                    : entry.Reported.With(
                         channel,
                         new SentNotice(now, alert.Severity, alert.Count) { About = alert.About }
                     ),
@@ -68,7 +68,7 @@ internal sealed class AlertTracker(TimeSpan timeout)
 
         return memory with
         {
-            Open = open.Where(entry => entry.Value is not { OverSince: not null, Told.Count: 0 }).ToDictionary(),
+            Open = open.Where(entry => entry.Value is not { OverSince: not null, Reported.Count: 0 }).ToDictionary(),
         };
     }
 
@@ -81,7 +81,7 @@ internal sealed class AlertTracker(TimeSpan timeout)
     // A channel that received an alert is notified once when its severity drops, even below the channel's threshold.
     private bool IsDue(OpenAlert open, IAlertChannel channel, DateTimeOffset now)
     {
-        var reported = open.Told.GetValueOrDefault(channel.Name);
+        var reported = open.Reported.GetValueOrDefault(channel.Name);
         var isTimeAgain = now - reported?.At >= channel.Repeat;
         return open.OverSince is { } over ? reported is not null && now - over >= timeout
             : reported is null ? open.Alert.Severity >= channel.From && now - open.Since >= timeout

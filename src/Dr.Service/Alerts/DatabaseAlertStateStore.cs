@@ -23,7 +23,7 @@ internal sealed class DatabaseAlertStateStore(string database) : IAlertStateStor
         CancellationToken cancellationToken
     )
     {
-        var isTold = false;
+        var isReported = false;
         try
         {
             await using var connection = new NpgsqlConnection(database);
@@ -34,7 +34,7 @@ internal sealed class DatabaseAlertStateStore(string database) : IAlertStateStor
             var before = await ReadAsync(connection, cancellationToken);
             _last = await change(_isBehind ? Joined(before) : before);
             // Until the state is written, the next cycle must merge it, even if the service stops right now.
-            (isTold, _isBehind) = (true, true);
+            (isReported, _isBehind) = (true, true);
             await WriteAsync(connection, _last, cancellationToken);
             await turn.CommitAsync(cancellationToken);
             (_isBehind, Problem) = (false, null);
@@ -46,7 +46,7 @@ internal sealed class DatabaseAlertStateStore(string database) : IAlertStateStor
         // Without the database each instance sends its own alerts, including this failure. A duplicate is better than a lost alert.
         catch (Exception exception) when (exception is DbException or TimeoutException)
         {
-            _last = isTold ? _last : await change(_last);
+            _last = isReported ? _last : await change(_last);
             (_isBehind, Problem) = (true, Away(exception));
         }
 

@@ -10,7 +10,7 @@ internal sealed record Notice(Alert Alert, DateTimeOffset Since, DateTimeOffset?
     public bool IsOver => OverSince is not null;
 
     /// <summary>The severity last sent to the channel; null if none was sent.</summary>
-    public Severity? ToldAs { get; init; }
+    public Severity? ReportedAs { get; init; }
 
     /// <summary>How long the alert stays open without an update. It outlasts a weekend, in case the service dies on Friday.</summary>
     public TimeSpan Lasts { get; init; } = TimeSpan.FromDays(3);

@@ -11,7 +11,7 @@ internal sealed record OpenAlert(Alert Alert, DateTimeOffset Since)
 
     /// <summary>The last notification, by channel.</summary>
     [JsonPropertyName("told")]
-    public IReadOnlyDictionary<string, SentNotice> Told { get; init; } = new Dictionary<string, SentNotice>();
+    public IReadOnlyDictionary<string, SentNotice> Reported { get; init; } = new Dictionary<string, SentNotice>();
 
     /// <summary>Clamps all times to now, so that a clock that was once ahead cannot delay notifications.</summary>
     public OpenAlert Until(DateTimeOffset now) =>
@@ -19,7 +19,7 @@ internal sealed record OpenAlert(Alert Alert, DateTimeOffset Since)
         {
             Since = Earlier(Since, now),
             OverSince = OverSince is { } over ? Earlier(over, now) : null,
-            Told = Told.ToDictionary(
+            Reported = Reported.ToDictionary(
                 reported => reported.Key,
                 reported => reported.Value with { At = Earlier(reported.Value.At, now) }
             ),

@@ -56,7 +56,7 @@ internal sealed class Reconciler(
         }
 
         // Tonight's point is from another cluster with the same name, or from before a restore, so this cluster still needs one.
-        var isOther = outcome.Item.Kind == WorkKind.Check && outcome.Result.Findings.Any(SourceIdentity.IsToldBy);
+        var isOther = outcome.Item.Kind == WorkKind.Check && outcome.Result.Findings.Any(SourceIdentity.IsReportedBy);
         if (isOther && cluster.Schedule.Backup is not null)
         {
             Note(new WorkItem(cluster.Name, WorkKind.Backup, outcome.EndedAt));
@@ -98,7 +98,7 @@ internal sealed class Reconciler(
         catch (DrException exception)
         {
             // A job that could not succeed runs again at its next scheduled time anyway.
-            log.ScheduleUntold(exception.Message, exception.Hint);
+            log.ScheduleUnknown(exception.Message, exception.Hint);
         }
     }
 
@@ -114,7 +114,7 @@ internal sealed class Reconciler(
         catch (DrException exception)
         {
             // The next store poll, in a few minutes, finds the same job due.
-            log.ScheduleUntold(exception.Message, exception.Hint);
+            log.ScheduleUnknown(exception.Message, exception.Hint);
         }
     }
 
@@ -127,7 +127,7 @@ internal sealed class Reconciler(
         catch (DrException exception)
         {
             // An unreadable schedule must not stop all backups, so use the cached pause state.
-            log.ScheduleUntold(exception.Message, exception.Hint);
+            log.ScheduleUnknown(exception.Message, exception.Hint);
             return pauses.Has(cluster);
         }
     }

@@ -60,7 +60,7 @@ internal sealed class WorkRun(
 
         var late = LateBackupCheck.Of(item, cluster, protection.Find(cluster.Name), clock.GetUtcNow());
         var running = board.Begin(item, clock.GetUtcNow());
-        var work = TellAsync(cluster, running, late, cancellationToken);
+        var work = ReportAsync(cluster, running, late, cancellationToken);
         await AwaitSilenceAsync(work, running);
         return await work;
     }
@@ -74,7 +74,7 @@ internal sealed class WorkRun(
         _end.Dispose();
     }
 
-    private async Task<WorkResult> TellAsync(
+    private async Task<WorkResult> ReportAsync(
         ClusterOptions cluster,
         RunningWork running,
         IReadOnlyList<Finding> late,

@@ -71,7 +71,7 @@ internal static class ServiceHost
         builder.AddPages(configuration);
         change?.Invoke(builder.Services);
         var host = builder.Build();
-        WebCredentialsCheck.Tell(host, unusable);
+        WebCredentialsCheck.Report(host, unusable);
         host.MapPages();
         host.MapQueues();
         host.MapTelemetry();

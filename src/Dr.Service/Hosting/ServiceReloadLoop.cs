@@ -35,7 +35,7 @@ internal sealed class ServiceReloadLoop(Func<DrConfiguration> read, ProgramEnvir
                 // An unavailable database must not prevent backups, even after a reboot.
                 var away = await SharedDatabase.PrepareAsync(configuration, environment, cancellationToken);
                 await using var host = ServiceHost.Build(configuration, environment, away: away);
-                TellRefusal(host);
+                ReportRefusal(host);
                 await host.BeginAsync(cancellationToken);
                 worked = configuration;
                 // Only after startup: a host cannot be stopped while it starts, and two reloads may arrive within a second.
@@ -105,7 +105,7 @@ internal sealed class ServiceReloadLoop(Func<DrConfiguration> read, ProgramEnvir
             catch (DrException exception)
             {
                 _refusal = exception;
-                TellRefusal(host);
+                ReportRefusal(host);
             }
         }
     }
@@ -148,7 +148,7 @@ internal sealed class ServiceReloadLoop(Func<DrConfiguration> read, ProgramEnvir
     }
 
     /// <summary>Logs and alerts, because a signal returns no result. Otherwise a new cluster gets no backup, and the next start fails.</summary>
-    private void TellRefusal(WebApplication host)
+    private void ReportRefusal(WebApplication host)
     {
         if (_refusal is null)
         {

@@ -23,10 +23,10 @@ internal sealed class SystemdNotifier(ProgramEnvironment environment, IHostAppli
         using var timer = new PeriodicTimer(Interval(), environment.Clock);
         await AwaitStartAsync(stoppingToken);
         // After a reload, the watchdog has not been reset since the previous host stopped.
-        Tell(socket, "READY=1\nWATCHDOG=1");
+        Notify(socket, "READY=1\nWATCHDOG=1");
         while (await timer.WaitForNextTickAsync(stoppingToken))
         {
-            Tell(socket, "WATCHDOG=1");
+            Notify(socket, "WATCHDOG=1");
         }
     }
 
@@ -43,5 +43,5 @@ internal sealed class SystemdNotifier(ProgramEnvironment environment, IHostAppli
         await started.Task.WaitAsync(cancellationToken);
     }
 
-    private static void Tell(Socket socket, string state) => socket.Send(Encoding.ASCII.GetBytes(state));
+    private static void Notify(Socket socket, string state) => socket.Send(Encoding.ASCII.GetBytes(state));
 }

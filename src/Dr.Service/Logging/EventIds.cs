@@ -16,7 +16,7 @@ internal static class EventIds
     public const int WorkGivenUp = 1103;
     public const int WorkDue = 1104;
     public const int NotScheduled = 1105;
-    public const int ScheduleUntold = 1106;
+    public const int ScheduleUnknown = 1106;
     public const int SandboxLeft = 1107;
     public const int ScheduleDamaged = 1108;
     public const int ScheduleOver = 1109;
@@ -30,7 +30,7 @@ internal static class EventIds
     public const int StoreRetried = 1203;
 
     // Alerts, 1300-1399
-    public const int AlertTold = 1300;
+    public const int AlertSent = 1300;
     public const int ChannelFailed = 1301;
     public const int AlertsForgotten = 1302;
     public const int RecipientRefused = 1303;

@@ -87,8 +87,8 @@ internal static partial class Log
     )]
     public static partial void NotScheduled(this ILogger logger, string missing);
 
-    [LoggerMessage(EventIds.ScheduleUntold, LogLevel.Warning, "{Reason}; {Hint}", EventName = "ScheduleUntold")]
-    public static partial void ScheduleUntold(this ILogger logger, string reason, string hint);
+    [LoggerMessage(EventIds.ScheduleUnknown, LogLevel.Warning, "{Reason}; {Hint}", EventName = "ScheduleUntold")]
+    public static partial void ScheduleUnknown(this ILogger logger, string reason, string hint);
 
     [LoggerMessage(
         EventIds.ScheduleDamaged,
@@ -158,12 +158,12 @@ internal static partial class Log
     public static partial void NightsForgotten(this ILogger logger, string cluster, string reason);
 
     [LoggerMessage(
-        EventIds.AlertTold,
+        EventIds.AlertSent,
         LogLevel.Information,
         "{Alert} of '{Subject}' sent to {Channel}: {State}",
         EventName = "AlertTold"
     )]
-    public static partial void AlertTold(
+    public static partial void AlertSent(
         this ILogger logger,
         string alert,
         string subject,

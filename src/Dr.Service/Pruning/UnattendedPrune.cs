@@ -22,10 +22,10 @@ internal sealed class UnattendedPrune(string state)
     )
     {
         var report = await pruner.RunAsync(
-            plan => PruneLimit.Now(plan, last, ToldSince(cluster, plan, last)),
+            plan => PruneLimit.Now(plan, last, ReportedSince(cluster, plan, last)),
             cancellationToken
         );
-        if (ToldSince(cluster, report.Plan, last) is not { } since)
+        if (ReportedSince(cluster, report.Plan, last) is not { } since)
         {
             return report;
         }
@@ -34,7 +34,7 @@ internal sealed class UnattendedPrune(string state)
         return report with { Findings = [.. report.Findings, many] };
     }
 
-    private DateTimeOffset? ToldSince(ClusterOptions cluster, PrunePlan plan, DateTimeOffset? last)
+    private DateTimeOffset? ReportedSince(ClusterOptions cluster, PrunePlan plan, DateTimeOffset? last)
     {
         if (PruneLimit.IsExceeded(plan, last))
         {

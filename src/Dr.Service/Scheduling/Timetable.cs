@@ -31,7 +31,7 @@ internal sealed class Timetable(
     {
         foreach (var cluster in configuration.Clusters)
         {
-            TellEnded(cluster);
+            ReportEnded(cluster);
         }
 
         await ArrangeAsync(await schedulers.GetScheduler(cancellationToken), cancellationToken);
@@ -143,7 +143,7 @@ internal sealed class Timetable(
             );
 
     // A date in the past was once valid, and must not prevent the service from running.
-    private void TellEnded(ClusterOptions cluster)
+    private void ReportEnded(ClusterOptions cluster)
     {
         var now = clock.GetUtcNow();
         foreach (var (kind, times) in Scheduled(cluster).Where(pair => pair.Times.Next(now) is null))

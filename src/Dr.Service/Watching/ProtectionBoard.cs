@@ -59,7 +59,7 @@ internal sealed class ProtectionBoard(
                 .With(vanished);
             if (TryShow(cluster.Name, number, () => Keep(protection, drills)))
             {
-                Tell(observer => observer.Seen(protection));
+                Notify(observer => observer.Seen(protection));
             }
 
             return protection;
@@ -69,7 +69,7 @@ internal sealed class ProtectionBoard(
         {
             if (TryShow(cluster.Name, number, () => _unknown[cluster.Name] = exception.Message))
             {
-                Tell(observer => observer.Unknown(cluster.Name, exception));
+                Notify(observer => observer.Unknown(cluster.Name, exception));
             }
 
             return null;
@@ -110,7 +110,7 @@ internal sealed class ProtectionBoard(
         return (listing, vanished, await catalog.ReadDrillsAsync(cancellationToken));
     }
 
-    private void Tell(Action<IProtectionObserver> report)
+    private void Notify(Action<IProtectionObserver> report)
     {
         foreach (var observer in observers)
         {

@@ -39,7 +39,7 @@ internal sealed class RequestGuardMiddleware(
         refusals.Add(context.Request.Method, PathOf(context), context.Connection.RemoteIpAddress, refusal);
         if (!context.Response.HasStarted)
         {
-            await TellAsync(context, refusal);
+            await ReportAsync(context, refusal);
         }
     }
 
@@ -103,7 +103,7 @@ internal sealed class RequestGuardMiddleware(
         return path.Length <= Enough ? path : path[..Enough] + "…";
     }
 
-    private Task TellAsync(HttpContext context, Refusal refusal)
+    private Task ReportAsync(HttpContext context, Refusal refusal)
     {
         var isForPrograms = context.Request.Path.StartsWithSegments(RouteConventions.ApiRoot);
         var answer = isForPrograms

@@ -44,7 +44,7 @@ internal static class WebCredentialsCheck
     }
 
     /// <summary>Reports findings in the log and as alerts, because the web interface may be unreachable.</summary>
-    public static void Tell(WebApplication host, IReadOnlyList<Finding> findings)
+    public static void Report(WebApplication host, IReadOnlyList<Finding> findings)
     {
         foreach (var alert in Alert.Of("", findings))
         {

@@ -21,13 +21,13 @@ internal sealed class WorkBoard(IEnumerable<IWorkObserver> observers)
     /// <exception cref="LeaseHeldException">The same job is already running for the cluster.</exception>
     public RunningWork Begin(WorkItem item, DateTimeOffset now)
     {
-        var running = new RunningWork(item, now, step => Tell(observer => observer.Progressed(item, step)));
+        var running = new RunningWork(item, now, step => Notify(observer => observer.Progressed(item, step)));
         if (!_running.TryAdd((item.Cluster, item.Kind), running))
         {
             throw new LeaseHeldException($"the {item} is already running here", "wait for it to finish");
         }
 
-        Tell(observer => observer.Started(item, now));
+        Notify(observer => observer.Started(item, now));
         return running;
     }
 
@@ -45,7 +45,7 @@ internal sealed class WorkBoard(IEnumerable<IWorkObserver> observers)
             _ended.TryDequeue(out _);
         }
 
-        Tell(observer => observer.Ended(outcome));
+        Notify(observer => observer.Ended(outcome));
     }
 
     // An export may repeat the same findings for a thousand objects every night, and weeks of outcomes are kept.
@@ -59,7 +59,7 @@ internal sealed class WorkBoard(IEnumerable<IWorkObserver> observers)
         };
     }
 
-    private void Tell(Action<IWorkObserver> report)
+    private void Notify(Action<IWorkObserver> report)
     {
         foreach (var observer in observers)
         {

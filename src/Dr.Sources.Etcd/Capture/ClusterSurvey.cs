@@ -93,9 +93,9 @@ internal sealed class ClusterSurvey(MemberConnections connections, TimeProvider 
 
     private static DrException NoMemberError(IReadOnlyList<EndpointAnswer> answers)
     {
-        var telling = answers.Select(a => a.Failure!).FirstOrDefault(f => !f.IsUnreachable);
+        var informative = answers.Select(a => a.Failure!).FirstOrDefault(f => !f.IsUnreachable);
         var reasons = string.Join("; ", answers.Select(a => a.Failure!.Message));
-        return telling
+        return informative
             ?? (DrException)
                 new SourceUnavailableException(
                     $"cannot reach any of the {answers.Count} configured etcd endpoints: {reasons}",

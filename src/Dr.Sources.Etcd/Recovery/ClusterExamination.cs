@@ -62,7 +62,7 @@ internal sealed class ClusterExamination(
             return at >= 0 ? healthy[at].Entry.Name : $"{leaders[0]:x16}";
         }
 
-        Tell(
+        Report(
             Critical(
                 "etcd.leaders-differ",
                 "etcd",
@@ -78,7 +78,7 @@ internal sealed class ClusterExamination(
         var least = expected.Revision + plan.RequiredEtcd.BumpRevision;
         if (revision < least)
         {
-            Tell(
+            Report(
                 Critical(
                     "etcd.revision-low",
                     "etcd",
@@ -92,7 +92,7 @@ internal sealed class ClusterExamination(
     private async Task<bool> HashAsync(CancellationToken cancellationToken)
     {
         var answers = await Task.WhenAll(healthy.Select(member => HashAsync(member, cancellationToken)));
-        Tell(answers.OfType<Finding>().Distinct());
+        Report(answers.OfType<Finding>().Distinct());
         return answers.All(answer => answer is null);
     }
 
@@ -155,7 +155,7 @@ internal sealed class ClusterExamination(
         var count = (await healthy[0].Connection.RangeAsync(all, cancellationToken)).Count;
         if (count != expected.LiveKeys)
         {
-            Tell(
+            Report(
                 Damage(
                     "etcd.keys-differ",
                     "etcd",
@@ -175,7 +175,7 @@ internal sealed class ClusterExamination(
         foreach (var name in names)
         {
             var known = expected.Alarms.Contains(name);
-            Tell(
+            Report(
                 new Finding(
                     Severity.Warning,
                     known ? "etcd.alarm-survived" : "etcd.alarm-raised",
@@ -198,7 +198,7 @@ internal sealed class ClusterExamination(
         var enabled = await healthy[0].Connection.IsAuthEnabledAsync(cancellationToken);
         if (enabled is { } known && known != expected.AuthEnabled)
         {
-            Tell(
+            Report(
                 Damage(
                     "etcd.auth-differs",
                     "etcd",
@@ -224,13 +224,13 @@ internal sealed class ClusterExamination(
         }
         catch (DrException exception)
         {
-            Tell(Critical(code, "etcd", exception.Message, exception.Hint));
+            Report(Critical(code, "etcd", exception.Message, exception.Hint));
             return default;
         }
     }
 
     // The hash and key checks run concurrently.
-    private void Tell(params IEnumerable<Finding> reported)
+    private void Report(params IEnumerable<Finding> reported)
     {
         lock (findings)
         {

@@ -58,7 +58,7 @@ public sealed class StageAction(HostSet hosts, RestoreSource source) : IStepActi
         );
         if (source.Replays.ContainsKey(RestoreParts.Etcd))
         {
-            context.Tell("replaying the changes into the snapshot");
+            context.Report("replaying the changes into the snapshot");
             await using (var replayed = LocalFiles.CreateReadable(partial))
             {
                 await SnapshotReplay.WriteAsync(source, replayed, context.Folder, cancellationToken);

@@ -62,7 +62,7 @@ internal sealed class PromoteAction(HostSet hosts, RestoreSetup setup) : IStepAc
                 }
             }
 
-            context.Tell("catching up");
+            context.Report("catching up");
             await Task.Delay(s_pause, setup.Clock, cancellationToken);
         }
     }

@@ -19,14 +19,14 @@ public static class LostAddresses
             .Where(IsCalledFrom)
             .Select(file => (File: file, Found: names.Matches(KeyReading.Text(file)).Select(match => match.Value)))
             .Where(pair => pair.Found.Any())
-            .Select(pair => Told(pair.File, string.Join(", ", pair.Found.Distinct())));
+            .Select(pair => Reported(pair.File, string.Join(", ", pair.Found.Distinct())));
     }
 
     // Some tools prepend a text dump to a certificate, and a certificate may list addresses that are not in use.
     private static bool IsCalledFrom(BundleFile file) =>
         KeyReading.IsText(file) && KeyReading.Facts(file).Kind is not (KeyKind.Certificate or KeyKind.PrivateKey);
 
-    private static Finding Told(BundleFile file, string found) =>
+    private static Finding Reported(BundleFile file, string found) =>
         new(
             Severity.Warning,
             "keys.lost-address",

@@ -60,7 +60,7 @@ internal sealed class VerifyClusterAction(KubeadmSession session) : IStepAction
     )
     {
         var (expected, running) = (Expect(context), new RunningPods(api));
-        var (changed, told) = (session.Clock.GetTimestamp(), "");
+        var (changed, reported) = (session.Clock.GetTimestamp(), "");
         return await session.PollAsync(
             () => ReadAsync(api, context.Plan, expected, running, cancellationToken),
             IsFinal,
@@ -70,9 +70,9 @@ internal sealed class VerifyClusterAction(KubeadmSession session) : IStepAction
 
         bool IsFinal(ClusterHealth health)
         {
-            if (Describe(health) is var text && text != told)
+            if (Describe(health) is var text && text != reported)
             {
-                context.Tell(told = text);
+                context.Report(reported = text);
             }
 
             changed = health.IsStuck ? changed : session.Clock.GetTimestamp();

@@ -23,7 +23,7 @@ internal sealed class ObjectArtifact(
     private const string Step = $"{ObjectsFacts.SourceName}/export";
 
     // As many as fit on a screen. One leak is enough to fail the run.
-    private const int MostToldAtOnce = 50;
+    private const int MaxReportedAtOnce = 50;
 
     // Without a buffer, each header and short file would become its own compression block.
     private const int Buffer = 256 << 10;
@@ -101,8 +101,8 @@ internal sealed class ObjectArtifact(
             return;
         }
 
-        var reported = leaks.Take(MostToldAtOnce).Select(leak => $"{leak.Object} {leak.Path}: {leak.Kind.Code}");
-        var more = leaks.Count > MostToldAtOnce ? $"\n  and {leaks.Count - MostToldAtOnce} more" : "";
+        var reported = leaks.Take(MaxReportedAtOnce).Select(leak => $"{leak.Object} {leak.Path}: {leak.Kind.Code}");
+        var more = leaks.Count > MaxReportedAtOnce ? $"\n  and {leaks.Count - MaxReportedAtOnce} more" : "";
         var places = leaks.Count == 1 ? "1 place looks" : $"{leaks.Count} places look";
         throw new DrException(
             ErrorCode.Failed,

@@ -35,7 +35,7 @@ internal sealed class ObjectCapture(
     public async Task<SourceReport> EndAsync(CancellationToken cancellationToken)
     {
         var tally = artifact.Tally;
-        await RefuseUntoldAsync(cancellationToken);
+        await RefuseUndiscoveredAsync(cancellationToken);
         List<Finding> findings = [.. plan.Down.Select(ExportGaps.OfApi), .. tally.Findings(artifact.Apart)];
         if (commits is not null)
         {
@@ -61,10 +61,10 @@ internal sealed class ObjectCapture(
 
     // A server that has just started reports only some of its types, and new types can be defined during the export.
     // The point would then have the definition but none of its objects.
-    private async Task RefuseUntoldAsync(CancellationToken cancellationToken)
+    private async Task RefuseUndiscoveredAsync(CancellationToken cancellationToken)
     {
         var discovery = new Discovery(client);
-        foreach (var type in exporter.Custom.Versions.Where(type => !plan.Told.Contains(type.Name)))
+        foreach (var type in exporter.Custom.Versions.Where(type => !plan.Reported.Contains(type.Name)))
         {
             if (await discovery.IsServedAsync(type, cancellationToken))
             {

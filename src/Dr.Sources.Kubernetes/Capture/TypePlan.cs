@@ -8,12 +8,12 @@ namespace Dr.Sources.Kubernetes.Capture;
 /// <param name="Types">Sorted by name.</param>
 /// <param name="LeftOut">Counts whole types.</param>
 /// <param name="SameAs">Types whose objects are listed as those of another one.</param>
-/// <param name="Told">Names of all types that API discovery returned.</param>
+/// <param name="Reported">Names of all types that API discovery returned.</param>
 public sealed record TypePlan(
     IReadOnlyList<ResourceType> Types,
     LeftOutTally LeftOut,
     IReadOnlyList<SameTypeFacts> SameAs,
-    IReadOnlySet<string> Told
+    IReadOnlySet<string> Reported
 )
 {
     /// <summary>Aggregated APIs that are down, as <c>group/version</c>. Their types are unknown.</summary>

@@ -11,7 +11,7 @@ internal static class SliceVersions
 
     public static IReadOnlyList<string> ToV1(JsonObject content)
     {
-        var untold = new List<string>();
+        var unreported = new List<string>();
         var endpoints = content.ListAt("endpoints");
         for (var i = 0; i < endpoints.Count; i++)
         {
@@ -32,9 +32,9 @@ internal static class SliceVersions
             }
 
             // why: v1 shows the rest of old slices as deprecatedTopology, and drops it from new ones
-            untold.AddRange(topology.Select(one => $"/endpoints/{i}/topology: v1 has no field for {one.Key}"));
+            unreported.AddRange(topology.Select(one => $"/endpoints/{i}/topology: v1 has no field for {one.Key}"));
         }
 
-        return untold;
+        return unreported;
     }
 }

@@ -12,7 +12,7 @@ internal static class WebhookVersions
 
     public static IReadOnlyList<string> ToV1(JsonObject content)
     {
-        var untold = new List<string>();
+        var unreported = new List<string>();
         var webhooks = content.ListAt("webhooks");
         for (var i = 0; i < webhooks.Count; i++)
         {
@@ -29,10 +29,10 @@ internal static class WebhookVersions
             webhook["sideEffects"] ??= "Unknown";
             if (webhook.TextAt("sideEffects") is "Unknown" or "Some")
             {
-                untold.Add($"/webhooks/{i}/sideEffects: v1 allows only None and NoneOnDryRun");
+                unreported.Add($"/webhooks/{i}/sideEffects: v1 allows only None and NoneOnDryRun");
             }
         }
 
-        return untold;
+        return unreported;
     }
 }

@@ -54,13 +54,13 @@ internal sealed class LoadAction(TargetCluster target) : IStepAction
     {
         // why: definitions were written, and awaited, in a step of their own
         var objects = wave.Objects.Where(one => one.Name.Type.Name != CustomTypes.Definitions).ToList();
-        return load.WriteAsync(name, objects, Tell, cancellationToken);
+        return load.WriteAsync(name, objects, Report, cancellationToken);
 
-        void Tell(int done)
+        void Report(int done)
         {
             if (done % EachSoMany == 0 || done == objects.Count)
             {
-                context.Tell($"{wave.Stage}: {done} of {objects.Count}");
+                context.Report($"{wave.Stage}: {done} of {objects.Count}");
             }
         }
     }

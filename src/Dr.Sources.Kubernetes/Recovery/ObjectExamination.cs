@@ -84,7 +84,7 @@ internal sealed class ObjectExamination(
         else if (verdict.IsThere)
         {
             _different++;
-            Tell(one, IsAllThere(one, verdict) ? HasMore(one, verdict) : Differs(one, verdict));
+            Report(one, IsAllThere(one, verdict) ? HasMore(one, verdict) : Differs(one, verdict));
         }
         else if (Gates.Are(one.Name.Type) && _notWritten.Contains($"{one.Name}"))
         {
@@ -93,7 +93,7 @@ internal sealed class ObjectExamination(
         else
         {
             _missing++;
-            Tell(one, Lost(one));
+            Report(one, Lost(one));
         }
     }
 
@@ -101,7 +101,7 @@ internal sealed class ObjectExamination(
         new(server, staged.Objects.Count, _equal, _different, _missing, _kept, _parked, _held, leftOut, 0);
 
     // If an object could not be written, that step has already reported why.
-    private void Tell(StagedObject one, Finding finding)
+    private void Report(StagedObject one, Finding finding)
     {
         if (!_notWritten.Contains($"{one.Name}"))
         {

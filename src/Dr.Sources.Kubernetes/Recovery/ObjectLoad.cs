@@ -138,10 +138,10 @@ internal sealed class ObjectLoad(ApiClient client, TypeMatch types, StagedObject
             return;
         }
 
-        var untold = VersionChanges.Apply(content, target.Type);
-        if (untold.Count > 0)
+        var unreported = VersionChanges.Apply(content, target.Type);
+        if (unreported.Count > 0)
         {
-            tally.Tell(Refusals.Untold(one.Name, target.Type, untold));
+            tally.Report(Refusals.Unknown(one.Name, target.Type, unreported));
         }
 
         _changes.Apply(one.Name, content, one.WasThere);
@@ -153,7 +153,7 @@ internal sealed class ObjectLoad(ApiClient client, TypeMatch types, StagedObject
                 return;
             }
 
-            tally.Tell(inspection.Finding);
+            tally.Report(inspection.Finding);
         }
 
         if (one.Owners.Count > 0 && !one.IsRelinked)
@@ -190,7 +190,7 @@ internal sealed class ObjectLoad(ApiClient client, TypeMatch types, StagedObject
 
         if (one.IsRedacted)
         {
-            tally.Tell(Refusals.Redacted(one));
+            tally.Report(Refusals.Redacted(one));
         }
     }
 
@@ -214,7 +214,7 @@ internal sealed class ObjectLoad(ApiClient client, TypeMatch types, StagedObject
         }
         catch (ClusterException e) when (Refusals.IsOfObject(e))
         {
-            tally.Tell(Refusals.Of(one.Name, e));
+            tally.Report(Refusals.Of(one.Name, e));
         }
     }
 

@@ -58,7 +58,7 @@ internal static class Refusals
             ? "removed in Kubernetes 1.25: restrict pods with the namespace label pod-security.kubernetes.io/enforce"
             : null;
 
-    public static Finding Untold(ObjectName name, ResourceType target, IReadOnlyList<string> words) =>
+    public static Finding Unknown(ObjectName name, ResourceType target, IReadOnlyList<string> words) =>
         new(
             Severity.Warning,
             "objects.not-translated",

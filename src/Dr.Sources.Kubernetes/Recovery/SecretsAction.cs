@@ -219,7 +219,7 @@ internal sealed class SecretsAction(TargetCluster target, RestoreSource source) 
         {
             if (value.Kind == RunEventKind.Started)
             {
-                context.Tell($"sandbox: {value.Text}");
+                context.Report($"sandbox: {value.Text}");
             }
         }
     }

@@ -40,7 +40,7 @@ internal sealed class WaveTally
         }
     }
 
-    public void Tell(Finding finding)
+    public void Report(Finding finding)
     {
         lock (_lock)
         {

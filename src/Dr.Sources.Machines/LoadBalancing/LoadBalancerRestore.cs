@@ -38,7 +38,7 @@ internal sealed class LoadBalancerRestore(RestoreSetup setup) : IRestorePart
             .. answers
                 .Where(one => one.Answer.IsUnanswered)
                 .Select(one =>
-                    LoadBalancerFindings.NoAnswer(balancer, one.Port, one.Answer.Told) with
+                    LoadBalancerFindings.NoAnswer(balancer, one.Port, one.Answer.Description) with
                     {
                         Severity = Severity.Notice,
                     }

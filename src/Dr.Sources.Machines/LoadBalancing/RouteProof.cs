@@ -83,7 +83,7 @@ internal sealed class RouteProof(
                 var isGood = asked.Echo is { } echo && echo.Host != dead && asked.Took <= s_prompt;
                 last =
                     isGood ? last
-                    : asked.Echo is null ? asked.Answer.Told
+                    : asked.Echo is null ? asked.Answer.Description
                     : $"one took {asked.Took.TotalSeconds:0.#} s";
                 good = isGood ? good + 1 : 0;
                 return good == enough;
@@ -160,13 +160,13 @@ internal sealed class RouteProof(
     }
 
     private Finding Wrong(LoadBalancerResponse answer, int port) =>
-        answer.IsUnanswered ? NoAnswer(balancer, port, answer.Told) : Unrouted(route, port, answer.Told);
+        answer.IsUnanswered ? NoAnswer(balancer, port, answer.Description) : Unrouted(route, port, answer.Description);
 
     /// <summary>Returns the finding, or a no-answer finding if the load balancer itself has gone down, which fails every check.</summary>
     private async Task<Finding> UnlessGoneAsync(Finding broken, CancellationToken cancellationToken)
     {
         var answer = await client.AskAsync(true, route.Host, _path, cancellationToken);
-        return answer.IsUnanswered ? NoAnswer(balancer, balancer.Https, answer.Told) : broken;
+        return answer.IsUnanswered ? NoAnswer(balancer, balancer.Https, answer.Description) : broken;
     }
 
     private Task<Asked> UntilAsync(Func<Asked, bool> isEnough, CancellationToken cancellationToken) =>

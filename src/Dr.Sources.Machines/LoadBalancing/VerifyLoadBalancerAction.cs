@@ -35,7 +35,7 @@ internal sealed class VerifyLoadBalancerAction(HostSet hosts, TimeProvider clock
             $"{context.Plan.Run}-{context.Attempt}",
             context.Plan.StartsServices ? Severity.Warning : Severity.Notice,
             clock,
-            context.Tell
+            context.Report
         );
         try
         {

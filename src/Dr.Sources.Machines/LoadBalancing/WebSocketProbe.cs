@@ -63,7 +63,7 @@ internal sealed class WebSocketProbe(LoadBalancerClient client, string word, Tim
         ];
         await stream.WriteAsync(Encoding.ASCII.GetBytes(string.Join("\r\n", head) + "\r\n\r\n"), cancellationToken);
         var answer = LoadBalancerResponse.Parse(await HeadAsync(stream, cancellationToken));
-        return answer.Status != 101 ? $"it was not upgraded: {answer.Told}"
+        return answer.Status != 101 ? $"it was not upgraded: {answer.Description}"
             : answer.Headers.GetValueOrDefault("Sec-WebSocket-Accept") != EchoHost.AcceptOf(word)
                 ? "it was upgraded by a server that is not one of Dr's stand-ins"
             : null;

@@ -79,5 +79,5 @@ internal sealed class PreparedInsert
     /// <summary>Deallocates the statement on the server.</summary>
     /// <exception cref="IOException">The connection broke.</exception>
     public Task CloseAsync(CancellationToken cancellationToken) =>
-        StatementWire.TellAsync(_connection, [Close, .. _id], cancellationToken);
+        StatementWire.SendAsync(_connection, [Close, .. _id], cancellationToken);
 }

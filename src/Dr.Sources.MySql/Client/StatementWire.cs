@@ -116,7 +116,7 @@ internal static class StatementWire
 
     /// <summary>Sends a command that the server does not answer.</summary>
     /// <inheritdoc cref="ExecuteAsync"/>
-    public static Task TellAsync(MySqlConnection connection, byte[] command, CancellationToken cancellationToken) =>
+    public static Task SendAsync(MySqlConnection connection, byte[] command, CancellationToken cancellationToken) =>
         UseAsync(
             connection,
             async (_, stream) =>

@@ -19,7 +19,7 @@ internal sealed class ServerRestartWait(TargetServer server, Action<string> repo
     {
         var isFirst = Interlocked.Increment(ref _count) == 1;
         var startedAt = clock.GetTimestamp();
-        for (var isTold = !isFirst; ; isTold = true)
+        for (var isReported = !isFirst; ; isReported = true)
         {
             try
             {
@@ -34,7 +34,7 @@ internal sealed class ServerRestartWait(TargetServer server, Action<string> repo
                     throw StaysAway(exception);
                 }
 
-                if (!isTold)
+                if (!isReported)
                 {
                     report($"waiting for the server: {exception.Message}");
                 }

@@ -46,7 +46,7 @@ internal sealed class StageAction(VolumeTools tools, HostSet hosts, RestoreSourc
             try
             {
                 await installing;
-                context.Tell($"{target.Snapshot.Name}, {HumanText.Size(target.Snapshot.Bytes)}");
+                context.Report($"{target.Snapshot.Name}, {HumanText.Size(target.Snapshot.Bytes)}");
                 states[target.Volume] = await StageWithRetriesAsync(node, plan, target, cancellationToken);
             }
             // The rest of the cluster is restored if the pod cannot start without its data: its volume is not moved, or its node is down.

@@ -72,8 +72,8 @@ public sealed partial class DrConfigurationTests : IDisposable
 
         var problems = Assert.Throws<ConfigurationException>(() => Read(text)).Problems;
 
-        var told = Assert.Single(problems, problem => problem.Contains("unheardofwords'"));
-        Assert.Equal(Documented(heading), told.Split("known here: ")[1].Split(", ").Order(StringComparer.Ordinal));
+        var reported = Assert.Single(problems, problem => problem.Contains("unheardofwords'"));
+        Assert.Equal(Documented(heading), reported.Split("known here: ")[1].Split(", ").Order(StringComparer.Ordinal));
     }
 
     [Theory]

@@ -26,10 +26,10 @@ public sealed class DrillRunTests : IDisposable
         await HoldAsync(new NamingTrial());
 
         var files = Directory.GetFiles(_lab.PathOf("store"), "*", SearchOption.AllDirectories);
-        var told = files.Select(file => File.ReadAllText(file)).ToList();
+        var reported = files.Select(file => File.ReadAllText(file)).ToList();
         // the proof, the evidence, and its HTML page
-        Assert.Equal(3, told.Count(text => text.Contains("1 of configmaps", StringComparison.Ordinal)));
-        Assert.DoesNotContain(told, text => text.Contains("shop/prices", StringComparison.Ordinal));
+        Assert.Equal(3, reported.Count(text => text.Contains("1 of configmaps", StringComparison.Ordinal)));
+        Assert.DoesNotContain(reported, text => text.Contains("shop/prices", StringComparison.Ordinal));
     }
 
     [Fact]

@@ -44,8 +44,8 @@ public sealed class IndependentStepsTests : IDisposable
 
         Assert.Equal([EtcdSteps.Stage, EtcdSteps.Start, MySqlSteps.Load], first);
         Assert.Equal([MySqlSteps.Load, ServicesSteps.Start], _calls);
-        var told = await failures.First;
-        Assert.Equal((MySqlSteps.Load, "disk full; hint: mend disk full"), (told.Step, told.Text));
+        var reported = await failures.First;
+        Assert.Equal((MySqlSteps.Load, "disk full; hint: mend disk full"), (reported.Step, reported.Text));
     }
 
     [Fact]
@@ -57,11 +57,11 @@ public sealed class IndependentStepsTests : IDisposable
             run.ExecuteAsync(_plan, RunFolder.Create(_runs, _plan), Cancellation)
         );
 
-        Assert.Equal(["disk full", "link lost"], Told(error.Message).Order());
-        Assert.Equal(["disk full", "link lost"], Told(error.Hint).Order());
+        Assert.Equal(["disk full", "link lost"], Reported(error.Message).Order());
+        Assert.Equal(["disk full", "link lost"], Reported(error.Hint).Order());
         Assert.Equal(2, error.Hint.Split("dr-restore resume").Length);
 
-        static IEnumerable<string> Told(string text) =>
+        static IEnumerable<string> Reported(string text) =>
             new[] { "disk full", "link lost" }.Where(why => text.Contains(why, StringComparison.Ordinal));
     }
 

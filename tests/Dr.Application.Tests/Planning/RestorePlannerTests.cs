@@ -41,9 +41,9 @@ public sealed class RestorePlannerTests
             new(Severity.Notice, "keys.changed", "pki", "another key than in the point before"),
         ];
 
-        var told = Assert.Single(Decision.OfCapture(findings));
+        var reported = Assert.Single(Decision.OfCapture(findings));
 
-        Assert.Equal(("as captured", "etcd-4: does not answer (and 1 more)"), (told.What, told.Value));
+        Assert.Equal(("as captured", "etcd-4: does not answer (and 1 more)"), (reported.What, reported.Value));
     }
 
     [Fact]

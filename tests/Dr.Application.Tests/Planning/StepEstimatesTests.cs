@@ -145,11 +145,11 @@ public sealed class StepEstimatesTests
         Assert.Equal((5.5, 10.5, 10.5), Of(second));
         Assert.Equal((3.0, 3.0, 3.0), Of(third));
 
-        static (double?, double?, double?) Of(RestorePlan told) =>
-            (Seconds(told, HostSteps.Claim), Seconds(told, EtcdSteps.Stage), Seconds(told, EtcdSteps.Restore));
+        static (double?, double?, double?) Of(RestorePlan reported) =>
+            (Seconds(reported, HostSteps.Claim), Seconds(reported, EtcdSteps.Stage), Seconds(reported, EtcdSteps.Restore));
 
-        static double? Seconds(RestorePlan told, string action) =>
-            told.Steps.First(step => step.Action == action).EstimatedSeconds;
+        static double? Seconds(RestorePlan reported, string action) =>
+            reported.Steps.First(step => step.Action == action).EstimatedSeconds;
     }
 
     [Fact]
@@ -165,8 +165,8 @@ public sealed class StepEstimatesTests
         Assert.Equal([(EtcdSteps.Stage, 25.5), (MySqlSteps.Load, 10.5)], Known(drilled));
         Assert.Equal([(EtcdSteps.Stage, 25.5), (MySqlSteps.Load, 20.5)], Known(ran));
 
-        static IEnumerable<(string, double)> Known(RestorePlan told) =>
-            told
+        static IEnumerable<(string, double)> Known(RestorePlan reported) =>
+            reported
                 .Steps.Where(step => step.EstimatedSeconds is not null)
                 .Select(step => (step.Action, step.EstimatedSeconds!.Value));
     }

@@ -62,8 +62,8 @@ public sealed class SandboxTrialTests(EtcdSourceFixture source) : IDisposable
 
         Assert.Null(whole.Passed);
         Assert.StartsWith("2 objects read", Assert.Single(whole.Covered).Text, StringComparison.Ordinal);
-        var told = Assert.Single(whole.Findings);
-        Assert.Equal((TrialReport.NotCoveredCode, Severity.Warning), (told.Code, told.Severity));
+        var reported = Assert.Single(whole.Findings);
+        Assert.Equal((TrialReport.NotCoveredCode, Severity.Warning), (reported.Code, reported.Severity));
         Assert.False(changed.Passed);
     }
 
@@ -73,9 +73,9 @@ public sealed class SandboxTrialTests(EtcdSourceFixture source) : IDisposable
         var cut = new Finding(Severity.Warning, "objects.redacted", "configmaps shop/prices", "has REDACTED-BY-DR");
         var lone = new Finding(Severity.Warning, "objects.secret-missing", "secrets shop/login", "is not there");
 
-        var told = Assert.Single(ObjectsOnlyTrial.Redacted([cut, lone]));
+        var reported = Assert.Single(ObjectsOnlyTrial.Redacted([cut, lone]));
 
-        Assert.Equal((Severity.Warning, "objects.redacted", "1 object"), (told.Severity, told.Code, told.Subject));
+        Assert.Equal((Severity.Warning, "objects.redacted", "1 object"), (reported.Severity, reported.Code, reported.Subject));
         Assert.Empty(ObjectsOnlyTrial.Redacted([lone]));
     }
 
@@ -108,9 +108,9 @@ public sealed class SandboxTrialTests(EtcdSourceFixture source) : IDisposable
         var words = found.Select(one => one.Split(' '));
         var findings = words.Select(one => new Finding(Severity.Warning, one[0], one[1], "")).ToList();
 
-        var told = SandboxRestore.OfThePoint(findings).Select(finding => $"{finding.Code} {finding.Subject}");
+        var reported = SandboxRestore.OfThePoint(findings).Select(finding => $"{finding.Code} {finding.Subject}");
 
-        Assert.Equal(["mysql.rows-differ s.locked", "mysql.definition-differs s.open"], told);
+        Assert.Equal(["mysql.rows-differ s.locked", "mysql.definition-differs s.open"], reported);
     }
 
     public void Dispose()

@@ -57,16 +57,16 @@ public sealed class SourceIdentityTests : IDisposable
     public async Task Probing_the_servers_detects_whether_the_newest_point_is_from_other_servers(
         string? here,
         string? there,
-        bool isTold
+        bool isReported
     )
     {
         await BackUpAsync(ObjectOptions.Identity, there);
         var newest = (await _lab.Catalog.ReadRecentAsync(_lab.Clock.GetUtcNow(), CancellationToken.None))[0];
 
-        var told = ObjectOptions.Identity.Compare(_lab.Layout.Cluster, here, newest).ToList();
+        var reported = ObjectOptions.Identity.Compare(_lab.Layout.Cluster, here, newest).ToList();
 
-        Assert.Equal(isTold, told.Exists(SourceIdentity.IsToldBy));
-        Assert.All(told, finding => Assert.Equal(Severity.Warning, finding.Severity));
+        Assert.Equal(isReported, reported.Exists(SourceIdentity.IsReportedBy));
+        Assert.All(reported, finding => Assert.Equal(Severity.Warning, finding.Severity));
     }
 
     private static SourceIdentity Of(string name) =>

@@ -24,15 +24,15 @@ public sealed class UnprovenKeysTests : IDisposable
         var point = await PointAsync(_safe);
         _lab.Clock.Advance(TimeSpan.FromDays(99));
         await VerifyAsync(point, _lab.Identity);
-        Assert.False(await IsToldAsync());
+        Assert.False(await IsReportedAsync());
         _lab.Clock.Advance(TimeSpan.FromDays(2));
-        Assert.True(await IsToldAsync());
+        Assert.True(await IsReportedAsync());
 
         await VerifyAsync(point, _lab.Identity, _safe);
 
-        Assert.False(await IsToldAsync());
+        Assert.False(await IsReportedAsync());
         _lab.Clock.Advance(TimeSpan.FromDays(101));
-        Assert.True(await IsToldAsync());
+        Assert.True(await IsReportedAsync());
     }
 
     [Fact]
@@ -43,7 +43,7 @@ public sealed class UnprovenKeysTests : IDisposable
         await VerifyAsync(await _lab.NextAsync(), _lab.Identity);
         await PointAsync(_safe);
 
-        Assert.True(await IsToldAsync());
+        Assert.True(await IsReportedAsync());
     }
 
     [Fact]
@@ -53,10 +53,10 @@ public sealed class UnprovenKeysTests : IDisposable
         _lab.Clock.Advance(TimeSpan.FromDays(101));
 
         await PointAsync(_lab.Identity, _safe);
-        Assert.False(await IsToldAsync());
+        Assert.False(await IsReportedAsync());
 
         await _lab.NextAsync();
-        Assert.False(await IsToldAsync());
+        Assert.False(await IsReportedAsync());
     }
 
     [Fact]
@@ -81,21 +81,21 @@ public sealed class UnprovenKeysTests : IDisposable
         // earlier releases did not record which identity was used
         await _lab.ProveAsync(point, ProofLevel.Opened, passed: true);
         _lab.Clock.Advance(TimeSpan.FromDays(200));
-        Assert.False(await IsToldAsync());
+        Assert.False(await IsReportedAsync());
 
         await VerifyAsync(point, _lab.Identity);
         _lab.Clock.Advance(TimeSpan.FromDays(99));
         await VerifyAsync(point, _lab.Identity);
-        Assert.False(await IsToldAsync());
+        Assert.False(await IsReportedAsync());
         _lab.Clock.Advance(TimeSpan.FromDays(2));
-        Assert.True(await IsToldAsync());
+        Assert.True(await IsReportedAsync());
 
         await VerifyAsync(point, _safe);
 
-        Assert.False(await IsToldAsync());
+        Assert.False(await IsReportedAsync());
         _lab.Clock.Advance(TimeSpan.FromDays(101));
         await VerifyAsync(point, _lab.Identity);
-        Assert.True(await IsToldAsync());
+        Assert.True(await IsReportedAsync());
     }
 
     [Fact]
@@ -104,7 +104,7 @@ public sealed class UnprovenKeysTests : IDisposable
         await VerifyAsync(await _lab.NextAsync(), _lab.Identity);
         _lab.Clock.Advance(TimeSpan.FromDays(101));
 
-        Assert.False(await IsToldAsync());
+        Assert.False(await IsReportedAsync());
     }
 
     [Fact]
@@ -153,7 +153,7 @@ public sealed class UnprovenKeysTests : IDisposable
         );
     }
 
-    private async Task<bool> IsToldAsync()
+    private async Task<bool> IsReportedAsync()
     {
         var (listing, now) = (await _lab.ListAsync(), _lab.Clock.GetUtcNow());
         var seen = ClusterProtection.Of(_lab.Layout.Cluster, listing, [], Objective.Default, now);

@@ -103,7 +103,7 @@ public sealed class BackupRunTests : IDisposable
         _lab.Clock.AdjustTime(now.AddYears(1));
         var newest = await _lab.PointAsync(Source);
         _lab.Clock.AdjustTime(now);
-        var told = new List<bool>();
+        var reported = new List<bool>();
         for (var night = 1; night <= 7; night++)
         {
             _lab.Clock.Advance(TimeSpan.FromDays(1));
@@ -111,11 +111,11 @@ public sealed class BackupRunTests : IDisposable
             _lab.Recent = await _lab.Catalog.ReadRecentAsync(since, CancellationToken.None);
             var next = await _lab.PointAsync(Source);
             Assert.True(next.Id > newest.Id);
-            told.Add(next.IsDegraded);
+            reported.Add(next.IsDegraded);
             newest = next;
         }
 
-        Assert.Equal([true, true, true, true, false, false, false], told);
+        Assert.Equal([true, true, true, true, false, false, false], reported);
         Assert.Equal(3, _lab.Recent.Count);
     }
 
@@ -124,7 +124,7 @@ public sealed class BackupRunTests : IDisposable
     [InlineData(1000, 500, false)]
     [InlineData(99, 1, false)]
     [InlineData(99, 0, true)]
-    public async Task A_source_that_shrank_sharply_is_still_reported_by_the_next_backup(long before, long now, bool isTold)
+    public async Task A_source_that_shrank_sharply_is_still_reported_by_the_next_backup(long before, long now, bool isReported)
     {
         var whole = await _lab.PointAsync(Rows(before));
         _lab.Clock.Advance(TimeSpan.FromDays(1));
@@ -134,8 +134,8 @@ public sealed class BackupRunTests : IDisposable
 
         var report = await _lab.Backup(Rows(now)).RunAsync(CancellationToken.None);
 
-        Assert.Equal(isTold ? ["point.shrunk"] : [], report.Findings.Select(finding => finding.Code));
-        Assert.Equal(isTold, report.Degraded);
+        Assert.Equal(isReported ? ["point.shrunk"] : [], report.Findings.Select(finding => finding.Code));
+        Assert.Equal(isReported, report.Degraded);
 
         static BytesSource Rows(long rows) =>
             new("mysql", ("mysql/a", [1])) { Facts = new JsonObject { ["rows"] = rows } };

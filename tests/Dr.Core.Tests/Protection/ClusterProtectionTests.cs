@@ -66,10 +66,10 @@ public sealed class ClusterProtectionTests : IDisposable
         _lab.Clock.Advance(TimeSpan.FromHours(24));
         await ProveAsync(await PointAsync(1000), passed: true);
 
-        var told = Assert.Single((await SeeAsync()).Findings);
+        var reported = Assert.Single((await SeeAsync()).Findings);
 
-        Assert.Equal(("point.damaged", Severity.Warning, $"{old.Id}"), (told.Code, told.Severity, told.Subject));
-        Assert.Contains("the hashes differ", told.Message, StringComparison.Ordinal);
+        Assert.Equal(("point.damaged", Severity.Warning, $"{old.Id}"), (reported.Code, reported.Severity, reported.Subject));
+        Assert.Contains("the hashes differ", reported.Message, StringComparison.Ordinal);
     }
 
     [Fact]

@@ -25,7 +25,7 @@ internal sealed class UnattendedCluster : IDisposable
     private readonly Random _random;
     private readonly IObjectStore _store;
     private readonly Catalog _catalog;
-    private DateTimeOffset? _toldSince;
+    private DateTimeOffset? _reportedSince;
 
     public UnattendedCluster(Random random)
     {
@@ -190,8 +190,8 @@ internal sealed class UnattendedCluster : IDisposable
     /// <summary>As the service does it, see <see cref="PruneLimit"/>.</summary>
     private int MostNow(PrunePlan plan)
     {
-        _toldSince = PruneLimit.IsExceeded(plan, last: null) ? _toldSince ?? plan.At : null;
-        return PruneLimit.Now(plan, last: null, _toldSince);
+        _reportedSince = PruneLimit.IsExceeded(plan, last: null) ? _reportedSince ?? plan.At : null;
+        return PruneLimit.Now(plan, last: null, _reportedSince);
     }
 
     private sealed class SilentSource : ISource

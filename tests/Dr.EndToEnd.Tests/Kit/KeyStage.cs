@@ -74,13 +74,13 @@ internal sealed class KeyStage : IAsyncDisposable
     public void Move(string old, string now) => File.AppendAllText(Inventory, $"  addresses: {{{old}: {now}}}\n");
 
     /// <summary>Path, mode and content of each captured file.</summary>
-    public IReadOnlyList<string> Files() => Told(_source.Path, _source.Path);
+    public IReadOnlyList<string> Files() => Reported(_source.Path, _source.Path);
 
     /// <summary>Path, mode and content of each restored file.</summary>
     public IReadOnlyList<string> Restored()
     {
         var folder = $"{Host}/root{_source.Path}";
-        return Directory.Exists(folder) ? Told(folder, folder) : [];
+        return Directory.Exists(folder) ? Reported(folder, folder) : [];
     }
 
     /// <summary>The local path of a file on the restored host.</summary>
@@ -139,7 +139,7 @@ internal sealed class KeyStage : IAsyncDisposable
         Stage.Configure(settings => settings with { Keys = lines });
     }
 
-    private static IReadOnlyList<string> Told(string folder, string root) =>
+    private static IReadOnlyList<string> Reported(string folder, string root) =>
         [
             $"pki {File.GetUnixFileMode(Path.Combine(folder, "pki"))}",
             .. Directory

@@ -36,7 +36,7 @@ internal sealed record ProgramResult(string Command, int ExitCode, string Output
     /// <summary>
     /// Why a run failed, or what a resume would fix. Excludes progress, steps and hints, which always name every machine.
     /// </summary>
-    public string Told =>
+    public string Reported =>
         (string?)Json["error"]?["message"]
         ?? string.Join(
             '\n',

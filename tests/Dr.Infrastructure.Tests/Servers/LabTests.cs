@@ -45,10 +45,10 @@ public sealed class LabTests(LabFixture fixture)
     [InlineData("slow-cpu")]
     public async Task A_command_for_a_powered_off_machine_reports_that_it_is_off(string verb)
     {
-        var told = await Lab.CommandAsync("dr-lab-of-nobody", [verb, "node1"], Cancellation);
+        var reported = await Lab.CommandAsync("dr-lab-of-nobody", [verb, "node1"], Cancellation);
 
-        Assert.Equal(1, told.ExitCode);
-        Assert.StartsWith("error: node1 is off\nhint: ", told.Error, StringComparison.Ordinal);
+        Assert.Equal(1, reported.ExitCode);
+        Assert.StartsWith("error: node1 is off\nhint: ", reported.Error, StringComparison.Ordinal);
     }
 
     [Fact]

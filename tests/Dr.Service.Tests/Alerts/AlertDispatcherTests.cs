@@ -66,12 +66,12 @@ public sealed class AlertDispatcherTests : IDisposable
     [InlineData(50, 65)]
     public async Task A_proof_that_hangs_at_a_quarter_past_two_alerts_at_three_unless_restores_take_longer(
         int restoreMinutes,
-        int toldAfter
+        int reportedAfter
     )
     {
         await _lab.GoodNightAsync(restore: TimeSpan.FromMinutes(restoreMinutes));
         _lab.Begin(WorkKind.Prove);
-        await _lab.PassAsync(TimeSpan.FromMinutes(toldAfter));
+        await _lab.PassAsync(TimeSpan.FromMinutes(reportedAfter));
         Assert.Empty(_lab.Chat.Received);
 
         await _lab.PassAsync(TimeSpan.FromMinutes(5));

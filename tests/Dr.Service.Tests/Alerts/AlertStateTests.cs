@@ -146,13 +146,13 @@ public sealed class AlertStateTests : IDisposable
     {
         var (book, started, memory) = (new AlertTracker(TimeSpan.Zero), DateTimeOffset.UtcNow, new AlertState());
 
-        Assert.Single(Tell(Severity.Critical, day: 0));
-        Assert.Empty(Tell(Severity.Warning, day: 1));
-        var less = Assert.Single(Tell(Severity.Warning, day: 8));
-        Assert.Equal((Severity.Critical, Severity.Warning), (less.ToldAs, less.Alert.Severity));
-        Assert.Empty(Tell(Severity.Warning, day: 16));
+        Assert.Single(Report(Severity.Critical, day: 0));
+        Assert.Empty(Report(Severity.Warning, day: 1));
+        var less = Assert.Single(Report(Severity.Warning, day: 8));
+        Assert.Equal((Severity.Critical, Severity.Warning), (less.ReportedAs, less.Alert.Severity));
+        Assert.Empty(Report(Severity.Warning, day: 16));
 
-        IReadOnlyList<Notice> Tell(Severity severity, int day)
+        IReadOnlyList<Notice> Report(Severity severity, int day)
         {
             var now = started.AddDays(day);
             var alert = new Alert(severity, "etcd.alarm", "production", "etcd-1 has no space");

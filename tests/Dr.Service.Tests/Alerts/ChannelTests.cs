@@ -60,7 +60,7 @@ public sealed class ChannelTests : IDisposable
         using var channels = Channels($"alertmanager: {{ urlFile: {Secret("url", server.Url)} }}", ahead);
         var channel = channels.Channels[0];
         var before = new Notice(s_alert, s_since, null);
-        var less = before with { Alert = s_alert with { Severity = Severity.Warning }, ToldAs = Severity.Critical };
+        var less = before with { Alert = s_alert with { Severity = Severity.Warning }, ReportedAs = Severity.Critical };
 
         await channel.SendAsync([before], CancellationToken.None);
         await channel.SendAsync([less], CancellationToken.None);

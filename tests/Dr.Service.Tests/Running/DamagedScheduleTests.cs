@@ -117,7 +117,7 @@ public sealed class DamagedScheduleTests : IDisposable
             await service.UntilAsync("a backup takes place all the same", _ => Ended(WorkKind.Backup).Count == 2);
             await service.UntilAsync("what needs room has failed", _ => Ended(WorkKind.Prune).Count > 0);
             Assert.Contains("free space", Ended(WorkKind.Prune)[0].Result.Hint, StringComparison.Ordinal);
-            Assert.True(await IsToldAsync());
+            Assert.True(await IsReportedAsync());
             var refusal = await Assert.ThrowsAsync<DrException>(PauseAsync);
             Assert.Contains("full", refusal.Message, StringComparison.Ordinal);
         }
@@ -132,14 +132,14 @@ public sealed class DamagedScheduleTests : IDisposable
         await service.UntilAsync("the schedule goes on", _ => Ended(WorkKind.Check).Count > before + 1);
         await service.UntilAsync("what failed is done", _ => Ended(WorkKind.Prune)[^1].Result.Code is null);
         await PauseAsync();
-        Assert.False(await IsToldAsync());
+        Assert.False(await IsReportedAsync());
         Assert.Single(await _lab.ListAsync());
 
         List<WorkOutcome> Ended(WorkKind kind) => [.. service.Ended.Where(outcome => outcome.Item.Kind == kind)];
 
         Task PauseAsync() => service.Get<IWorkSchedule>().PauseAsync(cluster.Name, "somebody", CancellationToken.None);
 
-        async Task<bool> IsToldAsync()
+        async Task<bool> IsReportedAsync()
         {
             // why: one turn detects it, and the next one reports it
             await dispatcher.TurnAsync(CancellationToken.None);

@@ -18,7 +18,7 @@ public sealed class PendingConfigurationCheckTests : IDisposable
     public void A_pending_configuration_error_or_an_unscheduled_new_cluster_is_reported_before_a_restart(
         string from,
         string to,
-        string? told
+        string? reported
     )
     {
         var running = Read();
@@ -26,8 +26,8 @@ public sealed class PendingConfigurationCheckTests : IDisposable
 
         var alert = PendingConfigurationCheck.Evaluate(Read, running);
 
-        Assert.Equal(told is null, alert is null);
-        Assert.Contains(told ?? "", alert?.Message ?? "", StringComparison.Ordinal);
+        Assert.Equal(reported is null, alert is null);
+        Assert.Contains(reported ?? "", alert?.Message ?? "", StringComparison.Ordinal);
     }
 
     private DrConfiguration Read() => DrConfiguration.Read(_lab.PathOf("dr.yaml"), _ => null);

@@ -61,7 +61,7 @@ public sealed class StoreOutageTests
             await UntilAsync($"the backup of night {night} has failed", () => work.Ended.Count - Done().Count >= night);
         }
 
-        await lab.PassUntilAsync("people hear of it", () => Task.FromResult(Told().Count > 0));
+        await lab.PassUntilAsync("people hear of it", () => Task.FromResult(Reported().Count > 0));
         Assert.Equal(s_night, Done());
 
         Directory.Move($"{store}.away", store);
@@ -69,10 +69,10 @@ public sealed class StoreOutageTests
         var cluster = service.GetRequiredService<DrConfiguration>().Clusters[0];
         await service.GetRequiredService<ProtectionBoard>().RefreshAsync(cluster, CancellationToken.None);
         await UntilAsync("all is made up for", () => Done().Count >= 2 * s_night.Length);
-        await lab.PassUntilAsync("people hear that it is over", () => Task.FromResult(Told().Count > 1));
+        await lab.PassUntilAsync("people hear that it is over", () => Task.FromResult(Reported().Count > 1));
 
         Assert.Equal([.. s_night, .. s_night], Done());
-        Assert.Equal(["CRITICAL store.unreadable", "OVER store.unreadable"], Told());
+        Assert.Equal(["CRITICAL store.unreadable", "OVER store.unreadable"], Reported());
         Assert.Equal(2, (await points.Catalog.ListAsync(CancellationToken.None)).Points.Count);
 
         IReadOnlyList<WorkKind> Done() =>
@@ -83,7 +83,7 @@ public sealed class StoreOutageTests
                     .Select(outcome => outcome.Item.Kind),
             ];
 
-        IReadOnlyList<string> Told() =>
+        IReadOnlyList<string> Reported() =>
             [
                 .. chat
                     .Requests.Where(message => message.Method == "POST")

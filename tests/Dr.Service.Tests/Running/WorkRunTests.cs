@@ -53,9 +53,9 @@ public sealed class WorkRunTests : IDisposable
         var run = Create(new ScriptedWork(WorkKind.Prove, (_, _) => Task.CompletedTask));
         var proof = new WorkItem(ClusterName.Parse("new-one"), WorkKind.Prove, _lab.Points.Clock.GetUtcNow());
 
-        var told = await Assert.ThrowsAsync<DrException>(() => run.RunAsync(proof, CancellationToken.None));
+        var reported = await Assert.ThrowsAsync<DrException>(() => run.RunAsync(proof, CancellationToken.None));
 
-        Assert.Equal(ErrorCode.Failed, told.Code);
+        Assert.Equal(ErrorCode.Failed, reported.Code);
     }
 
     [Fact]
@@ -108,8 +108,8 @@ public sealed class WorkRunTests : IDisposable
             }
         );
 
-        var told = await Assert.ThrowsAsync<DrException>(() => place);
-        Assert.Contains("did not end within 12 hours", told.Message, StringComparison.Ordinal);
+        var reported = await Assert.ThrowsAsync<DrException>(() => place);
+        Assert.Contains("did not end within 12 hours", reported.Message, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -167,12 +167,12 @@ public sealed class WorkRunTests : IDisposable
     [Fact]
     public async Task A_job_running_without_its_slot_stops_cleanly_before_the_service_ends()
     {
-        var (told, undone) = (new TaskCompletionSource(), new TaskCompletionSource());
+        var (reported, undone) = (new TaskCompletionSource(), new TaskCompletionSource());
         var work = new ScriptedWork(
             WorkKind.Check,
             async (_, token) =>
             {
-                await using var end = token.Register(told.SetResult);
+                await using var end = token.Register(reported.SetResult);
                 await undone.Task;
             }
         );
@@ -183,7 +183,7 @@ public sealed class WorkRunTests : IDisposable
         await Assert.ThrowsAsync<LeaseHeldException>(() => place);
 
         var ending = run.DisposeAsync().AsTask();
-        await told.Task.WaitAsync(Waiting.WaitTimeout);
+        await reported.Task.WaitAsync(Waiting.WaitTimeout);
         Assert.False(ending.IsCompleted);
         undone.SetResult();
         await ending;

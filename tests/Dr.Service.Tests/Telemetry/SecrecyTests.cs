@@ -84,7 +84,7 @@ public sealed class SecrecyTests
     public async Task No_secret_of_an_unusable_source_or_store_is_revealed(
         string from,
         string to,
-        string told
+        string reported
     )
     {
         // why: the store's library reads its credentials from there
@@ -112,8 +112,8 @@ public sealed class SecrecyTests
         (lab.Clock, lab.Variables["DR_DEBUG"]) = (TimeProvider.System, "1");
         var backup = await lab.RunAsync(ServiceProgram.RunAsync, "backup", "production");
 
-        Assert.Contains(told, log.ToString(), StringComparison.Ordinal);
-        Assert.Contains(told, pages, StringComparison.Ordinal);
+        Assert.Contains(reported, log.ToString(), StringComparison.Ordinal);
+        Assert.Contains(reported, pages, StringComparison.Ordinal);
         Assert.Contains("   at Dr.", backup.Error, StringComparison.Ordinal);
         Assert.DoesNotContain(Canary, log + pages + backup.Error, StringComparison.OrdinalIgnoreCase);
     }

@@ -176,9 +176,9 @@ public sealed class TakeoverTests(EtcdSourceFixture source) : IAsyncDisposable
     [Fact, Slow]
     public async Task A_run_that_is_taken_over_keeps_its_plan_and_takes_only_access_and_paths_from_the_inventory()
     {
-        var told = new Uri("http://rehearsed:8080");
+        var reported = new Uri("http://rehearsed:8080");
         var database = new MySqlInventory { Host = "db-1", User = "root" };
-        var started = database with { HostRegistrationUrl = told };
+        var started = database with { HostRegistrationUrl = reported };
         var objects = new ObjectsInventory { Kubeconfig = "/first/admin.conf", Select = ["namespace/shop"] };
         var run = await StoppedAsync(
             EtcdSteps.Fence,
@@ -207,7 +207,7 @@ public sealed class TakeoverTests(EtcdSourceFixture source) : IAsyncDisposable
 
         var taken = Elsewhere.Find(run).Inventory;
         Assert.Equal(_lab.Inventory.Hosts.Select(host => host.Name), taken.Hosts.Select(host => host.Name));
-        Assert.Equal(told, taken.MySql!.HostRegistrationUrl);
+        Assert.Equal(reported, taken.MySql!.HostRegistrationUrl);
         Assert.Equal("/here/password", taken.MySql!.PasswordFile);
         Assert.Equal("/here/admin.conf", taken.Objects!.Kubeconfig);
         Assert.Equal(objects.Select, taken.Objects!.Select);

@@ -30,7 +30,7 @@ public sealed class BundleArchiveTests
 
         var read = BundleArchive.Read(new MemoryStream(BundleArchive.Write(files)));
 
-        Assert.Equal(files.Select(Told), read.Select(Told));
+        Assert.Equal(files.Select(Reported), read.Select(Reported));
     }
 
     [Fact]
@@ -74,6 +74,6 @@ public sealed class BundleArchiveTests
             BundleArchive.Read(new MemoryStream(Enumerable.Repeat((byte)7, 4096).ToArray()))
         );
 
-    private static string Told(BundleFile file) =>
+    private static string Reported(BundleFile file) =>
         $"{file.Path} {file.Mode} {file.Owner}:{file.Group} {file.LinksTo} {file.IsFolder} {TestAuthority.TextOf(file)}";
 }

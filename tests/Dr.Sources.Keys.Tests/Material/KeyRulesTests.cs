@@ -141,14 +141,14 @@ public sealed class KeyRulesTests : IDisposable
     [InlineData(0, false)]
     [InlineData(1, false)]
     [InlineData(2, true)]
-    public void Escrowed_material_must_be_verified_at_the_declared_interval(int? provenAgo, bool told)
+    public void Escrowed_material_must_be_verified_at_the_declared_interval(int? provenAgo, bool reported)
     {
         var today = DateOnly.FromDateTime(TestAuthority.Now.UtcDateTime);
         var escrow = new EscrowFacts("the recovery identity", 180, provenAgo is { } days ? today.AddDays(days) : null);
 
         var findings = Evaluate(new KeyFacts { Bundles = [], Escrow = [escrow] });
 
-        Assert.Equal(told, findings.Any(finding => finding.Code == "keys.escrow-unproven"));
+        Assert.Equal(reported, findings.Any(finding => finding.Code == "keys.escrow-unproven"));
     }
 
     [Fact]

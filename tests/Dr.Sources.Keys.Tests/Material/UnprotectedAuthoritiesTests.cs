@@ -31,11 +31,11 @@ public sealed class UnprotectedAuthoritiesTests : IDisposable
     [Theory]
     [InlineData("the recovery identity", true)]
     [InlineData("key of CN=old authority", false)]
-    public void An_escrowed_authority_counts_as_protected_only_if_the_entry_names_it(string what, bool told)
+    public void An_escrowed_authority_counts_as_protected_only_if_the_entry_names_it(string what, bool reported)
     {
         var facts = Facts(_authority.File, _certificate, _key) with { Escrow = [new EscrowFacts(what, 180)] };
 
-        Assert.Equal(told, UnprotectedAuthorities.Evaluate(facts).Any());
+        Assert.Equal(reported, UnprotectedAuthorities.Evaluate(facts).Any());
     }
 
     // For example a kubelet's own authority, whose key it discards, or a company-wide authority.

@@ -200,13 +200,13 @@ public sealed class VersionChangesTests
     [InlineData("NoneOnDryRun", 0)]
     [InlineData("Some", 1)]
     [InlineData("Unknown", 1)]
-    public void A_webhook_keeps_its_old_defaults_and_settings_that_v1_cannot_express_are_reported(string effects, int untold)
+    public void A_webhook_keeps_its_old_defaults_and_settings_that_v1_cannot_express_are_reported(string effects, int unreported)
     {
         var content = Sample.Json(
             $$""" "apiVersion": "admissionregistration.k8s.io/v1beta1", "webhooks": [{"name": "a", "sideEffects": "{{effects}}"}] """
         );
 
-        Assert.Equal(untold, VersionChanges.Apply(content, Sample.Hooks).Count);
+        Assert.Equal(unreported, VersionChanges.Apply(content, Sample.Hooks).Count);
 
         Sample.AssertEqual(
             JsonNode.Parse(
@@ -231,14 +231,14 @@ public sealed class VersionChangesTests
             """
         );
 
-        var untold = VersionChanges.Apply(content, Sample.Slices);
+        var unreported = VersionChanges.Apply(content, Sample.Slices);
 
         Assert.Equal(
             [
                 "/endpoints/1/topology: v1 has no field for kubernetes.io/hostname",
                 "/endpoints/1/topology: v1 has no field for rack",
             ],
-            untold
+            unreported
         );
         Sample.AssertEqual(
             JsonNode.Parse(

@@ -21,7 +21,7 @@ internal sealed class ObjectsLab : IProgress<RunEvent>, IDisposable
 
     public string Runs => _folder.File("runs");
 
-    public Action<RunEvent> Told { get; set; } = _ => { };
+    public Action<RunEvent> Reported { get; set; } = _ => { };
 
     public RestoreSource Source => PlainFile.Recognise(Archive);
 
@@ -52,7 +52,7 @@ internal sealed class ObjectsLab : IProgress<RunEvent>, IDisposable
         return await restoring.RunAsync(plan, Source, cancellationToken ?? Stop);
     }
 
-    public void Report(RunEvent value) => Told(value);
+    public void Report(RunEvent value) => Reported(value);
 
     /// <summary>All objects of a server that a backup would take, as kubectl would show them after stripping.</summary>
     public static async Task<SortedDictionary<string, JsonObject>> ReadAsync(ApiServer server)

@@ -210,9 +210,9 @@ public sealed class ObjectsRestoreTests(CapturedDataset dataset) : IClassFixture
     {
         await using var target = await ApiServer.StartAsync(cancellationToken: Stop);
         var killed = new TaskCompletionSource();
-        _lab.Told = told =>
+        _lab.Reported = reported =>
         {
-            if (told.Step == ObjectsSteps.Load && told.Kind == RunEventKind.Progressed && killed.TrySetResult())
+            if (reported.Step == ObjectsSteps.Load && reported.Kind == RunEventKind.Progressed && killed.TrySetResult())
             {
                 target.KillAsync(Stop).GetAwaiter().GetResult();
                 _ = target.StartAgainAsync(cancellationToken: Stop);

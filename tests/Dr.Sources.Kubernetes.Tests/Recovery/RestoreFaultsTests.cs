@@ -46,9 +46,9 @@ public sealed class RestoreFaultsTests(SharedApiServer shared) : IDisposable
         await using var proxy = FaultProxy.BeforeHttp(client.Endpoint);
         await WriteAsync(_lab, "storm-2");
         var cut = 0;
-        _lab.Told = told =>
+        _lab.Reported = reported =>
         {
-            if (told is { Step: ObjectsSteps.Load } && Interlocked.Exchange(ref cut, 1) == 0)
+            if (reported is { Step: ObjectsSteps.Load } && Interlocked.Exchange(ref cut, 1) == 0)
             {
                 proxy.Add(ProxyFault.CutAfter(20_000, ProxyDirection.FromServer));
                 proxy.Add(ProxyFault.CutAfter(30_000, ProxyDirection.ToServer));
@@ -149,9 +149,9 @@ public sealed class RestoreFaultsTests(SharedApiServer shared) : IDisposable
     {
         var server = await shared.GetAsync();
         await WriteAsync(_lab, "meddled");
-        _lab.Told = told =>
+        _lab.Reported = reported =>
         {
-            if (told is { Step: ObjectsSteps.Verify, Kind: RunEventKind.Started })
+            if (reported is { Step: ObjectsSteps.Verify, Kind: RunEventKind.Started })
             {
                 MeddleAsync(server).GetAwaiter().GetResult();
             }

@@ -24,13 +24,13 @@ public sealed class SourceGradingTests
     [Theory]
     [InlineData(7.9, false)]
     [InlineData(8.1, true)]
-    public void A_disk_is_compared_with_the_median_of_the_captured_members(double measured, bool isTold)
+    public void A_disk_is_compared_with_the_median_of_the_captured_members(double measured, bool isReported)
     {
         HostMeasurement[] hosts = [new("x", ["etcd"]) { SyncP99 = measured }, new("w", ["worker"]) { SyncP99 = 999 }];
 
         var codes = Evaluate(hosts, s_source).Where(code => code == "source.disk-faster x");
 
-        Assert.Equal(isTold ? 1 : 0, codes.Count());
+        Assert.Equal(isReported ? 1 : 0, codes.Count());
     }
 
     [Fact]

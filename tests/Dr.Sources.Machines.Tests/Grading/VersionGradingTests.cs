@@ -29,8 +29,8 @@ public sealed class VersionGradingTests
     [InlineData("19.03.15", false)]
     [InlineData("19.03.1", true)]
     [InlineData("20.10", true)]
-    public void A_wanted_version_matches_all_versions_that_it_is_a_prefix_of(string docker, bool isTold) =>
-        Assert.Equal(isTold, Evaluate(new WantedVersions(Docker: docker)).Count > 0);
+    public void A_wanted_version_matches_all_versions_that_it_is_a_prefix_of(string docker, bool isReported) =>
+        Assert.Equal(isReported, Evaluate(new WantedVersions(Docker: docker)).Count > 0);
 
     [Fact]
     public void A_version_mismatch_is_reported_with_both_versions_and_the_setting_to_change()

@@ -57,13 +57,13 @@ public sealed class ContainerServicesTests
             Stop
         );
 
-        var told = Assert.Single(outcome.Findings);
-        Assert.Equal((WithoutDeadWorkers.NotReadyCode, Severity.Critical), (told.Code, told.Severity));
-        Assert.StartsWith("rancher on rancher-1 is not ready", told.Message, StringComparison.Ordinal);
-        Assert.Contains($"{broken.Name} does not stay up", told.Message, StringComparison.Ordinal);
-        Assert.Contains("no key", told.Message, StringComparison.Ordinal);
-        Assert.Contains($"fix {broken.Name} there", told.Hint, StringComparison.Ordinal);
-        Assert.Contains($"dr-restore resume {plan.Run}", told.Hint, StringComparison.Ordinal);
+        var reported = Assert.Single(outcome.Findings);
+        Assert.Equal((WithoutDeadWorkers.NotReadyCode, Severity.Critical), (reported.Code, reported.Severity));
+        Assert.StartsWith("rancher on rancher-1 is not ready", reported.Message, StringComparison.Ordinal);
+        Assert.Contains($"{broken.Name} does not stay up", reported.Message, StringComparison.Ordinal);
+        Assert.Contains("no key", reported.Message, StringComparison.Ordinal);
+        Assert.Contains($"fix {broken.Name} there", reported.Hint, StringComparison.Ordinal);
+        Assert.Contains($"dr-restore resume {plan.Run}", reported.Hint, StringComparison.Ordinal);
     }
 
     [Fact]

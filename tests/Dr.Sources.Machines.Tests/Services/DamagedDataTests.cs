@@ -23,9 +23,9 @@ public sealed class DamagedDataTests
         // why: the host does not exist, so any attempt to start a service would fail
         var outcome = await StartAsync(role, found);
 
-        var told = Assert.Single(outcome.Findings);
-        Assert.Equal(StartServicesAction.NotStartedCode, told.Code);
-        Assert.Contains("this is damaged", told.Message, StringComparison.Ordinal);
+        var reported = Assert.Single(outcome.Findings);
+        Assert.Equal(StartServicesAction.NotStartedCode, reported.Code);
+        Assert.Contains("this is damaged", reported.Message, StringComparison.Ordinal);
     }
 
     [Theory]

@@ -33,9 +33,9 @@ public sealed class DeadHostTests
             new[] { first, second },
             outcome =>
             {
-                var told = Assert.Single(outcome.Findings);
-                Assert.Equal((WithoutDeadWorkers.NotReadyCode, "one"), (told.Code, told.Subject));
-                Assert.Contains("dr-restore resume run-20261122T031000Z-000001", told.Hint, StringComparison.Ordinal);
+                var reported = Assert.Single(outcome.Findings);
+                Assert.Equal((WithoutDeadWorkers.NotReadyCode, "one"), (reported.Code, reported.Subject));
+                Assert.Contains("dr-restore resume run-20261122T031000Z-000001", reported.Hint, StringComparison.Ordinal);
             }
         );
         Assert.NotSame(first, second);
@@ -144,10 +144,10 @@ public sealed class DeadHostTests
         };
         var started = await start.ExecuteAsync(then, Stop);
 
-        var told = Assert.Single(stopped.Findings);
-        Assert.Equal((WithoutDeadWorkers.NotReadyCode, "one"), (told.Code, told.Subject));
+        var reported = Assert.Single(stopped.Findings);
+        Assert.Equal((WithoutDeadWorkers.NotReadyCode, "one"), (reported.Code, reported.Subject));
         // why: a second attempt would have added another finding
-        Assert.Same(told, Assert.Single(started.Findings));
+        Assert.Same(reported, Assert.Single(started.Findings));
     }
 
     [Fact]

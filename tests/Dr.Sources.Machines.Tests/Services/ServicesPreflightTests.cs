@@ -40,7 +40,7 @@ public sealed class ServicesPreflightTests
             TestContext.Current.CancellationToken
         );
 
-        var told = Assert.Single(report.Findings);
-        Assert.Equal(("services.no-unit", expected), (told.Code, told.Severity));
+        var reported = Assert.Single(report.Findings);
+        Assert.Equal(("services.no-unit", expected), (reported.Code, reported.Severity));
     }
 }

@@ -53,11 +53,11 @@ public sealed class ContentsRulesTests
     [InlineData("`f`(a INT,\nb INT) RETURNS int(11)\n    READS SQL DATA\nRETURN 1", false)]
     [InlineData("`f`() RETURNS int(11)\n    MODIFIES SQL DATA\nRETURN 1", true)]
     [InlineData("`f`() RETURNS int(11)\nRETURN 1 -- ) RETURNS x\n    DETERMINISTIC\n", true)]
-    public void A_function_counts_as_declared_only_if_its_definition_has_the_required_characteristic(string function, bool isTold)
+    public void A_function_counts_as_declared_only_if_its_definition_has_the_required_characteristic(string function, bool isReported)
     {
         var code = $"DELIMITER ;;\nCREATE DEFINER=`a b`@`%` FUNCTION {function}\n;;\nDELIMITER ;\n";
 
-        Assert.Equal(isTold, CodeRules.Evaluate(With(s_logging, "SUPER"), "cattle", code).Any());
+        Assert.Equal(isReported, CodeRules.Evaluate(With(s_logging, "SUPER"), "cattle", code).Any());
         Assert.Empty(CodeRules.Evaluate(Server(), "cattle", code));
     }
 
@@ -114,7 +114,7 @@ public sealed class ContentsRulesTests
     public void Definers_that_cannot_be_checked_are_reported_with_the_privileges_needed_if_they_are_missing(
         string version,
         string rights,
-        string told
+        string reported
     )
     {
         var server = With(Server(), rights);
@@ -124,7 +124,7 @@ public sealed class ContentsRulesTests
 
         Assert.Contains("ghost@nowhere", findings[0].Message, StringComparison.Ordinal);
         Assert.Equal(
-            ["Notice mysql.definers-hidden", .. told.Length > 0 ? new[] { told } : []],
+            ["Notice mysql.definers-hidden", .. reported.Length > 0 ? new[] { reported } : []],
             findings.Select(finding => $"{finding.Severity} {finding.Code}")
         );
     }
@@ -161,10 +161,10 @@ public sealed class ContentsRulesTests
     [InlineData("pxc_strict_mode=PERMISSIVE", null)]
     public void A_primary_key_requirement_that_cannot_be_overridden_is_refused_for_any_account(string setting, string? instead)
     {
-        var told = KeyRequired(With(Server(setting), "SUPER"));
+        var reported = KeyRequired(With(Server(setting), "SUPER"));
 
-        Assert.Equal(instead is not null, told is { Severity: Severity.Critical });
-        Assert.Contains(instead ?? "", told?.Hint ?? "", StringComparison.Ordinal);
+        Assert.Equal(instead is not null, reported is { Severity: Severity.Critical });
+        Assert.Contains(instead ?? "", reported?.Hint ?? "", StringComparison.Ordinal);
     }
 
     [Fact]

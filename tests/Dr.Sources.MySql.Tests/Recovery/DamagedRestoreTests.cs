@@ -102,9 +102,9 @@ public sealed class DamagedRestoreTests(SharedMariaDb mariaDb, SharedMySql mySql
     private async Task<RestoreReport> RestoreAsync(CapturedSchema schema, Func<Task> meddle)
     {
         _back = _server.UnusedSchema();
-        _lab.OnEvent = told =>
+        _lab.OnEvent = reported =>
         {
-            if (told is { Kind: RunEventKind.Ended, Step: MySqlSteps.Code })
+            if (reported is { Kind: RunEventKind.Ended, Step: MySqlSteps.Code })
             {
                 meddle().GetAwaiter().GetResult();
             }

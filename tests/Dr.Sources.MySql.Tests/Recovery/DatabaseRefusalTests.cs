@@ -142,8 +142,8 @@ public sealed class DatabaseRefusalTests(SharedMariaDb mariaDb, SharedSamples sa
 
         var findings = SourceRules.Evaluate(state, inventory.RequiredMySql, facts);
 
-        var told = findings.SingleOrDefault(finding => finding.Code == "mysql.no-room");
-        Assert.Equal(severity, told?.Severity.ToString());
+        var reported = findings.SingleOrDefault(finding => finding.Code == "mysql.no-room");
+        Assert.Equal(severity, reported?.Severity.ToString());
     }
 
     [Fact]

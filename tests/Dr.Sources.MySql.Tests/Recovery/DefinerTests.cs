@@ -46,8 +46,8 @@ public sealed class DefinerTests : IDisposable
         Assert.Contains(MySqlSteps.Code, stopped.Message, StringComparison.Ordinal);
         Assert.Contains("ALLOW_NONEXISTENT_DEFINER", stopped.Message, StringComparison.Ordinal);
         Assert.Equal((1, 1), (report.MySql!.Equal, report.MySql!.Routines));
-        var told = Assert.Single(report.Findings, finding => finding.Code == "mysql.definers-hidden");
-        Assert.Contains("ghost@nowhere", told.Message, StringComparison.Ordinal);
+        var reported = Assert.Single(report.Findings, finding => finding.Code == "mysql.definers-hidden");
+        Assert.Contains("ghost@nowhere", reported.Message, StringComparison.Ordinal);
     }
 
     public void Dispose() => _lab.Dispose();

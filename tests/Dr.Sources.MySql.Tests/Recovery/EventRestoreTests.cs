@@ -53,7 +53,7 @@ public sealed class EventRestoreTests(SharedMariaDb mariaDb, SharedMySql mySql) 
             Cancellation
         );
 
-        await IsToldAsync("once", await _lab.CaptureAsync(_server, 1 << 20, _schema));
+        await IsReportedAsync("once", await _lab.CaptureAsync(_server, 1 << 20, _schema));
     }
 
     [Fact]
@@ -66,7 +66,7 @@ public sealed class EventRestoreTests(SharedMariaDb mariaDb, SharedMySql mySql) 
         );
         var source = await _lab.CaptureAsync(_server, 1 << 20, _schema);
 
-        await IsToldAsync("abroad", await _lab.RewriteAsync(source, "'+01:00'", "'Europe/Berlin'", Cancellation));
+        await IsReportedAsync("abroad", await _lab.RewriteAsync(source, "'+01:00'", "'Europe/Berlin'", Cancellation));
     }
 
     [Fact, Slow]
@@ -81,9 +81,9 @@ public sealed class EventRestoreTests(SharedMariaDb mariaDb, SharedMySql mySql) 
 
         var report = await _lab.RunAsync(_lab.Inventory(await mySql.GetAsync()), source, Cancellation);
 
-        var told = Assert.Single(report.Findings, finding => finding.Code == "mysql.mode-unknown");
-        Assert.Equal((Severity.Warning, _schema), (told.Severity, told.Subject));
-        Assert.Contains(" EMPTY_STRING_IS_NULL,", told.Message, StringComparison.Ordinal);
+        var reported = Assert.Single(report.Findings, finding => finding.Code == "mysql.mode-unknown");
+        Assert.Equal((Severity.Warning, _schema), (reported.Severity, reported.Subject));
+        Assert.Contains(" EMPTY_STRING_IS_NULL,", reported.Message, StringComparison.Ordinal);
         Assert.Equal(2, report.MySql!.Events);
     }
 
@@ -93,14 +93,14 @@ public sealed class EventRestoreTests(SharedMariaDb mariaDb, SharedMySql mySql) 
         return ValueTask.CompletedTask;
     }
 
-    private async Task IsToldAsync(string name, RestoreSource source)
+    private async Task IsReportedAsync(string name, RestoreSource source)
     {
         var back = _server.UnusedSchema();
 
         var report = await _lab.RunAsync(_server, _schema, back, source, Cancellation);
 
-        var told = Assert.Single(report.Findings, finding => finding.Severity > Severity.Notice);
-        Assert.Equal(("mysql.event-missing", $"{back}.{name}"), (told.Code, told.Subject));
+        var reported = Assert.Single(report.Findings, finding => finding.Severity > Severity.Notice);
+        Assert.Equal(("mysql.event-missing", $"{back}.{name}"), (reported.Code, reported.Subject));
         Assert.Equal("daily", await EventsAsync(back));
     }
 

@@ -63,10 +63,10 @@ public sealed class FlavourTranslationTests
         const string text = "ALTER TABLE `t`\n  ADD KEY `a` (`a`) /*!80000 INVISIBLE */";
         Assert.Equal(text, FlavourTranslation.Of(text, s_mySql, s_oldMariaDb));
 
-        var told = Assert.Single(SkippedClauses.Findings(text, "s", s_oldMariaDb));
+        var reported = Assert.Single(SkippedClauses.Findings(text, "s", s_oldMariaDb));
 
-        Assert.Equal(("mysql.clause-skipped", "s.t"), (told.Code, told.Subject));
-        Assert.Contains("INVISIBLE", told.Message, StringComparison.Ordinal);
+        Assert.Equal(("mysql.clause-skipped", "s.t"), (reported.Code, reported.Subject));
+        Assert.Contains("INVISIBLE", reported.Message, StringComparison.Ordinal);
     }
 
     [Theory]
@@ -78,8 +78,8 @@ public sealed class FlavourTranslationTests
     [InlineData("`v` int /*!80023 INVISIBLE */", true, true)]
     [InlineData("`v` int /*!80023 INVISIBLE */", false, false)]
     [InlineData("`v` int /*!99999 OF THE FUTURE */", false, true)]
-    public void A_clause_is_reported_only_if_the_server_skips_it(string item, bool onMariaDb, bool isTold) =>
-        Assert.Equal(isTold, SkippedClauses.Findings(Table(item), "s", onMariaDb ? s_mariaDb : s_mySql).Count == 1);
+    public void A_clause_is_reported_only_if_the_server_skips_it(string item, bool onMariaDb, bool isReported) =>
+        Assert.Equal(isReported, SkippedClauses.Findings(Table(item), "s", onMariaDb ? s_mariaDb : s_mySql).Count == 1);
 
     [Fact]
     public void Check_constraints_are_reported_if_the_server_ignores_them()
@@ -87,9 +87,9 @@ public sealed class FlavourTranslationTests
         var table = Table("CONSTRAINT `c` CHECK (`v` > 0)");
 
         Assert.Empty(SkippedClauses.Findings(table, "s", s_mySql));
-        var told = Assert.Single(SkippedClauses.Findings(table, "s", s_oldMySql));
+        var reported = Assert.Single(SkippedClauses.Findings(table, "s", s_oldMySql));
 
-        Assert.Contains("ignores CHECK in", told.Message, StringComparison.Ordinal);
+        Assert.Contains("ignores CHECK in", reported.Message, StringComparison.Ordinal);
     }
 
     [Theory]
@@ -108,18 +108,18 @@ public sealed class FlavourTranslationTests
         "KEY `k` (`v`) IGNORED",
         "an IGNORED index (KEY `k` (`v`) IGNORED)"
     )]
-    public void Syntax_that_another_version_does_not_support_is_detected(string from, string to, string item, string? told) =>
-        Assert.Equal(told, Missing(from, to, Table(item)));
+    public void Syntax_that_another_version_does_not_support_is_detected(string from, string to, string item, string? reported) =>
+        Assert.Equal(reported, Missing(from, to, Table(item)));
 
     [Theory]
     [InlineData("MyISAM", "8.0.33", "partitions of MyISAM")]
     [InlineData("InnoDB", "8.0.33", null)]
     [InlineData("MyISAM", "5.7.20", null)]
-    public void Partitions_that_only_older_servers_support_are_detected(string engine, string to, string? told)
+    public void Partitions_that_only_older_servers_support_are_detected(string engine, string to, string? reported)
     {
         const string parts = "\n/*!50100 PARTITION BY HASH (id)\nPARTITIONS 3 */";
 
-        Assert.Equal(told, Missing("5.7.20", to, $"CREATE TABLE `t` (\n  `id` int\n) ENGINE={engine}{parts}"));
+        Assert.Equal(reported, Missing("5.7.20", to, $"CREATE TABLE `t` (\n  `id` int\n) ENGINE={engine}{parts}"));
     }
 
     [Theory]

@@ -46,9 +46,9 @@ public sealed class GaleraRestoreTests(SharedGalera shared) : IDisposable
         var report = await _lab.Restore.PreflightAsync(_lab.Inventory(node), null, [], Stop);
 
         await node.ExecuteAsync("SET GLOBAL wsrep_desync = OFF", null, Stop);
-        var told = Assert.Single(report.Findings, finding => finding.Code == "mysql.galera-not-ready");
-        Assert.Equal(Severity.Critical, told.Severity);
-        Assert.Contains("Donor/Desynced", told.Message, StringComparison.Ordinal);
+        var reported = Assert.Single(report.Findings, finding => finding.Code == "mysql.galera-not-ready");
+        Assert.Equal(Severity.Critical, reported.Severity);
+        Assert.Contains("Donor/Desynced", reported.Message, StringComparison.Ordinal);
         Assert.Contains(well.Findings, finding => finding.Code == "mysql.galera-one-writer");
         Assert.DoesNotContain(well.Findings, finding => finding.Code == "mysql.galera-not-ready");
     }

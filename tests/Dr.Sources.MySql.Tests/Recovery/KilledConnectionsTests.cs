@@ -23,10 +23,10 @@ public sealed class KilledConnectionsTests(SharedMariaDb mariaDb, SharedMySql my
         var back = target.UnusedSchema();
         var account = await target.CreateUserAsync($"restorer_{back}", ["ALL PRIVILEGES ON *.*"], Cancellation);
         var killed = 0;
-        _lab.OnEvent = told =>
+        _lab.OnEvent = reported =>
         {
             if (
-                told is { Step: MySqlSteps.Load, Kind: RunEventKind.Progressed }
+                reported is { Step: MySqlSteps.Load, Kind: RunEventKind.Progressed }
                 && Interlocked.Exchange(ref killed, 1) == 0
             )
             {

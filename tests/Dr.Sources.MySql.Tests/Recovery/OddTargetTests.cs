@@ -75,8 +75,8 @@ public sealed class OddTargetTests(SharedMariaDb mariaDb, SharedMySql mySql, Sha
         var report = await _lab.Restore.PreflightAsync(_lab.Inventory(target), source, [], Cancellation);
         var error = await Assert.ThrowsAsync<DrException>(() => RunAsync(target));
 
-        var told = Assert.Single(report.Findings, finding => finding.Code == "mysql.packet-too-small");
-        Assert.Equal(Severity.Critical, told.Severity);
+        var reported = Assert.Single(report.Findings, finding => finding.Code == "mysql.packet-too-small");
+        Assert.Equal(Severity.Critical, reported.Severity);
         Assert.Equal(ErrorCode.Failed, error.Code);
         Assert.Contains("max_allowed_packet", error.Hint, StringComparison.Ordinal);
     }
@@ -90,9 +90,9 @@ public sealed class OddTargetTests(SharedMariaDb mariaDb, SharedMySql mySql, Sha
         var report = await _lab.Restore.PreflightAsync(_lab.Inventory(target), source, [], Cancellation);
 
         Assert.True(report.Refused);
-        var told = Assert.Single(report.Findings, finding => finding.Severity == Severity.Critical);
-        Assert.Equal("mysql.table-name-case", told.Code);
-        Assert.NotEmpty(told.Hint!);
+        var reported = Assert.Single(report.Findings, finding => finding.Severity == Severity.Critical);
+        Assert.Equal("mysql.table-name-case", reported.Code);
+        Assert.NotEmpty(reported.Hint!);
         await Assert.ThrowsAsync<DrException>(() => _lab.RunAsync(_lab.Inventory(target), source, Cancellation));
         var made = $"SELECT COUNT(*) FROM information_schema.SCHEMATA WHERE SCHEMA_NAME = '{schema}'";
         Assert.Equal("0", await target.ScalarAsync(made, cancellationToken: Cancellation));

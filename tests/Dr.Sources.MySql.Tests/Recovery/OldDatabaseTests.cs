@@ -108,8 +108,8 @@ public sealed class OldDatabaseTests(SharedMariaDb mariaDb, SharedMySql mySql) :
         var report = await _lab.RunAsync(server, schema, $"{schema}_back", locked, Cancellation);
 
         Assert.Equal((1, 1), (report.MySql!.Tables, report.MySql!.Equal));
-        var told = Assert.Single(report.Findings, finding => finding.Code == "mysql.clause-skipped");
-        Assert.Equal((Severity.Warning, $"{schema}_back.t"), (told.Severity, told.Subject));
+        var reported = Assert.Single(report.Findings, finding => finding.Code == "mysql.clause-skipped");
+        Assert.Equal((Severity.Warning, $"{schema}_back.t"), (reported.Severity, reported.Subject));
     }
 
     [Fact, Slow]

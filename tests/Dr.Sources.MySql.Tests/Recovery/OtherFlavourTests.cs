@@ -125,9 +125,9 @@ public sealed class OtherFlavourTests(SharedMariaDb mariaDb, SharedMySql mySql) 
 
         var report = await _lab.RunAsync(_lab.Inventory(target), point, Cancellation);
 
-        var told = report.Findings.Where(finding => finding.Code == "mysql.clause-skipped").ToList();
-        Assert.Equal([$"{schema}.a", $"{schema}.b"], told.Select(finding => finding.Subject).Order());
-        Assert.All(told, finding => Assert.Contains("INVISIBLE", finding.Message, StringComparison.Ordinal));
+        var reported = report.Findings.Where(finding => finding.Code == "mysql.clause-skipped").ToList();
+        Assert.Equal([$"{schema}.a", $"{schema}.b"], reported.Select(finding => finding.Subject).Order());
+        Assert.All(reported, finding => Assert.Contains("INVISIBLE", finding.Message, StringComparison.Ordinal));
     }
 
     [Theory]

@@ -114,9 +114,9 @@ public sealed class PlainDumpTests(SharedMariaDb mariaDb, SharedSamples samples)
         );
         var source = PlainFile.Recognise(file);
         var before = "";
-        _lab.OnEvent = told =>
+        _lab.OnEvent = reported =>
         {
-            if (told is { Step: MySqlSteps.Verify, Kind: RunEventKind.Ended })
+            if (reported is { Step: MySqlSteps.Verify, Kind: RunEventKind.Ended })
             {
                 before = _server.ScalarAsync($"{events}'{_back}'").GetAwaiter().GetResult();
             }

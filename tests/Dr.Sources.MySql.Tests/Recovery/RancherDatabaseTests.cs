@@ -83,9 +83,9 @@ public sealed class RancherDatabaseTests(SharedMariaDb mariaDb, SharedMySql mySq
 
         var report = await RunAsync("");
 
-        var told = Assert.Single(report.Findings, finding => finding.Code == "mysql.rancher-schema");
-        Assert.Equal((Severity.Critical, $"{Target}.DATABASECHANGELOG"), (told.Severity, told.Subject));
-        Assert.StartsWith(hint, told.Hint, StringComparison.Ordinal);
+        var reported = Assert.Single(report.Findings, finding => finding.Code == "mysql.rancher-schema");
+        Assert.Equal((Severity.Critical, $"{Target}.DATABASECHANGELOG"), (reported.Severity, reported.Subject));
+        Assert.StartsWith(hint, reported.Hint, StringComparison.Ordinal);
     }
 
     [Fact]

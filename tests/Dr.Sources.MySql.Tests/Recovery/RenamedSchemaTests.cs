@@ -85,10 +85,10 @@ public sealed class RenamedSchemaTests(SharedMariaDb mariaDb, SharedMySql mySql)
 
         var (report, back) = await RestoreAsync(server, schema);
 
-        var told = report.Findings.Where(finding => finding.Code == "mysql.old-schema-named").ToList();
+        var reported = report.Findings.Where(finding => finding.Code == "mysql.old-schema-named").ToList();
         string[] names = ["cascades", "clear_", "later", "remarked", "unclear"];
-        Assert.Equal(names.Select(name => $"{back}.{name}"), told.Select(finding => finding.Subject).Order());
-        Assert.All(told, finding => Assert.Equal(Severity.Warning, finding.Severity));
+        Assert.Equal(names.Select(name => $"{back}.{name}"), reported.Select(finding => finding.Subject).Order());
+        Assert.All(reported, finding => Assert.Equal(Severity.Warning, finding.Severity));
         Assert.True(report.Degraded);
     }
 

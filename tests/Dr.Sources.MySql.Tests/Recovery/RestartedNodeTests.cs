@@ -27,10 +27,10 @@ public sealed class RestartedNodeTests(SharedGalera shared) : IDisposable
         await GaleraCluster.AwaitSyncedAsync(other, cancellationToken: Stop);
         var source = await _lab.CaptureAsync(other, 1 << 20, schema);
         var (killed, starting) = (0, Task.CompletedTask);
-        _lab.OnEvent = told =>
+        _lab.OnEvent = reported =>
         {
             if (
-                told is { Step: MySqlSteps.Load, Kind: RunEventKind.Progressed }
+                reported is { Step: MySqlSteps.Load, Kind: RunEventKind.Progressed }
                 && Interlocked.Exchange(ref killed, 1) == 0
             )
             {

@@ -53,7 +53,7 @@ public sealed class RestartedServerTests(SharedMariaDb mariaDb, SharedSamples sa
         Assert.Equal(1, _befallen);
         Assert.Contains(
             _lab.Events,
-            told => told.Text.StartsWith("waiting for the server: ", StringComparison.Ordinal)
+            reported => reported.Text.StartsWith("waiting for the server: ", StringComparison.Ordinal)
         );
     }
 
@@ -146,9 +146,9 @@ public sealed class RestartedServerTests(SharedMariaDb mariaDb, SharedSamples sa
     private void At(string step, RunEventKind kind, Func<Task> befall)
     {
         _befallen = 0;
-        _lab.OnEvent = told =>
+        _lab.OnEvent = reported =>
         {
-            if (told.Step == step && told.Kind == kind && Interlocked.Exchange(ref _befallen, 1) == 0)
+            if (reported.Step == step && reported.Kind == kind && Interlocked.Exchange(ref _befallen, 1) == 0)
             {
                 befall().GetAwaiter().GetResult();
             }

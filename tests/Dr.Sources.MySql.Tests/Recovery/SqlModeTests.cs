@@ -39,9 +39,9 @@ public sealed class SqlModeTests(SharedMariaDb mariaDb, SharedMySql mySql) : IDi
         var modes = await ModesAsync(origin);
         // why: that mode concerns accounts and does not affect stored code
         var unknown = modes.Except([.. await ModesAsync(target), "NO_AUTO_CREATE_USER"]).ToList();
-        var told = report.Findings.Where(finding => finding.Code == "mysql.mode-unknown").ToList();
-        Assert.Equal((modes.Count, unknown.Count), (report.MySql!.Triggers, told.Count));
-        Assert.All(unknown, mode => Assert.Contains(told, finding => finding.Message.Contains($" {mode},")));
+        var reported = report.Findings.Where(finding => finding.Code == "mysql.mode-unknown").ToList();
+        Assert.Equal((modes.Count, unknown.Count), (report.MySql!.Triggers, reported.Count));
+        Assert.All(unknown, mode => Assert.Contains(reported, finding => finding.Message.Contains($" {mode},")));
     }
 
     public void Dispose() => _lab.Dispose();

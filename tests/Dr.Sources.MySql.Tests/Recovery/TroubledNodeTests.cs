@@ -99,8 +99,8 @@ public sealed class TroubledNodeTests(SharedGalera shared) : IAsyncLifetime
             await Node.ExecuteAsync($"{advice}1048576", null, Stop);
             var report = await _lab.Restore.ResumeAsync(_lab.LastRun, source, Stop);
 
-            var told = Assert.Single(preflight.Findings, finding => finding.Code == "mysql.galera-write-set");
-            Assert.StartsWith(advice, told.Hint, StringComparison.Ordinal);
+            var reported = Assert.Single(preflight.Findings, finding => finding.Code == "mysql.galera-write-set");
+            Assert.StartsWith(advice, reported.Hint, StringComparison.Ordinal);
             Assert.Equal(ErrorCode.Failed, error.Code);
             await AssertEverywhereAsync(report);
         }

@@ -54,8 +54,8 @@ public sealed class TroubledSourceTests(SharedMariaDb mariaDb, SharedMySql mySql
                 + $"INSERT INTO {table} VALUES (1, b'1', '2026-11-22 01:00:00', 'rancher-1 (10.0.0.7)')"
         );
 
-        var told = Assert.Single(report.Findings, finding => finding.Code == "mysql.liquibase-locked");
-        Assert.Contains("rancher-1", told.Message, StringComparison.Ordinal);
+        var reported = Assert.Single(report.Findings, finding => finding.Code == "mysql.liquibase-locked");
+        Assert.Contains("rancher-1", reported.Message, StringComparison.Ordinal);
         Assert.Equal("0", await _server.ScalarAsync($"SELECT LOCKED + 0 FROM {table}", _back, Cancellation));
     }
 
@@ -68,9 +68,9 @@ public sealed class TroubledSourceTests(SharedMariaDb mariaDb, SharedMySql mySql
                 + "INSERT INTO DATABASECHANGELOG VALUES ('1', 'r', 'a.xml', 1), ('2', 'r', 'a.xml', 2), ('2', 'r', 'a.xml', 3)"
         );
 
-        var told = Assert.Single(report.Findings, finding => finding.Code == "mysql.rancher-schema");
-        Assert.Equal(Severity.Critical, told.Severity);
-        Assert.Contains("3 change sets are recorded, and only 2 are distinct", told.Message, StringComparison.Ordinal);
+        var reported = Assert.Single(report.Findings, finding => finding.Code == "mysql.rancher-schema");
+        Assert.Equal(Severity.Critical, reported.Severity);
+        Assert.Contains("3 change sets are recorded, and only 2 are distinct", reported.Message, StringComparison.Ordinal);
         Assert.Empty(await _server.RowsAsync($"SHOW EVENTS FROM {_back}", cancellationToken: Cancellation));
     }
 

@@ -51,9 +51,9 @@ public sealed class UnfinishedRestoreTests(SharedMariaDb mariaDb, SharedSamples 
 
         var inspection = await InspectAsync(server, schema);
 
-        var told = Assert.Single(inspection.Findings, finding => finding.Code == "mysql.restore-unfinished");
-        Assert.DoesNotContain("dr-restore resume", told.Hint, StringComparison.Ordinal);
-        Assert.Contains("DROP TABLE", told.Hint, StringComparison.Ordinal);
+        var reported = Assert.Single(inspection.Findings, finding => finding.Code == "mysql.restore-unfinished");
+        Assert.DoesNotContain("dr-restore resume", reported.Hint, StringComparison.Ordinal);
+        Assert.Contains("DROP TABLE", reported.Hint, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -89,9 +89,9 @@ public sealed class UnfinishedRestoreTests(SharedMariaDb mariaDb, SharedSamples 
 
     private static void AssertNames(RunId run, IReadOnlyList<Finding> findings)
     {
-        var told = Assert.Single(findings, finding => finding.Code == "mysql.restore-unfinished");
-        Assert.Equal(Severity.Warning, told.Severity);
-        Assert.Contains($"dr-restore resume {run}", told.Hint, StringComparison.Ordinal);
-        Assert.Contains("DROP TABLE", told.Hint, StringComparison.Ordinal);
+        var reported = Assert.Single(findings, finding => finding.Code == "mysql.restore-unfinished");
+        Assert.Equal(Severity.Warning, reported.Severity);
+        Assert.Contains($"dr-restore resume {run}", reported.Hint, StringComparison.Ordinal);
+        Assert.Contains("DROP TABLE", reported.Hint, StringComparison.Ordinal);
     }
 }

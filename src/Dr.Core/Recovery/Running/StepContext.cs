@@ -39,5 +39,5 @@ public sealed record StepContext(
             ? facts.Deserialize<T>(DrJson.Line)!
             : throw new InvalidOperationException($"{Step.Id} needs what {step} leaves, and does not wait for it");
 
-    public void Tell(string text) => Progress.Report(new RunEvent(Step.Id, RunEventKind.Progressed, text));
+    public void Report(string text) => Progress.Report(new RunEvent(Step.Id, RunEventKind.Progressed, text));
 }

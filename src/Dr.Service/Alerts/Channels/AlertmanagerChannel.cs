@@ -47,7 +47,7 @@ internal sealed class AlertmanagerChannel(
         var alert = notice.Alert;
         yield return Document(notice, alert, notice.OverSince ?? now + notice.Lasts);
         // Severity is a label, so a change creates a new alert, and the old one must be resolved.
-        if (notice.ToldAs is { } before && before != alert.Severity)
+        if (notice.ReportedAs is { } before && before != alert.Severity)
         {
             // Not the current time: if Alertmanager's clock is behind, that is in its future, and it keeps the previous end time.
             yield return Document(notice, alert with { Severity = before }, notice.OverSince ?? notice.Since);

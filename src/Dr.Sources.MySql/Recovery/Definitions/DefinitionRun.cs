@@ -73,7 +73,7 @@ internal sealed class DefinitionRun(
 
         try
         {
-            await new LockWait(context.Tell, clock).RunAsync(
+            await new LockWait(context.Report, clock).RunAsync(
                 () => session.ExecuteAsync(statement.Text, $"run {statement.What}", cancellationToken),
                 cancellationToken
             );

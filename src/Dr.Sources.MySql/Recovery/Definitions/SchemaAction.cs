@@ -25,7 +25,7 @@ internal sealed class SchemaAction(TargetServer server, PointScripts scripts, Ti
         await new ScriptValidation(server, scripts).RunAsync(context, cancellationToken);
         await using var session = await server.OpenAsync(cancellationToken);
         var to = session.Flavour;
-        var empty = new EmptySchema(session, context.Plan, new LockWait(context.Tell, clock));
+        var empty = new EmptySchema(session, context.Plan, new LockWait(context.Report, clock));
         var findings = new List<Finding>();
         foreach (var schema in plan.Schemas)
         {

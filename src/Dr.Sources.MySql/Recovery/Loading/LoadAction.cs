@@ -46,7 +46,7 @@ internal sealed class LoadAction(TargetServer server, PointScripts scripts, Time
         CancellationToken cancellationToken
     )
     {
-        var absence = new ServerRestartWait(server, context.Tell, clock);
+        var absence = new ServerRestartWait(server, context.Report, clock);
         var parallel = new ParallelOptions
         {
             MaxDegreeOfParallelism = context.Plan.Inventory.RequiredMySql.Connections,
@@ -57,7 +57,7 @@ internal sealed class LoadAction(TargetServer server, PointScripts scripts, Time
         {
             missed = absence.Count;
             await using var sessions = new ConnectionPool(server);
-            var retrying = new RetryingLoad(sessions, absence, new LockWait(context.Tell, clock), clock);
+            var retrying = new RetryingLoad(sessions, absence, new LockWait(context.Report, clock), clock);
             await Parallel.ForEachAsync(
                 left,
                 parallel,

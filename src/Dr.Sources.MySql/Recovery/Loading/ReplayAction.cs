@@ -37,7 +37,7 @@ internal sealed class ReplayAction(TargetServer server, string path, TimeProvide
     private async Task TryAsync(StepContext context, FileStream file, CancellationToken cancellationToken)
     {
         var trial = new TrialSchemas(server, context.Plan);
-        context.Tell(
+        context.Report(
             $"loading the dump into {string.Join(", ", trial.Schemas.Select(schema => schema.Target))} before anything is dropped"
         );
         try
@@ -63,7 +63,7 @@ internal sealed class ReplayAction(TargetServer server, string path, TimeProvide
     {
         await using (var control = await server.OpenAsync(cancellationToken))
         {
-            var empty = new EmptySchema(control, context.Plan, new LockWait(context.Tell, clock));
+            var empty = new EmptySchema(control, context.Plan, new LockWait(context.Report, clock));
             foreach (var schema in schemas)
             {
                 await empty.MakeAsync(schema, "", cancellationToken);

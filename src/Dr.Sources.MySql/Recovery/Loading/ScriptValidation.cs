@@ -21,7 +21,7 @@ internal sealed class ScriptValidation(TargetServer server, PointScripts scripts
             return;
         }
 
-        context.Tell("reading the whole point before anything is dropped");
+        context.Report("reading the whole point before anything is dropped");
         var sizes = await scripts.SizesAsync(cancellationToken);
         var names = (await scripts.ContentsAsync(cancellationToken)).Schemas.SelectMany(PointScripts.Of).ToList();
         var progress = new LoadProgress(context, names.Sum(name => sizes[name]));

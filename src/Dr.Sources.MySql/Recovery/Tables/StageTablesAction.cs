@@ -31,7 +31,7 @@ internal sealed class StageTablesAction(TargetServer server, PointScripts script
         var rows = 0L;
         foreach (var table in plan.Tables!)
         {
-            context.Tell($"loading {table}");
+            context.Report($"loading {table}");
             var schema = await scripts.SchemaAsync(table.Schema, cancellationToken);
             await CreateSchemaAsync(table, schema, cancellationToken);
             await using var session = await server.OpenAsync(table.Target, cancellationToken);

@@ -8,7 +8,7 @@ using Microsoft.Extensions.Logging;
 namespace Dr.Architecture.Tests;
 
 /// <summary>Everything that Dr reports is explained in the documentation.</summary>
-public sealed partial class TellingTests
+public sealed partial class MessageTests
 {
     private static readonly string s_runbooks = Path.Combine(House.Root, "runbooks");
 

@@ -12,7 +12,7 @@ using Dr.Testing.Servers;
 namespace Dr.Service.Tests;
 
 /// <summary>The rules and the dashboard that operators install.</summary>
-public sealed partial class DeployedTellingTests
+public sealed partial class DeployedAlertTests
 {
     private static readonly string s_rules = Path.Combine(MetricsPage.Root, "deploy/prometheus");
     private static readonly string s_dashboard = Path.Combine(MetricsPage.Root, "deploy/grafana/dr.json");
