@@ -106,7 +106,7 @@ public sealed class EtcdModule : ISourceModule
             );
         }
 
-        context.Untried.Add(Name, "etcd and its tools are not installed on this machine", SandboxMembers.Hint);
+        context.Skipped.Add(Name, "etcd and its tools are not installed on this machine", SandboxMembers.Hint);
         return inventory;
     }
 

@@ -72,7 +72,7 @@ public sealed class MySqlModule : ISourceModule
             };
         }
 
-        context.Untried.Add(Name, "there is no MariaDB or MySQL server on this machine", DatabasePrograms.Hint);
+        context.Skipped.Add(Name, "there is no MariaDB or MySQL server on this machine", DatabasePrograms.Hint);
         return inventory;
     }
 

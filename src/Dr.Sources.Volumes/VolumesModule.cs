@@ -109,7 +109,7 @@ public sealed class VolumesModule : ISourceModule
         }
         catch (DrException exception) when (exception is not IntegrityException)
         {
-            context.Untried.Add(Name, exception.Message, exception.Hint);
+            context.Skipped.Add(Name, exception.Message, exception.Hint);
             return inventory;
         }
     }

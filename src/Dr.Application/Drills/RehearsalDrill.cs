@@ -44,7 +44,7 @@ public sealed class RehearsalDrill(
             var report = await restore.RunAsync(plan, source, cancellationToken);
             return TrialVerdict.Evaluate(source.Point.Manifest, plan, report, null, recorded, restore.Modules) with
             {
-                NotCovered = [.. restore.Catalog.HeldBy(source).Except(plan.Parts).Select(Untried)],
+                NotCovered = [.. restore.Catalog.HeldBy(source).Except(plan.Parts).Select(Skipped)],
             };
         }
         catch (DrException exception) when (exception.Code == ErrorCode.Damaged)
@@ -53,7 +53,7 @@ public sealed class RehearsalDrill(
         }
     }
 
-    private LeftOut Untried(string part) =>
+    private LeftOut Skipped(string part) =>
         new(
             part,
             plan.Decisions.FirstOrDefault(decision => decision.What == $"{part} is left out")?.Why

@@ -190,17 +190,17 @@ internal sealed class ChangesProof(
     {
         var manifest = source.Point.Manifest;
         var catalog = new PartCatalog(_modules);
-        var untried = new UntriedParts(catalog.DefinitionsIn(manifest), options, [module.Name]);
+        var skipped = new SkippedParts(catalog.DefinitionsIn(manifest), options, [module.Name]);
         var context = new ProofContext(
             manifest,
             sandbox,
             options,
             new ServerPrograms(environment.Variable("PATH")),
-            untried,
+            skipped,
             environment.Random
         );
         var inventory = new Inventory(manifest.Cluster, []);
-        inventory = untried.AreWithout(module.Name)
+        inventory = skipped.IsTried(module.Name)
             ? await module.PrepareProofAsync(context, inventory, cancellationToken)
             : inventory;
         if (catalog.PlacedIn(inventory).Count == 0)

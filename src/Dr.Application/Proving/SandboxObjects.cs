@@ -20,7 +20,7 @@ internal sealed class SandboxObjects(
     Sandbox sandbox,
     SandboxServers servers,
     SandboxRestore restoring,
-    UntriedParts untried,
+    SkippedParts skipped,
     IProgress<RunEvent> progress
 )
 {
@@ -36,7 +36,7 @@ internal sealed class SandboxObjects(
         CancellationToken cancellationToken
     )
     {
-        if (!untried.AreWithout(RestoreParts.Objects))
+        if (!skipped.IsTried(RestoreParts.Objects))
         {
             return null;
         }
@@ -54,7 +54,7 @@ internal sealed class SandboxObjects(
             var (why, hint) = servers.ApiServer is null
                 ? ("there is no kube-apiserver on this machine", SandboxApiServer.Hint)
                 : ("etcd was not restored", SandboxMembers.Hint);
-            untried.Add(RestoreParts.Objects, why, hint);
+            skipped.Add(RestoreParts.Objects, why, hint);
             return null;
         }
 
@@ -71,7 +71,7 @@ internal sealed class SandboxObjects(
         catch (DrException exception) when (exception.Code != ErrorCode.Damaged)
         {
             // The data was restored and is equal. This kube-apiserver may be unable to read it because of its version.
-            untried.Add(RestoreParts.Objects, exception.Message, exception.Hint);
+            skipped.Add(RestoreParts.Objects, exception.Message, exception.Hint);
             return null;
         }
     }

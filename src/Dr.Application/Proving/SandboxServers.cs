@@ -28,13 +28,13 @@ internal sealed class SandboxServers(Sandbox sandbox, ProofOptions options, Prog
     /// <exception cref="DrException">A server does not start.</exception>
     public async Task<Inventory> PrepareAsync(
         Manifest manifest,
-        UntriedParts untried,
+        SkippedParts skipped,
         CancellationToken cancellationToken
     )
     {
         var inventory = new Inventory(manifest.Cluster, []);
-        var context = new ProofContext(manifest, sandbox, options, _programs, untried, environment.Random);
-        foreach (var module in SourceModules.Of(environment).Where(module => untried.AreWithout(module.Name)))
+        var context = new ProofContext(manifest, sandbox, options, _programs, skipped, environment.Random);
+        foreach (var module in SourceModules.Of(environment).Where(module => skipped.IsTried(module.Name)))
         {
             inventory = await module.PrepareProofAsync(context, inventory, cancellationToken);
         }

@@ -115,18 +115,18 @@ public sealed class SandboxTrial(
     {
         var manifest = source.Point.Manifest;
         var catalog = SourceModules.PartsOf(environment);
-        var untried = new UntriedParts(
+        var skipped = new SkippedParts(
             catalog.DefinitionsIn(manifest),
             options,
             TrialVerdict.DataParts(manifest, SourceModules.Of(environment))
         );
         var servers = new SandboxServers(sandbox, options, environment);
         var restoring = new SandboxRestore(sandbox, environment, progress);
-        var objects = new SandboxObjects(sandbox, servers, restoring, untried, progress);
+        var objects = new SandboxObjects(sandbox, servers, restoring, skipped, progress);
         var inventory = await progress.StepAsync(
             "proof/prepare",
             "start empty servers in a sandbox",
-            () => servers.PrepareAsync(manifest, untried, cancellationToken),
+            () => servers.PrepareAsync(manifest, skipped, cancellationToken),
             prepared => Describe(catalog.PlacedIn(prepared))
         );
         // If no part has a target, nothing has failed, and a retry would not help.
@@ -142,17 +142,17 @@ public sealed class SandboxTrial(
             ? throw SandboxFreeSpace.RanFull(folder)
             : trial with
             {
-                NotCovered = untried.All,
+                NotCovered = skipped.All,
                 Rows =
                 [
                     .. trial.Rows.Select(row =>
                         row with
                         {
-                            Text = untried.All.FirstOrDefault(part => part.What == row.Source)?.Why ?? row.Text,
+                            Text = skipped.All.FirstOrDefault(part => part.What == row.Source)?.Why ?? row.Text,
                         }
                     ),
                 ],
-                Findings = [.. trial.Findings, .. untried.Findings],
+                Findings = [.. trial.Findings, .. skipped.Findings],
             };
     }
 

@@ -22,7 +22,7 @@ internal static class OfflineIdentities
             .Min(proof => (DateTimeOffset?)proof.At);
         if (
             newest.HasSeveralRecipients
-            && Untried(seen, named, seen.Past.Max(entry => entry.SecondOpenedAt)) is { } points
+            && Skipped(seen, named, seen.Past.Max(entry => entry.SecondOpenedAt)) is { } points
         )
         {
             yield return Unproven(
@@ -34,7 +34,7 @@ internal static class OfflineIdentities
         var captured = seen
             .Past.Where(entry => entry.Point.HasKeysApart)
             .Min(entry => (DateTimeOffset?)entry.Point.StartedAt);
-        if (newest.HasKeysApart && Untried(seen, captured, seen.Past.Max(entry => entry.KeysOpenedAt)) is { } keys)
+        if (newest.HasKeysApart && Skipped(seen, captured, seen.Past.Max(entry => entry.KeysOpenedAt)) is { } keys)
         {
             yield return Unproven(
                 seen,
@@ -44,7 +44,7 @@ internal static class OfflineIdentities
     }
 
     /// <summary>Since when it is untested, in words; null if it was tested recently or is too new.</summary>
-    private static string? Untried(ClusterProtection seen, DateTimeOffset? first, DateTimeOffset? last) =>
+    private static string? Skipped(ClusterProtection seen, DateTimeOffset? first, DateTimeOffset? last) =>
         !(seen.At - (last ?? first) > s_tried) ? null
         : last is { } day ? $"since {day:yyyy-MM-dd}"
         : "yet";

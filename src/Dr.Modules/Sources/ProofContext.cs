@@ -5,12 +5,12 @@ using Dr.Randomness;
 namespace Dr.Modules.Sources;
 
 /// <summary>What a source is given to prepare its place in the sandbox of a proof.</summary>
-/// <param name="Untried">Takes the reason if this machine cannot try the source.</param>
+/// <param name="Skipped">Takes the reason if this machine cannot try the source.</param>
 public sealed record ProofContext(
     Manifest Manifest,
     Sandbox Sandbox,
     ProofOptions Options,
     ServerPrograms Programs,
-    UntriedParts Untried,
+    SkippedParts Skipped,
     IRandomSource Random
 );

@@ -17,7 +17,7 @@ internal sealed class RehearseAction(TargetCluster target) : IStepAction
     private const int OfEachType = 3;
     private const string StandIn = "default";
     private const string AddressRanges = "servicecidrs.networking.k8s.io";
-    private static readonly Finding s_untried = new(Severity.Notice, "untried", "", "");
+    private static readonly Finding s_skipped = new(Severity.Notice, "untried", "", "");
 
     public string Name => ObjectsSteps.Rehearse;
 
@@ -35,8 +35,8 @@ internal sealed class RehearseAction(TargetCluster target) : IStepAction
         var types = await TargetCluster.TypesAsync(client, cancellationToken);
         using var staged = StagedObjects.Open(context.Folder);
         var tried = mode == RehearsalMode.Sample ? Sample(staged) : staged.Objects;
-        var (done, untried, refused) = await TryAsync(client, types, staged, tried, cancellationToken);
-        var text = $"{done} objects would be accepted, {refused.Count} refused, {untried} cannot be tried yet";
+        var (done, skipped, refused) = await TryAsync(client, types, staged, tried, cancellationToken);
+        var text = $"{done} objects would be accepted, {refused.Count} refused, {skipped} cannot be tried yet";
         if (mode == RehearsalMode.Only)
         {
             StagedObjects.Remove(context.Folder);
@@ -56,7 +56,7 @@ internal sealed class RehearseAction(TargetCluster target) : IStepAction
     private static List<StagedObject> Sample(StagedObjects staged) =>
         [.. staged.Objects.GroupBy(one => one.Name.Type).SelectMany(type => type.Take(OfEachType))];
 
-    private async Task<(int Done, int Untried, List<Finding> Refused)> TryAsync(
+    private async Task<(int Done, int Skipped, List<Finding> Refused)> TryAsync(
         ApiClient client,
         TypeMatch types,
         StagedObjects staged,
@@ -65,7 +65,7 @@ internal sealed class RehearseAction(TargetCluster target) : IStepAction
     )
     {
         var spaces = await Spaces.ReadAsync(client, cancellationToken);
-        var (done, untried, refused) = (0, 0, new List<Finding>());
+        var (done, skipped, refused) = (0, 0, new List<Finding>());
         var options = new ParallelOptions
         {
             MaxDegreeOfParallelism = target.Inventory.Connections,
@@ -80,15 +80,15 @@ internal sealed class RehearseAction(TargetCluster target) : IStepAction
                 lock (refused)
                 {
                     done += finding is null ? 1 : 0;
-                    untried += finding == s_untried ? 1 : 0;
-                    if (finding is not null && finding != s_untried)
+                    skipped += finding == s_skipped ? 1 : 0;
+                    if (finding is not null && finding != s_skipped)
                     {
                         refused.Add(finding);
                     }
                 }
             }
         );
-        return (done, untried, refused);
+        return (done, skipped, refused);
     }
 
     private async Task<Finding?> TryAsync(
@@ -102,7 +102,7 @@ internal sealed class RehearseAction(TargetCluster target) : IStepAction
     {
         if (types.For(one.Name) is not { } name)
         {
-            return s_untried;
+            return s_skipped;
         }
 
         if (one.IsKept(target.Inventory))
@@ -133,7 +133,7 @@ internal sealed class RehearseAction(TargetCluster target) : IStepAction
         catch (ClusterException e)
             when (isElsewhere && e.Kind is ClusterErrorKind.Forbidden or ClusterErrorKind.NotFound)
         {
-            return s_untried;
+            return s_skipped;
         }
         // Its priority class is among the restored objects.
         catch (ClusterException e)
@@ -144,13 +144,13 @@ internal sealed class RehearseAction(TargetCluster target) : IStepAction
                 )
             )
         {
-            return s_untried;
+            return s_skipped;
         }
         // The range that contains its address is among the restored objects.
         catch (ClusterException e)
             when (Refusals.IsOfRange(e) && staged.Objects.Any(other => other.Name.Type.Name == AddressRanges))
         {
-            return s_untried;
+            return s_skipped;
         }
         catch (ClusterException e) when (Refusals.IsOfObject(e))
         {

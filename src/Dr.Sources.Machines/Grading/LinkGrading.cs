@@ -45,7 +45,7 @@ public static class LinkGrading
             .. calls[false]
                 .GroupBy(call => (call.To, Port: $"{call.Measured.Port}", call.Measured.Outcome))
                 .Select(same => Closed([.. same])),
-            .. calls[true].GroupBy(call => (call.To, call.Measured.Detail)).Select(same => Untried([.. same])),
+            .. calls[true].GroupBy(call => (call.To, call.Measured.Detail)).Select(same => Skipped([.. same])),
         ];
     }
 
@@ -79,7 +79,7 @@ public static class LinkGrading
         );
     }
 
-    private static Finding Untried(IReadOnlyList<Call> calls) =>
+    private static Finding Skipped(IReadOnlyList<Call> calls) =>
         new(
             Severity.Warning,
             "network.unmeasured",

@@ -250,13 +250,13 @@ public sealed partial class PageTests : IAsyncLifetime
     [Fact]
     public async Task The_cluster_page_shows_what_the_last_proof_skipped()
     {
-        const string Untried = "objects was not tried: there is no kube-apiserver on this machine";
+        const string Skipped = "objects was not tried: there is no kube-apiserver on this machine";
         await _lab.StartAsync();
-        var finding = new Finding(Severity.Notice, TrialReport.NotCoveredCode, "objects", Untried);
+        var finding = new Finding(Severity.Notice, TrialReport.NotCoveredCode, "objects", Skipped);
         await _lab.Programs.Points.ProveAsync(await PointAsync(), finding);
 
         Assert.Contains("Yes.", await ReadAsync("/"), StringComparison.Ordinal);
-        Assert.Contains(Untried, await ReadAsync("/clusters/production"), StringComparison.Ordinal);
+        Assert.Contains(Skipped, await ReadAsync("/clusters/production"), StringComparison.Ordinal);
     }
 
     [Fact]

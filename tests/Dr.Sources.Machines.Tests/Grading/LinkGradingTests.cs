@@ -109,13 +109,13 @@ public sealed class LinkGradingTests
     [Fact]
     public void Skipped_checks_produce_one_warning_with_the_reason()
     {
-        PortMeasurement[] untried =
+        PortMeasurement[] skipped =
         [
             new(s_ssh, PortOutcome.Unmeasured, PortMeasurement.OurListener, "listening takes root"),
             new(s_peers, PortOutcome.Unmeasured, PortMeasurement.OurListener, "listening takes root"),
         ];
 
-        var finding = Assert.Single(LinkGrading.Ports([Link("a", untried), Link("c", untried)]));
+        var finding = Assert.Single(LinkGrading.Ports([Link("a", skipped), Link("c", skipped)]));
 
         Assert.Equal(("network.unmeasured", Severity.Warning), (finding.Code, finding.Severity));
         Assert.Equal("TCP 22, TCP 2380 of b could not be tested from a, c: listening takes root", finding.Message);

@@ -6,7 +6,7 @@ using Dr.Proofs;
 namespace Dr.Modules.Sandboxes;
 
 /// <summary>Parts of a point that this machine does not try, each with its reason: a proof says what it did not cover.</summary>
-public sealed class UntriedParts
+public sealed class SkippedParts
 {
     private readonly IReadOnlyList<string> _data;
     private readonly IReadOnlyList<string> _held;
@@ -15,7 +15,7 @@ public sealed class UntriedParts
 
     /// <param name="held">The parts of the point.</param>
     /// <param name="data">The parts without which the point is not proven.</param>
-    public UntriedParts(IReadOnlyList<PartDefinition> held, ProofOptions options, IReadOnlyList<string> data)
+    public SkippedParts(IReadOnlyList<PartDefinition> held, ProofOptions options, IReadOnlyList<string> data)
     {
         (_data, _held) = (data, [.. held.Select(part => part.Name)]);
         foreach (var part in held)
@@ -36,7 +36,7 @@ public sealed class UntriedParts
     public IReadOnlyList<Finding> Findings => _findings;
 
     /// <summary>Whether the point holds the part and it has not been excluded so far.</summary>
-    public bool AreWithout(string part) => _held.Contains(part) && _all.TrueForAll(untried => untried.What != part);
+    public bool IsTried(string part) => _held.Contains(part) && _all.TrueForAll(skipped => skipped.What != part);
 
     public void Add(string part, string why, string hint)
     {
