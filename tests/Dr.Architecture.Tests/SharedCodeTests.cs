@@ -22,10 +22,10 @@ public sealed partial class SharedCodeTests
     public void Shared_code_names_no_source_apart_from_the_listed_exceptions()
     {
         var named = (
-            from file in House.SourceFiles("src/Dr.Core", "src/Dr.Infrastructure", "src/Dr.Modules")
+            from file in Repository.SourceFiles("src/Dr.Core", "src/Dr.Infrastructure", "src/Dr.Modules")
             let match = Source().Match(Prose().Replace(File.ReadAllText(file), ""))
             where match.Success
-            select $"{Path.GetRelativePath(Path.Combine(House.Root, "src"), file)}: {match.Value}"
+            select $"{Path.GetRelativePath(Path.Combine(Repository.Root, "src"), file)}: {match.Value}"
         ).ToList();
 
         Assert.Equal(

@@ -33,11 +33,11 @@ public sealed class RecreatedSourceTests
         await KillAsync(lost.Stage.RunOf(), line => line.Point == "begin mysql/indexes");
         await using var other = lost.Copy();
         other.Aim(server);
-        var desk = new Desk(other.Stage);
+        var workstation = new Workstation(other.Stage);
         File.Copy(other.Stage.Machines.Inventory, other.Stage.File("new-database.yaml"));
-        desk.PutMariaDb(server, "new-database.cnf");
+        workstation.PutMariaDb(server, "new-database.cnf");
 
-        await PageRun.FollowPartAsync(Page, "Start a database restore again", desk, Stop);
+        await PageRun.FollowPartAsync(Page, "Start a database restore again", workstation, Stop);
 
         SchemaPortrait.Same(portrait, await SchemaPortrait.OfAsync(server, "cattle", Stop));
     }
@@ -58,11 +58,11 @@ public sealed class RecreatedSourceTests
             line => line.Point == "note objects/load" && line.Text.StartsWith($"{RestoreStage.CustomResources}:")
         );
         await using var other = lost.Stage.Copy();
-        var desk = new Desk(other);
-        desk.Write("new-cluster.yaml", Inventory(target, "keep"));
-        desk.Write("accepted.yaml", Inventory(target, "update"));
+        var workstation = new Workstation(other);
+        workstation.Write("new-cluster.yaml", Inventory(target, "keep"));
+        workstation.Write("accepted.yaml", Inventory(target, "update"));
 
-        await PageRun.FollowPartAsync(Page, "Start an object restore again", desk, Stop);
+        await PageRun.FollowPartAsync(Page, "Start an object restore again", workstation, Stop);
 
         var runs = Directory.GetDirectories(other.File("state/runs")).Order(StringComparer.Ordinal).ToList();
         Assert.Contains("lacks Deployment web", $"{Report(runs[0])["findings"]}", StringComparison.Ordinal);

@@ -24,11 +24,11 @@ public sealed class RunbookDatabaseTests
         await lost.KillAsync(Stop);
         await using var target = await MariaDbServer.StartAsync(Dataset.Roomy, Stop);
         stage.Aim(target);
-        var desk = new Desk(stage.Stage);
+        var workstation = new Workstation(stage.Stage);
         File.Copy(stage.Stage.Machines.Inventory, stage.Stage.File("new-database.yaml"));
-        desk.PutMariaDb(target, "new-database.cnf");
+        workstation.PutMariaDb(target, "new-database.cnf");
 
-        await PageRun.FollowAsync("rancher-database-lost", desk, Stop);
+        await PageRun.FollowAsync("rancher-database-lost", workstation, Stop);
 
         SchemaPortrait.Same(portrait, await SchemaPortrait.OfAsync(target, "cattle", Stop));
     }

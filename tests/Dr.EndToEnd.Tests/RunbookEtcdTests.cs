@@ -53,7 +53,7 @@ public sealed class RunbookEtcdTests(SharedLab labs)
         await LastNight.ProveAsync(stage, Stop);
         await using var untouched = await Mount.ReadOnlyAsync(stage.Store, Stop);
         machines.Write([.. members.Tls]);
-        var desk = At(stage, machines, keyspace);
+        var workstation = At(stage, machines, keyspace);
 
         // from here on every disk fails the profile, except in the runbooks, which have their own inventory
         machines.AskTooMuch();
@@ -66,14 +66,14 @@ public sealed class RunbookEtcdTests(SharedLab labs)
         await site.LoseDiskAsync("node4");
         keys = await WriteAsync(keyspace);
         await IsRefusedBehindFirewallAsync(machines, stage);
-        await PageRun.FollowAsync("one-member-lost", desk, Stop);
+        await PageRun.FollowAsync("one-member-lost", workstation, Stop);
         await RestoredProof.HoldsAsync(keyspace, keys, Stop);
 
         await LoseQuorumAsync(site);
-        await PageRun.FollowAsync("etcd-quorum-lost", desk, Stop, FromDisk);
+        await PageRun.FollowAsync("etcd-quorum-lost", workstation, Stop, FromDisk);
         await RestoredProof.HoldsAsync(keyspace, keys, Stop);
 
-        await ComeBackFromDiskAsync(machines, site, stage, desk);
+        await ComeBackFromDiskAsync(machines, site, stage, workstation);
         await RestoredProof.HoldsAsync(keyspace, keys, Stop);
 
         string[] back = ["run", "latest", "--only", "etcd", "--in-place", "--yes", "--accept", $"{Slow}@node2"];
@@ -82,7 +82,7 @@ public sealed class RunbookEtcdTests(SharedLab labs)
         Assert.DoesNotContain("node2", refused.Complaint, StringComparison.Ordinal);
         await RestoredProof.HoldsAsync(keyspace, keys, Stop);
 
-        await PageRun.FollowAsync("data-rolled-back", desk, Stop);
+        await PageRun.FollowAsync("data-rolled-back", workstation, Stop);
         await RestoredProof.HoldsAsync(keyspace, captured, Stop);
 
         await GoBackAsync(machines, keyspace, Path.GetFileName(stage.NewestRun));
@@ -97,7 +97,7 @@ public sealed class RunbookEtcdTests(SharedLab labs)
     }
 
     /// <summary>The environment for the runbooks, with the inventory under the name that they use.</summary>
-    private static Desk At(Stage stage, RealMachines machines, Keyspace keyspace)
+    private static Workstation At(Stage stage, RealMachines machines, Keyspace keyspace)
     {
         File.Copy(machines.Inventory, stage.File("cluster.yaml"));
         stage.Environment["ENDPOINTS"] = string.Join(',', keyspace.Endpoints);
@@ -106,9 +106,9 @@ public sealed class RunbookEtcdTests(SharedLab labs)
             stage.Environment[name] = value;
         }
 
-        var desk = new Desk(stage);
-        desk.MoveInto(machines.Lab);
-        return desk;
+        var workstation = new Workstation(stage);
+        workstation.MoveInto(machines.Lab);
+        return workstation;
     }
 
     /// <summary>Writes to the surviving members.</summary>
@@ -201,7 +201,7 @@ public sealed class RunbookEtcdTests(SharedLab labs)
         Task.WhenAll(site.LoseDiskAsync("node1"), site.LoseMachineAsync("node3"), site.LoseDiskAsync("node5"));
 
     /// <summary>Restores from the disks of two survivors that no longer respond, following that section of the runbook.</summary>
-    private static async Task ComeBackFromDiskAsync(RealMachines machines, SiteEtcd site, Stage stage, Desk desk)
+    private static async Task ComeBackFromDiskAsync(RealMachines machines, SiteEtcd site, Stage stage, Workstation workstation)
     {
         await TypeAsync(machines, RealMachines.Kill("etcd"));
         var database = $"{machines.Lab.Disk("node2")}{SiteEtcd.Data}/member/snap/db";
@@ -209,7 +209,7 @@ public sealed class RunbookEtcdTests(SharedLab labs)
         await File.WriteAllBytesAsync(stage.File("survivor.db"), survivor, Stop);
         await LoseQuorumAsync(site);
 
-        await PageRun.FollowPartAsync("etcd-quorum-lost", FromDisk, desk, Stop);
+        await PageRun.FollowPartAsync("etcd-quorum-lost", FromDisk, workstation, Stop);
 
         var left = await File.ReadAllBytesAsync(stage.File("survivor.db"), Stop);
         Assert.True(left.AsSpan().SequenceEqual(survivor), "the only copy of the data was changed");

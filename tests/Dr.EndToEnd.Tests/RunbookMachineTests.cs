@@ -53,14 +53,14 @@ public sealed class RunbookMachineTests(SharedLab labs, SharedSource sources, Sh
         await worker.BurnAsync(Stop);
         await flannel.MoveAsync(Lab.Spare, Stop);
         await members.BurnAsync(Stop);
-        var desk = new Desk(stage);
-        desk.MoveInto(lab);
+        var workstation = new Workstation(stage);
+        workstation.MoveInto(lab);
         File.Copy(plane.Inventory, stage.File("new-site.yaml"));
         stage.Environment["MASTER"] = Lab.Address("node2");
 
         using (var watch = new ArgumentWatch(pause: 20))
         {
-            await PageRun.FollowAsync("whole-cluster-lost", desk, Stop);
+            await PageRun.FollowAsync("whole-cluster-lost", workstation, Stop);
             HasNoSecret(watch.Seen, [Sealed, LabServers.Password, .. plane.Secrets, .. Identities(stage)]);
         }
 
@@ -178,18 +178,18 @@ public sealed class RunbookMachineTests(SharedLab labs, SharedSource sources, Sh
             await SchemaPortrait.OfAsync(lost, "cattle", Stop)
         );
         await using var target = await MariaDbServer.StartAsync(Dataset.Roomy, Stop);
-        var desk = new Desk(stage);
-        desk.MoveInto(lab);
-        desk.PutMariaDb(target, "new-database.cnf");
-        desk.Put("dr-restore", "false");
-        desk.Put("dr-service", "false");
-        desk.Write("members.txt", [.. Lab.Nodes.Select(node => $"{node} {Lab.Address(node)}")]);
+        var workstation = new Workstation(stage);
+        workstation.MoveInto(lab);
+        workstation.PutMariaDb(target, "new-database.cnf");
+        workstation.Put("dr-restore", "false");
+        workstation.Put("dr-service", "false");
+        workstation.Write("members.txt", [.. Lab.Nodes.Select(node => $"{node} {Lab.Address(node)}")]);
         File.Copy(stage.Identity, stage.File("identity.txt"));
         File.Copy(stage.TrustedKey, stage.File("trusted.pem"));
         // why: etcd packages ship a unit of that name, and systemd refuses to create a second one
         await Task.WhenAll(Lab.Nodes.Select(node => machines.ShellAsync(node, PackagesUnit, Stop)));
 
-        await PageRun.FollowAsync("dr-restore-broken", desk, Stop, Objects);
+        await PageRun.FollowAsync("dr-restore-broken", workstation, Stop, Objects);
 
         await RestoredProof.HoldsAsync(machines.Keyspace, keys, Stop);
         SchemaPortrait.Same(portrait, await SchemaPortrait.OfAsync(target, "cattle", Stop));
@@ -219,11 +219,11 @@ public sealed class RunbookMachineTests(SharedLab labs, SharedSource sources, Sh
         var before = await rancher.PortraitAsync(ofNew: false, Stop);
         await rancher.LoseAsync(Stop);
         stage.Environment["RANCHER"] = rancher.NewAddress;
-        var desk = new Desk(stage);
-        desk.MoveInto(lab);
-        desk.Write("rancher.yaml", rancher.Inventory);
+        var workstation = new Workstation(stage);
+        workstation.MoveInto(lab);
+        workstation.Write("rancher.yaml", rancher.Inventory);
 
-        await PageRun.FollowAsync("rancher-server-lost", desk, Stop);
+        await PageRun.FollowAsync("rancher-server-lost", workstation, Stop);
 
         Assert.StartsWith("running: true", before, StringComparison.Ordinal);
         Assert.Equal(before, await rancher.PortraitAsync(ofNew: true, Stop));
@@ -241,12 +241,12 @@ public sealed class RunbookMachineTests(SharedLab labs, SharedSource sources, Sh
         var alive = new Keyspace((await sources.GetAsync()).Endpoints);
         var before = await alive.RevisionAsync(Stop);
         stage.Environment["MEMBERS"] = string.Join(',', Lab.Nodes.Select(node => $"http://{Lab.Address(node)}:2379"));
-        var desk = new Desk(stage);
-        desk.MoveInto(lab);
+        var workstation = new Workstation(stage);
+        workstation.MoveInto(lab);
         // why: a drill passes only if all data of the point is restored, including the database
-        desk.Write("rehearsal.yaml", [.. await File.ReadAllLinesAsync(machines.Inventory, Stop), .. servers.Rehearsal]);
+        workstation.Write("rehearsal.yaml", [.. await File.ReadAllLinesAsync(machines.Inventory, Stop), .. servers.Rehearsal]);
 
-        await PageRun.FollowAsync("drill", desk, Stop);
+        await PageRun.FollowAsync("drill", workstation, Stop);
 
         Assert.Equal((5, before), (await alive.HealthyAsync(Stop), await alive.RevisionAsync(Stop)));
         await RestoredProof.HoldsAsync(machines.Keyspace, await alive.KeysAsync(Stop), Stop);

@@ -42,12 +42,12 @@ public sealed class RunbookObjectTests(SharedObjects objects)
         var captured = (await server.KubectlAsync(secrets, Stop)).Succeeded().Output;
         (await stage.Stage.BackUpAsync(Stop)).EndedWith(0);
         await DeleteAsync(server);
-        var desk = new Desk(stage.Stage);
-        desk.PutKubectl();
+        var workstation = new Workstation(stage.Stage);
+        workstation.PutKubectl();
         File.Copy(server.Kubeconfig, stage.Stage.File("admin.conf"));
-        desk.Write("same-cluster.yaml", $"cluster: {Stage.Cluster}", "objects: {kubeconfig: admin.conf}");
+        workstation.Write("same-cluster.yaml", $"cluster: {Stage.Cluster}", "objects: {kubeconfig: admin.conf}");
 
-        await PageRun.FollowAsync("namespace-deleted", desk, Stop);
+        await PageRun.FollowAsync("namespace-deleted", workstation, Stop);
 
         var replicas = await server.KubectlAsync(
             ["-n", "shop", "get", "deployment", "web", "-o", "jsonpath={.spec.replicas}"],
@@ -65,15 +65,15 @@ public sealed class RunbookObjectTests(SharedObjects objects)
         await using var stage = ObjectStage.Create(source);
         var id = (string)(await stage.Stage.BackUpAsync(Stop)).EndedWith(0).Json["id"]!;
         await using var target = await ApiServer.StartAsync(cancellationToken: Stop);
-        var desk = new Desk(stage.Stage);
-        desk.PutKubectl();
-        desk.Put("dr-restore", "false");
+        var workstation = new Workstation(stage.Stage);
+        workstation.PutKubectl();
+        workstation.Put("dr-restore", "false");
         File.Copy(stage.Stage.Identity, stage.Stage.File("identity.txt"));
         Directory.Move(Path.Combine(stage.Stage.Store, Stage.Cluster, "points", id), stage.Stage.File("point"));
         stage.Stage.Environment["CLUSTER"] = Stage.Cluster;
         stage.Stage.Environment["KUBECONFIG"] = target.Kubeconfig;
 
-        await PageRun.FollowPartAsync("dr-restore-broken", "Objects into another cluster", desk, Stop);
+        await PageRun.FollowPartAsync("dr-restore-broken", "Objects into another cluster", workstation, Stop);
 
         string[] web =
         [

@@ -29,7 +29,7 @@ public sealed class RunbookStoreTests(SharedSource source, SharedPoint point)
 
         Write(stage, "dr-new.yaml", settings => settings with { Store = ["file: { directory: new-store }"] });
 
-        await PageRun.FollowAsync("store-lost", new Desk(stage), Stop);
+        await PageRun.FollowAsync("store-lost", new Workstation(stage), Stop);
     }
 
     [Fact, Slow]
@@ -43,14 +43,14 @@ public sealed class RunbookStoreTests(SharedSource source, SharedPoint point)
         Write(stage, "dr-escrow.yaml", settings => settings with { Identity = "escrow/identity.age" });
         Write(stage, "dr-new-identity.yaml", settings => settings with { Identity = "new-keys/identity.age" });
 
-        await PageRun.FollowAsync("identity-lost", new Desk(stage), Stop);
+        await PageRun.FollowAsync("identity-lost", new Workstation(stage), Stop);
     }
 
     [Fact, Slow]
     public async Task The_post_restore_checklist_creates_a_point_that_can_be_opened()
     {
         await using var stage = await source.StageAsync();
-        await PageRun.FollowAsync("after-the-restore", new Desk(stage), Stop);
+        await PageRun.FollowAsync("after-the-restore", new Workstation(stage), Stop);
     }
 
     [Fact]
@@ -59,7 +59,7 @@ public sealed class RunbookStoreTests(SharedSource source, SharedPoint point)
         await using var stage = (await point.GetAsync()).Stage.Copy();
         File.Move(stage.Identity, stage.File("identity.age"));
         File.Move(stage.TrustedKey, stage.File("signing.pub.pem"));
-        var tree = await File.ReadAllTextAsync(Path.Combine(Desk.Pages, "README.md"), Stop);
+        var tree = await File.ReadAllTextAsync(Path.Combine(Workstation.Pages, "README.md"), Stop);
         var lines = tree.Split("```yaml\n")[1].Split("```")[0];
         var here = lines.Replace("/mnt/recovery-points", stage.Store, StringComparison.Ordinal);
         await File.WriteAllTextAsync(stage.File("dr.yaml"), here, Stop);

@@ -36,8 +36,8 @@ public sealed class RunbookUndoTests
             }
         );
         (await stage.BackUpAsync(Stop)).EndedWith(0);
-        var desk = new Desk(stage);
-        await desk.ProveAsync(Stop);
+        var workstation = new Workstation(stage);
+        await workstation.ProveAsync(Stop);
         (await server.KubectlAsync(["create", "namespace", "shop"], Stop)).Succeeded();
         await database.ExecuteAsync("INSERT INTO host VALUES (7)", schema, Stop);
         var written = new List<(DateTimeOffset Started, DateTimeOffset Ended)>();
@@ -82,7 +82,7 @@ public sealed class RunbookUndoTests
         stage.Machines.HasHosts = true;
         stage.Machines.Database = [.. DatabaseStage.Access(database, database.Root), "overwrite: replace"];
         stage.Machines.Write();
-        desk.Write(
+        workstation.Write(
             "cluster.yaml",
             (await File.ReadAllTextAsync(stage.Machines.Inventory, Stop)).Replace(
                 "directory: ",
@@ -92,7 +92,7 @@ public sealed class RunbookUndoTests
         );
         stage.Environment["MOMENT"] = RestoreMoment.Text(moment);
 
-        await PageRun.FollowAsync("undo-a-change", desk, Stop);
+        await PageRun.FollowAsync("undo-a-change", workstation, Stop);
 
         var before = written.Count(write => write.Started < moment);
         var rows = (await database.RowsAsync("SELECT id FROM journal ORDER BY id", schema, Stop))

@@ -34,7 +34,7 @@ public sealed class SingleFileTests(SharedLab labs, SharedPoint point)
                 "! command -v dotnet || exit 1; dr-restore --version; dr-restore fetch latest --to point"
             );
             var message = "";
-            foreach (var step in RunbookPage.Read(Path.Combine(Desk.Pages, "rescue-card.md")).Steps)
+            foreach (var step in RunbookPage.Read(Path.Combine(Workstation.Pages, "rescue-card.md")).Steps)
             {
                 message += await ShellAsync(host, step.Script);
             }

@@ -39,7 +39,7 @@ public sealed class CaptureAccessTests(SecuredMembers members) : IClassFixture<S
     [Fact]
     public async Task Without_a_user_the_error_names_the_required_root_role()
     {
-        var e = await FailAsync(CaptureScene.ConnectionTo(members.Password) with { User = null });
+        var e = await FailAsync(CaptureScenario.ConnectionTo(members.Password) with { User = null });
 
         Assert.Contains("needs the root role", e.Message, StringComparison.Ordinal);
     }
@@ -47,7 +47,7 @@ public sealed class CaptureAccessTests(SecuredMembers members) : IClassFixture<S
     [Fact]
     public async Task A_missing_password_file_is_a_configuration_error()
     {
-        var connection = CaptureScene.ConnectionTo(members.Password) with
+        var connection = CaptureScenario.ConnectionTo(members.Password) with
         {
             User = new EtcdUser("root", "/nowhere/password"),
         };
@@ -69,7 +69,7 @@ public sealed class CaptureAccessTests(SecuredMembers members) : IClassFixture<S
                 ExtraFlags = ["--auth-token-ttl=1"],
             }
         );
-        using var member = Member(CaptureScene.ConnectionTo(cluster));
+        using var member = Member(CaptureScenario.ConnectionTo(cluster));
         await member.HashKvAsync(0, TimeSpan.FromSeconds(5), TestContext.Current.CancellationToken);
         // why: a restart invalidates every token at once, whereas waiting for expiry would depend on timing
         await cluster.StopMemberAsync(0);
@@ -88,7 +88,7 @@ public sealed class CaptureAccessTests(SecuredMembers members) : IClassFixture<S
             members.Tls.Certificates.KeyFile
         );
 
-        var e = await FailAsync(CaptureScene.ConnectionTo(members.Tls) with { Tls = tls });
+        var e = await FailAsync(CaptureScenario.ConnectionTo(members.Tls) with { Tls = tls });
 
         Assert.Contains("does not come from the configured certificate authority", e.Message, StringComparison.Ordinal);
     }
@@ -99,7 +99,7 @@ public sealed class CaptureAccessTests(SecuredMembers members) : IClassFixture<S
         var files = members.Tls.Certificates!;
         var tls = new EtcdTlsOptions(files.AuthorityFile, files.CertificateFile, files.KeyFile, "etcd.example.org");
 
-        var e = await FailAsync(CaptureScene.ConnectionTo(members.Tls) with { Tls = tls });
+        var e = await FailAsync(CaptureScenario.ConnectionTo(members.Tls) with { Tls = tls });
 
         Assert.Contains("is for other names: localhost", e.Message, StringComparison.Ordinal);
     }
@@ -110,7 +110,7 @@ public sealed class CaptureAccessTests(SecuredMembers members) : IClassFixture<S
         var files = members.Tls.Certificates!;
         var tls = new EtcdTlsOptions(files.AuthorityFile, files.CertificateFile, files.KeyFile, "localhost");
 
-        var captured = await new CaptureScene(CaptureScene.ConnectionTo(members.Tls) with { Tls = tls }).CaptureAsync();
+        var captured = await new CaptureScenario(CaptureScenario.ConnectionTo(members.Tls) with { Tls = tls }).CaptureAsync();
 
         Assert.Empty(captured.Degrading);
     }
@@ -119,7 +119,7 @@ public sealed class CaptureAccessTests(SecuredMembers members) : IClassFixture<S
     public async Task An_expired_server_certificate_is_refused_with_its_dates()
     {
         var clock = new FakeTimeProvider(TimeProvider.System.GetUtcNow().AddDays(30));
-        var connection = CaptureScene.ConnectionTo(members.Tls) with
+        var connection = CaptureScenario.ConnectionTo(members.Tls) with
         {
             Tls = new EtcdTlsOptions(members.Tls.Certificates!.AuthorityFile),
         };
@@ -137,7 +137,7 @@ public sealed class CaptureAccessTests(SecuredMembers members) : IClassFixture<S
     public void An_expired_client_certificate_is_refused_before_any_request()
     {
         var clock = new FakeTimeProvider(TimeProvider.System.GetUtcNow().AddDays(30));
-        var connection = CaptureScene.ConnectionTo(members.Tls);
+        var connection = CaptureScenario.ConnectionTo(members.Tls);
 
         var e = Assert.Throws<DrException>(() => new EtcdMember(connection.Endpoints[0], connection, clock));
 
@@ -148,7 +148,7 @@ public sealed class CaptureAccessTests(SecuredMembers members) : IClassFixture<S
     [Fact]
     public async Task A_missing_client_certificate_is_reported_as_missing()
     {
-        var connection = CaptureScene.ConnectionTo(members.Tls) with
+        var connection = CaptureScenario.ConnectionTo(members.Tls) with
         {
             Tls = new EtcdTlsOptions(members.Tls.Certificates!.AuthorityFile),
         };
@@ -168,7 +168,7 @@ public sealed class CaptureAccessTests(SecuredMembers members) : IClassFixture<S
         var other = TestCertificates.Create(_folder.SubFolder("stranger"), ["127.0.0.1"]);
         var tls = new EtcdTlsOptions(members.Tls.Certificates!.AuthorityFile, other.CertificateFile, other.KeyFile);
 
-        var e = await FailAsync(CaptureScene.ConnectionTo(members.Tls) with { Tls = tls });
+        var e = await FailAsync(CaptureScenario.ConnectionTo(members.Tls) with { Tls = tls });
 
         Assert.Contains("TLS failed", e.Message, StringComparison.Ordinal);
         Assert.Contains("client certificate", e.Hint, StringComparison.Ordinal);
@@ -179,7 +179,7 @@ public sealed class CaptureAccessTests(SecuredMembers members) : IClassFixture<S
     {
         await using var other = await EtcdCluster.StartAsync(new EtcdClusterOptions { Members = 1 });
         await using var another = await EtcdCluster.StartAsync(new EtcdClusterOptions { Members = 1 });
-        var connection = CaptureScene.ConnectionTo(other);
+        var connection = CaptureScenario.ConnectionTo(other);
         connection = connection with { Endpoints = [.. connection.Endpoints, new Uri(another.Endpoints[0])] };
 
         var e = await FailAsync(connection);
@@ -195,9 +195,9 @@ public sealed class CaptureAccessTests(SecuredMembers members) : IClassFixture<S
     {
         var file = _folder.File(user);
         File.WriteAllText(file, password + "\n");
-        return CaptureScene.ConnectionTo(members.Password) with { User = new EtcdUser(user, file) };
+        return CaptureScenario.ConnectionTo(members.Password) with { User = new EtcdUser(user, file) };
     }
 
     private static Task<DrException> FailAsync(EtcdConnectionOptions connection) =>
-        Assert.ThrowsAnyAsync<DrException>(() => new CaptureScene(connection).CaptureAsync());
+        Assert.ThrowsAnyAsync<DrException>(() => new CaptureScenario(connection).CaptureAsync());
 }

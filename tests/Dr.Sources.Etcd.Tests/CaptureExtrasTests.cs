@@ -19,7 +19,7 @@ public sealed class CaptureExtrasTests
         var url = new Uri($"{cluster.Endpoints[0]}/v2/keys/coreos.com/network/config");
         (await http.PutAsync(url, network)).EnsureSuccessStatusCode();
 
-        var captured = await new CaptureScene(CaptureScene.ConnectionTo(cluster)).CaptureAsync();
+        var captured = await new CaptureScenario(CaptureScenario.ConnectionTo(cluster)).CaptureAsync();
 
         var tree = JsonNode.Parse(captured.Artifacts["etcd/v2-keys.json"])!["node"]!["nodes"]![0]!;
         Assert.Equal("/coreos.com", (string)tree["key"]!);
@@ -32,7 +32,7 @@ public sealed class CaptureExtrasTests
     {
         await using var cluster = await WithV2Async("3.5");
 
-        var captured = await new CaptureScene(CaptureScene.ConnectionTo(cluster)).CaptureAsync();
+        var captured = await new CaptureScenario(CaptureScenario.ConnectionTo(cluster)).CaptureAsync();
 
         Assert.Equal("the v2 store is empty", Assert.Single(captured.Report.LeftOut).Why);
     }
@@ -42,7 +42,7 @@ public sealed class CaptureExtrasTests
     {
         await using var cluster = await EtcdCluster.StartAsync(new EtcdClusterOptions { Members = 1 });
 
-        var captured = await new CaptureScene(CaptureScene.ConnectionTo(cluster)).CaptureAsync();
+        var captured = await new CaptureScenario(CaptureScenario.ConnectionTo(cluster)).CaptureAsync();
 
         Assert.Equal("the members do not serve the v2 API", Assert.Single(captured.Report.LeftOut).Why);
         Assert.Equal(["etcd/snapshot.db"], captured.Artifacts.Keys);
@@ -64,9 +64,9 @@ public sealed class CaptureExtrasTests
             }
         );
         var port = new Uri($"http://{cluster.Members[0].Address}:2378");
-        var connection = CaptureScene.ConnectionTo(cluster) with { Endpoints = [port] };
+        var connection = CaptureScenario.ConnectionTo(cluster) with { Endpoints = [port] };
 
-        var captured = await new CaptureScene(connection).CaptureAsync();
+        var captured = await new CaptureScenario(connection).CaptureAsync();
 
         Assert.Equal(["etcd/snapshot.db"], captured.Artifacts.Keys);
         Assert.Contains("gRPC alone", Assert.Single(captured.Report.LeftOut).Why, StringComparison.Ordinal);
@@ -79,14 +79,14 @@ public sealed class CaptureExtrasTests
         await using var cluster = await EtcdCluster.StartAsync(new EtcdClusterOptions());
         using var ending = new CancellationTokenSource();
         var compacting = CompactAsync(cluster, ending.Token);
-        var scene = new CaptureScene(CaptureScene.ConnectionTo(cluster))
+        var scenario = new CaptureScenario(CaptureScenario.ConnectionTo(cluster))
         {
             Options = new EtcdCaptureOptions { HashAttempts = 50 },
         };
 
         for (var i = 0; i < 10; i++)
         {
-            var captured = await scene.CaptureAsync();
+            var captured = await scenario.CaptureAsync();
             Assert.Equal("5 of 5", (string)captured.Report.Facts["hashAgreement"]!);
             Assert.Empty(captured.Degrading);
         }
@@ -101,7 +101,7 @@ public sealed class CaptureExtrasTests
         await using var cluster = await EtcdCluster.StartAsync(
             new EtcdClusterOptions { Members = 1, ExtraFlags = ["--quota-backend-bytes=123456789"] }
         );
-        var first = await new CaptureScene(CaptureScene.ConnectionTo(cluster)).CaptureAsync();
+        var first = await new CaptureScenario(CaptureScenario.ConnectionTo(cluster)).CaptureAsync();
         await cluster.Gateway.PutAsync("a", "1");
         await cluster.Gateway.PutAsync("a", "2");
         var before = new PreviousPosition(
@@ -110,7 +110,7 @@ public sealed class CaptureExtrasTests
             TimeProvider.System.GetUtcNow().AddSeconds(-100)
         );
 
-        var captured = await new CaptureScene(CaptureScene.ConnectionTo(cluster)) { Previous = before }.CaptureAsync();
+        var captured = await new CaptureScenario(CaptureScenario.ConnectionTo(cluster)) { Previous = before }.CaptureAsync();
 
         var facts = captured.Report.Facts;
         Assert.Equal(123456789, (long)facts["quotaBytes"]!);
@@ -124,11 +124,11 @@ public sealed class CaptureExtrasTests
     public async Task A_revision_below_that_of_the_previous_point_is_reported()
     {
         await using var cluster = await EtcdCluster.StartAsync(new EtcdClusterOptions { Members = 1 });
-        var first = await new CaptureScene(CaptureScene.ConnectionTo(cluster)).CaptureAsync();
+        var first = await new CaptureScenario(CaptureScenario.ConnectionTo(cluster)).CaptureAsync();
         var id = (string)first.Report.Facts["clusterId"]!;
         var before = new PreviousPosition(id, 1_000_000, TimeProvider.System.GetUtcNow().AddDays(-1));
 
-        var captured = await new CaptureScene(CaptureScene.ConnectionTo(cluster)) { Previous = before }.CaptureAsync();
+        var captured = await new CaptureScenario(CaptureScenario.ConnectionTo(cluster)) { Previous = before }.CaptureAsync();
 
         Assert.Equal("etcd.revision-went-back", Assert.Single(captured.Degrading).Code);
     }
@@ -145,7 +145,7 @@ public sealed class CaptureExtrasTests
 
     private static async Task<int> CompactAsync(EtcdCluster cluster, CancellationToken cancellationToken)
     {
-        var connection = CaptureScene.ConnectionTo(cluster);
+        var connection = CaptureScenario.ConnectionTo(cluster);
         using var member = new Dr.Sources.Etcd.Client.EtcdMember(
             connection.Endpoints[0],
             connection,

@@ -17,7 +17,7 @@ public sealed class CaptureFromTheRightMemberTests
         await cluster.Gateway.LoadAsync(KubernetesKeys.Generate(100));
         await cluster.AddLearnerAsync();
 
-        var captured = await new CaptureScene(CaptureScene.ConnectionTo(cluster)).CaptureAsync();
+        var captured = await new CaptureScenario(CaptureScenario.ConnectionTo(cluster)).CaptureAsync();
 
         // why: a second voter would be preferred to the leader, so only its being a learner keeps etcd2 out
         Assert.Equal("etcd1", captured.Member);
@@ -30,15 +30,15 @@ public sealed class CaptureFromTheRightMemberTests
     public async Task Members_with_an_alarm_are_reported_and_skipped_even_if_that_leaves_only_the_leader()
     {
         await using var cluster = await EtcdCluster.StartAsync(new EtcdClusterOptions());
-        var scene = new CaptureScene(CaptureScene.ConnectionTo(cluster));
-        var members = (await scene.CaptureAsync()).Report.Facts["members"]!.AsArray();
+        var scenario = new CaptureScenario(CaptureScenario.ConnectionTo(cluster));
+        var members = (await scenario.CaptureAsync()).Report.Facts["members"]!.AsArray();
         var followers = members.Where(m => !(bool)m!["leader"]!).Select(m => (string)m!["name"]!).ToList();
         foreach (var follower in followers)
         {
             await cluster.RaiseNoSpaceAlarmAsync(IndexOf(follower));
         }
 
-        var captured = await scene.CaptureAsync();
+        var captured = await scenario.CaptureAsync();
 
         Assert.DoesNotContain(captured.Member, followers);
         Assert.Equal(followers, captured.Degrading.Select(f => f.Subject));
@@ -50,12 +50,12 @@ public sealed class CaptureFromTheRightMemberTests
     public async Task A_member_with_different_data_is_reported_and_one_of_the_majority_is_used()
     {
         await using var cluster = await EtcdCluster.StartAsync(new EtcdClusterOptions());
-        var scene = new CaptureScene(CaptureScene.ConnectionTo(cluster));
+        var scenario = new CaptureScenario(CaptureScenario.ConnectionTo(cluster));
         await cluster.Gateway.PutAsync("/registry/pods/default/web", "the-value-that-counts");
-        var best = (await scene.CaptureAsync()).Member;
+        var best = (await scenario.CaptureAsync()).Member;
         await CorruptAsync(cluster, IndexOf(best), "the-value-that-counts", "the-value-that-c0unts");
 
-        var captured = await scene.CaptureAsync();
+        var captured = await scenario.CaptureAsync();
 
         Assert.NotEqual(best, captured.Member);
         var finding = Assert.Single(captured.Degrading);
@@ -95,7 +95,7 @@ public sealed class CaptureFromTheRightMemberTests
         };
         var options = new EtcdCaptureOptions { MaximumLag = 5 };
 
-        var captured = await new CaptureScene(connection) { Options = options }.CaptureAsync();
+        var captured = await new CaptureScenario(connection) { Options = options }.CaptureAsync();
 
         var finding = Assert.Single(captured.Degrading);
         Assert.Equal(("etcd.lagging", "etcd3"), (finding.Code, finding.Subject));

@@ -17,23 +17,23 @@ public sealed class CaptureInterruptedTests(LargeKeyspace keyspace) : IClassFixt
     [Fact, Slow]
     public async Task A_member_that_freezes_mid_stream_is_abandoned_and_the_next_is_used()
     {
-        var (scene, frozen) = (Scene(), -1);
+        var (scenario, frozen) = (Scenario(), -1);
 
-        var captured = await scene.CaptureAsync(Once(() => Cluster.PauseMemberAsync(frozen = Started(scene))));
+        var captured = await scenario.CaptureAsync(Once(() => Cluster.PauseMemberAsync(frozen = Started(scenario))));
         await Cluster.UnpauseMemberAsync(frozen);
 
-        await AssertNextWasUsedAsync(captured, scene, "no data received for 2 seconds");
+        await AssertNextWasUsedAsync(captured, scenario, "no data received for 2 seconds");
     }
 
     [Fact]
     public async Task A_member_that_dies_mid_stream_is_abandoned_and_the_next_is_used()
     {
-        var (scene, dead) = (Scene(), -1);
+        var (scenario, dead) = (Scenario(), -1);
 
-        var captured = await scene.CaptureAsync(Once(() => Cluster.KillMemberAsync(dead = Started(scene))));
+        var captured = await scenario.CaptureAsync(Once(() => Cluster.KillMemberAsync(dead = Started(scenario))));
         await Cluster.StartMemberAsync(dead);
 
-        await AssertNextWasUsedAsync(captured, scene, "cannot stream the etcd snapshot");
+        await AssertNextWasUsedAsync(captured, scenario, "cannot stream the etcd snapshot");
     }
 
     [Theory]
@@ -42,18 +42,18 @@ public sealed class CaptureInterruptedTests(LargeKeyspace keyspace) : IClassFixt
     public async Task A_stream_that_the_network_cuts_or_stalls_is_abandoned_and_the_next_member_is_used(bool cut)
     {
         var proxies = Cluster.Members.Select(m => FaultProxy.Before(m.Address, 2379)).ToList();
-        var connection = CaptureScene.ConnectionTo(Cluster) with
+        var connection = CaptureScenario.ConnectionTo(Cluster) with
         {
             Endpoints = [.. proxies.Select(p => new Uri($"http://{p.Address}"))],
         };
-        var scene = new CaptureScene(connection) { Options = WaitTimeout };
+        var scenario = new CaptureScenario(connection) { Options = WaitTimeout };
         var fault = cut
             ? ProxyFault.CutAfter(InMidStream, ProxyDirection.FromServer)
             : ProxyFault.StallAfter(InMidStream, ProxyDirection.FromServer);
 
-        var captured = await scene.CaptureAsync(Once(() => Task.FromResult(proxies[Started(scene)].Add(fault))));
+        var captured = await scenario.CaptureAsync(Once(() => Task.FromResult(proxies[Started(scenario)].Add(fault))));
 
-        await AssertNextWasUsedAsync(captured, scene, "cannot stream the etcd snapshot");
+        await AssertNextWasUsedAsync(captured, scenario, "cannot stream the etcd snapshot");
         Assert.Equal(1, fault.Exercised);
         foreach (var proxy in proxies)
         {
@@ -66,10 +66,10 @@ public sealed class CaptureInterruptedTests(LargeKeyspace keyspace) : IClassFixt
     {
         await using var cluster = await LargeKeyspace.StartAsync(members: 1);
         await using var proxy = FaultProxy.Before(cluster.Members[0].Address, 2379);
-        var connection = CaptureScene.ConnectionTo(cluster) with { Endpoints = [new Uri($"http://{proxy.Address}")] };
+        var connection = CaptureScenario.ConnectionTo(cluster) with { Endpoints = [new Uri($"http://{proxy.Address}")] };
         var options = WaitTimeout with { MinimumDeadline = TimeSpan.FromSeconds(3), SlowestBytesPerSecond = 1 << 30 };
-        var scene = new CaptureScene(connection) { Options = options };
-        await using var capture = await scene.BeginAsync();
+        var scenario = new CaptureScenario(connection) { Options = options };
+        await using var capture = await scenario.BeginAsync();
         proxy.Add(ProxyFault.Throttle(1 << 20, ProxyDirection.FromServer));
 
         var e = await Assert.ThrowsAsync<SourceUnavailableException>(() =>
@@ -84,7 +84,7 @@ public sealed class CaptureInterruptedTests(LargeKeyspace keyspace) : IClassFixt
     [Fact]
     public async Task A_sink_failure_is_not_blamed_on_the_member()
     {
-        await using var capture = await Scene().BeginAsync();
+        await using var capture = await Scenario().BeginAsync();
         var full = new SinkHook(Stream.Null, InMidStream, () => throw new IOException("no space left"));
 
         await Assert.ThrowsAsync<IOException>(() =>
@@ -104,15 +104,15 @@ public sealed class CaptureInterruptedTests(LargeKeyspace keyspace) : IClassFixt
         return sink => tries++ == 0 ? new SinkHook(sink, InMidStream, inMidStream) : sink;
     }
 
-    private CaptureScene Scene() => new(CaptureScene.ConnectionTo(Cluster)) { Options = WaitTimeout };
+    private CaptureScenario Scenario() => new(CaptureScenario.ConnectionTo(Cluster)) { Options = WaitTimeout };
 
     // the member whose snapshot is being streamed, by its index
-    private static int Started(CaptureScene scene) =>
-        scene.Events.Last(e => e is { Step: "etcd/snapshot.db", Kind: RunEventKind.Started }).Text[^1] - '1';
+    private static int Started(CaptureScenario scenario) =>
+        scenario.Events.Last(e => e is { Step: "etcd/snapshot.db", Kind: RunEventKind.Started }).Text[^1] - '1';
 
-    private static async Task AssertNextWasUsedAsync(Captured captured, CaptureScene scene, string why)
+    private static async Task AssertNextWasUsedAsync(Captured captured, CaptureScenario scenario, string why)
     {
-        var tries = scene.Events.Where(e => e is { Step: "etcd/snapshot.db", Kind: RunEventKind.Started }).ToList();
+        var tries = scenario.Events.Where(e => e is { Step: "etcd/snapshot.db", Kind: RunEventKind.Started }).ToList();
         Assert.Equal(2, tries.Count);
         var finding = Assert.Single(captured.Degrading, f => f.Code == "etcd.snapshot-failed");
         Assert.EndsWith(finding.Subject, tries[0].Text, StringComparison.Ordinal);

@@ -23,7 +23,7 @@ public sealed class CaptureTests
         await cluster.Gateway.LoadAsync(KubernetesKeys.Generate(20));
         (await cluster.ExecAsync(["compact", "--physical", $"{await cluster.Gateway.RevisionAsync()}"])).Succeeded();
 
-        var captured = await new CaptureScene(CaptureScene.ConnectionTo(cluster)).CaptureAsync();
+        var captured = await new CaptureScenario(CaptureScenario.ConnectionTo(cluster)).CaptureAsync();
 
         Assert.Equal("5 of 5", (string)captured.Report.Facts["hashAgreement"]!);
     }
@@ -44,9 +44,9 @@ public sealed class CaptureTests
         await using var cluster = await StartAsync(version, security);
         await cluster.Gateway.LoadAsync(KubernetesKeys.Generate(500));
         var revision = await cluster.Gateway.RevisionAsync();
-        var scene = new CaptureScene(CaptureScene.ConnectionTo(cluster));
+        var scenario = new CaptureScenario(CaptureScenario.ConnectionTo(cluster));
 
-        var captured = await scene.CaptureAsync();
+        var captured = await scenario.CaptureAsync();
 
         Assert.Empty(captured.Degrading);
         using var folder = TestFolder.Create("capture");
@@ -63,7 +63,7 @@ public sealed class CaptureTests
         Assert.Equal(security == Security.Password, (bool)facts["authEnabled"]!);
         Assert.Equal(5, facts["members"]!.AsArray().Count);
         Assert.NotEqual((string)facts["leaderId"]!, (string)facts["memberId"]!);
-        Assert.Contains(scene.Events, e => e is { Step: "etcd/snapshot.db", Kind: RunEventKind.Ended });
+        Assert.Contains(scenario.Events, e => e is { Step: "etcd/snapshot.db", Kind: RunEventKind.Ended });
     }
 
     private static Task<EtcdCluster> StartAsync(EtcdVersion version, Security security) =>

@@ -19,7 +19,7 @@ public sealed class CaptureWithMembersDownTests
             down = [.. down, cluster.Members[index].Name];
             var revision = await cluster.Gateway.RevisionAsync();
 
-            var captured = await new CaptureScene(CaptureScene.ConnectionTo(cluster)).CaptureAsync();
+            var captured = await new CaptureScenario(CaptureScenario.ConnectionTo(cluster)).CaptureAsync();
 
             Assert.All(
                 captured.Degrading,
@@ -39,7 +39,7 @@ public sealed class CaptureWithMembersDownTests
         var revision = await cluster.Gateway.RevisionAsync();
         await LoseQuorumAsync(cluster);
 
-        var captured = await new CaptureScene(CaptureScene.ConnectionTo(cluster)).CaptureAsync();
+        var captured = await new CaptureScenario(CaptureScenario.ConnectionTo(cluster)).CaptureAsync();
 
         var finding = Assert.Single(captured.Degrading, f => f.Severity == Severity.Critical);
         Assert.Equal("etcd.no-quorum", finding.Code);
@@ -58,7 +58,7 @@ public sealed class CaptureWithMembersDownTests
         await cluster.KillMemberAsync(1);
         await cluster.KillMemberAsync(2);
 
-        var captured = await new CaptureScene(CaptureScene.ConnectionTo(cluster)).CaptureAsync();
+        var captured = await new CaptureScenario(CaptureScenario.ConnectionTo(cluster)).CaptureAsync();
 
         var alarm = Assert.Single(captured.Degrading, f => f.Code == "etcd.alarm");
         Assert.Equal((Severity.Critical, "etcd"), (alarm.Severity, alarm.Subject));
@@ -73,7 +73,7 @@ public sealed class CaptureWithMembersDownTests
         await LoseQuorumAsync(cluster);
 
         var e = await Assert.ThrowsAnyAsync<DrException>(() =>
-            new CaptureScene(CaptureScene.ConnectionTo(cluster)).CaptureAsync()
+            new CaptureScenario(CaptureScenario.ConnectionTo(cluster)).CaptureAsync()
         );
 
         Assert.Contains("signing in", e.Message, StringComparison.Ordinal);
@@ -85,10 +85,10 @@ public sealed class CaptureWithMembersDownTests
     {
         await using var cluster = await StartedAsync(new EtcdClusterOptions());
         await cluster.PauseMemberAsync(4);
-        var connection = CaptureScene.ConnectionTo(cluster);
+        var connection = CaptureScenario.ConnectionTo(cluster);
         connection = connection with { Endpoints = [connection.Endpoints[0]] };
 
-        var captured = await new CaptureScene(connection).CaptureAsync();
+        var captured = await new CaptureScenario(connection).CaptureAsync();
 
         var finding = Assert.Single(captured.Degrading);
         Assert.Equal(("etcd.member-down", "etcd5"), (finding.Code, finding.Subject));
@@ -102,7 +102,7 @@ public sealed class CaptureWithMembersDownTests
         await cluster.KillMemberAsync(0);
 
         var e = await Assert.ThrowsAsync<SourceUnavailableException>(() =>
-            new CaptureScene(CaptureScene.ConnectionTo(cluster)).CaptureAsync()
+            new CaptureScenario(CaptureScenario.ConnectionTo(cluster)).CaptureAsync()
         );
 
         Assert.Contains(cluster.Endpoints[0], e.Message, StringComparison.Ordinal);

@@ -11,7 +11,7 @@ public sealed class CapturedSnapshot : IAsyncLifetime
     {
         await using var cluster = await EtcdCluster.StartAsync(new EtcdClusterOptions { Members = 1 });
         await cluster.Gateway.LoadAsync(KubernetesKeys.Generate(100));
-        Bytes = (await new CaptureScene(CaptureScene.ConnectionTo(cluster)).CaptureAsync()).Snapshot;
+        Bytes = (await new CaptureScenario(CaptureScenario.ConnectionTo(cluster)).CaptureAsync()).Snapshot;
     }
 
     public ValueTask DisposeAsync() => ValueTask.CompletedTask;

@@ -13,7 +13,7 @@ public sealed class ObjectWritingTests(SharedApiServer shared)
     [Fact]
     public async Task An_object_is_created_once()
     {
-        var (client, name) = await SceneAsync();
+        var (client, name) = await ScenarioAsync();
         using var own = client;
 
         await client.CreateAsync(name.Type, name.Namespace, Map(name, "1"), ApiWrite.Plain, Stop);
@@ -28,7 +28,7 @@ public sealed class ObjectWritingTests(SharedApiServer shared)
     [Fact]
     public async Task Apply_is_idempotent_and_takes_over_fields_of_another_manager()
     {
-        var (client, name) = await SceneAsync();
+        var (client, name) = await ScenarioAsync();
         using var own = client;
         await (await shared.GetAsync()).ApplyAsync(Encoding.UTF8.GetString(Map(name, "0").Span), Stop);
 
@@ -41,7 +41,7 @@ public sealed class ObjectWritingTests(SharedApiServer shared)
     [Fact]
     public async Task A_dry_run_is_validated_and_creates_nothing()
     {
-        var (client, name) = await SceneAsync();
+        var (client, name) = await ScenarioAsync();
         using var own = client;
         var rehearsal = new ApiWrite { DryRun = true };
 
@@ -59,7 +59,7 @@ public sealed class ObjectWritingTests(SharedApiServer shared)
     [Fact]
     public async Task Merge_and_replace_update_an_object_and_a_stale_replace_is_a_conflict()
     {
-        var (client, name) = await SceneAsync();
+        var (client, name) = await ScenarioAsync();
         using var own = client;
         await client.CreateAsync(name.Type, name.Namespace, Map(name, "1"), ApiWrite.Plain, Stop);
 
@@ -81,7 +81,7 @@ public sealed class ObjectWritingTests(SharedApiServer shared)
     public async Task A_status_is_written_separately_from_its_object()
     {
         var server = await shared.GetAsync();
-        var (client, map) = await SceneAsync();
+        var (client, map) = await ScenarioAsync();
         using var own = client;
         var type = new ResourceType("", "v1", "PersistentVolumeClaim", "persistentvolumeclaims", true);
         var name = new ObjectName(type, map.Namespace, "claim");
@@ -104,7 +104,7 @@ public sealed class ObjectWritingTests(SharedApiServer shared)
     [Fact]
     public async Task Names_with_colons_and_other_special_characters_are_found()
     {
-        var (client, _) = await SceneAsync();
+        var (client, _) = await ScenarioAsync();
         using var own = client;
         var type = new ResourceType("rbac.authorization.k8s.io", "v1", "ClusterRole", "clusterroles", false);
 
@@ -116,7 +116,7 @@ public sealed class ObjectWritingTests(SharedApiServer shared)
     [Fact]
     public async Task A_type_that_the_server_lacks_is_not_found()
     {
-        var (client, _) = await SceneAsync();
+        var (client, _) = await ScenarioAsync();
         using var own = client;
         var type = new ResourceType("nowhere.example", "v1", "Nothing", "nothings", false);
 
@@ -128,7 +128,7 @@ public sealed class ObjectWritingTests(SharedApiServer shared)
         Assert.Contains("nothings.nowhere.example", missing.Message, StringComparison.Ordinal);
     }
 
-    private async Task<(ApiClient Client, ObjectName Name)> SceneAsync()
+    private async Task<(ApiClient Client, ObjectName Name)> ScenarioAsync()
     {
         var server = await shared.GetAsync();
         var space = await Clusters.NewSpaceAsync(server);

@@ -21,7 +21,7 @@ using Dr.Verification;
 namespace Dr.Application.Tests.Configuration;
 
 /// <summary>deploy/s3: each role can do its own job with Dr's code, and the server refuses everything else.</summary>
-public abstract class S3RoleTests(S3RoleScene scene)
+public abstract class S3RoleTests(S3RoleScenario scenario)
 {
     private static readonly RetentionPolicy s_newestAlone = new()
     {
@@ -40,27 +40,27 @@ public abstract class S3RoleTests(S3RoleScene scene)
     [Fact]
     public async Task The_writer_makes_a_point_the_restorer_opens_it_the_prover_records_it_and_the_pruner_removes_it()
     {
-        var probed = await new StoreProbe(scene.As("dr-writer"), scene.Lab.Layout, scene.Lab.Random).RunAsync(Stop);
-        var made = await scene.Lab.Backup(scene.As("dr-writer"), Source).RunAsync(Stop);
+        var probed = await new StoreProbe(scenario.As("dr-writer"), scenario.Lab.Layout, scenario.Lab.Random).RunAsync(Stop);
+        var made = await scenario.Lab.Backup(scenario.As("dr-writer"), Source).RunAsync(Stop);
         var point = await OpenAsync(made.Id);
         var verified = await new Verifier(
-            scene.As("dr-restorer"),
-            scene.Lab.Layout,
-            [scene.Lab.Identity],
-            scene.Lab.Silent
+            scenario.As("dr-restorer"),
+            scenario.Lab.Layout,
+            [scenario.Lab.Identity],
+            scenario.Lab.Silent
         ).VerifyAsync(point, VerificationDepth.Opened, Stop);
-        await new ProofLog(scene.Lab.Layout, [scene.Lab.SigningKey.Public]).AppendAsync(
-            scene.As("dr-prover"),
+        await new ProofLog(scenario.Lab.Layout, [scenario.Lab.SigningKey.Public]).AppendAsync(
+            scenario.As("dr-prover"),
             ProofOf(point),
-            scene.Lab.SigningKey,
+            scenario.Lab.SigningKey,
             Stop
         );
-        var proofs = await KeysAsync($"{scene.Lab.Layout.ProofsPrefix}{made.Id}/");
-        await scene.Lab.Holds(scene.As("dr-writer")).HoldAsync(made.Id, "a test", "test", Stop);
-        await scene.Lab.Holds(scene.As("dr-writer")).ReleaseAsync(made.Id, "it is over", "test", Stop);
-        scene.Lab.Clock.Advance(TimeSpan.FromDays(1));
-        await scene.Lab.Backup(scene.As("dr-writer"), Source).RunAsync(Stop);
-        var pruned = await scene.Lab.Pruner(s_newestAlone, scene.As("dr-pruner")).RunAsync(int.MaxValue, Stop);
+        var proofs = await KeysAsync($"{scenario.Lab.Layout.ProofsPrefix}{made.Id}/");
+        await scenario.Lab.Holds(scenario.As("dr-writer")).HoldAsync(made.Id, "a test", "test", Stop);
+        await scenario.Lab.Holds(scenario.As("dr-writer")).ReleaseAsync(made.Id, "it is over", "test", Stop);
+        scenario.Lab.Clock.Advance(TimeSpan.FromDays(1));
+        await scenario.Lab.Backup(scenario.As("dr-writer"), Source).RunAsync(Stop);
+        var pruned = await scenario.Lab.Pruner(s_newestAlone, scenario.As("dr-pruner")).RunAsync(int.MaxValue, Stop);
 
         Assert.EndsWith("read back and deleted, also as a multipart upload", probed, StringComparison.Ordinal);
         Assert.True(verified.Passed);
@@ -73,26 +73,26 @@ public abstract class S3RoleTests(S3RoleScene scene)
     public async Task The_prover_may_write_and_lock_everything_that_a_drill_writes()
     {
         var files = new BytesSource("files", ("files/one", [1, 2, 3]));
-        var made = await scene.Lab.Backup(scene.As("dr-writer"), files).RunAsync(Stop);
-        var configuration = scene.Configure("dr-prover");
+        var made = await scenario.Lab.Backup(scenario.As("dr-writer"), files).RunAsync(Stop);
+        var configuration = scenario.Configure("dr-prover");
         using var run = new DrillRun(configuration, configuration.Clusters[0], "dr-restore", ProgramEnvironment.OfProcess());
 
         var held = await run.HoldAsync(
             await run.FindAsync($"{made.Id}", [], Stop),
             new GoodTrial(),
-            scene.Lab.Silent,
+            scenario.Lab.Silent,
             Stop
         );
 
         var message = string.Join('\n', held.Report.Findings);
         Assert.True(held.Report.Outcome == DrillOutcome.Passed, message);
-        var proofs = await KeysAsync($"{scene.Lab.Layout.ProofsPrefix}{made.Id}/");
+        var proofs = await KeysAsync($"{scenario.Lab.Layout.ProofsPrefix}{made.Id}/");
         Assert.Contains(proofs, key => key.EndsWith("-opened.json", StringComparison.Ordinal));
         Assert.Contains(proofs, key => key.EndsWith("-proven.json", StringComparison.Ordinal));
         // the report and the page, each with its signature
         Assert.Equal(4, (await KeysAsync($"{held.Key}"[..^StoreLayout.DrillSuffix.Length])).Count);
-        var evidence = new DrillLog(scene.Lab.Layout, [scene.Lab.SigningKey.Public]);
-        Assert.Equal(made.Id, Assert.Single(await evidence.ReadAsync(scene.As("dr-restorer"), 1, Stop)).Point);
+        var evidence = new DrillLog(scenario.Lab.Layout, [scenario.Lab.SigningKey.Public]);
+        Assert.Equal(made.Id, Assert.Single(await evidence.ReadAsync(scenario.As("dr-restorer"), 1, Stop)).Point);
     }
 
     [Theory]
@@ -114,41 +114,41 @@ public abstract class S3RoleTests(S3RoleScene scene)
     public async Task Operations_outside_a_role_are_refused(string role, string verb, string folder)
     {
         var key = $"dr/production/{folder}/refused-{role}-{verb}";
-        await scene.Lab.Store.PutAsync($"{key}-there", [1], Stop);
+        await scenario.Lab.Store.PutAsync($"{key}-there", [1], Stop);
 
         var error = await Assert.ThrowsAsync<StoreException>(() =>
             verb == "put"
-                ? scene.As(role).PutAsync(key, [1], Stop)
-                : scene.As(role).DeleteAsync(ObjectKey.Parse($"{key}-there"), Stop)
+                ? scenario.As(role).PutAsync(key, [1], Stop)
+                : scenario.As(role).DeleteAsync(ObjectKey.Parse($"{key}-there"), Stop)
         );
 
         Assert.Equal(StoreErrorKind.Denied, error.Kind);
-        Assert.Null(await scene.Lab.Store.FindAsync(key, Stop));
-        Assert.NotNull(await scene.Lab.Store.FindAsync($"{key}-there", Stop));
+        Assert.Null(await scenario.Lab.Store.FindAsync(key, Stop));
+        Assert.NotNull(await scenario.Lab.Store.FindAsync($"{key}-there", Stop));
     }
 
     [Fact]
     public async Task Stolen_writer_keys_can_spoil_a_point_temporarily_but_destroy_nothing()
     {
-        var id = (await scene.Lab.Backup(scene.As("dr-writer"), Source).RunAsync(Stop)).Id;
-        var manifest = scene.Lab.Layout.Manifest(id).ToString();
-        using var thief = scene.Thief("dr-writer");
-        using var owner = S3TestStores.Client(scene.Options.Endpoint!);
-        var whole = (await thief.GetObjectMetadataAsync(scene.Options.Bucket, manifest, Stop)).VersionId;
+        var id = (await scenario.Lab.Backup(scenario.As("dr-writer"), Source).RunAsync(Stop)).Id;
+        var manifest = scenario.Lab.Layout.Manifest(id).ToString();
+        using var thief = scenario.Thief("dr-writer");
+        using var owner = S3TestStores.Client(scenario.Options.Endpoint!);
+        var whole = (await thief.GetObjectMetadataAsync(scenario.Options.Bucket, manifest, Stop)).VersionId;
 
-        await RefusedAsync(() => thief.DeleteObjectAsync(scene.Options.Bucket, manifest, Stop));
-        await RefusedAsync(() => thief.DeleteObjectAsync(scene.Options.Bucket, manifest, whole, Stop));
-        await RefusedAsync(() => thief.DeleteBucketPolicyAsync(scene.Options.Bucket, Stop));
+        await RefusedAsync(() => thief.DeleteObjectAsync(scenario.Options.Bucket, manifest, Stop));
+        await RefusedAsync(() => thief.DeleteObjectAsync(scenario.Options.Bucket, manifest, whole, Stop));
+        await RefusedAsync(() => thief.DeleteBucketPolicyAsync(scenario.Options.Bucket, Stop));
         var junk = new PutObjectRequest
         {
-            BucketName = scene.Options.Bucket,
+            BucketName = scenario.Options.Bucket,
             Key = manifest,
             ContentBody = "junk",
         };
         var spoilt = (await thief.PutObjectAsync(junk, Stop)).VersionId;
 
         await Assert.ThrowsAnyAsync<DrException>(() => OpenAsync(id));
-        await owner.DeleteObjectAsync(scene.Options.Bucket, manifest, spoilt, Stop);
+        await owner.DeleteObjectAsync(scenario.Options.Bucket, manifest, spoilt, Stop);
         Assert.Equal(id, (await OpenAsync(id)).Id);
     }
 
@@ -156,21 +156,21 @@ public abstract class S3RoleTests(S3RoleScene scene)
     public async Task The_writer_may_lock_what_it_writes_and_the_check_of_such_a_store_passes()
     {
         var rule = new S3ObjectLock(S3LockMode.Governance, 1);
-        var writer = scene.As("dr-writer", rule);
+        var writer = scenario.As("dr-writer", rule);
 
-        var probed = await new StoreProbe(writer, scene.Lab.Layout, scene.Lab.Random).RunAsync(Stop);
-        var made = await scene.Lab.Backup(writer, Source).RunAsync(Stop);
+        var probed = await new StoreProbe(writer, scenario.Lab.Layout, scenario.Lab.Random).RunAsync(Stop);
+        var made = await scenario.Lab.Backup(writer, Source).RunAsync(Stop);
 
         Assert.EndsWith("since it is locked, also as a multipart upload", probed, StringComparison.Ordinal);
         var locked = await Assert.ThrowsAsync<StoreException>(() =>
-            scene.As("dr-pruner", rule).DeleteAsync(scene.Lab.Layout.Manifest(made.Id), Stop)
+            scenario.As("dr-pruner", rule).DeleteAsync(scenario.Lab.Layout.Manifest(made.Id), Stop)
         );
         Assert.Equal(StoreErrorKind.Denied, locked.Kind);
 
         // a prune takes the lease, which is locked too, and skips what it may not remove yet
-        scene.Lab.Clock.Advance(TimeSpan.FromDays(1));
-        await scene.Lab.Backup(scene.As("dr-writer"), Source).RunAsync(Stop);
-        var pruned = await scene.Lab.Pruner(s_newestAlone, scene.As("dr-pruner", rule)).RunAsync(int.MaxValue, Stop);
+        scenario.Lab.Clock.Advance(TimeSpan.FromDays(1));
+        await scenario.Lab.Backup(scenario.As("dr-writer"), Source).RunAsync(Stop);
+        var pruned = await scenario.Lab.Pruner(s_newestAlone, scenario.As("dr-pruner", rule)).RunAsync(int.MaxValue, Stop);
         Assert.DoesNotContain(made.Id, pruned.Removed);
     }
 
@@ -178,9 +178,9 @@ public abstract class S3RoleTests(S3RoleScene scene)
         Assert.Equal("AccessDenied", (await Assert.ThrowsAsync<AmazonS3Exception>(attempt)).ErrorCode);
 
     private Task<RecoveryPoint> OpenAsync(RecoveryPointId id) =>
-        new Catalog(scene.As("dr-restorer"), scene.Lab.Layout, [scene.Lab.SigningKey.Public]).OpenAsync(id, Stop);
+        new Catalog(scenario.As("dr-restorer"), scenario.Lab.Layout, [scenario.Lab.SigningKey.Public]).OpenAsync(id, Stop);
 
-    private Task<List<string>> KeysAsync(string prefix) => scene.As("dr-restorer").KeysAsync(prefix, Stop);
+    private Task<List<string>> KeysAsync(string prefix) => scenario.As("dr-restorer").KeysAsync(prefix, Stop);
 
     private Proof ProofOf(RecoveryPoint point) =>
         new()
@@ -190,7 +190,7 @@ public abstract class S3RoleTests(S3RoleScene scene)
             ManifestDigest = point.ManifestDigest,
             Level = ProofLevel.Opened,
             Passed = true,
-            At = scene.Lab.Clock.GetUtcNow(),
+            At = scenario.Lab.Clock.GetUtcNow(),
             By = new CreatedBy("dr-test", "0", "test"),
             Findings = [],
         };
@@ -211,9 +211,9 @@ public abstract class S3RoleTests(S3RoleScene scene)
 }
 
 /// <summary>Also tests the limit on locks, which Ceph ignores and the released policies lack.</summary>
-public sealed class MinioRoleTests(MinioRoleScene scene) : S3RoleTests(scene), IClassFixture<MinioRoleScene>
+public sealed class MinioRoleTests(MinioRoleScenario scenario) : S3RoleTests(scenario), IClassFixture<MinioRoleScenario>
 {
-    private readonly MinioRoleScene _scene = scene;
+    private readonly MinioRoleScenario _scenario = scenario;
 
     [Theory]
     [InlineData("dr-writer", "points")]
@@ -223,7 +223,7 @@ public sealed class MinioRoleTests(MinioRoleScene scene) : S3RoleTests(scene), I
     {
         var stop = TestContext.Current.CancellationToken;
         var key = ObjectKey.Parse($"dr/production/{folder}/long-lock");
-        var store = _scene.As(role, new S3ObjectLock(S3LockMode.Governance, 119));
+        var store = _scenario.As(role, new S3ObjectLock(S3LockMode.Governance, 119));
         await store.PutAsync($"{key}", [1], stop);
 
         var error = await Assert.ThrowsAsync<StoreException>(() =>
@@ -239,7 +239,7 @@ public sealed class MinioRoleTests(MinioRoleScene scene) : S3RoleTests(scene), I
     }
 }
 
-public sealed class ReleasedRoleTests(ReleasedRoleScene scene) : S3RoleTests(scene), IClassFixture<ReleasedRoleScene>;
+public sealed class ReleasedRoleTests(ReleasedRoleScenario scenario) : S3RoleTests(scenario), IClassFixture<ReleasedRoleScenario>;
 
 [Slow]
-public sealed class RadosRoleTests(RadosRoleScene scene) : S3RoleTests(scene), IClassFixture<RadosRoleScene>;
+public sealed class RadosRoleTests(RadosRoleScenario scenario) : S3RoleTests(scenario), IClassFixture<RadosRoleScenario>;

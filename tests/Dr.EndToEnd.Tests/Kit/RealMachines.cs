@@ -288,7 +288,7 @@ internal sealed class RealMachines : IAsyncDisposable
     public RunningProgram Start(ProgramCall call) => Start(call, Lab.Inside());
 
     /// <summary>Runs a program inside the lab's network under another host name, as if on another workstation.</summary>
-    public RunningProgram StartAt(string desk, ProgramCall call) =>
+    public RunningProgram StartAt(string workstation, ProgramCall call) =>
         // why: the tests may have been started with SIGHUP ignored
         Start(
             call,
@@ -300,7 +300,7 @@ internal sealed class RealMachines : IAsyncDisposable
                 "sh",
                 "-c",
                 "hostname \"$0\" && exec \"$@\"",
-                desk
+                workstation
             )
         );
 

@@ -8,7 +8,7 @@ namespace Dr.Infrastructure.Tests.S3;
 
 /// <summary>Failures during uploads.</summary>
 [Slow]
-public sealed class S3FaultTests(SharedRadosGateway shared) : S3FaultScene(shared)
+public sealed class S3FaultTests(SharedRadosGateway shared) : S3FaultScenario(shared)
 {
     private static readonly byte[] Small = StoreExtensions.SomeBytes(40_000);
     private static readonly byte[] Large = StoreExtensions.SomeBytes(13 << 20);

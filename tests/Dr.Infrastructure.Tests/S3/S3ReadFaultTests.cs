@@ -10,7 +10,7 @@ namespace Dr.Infrastructure.Tests.S3;
 
 /// <summary>Failures during reads.</summary>
 [Slow]
-public sealed class S3ReadFaultTests(SharedRadosGateway shared) : S3FaultScene(shared)
+public sealed class S3ReadFaultTests(SharedRadosGateway shared) : S3FaultScenario(shared)
 {
     private static readonly byte[] Large = StoreExtensions.SomeBytes(13 << 20);
 

@@ -30,7 +30,7 @@ public sealed class ApiDescriptionTests : IAsyncLifetime
     [Fact]
     public async Task Every_route_responds_as_described_regardless_of_earlier_requests()
     {
-        var point = await SetSceneAsync();
+        var point = await SetUpAsync();
         using var known = _lab.Visitor(PageLab.Token);
         var document = (await known.GetFromJsonAsync<JsonObject>(Description))!;
         var ways =
@@ -113,7 +113,7 @@ public sealed class ApiDescriptionTests : IAsyncLifetime
     }
 
     /// <summary>A point with its proof and a drill, a running job, a successful job and a failed job.</summary>
-    private async Task<RecoveryPoint> SetSceneAsync()
+    private async Task<RecoveryPoint> SetUpAsync()
     {
         var points = _lab.Programs.Points;
         var point = await points.PointAsync(new BytesSource("etcd", ("etcd/snapshot.db", new byte[1000])));

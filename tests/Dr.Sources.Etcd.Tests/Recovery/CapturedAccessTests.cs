@@ -26,7 +26,7 @@ public sealed class CapturedAccessTests
         );
         await using var first = new RestoreLab(EtcdVersion.V35, size: 1);
         var files = Secure(first, plain.PasswordFile!);
-        var original = await CaptureAsync(points, CaptureScene.ConnectionTo(plain));
+        var original = await CaptureAsync(points, CaptureScenario.ConnectionTo(plain));
         await plain.KillMemberAsync(0, Cancellation);
         await first.RunAsync(original, Cancellation);
         var withCertificate = EtcdConnectionsOf(first) with
@@ -66,7 +66,7 @@ public sealed class CapturedAccessTests
     {
         using var points = new PointLab();
         await using var cluster = await EtcdCluster.StartAsync(new() { Members = 1, Tls = true }, Cancellation);
-        var source = await CaptureAsync(points, CaptureScene.ConnectionTo(cluster));
+        var source = await CaptureAsync(points, CaptureScenario.ConnectionTo(cluster));
         await using var lab = new RestoreLab(EtcdVersion.V35, "extraArguments: [--election-timeout=20000]", size: 1);
 
         var (facts, plan) = (EtcdSourceFacts.Of(source.Point.Manifest), await lab.PlanAsync(source, Cancellation));

@@ -59,7 +59,7 @@ public sealed class EtcdRestoreTests(EtcdSourceFixture source)
         await cluster.Gateway.LoadAsync(KubernetesKeys.Generate(300), cancellationToken: Cancellation);
         var revision = await cluster.Gateway.RevisionAsync(Cancellation);
         var point = await points.PointAsync(
-            new EtcdSource(CaptureScene.ConnectionTo(cluster), new(), null, points.Silent, TimeProvider.System)
+            new EtcdSource(CaptureScenario.ConnectionTo(cluster), new(), null, points.Silent, TimeProvider.System)
         );
         await cluster.DestroyAsync(Cancellation);
 

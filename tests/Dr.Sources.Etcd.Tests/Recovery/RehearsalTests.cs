@@ -34,7 +34,7 @@ public sealed class RehearsalTests(EtcdSourceFixture source, SharedApiServer ser
         await using var cluster = await EtcdCluster.StartAsync(new EtcdClusterOptions(), Cancellation);
         await cluster.Gateway.LoadAsync(KubernetesKeys.Generate(50), cancellationToken: Cancellation);
         var living = new EtcdSource(
-            CaptureScene.ConnectionTo(cluster),
+            CaptureScenario.ConnectionTo(cluster),
             new(),
             null,
             points.Silent,

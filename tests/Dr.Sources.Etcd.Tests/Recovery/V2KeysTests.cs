@@ -45,7 +45,7 @@ public sealed class V2KeysTests(EtcdSourceFixture source)
         await PutAsync(cluster.Endpoints[0], "passing", ("value", "{}"), ("ttl", $"{Hour}"));
         await PutAsync(cluster.Endpoints[0], "empty/folder", ("dir", "true"));
         var point = await points.PointAsync(
-            new EtcdSource(CaptureScene.ConnectionTo(cluster), new(), null, points.Silent, TimeProvider.System)
+            new EtcdSource(CaptureScenario.ConnectionTo(cluster), new(), null, points.Silent, TimeProvider.System)
         );
         await cluster.DestroyAsync(Cancellation);
         await using var lab = new RestoreLab(version);

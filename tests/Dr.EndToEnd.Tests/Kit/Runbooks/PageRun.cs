@@ -10,45 +10,45 @@ namespace Dr.EndToEnd.Tests.Kit.Runbooks;
 internal static class PageRun
 {
     /// <param name="page">The page's name without <c>.md</c>.</param>
-    /// <param name="desk">The environment to run it in.</param>
+    /// <param name="workstation">The environment to run it in.</param>
     /// <param name="cancellationToken">Cancels the operation.</param>
     /// <param name="without">Third-level headings to skip, because another test or scenario runs their commands.</param>
     public static async Task FollowAsync(
         string page,
-        Desk desk,
+        Workstation workstation,
         CancellationToken cancellationToken,
         params string[] without
     )
     {
-        var read = RunbookPage.Read(Path.Combine(Desk.Pages, $"{page}.md"));
+        var read = RunbookPage.Read(Path.Combine(Workstation.Pages, $"{page}.md"));
         Assert.All(without, part => Assert.Contains(read.Steps, step => step.Part == part));
         var steps = read.Steps.Where(step => !without.Contains(step.Part)).ToList();
         Assert.NotEmpty(steps);
-        await FollowAsync(page, steps, desk, cancellationToken);
+        await FollowAsync(page, steps, workstation, cancellationToken);
     }
 
     /// <summary>Runs only the commands under one third-level heading.</summary>
-    public static Task FollowPartAsync(string page, string part, Desk desk, CancellationToken cancellationToken)
+    public static Task FollowPartAsync(string page, string part, Workstation workstation, CancellationToken cancellationToken)
     {
-        var read = RunbookPage.Read(Path.Combine(Desk.Pages, $"{page}.md"));
+        var read = RunbookPage.Read(Path.Combine(Workstation.Pages, $"{page}.md"));
         var steps = read.Steps.Where(step => step.Part == part).ToList();
         Assert.NotEmpty(steps);
-        return FollowAsync(page, steps, desk, cancellationToken);
+        return FollowAsync(page, steps, workstation, cancellationToken);
     }
 
     internal static async Task FollowAsync(
         string page,
         IReadOnlyList<RunbookStep> steps,
-        Desk desk,
+        Workstation workstation,
         CancellationToken cancellationToken
     )
     {
         if (steps.Any(step => step.Script.Contains("latest-proven", StringComparison.Ordinal)))
         {
-            await desk.ProveAsync(cancellationToken);
+            await workstation.ProveAsync(cancellationToken);
         }
 
-        using var shell = new PageShell(desk.Folder, desk.Environment);
+        using var shell = new PageShell(workstation.Folder, workstation.Environment);
         await FollowAsync(page, steps, shell, cancellationToken);
     }
 

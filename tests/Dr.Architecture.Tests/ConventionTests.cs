@@ -3,7 +3,7 @@ using System.Text.RegularExpressions;
 namespace Dr.Architecture.Tests;
 
 /// <summary>The rules of CONTRIBUTING.md that can be checked automatically.</summary>
-public sealed partial class HouseRuleTests
+public sealed partial class ConventionTests
 {
     private static readonly string[] s_bannedWords =
     [
@@ -18,7 +18,7 @@ public sealed partial class HouseRuleTests
     ];
 
     private static IEnumerable<Type> OurTypes =>
-        House
+        Repository
             .Assemblies.SelectMany(assembly => assembly.GetTypes())
             .Where(type => type.Namespace?.StartsWith("Dr", StringComparison.Ordinal) == true)
             .Where(type => !type.Name.Contains('<', StringComparison.Ordinal) && !IsGenerated(type));
@@ -42,12 +42,12 @@ public sealed partial class HouseRuleTests
 
     [Fact]
     public void No_production_file_is_longer_than_300_lines() =>
-        Assert.Empty(House.SourceFiles("src").Where(file => File.ReadLines(file).Count() > 300).Select(Relative));
+        Assert.Empty(Repository.SourceFiles("src").Where(file => File.ReadLines(file).Count() > 300).Select(Relative));
 
     [Fact]
     public void Scheduler_and_queue_jobs_only_delegate()
     {
-        var jobs = House.SourceFiles("src/Dr.Service").Where(file => file.EndsWith("Job.cs", StringComparison.Ordinal));
+        var jobs = Repository.SourceFiles("src/Dr.Service").Where(file => file.EndsWith("Job.cs", StringComparison.Ordinal));
 
         Assert.Equal(["FallsDueJob.cs", "WorkJob.cs"], jobs.Select(Path.GetFileName).Order(StringComparer.Ordinal));
         Assert.All(jobs, file => Assert.InRange(File.ReadLines(file).Count(), 1, 25));
@@ -56,9 +56,9 @@ public sealed partial class HouseRuleTests
     [Fact]
     public void No_source_file_has_a_marker_for_postponed_work() =>
         Assert.Empty(
-            House
+            Repository
                 .SourceFiles("src", "tests")
-                .Where(file => !file.EndsWith(nameof(HouseRuleTests) + ".cs", StringComparison.Ordinal))
+                .Where(file => !file.EndsWith(nameof(ConventionTests) + ".cs", StringComparison.Ordinal))
                 .Where(file => Postponed().IsMatch(File.ReadAllText(file)))
                 .Select(Relative)
         );
@@ -66,7 +66,7 @@ public sealed partial class HouseRuleTests
     [Fact]
     public void Every_suppression_has_a_justification() =>
         Assert.Empty(
-            House
+            Repository
                 .SourceFiles("src", "tests")
                 .SelectMany(file => File.ReadLines(file).Select(line => (File: Relative(file), Line: line)))
                 .Where(place => place.Line.TrimStart().StartsWith("#pragma warning disable", StringComparison.Ordinal))
@@ -79,7 +79,7 @@ public sealed partial class HouseRuleTests
         var stores = OurTypes
             .Where(type => type.IsClass && type.GetInterface("IObjectStore") is not null)
             .Select(type => type.Name);
-        var suites = House
+        var suites = Repository
             .SourceFiles("tests")
             .Select(File.ReadAllText)
             .Where(text => text.Contains(": ObjectStoreConformance", StringComparison.Ordinal))
@@ -87,7 +87,7 @@ public sealed partial class HouseRuleTests
         Assert.Empty(stores.Where(store => !suites.Exists(suite => suite.Contains(store, StringComparison.Ordinal))));
     }
 
-    private static string Relative(string file) => Path.GetRelativePath(House.Root, file);
+    private static string Relative(string file) => Path.GetRelativePath(Repository.Root, file);
 
     // protoc's classes
     private static bool IsGenerated(Type type) => type.Namespace!.EndsWith(".Wire", StringComparison.Ordinal);

@@ -4,7 +4,7 @@ using Dr.Testing.Servers;
 namespace Dr.EndToEnd.Tests.Kit;
 
 /// <summary>Sets up an installation to prove points, and checks that a proof leaves nothing behind.</summary>
-internal static class ProofScene
+internal static class ProofScenario
 {
     /// <summary>Configures the folders of the stock servers. A folder without the server simulates a missing one.</summary>
     /// <remarks>

@@ -11,7 +11,7 @@ using Dr.Testing.Servers;
 namespace Dr.Sources.Etcd.Tests;
 
 /// <summary>Captures from a real cluster as a backup run does: every artifact, with retries while they are possible.</summary>
-internal sealed class CaptureScene(EtcdConnectionOptions connection) : IProgress<RunEvent>
+internal sealed class CaptureScenario(EtcdConnectionOptions connection) : IProgress<RunEvent>
 {
     public EtcdCaptureOptions Options { get; init; } = new();
 

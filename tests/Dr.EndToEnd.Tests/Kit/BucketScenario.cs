@@ -3,15 +3,15 @@ using Dr.Testing.Servers;
 namespace Dr.EndToEnd.Tests.Kit;
 
 /// <summary>An installation that reaches its bucket through a proxy, in which a test injects faults.</summary>
-internal sealed class BucketScene : IAsyncDisposable
+internal sealed class BucketScenario : IAsyncDisposable
 {
-    private BucketScene(Stage stage, FaultProxy proxy) => (Stage, Proxy) = (stage, proxy);
+    private BucketScenario(Stage stage, FaultProxy proxy) => (Stage, Proxy) = (stage, proxy);
 
     public Stage Stage { get; }
 
     public FaultProxy Proxy { get; }
 
-    public static async Task<BucketScene> SetAsync(
+    public static async Task<BucketScenario> SetAsync(
         Stage stage,
         RadosGateway gateway,
         CancellationToken cancellationToken
@@ -19,7 +19,7 @@ internal sealed class BucketScene : IAsyncDisposable
     {
         var proxy = FaultProxy.BeforeHttp(gateway.Endpoint);
         await stage.UseAsync(gateway, cancellationToken, new Uri($"http://{proxy.Address}"));
-        return new BucketScene(stage, proxy);
+        return new BucketScenario(stage, proxy);
     }
 
     /// <summary>Creates one point that could be lost, and returns the size of its sealed snapshot.</summary>

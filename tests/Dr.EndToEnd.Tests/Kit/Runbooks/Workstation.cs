@@ -7,12 +7,12 @@ namespace Dr.EndToEnd.Tests.Kit.Runbooks;
 /// The working environment for a runbook: the stage's folder with the files that the page names, and a PATH that has both programs and the
 /// stock tools.
 /// </summary>
-internal sealed class Desk
+internal sealed class Workstation
 {
     private const UnixFileMode Executable = UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute;
     private readonly Stage _stage;
 
-    public Desk(Stage stage)
+    public Workstation(Stage stage)
     {
         _stage = stage;
         Directory.CreateDirectory(Programs);

@@ -5,7 +5,7 @@ using Dr.Testing.Stores;
 namespace Dr.Infrastructure.Tests.S3;
 
 /// <summary>A bucket on a real S3 server. One store accesses it directly, and another through a fault-injecting proxy.</summary>
-public abstract class S3FaultScene(SharedRadosGateway shared) : IAsyncLifetime
+public abstract class S3FaultScenario(SharedRadosGateway shared) : IAsyncLifetime
 {
     protected static CancellationToken Cancellation => TestContext.Current.CancellationToken;
 

@@ -8,7 +8,7 @@ using Dr.Testing.Stores;
 namespace Dr.Application.Tests.Configuration;
 
 /// <summary>A bucket with versions and Object Lock, the four users of deploy/s3, and the rights that its files give them.</summary>
-public abstract class S3RoleScene : IAsyncLifetime
+public abstract class S3RoleScenario : IAsyncLifetime
 {
     private readonly List<IDisposable> _opened = [];
 
@@ -90,7 +90,7 @@ public abstract class S3RoleScene : IAsyncLifetime
 }
 
 /// <summary>One bucket policy for all four users.</summary>
-public sealed class RadosRoleScene(SharedRadosGateway shared) : S3RoleScene
+public sealed class RadosRoleScenario(SharedRadosGateway shared) : S3RoleScenario
 {
     protected override async Task<S3StoreOptions> SetAsync(CancellationToken cancellationToken)
     {
@@ -111,7 +111,7 @@ public sealed class RadosRoleScene(SharedRadosGateway shared) : S3RoleScene
 }
 
 /// <summary>One policy per user: MinIO accepts a bucket policy, but does not apply it to named users.</summary>
-public class MinioRoleScene(SharedMinio shared) : S3RoleScene
+public class MinioRoleScenario(SharedMinio shared) : S3RoleScenario
 {
     protected virtual string Policies => Deployed("");
 
@@ -127,7 +127,7 @@ public class MinioRoleScene(SharedMinio shared) : S3RoleScene
 }
 
 /// <summary>The policies of the last release, on a server of its own because the users have the same names.</summary>
-public sealed class ReleasedRoleScene() : MinioRoleScene(new SharedMinio())
+public sealed class ReleasedRoleScenario() : MinioRoleScenario(new SharedMinio())
 {
     protected override string Policies => Deployed("../../tests/released/d63d2245/s3");
 
