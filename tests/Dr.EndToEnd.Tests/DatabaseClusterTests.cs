@@ -27,9 +27,9 @@ public sealed class DatabaseClusterTests(SharedGalera shared) : IClassFixture<Sh
         await stage.RoundTripAsync(galera.Nodes[0], restored, Stop);
         Assert.Equal("OFF", await DesyncAsync(galera.Nodes[1]));
         await GaleraCluster.AwaitSyncedAsync(galera.Nodes[2], cancellationToken: Stop);
-        SchemaPortrait.Same(
-            await SchemaPortrait.OfAsync(galera.Nodes[1], schema, Stop),
-            await SchemaPortrait.OfAsync(galera.Nodes[2], restored, Stop)
+        SchemaFingerprint.Same(
+            await SchemaFingerprint.OfAsync(galera.Nodes[1], schema, Stop),
+            await SchemaFingerprint.OfAsync(galera.Nodes[2], restored, Stop)
         );
     }
 

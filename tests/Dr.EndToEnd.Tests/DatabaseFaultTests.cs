@@ -119,9 +119,9 @@ public sealed class DatabaseFaultTests(SharedMariaDb mariaDb, SharedMySql mySql)
         Assert.Equal("1", await server.ScalarAsync("SELECT COUNT(*) FROM precious", taken, Stop));
         stage.Aim(server, taken, "overwrite: replace");
         (await stage.Stage.RunOf().RunAsync(Stop)).EndedWith(0);
-        SchemaPortrait.Same(
-            await SchemaPortrait.OfAsync(server, schema, Stop),
-            await SchemaPortrait.OfAsync(server, taken, Stop)
+        SchemaFingerprint.Same(
+            await SchemaFingerprint.OfAsync(server, schema, Stop),
+            await SchemaFingerprint.OfAsync(server, taken, Stop)
         );
     }
 

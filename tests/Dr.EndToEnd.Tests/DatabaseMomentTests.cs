@@ -31,7 +31,7 @@ public sealed class DatabaseMomentTests(SharedMariaDb mariaDb, SharedMySql mySql
     {
         var source = await mariaDb.GetAsync();
         await using var stage = await BallastAsync(source, "connections: 1");
-        var before = await SchemaPortrait.OfAsync(source, stage.Schema, Stop);
+        var before = await SchemaFingerprint.OfAsync(source, stage.Schema, Stop);
         await using var slow = Slow(stage);
         using var backup = RunningProgram.Start(stage.Stage.Service("backup", Stage.Cluster));
         await slow.StandStillAsync(Stop);
@@ -50,7 +50,7 @@ public sealed class DatabaseMomentTests(SharedMariaDb mariaDb, SharedMySql mySql
         var ended = await backup.EndAsync(Stop);
         await changing;
 
-        Assert.NotEqual(before, await SchemaPortrait.OfAsync(source, stage.Schema, Stop));
+        Assert.NotEqual(before, await SchemaFingerprint.OfAsync(source, stage.Schema, Stop));
         // A statement that waited runs as soon as its table has been read: before or after the last comparison of definitions.
         if (!waits || ended.ExitCode != 0)
         {
@@ -62,7 +62,7 @@ public sealed class DatabaseMomentTests(SharedMariaDb mariaDb, SharedMySql mySql
         var restored = source.UnusedSchema();
         stage.Aim(source, restored);
         (await stage.Stage.RunOf().RunAsync(Stop)).EndedWith(0);
-        Assert.Equal(before, await SchemaPortrait.OfAsync(source, restored, Stop));
+        Assert.Equal(before, await SchemaFingerprint.OfAsync(source, restored, Stop));
     }
 
     [Theory]

@@ -122,8 +122,8 @@ public sealed class DatabaseRoundTripTests(SharedMariaDb mariaDb, SharedMySql my
     private static async Task HurtAndRestoreAsync(SqlServer source, SqlServer target)
     {
         var schema = await EmptyAsync(source);
-        await Dataset.HurtfulOf(source).LoadAsync(source, schema, Stop);
-        var before = await SchemaPortrait.OfAsync(source, schema, Stop);
+        await Dataset.EdgeCasesOf(source).LoadAsync(source, schema, Stop);
+        var before = await SchemaFingerprint.OfAsync(source, schema, Stop);
         await using var stage = DatabaseStage.Create(source, schema);
 
         var backup = (await stage.Stage.BackUpAsync(Stop)).EndedWith(0);
@@ -131,8 +131,8 @@ public sealed class DatabaseRoundTripTests(SharedMariaDb mariaDb, SharedMySql my
         (await stage.Stage.RunOf().RunAsync(Stop)).EndedWith(0);
 
         Assert.Contains("a_on_lost", backup.Output, StringComparison.Ordinal);
-        SchemaPortrait.Same(before, await SchemaPortrait.OfAsync(target, schema, Stop));
-        SchemaPortrait.Same(before, await SchemaPortrait.OfAsync(source, schema, Stop));
+        SchemaFingerprint.Same(before, await SchemaFingerprint.OfAsync(target, schema, Stop));
+        SchemaFingerprint.Same(before, await SchemaFingerprint.OfAsync(source, schema, Stop));
     }
 
     private static Task<string> EmptyAsync(SqlServer server) =>

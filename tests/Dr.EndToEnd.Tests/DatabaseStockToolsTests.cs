@@ -16,16 +16,16 @@ public sealed class DatabaseStockToolsTests(SharedMariaDb mariaDb, TargetMariaDb
     {
         var source = await mariaDb.GetAsync();
         var schema = await source.CreateSchemaAsync("CHARACTER SET utf8mb3", Stop);
-        await Dataset.HurtfulOf(source).LoadAsync(source, schema, Stop);
+        await Dataset.EdgeCasesOf(source).LoadAsync(source, schema, Stop);
         await using var stage = DatabaseStage.Create(source, schema);
         (await stage.Stage.BackUpAsync(Stop)).EndedWith(0);
         var bare = await targets.GetAsync();
 
         await LoadByHandAsync(stage.Stage, bare);
 
-        SchemaPortrait.Same(
-            await SchemaPortrait.OfAsync(source, schema, Stop),
-            await SchemaPortrait.OfAsync(bare, schema, Stop)
+        SchemaFingerprint.Same(
+            await SchemaFingerprint.OfAsync(source, schema, Stop),
+            await SchemaFingerprint.OfAsync(bare, schema, Stop)
         );
     }
 
@@ -36,12 +36,12 @@ public sealed class DatabaseStockToolsTests(SharedMariaDb mariaDb, TargetMariaDb
     [InlineData(true, true)]
     public async Task A_restored_schema_gives_the_same_mariadb_dump_and_mydumper_output_as_the_source(
         bool byHand,
-        bool isHurtful
+        bool isEdgeCase
     )
     {
         var source = await mariaDb.GetAsync();
         var schema = await source.CreateSchemaAsync("CHARACTER SET utf8mb3", Stop);
-        await (isHurtful ? Dataset.HurtfulTables : Dataset.FilledCattle).LoadAsync(source, schema, Stop);
+        await (isEdgeCase ? Dataset.EdgeCaseTables : Dataset.FilledCattle).LoadAsync(source, schema, Stop);
         await using var stage = DatabaseStage.Create(source, schema);
         var target = await targets.GetAsync();
         (await stage.Stage.BackUpAsync(Stop)).EndedWith(0);
@@ -75,9 +75,9 @@ public sealed class DatabaseStockToolsTests(SharedMariaDb mariaDb, TargetMariaDb
 
         await RestoreFileAsync(stage, target);
 
-        SchemaPortrait.Same(
-            Inside(await SchemaPortrait.OfAsync(source, schema, Stop)),
-            Inside(await SchemaPortrait.OfAsync(target, schema, Stop))
+        SchemaFingerprint.Same(
+            Inside(await SchemaFingerprint.OfAsync(source, schema, Stop)),
+            Inside(await SchemaFingerprint.OfAsync(target, schema, Stop))
         );
     }
 
@@ -86,7 +86,7 @@ public sealed class DatabaseStockToolsTests(SharedMariaDb mariaDb, TargetMariaDb
     {
         var source = await mariaDb.GetAsync();
         var schema = await source.CreateSchemaAsync("CHARACTER SET utf8mb3", Stop);
-        await Dataset.Hurtful.LoadAsync(source, schema, Stop);
+        await Dataset.EdgeCases.LoadAsync(source, schema, Stop);
         // why: mariadb-dump aborts on broken views, and writes a view with a CHECK OPTION before the view that it depends on; the server
         // does not escape the name of a foreign key. The text after the trigger is full of significant backslashes
         await source.ExecuteAsync(
@@ -102,15 +102,15 @@ public sealed class DatabaseStockToolsTests(SharedMariaDb mariaDb, TargetMariaDb
 
         var stock = await target.CreateSchemaAsync(cancellationToken: Stop);
         await target.LoadAsync(file, stock, Stop);
-        SchemaPortrait.Same(
-            await SchemaPortrait.OfAsync(target, stock, Stop),
-            await SchemaPortrait.OfAsync(target, schema, Stop)
+        SchemaFingerprint.Same(
+            await SchemaFingerprint.OfAsync(target, stock, Stop),
+            await SchemaFingerprint.OfAsync(target, schema, Stop)
         );
     }
 
     // why: a dump of one schema does not record the charset that the schema was created with
-    private static IEnumerable<string> Inside(IReadOnlyList<string> portrait) =>
-        portrait.Where(line => !line.StartsWith("schema: ", StringComparison.Ordinal));
+    private static IEnumerable<string> Inside(IReadOnlyList<string> fingerprint) =>
+        fingerprint.Where(line => !line.StartsWith("schema: ", StringComparison.Ordinal));
 
     [Fact]
     public async Task A_truncated_mariadb_dump_file_is_refused()

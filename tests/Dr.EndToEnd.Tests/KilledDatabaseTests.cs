@@ -7,8 +7,8 @@ namespace Dr.EndToEnd.Tests;
 
 /// <summary><c>kill -9</c> of either program in every step, with a database: no partial point and no duplicate row.</summary>
 [Collection(Lanes.Databases)]
-public sealed class KilledDatabaseTests(SharedMariaDb mariaDb, SharedMySql mySql, HurtfulPoint point)
-    : IClassFixture<HurtfulPoint>
+public sealed class KilledDatabaseTests(SharedMariaDb mariaDb, SharedMySql mySql, EdgeCasePoint point)
+    : IClassFixture<EdgeCasePoint>
 {
     private static CancellationToken Stop => TestContext.Current.CancellationToken;
 
@@ -53,14 +53,14 @@ public sealed class KilledDatabaseTests(SharedMariaDb mariaDb, SharedMySql mySql
     public async Task A_restore_killed_at_every_step_is_finished_by_resume_with_every_row_once(bool isMySql)
     {
         var source = await ServerAsync(isMySql);
-        var (captured, portrait) = await point.GetAsync(source);
+        var (captured, fingerprint) = await point.GetAsync(source);
         await using var stage = captured.Copy();
         var restored = source.UnusedSchema();
         stage.Aim(source, restored);
 
         (await KilledRun.OfAsync(stage.Stage, () => Task.CompletedTask, Stop)).EndedWith(0);
 
-        await IsWholeAsync(stage, restored, portrait);
+        await IsWholeAsync(stage, restored, fingerprint);
     }
 
     [Theory, Slow]
@@ -72,13 +72,13 @@ public sealed class KilledDatabaseTests(SharedMariaDb mariaDb, SharedMySql mySql
     )
     {
         var source = await ServerAsync(isMySql);
-        var (captured, portrait) = await point.GetAsync(source);
+        var (captured, fingerprint) = await point.GetAsync(source);
         await using var stage = captured.Copy();
         var restored = source.UnusedSchema();
 
         (await KilledRun.OfRowsAsync(stage, source, restored, (long)(share * (5 << 20)), Stop)).EndedWith(0);
 
-        await IsWholeAsync(stage, restored, portrait);
+        await IsWholeAsync(stage, restored, fingerprint);
     }
 
     private async Task<SqlServer> ServerAsync(bool isMySql) =>
@@ -88,9 +88,9 @@ public sealed class KilledDatabaseTests(SharedMariaDb mariaDb, SharedMySql mySql
     private static string Step(ProgressLine line) =>
         $"{line.Word} {(line.Step.StartsWith("mysql/", StringComparison.Ordinal) ? line.Step : line.Step.Split('/')[0])}";
 
-    private static async Task IsWholeAsync(DatabaseStage stage, string restored, IReadOnlyList<string> portrait)
+    private static async Task IsWholeAsync(DatabaseStage stage, string restored, IReadOnlyList<string> fingerprint)
     {
-        SchemaPortrait.Same(portrait, await SchemaPortrait.OfAsync(stage.Source, restored, Stop));
+        SchemaFingerprint.Same(fingerprint, await SchemaFingerprint.OfAsync(stage.Source, restored, Stop));
         await stage.Source.ExecuteAsync($"DROP DATABASE {restored}", null, Stop);
     }
 

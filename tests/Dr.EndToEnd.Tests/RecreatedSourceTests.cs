@@ -25,7 +25,7 @@ public sealed class RecreatedSourceTests
         await using var server = await MariaDbServer.StartAsync(Dataset.Roomy, Stop);
         await server.ExecuteAsync("CREATE DATABASE cattle CHARACTER SET utf8mb3", null, Stop);
         await Dataset.FilledCattle.LoadAsync(server, "cattle", Stop);
-        var portrait = await SchemaPortrait.OfAsync(server, "cattle", Stop);
+        var fingerprint = await SchemaFingerprint.OfAsync(server, "cattle", Stop);
         await using var lost = DatabaseStage.Create(server, "cattle");
         (await lost.Stage.BackUpAsync(Stop)).EndedWith(0);
         await server.ExecuteAsync("DROP DATABASE cattle", null, Stop);
@@ -39,7 +39,7 @@ public sealed class RecreatedSourceTests
 
         await PageRun.FollowPartAsync(Page, "Start a database restore again", workstation, Stop);
 
-        SchemaPortrait.Same(portrait, await SchemaPortrait.OfAsync(server, "cattle", Stop));
+        SchemaFingerprint.Same(fingerprint, await SchemaFingerprint.OfAsync(server, "cattle", Stop));
     }
 
     [Fact]

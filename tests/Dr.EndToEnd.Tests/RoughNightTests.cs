@@ -17,7 +17,7 @@ public sealed class RoughNightTests(SharedLab labs, SharedPoint point)
         await using var machines = await RealMachines.OfAsync(await labs.GetAsync(), Stop);
         await using var stage = (await point.GetAsync()).Stage.Copy();
         await using var other = stage.Copy();
-        var before = Portrait(stage.Store);
+        var before = Fingerprint(stage.Store);
         await using var untouched = await Mount.ReadOnlyAsync(other.Store, Stop);
         await machines.HoldToolAsync("node3", Stop);
         string[] words = ["run", "latest", "--inventory", machines.Inventory, "--yes", "--json"];
@@ -40,7 +40,7 @@ public sealed class RoughNightTests(SharedLab labs, SharedPoint point)
 
         Assert.Equal(5, (int)report["etcd"]!["healthy"]!);
         Assert.Equal(5, await machines.Keyspace.HealthyAsync(Stop));
-        Assert.Equal(before, Portrait(stage.Store));
+        Assert.Equal(before, Fingerprint(stage.Store));
     }
 
     [Fact]
@@ -49,7 +49,7 @@ public sealed class RoughNightTests(SharedLab labs, SharedPoint point)
         await using var machines = await RealMachines.OfAsync(await labs.GetAsync(), Stop);
         var lost = await point.GetAsync();
         await using var stage = lost.Stage.Copy();
-        var before = Portrait(stage.Store);
+        var before = Fingerprint(stage.Store);
         await machines.HoldToolAsync("node2", Stop);
         await machines.Lab.DoAsync(["slow", "node4", "loss 10%"], Stop);
         await machines.Lab.DoAsync(["slow", "node5", "delay 200ms"], Stop);
@@ -82,7 +82,7 @@ public sealed class RoughNightTests(SharedLab labs, SharedPoint point)
 
         await RestoredProof.HoldsAsync(machines.Keyspace, lost.Keys, Stop);
         Assert.Empty(await machines.LeftBehindAsync(Stop));
-        Assert.Equal(before, Portrait(stage.Store));
+        Assert.Equal(before, Fingerprint(stage.Store));
     }
 
     [Fact]
@@ -113,7 +113,7 @@ public sealed class RoughNightTests(SharedLab labs, SharedPoint point)
     }
 
     /// <summary>Every file with its size and modification time.</summary>
-    private static IReadOnlyList<string> Portrait(string folder) =>
+    private static IReadOnlyList<string> Fingerprint(string folder) =>
         [
             .. new DirectoryInfo(folder)
                 .EnumerateFiles("*", SearchOption.AllDirectories)

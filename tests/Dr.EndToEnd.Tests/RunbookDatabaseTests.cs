@@ -18,7 +18,7 @@ public sealed class RunbookDatabaseTests
         await using var lost = await MariaDbServer.StartAsync(cancellationToken: Stop);
         await lost.ExecuteAsync("CREATE DATABASE cattle CHARACTER SET utf8mb3", null, Stop);
         await Dataset.FilledCattle.LoadAsync(lost, "cattle", Stop);
-        var portrait = await SchemaPortrait.OfAsync(lost, "cattle", Stop);
+        var fingerprint = await SchemaFingerprint.OfAsync(lost, "cattle", Stop);
         await using var stage = DatabaseStage.Create(lost, "cattle");
         (await stage.Stage.BackUpAsync(Stop)).EndedWith(0);
         await lost.KillAsync(Stop);
@@ -30,6 +30,6 @@ public sealed class RunbookDatabaseTests
 
         await PageRun.FollowAsync("rancher-database-lost", workstation, Stop);
 
-        SchemaPortrait.Same(portrait, await SchemaPortrait.OfAsync(target, "cattle", Stop));
+        SchemaFingerprint.Same(fingerprint, await SchemaFingerprint.OfAsync(target, "cattle", Stop));
     }
 }

@@ -173,9 +173,9 @@ public sealed class RunbookMachineTests(SharedLab labs, SharedSource sources, Sh
             }
         );
         (await stage.BackUpAsync(Stop)).EndedWith(0);
-        var (keys, portrait) = (
+        var (keys, fingerprint) = (
             await new Keyspace(source.Endpoints).KeysAsync(Stop),
-            await SchemaPortrait.OfAsync(lost, "cattle", Stop)
+            await SchemaFingerprint.OfAsync(lost, "cattle", Stop)
         );
         await using var target = await MariaDbServer.StartAsync(Dataset.Roomy, Stop);
         var workstation = new Workstation(stage);
@@ -192,7 +192,7 @@ public sealed class RunbookMachineTests(SharedLab labs, SharedSource sources, Sh
         await PageRun.FollowAsync("dr-restore-broken", workstation, Stop, Objects);
 
         await RestoredProof.HoldsAsync(machines.Keyspace, keys, Stop);
-        SchemaPortrait.Same(portrait, await SchemaPortrait.OfAsync(target, "cattle", Stop));
+        SchemaFingerprint.Same(fingerprint, await SchemaFingerprint.OfAsync(target, "cattle", Stop));
         var made = machines.Keyspace.Endpoints[0] + Flannel;
         Assert.Equal(LabCluster.Range, (string?)(await AskAsync(lab.Inside(), $"{made}/config"))["value"]);
         var subnet = await AskAsync(lab.Inside(), $"{made}/subnets/10.42.9.0-24");
@@ -216,7 +216,7 @@ public sealed class RunbookMachineTests(SharedLab labs, SharedSource sources, Sh
             (await backup.EndAsync(Stop)).EndedWith(0);
         }
 
-        var before = await rancher.PortraitAsync(ofNew: false, Stop);
+        var before = await rancher.FingerprintAsync(ofNew: false, Stop);
         await rancher.LoseAsync(Stop);
         stage.Environment["RANCHER"] = rancher.NewAddress;
         var workstation = new Workstation(stage);
@@ -226,7 +226,7 @@ public sealed class RunbookMachineTests(SharedLab labs, SharedSource sources, Sh
         await PageRun.FollowAsync("rancher-server-lost", workstation, Stop);
 
         Assert.StartsWith("running: true", before, StringComparison.Ordinal);
-        Assert.Equal(before, await rancher.PortraitAsync(ofNew: true, Stop));
+        Assert.Equal(before, await rancher.FingerprintAsync(ofNew: true, Stop));
     }
 
     [Fact]

@@ -45,7 +45,7 @@ public sealed partial class DumpTests(SharedMariaDb mariaDb, SharedMySql mySql) 
     {
         SqlServer server = isMySql ? await mySql.GetAsync() : await mariaDb.GetAsync();
         var schema = await server.CreateSchemaAsync("", Stop);
-        await Dataset.HurtfulTables.LoadAsync(server, schema, Stop);
+        await Dataset.EdgeCaseTables.LoadAsync(server, schema, Stop);
         await using var session = await DumpLab.OpenAsync(server);
         var model = await new SchemaReader(session).ReadAsync(schema, Stop);
         var kinds = new HashSet<KeyType>();
@@ -169,7 +169,7 @@ public sealed partial class DumpTests(SharedMariaDb mariaDb, SharedMySql mySql) 
         foreach (var server in new[] { maria, my })
         {
             await server.ExecuteAsync($"CREATE DATABASE {schema} COLLATE utf8mb4_general_ci", null, Stop);
-            await Dataset.HurtfulTables.LoadAsync(server, schema, Stop);
+            await Dataset.EdgeCaseTables.LoadAsync(server, schema, Stop);
         }
 
         var dump = await _lab.DumpAsync(my, new MySqlCaptureOptions { Schemas = [schema] });
@@ -230,7 +230,7 @@ public sealed partial class DumpTests(SharedMariaDb mariaDb, SharedMySql mySql) 
     private async Task LoadsAgainAsync(SqlServer server)
     {
         var schema = await server.CreateSchemaAsync("CHARACTER SET utf8mb3 COLLATE utf8mb3_general_ci", Stop);
-        await Dataset.HurtfulOf(server).LoadAsync(server, schema, Stop);
+        await Dataset.EdgeCasesOf(server).LoadAsync(server, schema, Stop);
         var before = await DumpLab.DigestsAsync(server, schema);
         var made = await DefinitionsAsync(server, schema);
         var dump = await _lab.DumpAsync(server, new MySqlCaptureOptions { Schemas = [schema], ChunkSize = 1 << 20 });

@@ -26,7 +26,7 @@ public sealed class InsertWireTests(SharedMariaDb mariaDb)
     {
         var server = await mariaDb.GetAsync();
         var schema = await server.CreateSchemaAsync("CHARACTER SET utf8mb4", Stop);
-        await Dataset.HurtfulOf(server).LoadAsync(server, schema, Stop);
+        await Dataset.EdgeCasesOf(server).LoadAsync(server, schema, Stop);
         await using var session = await DumpLab.OpenAsync(server);
         var tables = (await new SchemaReader(session).ReadAsync(schema, Stop)).Tables;
         var kinds = new HashSet<ColumnKind>();

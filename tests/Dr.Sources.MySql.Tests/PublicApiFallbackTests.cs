@@ -31,7 +31,7 @@ public sealed class PublicApiFallbackTests(SharedMariaDb mariaDb, SharedMySql my
     {
         SqlServer server = isMySql ? await mySql.GetAsync() : await mariaDb.GetAsync();
         var schema = await server.CreateSchemaAsync("CHARACTER SET utf8mb4", Stop);
-        await Dataset.HurtfulOf(server).LoadAsync(server, schema, Stop);
+        await Dataset.EdgeCasesOf(server).LoadAsync(server, schema, Stop);
         await using var fast = await DumpLab.OpenAsync(server);
         await using var fallback = await OpenFallbackAsync(server);
         var tables = (await new SchemaReader(fast).ReadAsync(schema, Stop)).Tables;

@@ -102,7 +102,7 @@ public abstract class SqlServerTests
     {
         var server = await SharedAsync();
         var schema = await server.CreateSchemaAsync(cancellationToken: Stop);
-        await Dataset.HurtfulOf(server).LoadAsync(server, schema, Stop);
+        await Dataset.EdgeCasesOf(server).LoadAsync(server, schema, Stop);
         Assert.Equal(
             "18446744073709551615",
             await server.ScalarAsync("SELECT bu FROM integers WHERE id = 2", schema, Stop)

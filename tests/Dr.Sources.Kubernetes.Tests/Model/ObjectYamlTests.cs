@@ -7,7 +7,7 @@ namespace Dr.Sources.Kubernetes.Tests.Model;
 
 public sealed class ObjectYamlTests
 {
-    private static readonly JsonObject s_hurtful = Hurtful();
+    private static readonly JsonObject s_edgeCases = EdgeCases();
 
     [Fact]
     public void The_output_uses_conventional_YAML_formatting()
@@ -58,19 +58,19 @@ public sealed class ObjectYamlTests
     [Fact]
     public void Edge_case_strings_round_trip_through_our_reader()
     {
-        var text = Write(s_hurtful);
+        var text = Write(s_edgeCases);
 
-        Sample.AssertEqual(s_hurtful, YamlJson.ReadObject(text, "hurtful"));
+        Sample.AssertEqual(s_edgeCases, YamlJson.ReadObject(text, "hurtful"));
     }
 
     [Fact]
     public void Edge_case_strings_round_trip_through_our_fast_reader() =>
-        Sample.AssertEqual(s_hurtful, ObjectYamlReader.TryRead(Write(s_hurtful)));
+        Sample.AssertEqual(s_edgeCases, ObjectYamlReader.TryRead(Write(s_edgeCases)));
 
     [Fact]
     public void Each_edge_case_string_round_trips_through_our_fast_reader_at_the_start_and_end_of_a_document()
     {
-        foreach (var text in HurtfulTexts.All)
+        foreach (var text in EdgeCaseTexts.All)
         {
             JsonNode[] documents =
             [
@@ -113,7 +113,7 @@ public sealed class ObjectYamlTests
     [Fact]
     public async Task Edge_case_strings_round_trip_through_a_yaml_1_1_reader()
     {
-        var yaml = Write(s_hurtful);
+        var yaml = Write(s_edgeCases);
         const string Program = """
             import json, sys, yaml
             stream = sys.stdin.buffer.read().decode("utf-8")
@@ -126,7 +126,7 @@ public sealed class ObjectYamlTests
             new MemoryStream(System.Text.Encoding.UTF8.GetBytes(yaml))
         );
 
-        Sample.AssertEqual(s_hurtful, JsonNode.Parse(result.Succeeded().OutputBytes));
+        Sample.AssertEqual(s_edgeCases, JsonNode.Parse(result.Succeeded().OutputBytes));
     }
 
     [Theory]
@@ -166,7 +166,7 @@ public sealed class ObjectYamlTests
     }
 
     // why: each string as a value, as a key, in a list, as the first member of a list item, and deeply nested
-    private static JsonObject Hurtful()
+    private static JsonObject EdgeCases()
     {
         var (values, names, items, first, deep) = (
             new JsonObject(),
@@ -176,7 +176,7 @@ public sealed class ObjectYamlTests
             new JsonArray()
         );
         var i = 0;
-        foreach (var text in HurtfulTexts.All)
+        foreach (var text in EdgeCaseTexts.All)
         {
             values[$"t{i++}"] = text;
             names.TryAdd(text, i);

@@ -11,7 +11,7 @@ public sealed class ServedJsonTests
     [Fact]
     public void The_result_equals_that_of_a_standard_JSON_reader()
     {
-        var texts = new JsonArray([.. HurtfulTexts.All.Select(text => JsonValue.Create(text))]);
+        var texts = new JsonArray([.. EdgeCaseTexts.All.Select(text => JsonValue.Create(text))]);
         var content = new JsonObject
         {
             ["kind"] = "ConfigMap",

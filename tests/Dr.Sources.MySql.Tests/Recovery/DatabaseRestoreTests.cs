@@ -19,7 +19,7 @@ public sealed class DatabaseRestoreTests(SharedMariaDb mariaDb, SharedMySql mySq
     {
         await using var server = await MariaDbServer.StartAsync(Dataset.Roomy, Cancellation);
         var schema = await server.CreateSchemaAsync("CHARACTER SET utf8mb3", Cancellation);
-        await Dataset.HurtfulOf(server).LoadAsync(server, schema, Cancellation);
+        await Dataset.EdgeCasesOf(server).LoadAsync(server, schema, Cancellation);
         var source = await _lab.CaptureAsync(server, 1 << 20, schema);
 
         var report = await _lab.RunAsync(server, schema, "restored", source, Cancellation);

@@ -22,7 +22,7 @@ public sealed class GaleraRestoreTests(SharedGalera shared) : IDisposable
         var (written, read, other) = (galera.Nodes[0], galera.Nodes[2], galera.Nodes[1]);
         var (schema, back) = (await written.CreateSchemaAsync("", Stop), written.UnusedSchema());
         // why not the MariaDB-only dataset: it starts with a sequence that a cluster cannot create
-        await Dataset.Hurtful.LoadAsync(written, schema, Stop);
+        await Dataset.EdgeCases.LoadAsync(written, schema, Stop);
         await DropUnreplicatedAsync(written, schema);
         await GaleraCluster.AwaitSyncedAsync(read, cancellationToken: Stop);
         var source = await _lab.CaptureAsync(read, 1 << 20, schema);

@@ -23,7 +23,7 @@ public sealed class OlderMySqlTests(OlderMySql older, SharedMariaDb mariaDb, Sha
     {
         var server = await older.GetAsync(version);
         var schema = await server.CreateSchemaAsync("CHARACTER SET utf8mb4 COLLATE utf8mb4_general_ci", Cancellation);
-        await Dataset.Hurtful.LoadAsync(server, schema, Cancellation);
+        await Dataset.EdgeCases.LoadAsync(server, schema, Cancellation);
 
         await _lab.MoveAsync(server, server, schema, server.UnusedSchema(), Cancellation);
         await _lab.MoveAsync(server, await mySql.GetAsync(), schema, schema, Cancellation);

@@ -19,7 +19,7 @@ public sealed class OtherFlavourTests(SharedMariaDb mariaDb, SharedMySql mySql) 
     [Fact]
     public async Task MariaDB_edge_cases_are_restored_on_MySQL_with_every_table_equal()
     {
-        var report = await CrossAsync(await mariaDb.GetAsync(), await mySql.GetAsync(), Dataset.Hurtful);
+        var report = await CrossAsync(await mariaDb.GetAsync(), await mySql.GetAsync(), Dataset.EdgeCases);
 
         Assert.DoesNotContain(report.Findings, finding => finding.IsDamage);
         Assert.Equal(report.MySql!.Tables, report.MySql!.Equal);
@@ -30,7 +30,7 @@ public sealed class OtherFlavourTests(SharedMariaDb mariaDb, SharedMySql mySql) 
     [Fact]
     public async Task MySQL_edge_cases_are_restored_on_MariaDB_unchanged_except_for_negative_zero()
     {
-        var report = await CrossAsync(await mySql.GetAsync(), await mariaDb.GetAsync(), Dataset.HurtfulTables);
+        var report = await CrossAsync(await mySql.GetAsync(), await mariaDb.GetAsync(), Dataset.EdgeCaseTables);
 
         var damage = Assert.Single(report.Findings, finding => finding.IsDamage);
         Assert.EndsWith(".fractions", damage.Subject, StringComparison.Ordinal);
@@ -192,7 +192,7 @@ public sealed class OtherFlavourTests(SharedMariaDb mariaDb, SharedMySql mySql) 
     private async Task<IReadOnlyList<string>> RefusedAsync(SqlServer source, SqlServer target)
     {
         var schema = await source.CreateSchemaAsync("CHARACTER SET utf8mb4 COLLATE utf8mb4_general_ci", Cancellation);
-        await Dataset.HurtfulOf(source).LoadAsync(source, schema, Cancellation);
+        await Dataset.EdgeCasesOf(source).LoadAsync(source, schema, Cancellation);
         var point = await _lab.CaptureAsync(source, 1 << 20, schema);
         var report = await _lab.Restore.PreflightAsync(_lab.Inventory(target), point, [], Cancellation);
         var error = await Assert.ThrowsAnyAsync<DrException>(() =>

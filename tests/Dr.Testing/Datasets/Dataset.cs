@@ -13,16 +13,16 @@ public sealed class Dataset
     /// <summary>
     /// Edge values of every type, and every kind of key, reference, view, routine, trigger and event that both flavours support.
     /// </summary>
-    public static Dataset Hurtful { get; } = new("hurtful.sql", "hurtful-keys.sql", Newer, "hurtful-code.sql");
+    public static Dataset EdgeCases { get; } = new("hurtful.sql", "hurtful-keys.sql", Newer, "hurtful-code.sql");
 
     /// <summary>Tables only: no views, routines, triggers or events.</summary>
-    public static Dataset HurtfulTables { get; } = new("hurtful.sql", "hurtful-keys.sql", Newer);
+    public static Dataset EdgeCaseTables { get; } = new("hurtful.sql", "hurtful-keys.sql", Newer);
 
     /// <summary>Adds flavour-specific features: sequences, INET6 and packages, or native JSON, SRIDs and functional indexes.</summary>
-    public static Dataset HurtfulOf(SqlServer server) =>
-        new([.. Hurtful._files, server is MySqlServer ? "hurtful-mysql.sql" : "hurtful-mariadb.sql"]);
+    public static Dataset EdgeCasesOf(SqlServer server) =>
+        new([.. EdgeCases._files, server is MySqlServer ? "hurtful-mysql.sql" : "hurtful-mariadb.sql"]);
 
-    /// <summary>Server options for <see cref="Hurtful"/>, which has rows of 16 MiB and statements more than twice that size.</summary>
+    /// <summary>Server options for <see cref="EdgeCases"/>, which has rows of 16 MiB and statements more than twice that size.</summary>
     public static SqlServerOptions Roomy { get; } =
         new() { Variables = new Dictionary<string, string> { ["max_allowed_packet"] = "64M" } };
 

@@ -68,7 +68,7 @@ internal sealed class RancherContainer(Lab lab) : IAsyncDisposable
     }
 
     /// <summary>Whether it runs, and the digest of its CA.</summary>
-    public async Task<string> PortraitAsync(bool ofNew, CancellationToken cancellationToken)
+    public async Task<string> FingerprintAsync(bool ofNew, CancellationToken cancellationToken)
     {
         var digest = await ShellAsync(ofNew ? New : Old, $"sha256sum {Authority}", cancellationToken);
         return $"running: {await _container!.InspectAsync("{{.State.Running}}", cancellationToken)}, {digest}";

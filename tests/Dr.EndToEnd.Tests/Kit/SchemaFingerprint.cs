@@ -9,7 +9,7 @@ namespace Dr.EndToEnd.Tests.Kit;
 /// A fingerprint of a schema that uses no code of Dr: the server's own table checksums and definitions. On the same server flavour, equal
 /// schemas have fingerprints that are equal line by line.
 /// </summary>
-internal static class SchemaPortrait
+internal static class SchemaFingerprint
 {
     public static async Task<IReadOnlyList<string>> OfAsync(
         SqlServer server,

@@ -1,7 +1,7 @@
 namespace Dr.Sources.Kubernetes.Tests.Model;
 
 /// <summary>Strings that some YAML reader misinterprets, truncates, folds or rejects.</summary>
-internal static class HurtfulTexts
+internal static class EdgeCaseTexts
 {
     public static IEnumerable<string> All => s_words.Concat(s_signs).Concat(s_lines).Concat(Made());
 
