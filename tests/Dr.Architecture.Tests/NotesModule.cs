@@ -98,8 +98,8 @@ internal sealed class NotesModule : ISourceModule
                     [],
                     [
                         new RestoreStep(WriteAction.Id, "write the notes", [], "remove the file")
-                            .Needing(PlanBarrier.ServicesStopped)
-                            .HoldingUp(PlanBarrier.Finished),
+                            .AfterBarriers(PlanBarrier.ServicesStopped)
+                            .BeforeBarriers(PlanBarrier.Finished),
                     ]
                 )
             );
@@ -123,7 +123,7 @@ internal sealed class NotesModule : ISourceModule
 
         public string Name => Id;
 
-        public bool RunsAgain => true;
+        public bool RerunOnResume => true;
 
         public async Task<StepOutcome> ExecuteAsync(StepContext context, CancellationToken cancellationToken)
         {

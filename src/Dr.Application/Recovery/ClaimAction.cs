@@ -28,7 +28,7 @@ internal sealed class ClaimAction(HostSet hosts, TimeProvider clock) : IStepActi
     public string Name => HostSteps.Claim;
 
     // A run that has released its hosts must not touch them again while another run holds them.
-    public bool RunsAgain => true;
+    public bool RerunOnResume => true;
 
     public async Task<StepOutcome> ExecuteAsync(StepContext context, CancellationToken cancellationToken)
     {

@@ -17,7 +17,7 @@ internal sealed class RehearsalPreflightAction(HostSet hosts, RestoreSource sour
     public string Name => RehearsalSteps.Preflight;
 
     // Hours may pass between a failure and the resume, and the networks may have been reconnected in that time.
-    public bool RunsAgain => true;
+    public bool RerunOnResume => true;
 
     public async Task<StepOutcome> ExecuteAsync(StepContext context, CancellationToken cancellationToken)
     {

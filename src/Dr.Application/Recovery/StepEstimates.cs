@@ -39,11 +39,11 @@ public sealed class StepEstimates(PartCatalog catalog)
                     step with
                     {
                         EstimatedSeconds =
-                            Middle(places[true].Select(run => Of(plan, step, run)))
-                            ?? Middle(others[false].Select(run => Elsewhere(plan, step, run)))
-                            ?? Middle(held[DrillPlace.Rehearsal].Select(drill => Of(plan, step, drill)))
-                            ?? Middle(others[true].Select(one => Crowded(plan, step, Of(plan, step, one))))
-                            ?? Middle(held[DrillPlace.Sandbox].Select(one => Crowded(plan, step, Of(plan, step, one))))
+                            Median(places[true].Select(run => Of(plan, step, run)))
+                            ?? Median(others[false].Select(run => Elsewhere(plan, step, run)))
+                            ?? Median(held[DrillPlace.Rehearsal].Select(drill => Of(plan, step, drill)))
+                            ?? Median(others[true].Select(one => Crowded(plan, step, Of(plan, step, one))))
+                            ?? Median(held[DrillPlace.Sandbox].Select(one => Crowded(plan, step, Of(plan, step, one))))
                             ?? TransferOf(step)?.Seconds(plan),
                     }
                 ),
@@ -108,7 +108,7 @@ public sealed class StepEstimates(PartCatalog catalog)
         catalog[step.Part].Transfer is { } transfer && transfer.Action == step.Action ? transfer : null;
 
     /// <summary>The median of the newest known values; of two, the slower.</summary>
-    private static double? Middle(IEnumerable<double?> seconds)
+    private static double? Median(IEnumerable<double?> seconds)
     {
         var known = seconds.OfType<double>().Take(Remembered).Order().ToList();
         return known.Count == 0 ? null : known[known.Count / 2];

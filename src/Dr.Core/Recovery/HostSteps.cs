@@ -18,11 +18,11 @@ public static class HostSteps
         string undo = "remove DIRECTORY/.dr/claim.json there"
     ) =>
         new RestoreStep(Claim, "claim the hosts for this run", after, undo)
-            .Needing(PlanBarrier.Isolated, PlanBarrier.Checked)
-            .HoldingUp(PlanBarrier.Claimed);
+            .AfterBarriers(PlanBarrier.Isolated, PlanBarrier.Checked)
+            .BeforeBarriers(PlanBarrier.Claimed);
 
     public static RestoreStep Releasing(IReadOnlyList<string> after) =>
-        new RestoreStep(Release, "release the hosts", after, "nothing to undo").Needing(
+        new RestoreStep(Release, "release the hosts", after, "nothing to undo").AfterBarriers(
             PlanBarrier.Claimed,
             PlanBarrier.Finished
         );

@@ -16,7 +16,7 @@ public static class RehearsalSteps
                         "check isolation from the real cluster",
                         [],
                         "nothing to undo: it only reads"
-                    ).HoldingUp(PlanBarrier.Isolated),
+                    ).BeforeBarriers(PlanBarrier.Isolated),
                     .. plan.Steps,
                 ],
             }

@@ -39,13 +39,13 @@ public sealed record RestoreStep(
     [JsonIgnore]
     public string Part => Action.Split('/')[0];
 
-    public RestoreStep Needing(params IEnumerable<PlanBarrier> barriers) =>
+    public RestoreStep AfterBarriers(params IEnumerable<PlanBarrier> barriers) =>
         this with
         {
             Needs = [.. Needs, .. barriers],
         };
 
-    public RestoreStep HoldingUp(params IEnumerable<PlanBarrier> barriers) =>
+    public RestoreStep BeforeBarriers(params IEnumerable<PlanBarrier> barriers) =>
         this with
         {
             HoldsUp = [.. HoldsUp, .. barriers],

@@ -11,7 +11,7 @@ public sealed class HostReleaseAction(HostSet hosts) : IStepAction
 {
     public string Name => HostSteps.Release;
 
-    public bool RunsAgain => true;
+    public bool RerunOnResume => true;
 
     public Task<StepOutcome> ExecuteAsync(StepContext context, CancellationToken cancellationToken) =>
         ReleaseAsync(

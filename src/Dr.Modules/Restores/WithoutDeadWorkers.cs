@@ -17,12 +17,12 @@ public sealed class WithoutDeadWorkers(IStepAction action) : IStepAction
 
     public string Name => action.Name;
 
-    public bool RunsAgain => true;
+    public bool RerunOnResume => true;
 
     public async Task<StepOutcome> ExecuteAsync(StepContext context, CancellationToken cancellationToken)
     {
         var entry = context.Plan.Inventory.Host(context.Step.Host!);
-        if (!action.RunsAgain && context.Before is { } before && LeftOut(entry, [before]) is null)
+        if (!action.RerunOnResume && context.Before is { } before && LeftOut(entry, [before]) is null)
         {
             return before;
         }

@@ -26,7 +26,7 @@ public static class EtcdSteps
         var members = inventory.RequiredEtcd.Members;
         List<RestoreStep> steps =
         [
-            new RestoreStep(Preflight, "measure and check the hosts", [], "nothing to undo: it only reads").HoldingUp(
+            new RestoreStep(Preflight, "measure and check the hosts", [], "nothing to undo: it only reads").BeforeBarriers(
                 PlanBarrier.Checked
             ),
             HostSteps.Claiming([Preflight], $"remove {Files(inventory)}"),
@@ -36,8 +36,8 @@ public static class EtcdSteps
                 "open the snapshot once and check its digest",
                 [HostSteps.Claim],
                 "remove the run's folder"
-            ).HoldingUp(PlanBarrier.Staged),
-            Silence(plan).Needing(PlanBarrier.Staged, PlanBarrier.ServicesStopped).HoldingUp(PlanBarrier.Fenced),
+            ).BeforeBarriers(PlanBarrier.Staged),
+            Silence(plan).AfterBarriers(PlanBarrier.Staged, PlanBarrier.ServicesStopped).BeforeBarriers(PlanBarrier.Fenced),
             new(Inspect, "compute the expected state from the snapshot", [Stage], "nothing to undo: it only reads"),
         ];
         steps.AddRange(
@@ -64,7 +64,7 @@ public static class EtcdSteps
                         Each(Restore, members),
                         $"stop {member.Name} on {member.Host}"
                     )
-                    .Needing(PlanBarrier.FilesPlaced, PlanBarrier.HostsPrepared)
+                    .AfterBarriers(PlanBarrier.FilesPlaced, PlanBarrier.HostsPrepared)
             )
         );
         steps.Add(new(Quorum, "wait for a quorum", Each(Start, members), "stop all members"));
@@ -74,7 +74,7 @@ public static class EtcdSteps
                 "prove the restored cluster",
                 [Quorum, Inspect],
                 "delete the key dr/canary/RUN, if it is there"
-            ).HoldingUp(PlanBarrier.StateRestored)
+            ).BeforeBarriers(PlanBarrier.StateRestored)
         );
         if (source.HasV2Keys)
         {
@@ -85,7 +85,7 @@ public static class EtcdSteps
                     "restore the keys of the v2 store (flannel's networks)",
                     [Verify],
                     Undo
-                ).HoldingUp(PlanBarrier.StateRestored)
+                ).BeforeBarriers(PlanBarrier.StateRestored)
             );
         }
 
@@ -95,7 +95,7 @@ public static class EtcdSteps
                 "release the hosts, remove what was staged",
                 [steps[^1].Id],
                 "nothing to undo"
-            ).Needing(PlanBarrier.Finished)
+            ).AfterBarriers(PlanBarrier.Finished)
         );
         return steps;
     }

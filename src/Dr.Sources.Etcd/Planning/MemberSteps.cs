@@ -28,7 +28,7 @@ public static class MemberSteps
         {
             var title = $"remove {member.Name} from the cluster";
             steps.Add(
-                RestoreStep.On(member.Host, Remove, title, after, Resume(plan)).Needing(PlanBarrier.HostsPrepared)
+                RestoreStep.On(member.Host, Remove, title, after, Resume(plan)).AfterBarriers(PlanBarrier.HostsPrepared)
             );
             after = [At(Remove, member)];
         }
@@ -51,7 +51,7 @@ public static class MemberSteps
                 "prove that all members agree",
                 after,
                 "delete the key dr/canary/RUN, if it is there"
-            ).HoldingUp(PlanBarrier.StateRestored)
+            ).BeforeBarriers(PlanBarrier.StateRestored)
         );
         steps.Add(HostSteps.Releasing([Verify]));
         return steps;
@@ -71,5 +71,5 @@ public static class MemberSteps
                 [HostSteps.Claim],
                 $"`mv -T {member.KeptBeside(plan.Run)} {member.DataDirectory}`, if it is there; {EtcdSteps.StartAgain(plan.Inventory)}"
             )
-            .HoldingUp(PlanBarrier.Fenced);
+            .BeforeBarriers(PlanBarrier.Fenced);
 }

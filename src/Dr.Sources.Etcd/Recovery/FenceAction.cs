@@ -17,7 +17,7 @@ internal sealed class FenceAction(HostSet hosts, TimeProvider clock) : IStepActi
     public string Name => EtcdSteps.Fence;
 
     // Hours may pass before a resume. By then the old site may have power again, or another tool may have restarted etcd.
-    public bool RunsAgain => true;
+    public bool RerunOnResume => true;
 
     public async Task<StepOutcome> ExecuteAsync(StepContext context, CancellationToken cancellationToken)
     {

@@ -10,7 +10,7 @@ internal sealed class InspectAction : IStepAction
 {
     public string Name => EtcdSteps.Inspect;
 
-    public bool RunsAgain => false;
+    public bool RerunOnResume => false;
 
     public bool IsPreparation => true;
 

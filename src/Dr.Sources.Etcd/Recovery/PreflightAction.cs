@@ -11,7 +11,7 @@ internal sealed class PreflightAction(HostSet hosts, EtcdPreflight preflight, Ti
 {
     public string Name => EtcdSteps.Preflight;
 
-    public bool RunsAgain => false;
+    public bool RerunOnResume => false;
 
     public async Task<StepOutcome> ExecuteAsync(StepContext context, CancellationToken cancellationToken)
     {

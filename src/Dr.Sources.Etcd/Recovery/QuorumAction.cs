@@ -14,7 +14,7 @@ internal sealed class QuorumAction(HostSet hosts, RestoreSetup setup) : IStepAct
 
     public string Name => EtcdSteps.Quorum;
 
-    public bool RunsAgain => true;
+    public bool RerunOnResume => true;
 
     /// <summary>A member reads its whole database before it serves.</summary>
     public static TimeSpan ReadyWithin(RestoreSetup setup, RestorePlan plan) =>

@@ -12,7 +12,7 @@ internal sealed class ReleaseAction(HostSet hosts) : IStepAction
 {
     public string Name => EtcdSteps.Release;
 
-    public bool RunsAgain => true;
+    public bool RerunOnResume => true;
 
     public async Task<StepOutcome> ExecuteAsync(StepContext context, CancellationToken cancellationToken)
     {

@@ -18,7 +18,7 @@ internal sealed class RestoreAction(HostSet hosts, StageAction stage) : IStepAct
 
     public string Name => EtcdSteps.Restore;
 
-    public bool RunsAgain => false;
+    public bool RerunOnResume => false;
 
     public async Task<StepOutcome> ExecuteAsync(StepContext context, CancellationToken cancellationToken)
     {

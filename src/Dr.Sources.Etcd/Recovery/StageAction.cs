@@ -18,7 +18,7 @@ public sealed class StageAction(HostSet hosts, RestoreSource source) : IStepActi
 {
     public string Name => EtcdSteps.Stage;
 
-    public bool RunsAgain => false;
+    public bool RerunOnResume => false;
 
     public bool IsPreparation => true;
 

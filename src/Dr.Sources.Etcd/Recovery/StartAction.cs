@@ -12,7 +12,7 @@ internal sealed class StartAction(HostSet hosts) : IStepAction
     public string Name => EtcdSteps.Start;
 
     // A member started by an earlier process may have exited since.
-    public bool RunsAgain => true;
+    public bool RerunOnResume => true;
 
     public async Task<StepOutcome> ExecuteAsync(StepContext context, CancellationToken cancellationToken)
     {

@@ -15,7 +15,7 @@ internal sealed class V2KeysAction(HostSet hosts, RestoreSetup setup, RestoreSou
 
     public string Name => EtcdSteps.V2Keys;
 
-    public bool RunsAgain => false;
+    public bool RerunOnResume => false;
 
     public async Task<StepOutcome> ExecuteAsync(StepContext context, CancellationToken cancellationToken)
     {

@@ -15,7 +15,7 @@ internal sealed class VerifyAction(HostSet hosts, RestoreSetup setup) : IStepAct
 
     public string Name => EtcdSteps.Verify;
 
-    public bool RunsAgain => true;
+    public bool RerunOnResume => true;
 
     public async Task<StepOutcome> ExecuteAsync(StepContext context, CancellationToken cancellationToken)
     {

@@ -13,7 +13,7 @@ internal sealed class JoinAction(HostSet hosts, TimeProvider clock) : IStepActio
     public string Name => MemberSteps.Start;
 
     // A member started by an earlier process may have exited since.
-    public bool RunsAgain => true;
+    public bool RerunOnResume => true;
 
     public async Task<StepOutcome> ExecuteAsync(StepContext context, CancellationToken cancellationToken)
     {

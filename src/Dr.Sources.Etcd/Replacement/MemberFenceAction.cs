@@ -11,7 +11,7 @@ internal sealed class MemberFenceAction(HostSet hosts) : IStepAction
 {
     public string Name => MemberSteps.Fence;
 
-    public bool RunsAgain => false;
+    public bool RerunOnResume => false;
 
     public async Task<StepOutcome> ExecuteAsync(StepContext context, CancellationToken cancellationToken)
     {

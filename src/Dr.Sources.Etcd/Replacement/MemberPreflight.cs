@@ -46,7 +46,7 @@ internal sealed class MemberPreflightAction(HostSet hosts, MemberPreflight prefl
 {
     public string Name => MemberSteps.Preflight;
 
-    public bool RunsAgain => false;
+    public bool RerunOnResume => false;
 
     public async Task<StepOutcome> ExecuteAsync(StepContext context, CancellationToken cancellationToken)
     {

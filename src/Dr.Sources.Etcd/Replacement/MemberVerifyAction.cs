@@ -15,7 +15,7 @@ internal sealed class MemberVerifyAction(HostSet hosts, RestoreSetup setup) : IS
 {
     public string Name => MemberSteps.Verify;
 
-    public bool RunsAgain => true;
+    public bool RerunOnResume => true;
 
     public async Task<StepOutcome> ExecuteAsync(StepContext context, CancellationToken cancellationToken)
     {

@@ -18,7 +18,7 @@ internal sealed class PromoteAction(HostSet hosts, RestoreSetup setup) : IStepAc
     public string Name => MemberSteps.Promote;
 
     // The start step runs again too, and writes the flags that this step removes.
-    public bool RunsAgain => true;
+    public bool RerunOnResume => true;
 
     public async Task<StepOutcome> ExecuteAsync(StepContext context, CancellationToken cancellationToken)
     {

@@ -11,7 +11,7 @@ internal sealed class RemoveAction(TimeProvider clock) : IStepAction
 {
     public string Name => MemberSteps.Remove;
 
-    public bool RunsAgain => false;
+    public bool RerunOnResume => false;
 
     public async Task<StepOutcome> ExecuteAsync(StepContext context, CancellationToken cancellationToken)
     {
@@ -38,7 +38,7 @@ internal sealed class AddAction(TimeProvider clock) : IStepAction
 {
     public string Name => MemberSteps.Add;
 
-    public bool RunsAgain => false;
+    public bool RerunOnResume => false;
 
     public async Task<StepOutcome> ExecuteAsync(StepContext context, CancellationToken cancellationToken)
     {

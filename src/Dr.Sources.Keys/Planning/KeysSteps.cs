@@ -16,7 +16,7 @@ public static class KeysSteps
                 "open the key material, adapt it to new addresses",
                 [],
                 "nothing to undo: it is kept in memory only"
-            ).HoldingUp(PlanBarrier.Checked),
+            ).BeforeBarriers(PlanBarrier.Checked),
             .. inventory.RequiredKeys.Hosts.Select(host =>
                 RestoreStep
                     .On(
@@ -26,8 +26,8 @@ public static class KeysSteps
                         [Open],
                         $"on {host}, rename every *.before-{run} back"
                     )
-                    .Needing(PlanBarrier.Claimed, PlanBarrier.ServicesStopped, PlanBarrier.Fenced)
-                    .HoldingUp(PlanBarrier.FilesPlaced, PlanBarrier.Finished)
+                    .AfterBarriers(PlanBarrier.Claimed, PlanBarrier.ServicesStopped, PlanBarrier.Fenced)
+                    .BeforeBarriers(PlanBarrier.FilesPlaced, PlanBarrier.Finished)
             ),
         ];
 }

@@ -8,7 +8,7 @@ internal sealed class OpenAction(OpenedBundles bundles) : IStepAction
 {
     public string Name => KeysSteps.Open;
 
-    public bool RunsAgain => false;
+    public bool RerunOnResume => false;
 
     public bool IsPreparation => true;
 

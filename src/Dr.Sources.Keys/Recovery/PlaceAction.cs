@@ -51,7 +51,7 @@ internal sealed class PlaceAction(HostSet hosts, OpenedBundles bundles) : IStepA
     public string Name => KeysSteps.Place;
 
     // A service that has started in the meantime reads these files.
-    public bool RunsAgain => false;
+    public bool RerunOnResume => false;
 
     public async Task<StepOutcome> ExecuteAsync(StepContext context, CancellationToken cancellationToken)
     {

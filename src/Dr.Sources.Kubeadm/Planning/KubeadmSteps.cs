@@ -40,7 +40,7 @@ public static class KubeadmSteps
 
     public static IReadOnlyList<RestoreStep> For(RestorePlan plan) =>
         [
-            new RestoreStep(Preflight, "check kubeadm, the kubelet and the endpoint", [], ReadOnly).HoldingUp(
+            new RestoreStep(Preflight, "check kubeadm, the kubelet and the endpoint", [], ReadOnly).BeforeBarriers(
                 PlanBarrier.Checked
             ),
             .. NodesOf(plan)
@@ -54,8 +54,8 @@ public static class KubeadmSteps
                             [],
                             "`systemctl disable --now dr-rehearsal`"
                         )
-                        .Needing(PlanBarrier.Claimed)
-                        .HoldingUp(PlanBarrier.Staged, PlanBarrier.HostsPrepared)
+                        .AfterBarriers(PlanBarrier.Claimed)
+                        .BeforeBarriers(PlanBarrier.Staged, PlanBarrier.HostsPrepared)
                 ),
             .. plan.Inventory.RequiredKubeadm.ExternalEtcd ? ForExternalEtcd(plan) : ForStackedEtcd(plan),
             .. ForControlPlanes(plan),
@@ -68,8 +68,8 @@ public static class KubeadmSteps
         where IsControlPlane(host) && plan.Origin.Replaced is null
         select RestoreStep
             .On(host.Name, Tools, "install etcdutl for this run", [], $"remove {RestorerOn(host)}")
-            .Needing(PlanBarrier.Claimed)
-            .HoldingUp(PlanBarrier.Staged);
+            .AfterBarriers(PlanBarrier.Claimed)
+            .BeforeBarriers(PlanBarrier.Staged);
 
     private static IEnumerable<RestoreStep> ForExternalEtcd(RestorePlan plan) =>
         [
@@ -83,8 +83,8 @@ public static class KubeadmSteps
                     [],
                     $"move the manifests in {host.Directory}/.dr/stopped-manifests back, and start the kubelet"
                 )
-                .Needing(PlanBarrier.Claimed, PlanBarrier.Staged)
-                .HoldingUp(PlanBarrier.ServicesStopped),
+                .AfterBarriers(PlanBarrier.Claimed, PlanBarrier.Staged)
+                .BeforeBarriers(PlanBarrier.ServicesStopped),
             .. from member in plan.Inventory.RequiredEtcd.Members
             where plan.Inventory.RequiredEtcd.IssuesCertificates
             select RestoreStep
@@ -95,8 +95,8 @@ public static class KubeadmSteps
                     [],
                     "remove the files that the step names"
                 )
-                .Needing(PlanBarrier.Fenced, PlanBarrier.FilesPlaced)
-                .HoldingUp(PlanBarrier.HostsPrepared),
+                .AfterBarriers(PlanBarrier.Fenced, PlanBarrier.FilesPlaced)
+                .BeforeBarriers(PlanBarrier.HostsPrepared),
         ];
 
     private static IEnumerable<RestoreStep> ForControlPlanes(RestorePlan plan)
@@ -113,8 +113,8 @@ public static class KubeadmSteps
                         [Preflight],
                         $"on a new machine `kubeadm reset`; files that were replaced are kept as FILE.before-{plan.Run}"
                     )
-                    .Needing(PlanBarrier.Fenced, PlanBarrier.FilesPlaced)
-                    .HoldingUp(PlanBarrier.HostsPrepared)
+                    .AfterBarriers(PlanBarrier.Fenced, PlanBarrier.FilesPlaced)
+                    .BeforeBarriers(PlanBarrier.HostsPrepared)
             ),
             .. planes.Select(host =>
                 RestoreStep
@@ -125,9 +125,9 @@ public static class KubeadmSteps
                         [RestoreStep.IdOn(host.Name, Prepare)],
                         $"move kube-*.yaml out of /etc/kubernetes/manifests on {host.Name}"
                     )
-                    .Needing(PlanBarrier.StateRestored)
+                    .AfterBarriers(PlanBarrier.StateRestored)
             ),
-            new RestoreStep(ApiServers, "wait for the API servers", Each(ControlPlane, planes), ReadOnly).HoldingUp(
+            new RestoreStep(ApiServers, "wait for the API servers", Each(ControlPlane, planes), ReadOnly).BeforeBarriers(
                 PlanBarrier.ApiReady
             ),
         ];
@@ -144,7 +144,7 @@ public static class KubeadmSteps
                 "exempt the recovery from admission webhooks",
                 [ApiServers],
                 "remove the match condition dr-restore from each webhook"
-            ).HoldingUp(PlanBarrier.ApiReady);
+            ).BeforeBarriers(PlanBarrier.ApiReady);
         }
 
         yield return new RestoreStep(
@@ -152,12 +152,12 @@ public static class KubeadmSteps
             "record the new endpoint and data directory",
             [],
             RestoreAgain
-        ).Needing(PlanBarrier.ApiReady);
+        ).AfterBarriers(PlanBarrier.ApiReady);
         foreach (var host in nodes)
         {
             yield return RestoreStep
                 .On(host.Name, Join, "join the node", [Reconfigure], $"`kubectl delete node {host.Name}`")
-                .HoldingUp(PlanBarrier.NodesReplaced);
+                .BeforeBarriers(PlanBarrier.NodesReplaced);
         }
 
         yield return new RestoreStep(
@@ -166,16 +166,16 @@ public static class KubeadmSteps
             [Reconfigure],
             "restart the kubelet of such a node"
         )
-            .Needing(PlanBarrier.ReadyToReschedule)
-            .HoldingUp(PlanBarrier.NodesReplaced);
+            .AfterBarriers(PlanBarrier.ReadyToReschedule)
+            .BeforeBarriers(PlanBarrier.NodesReplaced);
         yield return new RestoreStep(
             Verify,
             "verify that the cluster works",
             [RemoveNodes, .. Each(Join, nodes)],
             "delete the pod dr-probe-* in kube-system, if it is there"
         )
-            .Needing(PlanBarrier.WorkloadsCanStart)
-            .HoldingUp(PlanBarrier.Finished);
+            .AfterBarriers(PlanBarrier.WorkloadsCanStart)
+            .BeforeBarriers(PlanBarrier.Finished);
         if (isRestore)
         {
             yield return new RestoreStep(
@@ -183,7 +183,7 @@ public static class KubeadmSteps
                 "end the exemption from admission webhooks",
                 [Verify],
                 "nothing to undo"
-            ).HoldingUp(PlanBarrier.Finished);
+            ).BeforeBarriers(PlanBarrier.Finished);
         }
     }
 

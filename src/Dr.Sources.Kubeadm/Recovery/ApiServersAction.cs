@@ -12,7 +12,7 @@ internal sealed class ApiServersAction(KubeadmSession session) : IStepAction
 {
     public string Name => KubeadmSteps.ApiServers;
 
-    public bool RunsAgain => true;
+    public bool RerunOnResume => true;
 
     public async Task<StepOutcome> ExecuteAsync(StepContext context, CancellationToken cancellationToken)
     {

@@ -20,7 +20,7 @@ internal sealed class ControlPlaneAction(KubeadmSession session) : IStepAction
 
     public string Name => KubeadmSteps.ControlPlane;
 
-    public bool RunsAgain => true;
+    public bool RerunOnResume => true;
 
     public async Task<StepOutcome> ExecuteAsync(StepContext context, CancellationToken cancellationToken)
     {

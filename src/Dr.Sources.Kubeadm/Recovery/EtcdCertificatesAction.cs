@@ -23,7 +23,7 @@ internal sealed class EtcdCertificatesAction(KubeadmSession session) : IStepActi
 
     public string Name => KubeadmSteps.EtcdCertificates;
 
-    public bool RunsAgain => false;
+    public bool RerunOnResume => false;
 
     public async Task<StepOutcome> ExecuteAsync(StepContext context, CancellationToken cancellationToken)
     {

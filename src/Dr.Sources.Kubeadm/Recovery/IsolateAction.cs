@@ -18,7 +18,7 @@ internal sealed class IsolateAction(KubeadmSession session) : IStepAction
 
     public string Name => KubeadmSteps.Isolate;
 
-    public bool RunsAgain => true;
+    public bool RerunOnResume => true;
 
     public static Finding NotIsolated(string subject, string reason) =>
         new(

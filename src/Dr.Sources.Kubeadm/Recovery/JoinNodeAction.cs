@@ -53,7 +53,7 @@ internal sealed class JoinNodeAction(KubeadmSession session) : IStepAction
 
     public string Name => KubeadmSteps.Join;
 
-    public bool RunsAgain => true;
+    public bool RerunOnResume => true;
 
     public async Task<StepOutcome> ExecuteAsync(StepContext context, CancellationToken cancellationToken)
     {

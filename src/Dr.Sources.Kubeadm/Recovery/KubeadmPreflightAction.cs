@@ -10,7 +10,7 @@ internal sealed class KubeadmPreflightAction(KubeadmSession session) : IStepActi
 {
     public string Name => KubeadmSteps.Preflight;
 
-    public bool RunsAgain => false;
+    public bool RerunOnResume => false;
 
     public async Task<StepOutcome> ExecuteAsync(StepContext context, CancellationToken cancellationToken)
     {

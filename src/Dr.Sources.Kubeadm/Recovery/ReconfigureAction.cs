@@ -19,7 +19,7 @@ internal sealed partial class ReconfigureAction(KubeadmSession session) : IStepA
 
     public string Name => KubeadmSteps.Reconfigure;
 
-    public bool RunsAgain => false;
+    public bool RerunOnResume => false;
 
     public async Task<StepOutcome> ExecuteAsync(StepContext context, CancellationToken cancellationToken)
     {

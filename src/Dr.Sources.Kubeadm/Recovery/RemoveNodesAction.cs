@@ -22,7 +22,7 @@ internal sealed class RemoveNodesAction(KubeadmSession session) : IStepAction
     public string Name => KubeadmSteps.RemoveNodes;
 
     // A worker that was kept may have been shut down since.
-    public bool RunsAgain => true;
+    public bool RerunOnResume => true;
 
     /// <summary>The nodes that may be lost: those that are not in the inventory. A replacement considers only the nodes that it replaces.</summary>
     public static IReadOnlyList<ClusterNode> Candidates(RestorePlan plan, IReadOnlyList<ClusterNode> nodes) =>

@@ -20,7 +20,7 @@ internal sealed class RestoreWebhooksAction(KubeadmSession session) : IStepActio
 
     public string Name => KubeadmSteps.RestoreWebhooks;
 
-    public bool RunsAgain => true;
+    public bool RerunOnResume => true;
 
     public async Task<StepOutcome> ExecuteAsync(StepContext context, CancellationToken cancellationToken)
     {

@@ -9,7 +9,7 @@ internal sealed class StopControlPlaneAction(KubeadmSession session) : IStepActi
 {
     public string Name => KubeadmSteps.Stop;
 
-    public bool RunsAgain => false;
+    public bool RerunOnResume => false;
 
     public async Task<StepOutcome> ExecuteAsync(StepContext context, CancellationToken cancellationToken)
     {

@@ -13,7 +13,7 @@ internal sealed class SuspendWebhooksAction(KubeadmSession session) : IStepActio
 
     public string Name => KubeadmSteps.SuspendWebhooks;
 
-    public bool RunsAgain => true;
+    public bool RerunOnResume => true;
 
     public async Task<StepOutcome> ExecuteAsync(StepContext context, CancellationToken cancellationToken)
     {

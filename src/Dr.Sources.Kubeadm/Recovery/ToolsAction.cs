@@ -23,7 +23,7 @@ internal sealed class ToolsAction(KubeadmSession session, string etcdVersion) : 
 
     public string Name => KubeadmSteps.Tools;
 
-    public bool RunsAgain => false;
+    public bool RerunOnResume => false;
 
     public async Task<StepOutcome> ExecuteAsync(StepContext context, CancellationToken cancellationToken)
     {

@@ -31,7 +31,7 @@ public static class ObjectsSteps
                 "unpack the objects, check each, choose and order them",
                 [Preflight],
                 "remove the run's folder"
-            ).Needing(PlanBarrier.Isolated),
+            ).AfterBarriers(PlanBarrier.Isolated),
             new(Rehearse, $"try with dryRun=All: {Words(inventory.Rehearse)}", [Stage], ReadOnly),
         ];
         RestoreStep[] secrets = inventory.WithSecrets
@@ -42,7 +42,7 @@ public static class ObjectsSteps
                     "copy Secrets from the etcd snapshot, through a sandbox",
                     [Rehearse],
                     undo
-                ).Needing(PlanBarrier.Claimed),
+                ).AfterBarriers(PlanBarrier.Claimed),
             ]
             : [];
         return inventory.Rehearse == RehearsalMode.Only
@@ -56,7 +56,7 @@ public static class ObjectsSteps
                     "write custom resource definitions and await them",
                     [secrets is [] ? Rehearse : Secrets],
                     undo
-                ).Needing(PlanBarrier.Claimed),
+                ).AfterBarriers(PlanBarrier.Claimed),
                 new(Load, "write the objects in dependency order", [Types], undo),
                 new(Verify, "read every object back and compare it", [Load], ReadOnly),
                 new RestoreStep(
@@ -64,7 +64,7 @@ public static class ObjectsSteps
                     inventory.Release ? "release held objects" : "list held objects",
                     [Verify],
                     "scale to 0 and suspend what it names"
-                ).HoldingUp(PlanBarrier.Finished),
+                ).BeforeBarriers(PlanBarrier.Finished),
             ];
     }
 

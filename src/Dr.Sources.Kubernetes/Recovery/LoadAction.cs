@@ -12,7 +12,7 @@ internal sealed class LoadAction(TargetCluster target) : IStepAction
 
     public string Name => ObjectsSteps.Load;
 
-    public bool RunsAgain => false;
+    public bool RerunOnResume => false;
 
     public async Task<StepOutcome> ExecuteAsync(StepContext context, CancellationToken cancellationToken)
     {

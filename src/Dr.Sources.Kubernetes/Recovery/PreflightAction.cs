@@ -8,7 +8,7 @@ internal sealed class PreflightAction(TargetCluster target) : IStepAction
 {
     public string Name => ObjectsSteps.Preflight;
 
-    public bool RunsAgain => false;
+    public bool RerunOnResume => false;
 
     public async Task<StepOutcome> ExecuteAsync(StepContext context, CancellationToken cancellationToken)
     {

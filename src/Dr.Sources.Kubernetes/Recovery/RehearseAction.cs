@@ -21,7 +21,7 @@ internal sealed class RehearseAction(TargetCluster target) : IStepAction
 
     public string Name => ObjectsSteps.Rehearse;
 
-    public bool RunsAgain => false;
+    public bool RerunOnResume => false;
 
     public async Task<StepOutcome> ExecuteAsync(StepContext context, CancellationToken cancellationToken)
     {

@@ -25,7 +25,7 @@ internal sealed class SecretsAction(TargetCluster target, RestoreSource source) 
 
     public string Name => ObjectsSteps.Secrets;
 
-    public bool RunsAgain => false;
+    public bool RerunOnResume => false;
 
     /// <exception cref="DrException">The source has no Secrets, or this machine cannot read them.</exception>
     public static RestoreSource.FromPoint Require(RestoreSource source)

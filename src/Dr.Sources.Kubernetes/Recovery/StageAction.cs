@@ -13,7 +13,7 @@ internal sealed class StageAction(TargetCluster target, RestoreSource source) : 
 
     public string Name => ObjectsSteps.Stage;
 
-    public bool RunsAgain => false;
+    public bool RerunOnResume => false;
 
     public bool IsPreparation => true;
 

@@ -15,7 +15,7 @@ internal sealed class TypesAction(TargetCluster target, TimeProvider clock) : IS
 
     public string Name => ObjectsSteps.Types;
 
-    public bool RunsAgain => false;
+    public bool RerunOnResume => false;
 
     public async Task<StepOutcome> ExecuteAsync(StepContext context, CancellationToken cancellationToken)
     {

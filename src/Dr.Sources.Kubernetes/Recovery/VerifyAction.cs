@@ -10,7 +10,7 @@ internal sealed class VerifyAction(TargetCluster target, RestoreSource source) :
     public string Name => ObjectsSteps.Verify;
 
     // After the run, controllers and users change the cluster, and those changes are not damage.
-    public bool RunsAgain => false;
+    public bool RerunOnResume => false;
 
     public async Task<StepOutcome> ExecuteAsync(StepContext context, CancellationToken cancellationToken)
     {

@@ -19,7 +19,7 @@ internal sealed class VerifyLoadBalancerAction(HostSet hosts, TimeProvider clock
 
     public string Name => LoadBalancerPlanner.Verify;
 
-    public bool RunsAgain => false;
+    public bool RerunOnResume => false;
 
     public async Task<StepOutcome> ExecuteAsync(StepContext context, CancellationToken cancellationToken)
     {

@@ -20,13 +20,13 @@ public static class LoadBalancerPlanner
             [Decided(plan, balancer)],
             [
                 Step(balancer)
-                    .Needing(
+                    .AfterBarriers(
                         PlanBarrier.Checked,
                         PlanBarrier.Claimed,
                         PlanBarrier.ServicesStopped,
                         PlanBarrier.FilesPlaced
                     )
-                    .HoldingUp([PlanBarrier.Finished, .. busy]),
+                    .BeforeBarriers([PlanBarrier.Finished, .. busy]),
             ]
         ) with
         {

@@ -27,7 +27,7 @@ public static class ServicesSteps
                 "check that each host has its services",
                 [],
                 "nothing to undo: it only reads"
-            ).HoldingUp(PlanBarrier.Checked),
+            ).BeforeBarriers(PlanBarrier.Checked),
             .. inventory
                 .Hosts.Select(host => (host, Names: On(host, groups)))
                 .Where(pair => !pair.Names.IsEmpty)
@@ -40,8 +40,8 @@ public static class ServicesSteps
                             [Preflight],
                             $"{pair.Names.ToStart()} on {pair.host.Name}"
                         )
-                        .Needing(PlanBarrier.Checked, PlanBarrier.Claimed, PlanBarrier.Staged)
-                        .HoldingUp(PlanBarrier.ServicesStopped)
+                        .AfterBarriers(PlanBarrier.Checked, PlanBarrier.Claimed, PlanBarrier.Staged)
+                        .BeforeBarriers(PlanBarrier.ServicesStopped)
                 ),
         ];
         IReadOnlyList<string> before = [.. steps.Skip(1).Select(step => step.Id)];
@@ -120,5 +120,5 @@ public static class ServicesSteps
             after,
             $"{group.Names.ToStop()} on {host.Name}",
             host.Name
-        ).Needing(PlanBarrier.FilesPlaced, PlanBarrier.StateRestored, PlanBarrier.PortsFree(host.Name)).Needing(group.Role == RoleNames.Rancher ? [PlanBarrier.DatabaseRestored] : []).HoldingUp(PlanBarrier.Finished);
+        ).AfterBarriers(PlanBarrier.FilesPlaced, PlanBarrier.StateRestored, PlanBarrier.PortsFree(host.Name)).AfterBarriers(group.Role == RoleNames.Rancher ? [PlanBarrier.DatabaseRestored] : []).BeforeBarriers(PlanBarrier.Finished);
 }

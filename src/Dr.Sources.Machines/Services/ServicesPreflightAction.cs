@@ -10,7 +10,7 @@ internal sealed class ServicesPreflightAction(HostSet hosts, KeyFacts? keys) : I
 {
     public string Name => ServicesSteps.Preflight;
 
-    public bool RunsAgain => false;
+    public bool RerunOnResume => false;
 
     public async Task<StepOutcome> ExecuteAsync(StepContext context, CancellationToken cancellationToken)
     {

@@ -25,7 +25,7 @@ internal sealed class StartServicesAction(HostSet hosts, TimeProvider clock) : I
     public string Name => ServicesSteps.Start;
 
     // A resume retries services that were not ready, or were not started because of damaged data. Started ones are left alone.
-    public bool RunsAgain => true;
+    public bool RerunOnResume => true;
 
     public async Task<StepOutcome> ExecuteAsync(StepContext context, CancellationToken cancellationToken)
     {

@@ -16,7 +16,7 @@ internal sealed class StopServicesAction(HostSet hosts) : IStepAction
     public string Name => ServicesSteps.Stop;
 
     // Hours may pass before a resume, and a user or another tool may have started the services again.
-    public bool RunsAgain => true;
+    public bool RerunOnResume => true;
 
     public async Task<StepOutcome> ExecuteAsync(StepContext context, CancellationToken cancellationToken)
     {

@@ -30,8 +30,8 @@ public static class MySqlSteps
                 $"run preflight checks on {plan.Target.Address}",
                 [],
                 "nothing: it only reads"
-            ).HoldingUp(PlanBarrier.Checked),
-            new RestoreStep(Schema, $"create {where} with tables", [Preflight], drop).Needing(
+            ).BeforeBarriers(PlanBarrier.Checked),
+            new RestoreStep(Schema, $"create {where} with tables", [Preflight], drop).AfterBarriers(
                 PlanBarrier.Isolated,
                 PlanBarrier.Claimed,
                 PlanBarrier.ServicesStopped
@@ -48,7 +48,7 @@ public static class MySqlSteps
                 "create events, drop the journal table",
                 [hasChanges ? Changes : Verify],
                 drop
-            ).HoldingUp(PlanBarrier.DatabaseRestored, PlanBarrier.Finished),
+            ).BeforeBarriers(PlanBarrier.DatabaseRestored, PlanBarrier.Finished),
         ];
     }
 
@@ -62,14 +62,14 @@ public static class MySqlSteps
                 $"run preflight checks on {plan.Target.Address}",
                 [],
                 "nothing: it only reads"
-            ).HoldingUp(PlanBarrier.Checked),
-            new RestoreStep(Load, $"run the dump into {Names(plan)}", Replay, [Preflight], drop).Needing(
+            ).BeforeBarriers(PlanBarrier.Checked),
+            new RestoreStep(Load, $"run the dump into {Names(plan)}", Replay, [Preflight], drop).AfterBarriers(
                 PlanBarrier.Isolated,
                 PlanBarrier.Claimed,
                 PlanBarrier.ServicesStopped
             ),
             new(Verify, "verify the restored data", [Load], "nothing: it only reads"),
-            new RestoreStep(Activate, "create events, drop the journal table", [Verify], drop).HoldingUp(
+            new RestoreStep(Activate, "create events, drop the journal table", [Verify], drop).BeforeBarriers(
                 PlanBarrier.DatabaseRestored,
                 PlanBarrier.Finished
             ),

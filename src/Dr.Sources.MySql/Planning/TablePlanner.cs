@@ -36,25 +36,25 @@ public static class TablePlanner
                 $"run preflight checks on {target.Address}",
                 [],
                 "nothing: it only reads"
-            ).HoldingUp(PlanBarrier.Checked),
+            ).BeforeBarriers(PlanBarrier.Checked),
             new RestoreStep(
                 Stage,
                 "load and verify the rows under temporary names",
                 [MySqlSteps.Preflight],
                 $"DROP TABLE {staged}"
-            ).Needing(PlanBarrier.Isolated, PlanBarrier.Claimed),
+            ).AfterBarriers(PlanBarrier.Isolated, PlanBarrier.Claimed),
             new RestoreStep(
                 Swap,
                 "put the tables in place, with foreign keys and triggers",
                 [Stage],
                 "restore the tables from a newer point"
-            ).Needing(PlanBarrier.ServicesStopped),
+            ).AfterBarriers(PlanBarrier.ServicesStopped),
             new RestoreStep(
                 CheckKeys,
                 "find rows that are left without a parent",
                 [Swap],
                 "nothing: it only reads"
-            ).HoldingUp(PlanBarrier.DatabaseRestored, PlanBarrier.Finished),
+            ).BeforeBarriers(PlanBarrier.DatabaseRestored, PlanBarrier.Finished),
         ];
         var schemas = tables.Select(table => new SchemaPlan(table.Schema, table.Target)).Distinct().ToList();
         return plan.With(

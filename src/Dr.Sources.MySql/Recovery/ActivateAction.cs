@@ -18,7 +18,7 @@ internal sealed class ActivateAction(TargetServer server, IEventScript script) :
 {
     public string Name => MySqlSteps.Activate;
 
-    public bool RunsAgain => false;
+    public bool RerunOnResume => false;
 
     public async Task<StepOutcome> ExecuteAsync(StepContext context, CancellationToken cancellationToken)
     {

@@ -27,7 +27,7 @@ internal sealed class ServerWatch(IStepAction action, TargetServer server, TimeP
 
     public string Name => action.Name;
 
-    public bool RunsAgain => action.RunsAgain;
+    public bool RerunOnResume => action.RerunOnResume;
 
     /// <exception cref="DrException">The disk is full or the server does not respond. The work is stopped, and uncommitted rows are lost.</exception>
     public async Task<StepOutcome> ExecuteAsync(StepContext context, CancellationToken cancellationToken)

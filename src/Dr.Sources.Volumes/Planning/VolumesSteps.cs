@@ -29,8 +29,8 @@ internal static class VolumesSteps
                     [],
                     $"remove the directories .dr-restore-{plan.Run}* there"
                 )
-                .Needing(PlanBarrier.Claimed)
-                .HoldingUp(PlanBarrier.Staged);
+                .AfterBarriers(PlanBarrier.Claimed)
+                .BeforeBarriers(PlanBarrier.Staged);
             // No API server runs before the state is restored, so no kubelet starts a pod.
             yield return RestoreStep
                 .On(
@@ -40,8 +40,8 @@ internal static class VolumesSteps
                     [RestoreStep.IdOn(host, Stage)],
                     $"stop the pod, and move the old data back from PATH.before-{plan.Run}"
                 )
-                .Needing(PlanBarrier.Staged, PlanBarrier.ServicesStopped, PlanBarrier.Fenced)
-                .HoldingUp(PlanBarrier.StateRestored);
+                .AfterBarriers(PlanBarrier.Staged, PlanBarrier.ServicesStopped, PlanBarrier.Fenced)
+                .BeforeBarriers(PlanBarrier.StateRestored);
         }
 
         List<string> after = [.. hosts.Select(host => RestoreStep.IdOn(host, Place))];
@@ -54,8 +54,8 @@ internal static class VolumesSteps
                 [.. after],
                 MoveBack
             )
-                .Needing(PlanBarrier.StateRestored, PlanBarrier.ApiReady)
-                .HoldingUp(PlanBarrier.ReadyToReschedule);
+                .AfterBarriers(PlanBarrier.StateRestored, PlanBarrier.ApiReady)
+                .BeforeBarriers(PlanBarrier.ReadyToReschedule);
             after.Add(Pin);
         }
 
@@ -65,7 +65,7 @@ internal static class VolumesSteps
             after,
             MoveBack
         )
-            .Needing(PlanBarrier.StateRestored, PlanBarrier.ApiReady, PlanBarrier.NodesReplaced)
-            .HoldingUp(PlanBarrier.WorkloadsCanStart, PlanBarrier.Finished);
+            .AfterBarriers(PlanBarrier.StateRestored, PlanBarrier.ApiReady, PlanBarrier.NodesReplaced)
+            .BeforeBarriers(PlanBarrier.WorkloadsCanStart, PlanBarrier.Finished);
     }
 }

@@ -18,7 +18,7 @@ internal sealed partial class ProveAction(VolumeTools tools, RestoreSource.FromP
 {
     public string Name => VolumesSteps.Prove;
 
-    public bool RunsAgain => true;
+    public bool RerunOnResume => true;
 
     public async Task<StepOutcome> ExecuteAsync(StepContext context, CancellationToken cancellationToken)
     {

@@ -13,7 +13,7 @@ internal sealed class MoveAction(string name, TargetApi api, TimeProvider clock)
 {
     public string Name => name;
 
-    public bool RunsAgain => true;
+    public bool RerunOnResume => true;
 
     public async Task<StepOutcome> ExecuteAsync(StepContext context, CancellationToken cancellationToken)
     {

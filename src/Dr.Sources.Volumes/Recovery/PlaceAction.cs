@@ -13,7 +13,7 @@ internal sealed class PlaceAction(HostSet hosts, TargetCheck check) : IStepActio
 {
     public string Name => VolumesSteps.Place;
 
-    public bool RunsAgain => true;
+    public bool RerunOnResume => true;
 
     public async Task<StepOutcome> ExecuteAsync(StepContext context, CancellationToken cancellationToken)
     {

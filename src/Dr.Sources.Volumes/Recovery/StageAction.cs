@@ -23,7 +23,7 @@ internal sealed class StageAction(VolumeTools tools, HostSet hosts, RestoreSourc
 
     public string Name => VolumesSteps.Stage;
 
-    public bool RunsAgain => true;
+    public bool RerunOnResume => true;
 
     public bool IsPreparation => true;
 

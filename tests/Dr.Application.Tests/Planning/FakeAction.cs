@@ -12,7 +12,7 @@ internal sealed class FakeAction(
 {
     public string Name => name;
 
-    public bool RunsAgain => runsAgain;
+    public bool RerunOnResume => runsAgain;
 
     public async Task<StepOutcome> ExecuteAsync(StepContext context, CancellationToken cancellationToken)
     {

@@ -253,7 +253,7 @@ public sealed class DeadHostTests
     {
         public string Name => "once";
 
-        public bool RunsAgain => false;
+        public bool RerunOnResume => false;
 
         public Task<StepOutcome> ExecuteAsync(StepContext context, CancellationToken cancellationToken) =>
             Task.FromResult(StepOutcome.Of("done now"));

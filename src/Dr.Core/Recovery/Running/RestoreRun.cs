@@ -24,7 +24,7 @@ public sealed class RestoreRun(IReadOnlyList<IStepAction> actions, TimeProvider 
     )
     {
         using var journal = folder.OpenJournal(plan.Run);
-        var state = new RunState(plan, journal.Earlier, step => _actions[step.Action].RunsAgain);
+        var state = new RunState(plan, journal.Earlier, step => _actions[step.Action].RerunOnResume);
         var failures = new RunFailures(plan);
         var running = new List<(Task Work, RestoreStep Step)>();
         while (true)

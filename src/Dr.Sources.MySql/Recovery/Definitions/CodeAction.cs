@@ -11,7 +11,7 @@ internal sealed class CodeAction(TargetServer server, PointScripts scripts) : IS
 {
     public string Name => MySqlSteps.Code;
 
-    public bool RunsAgain => false;
+    public bool RerunOnResume => false;
 
     public async Task<StepOutcome> ExecuteAsync(StepContext context, CancellationToken cancellationToken)
     {

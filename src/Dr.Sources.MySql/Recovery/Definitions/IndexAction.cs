@@ -12,7 +12,7 @@ internal sealed class IndexAction(TargetServer server, PointScripts scripts, Tim
 {
     public string Name => MySqlSteps.Indexes;
 
-    public bool RunsAgain => false;
+    public bool RerunOnResume => false;
 
     public async Task<StepOutcome> ExecuteAsync(StepContext context, CancellationToken cancellationToken)
     {

@@ -16,7 +16,7 @@ internal sealed class SchemaAction(TargetServer server, PointScripts scripts, Ti
 {
     public string Name => MySqlSteps.Schema;
 
-    public bool RunsAgain => false;
+    public bool RerunOnResume => false;
 
     public async Task<StepOutcome> ExecuteAsync(StepContext context, CancellationToken cancellationToken)
     {

@@ -12,7 +12,7 @@ internal sealed class LoadAction(TargetServer server, PointScripts scripts, Time
     public string Name => MySqlSteps.Load;
 
     // A server that crashed after the last row may have lost acknowledged writes; see below.
-    public bool RunsAgain => true;
+    public bool RerunOnResume => true;
 
     public async Task<StepOutcome> ExecuteAsync(StepContext context, CancellationToken cancellationToken)
     {

@@ -19,7 +19,7 @@ internal sealed class ReplayAction(TargetServer server, string path, TimeProvide
 {
     public string Name => MySqlSteps.Replay;
 
-    public bool RunsAgain => false;
+    public bool RerunOnResume => false;
 
     public async Task<StepOutcome> ExecuteAsync(StepContext context, CancellationToken cancellationToken)
     {

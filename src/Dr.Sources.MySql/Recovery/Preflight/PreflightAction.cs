@@ -9,7 +9,7 @@ internal sealed class PreflightAction(MySqlPreflight preflight, RestoreSource so
 {
     public string Name => MySqlSteps.Preflight;
 
-    public bool RunsAgain => false;
+    public bool RerunOnResume => false;
 
     public async Task<StepOutcome> ExecuteAsync(StepContext context, CancellationToken cancellationToken)
     {

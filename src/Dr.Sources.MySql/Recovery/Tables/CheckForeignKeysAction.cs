@@ -14,7 +14,7 @@ internal sealed class CheckForeignKeysAction(TargetServer server) : IStepAction
 {
     public string Name => TablePlanner.CheckKeys;
 
-    public bool RunsAgain => false;
+    public bool RerunOnResume => false;
 
     public async Task<StepOutcome> ExecuteAsync(StepContext context, CancellationToken cancellationToken)
     {

@@ -19,7 +19,7 @@ internal sealed class StageTablesAction(TargetServer server, PointScripts script
 {
     public string Name => TablePlanner.Stage;
 
-    public bool RunsAgain => false;
+    public bool RerunOnResume => false;
 
     /// <summary>MySQL needs the names of check constraints to be unique in a schema, so they are added after the old table is gone.</summary>
     public static bool IsAddedLater(string item, ServerFlavour target) =>

@@ -22,7 +22,7 @@ internal sealed class SwapTablesAction(TargetServer server, PointScripts scripts
 
     public string Name => TablePlanner.Swap;
 
-    public bool RunsAgain => false;
+    public bool RerunOnResume => false;
 
     public async Task<StepOutcome> ExecuteAsync(StepContext context, CancellationToken cancellationToken)
     {

@@ -16,7 +16,7 @@ internal sealed class VerifyAction(TargetServer server, PointScripts? scripts) :
     public string Name => MySqlSteps.Verify;
 
     // After the run ends, Rancher writes to the database, and those writes are not damage.
-    public bool RunsAgain => false;
+    public bool RerunOnResume => false;
 
     public async Task<StepOutcome> ExecuteAsync(StepContext context, CancellationToken cancellationToken)
     {
