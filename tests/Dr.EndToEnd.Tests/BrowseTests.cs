@@ -40,15 +40,15 @@ public sealed class BrowseTests(SharedMariaDb databases)
         await KubectlAsync(server, $"-n shop create secret generic db --from-literal=password={Password}");
         await server.Etcd.Gateway.PutAsync("/app/flag", "old\n\u0001", Stop);
         await server.Etcd.Gateway.PutAsync("/app/same", "same", Stop);
-        var first = (string)(await stage.BackUpAsync(Stop)).EndedWith(0).Json["id"]!;
+        var first = (string)(await stage.BackUpAsync(Stop)).AssertExitCode(0).Json["id"]!;
         await KubectlAsync(server, """-n shop patch configmap settings --patch={"data":{"colour":"blue"}}""");
         await KubectlAsync(server, """-n shop patch secret db --patch={"stringData":{"password":"new"}}""");
         await server.Etcd.Gateway.PutAsync("/app/flag", "new", Stop);
         await server.Etcd.Gateway.PutAsync("/app/same", "same", Stop);
         await database.ExecuteAsync("UPDATE host SET name = 'changed' WHERE id = 1", schema, Stop);
-        (await stage.BackUpAsync(Stop)).EndedWith(0);
+        (await stage.BackUpAsync(Stop)).AssertExitCode(0);
 
-        var diff = (await RunAsync(stage, "diff", first, "latest", "--patch", "--json")).EndedWith(0);
+        var diff = (await RunAsync(stage, "diff", first, "latest", "--patch", "--json")).AssertExitCode(0);
 
         // The API server renews its own leases.
         Assert.Equal(
@@ -68,20 +68,20 @@ public sealed class BrowseTests(SharedMariaDb databases)
         );
         Assert.DoesNotContain(Password, diff.Output, StringComparison.Ordinal);
 
-        var yaml = (await RunAsync(stage, "get", first, "objects:ConfigMap/shop/settings")).EndedWith(0).Output;
+        var yaml = (await RunAsync(stage, "get", first, "objects:ConfigMap/shop/settings")).AssertExitCode(0).Output;
         await server.ApplyAsync(yaml, Stop);
         await KubectlAsync(server, "-n shop delete configmap settings-2");
         Assert.Equal("red", await KubectlAsync(server, "-n shop get configmap settings -o jsonpath={.data.colour}"));
         Assert.Equal(
             ["changed objects:ConfigMap/shop/settings", "removed objects:ConfigMap/shop/settings-2"],
-            Changes((await RunAsync(stage, "diff", "latest", "live", "--json")).EndedWith(0))
+            Changes((await RunAsync(stage, "diff", "latest", "live", "--json")).AssertExitCode(0))
         );
-        Assert.Equal("old\n\u0001", (await RunAsync(stage, "get", first, "etcd:/app/flag")).EndedWith(0).Output);
+        Assert.Equal("old\n\u0001", (await RunAsync(stage, "get", first, "etcd:/app/flag")).AssertExitCode(0).Output);
 
         var copy = await database.CreateSchemaAsync(cancellationToken: Stop);
         await File.WriteAllTextAsync(
             stage.File("host.sql"),
-            (await RunAsync(stage, "get", first, $"mysql:{schema}.host")).EndedWith(0).Output,
+            (await RunAsync(stage, "get", first, $"mysql:{schema}.host")).AssertExitCode(0).Output,
             Stop
         );
         await database.LoadAsync(stage.File("host.sql"), copy, Stop);
@@ -103,13 +103,13 @@ public sealed class BrowseTests(SharedMariaDb databases)
         );
 
         var table = Assert.Single(
-            (await RunAsync(stage, "ls", first, $"mysql:{schema}.host", "--json")).EndedWith(0).Json["items"]!.AsArray()
+            (await RunAsync(stage, "ls", first, $"mysql:{schema}.host", "--json")).AssertExitCode(0).Json["items"]!.AsArray()
         )!;
         Assert.Equal(2, (int)table["rows"]!);
         Assert.InRange((int)table["size"]!, 50, 200);
         Assert.EndsWith(
             "objects:ConfigMap/shop/settings\n",
-            (await RunAsync(stage, "ls", first, "objects:configmaps/shop/settings")).EndedWith(0).Output,
+            (await RunAsync(stage, "ls", first, "objects:configmaps/shop/settings")).AssertExitCode(0).Output,
             StringComparison.Ordinal
         );
         (await RunAsync(stage, "get", first, "objects:ConfigMap/shop/setings")).AssertError(
@@ -124,7 +124,7 @@ public sealed class BrowseTests(SharedMariaDb databases)
         Assert.Contains(
             Password,
             (await RunAsync(stage, "get", first, "etcd:/registry/secrets/shop/db", "--show-secrets"))
-                .EndedWith(0)
+                .AssertExitCode(0)
                 .Output,
             StringComparison.Ordinal
         );
@@ -164,7 +164,7 @@ public sealed class BrowseTests(SharedMariaDb databases)
         stage.Configure(settings => settings with { Keys = [.. settings.Keys, .. keys] });
         await KubectlAsync(server, $"create secret generic db --from-literal=password={Password}");
         await KubectlAsync(server, "create secret generic other --from-literal=password=other");
-        (await stage.BackUpAsync(Stop)).EndedWith(0);
+        (await stage.BackUpAsync(Stop)).AssertExitCode(0);
         await KubectlAsync(server, "delete secret db other");
         await File.WriteAllLinesAsync(
             stage.File("same.yaml"),
@@ -186,7 +186,7 @@ public sealed class BrowseTests(SharedMariaDb databases)
 
         (await RunAsync(stage, run)).AssertError(12, "encrypted with lab");
         stage.Configure(settings => settings with { Identity = $"{settings.Identity}, escrow/identity.age" });
-        var restored = (await RunAsync(stage, run)).EndedWith(0);
+        var restored = (await RunAsync(stage, run)).AssertExitCode(0);
 
         Assert.Equal(1, (int)restored.Json["objects"]!["secrets"]!);
         var encoded = Convert.ToBase64String(Encoding.UTF8.GetBytes(Password));
@@ -206,7 +206,7 @@ public sealed class BrowseTests(SharedMariaDb databases)
         (await RunAsync(stage, "get", "latest", name)).AssertError(2, "--show-secrets");
         Assert.Contains(
             key,
-            (await RunAsync(stage, "get", "latest", name, "--show-secrets")).EndedWith(0).Output,
+            (await RunAsync(stage, "get", "latest", name, "--show-secrets")).AssertExitCode(0).Output,
             StringComparison.Ordinal
         );
     }

@@ -16,7 +16,7 @@ public sealed class CredentialChainTests(SharedMinio shared)
         stage.Environment["AWS_ACCESS_KEY_ID"] = $"{RadosGateway.UserAccessKey}\n";
         stage.Environment["AWS_SECRET_ACCESS_KEY"] = $"{RadosGateway.UserSecretKey}\r\n";
 
-        (await stage.Restore("list").RunAsync(Stop)).EndedWith(0);
+        (await stage.Restore("list").RunAsync(Stop)).AssertExitCode(0);
     }
 
     [Fact]
@@ -27,7 +27,7 @@ public sealed class CredentialChainTests(SharedMinio shared)
         await File.WriteAllTextAsync(stage.File("credentials"), S3TestStores.OwnersProfile + role, Stop);
         stage.Environment["AWS_PROFILE"] = "role";
 
-        (await stage.Restore("list").RunAsync(Stop)).EndedWith(0);
+        (await stage.Restore("list").RunAsync(Stop)).AssertExitCode(0);
     }
 
     [Fact]

@@ -16,9 +16,9 @@ public sealed class DamagedPointTests(SharedPoint point)
         await using var stage = lost.Stage.Copy();
         Bits.Flip(FileOf(stage, lost.Point, stored));
 
-        var shallow = (await stage.Restore("verify", "latest", "--json").RunAsync(Stop)).EndedWith(4).Json;
+        var shallow = (await stage.Restore("verify", "latest", "--json").RunAsync(Stop)).AssertExitCode(4).Json;
         Assert.False((bool)shallow["passed"]!);
-        (await stage.Restore("verify", "latest", "--depth", "opened").RunAsync(Stop)).EndedWith(4);
+        (await stage.Restore("verify", "latest", "--depth", "opened").RunAsync(Stop)).AssertExitCode(4);
         (await stage.Restore("fetch", "latest", "--to", "fetched").RunAsync(Stop)).AssertError(4);
         Assert.False(File.Exists(stage.File("fetched/etcd/snapshot.db")));
         (await stage.RunOf().RunAsync(Stop)).AssertError(4, "etcd/stage");
@@ -37,7 +37,7 @@ public sealed class DamagedPointTests(SharedPoint point)
         (await stage.Restore("verify", lost.Point).RunAsync(Stop)).AssertError(4, lost.Point);
         (await stage.Restore("show", lost.Point).RunAsync(Stop)).AssertError(4, lost.Point);
         (await stage.RunOf(lost.Point).RunAsync(Stop)).AssertError(4, lost.Point);
-        var list = (await stage.Restore("list", "--json").RunAsync(Stop)).EndedWith(4).Json;
+        var list = (await stage.Restore("list", "--json").RunAsync(Stop)).AssertExitCode(4).Json;
         Assert.Empty(list["points"]!.AsArray());
         NothingWasMade(stage);
     }
@@ -57,7 +57,7 @@ public sealed class DamagedPointTests(SharedPoint point)
             await File.WriteAllBytesAsync(file, bytes[..^1], Stop);
         }
 
-        (await stage.Restore("verify", "latest").RunAsync(Stop)).EndedWith(4);
+        (await stage.Restore("verify", "latest").RunAsync(Stop)).AssertExitCode(4);
         (await stage.RunOf().RunAsync(Stop)).AssertError(4);
         NothingWasMade(stage);
     }

@@ -44,12 +44,12 @@ public sealed class DatabaseClusterTests(SharedGalera shared) : IClassFixture<Sh
         {
             await GaleraCluster.AwaitSyncedAsync(read, cancellationToken: Stop);
             var before = money.Moves;
-            (await stage.Stage.BackUpAsync(Stop)).EndedWith(0);
+            (await stage.Stage.BackUpAsync(Stop)).AssertExitCode(0);
             Assert.True(money.Moves > before, "nobody wrote while the backup ran");
         }
 
         stage.Aim(written, restored);
-        (await stage.Stage.RunOf().RunAsync(Stop)).EndedWith(0);
+        (await stage.Stage.RunOf().RunAsync(Stop)).AssertExitCode(0);
         await MovingMoney.IsAllThereAsync(written, restored, Stop);
     }
 
@@ -90,9 +90,9 @@ public sealed class DatabaseClusterTests(SharedGalera shared) : IClassFixture<Sh
         var (schema, restored) = (await first.CreateSchemaAsync("", Stop), first.UnusedSchema());
         await using (await MovingMoney.StartAsync(first, schema, Stop)) { }
         await using var stage = DatabaseStage.Create(first, schema);
-        (await stage.Stage.BackUpAsync(Stop)).EndedWith(0);
+        (await stage.Stage.BackUpAsync(Stop)).AssertExitCode(0);
 
-        var resumed = (await KilledRun.OfRowsAsync(stage, first, restored, 1 << 20, Stop)).EndedWith(0);
+        var resumed = (await KilledRun.OfRowsAsync(stage, first, restored, 1 << 20, Stop)).AssertExitCode(0);
 
         var seen = resumed.Json["mySql"]!;
         Assert.Equal((int)seen["tables"]!, (int)seen["equal"]!);

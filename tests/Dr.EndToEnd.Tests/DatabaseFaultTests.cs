@@ -25,9 +25,9 @@ public sealed class DatabaseFaultTests(SharedMariaDb mariaDb, SharedMySql mySql)
             await File.WriteAllTextAsync(file, Wrong, Stop);
             File.SetUnixFileMode(file, UnixFileMode.UserRead | UnixFileMode.UserWrite);
             using var watch = new ArgumentWatch();
-            (await stage.Stage.BackUpAsync(Stop)).EndedWith(0);
+            (await stage.Stage.BackUpAsync(Stop)).AssertExitCode(0);
             stage.Aim(server, server.UnusedSchema());
-            var restored = (await stage.Stage.RunOf().RunAsync(Stop)).EndedWith(0);
+            var restored = (await stage.Stage.RunOf().RunAsync(Stop)).AssertExitCode(0);
             stage.Read(server.Address, server.Root with { PasswordFile = file });
             var refused = (await stage.Stage.Service("backup", Stage.Cluster).RunAsync(Stop)).AssertError(
                 1,
@@ -109,7 +109,7 @@ public sealed class DatabaseFaultTests(SharedMariaDb mariaDb, SharedMySql mySql)
             Stop
         );
         await using var stage = DatabaseStage.Create(server, schema);
-        (await stage.Stage.BackUpAsync(Stop)).EndedWith(0);
+        (await stage.Stage.BackUpAsync(Stop)).AssertExitCode(0);
         stage.Aim(server, taken);
         (
             await stage
@@ -118,7 +118,7 @@ public sealed class DatabaseFaultTests(SharedMariaDb mariaDb, SharedMySql mySql)
         ).AssertError(1, taken);
         Assert.Equal("1", await server.ScalarAsync("SELECT COUNT(*) FROM precious", taken, Stop));
         stage.Aim(server, taken, "overwrite: replace");
-        (await stage.Stage.RunOf().RunAsync(Stop)).EndedWith(0);
+        (await stage.Stage.RunOf().RunAsync(Stop)).AssertExitCode(0);
         SchemaFingerprint.Same(
             await SchemaFingerprint.OfAsync(server, schema, Stop),
             await SchemaFingerprint.OfAsync(server, taken, Stop)
@@ -138,7 +138,7 @@ public sealed class DatabaseFaultTests(SharedMariaDb mariaDb, SharedMySql mySql)
             Stop
         );
         await using var stage = DatabaseStage.Create(source, schema);
-        (await stage.Stage.BackUpAsync(Stop)).EndedWith(0);
+        (await stage.Stage.BackUpAsync(Stop)).AssertExitCode(0);
         // MySQL keeps a binary log here, and hangs forever if that runs out of space
         var disk = new SqlServerOptions { DiskMiB = size, BinaryLog = isMySql };
         await using SqlServer target = isMySql

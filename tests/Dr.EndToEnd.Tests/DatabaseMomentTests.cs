@@ -61,7 +61,7 @@ public sealed class DatabaseMomentTests(SharedMariaDb mariaDb, SharedMySql mySql
 
         var restored = source.UnusedSchema();
         stage.Aim(source, restored);
-        (await stage.Stage.RunOf().RunAsync(Stop)).EndedWith(0);
+        (await stage.Stage.RunOf().RunAsync(Stop)).AssertExitCode(0);
         Assert.Equal(before, await SchemaFingerprint.OfAsync(source, restored, Stop));
     }
 
@@ -115,12 +115,12 @@ public sealed class DatabaseMomentTests(SharedMariaDb mariaDb, SharedMySql mySql
         await using (var money = await MovingMoney.StartAsync(server, schema, Stop))
         {
             before = money.Moves;
-            (await stage.Stage.BackUpAsync(Stop)).EndedWith(0);
+            (await stage.Stage.BackUpAsync(Stop)).AssertExitCode(0);
             after = money.Moves;
         }
 
         stage.Aim(server, restored);
-        (await stage.Stage.RunOf().RunAsync(Stop)).EndedWith(0);
+        (await stage.Stage.RunOf().RunAsync(Stop)).AssertExitCode(0);
         await MovingMoney.IsAllThereAsync(server, restored, Stop);
         var captured = int.Parse((await server.ScalarAsync("SELECT COUNT(*) FROM n_moves", restored, Stop))!);
         // why: a writer may have committed but not yet counted when the backup started or the test read the count

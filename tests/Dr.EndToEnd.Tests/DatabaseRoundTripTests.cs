@@ -52,7 +52,7 @@ public sealed class DatabaseRoundTripTests(SharedMariaDb mariaDb, SharedMySql my
         var schema = await EmptyAsync(source);
         await Dataset.FilledCattle.LoadAsync(source, schema, Stop);
         await using var stage = DatabaseStage.Create(source, schema);
-        (await stage.Stage.BackUpAsync(Stop)).EndedWith(0);
+        (await stage.Stage.BackUpAsync(Stop)).AssertExitCode(0);
         var variables = new Dictionary<string, string>
         {
             ["character-set-server"] = "latin1",
@@ -63,7 +63,7 @@ public sealed class DatabaseRoundTripTests(SharedMariaDb mariaDb, SharedMySql my
         };
         await using var target = await MariaDbServer.StartAsync(new SqlServerOptions { Variables = variables }, Stop);
         stage.Aim(target);
-        (await stage.Stage.RunOf().RunAsync(Stop)).EndedWith(0);
+        (await stage.Stage.RunOf().RunAsync(Stop)).AssertExitCode(0);
         Assert.Equal(await SumsAsync(source, schema), await SumsAsync(target, schema));
     }
 
@@ -78,7 +78,7 @@ public sealed class DatabaseRoundTripTests(SharedMariaDb mariaDb, SharedMySql my
             Stop
         );
         await using var stage = DatabaseStage.Create(source, schema);
-        (await stage.Stage.BackUpAsync(Stop)).EndedWith(0);
+        (await stage.Stage.BackUpAsync(Stop)).AssertExitCode(0);
         var variables = new Dictionary<string, string> { ["max_allowed_packet"] = "4M" };
         await using var target = await MariaDbServer.StartAsync(new SqlServerOptions { Variables = variables }, Stop);
         stage.Aim(target);
@@ -98,7 +98,7 @@ public sealed class DatabaseRoundTripTests(SharedMariaDb mariaDb, SharedMySql my
         await server.RowsAsync("INSERT INTO flags VALUES (b'101')", schema, Stop);
         await server.RowsAsync(row, schema, Stop);
         await using var stage = DatabaseStage.Create(server, schema);
-        var backup = (await stage.Stage.BackUpAsync(Stop)).EndedWith(3).Json;
+        var backup = (await stage.Stage.BackUpAsync(Stop)).AssertExitCode(3).Json;
         var reported = Assert.Single(
             backup["findings"]!.AsArray(),
             finding => (string?)finding!["code"] == "mysql.json-types"
@@ -108,7 +108,7 @@ public sealed class DatabaseRoundTripTests(SharedMariaDb mariaDb, SharedMySql my
         var restored = Unused(server);
         stage.Aim(server, restored);
 
-        var report = (await stage.Stage.RunOf().RunAsync(Stop)).EndedWith(4).Json;
+        var report = (await stage.Stage.RunOf().RunAsync(Stop)).AssertExitCode(4).Json;
 
         var finding = Assert.Single(
             report["findings"]!.AsArray(),
@@ -126,9 +126,9 @@ public sealed class DatabaseRoundTripTests(SharedMariaDb mariaDb, SharedMySql my
         var before = await SchemaFingerprint.OfAsync(source, schema, Stop);
         await using var stage = DatabaseStage.Create(source, schema);
 
-        var backup = (await stage.Stage.BackUpAsync(Stop)).EndedWith(0);
+        var backup = (await stage.Stage.BackUpAsync(Stop)).AssertExitCode(0);
         stage.Aim(target);
-        (await stage.Stage.RunOf().RunAsync(Stop)).EndedWith(0);
+        (await stage.Stage.RunOf().RunAsync(Stop)).AssertExitCode(0);
 
         Assert.Contains("a_on_lost", backup.Output, StringComparison.Ordinal);
         SchemaFingerprint.Same(before, await SchemaFingerprint.OfAsync(target, schema, Stop));

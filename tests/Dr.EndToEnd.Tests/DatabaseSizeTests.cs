@@ -71,9 +71,9 @@ public sealed class DatabaseSizeTests(SharedMariaDb mariaDb, SharedMySql mySql, 
         await using var stage = DatabaseStage.Create(server, schema);
         stage.Stage.LimitHeap(140);
 
-        (await stage.Stage.BackUpAsync(Stop)).EndedWith(0);
+        (await stage.Stage.BackUpAsync(Stop)).AssertExitCode(0);
         stage.Aim(server, restored);
-        var restore = (await stage.Stage.RunOf().RunAsync(Stop)).EndedWith(0);
+        var restore = (await stage.Stage.RunOf().RunAsync(Stop)).AssertExitCode(0);
 
         Assert.Equal(rows, (int)restore.Json["mySql"]!["rows"]!);
         const string All = "CHECKSUM TABLE keyless EXTENDED";
@@ -98,7 +98,7 @@ public sealed class DatabaseSizeTests(SharedMariaDb mariaDb, SharedMySql mySql, 
         await stage.Stage.UseAsync(await gateways.GetAsync(), Stop);
         stage.Stage.LimitHeap(200);
 
-        (await stage.Stage.BackUpAsync(Stop)).EndedWith(0);
+        (await stage.Stage.BackUpAsync(Stop)).AssertExitCode(0);
 
         Assert.Single(await StoreProof.HoldsOnlyWholePointsAsync(stage.Stage, Stop));
         await server.ExecuteAsync($"DROP DATABASE {schema}", null, Stop);

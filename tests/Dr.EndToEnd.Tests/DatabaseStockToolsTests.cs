@@ -18,7 +18,7 @@ public sealed class DatabaseStockToolsTests(SharedMariaDb mariaDb, TargetMariaDb
         var schema = await source.CreateSchemaAsync("CHARACTER SET utf8mb3", Stop);
         await Dataset.EdgeCasesOf(source).LoadAsync(source, schema, Stop);
         await using var stage = DatabaseStage.Create(source, schema);
-        (await stage.Stage.BackUpAsync(Stop)).EndedWith(0);
+        (await stage.Stage.BackUpAsync(Stop)).AssertExitCode(0);
         var bare = await targets.GetAsync();
 
         await LoadByHandAsync(stage.Stage, bare);
@@ -44,7 +44,7 @@ public sealed class DatabaseStockToolsTests(SharedMariaDb mariaDb, TargetMariaDb
         await (isEdgeCase ? Dataset.EdgeCaseTables : Dataset.FilledCattle).LoadAsync(source, schema, Stop);
         await using var stage = DatabaseStage.Create(source, schema);
         var target = await targets.GetAsync();
-        (await stage.Stage.BackUpAsync(Stop)).EndedWith(0);
+        (await stage.Stage.BackUpAsync(Stop)).AssertExitCode(0);
         if (byHand)
         {
             await LoadByHandAsync(stage.Stage, target);
@@ -52,7 +52,7 @@ public sealed class DatabaseStockToolsTests(SharedMariaDb mariaDb, TargetMariaDb
         else
         {
             stage.Aim(target);
-            (await stage.Stage.RunOf().RunAsync(Stop)).EndedWith(0);
+            (await stage.Stage.RunOf().RunAsync(Stop)).AssertExitCode(0);
         }
 
         Assert.Equal(await DumpAsync(source, schema), await DumpAsync(target, schema));
@@ -135,7 +135,7 @@ public sealed class DatabaseStockToolsTests(SharedMariaDb mariaDb, TargetMariaDb
         await File.WriteAllTextAsync(file, await DumpAsync(stage.Source, stage.Schema), Stop);
         stage.Aim(target);
         string[] words = ["run", "--from-file", file, "--inventory", stage.Stage.Machines.Inventory, "--yes", "--json"];
-        (await stage.Stage.Restore(words).RunAsync(Stop)).EndedWith(0);
+        (await stage.Stage.Restore(words).RunAsync(Stop)).AssertExitCode(0);
         return file;
     }
 

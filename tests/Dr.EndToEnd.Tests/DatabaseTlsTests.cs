@@ -53,16 +53,16 @@ public sealed class DatabaseTlsTests(TlsServers servers) : IClassFixture<TlsServ
     private static async Task CrossAsync(TlsServer source, TlsServer target, Func<TlsServer, string[]> access)
     {
         await using var stage = await StageAsync(source, access(source));
-        (await stage.BackUpAsync(Stop)).EndedWith(0);
+        (await stage.BackUpAsync(Stop)).AssertExitCode(0);
         Aim(stage, access(target));
-        var schema = (string)(await stage.RunOf().RunAsync(Stop)).EndedWith(0).Json["mySql"]!["schemas"]![0]!;
+        var schema = (string)(await stage.RunOf().RunAsync(Stop)).AssertExitCode(0).Json["mySql"]!["schemas"]![0]!;
         Assert.Equal("3", await target.Server.ScalarAsync("SELECT SUM(id) FROM t WHERE v = 'é'", schema, Stop));
     }
 
     private static async Task AreRefusedAsync(TlsServer server)
     {
         await using var stage = await StageAsync(server, server.Access());
-        (await stage.BackUpAsync(Stop)).EndedWith(0);
+        (await stage.BackUpAsync(Stop)).AssertExitCode(0);
         var schemas = stage.Settings.MySql[^1];
         var folder = Directory.CreateDirectory(stage.File("foreign")).FullName;
         var foreign = TestCertificates.Create(folder, [server.Server.Address]);

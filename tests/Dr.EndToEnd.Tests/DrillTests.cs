@@ -18,9 +18,9 @@ public sealed class DrillTests(SharedPoint point)
         await using var stage = lost.Stage.Copy();
         stage.CanProve();
 
-        var first = (await stage.Restore("drill", "--json").RunAsync(Stop)).EndedWith(0).Json;
+        var first = (await stage.Restore("drill", "--json").RunAsync(Stop)).AssertExitCode(0).Json;
         var second = (await stage.Restore("drill", lost.Point, "--json", "--to", "evidence").RunAsync(Stop))
-            .EndedWith(0)
+            .AssertExitCode(0)
             .Json;
 
         Assert.Null(first["report"]!["before"]);
@@ -35,7 +35,7 @@ public sealed class DrillTests(SharedPoint point)
         IsReadableOffline(await File.ReadAllTextAsync((string)second["page"]!, Stop), lost.Point);
         Assert.Equal("evidence", Directory.GetParent((string)second["page"]!)!.Name);
         string[] words = ["plan", "latest", "--inventory", stage.Machines.Inventory, "--json"];
-        var plan = (await stage.Restore(words).RunAsync(Stop)).EndedWith(0).Json;
+        var plan = (await stage.Restore(words).RunAsync(Stop)).AssertExitCode(0).Json;
         Assert.NotNull(plan["estimatedSeconds"]);
         IsTimedBy([first["report"]!, second["report"]!], plan);
 

@@ -21,9 +21,9 @@ public sealed class FileStoreFaultTests(SharedSource source)
         Assert.Empty(await ListedAsync(stage));
         (await stage.BackUpAsync(Stop)).AssertError(1, stage.Store);
         await disk.GrowAsync("64m", Stop);
-        var next = (await stage.BackUpAsync(Stop)).EndedWith(0).Json;
+        var next = (await stage.BackUpAsync(Stop)).AssertExitCode(0).Json;
         Assert.Equal([(string)next["id"]!], await ListedAsync(stage));
-        (await stage.Restore("verify", "latest", "--depth", "opened").RunAsync(Stop)).EndedWith(0);
+        (await stage.Restore("verify", "latest", "--depth", "opened").RunAsync(Stop)).AssertExitCode(0);
     }
 
     [Fact]
@@ -41,7 +41,7 @@ public sealed class FileStoreFaultTests(SharedSource source)
     /// <summary>Lists a store on a disk that only the programs can see.</summary>
     private static async Task<IEnumerable<string>> ListedAsync(Stage stage)
     {
-        var list = (await stage.Restore("list", "--json").RunAsync(Stop)).EndedWith(0).Json;
+        var list = (await stage.Restore("list", "--json").RunAsync(Stop)).AssertExitCode(0).Json;
         return list["points"]!.AsArray().Select(point => (string)point!["id"]!);
     }
 }

@@ -18,7 +18,7 @@ public sealed class FromFileTests(SharedMariaDb mariaDb, SharedSource source)
         string[] zip = ["-m", "zipfile", "-c", stage.File("snapshot.zip"), stage.File("snapshot")];
         (await StockTools.RunAsync(StockTools.Python, zip, cancellationToken: Stop)).Succeeded();
 
-        (await Run(stage, "snapshot.zip").RunAsync(Stop)).EndedWith(0);
+        (await Run(stage, "snapshot.zip").RunAsync(Stop)).AssertExitCode(0);
 
         var keys = await new Keyspace(cluster.Endpoints).KeysAsync(Stop);
         await RestoredProof.HoldsAsync(new Keyspace(stage.Machines.Endpoints), keys, Stop);
@@ -53,7 +53,7 @@ public sealed class FromFileTests(SharedMariaDb mariaDb, SharedSource source)
             null,
             Stop
         );
-        (await stage.Restore("resume", Path.GetFileName(stage.NewestRun)).RunAsync(Stop)).EndedWith(0);
+        (await stage.Restore("resume", Path.GetFileName(stage.NewestRun)).RunAsync(Stop)).AssertExitCode(0);
 
         Assert.Equal("7", await server.ScalarAsync("SELECT id FROM t", schema, Stop));
         Assert.Empty(Directory.GetFileSystemEntries(stage.File("state/unpacked")));

@@ -18,17 +18,17 @@ public sealed class FrozenPointTests
         await using var stage = Stage.OfFrozen(s_frozen);
         var id = (await File.ReadAllTextAsync(Path.Combine(s_frozen, "point"), Stop)).Trim();
 
-        var list = (await stage.Restore("list", "--json").RunAsync(Stop)).EndedWith(0).Json;
+        var list = (await stage.Restore("list", "--json").RunAsync(Stop)).AssertExitCode(0).Json;
         Assert.Equal(id, (string?)Assert.Single(list["points"]!.AsArray())!["id"]);
-        (await stage.Restore("verify", id, "--depth", "opened").RunAsync(Stop)).EndedWith(0);
-        var show = (await stage.Restore("show", id, "--json").RunAsync(Stop)).EndedWith(0).Json;
+        (await stage.Restore("verify", id, "--depth", "opened").RunAsync(Stop)).AssertExitCode(0);
+        var show = (await stage.Restore("show", id, "--json").RunAsync(Stop)).AssertExitCode(0).Json;
         Assert.Equal("1.0", (string?)show["manifest"]!["version"]);
-        (await stage.Restore("fetch", id, "--to", "fetched").RunAsync(Stop)).EndedWith(0);
+        (await stage.Restore("fetch", id, "--to", "fetched").RunAsync(Stop)).AssertExitCode(0);
         var plain = await File.ReadAllBytesAsync(stage.File("fetched/etcd/snapshot.db"), Stop);
         var expected = (await File.ReadAllTextAsync(Path.Combine(s_frozen, "snapshot.sha256"), Stop)).Trim();
         Assert.Equal(expected, Convert.ToHexStringLower(SHA256.HashData(plain)));
 
-        (await stage.RunOf(id).RunAsync(Stop)).EndedWith(0);
+        (await stage.RunOf(id).RunAsync(Stop)).AssertExitCode(0);
         var lines = await File.ReadAllLinesAsync(Path.Combine(s_frozen, "keys.jsonl"), Stop);
         var keys = lines.Select(line => JsonNode.Parse(line)!.ToJsonString()).ToList();
         await RestoredProof.HoldsAsync(new Keyspace(stage.Machines.Endpoints), keys, Stop);

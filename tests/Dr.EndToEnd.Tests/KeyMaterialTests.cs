@@ -15,7 +15,7 @@ public sealed class KeyMaterialTests
         await using var stage = KeyStage.Create();
         var captured = stage.Files();
 
-        (await stage.Stage.BackUpAsync(Stop)).EndedWith(0);
+        (await stage.Stage.BackUpAsync(Stop)).AssertExitCode(0);
 
         // the identity for the data cannot decrypt the keys, and Dr reports that before it changes anything
         stage.Identities("keys/identity.age");
@@ -24,17 +24,17 @@ public sealed class KeyMaterialTests
         Assert.Empty(stage.Restored());
         var verified = (
             await stage.Stage.Restore("verify", "latest", "--depth", "opened", "--json").RunAsync(Stop)
-        ).EndedWith(0);
+        ).AssertExitCode(0);
         Assert.Contains("point.not-opened", verified.Output, StringComparison.Ordinal);
-        (await stage.Stage.Restore("fetch", "latest", "--to", "without", "--json").RunAsync(Stop)).EndedWith(3);
+        (await stage.Stage.Restore("fetch", "latest", "--to", "without", "--json").RunAsync(Stop)).AssertExitCode(3);
 
         stage.Identities("keys/identity.age", "escrow/identity.age");
-        var run = (await stage.RestoreAsync(Stop)).EndedWith(0);
+        var run = (await stage.RestoreAsync(Stop)).AssertExitCode(0);
 
         Assert.Equal(captured, stage.Restored());
         Assert.Contains("GroupExecute", captured[0], StringComparison.Ordinal);
         Assert.Equal(3, (int)run.Json["keys"]!["files"]!);
-        (await stage.Stage.Restore("verify", "latest", "--depth", "opened").RunAsync(Stop)).EndedWith(0);
+        (await stage.Stage.Restore("verify", "latest", "--depth", "opened").RunAsync(Stop)).AssertExitCode(0);
         await StandsNowhereAsync(File.ReadAllLines(stage.Source("pki/ca.key"))[1], stage.Stage, run);
     }
 
@@ -43,11 +43,11 @@ public sealed class KeyMaterialTests
     {
         await using var stage = KeyStage.Create();
         stage.WriteCertificate("pki/server.crt", "old.example");
-        (await stage.Stage.BackUpAsync(Stop)).EndedWith(0);
+        (await stage.Stage.BackUpAsync(Stop)).AssertExitCode(0);
         stage.Identities("keys/identity.age", "escrow/identity.age");
         stage.Move("old.example", "new.example");
 
-        var report = (await stage.PreflightAsync(Stop)).EndedWith(3).Json;
+        var report = (await stage.PreflightAsync(Stop)).AssertExitCode(3).Json;
 
         var finding = Assert.Single(
             report["findings"]!.AsArray(),
@@ -61,7 +61,7 @@ public sealed class KeyMaterialTests
     public async Task Stock_tools_alone_open_a_bundle()
     {
         await using var stage = KeyStage.Create();
-        (await stage.Stage.BackUpAsync(Stop)).EndedWith(0);
+        (await stage.Stage.BackUpAsync(Stop)).AssertExitCode(0);
         var sealedFile = Assert.Single(
             Directory.GetFiles(stage.Stage.Store, "pki.tar.zst.age", SearchOption.AllDirectories)
         );
@@ -84,7 +84,7 @@ public sealed class KeyMaterialTests
         stage.WriteExpiring("pki/old.crt");
         stage.WriteExpiring("pki/older.crt.before-run-20261122T031000Z-7f3a9c");
 
-        var report = (await stage.Stage.BackUpAsync(Stop)).EndedWith(3);
+        var report = (await stage.Stage.BackUpAsync(Stop)).AssertExitCode(3);
 
         Assert.Contains("keys.missing", report.Output, StringComparison.Ordinal);
         Assert.Contains("keys.expiring", report.Output, StringComparison.Ordinal);
@@ -98,7 +98,7 @@ public sealed class KeyMaterialTests
     {
         await using var stage = KeyStage.Create();
         stage.WriteCertificate("pki/server.crt", "one.example");
-        (await stage.Stage.BackUpAsync(Stop)).EndedWith(0);
+        (await stage.Stage.BackUpAsync(Stop)).AssertExitCode(0);
         stage.WriteCertificate("pki/server.crt", "one.example");
 
         var changed = await stage.Stage.BackUpAsync(Stop);
@@ -109,7 +109,7 @@ public sealed class KeyMaterialTests
             one => (string)one!["code"]! == "keys.changed"
         );
         Assert.Contains("pki/server.crt", $"{finding!["message"]}", StringComparison.Ordinal);
-        Assert.DoesNotContain("keys.changed", same.EndedWith(0).Output, StringComparison.Ordinal);
+        Assert.DoesNotContain("keys.changed", same.AssertExitCode(0).Output, StringComparison.Ordinal);
     }
 
     [Fact, Slow]
@@ -117,8 +117,8 @@ public sealed class KeyMaterialTests
     {
         await using var stage = KeyStage.Create();
 
-        var backup = (await stage.Stage.Service("backup", Stage.Cluster).RunAsync(Stop)).EndedWith(0);
-        var shown = (await stage.Stage.Restore("show", "latest").RunAsync(Stop)).EndedWith(0);
+        var backup = (await stage.Stage.Service("backup", Stage.Cluster).RunAsync(Stop)).AssertExitCode(0);
+        var shown = (await stage.Stage.Restore("show", "latest").RunAsync(Stop)).AssertExitCode(0);
 
         Assert.Matches("the root key +kept elsewhere, last proven on 2026-10-01", backup.Output);
         Assert.Matches("the root key +kept elsewhere, last proven on 2026-10-01", shown.Output);
@@ -137,12 +137,12 @@ public sealed class KeyMaterialTests
         await using var stage = KeyStage.Create("{name: far, address: 127.0.0.1, ssh: {port: 1}}");
         stage.RefuseLogins();
 
-        var report = (await stage.Stage.BackUpAsync(Stop)).EndedWith(3);
+        var report = (await stage.Stage.BackUpAsync(Stop)).AssertExitCode(3);
 
         Assert.Contains("keys.not-collected", report.Output, StringComparison.Ordinal);
         var checkedUp = await stage.Stage.Service("check", "--json").RunAsync(Stop);
         Assert.NotEqual(0, checkedUp.ExitCode);
-        var shown = (await stage.Stage.Restore("show", "latest", "--json").RunAsync(Stop)).EndedWith(0);
+        var shown = (await stage.Stage.Restore("show", "latest", "--json").RunAsync(Stop)).AssertExitCode(0);
         Assert.Contains("keys/far.tar", shown.Output, StringComparison.Ordinal);
         Assert.Contains("keys/pki.tar.zst.age", shown.Output, StringComparison.Ordinal);
     }
@@ -158,10 +158,10 @@ public sealed class KeyMaterialTests
         {
             await using var stage = KeyStage.Create(container: name);
 
-            var backup = (await stage.Stage.BackUpAsync(Stop)).EndedWith(3);
-            var shown = (await stage.Stage.Restore("show", "latest").RunAsync(Stop)).EndedWith(0);
+            var backup = (await stage.Stage.BackUpAsync(Stop)).AssertExitCode(3);
+            var shown = (await stage.Stage.Restore("show", "latest").RunAsync(Stop)).AssertExitCode(0);
             stage.Identities("keys/identity.age", "escrow/identity.age");
-            (await stage.RestoreAsync(Stop)).EndedWith(0);
+            (await stage.RestoreAsync(Stop)).AssertExitCode(0);
 
             Assert.Contains("container gone", backup.Output, StringComparison.Ordinal);
             Assert.Matches($"{name} +{Image} on here", shown.Output);

@@ -12,7 +12,7 @@ public sealed class KilledBackupTests(SharedSource source)
     public async Task A_backup_killed_in_any_step_leaves_a_complete_point_or_none()
     {
         await using var stage = await source.StageAsync();
-        var lines = (await stage.BackUpAsync(Stop)).EndedWith(0).Progress;
+        var lines = (await stage.BackUpAsync(Stop)).AssertExitCode(0).Progress;
         Assert.True(lines.Count > 8, $"a backup tells {lines.Count} lines only");
         for (var line = 0; line < lines.Count; line++)
         {
@@ -34,7 +34,7 @@ public sealed class KilledBackupTests(SharedSource source)
         }
 
         // why: like each run before it, it starts at once, while the lease of the killed run is still fresh
-        (await stage.BackUpAsync(Stop)).EndedWith(0);
+        (await stage.BackUpAsync(Stop)).AssertExitCode(0);
     }
 
     [Fact]

@@ -19,7 +19,7 @@ public sealed class KilledDatabaseTests(SharedMariaDb mariaDb, SharedMySql mySql
     {
         var source = await ServerAsync(isMySql);
         await using var stage = await CattleAsync(source);
-        var steps = (await stage.Stage.BackUpAsync(Stop)).EndedWith(0).Progress.Select(Step).Distinct().ToList();
+        var steps = (await stage.Stage.BackUpAsync(Stop)).AssertExitCode(0).Progress.Select(Step).Distinct().ToList();
         foreach (var known in new[] { "mysql/snapshot", "seal", "read-back", "commit" })
         {
             Assert.Contains($"begin {known}", steps);
@@ -58,7 +58,7 @@ public sealed class KilledDatabaseTests(SharedMariaDb mariaDb, SharedMySql mySql
         var restored = source.UnusedSchema();
         stage.Aim(source, restored);
 
-        (await KilledRun.OfAsync(stage.Stage, () => Task.CompletedTask, Stop)).EndedWith(0);
+        (await KilledRun.OfAsync(stage.Stage, () => Task.CompletedTask, Stop)).AssertExitCode(0);
 
         await IsWholeAsync(stage, restored, fingerprint);
     }
@@ -76,7 +76,7 @@ public sealed class KilledDatabaseTests(SharedMariaDb mariaDb, SharedMySql mySql
         await using var stage = captured.Copy();
         var restored = source.UnusedSchema();
 
-        (await KilledRun.OfRowsAsync(stage, source, restored, (long)(share * (5 << 20)), Stop)).EndedWith(0);
+        (await KilledRun.OfRowsAsync(stage, source, restored, (long)(share * (5 << 20)), Stop)).AssertExitCode(0);
 
         await IsWholeAsync(stage, restored, fingerprint);
     }

@@ -58,7 +58,7 @@ public sealed class KilledObjectsTests
             }
         }
 
-        var last = (await Call(folder, "resume", run).RunAsync(Stop)).EndedWith(3);
+        var last = (await Call(folder, "resume", run).RunAsync(Stop)).AssertExitCode(3);
 
         var seen = last.Json["objects"]!;
         Assert.Equal((int)seen["objects"]!, (int)seen["equal"]!);

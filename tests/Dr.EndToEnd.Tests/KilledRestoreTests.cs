@@ -20,7 +20,7 @@ public sealed class KilledRestoreTests(SharedPoint point)
 
         var last = await KilledRun.OfAsync(stage, async () => left.Add(await WholeData.FindAsync(stage, Stop)), Stop);
 
-        Assert.Equal(5, (int)last.EndedWith(0).Json["etcd"]!["healthy"]!);
+        Assert.Equal(5, (int)last.AssertExitCode(0).Json["etcd"]!["healthy"]!);
         await RestoredProof.HoldsAsync(new Keyspace(stage.Machines.Endpoints), lost.Keys, Stop);
         Assert.Contains(left, data => data.Directories.Count == 0);
         Assert.Contains(left, data => data.Directories.Count == 5);
@@ -41,12 +41,12 @@ public sealed class KilledRestoreTests(SharedPoint point)
         using (var restore = RunningProgram.Start(stage.RunOf()))
         {
             Assert.True(await restore.ReachesAsync(line => line.Step.StartsWith(EtcdSteps.Restore), Stop));
-            (await restore.KillAsync(Stop)).EndedWith(137);
+            (await restore.KillAsync(Stop)).AssertExitCode(137);
         }
 
         var resumed = await stage.Restore("resume", Path.GetFileName(stage.NewestRun), "--json").RunAsync(Stop);
 
-        Assert.Equal(5, (int)resumed.EndedWith(0).Json["etcd"]!["healthy"]!);
+        Assert.Equal(5, (int)resumed.AssertExitCode(0).Json["etcd"]!["healthy"]!);
         await RestoredProof.HoldsAsync(new Keyspace(stage.Machines.Endpoints), lost.Keys, Stop);
     }
 

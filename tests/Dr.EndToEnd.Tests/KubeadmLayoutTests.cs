@@ -22,8 +22,8 @@ public sealed class KubeadmLayoutTests : IAsyncDisposable
         await _site.LabAsync("install-etcd", "7", "10", "11");
 
         (await _site.RunAsync(inventory)).AssertError(2, "--etcd");
-        (await _site.RunAsync($"{inventory} --etcd {KubeadmSite.Addresses(7, 10, 11)}")).EndedWith(0);
-        var report = (await _site.RunAsync(Run)).EndedWith(0).Json;
+        (await _site.RunAsync($"{inventory} --etcd {KubeadmSite.Addresses(7, 10, 11)}")).AssertExitCode(0);
+        var report = (await _site.RunAsync(Run)).AssertExitCode(0).Json;
 
         Assert.Equal(3, (int)report["etcd"]!["healthy"]!);
         Assert.Equal("node7", await _site.NodesAsync());
@@ -31,7 +31,7 @@ public sealed class KubeadmLayoutTests : IAsyncDisposable
         await _site.AssertWorkloadAnswersAsync();
 
         await _site.KubectlAsync("create", "configmap", "later");
-        (await _site.RunAsync($"{Run} --in-place")).EndedWith(0);
+        (await _site.RunAsync($"{Run} --in-place")).AssertExitCode(0);
         await _site.LabAsync("off", "10");
 
         Assert.Equal("", await _site.EventuallyAsync("kubectl", "get", "configmap", "later", "--ignore-not-found"));
@@ -47,7 +47,7 @@ public sealed class KubeadmLayoutTests : IAsyncDisposable
             await _site.RunAsync(
                 $"dr-restore inventory latest --control-planes {KubeadmSite.Addresses(7)} --workers {KubeadmSite.Addresses(8)} --to new.yaml"
             )
-        ).EndedWith(0);
+        ).AssertExitCode(0);
         await File.AppendAllTextAsync(
             _site.File("new.yaml"),
             $"  rehearsalEgress: [{KubeadmSite.Addresses(10)}]\n",
@@ -58,7 +58,7 @@ public sealed class KubeadmLayoutTests : IAsyncDisposable
         (await _site.RunAsync(Run)).AssertError(1, "rehearsal.not-isolated");
         await _site.LabAsync("ssh", "8", "mv /root/iptables /usr/sbin");
 
-        (await _site.RunAsync(Run)).EndedWith(0);
+        (await _site.RunAsync(Run)).AssertExitCode(0);
 
         Assert.Equal(
             "v1.29.4 v1.29.4",

@@ -37,7 +37,7 @@ public sealed class KubeadmRepairTests : IAsyncDisposable
             await _site.RunAsync(
                 $"dr-restore inventory latest --control-planes {KubeadmSite.Addresses(1, 2, 3)} --to same.yaml"
             )
-        ).EndedWith(0);
+        ).AssertExitCode(0);
         await File.AppendAllTextAsync(
             _site.File("same.yaml"),
             $"  etcdutl: {Machines.Version.Binary("etcdutl")}\n",
@@ -46,7 +46,7 @@ public sealed class KubeadmRepairTests : IAsyncDisposable
 
         (await _site.RunAsync("dr-restore run latest --inventory same.yaml --yes")).AssertError(1, "--in-place");
         var report = (await _site.RunAsync("dr-restore run latest --inventory same.yaml --in-place --yes --json"))
-            .EndedWith(3)
+            .AssertExitCode(3)
             .Json;
 
         Assert.Equal(
@@ -68,7 +68,7 @@ public sealed class KubeadmRepairTests : IAsyncDisposable
         await _site.KubectlAsync("scale", "statefulset/db", "--replicas=0");
         await _site.KubectlAsync("wait", "--for=delete", "pod/db-0", "--timeout=300s");
 
-        (await _site.RunAsync(Restore)).EndedWith(0);
+        (await _site.RunAsync(Restore)).AssertExitCode(0);
 
         Assert.Equal(captured, await _site.VolumeAsync(1));
         Assert.Equal("later", await _site.LabAsync("ssh", "1", "cat /srv/data.before-*/files/random"));
@@ -82,10 +82,10 @@ public sealed class KubeadmRepairTests : IAsyncDisposable
             await _site.RunAsync(
                 $"dr-restore inventory latest --control-planes {KubeadmSite.Addresses(1, 2, 7)} --to replaced.yaml"
             )
-        ).EndedWith(0);
+        ).AssertExitCode(0);
 
         var report = (await _site.RunAsync("dr-restore replace node7 --inventory replaced.yaml --yes --json"))
-            .EndedWith(0)
+            .AssertExitCode(0)
             .Json;
 
         Assert.Equal(

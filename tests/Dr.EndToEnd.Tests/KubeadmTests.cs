@@ -22,7 +22,7 @@ public sealed class KubeadmTests : IAsyncDisposable
     {
         await _site.CreateAsync("1", "--no-endpoint", "--encrypt-in-manifest");
         await _site.ProtectAsync();
-        (await _site.RunAsync("dr-service check")).EndedWith(0);
+        (await _site.RunAsync("dr-service check")).AssertExitCode(0);
         var volume = await _site.VolumeAsync(1);
         if (afterFailures)
         {
@@ -36,7 +36,7 @@ public sealed class KubeadmTests : IAsyncDisposable
             await _site.RunAsync(
                 $"dr-restore inventory latest --control-planes {KubeadmSite.Addresses(2)} --to inventory.yaml --json"
             )
-        ).EndedWith(0);
+        ).AssertExitCode(0);
         AssertSchemaIsBeside("dr");
         AssertSchemaIsBeside("inventory");
         File.Move(_site.File("keys/recovery.age"), _site.File("safe.age"));
@@ -46,7 +46,7 @@ public sealed class KubeadmTests : IAsyncDisposable
         );
         File.Move(_site.File("safe.age"), _site.File("keys/recovery.age"));
         var report = (await _site.RunAsync("dr-restore run latest --inventory inventory.yaml --yes --json"))
-            .EndedWith(0)
+            .AssertExitCode(0)
             .Json;
 
         Assert.Equal("10.78.0.12:6443", (string?)inventory.Json["endpoint"]);
@@ -116,9 +116,9 @@ public sealed class KubeadmTests : IAsyncDisposable
             "! pgrep -x restic && grep after /srv/data/hooks && [ \"$(ls -A /var/lib/dr)\" = restic ]"
         );
         await _site.LabAsync("ssh", "1", "rm /srv/data/large");
-        (await _site.RunAsync("dr-service backup prod")).EndedWith(0);
+        (await _site.RunAsync("dr-service backup prod")).AssertExitCode(0);
         var captured = await _site.RunAsync("dr-restore get latest volumes:default/data-db-0/hooks");
-        Assert.Equal("before db-0\nafter '$x'\nbefore db-0", captured.EndedWith(0).Output.Trim());
+        Assert.Equal("before db-0\nafter '$x'\nbefore db-0", captured.AssertExitCode(0).Output.Trim());
     }
 
     private async Task AssertSystemdPathIsRefusedAsync()
@@ -153,6 +153,6 @@ public sealed class KubeadmTests : IAsyncDisposable
 
         var failed = Assert.Single(check.Json["items"]!.AsArray(), item => !(bool)item!["passed"]!);
         Assert.Contains(Encryption, $"{failed!["text"]}", StringComparison.Ordinal);
-        Assert.Equal(["kubeadm"], backup.EndedWith(3).Json["missing"]!.AsArray().Select(source => $"{source}"));
+        Assert.Equal(["kubeadm"], backup.AssertExitCode(3).Json["missing"]!.AsArray().Select(source => $"{source}"));
     }
 }

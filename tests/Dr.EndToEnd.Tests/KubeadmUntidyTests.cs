@@ -43,10 +43,10 @@ public sealed class KubeadmUntidyTests : IAsyncDisposable
             await _site.RunAsync(
                 $"dr-restore inventory latest --control-planes {KubeadmSite.Addresses(7)} --workers {KubeadmSite.Addresses(8)} --to new.yaml"
             )
-        ).EndedWith(0);
+        ).AssertExitCode(0);
         await _site.KillAfterAsync("dr-restore run latest --inventory new.yaml --yes", "kubeadm/join@node7");
         Assert.NotEqual(webhooks, await WebhooksAsync());
-        var report = (await _site.RunAsync($"dr-restore resume {_site.NewestRun} --json")).EndedWith(3).Json;
+        var report = (await _site.RunAsync($"dr-restore resume {_site.NewestRun} --json")).AssertExitCode(3).Json;
 
         AssertFindings(report);
         Assert.Equal("node6 node7 node8", await _site.NodesAsync());

@@ -19,7 +19,7 @@ public sealed class LoadBalancerTests(SharedLab labs, SharedPoint point)
         await using var balanced = await BeginAsync(stage);
         await balanced.ConfigureAsync(LoadBalancerStage.Configured(), Stop);
 
-        var report = (await balanced.RunAsync(Stop)).EndedWith(0).Json;
+        var report = (await balanced.RunAsync(Stop)).AssertExitCode(0).Json;
 
         Assert.Empty(report["findings"]!.AsArray());
         var seen = report["loadBalancer"]!;
@@ -42,7 +42,7 @@ public sealed class LoadBalancerTests(SharedLab labs, SharedPoint point)
         );
         await balanced.ConfigureAsync(wrong, Stop);
 
-        var report = (await balanced.RunAsync(Stop)).EndedWith(3).Json;
+        var report = (await balanced.RunAsync(Stop)).AssertExitCode(3).Json;
 
         string[] promises = ["forwarded-for", "forwarded-port", "forwarded-proto", "websocket"];
         Assert.Equal(
@@ -81,7 +81,7 @@ public sealed class LoadBalancerTests(SharedLab labs, SharedPoint point)
         var wrong = LoadBalancerStage.Configured(LoadBalancerStage.Quick, (line, instead), (more, changed));
         await balanced.ConfigureAsync(wrong, Stop);
 
-        var report = (await balanced.RunAsync(Stop)).EndedWith(3).Json;
+        var report = (await balanced.RunAsync(Stop)).AssertExitCode(3).Json;
 
         Assert.Equal([code], Findings(report).Select(finding => (string)finding["code"]!).Distinct());
         Assert.Equal(routes, Findings(report).Select(finding => (string)finding["subject"]!).Distinct().Count());
@@ -97,7 +97,7 @@ public sealed class LoadBalancerTests(SharedLab labs, SharedPoint point)
         balanced.Write("1s", "/etc/ssl/certs/ca-certificates.crt");
         await balanced.ConfigureAsync(LoadBalancerStage.Configured(LoadBalancerStage.Quick), Stop);
 
-        var report = (await balanced.RunAsync(Stop)).EndedWith(3).Json;
+        var report = (await balanced.RunAsync(Stop)).AssertExitCode(3).Json;
 
         Assert.Equal(
             ["app.example", "rancher.example"],
@@ -118,7 +118,7 @@ public sealed class LoadBalancerTests(SharedLab labs, SharedPoint point)
         Assert.Equal(1, failed.ExitCode);
         Assert.Contains("services/start/load-balancer@node6", failed.Error, StringComparison.Ordinal);
         await balanced.ConfigureAsync(LoadBalancerStage.Configured(LoadBalancerStage.Quick), Stop);
-        var report = (await balanced.ResumeAsync(Stop)).EndedWith(3).Json;
+        var report = (await balanced.ResumeAsync(Stop)).AssertExitCode(3).Json;
         Assert.Equal("load-balancer.not-running", (string)Assert.Single(Findings(report))["code"]!);
     }
 
@@ -136,7 +136,7 @@ public sealed class LoadBalancerTests(SharedLab labs, SharedPoint point)
 
         await balanced.ShellAsync(Lab.Servers, "systemctl stop haproxy", Stop);
 
-        var report = (await program.EndAsync(Stop)).EndedWith(3).Json;
+        var report = (await program.EndAsync(Stop)).AssertExitCode(3).Json;
         Assert.Equal(
             ["load-balancer.no-answer"],
             Findings(report).Select(finding => (string)finding["code"]!).Distinct()
@@ -157,7 +157,7 @@ public sealed class LoadBalancerTests(SharedLab labs, SharedPoint point)
 
         Assert.NotEmpty(await balanced.TracesAsync(Stop));
 
-        Assert.Empty((await balanced.ResumeAsync(Stop)).EndedWith(0).Json["findings"]!.AsArray());
+        Assert.Empty((await balanced.ResumeAsync(Stop)).AssertExitCode(0).Json["findings"]!.AsArray());
         Assert.Empty(await balanced.TracesAsync(Stop));
     }
 

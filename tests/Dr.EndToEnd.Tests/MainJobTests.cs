@@ -29,12 +29,12 @@ public sealed class MainJobTests(SharedRadosGateway gateways, SharedMinio minio)
             stage.Configure(settings => settings.InBucket(bucket.Bucket, bucket.Endpoint!));
         }
 
-        var point = (string)(await stage.BackUpAsync(Stop)).EndedWith(0).Json["id"]!;
+        var point = (string)(await stage.BackUpAsync(Stop)).AssertExitCode(0).Json["id"]!;
         var before = new Keyspace(source.Endpoints);
         var (keys, revision) = (await before.KeysAsync(Stop), await before.RevisionAsync(Stop));
         await SourceClusters.LoseAsync(source, Stop);
 
-        var report = (await stage.RunOf().RunAsync(Stop)).EndedWith(0).Json;
+        var report = (await stage.RunOf().RunAsync(Stop)).AssertExitCode(0).Json;
         var after = new Keyspace(stage.Machines.Endpoints);
         await RestoredProof.HoldsAsync(after, keys, Stop);
         await AssertReportIsTrueAsync(report, after, point, revision);

@@ -26,7 +26,7 @@ public sealed class ManyClustersTests(SharedSource source)
         var watched = WatchedBy(service.Id);
         Signals.Send(service.Id, Signals.Terminate);
 
-        (await ended).EndedWith(0);
+        (await ended).AssertExitCode(0);
         Assert.Equal(Clusters, Directory.GetFiles(stage.Store, "manifest.json", SearchOption.AllDirectories).Length);
         Assert.Empty(watched);
 

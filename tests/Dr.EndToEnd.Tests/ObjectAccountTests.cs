@@ -17,11 +17,11 @@ public sealed class ObjectAccountTests(SharedObjects shared)
         var server = await shared.GetAsync();
         await using var stage = ObjectStage.Create(server);
         var all = await stage.ExportAsync(Stop);
-        var printed = (await stage.Stage.Service("rbac", Stage.Cluster).RunAsync(Stop)).EndedWith(0);
+        var printed = (await stage.Stage.Service("rbac", Stage.Cluster).RunAsync(Stop)).AssertExitCode(0);
         await server.ApplyAsync(printed.Output, Stop);
         stage.Read(await server.KubeconfigOfAccountAsync(ExportRole.Namespace, ExportRole.Name, Stop));
 
-        var check = (await stage.Stage.Service("check", "--json").RunAsync(Stop)).EndedWith(0);
+        var check = (await stage.Stage.Service("check", "--json").RunAsync(Stop)).AssertExitCode(0);
         var export = await stage.ExportAsync(Stop);
 
         Assert.DoesNotContain("objects.may-read-secrets", check.Output, StringComparison.Ordinal);
@@ -38,7 +38,7 @@ public sealed class ObjectAccountTests(SharedObjects shared)
         await using var stage = ObjectStage.Create(server);
         stage.Read(server.KubeconfigOf("somebody"));
 
-        var check = (await stage.Stage.Service("check", "--json").RunAsync(Stop)).EndedWith(1);
+        var check = (await stage.Stage.Service("check", "--json").RunAsync(Stop)).AssertExitCode(1);
         Assert.Contains("403", check.Output, StringComparison.Ordinal);
         Assert.Contains("dr-service rbac", check.Output, StringComparison.Ordinal);
         (await stage.Stage.BackUpAsync(Stop)).AssertError(1, "cannot list", "403", "dr-service rbac");
@@ -49,7 +49,7 @@ public sealed class ObjectAccountTests(SharedObjects shared)
     {
         await using var stage = ObjectStage.Create(await shared.GetAsync());
 
-        var check = (await stage.Stage.Service("check", "--json").RunAsync(Stop)).EndedWith(0);
+        var check = (await stage.Stage.Service("check", "--json").RunAsync(Stop)).AssertExitCode(0);
 
         Assert.Contains("objects.may-read-secrets", check.Output, StringComparison.Ordinal);
     }

@@ -18,7 +18,7 @@ public sealed class ObjectCompletenessTests(SharedObjects shared)
         await using var stage = ObjectStage.Create(await shared.GetAsync(), withEtcd: true);
 
         var export = await stage.ExportAsync(Stop);
-        var verified = (await VerifyAsync(stage)).EndedWith(0);
+        var verified = (await VerifyAsync(stage)).AssertExitCode(0);
 
         Assert.Empty(verified.Json["report"]!["findings"]!.AsArray());
         Assert.Contains(
@@ -37,10 +37,10 @@ public sealed class ObjectCompletenessTests(SharedObjects shared)
         using var quiet = CancellationTokenSource.CreateLinkedTokenSource(Stop);
         var changes = ChangeAsync(server, quiet.Token);
 
-        (await stage.Stage.BackUpAsync(Stop)).EndedWith(0);
+        (await stage.Stage.BackUpAsync(Stop)).AssertExitCode(0);
         await quiet.CancelAsync();
         var changed = await changes;
-        var verified = (await VerifyAsync(stage)).EndedWith(0);
+        var verified = (await VerifyAsync(stage)).AssertExitCode(0);
 
         Assert.True(changed > 10, $"{changed} changes only");
         Assert.Empty(verified.Json["report"]!["findings"]!.AsArray());
@@ -58,9 +58,9 @@ public sealed class ObjectCompletenessTests(SharedObjects shared)
         await server.CreateAsync(ObjectDataset.Many(200), Stop);
         await using var stage = ObjectStage.Create(server, withEtcd: true);
         stage.Read(other.Kubeconfig);
-        (await stage.Stage.BackUpAsync(Stop)).EndedWith(0);
+        (await stage.Stage.BackUpAsync(Stop)).AssertExitCode(0);
 
-        var verified = (await VerifyAsync(stage)).EndedWith(4);
+        var verified = (await VerifyAsync(stage)).AssertExitCode(4);
 
         var findings = verified.Json["report"]!["findings"]!.AsArray();
         Assert.Contains(findings, finding => (string?)finding!["code"] == "objects.count-differs");

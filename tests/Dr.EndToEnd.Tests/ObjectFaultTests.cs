@@ -63,7 +63,7 @@ public sealed class ObjectFaultTests
         proxy.Clear();
         await server.StartAgainAsync(cancellationToken: Stop);
 
-        var after = await stage.OpenAsync((await backup).EndedWith(0), Stop);
+        var after = await stage.OpenAsync((await backup).AssertExitCode(0), Stop);
         Assert.True((long)after.Facts["traffic"]!["outages"]! > 0);
         Assert.Equal(Unchanged(before), Unchanged(after));
     }

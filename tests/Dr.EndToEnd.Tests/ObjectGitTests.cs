@@ -58,7 +58,7 @@ public sealed class ObjectGitTests(SharedObjects shared)
         var folder = Directory.CreateDirectory(stage.Stage.File("nothing")).FullName;
         stage.Read(server.Kubeconfig, $"git: {{ generic: {folder} }}");
 
-        var backup = (await stage.Stage.BackUpAsync(Stop)).EndedWith(3);
+        var backup = (await stage.Stage.BackUpAsync(Stop)).AssertExitCode(3);
 
         var finding = Assert.Single(
             backup.Json["findings"]!.AsArray(),

@@ -30,7 +30,7 @@ public sealed class ObjectSecretTests
         Assert.True(redacted.Contents["leaks"]!.AsArray().Count >= 20);
 
         stage.Read(server.Kubeconfig, "leaks: report");
-        var reported = await stage.OpenAsync((await stage.Stage.BackUpAsync(Stop)).EndedWith(3), Stop);
+        var reported = await stage.OpenAsync((await stage.Stage.BackUpAsync(Stop)).AssertExitCode(3), Stop);
         AssertClean(canaries, reported.Backup.Output + reported.Backup.Error);
         AssertClean(canaries, reported.Manifest.ToJsonString() + reported.SealedContents.ToJsonString());
 

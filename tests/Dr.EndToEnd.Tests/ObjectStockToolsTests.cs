@@ -84,11 +84,11 @@ public sealed class ObjectStockToolsTests(SharedObjects shared)
             $"cluster: {Stage.Cluster}\nobjects: {{kubeconfig: {target.Kubeconfig}, volumes: keep, cronJobs: keep, jobs: all, webhooks: write}}\n"
         );
         string[] inspection = ["preflight", "--inventory", inventory, "--point", "latest", "--json"];
-        var seen = (await stage.Stage.Restore(inspection).RunAsync(Stop)).EndedWith(0).Json["cluster"]!;
+        var seen = (await stage.Stage.Restore(inspection).RunAsync(Stop)).AssertExitCode(0).Json["cluster"]!;
         Assert.StartsWith("v1.34", (string)seen["version"]!, StringComparison.Ordinal);
         string[] words = ["run", "latest", "--inventory", inventory, "--yes", "--json"];
         // why: points contain no Secrets, and the report lists them as missing
-        (await stage.Stage.Restore(words).RunAsync(Stop)).EndedWith(3);
+        (await stage.Stage.Restore(words).RunAsync(Stop)).AssertExitCode(3);
     }
 
     /// <summary>The overlay, without the objects that the server would reject from kubectl.</summary>

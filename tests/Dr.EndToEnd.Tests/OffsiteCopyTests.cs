@@ -28,7 +28,7 @@ public sealed class OffsiteCopyTests(SharedMinio minio, SharedSource shared)
         await source.Gateway.PutAsync("/k/after", "-", Stop);
         await CopiedAsync(stage);
         await service.KillAsync(Stop);
-        var copy = (await stage.Restore("list", "--json").RunAsync(Stop)).EndedWith(0).Json["copies"]![0]!;
+        var copy = (await stage.Restore("list", "--json").RunAsync(Stop)).AssertExitCode(0).Json["copies"]![0]!;
         Assert.Equal(point, (string?)copy["newest"]);
         await LockedSegmentsStayAsync(stage, bucket);
         await SourceClusters.LoseAsync(source, Stop);
@@ -37,7 +37,7 @@ public sealed class OffsiteCopyTests(SharedMinio minio, SharedSource shared)
         string[] run = ["run", "latest", "--inventory", stage.Machines.Inventory, "--yes", "--at", moment];
 
         (await stage.Restore(run).RunAsync(Stop)).AssertError(1, point, "--store offsite");
-        (await stage.Restore([.. run, "--store", "offsite"]).RunAsync(Stop)).EndedWith(0);
+        (await stage.Restore([.. run, "--store", "offsite"]).RunAsync(Stop)).AssertExitCode(0);
 
         var keys = await StockTools.RunAsync(
             StockTools.Etcdctl(Machines.Version),
@@ -57,14 +57,14 @@ public sealed class OffsiteCopyTests(SharedMinio minio, SharedSource shared)
         await using var stage = await shared.StageAsync();
         stage.CanProve();
         await AddCopyAsync(stage);
-        (await stage.BackUpAsync(Stop)).EndedWith(0);
-        (await stage.Service("copy", Stage.Cluster).RunAsync(Stop)).EndedWith(0);
+        (await stage.BackUpAsync(Stop)).AssertExitCode(0);
+        (await stage.Service("copy", Stage.Cluster).RunAsync(Stop)).AssertExitCode(0);
         Directory.Delete(Path.Combine(stage.Store, Stage.Cluster, "points"), recursive: true);
 
         var drill = await stage.Restore("drill", "--store", "offsite", "--json").RunAsync(Stop);
 
         Assert.Contains(
-            drill.EndedWith(0).Json["report"]!["findings"]!.AsArray(),
+            drill.AssertExitCode(0).Json["report"]!["findings"]!.AsArray(),
             finding => (string?)finding!["code"] == "copy.drilled"
         );
         foreach (var store in new[] { "primary", "offsite" })

@@ -44,7 +44,7 @@ public sealed class OtherMachinesTests(SharedLab labs)
                 (await PowerCut.AtAsync(machines, restore, "etcd/v2-keys", Master, Stop)).AssertError(1, "resume");
             }
 
-            (await machines.ResumeAsync(stage, Stop)).EndedWith(0);
+            (await machines.ResumeAsync(stage, Stop)).AssertExitCode(0);
             await members.HasNetworkAsync(Stop, s_members);
             // the client trusts only the old CA, and listing Secrets needs the old encryption key
             string[] list = ["get", "secrets", "--field-selector=type=Opaque", "-o=jsonpath={.items[*].metadata.uid}"];
@@ -72,7 +72,7 @@ public sealed class OtherMachinesTests(SharedLab labs)
         stage.Configure(settings => settings with { MySql = servers.Access });
         using (var backup = machines.Start(stage.Service("backup", Stage.Cluster, "--json")))
         {
-            (await backup.EndAsync(Stop)).EndedWith(0);
+            (await backup.EndAsync(Stop)).AssertExitCode(0);
         }
 
         machines.MakeMasters();
@@ -83,7 +83,7 @@ public sealed class OtherMachinesTests(SharedLab labs)
             (await machines.CallAsync(stage, Stop, drill)).AssertError(1, $"real cluster: it reaches {real}");
 
             await lab.DoAsync(["block", Lab.Servers, "8080", "reject"], Stop);
-            (await machines.CallAsync(stage, Stop, drill)).EndedWith(0);
+            (await machines.CallAsync(stage, Stop, drill)).AssertExitCode(0);
         }
         finally
         {

@@ -53,7 +53,7 @@ public sealed class PodTests(SharedLab labs)
                 Stop
             );
             await OpensAsync(stage);
-            var list = (await stage.Restore("list", "--json").RunAsync(Stop)).EndedWith(0).Json;
+            var list = (await stage.Restore("list", "--json").RunAsync(Stop)).AssertExitCode(0).Json;
             Assert.Single(list["points"]!.AsArray());
         }
         finally
@@ -74,7 +74,7 @@ public sealed class PodTests(SharedLab labs)
             Stop
         );
         await OpensAsync(stage);
-        var shown = (await stage.Restore("show", "latest", "--json").RunAsync(Stop)).EndedWith(0).Json;
+        var shown = (await stage.Restore("show", "latest", "--json").RunAsync(Stop)).AssertExitCode(0).Json;
         var held = shown["manifest"]!["sources"]!;
         Assert.NotNull(held["etcd"]);
         Assert.NotNull(held["objects"]);
@@ -83,7 +83,7 @@ public sealed class PodTests(SharedLab labs)
     }
 
     private static async Task OpensAsync(Stage stage) =>
-        (await stage.Restore("verify", "latest", "--depth", "opened").RunAsync(Stop)).EndedWith(0);
+        (await stage.Restore("verify", "latest", "--depth", "opened").RunAsync(Stop)).AssertExitCode(0);
 
     /// <summary>
     /// Runs two pods on two machines, and cuts the power of the one that is running the due backup. Returns that machine.

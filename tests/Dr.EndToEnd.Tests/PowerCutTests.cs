@@ -45,7 +45,7 @@ public sealed class PowerCutTests(SharedLab labs)
         stage.Configure(settings => settings with { MySql = servers.Access });
         using (var backup = machines.Start(stage.Service("backup", Stage.Cluster, "--json")))
         {
-            (await backup.EndAsync(Stop)).EndedWith(0);
+            (await backup.EndAsync(Stop)).AssertExitCode(0);
         }
 
         await using var untouched = await Mount.ReadOnlyAsync(stage.Store, Stop);
@@ -74,7 +74,7 @@ public sealed class PowerCutTests(SharedLab labs)
             await servers.StartDatabaseAsync(Stop);
         }
 
-        (await machines.ResumeAsync(stage, Stop)).EndedWith(0);
+        (await machines.ResumeAsync(stage, Stop)).AssertExitCode(0);
         Assert.Equal(rows, await servers.RowsAsync(Stop));
         await ProveLoadBalancerAsync(machines, stage);
     }
@@ -86,12 +86,12 @@ public sealed class PowerCutTests(SharedLab labs)
         using (var proof = machines.Begin(stage, only))
         {
             var left = await PowerCut.AtAsync(machines, proof, "load-balancer/verify", Lab.Servers, Stop);
-            Assert.Contains("resume", left.EndedWith(3).Output, StringComparison.Ordinal);
+            Assert.Contains("resume", left.AssertExitCode(3).Output, StringComparison.Ordinal);
         }
 
-        (await machines.ResumeAsync(stage, Stop)).EndedWith(3);
+        (await machines.ResumeAsync(stage, Stop)).AssertExitCode(3);
         using var next = machines.Begin(stage, only);
-        (await next.EndAsync(Stop)).EndedWith(0);
+        (await next.EndAsync(Stop)).AssertExitCode(0);
     }
 
     /// <summary>

@@ -102,7 +102,7 @@ public sealed class PreflightTests(SharedLab labs, SharedPoint point)
 
         try
         {
-            var result = (await preflight.RunAsync(Stop, "--json")).EndedWith(1);
+            var result = (await preflight.RunAsync(Stop, "--json")).AssertExitCode(1);
 
             var reported = Critical(result.Json)
                 .Select(finding => $"{finding["code"]} {finding["subject"]}: {finding["message"]}")
@@ -159,9 +159,9 @@ public sealed class PreflightTests(SharedLab labs, SharedPoint point)
         await lab.DoAsync("power-off", "node5", Stop);
         try
         {
-            var refused = (await preflight.RunAsync(Stop, ["--json", .. against])).EndedWith(1).Json;
+            var refused = (await preflight.RunAsync(Stop, ["--json", .. against])).AssertExitCode(1).Json;
             await lab.DoAsync("power-on", "node5", Stop);
-            var accepted = (await preflight.RunAsync(Stop, "--accept", "host.disk-slow@node2")).EndedWith(3).Output;
+            var accepted = (await preflight.RunAsync(Stop, "--accept", "host.disk-slow@node2")).AssertExitCode(3).Output;
 
             var off = Assert.Single(Critical(refused), finding => (string)finding["code"]! == "host.unmeasured");
             Assert.Equal("node5", (string)off["subject"]!);

@@ -21,7 +21,7 @@ public sealed class ProofOfObjectsTests(SharedObjects shared, SharedMariaDb data
         await WholePoint.AddDatabaseAsync(stage, await databases.GetAsync(), Stop);
         await BackUpAsync(stage);
 
-        var held = (await stage.Restore("drill", "--json", "--to", "evidence").RunAsync(Stop)).EndedWith(0).Json;
+        var held = (await stage.Restore("drill", "--json", "--to", "evidence").RunAsync(Stop)).AssertExitCode(0).Json;
 
         stage.HasNoSandbox();
         var report = held["report"]!;
@@ -47,7 +47,7 @@ public sealed class ProofOfObjectsTests(SharedObjects shared, SharedMariaDb data
         await using var objects = ObjectStage.Create(await shared.GetAsync());
         await BackUpAsync(objects.Stage);
 
-        var trial = (await objects.Stage.Prove().RunAsync(Stop)).EndedWith(0).Json["trial"]!;
+        var trial = (await objects.Stage.Prove().RunAsync(Stop)).AssertExitCode(0).Json["trial"]!;
 
         objects.Stage.HasNoSandbox();
         Assert.Equal("objects", (string)Assert.Single(trial["covered"]!.AsArray())!["part"]!);
@@ -59,6 +59,6 @@ public sealed class ProofOfObjectsTests(SharedObjects shared, SharedMariaDb data
     private static async Task BackUpAsync(Stage stage)
     {
         stage.CanProve(kubernetes: Path.GetDirectoryName(KubernetesVersion.V134.Binary("kube-apiserver")));
-        (await stage.BackUpAsync(Stop)).EndedWith(0);
+        (await stage.BackUpAsync(Stop)).AssertExitCode(0);
     }
 }

@@ -20,7 +20,7 @@ public sealed class ProofTests(SharedPoint point, WholePoint whole) : IClassFixt
         await using var stage = await whole.CopyAsync(Stop);
         stage.CanProve();
 
-        var report = (await stage.Prove().RunAsync(Stop)).EndedWith(0).Json;
+        var report = (await stage.Prove().RunAsync(Stop)).AssertExitCode(0).Json;
 
         Assert.Equal(["etcd", "mysql"], report["trial"]!["covered"]!.AsArray().Select(part => (string)part!["part"]!));
         var etcd = (string)report["trial"]!["covered"]![0]!["text"]!;
@@ -37,9 +37,9 @@ public sealed class ProofTests(SharedPoint point, WholePoint whole) : IClassFixt
         await using var stage = await whole.CopyAsync(Stop);
         stage.CanProve(more: "parts: [mysql]");
         await FalsePoint.MakeAsync(stage, (_, plain) => Replace(plain, WholePoint.Truth, "the fraud"), Stop);
-        (await stage.Restore("verify", "latest", "--depth", "opened").RunAsync(Stop)).EndedWith(0);
+        (await stage.Restore("verify", "latest", "--depth", "opened").RunAsync(Stop)).AssertExitCode(0);
 
-        var report = (await stage.Prove().RunAsync(Stop)).EndedWith(4).Json;
+        var report = (await stage.Prove().RunAsync(Stop)).AssertExitCode(4).Json;
 
         Assert.Contains("mysql.rows-differ", Codes(report["trial"]!));
         Assert.Equal(PointState.Suspect, await stage.StateAsync(Stop));
@@ -55,7 +55,7 @@ public sealed class ProofTests(SharedPoint point, WholePoint whole) : IClassFixt
         // why: with a valid trailing digest, every tool accepts the snapshot; only the members' own hash reveals the change
         await FalsePoint.MakeAsync(stage, (_, plain) => Resigned(Replace(plain, "changed", "chanted")), Stop);
 
-        var report = (await stage.Prove().RunAsync(Stop)).EndedWith(4).Json;
+        var report = (await stage.Prove().RunAsync(Stop)).AssertExitCode(4).Json;
 
         Assert.Contains("proof.keyspace-differs", Codes(report["trial"]!));
         Assert.Equal(PointState.Suspect, await stage.StateAsync(Stop));
@@ -67,7 +67,7 @@ public sealed class ProofTests(SharedPoint point, WholePoint whole) : IClassFixt
         await using var stage = await whole.CopyAsync(Stop);
         stage.CanProve(mysql: "/none");
 
-        var report = (await stage.Prove().RunAsync(Stop)).EndedWith(3).Json;
+        var report = (await stage.Prove().RunAsync(Stop)).AssertExitCode(3).Json;
 
         Assert.Equal("etcd", (string)Assert.Single(report["trial"]!["covered"]!.AsArray())!["part"]!);
         Assert.Equal("mysql", (string)Assert.Single(report["trial"]!["notCovered"]!.AsArray())!["what"]!);
@@ -82,7 +82,7 @@ public sealed class ProofTests(SharedPoint point, WholePoint whole) : IClassFixt
         await using var stage = (await point.GetAsync()).Stage.Copy();
         stage.CanProve(mysql: "/none", etcd: "/none");
 
-        var report = (await stage.Prove().RunAsync(Stop)).EndedWith(3).Json;
+        var report = (await stage.Prove().RunAsync(Stop)).AssertExitCode(3).Json;
 
         Assert.Empty(report["trial"]!["covered"]!.AsArray());
         Assert.Contains("etcd", report["trial"]!["notCovered"]!.AsArray().Select(part => (string)part!["what"]!));
@@ -110,7 +110,7 @@ public sealed class ProofTests(SharedPoint point, WholePoint whole) : IClassFixt
         );
         Assert.True(Directory.Exists(stage.Sandbox()));
 
-        (await stage.Prove().RunAsync(Stop)).EndedWith(0);
+        (await stage.Prove().RunAsync(Stop)).AssertExitCode(0);
 
         stage.HasNoSandbox();
     }
@@ -125,7 +125,7 @@ public sealed class ProofTests(SharedPoint point, WholePoint whole) : IClassFixt
 
         Signals.Send(proof.Id, Signals.Terminate);
 
-        (await proof.EndAsync(Stop)).EndedWith(130);
+        (await proof.EndAsync(Stop)).AssertExitCode(130);
         stage.HasNoSandbox();
         Assert.Equal(PointState.Stored, await stage.StateAsync(Stop));
     }

@@ -19,7 +19,7 @@ public sealed class RealMachinesTests(SharedLab labs, SharedPoint point)
         await using var stage = lost.Stage.Copy();
 
         using var run = machines.Begin(stage);
-        var report = (await run.EndAsync(Stop)).EndedWith(0).Json;
+        var report = (await run.EndAsync(Stop)).AssertExitCode(0).Json;
 
         Assert.Equal(5, (int)report["etcd"]!["healthy"]!);
         await RestoredProof.HoldsAsync(machines.Keyspace, lost.Keys, Stop);
@@ -54,7 +54,7 @@ public sealed class RealMachinesTests(SharedLab labs, SharedPoint point)
             run = machines.Resume(stage);
         }
 
-        (await run.EndAsync(Stop)).EndedWith(0);
+        (await run.EndAsync(Stop)).AssertExitCode(0);
         run.Dispose();
         await RestoredProof.HoldsAsync(machines.Keyspace, lost.Keys, Stop);
         Assert.Empty(await machines.LeftBehindAsync(Stop));
@@ -95,7 +95,7 @@ public sealed class RealMachinesTests(SharedLab labs, SharedPoint point)
         machines.MakeMasters();
         machines.Mislead("node1", "node2");
 
-        var inspection = (await machines.CallAsync(stage, Stop, "preflight")).EndedWith(1).Json;
+        var inspection = (await machines.CallAsync(stage, Stop, "preflight")).AssertExitCode(1).Json;
         var run = await machines.CallAsync(stage, Stop, "run", "latest", "--only", "services", "--yes");
 
         Assert.Equal(5, inspection["machines"]!["hosts"]!.AsArray().Count);
@@ -115,7 +115,7 @@ public sealed class RealMachinesTests(SharedLab labs, SharedPoint point)
 
         machines.Reach("node2", $"hostKey: {machines.Lab.HostKey("node3")}");
         machines.Reach("node4", asks);
-        var inspection = (await machines.CallAsync(stage, Stop, "preflight")).EndedWith(1).Json;
+        var inspection = (await machines.CallAsync(stage, Stop, "preflight")).AssertExitCode(1).Json;
         var stranger = await machines.CallAsync(stage, Stop, run);
         machines.Write();
         machines.Reach("node4", asks);

@@ -27,7 +27,7 @@ public sealed class RecreatedSourceTests
         await Dataset.FilledCattle.LoadAsync(server, "cattle", Stop);
         var fingerprint = await SchemaFingerprint.OfAsync(server, "cattle", Stop);
         await using var lost = DatabaseStage.Create(server, "cattle");
-        (await lost.Stage.BackUpAsync(Stop)).EndedWith(0);
+        (await lost.Stage.BackUpAsync(Stop)).AssertExitCode(0);
         await server.ExecuteAsync("DROP DATABASE cattle", null, Stop);
         lost.Aim(server);
         await KillAsync(lost.Stage.RunOf(), line => line.Point == "begin mysql/indexes");
@@ -49,7 +49,7 @@ public sealed class RecreatedSourceTests
         await ObjectDataset.LoadAsync(source, Stop);
         await source.CreateAsync([await PartOfWebAsync(source), .. BehindWorkloads()], Stop);
         await using var lost = ObjectStage.Create(source);
-        (await lost.Stage.BackUpAsync(Stop)).EndedWith(0);
+        (await lost.Stage.BackUpAsync(Stop)).AssertExitCode(0);
         await using var target = await ApiServer.StartAsync(cancellationToken: Stop);
         File.WriteAllLines(lost.Stage.File("new-cluster.yaml"), Inventory(target, "keep"));
         string[] run = ["run", "latest", "--inventory", "new-cluster.yaml", "--only", "objects", "--yes"];

@@ -17,7 +17,7 @@ public sealed class ReleasedPointTests(SharedMariaDb mariaDb, SharedSource sourc
     {
         await using var stage = Released();
 
-        var printed = (await stage.Restore([.. command, "--json"]).RunAsync(Stop)).EndedWith(0).Json;
+        var printed = (await stage.Restore([.. command, "--json"]).RunAsync(Stop)).AssertExitCode(0).Json;
 
         var released = Printed(command[0]);
         released.Remove("store");
@@ -36,7 +36,7 @@ public sealed class ReleasedPointTests(SharedMariaDb mariaDb, SharedSource sourc
                 .Service("release", "lab", (string)Printed("list")["points"]![0]!["id"]!, "--json")
                 .RunAsync(Stop)
         )
-            .EndedWith(0)
+            .AssertExitCode(0)
             .Json;
 
         Assert.Single(drills);
@@ -52,10 +52,10 @@ public sealed class ReleasedPointTests(SharedMariaDb mariaDb, SharedSource sourc
         stage.Machines.Database = [.. DatabaseStage.Access(server, server.Root), $"schemas: {{cattle: {schema}}}"];
         stage.Machines.Write();
 
-        (await stage.Restore("verify", "latest", "--depth", "opened").RunAsync(Stop)).EndedWith(0);
-        (await stage.Restore("fetch", "latest", "--to", "fetched").RunAsync(Stop)).EndedWith(0);
+        (await stage.Restore("verify", "latest", "--depth", "opened").RunAsync(Stop)).AssertExitCode(0);
+        (await stage.Restore("fetch", "latest", "--to", "fetched").RunAsync(Stop)).AssertExitCode(0);
         string[] run = ["run", "latest", "--inventory", stage.Machines.Inventory, "--only", "etcd,mysql", "--yes"];
-        (await stage.Restore([.. run, "--cluster", "lab"]).RunAsync(Stop)).EndedWith(0);
+        (await stage.Restore([.. run, "--cluster", "lab"]).RunAsync(Stop)).AssertExitCode(0);
 
         string[] compare = ["--check", Path.Combine(Release.Site(Release.First), "fetched.sha256")];
         (
@@ -75,9 +75,9 @@ public sealed class ReleasedPointTests(SharedMariaDb mariaDb, SharedSource sourc
     public async Task A_new_point_has_every_fact_about_etcd_that_the_released_one_has()
     {
         await using var stage = await source.StageAsync();
-        (await stage.BackUpAsync(Stop)).EndedWith(0);
+        (await stage.BackUpAsync(Stop)).AssertExitCode(0);
 
-        var shown = (await stage.Restore("show", "latest", "--json").RunAsync(Stop)).EndedWith(0).Json;
+        var shown = (await stage.Restore("show", "latest", "--json").RunAsync(Stop)).AssertExitCode(0).Json;
 
         Assert.Empty(Fields(Printed("show")).Except(Fields(shown)));
 

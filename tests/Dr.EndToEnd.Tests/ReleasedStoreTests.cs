@@ -92,7 +92,7 @@ public sealed class ReleasedStoreTests(SharedMariaDb mariaDb) : IAsyncLifetime
     }
 
     private async Task<ProgramResult> RestoreAsync(string[] arguments) =>
-        (await _stage.Restore(arguments).RunAsync(Cancellation)).EndedWith(0);
+        (await _stage.Restore(arguments).RunAsync(Cancellation)).AssertExitCode(0);
 
     private async Task<string> RunToolAsync(string program, params string[] arguments) =>
         (await StockTools.RunAsync(program, arguments, folder: _stage.Folder, cancellationToken: Cancellation))

@@ -36,7 +36,7 @@ public sealed class RoughNightTests(SharedLab labs, SharedPoint point)
         await machines.LetTimePassAsync(Stop);
         string[] resume = ["resume", run, "--inventory", machines.Inventory, "--json"];
         using var third = machines.StartAt("desk-2", other.Restore(resume));
-        var report = (await third.EndAsync(Stop)).EndedWith(0).Json;
+        var report = (await third.EndAsync(Stop)).AssertExitCode(0).Json;
 
         Assert.Equal(5, (int)report["etcd"]!["healthy"]!);
         Assert.Equal(5, await machines.Keyspace.HealthyAsync(Stop));
@@ -72,7 +72,7 @@ public sealed class RoughNightTests(SharedLab labs, SharedPoint point)
             Assert.True(await rest.ReachesAsync("begin etcd/quorum", Stop), "it ended before the members were started");
             // why: four make a quorum, and the proof waits for the fifth
             await machines.CutUnderAsync(rest, "node3", TimeSpan.FromSeconds(20), Stop);
-            (await rest.EndAsync(Stop)).EndedWith(0);
+            (await rest.EndAsync(Stop)).AssertExitCode(0);
         }
         finally
         {
@@ -102,7 +102,7 @@ public sealed class RoughNightTests(SharedLab labs, SharedPoint point)
 
             // why on all hosts: their shared disk may be busy
             var made = await machines.CallAsync(stage, Stop, "run", "latest", "--yes", "--accept", "host.disk-slow");
-            Assert.Matches(@"of node2:[^""]*\(accepted\)", made.EndedWith(0).Output);
+            Assert.Matches(@"of node2:[^""]*\(accepted\)", made.AssertExitCode(0).Output);
         }
         finally
         {

@@ -20,7 +20,7 @@ public sealed class RunbookDatabaseTests
         await Dataset.FilledCattle.LoadAsync(lost, "cattle", Stop);
         var fingerprint = await SchemaFingerprint.OfAsync(lost, "cattle", Stop);
         await using var stage = DatabaseStage.Create(lost, "cattle");
-        (await stage.Stage.BackUpAsync(Stop)).EndedWith(0);
+        (await stage.Stage.BackUpAsync(Stop)).AssertExitCode(0);
         await lost.KillAsync(Stop);
         await using var target = await MariaDbServer.StartAsync(Dataset.Roomy, Stop);
         stage.Aim(target);

@@ -161,7 +161,7 @@ public sealed class RunbookEtcdTests(SharedLab labs)
 
             Assert.Contains(
                 "(accepted)",
-                (await machines.ResumeAsync(stage, Stop)).EndedWith(0).Output,
+                (await machines.ResumeAsync(stage, Stop)).AssertExitCode(0).Output,
                 StringComparison.Ordinal
             );
         }

@@ -52,12 +52,12 @@ public sealed class RunbookKubeadmTests(RunbookKubeadmTests.LostCluster lost)
             await site.RunAsync(
                 $"dr-restore inventory latest --control-planes {KubeadmSite.Addresses(11, 12, 13, 14, 15)} --workers {KubeadmSite.Addresses(16)} --to moved.yaml"
             )
-        ).EndedWith(0);
+        ).AssertExitCode(0);
 
         await site.KillAfterAsync("dr-restore run latest --inventory moved.yaml --yes", "etcd/restore@");
         var resume = $"dr-restore resume {site.NewestRun} --json";
         await site.KillAfterAsync(resume, "kubeadm/join@");
-        var report = (await site.RunAsync(resume)).EndedWith(0).Json;
+        var report = (await site.RunAsync(resume)).AssertExitCode(0).Json;
 
         Assert.Empty(KubeadmSite.Problems(report));
         Assert.Equal(lost.Volume, await site.VolumeAsync(11));
@@ -94,7 +94,7 @@ public sealed class RunbookKubeadmTests(RunbookKubeadmTests.LostCluster lost)
             await _site.LabAsync(["wipe", .. s_machines]);
             // The nightly proof must work while the recovery identity is in the safe.
             File.Move(_site.File("keys/recovery.age"), _site.File("safe.age"));
-            (await _site.RunAsync("dr-service prove prod")).EndedWith(0);
+            (await _site.RunAsync("dr-service prove prod")).AssertExitCode(0);
             File.Move(_site.File("safe.age"), _site.File("keys/recovery.age"));
         }
     }

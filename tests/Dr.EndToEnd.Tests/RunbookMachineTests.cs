@@ -95,7 +95,7 @@ public sealed class RunbookMachineTests(SharedLab labs, SharedSource sources, Sh
         using (var program = machines.Start(stage.Restore(next)))
         {
             var left = await PowerCut.AtAsync(machines, program, StartRancher, Lab.Servers, Stop);
-            Assert.Contains(Lab.Servers, left.EndedWith(3).Reported, StringComparison.Ordinal);
+            Assert.Contains(Lab.Servers, left.AssertExitCode(3).Reported, StringComparison.Ordinal);
         }
 
         await servers.StartDatabaseAsync(Stop);
@@ -108,7 +108,7 @@ public sealed class RunbookMachineTests(SharedLab labs, SharedSource sources, Sh
         );
         using (var without = machines.Start(stage.Restore(next)))
         {
-            var groups = (await without.EndAsync(Stop)).EndedWith(3).Json["services"]!["groups"]!.AsArray();
+            var groups = (await without.EndAsync(Stop)).AssertExitCode(3).Json["services"]!["groups"]!.AsArray();
             var off = Assert.Single(groups, group => group!["hosts"]!.AsArray().Count == 0);
             Assert.Equal("rancher", (string)off!["role"]!);
         }
@@ -120,14 +120,14 @@ public sealed class RunbookMachineTests(SharedLab labs, SharedSource sources, Sh
         {
             Assert.True(await rest.ReachesAsync($"begin {StartRancher}", Stop), "it ended before it started Rancher");
             await machines.CutUnderAsync(rest, Lab.Servers, TimeSpan.FromSeconds(20), Stop);
-            (await rest.EndAsync(Stop)).EndedWith(0);
+            (await rest.EndAsync(Stop)).AssertExitCode(0);
         }
 
         await ReadsLetterAsync(plane, "node2");
 
         // the database is restored alone, while the cluster keeps running
         await servers.LoseDatabaseAsync(Stop);
-        (await RunAsync(stage, machines, [.. run, "--only", "mysql"])).EndedWith(0);
+        (await RunAsync(stage, machines, [.. run, "--only", "mysql"])).AssertExitCode(0);
         Assert.Equal(rows, await servers.RowsAsync(Stop));
 
         // a permanently lost master does not affect what is already restored: the run is abandoned, and a new one omits that master
@@ -142,7 +142,7 @@ public sealed class RunbookMachineTests(SharedLab labs, SharedSource sources, Sh
         string[] claimed = [.. others, Lab.Servers, Lab.Spare];
         await Task.WhenAll(claimed.Select(node => machines.ShellAsync(node, GiveUp, Stop)));
         plane.WriteInventory(others);
-        (await RunAsync(stage, machines, next)).EndedWith(0);
+        (await RunAsync(stage, machines, next)).AssertExitCode(0);
         await ReadsLetterAsync(plane, "node2");
         var kubeconfig = await File.ReadAllTextAsync(lab.Disk(Lab.Spare) + LabWorker.Kubeconfig, Stop);
         Assert.Contains(Lab.Address("node2"), kubeconfig, StringComparison.Ordinal);
@@ -172,7 +172,7 @@ public sealed class RunbookMachineTests(SharedLab labs, SharedSource sources, Sh
                 MySql = [.. DatabaseStage.Access(lost, lost.Root), "schemas: [cattle]"],
             }
         );
-        (await stage.BackUpAsync(Stop)).EndedWith(0);
+        (await stage.BackUpAsync(Stop)).AssertExitCode(0);
         var (keys, fingerprint) = (
             await new Keyspace(source.Endpoints).KeysAsync(Stop),
             await SchemaFingerprint.OfAsync(lost, "cattle", Stop)
@@ -213,7 +213,7 @@ public sealed class RunbookMachineTests(SharedLab labs, SharedSource sources, Sh
         stage.Configure(settings => settings with { Keys = rancher.Keys(recipient) });
         using (var backup = machines.Start(stage.Service("backup", Stage.Cluster, "--json")))
         {
-            (await backup.EndAsync(Stop)).EndedWith(0);
+            (await backup.EndAsync(Stop)).AssertExitCode(0);
         }
 
         var before = await rancher.FingerprintAsync(ofNew: false, Stop);
@@ -237,7 +237,7 @@ public sealed class RunbookMachineTests(SharedLab labs, SharedSource sources, Sh
         await using var servers = await LabServers.StartAsync(lab, Stop);
         await using var stage = await sources.StageAsync();
         await WholePoint.AddDatabaseAsync(stage, await databases.GetAsync(), Stop);
-        (await stage.BackUpAsync(Stop)).EndedWith(0);
+        (await stage.BackUpAsync(Stop)).AssertExitCode(0);
         var alive = new Keyspace((await sources.GetAsync()).Endpoints);
         var before = await alive.RevisionAsync(Stop);
         stage.Environment["MEMBERS"] = string.Join(',', Lab.Nodes.Select(node => $"http://{Lab.Address(node)}:2379"));

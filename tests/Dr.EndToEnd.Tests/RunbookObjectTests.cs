@@ -40,7 +40,7 @@ public sealed class RunbookObjectTests(SharedObjects objects)
             "jsonpath={.items[*].data}",
         ];
         var captured = (await server.KubectlAsync(secrets, Stop)).Succeeded().Output;
-        (await stage.Stage.BackUpAsync(Stop)).EndedWith(0);
+        (await stage.Stage.BackUpAsync(Stop)).AssertExitCode(0);
         await DeleteAsync(server);
         var workstation = new Workstation(stage.Stage);
         workstation.PutKubectl();
@@ -63,7 +63,7 @@ public sealed class RunbookObjectTests(SharedObjects objects)
     {
         var source = await objects.GetAsync();
         await using var stage = ObjectStage.Create(source);
-        var id = (string)(await stage.Stage.BackUpAsync(Stop)).EndedWith(0).Json["id"]!;
+        var id = (string)(await stage.Stage.BackUpAsync(Stop)).AssertExitCode(0).Json["id"]!;
         await using var target = await ApiServer.StartAsync(cancellationToken: Stop);
         var workstation = new Workstation(stage.Stage);
         workstation.PutKubectl();

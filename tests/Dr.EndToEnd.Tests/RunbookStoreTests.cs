@@ -20,7 +20,7 @@ public sealed class RunbookStoreTests(SharedSource source, SharedPoint point)
                 Rest = "copies: [{name: offsite, file: {directory: second-copy}}]",
             }
         );
-        (await stage.Service("copy", Stage.Cluster).RunAsync(Stop)).EndedWith(0);
+        (await stage.Service("copy", Stage.Cluster).RunAsync(Stop)).AssertExitCode(0);
         Directory.CreateDirectory(stage.File("new-store"));
         foreach (var file in Directory.GetFiles(stage.Store, "*.age", SearchOption.AllDirectories))
         {
@@ -64,13 +64,13 @@ public sealed class RunbookStoreTests(SharedSource source, SharedPoint point)
         var here = lines.Replace("/mnt/recovery-points", stage.Store, StringComparison.Ordinal);
         await File.WriteAllTextAsync(stage.File("dr.yaml"), here, Stop);
 
-        (await stage.Restore("verify", "latest", "--depth", "opened").RunAsync(Stop)).EndedWith(0);
+        (await stage.Restore("verify", "latest", "--depth", "opened").RunAsync(Stop)).AssertExitCode(0);
     }
 
     private async Task<Stage> BackedUpAsync()
     {
         var stage = await source.StageAsync();
-        (await stage.BackUpAsync(Stop)).EndedWith(0);
+        (await stage.BackUpAsync(Stop)).AssertExitCode(0);
         return stage;
     }
 

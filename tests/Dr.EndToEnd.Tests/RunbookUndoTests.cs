@@ -35,7 +35,7 @@ public sealed class RunbookUndoTests
                     "service: {listen: \"http://127.0.0.1:0\"}\nschedule: {proof: never, prune: never, check: never, drill: never}",
             }
         );
-        (await stage.BackUpAsync(Stop)).EndedWith(0);
+        (await stage.BackUpAsync(Stop)).AssertExitCode(0);
         var workstation = new Workstation(stage);
         await workstation.ProveAsync(Stop);
         (await server.KubectlAsync(["create", "namespace", "shop"], Stop)).Succeeded();

@@ -23,7 +23,7 @@ public sealed class SecondRunTests(SharedSource source, SharedPoint point)
         second.AssertError(11, "another run holds the lock", Stage.Cluster, $"process {first.Id}");
         Assert.Equal(11, (int)second.Json["error"]!["code"]!);
         proxies.GoOn();
-        (await first.EndAsync(Stop)).EndedWith(0);
+        (await first.EndAsync(Stop)).AssertExitCode(0);
         Assert.Single(await StoreProof.HoldsOnlyWholePointsAsync(stage, Stop));
     }
 
@@ -56,7 +56,7 @@ public sealed class SecondRunTests(SharedSource source, SharedPoint point)
         );
         second.AssertError(11, "claimed", run);
         HeldTools.LetGo(stage);
-        (await first.EndAsync(Stop)).EndedWith(0);
+        (await first.EndAsync(Stop)).AssertExitCode(0);
         await RestoredProof.HoldsAsync(new Keyspace(stage.Machines.Endpoints), lost.Keys, Stop);
     }
 }

@@ -122,7 +122,7 @@ public sealed class SecretTests(SharedRadosGateway gateways)
         Assert.NotEqual(0, failed.ExitCode);
         await stage.Machines.ClearAsync(Stop);
         stage.Machines.Write(etcd: ["user: root", $"passwordFile: {stage.File("keys/password")}"]);
-        See((await stage.RunOf().RunAsync(Stop)).EndedWith(0));
+        See((await stage.RunOf().RunAsync(Stop)).AssertExitCode(0));
         await RunAsync(stage.Restore("resume", Path.GetFileName(stage.NewestRun)), 0);
     }
 
@@ -164,7 +164,7 @@ public sealed class SecretTests(SharedRadosGateway gateways)
             var result = await (call with { Arguments = [.. call.Arguments, .. json] }).RunAsync(Stop);
             See(result);
             Assert.NotEqual(code is null ? 0 : -1, result.ExitCode);
-            result.EndedWith(code ?? result.ExitCode);
+            result.AssertExitCode(code ?? result.ExitCode);
         }
     }
 

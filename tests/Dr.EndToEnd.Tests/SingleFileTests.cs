@@ -47,7 +47,7 @@ public sealed class SingleFileTests(SharedLab labs, SharedPoint point)
             var report = await ShellAsync(host, "cat state/runs/*/report.json");
             Assert.Contains("from node2: neither bash nor nc is there", report, StringComparison.Ordinal);
 
-            (await stage.Restore("fetch", "latest", "--to", "here").RunAsync(Stop)).EndedWith(0);
+            (await stage.Restore("fetch", "latest", "--to", "here").RunAsync(Stop)).AssertExitCode(0);
             Assert.Equal(
                 await ShaAsync(stage.File("here/etcd/snapshot.db")),
                 (await ShellAsync(host, "sha256sum <point/etcd/snapshot.db")).Split(' ')[0]

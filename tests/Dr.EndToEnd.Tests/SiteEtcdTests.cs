@@ -87,7 +87,7 @@ public sealed class SiteEtcdTests(SharedLab labs)
         refused.AssertError(1, "/var/lib/etcd is not mounted on node3");
 
         var report = (await machines.CallAsync(stage, Cancellation, "run", "--from-survivors", "--in-place", "--yes"))
-            .EndedWith(3)
+            .AssertExitCode(3)
             .Json;
 
         Assert.Equal(
@@ -141,7 +141,7 @@ public sealed class SiteEtcdTests(SharedLab labs)
     }
 
     private static async Task RunAsync(ProgramCall call, int exitCode) =>
-        (await call.RunAsync(Cancellation)).EndedWith(exitCode);
+        (await call.RunAsync(Cancellation)).AssertExitCode(exitCode);
 
     private static Task<string[]> ShellAsync(RealMachines machines, string script) =>
         Task.WhenAll(Lab.Nodes.Select(node => machines.ShellAsync(node, script, Cancellation)));

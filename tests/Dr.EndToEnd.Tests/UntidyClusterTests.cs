@@ -34,16 +34,16 @@ public sealed class UntidyClusterTests(SharedMariaDb databases)
         await WholePoint.AddDatabaseAsync(stage, await databases.GetAsync(), Stop);
         stage.CanProve(kubernetes: Path.GetDirectoryName(KubernetesVersion.V134.Binary("kube-apiserver")));
         await DefineAsync(server, "management.cattle.io", "Token");
-        var role = (await stage.Service("rbac", Stage.Cluster).RunAsync(Stop)).EndedWith(0).Output;
+        var role = (await stage.Service("rbac", Stage.Cluster).RunAsync(Stop)).AssertExitCode(0).Output;
         await server.ApplyAsync(role, Stop);
         var account = await server.KubeconfigOfAccountAsync(ExportRole.Namespace, ExportRole.Name, Stop);
         objects.Read(account);
         await server.ApplyAsync(Untidy, Stop);
         await DefineAsync(server, "queues.example.com", "Topic");
 
-        var check = (await stage.Service("check", "--json").RunAsync(Stop)).EndedWith(3);
-        var backup = (await stage.BackUpAsync(Stop)).EndedWith(3);
-        (await stage.Prove().RunAsync(Stop)).EndedWith(0);
+        var check = (await stage.Service("check", "--json").RunAsync(Stop)).AssertExitCode(3);
+        var backup = (await stage.BackUpAsync(Stop)).AssertExitCode(3);
+        (await stage.Prove().RunAsync(Stop)).AssertExitCode(0);
 
         Assert.DoesNotContain("cattle.io", role, StringComparison.Ordinal);
         string[] gaps = ["objects.api-down metrics.k8s.io/v1beta1", "objects.type-unlisted topics.queues.example.com"];
@@ -55,8 +55,8 @@ public sealed class UntidyClusterTests(SharedMariaDb databases)
         Assert.Equal("REDACTED-BY-DR", (string)billing["data"]!["DB_PASSWORD"]!);
 
         objects.Read(account, "leaks: block");
-        var warned = (await stage.Service("check", "--json").RunAsync(Stop)).EndedWith(3);
-        var withheld = (await stage.BackUpAsync(Stop)).EndedWith(3);
+        var warned = (await stage.Service("check", "--json").RunAsync(Stop)).AssertExitCode(3);
+        var withheld = (await stage.BackUpAsync(Stop)).AssertExitCode(3);
 
         Assert.Contains(Findings(warned.Json), finding => finding.StartsWith("objects.leak", StringComparison.Ordinal));
         Assert.Equal("objects", (string)Assert.Single(withheld.Json["missing"]!.AsArray())!);
@@ -81,7 +81,7 @@ public sealed class UntidyClusterTests(SharedMariaDb databases)
         ).Succeeded();
         objects.Read(server.Kubeconfig, "git: {generic: generic, deployment: deployment}");
 
-        var backup = (await objects.Stage.BackUpAsync(Stop)).EndedWith(3);
+        var backup = (await objects.Stage.BackUpAsync(Stop)).AssertExitCode(3);
 
         Assert.Contains("objects.type-unlisted topics.queues.example.com", Findings(backup.Json));
         Assert.Contains("objects.git-skipped git", Findings(backup.Json));
@@ -97,12 +97,12 @@ public sealed class UntidyClusterTests(SharedMariaDb databases)
         );
         await using var objects = ObjectStage.Create(server, withEtcd: true);
         objects.Stage.CanProve(kubernetes: Path.GetDirectoryName(KubernetesVersion.V134.Binary("kube-apiserver")));
-        (await objects.Stage.BackUpAsync(Stop)).EndedWith(0);
+        (await objects.Stage.BackUpAsync(Stop)).AssertExitCode(0);
 
         var verified = await objects.Stage.Restore("verify", "latest", "--depth", "opened", "--record").RunAsync(Stop);
         await objects.Stage.Prove().RunAsync(Stop);
 
-        Assert.Contains("objects.not-in-snapshot", verified.EndedWith(3).Output, StringComparison.Ordinal);
+        Assert.Contains("objects.not-in-snapshot", verified.AssertExitCode(3).Output, StringComparison.Ordinal);
         Assert.Equal(PointState.Proven, await objects.Stage.StateAsync(Stop));
     }
 
@@ -124,7 +124,7 @@ public sealed class UntidyClusterTests(SharedMariaDb databases)
             """,
             Stop
         );
-        (await objects.Stage.BackUpAsync(Stop)).EndedWith(0);
+        (await objects.Stage.BackUpAsync(Stop)).AssertExitCode(0);
         (
             await server.KubectlAsync(["delete", "--wait=false", "configmap/doomed", "volumesnapshot/old"], Stop)
         ).Succeeded();
@@ -139,7 +139,7 @@ public sealed class UntidyClusterTests(SharedMariaDb databases)
             .Stage.Restore([.. run, "--select", "namespace/default", "--select", "namespace/biling"])
             .RunAsync(Stop);
 
-        var findings = Findings(restore.EndedWith(3).Json);
+        var findings = Findings(restore.AssertExitCode(3).Json);
         Assert.Contains("objects.selector-unmatched namespace/biling", findings);
         Assert.Contains(
             findings,

@@ -25,7 +25,7 @@ internal sealed class BucketScenario : IAsyncDisposable
     /// <summary>Creates one point that could be lost, and returns the size of its sealed snapshot.</summary>
     public async Task<long> BackUpOnceAsync(CancellationToken cancellationToken)
     {
-        (await Stage.BackUpAsync(cancellationToken)).EndedWith(0);
+        (await Stage.BackUpAsync(cancellationToken)).AssertExitCode(0);
         using var points = Stage.Points();
         return (await points.OpenAsync("latest", cancellationToken)).Manifest.Artifacts[0].StoredSize;
     }

@@ -68,9 +68,9 @@ internal sealed class DatabaseStage : IAsyncDisposable
     /// <summary>Backs up, restores to the target, and asserts that both succeed.</summary>
     public async Task RoundTripAsync(SqlServer target, string name, CancellationToken cancellationToken)
     {
-        (await Stage.BackUpAsync(cancellationToken)).EndedWith(0);
+        (await Stage.BackUpAsync(cancellationToken)).AssertExitCode(0);
         Aim(target, name);
-        (await Stage.RunOf().RunAsync(cancellationToken)).EndedWith(0);
+        (await Stage.RunOf().RunAsync(cancellationToken)).AssertExitCode(0);
     }
 
     /// <summary>Creates another installation with the same keys and a copy of the store.</summary>

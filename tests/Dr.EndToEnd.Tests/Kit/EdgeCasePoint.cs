@@ -40,7 +40,7 @@ public sealed class EdgeCasePoint : IAsyncDisposable
         // why: its largest row is several times the size of all others together, and other tests restore it
         await source.ExecuteAsync("DELETE FROM bytes WHERE id = 4", schema, CancellationToken.None);
         var stage = DatabaseStage.Create(source, schema, null, "chunkSize: 1MiB");
-        (await stage.Stage.BackUpAsync(CancellationToken.None)).EndedWith(0);
+        (await stage.Stage.BackUpAsync(CancellationToken.None)).AssertExitCode(0);
         return (stage, await SchemaFingerprint.OfAsync(source, schema, CancellationToken.None));
     }
 }

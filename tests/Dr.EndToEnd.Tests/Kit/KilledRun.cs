@@ -89,7 +89,7 @@ internal static class KilledRun
     private static async Task<ILookup<string, string>> StepsAsync(Stage stage, CancellationToken cancellationToken)
     {
         var plan = stage.Restore("plan", "latest", "--inventory", stage.Machines.Inventory, "--json");
-        var steps = (await plan.RunAsync(cancellationToken)).EndedWith(0).Json["steps"]!.AsArray();
+        var steps = (await plan.RunAsync(cancellationToken)).AssertExitCode(0).Json["steps"]!.AsArray();
         return steps.Select(step => (string)step!["id"]!).ToLookup(StepOf);
     }
 

@@ -66,8 +66,8 @@ internal sealed class KubeadmSite : IAsyncDisposable
             await RunAsync(
                 $"dr-service init --discover --kubeconfig admin.conf --name prod --store-directory {File("backups")} --to dr.yaml --yes"
             )
-        ).EndedWith(0);
-        (await RunAsync("dr-service backup prod")).EndedWith(0);
+        ).AssertExitCode(0);
+        (await RunAsync("dr-service backup prod")).AssertExitCode(0);
     }
 
     /// <summary>Wipes all machines, and boots empty ones. The endpoint points at the first.</summary>

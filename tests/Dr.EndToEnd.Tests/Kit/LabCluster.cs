@@ -103,7 +103,7 @@ internal sealed class LabCluster : IAsyncDisposable
             }
         );
         using var backup = _machines.Start(stage.Service("backup", Stage.Cluster, "--json"));
-        (await backup.EndAsync(cancellationToken)).EndedWith(0);
+        (await backup.EndAsync(cancellationToken)).AssertExitCode(0);
         return stage;
     }
 

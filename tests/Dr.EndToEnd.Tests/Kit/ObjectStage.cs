@@ -37,7 +37,7 @@ internal sealed class ObjectStage : IAsyncDisposable
     /// <summary>Runs a backup that must succeed, and returns the exported objects.</summary>
     public async Task<ObjectExport> ExportAsync(CancellationToken cancellationToken)
     {
-        var backup = (await Stage.BackUpAsync(cancellationToken)).EndedWith(0);
+        var backup = (await Stage.BackUpAsync(cancellationToken)).AssertExitCode(0);
         return await OpenAsync(backup, cancellationToken);
     }
 
@@ -46,7 +46,7 @@ internal sealed class ObjectStage : IAsyncDisposable
     {
         var folder = $"export-{++_exports}";
         var id = (string)backup.Json["id"]!;
-        (await Stage.Restore("fetch", id, "--to", folder, "--json").RunAsync(cancellationToken)).EndedWith(0);
+        (await Stage.Restore("fetch", id, "--to", folder, "--json").RunAsync(cancellationToken)).AssertExitCode(0);
         var point = Path.Combine(Stage.Store, Stage.Cluster, "points", id);
         return await ObjectExport.UnpackAsync(Stage.File(folder), point, Stage.Identity, backup, cancellationToken);
     }

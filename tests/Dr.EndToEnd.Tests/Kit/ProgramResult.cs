@@ -27,7 +27,7 @@ internal sealed record ProgramResult(string Command, int ExitCode, string Output
     }
 
     /// <summary>Asserts the exit code and returns this result. A failure shows the full output.</summary>
-    public ProgramResult EndedWith(int code)
+    public ProgramResult AssertExitCode(int code)
     {
         Assert.True(ExitCode == code, $"{Command} ended with {ExitCode}, not with {code}\n{Error}\n{Output}");
         return this;
@@ -49,7 +49,7 @@ internal sealed record ProgramResult(string Command, int ExitCode, string Output
     /// <summary>Asserts the exit code, that the error contains all of these strings, and that it has a hint.</summary>
     public ProgramResult AssertError(int code, params string[] words)
     {
-        EndedWith(code);
+        AssertExitCode(code);
         Assert.All(
             words,
             word =>

@@ -24,7 +24,7 @@ public sealed class SharedPoint : IAsyncDisposable
     {
         var cluster = await SourceClusters.StartAsync(CancellationToken.None);
         var stage = Stage.Create(cluster.Endpoints);
-        var report = (await stage.BackUpAsync(CancellationToken.None)).EndedWith(0).Json;
+        var report = (await stage.BackUpAsync(CancellationToken.None)).AssertExitCode(0).Json;
         var before = new Keyspace(cluster.Endpoints);
         var keys = await before.KeysAsync(CancellationToken.None);
         await SourceClusters.LoseAsync(cluster, CancellationToken.None);

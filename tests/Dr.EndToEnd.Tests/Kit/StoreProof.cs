@@ -36,7 +36,7 @@ internal static class StoreProof
         CancellationToken cancellationToken
     )
     {
-        var report = (await stage.BackUpAsync(cancellationToken)).EndedWith(0).Json;
+        var report = (await stage.BackUpAsync(cancellationToken)).AssertExitCode(0).Json;
         var after = await HoldsOnlyWholePointsAsync(stage, cancellationToken);
         Assert.Equal([(string)report["id"]!, .. before], after);
         return report;

@@ -55,7 +55,7 @@ public sealed class WholePoint(SharedSource source, SharedMariaDb databases) : I
     {
         var stage = await source.StageAsync();
         await AddDatabaseAsync(stage, await databases.GetAsync(), cancellationToken);
-        (await stage.BackUpAsync(cancellationToken)).EndedWith(0);
+        (await stage.BackUpAsync(cancellationToken)).AssertExitCode(0);
         return stage;
     }
 }

@@ -19,10 +19,10 @@ public sealed class ToolPackageTests
         var (service, restore) = (await InstallAsync(stage, "dr-service"), await InstallAsync(stage, "dr-restore"));
 
         var backup = await (stage.Service("backup", Stage.Cluster, "--json") with { Program = service }).RunAsync(Stop);
-        backup.EndedWith(0);
+        backup.AssertExitCode(0);
         var keys = await new Keyspace(source.Endpoints).KeysAsync(Stop);
         await SourceClusters.LoseAsync(source, Stop);
-        (await (stage.RunOf() with { Program = restore }).RunAsync(Stop)).EndedWith(0);
+        (await (stage.RunOf() with { Program = restore }).RunAsync(Stop)).AssertExitCode(0);
 
         await RestoredProof.HoldsAsync(new Keyspace(stage.Machines.Endpoints), keys, Stop);
         var version = await (stage.Service("--version") with { Program = service }).RunAsync(Stop);
