@@ -14,7 +14,7 @@ namespace Dr.Application.InputFiles;
 public sealed class InputFile(Func<string> scratchRoot) : IDisposable
 {
     // A pipe, an archive in a compressed file, UTF-16 and cleaning. The limit stops archives that contain themselves.
-    private const int MostConversions = 6;
+    private const int MaxConversions = 6;
     private ScratchFolder? _scratch;
     private bool _isOnlyCopy;
 
@@ -33,7 +33,7 @@ public sealed class InputFile(Func<string> scratchRoot) : IDisposable
 
         for (
             var count = 0;
-            count < MostConversions && ConversionOf(PlainFile.Head(current), path) is { } convert;
+            count < MaxConversions && ConversionOf(PlainFile.Head(current), path) is { } convert;
             count++
         )
         {

@@ -6,7 +6,7 @@ namespace Dr.Application.Proving;
 /// <summary>The results of comparing a point's objects with the restored cluster, summed over all types.</summary>
 internal sealed class ObjectMatches
 {
-    private const int MostNamed = 5;
+    private const int MaxNamed = 5;
     private readonly Dictionary<(ObjectMatch Health, string Type), long> _counts = [];
     private readonly Dictionary<ObjectMatch, List<string>> _first = [];
 
@@ -20,7 +20,7 @@ internal sealed class ObjectMatches
         {
             var key = (health, type.Name);
             _counts[key] = _counts.GetValueOrDefault(key) + 1;
-            if (health != ObjectMatch.AsCaptured && First(health).Count < MostNamed)
+            if (health != ObjectMatch.AsCaptured && First(health).Count < MaxNamed)
             {
                 First(health).Add($"{type.Name} {name}");
             }

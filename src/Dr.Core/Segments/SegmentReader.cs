@@ -15,7 +15,7 @@ namespace Dr.Segments;
 public sealed class SegmentReader(IObjectReader reader, StoreLayout layout, IReadOnlyList<TrustedKey> trusted)
 {
     // A header has about 800 bytes.
-    private const int LongestHead = 16 << 10;
+    private const int MaxHeaderBytes = 16 << 10;
 
     // A day has 8,640 segments, and each request to a remote store takes tens of milliseconds.
     private const int AtOnce = 16;
@@ -46,9 +46,9 @@ public sealed class SegmentReader(IObjectReader reader, StoreLayout layout, IRea
     public async Task<SegmentHeader> ReadAsync(SegmentChain chain, long number, CancellationToken cancellationToken)
     {
         var key = layout.Segment(chain.Source, chain.Id, number);
-        var head = new byte[LongestHead];
-        await using var stored = await OpenAsync(key, 0, LongestHead, cancellationToken);
-        var length = await stored.ReadAtLeastAsync(head, LongestHead, throwOnEndOfStream: false, cancellationToken);
+        var head = new byte[MaxHeaderBytes];
+        await using var stored = await OpenAsync(key, 0, MaxHeaderBytes, cancellationToken);
+        var length = await stored.ReadAtLeastAsync(head, MaxHeaderBytes, throwOnEndOfStream: false, cancellationToken);
         var header = Parse(head.AsSpan(0, length), key);
         return
             (header.Cluster, header.Source, header.Chain, header.Number)

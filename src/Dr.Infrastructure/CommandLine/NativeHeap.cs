@@ -6,7 +6,7 @@ namespace Dr.Infrastructure.CommandLine;
 public static partial class NativeHeap
 {
     // M_ARENA_MAX of mallopt(3)
-    private const int MostHeaps = -8;
+    private const int MaxHeaps = -8;
 
     /// <summary>
     /// Limits malloc to two arenas. By default glibc creates eight per CPU and keeps the peak usage of each:
@@ -17,7 +17,7 @@ public static partial class NativeHeap
         try
         {
             // A failure is harmless.
-            _ = Configure(MostHeaps, 2);
+            _ = Configure(MaxHeaps, 2);
         }
         catch (EntryPointNotFoundException)
         {

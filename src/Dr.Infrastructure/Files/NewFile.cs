@@ -6,7 +6,7 @@ namespace Dr.Infrastructure.Files;
 public static class NewFile
 {
     // A larger file is assumed not to be blank, and is not read.
-    private const int LongestBlank = 4096;
+    private const int MaxBlankLength = 4096;
 
     private const UnixFileMode Read = UnixFileMode.UserRead | UnixFileMode.GroupRead | UnixFileMode.OtherRead;
 
@@ -17,7 +17,7 @@ public static class NewFile
     {
         try
         {
-            return new FileInfo(path) is { Exists: true, Length: <= LongestBlank } file
+            return new FileInfo(path) is { Exists: true, Length: <= MaxBlankLength } file
                 && (file.Length == 0 || string.IsNullOrWhiteSpace(File.ReadAllText(path)));
         }
         catch (Exception exception) when (exception is IOException or UnauthorizedAccessException)

@@ -18,7 +18,7 @@ public sealed class SshCommandLine(string name, SshAccess access, string program
 
     // A socket path is limited to 107 bytes. `/dr-`, the digest, a dash and the 40 digits of %C take 57, and the temporary name under which
     // ssh first creates the socket takes 17 more.
-    private const int LongestFolder = 107 - 57 - 17;
+    private const int MaxFolderLength = 107 - 57 - 17;
 
     private const UnixFileMode Private = UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute;
 
@@ -95,7 +95,7 @@ public sealed class SshCommandLine(string name, SshAccess access, string program
 
     /// <summary>The options for connection sharing. It is disabled if the folder's path is too long for a socket.</summary>
     internal static IReadOnlyList<string> Sharing(string folder, string way) =>
-        Encoding.UTF8.GetByteCount(folder) > LongestFolder
+        Encoding.UTF8.GetByteCount(folder) > MaxFolderLength
             ? ["ControlMaster=no", "ControlPath=none"]
             : ["ControlMaster=auto", "ControlPersist=60", $"ControlPath={folder}/dr-{way}-%C"];
 

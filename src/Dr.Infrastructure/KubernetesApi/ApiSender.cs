@@ -12,7 +12,7 @@ internal sealed class ApiSender(
     TimeProvider clock
 )
 {
-    private const int MostOfAnError = 64 << 10;
+    private const int MaxErrorBytes = 64 << 10;
 
     /// <summary>Returns a successful response. <paramref name="read"/> reads its body as part of the attempt.</summary>
     /// <exception cref="ClusterException">The server rejected the request, or was unavailable for too long.</exception>
@@ -123,7 +123,7 @@ internal sealed class ApiSender(
             return;
         }
 
-        var body = await response.ReadAllAsync(MostOfAnError);
+        var body = await response.ReadAllAsync(MaxErrorBytes);
         var status = ApiStatus.Parse((int)response.Status, body.Span);
         status = status with { RetryAfter = RetryAfter(response.Headers) ?? status.RetryAfter };
         throw ClusterErrorMap.OfStatus(request.Attempted, transport.Server, status);

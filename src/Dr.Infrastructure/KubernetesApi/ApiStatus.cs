@@ -17,7 +17,7 @@ public sealed record ApiStatus(
     TimeSpan? RetryAfter
 )
 {
-    private const int MostText = 600;
+    private const int MaxText = 600;
 
     /// <summary>Never fails: a body that is not a Status becomes the message.</summary>
     internal static ApiStatus Parse(int code, ReadOnlySpan<byte> body)
@@ -54,5 +54,5 @@ public sealed record ApiStatus(
     private static string Text(JsonObject node, string name) => (string?)node[name] ?? "";
 
     // why: servers quote whole objects in some messages
-    private static string Shorten(string text) => text.Length <= MostText ? text : text[..MostText] + "…";
+    private static string Shorten(string text) => text.Length <= MaxText ? text : text[..MaxText] + "…";
 }

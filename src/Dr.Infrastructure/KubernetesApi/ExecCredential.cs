@@ -14,7 +14,7 @@ namespace Dr.Infrastructure.KubernetesApi;
 /// <remarks>KubernetesClient's own runner splits arguments at spaces, does not capture standard error, and cannot be cancelled.</remarks>
 internal sealed partial class ExecCredential(ExternalExecution command, TimeProvider clock) : RenewableToken(clock)
 {
-    private const int MostWords = 300;
+    private const int MaxWords = 300;
     private static readonly TimeSpan s_timeout = TimeSpan.FromMinutes(1);
 
     // A token that expires while the request is in flight is rejected.
@@ -95,7 +95,7 @@ internal sealed partial class ExecCredential(ExternalExecution command, TimeProv
     private static string Words(string error)
     {
         var text = TokenLike().Replace(error.ReplaceLineEndings(" ").Trim(), "…");
-        return text.Length == 0 ? "" : $": {(text.Length <= MostWords ? text : text[..MostWords] + "…")}";
+        return text.Length == 0 ? "" : $": {(text.Length <= MaxWords ? text : text[..MaxWords] + "…")}";
     }
 
     // Longer than any word, but not than base64, hex or JSON web tokens.

@@ -20,8 +20,8 @@ public sealed class ObjectList(
     string accept = ApiRequest.Json
 )
 {
-    private const int MostAttempts = 8;
-    private const int MostBrokenPages = 20;
+    private const int MaxAttempts = 8;
+    private const int MaxBrokenPages = 20;
     private const int Growth = 4;
 
     // An unpaginated list has no token that could expire.
@@ -33,7 +33,7 @@ public sealed class ObjectList(
     public async IAsyncEnumerable<ListEvent> ReadAsync([EnumeratorCancellation] CancellationToken cancellationToken)
     {
         var why = "";
-        for (var attempt = 1; attempt <= MostAttempts; attempt++)
+        for (var attempt = 1; attempt <= MaxAttempts; attempt++)
         {
             yield return new ListStarted(attempt, why);
             var cursor = new ListCursor(LimitOf(attempt));
@@ -63,7 +63,7 @@ public sealed class ObjectList(
 
         throw new ClusterException(
             ClusterErrorKind.Expired,
-            $"cannot {_attempted} on {ClusterErrorMap.Name(client.Server)}: {MostAttempts} attempts failed, the last one because {why}",
+            $"cannot {_attempted} on {ClusterErrorMap.Name(client.Server)}: {MaxAttempts} attempts failed, the last one because {why}",
             "try again when the API server and etcd are less busy, and check how often etcd is compacted"
         );
     }
@@ -198,7 +198,7 @@ public sealed class ObjectList(
     {
         var failure = e is JsonException ? new IOException($"the list is cut off: {e.Message}", e) : e;
         failure = client.Translate(_attempted, failure, response, cancellationToken);
-        if (failure is not ClusterException { IsUnreachable: true } || broken >= MostBrokenPages)
+        if (failure is not ClusterException { IsUnreachable: true } || broken >= MaxBrokenPages)
         {
             throw failure;
         }

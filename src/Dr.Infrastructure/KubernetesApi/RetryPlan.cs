@@ -11,7 +11,7 @@ internal sealed class RetryPlan(
 )
 {
     // A server error without a retry delay is either brief (a new etcd leader) or permanent (a removed aggregated API).
-    private const int MostServerErrors = 5;
+    private const int MaxServerErrors = 5;
     private static readonly TimeSpan s_first = TimeSpan.FromMilliseconds(200);
     private static readonly TimeSpan s_learning = TimeSpan.FromSeconds(20);
     private static readonly TimeSpan s_longest = TimeSpan.FromSeconds(5);
@@ -76,7 +76,7 @@ internal sealed class RetryPlan(
 
     private TimeSpan? ServerError()
     {
-        if (!request.IsRepeatable || ++_serverErrors >= MostServerErrors)
+        if (!request.IsRepeatable || ++_serverErrors >= MaxServerErrors)
         {
             return null;
         }

@@ -10,7 +10,7 @@ namespace Dr.Infrastructure.KubernetesApi;
 public static class ServedJson
 {
     // Longer numbers may overflow, and a negative zero would lose its sign.
-    private const int MostDigits = 18;
+    private const int MaxDigits = 18;
     private static readonly JsonReaderOptions s_deep = new() { MaxDepth = ObjectDepth.Most };
 
     [ThreadStatic]
@@ -91,7 +91,7 @@ public static class ServedJson
     {
         var digits = reader.ValueSpan;
         return
-            digits.Length <= MostDigits && digits is not [(byte)'-', (byte)'0', ..] && reader.TryGetInt64(out var whole)
+            digits.Length <= MaxDigits && digits is not [(byte)'-', (byte)'0', ..] && reader.TryGetInt64(out var whole)
             ? JsonValue.Create(whole)
             : JsonNode.Parse(digits);
     }

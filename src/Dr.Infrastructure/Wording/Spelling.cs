@@ -4,8 +4,8 @@ namespace Dr.Infrastructure.Wording;
 public static class Spelling
 {
     // The edit distance takes microseconds, and a keyspace may have millions of keys.
-    private const int MostCompared = 5000;
-    private const int MostSuggested = 5;
+    private const int MaxCompared = 5000;
+    private const int MaxSuggested = 5;
 
     /// <summary>The nearest of the known words, or null when none is near: at most a third of its letters wrong.</summary>
     public static string? Nearest(string word, IEnumerable<string> known) =>
@@ -26,11 +26,11 @@ public static class Spelling
         [
             .. names
                 .OrderByDescending(name => SharedEnds(text, name))
-                .Take(MostCompared)
+                .Take(MaxCompared)
                 .Select(name => (Name: name, Distances: Distances(wanted, name.ToUpperInvariant())))
                 .OrderBy(one => one.Distances.Min())
                 .ThenBy(one => one.Distances[^1])
-                .Take(MostSuggested)
+                .Take(MaxSuggested)
                 .Select(one => one.Name),
         ];
     }

@@ -25,7 +25,7 @@ internal static class FailurePage
 
     private static Html Log(IReadOnlyList<StepLogLine> lines)
     {
-        var note = lines.Count < StepLog.MostLines ? "" : $" At most {StepLog.MostLines} lines are kept.";
+        var note = lines.Count < StepLog.MaxLines ? "" : $" At most {StepLog.MaxLines} lines are kept.";
         return lines.Count == 0
             ? (Html)$"<p>The backup failed before its first step.</p>"
             : $"""<ol class="log">{lines.Select(Line)}</ol><p class="small">Times are UTC.{note}</p>""";

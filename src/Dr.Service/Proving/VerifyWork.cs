@@ -19,7 +19,7 @@ internal sealed class VerifyWork(DrConfiguration configuration, ProgramEnvironme
     : IClusterWork
 {
     // During a store outage each point waits for minutes, and with a full disk every point fails.
-    private const int MostInVain = 5;
+    private const int MaxFailedAttempts = 5;
 
     // Stays below the twelve-hour limit at which every job fails.
     private static readonly TimeSpan s_longest = TimeSpan.FromHours(10);
@@ -44,7 +44,7 @@ internal sealed class VerifyWork(DrConfiguration configuration, ProgramEnvironme
         );
         var (reports, unread) = (new List<VerificationReport>(), new List<Finding>());
         var inVain = 0;
-        while (inVain < MostInVain && Next(cluster, left, reports, now) is { } entry)
+        while (inVain < MaxFailedAttempts && Next(cluster, left, reports, now) is { } entry)
         {
             if (environment.Clock.GetUtcNow() - now > s_longest)
             {

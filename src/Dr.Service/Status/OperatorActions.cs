@@ -15,7 +15,7 @@ internal sealed class OperatorActions(
     ILogger<OperatorActions> log
 )
 {
-    private const int LongestReason = 200;
+    private const int MaxReasonLength = 200;
 
     /// <exception cref="DrException">The cluster is unknown, the action is unsupported, or the queue is unavailable. Applies to all actions.</exception>
     public void RunNow(ClusterName cluster, WorkKind kind, string who)
@@ -72,11 +72,11 @@ internal sealed class OperatorActions(
     private ClusterName Known(ClusterName cluster) => configuration.Cluster(cluster.ToString()).Name;
 
     private static string Reason(string because) =>
-        because.Trim() is { Length: > 0 and <= LongestReason } reason
+        because.Trim() is { Length: > 0 and <= MaxReasonLength } reason
             ? reason
             : throw new DrException(
                 ErrorCode.Usage,
-                $"a reason of 1 to {LongestReason} characters is required",
+                $"a reason of 1 to {MaxReasonLength} characters is required",
                 "enter a short reason for the record"
             );
 }

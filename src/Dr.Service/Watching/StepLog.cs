@@ -6,8 +6,8 @@ namespace Dr.Service.Watching;
 internal sealed class StepLog
 {
     // A dump of a large database has thousands of steps, and a fleet keeps the logs of all its clusters in memory.
-    public const int MostLines = 100;
-    private const int LongestText = 2000;
+    public const int MaxLines = 100;
+    private const int MaxTextLength = 2000;
 
     private readonly List<StepLogLine> _lines = [];
     private readonly Lock _adding = new();
@@ -26,9 +26,9 @@ internal sealed class StepLog
 
     /// <summary>Cuts text that is too long to keep.</summary>
     public static string Shorten(string text) =>
-        text.Length <= LongestText
+        text.Length <= MaxTextLength
             ? text
-            : $"{text[..(char.IsLowSurrogate(text[LongestText]) ? LongestText - 1 : LongestText)]}…";
+            : $"{text[..(char.IsLowSurrogate(text[MaxTextLength]) ? MaxTextLength - 1 : MaxTextLength)]}…";
 
     public void Add(RunEvent step, DateTimeOffset now)
     {
@@ -41,11 +41,11 @@ internal sealed class StepLog
         lock (_adding)
         {
             _lines.Add(new StepLogLine(now, step.Step, step.Kind, Shorten(step.Text)));
-            if (_lines.Count > MostLines)
+            if (_lines.Count > MaxLines)
             {
                 // Failures are dropped last, because the other sources continue after one has failed.
                 _lines.RemoveAt(
-                    Math.Max(0, _lines.FindIndex(0, MostLines / 2, line => line.Kind != RunEventKind.Failed))
+                    Math.Max(0, _lines.FindIndex(0, MaxLines / 2, line => line.Kind != RunEventKind.Failed))
                 );
             }
         }

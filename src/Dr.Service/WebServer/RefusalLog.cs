@@ -8,7 +8,7 @@ namespace Dr.Service.WebServer;
 internal sealed class RefusalLog(TimeProvider clock, ILogger<RefusalLog> log)
 {
     // After 10,000 lines in half a minute systemd drops a service's log, including lines about failed jobs.
-    private const int MostLines = 10;
+    private const int MaxLines = 10;
     private static readonly TimeSpan s_second = TimeSpan.FromSeconds(1);
     private readonly Lock _counting = new();
     private DateTimeOffset _since;
@@ -21,15 +21,15 @@ internal sealed class RefusalLog(TimeProvider clock, ILogger<RefusalLog> log)
             var now = clock.GetUtcNow();
             if ((now - _since).Duration() >= s_second)
             {
-                if (_count > MostLines)
+                if (_count > MaxLines)
                 {
-                    log.RequestsRefused(_count - MostLines);
+                    log.RequestsRefused(_count - MaxLines);
                 }
 
                 (_since, _count) = (now, 0);
             }
 
-            if (++_count <= MostLines)
+            if (++_count <= MaxLines)
             {
                 log.RequestRefused(method, path, address, refusal.Status, refusal.Reason);
             }

@@ -19,7 +19,7 @@ namespace Dr.Service.WebServer;
 internal static class WebServerServices
 {
     // The largest inputs are a reason of 200 characters and an OpenID token in a header.
-    private const long LongestBody = 16 * 1024;
+    private const long MaxBodyLength = 16 * 1024;
 
     // Under heavy load pages come from the cache, which leaves the CPU to the backup.
     private static readonly TimeSpan s_fresh = TimeSpan.FromSeconds(1);
@@ -36,7 +36,7 @@ internal static class WebServerServices
         builder.WebHost.ConfigureKestrel(kestrel =>
         {
             kestrel.AddServerHeader = false;
-            kestrel.Limits.MaxRequestBodySize = LongestBody;
+            kestrel.Limits.MaxRequestBodySize = MaxBodyLength;
         });
         if (configuration.Service.Tls is { } tls)
         {

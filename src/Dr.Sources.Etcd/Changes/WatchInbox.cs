@@ -9,7 +9,7 @@ namespace Dr.Sources.Etcd.Changes;
 internal sealed class WatchInbox : IAsyncDisposable
 {
     // Beyond this, the member holds the events. It serves a slow watcher from its database.
-    private const long MostWaiting = 4 << 20;
+    private const long MaxWaiting = 4 << 20;
     private static readonly TimeSpan s_pause = TimeSpan.FromMilliseconds(20);
 
     private readonly Channel<Received> _received = Channel.CreateUnbounded<Received>();
@@ -78,7 +78,7 @@ internal sealed class WatchInbox : IAsyncDisposable
                 );
                 Interlocked.Add(ref _waiting, received.Size);
                 _received.Writer.TryWrite(received);
-                while (Interlocked.Read(ref _waiting) > MostWaiting)
+                while (Interlocked.Read(ref _waiting) > MaxWaiting)
                 {
                     await Task.Delay(s_pause, _clock, cancellationToken);
                 }

@@ -11,7 +11,7 @@ internal sealed class WatchSession(EtcdMember member, WatchInbox inbox, SegmentW
 {
     // Five minutes by default, the interval at which Kubernetes compacts. A hash makes the member read its whole database.
     private const int IntervalsPerHash = 30;
-    private const int MostKnownLeases = 10_000;
+    private const int MaxKnownLeases = 10_000;
 
     // For a lease that expired before it was looked up. The deletion of its keys follows in the watch.
     private const long ExpiredLeaseSeconds = 60;
@@ -139,7 +139,7 @@ internal sealed class WatchSession(EtcdMember member, WatchInbox inbox, SegmentW
 
     private bool IsNew(long lease)
     {
-        if (_leases.Count == MostKnownLeases)
+        if (_leases.Count == MaxKnownLeases)
         {
             _leases.Clear();
         }

@@ -9,8 +9,8 @@ internal sealed class TarFiles(Stream output) : IAsyncDisposable
     private const UnixFileMode Mode =
         UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.GroupRead | UnixFileMode.OtherRead;
 
-    private const int LongestName = 100;
-    private const int LongestPrefix = 155;
+    private const int MaxNameLength = 100;
+    private const int MaxPrefixLength = 155;
     private readonly TarWriter _tar = new(output, leaveOpen: true);
 
     public Task AddAsync(string path, ReadOnlyMemory<byte> content, CancellationToken cancellationToken) =>
@@ -42,12 +42,12 @@ internal sealed class TarFiles(Stream output) : IAsyncDisposable
 
     private static bool FitsHeader(string path)
     {
-        if (path.Length <= LongestName)
+        if (path.Length <= MaxNameLength)
         {
             return true;
         }
 
-        var cut = path.LastIndexOf('/', Math.Min(LongestPrefix, path.Length - 1));
-        return cut > 0 && path.Length - cut - 1 is > 0 and <= LongestName;
+        var cut = path.LastIndexOf('/', Math.Min(MaxPrefixLength, path.Length - 1));
+        return cut > 0 && path.Length - cut - 1 is > 0 and <= MaxNameLength;
     }
 }

@@ -8,7 +8,7 @@ namespace Dr.Sources.Kubernetes.Capture;
 /// <summary>Finds the values that would withhold an export under <c>leaks: block</c>. Stores nothing.</summary>
 internal static class BlockingLeaks
 {
-    private const int MostReported = 50;
+    private const int MaxReported = 50;
 
     public static async Task<IReadOnlyList<Finding>> FindAsync(
         ApiClient client,
@@ -27,7 +27,7 @@ internal static class BlockingLeaks
             using (export)
             {
                 var blocking = export.Leaks.Where(leak => leak.Outcome == LeakOutcome.Blocks);
-                found.AddRange(blocking.Take(MostReported - found.Count).Select(leak => leak.ToFinding()));
+                found.AddRange(blocking.Take(MaxReported - found.Count).Select(leak => leak.ToFinding()));
             }
         }
 

@@ -57,7 +57,7 @@ internal sealed class ExportTally
         _types.Add(export.ToFacts());
         _leftOut.AddRange(export.LeftOut.ToLeftOut());
         _secrets.Add(export.Secrets);
-        _places.AddRange(export.Leaks.Take(ObjectsContents.MostLeaks - _places.Count).Select(LeakPlace.Of));
+        _places.AddRange(export.Leaks.Take(ObjectsContents.MaxLeaks - _places.Count).Select(LeakPlace.Of));
         foreach (var leak in export.Leaks)
         {
             var key = (leak.Kind, leak.Outcome);

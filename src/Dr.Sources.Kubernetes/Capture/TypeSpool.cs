@@ -12,7 +12,7 @@ namespace Dr.Sources.Kubernetes.Capture;
 public sealed class TypeSpool(ResourceType type, ScratchStream scratch) : IDisposable
 {
     // Retains a buffer that fits most objects, not one sized for the largest.
-    private const int MostKept = 128 << 10;
+    private const int MaxKept = 128 << 10;
 
     // Batches writes, because many small file writes are expensive.
     private ArrayBufferWriter<byte> _record = new();
@@ -37,7 +37,7 @@ public sealed class TypeSpool(ResourceType type, ScratchStream scratch) : IDispo
         var length = _record.WrittenCount;
         _places.Add(new Place(content.Name.Namespace, content.Name.Name, content.Placement, _end, length));
         _end += length;
-        _record = _record.Capacity <= MostKept ? _record : new ArrayBufferWriter<byte>();
+        _record = _record.Capacity <= MaxKept ? _record : new ArrayBufferWriter<byte>();
     }
 
     /// <summary>Discards the objects of a failed list.</summary>

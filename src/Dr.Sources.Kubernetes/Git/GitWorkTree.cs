@@ -7,7 +7,7 @@ namespace Dr.Sources.Kubernetes.Git;
 /// <summary>A git work tree, operated with the system's <c>git</c>. Never prompts and never pushes.</summary>
 internal sealed class GitWorkTree(string folder, TimeProvider clock)
 {
-    private const int MostWords = 300;
+    private const int MaxWords = 300;
     private static readonly TimeSpan s_timeout = TimeSpan.FromMinutes(5);
 
     /// <exception cref="DrException">The folder is not a work tree, or git is not installed.</exception>
@@ -61,7 +61,7 @@ internal sealed class GitWorkTree(string folder, TimeProvider clock)
         new(
             ErrorCode.Failed,
             $"git {arguments.First(argument => argument is not "-c" && !argument.StartsWith("user.", StringComparison.Ordinal))} failed in {folder}: "
-                + (words.Length <= MostWords ? words : words[..MostWords] + "…"),
+                + (words.Length <= MaxWords ? words : words[..MaxWords] + "…"),
             $"run `git -C {folder} status` as the user of dr-service; the folder must be a work tree that this user may write"
         );
 }

@@ -8,10 +8,10 @@ namespace Dr.Sources.Kubernetes.Leaks;
 /// </summary>
 internal static partial class KeyedValues
 {
-    private const int LongestKey = 80;
+    private const int MaxKeyLength = 80;
 
     // Comment lines are shorter than this. Without a limit, text with no line breaks would be rescanned for each word.
-    private const int LongestLine = 1000;
+    private const int MaxLineLength = 1000;
 
     /// <summary>False if neither this class nor <see cref="EmbeddedObjects"/> can find anything. Their keys all contain one of these marks.</summary>
     public static bool MayBeIn(string text) => text.AsSpan().IndexOfAny(SensitiveKey.Marks) >= 0;
@@ -22,7 +22,7 @@ internal static partial class KeyedValues
         while (from < text.Length && text.AsSpan(from).IndexOfAny(SensitiveKey.Marks) is var hit and >= 0)
         {
             var start = from + hit;
-            while (start > 0 && from + hit - start < LongestKey && IsKeyLetter(text[start - 1]))
+            while (start > 0 && from + hit - start < MaxKeyLength && IsKeyLetter(text[start - 1]))
             {
                 start--;
             }
@@ -33,7 +33,7 @@ internal static partial class KeyedValues
                 end++;
             }
 
-            if (end - start <= LongestKey && Evaluate(text, start, end) is { } leak)
+            if (end - start <= MaxKeyLength && Evaluate(text, start, end) is { } leak)
             {
                 yield return leak;
             }
@@ -74,7 +74,7 @@ internal static partial class KeyedValues
 
     private static bool IsComment(string text, int start)
     {
-        var before = text.AsSpan(Math.Max(0, start - LongestLine), Math.Min(start, LongestLine));
+        var before = text.AsSpan(Math.Max(0, start - MaxLineLength), Math.Min(start, MaxLineLength));
         var line = text.AsSpan(start - before.Length + before.LastIndexOf('\n') + 1).TrimStart(" \t");
         return line.StartsWith("#", StringComparison.Ordinal)
             || line.StartsWith(";", StringComparison.Ordinal)

@@ -13,7 +13,7 @@ public static class CanonicalJson
     private const int FirstBuffer = 8 << 10;
 
     // Each thread retains a buffer that fits most objects, not one sized for the largest.
-    private const int MostKept = 128 << 10;
+    private const int MaxKept = 128 << 10;
 
     [ThreadStatic]
     private static ArrayBufferWriter<byte>? t_buffer;
@@ -29,7 +29,7 @@ public static class CanonicalJson
         }
 
         var digest = Digest.FromHash(SHA256.HashData(buffer.WrittenSpan));
-        t_buffer = buffer.Capacity <= MostKept ? buffer : null;
+        t_buffer = buffer.Capacity <= MaxKept ? buffer : null;
         return digest;
     }
 

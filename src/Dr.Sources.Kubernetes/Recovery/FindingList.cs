@@ -6,7 +6,7 @@ namespace Dr.Sources.Kubernetes.Recovery;
 internal static class FindingList
 {
     /// <summary>The number of findings reported per code. The rest are only counted.</summary>
-    public const int MostOfOneCode = 25;
+    public const int MaxPerCode = 25;
 
     public static IReadOnlyList<Finding> Shorten(IEnumerable<Finding> findings) =>
         [
@@ -15,13 +15,13 @@ internal static class FindingList
                 .SelectMany(group =>
                 {
                     var all = group.OrderBy(finding => finding.Subject, StringComparer.Ordinal).ToList();
-                    return all.Count <= MostOfOneCode ? all : [.. all.Take(MostOfOneCode), More(all)];
+                    return all.Count <= MaxPerCode ? all : [.. all.Take(MaxPerCode), More(all)];
                 }),
         ];
 
     private static Finding More(List<Finding> all)
     {
-        var rest = all.Count - MostOfOneCode;
+        var rest = all.Count - MaxPerCode;
         return all[0] with { Subject = $"{rest} more", Message = $"the same applies to {rest} more objects" };
     }
 }

@@ -16,7 +16,7 @@ internal sealed class ObjectExamination(
     WaveResult loaded
 )
 {
-    private const int MostPointers = 5;
+    private const int MaxPointers = 5;
     private readonly ObjectChanges _changes = new(inventory);
     private readonly HashSet<string> _notWritten = [.. loaded.NotWritten];
     private readonly HashSet<string> _unlinked = [.. loaded.Unlinked];
@@ -196,7 +196,7 @@ internal sealed class ObjectExamination(
 
     private static string Words(ObjectVerdict verdict)
     {
-        var rest = verdict.Differences.Count - MostPointers;
-        return string.Join("; ", verdict.Differences.Take(MostPointers)) + (rest > 0 ? $"; and {rest} more" : "");
+        var rest = verdict.Differences.Count - MaxPointers;
+        return string.Join("; ", verdict.Differences.Take(MaxPointers)) + (rest > 0 ? $"; and {rest} more" : "");
     }
 }

@@ -9,7 +9,7 @@ namespace Dr.Sources.Kubernetes.Recovery;
 /// <summary>Writes waves of objects concurrently. A rejected object is retried at the end of its wave, then reported.</summary>
 internal sealed class ObjectLoad(ApiClient client, TypeMatch types, StagedObjects staged, ObjectsInventory inventory)
 {
-    private const int MostRounds = 8;
+    private const int MaxRounds = 8;
     private static readonly TimeSpan s_pause = TimeSpan.FromSeconds(1);
     private readonly ObjectWriter _writer = new(client);
     private readonly ObjectChanges _changes = new(inventory);
@@ -33,7 +33,7 @@ internal sealed class ObjectLoad(ApiClient client, TypeMatch types, StagedObject
         for (var round = 1; open.Count > 0; round++)
         {
             var again = new ConcurrentBag<StagedObject>();
-            var isLast = round >= MostRounds;
+            var isLast = round >= MaxRounds;
             await EachAsync(
                 open,
                 (one, token) => WriteOneAsync(one, tally, isLast ? null : again, token),

@@ -13,7 +13,7 @@ namespace Dr.Sources.Kubernetes.Recovery;
 /// </remarks>
 internal sealed class ObjectWriter(ApiClient client)
 {
-    private const int MostConflicts = 5;
+    private const int MaxConflicts = 5;
 
     // Not the usual options: a server parses an apply request as YAML, which allows fewer unescaped characters.
     private static readonly JsonSerializerOptions s_deep = new() { MaxDepth = ObjectDepth.Most };
@@ -134,7 +134,7 @@ internal sealed class ObjectWriter(ApiClient client)
             {
                 return await client.ReplaceAsync(name, Bytes(body), cancellationToken);
             }
-            catch (ClusterException e) when (e.Kind == ClusterErrorKind.Conflict && conflicts < MostConflicts)
+            catch (ClusterException e) when (e.Kind == ClusterErrorKind.Conflict && conflicts < MaxConflicts)
             {
                 // Another client wrote first.
             }

@@ -10,7 +10,7 @@ namespace Dr.Sources.Kubernetes.Recovery;
 /// <summary>The <c>objects:</c> section of an inventory: the target cluster and the changes to restored objects.</summary>
 internal static class ObjectsSection
 {
-    private const int MostConnections = 64;
+    private const int MaxConnections = 64;
 
     public static ObjectsInventory? Read(YamlSection? section)
     {
@@ -90,9 +90,9 @@ internal static class ObjectsSection
         IPAddress.TryParse(text, out _) ? text : throw new FormatException($"'{text}' is not a valid IP address");
 
     private static int Connections(string text) =>
-        YamlValues.WholeNumber(text) is var number && number is > 0 and <= MostConnections
+        YamlValues.WholeNumber(text) is var number && number is > 0 and <= MaxConnections
             ? number
             : throw new FormatException(
-                string.Create(CultureInfo.InvariantCulture, $"'{text}' is not between 1 and {MostConnections}")
+                string.Create(CultureInfo.InvariantCulture, $"'{text}' is not between 1 and {MaxConnections}")
             );
 }

@@ -12,7 +12,7 @@ internal sealed class SecretCheck(ApiClient client)
 
     // A list costs the server about as much as this many single requests.
     private const int FewSecrets = 20;
-    private const int MostConsumers = 5;
+    private const int MaxConsumers = 5;
     private const int AtOnce = 16;
     private static readonly ResourceType s_secrets = new("", "v1", "Secret", "secrets", true);
 
@@ -96,8 +96,8 @@ internal sealed class SecretCheck(ApiClient client)
 
     private static Finding Missing(SecretNeed need, bool isUnknown)
     {
-        var consumers = string.Join(", ", need.Consumers.Take(MostConsumers));
-        var more = need.Consumers.Count > MostConsumers ? $" and {need.Consumers.Count - MostConsumers} more" : "";
+        var consumers = string.Join(", ", need.Consumers.Take(MaxConsumers));
+        var more = need.Consumers.Count > MaxConsumers ? $" and {need.Consumers.Count - MaxConsumers} more" : "";
         var keys = need.Keys.Count > 0 ? $" (keys {string.Join(", ", need.Keys)})" : "";
         return new Finding(
             need.IsOptional || need.IsGuessed || isUnknown ? Severity.Notice : Severity.Warning,

@@ -6,7 +6,7 @@ namespace Dr.Sources.Kubernetes.Recovery;
 internal sealed class TarEntries(string path) : IDisposable
 {
     // A reader retains the stream of every entry that it returned until it is disposed.
-    private const int MostOfOneReader = 64;
+    private const int MaxPerReader = 64;
     private readonly FileStream _file = new(path, FileMode.Open, FileAccess.Read, FileShare.Read, 1 << 16);
     private TarReader? _reader;
     private int _given;
@@ -16,7 +16,7 @@ internal sealed class TarEntries(string path) : IDisposable
     /// <exception cref="InvalidDataException">The file is not a tar.</exception>
     public TarEntry? Next()
     {
-        if (_reader is null || _given == MostOfOneReader)
+        if (_reader is null || _given == MaxPerReader)
         {
             _reader?.Dispose();
             _file.Position = _next;

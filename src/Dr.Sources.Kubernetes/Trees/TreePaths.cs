@@ -12,7 +12,7 @@ public sealed class TreePaths(ClusterName cluster)
     public const string KustomizationFile = "kustomization.yaml";
 
     // why: a file's name may have 255 bytes, and some tools write a temporary one beside it
-    private const int LongestName = 220;
+    private const int MaxNameLength = 220;
     private const int KeptOfLongest = 160;
 
     public static string GenericKustomization => $"{Generic}/{KustomizationFile}";
@@ -78,7 +78,7 @@ public sealed class TreePaths(ClusterName cluster)
             }
         }
 
-        return text.Length <= LongestName ? text.ToString() : $"{text.ToString(0, KeptOfLongest)}~{Hash(name)}";
+        return text.Length <= MaxNameLength ? text.ToString() : $"{text.ToString(0, KeptOfLongest)}~{Hash(name)}";
     }
 
     private static string Hash(string name) =>

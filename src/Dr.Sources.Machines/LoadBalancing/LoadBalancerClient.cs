@@ -16,7 +16,7 @@ namespace Dr.Sources.Machines.LoadBalancing;
 /// <remarks>An untrusted certificate is reported, but the checks continue, because no secrets are sent.</remarks>
 internal sealed class LoadBalancerClient
 {
-    private const int MostBytes = 64 << 10;
+    private const int MaxBytes = 64 << 10;
     private static readonly TimeSpan s_timeout = TimeSpan.FromSeconds(5);
     private readonly LoadBalancerInventory _balancer;
     private readonly TimeProvider _clock;
@@ -130,7 +130,7 @@ internal sealed class LoadBalancerClient
 
     private static async Task<string> ReadAsync(Stream stream, CancellationToken cancellationToken)
     {
-        var buffer = new byte[MostBytes];
+        var buffer = new byte[MaxBytes];
         var length = await stream.ReadAtLeastAsync(buffer, buffer.Length, throwOnEndOfStream: false, cancellationToken);
         return Encoding.Latin1.GetString(buffer, 0, length);
     }

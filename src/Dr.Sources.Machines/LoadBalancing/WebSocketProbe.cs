@@ -7,7 +7,7 @@ namespace Dr.Sources.Machines.LoadBalancing;
 /// <remarks>Does not use a WebSocket library, because the accept value must be known in advance: see <see cref="EchoHost.AcceptOf"/>.</remarks>
 internal sealed class WebSocketProbe(LoadBalancerClient client, string word, TimeProvider clock)
 {
-    private const int MostHead = 16 << 10;
+    private const int MaxHead = 16 << 10;
 
     // Sixteen characters and a zero mask, so that a shell script can read and write the frame.
     private const int TextLength = 16;
@@ -75,7 +75,7 @@ internal sealed class WebSocketProbe(LoadBalancerClient client, string word, Tim
         var head = new StringBuilder();
         var one = new byte[1];
         while (
-            head.Length < MostHead
+            head.Length < MaxHead
             && (head.Length < 4 || head.ToString(head.Length - 4, 4) != "\r\n\r\n")
             && await stream.ReadAsync(one, cancellationToken) == 1
         )

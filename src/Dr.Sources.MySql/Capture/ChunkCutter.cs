@@ -15,7 +15,7 @@ internal sealed class ChunkCutter(MySqlSession session, string schema)
     private const double Enough = 1.3;
 
     // Far more than 1,000 chunks need. Locks may be held meanwhile, so the remainder is left unsplit.
-    private const int MostCuts = 10_000;
+    private const int MaxCuts = 10_000;
 
     /// <param name="table">Must have a key.</param>
     /// <param name="rows">Target row count per range.</param>
@@ -75,7 +75,7 @@ internal sealed class ChunkCutter(MySqlSession session, string schema)
         while (spans.TryDequeue(out var span))
         {
             var estimate = await EstimateAsync(table, column, span, cancellationToken);
-            if (estimate <= rows * Enough || span.UpTo - span.After <= 1 || cuts == MostCuts)
+            if (estimate <= rows * Enough || span.UpTo - span.After <= 1 || cuts == MaxCuts)
             {
                 leaves.Add(new Leaf(span.UpTo, estimate));
                 continue;
@@ -138,7 +138,7 @@ internal sealed class ChunkCutter(MySqlSession session, string schema)
         var columns = key.Names.Select(name => table.Columns.First(column => column.Facts.Name == name)).ToList();
         var cuts = new List<IReadOnlyList<byte[]>?>();
         IReadOnlyList<byte[]>? after = null;
-        while (cuts.Count < MostCuts)
+        while (cuts.Count < MaxCuts)
         {
             var where = new KeyRange(key, after, null).Where;
             var query = new RowQuery(schema, table.Name, columns, where, key, Skip: rows - 1);

@@ -18,7 +18,7 @@ internal sealed class DataArtifact(
     Snapshot snapshot
 ) : IArtifactCapture
 {
-    private const int MostAttempts = 3;
+    private const int MaxAttempts = 3;
     private int _attempts;
 
     public ArtifactName Name => name;
@@ -26,7 +26,7 @@ internal sealed class DataArtifact(
     /// <summary>Whether writers are blocked until it is written.</summary>
     public bool IsAwaited => !parts[0].Table.Transactional;
 
-    public bool CanRetry => _attempts < MostAttempts && !snapshot.IsLost;
+    public bool CanRetry => _attempts < MaxAttempts && !snapshot.IsLost;
 
     /// <summary>Null until the artifact is written.</summary>
     public MySqlDataFacts? Written { get; private set; }

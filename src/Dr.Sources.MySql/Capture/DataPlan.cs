@@ -10,10 +10,10 @@ internal sealed record PlannedPart(TableModel Table, string? Where, long Size);
 /// <summary>Assigns rows to artifacts: large tables are split into ranges, and small ones are grouped.</summary>
 internal sealed class DataPlan(Snapshot snapshot, MySqlCaptureOptions options)
 {
-    private const int MostArtifacts = 1_000;
+    private const int MaxArtifacts = 1_000;
 
     // Each table costs a query and a statement, so 3,000 empty tables are still worth several connections.
-    private const int MostTables = 250;
+    private const int MaxTables = 250;
 
     /// <returns>Each artifact's parts. Non-transactional tables come first because they block writers; each kind is sorted largest first.</returns>
     public async Task<IReadOnlyList<IReadOnlyList<PlannedPart>>> MakeAsync(
@@ -26,7 +26,7 @@ internal sealed class DataPlan(Snapshot snapshot, MySqlCaptureOptions options)
             .OrderBy(table => table.Transactional)
             .ThenByDescending(table => table.DataLength)
             .ToList();
-        var size = Math.Max(options.ChunkSize, tables.Sum(table => table.DataLength) / MostArtifacts);
+        var size = Math.Max(options.ChunkSize, tables.Sum(table => table.DataLength) / MaxArtifacts);
         var artifacts = new List<IReadOnlyList<PlannedPart>>();
         var together = new List<PlannedPart>();
         foreach (var table in tables)
@@ -38,7 +38,7 @@ internal sealed class DataPlan(Snapshot snapshot, MySqlCaptureOptions options)
             }
 
             if (
-                together.Count >= MostTables
+                together.Count >= MaxTables
                 || together.Sum(part => part.Size) + table.DataLength > size
                 || together.Exists(part => part.Table.Transactional != table.Transactional)
             )

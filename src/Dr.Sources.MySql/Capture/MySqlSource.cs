@@ -21,7 +21,7 @@ public sealed class MySqlSource(
     TimeProvider clock
 ) : ISource
 {
-    private const int MostAttempts = 3;
+    private const int MaxAttempts = 3;
 
     public string Name => MySqlFacts.SourceName;
 
@@ -40,7 +40,7 @@ public sealed class MySqlSource(
 
                 return await MySqlCapture.BeginAsync(view, options, clock, cancellationToken);
             }
-            catch (DrException exception) when (attempt < MostAttempts && IsPassing(exception))
+            catch (DrException exception) when (attempt < MaxAttempts && IsPassing(exception))
             {
                 await view.Snapshot.DisposeAsync();
             }

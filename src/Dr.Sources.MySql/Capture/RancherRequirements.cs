@@ -7,10 +7,10 @@ namespace Dr.Sources.MySql.Capture;
 public static class RancherRequirements
 {
     private const long ConnectionsPerNode = 50;
-    private const long LeastConnections = 150;
-    private const long LeastPacket = 32L << 20;
-    private const long LeastLogFile = 256L << 20;
-    private const long LeastBufferPool = 1L << 30;
+    private const long MinConnections = 150;
+    private const long MinPacket = 32L << 20;
+    private const long MinLogFile = 256L << 20;
+    private const long MinBufferPool = 1L << 30;
     private const long DefaultRedoLog = 100L << 20;
 
     /// <param name="nodes">Rancher servers that use the database.</param>
@@ -18,13 +18,13 @@ public static class RancherRequirements
         [
             .. Connections(survey, nodes, endpoint),
             .. RowFormat(survey, endpoint),
-            .. AtLeast(survey, endpoint, "max_allowed_packet", LeastPacket, "mysql.max-packet", Severity.Warning),
-            .. AtLeast(survey, endpoint, LogVariable(survey), LeastLogFile, "mysql.redo-log", Severity.Notice),
+            .. AtLeast(survey, endpoint, "max_allowed_packet", MinPacket, "mysql.max-packet", Severity.Warning),
+            .. AtLeast(survey, endpoint, LogVariable(survey), MinLogFile, "mysql.redo-log", Severity.Notice),
             .. AtLeast(
                 survey,
                 endpoint,
                 "innodb_buffer_pool_size",
-                LeastBufferPool,
+                MinBufferPool,
                 "mysql.buffer-pool",
                 Severity.Notice
             ),
@@ -51,14 +51,14 @@ public static class RancherRequirements
 
     private static IEnumerable<Finding> Connections(ServerSurvey survey, int nodes, string endpoint)
     {
-        var wanted = Math.Max(LeastConnections + 1, ConnectionsPerNode * nodes);
+        var wanted = Math.Max(MinConnections + 1, ConnectionsPerNode * nodes);
         if (survey.Number("max_connections") is { } seen && seen < wanted)
         {
             yield return new Finding(
                 Severity.Warning,
                 "mysql.max-connections",
                 endpoint,
-                $"max_connections is {seen}; Rancher needs more than {LeastConnections}, and {ConnectionsPerNode} for each of its {nodes} nodes",
+                $"max_connections is {seen}; Rancher needs more than {MinConnections}, and {ConnectionsPerNode} for each of its {nodes} nodes",
                 $"SET GLOBAL max_connections = {wanted}, and the same in the server's configuration"
             );
         }

@@ -17,7 +17,7 @@ internal sealed class SnapshotSynchronizer(
     private const string Attempted = "take the snapshot lock";
     private const string GoOn = "release the snapshot lock";
     private const string Rollback = "ROLLBACK";
-    private const int MostAttempts = 4;
+    private const int MaxAttempts = 4;
 
     /// <exception cref="Errors.SourceUnavailableException">A long statement would block the lock.</exception>
     /// <exception cref="DatabaseException">The lock timed out or was denied, or the server failed.</exception>
@@ -27,7 +27,7 @@ internal sealed class SnapshotSynchronizer(
     // The session that blocked the lock may finish soon. During the delay, no writer queues behind Dr's lock request.
     private static TimeSpan? DelayAfter(FailedAttempt failed) =>
         failed.Error is DatabaseException { Number: MySqlErrorCode.LockWaitTimeout or MySqlErrorCode.LockDeadlock }
-        && failed.Number < MostAttempts
+        && failed.Number < MaxAttempts
             ? TimeSpan.FromSeconds(failed.Number)
             : null;
 

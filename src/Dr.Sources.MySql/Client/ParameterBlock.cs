@@ -14,7 +14,7 @@ internal sealed class ParameterBlock
     private const int TypeSize = 2;
 
     // The most that a value can grow compared with its text: eight bytes for one digit.
-    private const int MostMore = 8;
+    private const int MaxMore = 8;
     private const byte Double = 5;
     private const byte Null = 6;
     private const byte LongLong = 8;
@@ -37,7 +37,7 @@ internal sealed class ParameterBlock
         _nulls = head.Length;
         _types = _nulls + ((count + 7) / 8) + 1;
         _values = _types + (TypeSize * count);
-        _bytes = new byte[_values + text + (MostMore * count)];
+        _bytes = new byte[_values + text + (MaxMore * count)];
         head.CopyTo(_bytes);
         _bytes[_types - 1] = 1; // the types follow
     }

@@ -12,7 +12,7 @@ internal sealed class PreparedInsert
     private const byte Close = 0x19;
 
     // A server takes 65,535, and describes each of them when it prepares the statement.
-    private const int MostValues = 8192;
+    private const int MaxValues = 8192;
     private readonly MySqlConnection _connection;
     private readonly byte[] _head;
     private readonly int _rows;
@@ -40,7 +40,7 @@ internal sealed class PreparedInsert
         CancellationToken cancellationToken
     )
     {
-        rows = Math.Clamp(rows, 1, Math.Max(1, MostValues / columns));
+        rows = Math.Clamp(rows, 1, Math.Max(1, MaxValues / columns));
         var row = $"({string.Join(',', Enumerable.Repeat('?', columns))})";
         var sql = Encoding.UTF8.GetBytes(string.Join(',', Enumerable.Repeat(row, rows)));
         var id = await StatementWire.PrepareAsync(connection, [Prepare, .. head], sql, cancellationToken);

@@ -18,7 +18,7 @@ internal static class StatementWire
     private const string SessionType = "MySqlConnector.Core.ServerSession, MySqlConnector";
     private const int HeaderSize = 4;
     private const int LargestPacket = 0xFFFFFF;
-    private const int LongestAnswer = 64 * 1024;
+    private const int MaxAnswerLength = 64 * 1024;
     private const byte Query = 3;
     private const byte Ok = 0;
     private const byte Refused = 0xFF;
@@ -97,7 +97,7 @@ internal static class StatementWire
             {
                 await SendAsync(stream, begin, rest, cancellationToken);
                 // Buffering is safe: one packet per parameter follows, then nothing until the next command.
-                var answers = new BufferedStream(stream, LongestAnswer);
+                var answers = new BufferedStream(stream, MaxAnswerLength);
                 var answer = await ReceiveAsync(answers, cancellationToken);
                 if (answer[0] == Refused)
                 {
@@ -188,7 +188,7 @@ internal static class StatementWire
         var header = new byte[HeaderSize];
         await stream.ReadExactlyAsync(header, cancellationToken);
         var size = header[0] | (header[1] << 8) | (header[2] << 16);
-        if (size is 0 or > LongestAnswer)
+        if (size is 0 or > MaxAnswerLength)
         {
             throw new IOException($"unexpected response of {size} bytes");
         }

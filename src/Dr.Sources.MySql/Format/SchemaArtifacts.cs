@@ -6,7 +6,7 @@ namespace Dr.Sources.MySql.Format;
 /// <summary>The names of a schema's artifacts. Their order as text is the order in which they load.</summary>
 public sealed class SchemaArtifacts(string schema)
 {
-    private const int LongestFolder = 160;
+    private const int MaxFolderLength = 160;
     private const int KeptOfLongest = 120;
     private readonly string _folder = $"{MySqlFacts.SourceName}/{Encode(schema)}";
 
@@ -29,7 +29,7 @@ public sealed class SchemaArtifacts(string schema)
     {
         var bytes = Encoding.UTF8.GetBytes(schema);
         var text = string.Concat(bytes.Select(value => IsPlain(value) ? $"{(char)value}" : $".{value:x2}"));
-        return text.Length <= LongestFolder
+        return text.Length <= MaxFolderLength
             ? text
             : $"{text[..KeptOfLongest]}.h{Convert.ToHexStringLower(SHA256.HashData(bytes))[..16]}";
     }

@@ -5,7 +5,7 @@ namespace Dr.Sources.MySql.Planning;
 /// <summary>The <c>mysql:</c> part of an inventory: the server that the database is restored onto.</summary>
 internal static class MySqlSection
 {
-    private const int MostConnections = 64;
+    private const int MaxConnections = 64;
 
     public static MySqlInventory? Read(YamlSection? section)
     {
@@ -27,7 +27,7 @@ internal static class MySqlSection
             Schemas = section.Section("schemas") is { } names ? Names(names) : new Dictionary<string, string>(),
             RancherNodes = section.Optional("rancherNodes", Number(0, 100), 3),
             HostRegistrationUrl = section.Optional<Uri?>("hostRegistrationUrl", WebAddress, null),
-            Connections = section.Optional("connections", Number(1, MostConnections), 4),
+            Connections = section.Optional("connections", Number(1, MaxConnections), 4),
         };
         if (mysql.Host is null == mysql.Socket is null)
         {

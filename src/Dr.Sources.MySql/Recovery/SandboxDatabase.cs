@@ -12,7 +12,7 @@ internal sealed class SandboxDatabase(Sandbox sandbox, DatabasePrograms programs
     private const string Name = "database";
 
     // The kernel's limit for a socket path, allowing for the terminating NUL.
-    private const int LongestSocket = 107;
+    private const int MaxSocketLength = 107;
     private static readonly TimeSpan s_timeout = TimeSpan.FromMinutes(5);
 
     private string Hint =>
@@ -102,7 +102,7 @@ internal sealed class SandboxDatabase(Sandbox sandbox, DatabasePrograms programs
 
     private static void RefuseLong(string socket)
     {
-        if (socket.Length > LongestSocket)
+        if (socket.Length > MaxSocketLength)
         {
             throw new DrException(
                 ErrorCode.Usage,

@@ -16,7 +16,7 @@ public sealed class InsertWriter
     private const int LargestKept = InsertRows.LargestInsert * 2;
 
     // Overhead per value (punctuation, or digits beyond twice a number's bytes) and per row.
-    private const int MostAround = 48;
+    private const int MaxAround = 48;
     private const int SmallestRow = 16;
 
     // A single-row statement is written in pieces of this size.
@@ -58,7 +58,7 @@ public sealed class InsertWriter
 
         var before = _size;
         // Reserve once per row: reserving per value took longer than writing most values.
-        Reserve(_head.Length + SmallestRow + (_kinds.Length * MostAround) + (row.Size * 2L));
+        Reserve(_head.Length + SmallestRow + (_kinds.Length * MaxAround) + (row.Size * 2L));
         Append(before == 0 ? _head : ",\n"u8);
         var begin = _size;
         AddValues(row);
@@ -82,7 +82,7 @@ public sealed class InsertWriter
     private void AddLarge(RowBuffer row)
     {
         End();
-        Reserve(_head.Length + SmallestRow + MostAround + (4 * Piece));
+        Reserve(_head.Length + SmallestRow + MaxAround + (4 * Piece));
         Append(_head);
         _isLarge = true;
         AddValues(row);
@@ -184,14 +184,14 @@ public sealed class InsertWriter
     private void AddTyped(RowBuffer row, ReadOnlySpan<byte> value, ReadOnlySpan<byte> mark, int column)
     {
         var typed = TypedDocument.Of(value, mark);
-        Reserve(MostAround + (_isLarge ? 0 : value.Length * 2L));
+        Reserve(MaxAround + (_isLarge ? 0 : value.Length * 2L));
         _unkept[column] += typed is null ? 1 : 0;
         Append(typed is null ? "_utf8mb4"u8 : "JSON_SET(_utf8mb4"u8);
         AddQuoted(value);
         foreach (var part in typed ?? [])
         {
             var typedValue = Encoding.UTF8.GetBytes(part.Value);
-            Reserve(MostAround + (part.Path.Length * 2L) + typedValue.Length);
+            Reserve(MaxAround + (part.Path.Length * 2L) + typedValue.Length);
             Append(",_utf8mb4"u8);
             AddQuoted(part.Path);
             Append(","u8);
@@ -199,7 +199,7 @@ public sealed class InsertWriter
         }
 
         // Reserve for the rest of the row, as if none of it had been written.
-        Reserve(SmallestRow + (_isLarge ? 4L * Piece : (_kinds.Length * MostAround) + (row.Size * 2L)));
+        Reserve(SmallestRow + (_isLarge ? 4L * Piece : (_kinds.Length * MaxAround) + (row.Size * 2L)));
         Append(typed is null ? ""u8 : ")"u8);
     }
 

@@ -12,7 +12,7 @@ namespace Dr.Sources.MySql.Rows;
 internal static class TypedDocument
 {
     // Thousands of paths would be too much for one statement, and no such document has been seen.
-    private const int MostParts = 1000;
+    private const int MaxParts = 1000;
 
     private static readonly JsonReaderOptions s_deep = new() { MaxDepth = 128 };
 
@@ -38,7 +38,7 @@ internal static class TypedDocument
     {
         var values = JsonSerializer.Deserialize<string[][]>(mark)!;
         var wanted = values.ToLookup(value => value[1], value => value[0], StringComparer.Ordinal);
-        if (values.Length is 0 or > MostParts || wanted.Any(same => same.Distinct().Skip(1).Any()))
+        if (values.Length is 0 or > MaxParts || wanted.Any(same => same.Distinct().Skip(1).Any()))
         {
             return null;
         }

@@ -7,9 +7,9 @@ namespace Dr.Sources.Volumes.Gateway;
 /// <summary>The server side of the part of HTTP/1.1 that restic uses: requests in sequence, and bodies of known length.</summary>
 internal sealed class HttpConnection(Stream stream)
 {
-    private const int LongestHead = 16 << 10;
+    private const int MaxHeaderBytes = 16 << 10;
 
-    private readonly byte[] _buffer = new byte[LongestHead];
+    private readonly byte[] _buffer = new byte[MaxHeaderBytes];
     private int _start;
     private int _end;
     private long _unread;
@@ -29,7 +29,7 @@ internal sealed class HttpConnection(Stream stream)
         int length;
         while ((length = _buffer.AsSpan(0, _end).IndexOf("\r\n\r\n"u8)) < 0)
         {
-            var read = _end == LongestHead ? 0 : await stream.ReadAsync(_buffer.AsMemory(_end), cancellationToken);
+            var read = _end == MaxHeaderBytes ? 0 : await stream.ReadAsync(_buffer.AsMemory(_end), cancellationToken);
             if (read == 0)
             {
                 return null;

@@ -13,7 +13,7 @@ namespace Dr.Sources.Volumes.Gateway;
 internal sealed class RestProtocol(ResticFiles files, GatewayRights rights)
 {
     private const int LargestLock = 16 << 10;
-    private const int MostLocks = 100;
+    private const int MaxLocks = 100;
 
     private readonly ConcurrentDictionary<ResticFile, byte[]> _locks = new();
 
@@ -117,7 +117,7 @@ internal sealed class RestProtocol(ResticFiles files, GatewayRights rights)
     {
         switch (request.Method, file.Type)
         {
-            case ("POST", ResticFile.Locks) when request.Length <= LargestLock && _locks.Count < MostLocks:
+            case ("POST", ResticFile.Locks) when request.Length <= LargestLock && _locks.Count < MaxLocks:
                 var content = new byte[request.Length];
                 await body.ReadExactlyAsync(content, cancellationToken);
                 _locks[file] = content;

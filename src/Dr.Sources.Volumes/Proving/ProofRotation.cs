@@ -8,7 +8,7 @@ namespace Dr.Sources.Volumes.Proving;
 internal sealed record ProofRotation(long Day)
 {
     private const long ReadBytes = 1L << 30;
-    private const int LongestCycle = 30;
+    private const int MaxCycleLength = 30;
     private const int SampleVolumes = 3;
     private const int SampleFiles = 200;
     private const long SampleBytes = 256L << 20;
@@ -16,7 +16,7 @@ internal sealed record ProofRotation(long Day)
     /// <summary>For <c>--read-data-subset</c>: about 1 GiB, or more so that everything is read within 30 days.</summary>
     public string PartOf(long storedBytes)
     {
-        var parts = Math.Clamp((storedBytes + ReadBytes - 1) / ReadBytes, 1, LongestCycle);
+        var parts = Math.Clamp((storedBytes + ReadBytes - 1) / ReadBytes, 1, MaxCycleLength);
         return $"{(Day % parts) + 1}/{parts}";
     }
 

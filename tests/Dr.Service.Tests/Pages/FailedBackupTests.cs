@@ -91,7 +91,7 @@ public sealed class FailedBackupTests : IAsyncLifetime
             log.Add(new RunEvent("bytes", RunEventKind.Progressed, "", chunk), default);
         }
 
-        Assert.Equal((StepLog.MostLines, "etcd", "500"), (log.Lines.Count, log.Lines[0].Step, log.Lines[^1].Step));
+        Assert.Equal((StepLog.MaxLines, "etcd", "500"), (log.Lines.Count, log.Lines[0].Step, log.Lines[^1].Step));
     }
 
     [Theory]

@@ -6,8 +6,8 @@ namespace Dr.Testing.Servers;
 /// <summary>Splits a stream of keys into transactions within etcd's default limits (128 operations, 1.5 MiB).</summary>
 internal static class EtcdBatch
 {
-    private const int MostKeys = 128;
-    private const int MostBytes = 512 * 1024;
+    private const int MaxKeys = 128;
+    private const int MaxBytes = 512 * 1024;
 
     public static IEnumerable<JsonObject> Of(IEnumerable<KeyValuePair<string, byte[]>> keys)
     {
@@ -15,7 +15,7 @@ internal static class EtcdBatch
         var bytes = 0;
         foreach (var (key, value) in keys)
         {
-            if (puts.Count == MostKeys || (puts.Count > 0 && bytes + value.Length > MostBytes))
+            if (puts.Count == MaxKeys || (puts.Count > 0 && bytes + value.Length > MaxBytes))
             {
                 yield return new JsonObject { ["success"] = puts };
                 puts = [];

@@ -3,14 +3,14 @@ namespace Dr.Testing.Servers;
 /// <summary>Names, addresses and flags of a cluster's members.</summary>
 internal sealed class EtcdMemberFactory(EtcdClusterOptions options, TestFolder folder, LoopbackSubnet subnet)
 {
-    private const int MostMembers = 9;
+    private const int MaxMembers = 9;
     private readonly string _token = $"dr-test-{subnet.Address(1)}";
 
     public TestCertificates? Certificates { get; } =
         options.Tls
             ? TestCertificates.Create(
                 folder.SubFolder("tls"),
-                ["127.0.0.1", .. Enumerable.Range(1, MostMembers).Select(subnet.Address)]
+                ["127.0.0.1", .. Enumerable.Range(1, MaxMembers).Select(subnet.Address)]
             )
             : null;
 

@@ -6,8 +6,8 @@ namespace Dr.Testing.Servers;
 /// <summary>Reads consecutive requests from a connection: headers up to the empty line, then a body of known length.</summary>
 internal sealed class HttpHeadReader(Socket socket)
 {
-    private const int MostBytes = 128 * 1024;
-    private readonly byte[] _buffer = new byte[MostBytes];
+    private const int MaxBytes = 128 * 1024;
+    private readonly byte[] _buffer = new byte[MaxBytes];
     private int _start;
     private int _end;
 

@@ -12,11 +12,11 @@ namespace Dr.Infrastructure.KubernetesApi.Yaml;
 public sealed class ObjectYaml
 {
     // why: readers look for the colon of a plain key within 1,024 characters only
-    private const int LongestPlainKey = 1000;
+    private const int MaxPlainKeyLength = 1000;
     private const int Step = 2;
 
     // A thread keeps a buffer that fits nearly every object, not one sized for the largest.
-    private const int MostKept = 128 << 10;
+    private const int MaxKept = 128 << 10;
 
     private static readonly Comparison<KeyValuePair<string, JsonNode?>> s_asPeopleRead = (one, other) =>
         Rank(one.Key) - Rank(other.Key) is not 0 and var order ? order : string.CompareOrdinal(one.Key, other.Key);
@@ -49,7 +49,7 @@ public sealed class ObjectYaml
         buffer.Clear();
         new ObjectYaml(buffer).Document(document);
         take(buffer.Written);
-        t_buffer = buffer.Capacity <= MostKept ? buffer : null;
+        t_buffer = buffer.Capacity <= MaxKept ? buffer : null;
     }
 
     private void Document(JsonNode document)
@@ -105,7 +105,7 @@ public sealed class ObjectYaml
 
     private void Key(string text, int indent)
     {
-        if (text.Length > LongestPlainKey)
+        if (text.Length > MaxPlainKeyLength)
         {
             _output.Add("? "u8);
             _output.Add(text);

@@ -9,7 +9,7 @@ internal sealed class YamlBuffer
 
     // Computing the exact size needs a pass over the text, which pays off only for long texts.
     private const int Long = 1024;
-    private const int MostBytesOfOne = 3;
+    private const int MaxBytesEach = 3;
     private byte[] _bytes = new byte[FirstBuffer];
     private int _length;
 
@@ -21,7 +21,7 @@ internal sealed class YamlBuffer
 
     public void Add(ReadOnlySpan<char> text)
     {
-        Reserve(text.Length > Long ? Encoding.UTF8.GetByteCount(text) : text.Length * MostBytesOfOne);
+        Reserve(text.Length > Long ? Encoding.UTF8.GetByteCount(text) : text.Length * MaxBytesEach);
         _length += Encoding.UTF8.GetBytes(text, _bytes.AsSpan(_length));
     }
 

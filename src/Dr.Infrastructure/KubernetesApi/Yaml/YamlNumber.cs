@@ -7,10 +7,10 @@ namespace Dr.Infrastructure.KubernetesApi.Yaml;
 internal static class YamlNumber
 {
     // why: longer ones may not fit
-    private const int MostDigits = 18;
+    private const int MaxDigits = 18;
 
     public static JsonNode? Read(ReadOnlySpan<char> digits) =>
-        digits.Length <= MostDigits
+        digits.Length <= MaxDigits
         && digits is not ['-', '0', ..]
         && long.TryParse(digits, CultureInfo.InvariantCulture, out var whole)
             ? JsonValue.Create(whole)

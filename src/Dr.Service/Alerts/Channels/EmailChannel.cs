@@ -25,7 +25,7 @@ internal sealed class EmailChannel(
 ) : IAlertChannel
 {
     // Each retry sends the mail to the other recipients again, and a mailbox that stays full must not block their alerts forever.
-    private const int MostDeferrals = 4;
+    private const int MaxDeferrals = 4;
 
     private int _deferrals;
 
@@ -60,7 +60,7 @@ internal sealed class EmailChannel(
     {
         await client.SendAsync(message, cancellationToken);
         _deferrals = client.Deferral is null ? 0 : _deferrals + 1;
-        if (client.Deferral is { } deferral && _deferrals <= MostDeferrals)
+        if (client.Deferral is { } deferral && _deferrals <= MaxDeferrals)
         {
             throw deferral;
         }

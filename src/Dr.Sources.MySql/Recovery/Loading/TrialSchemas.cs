@@ -10,13 +10,13 @@ namespace Dr.Sources.MySql.Recovery.Loading;
 internal sealed class TrialSchemas(TargetServer server, RestorePlan plan)
 {
     private const string Suffix = "_dr_trial";
-    private const int LongestName = 64;
+    private const int MaxNameLength = 64;
 
     public IReadOnlyList<SchemaPlan> Schemas { get; } =
     [
         .. plan.RequiredMySql.Schemas.Select(schema => new SchemaPlan(
             schema.Name,
-            schema.Target[..Math.Min(schema.Target.Length, LongestName - Suffix.Length)] + Suffix
+            schema.Target[..Math.Min(schema.Target.Length, MaxNameLength - Suffix.Length)] + Suffix
         )),
     ];
 
