@@ -11,22 +11,22 @@ public sealed class BrowseTests(SharedMariaDb databases)
 {
     private const string Password = "correct-horse-battery";
 
-    private static CancellationToken Stop => TestContext.Current.CancellationToken;
+    private static CancellationToken Cancellation => TestContext.Current.CancellationToken;
 
     [Fact, Slow]
     public async Task Diff_shows_exactly_what_changed_and_get_returns_the_old_values_to_the_stock_tools()
     {
-        await using var server = await ApiServer.StartAsync(new ApiServerOptions { Controllers = [] }, Stop);
+        await using var server = await ApiServer.StartAsync(new ApiServerOptions { Controllers = [] }, Cancellation);
         await using var objects = ObjectStage.Create(server, withEtcd: true);
         var (stage, database) = (objects.Stage, await databases.GetAsync());
-        var schema = await database.CreateSchemaAsync(cancellationToken: Stop);
+        var schema = await database.CreateSchemaAsync(cancellationToken: Cancellation);
         await database.ExecuteAsync(
             """
             CREATE TABLE host (id INT PRIMARY KEY, name VARCHAR(40), data BLOB); CREATE TABLE host_label (id INT PRIMARY KEY);
             INSERT INTO host VALUES (1, 'größe;\n', 0xFF00), (2, 'two', NULL); INSERT INTO host_label VALUES (7)
             """,
             schema,
-            Stop
+            Cancellation
         );
         stage.Configure(settings =>
             settings with
@@ -38,15 +38,15 @@ public sealed class BrowseTests(SharedMariaDb databases)
         await KubectlAsync(server, "-n shop create configmap settings --from-literal=colour=red");
         await KubectlAsync(server, "-n shop create configmap settings-2 --from-literal=colour=red");
         await KubectlAsync(server, $"-n shop create secret generic db --from-literal=password={Password}");
-        await server.Etcd.Gateway.PutAsync("/app/flag", "old\n\u0001", Stop);
-        await server.Etcd.Gateway.PutAsync("/app/same", "same", Stop);
-        var first = (string)(await stage.BackUpAsync(Stop)).AssertExitCode(0).Json["id"]!;
+        await server.Etcd.Gateway.PutAsync("/app/flag", "old\n\u0001", Cancellation);
+        await server.Etcd.Gateway.PutAsync("/app/same", "same", Cancellation);
+        var first = (string)(await stage.BackUpAsync(Cancellation)).AssertExitCode(0).Json["id"]!;
         await KubectlAsync(server, """-n shop patch configmap settings --patch={"data":{"colour":"blue"}}""");
         await KubectlAsync(server, """-n shop patch secret db --patch={"stringData":{"password":"new"}}""");
-        await server.Etcd.Gateway.PutAsync("/app/flag", "new", Stop);
-        await server.Etcd.Gateway.PutAsync("/app/same", "same", Stop);
-        await database.ExecuteAsync("UPDATE host SET name = 'changed' WHERE id = 1", schema, Stop);
-        (await stage.BackUpAsync(Stop)).AssertExitCode(0);
+        await server.Etcd.Gateway.PutAsync("/app/flag", "new", Cancellation);
+        await server.Etcd.Gateway.PutAsync("/app/same", "same", Cancellation);
+        await database.ExecuteAsync("UPDATE host SET name = 'changed' WHERE id = 1", schema, Cancellation);
+        (await stage.BackUpAsync(Cancellation)).AssertExitCode(0);
 
         var diff = (await RunAsync(stage, "diff", first, "latest", "--patch", "--json")).AssertExitCode(0);
 
@@ -69,7 +69,7 @@ public sealed class BrowseTests(SharedMariaDb databases)
         Assert.DoesNotContain(Password, diff.Output, StringComparison.Ordinal);
 
         var yaml = (await RunAsync(stage, "get", first, "objects:ConfigMap/shop/settings")).AssertExitCode(0).Output;
-        await server.ApplyAsync(yaml, Stop);
+        await server.ApplyAsync(yaml, Cancellation);
         await KubectlAsync(server, "-n shop delete configmap settings-2");
         Assert.Equal("red", await KubectlAsync(server, "-n shop get configmap settings -o jsonpath={.data.colour}"));
         Assert.Equal(
@@ -78,19 +78,19 @@ public sealed class BrowseTests(SharedMariaDb databases)
         );
         Assert.Equal("old\n\u0001", (await RunAsync(stage, "get", first, "etcd:/app/flag")).AssertExitCode(0).Output);
 
-        var copy = await database.CreateSchemaAsync(cancellationToken: Stop);
+        var copy = await database.CreateSchemaAsync(cancellationToken: Cancellation);
         await File.WriteAllTextAsync(
             stage.File("host.sql"),
             (await RunAsync(stage, "get", first, $"mysql:{schema}.host")).AssertExitCode(0).Output,
-            Stop
+            Cancellation
         );
-        await database.LoadAsync(stage.File("host.sql"), copy, Stop);
+        await database.LoadAsync(stage.File("host.sql"), copy, Cancellation);
         Assert.Equal(
             "größe;\nFF00|two",
             await database.ScalarAsync(
                 "SELECT GROUP_CONCAT(name, COALESCE(HEX(data), '') ORDER BY id SEPARATOR '|') FROM host",
                 copy,
-                Stop
+                Cancellation
             )
         );
         Assert.Equal(
@@ -98,7 +98,7 @@ public sealed class BrowseTests(SharedMariaDb databases)
             await database.ScalarAsync(
                 "SELECT GROUP_CONCAT(TABLE_NAME) FROM information_schema.TABLES WHERE TABLE_SCHEMA = DATABASE()",
                 copy,
-                Stop
+                Cancellation
             )
         );
 
@@ -142,7 +142,7 @@ public sealed class BrowseTests(SharedMariaDb databases)
                 "kind: EncryptionConfiguration",
                 $"resources: [{{resources: [secrets], providers: [{{aescbc: {{keys: [{{name: lab, secret: \"{key}\"}}]}}}}]}}]",
             ],
-            Stop
+            Cancellation
         );
         await using var server = await ApiServer.StartAsync(
             new ApiServerOptions
@@ -150,7 +150,7 @@ public sealed class BrowseTests(SharedMariaDb databases)
                 Controllers = [],
                 ExtraFlags = [$"--encryption-provider-config={folder.File("encryption.yaml")}"],
             },
-            Stop
+            Cancellation
         );
         await using var objects = ObjectStage.Create(server, withEtcd: true);
         var stage = objects.Stage;
@@ -164,12 +164,12 @@ public sealed class BrowseTests(SharedMariaDb databases)
         stage.Configure(settings => settings with { Keys = [.. settings.Keys, .. keys] });
         await KubectlAsync(server, $"create secret generic db --from-literal=password={Password}");
         await KubectlAsync(server, "create secret generic other --from-literal=password=other");
-        (await stage.BackUpAsync(Stop)).AssertExitCode(0);
+        (await stage.BackUpAsync(Cancellation)).AssertExitCode(0);
         await KubectlAsync(server, "delete secret db other");
         await File.WriteAllLinesAsync(
             stage.File("same.yaml"),
             [$"cluster: {Stage.Cluster}", $"objects: {{kubeconfig: {server.Kubeconfig}}}"],
-            Stop
+            Cancellation
         );
         string[] run =
         [
@@ -212,10 +212,10 @@ public sealed class BrowseTests(SharedMariaDb databases)
     }
 
     private static Task<ProgramResult> RunAsync(Stage stage, params string[] arguments) =>
-        stage.Restore(arguments).RunAsync(Stop);
+        stage.Restore(arguments).RunAsync(Cancellation);
 
     private static async Task<string> KubectlAsync(ApiServer server, string line) =>
-        (await server.KubectlAsync(line.Split(' '), Stop)).Succeeded().Output;
+        (await server.KubectlAsync(line.Split(' '), Cancellation)).Succeeded().Output;
 
     private static IEnumerable<string> Changes(ProgramResult diff) =>
         diff.Json["changes"]!.AsArray().Select(one => $"{one!["change"]} {one["part"]}:{one["name"]}");

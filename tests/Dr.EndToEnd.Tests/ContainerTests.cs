@@ -34,30 +34,30 @@ public sealed class ContainerTests(WholePoint whole) : IClassFixture<WholePoint>
         "--volume=/var/lib/dr",
     ];
 
-    private static CancellationToken Stop => TestContext.Current.CancellationToken;
+    private static CancellationToken Cancellation => TestContext.Current.CancellationToken;
 
     [Fact]
     public async Task Docker_reports_the_service_as_healthy()
     {
-        var image = await PodSite.BuildImageAsync(Stop);
+        var image = await PodSite.BuildImageAsync(Cancellation);
         using var folder = TestFolder.Create("container");
-        await File.WriteAllTextAsync(folder.File("dr.yaml"), Configuration, Stop);
+        await File.WriteAllTextAsync(folder.File("dr.yaml"), Configuration, Cancellation);
 
         // why: the health check command must be the image's, but its interval may differ
         string[] often = ["--detach", $"--volume={folder.Path}:/etc/dr:ro", "--health-interval=1s", image];
         (await DockerAsync([.. s_run, .. often])).Succeeded();
 
-        await Waiting.UntilAsync("Docker finds it healthy", Waiting.WaitTimeout, _ => IsHealthyAsync(), Stop);
+        await Waiting.UntilAsync("Docker finds it healthy", Waiting.WaitTimeout, _ => IsHealthyAsync(), Cancellation);
     }
 
     [Fact]
     public async Task A_point_with_etcd_and_a_database_is_proven_with_only_the_tools_in_the_image()
     {
-        var image = await PodSite.BuildImageAsync(Stop);
-        await using var stage = await whole.CopyAsync(Stop);
-        await File.WriteAllTextAsync(stage.File("container.yaml"), Proving, Stop);
+        var image = await PodSite.BuildImageAsync(Cancellation);
+        await using var stage = await whole.CopyAsync(Cancellation);
+        await File.WriteAllTextAsync(stage.File("container.yaml"), Proving, Cancellation);
         string[] give = ["--recursive", "10001", stage.File("keys"), stage.Store];
-        (await StockTools.RunAsync("chown", give, cancellationToken: Stop)).Succeeded();
+        (await StockTools.RunAsync("chown", give, cancellationToken: Cancellation)).Succeeded();
 
         string[] prove =
         [
@@ -70,7 +70,7 @@ public sealed class ContainerTests(WholePoint whole) : IClassFixture<WholePoint>
         ];
         (await DockerAsync([.. s_run, .. prove])).Succeeded();
 
-        Assert.Equal(PointState.Proven, await stage.StateAsync(Stop));
+        Assert.Equal(PointState.Proven, await stage.StateAsync(Cancellation));
     }
 
     public async ValueTask DisposeAsync() => await DockerAsync("rm", "--force", "--volumes", s_name);

@@ -5,7 +5,7 @@ namespace Dr.EndToEnd.Tests;
 /// <summary>Damage to stored data is detected (exit code 4) before any machine is changed.</summary>
 public sealed class DamagedPointTests(SharedPoint point)
 {
-    private static CancellationToken Stop => TestContext.Current.CancellationToken;
+    private static CancellationToken Cancellation => TestContext.Current.CancellationToken;
 
     [Theory]
     [InlineData("etcd/snapshot.db.zst.age")]
@@ -16,12 +16,12 @@ public sealed class DamagedPointTests(SharedPoint point)
         await using var stage = lost.Stage.Copy();
         Bits.Flip(FileOf(stage, lost.Point, stored));
 
-        var shallow = (await stage.Restore("verify", "latest", "--json").RunAsync(Stop)).AssertExitCode(4).Json;
+        var shallow = (await stage.Restore("verify", "latest", "--json").RunAsync(Cancellation)).AssertExitCode(4).Json;
         Assert.False((bool)shallow["passed"]!);
-        (await stage.Restore("verify", "latest", "--depth", "opened").RunAsync(Stop)).AssertExitCode(4);
-        (await stage.Restore("fetch", "latest", "--to", "fetched").RunAsync(Stop)).AssertError(4);
+        (await stage.Restore("verify", "latest", "--depth", "opened").RunAsync(Cancellation)).AssertExitCode(4);
+        (await stage.Restore("fetch", "latest", "--to", "fetched").RunAsync(Cancellation)).AssertError(4);
         Assert.False(File.Exists(stage.File("fetched/etcd/snapshot.db")));
-        (await stage.RunOf().RunAsync(Stop)).AssertError(4, "etcd/stage");
+        (await stage.RunOf().RunAsync(Cancellation)).AssertError(4, "etcd/stage");
         NothingWasMade(stage);
     }
 
@@ -34,10 +34,10 @@ public sealed class DamagedPointTests(SharedPoint point)
         await using var stage = lost.Stage.Copy();
         Bits.Flip(FileOf(stage, lost.Point, stored));
 
-        (await stage.Restore("verify", lost.Point).RunAsync(Stop)).AssertError(4, lost.Point);
-        (await stage.Restore("show", lost.Point).RunAsync(Stop)).AssertError(4, lost.Point);
-        (await stage.RunOf(lost.Point).RunAsync(Stop)).AssertError(4, lost.Point);
-        var list = (await stage.Restore("list", "--json").RunAsync(Stop)).AssertExitCode(4).Json;
+        (await stage.Restore("verify", lost.Point).RunAsync(Cancellation)).AssertError(4, lost.Point);
+        (await stage.Restore("show", lost.Point).RunAsync(Cancellation)).AssertError(4, lost.Point);
+        (await stage.RunOf(lost.Point).RunAsync(Cancellation)).AssertError(4, lost.Point);
+        var list = (await stage.Restore("list", "--json").RunAsync(Cancellation)).AssertExitCode(4).Json;
         Assert.Empty(list["points"]!.AsArray());
         NothingWasMade(stage);
     }
@@ -50,15 +50,15 @@ public sealed class DamagedPointTests(SharedPoint point)
         var lost = await point.GetAsync();
         await using var stage = lost.Stage.Copy();
         var file = FileOf(stage, lost.Point, "etcd/snapshot.db.zst.age");
-        var bytes = await File.ReadAllBytesAsync(file, Stop);
+        var bytes = await File.ReadAllBytesAsync(file, Cancellation);
         File.Delete(file);
         if (!gone)
         {
-            await File.WriteAllBytesAsync(file, bytes[..^1], Stop);
+            await File.WriteAllBytesAsync(file, bytes[..^1], Cancellation);
         }
 
-        (await stage.Restore("verify", "latest").RunAsync(Stop)).AssertExitCode(4);
-        (await stage.RunOf().RunAsync(Stop)).AssertError(4);
+        (await stage.Restore("verify", "latest").RunAsync(Cancellation)).AssertExitCode(4);
+        (await stage.RunOf().RunAsync(Cancellation)).AssertError(4);
         NothingWasMade(stage);
     }
 
@@ -70,8 +70,8 @@ public sealed class DamagedPointTests(SharedPoint point)
         const string Other = "20990101T000000Z-abcdef";
         var points = Path.Combine(stage.Store, Stage.Cluster, "points");
         Directory.Move(Path.Combine(points, lost.Point), Path.Combine(points, Other));
-        (await stage.Restore("verify", Other).RunAsync(Stop)).AssertError(4, Other);
-        (await stage.RunOf(Other).RunAsync(Stop)).AssertError(4, Other);
+        (await stage.Restore("verify", Other).RunAsync(Cancellation)).AssertError(4, Other);
+        (await stage.RunOf(Other).RunAsync(Cancellation)).AssertError(4, Other);
         NothingWasMade(stage);
     }
 

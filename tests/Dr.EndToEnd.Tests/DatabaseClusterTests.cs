@@ -13,23 +13,23 @@ public sealed class DatabaseClusterTests(SharedGalera shared) : IClassFixture<Sh
 {
     private static readonly TimeSpan s_timeout = TimeSpan.FromSeconds(20);
 
-    private static CancellationToken Stop => TestContext.Current.CancellationToken;
+    private static CancellationToken Cancellation => TestContext.Current.CancellationToken;
 
     [Fact]
     public async Task A_cluster_is_captured_on_one_node_and_restored_through_another()
     {
         var galera = await shared.GetAsync();
-        var schema = await galera.Nodes[0].CreateSchemaAsync("CHARACTER SET utf8mb3", Stop);
+        var schema = await galera.Nodes[0].CreateSchemaAsync("CHARACTER SET utf8mb3", Cancellation);
         var restored = galera.Nodes[0].UnusedSchema();
-        await Dataset.FilledCattle.LoadAsync(galera.Nodes[0], schema, Stop);
-        await GaleraCluster.AwaitSyncedAsync(galera.Nodes[1], cancellationToken: Stop);
+        await Dataset.FilledCattle.LoadAsync(galera.Nodes[0], schema, Cancellation);
+        await GaleraCluster.AwaitSyncedAsync(galera.Nodes[1], cancellationToken: Cancellation);
         await using var stage = DatabaseStage.Create(galera.Nodes[1], schema);
-        await stage.RoundTripAsync(galera.Nodes[0], restored, Stop);
+        await stage.RoundTripAsync(galera.Nodes[0], restored, Cancellation);
         Assert.Equal("OFF", await DesyncAsync(galera.Nodes[1]));
-        await GaleraCluster.AwaitSyncedAsync(galera.Nodes[2], cancellationToken: Stop);
+        await GaleraCluster.AwaitSyncedAsync(galera.Nodes[2], cancellationToken: Cancellation);
         SchemaFingerprint.Same(
-            await SchemaFingerprint.OfAsync(galera.Nodes[1], schema, Stop),
-            await SchemaFingerprint.OfAsync(galera.Nodes[2], restored, Stop)
+            await SchemaFingerprint.OfAsync(galera.Nodes[1], schema, Cancellation),
+            await SchemaFingerprint.OfAsync(galera.Nodes[2], restored, Cancellation)
         );
     }
 
@@ -38,19 +38,19 @@ public sealed class DatabaseClusterTests(SharedGalera shared) : IClassFixture<Sh
     {
         var galera = await shared.GetAsync();
         var (written, read) = (galera.Nodes[0], galera.Nodes[2]);
-        var (schema, restored) = (await written.CreateSchemaAsync("", Stop), written.UnusedSchema());
+        var (schema, restored) = (await written.CreateSchemaAsync("", Cancellation), written.UnusedSchema());
         await using var stage = DatabaseStage.Create(read, schema);
-        await using (var money = await MovingMoney.StartAsync(written, schema, Stop))
+        await using (var money = await MovingMoney.StartAsync(written, schema, Cancellation))
         {
-            await GaleraCluster.AwaitSyncedAsync(read, cancellationToken: Stop);
+            await GaleraCluster.AwaitSyncedAsync(read, cancellationToken: Cancellation);
             var before = money.Moves;
-            (await stage.Stage.BackUpAsync(Stop)).AssertExitCode(0);
+            (await stage.Stage.BackUpAsync(Cancellation)).AssertExitCode(0);
             Assert.True(money.Moves > before, "nobody wrote while the backup ran");
         }
 
         stage.Aim(written, restored);
-        (await stage.Stage.RunOf().RunAsync(Stop)).AssertExitCode(0);
-        await MovingMoney.IsAllThereAsync(written, restored, Stop);
+        (await stage.Stage.RunOf().RunAsync(Cancellation)).AssertExitCode(0);
+        await MovingMoney.IsAllThereAsync(written, restored, Cancellation);
     }
 
     [Fact]
@@ -58,28 +58,28 @@ public sealed class DatabaseClusterTests(SharedGalera shared) : IClassFixture<Sh
     {
         var galera = await shared.GetAsync();
         var (first, read, last) = (galera.Nodes[0], galera.Nodes[1], galera.Nodes[2]);
-        var schema = await first.CreateSchemaAsync("", Stop);
-        await using (await MovingMoney.StartAsync(first, schema, Stop)) { }
-        await GaleraCluster.AwaitSyncedAsync(read, cancellationToken: Stop);
+        var schema = await first.CreateSchemaAsync("", Cancellation);
+        await using (await MovingMoney.StartAsync(first, schema, Cancellation)) { }
+        await GaleraCluster.AwaitSyncedAsync(read, cancellationToken: Cancellation);
         await using var stage = DatabaseStage.Create(read, schema);
         await using var slow = new SlowDatabase(read);
         stage.Read(slow.Address, read.Root, slow.Port);
         using (var backup = RunningProgram.Start(stage.Stage.Service("backup", Stage.Cluster)))
         {
-            await slow.StandStillAsync(Stop);
+            await slow.StandStillAsync(Cancellation);
             Assert.Equal("ON", await DesyncAsync(read));
             await EverybodyWorksAsync(first, last, schema, "while_it_stands_still");
-            Assert.Equal(137, (await backup.KillAsync(Stop)).ExitCode);
+            Assert.Equal(137, (await backup.KillAsync(Cancellation)).ExitCode);
         }
 
         slow.GoOn();
         Assert.Equal("ON", await DesyncAsync(read));
         await EverybodyWorksAsync(last, read, schema, "after_the_kill");
 
-        var next = await StoreProof.NextBackupIsUndisturbedAsync(stage.Stage, [], Stop);
+        var next = await StoreProof.NextBackupIsUndisturbedAsync(stage.Stage, [], Cancellation);
         Assert.Contains("mysql.desync-left", next["findings"]!.AsArray().Select(Code));
         Assert.Equal("OFF", await DesyncAsync(read));
-        await GaleraCluster.AwaitSyncedAsync(read, cancellationToken: Stop);
+        await GaleraCluster.AwaitSyncedAsync(read, cancellationToken: Cancellation);
     }
 
     [Fact]
@@ -87,17 +87,17 @@ public sealed class DatabaseClusterTests(SharedGalera shared) : IClassFixture<Sh
     {
         var galera = await shared.GetAsync();
         var (first, last) = (galera.Nodes[0], galera.Nodes[2]);
-        var (schema, restored) = (await first.CreateSchemaAsync("", Stop), first.UnusedSchema());
-        await using (await MovingMoney.StartAsync(first, schema, Stop)) { }
+        var (schema, restored) = (await first.CreateSchemaAsync("", Cancellation), first.UnusedSchema());
+        await using (await MovingMoney.StartAsync(first, schema, Cancellation)) { }
         await using var stage = DatabaseStage.Create(first, schema);
-        (await stage.Stage.BackUpAsync(Stop)).AssertExitCode(0);
+        (await stage.Stage.BackUpAsync(Cancellation)).AssertExitCode(0);
 
-        var resumed = (await KilledRun.OfRowsAsync(stage, first, restored, 1 << 20, Stop)).AssertExitCode(0);
+        var resumed = (await KilledRun.OfRowsAsync(stage, first, restored, 1 << 20, Cancellation)).AssertExitCode(0);
 
         var seen = resumed.Json["mySql"]!;
         Assert.Equal((int)seen["tables"]!, (int)seen["equal"]!);
-        await GaleraCluster.AwaitSyncedAsync(last, cancellationToken: Stop);
-        await MovingMoney.IsAllThereAsync(last, restored, Stop);
+        await GaleraCluster.AwaitSyncedAsync(last, cancellationToken: Cancellation);
+        await MovingMoney.IsAllThereAsync(last, restored, Cancellation);
     }
 
     /// <summary>Checks that schema and row changes on one node replicate to another.</summary>
@@ -108,9 +108,9 @@ public sealed class DatabaseClusterTests(SharedGalera shared) : IClassFixture<Sh
                 $"CREATE TABLE {table} (id INT PRIMARY KEY); ALTER TABLE {table} ADD COLUMN v INT; INSERT INTO {table} VALUES (1, 2); "
                     + "INSERT INTO n_moves (amount, note) VALUES (0, 'still alive')",
                 schema,
-                Stop
+                Cancellation
             )
-            .WaitAsync(s_timeout, TimeProvider.System, Stop);
+            .WaitAsync(s_timeout, TimeProvider.System, Cancellation);
         await Waiting.UntilAsync(
             $"{table} has arrived at {other.Address}",
             s_timeout,
@@ -121,12 +121,12 @@ public sealed class DatabaseClusterTests(SharedGalera shared) : IClassFixture<Sh
                     token
                 ) == "2"
                 && await other.ScalarAsync($"SELECT SUM(v) FROM {table}", schema, token) == "2",
-            Stop
+            Cancellation
         );
     }
 
     private static string? Code(JsonNode? finding) => (string?)finding!["code"];
 
     private static async Task<string?> DesyncAsync(SqlServer node) =>
-        (await node.RowsAsync("SHOW GLOBAL VARIABLES LIKE 'wsrep_desync'", null, Stop))[0][1];
+        (await node.RowsAsync("SHOW GLOBAL VARIABLES LIKE 'wsrep_desync'", null, Cancellation))[0][1];
 }

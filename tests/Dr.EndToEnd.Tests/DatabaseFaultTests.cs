@@ -9,33 +9,33 @@ namespace Dr.EndToEnd.Tests;
 [Collection(Lanes.Databases)]
 public sealed class DatabaseFaultTests(SharedMariaDb mariaDb, SharedMySql mySql)
 {
-    private static CancellationToken Stop => TestContext.Current.CancellationToken;
+    private static CancellationToken Cancellation => TestContext.Current.CancellationToken;
 
     [Fact, Slow]
     public async Task A_wrong_password_is_refused_and_no_password_is_printed_or_put_on_a_command_line()
     {
         foreach (SqlServer server in new SqlServer[] { await mariaDb.GetAsync(), await mySql.GetAsync() })
         {
-            var schema = await server.CreateSchemaAsync(cancellationToken: Stop);
-            await server.ExecuteAsync("CREATE TABLE t (id INT PRIMARY KEY)", schema, Stop);
+            var schema = await server.CreateSchemaAsync(cancellationToken: Cancellation);
+            await server.ExecuteAsync("CREATE TABLE t (id INT PRIMARY KEY)", schema, Cancellation);
             await using var stage = DatabaseStage.Create(server, schema);
             stage.Stage.Environment["DR_DEBUG"] = "1";
             const string Wrong = "a-password-that-is-wrong";
             var file = stage.Stage.File("wrong");
-            await File.WriteAllTextAsync(file, Wrong, Stop);
+            await File.WriteAllTextAsync(file, Wrong, Cancellation);
             File.SetUnixFileMode(file, UnixFileMode.UserRead | UnixFileMode.UserWrite);
             using var watch = new ArgumentWatch();
-            (await stage.Stage.BackUpAsync(Stop)).AssertExitCode(0);
+            (await stage.Stage.BackUpAsync(Cancellation)).AssertExitCode(0);
             stage.Aim(server, server.UnusedSchema());
-            var restored = (await stage.Stage.RunOf().RunAsync(Stop)).AssertExitCode(0);
+            var restored = (await stage.Stage.RunOf().RunAsync(Cancellation)).AssertExitCode(0);
             stage.Read(server.Address, server.Root with { PasswordFile = file });
-            var refused = (await stage.Stage.Service("backup", Stage.Cluster).RunAsync(Stop)).AssertError(
+            var refused = (await stage.Stage.Service("backup", Stage.Cluster).RunAsync(Cancellation)).AssertError(
                 1,
                 server.Address,
                 "root"
             );
             stage.Aim(server, server.Root with { PasswordFile = file }, server.UnusedSchema());
-            var refusedToo = await stage.Stage.RunOf().RunAsync(Stop);
+            var refusedToo = await stage.Stage.RunOf().RunAsync(Cancellation);
             Assert.NotEqual(0, refusedToo.ExitCode);
             var logs = Directory
                 .EnumerateFiles(stage.Stage.File("state"), "*", SearchOption.AllDirectories)
@@ -59,13 +59,13 @@ public sealed class DatabaseFaultTests(SharedMariaDb mariaDb, SharedMySql mySql)
     public async Task A_password_file_that_others_can_read_is_refused()
     {
         var server = await mariaDb.GetAsync();
-        var schema = await server.CreateSchemaAsync(cancellationToken: Stop);
+        var schema = await server.CreateSchemaAsync(cancellationToken: Cancellation);
         await using var stage = DatabaseStage.Create(server, schema);
         var file = stage.Stage.File("open");
-        await File.WriteAllTextAsync(file, SqlServer.RootPassword, Stop);
+        await File.WriteAllTextAsync(file, SqlServer.RootPassword, Cancellation);
         File.SetUnixFileMode(file, UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.GroupRead);
         stage.Read(server.Address, server.Root with { PasswordFile = file });
-        (await stage.Stage.Service("backup", Stage.Cluster).RunAsync(Stop)).AssertError(12, file);
+        (await stage.Stage.Service("backup", Stage.Cluster).RunAsync(Cancellation)).AssertError(12, file);
     }
 
     [Fact, Slow]
@@ -73,11 +73,11 @@ public sealed class DatabaseFaultTests(SharedMariaDb mariaDb, SharedMySql mySql)
     {
         foreach (SqlServer server in new SqlServer[] { await mariaDb.GetAsync(), await mySql.GetAsync() })
         {
-            var schema = await server.CreateSchemaAsync(cancellationToken: Stop);
-            await server.ExecuteAsync("CREATE TABLE t (id INT PRIMARY KEY)", schema, Stop);
-            var blind = await server.CreateUserAsync($"blind_{schema}", [$"SELECT ON {schema}.*"], Stop);
+            var schema = await server.CreateSchemaAsync(cancellationToken: Cancellation);
+            await server.ExecuteAsync("CREATE TABLE t (id INT PRIMARY KEY)", schema, Cancellation);
+            var blind = await server.CreateUserAsync($"blind_{schema}", [$"SELECT ON {schema}.*"], Cancellation);
             await using var stage = DatabaseStage.Create(server, schema, blind);
-            (await stage.Stage.Service("backup", Stage.Cluster).RunAsync(Stop)).AssertError(
+            (await stage.Stage.Service("backup", Stage.Cluster).RunAsync(Cancellation)).AssertError(
                 1,
                 "TRIGGER",
                 "EVENT",
@@ -90,8 +90,8 @@ public sealed class DatabaseFaultTests(SharedMariaDb mariaDb, SharedMySql mySql)
     public async Task A_missing_schema_is_an_error_and_not_an_empty_point()
     {
         await using var stage = DatabaseStage.Create(await mariaDb.GetAsync(), "no_such_schema");
-        (await stage.Stage.Service("backup", Stage.Cluster).RunAsync(Stop)).AssertError(1, "no_such_schema");
-        Assert.Empty(await StoreProof.HoldsOnlyWholePointsAsync(stage.Stage, Stop));
+        (await stage.Stage.Service("backup", Stage.Cluster).RunAsync(Cancellation)).AssertError(1, "no_such_schema");
+        Assert.Empty(await StoreProof.HoldsOnlyWholePointsAsync(stage.Stage, Cancellation));
     }
 
     [Fact]
@@ -99,29 +99,29 @@ public sealed class DatabaseFaultTests(SharedMariaDb mariaDb, SharedMySql mySql)
     {
         var server = await mariaDb.GetAsync();
         var (schema, taken) = (
-            await server.CreateSchemaAsync(cancellationToken: Stop),
-            await server.CreateSchemaAsync(cancellationToken: Stop)
+            await server.CreateSchemaAsync(cancellationToken: Cancellation),
+            await server.CreateSchemaAsync(cancellationToken: Cancellation)
         );
-        await Dataset.Cattle.LoadAsync(server, schema, Stop);
+        await Dataset.Cattle.LoadAsync(server, schema, Cancellation);
         await server.ExecuteAsync(
             "CREATE TABLE precious (id INT PRIMARY KEY); INSERT INTO precious VALUES (1)",
             taken,
-            Stop
+            Cancellation
         );
         await using var stage = DatabaseStage.Create(server, schema);
-        (await stage.Stage.BackUpAsync(Stop)).AssertExitCode(0);
+        (await stage.Stage.BackUpAsync(Cancellation)).AssertExitCode(0);
         stage.Aim(server, taken);
         (
             await stage
                 .Stage.Restore("run", "latest", "--inventory", stage.Stage.Machines.Inventory, "--yes")
-                .RunAsync(Stop)
+                .RunAsync(Cancellation)
         ).AssertError(1, taken);
-        Assert.Equal("1", await server.ScalarAsync("SELECT COUNT(*) FROM precious", taken, Stop));
+        Assert.Equal("1", await server.ScalarAsync("SELECT COUNT(*) FROM precious", taken, Cancellation));
         stage.Aim(server, taken, "overwrite: replace");
-        (await stage.Stage.RunOf().RunAsync(Stop)).AssertExitCode(0);
+        (await stage.Stage.RunOf().RunAsync(Cancellation)).AssertExitCode(0);
         SchemaFingerprint.Same(
-            await SchemaFingerprint.OfAsync(server, schema, Stop),
-            await SchemaFingerprint.OfAsync(server, taken, Stop)
+            await SchemaFingerprint.OfAsync(server, schema, Cancellation),
+            await SchemaFingerprint.OfAsync(server, taken, Cancellation)
         );
     }
 
@@ -131,24 +131,24 @@ public sealed class DatabaseFaultTests(SharedMariaDb mariaDb, SharedMySql mySql)
     public async Task A_full_disk_on_the_target_fails_the_restore_and_the_error_names_it(bool isMySql, int size)
     {
         var source = await mariaDb.GetAsync();
-        var schema = await source.CreateSchemaAsync(cancellationToken: Stop);
+        var schema = await source.CreateSchemaAsync(cancellationToken: Cancellation);
         await source.ExecuteAsync(
             "CREATE TABLE large (id INT PRIMARY KEY, v VARCHAR(4000)) CHARACTER SET latin1; INSERT INTO large SELECT seq, REPEAT(SHA2(seq, 512), 25) FROM seq_1_to_30000",
             schema,
-            Stop
+            Cancellation
         );
         await using var stage = DatabaseStage.Create(source, schema);
-        (await stage.Stage.BackUpAsync(Stop)).AssertExitCode(0);
+        (await stage.Stage.BackUpAsync(Cancellation)).AssertExitCode(0);
         // MySQL keeps a binary log here, and hangs forever if that runs out of space
         var disk = new SqlServerOptions { DiskMiB = size, BinaryLog = isMySql };
         await using SqlServer target = isMySql
-            ? await MySqlServer.StartAsync(disk, Stop)
-            : await MariaDbServer.StartAsync(disk, Stop);
+            ? await MySqlServer.StartAsync(disk, Cancellation)
+            : await MariaDbServer.StartAsync(disk, Cancellation);
         stage.Aim(target);
         (
             await stage
                 .Stage.Restore("run", "latest", "--inventory", stage.Stage.Machines.Inventory, "--yes")
-                .RunAsync(Stop)
+                .RunAsync(Cancellation)
         ).AssertError(1, target.Address);
     }
 }

@@ -9,19 +9,19 @@ namespace Dr.EndToEnd.Tests;
 [Collection(Lanes.Databases)]
 public sealed class DatabaseRoundTripTests(SharedMariaDb mariaDb, SharedMySql mySql)
 {
-    private static CancellationToken Stop => TestContext.Current.CancellationToken;
+    private static CancellationToken Cancellation => TestContext.Current.CancellationToken;
 
     [Fact]
     public async Task Everything_that_MariaDB_can_store_is_restored_unchanged()
     {
-        await using var target = await MariaDbServer.StartAsync(Dataset.Roomy, Stop);
+        await using var target = await MariaDbServer.StartAsync(Dataset.Roomy, Cancellation);
         await HurtAndRestoreAsync(await mariaDb.GetAsync(), target);
     }
 
     [Fact, Slow]
     public async Task Everything_that_MySQL_can_store_is_restored_unchanged()
     {
-        await using var target = await MySqlServer.StartAsync(Dataset.Roomy, Stop);
+        await using var target = await MySqlServer.StartAsync(Dataset.Roomy, Cancellation);
         await HurtAndRestoreAsync(await mySql.GetAsync(), target);
     }
 
@@ -31,15 +31,15 @@ public sealed class DatabaseRoundTripTests(SharedMariaDb mariaDb, SharedMySql my
         SqlServer maria = await mariaDb.GetAsync();
         SqlServer my = await mySql.GetAsync();
         var (origin, there, back) = (await EmptyAsync(maria), Unused(my), Unused(maria));
-        await Dataset.FilledCattle.LoadAsync(maria, origin, Stop);
+        await Dataset.FilledCattle.LoadAsync(maria, origin, Cancellation);
         await using (var away = DatabaseStage.Create(maria, origin))
         {
-            await away.RoundTripAsync(my, there, Stop);
+            await away.RoundTripAsync(my, there, Cancellation);
         }
 
         await using (var home = DatabaseStage.Create(my, there))
         {
-            await home.RoundTripAsync(maria, back, Stop);
+            await home.RoundTripAsync(maria, back, Cancellation);
         }
 
         Assert.Equal(await SumsAsync(maria, origin), await SumsAsync(maria, back));
@@ -50,9 +50,9 @@ public sealed class DatabaseRoundTripTests(SharedMariaDb mariaDb, SharedMySql my
     {
         var source = await mariaDb.GetAsync();
         var schema = await EmptyAsync(source);
-        await Dataset.FilledCattle.LoadAsync(source, schema, Stop);
+        await Dataset.FilledCattle.LoadAsync(source, schema, Cancellation);
         await using var stage = DatabaseStage.Create(source, schema);
-        (await stage.Stage.BackUpAsync(Stop)).AssertExitCode(0);
+        (await stage.Stage.BackUpAsync(Cancellation)).AssertExitCode(0);
         var variables = new Dictionary<string, string>
         {
             ["character-set-server"] = "latin1",
@@ -61,9 +61,9 @@ public sealed class DatabaseRoundTripTests(SharedMariaDb mariaDb, SharedMySql my
             ["default-time-zone"] = "+05:30",
             ["binlog_format"] = "STATEMENT",
         };
-        await using var target = await MariaDbServer.StartAsync(new SqlServerOptions { Variables = variables }, Stop);
+        await using var target = await MariaDbServer.StartAsync(new SqlServerOptions { Variables = variables }, Cancellation);
         stage.Aim(target);
-        (await stage.Stage.RunOf().RunAsync(Stop)).AssertExitCode(0);
+        (await stage.Stage.RunOf().RunAsync(Cancellation)).AssertExitCode(0);
         Assert.Equal(await SumsAsync(source, schema), await SumsAsync(target, schema));
     }
 
@@ -75,14 +75,14 @@ public sealed class DatabaseRoundTripTests(SharedMariaDb mariaDb, SharedMySql my
         await source.ExecuteAsync(
             "CREATE TABLE wide (id INT PRIMARY KEY, b LONGBLOB); INSERT INTO wide VALUES (1, REPEAT(X'00FF', 3000000))",
             schema,
-            Stop
+            Cancellation
         );
         await using var stage = DatabaseStage.Create(source, schema);
-        (await stage.Stage.BackUpAsync(Stop)).AssertExitCode(0);
+        (await stage.Stage.BackUpAsync(Cancellation)).AssertExitCode(0);
         var variables = new Dictionary<string, string> { ["max_allowed_packet"] = "4M" };
-        await using var target = await MariaDbServer.StartAsync(new SqlServerOptions { Variables = variables }, Stop);
+        await using var target = await MariaDbServer.StartAsync(new SqlServerOptions { Variables = variables }, Cancellation);
         stage.Aim(target);
-        var refused = (await stage.Stage.RunOf().RunAsync(Stop)).AssertError(1, "max_allowed_packet");
+        var refused = (await stage.Stage.RunOf().RunAsync(Cancellation)).AssertError(1, "max_allowed_packet");
         Assert.True(await CountAsync(target, schema) == "0", refused.Error);
     }
 
@@ -92,13 +92,13 @@ public sealed class DatabaseRoundTripTests(SharedMariaDb mariaDb, SharedMySql my
     {
         var server = await mySql.GetAsync();
         var schema = await EmptyAsync(server);
-        await server.RowsAsync("CREATE TABLE documents (id INT NOT NULL PRIMARY KEY, doc JSON)", schema, Stop);
+        await server.RowsAsync("CREATE TABLE documents (id INT NOT NULL PRIMARY KEY, doc JSON)", schema, Cancellation);
         const string row = "INSERT INTO documents SELECT 1, JSON_OBJECT('bits', bits) FROM flags";
-        await server.RowsAsync("CREATE TABLE flags (bits BIT(3))", schema, Stop);
-        await server.RowsAsync("INSERT INTO flags VALUES (b'101')", schema, Stop);
-        await server.RowsAsync(row, schema, Stop);
+        await server.RowsAsync("CREATE TABLE flags (bits BIT(3))", schema, Cancellation);
+        await server.RowsAsync("INSERT INTO flags VALUES (b'101')", schema, Cancellation);
+        await server.RowsAsync(row, schema, Cancellation);
         await using var stage = DatabaseStage.Create(server, schema);
-        var backup = (await stage.Stage.BackUpAsync(Stop)).AssertExitCode(3).Json;
+        var backup = (await stage.Stage.BackUpAsync(Cancellation)).AssertExitCode(3).Json;
         var reported = Assert.Single(
             backup["findings"]!.AsArray(),
             finding => (string?)finding!["code"] == "mysql.json-types"
@@ -108,7 +108,7 @@ public sealed class DatabaseRoundTripTests(SharedMariaDb mariaDb, SharedMySql my
         var restored = Unused(server);
         stage.Aim(server, restored);
 
-        var report = (await stage.Stage.RunOf().RunAsync(Stop)).AssertExitCode(4).Json;
+        var report = (await stage.Stage.RunOf().RunAsync(Cancellation)).AssertExitCode(4).Json;
 
         var finding = Assert.Single(
             report["findings"]!.AsArray(),
@@ -122,21 +122,21 @@ public sealed class DatabaseRoundTripTests(SharedMariaDb mariaDb, SharedMySql my
     private static async Task HurtAndRestoreAsync(SqlServer source, SqlServer target)
     {
         var schema = await EmptyAsync(source);
-        await Dataset.EdgeCasesOf(source).LoadAsync(source, schema, Stop);
-        var before = await SchemaFingerprint.OfAsync(source, schema, Stop);
+        await Dataset.EdgeCasesOf(source).LoadAsync(source, schema, Cancellation);
+        var before = await SchemaFingerprint.OfAsync(source, schema, Cancellation);
         await using var stage = DatabaseStage.Create(source, schema);
 
-        var backup = (await stage.Stage.BackUpAsync(Stop)).AssertExitCode(0);
+        var backup = (await stage.Stage.BackUpAsync(Cancellation)).AssertExitCode(0);
         stage.Aim(target);
-        (await stage.Stage.RunOf().RunAsync(Stop)).AssertExitCode(0);
+        (await stage.Stage.RunOf().RunAsync(Cancellation)).AssertExitCode(0);
 
         Assert.Contains("a_on_lost", backup.Output, StringComparison.Ordinal);
-        SchemaFingerprint.Same(before, await SchemaFingerprint.OfAsync(target, schema, Stop));
-        SchemaFingerprint.Same(before, await SchemaFingerprint.OfAsync(source, schema, Stop));
+        SchemaFingerprint.Same(before, await SchemaFingerprint.OfAsync(target, schema, Cancellation));
+        SchemaFingerprint.Same(before, await SchemaFingerprint.OfAsync(source, schema, Cancellation));
     }
 
     private static Task<string> EmptyAsync(SqlServer server) =>
-        server.CreateSchemaAsync("CHARACTER SET utf8mb3 COLLATE utf8mb3_general_ci", Stop);
+        server.CreateSchemaAsync("CHARACTER SET utf8mb3 COLLATE utf8mb3_general_ci", Cancellation);
 
     private static string Unused(SqlServer server) => server.UnusedSchema();
 
@@ -144,7 +144,7 @@ public sealed class DatabaseRoundTripTests(SharedMariaDb mariaDb, SharedMySql my
         await server.ScalarAsync(
             $"SELECT COUNT(*) FROM information_schema.tables WHERE table_schema = '{schema}'",
             null,
-            Stop
+            Cancellation
         );
 
     /// <summary>The server's own checksum of every table.</summary>
@@ -153,12 +153,12 @@ public sealed class DatabaseRoundTripTests(SharedMariaDb mariaDb, SharedMySql my
         var tables = await server.RowsAsync(
             $"SELECT table_name FROM information_schema.tables WHERE table_schema = '{schema}' ORDER BY 1",
             null,
-            Stop
+            Cancellation
         );
         var list = string.Join(", ", tables.Select(table => $"`{table[0]}`"));
         return
         [
-            .. (await server.RowsAsync($"CHECKSUM TABLE {list} EXTENDED", schema, Stop)).Select(row =>
+            .. (await server.RowsAsync($"CHECKSUM TABLE {list} EXTENDED", schema, Cancellation)).Select(row =>
                 $"{row[0]!.Split('.')[1]}: {row[1]}"
             ),
         ];

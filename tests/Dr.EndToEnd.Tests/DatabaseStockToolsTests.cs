@@ -9,23 +9,23 @@ namespace Dr.EndToEnd.Tests;
 [Collection(Lanes.Databases)]
 public sealed class DatabaseStockToolsTests(SharedMariaDb mariaDb, TargetMariaDb targets) : IClassFixture<TargetMariaDb>
 {
-    private static CancellationToken Stop => TestContext.Current.CancellationToken;
+    private static CancellationToken Cancellation => TestContext.Current.CancellationToken;
 
     [Fact]
     public async Task The_files_of_a_point_load_in_order_with_age_zstd_and_the_stock_client_alone()
     {
         var source = await mariaDb.GetAsync();
-        var schema = await source.CreateSchemaAsync("CHARACTER SET utf8mb3", Stop);
-        await Dataset.EdgeCasesOf(source).LoadAsync(source, schema, Stop);
+        var schema = await source.CreateSchemaAsync("CHARACTER SET utf8mb3", Cancellation);
+        await Dataset.EdgeCasesOf(source).LoadAsync(source, schema, Cancellation);
         await using var stage = DatabaseStage.Create(source, schema);
-        (await stage.Stage.BackUpAsync(Stop)).AssertExitCode(0);
+        (await stage.Stage.BackUpAsync(Cancellation)).AssertExitCode(0);
         var bare = await targets.GetAsync();
 
         await LoadByHandAsync(stage.Stage, bare);
 
         SchemaFingerprint.Same(
-            await SchemaFingerprint.OfAsync(source, schema, Stop),
-            await SchemaFingerprint.OfAsync(bare, schema, Stop)
+            await SchemaFingerprint.OfAsync(source, schema, Cancellation),
+            await SchemaFingerprint.OfAsync(bare, schema, Cancellation)
         );
     }
 
@@ -40,11 +40,11 @@ public sealed class DatabaseStockToolsTests(SharedMariaDb mariaDb, TargetMariaDb
     )
     {
         var source = await mariaDb.GetAsync();
-        var schema = await source.CreateSchemaAsync("CHARACTER SET utf8mb3", Stop);
-        await (isEdgeCase ? Dataset.EdgeCaseTables : Dataset.FilledCattle).LoadAsync(source, schema, Stop);
+        var schema = await source.CreateSchemaAsync("CHARACTER SET utf8mb3", Cancellation);
+        await (isEdgeCase ? Dataset.EdgeCaseTables : Dataset.FilledCattle).LoadAsync(source, schema, Cancellation);
         await using var stage = DatabaseStage.Create(source, schema);
         var target = await targets.GetAsync();
-        (await stage.Stage.BackUpAsync(Stop)).AssertExitCode(0);
+        (await stage.Stage.BackUpAsync(Cancellation)).AssertExitCode(0);
         if (byHand)
         {
             await LoadByHandAsync(stage.Stage, target);
@@ -52,7 +52,7 @@ public sealed class DatabaseStockToolsTests(SharedMariaDb mariaDb, TargetMariaDb
         else
         {
             stage.Aim(target);
-            (await stage.Stage.RunOf().RunAsync(Stop)).AssertExitCode(0);
+            (await stage.Stage.RunOf().RunAsync(Cancellation)).AssertExitCode(0);
         }
 
         Assert.Equal(await DumpAsync(source, schema), await DumpAsync(target, schema));
@@ -68,16 +68,16 @@ public sealed class DatabaseStockToolsTests(SharedMariaDb mariaDb, TargetMariaDb
     public async Task A_mariadb_dump_file_is_restored_with_the_same_content()
     {
         var source = await mariaDb.GetAsync();
-        var schema = await source.CreateSchemaAsync("CHARACTER SET utf8mb3", Stop);
-        await Dataset.FilledCattle.LoadAsync(source, schema, Stop);
+        var schema = await source.CreateSchemaAsync("CHARACTER SET utf8mb3", Cancellation);
+        await Dataset.FilledCattle.LoadAsync(source, schema, Cancellation);
         await using var stage = DatabaseStage.Create(source, schema);
         var target = await targets.GetAsync();
 
         await RestoreFileAsync(stage, target);
 
         SchemaFingerprint.Same(
-            Inside(await SchemaFingerprint.OfAsync(source, schema, Stop)),
-            Inside(await SchemaFingerprint.OfAsync(target, schema, Stop))
+            Inside(await SchemaFingerprint.OfAsync(source, schema, Cancellation)),
+            Inside(await SchemaFingerprint.OfAsync(target, schema, Cancellation))
         );
     }
 
@@ -85,26 +85,26 @@ public sealed class DatabaseStockToolsTests(SharedMariaDb mariaDb, TargetMariaDb
     public async Task A_mariadb_dump_file_with_edge_cases_is_restored_as_the_stock_client_loads_it()
     {
         var source = await mariaDb.GetAsync();
-        var schema = await source.CreateSchemaAsync("CHARACTER SET utf8mb3", Stop);
-        await Dataset.EdgeCases.LoadAsync(source, schema, Stop);
+        var schema = await source.CreateSchemaAsync("CHARACTER SET utf8mb3", Cancellation);
+        await Dataset.EdgeCases.LoadAsync(source, schema, Cancellation);
         // why: mariadb-dump aborts on broken views, and writes a view with a CHECK OPTION before the view that it depends on; the server
         // does not escape the name of a foreign key. The text after the trigger is full of significant backslashes
         await source.ExecuteAsync(
             "DROP VIEW on_lost, a_on_lost, of_a_stranger, a_on_z, `b ``on a`; ALTER TABLE tree DROP FOREIGN KEY `tree``parent`; SET sql_mode = 'NO_BACKSLASH_ESCAPES'; "
                 + @"CREATE TRIGGER by_letter BEFORE INSERT ON bytes FOR EACH ROW SET NEW.tiny = 'c:\dir\'",
             schema,
-            Stop
+            Cancellation
         );
         await using var stage = DatabaseStage.Create(source, schema);
         var target = await targets.GetAsync();
 
         var file = await RestoreFileAsync(stage, target);
 
-        var stock = await target.CreateSchemaAsync(cancellationToken: Stop);
-        await target.LoadAsync(file, stock, Stop);
+        var stock = await target.CreateSchemaAsync(cancellationToken: Cancellation);
+        await target.LoadAsync(file, stock, Cancellation);
         SchemaFingerprint.Same(
-            await SchemaFingerprint.OfAsync(target, stock, Stop),
-            await SchemaFingerprint.OfAsync(target, schema, Stop)
+            await SchemaFingerprint.OfAsync(target, stock, Cancellation),
+            await SchemaFingerprint.OfAsync(target, schema, Cancellation)
         );
     }
 
@@ -116,26 +116,26 @@ public sealed class DatabaseStockToolsTests(SharedMariaDb mariaDb, TargetMariaDb
     public async Task A_truncated_mariadb_dump_file_is_refused()
     {
         var source = await mariaDb.GetAsync();
-        var schema = await source.CreateSchemaAsync("CHARACTER SET utf8mb3", Stop);
-        await Dataset.Cattle.LoadAsync(source, schema, Stop);
+        var schema = await source.CreateSchemaAsync("CHARACTER SET utf8mb3", Cancellation);
+        await Dataset.Cattle.LoadAsync(source, schema, Cancellation);
         await using var stage = DatabaseStage.Create(source, schema);
         var file = stage.Stage.File("cut.sql");
         var whole = await DumpAsync(source, schema);
-        await File.WriteAllTextAsync(file, whole[..(whole.Length * 2 / 3)], Stop);
+        await File.WriteAllTextAsync(file, whole[..(whole.Length * 2 / 3)], Cancellation);
         var target = await targets.GetAsync();
         stage.Aim(target);
         string[] words = ["run", "--from-file", file, "--inventory", stage.Stage.Machines.Inventory, "--yes"];
-        (await stage.Stage.Restore(words).RunAsync(Stop)).AssertError(4, file);
+        (await stage.Stage.Restore(words).RunAsync(Cancellation)).AssertError(4, file);
     }
 
     /// <summary>Dumps the source with mariadb-dump, restores the dump, and returns its file.</summary>
     private static async Task<string> RestoreFileAsync(DatabaseStage stage, SqlServer target)
     {
         var file = stage.Stage.File("dump.sql");
-        await File.WriteAllTextAsync(file, await DumpAsync(stage.Source, stage.Schema), Stop);
+        await File.WriteAllTextAsync(file, await DumpAsync(stage.Source, stage.Schema), Cancellation);
         stage.Aim(target);
         string[] words = ["run", "--from-file", file, "--inventory", stage.Stage.Machines.Inventory, "--yes", "--json"];
-        (await stage.Stage.Restore(words).RunAsync(Stop)).AssertExitCode(0);
+        (await stage.Stage.Restore(words).RunAsync(Cancellation)).AssertExitCode(0);
         return file;
     }
 
@@ -149,7 +149,7 @@ public sealed class DatabaseStockToolsTests(SharedMariaDb mariaDb, TargetMariaDb
             .Replace("identity.txt", $"'{stage.Identity}'", StringComparison.Ordinal)
             .Replace("| mariadb;", $"| {client};", StringComparison.Ordinal);
         Assert.Contains(client, load, StringComparison.Ordinal);
-        await HandRestore.RunAsync(load, Path.GetDirectoryName(mysql)!, Stop);
+        await HandRestore.RunAsync(load, Path.GetDirectoryName(mysql)!, Cancellation);
     }
 
     private static async Task<string> DumpAsync(SqlServer server, string schema)
@@ -168,7 +168,7 @@ public sealed class DatabaseStockToolsTests(SharedMariaDb mariaDb, TargetMariaDb
             "--skip-dump-date",
             schema,
         ];
-        var dump = await StockTools.RunAsync(StockTools.MariaDb("mariadb-dump"), words, cancellationToken: Stop);
+        var dump = await StockTools.RunAsync(StockTools.MariaDb("mariadb-dump"), words, cancellationToken: Cancellation);
         return dump.Succeeded().Output;
     }
 
@@ -196,7 +196,7 @@ public sealed class DatabaseStockToolsTests(SharedMariaDb mariaDb, TargetMariaDb
             "--outputdir",
             folder,
         ];
-        (await StockTools.RunAsync(StockTools.MariaDb("mydumper"), words, cancellationToken: Stop)).Succeeded();
+        (await StockTools.RunAsync(StockTools.MariaDb("mydumper"), words, cancellationToken: Cancellation)).Succeeded();
         return Directory
             .GetFiles(folder, "*.sql")
             .ToDictionary(file => Path.GetFileName(file)!, File.ReadAllText, StringComparer.Ordinal);

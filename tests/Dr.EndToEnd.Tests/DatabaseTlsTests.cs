@@ -9,7 +9,7 @@ namespace Dr.EndToEnd.Tests;
 [Slow]
 public sealed class DatabaseTlsTests(TlsServers servers) : IClassFixture<TlsServers>
 {
-    private static CancellationToken Stop => TestContext.Current.CancellationToken;
+    private static CancellationToken Cancellation => TestContext.Current.CancellationToken;
 
     [Fact]
     public async Task A_backup_of_MariaDB_and_its_restore_onto_MySQL_go_through_TLS_verified_on_both_sides() =>
@@ -53,16 +53,16 @@ public sealed class DatabaseTlsTests(TlsServers servers) : IClassFixture<TlsServ
     private static async Task CrossAsync(TlsServer source, TlsServer target, Func<TlsServer, string[]> access)
     {
         await using var stage = await StageAsync(source, access(source));
-        (await stage.BackUpAsync(Stop)).AssertExitCode(0);
+        (await stage.BackUpAsync(Cancellation)).AssertExitCode(0);
         Aim(stage, access(target));
-        var schema = (string)(await stage.RunOf().RunAsync(Stop)).AssertExitCode(0).Json["mySql"]!["schemas"]![0]!;
-        Assert.Equal("3", await target.Server.ScalarAsync("SELECT SUM(id) FROM t WHERE v = 'é'", schema, Stop));
+        var schema = (string)(await stage.RunOf().RunAsync(Cancellation)).AssertExitCode(0).Json["mySql"]!["schemas"]![0]!;
+        Assert.Equal("3", await target.Server.ScalarAsync("SELECT SUM(id) FROM t WHERE v = 'é'", schema, Cancellation));
     }
 
     private static async Task AreRefusedAsync(TlsServer server)
     {
         await using var stage = await StageAsync(server, server.Access());
-        (await stage.BackUpAsync(Stop)).AssertExitCode(0);
+        (await stage.BackUpAsync(Cancellation)).AssertExitCode(0);
         var schemas = stage.Settings.MySql[^1];
         var folder = Directory.CreateDirectory(stage.File("foreign")).FullName;
         var foreign = TestCertificates.Create(folder, [server.Server.Address]);
@@ -79,8 +79,8 @@ public sealed class DatabaseTlsTests(TlsServers servers) : IClassFixture<TlsServ
         {
             stage.Configure(settings => settings with { MySql = [.. access, schemas] });
             Aim(stage, access);
-            var backup = await stage.Service("backup", Stage.Cluster).RunAsync(Stop);
-            var restore = await stage.RunOf().RunAsync(Stop);
+            var backup = await stage.Service("backup", Stage.Cluster).RunAsync(Cancellation);
+            var restore = await stage.RunOf().RunAsync(Cancellation);
             var host = access[0]["host: ".Length..];
             backup.AssertError(1, host, reason);
             restore.AssertError(1, host, reason);
@@ -88,16 +88,16 @@ public sealed class DatabaseTlsTests(TlsServers servers) : IClassFixture<TlsServ
             Assert.DoesNotContain(server.Account.Password, message, StringComparison.Ordinal);
         }
 
-        Assert.Single(await StoreProof.HoldsOnlyWholePointsAsync(stage, Stop));
+        Assert.Single(await StoreProof.HoldsOnlyWholePointsAsync(stage, Cancellation));
     }
 
     private static async Task<Stage> StageAsync(TlsServer source, string[] access)
     {
-        var schema = await source.Server.CreateSchemaAsync("CHARACTER SET utf8mb4 COLLATE utf8mb4_general_ci", Stop);
+        var schema = await source.Server.CreateSchemaAsync("CHARACTER SET utf8mb4 COLLATE utf8mb4_general_ci", Cancellation);
         await source.Server.ExecuteAsync(
             "CREATE TABLE t (id INT PRIMARY KEY, v VARCHAR(20)); INSERT INTO t VALUES (1, 'é'), (2, 'é')",
             schema,
-            Stop
+            Cancellation
         );
         var stage = Stage.Create([]);
         stage.Configure(settings => settings with { MySql = [.. access, $"schemas: [{schema}]"] });

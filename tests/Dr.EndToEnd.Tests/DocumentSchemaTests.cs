@@ -7,21 +7,21 @@ namespace Dr.EndToEnd.Tests;
 /// <summary>The documents that the programs write match <c>docs/design/schema</c>, according to a third-party validator.</summary>
 public sealed class DocumentSchemaTests(SharedPoint point)
 {
-    private static CancellationToken Stop => TestContext.Current.CancellationToken;
+    private static CancellationToken Cancellation => TestContext.Current.CancellationToken;
 
     [Fact]
     public async Task The_documents_of_a_point_match_their_published_schemas()
     {
         var lost = await point.GetAsync();
         await using var stage = lost.Stage.Copy();
-        (await stage.Restore("verify", "latest", "--depth", "opened", "--record").RunAsync(Stop)).AssertExitCode(0);
-        (await stage.Service("hold", Stage.Cluster, "latest", "--because", "a test").RunAsync(Stop)).AssertExitCode(0);
+        (await stage.Restore("verify", "latest", "--depth", "opened", "--record").RunAsync(Cancellation)).AssertExitCode(0);
+        (await stage.Service("hold", Stage.Cluster, "latest", "--because", "a test").RunAsync(Cancellation)).AssertExitCode(0);
         var folder = Path.Combine(stage.Store, Stage.Cluster, "points", lost.Point);
         var holds = Directory.GetFiles(Path.Combine(stage.Store, Stage.Cluster, "holds", lost.Point), "*.json");
         await HandRestore.RunAsync(
             $"age -d -i '{stage.Identity}' contents.json.zst.age | zstd -d > '{stage.File("contents.json")}'",
             folder,
-            Stop
+            Cancellation
         );
         var proofs = Directory.GetFiles(Path.Combine(stage.Store, Stage.Cluster, "proofs", lost.Point), "*.json");
 
@@ -52,7 +52,7 @@ public sealed class DocumentSchemaTests(SharedPoint point)
                 document,
                 $"{Schemas()}/{schema}.schema.json",
             ],
-            cancellationToken: Stop
+            cancellationToken: Cancellation
         );
 
     private static string Schemas([CallerFilePath] string file = "") =>

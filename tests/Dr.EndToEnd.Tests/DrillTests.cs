@@ -9,7 +9,7 @@ namespace Dr.EndToEnd.Tests;
 /// </summary>
 public sealed class DrillTests(SharedPoint point)
 {
-    private static CancellationToken Stop => TestContext.Current.CancellationToken;
+    private static CancellationToken Cancellation => TestContext.Current.CancellationToken;
 
     [Fact]
     public async Task Two_drills_leave_signed_evidence_are_compared_and_give_a_plan_its_time_estimates()
@@ -18,28 +18,28 @@ public sealed class DrillTests(SharedPoint point)
         await using var stage = lost.Stage.Copy();
         stage.CanProve();
 
-        var first = (await stage.Restore("drill", "--json").RunAsync(Stop)).AssertExitCode(0).Json;
-        var second = (await stage.Restore("drill", lost.Point, "--json", "--to", "evidence").RunAsync(Stop))
+        var first = (await stage.Restore("drill", "--json").RunAsync(Cancellation)).AssertExitCode(0).Json;
+        var second = (await stage.Restore("drill", lost.Point, "--json", "--to", "evidence").RunAsync(Cancellation))
             .AssertExitCode(0)
             .Json;
 
         Assert.Null(first["report"]!["before"]);
         Assert.Equal((string)first["report"]!["at"]!, (string)second["report"]!["before"]!["at"]!);
-        Assert.Equal(PointState.Proven, await stage.StateAsync(Stop));
+        Assert.Equal(PointState.Proven, await stage.StateAsync(Cancellation));
         stage.HasNoSandbox();
         var kept = Path.Combine(stage.Store, (string)second["key"]!);
         await ByHand(
             $"openssl pkeyutl -verify -pubin -inkey '{stage.TrustedKey}' -rawin -in '{kept}' -sigfile '{kept}.sig'"
         );
         (await DocumentSchemaTests.ValidateAsync("drill", kept)).Succeeded();
-        IsReadableOffline(await File.ReadAllTextAsync((string)second["page"]!, Stop), lost.Point);
+        IsReadableOffline(await File.ReadAllTextAsync((string)second["page"]!, Cancellation), lost.Point);
         Assert.Equal("evidence", Directory.GetParent((string)second["page"]!)!.Name);
         string[] words = ["plan", "latest", "--inventory", stage.Machines.Inventory, "--json"];
-        var plan = (await stage.Restore(words).RunAsync(Stop)).AssertExitCode(0).Json;
+        var plan = (await stage.Restore(words).RunAsync(Cancellation)).AssertExitCode(0).Json;
         Assert.NotNull(plan["estimatedSeconds"]);
         IsTimedBy([first["report"]!, second["report"]!], plan);
 
-        Task ByHand(string command) => HandRestore.RunAsync(command, stage.Folder, Stop);
+        Task ByHand(string command) => HandRestore.RunAsync(command, stage.Folder, Cancellation);
     }
 
     /// <summary>No restore has run here, so the estimate for each step is its time on the slowest host in the slower drill.</summary>

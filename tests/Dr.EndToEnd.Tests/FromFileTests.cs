@@ -6,7 +6,7 @@ namespace Dr.EndToEnd.Tests;
 /// <summary>Compressed files and pipes, through the program.</summary>
 public sealed class FromFileTests(SharedMariaDb mariaDb, SharedSource source)
 {
-    private static CancellationToken Stop => TestContext.Current.CancellationToken;
+    private static CancellationToken Cancellation => TestContext.Current.CancellationToken;
 
     [Fact]
     public async Task A_zipped_snapshot_is_restored()
@@ -14,14 +14,14 @@ public sealed class FromFileTests(SharedMariaDb mariaDb, SharedSource source)
         await using var stage = await source.StageAsync();
         var cluster = await source.GetAsync();
         string[] save = [$"--endpoints={cluster.Endpoints[0]}", "snapshot", "save", stage.File("snapshot")];
-        (await StockTools.RunAsync(EtcdVersion.V35.Binary("etcdctl"), save, cancellationToken: Stop)).Succeeded();
+        (await StockTools.RunAsync(EtcdVersion.V35.Binary("etcdctl"), save, cancellationToken: Cancellation)).Succeeded();
         string[] zip = ["-m", "zipfile", "-c", stage.File("snapshot.zip"), stage.File("snapshot")];
-        (await StockTools.RunAsync(StockTools.Python, zip, cancellationToken: Stop)).Succeeded();
+        (await StockTools.RunAsync(StockTools.Python, zip, cancellationToken: Cancellation)).Succeeded();
 
-        (await Run(stage, "snapshot.zip").RunAsync(Stop)).AssertExitCode(0);
+        (await Run(stage, "snapshot.zip").RunAsync(Cancellation)).AssertExitCode(0);
 
-        var keys = await new Keyspace(cluster.Endpoints).KeysAsync(Stop);
-        await RestoredProof.HoldsAsync(new Keyspace(stage.Machines.Endpoints), keys, Stop);
+        var keys = await new Keyspace(cluster.Endpoints).KeysAsync(Cancellation);
+        await RestoredProof.HoldsAsync(new Keyspace(stage.Machines.Endpoints), keys, Cancellation);
         Assert.Empty(Directory.GetFileSystemEntries(stage.File("state/unpacked")));
     }
 
@@ -43,19 +43,19 @@ public sealed class FromFileTests(SharedMariaDb mariaDb, SharedSource source)
             CREATE VIEW v AS SELECT id FROM {schema}_other.t;
             SET SQL_MODE=@OLD_SQL_MODE;
             """,
-            Stop
+            Cancellation
         );
 
         var piped = Run(stage, "/dev/stdin") with { Prefix = ["bash", "-c", "gzip <dump.sql | \"$@\"", "bash"] };
-        (await piped.RunAsync(Stop)).AssertError(1, $"{schema}_other");
+        (await piped.RunAsync(Cancellation)).AssertError(1, $"{schema}_other");
         await server.ExecuteAsync(
             $"CREATE DATABASE {schema}_other; CREATE TABLE {schema}_other.t (id INT)",
             null,
-            Stop
+            Cancellation
         );
-        (await stage.Restore("resume", Path.GetFileName(stage.NewestRun)).RunAsync(Stop)).AssertExitCode(0);
+        (await stage.Restore("resume", Path.GetFileName(stage.NewestRun)).RunAsync(Cancellation)).AssertExitCode(0);
 
-        Assert.Equal("7", await server.ScalarAsync("SELECT id FROM t", schema, Stop));
+        Assert.Equal("7", await server.ScalarAsync("SELECT id FROM t", schema, Cancellation));
         Assert.Empty(Directory.GetFileSystemEntries(stage.File("state/unpacked")));
     }
 

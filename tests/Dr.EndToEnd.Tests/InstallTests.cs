@@ -13,27 +13,27 @@ public sealed class InstallTests(SharedLab labs)
     private const string Sharing =
         "select count(distinct client_addr) from pg_stat_activity where datname = 'dr' and usename = 'dr'";
 
-    private static CancellationToken Stop => TestContext.Current.CancellationToken;
+    private static CancellationToken Cancellation => TestContext.Current.CancellationToken;
 
     [Fact]
     public async Task The_install_page_sets_up_a_bare_machine_adds_a_second_instance_and_changes_the_version()
     {
-        (await StockTools.RunAsync(In("eng", "release.sh"), [], cancellationToken: Stop)).Succeeded();
+        (await StockTools.RunAsync(In("eng", "release.sh"), [], cancellationToken: Cancellation)).Succeeded();
         var lab = await labs.GetAsync();
-        await using var database = await PostgresServer.StartAsync(lab, Stop);
+        await using var database = await PostgresServer.StartAsync(lab, Cancellation);
         await using var machine = new BareMachine(lab);
-        await machine.PrepareAsync(In("artifacts", "release", "dr-linux-x64.tar.gz"), Stop);
+        await machine.PrepareAsync(In("artifacts", "release", "dr-linux-x64.tar.gz"), Cancellation);
         var file = In("docs", "operations", "install.md");
         var page = RunbookPage.Read(file);
         Assert.Contains(page.Steps, step => step.Section == "Downgrade");
-        foreach (var statement in Statements(await File.ReadAllTextAsync(file, Stop)))
+        foreach (var statement in Statements(await File.ReadAllTextAsync(file, Cancellation)))
         {
-            await database.AskAsync(statement, Stop);
+            await database.AskAsync(statement, Cancellation);
         }
 
         foreach (var step in page.Steps)
         {
-            var typed = await machine.TypeAsync(step, Stop);
+            var typed = await machine.TypeAsync(step, Cancellation);
 
             var seen = $"install.md:{step.Line}: exit code {typed.ExitCode}\n$ {step.Script}\n{typed.Output}";
             Assert.True(typed.ExitCode == step.ExitCode, seen);
@@ -45,11 +45,11 @@ public sealed class InstallTests(SharedLab labs)
             "two machines are at the database",
             Waiting.WaitTimeout,
             async token => await database.AskAsync(Sharing, token) == "2",
-            Stop
+            Cancellation
         );
         Assert.Contains(
             "nothing is mounted at /mnt/recovery-points",
-            await machine.CheckWithoutDiskAsync(Stop),
+            await machine.CheckWithoutDiskAsync(Cancellation),
             StringComparison.Ordinal
         );
     }

@@ -7,7 +7,7 @@ namespace Dr.EndToEnd.Tests;
 /// <summary>Key material that is not in any snapshot is captured, encrypted to its own recipients, and restored completely.</summary>
 public sealed class KeyMaterialTests
 {
-    private static CancellationToken Stop => TestContext.Current.CancellationToken;
+    private static CancellationToken Cancellation => TestContext.Current.CancellationToken;
 
     [Fact]
     public async Task Key_material_is_restored_unchanged_opens_only_with_its_own_identity_and_is_never_in_plaintext()
@@ -15,26 +15,26 @@ public sealed class KeyMaterialTests
         await using var stage = KeyStage.Create();
         var captured = stage.Files();
 
-        (await stage.Stage.BackUpAsync(Stop)).AssertExitCode(0);
+        (await stage.Stage.BackUpAsync(Cancellation)).AssertExitCode(0);
 
         // the identity for the data cannot decrypt the keys, and Dr reports that before it changes anything
         stage.Identities("keys/identity.age");
-        var refused = await stage.RestoreAsync(Stop);
+        var refused = await stage.RestoreAsync(Cancellation);
         refused.AssertError(12, "keys/pki.tar", "identities in dr.yaml");
         Assert.Empty(stage.Restored());
         var verified = (
-            await stage.Stage.Restore("verify", "latest", "--depth", "opened", "--json").RunAsync(Stop)
+            await stage.Stage.Restore("verify", "latest", "--depth", "opened", "--json").RunAsync(Cancellation)
         ).AssertExitCode(0);
         Assert.Contains("point.not-opened", verified.Output, StringComparison.Ordinal);
-        (await stage.Stage.Restore("fetch", "latest", "--to", "without", "--json").RunAsync(Stop)).AssertExitCode(3);
+        (await stage.Stage.Restore("fetch", "latest", "--to", "without", "--json").RunAsync(Cancellation)).AssertExitCode(3);
 
         stage.Identities("keys/identity.age", "escrow/identity.age");
-        var run = (await stage.RestoreAsync(Stop)).AssertExitCode(0);
+        var run = (await stage.RestoreAsync(Cancellation)).AssertExitCode(0);
 
         Assert.Equal(captured, stage.Restored());
         Assert.Contains("GroupExecute", captured[0], StringComparison.Ordinal);
         Assert.Equal(3, (int)run.Json["keys"]!["files"]!);
-        (await stage.Stage.Restore("verify", "latest", "--depth", "opened").RunAsync(Stop)).AssertExitCode(0);
+        (await stage.Stage.Restore("verify", "latest", "--depth", "opened").RunAsync(Cancellation)).AssertExitCode(0);
         await StandsNowhereAsync(File.ReadAllLines(stage.Source("pki/ca.key"))[1], stage.Stage, run);
     }
 
@@ -43,11 +43,11 @@ public sealed class KeyMaterialTests
     {
         await using var stage = KeyStage.Create();
         stage.WriteCertificate("pki/server.crt", "old.example");
-        (await stage.Stage.BackUpAsync(Stop)).AssertExitCode(0);
+        (await stage.Stage.BackUpAsync(Cancellation)).AssertExitCode(0);
         stage.Identities("keys/identity.age", "escrow/identity.age");
         stage.Move("old.example", "new.example");
 
-        var report = (await stage.PreflightAsync(Stop)).AssertExitCode(3).Json;
+        var report = (await stage.PreflightAsync(Cancellation)).AssertExitCode(3).Json;
 
         var finding = Assert.Single(
             report["findings"]!.AsArray(),
@@ -61,7 +61,7 @@ public sealed class KeyMaterialTests
     public async Task Stock_tools_alone_open_a_bundle()
     {
         await using var stage = KeyStage.Create();
-        (await stage.Stage.BackUpAsync(Stop)).AssertExitCode(0);
+        (await stage.Stage.BackUpAsync(Cancellation)).AssertExitCode(0);
         var sealedFile = Assert.Single(
             Directory.GetFiles(stage.Stage.Store, "pki.tar.zst.age", SearchOption.AllDirectories)
         );
@@ -69,7 +69,7 @@ public sealed class KeyMaterialTests
         var opened = await StockTools.RunAsync(
             "bash",
             ["-c", $"age -d -i {stage.Stage.File("escrow/identity.age")} {sealedFile} | zstd -d | tar -tv"],
-            cancellationToken: Stop
+            cancellationToken: Cancellation
         );
 
         opened.Succeeded();
@@ -84,7 +84,7 @@ public sealed class KeyMaterialTests
         stage.WriteExpiring("pki/old.crt");
         stage.WriteExpiring("pki/older.crt.before-run-20261122T031000Z-7f3a9c");
 
-        var report = (await stage.Stage.BackUpAsync(Stop)).AssertExitCode(3);
+        var report = (await stage.Stage.BackUpAsync(Cancellation)).AssertExitCode(3);
 
         Assert.Contains("keys.missing", report.Output, StringComparison.Ordinal);
         Assert.Contains("keys.expiring", report.Output, StringComparison.Ordinal);
@@ -98,11 +98,11 @@ public sealed class KeyMaterialTests
     {
         await using var stage = KeyStage.Create();
         stage.WriteCertificate("pki/server.crt", "one.example");
-        (await stage.Stage.BackUpAsync(Stop)).AssertExitCode(0);
+        (await stage.Stage.BackUpAsync(Cancellation)).AssertExitCode(0);
         stage.WriteCertificate("pki/server.crt", "one.example");
 
-        var changed = await stage.Stage.BackUpAsync(Stop);
-        var same = await stage.Stage.BackUpAsync(Stop);
+        var changed = await stage.Stage.BackUpAsync(Cancellation);
+        var same = await stage.Stage.BackUpAsync(Cancellation);
 
         var finding = Assert.Single(
             changed.Json["findings"]!.AsArray(),
@@ -117,8 +117,8 @@ public sealed class KeyMaterialTests
     {
         await using var stage = KeyStage.Create();
 
-        var backup = (await stage.Stage.Service("backup", Stage.Cluster).RunAsync(Stop)).AssertExitCode(0);
-        var shown = (await stage.Stage.Restore("show", "latest").RunAsync(Stop)).AssertExitCode(0);
+        var backup = (await stage.Stage.Service("backup", Stage.Cluster).RunAsync(Cancellation)).AssertExitCode(0);
+        var shown = (await stage.Stage.Restore("show", "latest").RunAsync(Cancellation)).AssertExitCode(0);
 
         Assert.Matches("the root key +kept elsewhere, last proven on 2026-10-01", backup.Output);
         Assert.Matches("the root key +kept elsewhere, last proven on 2026-10-01", shown.Output);
@@ -127,7 +127,7 @@ public sealed class KeyMaterialTests
             Directory.GetFiles(stage.Stage.Store, "contents.json*", SearchOption.AllDirectories)
         );
         var open = $"age -d -i {stage.Stage.Identity} {contents} | zstd -d";
-        var opened = await StockTools.RunAsync("bash", ["-c", open], cancellationToken: Stop);
+        var opened = await StockTools.RunAsync("bash", ["-c", open], cancellationToken: Cancellation);
         Assert.Contains(KeyStage.Safe, opened.Succeeded().Output, StringComparison.Ordinal);
     }
 
@@ -137,12 +137,12 @@ public sealed class KeyMaterialTests
         await using var stage = KeyStage.Create("{name: far, address: 127.0.0.1, ssh: {port: 1}}");
         stage.RefuseLogins();
 
-        var report = (await stage.Stage.BackUpAsync(Stop)).AssertExitCode(3);
+        var report = (await stage.Stage.BackUpAsync(Cancellation)).AssertExitCode(3);
 
         Assert.Contains("keys.not-collected", report.Output, StringComparison.Ordinal);
-        var checkedUp = await stage.Stage.Service("check", "--json").RunAsync(Stop);
+        var checkedUp = await stage.Stage.Service("check", "--json").RunAsync(Cancellation);
         Assert.NotEqual(0, checkedUp.ExitCode);
-        var shown = (await stage.Stage.Restore("show", "latest", "--json").RunAsync(Stop)).AssertExitCode(0);
+        var shown = (await stage.Stage.Restore("show", "latest", "--json").RunAsync(Cancellation)).AssertExitCode(0);
         Assert.Contains("keys/far.tar", shown.Output, StringComparison.Ordinal);
         Assert.Contains("keys/pki.tar.zst.age", shown.Output, StringComparison.Ordinal);
     }
@@ -153,20 +153,20 @@ public sealed class KeyMaterialTests
         const string Image = "dr-test/mariadb:10.11";
         var name = $"dr-test-{Guid.NewGuid():n}";
         string[] options = ["create", "--name", name, "--env", "CATTLE_DB_CATTLE_PASSWORD=a-canary", Image];
-        (await StockTools.RunAsync("docker", options, cancellationToken: Stop)).Succeeded();
+        (await StockTools.RunAsync("docker", options, cancellationToken: Cancellation)).Succeeded();
         try
         {
             await using var stage = KeyStage.Create(container: name);
 
-            var backup = (await stage.Stage.BackUpAsync(Stop)).AssertExitCode(3);
-            var shown = (await stage.Stage.Restore("show", "latest").RunAsync(Stop)).AssertExitCode(0);
+            var backup = (await stage.Stage.BackUpAsync(Cancellation)).AssertExitCode(3);
+            var shown = (await stage.Stage.Restore("show", "latest").RunAsync(Cancellation)).AssertExitCode(0);
             stage.Identities("keys/identity.age", "escrow/identity.age");
-            (await stage.RestoreAsync(Stop)).AssertExitCode(0);
+            (await stage.RestoreAsync(Cancellation)).AssertExitCode(0);
 
             Assert.Contains("container gone", backup.Output, StringComparison.Ordinal);
             Assert.Matches($"{name} +{Image} on here", shown.Output);
             Assert.DoesNotContain("a-canary", backup.Output + backup.Error + shown.Output, StringComparison.Ordinal);
-            var restored = await File.ReadAllTextAsync(stage.OnHost($"/etc/dr/containers/{name}.json"), Stop);
+            var restored = await File.ReadAllTextAsync(stage.OnHost($"/etc/dr/containers/{name}.json"), Cancellation);
             Assert.Contains("CATTLE_DB_CATTLE_PASSWORD=a-canary", restored, StringComparison.Ordinal);
         }
         finally
@@ -183,7 +183,7 @@ public sealed class KeyMaterialTests
         {
             foreach (var file in Directory.EnumerateFiles(folder, "*", SearchOption.AllDirectories))
             {
-                Assert.DoesNotContain(secret, await File.ReadAllTextAsync(file, Stop), StringComparison.Ordinal);
+                Assert.DoesNotContain(secret, await File.ReadAllTextAsync(file, Cancellation), StringComparison.Ordinal);
             }
         }
     }

@@ -10,7 +10,7 @@ namespace Dr.EndToEnd.Tests;
 public sealed class KilledDatabaseTests(SharedMariaDb mariaDb, SharedMySql mySql, EdgeCasePoint point)
     : IClassFixture<EdgeCasePoint>
 {
-    private static CancellationToken Stop => TestContext.Current.CancellationToken;
+    private static CancellationToken Cancellation => TestContext.Current.CancellationToken;
 
     [Theory, Slow]
     [InlineData(false)]
@@ -19,7 +19,7 @@ public sealed class KilledDatabaseTests(SharedMariaDb mariaDb, SharedMySql mySql
     {
         var source = await ServerAsync(isMySql);
         await using var stage = await CattleAsync(source);
-        var steps = (await stage.Stage.BackUpAsync(Stop)).AssertExitCode(0).Progress.Select(Step).Distinct().ToList();
+        var steps = (await stage.Stage.BackUpAsync(Cancellation)).AssertExitCode(0).Progress.Select(Step).Distinct().ToList();
         foreach (var known in new[] { "mysql/snapshot", "seal", "read-back", "commit" })
         {
             Assert.Contains($"begin {known}", steps);
@@ -32,19 +32,19 @@ public sealed class KilledDatabaseTests(SharedMariaDb mariaDb, SharedMySql mySql
         {
             using (var backup = RunningProgram.Start(stage.Stage.Service("backup", Stage.Cluster)))
             {
-                Assert.True(await backup.ReachesAsync(line => Step(line) == step, Stop), $"it never said '{step}'");
-                Assert.Equal(137, (await backup.KillAsync(Stop)).ExitCode);
+                Assert.True(await backup.ReachesAsync(line => Step(line) == step, Cancellation), $"it never said '{step}'");
+                Assert.Equal(137, (await backup.KillAsync(Cancellation)).ExitCode);
             }
 
             await source.ExecuteAsync(
                 "UPDATE agent SET description = CONCAT('changed ', NOW(6)); CREATE TABLE probe (id INT); DROP TABLE probe",
                 stage.Schema,
-                Stop
+                Cancellation
             );
         }
 
-        var left = await StoreProof.HoldsOnlyWholePointsAsync(stage.Stage, Stop);
-        await StoreProof.NextBackupIsUndisturbedAsync(stage.Stage, left, Stop);
+        var left = await StoreProof.HoldsOnlyWholePointsAsync(stage.Stage, Cancellation);
+        await StoreProof.NextBackupIsUndisturbedAsync(stage.Stage, left, Cancellation);
     }
 
     [Theory, Slow]
@@ -58,7 +58,7 @@ public sealed class KilledDatabaseTests(SharedMariaDb mariaDb, SharedMySql mySql
         var restored = source.UnusedSchema();
         stage.Aim(source, restored);
 
-        (await KilledRun.OfAsync(stage.Stage, () => Task.CompletedTask, Stop)).AssertExitCode(0);
+        (await KilledRun.OfAsync(stage.Stage, () => Task.CompletedTask, Cancellation)).AssertExitCode(0);
 
         await IsWholeAsync(stage, restored, fingerprint);
     }
@@ -76,7 +76,7 @@ public sealed class KilledDatabaseTests(SharedMariaDb mariaDb, SharedMySql mySql
         await using var stage = captured.Copy();
         var restored = source.UnusedSchema();
 
-        (await KilledRun.OfRowsAsync(stage, source, restored, (long)(share * (5 << 20)), Stop)).AssertExitCode(0);
+        (await KilledRun.OfRowsAsync(stage, source, restored, (long)(share * (5 << 20)), Cancellation)).AssertExitCode(0);
 
         await IsWholeAsync(stage, restored, fingerprint);
     }
@@ -90,14 +90,14 @@ public sealed class KilledDatabaseTests(SharedMariaDb mariaDb, SharedMySql mySql
 
     private static async Task IsWholeAsync(DatabaseStage stage, string restored, IReadOnlyList<string> fingerprint)
     {
-        SchemaFingerprint.Same(fingerprint, await SchemaFingerprint.OfAsync(stage.Source, restored, Stop));
-        await stage.Source.ExecuteAsync($"DROP DATABASE {restored}", null, Stop);
+        SchemaFingerprint.Same(fingerprint, await SchemaFingerprint.OfAsync(stage.Source, restored, Cancellation));
+        await stage.Source.ExecuteAsync($"DROP DATABASE {restored}", null, Cancellation);
     }
 
     private static async Task<DatabaseStage> CattleAsync(SqlServer source)
     {
-        var schema = await source.CreateSchemaAsync("CHARACTER SET utf8mb3", Stop);
-        await Dataset.FilledCattle.LoadAsync(source, schema, Stop);
+        var schema = await source.CreateSchemaAsync("CHARACTER SET utf8mb3", Cancellation);
+        await Dataset.FilledCattle.LoadAsync(source, schema, Cancellation);
         return DatabaseStage.Create(source, schema);
     }
 }

@@ -22,21 +22,21 @@ public sealed class KilledObjectsTests
         "objects/release",
     ];
 
-    private static CancellationToken Stop => TestContext.Current.CancellationToken;
+    private static CancellationToken Cancellation => TestContext.Current.CancellationToken;
 
     [Fact]
     public async Task A_restore_killed_in_every_step_is_finished_by_resume_and_all_objects_match_the_backup()
     {
         using var folder = TestFolder.Create("killed-objects");
-        await using (var source = await ApiServer.StartAsync(cancellationToken: Stop))
+        await using (var source = await ApiServer.StartAsync(cancellationToken: Cancellation))
         {
-            await ObjectDataset.LoadAsync(source, Stop);
-            await source.CreateAsync(ObjectDataset.ManyNamespaces(), Stop);
-            await source.CreateAsync(ObjectDataset.Many(1500), Stop);
-            await ExportedObjects.WriteAsync(source, folder.File("objects.tar"), Stop);
+            await ObjectDataset.LoadAsync(source, Cancellation);
+            await source.CreateAsync(ObjectDataset.ManyNamespaces(), Cancellation);
+            await source.CreateAsync(ObjectDataset.Many(1500), Cancellation);
+            await ExportedObjects.WriteAsync(source, folder.File("objects.tar"), Cancellation);
         }
 
-        await using var target = await ApiServer.StartAsync(cancellationToken: Stop);
+        await using var target = await ApiServer.StartAsync(cancellationToken: Cancellation);
         File.WriteAllText(
             folder.File("hosts.yaml"),
             $"cluster: north\nobjects: {{kubeconfig: {target.Kubeconfig}, volumes: keep, cronJobs: keep, webhooks: write}}\n"
@@ -58,7 +58,7 @@ public sealed class KilledObjectsTests
             }
         }
 
-        var last = (await Call(folder, "resume", run).RunAsync(Stop)).AssertExitCode(3);
+        var last = (await Call(folder, "resume", run).RunAsync(Cancellation)).AssertExitCode(3);
 
         var seen = last.Json["objects"]!;
         Assert.Equal((int)seen["objects"]!, (int)seen["equal"]!);
@@ -77,8 +77,8 @@ public sealed class KilledObjectsTests
     {
         using var program = RunningProgram.Start(call);
         var left = after;
-        var reached = await program.ReachesAsync(line => $"{line.Word} {line.Step}" == at && left-- == 0, Stop);
+        var reached = await program.ReachesAsync(line => $"{line.Word} {line.Step}" == at && left-- == 0, Cancellation);
         Assert.True(reached, $"it never said '{at}'");
-        Assert.Equal(137, (await program.KillAsync(Stop)).ExitCode);
+        Assert.Equal(137, (await program.KillAsync(Cancellation)).ExitCode);
     }
 }

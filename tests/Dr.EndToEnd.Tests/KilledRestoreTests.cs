@@ -9,7 +9,7 @@ namespace Dr.EndToEnd.Tests;
 /// </summary>
 public sealed class KilledRestoreTests(SharedPoint point)
 {
-    private static CancellationToken Stop => TestContext.Current.CancellationToken;
+    private static CancellationToken Cancellation => TestContext.Current.CancellationToken;
 
     [Fact, Slow]
     public async Task A_restore_killed_at_every_step_leaves_no_partial_data_and_resume_restores_all_five_members()
@@ -18,15 +18,15 @@ public sealed class KilledRestoreTests(SharedPoint point)
         await using var stage = lost.Stage.Copy();
         var left = new List<WholeData>();
 
-        var last = await KilledRun.OfAsync(stage, async () => left.Add(await WholeData.FindAsync(stage, Stop)), Stop);
+        var last = await KilledRun.OfAsync(stage, async () => left.Add(await WholeData.FindAsync(stage, Cancellation)), Cancellation);
 
         Assert.Equal(5, (int)last.AssertExitCode(0).Json["etcd"]!["healthy"]!);
-        await RestoredProof.HoldsAsync(new Keyspace(stage.Machines.Endpoints), lost.Keys, Stop);
+        await RestoredProof.HoldsAsync(new Keyspace(stage.Machines.Endpoints), lost.Keys, Cancellation);
         Assert.Contains(left, data => data.Directories.Count == 0);
         Assert.Contains(left, data => data.Directories.Count == 5);
         foreach (var data in left)
         {
-            await data.IsStillUsedAsync(Stop);
+            await data.IsStillUsedAsync(Cancellation);
         }
 
         Assert.All(stage.Machines.DataDirectories, data => Assert.Empty(LeftBeside(data)));
@@ -40,14 +40,14 @@ public sealed class KilledRestoreTests(SharedPoint point)
         await using var stage = lost.Stage.Copy();
         using (var restore = RunningProgram.Start(stage.RunOf()))
         {
-            Assert.True(await restore.ReachesAsync(line => line.Step.StartsWith(EtcdSteps.Restore), Stop));
-            (await restore.KillAsync(Stop)).AssertExitCode(137);
+            Assert.True(await restore.ReachesAsync(line => line.Step.StartsWith(EtcdSteps.Restore), Cancellation));
+            (await restore.KillAsync(Cancellation)).AssertExitCode(137);
         }
 
-        var resumed = await stage.Restore("resume", Path.GetFileName(stage.NewestRun), "--json").RunAsync(Stop);
+        var resumed = await stage.Restore("resume", Path.GetFileName(stage.NewestRun), "--json").RunAsync(Cancellation);
 
         Assert.Equal(5, (int)resumed.AssertExitCode(0).Json["etcd"]!["healthy"]!);
-        await RestoredProof.HoldsAsync(new Keyspace(stage.Machines.Endpoints), lost.Keys, Stop);
+        await RestoredProof.HoldsAsync(new Keyspace(stage.Machines.Endpoints), lost.Keys, Cancellation);
     }
 
     private static IEnumerable<string> LeftBeside(string data) =>

@@ -10,21 +10,21 @@ namespace Dr.EndToEnd.Tests;
 [Slow]
 public sealed class LoadBalancerTests(SharedLab labs, SharedPoint point)
 {
-    private static CancellationToken Stop => TestContext.Current.CancellationToken;
+    private static CancellationToken Cancellation => TestContext.Current.CancellationToken;
 
     [Fact]
     public async Task The_shipped_configuration_passes_every_check_and_nothing_is_left_on_the_hosts()
     {
         await using var stage = await SharedStageAsync();
         await using var balanced = await BeginAsync(stage);
-        await balanced.ConfigureAsync(LoadBalancerStage.Configured(), Stop);
+        await balanced.ConfigureAsync(LoadBalancerStage.Configured(), Cancellation);
 
-        var report = (await balanced.RunAsync(Stop)).AssertExitCode(0).Json;
+        var report = (await balanced.RunAsync(Cancellation)).AssertExitCode(0).Json;
 
         Assert.Empty(report["findings"]!.AsArray());
         var seen = report["loadBalancer"]!;
         Assert.Equal((3, 3, 4), ((int)seen["routes"]!, (int)seen["proven"]!, (int)seen["backends"]!));
-        Assert.Empty(await balanced.TracesAsync(Stop));
+        Assert.Empty(await balanced.TracesAsync(Cancellation));
     }
 
     [Fact]
@@ -40,9 +40,9 @@ public sealed class LoadBalancerTests(SharedLab labs, SharedPoint point)
             ("X-Forwarded-Proto https if", "X-Forwarded-Proto http if"),
             ("X-Forwarded-Port %[dst_port]", "X-Forwarded-Port 8443")
         );
-        await balanced.ConfigureAsync(wrong, Stop);
+        await balanced.ConfigureAsync(wrong, Cancellation);
 
-        var report = (await balanced.RunAsync(Stop)).AssertExitCode(3).Json;
+        var report = (await balanced.RunAsync(Cancellation)).AssertExitCode(3).Json;
 
         string[] promises = ["forwarded-for", "forwarded-port", "forwarded-proto", "websocket"];
         Assert.Equal(
@@ -79,14 +79,14 @@ public sealed class LoadBalancerTests(SharedLab labs, SharedPoint point)
         await using var balanced = await BeginAsync(stage);
         balanced.Write("2s", within: within);
         var wrong = LoadBalancerStage.Configured(LoadBalancerStage.Quick, (line, instead), (more, changed));
-        await balanced.ConfigureAsync(wrong, Stop);
+        await balanced.ConfigureAsync(wrong, Cancellation);
 
-        var report = (await balanced.RunAsync(Stop)).AssertExitCode(3).Json;
+        var report = (await balanced.RunAsync(Cancellation)).AssertExitCode(3).Json;
 
         Assert.Equal([code], Findings(report).Select(finding => (string)finding["code"]!).Distinct());
         Assert.Equal(routes, Findings(report).Select(finding => (string)finding["subject"]!).Distinct().Count());
         Assert.All(Findings(report), finding => Assert.NotEqual("", (string)finding["hint"]!));
-        Assert.Empty(await balanced.TracesAsync(Stop));
+        Assert.Empty(await balanced.TracesAsync(Cancellation));
     }
 
     [Fact]
@@ -95,9 +95,9 @@ public sealed class LoadBalancerTests(SharedLab labs, SharedPoint point)
         await using var stage = await SharedStageAsync();
         await using var balanced = await BeginAsync(stage);
         balanced.Write("1s", "/etc/ssl/certs/ca-certificates.crt");
-        await balanced.ConfigureAsync(LoadBalancerStage.Configured(LoadBalancerStage.Quick), Stop);
+        await balanced.ConfigureAsync(LoadBalancerStage.Configured(LoadBalancerStage.Quick), Cancellation);
 
-        var report = (await balanced.RunAsync(Stop)).AssertExitCode(3).Json;
+        var report = (await balanced.RunAsync(Cancellation)).AssertExitCode(3).Json;
 
         Assert.Equal(
             ["app.example", "rancher.example"],
@@ -111,14 +111,14 @@ public sealed class LoadBalancerTests(SharedLab labs, SharedPoint point)
     {
         await using var stage = await SharedStageAsync();
         await using var balanced = await BeginAsync(stage);
-        await balanced.ConfigureAsync(LoadBalancerStage.Configured(("mode http", "mode hype")), Stop);
+        await balanced.ConfigureAsync(LoadBalancerStage.Configured(("mode http", "mode hype")), Cancellation);
 
-        var failed = await balanced.RunAsync(Stop);
+        var failed = await balanced.RunAsync(Cancellation);
 
         Assert.Equal(1, failed.ExitCode);
         Assert.Contains("services/start/load-balancer@node6", failed.Error, StringComparison.Ordinal);
-        await balanced.ConfigureAsync(LoadBalancerStage.Configured(LoadBalancerStage.Quick), Stop);
-        var report = (await balanced.ResumeAsync(Stop)).AssertExitCode(3).Json;
+        await balanced.ConfigureAsync(LoadBalancerStage.Configured(LoadBalancerStage.Quick), Cancellation);
+        var report = (await balanced.ResumeAsync(Cancellation)).AssertExitCode(3).Json;
         Assert.Equal("load-balancer.not-running", (string)Assert.Single(Findings(report))["code"]!);
     }
 
@@ -130,13 +130,13 @@ public sealed class LoadBalancerTests(SharedLab labs, SharedPoint point)
         balanced.Write("1s", within: "4s");
         // why: without health checks, requests hit the dead backend, so the proof keeps probing for the full four seconds
         var blind = LoadBalancerStage.Configured((":8080 check\n", ":8080\n"), ("    option redispatch\n", ""));
-        await balanced.ConfigureAsync(blind, Stop);
+        await balanced.ConfigureAsync(blind, Cancellation);
         using var program = balanced.Begin();
-        Assert.True(await program.ReachesAsync(line => line.Text.Contains("testing failover of"), Stop));
+        Assert.True(await program.ReachesAsync(line => line.Text.Contains("testing failover of"), Cancellation));
 
-        await balanced.ShellAsync(Lab.Servers, "systemctl stop haproxy", Stop);
+        await balanced.ShellAsync(Lab.Servers, "systemctl stop haproxy", Cancellation);
 
-        var report = (await program.EndAsync(Stop)).AssertExitCode(3).Json;
+        var report = (await program.EndAsync(Cancellation)).AssertExitCode(3).Json;
         Assert.Equal(
             ["load-balancer.no-answer"],
             Findings(report).Select(finding => (string)finding["code"]!).Distinct()
@@ -148,24 +148,24 @@ public sealed class LoadBalancerTests(SharedLab labs, SharedPoint point)
     {
         await using var stage = await SharedStageAsync();
         await using var balanced = await BeginAsync(stage);
-        await balanced.ConfigureAsync(LoadBalancerStage.Configured(LoadBalancerStage.Quick), Stop);
+        await balanced.ConfigureAsync(LoadBalancerStage.Configured(LoadBalancerStage.Quick), Cancellation);
         using (var program = balanced.Begin())
         {
-            Assert.True(await program.ReachesAsync("note load-balancer/verify", Stop));
-            await program.KillAsync(Stop);
+            Assert.True(await program.ReachesAsync("note load-balancer/verify", Cancellation));
+            await program.KillAsync(Cancellation);
         }
 
-        Assert.NotEmpty(await balanced.TracesAsync(Stop));
+        Assert.NotEmpty(await balanced.TracesAsync(Cancellation));
 
-        Assert.Empty((await balanced.ResumeAsync(Stop)).AssertExitCode(0).Json["findings"]!.AsArray());
-        Assert.Empty(await balanced.TracesAsync(Stop));
+        Assert.Empty((await balanced.ResumeAsync(Cancellation)).AssertExitCode(0).Json["findings"]!.AsArray());
+        Assert.Empty(await balanced.TracesAsync(Cancellation));
     }
 
     private static IReadOnlyList<JsonNode> Findings(JsonNode report) =>
         [.. report["findings"]!.AsArray().Select(one => one!)];
 
     private async Task<LoadBalancerStage> BeginAsync(Stage stage) =>
-        await LoadBalancerStage.CreateAsync(await labs.GetAsync(), stage, Stop);
+        await LoadBalancerStage.CreateAsync(await labs.GetAsync(), stage, Cancellation);
 
     /// <summary>Uses a stage with a point, because every run restores one. The load balancer is not part of any point.</summary>
     private async Task<Stage> SharedStageAsync() => (await point.GetAsync()).Stage.Copy();

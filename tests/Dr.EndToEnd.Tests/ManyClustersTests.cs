@@ -12,17 +12,17 @@ public sealed class ManyClustersTests(SharedSource source)
     private const int Clusters = 200;
     private static readonly TimeSpan s_night = TimeSpan.FromMinutes(15);
 
-    private static CancellationToken Stop => TestContext.Current.CancellationToken;
+    private static CancellationToken Cancellation => TestContext.Current.CancellationToken;
 
     [Fact]
     public async Task Two_hundred_clusters_that_are_due_at_once_each_get_one_verified_point_from_one_service()
     {
         await using var stage = await source.StageAsync();
-        await File.WriteAllTextAsync(stage.File("dr.yaml"), Configuration(stage.Settings), Stop);
+        await File.WriteAllTextAsync(stage.File("dr.yaml"), Configuration(stage.Settings), Cancellation);
         using var service = RunningProgram.Start(stage.Service("run"));
-        var ended = service.EndAsync(Stop);
+        var ended = service.EndAsync(Cancellation);
 
-        await Waiting.UntilAsync("every cluster has a verified point", s_night, VerifiedAsync, Stop);
+        await Waiting.UntilAsync("every cluster has a verified point", s_night, VerifiedAsync, Cancellation);
         var watched = WatchedBy(service.Id);
         Signals.Send(service.Id, Signals.Terminate);
 

@@ -9,26 +9,26 @@ namespace Dr.EndToEnd.Tests;
 [Collection(Lanes.Objects)]
 public sealed class ObjectAccountTests(SharedObjects shared)
 {
-    private static CancellationToken Stop => TestContext.Current.CancellationToken;
+    private static CancellationToken Cancellation => TestContext.Current.CancellationToken;
 
     [Fact, Slow]
     public async Task The_printed_account_passes_the_check_exports_everything_and_is_denied_secrets()
     {
         var server = await shared.GetAsync();
         await using var stage = ObjectStage.Create(server);
-        var all = await stage.ExportAsync(Stop);
-        var printed = (await stage.Stage.Service("rbac", Stage.Cluster).RunAsync(Stop)).AssertExitCode(0);
-        await server.ApplyAsync(printed.Output, Stop);
-        stage.Read(await server.KubeconfigOfAccountAsync(ExportRole.Namespace, ExportRole.Name, Stop));
+        var all = await stage.ExportAsync(Cancellation);
+        var printed = (await stage.Stage.Service("rbac", Stage.Cluster).RunAsync(Cancellation)).AssertExitCode(0);
+        await server.ApplyAsync(printed.Output, Cancellation);
+        stage.Read(await server.KubeconfigOfAccountAsync(ExportRole.Namespace, ExportRole.Name, Cancellation));
 
-        var check = (await stage.Stage.Service("check", "--json").RunAsync(Stop)).AssertExitCode(0);
-        var export = await stage.ExportAsync(Stop);
+        var check = (await stage.Stage.Service("check", "--json").RunAsync(Cancellation)).AssertExitCode(0);
+        var export = await stage.ExportAsync(Cancellation);
 
         Assert.DoesNotContain("objects.may-read-secrets", check.Output, StringComparison.Ordinal);
         // why: the account itself was added to the cluster in between
         Assert.Equal(Names(all), Names(export).Where(name => !name.Contains("dr-", StringComparison.Ordinal)));
         string[] secrets = ["auth", "can-i", "list", "secrets", "-A", $"--as=system:serviceaccount:{Account}"];
-        Assert.Equal("no", (await server.KubectlAsync(secrets, Stop)).Output.Trim());
+        Assert.Equal("no", (await server.KubectlAsync(secrets, Cancellation)).Output.Trim());
     }
 
     [Fact, Slow]
@@ -38,10 +38,10 @@ public sealed class ObjectAccountTests(SharedObjects shared)
         await using var stage = ObjectStage.Create(server);
         stage.Read(server.KubeconfigOf("somebody"));
 
-        var check = (await stage.Stage.Service("check", "--json").RunAsync(Stop)).AssertExitCode(1);
+        var check = (await stage.Stage.Service("check", "--json").RunAsync(Cancellation)).AssertExitCode(1);
         Assert.Contains("403", check.Output, StringComparison.Ordinal);
         Assert.Contains("dr-service rbac", check.Output, StringComparison.Ordinal);
-        (await stage.Stage.BackUpAsync(Stop)).AssertError(1, "cannot list", "403", "dr-service rbac");
+        (await stage.Stage.BackUpAsync(Cancellation)).AssertError(1, "cannot list", "403", "dr-service rbac");
     }
 
     [Fact]
@@ -49,7 +49,7 @@ public sealed class ObjectAccountTests(SharedObjects shared)
     {
         await using var stage = ObjectStage.Create(await shared.GetAsync());
 
-        var check = (await stage.Stage.Service("check", "--json").RunAsync(Stop)).AssertExitCode(0);
+        var check = (await stage.Stage.Service("check", "--json").RunAsync(Cancellation)).AssertExitCode(0);
 
         Assert.Contains("objects.may-read-secrets", check.Output, StringComparison.Ordinal);
     }

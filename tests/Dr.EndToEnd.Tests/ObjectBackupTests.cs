@@ -9,13 +9,13 @@ namespace Dr.EndToEnd.Tests;
 [Collection(Lanes.Objects)]
 public sealed class ObjectBackupTests(SharedObjects shared)
 {
-    private static CancellationToken Stop => TestContext.Current.CancellationToken;
+    private static CancellationToken Cancellation => TestContext.Current.CancellationToken;
 
     [Fact]
     public async Task Stock_kubectl_builds_the_exported_objects_from_the_overlay()
     {
         var export = await shared.ExportAsync();
-        var built = await export.BuildAsync(Stop);
+        var built = await export.BuildAsync(Cancellation);
 
         var carried = export.Index.Where(entry => !export.LiesApart(entry)).ToList();
         Assert.Equal(
@@ -47,13 +47,13 @@ public sealed class ObjectBackupTests(SharedObjects shared)
         var server = await shared.GetAsync();
         await using var stage = ObjectStage.Create(server);
 
-        var export = await stage.ExportAsync(Stop);
+        var export = await stage.ExportAsync(Cancellation);
 
         var types = export.Facts["types"]!.AsArray();
         foreach (var type in types)
         {
             var name = (string)type!["type"]!;
-            var listed = (await server.KubectlAsync(["get", name, "-A", "-o", "name"], Stop)).Succeeded();
+            var listed = (await server.KubectlAsync(["get", name, "-A", "-o", "name"], Cancellation)).Succeeded();
             var count = listed.Output.Split('\n', StringSplitOptions.RemoveEmptyEntries).Length;
             Assert.True(count == (long)type["listed"]!, $"{name}: {count} listed by kubectl, {type["listed"]} by us");
             var leftOut = type["leftOut"]!.AsObject().Sum(reason => (long)reason.Value!);
@@ -61,7 +61,7 @@ public sealed class ObjectBackupTests(SharedObjects shared)
             Assert.Equal((long)type["exported"]!, export.NamesOf(name).Count);
         }
 
-        var resources = await server.KubectlAsync(["api-resources", "--verbs=list,create", "-o", "name"], Stop);
+        var resources = await server.KubectlAsync(["api-resources", "--verbs=list,create", "-o", "name"], Cancellation);
         var served = resources.Succeeded().Output.Split('\n', StringSplitOptions.RemoveEmptyEntries);
         var reported = export.Manifest["leftOut"]!.AsArray().Select(left => (string)left!["what"]!).ToHashSet();
         Assert.Empty(
@@ -76,8 +76,8 @@ public sealed class ObjectBackupTests(SharedObjects shared)
     {
         await using var stage = ObjectStage.Create(await shared.GetAsync());
 
-        var first = await stage.ExportAsync(Stop);
-        var second = await stage.ExportAsync(Stop);
+        var first = await stage.ExportAsync(Cancellation);
+        var second = await stage.ExportAsync(Cancellation);
 
         Assert.Equal(first.Tar, second.Tar);
     }
@@ -111,7 +111,7 @@ public sealed class ObjectBackupTests(SharedObjects shared)
                 .ThenBy(name => name.Item2, StringComparer.Ordinal)
                 .ThenBy(name => name.Name, StringComparer.Ordinal)
         );
-        var status = await File.ReadAllLinesAsync(Path.Combine(export.Trees, "status.jsonl"), Stop);
+        var status = await File.ReadAllLinesAsync(Path.Combine(export.Trees, "status.jsonl"), Cancellation);
         Assert.All(status, line => Assert.NotEmpty(JsonNode.Parse(line)!["status"]!.AsObject()));
     }
 }

@@ -10,14 +10,14 @@ namespace Dr.EndToEnd.Tests;
 [Collection(Lanes.Objects)]
 public sealed class ObjectCompletenessTests(SharedObjects shared)
 {
-    private static CancellationToken Stop => TestContext.Current.CancellationToken;
+    private static CancellationToken Cancellation => TestContext.Current.CancellationToken;
 
     [Fact]
     public async Task The_object_count_of_each_type_matches_the_keys_in_the_snapshot()
     {
         await using var stage = ObjectStage.Create(await shared.GetAsync(), withEtcd: true);
 
-        var export = await stage.ExportAsync(Stop);
+        var export = await stage.ExportAsync(Cancellation);
         var verified = (await VerifyAsync(stage)).AssertExitCode(0);
 
         Assert.Empty(verified.Json["report"]!["findings"]!.AsArray());
@@ -30,14 +30,14 @@ public sealed class ObjectCompletenessTests(SharedObjects shared)
     [Fact, Slow]
     public async Task Objects_created_or_deleted_between_the_export_and_the_snapshot_raise_no_alarm()
     {
-        await using var server = await ApiServer.StartAsync(new ApiServerOptions { Controllers = [] }, Stop);
-        await server.CreateAsync(ObjectDataset.ManyNamespaces(), Stop);
-        await server.CreateAsync(ObjectDataset.Many(400), Stop);
+        await using var server = await ApiServer.StartAsync(new ApiServerOptions { Controllers = [] }, Cancellation);
+        await server.CreateAsync(ObjectDataset.ManyNamespaces(), Cancellation);
+        await server.CreateAsync(ObjectDataset.Many(400), Cancellation);
         await using var stage = ObjectStage.Create(server, withEtcd: true);
-        using var quiet = CancellationTokenSource.CreateLinkedTokenSource(Stop);
+        using var quiet = CancellationTokenSource.CreateLinkedTokenSource(Cancellation);
         var changes = ChangeAsync(server, quiet.Token);
 
-        (await stage.Stage.BackUpAsync(Stop)).AssertExitCode(0);
+        (await stage.Stage.BackUpAsync(Cancellation)).AssertExitCode(0);
         await quiet.CancelAsync();
         var changed = await changes;
         var verified = (await VerifyAsync(stage)).AssertExitCode(0);
@@ -49,16 +49,16 @@ public sealed class ObjectCompletenessTests(SharedObjects shared)
     [Fact, Slow]
     public async Task An_export_from_another_cluster_is_reported_with_the_types_and_both_counts()
     {
-        await using var other = await ApiServer.StartAsync(new ApiServerOptions { Controllers = [] }, Stop);
+        await using var other = await ApiServer.StartAsync(new ApiServerOptions { Controllers = [] }, Cancellation);
         var space = ObjectDataset.ManyNamespaces().First();
-        await other.CreateAsync([space, NewObject.ConfigMap("default", "one-more", [])], Stop);
-        await using var server = await ApiServer.StartAsync(new ApiServerOptions { Controllers = [] }, Stop);
+        await other.CreateAsync([space, NewObject.ConfigMap("default", "one-more", [])], Cancellation);
+        await using var server = await ApiServer.StartAsync(new ApiServerOptions { Controllers = [] }, Cancellation);
         // why: its etcd must reach the revision of the other, or there is nothing to compare with
-        await server.CreateAsync(ObjectDataset.ManyNamespaces(), Stop);
-        await server.CreateAsync(ObjectDataset.Many(200), Stop);
+        await server.CreateAsync(ObjectDataset.ManyNamespaces(), Cancellation);
+        await server.CreateAsync(ObjectDataset.Many(200), Cancellation);
         await using var stage = ObjectStage.Create(server, withEtcd: true);
         stage.Read(other.Kubeconfig);
-        (await stage.Stage.BackUpAsync(Stop)).AssertExitCode(0);
+        (await stage.Stage.BackUpAsync(Cancellation)).AssertExitCode(0);
 
         var verified = (await VerifyAsync(stage)).AssertExitCode(4);
 
@@ -68,7 +68,7 @@ public sealed class ObjectCompletenessTests(SharedObjects shared)
     }
 
     private static Task<ProgramResult> VerifyAsync(ObjectStage stage) =>
-        stage.Stage.Restore("verify", "latest", "--depth", "opened", "--json").RunAsync(Stop);
+        stage.Stage.Restore("verify", "latest", "--depth", "opened", "--json").RunAsync(Cancellation);
 
     private static async Task<int> ChangeAsync(ApiServer server, CancellationToken cancellationToken)
     {
@@ -77,11 +77,11 @@ public sealed class ObjectCompletenessTests(SharedObjects shared)
         {
             var name = $"moving-{changes}";
             var body = new JsonObject { ["data"] = new JsonObject { ["at"] = $"{changes}" } };
-            await server.CreateAsync([NewObject.ConfigMap("many-0", name, body)], Stop);
+            await server.CreateAsync([NewObject.ConfigMap("many-0", name, body)], Cancellation);
             if (changes++ % 2 == 0)
             {
                 var path = new Uri($"/api/v1/namespaces/many-0/configmaps/{name}", UriKind.Relative);
-                (await server.Http.DeleteAsync(path, Stop)).EnsureSuccessStatusCode();
+                (await server.Http.DeleteAsync(path, Cancellation)).EnsureSuccessStatusCode();
             }
         }
 

@@ -13,7 +13,7 @@ public sealed class ObjectFaultTests
 {
     private const int Large = 20;
 
-    private static CancellationToken Stop => TestContext.Current.CancellationToken;
+    private static CancellationToken Cancellation => TestContext.Current.CancellationToken;
 
     [Fact]
     public async Task A_backup_killed_while_writing_a_list_leaves_neither_point_nor_list()
@@ -29,16 +29,16 @@ public sealed class ObjectFaultTests
                 "the large list stands still",
                 TimeSpan.FromSeconds(60),
                 _ => Task.FromResult(fault.Exercised > 0),
-                Stop
+                Cancellation
             );
             Assert.Contains(OpenFiles(backup.Id), file => file.EndsWith(" (deleted)", StringComparison.Ordinal));
-            Assert.Equal(137, (await backup.KillAsync(Stop)).ExitCode);
+            Assert.Equal(137, (await backup.KillAsync(Cancellation)).ExitCode);
         }
 
         Assert.Empty(Directory.GetFileSystemEntries(stage.Stage.File("state/objects")));
-        Assert.Empty(await StoreProof.HoldsOnlyWholePointsAsync(stage.Stage, Stop));
+        Assert.Empty(await StoreProof.HoldsOnlyWholePointsAsync(stage.Stage, Cancellation));
         proxy.Clear();
-        await StoreProof.NextBackupIsUndisturbedAsync(stage.Stage, [], Stop);
+        await StoreProof.NextBackupIsUndisturbedAsync(stage.Stage, [], Cancellation);
     }
 
     [Fact]
@@ -46,24 +46,24 @@ public sealed class ObjectFaultTests
     {
         await using var server = await LargeAsync();
         await using var stage = ObjectStage.Create(server);
-        var before = await stage.ExportAsync(Stop);
+        var before = await stage.ExportAsync(Cancellation);
         await using var proxy = FaultProxy.Before(server.Address, server.Endpoint.Port);
         // why: the rest of the list must not fit into the connection's buffers, which would deliver it after the server is killed
         var fault = proxy.Add(ProxyFault.StallAfter(Large * 100_000, ProxyDirection.FromServer));
         stage.Read(Through(server, proxy));
 
-        var backup = stage.Stage.BackUpAsync(Stop);
+        var backup = stage.Stage.BackUpAsync(Cancellation);
         await Waiting.UntilAsync(
             "the large list stands still",
             TimeSpan.FromSeconds(60),
             _ => Task.FromResult(fault.Exercised > 0),
-            Stop
+            Cancellation
         );
-        await server.KillAsync(Stop);
+        await server.KillAsync(Cancellation);
         proxy.Clear();
-        await server.StartAgainAsync(cancellationToken: Stop);
+        await server.StartAgainAsync(cancellationToken: Cancellation);
 
-        var after = await stage.OpenAsync((await backup).AssertExitCode(0), Stop);
+        var after = await stage.OpenAsync((await backup).AssertExitCode(0), Cancellation);
         Assert.True((long)after.Facts["traffic"]!["outages"]! > 0);
         Assert.Equal(Unchanged(before), Unchanged(after));
     }
@@ -72,12 +72,12 @@ public sealed class ObjectFaultTests
     public async Task Large_objects_and_many_of_them_fit_into_little_memory()
     {
         await using var server = await LargeAsync();
-        await server.CreateAsync(ObjectDataset.ManyNamespaces(), Stop);
-        await server.CreateAsync(ObjectDataset.Many(2000), Stop);
+        await server.CreateAsync(ObjectDataset.ManyNamespaces(), Cancellation);
+        await server.CreateAsync(ObjectDataset.Many(2000), Cancellation);
         await using var stage = ObjectStage.Create(server);
         stage.Stage.LimitHeap(140);
 
-        var export = await stage.ExportAsync(Stop);
+        var export = await stage.ExportAsync(Cancellation);
 
         Assert.True(export.Tar.Length > Large << 20);
         Assert.Equal(2000, export.Index.Count(entry => entry.Name.StartsWith("object-", StringComparison.Ordinal)));
@@ -85,7 +85,7 @@ public sealed class ObjectFaultTests
 
     private static async Task<ApiServer> LargeAsync()
     {
-        var server = await ApiServer.StartAsync(new ApiServerOptions { Controllers = [] }, Stop);
+        var server = await ApiServer.StartAsync(new ApiServerOptions { Controllers = [] }, Cancellation);
         var text = string.Concat(Enumerable.Repeat("one line of a text that is long\n", 30_000));
         try
         {
@@ -99,7 +99,7 @@ public sealed class ObjectFaultTests
                             new() { ["data"] = new JsonObject { ["text"] = text } }
                         )
                     ),
-                Stop
+                Cancellation
             );
             return server;
         }

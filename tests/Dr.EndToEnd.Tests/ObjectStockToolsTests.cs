@@ -15,7 +15,7 @@ public sealed class ObjectStockToolsTests(SharedObjects shared)
     private static readonly string[] s_refused = ["legacies.old.example", "keeps-everything"];
     private static readonly TimeSpan s_timeout = TimeSpan.FromSeconds(90);
 
-    private static CancellationToken Stop => TestContext.Current.CancellationToken;
+    private static CancellationToken Cancellation => TestContext.Current.CancellationToken;
 
     [Fact]
     public async Task The_export_equals_the_output_of_kubectl_without_the_documented_fields()
@@ -42,14 +42,14 @@ public sealed class ObjectStockToolsTests(SharedObjects shared)
     public async Task Kubectl_and_a_restore_create_the_same_objects_and_kubectl_finds_no_difference_afterwards()
     {
         await using var stage = ObjectStage.Create(await shared.GetAsync());
-        var export = await stage.ExportAsync(Stop);
+        var export = await stage.ExportAsync(Cancellation);
         var overlay = Overlay(export);
-        await using var ours = await ApiServer.StartAsync(cancellationToken: Stop);
-        await using var theirs = await ApiServer.StartAsync(WithQuotas(), Stop);
+        await using var ours = await ApiServer.StartAsync(cancellationToken: Cancellation);
+        await using var theirs = await ApiServer.StartAsync(WithQuotas(), Cancellation);
 
         await RestoreAsync(stage, ours);
         await ApplyAsync(theirs, overlay);
-        var diff = await ours.KubectlAsync(["diff", "-k", overlay], Stop);
+        var diff = await ours.KubectlAsync(["diff", "-k", overlay], Cancellation);
 
         var (restored, applied) = (await ReadAsync(stage, ours), await ReadAsync(stage, theirs));
         Assert.Equal(applied.Keys, restored.Keys);
@@ -65,7 +65,7 @@ public sealed class ObjectStockToolsTests(SharedObjects shared)
     )
     {
         string[] get = ["get", string.Join(',', types.Select(Asked)), "-A", "-o", "json"];
-        var shown = JsonNode.Parse((await server.KubectlAsync(get, Stop)).Succeeded().Output)!;
+        var shown = JsonNode.Parse((await server.KubectlAsync(get, Cancellation)).Succeeded().Output)!;
         return shown["items"]!.AsArray().Cast<JsonObject>().ToDictionary(KeyOf);
     }
 
@@ -84,11 +84,11 @@ public sealed class ObjectStockToolsTests(SharedObjects shared)
             $"cluster: {Stage.Cluster}\nobjects: {{kubeconfig: {target.Kubeconfig}, volumes: keep, cronJobs: keep, jobs: all, webhooks: write}}\n"
         );
         string[] inspection = ["preflight", "--inventory", inventory, "--point", "latest", "--json"];
-        var seen = (await stage.Stage.Restore(inspection).RunAsync(Stop)).AssertExitCode(0).Json["cluster"]!;
+        var seen = (await stage.Stage.Restore(inspection).RunAsync(Cancellation)).AssertExitCode(0).Json["cluster"]!;
         Assert.StartsWith("v1.34", (string)seen["version"]!, StringComparison.Ordinal);
         string[] words = ["run", "latest", "--inventory", inventory, "--yes", "--json"];
         // why: points contain no Secrets, and the report lists them as missing
-        (await stage.Stage.Restore(words).RunAsync(Stop)).AssertExitCode(3);
+        (await stage.Stage.Restore(words).RunAsync(Cancellation)).AssertExitCode(3);
     }
 
     /// <summary>The overlay, without the objects that the server would reject from kubectl.</summary>
@@ -131,7 +131,7 @@ public sealed class ObjectStockToolsTests(SharedObjects shared)
                 "kubectl has applied the overlay",
                 s_timeout,
                 async token => (last = await server.KubectlAsync(apply, token)).ExitCode == 0,
-                Stop
+                Cancellation
             );
         }
         catch (TimeoutException)
@@ -141,14 +141,14 @@ public sealed class ObjectStockToolsTests(SharedObjects shared)
         }
 
         // why: kubectl sends an apply as YAML, in which the server cannot read the control characters of these objects
-        (await server.KubectlAsync(["apply", "-R", "-f", Path.Combine(overlay, "apart")], Stop)).Succeeded();
+        (await server.KubectlAsync(["apply", "-R", "-f", Path.Combine(overlay, "apart")], Cancellation)).Succeeded();
     }
 
     /// <summary>The objects that a backup would capture from a server, by key, except those that each server creates for itself.</summary>
     private static async Task<SortedDictionary<string, JsonObject>> ReadAsync(ObjectStage stage, ApiServer server)
     {
         stage.Read(server.Kubeconfig);
-        var export = await stage.ExportAsync(Stop);
+        var export = await stage.ExportAsync(Cancellation);
         var objects = export
             .Index.Where(entry =>
                 !s_refused.Contains(entry.Name) && entry is not { Namespace: "default", Name: "kubernetes" }

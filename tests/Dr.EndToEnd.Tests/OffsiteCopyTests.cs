@@ -11,38 +11,38 @@ namespace Dr.EndToEnd.Tests;
 /// <summary>The primary store is a directory, and its copy is a bucket.</summary>
 public sealed class OffsiteCopyTests(SharedMinio minio, SharedSource shared)
 {
-    private static CancellationToken Stop => TestContext.Current.CancellationToken;
+    private static CancellationToken Cancellation => TestContext.Current.CancellationToken;
 
     [Fact]
     public async Task After_the_site_is_lost_the_copy_restores_the_cluster_to_a_moment()
     {
-        await using var source = await EtcdCluster.StartAsync(new EtcdClusterOptions { Members = 1 }, Stop);
+        await using var source = await EtcdCluster.StartAsync(new EtcdClusterOptions { Members = 1 }, Cancellation);
         await using var stage = Stage.Create(source.Endpoints);
         var bucket = await AddCopyAsync(stage, "every: 1s");
-        await source.Gateway.PutAsync("/k/in-the-point", "-", Stop);
-        var point = (string)(await stage.BackUpAsync(Stop)).Json["id"]!;
+        await source.Gateway.PutAsync("/k/in-the-point", "-", Cancellation);
+        var point = (string)(await stage.BackUpAsync(Cancellation)).Json["id"]!;
         using var service = RunningProgram.Start(stage.Service("run"));
-        await source.Gateway.PutAsync("/k/before", "-", Stop);
+        await source.Gateway.PutAsync("/k/before", "-", Cancellation);
         await CopiedAsync(stage);
         var moment = await CopiedAsync(stage);
-        await source.Gateway.PutAsync("/k/after", "-", Stop);
+        await source.Gateway.PutAsync("/k/after", "-", Cancellation);
         await CopiedAsync(stage);
-        await service.KillAsync(Stop);
-        var copy = (await stage.Restore("list", "--json").RunAsync(Stop)).AssertExitCode(0).Json["copies"]![0]!;
+        await service.KillAsync(Cancellation);
+        var copy = (await stage.Restore("list", "--json").RunAsync(Cancellation)).AssertExitCode(0).Json["copies"]![0]!;
         Assert.Equal(point, (string?)copy["newest"]);
         await LockedSegmentsStayAsync(stage, bucket);
-        await SourceClusters.LoseAsync(source, Stop);
+        await SourceClusters.LoseAsync(source, Cancellation);
         Directory.Delete(stage.Store, recursive: true);
         Directory.Delete(stage.File("state"), recursive: true);
         string[] run = ["run", "latest", "--inventory", stage.Machines.Inventory, "--yes", "--at", moment];
 
-        (await stage.Restore(run).RunAsync(Stop)).AssertError(1, point, "--store offsite");
-        (await stage.Restore([.. run, "--store", "offsite"]).RunAsync(Stop)).AssertExitCode(0);
+        (await stage.Restore(run).RunAsync(Cancellation)).AssertError(1, point, "--store offsite");
+        (await stage.Restore([.. run, "--store", "offsite"]).RunAsync(Cancellation)).AssertExitCode(0);
 
         var keys = await StockTools.RunAsync(
             StockTools.Etcdctl(Machines.Version),
             [$"--endpoints={stage.Machines.Endpoints[0]}", "get", "/k/", "--prefix", "--keys-only"],
-            cancellationToken: Stop
+            cancellationToken: Cancellation
         );
         Assert.Equal(
             ["/k/before", "/k/in-the-point"],
@@ -57,11 +57,11 @@ public sealed class OffsiteCopyTests(SharedMinio minio, SharedSource shared)
         await using var stage = await shared.StageAsync();
         stage.CanProve();
         await AddCopyAsync(stage);
-        (await stage.BackUpAsync(Stop)).AssertExitCode(0);
-        (await stage.Service("copy", Stage.Cluster).RunAsync(Stop)).AssertExitCode(0);
+        (await stage.BackUpAsync(Cancellation)).AssertExitCode(0);
+        (await stage.Service("copy", Stage.Cluster).RunAsync(Cancellation)).AssertExitCode(0);
         Directory.Delete(Path.Combine(stage.Store, Stage.Cluster, "points"), recursive: true);
 
-        var drill = await stage.Restore("drill", "--store", "offsite", "--json").RunAsync(Stop);
+        var drill = await stage.Restore("drill", "--store", "offsite", "--json").RunAsync(Cancellation);
 
         Assert.Contains(
             drill.AssertExitCode(0).Json["report"]!["findings"]!.AsArray(),
@@ -70,13 +70,13 @@ public sealed class OffsiteCopyTests(SharedMinio minio, SharedSource shared)
         foreach (var store in new[] { "primary", "offsite" })
         {
             using var points = stage.Points(store);
-            Assert.Single(await points.Catalog.ReadDrillsAsync(Stop));
+            Assert.Single(await points.Catalog.ReadDrillsAsync(Cancellation));
         }
     }
 
     private async Task<S3StoreOptions> AddCopyAsync(Stage stage, params string[] continuous)
     {
-        var bucket = await S3TestStores.BucketAsync(await minio.GetAsync(), objectLock: true, Stop);
+        var bucket = await S3TestStores.BucketAsync(await minio.GetAsync(), objectLock: true, Cancellation);
         stage.Configure(settings =>
             settings with
             {
@@ -103,12 +103,12 @@ public sealed class OffsiteCopyTests(SharedMinio minio, SharedSource shared)
     {
         using var copy = stage.Points("offsite");
         using var store = S3TestStores.Open(bucket);
-        var expired = new ChainDecision(Assert.Single(await copy.Segments.ListAsync(null, Stop)), null, long.MaxValue);
+        var expired = new ChainDecision(Assert.Single(await copy.Segments.ListAsync(null, Cancellation)), null, long.MaxValue);
         var (removed, findings) = await new SegmentRetention(copy.Layout, copy.Segments, (_, _) => null).RemoveAsync(
             store,
             [expired],
             TimeProvider.System.GetUtcNow(),
-            Stop
+            Cancellation
         );
         Assert.Equal((0, 0), (removed, findings.Count));
     }
@@ -125,7 +125,7 @@ public sealed class OffsiteCopyTests(SharedMinio minio, SharedSource shared)
                 await CoveredWindow.ReadAsync(copy.Segments, (await copy.ListAsync(stop)).UsableSince(), stop)
                     is [.., var window]
                 && (until = window.Until) > now,
-            Stop
+            Cancellation
         );
         return RestoreMoment.Text(until);
     }

@@ -17,38 +17,38 @@ public sealed class OtherMachinesTests(SharedLab labs)
     private static readonly string[] s_old = ["node1", "node2"];
     private static readonly string[] s_members = ["node3", "node4"];
 
-    private static CancellationToken Stop => TestContext.Current.CancellationToken;
+    private static CancellationToken Cancellation => TestContext.Current.CancellationToken;
 
     [Fact]
     public async Task Members_and_master_of_two_lost_machines_are_restored_onto_three_others()
     {
         var lab = await labs.GetAsync();
-        await using var machines = await RealMachines.OfAsync(lab, Stop);
-        await using var members = await LabCluster.StartAsync(machines, Stop, s_old);
-        await using var plane = await ControlPlane.StartAsync(lab, members, servers: null, Stop);
+        await using var machines = await RealMachines.OfAsync(lab, Cancellation);
+        await using var members = await LabCluster.StartAsync(machines, Cancellation, s_old);
+        await using var plane = await ControlPlane.StartAsync(lab, members, servers: null, Cancellation);
         string[] write = ["create", "secret", "generic", "letter", "--from-literal=a=b", "-o=jsonpath={.metadata.uid}"];
-        var letter = (await plane.KubectlAsync("node1", write, Stop)).Succeeded().Output;
-        await using var stage = await members.CaptureAsync(plane, servers: null, Stop);
-        await using var untouched = await Mount.ReadOnlyAsync(stage.Store, Stop);
+        var letter = (await plane.KubectlAsync("node1", write, Cancellation)).Succeeded().Output;
+        await using var stage = await members.CaptureAsync(plane, servers: null, Cancellation);
+        await using var untouched = await Mount.ReadOnlyAsync(stage.Store, Cancellation);
         plane.WriteInventory(s_members, Master);
         string[] run = ["run", "latest", "--inventory", plane.Inventory, "--yes", "--json"];
         await IsRefusedAsync(machines, stage.Restore(run));
 
-        await Task.WhenAll(s_old.Select(node => machines.PowerOffAsync(node, Stop)));
+        await Task.WhenAll(s_old.Select(node => machines.PowerOffAsync(node, Cancellation)));
         try
         {
             // why a rehearsal: it was refused while the old machines were reachable, and it does everything that a restore does
             using (var restore = machines.Start(stage.Restore([.. run, "--rehearsal"])))
             {
                 // why the master: the networks are restored without it, but its API server is not
-                (await PowerCut.AtAsync(machines, restore, "etcd/v2-keys", Master, Stop)).AssertError(1, "resume");
+                (await PowerCut.AtAsync(machines, restore, "etcd/v2-keys", Master, Cancellation)).AssertError(1, "resume");
             }
 
-            (await machines.ResumeAsync(stage, Stop)).AssertExitCode(0);
-            await members.HasNetworkAsync(Stop, s_members);
+            (await machines.ResumeAsync(stage, Cancellation)).AssertExitCode(0);
+            await members.HasNetworkAsync(Cancellation, s_members);
             // the client trusts only the old CA, and listing Secrets needs the old encryption key
             string[] list = ["get", "secrets", "--field-selector=type=Opaque", "-o=jsonpath={.items[*].metadata.uid}"];
-            Assert.Equal(letter, (await plane.KubectlAsync(Master, list, Stop)).Succeeded().Output);
+            Assert.Equal(letter, (await plane.KubectlAsync(Master, list, Cancellation)).Succeeded().Output);
         }
         finally
         {
@@ -61,29 +61,29 @@ public sealed class OtherMachinesTests(SharedLab labs)
     public async Task A_rehearsal_is_refused_while_its_agents_can_reach_the_real_Rancher()
     {
         var lab = await labs.GetAsync();
-        await using var machines = await RealMachines.OfAsync(lab, Stop);
-        await using var servers = await LabServers.StartAsync(lab, Stop);
-        await using var rancher = await LabRancher.StartAsync(lab, Stop);
+        await using var machines = await RealMachines.OfAsync(lab, Cancellation);
+        await using var servers = await LabServers.StartAsync(lab, Cancellation);
+        await using var rancher = await LabRancher.StartAsync(lab, Cancellation);
         var real = $"{Lab.Address(Lab.Servers)}:8080";
         var setting =
             $"CREATE TABLE setting (name VARCHAR(99) PRIMARY KEY) SELECT 'api.host' name, 'http://{real}' value";
-        await machines.ShellAsync(Lab.Servers, $"mariadb cattle -e \"{setting}\"", Stop);
+        await machines.ShellAsync(Lab.Servers, $"mariadb cattle -e \"{setting}\"", Cancellation);
         await using var stage = Stage.Create([]);
         stage.Configure(settings => settings with { MySql = servers.Access });
         using (var backup = machines.Start(stage.Service("backup", Stage.Cluster, "--json")))
         {
-            (await backup.EndAsync(Stop)).AssertExitCode(0);
+            (await backup.EndAsync(Cancellation)).AssertExitCode(0);
         }
 
         machines.MakeMasters();
         string[] drill = ["run", "latest", "--rehearsal", "--only", "services", "--yes"];
         try
         {
-            await lab.DoAsync(["block", Lab.Servers, "3306", "reject"], Stop);
-            (await machines.CallAsync(stage, Stop, drill)).AssertError(1, $"real cluster: it reaches {real}");
+            await lab.DoAsync(["block", Lab.Servers, "3306", "reject"], Cancellation);
+            (await machines.CallAsync(stage, Cancellation, drill)).AssertError(1, $"real cluster: it reaches {real}");
 
-            await lab.DoAsync(["block", Lab.Servers, "8080", "reject"], Stop);
-            (await machines.CallAsync(stage, Stop, drill)).AssertExitCode(0);
+            await lab.DoAsync(["block", Lab.Servers, "8080", "reject"], Cancellation);
+            (await machines.CallAsync(stage, Cancellation, drill)).AssertExitCode(0);
         }
         finally
         {
@@ -97,12 +97,12 @@ public sealed class OtherMachinesTests(SharedLab labs)
     /// </summary>
     private static async Task IsRefusedAsync(RealMachines machines, ProgramCall run)
     {
-        await machines.ShellAsync("node4", PreflightTests.WrongClock, Stop);
-        await machines.Lab.DoAsync(["block", "node3", "2380", "reject", "node4"], Stop);
+        await machines.ShellAsync("node4", PreflightTests.WrongClock, Cancellation);
+        await machines.Lab.DoAsync(["block", "node3", "2380", "reject", "node4"], Cancellation);
         try
         {
             using var early = machines.Start(run);
-            (await early.EndAsync(Stop)).AssertError(
+            (await early.EndAsync(Cancellation)).AssertError(
                 1,
                 $"an old member still answers at https://{Lab.Address("node1")}:2379",
                 "clock skew of node4",
@@ -110,13 +110,13 @@ public sealed class OtherMachinesTests(SharedLab labs)
             );
             string[] words = [.. run.Arguments, "--rehearsal", "--only", "keys"];
             using var drill = machines.Start(run with { Arguments = words });
-            (await drill.EndAsync(Stop)).AssertError(
+            (await drill.EndAsync(Cancellation)).AssertError(
                 1,
                 "node4 of this rehearsal is not isolated from the real cluster: it reaches ",
                 $"{Lab.Address("node1")}:6443",
                 $"--accept {Acceptance.SourceReachable}"
             );
-            Assert.Empty(await machines.LeftBehindAsync(Stop));
+            Assert.Empty(await machines.LeftBehindAsync(Cancellation));
         }
         finally
         {

@@ -24,32 +24,32 @@ public sealed class PowerCutTests(SharedLab labs)
         "mysql/activate",
     ];
 
-    private static CancellationToken Stop => TestContext.Current.CancellationToken;
+    private static CancellationToken Cancellation => TestContext.Current.CancellationToken;
 
     [Fact]
     public async Task Power_loss_of_the_database_machine_in_any_step_is_reported_and_resumes_restore_everything()
     {
         var lab = await labs.GetAsync();
-        await using var machines = await RealMachines.OfAsync(lab, Stop);
-        await using var servers = await LabServers.StartAsync(lab, Stop);
+        await using var machines = await RealMachines.OfAsync(lab, Cancellation);
+        await using var servers = await LabServers.StartAsync(lab, Cancellation);
         await machines.ShellAsync(
             Lab.Servers,
             $"""
             mariadb -e 'CREATE VIEW cattle.account_names AS SELECT name FROM cattle.account'
             sed -i s/{Lab.Address("node5")}/{Lab.Address(Lab.Servers)}/ {LabServers.Balancer}/haproxy.cfg
             """,
-            Stop
+            Cancellation
         );
-        var rows = await servers.RowsAsync(Stop);
+        var rows = await servers.RowsAsync(Cancellation);
         await using var stage = Stage.Create([]);
         stage.Configure(settings => settings with { MySql = servers.Access });
         using (var backup = machines.Start(stage.Service("backup", Stage.Cluster, "--json")))
         {
-            (await backup.EndAsync(Stop)).AssertExitCode(0);
+            (await backup.EndAsync(Cancellation)).AssertExitCode(0);
         }
 
-        await using var untouched = await Mount.ReadOnlyAsync(stage.Store, Stop);
-        await servers.LoseDatabaseAsync(Stop);
+        await using var untouched = await Mount.ReadOnlyAsync(stage.Store, Cancellation);
+        await servers.LoseDatabaseAsync(Cancellation);
         WriteInventory(machines, servers);
 
         var ended = new HashSet<string>();
@@ -58,7 +58,7 @@ public sealed class PowerCutTests(SharedLab labs)
         {
             using var run =
                 step == s_steps[0] ? machines.Begin(stage, "--only", "mysql,services") : machines.Resume(stage);
-            var left = await PowerCut.AtAsync(machines, run, step, Lab.Servers, Stop);
+            var left = await PowerCut.AtAsync(machines, run, step, Lab.Servers, Cancellation);
             if (left.ExitCode == 3)
             {
                 // why: the last step is short, and if it finished, the machine only keeps its claim
@@ -71,11 +71,11 @@ public sealed class PowerCutTests(SharedLab labs)
             }
 
             ended.UnionWith(left.Progress.Where(line => line.Word == "end").Select(line => line.Step));
-            await servers.StartDatabaseAsync(Stop);
+            await servers.StartDatabaseAsync(Cancellation);
         }
 
-        (await machines.ResumeAsync(stage, Stop)).AssertExitCode(0);
-        Assert.Equal(rows, await servers.RowsAsync(Stop));
+        (await machines.ResumeAsync(stage, Cancellation)).AssertExitCode(0);
+        Assert.Equal(rows, await servers.RowsAsync(Cancellation));
         await ProveLoadBalancerAsync(machines, stage);
     }
 
@@ -85,13 +85,13 @@ public sealed class PowerCutTests(SharedLab labs)
         string[] only = ["--only", "load-balancer"];
         using (var proof = machines.Begin(stage, only))
         {
-            var left = await PowerCut.AtAsync(machines, proof, "load-balancer/verify", Lab.Servers, Stop);
+            var left = await PowerCut.AtAsync(machines, proof, "load-balancer/verify", Lab.Servers, Cancellation);
             Assert.Contains("resume", left.AssertExitCode(3).Output, StringComparison.Ordinal);
         }
 
-        (await machines.ResumeAsync(stage, Stop)).AssertExitCode(3);
+        (await machines.ResumeAsync(stage, Cancellation)).AssertExitCode(3);
         using var next = machines.Begin(stage, only);
-        (await next.EndAsync(Stop)).AssertExitCode(0);
+        (await next.EndAsync(Cancellation)).AssertExitCode(0);
     }
 
     /// <summary>

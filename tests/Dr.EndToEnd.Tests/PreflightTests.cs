@@ -39,7 +39,7 @@ public sealed class PreflightTests(SharedLab labs, SharedPoint point)
         ("node5", "load-balancer", 443, "node1"),
     ];
 
-    private static CancellationToken Stop => TestContext.Current.CancellationToken;
+    private static CancellationToken Cancellation => TestContext.Current.CancellationToken;
 
     [Fact]
     public async Task Five_good_machines_are_measured_and_left_clean_even_after_a_killed_preflight()
@@ -48,7 +48,7 @@ public sealed class PreflightTests(SharedLab labs, SharedPoint point)
         GiveRoles(preflight.Inventory);
         await KillInTheMiddleAsync(preflight);
 
-        var report = (await preflight.RunAsync(Stop, "--json")).Json;
+        var report = (await preflight.RunAsync(Cancellation, "--json")).Json;
 
         Assert.Empty(Critical(report));
         Assert.True((double)report["machines"]!["seconds"]! > 0);
@@ -66,7 +66,7 @@ public sealed class PreflightTests(SharedLab labs, SharedPoint point)
             report["machines"]!["grades"]!.AsArray(),
             grade => (string)grade!["result"]! == "unmeasured"
         );
-        Assert.Empty(await preflight.TracesAsync(Stop));
+        Assert.Empty(await preflight.TracesAsync(Cancellation));
 
         IEnumerable<int> Ports(string from, string to) =>
             links.Single(link => (string)link!["from"]! == from && (string)link["to"]! == to)!["ports"]!
@@ -97,12 +97,12 @@ public sealed class PreflightTests(SharedLab labs, SharedPoint point)
         await ShellAsync(lab, "node4", WrongClock);
         foreach (var rule in s_closed)
         {
-            await lab.DoAsync(["block", rule.Node, rule.Port, rule.How, rule.From], Stop);
+            await lab.DoAsync(["block", rule.Node, rule.Port, rule.How, rule.From], Cancellation);
         }
 
         try
         {
-            var result = (await preflight.RunAsync(Stop, "--json")).AssertExitCode(1);
+            var result = (await preflight.RunAsync(Cancellation, "--json")).AssertExitCode(1);
 
             var reported = Critical(result.Json)
                 .Select(finding => $"{finding["code"]} {finding["subject"]}: {finding["message"]}")
@@ -138,7 +138,7 @@ public sealed class PreflightTests(SharedLab labs, SharedPoint point)
             await ShellAsync(lab, "node4", RightClock);
             foreach (var rule in s_closed)
             {
-                await lab.DoAsync("heal", rule.Node, Stop);
+                await lab.DoAsync("heal", rule.Node, Cancellation);
             }
         }
 
@@ -155,13 +155,13 @@ public sealed class PreflightTests(SharedLab labs, SharedPoint point)
         preflight.Write("lab.yaml");
         await using var stage = (await point.GetAsync()).Stage.Copy();
         string[] against = ["--point", "latest", "--config", stage.File("dr.yaml")];
-        await lab.DoAsync(["slow-disk", "node2", "2"], Stop);
-        await lab.DoAsync("power-off", "node5", Stop);
+        await lab.DoAsync(["slow-disk", "node2", "2"], Cancellation);
+        await lab.DoAsync("power-off", "node5", Cancellation);
         try
         {
-            var refused = (await preflight.RunAsync(Stop, ["--json", .. against])).AssertExitCode(1).Json;
-            await lab.DoAsync("power-on", "node5", Stop);
-            var accepted = (await preflight.RunAsync(Stop, "--accept", "host.disk-slow@node2")).AssertExitCode(3).Output;
+            var refused = (await preflight.RunAsync(Cancellation, ["--json", .. against])).AssertExitCode(1).Json;
+            await lab.DoAsync("power-on", "node5", Cancellation);
+            var accepted = (await preflight.RunAsync(Cancellation, "--accept", "host.disk-slow@node2")).AssertExitCode(3).Output;
 
             var off = Assert.Single(Critical(refused), finding => (string)finding["code"]! == "host.unmeasured");
             Assert.Equal("node5", (string)off["subject"]!);
@@ -180,8 +180,8 @@ public sealed class PreflightTests(SharedLab labs, SharedPoint point)
         }
         finally
         {
-            await lab.DoAsync("power-on", "node5", Stop);
-            await lab.DoAsync("heal", "node2", Stop);
+            await lab.DoAsync("power-on", "node5", Cancellation);
+            await lab.DoAsync("heal", "node2", Cancellation);
         }
     }
 
@@ -214,10 +214,10 @@ public sealed class PreflightTests(SharedLab labs, SharedPoint point)
                         || line.Contains(":2380 ", StringComparison.Ordinal)
                     ) && traces.Any(line => line.Contains("/.dr-preflight-", StringComparison.Ordinal));
             },
-            Stop
+            Cancellation
         );
-        Assert.Equal(137, (await killed.KillAsync(Stop)).ExitCode);
-        Assert.NotEmpty(await preflight.TracesAsync(Stop));
+        Assert.Equal(137, (await killed.KillAsync(Cancellation)).ExitCode);
+        Assert.NotEmpty(await preflight.TracesAsync(Cancellation));
     }
 
     /// <summary>Checks the human-readable report on the machines.</summary>
@@ -247,5 +247,5 @@ public sealed class PreflightTests(SharedLab labs, SharedPoint point)
         ];
 
     private static Task<HostResult> ShellAsync(Lab lab, string node, string script) =>
-        lab.Host(node).RunAsync(HostCommand.Shell(script), Stop);
+        lab.Host(node).RunAsync(HostCommand.Shell(script), Cancellation);
 }

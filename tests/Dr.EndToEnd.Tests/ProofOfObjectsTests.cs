@@ -11,17 +11,17 @@ namespace Dr.EndToEnd.Tests;
 [Collection(Lanes.Objects)]
 public sealed class ProofOfObjectsTests(SharedObjects shared, SharedMariaDb databases)
 {
-    private static CancellationToken Stop => TestContext.Current.CancellationToken;
+    private static CancellationToken Cancellation => TestContext.Current.CancellationToken;
 
     [Fact, Slow]
     public async Task A_drill_restores_a_complete_point_and_its_evidence_lists_what_an_API_server_serves()
     {
         await using var objects = ObjectStage.Create(await shared.GetAsync(), withEtcd: true);
         var stage = objects.Stage;
-        await WholePoint.AddDatabaseAsync(stage, await databases.GetAsync(), Stop);
+        await WholePoint.AddDatabaseAsync(stage, await databases.GetAsync(), Cancellation);
         await BackUpAsync(stage);
 
-        var held = (await stage.Restore("drill", "--json", "--to", "evidence").RunAsync(Stop)).AssertExitCode(0).Json;
+        var held = (await stage.Restore("drill", "--json", "--to", "evidence").RunAsync(Cancellation)).AssertExitCode(0).Json;
 
         stage.HasNoSandbox();
         var report = held["report"]!;
@@ -37,7 +37,7 @@ public sealed class ProofOfObjectsTests(SharedObjects shared, SharedMariaDb data
         );
         Assert.Empty(report["notCovered"]!.AsArray());
         Assert.Empty(report["findings"]!.AsArray());
-        var page = await File.ReadAllTextAsync((string)held["page"]!, Stop);
+        var page = await File.ReadAllTextAsync((string)held["page"]!, Cancellation);
         Assert.All(covered.Values, text => Assert.Contains(text, page, StringComparison.Ordinal));
     }
 
@@ -47,18 +47,18 @@ public sealed class ProofOfObjectsTests(SharedObjects shared, SharedMariaDb data
         await using var objects = ObjectStage.Create(await shared.GetAsync());
         await BackUpAsync(objects.Stage);
 
-        var trial = (await objects.Stage.Prove().RunAsync(Stop)).AssertExitCode(0).Json["trial"]!;
+        var trial = (await objects.Stage.Prove().RunAsync(Cancellation)).AssertExitCode(0).Json["trial"]!;
 
         objects.Stage.HasNoSandbox();
         Assert.Equal("objects", (string)Assert.Single(trial["covered"]!.AsArray())!["part"]!);
         Assert.Empty(trial["findings"]!.AsArray());
-        Assert.Equal(PointState.Proven, await objects.Stage.StateAsync(Stop));
+        Assert.Equal(PointState.Proven, await objects.Stage.StateAsync(Cancellation));
     }
 
     /// <summary>Backs up on a machine that can prove every part.</summary>
     private static async Task BackUpAsync(Stage stage)
     {
         stage.CanProve(kubernetes: Path.GetDirectoryName(KubernetesVersion.V134.Binary("kube-apiserver")));
-        (await stage.BackUpAsync(Stop)).AssertExitCode(0);
+        (await stage.BackUpAsync(Cancellation)).AssertExitCode(0);
     }
 }

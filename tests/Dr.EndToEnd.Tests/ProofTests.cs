@@ -12,38 +12,38 @@ namespace Dr.EndToEnd.Tests;
 /// </summary>
 public sealed class ProofTests(SharedPoint point, WholePoint whole) : IClassFixture<WholePoint>
 {
-    private static CancellationToken Stop => TestContext.Current.CancellationToken;
+    private static CancellationToken Cancellation => TestContext.Current.CancellationToken;
 
     [Fact]
     public async Task A_good_point_is_proven_and_nothing_is_left_on_the_machine()
     {
-        await using var stage = await whole.CopyAsync(Stop);
+        await using var stage = await whole.CopyAsync(Cancellation);
         stage.CanProve();
 
-        var report = (await stage.Prove().RunAsync(Stop)).AssertExitCode(0).Json;
+        var report = (await stage.Prove().RunAsync(Cancellation)).AssertExitCode(0).Json;
 
         Assert.Equal(["etcd", "mysql"], report["trial"]!["covered"]!.AsArray().Select(part => (string)part!["part"]!));
         var etcd = (string)report["trial"]!["covered"]![0]!["text"]!;
         Assert.Contains("on 5 of 5 members, all with the hash of the file", etcd, StringComparison.Ordinal);
         Assert.Equal("proven", (string)report["proof"]!["level"]!);
         Assert.True((double)report["proof"]!["seconds"]! > 0);
-        Assert.Equal(PointState.Proven, await stage.StateAsync(Stop));
+        Assert.Equal(PointState.Proven, await stage.StateAsync(Cancellation));
         stage.HasNoSandbox();
     }
 
     [Fact]
     public async Task Rows_that_were_wrong_before_they_were_sealed_are_detected()
     {
-        await using var stage = await whole.CopyAsync(Stop);
+        await using var stage = await whole.CopyAsync(Cancellation);
         stage.CanProve(more: "parts: [mysql]");
-        await FalsePoint.MakeAsync(stage, (_, plain) => Replace(plain, WholePoint.Truth, "the fraud"), Stop);
-        (await stage.Restore("verify", "latest", "--depth", "opened").RunAsync(Stop)).AssertExitCode(0);
+        await FalsePoint.MakeAsync(stage, (_, plain) => Replace(plain, WholePoint.Truth, "the fraud"), Cancellation);
+        (await stage.Restore("verify", "latest", "--depth", "opened").RunAsync(Cancellation)).AssertExitCode(0);
 
-        var report = (await stage.Prove().RunAsync(Stop)).AssertExitCode(4).Json;
+        var report = (await stage.Prove().RunAsync(Cancellation)).AssertExitCode(4).Json;
 
         Assert.Contains("mysql.rows-differ", Codes(report["trial"]!));
-        Assert.Equal(PointState.Suspect, await stage.StateAsync(Stop));
-        (await stage.RunOf().RunAsync(Stop)).AssertError(4, "did not pass its last check");
+        Assert.Equal(PointState.Suspect, await stage.StateAsync(Cancellation));
+        (await stage.RunOf().RunAsync(Cancellation)).AssertError(4, "did not pass its last check");
         stage.HasNoSandbox();
     }
 
@@ -53,27 +53,27 @@ public sealed class ProofTests(SharedPoint point, WholePoint whole) : IClassFixt
         await using var stage = (await point.GetAsync()).Stage.Copy();
         stage.CanProve();
         // why: with a valid trailing digest, every tool accepts the snapshot; only the members' own hash reveals the change
-        await FalsePoint.MakeAsync(stage, (_, plain) => Resigned(Replace(plain, "changed", "chanted")), Stop);
+        await FalsePoint.MakeAsync(stage, (_, plain) => Resigned(Replace(plain, "changed", "chanted")), Cancellation);
 
-        var report = (await stage.Prove().RunAsync(Stop)).AssertExitCode(4).Json;
+        var report = (await stage.Prove().RunAsync(Cancellation)).AssertExitCode(4).Json;
 
         Assert.Contains("proof.keyspace-differs", Codes(report["trial"]!));
-        Assert.Equal(PointState.Suspect, await stage.StateAsync(Stop));
+        Assert.Equal(PointState.Suspect, await stage.StateAsync(Cancellation));
     }
 
     [Fact, Slow]
     public async Task Without_a_database_server_the_point_is_not_marked_as_proven()
     {
-        await using var stage = await whole.CopyAsync(Stop);
+        await using var stage = await whole.CopyAsync(Cancellation);
         stage.CanProve(mysql: "/none");
 
-        var report = (await stage.Prove().RunAsync(Stop)).AssertExitCode(3).Json;
+        var report = (await stage.Prove().RunAsync(Cancellation)).AssertExitCode(3).Json;
 
         Assert.Equal("etcd", (string)Assert.Single(report["trial"]!["covered"]!.AsArray())!["part"]!);
         Assert.Equal("mysql", (string)Assert.Single(report["trial"]!["notCovered"]!.AsArray())!["what"]!);
         Assert.Contains("proof.not-covered", Codes(report["trial"]!));
         Assert.Null(report["proof"]);
-        Assert.Equal(PointState.Stored, await stage.StateAsync(Stop));
+        Assert.Equal(PointState.Stored, await stage.StateAsync(Cancellation));
     }
 
     [Fact]
@@ -82,11 +82,11 @@ public sealed class ProofTests(SharedPoint point, WholePoint whole) : IClassFixt
         await using var stage = (await point.GetAsync()).Stage.Copy();
         stage.CanProve(mysql: "/none", etcd: "/none");
 
-        var report = (await stage.Prove().RunAsync(Stop)).AssertExitCode(3).Json;
+        var report = (await stage.Prove().RunAsync(Cancellation)).AssertExitCode(3).Json;
 
         Assert.Empty(report["trial"]!["covered"]!.AsArray());
         Assert.Contains("etcd", report["trial"]!["notCovered"]!.AsArray().Select(part => (string)part!["what"]!));
-        Assert.Equal(PointState.Stored, await stage.StateAsync(Stop));
+        Assert.Equal(PointState.Stored, await stage.StateAsync(Cancellation));
         stage.HasNoSandbox();
     }
 
@@ -97,20 +97,20 @@ public sealed class ProofTests(SharedPoint point, WholePoint whole) : IClassFixt
         stage.CanProve();
         using (var killed = RunningProgram.Start(stage.Prove()))
         {
-            Assert.True(await killed.ReachesAsync("end etcd/quorum", Stop));
+            Assert.True(await killed.ReachesAsync("end etcd/quorum", Cancellation));
             Assert.NotEmpty(Machines.Processes(stage.Sandbox()));
-            await killed.KillAsync(Stop);
+            await killed.KillAsync(Cancellation);
         }
 
         await Waiting.UntilAsync(
             "the servers have ended",
             Waiting.WaitTimeout,
             _ => Task.FromResult(Machines.Processes(stage.Sandbox()).Count == 0),
-            Stop
+            Cancellation
         );
         Assert.True(Directory.Exists(stage.Sandbox()));
 
-        (await stage.Prove().RunAsync(Stop)).AssertExitCode(0);
+        (await stage.Prove().RunAsync(Cancellation)).AssertExitCode(0);
 
         stage.HasNoSandbox();
     }
@@ -121,13 +121,13 @@ public sealed class ProofTests(SharedPoint point, WholePoint whole) : IClassFixt
         await using var stage = (await point.GetAsync()).Stage.Copy();
         stage.CanProve();
         using var proof = RunningProgram.Start(stage.Prove());
-        Assert.True(await proof.ReachesAsync("begin etcd/quorum", Stop));
+        Assert.True(await proof.ReachesAsync("begin etcd/quorum", Cancellation));
 
         Signals.Send(proof.Id, Signals.Terminate);
 
-        (await proof.EndAsync(Stop)).AssertExitCode(130);
+        (await proof.EndAsync(Cancellation)).AssertExitCode(130);
         stage.HasNoSandbox();
-        Assert.Equal(PointState.Stored, await stage.StateAsync(Stop));
+        Assert.Equal(PointState.Stored, await stage.StateAsync(Cancellation));
     }
 
     [Fact]
@@ -137,10 +137,10 @@ public sealed class ProofTests(SharedPoint point, WholePoint whole) : IClassFixt
         // why: the leader election alone takes longer
         stage.CanProve(more: "deadline: 500ms");
 
-        (await stage.Prove().RunAsync(Stop)).AssertError(1, "did not end within 0.50 s", "clusters[].proof.deadline");
+        (await stage.Prove().RunAsync(Cancellation)).AssertError(1, "did not end within 0.50 s", "clusters[].proof.deadline");
 
         stage.HasNoSandbox();
-        Assert.Equal(PointState.Stored, await stage.StateAsync(Stop));
+        Assert.Equal(PointState.Stored, await stage.StateAsync(Cancellation));
     }
 
     [Fact]
@@ -149,13 +149,13 @@ public sealed class ProofTests(SharedPoint point, WholePoint whole) : IClassFixt
         await using var stage = (await point.GetAsync()).Stage.Copy();
         stage.CanProve(directory: "small");
         Directory.CreateDirectory(stage.File("small"));
-        using (var disk = await SmallDisk.MountAsync(stage.File("small"), 4096, Stop))
+        using (var disk = await SmallDisk.MountAsync(stage.File("small"), 4096, Cancellation))
         {
             var proof = stage.Prove() with { Prefix = disk.Prefix };
-            (await proof.RunAsync(Stop)).AssertError(1, "too little free space", "clusters[].proof.directory");
+            (await proof.RunAsync(Cancellation)).AssertError(1, "too little free space", "clusters[].proof.directory");
         }
 
-        Assert.Equal(PointState.Stored, await stage.StateAsync(Stop));
+        Assert.Equal(PointState.Stored, await stage.StateAsync(Cancellation));
     }
 
     [Fact, Slow]
@@ -164,16 +164,16 @@ public sealed class ProofTests(SharedPoint point, WholePoint whole) : IClassFixt
         await using var stage = (await point.GetAsync()).Stage.Copy();
         stage.CanProve(directory: "small", etcd: HeldTools.In(stage));
         Directory.CreateDirectory(stage.File("small"));
-        using var disk = await SmallDisk.MountAsync(stage.File("small"), 700 << 10, Stop);
+        using var disk = await SmallDisk.MountAsync(stage.File("small"), 700 << 10, Cancellation);
         using (var filled = RunningProgram.Start(stage.Prove() with { Prefix = disk.Prefix }))
         {
-            Assert.True(await filled.ReachesAsync(line => line.Point.StartsWith("begin etcd/restore@"), Stop));
+            Assert.True(await filled.ReachesAsync(line => line.Point.StartsWith("begin etcd/restore@"), Cancellation));
             Ballast.Fill(Path.Combine(disk.Path, "ballast"));
             HeldTools.LetGo(stage);
-            (await filled.EndAsync(Stop)).AssertError(1, "filled up", "clusters[].proof.directory");
+            (await filled.EndAsync(Cancellation)).AssertError(1, "filled up", "clusters[].proof.directory");
         }
 
-        Assert.Equal(PointState.Stored, await stage.StateAsync(Stop));
+        Assert.Equal(PointState.Stored, await stage.StateAsync(Cancellation));
         Assert.Empty(Directory.GetDirectories(disk.Path));
         Assert.Empty(Machines.Processes(stage.File("small")));
     }

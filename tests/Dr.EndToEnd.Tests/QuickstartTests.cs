@@ -11,12 +11,12 @@ public sealed class QuickstartTests
     private const string Page = "http://127.0.0.1:8420";
     private static readonly string s_script = Path.Combine(Lab.Root, "quickstart.sh");
 
-    private static CancellationToken Stop => TestContext.Current.CancellationToken;
+    private static CancellationToken Cancellation => TestContext.Current.CancellationToken;
 
     [Fact, Slow]
     public async Task The_quickstart_backs_up_destroys_restores_compares_and_proves()
     {
-        var run = await StockTools.RunAsync(s_script, [], cancellationToken: Stop);
+        var run = await StockTools.RunAsync(s_script, [], cancellationToken: Cancellation);
 
         run.Succeeded();
         Assert.Contains("── done in ", run.Error, StringComparison.Ordinal);
@@ -33,7 +33,7 @@ public sealed class QuickstartTests
 
         // script gives it a terminal
         string[] arguments = ["--quiet", "--return", "--command", $"bash -c '{Offer}'", "/dev/null"];
-        var run = await StockTools.RunAsync("script", arguments, typed, folder: Lab.Root, cancellationToken: Stop);
+        var run = await StockTools.RunAsync("script", arguments, typed, folder: Lab.Root, cancellationToken: Cancellation);
 
         var shown = run.Succeeded().Output;
         Assert.Contains(Page, shown, StringComparison.Ordinal);
@@ -64,7 +64,7 @@ public sealed class QuickstartTests
 
         Assert.Equal(1, run.ExitCode);
         Assert.True(File.Exists(log), run.Error);
-        (await StockTools.RunAsync(s_script, ["--clean"], cancellationToken: Stop)).Succeeded();
+        (await StockTools.RunAsync(s_script, ["--clean"], cancellationToken: Cancellation)).Succeeded();
         Assert.False(File.Exists(log));
     }
 
@@ -78,6 +78,6 @@ public sealed class QuickstartTests
             ["DR_PROGRAMS"] = programs,
             ["DR_CACHE"] = cache,
         };
-        return StockTools.RunAsync(s_script, [], environment: environment, cancellationToken: Stop);
+        return StockTools.RunAsync(s_script, [], environment: environment, cancellationToken: Cancellation);
     }
 }

@@ -17,18 +17,18 @@ public sealed class RecreatedSourceTests
 {
     private const string Page = "../docs/operations/restore";
 
-    private static CancellationToken Stop => TestContext.Current.CancellationToken;
+    private static CancellationToken Cancellation => TestContext.Current.CancellationToken;
 
     [Fact]
     public async Task A_database_half_loaded_by_a_lost_machine_is_fully_restored_by_the_documented_steps()
     {
-        await using var server = await MariaDbServer.StartAsync(Dataset.Roomy, Stop);
-        await server.ExecuteAsync("CREATE DATABASE cattle CHARACTER SET utf8mb3", null, Stop);
-        await Dataset.FilledCattle.LoadAsync(server, "cattle", Stop);
-        var fingerprint = await SchemaFingerprint.OfAsync(server, "cattle", Stop);
+        await using var server = await MariaDbServer.StartAsync(Dataset.Roomy, Cancellation);
+        await server.ExecuteAsync("CREATE DATABASE cattle CHARACTER SET utf8mb3", null, Cancellation);
+        await Dataset.FilledCattle.LoadAsync(server, "cattle", Cancellation);
+        var fingerprint = await SchemaFingerprint.OfAsync(server, "cattle", Cancellation);
         await using var lost = DatabaseStage.Create(server, "cattle");
-        (await lost.Stage.BackUpAsync(Stop)).AssertExitCode(0);
-        await server.ExecuteAsync("DROP DATABASE cattle", null, Stop);
+        (await lost.Stage.BackUpAsync(Cancellation)).AssertExitCode(0);
+        await server.ExecuteAsync("DROP DATABASE cattle", null, Cancellation);
         lost.Aim(server);
         await KillAsync(lost.Stage.RunOf(), line => line.Point == "begin mysql/indexes");
         await using var other = lost.Copy();
@@ -37,20 +37,20 @@ public sealed class RecreatedSourceTests
         File.Copy(other.Stage.Machines.Inventory, other.Stage.File("new-database.yaml"));
         workstation.PutMariaDb(server, "new-database.cnf");
 
-        await PageRun.FollowPartAsync(Page, "Start a database restore again", workstation, Stop);
+        await PageRun.FollowPartAsync(Page, "Start a database restore again", workstation, Cancellation);
 
-        SchemaFingerprint.Same(fingerprint, await SchemaFingerprint.OfAsync(server, "cattle", Stop));
+        SchemaFingerprint.Same(fingerprint, await SchemaFingerprint.OfAsync(server, "cattle", Cancellation));
     }
 
     [Fact]
     public async Task Objects_half_written_by_a_lost_machine_are_fully_restored_by_the_documented_steps()
     {
-        await using var source = await ApiServer.StartAsync(cancellationToken: Stop);
-        await ObjectDataset.LoadAsync(source, Stop);
-        await source.CreateAsync([await PartOfWebAsync(source), .. BehindWorkloads()], Stop);
+        await using var source = await ApiServer.StartAsync(cancellationToken: Cancellation);
+        await ObjectDataset.LoadAsync(source, Cancellation);
+        await source.CreateAsync([await PartOfWebAsync(source), .. BehindWorkloads()], Cancellation);
         await using var lost = ObjectStage.Create(source);
-        (await lost.Stage.BackUpAsync(Stop)).AssertExitCode(0);
-        await using var target = await ApiServer.StartAsync(cancellationToken: Stop);
+        (await lost.Stage.BackUpAsync(Cancellation)).AssertExitCode(0);
+        await using var target = await ApiServer.StartAsync(cancellationToken: Cancellation);
         File.WriteAllLines(lost.Stage.File("new-cluster.yaml"), Inventory(target, "keep"));
         string[] run = ["run", "latest", "--inventory", "new-cluster.yaml", "--only", "objects", "--yes"];
         await KillAsync(
@@ -62,21 +62,21 @@ public sealed class RecreatedSourceTests
         workstation.Write("new-cluster.yaml", Inventory(target, "keep"));
         workstation.Write("accepted.yaml", Inventory(target, "update"));
 
-        await PageRun.FollowPartAsync(Page, "Start an object restore again", workstation, Stop);
+        await PageRun.FollowPartAsync(Page, "Start an object restore again", workstation, Cancellation);
 
         var runs = Directory.GetDirectories(other.File("state/runs")).Order(StringComparer.Ordinal).ToList();
         Assert.Contains("lacks Deployment web", $"{Report(runs[0])["findings"]}", StringComparison.Ordinal);
         var seen = Report(runs[1])["objects"]!;
         Assert.Equal((int)seen["objects"]!, (int)seen["equal"]! + (int)seen["parked"]!);
         string[] ask = ["-n", "shop-data", "get", "cronjob", "nightly-report", "-o", "jsonpath={.spec.suspend}"];
-        Assert.Equal("false", (await target.KubectlAsync(ask, Stop)).Succeeded().Output);
+        Assert.Equal("false", (await target.KubectlAsync(ask, Cancellation)).Succeeded().Output);
     }
 
     private static async Task KillAsync(ProgramCall run, Func<ProgressLine, bool> at)
     {
         using var restore = RunningProgram.Start(run);
-        Assert.True(await restore.ReachesAsync(at, Stop), "it ended before");
-        Assert.Equal(137, (await restore.KillAsync(Stop)).ExitCode);
+        Assert.True(await restore.ReachesAsync(at, Cancellation), "it ended before");
+        Assert.Equal(137, (await restore.KillAsync(Cancellation)).ExitCode);
     }
 
     private static string[] Inventory(ApiServer target, string existing) =>
@@ -88,7 +88,7 @@ public sealed class RecreatedSourceTests
     private static async Task<NewObject> PartOfWebAsync(ApiServer server)
     {
         string[] ask = ["-n", "shop", "get", "deployment", "web", "-o", "jsonpath={.metadata.uid}"];
-        var uid = (await server.KubectlAsync(ask, Stop)).Succeeded().Output;
+        var uid = (await server.KubectlAsync(ask, Cancellation)).Succeeded().Output;
         var owner = $$"""{"apiVersion": "apps/v1", "kind": "Deployment", "name": "web", "uid": "{{uid}}"}""";
         return new NewObject(
             "/api/v1/namespaces/shop/configmaps",

@@ -8,7 +8,7 @@ namespace Dr.EndToEnd.Tests;
 /// <summary>The store that the released commit wrote (<c>tests/released/README.md</c>).</summary>
 public sealed class ReleasedPointTests(SharedMariaDb mariaDb, SharedSource source)
 {
-    private static CancellationToken Stop => TestContext.Current.CancellationToken;
+    private static CancellationToken Cancellation => TestContext.Current.CancellationToken;
 
     [Theory]
     [InlineData("list")]
@@ -17,7 +17,7 @@ public sealed class ReleasedPointTests(SharedMariaDb mariaDb, SharedSource sourc
     {
         await using var stage = Released();
 
-        var printed = (await stage.Restore([.. command, "--json"]).RunAsync(Stop)).AssertExitCode(0).Json;
+        var printed = (await stage.Restore([.. command, "--json"]).RunAsync(Cancellation)).AssertExitCode(0).Json;
 
         var released = Printed(command[0]);
         released.Remove("store");
@@ -30,11 +30,11 @@ public sealed class ReleasedPointTests(SharedMariaDb mariaDb, SharedSource sourc
         await using var stage = Released();
         using var points = stage.Points();
 
-        var drills = await points.Catalog.ReadDrillsAsync(Stop);
+        var drills = await points.Catalog.ReadDrillsAsync(Cancellation);
         var ended = (
             await stage
                 .Service("release", "lab", (string)Printed("list")["points"]![0]!["id"]!, "--json")
-                .RunAsync(Stop)
+                .RunAsync(Cancellation)
         )
             .AssertExitCode(0)
             .Json;
@@ -52,21 +52,21 @@ public sealed class ReleasedPointTests(SharedMariaDb mariaDb, SharedSource sourc
         stage.Machines.Database = [.. DatabaseStage.Access(server, server.Root), $"schemas: {{cattle: {schema}}}"];
         stage.Machines.Write();
 
-        (await stage.Restore("verify", "latest", "--depth", "opened").RunAsync(Stop)).AssertExitCode(0);
-        (await stage.Restore("fetch", "latest", "--to", "fetched").RunAsync(Stop)).AssertExitCode(0);
+        (await stage.Restore("verify", "latest", "--depth", "opened").RunAsync(Cancellation)).AssertExitCode(0);
+        (await stage.Restore("fetch", "latest", "--to", "fetched").RunAsync(Cancellation)).AssertExitCode(0);
         string[] run = ["run", "latest", "--inventory", stage.Machines.Inventory, "--only", "etcd,mysql", "--yes"];
-        (await stage.Restore([.. run, "--cluster", "lab"]).RunAsync(Stop)).AssertExitCode(0);
+        (await stage.Restore([.. run, "--cluster", "lab"]).RunAsync(Cancellation)).AssertExitCode(0);
 
         string[] compare = ["--check", Path.Combine(Release.Site(Release.First), "fetched.sha256")];
         (
-            await StockTools.RunAsync("sha256sum", compare, folder: stage.File("fetched"), cancellationToken: Stop)
+            await StockTools.RunAsync("sha256sum", compare, folder: stage.File("fetched"), cancellationToken: Cancellation)
         ).Succeeded();
         Assert.Equal(
             "admin,Zürich",
-            await server.ScalarAsync("SELECT GROUP_CONCAT(name ORDER BY name) FROM names", schema, Stop)
+            await server.ScalarAsync("SELECT GROUP_CONCAT(name ORDER BY name) FROM names", schema, Cancellation)
         );
         string[] get = ["--endpoints", stage.Machines.Endpoints[0], "get", "/registry/configmaps/shop/settings"];
-        var value = await StockTools.RunAsync(StockTools.Etcdctl(EtcdVersion.V35), get, cancellationToken: Stop);
+        var value = await StockTools.RunAsync(StockTools.Etcdctl(EtcdVersion.V35), get, cancellationToken: Cancellation);
         Assert.Contains("green", value.Succeeded().Output, StringComparison.Ordinal);
     }
 
@@ -75,9 +75,9 @@ public sealed class ReleasedPointTests(SharedMariaDb mariaDb, SharedSource sourc
     public async Task A_new_point_has_every_fact_about_etcd_that_the_released_one_has()
     {
         await using var stage = await source.StageAsync();
-        (await stage.BackUpAsync(Stop)).AssertExitCode(0);
+        (await stage.BackUpAsync(Cancellation)).AssertExitCode(0);
 
-        var shown = (await stage.Restore("show", "latest", "--json").RunAsync(Stop)).AssertExitCode(0).Json;
+        var shown = (await stage.Restore("show", "latest", "--json").RunAsync(Cancellation)).AssertExitCode(0).Json;
 
         Assert.Empty(Fields(Printed("show")).Except(Fields(shown)));
 

@@ -26,32 +26,32 @@ public sealed class RunbookEtcdTests(SharedLab labs)
         "member/verify",
     ];
 
-    private static CancellationToken Stop => TestContext.Current.CancellationToken;
+    private static CancellationToken Cancellation => TestContext.Current.CancellationToken;
 
     [Fact]
     public async Task Members_quorum_and_older_data_are_restored_by_their_runbooks_and_newer_data_manually()
     {
-        await using var machines = await RealMachines.OfAsync(await labs.GetAsync(), Stop);
+        await using var machines = await RealMachines.OfAsync(await labs.GetAsync(), Cancellation);
         await using var members = LabCluster.Prepare(machines);
         await using var site = new SiteEtcd(machines);
         var keyspace = members.Keyspace;
         await site.InstallAsync(keyspace);
         string[] kept = ["node1", "node2", "node4"];
         var configuration = await Task.WhenAll(kept.Select(site.ConfigurationAsync));
-        await using var plane = await ControlPlane.StartAsync(machines.Lab, members, null, Stop);
+        await using var plane = await ControlPlane.StartAsync(machines.Lab, members, null, Cancellation);
         (
             await plane.KubectlAsync(
                 "node1",
                 ["create", "secret", "generic", "letter", "--from-literal=text=kept"],
-                Stop
+                Cancellation
             )
         ).Succeeded();
         // The pages require that, and the keys can then be compared. The unit stays enabled.
-        await machines.ShellAsync("node1", "systemctl stop kube-apiserver", Stop);
-        await using var stage = await members.CaptureAsync(plane, null, Stop);
-        var captured = await keyspace.KeysAsync(Stop);
-        await LastNight.ProveAsync(stage, Stop);
-        await using var untouched = await Mount.ReadOnlyAsync(stage.Store, Stop);
+        await machines.ShellAsync("node1", "systemctl stop kube-apiserver", Cancellation);
+        await using var stage = await members.CaptureAsync(plane, null, Cancellation);
+        var captured = await keyspace.KeysAsync(Cancellation);
+        await LastNight.ProveAsync(stage, Cancellation);
+        await using var untouched = await Mount.ReadOnlyAsync(stage.Store, Cancellation);
         machines.Write([.. members.Tls]);
         var workstation = At(stage, machines, keyspace);
 
@@ -61,38 +61,38 @@ public sealed class RunbookEtcdTests(SharedLab labs)
         var keys = await WriteAsync(keyspace);
         Assert.Equal(captured.Count + 1, keys.Count);
         await ReplaceThroughPowerCutAsync(machines, stage, keyspace with { Endpoints = [keyspace.Endpoints[0]] });
-        await RestoredProof.HoldsAsync(keyspace, keys, Stop);
+        await RestoredProof.HoldsAsync(keyspace, keys, Cancellation);
 
         await site.LoseDiskAsync("node4");
         keys = await WriteAsync(keyspace);
         await IsRefusedBehindFirewallAsync(machines, stage);
-        await PageRun.FollowAsync("one-member-lost", workstation, Stop);
-        await RestoredProof.HoldsAsync(keyspace, keys, Stop);
+        await PageRun.FollowAsync("one-member-lost", workstation, Cancellation);
+        await RestoredProof.HoldsAsync(keyspace, keys, Cancellation);
 
         await LoseQuorumAsync(site);
-        await PageRun.FollowAsync("etcd-quorum-lost", workstation, Stop, FromDisk);
-        await RestoredProof.HoldsAsync(keyspace, keys, Stop);
+        await PageRun.FollowAsync("etcd-quorum-lost", workstation, Cancellation, FromDisk);
+        await RestoredProof.HoldsAsync(keyspace, keys, Cancellation);
 
         await ComeBackFromDiskAsync(machines, site, stage, workstation);
-        await RestoredProof.HoldsAsync(keyspace, keys, Stop);
+        await RestoredProof.HoldsAsync(keyspace, keys, Cancellation);
 
         string[] back = ["run", "latest", "--only", "etcd", "--in-place", "--yes", "--accept", $"{Slow}@node2"];
-        var refused = await machines.CallAsync(stage, Stop, back);
+        var refused = await machines.CallAsync(stage, Cancellation, back);
         refused.AssertError(1, "node1", "node3", "node4", "node5", $"--accept {Slow}");
         Assert.DoesNotContain("node2", refused.Complaint, StringComparison.Ordinal);
-        await RestoredProof.HoldsAsync(keyspace, keys, Stop);
+        await RestoredProof.HoldsAsync(keyspace, keys, Cancellation);
 
-        await PageRun.FollowAsync("data-rolled-back", workstation, Stop);
-        await RestoredProof.HoldsAsync(keyspace, captured, Stop);
+        await PageRun.FollowAsync("data-rolled-back", workstation, Cancellation);
+        await RestoredProof.HoldsAsync(keyspace, captured, Cancellation);
 
         await GoBackAsync(machines, keyspace, Path.GetFileName(stage.NewestRun));
-        await RestoredProof.HoldsAsync(keyspace, keys, Stop);
+        await RestoredProof.HoldsAsync(keyspace, keys, Cancellation);
 
         await site.PowerCycleAsync(keyspace);
         await site.AssertSettingsAsync(keyspace);
         Assert.Equal(configuration, await Task.WhenAll(kept.Select(site.ConfigurationAsync)));
-        await plane.AwaitReadyAsync("node1", Stop);
-        var letter = await plane.KubectlAsync("node1", ["get", "secret/letter", "-o", "jsonpath={.data.text}"], Stop);
+        await plane.AwaitReadyAsync("node1", Cancellation);
+        var letter = await plane.KubectlAsync("node1", ["get", "secret/letter", "-o", "jsonpath={.data.text}"], Cancellation);
         Assert.Equal(Convert.ToBase64String("kept"u8), letter.Succeeded().Output);
     }
 
@@ -116,8 +116,8 @@ public sealed class RunbookEtcdTests(SharedLab labs)
     private static async Task<IReadOnlyList<string>> WriteAsync(Keyspace keyspace)
     {
         var living = keyspace with { Endpoints = [keyspace.Endpoints[0]] };
-        await living.PutAsync("/registry/meanwhile", Stop);
-        return await living.KeysAsync(Stop);
+        await living.PutAsync("/registry/meanwhile", Cancellation);
+        return await living.KeysAsync(Cancellation);
     }
 
     /// <summary>
@@ -127,10 +127,10 @@ public sealed class RunbookEtcdTests(SharedLab labs)
     private static async Task ReplaceThroughPowerCutAsync(RealMachines machines, Stage stage, Keyspace living)
     {
         var replacing = ReplaceAsync();
-        while (await Task.WhenAny(replacing, Task.Delay(TimeSpan.FromSeconds(1), Stop)) != replacing)
+        while (await Task.WhenAny(replacing, Task.Delay(TimeSpan.FromSeconds(1), Cancellation)) != replacing)
         {
             // why: a read needs a quorum, and fails after five seconds without one
-            await living.KeysAsync(Stop);
+            await living.KeysAsync(Cancellation);
         }
 
         await replacing;
@@ -139,7 +139,7 @@ public sealed class RunbookEtcdTests(SharedLab labs)
         {
             string[] both = ["replace", "node4", "node5", "--inventory", machines.Inventory, "--yes", "--json"];
             // why: this simulates a new machine, where a boot does not start the old member with an empty disk
-            await machines.ShellAsync("node4", "systemctl disable -q etcd", Stop);
+            await machines.ShellAsync("node4", "systemctl disable -q etcd", Cancellation);
             var ended = new HashSet<string>();
             // why: a short step may finish before the power is cut, and the run then continues with the next ones
             foreach (var step in s_replacing.Where(step => !ended.Contains(step)))
@@ -148,7 +148,7 @@ public sealed class RunbookEtcdTests(SharedLab labs)
                     step == s_replacing[0]
                         ? machines.Start(stage.Restore([.. both, "--accept", Slow]))
                         : machines.Resume(stage);
-                var left = await PowerCut.AtAsync(machines, run, step, "node4", Stop);
+                var left = await PowerCut.AtAsync(machines, run, step, "node4", Cancellation);
                 Assert.True(left.ExitCode is 1 or 3, $"node4 died in {step}: {left.ExitCode}\n{left.Error}");
                 Assert.True(Regex.IsMatch(left.Reported, $"node4|{Lab.Address("node4")}"), $"{step}: {left.Reported}");
                 Assert.Contains(
@@ -161,7 +161,7 @@ public sealed class RunbookEtcdTests(SharedLab labs)
 
             Assert.Contains(
                 "(accepted)",
-                (await machines.ResumeAsync(stage, Stop)).AssertExitCode(0).Output,
+                (await machines.ResumeAsync(stage, Cancellation)).AssertExitCode(0).Output,
                 StringComparison.Ordinal
             );
         }
@@ -178,11 +178,11 @@ public sealed class RunbookEtcdTests(SharedLab labs)
             systemctl daemon-reload; systemctl start dr-preflight-tcp-2380.socket
             """;
         const string Inspect = "ls -d /run/dr-preflight /run/systemd/system/dr-preflight-* 2>/dev/null";
-        await machines.ShellAsync("node4", Leave, Stop);
-        await machines.Lab.DoAsync(["block", "node4", "2380", "reject", "node1"], Stop);
+        await machines.ShellAsync("node4", Leave, Cancellation);
+        await machines.Lab.DoAsync(["block", "node4", "2380", "reject", "node1"], Cancellation);
         try
         {
-            (await machines.CallAsync(stage, Stop, "replace", "node4", "--yes", "--accept", Slow)).AssertError(
+            (await machines.CallAsync(stage, Cancellation, "replace", "node4", "--yes", "--accept", Slow)).AssertError(
                 1,
                 "step member/preflight",
                 "TCP 2380 of ",
@@ -191,10 +191,10 @@ public sealed class RunbookEtcdTests(SharedLab labs)
         }
         finally
         {
-            await machines.Lab.DoAsync("heal", "node4", Stop);
+            await machines.Lab.DoAsync("heal", "node4", Cancellation);
         }
 
-        Assert.Empty(await machines.ShellAsync("node4", Inspect, Stop));
+        Assert.Empty(await machines.ShellAsync("node4", Inspect, Cancellation));
     }
 
     private static Task LoseQuorumAsync(SiteEtcd site) =>
@@ -205,13 +205,13 @@ public sealed class RunbookEtcdTests(SharedLab labs)
     {
         await TypeAsync(machines, RealMachines.Kill("etcd"));
         var database = $"{machines.Lab.Disk("node2")}{SiteEtcd.Data}/member/snap/db";
-        var survivor = await File.ReadAllBytesAsync(database, Stop);
-        await File.WriteAllBytesAsync(stage.File("survivor.db"), survivor, Stop);
+        var survivor = await File.ReadAllBytesAsync(database, Cancellation);
+        await File.WriteAllBytesAsync(stage.File("survivor.db"), survivor, Cancellation);
         await LoseQuorumAsync(site);
 
-        await PageRun.FollowPartAsync("etcd-quorum-lost", FromDisk, workstation, Stop);
+        await PageRun.FollowPartAsync("etcd-quorum-lost", FromDisk, workstation, Cancellation);
 
-        var left = await File.ReadAllBytesAsync(stage.File("survivor.db"), Stop);
+        var left = await File.ReadAllBytesAsync(stage.File("survivor.db"), Cancellation);
         Assert.True(left.AsSpan().SequenceEqual(survivor), "the only copy of the data was changed");
     }
 
@@ -233,5 +233,5 @@ public sealed class RunbookEtcdTests(SharedLab labs)
 
     /// <summary>Runs the script on every machine.</summary>
     private static Task TypeAsync(RealMachines machines, string script) =>
-        Task.WhenAll(Lab.Nodes.Select(node => machines.ShellAsync(node, script, Stop)));
+        Task.WhenAll(Lab.Nodes.Select(node => machines.ShellAsync(node, script, Cancellation)));
 }

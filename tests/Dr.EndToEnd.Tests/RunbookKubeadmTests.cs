@@ -14,7 +14,7 @@ public sealed class RunbookKubeadmTests(RunbookKubeadmTests.LostCluster lost)
     private const string Page = "kubeadm-cluster-lost";
     private static readonly string[] s_machines = ["1", "2", "3", "4", "5", "6"];
 
-    private static CancellationToken Stop => TestContext.Current.CancellationToken;
+    private static CancellationToken Cancellation => TestContext.Current.CancellationToken;
 
     [Fact]
     public async Task The_runbook_rebuilds_it_on_empty_machines_and_it_survives_a_reboot_of_all()
@@ -27,7 +27,7 @@ public sealed class RunbookKubeadmTests(RunbookKubeadmTests.LostCluster lost)
         );
         using var shell = new PageShell(site.Folder, variables);
 
-        await PageRun.FollowAsync(Page, RunbookPage.Read(Path.Combine(Workstation.Pages, $"{Page}.md")).Steps, shell, Stop);
+        await PageRun.FollowAsync(Page, RunbookPage.Read(Path.Combine(Workstation.Pages, $"{Page}.md")).Steps, shell, Cancellation);
         await site.AssertWorkloadAnswersAsync();
         await site.LabAsync(["off", .. s_machines]);
         await site.LabAsync(["up", .. s_machines]);

@@ -10,13 +10,13 @@ namespace Dr.EndToEnd.Tests;
 [Collection(Lanes.Objects)]
 public sealed class RunbookObjectTests(SharedObjects objects)
 {
-    private static CancellationToken Stop => TestContext.Current.CancellationToken;
+    private static CancellationToken Cancellation => TestContext.Current.CancellationToken;
 
     [Fact, Slow]
     public async Task A_deleted_namespace_is_restored_by_its_runbook()
     {
-        await using var server = await ApiServer.StartAsync(cancellationToken: Stop);
-        await ObjectDataset.LoadAsync(server, Stop);
+        await using var server = await ApiServer.StartAsync(cancellationToken: Cancellation);
+        await ObjectDataset.LoadAsync(server, Cancellation);
         await using var stage = ObjectStage.Create(server, withEtcd: true);
         stage.Stage.CanProve(kubernetes: Path.GetDirectoryName(KubernetesVersion.V134.Binary("kube-apiserver")));
         foreach (var name in new[] { "db-login", "registry-login", "shop-tls", "web-env", "web-tls" })
@@ -24,7 +24,7 @@ public sealed class RunbookObjectTests(SharedObjects objects)
             (
                 await server.KubectlAsync(
                     ["-n", "shop", "create", "secret", "generic", name, $"--from-literal=password={name}"],
-                    Stop
+                    Cancellation
                 )
             ).Succeeded();
         }
@@ -39,23 +39,23 @@ public sealed class RunbookObjectTests(SharedObjects objects)
             "-o",
             "jsonpath={.items[*].data}",
         ];
-        var captured = (await server.KubectlAsync(secrets, Stop)).Succeeded().Output;
-        (await stage.Stage.BackUpAsync(Stop)).AssertExitCode(0);
+        var captured = (await server.KubectlAsync(secrets, Cancellation)).Succeeded().Output;
+        (await stage.Stage.BackUpAsync(Cancellation)).AssertExitCode(0);
         await DeleteAsync(server);
         var workstation = new Workstation(stage.Stage);
         workstation.PutKubectl();
         File.Copy(server.Kubeconfig, stage.Stage.File("admin.conf"));
         workstation.Write("same-cluster.yaml", $"cluster: {Stage.Cluster}", "objects: {kubeconfig: admin.conf}");
 
-        await PageRun.FollowAsync("namespace-deleted", workstation, Stop);
+        await PageRun.FollowAsync("namespace-deleted", workstation, Cancellation);
 
         var replicas = await server.KubectlAsync(
             ["-n", "shop", "get", "deployment", "web", "-o", "jsonpath={.spec.replicas}"],
-            Stop
+            Cancellation
         );
         Assert.Equal("3", replicas.Succeeded().Output);
         Assert.NotEmpty(captured);
-        Assert.Equal(captured, (await server.KubectlAsync(secrets, Stop)).Succeeded().Output);
+        Assert.Equal(captured, (await server.KubectlAsync(secrets, Cancellation)).Succeeded().Output);
     }
 
     [Fact, Slow]
@@ -63,8 +63,8 @@ public sealed class RunbookObjectTests(SharedObjects objects)
     {
         var source = await objects.GetAsync();
         await using var stage = ObjectStage.Create(source);
-        var id = (string)(await stage.Stage.BackUpAsync(Stop)).AssertExitCode(0).Json["id"]!;
-        await using var target = await ApiServer.StartAsync(cancellationToken: Stop);
+        var id = (string)(await stage.Stage.BackUpAsync(Cancellation)).AssertExitCode(0).Json["id"]!;
+        await using var target = await ApiServer.StartAsync(cancellationToken: Cancellation);
         var workstation = new Workstation(stage.Stage);
         workstation.PutKubectl();
         workstation.Put("dr-restore", "false");
@@ -73,7 +73,7 @@ public sealed class RunbookObjectTests(SharedObjects objects)
         stage.Stage.Environment["CLUSTER"] = Stage.Cluster;
         stage.Stage.Environment["KUBECONFIG"] = target.Kubeconfig;
 
-        await PageRun.FollowPartAsync("dr-restore-broken", "Objects into another cluster", workstation, Stop);
+        await PageRun.FollowPartAsync("dr-restore-broken", "Objects into another cluster", workstation, Cancellation);
 
         string[] web =
         [
@@ -86,8 +86,8 @@ public sealed class RunbookObjectTests(SharedObjects objects)
             "jsonpath={.spec.template.spec.containers[*].image}",
         ];
         Assert.Equal(
-            (await source.KubectlAsync(web, Stop)).Succeeded().Output,
-            (await target.KubectlAsync(web, Stop)).Succeeded().Output
+            (await source.KubectlAsync(web, Cancellation)).Succeeded().Output,
+            (await target.KubectlAsync(web, Cancellation)).Succeeded().Output
         );
     }
 
@@ -105,10 +105,10 @@ public sealed class RunbookObjectTests(SharedObjects objects)
                     "--type=merge",
                     "--patch={\"metadata\":{\"finalizers\":null}}",
                 ],
-                Stop
+                Cancellation
             )
         ).Succeeded();
         // it returns when the namespace is gone
-        (await server.KubectlAsync(["delete", "namespace", "shop", "--timeout=90s"], Stop)).Succeeded();
+        (await server.KubectlAsync(["delete", "namespace", "shop", "--timeout=90s"], Cancellation)).Succeeded();
     }
 }

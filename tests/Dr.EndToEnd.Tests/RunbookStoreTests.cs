@@ -7,7 +7,7 @@ namespace Dr.EndToEnd.Tests;
 /// <summary>Runs the runbooks for the store and the identity as written.</summary>
 public sealed class RunbookStoreTests(SharedSource source, SharedPoint point)
 {
-    private static CancellationToken Stop => TestContext.Current.CancellationToken;
+    private static CancellationToken Cancellation => TestContext.Current.CancellationToken;
 
     [Fact, Slow]
     public async Task A_store_that_an_attacker_encrypted_is_replaced_by_following_the_runbook()
@@ -20,7 +20,7 @@ public sealed class RunbookStoreTests(SharedSource source, SharedPoint point)
                 Rest = "copies: [{name: offsite, file: {directory: second-copy}}]",
             }
         );
-        (await stage.Service("copy", Stage.Cluster).RunAsync(Stop)).AssertExitCode(0);
+        (await stage.Service("copy", Stage.Cluster).RunAsync(Cancellation)).AssertExitCode(0);
         Directory.CreateDirectory(stage.File("new-store"));
         foreach (var file in Directory.GetFiles(stage.Store, "*.age", SearchOption.AllDirectories))
         {
@@ -29,28 +29,28 @@ public sealed class RunbookStoreTests(SharedSource source, SharedPoint point)
 
         Write(stage, "dr-new.yaml", settings => settings with { Store = ["file: { directory: new-store }"] });
 
-        await PageRun.FollowAsync("store-lost", new Workstation(stage), Stop);
+        await PageRun.FollowAsync("store-lost", new Workstation(stage), Cancellation);
     }
 
     [Fact, Slow]
     public async Task A_lost_identity_is_fetched_from_escrow_or_replaced_by_following_the_runbook()
     {
         await using var stage = await BackedUpAsync();
-        await File.WriteAllLinesAsync(stage.File("recipients.txt"), stage.Settings.Recipients, Stop);
+        await File.WriteAllLinesAsync(stage.File("recipients.txt"), stage.Settings.Recipients, Cancellation);
         Directory.CreateDirectory(stage.File("escrow"));
         File.Move(stage.Identity, stage.File("escrow/identity.age"));
         stage.Configure(settings => settings with { RecipientsFile = "recipients.txt" });
         Write(stage, "dr-escrow.yaml", settings => settings with { Identity = "escrow/identity.age" });
         Write(stage, "dr-new-identity.yaml", settings => settings with { Identity = "new-keys/identity.age" });
 
-        await PageRun.FollowAsync("identity-lost", new Workstation(stage), Stop);
+        await PageRun.FollowAsync("identity-lost", new Workstation(stage), Cancellation);
     }
 
     [Fact, Slow]
     public async Task The_post_restore_checklist_creates_a_point_that_can_be_opened()
     {
         await using var stage = await source.StageAsync();
-        await PageRun.FollowAsync("after-the-restore", new Workstation(stage), Stop);
+        await PageRun.FollowAsync("after-the-restore", new Workstation(stage), Cancellation);
     }
 
     [Fact]
@@ -59,18 +59,18 @@ public sealed class RunbookStoreTests(SharedSource source, SharedPoint point)
         await using var stage = (await point.GetAsync()).Stage.Copy();
         File.Move(stage.Identity, stage.File("identity.age"));
         File.Move(stage.TrustedKey, stage.File("signing.pub.pem"));
-        var tree = await File.ReadAllTextAsync(Path.Combine(Workstation.Pages, "README.md"), Stop);
+        var tree = await File.ReadAllTextAsync(Path.Combine(Workstation.Pages, "README.md"), Cancellation);
         var lines = tree.Split("```yaml\n")[1].Split("```")[0];
         var here = lines.Replace("/mnt/recovery-points", stage.Store, StringComparison.Ordinal);
-        await File.WriteAllTextAsync(stage.File("dr.yaml"), here, Stop);
+        await File.WriteAllTextAsync(stage.File("dr.yaml"), here, Cancellation);
 
-        (await stage.Restore("verify", "latest", "--depth", "opened").RunAsync(Stop)).AssertExitCode(0);
+        (await stage.Restore("verify", "latest", "--depth", "opened").RunAsync(Cancellation)).AssertExitCode(0);
     }
 
     private async Task<Stage> BackedUpAsync()
     {
         var stage = await source.StageAsync();
-        (await stage.BackUpAsync(Stop)).AssertExitCode(0);
+        (await stage.BackUpAsync(Cancellation)).AssertExitCode(0);
         return stage;
     }
 

@@ -8,22 +8,22 @@ namespace Dr.EndToEnd.Tests;
 /// <summary>The service follows a real API server and MariaDB under steady writes, is killed, and the runbook undoes two deletions.</summary>
 public sealed class RunbookUndoTests
 {
-    private static CancellationToken Stop => TestContext.Current.CancellationToken;
+    private static CancellationToken Cancellation => TestContext.Current.CancellationToken;
 
     [Fact]
     public async Task A_deleted_namespace_and_a_dropped_table_are_restored_with_all_earlier_writes_and_no_later_one()
     {
         await using var database = await MariaDbServer.StartAsync(
             new SqlServerOptions { Variables = new Dictionary<string, string> { ["binlog_format"] = "ROW" } },
-            Stop
+            Cancellation
         );
-        await using var server = await ApiServer.StartAsync(cancellationToken: Stop);
+        await using var server = await ApiServer.StartAsync(cancellationToken: Cancellation);
         await using var objects = ObjectStage.Create(server, withEtcd: true);
-        var (stage, schema) = (objects.Stage, await database.CreateSchemaAsync(cancellationToken: Stop));
+        var (stage, schema) = (objects.Stage, await database.CreateSchemaAsync(cancellationToken: Cancellation));
         await database.ExecuteAsync(
             "CREATE TABLE host (id INT PRIMARY KEY); CREATE TABLE journal (id INT PRIMARY KEY)",
             schema,
-            Stop
+            Cancellation
         );
         stage.CanProve();
         stage.Configure(settings =>
@@ -35,11 +35,11 @@ public sealed class RunbookUndoTests
                     "service: {listen: \"http://127.0.0.1:0\"}\nschedule: {proof: never, prune: never, check: never, drill: never}",
             }
         );
-        (await stage.BackUpAsync(Stop)).AssertExitCode(0);
+        (await stage.BackUpAsync(Cancellation)).AssertExitCode(0);
         var workstation = new Workstation(stage);
-        await workstation.ProveAsync(Stop);
-        (await server.KubectlAsync(["create", "namespace", "shop"], Stop)).Succeeded();
-        await database.ExecuteAsync("INSERT INTO host VALUES (7)", schema, Stop);
+        await workstation.ProveAsync(Cancellation);
+        (await server.KubectlAsync(["create", "namespace", "shop"], Cancellation)).Succeeded();
+        await database.ExecuteAsync("INSERT INTO host VALUES (7)", schema, Cancellation);
         var written = new List<(DateTimeOffset Started, DateTimeOffset Ended)>();
         async Task WriteUntilStoredAsync()
         {
@@ -48,15 +48,15 @@ public sealed class RunbookUndoTests
                 "the writes are stored",
                 Waiting.WaitTimeout,
                 async _ => await WriteAsync() && await IsStoredAsync(stage, until),
-                Stop
+                Cancellation
             );
         }
 
         async Task<bool> WriteAsync()
         {
             var startedAt = TimeProvider.System.GetUtcNow();
-            await server.Etcd.Gateway.PutAsync($"/journal/{written.Count}", "-", Stop);
-            await database.ExecuteAsync($"INSERT INTO journal VALUES ({written.Count})", schema, Stop);
+            await server.Etcd.Gateway.PutAsync($"/journal/{written.Count}", "-", Cancellation);
+            await database.ExecuteAsync($"INSERT INTO journal VALUES ({written.Count})", schema, Cancellation);
             written.Add((startedAt, TimeProvider.System.GetUtcNow()));
             return true;
         }
@@ -64,7 +64,7 @@ public sealed class RunbookUndoTests
         using (var killed = RunningProgram.Start(stage.Service("run")))
         {
             await WriteUntilStoredAsync();
-            await killed.KillAsync(Stop);
+            await killed.KillAsync(Cancellation);
         }
 
         await WriteAsync();
@@ -73,18 +73,18 @@ public sealed class RunbookUndoTests
         var earlier = written.Count;
         await WriteUntilStoredAsync();
         var moment = TimeProvider.System.GetUtcNow();
-        await database.ExecuteAsync("DROP TABLE host", schema, Stop);
-        (await server.KubectlAsync(["delete", "namespace", "shop", "--wait=false"], Stop)).Succeeded();
+        await database.ExecuteAsync("DROP TABLE host", schema, Cancellation);
+        (await server.KubectlAsync(["delete", "namespace", "shop", "--wait=false"], Cancellation)).Succeeded();
         await WriteUntilStoredAsync();
-        await service.KillAsync(Stop);
-        await server.KillAsync(Stop);
-        await server.Etcd.DestroyAsync(Stop);
+        await service.KillAsync(Cancellation);
+        await server.KillAsync(Cancellation);
+        await server.Etcd.DestroyAsync(Cancellation);
         stage.Machines.HasHosts = true;
         stage.Machines.Database = [.. DatabaseStage.Access(database, database.Root), "overwrite: replace"];
         stage.Machines.Write();
         workstation.Write(
             "cluster.yaml",
-            (await File.ReadAllTextAsync(stage.Machines.Inventory, Stop)).Replace(
+            (await File.ReadAllTextAsync(stage.Machines.Inventory, Cancellation)).Replace(
                 "directory: ",
                 "directory: machines/",
                 StringComparison.Ordinal
@@ -92,10 +92,10 @@ public sealed class RunbookUndoTests
         );
         stage.Environment["MOMENT"] = RestoreMoment.Text(moment);
 
-        await PageRun.FollowAsync("undo-a-change", workstation, Stop);
+        await PageRun.FollowAsync("undo-a-change", workstation, Cancellation);
 
         var before = written.Count(write => write.Started < moment);
-        var rows = (await database.RowsAsync("SELECT id FROM journal ORDER BY id", schema, Stop))
+        var rows = (await database.RowsAsync("SELECT id FROM journal ORDER BY id", schema, Cancellation))
             .Select(row => int.Parse(row[0]!))
             .ToList();
         var keys = (await EtcdctlAsync(stage, "/journal/", "--prefix", "--keys-only")).Split(
@@ -110,7 +110,7 @@ public sealed class RunbookUndoTests
         }
 
         Assert.True(written.Count > before);
-        Assert.Equal("7", await database.ScalarAsync("SELECT id FROM host", schema, Stop));
+        Assert.Equal("7", await database.ScalarAsync("SELECT id FROM host", schema, Cancellation));
         Assert.Contains("Active", await EtcdctlAsync(stage, "/registry/namespaces/shop"), StringComparison.Ordinal);
     }
 
@@ -118,7 +118,7 @@ public sealed class RunbookUndoTests
     private static async Task<bool> IsStoredAsync(Stage stage, DateTimeOffset time)
     {
         using var points = stage.Points();
-        var newest = await points.Segments.NewestAsync(await points.Segments.ListAsync(null, Stop), Stop);
+        var newest = await points.Segments.NewestAsync(await points.Segments.ListAsync(null, Cancellation), Cancellation);
         return newest.Count == 2 && newest.Values.All(segment => segment.Until > time);
     }
 
@@ -127,7 +127,7 @@ public sealed class RunbookUndoTests
             await StockTools.RunAsync(
                 StockTools.Etcdctl(Machines.Version),
                 ["--endpoints", stage.Machines.Endpoints[0], "get", .. key],
-                cancellationToken: Stop
+                cancellationToken: Cancellation
             )
         )
             .Succeeded()

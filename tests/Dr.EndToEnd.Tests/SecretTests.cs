@@ -12,23 +12,23 @@ public sealed class SecretTests(SharedRadosGateway gateways)
     private const string Planted = "the-value-of-a-kubernetes-secret";
     private readonly StringBuilder _seen = new();
 
-    private static CancellationToken Stop => TestContext.Current.CancellationToken;
+    private static CancellationToken Cancellation => TestContext.Current.CancellationToken;
 
     [Fact]
     public async Task No_command_or_failure_puts_a_secret_in_output_logs_journals_or_command_lines()
     {
         var gateway = await gateways.GetAsync();
         var options = new EtcdClusterOptions { Authentication = true };
-        await using var cluster = await EtcdCluster.StartAsync(options, Stop);
+        await using var cluster = await EtcdCluster.StartAsync(options, Cancellation);
         await using var stage = Stage.Create(cluster.Endpoints);
-        await stage.UseAsync(gateway, Stop);
+        await stage.UseAsync(gateway, Cancellation);
         stage.Environment["DR_DEBUG"] = "1";
-        await cluster.Gateway.PutAsync("/registry/secrets/shop/password", Planted, Stop);
+        await cluster.Gateway.PutAsync("/registry/secrets/shop/password", Planted, Cancellation);
         var secrets = await PlantAsync(stage, cluster, gateway);
         using (var watch = new ArgumentWatch())
         {
             await CaptureInEveryWayAsync(stage);
-            await SourceClusters.LoseAsync(cluster, Stop);
+            await SourceClusters.LoseAsync(cluster, Cancellation);
             await RestoreInEveryWayAsync(stage);
             _seen.Append(watch.Seen);
         }
@@ -49,7 +49,7 @@ public sealed class SecretTests(SharedRadosGateway gateways)
         var password = stage.File("keys/password");
         File.Copy(cluster.PasswordFile!, password);
         File.SetUnixFileMode(password, UnixFileMode.UserRead | UnixFileMode.UserWrite);
-        await File.WriteAllTextAsync(stage.File("keys/wrong"), "a-password-that-is-wrong\n", Stop);
+        await File.WriteAllTextAsync(stage.File("keys/wrong"), "a-password-that-is-wrong\n", Cancellation);
         File.SetUnixFileMode(stage.File("keys/wrong"), UnixFileMode.UserRead | UnixFileMode.UserWrite);
         stage.Configure(settings => settings with { Etcd = ["user: root", "passwordFile: keys/password"] });
         return
@@ -57,9 +57,9 @@ public sealed class SecretTests(SharedRadosGateway gateways)
             Planted,
             "a-password-that-is-wrong",
             gateway.SecretKey,
-            (await File.ReadAllTextAsync(password, Stop)).Trim(),
+            (await File.ReadAllTextAsync(password, Cancellation)).Trim(),
             LineOf(stage.Identity, "AGE-SECRET-KEY-1"),
-            (await File.ReadAllLinesAsync(stage.File("keys/signing.key"), Stop))[1],
+            (await File.ReadAllLinesAsync(stage.File("keys/signing.key"), Cancellation))[1],
         ];
     }
 
@@ -115,14 +115,14 @@ public sealed class SecretTests(SharedRadosGateway gateways)
         string[] machines = ["--inventory", stage.Machines.Inventory];
         stage.Machines.Write(etcd: ["user: root", $"passwordFile: {stage.File("keys/wrong")}"]);
         // why: its exit code depends on this machine's disk speed, which is irrelevant here
-        See(await stage.Restore(["preflight", "--point", "latest", .. machines]).RunAsync(Stop));
+        See(await stage.Restore(["preflight", "--point", "latest", .. machines]).RunAsync(Cancellation));
         await RunAsync(stage.Restore(["plan", "latest", .. machines]), 0);
-        var failed = await stage.RunOf().RunAsync(Stop);
+        var failed = await stage.RunOf().RunAsync(Cancellation);
         See(failed);
         Assert.NotEqual(0, failed.ExitCode);
-        await stage.Machines.ClearAsync(Stop);
+        await stage.Machines.ClearAsync(Cancellation);
         stage.Machines.Write(etcd: ["user: root", $"passwordFile: {stage.File("keys/password")}"]);
-        See((await stage.RunOf().RunAsync(Stop)).AssertExitCode(0));
+        See((await stage.RunOf().RunAsync(Cancellation)).AssertExitCode(0));
         await RunAsync(stage.Restore("resume", Path.GetFileName(stage.NewestRun)), 0);
     }
 
@@ -138,7 +138,7 @@ public sealed class SecretTests(SharedRadosGateway gateways)
         Assert.Equal(UnixFileMode.UserRead | UnixFileMode.UserWrite, File.GetUnixFileMode(staged));
         foreach (var file in files.Where(file => file != staged))
         {
-            _seen.Append(await File.ReadAllTextAsync(file, Stop));
+            _seen.Append(await File.ReadAllTextAsync(file, Cancellation));
         }
     }
 
@@ -161,7 +161,7 @@ public sealed class SecretTests(SharedRadosGateway gateways)
                 ]
         )
         {
-            var result = await (call with { Arguments = [.. call.Arguments, .. json] }).RunAsync(Stop);
+            var result = await (call with { Arguments = [.. call.Arguments, .. json] }).RunAsync(Cancellation);
             See(result);
             Assert.NotEqual(code is null ? 0 : -1, result.ExitCode);
             result.AssertExitCode(code ?? result.ExitCode);

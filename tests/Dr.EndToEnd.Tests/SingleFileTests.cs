@@ -14,17 +14,17 @@ public sealed class SingleFileTests(SharedLab labs, SharedPoint point)
 {
     private const string Folder = "/root/alone";
 
-    private static CancellationToken Stop => TestContext.Current.CancellationToken;
+    private static CancellationToken Cancellation => TestContext.Current.CancellationToken;
 
     [Fact]
     public async Task The_rescue_card_restores_a_cluster_with_one_file_from_a_machine_without_dotnet()
     {
         var lost = await point.GetAsync();
         await using var stage = lost.Stage.Copy();
-        await LastNight.ProveAsync(stage, Stop);
-        await using var machines = await RealMachines.OfAsync(await labs.GetAsync(), Stop);
+        await LastNight.ProveAsync(stage, Cancellation);
+        await using var machines = await RealMachines.OfAsync(await labs.GetAsync(), Cancellation);
         var host = machines.Lab.Host("node5");
-        (await StockTools.RunAsync(Script, [], cancellationToken: Stop)).Succeeded();
+        (await StockTools.RunAsync(Script, [], cancellationToken: Cancellation)).Succeeded();
         using var sparse = new SparseMachine(machines.Lab, "node2");
         try
         {
@@ -42,12 +42,12 @@ public sealed class SingleFileTests(SharedLab labs, SharedPoint point)
             Assert.Contains(lost.Point, message, StringComparison.Ordinal);
             Assert.Contains("as recorded", message, StringComparison.Ordinal);
             Assert.Contains("restored and verified", message, StringComparison.Ordinal);
-            await RestoredProof.HoldsAsync(machines.Keyspace, lost.Keys, Stop);
+            await RestoredProof.HoldsAsync(machines.Keyspace, lost.Keys, Cancellation);
             // the tools that one machine lacks are reported, and did not prevent its restore
             var report = await ShellAsync(host, "cat state/runs/*/report.json");
             Assert.Contains("from node2: neither bash nor nc is there", report, StringComparison.Ordinal);
 
-            (await stage.Restore("fetch", "latest", "--to", "here").RunAsync(Stop)).AssertExitCode(0);
+            (await stage.Restore("fetch", "latest", "--to", "here").RunAsync(Cancellation)).AssertExitCode(0);
             Assert.Equal(
                 await ShaAsync(stage.File("here/etcd/snapshot.db")),
                 (await ShellAsync(host, "sha256sum <point/etcd/snapshot.db")).Split(' ')[0]
@@ -66,20 +66,20 @@ public sealed class SingleFileTests(SharedLab labs, SharedPoint point)
     {
         var key = machines.Lab.IdentityFile;
         File.Copy(key, stage.File("id"));
-        var inventory = await File.ReadAllTextAsync(machines.Inventory, Stop);
+        var inventory = await File.ReadAllTextAsync(machines.Inventory, Cancellation);
         await File.WriteAllTextAsync(
             stage.File("new-site.yaml"),
             inventory.Replace(key, $"{Folder}/id", StringComparison.Ordinal),
-            Stop
+            Cancellation
         );
         await using (var program = File.OpenRead(Path.Combine(Lab.Root, "artifacts", "single-file", "dr-restore")))
         {
-            await host.PutAsync($"{Folder}/dr-restore", program, Stop);
+            await host.PutAsync($"{Folder}/dr-restore", program, Cancellation);
         }
 
         string[] pack = ["-C", stage.Folder, "-c", "dr.yaml", "new-site.yaml", "id", "keys", "store"];
-        var tar = (await StockTools.RunAsync("tar", pack, cancellationToken: Stop)).Succeeded();
-        await host.PutAsync($"{Folder}/all.tar", new MemoryStream(tar.OutputBytes), Stop);
+        var tar = (await StockTools.RunAsync("tar", pack, cancellationToken: Cancellation)).Succeeded();
+        await host.PutAsync($"{Folder}/all.tar", new MemoryStream(tar.OutputBytes), Cancellation);
         await ShellAsync(host, "chmod 755 dr-restore; tar -xf all.tar");
     }
 
@@ -87,11 +87,11 @@ public sealed class SingleFileTests(SharedLab labs, SharedPoint point)
     private static async Task<string> ShellAsync(IHost host, string script)
     {
         var command = HostCommand.Shell($"exec 2>&1; set -e; cd {Folder}; PATH={Folder}:$PATH\n{script}");
-        var result = await host.RunAsync(command with { Timeout = TimeSpan.FromMinutes(5) }, Stop);
+        var result = await host.RunAsync(command with { Timeout = TimeSpan.FromMinutes(5) }, Cancellation);
         Assert.True(result.Succeeded, $"{script}\n{result.Output}");
         return result.Output;
     }
 
     private static async Task<string> ShaAsync(string file) =>
-        (await StockTools.RunAsync("sha256sum", [file], cancellationToken: Stop)).Succeeded().Output.Split(' ')[0];
+        (await StockTools.RunAsync("sha256sum", [file], cancellationToken: Cancellation)).Succeeded().Output.Split(' ')[0];
 }

@@ -8,7 +8,7 @@ namespace Dr.EndToEnd.Tests;
 /// <summary>A point is restorable without Dr.</summary>
 public sealed class StockToolsTests(SharedPoint point)
 {
-    private static CancellationToken Stop => TestContext.Current.CancellationToken;
+    private static CancellationToken Cancellation => TestContext.Current.CancellationToken;
 
     [Fact]
     public async Task The_commands_of_the_format_page_restore_a_point_and_stock_etcd_serves_every_key()
@@ -21,13 +21,13 @@ public sealed class StockToolsTests(SharedPoint point)
         File.Copy(stage.Identity, Path.Combine(folder, "identity.txt"));
         Assert.Equal(6, HandRestore.Commands.Count);
 
-        var verified = await HandRestore.RunAsync(HandRestore.Commands[0], folder, Stop);
+        var verified = await HandRestore.RunAsync(HandRestore.Commands[0], folder, Cancellation);
         Assert.Contains("Signature Verified Successfully", verified, StringComparison.Ordinal);
-        var stored = await HandRestore.RunAsync(HandRestore.Commands[1], folder, Stop);
-        var manifest = JsonNode.Parse(await File.ReadAllTextAsync(Path.Combine(folder, "manifest.json"), Stop))!;
+        var stored = await HandRestore.RunAsync(HandRestore.Commands[1], folder, Cancellation);
+        var manifest = JsonNode.Parse(await File.ReadAllTextAsync(Path.Combine(folder, "manifest.json"), Cancellation))!;
         Assert.Equal((string?)manifest["artifacts"]![0]!["storedDigest"], $"sha256:{stored[..64]}");
-        await HandRestore.RunAsync(HandRestore.Commands[2], folder, Stop);
-        var contents = JsonNode.Parse(await HandRestore.RunAsync(HandRestore.Commands[3], folder, Stop))!;
+        await HandRestore.RunAsync(HandRestore.Commands[2], folder, Cancellation);
+        var contents = JsonNode.Parse(await HandRestore.RunAsync(HandRestore.Commands[3], folder, Cancellation))!;
         Assert.Equal((string?)contents["artifacts"]![0]!["plainDigest"], DigestOf(Path.Combine(folder, "snapshot.db")));
 
         var peer = $"http://{subnet.Address(1)}:2380";
@@ -43,10 +43,10 @@ public sealed class StockToolsTests(SharedPoint point)
                 StringComparison.Ordinal
             );
         Assert.DoesNotContain("…", restore, StringComparison.Ordinal);
-        await HandRestore.RunAsync(restore, folder, Stop);
+        await HandRestore.RunAsync(restore, folder, Cancellation);
         await using var member = new LoneMember(Path.Combine(folder, "data"), subnet.Address(1));
-        await member.AwaitAsync(Stop);
-        Assert.Equal(lost.Keys, await new Keyspace([member.Endpoint]).KeysAsync(Stop));
+        await member.AwaitAsync(Cancellation);
+        Assert.Equal(lost.Keys, await new Keyspace([member.Endpoint]).KeysAsync(Cancellation));
     }
 
     private static string DigestOf(string file) =>

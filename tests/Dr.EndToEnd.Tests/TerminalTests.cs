@@ -5,14 +5,14 @@ namespace Dr.EndToEnd.Tests;
 /// <summary>The output and prompts that a user sees on a terminal.</summary>
 public sealed class TerminalTests(SharedPoint point)
 {
-    private static CancellationToken Stop => TestContext.Current.CancellationToken;
+    private static CancellationToken Cancellation => TestContext.Current.CancellationToken;
 
     [Fact]
     public async Task A_restore_prompts_for_the_cluster_name_and_shows_progress_until_all_five_members_are_healthy()
     {
         await using var stage = (await point.GetAsync()).Stage.Copy();
 
-        var (code, console) = await TerminalCall.RunAsync(Run(stage), Stage.Cluster, Stop);
+        var (code, console) = await TerminalCall.RunAsync(Run(stage), Stage.Cluster, Cancellation);
 
         Assert.True(code == 0, console);
         Assert.Contains($"Type \e[1m{Stage.Cluster}\e[0m to continue", console, StringComparison.Ordinal);
@@ -29,7 +29,7 @@ public sealed class TerminalTests(SharedPoint point)
     {
         await using var stage = (await point.GetAsync()).Stage.Copy();
 
-        var (code, console) = await TerminalCall.RunAsync(Run(stage), word, Stop);
+        var (code, console) = await TerminalCall.RunAsync(Run(stage), word, Cancellation);
 
         Assert.Equal(130, code);
         Assert.Contains("nothing was changed", console, StringComparison.Ordinal);

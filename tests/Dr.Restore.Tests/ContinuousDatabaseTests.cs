@@ -14,7 +14,7 @@ public sealed class ContinuousDatabaseTests(SharedMariaDb shared)
         Variables = new Dictionary<string, string> { ["binlog_format"] = "ROW" },
     };
 
-    private static CancellationToken Stop => TestContext.Current.CancellationToken;
+    private static CancellationToken Cancellation => TestContext.Current.CancellationToken;
 
     private static string MariaDbPrograms => Path.GetDirectoryName(StockTools.MariaDb("mariadb-binlog"))!;
 
@@ -24,14 +24,14 @@ public sealed class ContinuousDatabaseTests(SharedMariaDb shared)
     [Fact]
     public async Task MariaDb_is_restored_to_the_moment_before_a_table_was_dropped()
     {
-        await using var server = await MariaDbServer.StartAsync(s_rows, Stop);
+        await using var server = await MariaDbServer.StartAsync(s_rows, Cancellation);
         await RestoreBeforeDropAsync(server, MariaDbPrograms);
     }
 
     [Fact, Slow]
     public async Task MySql_8_4_is_restored_to_the_moment_before_a_table_was_dropped()
     {
-        await using var server = await MySqlServer.StartAsync(MySqlVersion.V84, s_rows, Stop);
+        await using var server = await MySqlServer.StartAsync(MySqlVersion.V84, s_rows, Cancellation);
         await RestoreBeforeDropAsync(server, MySqlPrograms);
     }
 
@@ -39,7 +39,7 @@ public sealed class ContinuousDatabaseTests(SharedMariaDb shared)
     public async Task A_server_without_a_row_based_log_is_a_finding()
     {
         var server = await shared.GetAsync();
-        await using var lab = Lab(server, await server.CreateSchemaAsync(cancellationToken: Stop), MariaDbPrograms);
+        await using var lab = Lab(server, await server.CreateSchemaAsync(cancellationToken: Cancellation), MariaDbPrograms);
 
         lab.Follow();
 
@@ -50,16 +50,16 @@ public sealed class ContinuousDatabaseTests(SharedMariaDb shared)
     [Fact]
     public async Task A_purged_log_is_a_gap_and_a_new_point_ends_it()
     {
-        await using var server = await MariaDbServer.StartAsync(s_rows, Stop);
-        var schema = await server.CreateSchemaAsync(cancellationToken: Stop);
+        await using var server = await MariaDbServer.StartAsync(s_rows, Cancellation);
+        var schema = await server.CreateSchemaAsync(cancellationToken: Cancellation);
         await using var lab = Lab(server, schema, MariaDbPrograms);
-        await server.ExecuteAsync("CREATE TABLE host (id INT PRIMARY KEY)", schema, Stop);
+        await server.ExecuteAsync("CREATE TABLE host (id INT PRIMARY KEY)", schema, Cancellation);
         await lab.BackUpAsync();
         lab.Follow();
         var before = await lab.CaughtUpAsync();
         await lab.StopAsync();
-        var read = await server.ScalarAsync("SHOW MASTER STATUS", schema, Stop);
-        await server.ExecuteAsync("INSERT INTO host VALUES (1); FLUSH BINARY LOGS", schema, Stop);
+        var read = await server.ScalarAsync("SHOW MASTER STATUS", schema, Cancellation);
+        await server.ExecuteAsync("INSERT INTO host VALUES (1); FLUSH BINARY LOGS", schema, Cancellation);
         var missed = RestoreMoment.Text(TimeProvider.System.GetUtcNow());
         // The server keeps a file until its transactions are checkpointed.
         await Waiting.UntilAsync(
@@ -70,7 +70,7 @@ public sealed class ContinuousDatabaseTests(SharedMariaDb shared)
                 await server.ExecuteAsync("PURGE BINARY LOGS BEFORE NOW() + INTERVAL 1 DAY", schema, stop);
                 return string.CompareOrdinal(await server.ScalarAsync("SHOW BINARY LOGS", schema, stop), read) > 0;
             },
-            Stop
+            Cancellation
         );
 
         lab.Follow();
@@ -93,11 +93,11 @@ public sealed class ContinuousDatabaseTests(SharedMariaDb shared)
     {
         var options = s_rows with { Tls = true };
         await using SqlServer server = isMariaDb
-            ? await MariaDbServer.StartAsync(options, Stop)
-            : await MySqlServer.StartAsync(MySqlVersion.V84, options, Stop);
-        var (schema, files) = (await server.CreateSchemaAsync(cancellationToken: Stop), server.Certificates!);
-        var account = await server.CreateUserAsync("certified", ["ALL PRIVILEGES ON *.*"], cancellationToken: Stop);
-        await server.ExecuteAsync("ALTER USER certified REQUIRE X509; CREATE TABLE old (id INT)", schema, Stop);
+            ? await MariaDbServer.StartAsync(options, Cancellation)
+            : await MySqlServer.StartAsync(MySqlVersion.V84, options, Cancellation);
+        var (schema, files) = (await server.CreateSchemaAsync(cancellationToken: Cancellation), server.Certificates!);
+        var account = await server.CreateUserAsync("certified", ["ALL PRIVILEGES ON *.*"], cancellationToken: Cancellation);
+        await server.ExecuteAsync("ALTER USER certified REQUIRE X509; CREATE TABLE old (id INT)", schema, Cancellation);
         File.SetUnixFileMode(files.KeyFile, UnixFileMode.UserRead | UnixFileMode.UserWrite);
         var tls = $"ca: {files.AuthorityFile}, certificate: {files.CertificateFile}, key: {files.KeyFile}";
         await using var lab = Lab(
@@ -109,10 +109,10 @@ public sealed class ContinuousDatabaseTests(SharedMariaDb shared)
         await lab.BackUpAsync();
         lab.Follow();
 
-        await server.ExecuteAsync("CREATE TABLE newer (id INT)", schema, Stop);
+        await server.ExecuteAsync("CREATE TABLE newer (id INT)", schema, Cancellation);
 
         await lab.RestoreAsync(0, "fetch", "latest", "--at", await lab.CaughtUpAsync(), "--to", "out");
-        var changes = await File.ReadAllTextAsync(lab.Lab.PathOf("out/mysql/changes.sql"), Stop);
+        var changes = await File.ReadAllTextAsync(lab.Lab.PathOf("out/mysql/changes.sql"), Cancellation);
         Assert.Contains("CREATE TABLE newer", changes, StringComparison.Ordinal);
     }
 
@@ -125,8 +125,8 @@ public sealed class ContinuousDatabaseTests(SharedMariaDb shared)
     private static async Task RestoreBeforeDropAsync(SqlServer server, string? programs)
     {
         var (schema, other) = (
-            await server.CreateSchemaAsync(cancellationToken: Stop),
-            await server.CreateSchemaAsync(cancellationToken: Stop)
+            await server.CreateSchemaAsync(cancellationToken: Cancellation),
+            await server.CreateSchemaAsync(cancellationToken: Cancellation)
         );
         await using var lab = Lab(server, schema, programs);
         await server.ExecuteAsync(
@@ -137,7 +137,7 @@ public sealed class ContinuousDatabaseTests(SharedMariaDb shared)
             CREATE TRIGGER audited AFTER UPDATE ON host FOR EACH ROW INSERT INTO {other}.audit VALUES (NEW.id)
             """,
             schema,
-            Stop
+            Cancellation
         );
         await lab.BackUpAsync();
         lab.Follow();
@@ -149,7 +149,7 @@ public sealed class ContinuousDatabaseTests(SharedMariaDb shared)
             ROLLBACK TO s; COMMIT
             """,
             schema,
-            Stop
+            Cancellation
         );
         await lab.CaughtUpAsync();
         var intact = lab.Segments().Length;
@@ -159,10 +159,10 @@ public sealed class ContinuousDatabaseTests(SharedMariaDb shared)
             INSERT INTO large SELECT id + 10, data FROM large; USE {other}; DROP TABLE {schema}.old; USE {schema}; CREATE TABLE old (newer INT)
             """,
             schema,
-            Stop
+            Cancellation
         );
-        var (moment, expected) = (await lab.CaughtUpAsync(), await server.ScalarAsync(Rows, schema, Stop));
-        await server.ExecuteAsync("INSERT INTO host (id, name) VALUES (5, 'later'); DROP TABLE label", schema, Stop);
+        var (moment, expected) = (await lab.CaughtUpAsync(), await server.ScalarAsync(Rows, schema, Cancellation));
+        await server.ExecuteAsync("INSERT INTO host (id, name) VALUES (5, 'later'); DROP TABLE label", schema, Cancellation);
         var second = await lab.BackUpAsync();
         await lab.CaughtUpAsync();
         var copy = $"{schema}_restored";
@@ -175,11 +175,11 @@ public sealed class ContinuousDatabaseTests(SharedMariaDb shared)
         var segment = lab.Segments()
             .Skip(intact)
             .First(path => File.ReadLines(path).First().Contains("storedDigest", StringComparison.Ordinal));
-        var bytes = await File.ReadAllBytesAsync(segment, Stop);
+        var bytes = await File.ReadAllBytesAsync(segment, Cancellation);
         File.Delete(segment);
-        await File.WriteAllBytesAsync(segment, bytes[..^1], Stop);
+        await File.WriteAllBytesAsync(segment, bytes[..^1], Cancellation);
         await lab.RestoreAsync(4, "run", "latest", "--inventory", "hosts.yaml", "--at", moment, "--yes");
-        await File.WriteAllBytesAsync(segment, bytes, Stop);
+        await File.WriteAllBytesAsync(segment, bytes, Cancellation);
 
         var run = await lab.Lab.RunAsync(
             RestoreProgram.RunAsync,
@@ -188,13 +188,13 @@ public sealed class ContinuousDatabaseTests(SharedMariaDb shared)
         );
 
         Assert.True(run.ExitCode is 0 or 3, $"{run}");
-        Assert.Equal(("1größeü,3threeü", "1größeü,3threeü"), (expected, await server.ScalarAsync(Rows, copy, Stop)));
+        Assert.Equal(("1größeü,3threeü", "1größeü,3threeü"), (expected, await server.ScalarAsync(Rows, copy, Cancellation)));
         Assert.Equal(
             "1 2800000 0",
             await server.ScalarAsync(
                 "SELECT CONCAT_WS(' ', (SELECT GROUP_CONCAT(host) FROM label), (SELECT SUM(LENGTH(data)) FROM large), (SELECT COUNT(newer) FROM old))",
                 copy,
-                Stop
+                Cancellation
             )
         );
         // The replay touched neither the original nor the schema that is not protected.
@@ -203,7 +203,7 @@ public sealed class ContinuousDatabaseTests(SharedMariaDb shared)
             await server.ScalarAsync(
                 $"SELECT CONCAT_WS(' ', (SELECT COUNT(*) FROM {other}.audit), (SELECT COUNT(newer) FROM old))",
                 schema,
-                Stop
+                Cancellation
             )
         );
         var proof = await lab.ProveAsync(second);
@@ -213,24 +213,24 @@ public sealed class ContinuousDatabaseTests(SharedMariaDb shared)
         await server.ExecuteAsync(
             "SET SESSION sql_log_bin = 0; UPDATE host SET name = 'unlogged' WHERE id = 5; SET SESSION sql_log_bin = 1; TRUNCATE large",
             schema,
-            Stop
+            Cancellation
         );
         var third = await lab.BackUpAsync();
         await lab.CaughtUpAsync();
         Assert.Equal("continuous.differs", Assert.Single((await lab.ProveAsync(third)).Findings).Code);
 
-        await server.ExecuteAsync("SET SESSION binlog_format = STATEMENT; DELETE FROM host", schema, Stop);
+        await server.ExecuteAsync("SET SESSION binlog_format = STATEMENT; DELETE FROM host", schema, Cancellation);
         await lab.UntilAsync("the chain ends", () => lab.Newest.Gap is not null);
         Assert.Contains("as a statement", lab.Newest.Gap, StringComparison.Ordinal);
 
         await lab.RestoreAsync(0, "fetch", "latest", "--at", moment, "--to", "out");
-        await server.ExecuteAsync($"DROP DATABASE {schema}", cancellationToken: Stop);
+        await server.ExecuteAsync($"DROP DATABASE {schema}", cancellationToken: Cancellation);
         var scripts = Directory.GetFiles(lab.Lab.PathOf($"out/mysql/{schema}")).Order(StringComparer.Ordinal);
         foreach (var script in scripts.Append(lab.Lab.PathOf("out/mysql/changes.sql")))
         {
-            await server.LoadAsync(script, cancellationToken: Stop);
+            await server.LoadAsync(script, cancellationToken: Cancellation);
         }
 
-        Assert.Equal(expected, await server.ScalarAsync(Rows, schema, Stop));
+        Assert.Equal(expected, await server.ScalarAsync(Rows, schema, Cancellation));
     }
 }

@@ -19,7 +19,7 @@ namespace Dr.Restore.Tests;
 /// <summary>Following a real etcd, and reading it back at a moment.</summary>
 public sealed class ContinuousEtcdTests
 {
-    private static CancellationToken Stop => TestContext.Current.CancellationToken;
+    private static CancellationToken Cancellation => TestContext.Current.CancellationToken;
 
     [Fact]
     public async Task A_replayed_snapshot_has_the_hash_of_the_cluster_and_stock_etcdutl_restores_it()
@@ -27,46 +27,46 @@ public sealed class ContinuousEtcdTests
         await using var etcd = await StartAsync(1);
         await using var lab = Lab(etcd);
         using var client = Connect(etcd);
-        await etcd.Gateway.PutAsync("/old", "in the point", Stop);
+        await etcd.Gateway.PutAsync("/old", "in the point", Cancellation);
         await lab.BackUpAsync();
         // Written before the watch starts, these arrive as one response in several fragments.
         for (var number = 0; number < 4; number++)
         {
             await client.TransactAsync(
                 new TxnRequest { Success = { Put($"/large/{number}a", 600_000), Put($"/large/{number}b", 600_000) } },
-                Stop
+                Cancellation
             );
         }
 
-        await client.CompactAsync(2, Stop);
+        await client.CompactAsync(2, Cancellation);
         lab.Follow();
-        var lease = (await etcd.ExecAsync(["lease", "grant", "3600"], Stop)).Succeeded().Output.Split(' ')[1];
-        (await etcd.ExecAsync(["put", "/leased", "yes", $"--lease={lease}"], Stop)).Succeeded();
-        (await etcd.ExecAsync(["del", "--prefix", "/large/1"], Stop)).Succeeded();
+        var lease = (await etcd.ExecAsync(["lease", "grant", "3600"], Cancellation)).Succeeded().Output.Split(' ')[1];
+        (await etcd.ExecAsync(["put", "/leased", "yes", $"--lease={lease}"], Cancellation)).Succeeded();
+        (await etcd.ExecAsync(["del", "--prefix", "/large/1"], Cancellation)).Succeeded();
         await client.TransactAsync(
             new TxnRequest { Success = { Enumerable.Range(0, 100).Select(number => Put($"/small/{number}", 12_000)) } },
-            Stop
+            Cancellation
         );
-        await etcd.Gateway.PutAsync("/old", "changed", Stop);
-        var revision = await etcd.Gateway.RevisionAsync(Stop);
+        await etcd.Gateway.PutAsync("/old", "changed", Cancellation);
+        var revision = await etcd.Gateway.RevisionAsync(Cancellation);
         await lab.CaughtUpAsync();
-        await etcd.Gateway.DeleteAsync("/old", Stop);
+        await etcd.Gateway.DeleteAsync("/old", Cancellation);
         await lab.CaughtUpAsync();
 
         await lab.RestoreAsync(0, "fetch", "latest", "--at-revision", $"{revision}", "--to", "out");
 
         var file = lab.Lab.PathOf("out/etcd/snapshot.db");
-        var live = await client.HashKvAsync(revision, Waiting.WaitTimeout, Stop);
-        Assert.Equal(live.Hash, SnapshotHash.OfSource(file, revision, live.CompactRevision, Stop).Hash);
-        var facts = SnapshotInspector.Inspect(file, Stop);
+        var live = await client.HashKvAsync(revision, Waiting.WaitTimeout, Cancellation);
+        Assert.Equal(live.Hash, SnapshotHash.OfSource(file, revision, live.CompactRevision, Cancellation).Hash);
+        var facts = SnapshotInspector.Inspect(file, Cancellation);
         Assert.Equal((revision, 108, 1), (facts.Revision, facts.LiveKeys, facts.Leases));
         var etcdutl = StockTools.Etcdutl(EtcdVersion.V35);
-        (await StockTools.RunAsync(etcdutl, ["snapshot", "status", file], cancellationToken: Stop)).Succeeded();
+        (await StockTools.RunAsync(etcdutl, ["snapshot", "status", file], cancellationToken: Cancellation)).Succeeded();
         (
             await StockTools.RunAsync(
                 etcdutl,
                 ["snapshot", "restore", file, "--data-dir", lab.Lab.PathOf("data")],
-                cancellationToken: Stop
+                cancellationToken: Cancellation
             )
         ).Succeeded();
         var report = await lab.ProveAsync(await BackUpAndFollowOnAsync(lab));
@@ -87,15 +87,15 @@ public sealed class ContinuousEtcdTests
         // Each member goes down once: the leader, and the one that Dr watches.
         for (var member = 0; member < 3; member++)
         {
-            await etcd.KillMemberAsync(member, Stop);
+            await etcd.KillMemberAsync(member, Cancellation);
             await lab.CaughtUpAsync();
-            await etcd.StartMemberAsync(member, cancellationToken: Stop);
+            await etcd.StartMemberAsync(member, cancellationToken: Cancellation);
             await PutAsync(lab, etcd, $"member-{member}");
         }
 
         Assert.Equal("one", lab.Newest.By.Host);
         lab.IsStoreDown = true;
-        await etcd.Gateway.PutAsync("/k/outage", "-", Stop);
+        await etcd.Gateway.PutAsync("/k/outage", "-", Cancellation);
         await lab.UntilAsync("a write fails", () => lab.Failures.Any(failure => failure is IOException));
         lab.IsStoreDown = false;
         await lab.StopAsync(1);
@@ -118,7 +118,7 @@ public sealed class ContinuousEtcdTests
 
         lab.MountPoint = empty;
         var written = lab.Newest.Number;
-        await etcd.Gateway.PutAsync("/k/unmounted", "-", Stop);
+        await etcd.Gateway.PutAsync("/k/unmounted", "-", Cancellation);
         await lab.UntilAsync(
             "the follower writes or fails",
             () => !lab.Failures.IsEmpty || lab.Newest.Number > written + 1
@@ -139,10 +139,10 @@ public sealed class ContinuousEtcdTests
         lab.Follow();
         var before = await PutAsync(lab, etcd, "before");
         await lab.StopAsync();
-        await etcd.Gateway.PutAsync("/k/missed", "1", Stop);
-        await etcd.Gateway.PutAsync("/k/missed", "2", Stop);
+        await etcd.Gateway.PutAsync("/k/missed", "1", Cancellation);
+        await etcd.Gateway.PutAsync("/k/missed", "2", Cancellation);
         var missed = RestoreMoment.Text(TimeProvider.System.GetUtcNow());
-        await client.CompactAsync(await etcd.Gateway.RevisionAsync(Stop), Stop);
+        await client.CompactAsync(await etcd.Gateway.RevisionAsync(Cancellation), Cancellation);
 
         lab.Follow();
         await lab.UntilAsync("a point is requested", () => lab.WantsPoint);
@@ -166,13 +166,13 @@ public sealed class ContinuousEtcdTests
             new SegmentReader(points.Store, points.Layout, [points.SigningKey.Public]),
             (_, manifest) => new EtcdModule().Changes.PositionOf(manifest)
         );
-        var young = await retention.PlanAsync(points.Catalog, second.StartedAt, Stop);
+        var young = await retention.PlanAsync(points.Catalog, second.StartedAt, Cancellation);
         Assert.Equal([(first.Id, 1L), (second.Id, 1L)], young.Select(chain => (chain.Base!.Value, chain.FirstKept)));
         await retention.RemoveAsync(
             points.Store,
-            await retention.PlanAsync(points.Catalog, second.StartedAt.AddHours(1), Stop),
+            await retention.PlanAsync(points.Catalog, second.StartedAt.AddHours(1), Cancellation),
             second.StartedAt,
-            Stop
+            Cancellation
         );
         await lab.RestoreAsync(10, "ls", "latest", "etcd", "--at", before);
         Assert.Equal(["after", "before", "missed"], await KeysAsync(lab, after));
@@ -192,19 +192,19 @@ public sealed class ContinuousEtcdTests
         var second = await BackUpAndFollowOnAsync(lab);
         await lab.StopAsync();
         var segment = lab.Segments().Skip(intact).MaxBy(path => new FileInfo(path).Length)!;
-        var bytes = await File.ReadAllBytesAsync(segment, Stop);
+        var bytes = await File.ReadAllBytesAsync(segment, Cancellation);
         byte[]?[] damages =
         [
             [.. bytes[..^1], (byte)(bytes[^1] ^ 1)],
             [.. bytes[..30], (byte)(bytes[30] ^ 1), .. bytes[31..]],
-            await File.ReadAllBytesAsync(lab.Segments()[^1], Stop),
+            await File.ReadAllBytesAsync(lab.Segments()[^1], Cancellation),
             null,
         ];
 
         foreach (var damage in damages)
         {
             File.Delete(segment);
-            await (damage is null ? Task.CompletedTask : File.WriteAllBytesAsync(segment, damage, Stop));
+            await (damage is null ? Task.CompletedTask : File.WriteAllBytesAsync(segment, damage, Cancellation));
 
             await lab.RestoreAsync(4, "ls", $"{first.Id}", "etcd", "--at", after);
             Assert.Equal(["before"], await KeysAsync(lab, before));
@@ -230,7 +230,7 @@ public sealed class ContinuousEtcdTests
         Assert.Contains("damaged", lab.Found?.Gap, StringComparison.Ordinal);
 
         var points = lab.Lab.Points;
-        await points.Store.DeleteAsync(points.Layout.InPoint(point.Id, point.Manifest.Contents.Key), Stop);
+        await points.Store.DeleteAsync(points.Layout.InPoint(point.Id, point.Manifest.Contents.Key), Cancellation);
         var day = point.StartedAt.ToString("yyyy-MM-dd", CultureInfo.InvariantCulture);
         var refused = await lab.RestoreAsync(4, "ls", day, "etcd", "--at", "now");
         Assert.Contains("did not pass its last check", refused.Error, StringComparison.Ordinal);
@@ -258,7 +258,7 @@ public sealed class ContinuousEtcdTests
     }
 
     private static Task<EtcdCluster> StartAsync(int members) =>
-        EtcdCluster.StartAsync(new EtcdClusterOptions { Members = members }, Stop);
+        EtcdCluster.StartAsync(new EtcdClusterOptions { Members = members }, Cancellation);
 
     private static FollowLab Lab(EtcdCluster etcd) =>
         new($"etcd: {{endpoints: [{string.Join(", ", etcd.Endpoints)}]}}");
@@ -282,7 +282,7 @@ public sealed class ContinuousEtcdTests
 
     private static async Task<string> PutAsync(FollowLab lab, EtcdCluster etcd, string name)
     {
-        await etcd.Gateway.PutAsync($"/k/{name}", "-", Stop);
+        await etcd.Gateway.PutAsync($"/k/{name}", "-", Cancellation);
         return await lab.CaughtUpAsync();
     }
 

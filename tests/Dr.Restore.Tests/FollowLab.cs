@@ -18,7 +18,7 @@ namespace Dr.Restore.Tests;
 /// <summary>An installation whose followers run in this process, on a store that can be cut off.</summary>
 internal sealed class FollowLab : IFollowerObserver, IAsyncDisposable
 {
-    private readonly List<(Task Running, CancellationTokenSource Stop)> _followers = [];
+    private readonly List<(Task Running, CancellationTokenSource Cancellation)> _followers = [];
     private readonly CutStore _store;
     private volatile SegmentHeader? _newest;
 
@@ -57,7 +57,7 @@ internal sealed class FollowLab : IFollowerObserver, IAsyncDisposable
     /// <summary>The last segment that a follower found in the store.</summary>
     public SegmentHeader? Found { get; private set; }
 
-    private static CancellationToken Stop => TestContext.Current.CancellationToken;
+    private static CancellationToken Cancellation => TestContext.Current.CancellationToken;
 
     private DrConfiguration Configuration => DrConfiguration.Read(Lab.PathOf("dr.yaml"), _ => null);
 
@@ -108,11 +108,11 @@ internal sealed class FollowLab : IFollowerObserver, IAsyncDisposable
     {
         foreach (var follower in _followers.Take(count).ToList())
         {
-            await follower.Stop.CancelAsync();
+            await follower.Cancellation.CancelAsync();
             await follower.Running.ConfigureAwait(
                 ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ContinueOnCapturedContext
             );
-            follower.Stop.Dispose();
+            follower.Cancellation.Dispose();
             _followers.Remove(follower);
         }
     }
@@ -145,7 +145,7 @@ internal sealed class FollowLab : IFollowerObserver, IAsyncDisposable
     {
         try
         {
-            await Waiting.UntilAsync(what, TimeSpan.FromMinutes(2), _ => Task.FromResult(condition()), Stop);
+            await Waiting.UntilAsync(what, TimeSpan.FromMinutes(2), _ => Task.FromResult(condition()), Cancellation);
         }
         catch (TimeoutException late)
         {
@@ -171,7 +171,7 @@ internal sealed class FollowLab : IFollowerObserver, IAsyncDisposable
                 Lab.PathOf("sandbox"),
                 ProgramEnvironment,
                 Lab.Points.Silent
-            ).RunAsync(point, Stop)
+            ).RunAsync(point, Cancellation)
         )!;
     }
 

@@ -14,7 +14,7 @@ public sealed class TableRestoreTests(SharedMariaDb mariaDb) : IDisposable
     private SqlServer _server = null!;
     private string _schema = "";
 
-    private static CancellationToken Stop => TestContext.Current.CancellationToken;
+    private static CancellationToken Cancellation => TestContext.Current.CancellationToken;
 
     [Fact]
     public async Task A_table_is_replaced_alone_and_rows_without_a_parent_are_reported() =>
@@ -47,9 +47,9 @@ public sealed class TableRestoreTests(SharedMariaDb mariaDb) : IDisposable
     {
         await BackUpAsync(await mariaDb.GetAsync());
         var data = Assert.Single(Directory.GetFiles(_lab.PathOf("store"), "10-data-*", SearchOption.AllDirectories));
-        var bytes = await File.ReadAllBytesAsync(data, Stop);
+        var bytes = await File.ReadAllBytesAsync(data, Cancellation);
         bytes[^1] ^= 1;
-        await File.WriteAllBytesAsync(data, bytes, Stop);
+        await File.WriteAllBytesAsync(data, bytes, Cancellation);
 
         Assert.Equal(4, (await RunAsync("overwrite: replace", "host")).ExitCode);
 
@@ -77,7 +77,7 @@ public sealed class TableRestoreTests(SharedMariaDb mariaDb) : IDisposable
         Assert.Equal("one", await AskAsync("SELECT GROUP_CONCAT(name) FROM host"));
         Assert.Equal("1,2", await AskAsync("SELECT GROUP_CONCAT(host_id ORDER BY id) FROM instance"));
         // The trigger fires, and the new row does not take the id of the orphan's parent.
-        await _server.ExecuteAsync("INSERT INTO host (name, account_id) VALUES ('next', 1)", _schema, Stop);
+        await _server.ExecuteAsync("INSERT INTO host (name, account_id) VALUES ('next', 1)", _schema, Cancellation);
         Assert.Equal("3NEXT", await AskAsync("SELECT CONCAT(id, name) FROM host WHERE id > 1"));
         string[] violations =
         [
@@ -88,16 +88,16 @@ public sealed class TableRestoreTests(SharedMariaDb mariaDb) : IDisposable
         foreach (var violation in violations)
         {
             await Assert.ThrowsAsync<MySqlConnector.MySqlException>(() =>
-                _server.ExecuteAsync(violation, _schema, Stop)
+                _server.ExecuteAsync(violation, _schema, Cancellation)
             );
         }
 
-        await _server.ExecuteAsync("INSERT INTO instance VALUES (9, 3)", _schema, Stop);
+        await _server.ExecuteAsync("INSERT INTO instance VALUES (9, 3)", _schema, Cancellation);
     }
 
     private async Task BackUpAsync(SqlServer server)
     {
-        (_server, _schema) = (server, await server.CreateSchemaAsync(cancellationToken: Stop));
+        (_server, _schema) = (server, await server.CreateSchemaAsync(cancellationToken: Cancellation));
         await server.ExecuteAsync(
             """
             CREATE TABLE account (id INT PRIMARY KEY);
@@ -109,7 +109,7 @@ public sealed class TableRestoreTests(SharedMariaDb mariaDb) : IDisposable
             CREATE TRIGGER upper_name BEFORE INSERT ON host FOR EACH ROW BEGIN SET NEW.name = UPPER(NEW.name); END
             """,
             _schema,
-            Stop
+            Cancellation
         );
         var connection = new MySqlConnectionOptions
         {
@@ -129,7 +129,7 @@ public sealed class TableRestoreTests(SharedMariaDb mariaDb) : IDisposable
         await server.ExecuteAsync(
             "INSERT INTO host VALUES (2, '-', 1); UPDATE host SET name = IF(id = 1, 'changed', 'new'); INSERT INTO instance VALUES (2, 2)",
             _schema,
-            Stop
+            Cancellation
         );
     }
 
@@ -153,5 +153,5 @@ public sealed class TableRestoreTests(SharedMariaDb mariaDb) : IDisposable
         );
     }
 
-    private Task<string?> AskAsync(string sql) => _server.ScalarAsync(sql, _schema, Stop);
+    private Task<string?> AskAsync(string sql) => _server.ScalarAsync(sql, _schema, Cancellation);
 }

@@ -25,37 +25,37 @@ public sealed class WebhookExemptionTests(SharedApiServer shared)
             rules: [{apiGroups: [""], apiVersions: [v1], operations: [CREATE], resources: [configmaps]}]
         """;
 
-    private static CancellationToken Stop => TestContext.Current.CancellationToken;
+    private static CancellationToken Cancellation => TestContext.Current.CancellationToken;
 
     [Fact]
     public async Task Only_the_recovery_passes_a_webhook_that_is_down_and_the_configuration_is_put_back()
     {
         var server = await shared.GetAsync();
         using var objects = new MemoryStream(Encoding.UTF8.GetBytes(Objects));
-        (await server.KubectlAsync(["apply", "-f", "-"], objects, Stop)).Succeeded();
+        (await server.KubectlAsync(["apply", "-f", "-"], objects, Cancellation)).Succeeded();
         using var api = await ApiClient.ConnectAsync(
             new ClusterConnectionOptions { Kubeconfig = server.Kubeconfig },
             TimeProvider.System,
-            Stop
+            Cancellation
         );
         var (exemption, captured) = (new WebhookExemption(api), await ReadAsync());
         await AwaitAsync(passes: false);
 
         // Twice, as after a kill.
-        await exemption.BeginAsync(await exemption.ListAsync(Stop), Stop);
-        await exemption.BeginAsync(await exemption.ListAsync(Stop), Stop);
+        await exemption.BeginAsync(await exemption.ListAsync(Cancellation), Cancellation);
+        await exemption.BeginAsync(await exemption.ListAsync(Cancellation), Cancellation);
 
         await AwaitAsync(passes: true);
         Assert.False(await PassesAsync("system:kube-controller-manager", "exempt-shop"));
         Assert.False(await PassesAsync("developer", "exempt-policy"));
-        await new WebhookExemption(api).EndAsync(Stop);
+        await new WebhookExemption(api).EndAsync(Cancellation);
         Assert.Equal(captured, await ReadAsync());
 
         async Task<string> ReadAsync() =>
             (
                 await server.KubectlAsync(
                     ["get", "validatingwebhookconfiguration/exempt-guard", "-o=jsonpath={.webhooks}"],
-                    Stop
+                    Cancellation
                 )
             )
                 .Succeeded()
@@ -75,7 +75,7 @@ public sealed class WebhookExemptionTests(SharedApiServer shared)
                         user,
                         "--as-group=system:masters",
                     ],
-                    Stop
+                    Cancellation
                 )
             ).ExitCode == 0;
 

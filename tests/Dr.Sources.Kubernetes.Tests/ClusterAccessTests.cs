@@ -8,7 +8,7 @@ namespace Dr.Sources.Kubernetes.Tests;
 /// <summary>Authentication, and the errors when it fails. No error contains a token.</summary>
 public sealed class ClusterAccessTests(SharedApiServer shared)
 {
-    private static CancellationToken Stop => TestContext.Current.CancellationToken;
+    private static CancellationToken Cancellation => TestContext.Current.CancellationToken;
 
     [Fact]
     public async Task A_client_certificate_authenticates_and_the_version_is_detected()
@@ -24,9 +24,9 @@ public sealed class ClusterAccessTests(SharedApiServer shared)
     {
         var server = await shared.GetAsync();
         var space = await Clusters.NewSpaceAsync(server);
-        await server.CreateAsync([NewObject.Secret(space, "login", "password", "canary-of-this-test")], Stop);
-        var kubeconfig = await server.KubeconfigOfAccountAsync(space, "reader", Stop);
-        await server.ApplyAsync(Accounts.ReaderOf(space, "reader", "configmaps"), Stop);
+        await server.CreateAsync([NewObject.Secret(space, "login", "password", "canary-of-this-test")], Cancellation);
+        var kubeconfig = await server.KubeconfigOfAccountAsync(space, "reader", Cancellation);
+        await server.ApplyAsync(Accounts.ReaderOf(space, "reader", "configmaps"), Cancellation);
         using var client = await Clusters.ConnectAsync(Clusters.Options(kubeconfig));
 
         await Clusters.TakeAsync(new ObjectList(client, Clusters.ConfigMaps, space));
@@ -44,7 +44,7 @@ public sealed class ClusterAccessTests(SharedApiServer shared)
     {
         var server = await shared.GetAsync();
         var past = TimeProvider.System.GetUtcNow().AddMinutes(-1);
-        var token = await server.TokenAsync("default", "late", past, Stop);
+        var token = await server.TokenAsync("default", "late", past, Cancellation);
 
         var refused = await RefusedAsync(server.WriteKubeconfig($"token: {token}"));
 
@@ -70,21 +70,21 @@ public sealed class ClusterAccessTests(SharedApiServer shared)
         var server = await shared.GetAsync();
         var now = TimeProvider.System.GetUtcNow();
         var file = server.NewFile("token");
-        await File.WriteAllTextAsync(file, await server.TokenAsync("default", "renewed", now.AddHours(1), Stop), Stop);
+        await File.WriteAllTextAsync(file, await server.TokenAsync("default", "renewed", now.AddHours(1), Cancellation), Cancellation);
         using var client = await Clusters.ConnectAsync(Clusters.Options(server.WriteKubeconfig($"tokenFile: {file}")));
-        await File.WriteAllTextAsync(file, await server.TokenAsync("default", "again", now.AddHours(1), Stop), Stop);
+        await File.WriteAllTextAsync(file, await server.TokenAsync("default", "again", now.AddHours(1), Cancellation), Cancellation);
         string[] delete = ["delete", "serviceaccount", "-n", "default", "renewed"];
-        (await server.KubectlAsync(delete, Stop)).Succeeded();
+        (await server.KubectlAsync(delete, Cancellation)).Succeeded();
 
         await Waiting.UntilAsync(
             "the server notices that the account is gone, and the client that the file is new",
             TimeSpan.FromSeconds(30),
             async _ =>
             {
-                await client.GetJsonAsync("read the version", ApiPath.Version, Stop);
+                await client.GetJsonAsync("read the version", ApiPath.Version, Cancellation);
                 return client.Traffic.Renewals == 1;
             },
-            Stop
+            Cancellation
         );
     }
 
@@ -95,8 +95,8 @@ public sealed class ClusterAccessTests(SharedApiServer shared)
         var now = TimeProvider.System.GetUtcNow();
         var command = await ExecScript.WriteAsync(
             server,
-            await server.TokenAsync("default", "exec", now.AddMinutes(-5), Stop),
-            await server.TokenAsync("default", "exec", now.AddHours(1), Stop)
+            await server.TokenAsync("default", "exec", now.AddMinutes(-5), Cancellation),
+            await server.TokenAsync("default", "exec", now.AddHours(1), Cancellation)
         );
 
         using var client = await Clusters.ConnectAsync(Clusters.Options(ExecScript.Kubeconfig(server, command)));
@@ -137,7 +137,7 @@ public sealed class ClusterAccessTests(SharedApiServer shared)
         var server = await shared.GetAsync();
         using var folder = TestFolder.Create("authority");
         using var other = ApiServerCertificates.Create(folder.Path, ["127.0.0.1"]);
-        var text = (await File.ReadAllTextAsync(server.Kubeconfig, Stop)).Replace(
+        var text = (await File.ReadAllTextAsync(server.Kubeconfig, Cancellation)).Replace(
             server.Certificates.AuthorityFile,
             other.AuthorityFile,
             StringComparison.Ordinal
@@ -158,7 +158,7 @@ public sealed class ClusterAccessTests(SharedApiServer shared)
     {
         var server = await shared.GetAsync();
         await using var proxy = FaultProxy.Before(server.Address, server.Endpoint.Port);
-        var moved = (await File.ReadAllTextAsync(server.Kubeconfig, Stop)).Replace(
+        var moved = (await File.ReadAllTextAsync(server.Kubeconfig, Cancellation)).Replace(
             $"server: {server.Endpoint}",
             $"server: https://{proxy.Address}",
             StringComparison.Ordinal
@@ -216,7 +216,7 @@ public sealed class ClusterAccessTests(SharedApiServer shared)
         proxy.Add(ProxyFault.StallAfter(0, ProxyDirection.FromServer, times: int.MaxValue));
 
         var silent = await Assert.ThrowsAsync<ClusterException>(() =>
-            client.GetJsonAsync("read the version", ApiPath.Version, Stop)
+            client.GetJsonAsync("read the version", ApiPath.Version, Cancellation)
         );
 
         Assert.Equal(ClusterErrorKind.TimedOut, silent.Kind);
@@ -259,7 +259,7 @@ public sealed class ClusterAccessTests(SharedApiServer shared)
     private static async Task<string> WriteAsync(ApiServer server, string text)
     {
         var file = server.NewFile("kubeconfig");
-        await File.WriteAllTextAsync(file, text, Stop);
+        await File.WriteAllTextAsync(file, text, Cancellation);
         File.SetUnixFileMode(file, UnixFileMode.UserRead | UnixFileMode.UserWrite);
         return file;
     }

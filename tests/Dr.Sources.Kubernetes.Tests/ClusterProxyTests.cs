@@ -8,7 +8,7 @@ namespace Dr.Sources.Kubernetes.Tests;
 /// <summary>The API server is reachable only through a proxy.</summary>
 public sealed class ClusterProxyTests(SharedApiServer shared)
 {
-    private static CancellationToken Stop => TestContext.Current.CancellationToken;
+    private static CancellationToken Cancellation => TestContext.Current.CancellationToken;
 
     [Fact]
     public async Task The_proxy_in_a_kubeconfig_is_used()
@@ -18,9 +18,9 @@ public sealed class ClusterProxyTests(SharedApiServer shared)
         proxy.Start();
         var (certificate, key) = server.AdminFiles;
         var kubeconfig = server.WriteKubeconfig($"client-certificate: {certificate}", $"client-key: {key}");
-        var text = await File.ReadAllTextAsync(kubeconfig, Stop);
+        var text = await File.ReadAllTextAsync(kubeconfig, Cancellation);
         var named = text.Replace("    server:", $"    proxy-url: http://{proxy.LocalEndpoint}\n    server:");
-        await File.WriteAllTextAsync(kubeconfig, named, Stop);
+        await File.WriteAllTextAsync(kubeconfig, named, Cancellation);
 
         var passing = PassOnAsync(proxy);
         using (var client = await Clusters.ConnectAsync(Clusters.Options(kubeconfig)))
@@ -35,21 +35,21 @@ public sealed class ClusterProxyTests(SharedApiServer shared)
     /// <returns>The first request, once its connection has closed.</returns>
     private static async Task<string> PassOnAsync(TcpListener proxy)
     {
-        using var caller = await proxy.AcceptTcpClientAsync(Stop);
+        using var caller = await proxy.AcceptTcpClientAsync(Cancellation);
         var near = caller.GetStream();
         var head = new StringBuilder();
         var letter = new byte[1];
         while (!head.ToString().EndsWith("\r\n\r\n", StringComparison.Ordinal))
         {
-            await near.ReadExactlyAsync(letter, Stop);
+            await near.ReadExactlyAsync(letter, Cancellation);
             head.Append((char)letter[0]);
         }
 
         var asked = head.ToString().Split("\r\n")[0];
         using var called = new TcpClient();
-        await called.ConnectAsync(IPEndPoint.Parse(asked.Split(' ')[1]), Stop);
-        await near.WriteAsync("HTTP/1.1 200 OK\r\n\r\n"u8.ToArray(), Stop);
-        await Task.WhenAny(near.CopyToAsync(called.GetStream(), Stop), called.GetStream().CopyToAsync(near, Stop));
+        await called.ConnectAsync(IPEndPoint.Parse(asked.Split(' ')[1]), Cancellation);
+        await near.WriteAsync("HTTP/1.1 200 OK\r\n\r\n"u8.ToArray(), Cancellation);
+        await Task.WhenAny(near.CopyToAsync(called.GetStream(), Cancellation), called.GetStream().CopyToAsync(near, Cancellation));
         return asked;
     }
 }

@@ -11,7 +11,7 @@ public sealed class DeployedManifestsTests(SharedApiServer shared)
 {
     private static readonly string s_folder = Path.Combine(Lab.Root, "deploy", "kubernetes");
 
-    private static CancellationToken Stop => TestContext.Current.CancellationToken;
+    private static CancellationToken Cancellation => TestContext.Current.CancellationToken;
 
     [Theory]
     [InlineData("base", 1, "1.34")]
@@ -22,18 +22,18 @@ public sealed class DeployedManifestsTests(SharedApiServer shared)
     {
         var server = await shared.GetAsync(KubernetesVersion.Of(version));
         string[] make = ["create", "namespace", ExportRole.Namespace];
-        await server.KubectlAsync(make, Stop);
+        await server.KubectlAsync(make, Cancellation);
 
         var built = (
             await StockTools.RunAsync(
                 StockTools.Kubectl,
                 ["kustomize", Path.Combine(s_folder, name)],
-                cancellationToken: Stop
+                cancellationToken: Cancellation
             )
         ).Succeeded();
         // why forced: other tests have given the account another role there
         string[] apply = ["apply", "--server-side", "--force-conflicts", "--dry-run=server", "-o", "name", "-f", "-"];
-        var taken = (await server.KubectlAsync(apply, new MemoryStream(built.OutputBytes), Stop)).Succeeded();
+        var taken = (await server.KubectlAsync(apply, new MemoryStream(built.OutputBytes), Cancellation)).Succeeded();
 
         var objects = Read(built.Output);
         Assert.Equal(objects.Count, taken.Output.Split('\n', StringSplitOptions.RemoveEmptyEntries).Length);
@@ -50,13 +50,13 @@ public sealed class DeployedManifestsTests(SharedApiServer shared)
         {
             var server = await shared.GetAsync(version);
             var role = Read(
-                await ExportRole.PrintAsync(Clusters.Options(server.Kubeconfig), TimeProvider.System, Stop)
+                await ExportRole.PrintAsync(Clusters.Options(server.Kubeconfig), TimeProvider.System, Cancellation)
             );
             var own = await OwnGroupsAsync(server);
             printed.AddRange(Grants(role).Where(grant => own.Contains(grant.Split('/')[0])));
         }
 
-        var account = Read(await File.ReadAllTextAsync(Path.Combine(s_folder, "base", "account.yaml"), Stop));
+        var account = Read(await File.ReadAllTextAsync(Path.Combine(s_folder, "base", "account.yaml"), Cancellation));
 
         Assert.Equal(printed.Distinct().Order(StringComparer.Ordinal), Grants(account));
         Assert.Equal(Words(Read(ExportRole.Print([]))), Words(account));
@@ -74,7 +74,7 @@ public sealed class DeployedManifestsTests(SharedApiServer shared)
             "-o",
             "jsonpath={.items[*].spec.group}",
         ];
-        var groups = (await server.KubectlAsync(question, Stop)).Succeeded().Output.Split(' ');
+        var groups = (await server.KubectlAsync(question, Cancellation)).Succeeded().Output.Split(' ');
         // the core group has no name, and the last group does not register itself
         return ["", .. groups, "apiregistration.k8s.io"];
     }

@@ -8,7 +8,7 @@ namespace Dr.Sources.Kubernetes.Tests;
 /// <remarks>It has its own API server, because other classes add types to the shared one.</remarks>
 public sealed class DiscoveryTests(SharedApiServer shared) : IClassFixture<SharedApiServer>
 {
-    private static CancellationToken Stop => TestContext.Current.CancellationToken;
+    private static CancellationToken Cancellation => TestContext.Current.CancellationToken;
 
     [Theory]
     [InlineData("1.34", "v1")]
@@ -18,8 +18,8 @@ public sealed class DiscoveryTests(SharedApiServer shared) : IClassFixture<Share
         var server = await shared.GetAsync(KubernetesVersion.Of(version));
         using var client = await Clusters.ConnectAsync(server);
 
-        var types = await new Discovery(client).ReadAsync(Stop);
-        var seen = (await server.KubectlAsync(["api-resources", "--verbs=list", "-o", "name"], Stop)).Succeeded();
+        var types = await new Discovery(client).ReadAsync(Cancellation);
+        var seen = (await server.KubectlAsync(["api-resources", "--verbs=list", "-o", "name"], Cancellation)).Succeeded();
 
         var names = seen.Output.Split('\n', StringSplitOptions.RemoveEmptyEntries).Select(name => name.Trim());
         Assert.Equal(
@@ -42,11 +42,11 @@ public sealed class DiscoveryTests(SharedApiServer shared) : IClassFixture<Share
             metadata: {"{"}name: twice, namespace: {space}{"}"}
             spec: {"{"}defaultBackend: {"{"}service: {"{"}name: web, port: {"{"}number: 80{"}}}}"}
             """,
-            Stop
+            Cancellation
         );
         using var client = await Clusters.ConnectAsync(server);
 
-        var types = await new Discovery(client).ReadAsync(Stop);
+        var types = await new Discovery(client).ReadAsync(Cancellation);
         var old = types.Find("extensions/v1beta1", "Ingress")!;
         var good = types.Exported.Single(type => type.Kind == "Ingress");
 
@@ -57,7 +57,7 @@ public sealed class DiscoveryTests(SharedApiServer shared) : IClassFixture<Share
 
     private static async Task<string?> UidAsync(ApiClient client, ResourceType type, string space)
     {
-        var found = await client.FindAsync(new ObjectName(type, space, "twice"), Stop);
+        var found = await client.FindAsync(new ObjectName(type, space, "twice"), Cancellation);
         return (string?)found!["metadata"]!["uid"];
     }
 }

@@ -8,32 +8,32 @@ public sealed class ExecCredentialTests
 {
     private readonly FakeTimeProvider _clock = new(new DateTimeOffset(2030, 1, 1, 0, 0, 0, TimeSpan.Zero));
 
-    private static CancellationToken Stop => TestContext.Current.CancellationToken;
+    private static CancellationToken Cancellation => TestContext.Current.CancellationToken;
 
     [Fact]
     public async Task A_token_is_cached_until_shortly_before_it_expires()
     {
         using var plugin = Printing("""{"status":{"token":"t","expirationTimestamp":"2030-01-01T02:01:00+02:00"}}""");
-        var first = await plugin.GetAuthenticationHeaderAsync(Stop);
+        var first = await plugin.GetAuthenticationHeaderAsync(Cancellation);
 
         _clock.Advance(TimeSpan.FromSeconds(49));
-        Assert.Same(first, await plugin.GetAuthenticationHeaderAsync(Stop));
+        Assert.Same(first, await plugin.GetAuthenticationHeaderAsync(Cancellation));
         _clock.Advance(TimeSpan.FromSeconds(2));
-        Assert.NotSame(first, await plugin.GetAuthenticationHeaderAsync(Stop));
+        Assert.NotSame(first, await plugin.GetAuthenticationHeaderAsync(Cancellation));
     }
 
     [Fact]
     public async Task A_token_that_parallel_requests_report_as_rejected_is_renewed_once()
     {
         using var plugin = Printing("""{"status":{"token":"t"}}""");
-        var rejected = await plugin.GetAuthenticationHeaderAsync(Stop);
+        var rejected = await plugin.GetAuthenticationHeaderAsync(Cancellation);
 
         plugin.Discard(rejected);
-        var renewed = await plugin.GetAuthenticationHeaderAsync(Stop);
+        var renewed = await plugin.GetAuthenticationHeaderAsync(Cancellation);
         plugin.Discard(rejected);
 
         Assert.NotSame(rejected, renewed);
-        Assert.Same(renewed, await plugin.GetAuthenticationHeaderAsync(Stop));
+        Assert.Same(renewed, await plugin.GetAuthenticationHeaderAsync(Cancellation));
     }
 
     [Fact]
@@ -41,7 +41,7 @@ public sealed class ExecCredentialTests
     {
         using var plugin = Printing("""{"status":{"clientCertificateData":"c","clientKeyData":"k"}}""");
 
-        Assert.Null(await plugin.GetAuthenticationHeaderAsync(Stop));
+        Assert.Null(await plugin.GetAuthenticationHeaderAsync(Cancellation));
         Assert.Equal(("c", "k"), (plugin.Status!.ClientCertificateData, plugin.Status.ClientKeyData));
     }
 
@@ -53,7 +53,7 @@ public sealed class ExecCredentialTests
     {
         using var plugin = Printing(output);
 
-        var error = await Assert.ThrowsAsync<ClusterException>(() => plugin.GetAuthenticationHeaderAsync(Stop));
+        var error = await Assert.ThrowsAsync<ClusterException>(() => plugin.GetAuthenticationHeaderAsync(Cancellation));
 
         Assert.Equal(ClusterErrorKind.Unauthenticated, error.Kind);
         Assert.DoesNotContain("canary", error.ToString(), StringComparison.Ordinal);

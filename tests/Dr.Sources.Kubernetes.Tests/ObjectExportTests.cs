@@ -20,7 +20,7 @@ public sealed class ObjectExportTests(SharedApiServer shared, BareServer bare)
 {
     private readonly ExportLab _lab = new();
 
-    private static CancellationToken Stop => TestContext.Current.CancellationToken;
+    private static CancellationToken Cancellation => TestContext.Current.CancellationToken;
 
     [Fact]
     public async Task An_expired_list_restarts_and_the_export_is_exact()
@@ -31,8 +31,8 @@ public sealed class ObjectExportTests(SharedApiServer shared, BareServer bare)
 
         await held.StandStillAsync();
         await DeleteAsync(server, $"/api/v1/namespaces/{held.Space}/configmaps/map-0000");
-        await server.CreateAsync([NewObject.ConfigMap(held.Space, "map-9999", [])], Stop);
-        await server.CompactAsync(Stop);
+        await server.CreateAsync([NewObject.ConfigMap(held.Space, "map-9999", [])], Cancellation);
+        await server.CompactAsync(Cancellation);
         held.GoOn();
 
         var exported = await export;
@@ -50,9 +50,9 @@ public sealed class ObjectExportTests(SharedApiServer shared, BareServer bare)
         var export = _lab.ExportAsync(held.Through(server.Kubeconfig));
 
         await held.StandStillAsync();
-        await server.KillAsync(Stop);
+        await server.KillAsync(Cancellation);
         held.GoOn();
-        await server.StartAgainAsync(cancellationToken: Stop);
+        await server.StartAgainAsync(cancellationToken: Cancellation);
 
         var exported = await export;
         Assert.Equal(HeldList.Names, exported.NamesIn(held.Space));
@@ -64,20 +64,20 @@ public sealed class ObjectExportTests(SharedApiServer shared, BareServer bare)
     {
         var server = bare.Server;
         await using var held = await HeldList.CreateAsync(server);
-        var role = await ExportRole.PrintAsync(Clusters.Options(server.Kubeconfig), TimeProvider.System, Stop);
-        await server.ApplyAsync(role, Stop);
+        var role = await ExportRole.PrintAsync(Clusters.Options(server.Kubeconfig), TimeProvider.System, Cancellation);
+        await server.ApplyAsync(role, Cancellation);
         var file = server.NewFile("token");
         var first = await WriteTokenAsync(server, file);
         var export = _lab.ExportAsync(held.Through(server.WriteKubeconfig($"tokenFile: {file}")));
 
         await held.StandStillAsync();
         string[] delete = ["-n", ExportRole.Namespace, "delete", "serviceaccount", ExportRole.Name];
-        (await server.KubectlAsync(delete, Stop)).Succeeded();
+        (await server.KubectlAsync(delete, Cancellation)).Succeeded();
         await WriteTokenAsync(server, file);
         // why: a server caches authentication results for some seconds, and a restart clears that cache
-        await server.KillAsync(Stop);
+        await server.KillAsync(Cancellation);
         held.GoOn();
-        await server.StartAgainAsync(cancellationToken: Stop);
+        await server.StartAgainAsync(cancellationToken: Cancellation);
 
         var exported = await export;
         Assert.Equal(HeldList.Names, exported.NamesIn(held.Space));
@@ -90,13 +90,13 @@ public sealed class ObjectExportTests(SharedApiServer shared, BareServer bare)
     public async Task A_type_deleted_mid_run_is_reported_and_the_run_continues()
     {
         var server = bare.Server;
-        await server.ApplyAsync(Definition("gadgets", "test.example"), Stop);
-        (await server.KubectlAsync(["wait", "--for=condition=established", "--all", "crd"], Stop)).Succeeded();
+        await server.ApplyAsync(Definition("gadgets", "test.example"), Cancellation);
+        (await server.KubectlAsync(["wait", "--for=condition=established", "--all", "crd"], Cancellation)).Succeeded();
         await using var held = await HeldList.CreateAsync(server);
         var export = _lab.ExportAsync(held.Through(server.Kubeconfig), new ObjectCaptureOptions { Lists = 1 });
 
         await held.StandStillAsync();
-        (await server.KubectlAsync(["delete", "crd", "gadgets.test.example"], Stop)).Succeeded();
+        (await server.KubectlAsync(["delete", "crd", "gadgets.test.example"], Cancellation)).Succeeded();
         held.GoOn();
 
         var exported = await export;
@@ -127,7 +127,7 @@ public sealed class ObjectExportTests(SharedApiServer shared, BareServer bare)
 
         async Task DefineAsync(bool served)
         {
-            await bare.Server.ApplyAsync(Definition("latecomers", "late.example", served), Stop);
+            await bare.Server.ApplyAsync(Definition("latecomers", "late.example", served), Cancellation);
             await Waiting.UntilAsync(
                 "the server has seen the definition",
                 Waiting.WaitTimeout,
@@ -137,7 +137,7 @@ public sealed class ObjectExportTests(SharedApiServer shared, BareServer bare)
                     using var answer = await bare.Server.Http.GetAsync(path, token);
                     return answer.IsSuccessStatusCode == served;
                 },
-                Stop
+                Cancellation
             );
         }
     }
@@ -145,9 +145,9 @@ public sealed class ObjectExportTests(SharedApiServer shared, BareServer bare)
     [Fact]
     public async Task An_unavailable_api_is_reported_by_the_export_and_does_not_block_a_restore()
     {
-        await using var server = await ApiServer.StartAsync(new ApiServerOptions { Controllers = [] }, Stop);
+        await using var server = await ApiServer.StartAsync(new ApiServerOptions { Controllers = [] }, Cancellation);
         using var client = await Clusters.ConnectAsync(server);
-        await server.ApplyAsync(ObjectDataset.DownApi, Stop);
+        await server.ApplyAsync(ObjectDataset.DownApi, Cancellation);
 
         ClusterException? down = null;
         await Waiting.UntilAsync(
@@ -155,13 +155,13 @@ public sealed class ObjectExportTests(SharedApiServer shared, BareServer bare)
             TimeSpan.FromSeconds(60),
             async _ =>
             {
-                down = await Record.ExceptionAsync(() => new Discovery(client).ReadAsync(Stop)) as ClusterException;
+                down = await Record.ExceptionAsync(() => new Discovery(client).ReadAsync(Cancellation)) as ClusterException;
                 return down is not null;
             },
-            Stop
+            Cancellation
         );
         var partial = await _lab.ExportAsync(Clusters.Options(server.Kubeconfig));
-        var target = await TargetCluster.TypesAsync(client, Stop);
+        var target = await TargetCluster.TypesAsync(client, Cancellation);
 
         Assert.Equal(Clusters.ConfigMaps, target.For(Clusters.ConfigMaps));
         Assert.Equal(ClusterErrorKind.Unavailable, down!.Kind);
@@ -177,7 +177,7 @@ public sealed class ObjectExportTests(SharedApiServer shared, BareServer bare)
     {
         var server = bare.Server;
         await using var held = await HeldList.CreateAsync(server);
-        using var cancel = CancellationTokenSource.CreateLinkedTokenSource(Stop);
+        using var cancel = CancellationTokenSource.CreateLinkedTokenSource(Cancellation);
         var export = _lab.ExportAsync(held.Through(server.Kubeconfig), stop: cancel.Token);
 
         await held.StandStillAsync();
@@ -212,10 +212,10 @@ public sealed class ObjectExportTests(SharedApiServer shared, BareServer bare)
     {
         var server = await shared.GetAsync();
         var admin = Clusters.Options(server.Kubeconfig);
-        var role = await ExportRole.PrintAsync(admin, TimeProvider.System, Stop);
-        await server.ApplyAsync(role, Stop);
+        var role = await ExportRole.PrintAsync(admin, TimeProvider.System, Cancellation);
+        await server.ApplyAsync(role, Cancellation);
         await RunPodAsync(server, "10.0.0.31");
-        var kubeconfig = await server.KubeconfigOfAccountAsync(ExportRole.Namespace, ExportRole.Name, Stop);
+        var kubeconfig = await server.KubeconfigOfAccountAsync(ExportRole.Namespace, ExportRole.Name, Cancellation);
 
         var limited = await _lab.ExportAsync(Clusters.Options(kubeconfig));
         var all = await _lab.ExportAsync(admin);
@@ -242,10 +242,10 @@ public sealed class ObjectExportTests(SharedApiServer shared, BareServer bare)
     {
         var server = await shared.GetAsync();
         string[] question = ["get", "namespace", "kube-system", "-o", "jsonpath={.metadata.uid}"];
-        var uid = (await server.KubectlAsync(question, Stop)).Succeeded().Output;
+        var uid = (await server.KubectlAsync(question, Cancellation)).Succeeded().Output;
 
         var exported = await _lab.ExportAsync(Clusters.Options(server.Kubeconfig));
-        var inspection = await ListPermissions.RunAsync(Clusters.Options(server.Kubeconfig), TimeProvider.System, Stop);
+        var inspection = await ListPermissions.RunAsync(Clusters.Options(server.Kubeconfig), TimeProvider.System, Cancellation);
 
         Assert.NotEqual("", uid);
         Assert.Equal(uid, ObjectOptions.Identity.Of(exported.Report.Facts));
@@ -264,7 +264,7 @@ public sealed class ObjectExportTests(SharedApiServer shared, BareServer bare)
         {
             ["data"] = new JsonObject { ["app.conf"] = $"user = shop\ndb.password = {value}\n" },
         };
-        await bare.Server.CreateAsync([NewObject.ConfigMap(space, "leaky", data)], Stop);
+        await bare.Server.CreateAsync([NewObject.ConfigMap(space, "leaky", data)], Cancellation);
         try
         {
             var refused = await Assert.ThrowsAsync<DrException>(() => ExportAsync(LeakPolicy.Block));
@@ -307,8 +307,8 @@ public sealed class ObjectExportTests(SharedApiServer shared, BareServer bare)
     private static async Task<string> WriteTokenAsync(ApiServer server, string file)
     {
         var until = TimeProvider.System.GetUtcNow().AddHours(1);
-        var token = await server.TokenAsync(ExportRole.Namespace, ExportRole.Name, until, Stop);
-        await File.WriteAllTextAsync(file, token, Stop);
+        var token = await server.TokenAsync(ExportRole.Namespace, ExportRole.Name, until, Cancellation);
+        await File.WriteAllTextAsync(file, token, Cancellation);
         File.SetUnixFileMode(file, UnixFileMode.UserRead | UnixFileMode.UserWrite);
         return token;
     }
@@ -325,11 +325,11 @@ public sealed class ObjectExportTests(SharedApiServer shared, BareServer bare)
               automountServiceAccountToken: false
               containers: [{name: web, image: web}]
             """;
-        await server.ApplyAsync(Pod, Stop);
+        await server.ApplyAsync(Pod, Cancellation);
         var path = new Uri($"/api/v1/namespaces/{ExportRole.Namespace}/pods/web/status", UriKind.Relative);
         var status = $$"""{"status": {"hostIP": "{{address}}"} }""";
         using var body = new StringContent(status, Encoding.UTF8, "application/merge-patch+json");
-        (await server.Http.PatchAsync(path, body, Stop)).EnsureSuccessStatusCode();
+        (await server.Http.PatchAsync(path, body, Cancellation)).EnsureSuccessStatusCode();
     }
 
     private static string Definition(string plural, string group, bool served = true) =>
@@ -350,5 +350,5 @@ public sealed class ObjectExportTests(SharedApiServer shared, BareServer bare)
             """;
 
     private static async Task DeleteAsync(ApiServer server, string path) =>
-        (await server.Http.DeleteAsync(new Uri(path, UriKind.Relative), Stop)).EnsureSuccessStatusCode();
+        (await server.Http.DeleteAsync(new Uri(path, UriKind.Relative), Cancellation)).EnsureSuccessStatusCode();
 }

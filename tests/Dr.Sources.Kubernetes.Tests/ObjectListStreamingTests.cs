@@ -10,19 +10,19 @@ public sealed class ObjectListStreamingTests(SharedApiServer shared)
     private const int Objects = 300;
     private const int ObjectBytes = 20_000;
 
-    private static CancellationToken Stop => TestContext.Current.CancellationToken;
+    private static CancellationToken Cancellation => TestContext.Current.CancellationToken;
 
     [Fact]
     public async Task A_long_list_keeps_neither_earlier_objects_nor_a_whole_page()
     {
         var server = await shared.GetAsync();
         var space = await Clusters.NewSpaceAsync(server);
-        await server.CreateAsync(Enumerable.Range(0, Objects).Select(number => LargeMap(space, number)), Stop);
+        await server.CreateAsync(Enumerable.Range(0, Objects).Select(number => LargeMap(space, number)), Cancellation);
         using var client = await Clusters.ConnectAsync(server);
         var (objects, buffers) = (new List<WeakReference<ListedObject>>(), new HashSet<byte[]>());
         var reachable = int.MaxValue;
 
-        await foreach (var item in new ObjectList(client, Clusters.ConfigMaps, space).ReadAsync(Stop))
+        await foreach (var item in new ObjectList(client, Clusters.ConfigMaps, space).ReadAsync(Cancellation))
         {
             if (item is ListedObject listed)
             {

@@ -8,7 +8,7 @@ namespace Dr.Sources.Kubernetes.Tests;
 /// <summary>Lists from a real API server are exact despite concurrent changes and faults.</summary>
 public sealed class ObjectListTests(SharedApiServer shared, BareServer bare) : IClassFixture<BareServer>
 {
-    private static CancellationToken Stop => TestContext.Current.CancellationToken;
+    private static CancellationToken Cancellation => TestContext.Current.CancellationToken;
 
     [Fact]
     public async Task Pages_are_consistent_while_objects_are_created_and_deleted()
@@ -24,7 +24,7 @@ public sealed class ObjectListTests(SharedApiServer shared, BareServer bare) : I
                 if (count % 20 == 0)
                 {
                     await DeleteAsync(server, space, Clusters.MapName(119 - (count / 20)));
-                    await server.CreateAsync([NewObject.ConfigMap(space, $"map-9{count:d3}", [])], Stop);
+                    await server.CreateAsync([NewObject.ConfigMap(space, $"map-9{count:d3}", [])], Cancellation);
                 }
             }
         );
@@ -42,7 +42,7 @@ public sealed class ObjectListTests(SharedApiServer shared, BareServer bare) : I
         var space = await Clusters.NewSpaceAsync(server, 1);
         using var client = await Clusters.ConnectAsync(server);
 
-        await foreach (var what in new ObjectList(client, Clusters.ConfigMaps, space).ReadAsync(Stop))
+        await foreach (var what in new ObjectList(client, Clusters.ConfigMaps, space).ReadAsync(Cancellation))
         {
             if (what is ListedObject one)
             {
@@ -68,8 +68,8 @@ public sealed class ObjectListTests(SharedApiServer shared, BareServer bare) : I
                 {
                     compacted = true;
                     await DeleteAsync(server, space, Clusters.MapName(0));
-                    await server.CreateAsync([NewObject.ConfigMap(space, "map-9999", [])], Stop);
-                    await server.CompactAsync(Stop);
+                    await server.CreateAsync([NewObject.ConfigMap(space, "map-9999", [])], Cancellation);
+                    await server.CompactAsync(Cancellation);
                 }
             }
         );
@@ -92,8 +92,8 @@ public sealed class ObjectListTests(SharedApiServer shared, BareServer bare) : I
             {
                 if (count == 1)
                 {
-                    await server.CreateAsync([NewObject.ConfigMap("default", $"other-{Guid.NewGuid()}", [])], Stop);
-                    await server.CompactAsync(Stop);
+                    await server.CreateAsync([NewObject.ConfigMap("default", $"other-{Guid.NewGuid()}", [])], Cancellation);
+                    await server.CompactAsync(Cancellation);
                 }
             }
         );
@@ -116,8 +116,8 @@ public sealed class ObjectListTests(SharedApiServer shared, BareServer bare) : I
             {
                 if (count == 60)
                 {
-                    await server.KillAsync(Stop);
-                    back = server.StartAgainAsync(cancellationToken: Stop);
+                    await server.KillAsync(Cancellation);
+                    back = server.StartAgainAsync(cancellationToken: Cancellation);
                 }
             }
         );
@@ -132,8 +132,8 @@ public sealed class ObjectListTests(SharedApiServer shared, BareServer bare) : I
     {
         var server = bare.Server;
         var space = await Clusters.NewSpaceAsync(server, 200);
-        var kubeconfig = await server.KubeconfigOfAccountAsync(space, "reader", Stop);
-        await server.ApplyAsync(Accounts.ReaderOf(space, "reader", "configmaps"), Stop);
+        var kubeconfig = await server.KubeconfigOfAccountAsync(space, "reader", Cancellation);
+        await server.ApplyAsync(Accounts.ReaderOf(space, "reader", "configmaps"), Cancellation);
         using var client = await ConnectAsync(kubeconfig, 50);
         var back = Task.CompletedTask;
 
@@ -143,8 +143,8 @@ public sealed class ObjectListTests(SharedApiServer shared, BareServer bare) : I
             {
                 if (count == 60)
                 {
-                    await server.KillAsync(Stop);
-                    back = server.StartAgainAsync(cancellationToken: Stop);
+                    await server.KillAsync(Cancellation);
+                    back = server.StartAgainAsync(cancellationToken: Cancellation);
                 }
             }
         );
@@ -219,12 +219,12 @@ public sealed class ObjectListTests(SharedApiServer shared, BareServer bare) : I
                 Controllers = [],
                 ExtraFlags = ["--enable-priority-and-fairness=false", "--max-requests-inflight=1"],
             },
-            Stop
+            Cancellation
         );
         var space = await Clusters.NewSpaceAsync(server, 40);
         // why: administrators are never throttled
-        var kubeconfig = await server.KubeconfigOfAccountAsync(space, "reader", Stop);
-        await server.ApplyAsync(Accounts.ReaderOf(space, "reader", "configmaps"), Stop);
+        var kubeconfig = await server.KubeconfigOfAccountAsync(space, "reader", Cancellation);
+        await server.ApplyAsync(Accounts.ReaderOf(space, "reader", "configmaps"), Cancellation);
         using var client = await ConnectAsync(kubeconfig, 10);
 
         var all = await Task.WhenAll(
@@ -244,6 +244,6 @@ public sealed class ObjectListTests(SharedApiServer shared, BareServer bare) : I
     private static async Task DeleteAsync(ApiServer server, string space, string name)
     {
         var path = new Uri($"/api/v1/namespaces/{space}/configmaps/{name}", UriKind.Relative);
-        (await server.Http.DeleteAsync(path, Stop)).EnsureSuccessStatusCode();
+        (await server.Http.DeleteAsync(path, Cancellation)).EnsureSuccessStatusCode();
     }
 }

@@ -8,7 +8,7 @@ namespace Dr.Sources.Kubernetes.Tests;
 /// <summary>Creating, applying, merging and replacing on a real server.</summary>
 public sealed class ObjectWritingTests(SharedApiServer shared)
 {
-    private static CancellationToken Stop => TestContext.Current.CancellationToken;
+    private static CancellationToken Cancellation => TestContext.Current.CancellationToken;
 
     [Fact]
     public async Task An_object_is_created_once()
@@ -16,9 +16,9 @@ public sealed class ObjectWritingTests(SharedApiServer shared)
         var (client, name) = await ScenarioAsync();
         using var own = client;
 
-        await client.CreateAsync(name.Type, name.Namespace, Map(name, "1"), ApiWrite.Plain, Stop);
+        await client.CreateAsync(name.Type, name.Namespace, Map(name, "1"), ApiWrite.Plain, Cancellation);
         var taken = await Assert.ThrowsAsync<ClusterException>(() =>
-            client.CreateAsync(name.Type, name.Namespace, Map(name, "2"), ApiWrite.Plain, Stop)
+            client.CreateAsync(name.Type, name.Namespace, Map(name, "2"), ApiWrite.Plain, Cancellation)
         );
 
         Assert.Equal(ClusterErrorKind.AlreadyExists, taken.Kind);
@@ -30,10 +30,10 @@ public sealed class ObjectWritingTests(SharedApiServer shared)
     {
         var (client, name) = await ScenarioAsync();
         using var own = client;
-        await (await shared.GetAsync()).ApplyAsync(Encoding.UTF8.GetString(Map(name, "0").Span), Stop);
+        await (await shared.GetAsync()).ApplyAsync(Encoding.UTF8.GetString(Map(name, "0").Span), Cancellation);
 
-        await client.ApplyAsync(name, Map(name, "1"), Stop);
-        await client.ApplyAsync(name, Map(name, "1"), Stop);
+        await client.ApplyAsync(name, Map(name, "1"), Cancellation);
+        await client.ApplyAsync(name, Map(name, "1"), Cancellation);
 
         Assert.Equal("1", await ValueAsync(client, name));
     }
@@ -45,15 +45,15 @@ public sealed class ObjectWritingTests(SharedApiServer shared)
         using var own = client;
         var rehearsal = new ApiWrite { DryRun = true };
 
-        await client.CreateAsync(name.Type, name.Namespace, Map(name, "1"), rehearsal, Stop);
+        await client.CreateAsync(name.Type, name.Namespace, Map(name, "1"), rehearsal, Cancellation);
         var invalid = await Assert.ThrowsAsync<ClusterException>(() =>
-            client.CreateAsync(name.Type, name.Namespace, Map(name with { Name = "Not_A_Name" }, "1"), rehearsal, Stop)
+            client.CreateAsync(name.Type, name.Namespace, Map(name with { Name = "Not_A_Name" }, "1"), rehearsal, Cancellation)
         );
 
         Assert.Equal(ClusterErrorKind.Invalid, invalid.Kind);
         Assert.Contains("Not_A_Name", invalid.Message, StringComparison.Ordinal);
         Assert.NotEmpty(invalid.Status!.Causes);
-        Assert.Null(await client.FindAsync(name, Stop));
+        Assert.Null(await client.FindAsync(name, Cancellation));
     }
 
     [Fact]
@@ -61,18 +61,18 @@ public sealed class ObjectWritingTests(SharedApiServer shared)
     {
         var (client, name) = await ScenarioAsync();
         using var own = client;
-        await client.CreateAsync(name.Type, name.Namespace, Map(name, "1"), ApiWrite.Plain, Stop);
+        await client.CreateAsync(name.Type, name.Namespace, Map(name, "1"), ApiWrite.Plain, Cancellation);
 
-        await client.MergeAsync(name, Utf8("""{"data":{"value":"2"}}"""), ApiWrite.Plain, Stop);
+        await client.MergeAsync(name, Utf8("""{"data":{"value":"2"}}"""), ApiWrite.Plain, Cancellation);
         Assert.Equal("2", await ValueAsync(client, name));
-        await client.MergeAsync(name, Utf8("""{"data":{"value":"3"}}"""), new ApiWrite { DryRun = true }, Stop);
+        await client.MergeAsync(name, Utf8("""{"data":{"value":"3"}}"""), new ApiWrite { DryRun = true }, Cancellation);
         Assert.Equal("2", await ValueAsync(client, name));
-        var before = (await client.FindAsync(name, Stop))!;
-        await client.ReplaceAsync(name, Map(name, "4"), Stop);
+        var before = (await client.FindAsync(name, Cancellation))!;
+        await client.ReplaceAsync(name, Map(name, "4"), Cancellation);
         Assert.Equal("4", await ValueAsync(client, name));
 
         var conflict = await Assert.ThrowsAsync<ClusterException>(() =>
-            client.ReplaceAsync(name, Utf8(before.ToJsonString()), Stop)
+            client.ReplaceAsync(name, Utf8(before.ToJsonString()), Cancellation)
         );
         Assert.Equal(ClusterErrorKind.Conflict, conflict.Kind);
     }
@@ -92,13 +92,13 @@ public sealed class ObjectWritingTests(SharedApiServer shared)
             metadata: {"{"}name: claim, namespace: {map.Namespace}{"}"}
             spec: {"{"}accessModes: [ReadWriteOnce], resources: {"{"}requests: {"{"}storage: 1Gi{"}}}"}
             """,
-            Stop
+            Cancellation
         );
 
         var status = new ApiWrite { Subresource = "status" };
-        await client.MergeAsync(name, Utf8("""{"status":{"phase":"Bound"}}"""), status, Stop);
+        await client.MergeAsync(name, Utf8("""{"status":{"phase":"Bound"}}"""), status, Cancellation);
 
-        Assert.Equal("Bound", (string?)(await client.FindAsync(name, Stop))!["status"]!["phase"]);
+        Assert.Equal("Bound", (string?)(await client.FindAsync(name, Cancellation))!["status"]!["phase"]);
     }
 
     [Fact]
@@ -108,7 +108,7 @@ public sealed class ObjectWritingTests(SharedApiServer shared)
         using var own = client;
         var type = new ResourceType("rbac.authorization.k8s.io", "v1", "ClusterRole", "clusterroles", false);
 
-        var found = await client.FindAsync(new ObjectName(type, null, "system:controller:job-controller"), Stop);
+        var found = await client.FindAsync(new ObjectName(type, null, "system:controller:job-controller"), Cancellation);
 
         Assert.Equal("system:controller:job-controller", (string?)found!["metadata"]!["name"]);
     }
@@ -136,7 +136,7 @@ public sealed class ObjectWritingTests(SharedApiServer shared)
     }
 
     private static async Task<string?> ValueAsync(ApiClient client, ObjectName name) =>
-        (string?)(await client.FindAsync(name, Stop))!["data"]!["value"];
+        (string?)(await client.FindAsync(name, Cancellation))!["data"]!["value"];
 
     private static ReadOnlyMemory<byte> Map(ObjectName name, string value) =>
         Utf8(

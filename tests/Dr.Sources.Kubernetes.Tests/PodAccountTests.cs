@@ -6,7 +6,7 @@ namespace Dr.Sources.Kubernetes.Tests;
 /// <summary>Inside a pod: the files that the kubelet puts there, and nothing else.</summary>
 public sealed class PodAccountTests(SharedApiServer shared)
 {
-    private static CancellationToken Stop => TestContext.Current.CancellationToken;
+    private static CancellationToken Cancellation => TestContext.Current.CancellationToken;
 
     [Fact]
     public async Task A_pod_uses_its_own_account()
@@ -17,8 +17,8 @@ public sealed class PodAccountTests(SharedApiServer shared)
         var until = TimeProvider.System.GetUtcNow().AddHours(1);
         await File.WriteAllTextAsync(
             folder.File("token"),
-            await server.TokenAsync("default", "pod", until, Stop),
-            Stop
+            await server.TokenAsync("default", "pod", until, Cancellation),
+            Cancellation
         );
         string? Variable(string name) => name == "KUBERNETES_SERVICE_HOST" ? server.Address : "6443";
 
@@ -35,13 +35,13 @@ public sealed class PodAccountTests(SharedApiServer shared)
             "--clusterrole=cluster-admin",
             "--serviceaccount=default:pod",
         ];
-        (await server.KubectlAsync(allow, Stop)).Succeeded();
+        (await server.KubectlAsync(allow, Cancellation)).Succeeded();
         string[] question = ["auth", "can-i", "list", "configmaps", "--as=system:serviceaccount:default:pod"];
         await Waiting.UntilAsync(
             "the grant counts",
             Waiting.WaitTimeout,
             async token => (await server.KubectlAsync(question, token)).ExitCode == 0,
-            Stop
+            Cancellation
         );
         var found = await Clusters.TakeAsync(new ObjectList(client, Clusters.ConfigMaps, "kube-system"));
         var anonymous = await Assert.ThrowsAsync<ClusterException>(() =>

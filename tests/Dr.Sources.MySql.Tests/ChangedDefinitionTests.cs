@@ -13,7 +13,7 @@ public sealed class ChangedDefinitionTests(SharedMariaDb mariaDb, SharedMySql my
 {
     private readonly DumpLab _lab = new();
 
-    private static CancellationToken Stop => TestContext.Current.CancellationToken;
+    private static CancellationToken Cancellation => TestContext.Current.CancellationToken;
 
     // The server itself rejects the read of a table that was altered before it was read.
     [Theory]
@@ -29,13 +29,13 @@ public sealed class ChangedDefinitionTests(SharedMariaDb mariaDb, SharedMySql my
     public async Task A_definition_change_during_the_dump_is_detected(bool isMySql, string change, string reported)
     {
         var server = await ServerAsync(isMySql);
-        var schema = await server.CreateSchemaAsync("", Stop);
-        await server.ExecuteAsync($"{OneMoment.Accounts}; CREATE VIEW seen AS SELECT 1", schema, Stop);
+        var schema = await server.CreateSchemaAsync("", Cancellation);
+        await server.ExecuteAsync($"{OneMoment.Accounts}; CREATE VIEW seen AS SELECT 1", schema, Cancellation);
         // why: an account with BACKUP_ADMIN would block the change
         string[] rights = ["SELECT, SHOW VIEW, TRIGGER, EVENT, LOCK TABLES ON *.*"];
-        var account = isMySql ? await server.CreateUserAsync($"changed_{schema}", rights, Stop) : server.Root;
+        var account = isMySql ? await server.CreateUserAsync($"changed_{schema}", rights, Cancellation) : server.Root;
         _lab.Health = () =>
-            server.ExecuteAsync(string.Format(CultureInfo.InvariantCulture, change, schema), null, Stop);
+            server.ExecuteAsync(string.Format(CultureInfo.InvariantCulture, change, schema), null, Cancellation);
 
         var failure = await Assert.ThrowsAnyAsync<DrException>(() => DumpAsync(server, schema, account));
 
@@ -49,10 +49,10 @@ public sealed class ChangedDefinitionTests(SharedMariaDb mariaDb, SharedMySql my
     public async Task The_point_warns_if_the_account_cannot_detect_tables_that_swap_names(bool isMySql, string code)
     {
         var server = await ServerAsync(isMySql);
-        var schema = await server.CreateSchemaAsync("", Stop);
-        await server.ExecuteAsync(OneMoment.Accounts, schema, Stop);
+        var schema = await server.CreateSchemaAsync("", Cancellation);
+        await server.ExecuteAsync(OneMoment.Accounts, schema, Cancellation);
         string[] rights = ["SELECT, SHOW VIEW, TRIGGER, EVENT, LOCK TABLES ON *.*"];
-        var account = await server.CreateUserAsync($"unseeing_{schema}", rights, Stop);
+        var account = await server.CreateUserAsync($"unseeing_{schema}", rights, Cancellation);
 
         var dump = await DumpAsync(server, schema, account);
 
@@ -69,14 +69,14 @@ public sealed class ChangedDefinitionTests(SharedMariaDb mariaDb, SharedMySql my
     public async Task MySQL_blocks_definition_changes_during_the_dump(string strategy, string rights, string change)
     {
         var server = await mySql.GetAsync();
-        var schema = await server.CreateSchemaAsync("", Stop);
-        await server.ExecuteAsync(OneMoment.Accounts, schema, Stop);
+        var schema = await server.CreateSchemaAsync("", Cancellation);
+        await server.ExecuteAsync(OneMoment.Accounts, schema, Cancellation);
         string[] grants = [$"SELECT, SHOW VIEW, TRIGGER, EVENT, BACKUP_ADMIN, {rights} ON *.*"];
-        var account = await server.CreateUserAsync($"keeper_{schema}", grants, Stop);
+        var account = await server.CreateUserAsync($"keeper_{schema}", grants, Cancellation);
         Task changing = Task.CompletedTask;
         _lab.Health = () =>
         {
-            changing = server.ExecuteAsync(change, schema, Stop);
+            changing = server.ExecuteAsync(change, schema, Cancellation);
             // why: readers also block changes to tables that they have read, but nothing has been read yet
             return DumpLab.AwaitSessionAsync(server, $"db = '{schema}' AND state = 'Waiting for backup lock'");
         };
@@ -93,8 +93,8 @@ public sealed class ChangedDefinitionTests(SharedMariaDb mariaDb, SharedMySql my
     public async Task A_definition_change_before_MySQL_takes_the_lock_is_in_the_dump()
     {
         var server = await mySql.GetAsync();
-        var schema = await server.CreateSchemaAsync("", Stop);
-        await server.ExecuteAsync(OneMoment.Accounts, schema, Stop);
+        var schema = await server.CreateSchemaAsync("", Cancellation);
+        await server.ExecuteAsync(OneMoment.Accounts, schema, Cancellation);
         var changed = 0;
         _lab.Reported = reported =>
         {
@@ -104,7 +104,7 @@ public sealed class ChangedDefinitionTests(SharedMariaDb mariaDb, SharedMySql my
                 && Interlocked.Exchange(ref changed, 1) == 0
             )
             {
-                server.ExecuteAsync("ALTER TABLE a ADD COLUMN w INT", schema, Stop).GetAwaiter().GetResult();
+                server.ExecuteAsync("ALTER TABLE a ADD COLUMN w INT", schema, Cancellation).GetAwaiter().GetResult();
             }
         };
 
@@ -120,11 +120,11 @@ public sealed class ChangedDefinitionTests(SharedMariaDb mariaDb, SharedMySql my
     public async Task A_table_that_was_read_can_be_altered_before_the_dump_ends(bool isMySql, string grant)
     {
         var server = await ServerAsync(isMySql);
-        var schema = await server.CreateSchemaAsync("", Stop);
-        await server.ExecuteAsync($"{OneMoment.Accounts}; CREATE VIEW last_ AS SELECT 1", schema, Stop);
-        var account = await server.CreateUserAsync($"altered_{schema}", [grant], Stop);
+        var schema = await server.CreateSchemaAsync("", Cancellation);
+        await server.ExecuteAsync($"{OneMoment.Accounts}; CREATE VIEW last_ AS SELECT 1", schema, Cancellation);
+        var account = await server.CreateUserAsync($"altered_{schema}", [grant], Cancellation);
         const string alter = "SET SESSION lock_wait_timeout = 30; ALTER TABLE a ADD COLUMN w INT";
-        _lab.Started = name => DumpLab.IsCode(name) ? server.ExecuteAsync(alter, schema, Stop) : Task.CompletedTask;
+        _lab.Started = name => DumpLab.IsCode(name) ? server.ExecuteAsync(alter, schema, Cancellation) : Task.CompletedTask;
 
         var options = new MySqlCaptureOptions { Schemas = [schema], Connections = 1 };
         var failure = await Assert.ThrowsAnyAsync<DrException>(() => _lab.DumpAsync(server, options, account));
@@ -136,15 +136,15 @@ public sealed class ChangedDefinitionTests(SharedMariaDb mariaDb, SharedMySql my
     public async Task A_table_that_was_read_can_be_truncated_before_the_dump_ends_and_its_rows_stay_in_the_dump()
     {
         var server = await mariaDb.GetAsync();
-        var schema = await server.CreateSchemaAsync("", Stop);
-        await server.ExecuteAsync($"{OneMoment.Accounts}; CREATE VIEW last_ AS SELECT 1", schema, Stop);
+        var schema = await server.CreateSchemaAsync("", Cancellation);
+        await server.ExecuteAsync($"{OneMoment.Accounts}; CREATE VIEW last_ AS SELECT 1", schema, Cancellation);
         const string empty = "SET SESSION lock_wait_timeout = 30; TRUNCATE TABLE a";
-        _lab.Started = name => DumpLab.IsCode(name) ? server.ExecuteAsync(empty, schema, Stop) : Task.CompletedTask;
+        _lab.Started = name => DumpLab.IsCode(name) ? server.ExecuteAsync(empty, schema, Cancellation) : Task.CompletedTask;
 
         var dump = await _lab.DumpAsync(server, new MySqlCaptureOptions { Schemas = [schema], Connections = 1 });
 
         Assert.Equal(4, dump.Facts.Rows);
-        Assert.Equal("0", await server.ScalarAsync("SELECT COUNT(*) FROM a", schema, Stop));
+        Assert.Equal("0", await server.ScalarAsync("SELECT COUNT(*) FROM a", schema, Cancellation));
     }
 
     public void Dispose() => _lab.Dispose();

@@ -12,22 +12,22 @@ public sealed class DisturbedSnapshotTests(SharedMariaDb mariaDb) : IDisposable
 {
     private readonly DumpLab _lab = new();
 
-    private static CancellationToken Stop => TestContext.Current.CancellationToken;
+    private static CancellationToken Cancellation => TestContext.Current.CancellationToken;
 
     // Other backup programs do this. In MySQL a flush waits for locked tables, and a session that opens one of them waits for the flush.
     [Fact, Slow]
     public async Task A_concurrent_table_flush_waits_for_the_dump_and_does_not_block_it()
     {
-        await using var server = await MySqlServer.StartAsync(cancellationToken: Stop);
-        var schema = await server.CreateSchemaAsync("", Stop);
+        await using var server = await MySqlServer.StartAsync(cancellationToken: Cancellation);
+        var schema = await server.CreateSchemaAsync("", Cancellation);
         const string tables =
             "CREATE TABLE old (id INT PRIMARY KEY) ENGINE=MyISAM; INSERT INTO old VALUES (1); "
             + "CREATE TABLE new (id INT PRIMARY KEY); INSERT INTO new VALUES (1), (2)";
-        await server.ExecuteAsync(tables, schema, Stop);
+        await server.ExecuteAsync(tables, schema, Cancellation);
         var flushing = Task.CompletedTask;
         _lab.Health = async () =>
         {
-            flushing = server.ExecuteAsync("FLUSH TABLES", schema, Stop);
+            flushing = server.ExecuteAsync("FLUSH TABLES", schema, Cancellation);
             await DumpLab.AwaitSessionAsync(server, "info = 'FLUSH TABLES' AND state LIKE 'Waiting%'");
         };
 
@@ -41,9 +41,9 @@ public sealed class DisturbedSnapshotTests(SharedMariaDb mariaDb) : IDisposable
     public async Task A_killed_connection_is_replaced_by_another_of_the_same_snapshot()
     {
         var server = await mariaDb.GetAsync();
-        var schema = await server.CreateSchemaAsync("", Stop);
-        await Dataset.FilledCattle.LoadAsync(server, schema, Stop);
-        var account = await server.CreateUserAsync($"killed_{schema}", ["ALL ON *.*"], Stop);
+        var schema = await server.CreateSchemaAsync("", Cancellation);
+        await Dataset.FilledCattle.LoadAsync(server, schema, Cancellation);
+        var account = await server.CreateUserAsync($"killed_{schema}", ["ALL ON *.*"], Cancellation);
         var before = await DumpLab.DigestsAsync(server, schema);
         var killed = false;
         _lab.Started = async name =>
@@ -54,10 +54,10 @@ public sealed class DisturbedSnapshotTests(SharedMariaDb mariaDb) : IDisposable
                 var reader = await server.ScalarAsync(
                     $"SELECT MAX(id) FROM information_schema.processlist WHERE user = '{account.User}'",
                     null,
-                    Stop
+                    Cancellation
                 );
-                await server.ExecuteAsync($"KILL {reader}", null, Stop);
-                await server.ExecuteAsync("DELETE FROM audit_log", schema, Stop);
+                await server.ExecuteAsync($"KILL {reader}", null, Cancellation);
+                await server.ExecuteAsync("DELETE FROM audit_log", schema, Cancellation);
             }
         };
 
@@ -72,10 +72,10 @@ public sealed class DisturbedSnapshotTests(SharedMariaDb mariaDb) : IDisposable
     public async Task A_lost_server_gives_a_clear_error()
     {
         var server = await mariaDb.GetAsync();
-        var schema = await server.CreateSchemaAsync("", Stop);
-        await Dataset.FilledCattle.LoadAsync(server, schema, Stop);
-        var account = await server.CreateUserAsync($"gone_{schema}", ["ALL ON *.*"], Stop);
-        _lab.Health = () => server.KillConnectionsAsync(account.User, Stop);
+        var schema = await server.CreateSchemaAsync("", Cancellation);
+        await Dataset.FilledCattle.LoadAsync(server, schema, Cancellation);
+        var account = await server.CreateUserAsync($"gone_{schema}", ["ALL ON *.*"], Cancellation);
+        _lab.Health = () => server.KillConnectionsAsync(account.User, Cancellation);
 
         var failure = await Assert.ThrowsAsync<SourceUnavailableException>(() => DumpAsync(server, schema, account));
 
@@ -87,20 +87,20 @@ public sealed class DisturbedSnapshotTests(SharedMariaDb mariaDb) : IDisposable
     public async Task Non_transactional_tables_stay_locked_until_they_are_read()
     {
         var server = await mariaDb.GetAsync();
-        var schema = await server.CreateSchemaAsync("", Stop);
+        var schema = await server.CreateSchemaAsync("", Cancellation);
         await server.ExecuteAsync(
             "CREATE TABLE m (id INT PRIMARY KEY) ENGINE=MyISAM; INSERT INTO m VALUES (1); "
                 + "CREATE TABLE t (id INT PRIMARY KEY) ENGINE=InnoDB; CREATE VIEW last_ AS SELECT 1",
             schema,
-            Stop
+            Cancellation
         );
         Task write = Task.CompletedTask;
         _lab.Health = async () =>
         {
-            write = server.ExecuteAsync("INSERT INTO m VALUES (2)", schema, Stop);
+            write = server.ExecuteAsync("INSERT INTO m VALUES (2)", schema, Cancellation);
             await DumpLab.AwaitSessionAsync(server, "state LIKE 'Waiting for table%'");
         };
-        _lab.Started = name => DumpLab.IsCode(name) ? write.WaitAsync(Waiting.WaitTimeout, Stop) : Task.CompletedTask;
+        _lab.Started = name => DumpLab.IsCode(name) ? write.WaitAsync(Waiting.WaitTimeout, Cancellation) : Task.CompletedTask;
 
         var dump = await DumpAsync(server, schema);
 
@@ -112,8 +112,8 @@ public sealed class DisturbedSnapshotTests(SharedMariaDb mariaDb) : IDisposable
     public async Task A_wrong_password_is_rejected_and_never_printed()
     {
         var server = await mariaDb.GetAsync();
-        var account = await server.CreateUserAsync("wrong", ["SELECT ON *.*"], Stop);
-        await server.ExecuteAsync("SET PASSWORD FOR wrong@'%' = PASSWORD('another')", null, Stop);
+        var account = await server.CreateUserAsync("wrong", ["SELECT ON *.*"], Cancellation);
+        await server.ExecuteAsync("SET PASSWORD FOR wrong@'%' = PASSWORD('another')", null, Cancellation);
 
         var failure = await Assert.ThrowsAnyAsync<DrException>(() => DumpAsync(server, "mysql", account));
 

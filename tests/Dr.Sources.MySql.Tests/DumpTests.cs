@@ -17,7 +17,7 @@ public sealed partial class DumpTests(SharedMariaDb mariaDb, SharedMySql mySql) 
 {
     private readonly DumpLab _lab = new();
 
-    private static CancellationToken Stop => TestContext.Current.CancellationToken;
+    private static CancellationToken Cancellation => TestContext.Current.CancellationToken;
 
     [Fact]
     public async Task The_stock_MariaDB_client_recreates_the_same_schema_from_the_dump() =>
@@ -32,7 +32,7 @@ public sealed partial class DumpTests(SharedMariaDb mariaDb, SharedMySql mySql) 
     {
         await using var session = await DumpLab.OpenAsync(await mariaDb.GetAsync());
 
-        var gone = await Assert.ThrowsAsync<DrException>(() => new SchemaReader(session).ReadAsync("gone", Stop));
+        var gone = await Assert.ThrowsAsync<DrException>(() => new SchemaReader(session).ReadAsync("gone", Cancellation));
 
         Assert.Equal(ErrorCode.Failed, gone.Code);
     }
@@ -44,10 +44,10 @@ public sealed partial class DumpTests(SharedMariaDb mariaDb, SharedMySql mySql) 
     public async Task Every_row_is_in_exactly_one_range_however_a_table_is_split(int rows, bool isMySql)
     {
         SqlServer server = isMySql ? await mySql.GetAsync() : await mariaDb.GetAsync();
-        var schema = await server.CreateSchemaAsync("", Stop);
-        await Dataset.EdgeCaseTables.LoadAsync(server, schema, Stop);
+        var schema = await server.CreateSchemaAsync("", Cancellation);
+        await Dataset.EdgeCaseTables.LoadAsync(server, schema, Cancellation);
         await using var session = await DumpLab.OpenAsync(server);
-        var model = await new SchemaReader(session).ReadAsync(schema, Stop);
+        var model = await new SchemaReader(session).ReadAsync(schema, Cancellation);
         var kinds = new HashSet<KeyType>();
         var most = 0;
         foreach (var table in model.Tables.Where(table => table.Key is not null))
@@ -74,7 +74,7 @@ public sealed partial class DumpTests(SharedMariaDb mariaDb, SharedMySql mySql) 
         // why: probing every key between them would take years. Also, for a forced index MySQL 9 estimates one row in every range, so no
         // table would be split
         var ranges = await CutAsync(session, schema, table with { EstimatedRows = 2 }, 1)
-            .WaitAsync(Waiting.WaitTimeout, Stop);
+            .WaitAsync(Waiting.WaitTimeout, Cancellation);
 
         Assert.Equal(2, ranges.Count);
     }
@@ -111,13 +111,13 @@ public sealed partial class DumpTests(SharedMariaDb mariaDb, SharedMySql mySql) 
     public async Task A_large_table_that_cannot_be_split_by_its_key_is_reported()
     {
         var server = await mariaDb.GetAsync();
-        var schema = await server.CreateSchemaAsync("", Stop);
+        var schema = await server.CreateSchemaAsync("", Cancellation);
         const string tables =
             "CREATE TABLE a (id UUID PRIMARY KEY); CREATE TABLE b (id ENUM('b', 'a') PRIMARY KEY); "
             + "CREATE TABLE c (id FLOAT PRIMARY KEY); CREATE TABLE d (id INT PRIMARY KEY)";
-        await server.ExecuteAsync(tables, schema, Stop);
+        await server.ExecuteAsync(tables, schema, Cancellation);
         await using var session = await DumpLab.OpenAsync(server);
-        var model = await new SchemaReader(session).ReadAsync(schema, Stop);
+        var model = await new SchemaReader(session).ReadAsync(schema, Cancellation);
 
         var reported = ModelFindings.Of(model, chunkSize: 1).Where(finding => finding.Code == "mysql.no-key");
 
@@ -131,24 +131,24 @@ public sealed partial class DumpTests(SharedMariaDb mariaDb, SharedMySql mySql) 
     public async Task Column_definitions_that_the_server_cannot_describe_exactly_are_reported(bool isMySql)
     {
         SqlServer server = isMySql ? await mySql.GetAsync() : await mariaDb.GetAsync();
-        var schema = await server.CreateSchemaAsync("CHARACTER SET utf8mb4", Stop);
+        var schema = await server.CreateSchemaAsync("CHARACTER SET utf8mb4", Cancellation);
         const string row = "INSERT INTO t (id, mood) VALUES (1, 1)";
         const string table =
             "CREATE TABLE t (id INT PRIMARY KEY COMMENT 'why?', plain VARCHAR(9) DEFAULT 'é€', face VARCHAR(9) DEFAULT '😀', "
             + "octets VARBINARY(9) DEFAULT 0x80FF, mood ENUM('😀', 'x'))";
-        await server.ExecuteAsync($"{table}; {row}", schema, Stop);
+        await server.ExecuteAsync($"{table}; {row}", schema, Cancellation);
         await using var session = await DumpLab.OpenAsync(server);
-        var model = await new SchemaReader(session).ReadAsync(schema, Stop);
+        var model = await new SchemaReader(session).ReadAsync(schema, Cancellation);
         var described = model.Tables.Single().Definition;
-        var again = await server.CreateSchemaAsync("CHARACTER SET utf8mb4", Stop);
-        await server.ExecuteAsync($"{described.Sql}; {row}", again, Stop);
+        var again = await server.CreateSchemaAsync("CHARACTER SET utf8mb4", Cancellation);
+        await server.ExecuteAsync($"{described.Sql}; {row}", again, Cancellation);
 
         // why: the affected columns depend on the server; newer MySQL versions write defaults as numbers
         var lost = new List<string>();
         foreach (var column in new[] { "plain", "face", "octets", "mood" })
         {
             var value = $"SELECT HEX({column}) FROM t";
-            if (await server.ScalarAsync(value, schema, Stop) != await server.ScalarAsync(value, again, Stop))
+            if (await server.ScalarAsync(value, schema, Cancellation) != await server.ScalarAsync(value, again, Cancellation))
             {
                 lost.Add(column);
             }
@@ -168,24 +168,24 @@ public sealed partial class DumpTests(SharedMariaDb mariaDb, SharedMySql mySql) 
         const string signed = "fractions";
         foreach (var server in new[] { maria, my })
         {
-            await server.ExecuteAsync($"CREATE DATABASE {schema} COLLATE utf8mb4_general_ci", null, Stop);
-            await Dataset.EdgeCaseTables.LoadAsync(server, schema, Stop);
+            await server.ExecuteAsync($"CREATE DATABASE {schema} COLLATE utf8mb4_general_ci", null, Cancellation);
+            await Dataset.EdgeCaseTables.LoadAsync(server, schema, Cancellation);
         }
 
         var dump = await _lab.DumpAsync(my, new MySqlCaptureOptions { Schemas = [schema] });
         var emptied = dump.Schema.Tables.Select(table =>
             $"DELETE FROM `{table.Name.Replace("`", "``", StringComparison.Ordinal)}`"
         );
-        await maria.ExecuteAsync($"SET foreign_key_checks = 0; {string.Join(";", emptied)}", schema, Stop);
+        await maria.ExecuteAsync($"SET foreign_key_checks = 0; {string.Join(";", emptied)}", schema, Cancellation);
         foreach (var file in dump.Files.Where(file => file.Contains("10-data", StringComparison.Ordinal)))
         {
-            await maria.LoadAsync(file, null, Stop);
+            await maria.LoadAsync(file, null, Cancellation);
         }
 
         var moved = await DumpLab.DigestsAsync(maria, schema);
         Assert.NotEqual(dump.Digests[signed], moved[signed]);
         // MariaDB cannot store a negative zero. That is the only difference between the two.
-        await my.ExecuteAsync($"UPDATE {signed} SET f = 0, ff = 0, d = 0, dd = 0 WHERE id = 8", schema, Stop);
+        await my.ExecuteAsync($"UPDATE {signed} SET f = 0, ff = 0, d = 0, dd = 0 WHERE id = 8", schema, Cancellation);
         Assert.Equal(Lines(await DumpLab.DigestsAsync(my, schema)), Lines(moved));
     }
 
@@ -196,10 +196,10 @@ public sealed partial class DumpTests(SharedMariaDb mariaDb, SharedMySql mySql) 
         string rows
     )
     {
-        var schema = await server.CreateSchemaAsync("", Stop);
-        await server.ExecuteAsync(rows, schema, Stop);
+        var schema = await server.CreateSchemaAsync("", Cancellation);
+        await server.ExecuteAsync(rows, schema, Cancellation);
         var session = await DumpLab.OpenAsync(server);
-        var model = await new SchemaReader(session).ReadAsync(schema, Stop);
+        var model = await new SchemaReader(session).ReadAsync(schema, Cancellation);
         return (session, schema, Assert.Single(model.Tables));
     }
 
@@ -211,15 +211,15 @@ public sealed partial class DumpTests(SharedMariaDb mariaDb, SharedMySql mySql) 
         int rows
     )
     {
-        var ranges = await new ChunkCutter(session, schema).CutAsync(table, rows, Stop);
+        var ranges = await new ChunkCutter(session, schema).CutAsync(table, rows, Cancellation);
         var parts = new List<TableDigest>();
         foreach (var range in ranges)
         {
             var query = new RowQuery(schema, table.Name, table.Columns, range.Where, table.Key);
-            parts.Add(await TableDigests.ComputeAsync(session, query, Stop));
+            parts.Add(await TableDigests.ComputeAsync(session, query, Cancellation));
         }
 
-        var whole = await TableDigests.ComputeAsync(session, new RowQuery(schema, table.Name, table.Columns), Stop);
+        var whole = await TableDigests.ComputeAsync(session, new RowQuery(schema, table.Name, table.Columns), Cancellation);
         Assert.Equal(whole, TableDigest.Total(parts));
         return ranges;
     }
@@ -229,17 +229,17 @@ public sealed partial class DumpTests(SharedMariaDb mariaDb, SharedMySql mySql) 
 
     private async Task LoadsAgainAsync(SqlServer server)
     {
-        var schema = await server.CreateSchemaAsync("CHARACTER SET utf8mb3 COLLATE utf8mb3_general_ci", Stop);
-        await Dataset.EdgeCasesOf(server).LoadAsync(server, schema, Stop);
+        var schema = await server.CreateSchemaAsync("CHARACTER SET utf8mb3 COLLATE utf8mb3_general_ci", Cancellation);
+        await Dataset.EdgeCasesOf(server).LoadAsync(server, schema, Cancellation);
         var before = await DumpLab.DigestsAsync(server, schema);
         var made = await DefinitionsAsync(server, schema);
         var dump = await _lab.DumpAsync(server, new MySqlCaptureOptions { Schemas = [schema], ChunkSize = 1 << 20 });
-        await server.ExecuteAsync($"DROP DATABASE {schema}", null, Stop);
+        await server.ExecuteAsync($"DROP DATABASE {schema}", null, Cancellation);
 
         foreach (var file in dump.Files)
         {
-            Assert.True(Utf8.IsValid(await File.ReadAllBytesAsync(file, Stop)), file);
-            await server.LoadAsync(file, null, Stop);
+            Assert.True(Utf8.IsValid(await File.ReadAllBytesAsync(file, Cancellation)), file);
+            await server.LoadAsync(file, null, Cancellation);
         }
 
         Assert.Equal(Lines(before), Lines(dump.Digests));
@@ -252,7 +252,7 @@ public sealed partial class DumpTests(SharedMariaDb mariaDb, SharedMySql mySql) 
     private static async Task<IReadOnlyList<string>> DefinitionsAsync(SqlServer server, string schema)
     {
         await using var session = await DumpLab.OpenAsync(server);
-        var model = await new SchemaReader(session).ReadAsync(schema, Stop);
+        var model = await new SchemaReader(session).ReadAsync(schema, Cancellation);
         return
         [
             $"{model.CharacterSet} {model.Collation}",

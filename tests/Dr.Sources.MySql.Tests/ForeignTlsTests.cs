@@ -14,13 +14,13 @@ public sealed class ForeignTlsTests
     private const string Foreign =
         "SET GLOBAL tls_version = 'TLSv1.3', GLOBAL tls_ciphersuites = 'TLS_AES_128_CCM_SHA256'; ALTER INSTANCE RELOAD TLS";
 
-    private static CancellationToken Stop => TestContext.Current.CancellationToken;
+    private static CancellationToken Cancellation => TestContext.Current.CancellationToken;
 
     [Fact]
     public async Task Unsupported_TLS_falls_back_to_plaintext_unless_verification_is_required()
     {
-        await using var server = await MySqlServer.StartAsync(MySqlVersion.V84, cancellationToken: Stop);
-        await server.ExecuteAsync(Foreign, null, Stop);
+        await using var server = await MySqlServer.StartAsync(MySqlVersion.V84, cancellationToken: Cancellation);
+        await server.ExecuteAsync(Foreign, null, Cancellation);
         await using var proxy = FaultProxy.Before(server.Address, SqlServer.Port);
         // why in capitals: any host name other than localhost is treated as a remote machine
         var across = DumpLab.Connection(server) with
@@ -30,12 +30,12 @@ public sealed class ForeignTlsTests
         };
         var tls = new MySqlTlsOptions(Path.Combine(server.Folder, "data", "ca.pem"), VerifyName: false);
 
-        await using var session = await new MySqlDialer(across, _ => null).OpenAsync(Stop);
+        await using var session = await new MySqlDialer(across, _ => null).OpenAsync(Cancellation);
         var refused = await Assert.ThrowsAsync<DatabaseException>(() =>
-            new MySqlDialer(across with { Tls = tls }, _ => null).OpenAsync(Stop)
+            new MySqlDialer(across with { Tls = tls }, _ => null).OpenAsync(Cancellation)
         );
 
-        Assert.Equal("", (await session.FirstAsync("SHOW STATUS LIKE 'Ssl_cipher'", "ask how", Stop))?["Value"]);
+        Assert.Equal("", (await session.FirstAsync("SHOW STATUS LIKE 'Ssl_cipher'", "ask how", Cancellation))?["Value"]);
         Assert.Contains("TLS 1.2", refused.Hint, StringComparison.Ordinal);
     }
 }

@@ -9,7 +9,7 @@ namespace Dr.Sources.MySql.Tests;
 [Slow]
 public sealed class GaleraAccountTests(SharedGalera shared)
 {
-    private static CancellationToken Stop => TestContext.Current.CancellationToken;
+    private static CancellationToken Cancellation => TestContext.Current.CancellationToken;
 
     [Fact]
     public async Task A_node_that_the_account_may_not_desync_is_still_captured_and_this_is_reported()
@@ -17,14 +17,14 @@ public sealed class GaleraAccountTests(SharedGalera shared)
         var galera = await shared.GetAsync();
         using var lab = new DumpLab();
         var (written, node) = (galera.Nodes[0], galera.Nodes[2]);
-        var schema = await written.CreateSchemaAsync("", Stop);
-        await written.ExecuteAsync("CREATE TABLE t (id INT PRIMARY KEY); INSERT INTO t VALUES (1)", schema, Stop);
+        var schema = await written.CreateSchemaAsync("", Cancellation);
+        await written.ExecuteAsync("CREATE TABLE t (id INT PRIMARY KEY); INSERT INTO t VALUES (1)", schema, Cancellation);
         string[] rights = ["SELECT, SHOW VIEW, TRIGGER, EVENT, RELOAD, PROCESS, BINLOG MONITOR, BINLOG ADMIN ON *.*"];
-        var account = await written.CreateUserAsync($"plain_{schema}", rights, Stop);
-        await GaleraCluster.AwaitSyncedAsync(node, cancellationToken: Stop);
+        var account = await written.CreateUserAsync($"plain_{schema}", rights, Cancellation);
+        await GaleraCluster.AwaitSyncedAsync(node, cancellationToken: Cancellation);
         var options = new MySqlCaptureOptions { Schemas = [schema] };
 
-        var inspection = await ServerCheck.RunAsync(DumpLab.Connection(node, account), options, _ => null, Stop);
+        var inspection = await ServerCheck.RunAsync(DumpLab.Connection(node, account), options, _ => null, Cancellation);
         var dump = await lab.DumpAsync(node, options, account);
 
         Assert.Single(inspection.Findings, finding => finding.Code == "mysql.no-desync");

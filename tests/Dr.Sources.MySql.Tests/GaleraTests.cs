@@ -15,7 +15,7 @@ namespace Dr.Sources.MySql.Tests;
 [Slow]
 public sealed class GaleraTests(SharedGalera shared)
 {
-    private static CancellationToken Stop => TestContext.Current.CancellationToken;
+    private static CancellationToken Cancellation => TestContext.Current.CancellationToken;
 
     [Fact]
     public async Task A_node_is_desynced_only_while_it_is_read_and_the_next_run_cleans_up_after_a_crashed_one()
@@ -23,10 +23,10 @@ public sealed class GaleraTests(SharedGalera shared)
         var galera = await shared.GetAsync();
         using var lab = new DumpLab();
         var node = galera.Nodes[2];
-        var schema = await galera.Nodes[0].CreateSchemaAsync("", Stop);
-        await Dataset.FilledCattle.LoadAsync(galera.Nodes[0], schema, Stop);
-        await GaleraCluster.AwaitSyncedAsync(node, cancellationToken: Stop);
-        await GaleraCluster.AwaitSyncedAsync(galera.Nodes[1], cancellationToken: Stop);
+        var schema = await galera.Nodes[0].CreateSchemaAsync("", Cancellation);
+        await Dataset.FilledCattle.LoadAsync(galera.Nodes[0], schema, Cancellation);
+        await GaleraCluster.AwaitSyncedAsync(node, cancellationToken: Cancellation);
+        await GaleraCluster.AwaitSyncedAsync(galera.Nodes[1], cancellationToken: Cancellation);
         var options = new MySqlCaptureOptions { Schemas = [schema] };
         var during = "";
         IReadOnlyList<string> reported = [];
@@ -47,7 +47,7 @@ public sealed class GaleraTests(SharedGalera shared)
             "a check tells of it",
             Waiting.WaitTimeout,
             async _ => (await CodesAsync(node, schema)).Contains("mysql.desync-left"),
-            Stop
+            Cancellation
         );
         lab.Health = () => Task.CompletedTask;
         var next = await lab.DumpAsync(node, options);
@@ -63,10 +63,10 @@ public sealed class GaleraTests(SharedGalera shared)
         using var lab = new DumpLab();
         var node = galera.Nodes[2];
         var schema = await TableAsync(galera, node);
-        var capture = await lab.Source(node, new MySqlCaptureOptions { Schemas = [schema] }).BeginAsync(Stop);
+        var capture = await lab.Source(node, new MySqlCaptureOptions { Schemas = [schema] }).BeginAsync(Cancellation);
         var during = await DesyncAsync(node);
 
-        await node.KillConnectionsAsync(node.Root.User, Stop);
+        await node.KillConnectionsAsync(node.Root.User, Cancellation);
         await capture.DisposeAsync();
 
         Assert.Equal(("ON", "OFF"), (during, await DesyncAsync(node)));
@@ -78,17 +78,17 @@ public sealed class GaleraTests(SharedGalera shared)
         var galera = await shared.GetAsync();
         using var lab = new DumpLab();
         var node = galera.Nodes[2];
-        var schema = await galera.Nodes[0].CreateSchemaAsync("", Stop);
-        await Dataset.FilledCattle.LoadAsync(galera.Nodes[0], schema, Stop);
-        await GaleraCluster.AwaitSyncedAsync(node, cancellationToken: Stop);
+        var schema = await galera.Nodes[0].CreateSchemaAsync("", Cancellation);
+        await Dataset.FilledCattle.LoadAsync(galera.Nodes[0], schema, Cancellation);
+        await GaleraCluster.AwaitSyncedAsync(node, cancellationToken: Cancellation);
         var options = new MySqlCaptureOptions { Schemas = [schema], ChunkSize = 64 << 10 };
         lab.Started = name =>
-            $"{name}".Contains("10-data-00003", StringComparison.Ordinal) ? node.KillAsync(Stop) : Task.CompletedTask;
+            $"{name}".Contains("10-data-00003", StringComparison.Ordinal) ? node.KillAsync(Cancellation) : Task.CompletedTask;
 
         var failure = await Assert.ThrowsAnyAsync<DrException>(() => lab.DumpAsync(node, options));
 
-        await node.StartAgainAsync(Stop);
-        await galera.AwaitAllSyncedAsync(Stop);
+        await node.StartAgainAsync(Cancellation);
+        await galera.AwaitAllSyncedAsync(Cancellation);
         lab.Started = _ => Task.CompletedTask;
         var next = await lab.DumpAsync(node, options);
         Assert.Contains(node.Address, failure.Message, StringComparison.Ordinal);
@@ -108,14 +108,14 @@ public sealed class GaleraTests(SharedGalera shared)
         var schema = await TableAsync(galera, node);
         lab.Health = async () =>
         {
-            await other.ExecuteAsync(change, schema, Stop);
+            await other.ExecuteAsync(change, schema, Cancellation);
             // why: DDL is applied in the same order on every node, so a node that has this change has the other one too
-            var behind = await other.CreateSchemaAsync("", Stop);
+            var behind = await other.CreateSchemaAsync("", Cancellation);
             await Waiting.UntilAsync(
                 "the change has arrived",
                 Waiting.WaitTimeout,
                 async token => (await node.RowsAsync($"SHOW DATABASES LIKE '{behind}'", null, token)).Count > 0,
-                Stop
+                Cancellation
             );
         };
 
@@ -133,15 +133,15 @@ public sealed class GaleraTests(SharedGalera shared)
         using var lab = new DumpLab { Clock = new Recovery.HastyClock() };
         var node = galera.Nodes[2];
         var schema = await TableAsync(galera, node);
-        await using var holder = await node.OpenAsync(schema, cancellationToken: Stop);
-        await new MySqlCommand("BACKUP STAGE START", holder).ExecuteNonQueryAsync(Stop);
+        await using var holder = await node.OpenAsync(schema, cancellationToken: Cancellation);
+        await new MySqlCommand("BACKUP STAGE START", holder).ExecuteNonQueryAsync(Cancellation);
 
         var options = new MySqlCaptureOptions { Schemas = [schema], LockTimeout = TimeSpan.FromSeconds(1) };
         var failure = await Assert.ThrowsAnyAsync<DrException>(() => lab.DumpAsync(node, options));
 
         Assert.Contains("1205", failure.Message, StringComparison.Ordinal);
         Assert.Equal("OFF", await DesyncAsync(node));
-        await new MySqlCommand("BACKUP STAGE END", holder).ExecuteNonQueryAsync(Stop);
+        await new MySqlCommand("BACKUP STAGE END", holder).ExecuteNonQueryAsync(Cancellation);
     }
 
     [Fact]
@@ -151,8 +151,8 @@ public sealed class GaleraTests(SharedGalera shared)
         using var lab = new DumpLab();
         var node = galera.Nodes[2];
         var schema = await TableAsync(galera, node);
-        using var enough = CancellationTokenSource.CreateLinkedTokenSource(Stop);
-        await node.ExecuteAsync("SET GLOBAL wsrep_sync_wait = 7", null, Stop);
+        using var enough = CancellationTokenSource.CreateLinkedTokenSource(Cancellation);
+        await node.ExecuteAsync("SET GLOBAL wsrep_sync_wait = 7", null, Cancellation);
         var writing = WriteAsync(galera.Nodes[0], schema, enough.Token);
         try
         {
@@ -167,7 +167,7 @@ public sealed class GaleraTests(SharedGalera shared)
         {
             await enough.CancelAsync();
             await writing;
-            await node.ExecuteAsync("SET GLOBAL wsrep_sync_wait = 0", null, Stop);
+            await node.ExecuteAsync("SET GLOBAL wsrep_sync_wait = 0", null, Cancellation);
         }
     }
 
@@ -181,13 +181,13 @@ public sealed class GaleraTests(SharedGalera shared)
         var options = new MySqlCaptureOptions { Schemas = [schema] };
         // why: a desync that Dr has ended must leave no marker that makes Dr treat the next desync as its own
         await lab.DumpAsync(node, options);
-        await node.ExecuteAsync("SET GLOBAL wsrep_desync = ON", null, Stop);
+        await node.ExecuteAsync("SET GLOBAL wsrep_desync = ON", null, Cancellation);
 
         var dump = await lab.DumpAsync(node, options);
 
         Assert.Contains(dump.Report.Findings, finding => finding.Code == "mysql.desynced");
         Assert.Equal("ON", await DesyncAsync(node));
-        await node.ExecuteAsync("SET GLOBAL wsrep_desync = OFF", null, Stop);
+        await node.ExecuteAsync("SET GLOBAL wsrep_desync = OFF", null, Cancellation);
     }
 
     [Fact]
@@ -195,7 +195,7 @@ public sealed class GaleraTests(SharedGalera shared)
     {
         var galera = await shared.GetAsync();
         var schema = await TableAsync(galera, galera.Nodes[1]);
-        using var enough = new UntilDisposed(Stop);
+        using var enough = new UntilDisposed(Cancellation);
 
         var first = WriteAsync(galera.Nodes[0], schema, enough.Token);
         var ofOne = await CodesAsync(galera.Nodes[0], schema);
@@ -217,8 +217,8 @@ public sealed class GaleraTests(SharedGalera shared)
         var galera = await shared.GetAsync();
         using var lab = new DumpLab();
         var node = galera.Nodes[0];
-        var schema = await node.CreateSchemaAsync("", Stop);
-        await Dataset.FilledCattle.LoadAsync(node, schema, Stop);
+        var schema = await node.CreateSchemaAsync("", Cancellation);
+        await Dataset.FilledCattle.LoadAsync(node, schema, Cancellation);
         var during = "";
         lab.Health = async () => during = await DesyncAsync(node);
 
@@ -232,20 +232,20 @@ public sealed class GaleraTests(SharedGalera shared)
     public async Task A_cluster_that_cannot_lose_a_member_is_reported()
     {
         var galera = await shared.GetAsync();
-        var schema = await galera.Nodes[0].CreateSchemaAsync("", Stop);
-        await galera.Nodes[2].StopAsync(Stop);
-        await GaleraCluster.AwaitSyncedAsync(galera.Nodes[0], 2, Stop);
+        var schema = await galera.Nodes[0].CreateSchemaAsync("", Cancellation);
+        await galera.Nodes[2].StopAsync(Cancellation);
+        await GaleraCluster.AwaitSyncedAsync(galera.Nodes[0], 2, Cancellation);
 
         var inspection = await InspectAsync(galera.Nodes[0], schema);
 
-        await galera.Nodes[2].StartAgainAsync(Stop);
-        await galera.AwaitAllSyncedAsync(Stop);
+        await galera.Nodes[2].StartAgainAsync(Cancellation);
+        await galera.AwaitAllSyncedAsync(Cancellation);
         var reported = Assert.Single(inspection.Findings, finding => finding.Code == "mysql.galera-small");
         Assert.Contains("has 2 members", reported.Message, StringComparison.Ordinal);
     }
 
     private static Task<ServerInspection> InspectAsync(SqlServer node, string schema) =>
-        ServerCheck.RunAsync(DumpLab.Connection(node), new MySqlCaptureOptions { Schemas = [schema] }, _ => null, Stop);
+        ServerCheck.RunAsync(DumpLab.Connection(node), new MySqlCaptureOptions { Schemas = [schema] }, _ => null, Cancellation);
 
     private static async Task<IReadOnlyList<string>> CodesAsync(SqlServer node, string schema)
     {
@@ -257,20 +257,20 @@ public sealed class GaleraTests(SharedGalera shared)
     /// <summary>A schema with a table, written through another node and replicated to the given one.</summary>
     private static async Task<string> TableAsync(GaleraCluster galera, MariaDbServer node)
     {
-        var schema = await galera.Nodes[0].CreateSchemaAsync("", Stop);
-        await galera.Nodes[0].ExecuteAsync("CREATE TABLE t (id INT AUTO_INCREMENT PRIMARY KEY)", schema, Stop);
-        await GaleraCluster.AwaitSyncedAsync(node, cancellationToken: Stop);
+        var schema = await galera.Nodes[0].CreateSchemaAsync("", Cancellation);
+        await galera.Nodes[0].ExecuteAsync("CREATE TABLE t (id INT AUTO_INCREMENT PRIMARY KEY)", schema, Cancellation);
+        await GaleraCluster.AwaitSyncedAsync(node, cancellationToken: Cancellation);
         return schema;
     }
 
     private static async Task WriteAsync(SqlServer node, string schema, CancellationToken enough)
     {
-        await using var connection = await node.OpenAsync(schema, cancellationToken: Stop);
+        await using var connection = await node.OpenAsync(schema, cancellationToken: Cancellation);
         while (!enough.IsCancellationRequested)
         {
             await using var command = connection.CreateCommand();
             command.CommandText = "INSERT INTO t VALUES ()";
-            await command.ExecuteNonQueryAsync(Stop);
+            await command.ExecuteNonQueryAsync(Cancellation);
         }
     }
 
@@ -280,11 +280,11 @@ public sealed class GaleraTests(SharedGalera shared)
         await using var proxy = FaultProxy.Before(node.Address, SqlServer.Port);
         var connection = DumpLab.Connection(node) with { Host = "127.0.0.1", Port = proxy.Port };
         var source = new MySqlSource(connection, options, _ => null, lab, TimeProvider.System);
-        var capture = await source.BeginAsync(Stop);
+        var capture = await source.BeginAsync(Cancellation);
         await proxy.RefuseAsync();
         await capture.DisposeAsync();
     }
 
     private static async Task<string?> DesyncAsync(SqlServer node) =>
-        (await node.RowsAsync("SHOW GLOBAL VARIABLES LIKE 'wsrep_desync'", null, Stop))[0][1];
+        (await node.RowsAsync("SHOW GLOBAL VARIABLES LIKE 'wsrep_desync'", null, Cancellation))[0][1];
 }

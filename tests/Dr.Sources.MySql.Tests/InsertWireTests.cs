@@ -19,16 +19,16 @@ public sealed class InsertWireTests(SharedMariaDb mariaDb)
     // one INSERT, long enough to be worth preparing
     private const int Enough = 272 << 10;
 
-    private static CancellationToken Stop => TestContext.Current.CancellationToken;
+    private static CancellationToken Cancellation => TestContext.Current.CancellationToken;
 
     [Fact, Slow]
     public async Task Boundary_values_of_every_type_load_the_same_as_from_text()
     {
         var server = await mariaDb.GetAsync();
-        var schema = await server.CreateSchemaAsync("CHARACTER SET utf8mb4", Stop);
-        await Dataset.EdgeCasesOf(server).LoadAsync(server, schema, Stop);
+        var schema = await server.CreateSchemaAsync("CHARACTER SET utf8mb4", Cancellation);
+        await Dataset.EdgeCasesOf(server).LoadAsync(server, schema, Cancellation);
         await using var session = await DumpLab.OpenAsync(server);
-        var tables = (await new SchemaReader(session).ReadAsync(schema, Stop)).Tables;
+        var tables = (await new SchemaReader(session).ReadAsync(schema, Cancellation)).Tables;
         var kinds = new HashSet<ColumnKind>();
 
         foreach (var table in tables)
@@ -54,17 +54,17 @@ public sealed class InsertWireTests(SharedMariaDb mariaDb)
     public async Task A_server_without_prepared_statements_gets_the_rows_as_text()
     {
         await using var server = await MariaDbServer.StartAsync(Dataset.Roomy);
-        var schema = await server.CreateSchemaAsync("", Stop);
-        await server.ExecuteAsync("SET GLOBAL max_prepared_stmt_count = 0", null, Stop);
-        await server.ExecuteAsync("CREATE TABLE t (id INT PRIMARY KEY, v VARCHAR(200))", schema, Stop);
+        var schema = await server.CreateSchemaAsync("", Cancellation);
+        await server.ExecuteAsync("SET GLOBAL max_prepared_stmt_count = 0", null, Cancellation);
+        await server.ExecuteAsync("CREATE TABLE t (id INT PRIMARY KEY, v VARCHAR(200))", schema, Cancellation);
         await using var session = await DumpLab.OpenAsync(server);
-        await session.ExecuteAsync($"USE {schema}", Attempted, Stop);
+        await session.ExecuteAsync($"USE {schema}", Attempted, Cancellation);
         var rows = Enumerable.Range(1, 5000).Select(id => $"({id},'{new string('x', 100)}')");
         var insert = Encoding.UTF8.GetBytes($"INSERT INTO `t` (`id`,`v`) VALUES\n{string.Join(",\n", rows)}");
 
-        Assert.Equal(5000, await session.InsertAsync(insert, Attempted, Stop));
+        Assert.Equal(5000, await session.InsertAsync(insert, Attempted, Cancellation));
 
-        Assert.Equal("5000", await server.ScalarAsync("SELECT COUNT(*) FROM t", schema, Stop));
+        Assert.Equal("5000", await server.ScalarAsync("SELECT COUNT(*) FROM t", schema, Cancellation));
     }
 
     /// <summary>The rows of a table, repeated, as a dump writes them.</summary>
@@ -85,7 +85,7 @@ public sealed class InsertWireTests(SharedMariaDb mariaDb)
 
     private static List<RowBuffer> Rows(MySqlSession session, RowQuery query)
     {
-        using var stream = new RowStream(session, query, Stop);
+        using var stream = new RowStream(session, query, Cancellation);
         var rows = new List<RowBuffer>();
         for (var row = new RowBuffer(); stream.Read(row); row = new RowBuffer())
         {
@@ -114,33 +114,33 @@ public sealed class InsertWireTests(SharedMariaDb mariaDb)
         ];
         foreach (var statement in prepare)
         {
-            await session.ExecuteAsync(statement, Attempted, Stop);
+            await session.ExecuteAsync(statement, Attempted, Cancellation);
         }
 
         var digests = new List<TableDigest>();
         foreach (var asValues in (bool[])[false, true])
         {
             using var reader = new SqlScriptReader(new MemoryStream(inserts), int.MaxValue);
-            while (await reader.ReadAsync(Stop))
+            while (await reader.ReadAsync(Cancellation))
             {
                 await (
                     asValues
-                        ? session.InsertAsync(reader.Statement, Attempted, Stop)
-                        : session.ExecuteAsync(Encoding.UTF8.GetString(reader.Statement.Span), Attempted, Stop)
+                        ? session.InsertAsync(reader.Statement, Attempted, Cancellation)
+                        : session.ExecuteAsync(Encoding.UTF8.GetString(reader.Statement.Span), Attempted, Cancellation)
                 );
             }
 
-            digests.Add(await TableDigests.ComputeAsync(session, new RowQuery(schema, table, columns), Stop));
-            await session.ExecuteAsync($"TRUNCATE TABLE {name}", Attempted, Stop);
+            digests.Add(await TableDigests.ComputeAsync(session, new RowQuery(schema, table, columns), Cancellation));
+            await session.ExecuteAsync($"TRUNCATE TABLE {name}", Attempted, Cancellation);
         }
 
-        await session.ExecuteAsync($"DROP TABLE {name}, dr_captured", Attempted, Stop);
+        await session.ExecuteAsync($"DROP TABLE {name}, dr_captured", Attempted, Cancellation);
         return (digests[0], digests[1]);
     }
 
     private static async Task<long> ExecutedAsync(MySqlSession session) =>
         long.Parse(
-            (await session.FirstAsync("SHOW SESSION STATUS LIKE 'Com_stmt_execute'", Attempted, Stop))!.Values[1]!,
+            (await session.FirstAsync("SHOW SESSION STATUS LIKE 'Com_stmt_execute'", Attempted, Cancellation))!.Values[1]!,
             CultureInfo.InvariantCulture
         );
 }

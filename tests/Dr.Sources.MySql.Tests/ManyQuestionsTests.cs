@@ -8,7 +8,7 @@ namespace Dr.Sources.MySql.Tests;
 /// <summary>Queries that are sent as one batch, on both flavours.</summary>
 public sealed class ManyQuestionsTests(SharedMariaDb mariaDb, SharedMySql mySql)
 {
-    private static CancellationToken Stop => TestContext.Current.CancellationToken;
+    private static CancellationToken Cancellation => TestContext.Current.CancellationToken;
 
     [Theory]
     [InlineData(false)]
@@ -18,10 +18,10 @@ public sealed class ManyQuestionsTests(SharedMariaDb mariaDb, SharedMySql mySql)
         await using var session = await DumpLab.OpenAsync(isMySql ? await mySql.GetAsync() : await mariaDb.GetAsync());
         var questions = Enumerable.Range(0, 250).Select(number => $"SELECT {number} AS n, ';' AS `a;b`").ToList();
 
-        var answers = await session.AnswersAsync(questions, index => $"ask {index}", Stop);
+        var answers = await session.AnswersAsync(questions, index => $"ask {index}", Cancellation);
         questions[210] = "SHOW CREATE TABLE nowhere.nothing";
         var error = await Assert.ThrowsAsync<DatabaseException>(() =>
-            session.AnswersAsync(questions, index => $"ask {index}", Stop)
+            session.AnswersAsync(questions, index => $"ask {index}", Cancellation)
         );
 
         Assert.Equal(
@@ -29,6 +29,6 @@ public sealed class ManyQuestionsTests(SharedMariaDb mariaDb, SharedMySql mySql)
             answers.Select(answer => Assert.Single(answer)["n"])
         );
         Assert.Contains("ask 210", error.Message, StringComparison.Ordinal);
-        Assert.Equal("1", await session.ValueAsync("SELECT 1", "go on", Stop));
+        Assert.Equal("1", await session.ValueAsync("SELECT 1", "go on", Cancellation));
     }
 }

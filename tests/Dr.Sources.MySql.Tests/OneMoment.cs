@@ -12,15 +12,15 @@ internal sealed class OneMoment(DumpLab lab)
         "CREATE TABLE a (id INT PRIMARY KEY, v INT); CREATE TABLE b (id INT PRIMARY KEY, v INT); "
         + "INSERT INTO a VALUES (1, 1000), (2, 1000); INSERT INTO b VALUES (1, 1000), (2, 1000)";
 
-    private static CancellationToken Stop => TestContext.Current.CancellationToken;
+    private static CancellationToken Cancellation => TestContext.Current.CancellationToken;
 
     /// <summary>Each transfer debits one table and credits the other in one transaction, so the sum is always the same.</summary>
     public async Task HoldsAsync(SqlServer server, string strategy, IReadOnlyList<string> grants)
     {
-        var schema = await server.CreateSchemaAsync("", Stop);
-        await server.ExecuteAsync(Accounts, schema, Stop);
-        var account = await server.CreateUserAsync($"moment_{schema}", [.. grants, ReadRoutines(server)], Stop);
-        using var enough = new UntilDisposed(Stop);
+        var schema = await server.CreateSchemaAsync("", Cancellation);
+        await server.ExecuteAsync(Accounts, schema, Cancellation);
+        var account = await server.CreateUserAsync($"moment_{schema}", [.. grants, ReadRoutines(server)], Cancellation);
+        using var enough = new UntilDisposed(Cancellation);
         var moved = 0;
         var writers = Enumerable
             .Range(1, 3)
@@ -42,18 +42,18 @@ internal sealed class OneMoment(DumpLab lab)
         var restored = $"{schema}_again";
         foreach (var file in dump.Files)
         {
-            var text = await File.ReadAllTextAsync(file, Stop);
+            var text = await File.ReadAllTextAsync(file, Cancellation);
             await File.WriteAllTextAsync(
                 file,
                 text.Replace($"`{schema}`", $"`{restored}`", StringComparison.Ordinal),
-                Stop
+                Cancellation
             );
-            await server.LoadAsync(file, null, Stop);
+            await server.LoadAsync(file, null, Cancellation);
         }
 
         Assert.Equal(
             "4000",
-            await server.ScalarAsync("SELECT (SELECT SUM(v) FROM a) + (SELECT SUM(v) FROM b)", restored, Stop)
+            await server.ScalarAsync("SELECT (SELECT SUM(v) FROM a) + (SELECT SUM(v) FROM b)", restored, Cancellation)
         );
 
         Task GoOnAsync()
@@ -63,7 +63,7 @@ internal sealed class OneMoment(DumpLab lab)
                 "the writers go on",
                 Waiting.WaitTimeout,
                 _ => Task.FromResult(Volatile.Read(ref moved) > now + 20),
-                Stop
+                Cancellation
             );
         }
     }
@@ -76,14 +76,14 @@ internal sealed class OneMoment(DumpLab lab)
         CancellationToken stop
     )
     {
-        await using var connection = await server.OpenAsync(schema, cancellationToken: Stop);
+        await using var connection = await server.OpenAsync(schema, cancellationToken: Cancellation);
         var id = 1 + (writer % 2);
         while (!stop.IsCancellationRequested)
         {
             await using var command = connection.CreateCommand();
             command.CommandText =
                 $"START TRANSACTION; UPDATE a SET v = v - 1 WHERE id = {id}; UPDATE b SET v = v + 1 WHERE id = {id}; COMMIT";
-            await command.ExecuteNonQueryAsync(Stop);
+            await command.ExecuteNonQueryAsync(Cancellation);
             moved();
         }
     }

@@ -14,7 +14,7 @@ public sealed class PublicApiFallbackTests(SharedMariaDb mariaDb, SharedMySql my
 {
     private const string Attempted = "copy rows";
 
-    private static CancellationToken Stop => TestContext.Current.CancellationToken;
+    private static CancellationToken Cancellation => TestContext.Current.CancellationToken;
 
     [Fact]
     public async Task The_pinned_MySqlConnector_has_the_private_members_of_the_fast_path()
@@ -30,11 +30,11 @@ public sealed class PublicApiFallbackTests(SharedMariaDb mariaDb, SharedMySql my
     public async Task The_fallback_dumps_and_loads_every_type_as_the_fast_path_does(bool isMySql)
     {
         SqlServer server = isMySql ? await mySql.GetAsync() : await mariaDb.GetAsync();
-        var schema = await server.CreateSchemaAsync("CHARACTER SET utf8mb4", Stop);
-        await Dataset.EdgeCasesOf(server).LoadAsync(server, schema, Stop);
+        var schema = await server.CreateSchemaAsync("CHARACTER SET utf8mb4", Cancellation);
+        await Dataset.EdgeCasesOf(server).LoadAsync(server, schema, Cancellation);
         await using var fast = await DumpLab.OpenAsync(server);
         await using var fallback = await OpenFallbackAsync(server);
-        var tables = (await new SchemaReader(fast).ReadAsync(schema, Stop)).Tables;
+        var tables = (await new SchemaReader(fast).ReadAsync(schema, Cancellation)).Tables;
         Assert.NotEmpty(tables);
 
         foreach (var table in tables)
@@ -54,12 +54,12 @@ public sealed class PublicApiFallbackTests(SharedMariaDb mariaDb, SharedMySql my
     public async Task A_cancelled_read_ends_its_statement_on_the_server()
     {
         var server = await mariaDb.GetAsync();
-        var schema = await server.CreateSchemaAsync("", Stop);
+        var schema = await server.CreateSchemaAsync("", Cancellation);
         const string view = "CREATE VIEW endless AS SELECT REPEAT('x', 1000) AS v FROM seq_1_to_1000000000";
-        await server.ExecuteAsync(view, schema, Stop);
+        await server.ExecuteAsync(view, schema, Cancellation);
         await using var session = await OpenFallbackAsync(server);
         var query = new RowQuery(schema, "endless", [ColumnRule.Of("v", "text", "text", session.Flavour)]);
-        using var cancelled = CancellationTokenSource.CreateLinkedTokenSource(Stop);
+        using var cancelled = CancellationTokenSource.CreateLinkedTokenSource(Cancellation);
 
         Assert.ThrowsAny<OperationCanceledException>(() =>
         {
@@ -75,7 +75,7 @@ public sealed class PublicApiFallbackTests(SharedMariaDb mariaDb, SharedMySql my
             "the statement has ended",
             Waiting.WaitTimeout,
             async token => await server.ScalarAsync(running, null, token) == "0",
-            Stop
+            Cancellation
         );
     }
 
@@ -90,7 +90,7 @@ public sealed class PublicApiFallbackTests(SharedMariaDb mariaDb, SharedMySql my
     {
         using var sink = new MemoryStream();
         var writer = new InsertWriter(query.TableName, query.Columns, sink);
-        using var rows = new RowStream(session, query, Stop);
+        using var rows = new RowStream(session, query, Cancellation);
         for (var row = new RowBuffer(); rows.Read(row); )
         {
             writer.Add(row);
@@ -107,27 +107,27 @@ public sealed class PublicApiFallbackTests(SharedMariaDb mariaDb, SharedMySql my
         bool hasFastPath
     )
     {
-        var copy = source with { Schema = await server.CreateSchemaAsync("CHARACTER SET utf8mb4", Stop) };
+        var copy = source with { Schema = await server.CreateSchemaAsync("CHARACTER SET utf8mb4", Cancellation) };
         var columns = Sql.Names(source.Columns.Select(column => column.Facts.Name));
         await using var session = await DumpLab.OpenAsync(server);
         session.HasFastPath = hasFastPath;
-        await session.ExecuteAsync($"USE {copy.Schema}", Attempted, Stop);
-        await session.ExecuteAsync(SessionHeader.Settings("binary"), Attempted, Stop);
+        await session.ExecuteAsync($"USE {copy.Schema}", Attempted, Cancellation);
+        await session.ExecuteAsync(SessionHeader.Settings("binary"), Attempted, Cancellation);
         await session.ExecuteAsync(
             $"CREATE TABLE {copy.Table} AS SELECT {columns} FROM {source.Table} LIMIT 0",
             Attempted,
-            Stop
+            Cancellation
         );
-        await session.ExecuteAsync("START TRANSACTION", Attempted, Stop);
+        await session.ExecuteAsync("START TRANSACTION", Attempted, Cancellation);
         long rows = 0;
         using var script = new SqlScriptReader(new MemoryStream(dump), int.MaxValue);
-        while (await script.ReadAsync(Stop))
+        while (await script.ReadAsync(Cancellation))
         {
-            rows += await session.InsertAsync(script.Statement, Attempted, Stop);
+            rows += await session.InsertAsync(script.Statement, Attempted, Cancellation);
         }
 
-        await session.CommitAsync(Attempted, Stop);
+        await session.CommitAsync(Attempted, Cancellation);
         await using var other = await DumpLab.OpenAsync(server);
-        return (rows, await TableDigests.ComputeAsync(other, copy, Stop));
+        return (rows, await TableDigests.ComputeAsync(other, copy, Cancellation));
     }
 }

@@ -9,7 +9,7 @@ public sealed class QuotedValuesTests(SharedMariaDb mariaDb, SharedMySql mySql)
 {
     private const string Planted = "it's-planted";
 
-    private static CancellationToken Stop => TestContext.Current.CancellationToken;
+    private static CancellationToken Cancellation => TestContext.Current.CancellationToken;
 
     [Theory]
     [InlineData(false)]
@@ -17,17 +17,17 @@ public sealed class QuotedValuesTests(SharedMariaDb mariaDb, SharedMySql mySql)
     public async Task The_error_names_the_target_of_a_rejected_value_but_not_the_value(bool isMySql)
     {
         SqlServer server = isMySql ? await mySql.GetAsync() : await mariaDb.GetAsync();
-        var schema = await server.CreateSchemaAsync("CHARACTER SET utf8mb4", Stop);
+        var schema = await server.CreateSchemaAsync("CHARACTER SET utf8mb4", Cancellation);
         const string value = $"{Planted}' for key";
         await server.ExecuteAsync(
             "CREATE TABLE t (v VARCHAR(99), n INT, d DATETIME, UNIQUE KEY by_v (v));"
                 + $"INSERT INTO t (v) VALUES (\"{value}\")",
             schema,
-            Stop
+            Cancellation
         );
         await using var session = await DumpLab.OpenAsync(server);
-        await session.ExecuteAsync($"USE {schema}", "use it", Stop);
-        await session.ExecuteAsync("SET SESSION sql_mode = 'STRICT_ALL_TABLES'", "be strict", Stop);
+        await session.ExecuteAsync($"USE {schema}", "use it", Cancellation);
+        await session.ExecuteAsync("SET SESSION sql_mode = 'STRICT_ALL_TABLES'", "be strict", Cancellation);
         foreach (
             var (refused, kept) in new[]
             {
@@ -40,7 +40,7 @@ public sealed class QuotedValuesTests(SharedMariaDb mariaDb, SharedMySql mySql)
         )
         {
             var error = await Assert.ThrowsAsync<DatabaseException>(() =>
-                session.ExecuteAsync(refused, "try it", Stop)
+                session.ExecuteAsync(refused, "try it", Cancellation)
             );
 
             Assert.DoesNotContain("planted", $"{error}", StringComparison.Ordinal);

@@ -11,7 +11,7 @@ public sealed class RancherInstallationTests(SharedMariaDb mariaDb) : IDisposabl
     private const string OfRancher = "name VARCHAR(99) PRIMARY KEY, value MEDIUMTEXT";
     private readonly DumpLab _lab = new();
 
-    private static CancellationToken Stop => TestContext.Current.CancellationToken;
+    private static CancellationToken Cancellation => TestContext.Current.CancellationToken;
 
     [Theory]
     [InlineData(OfRancher, $"'install.uuid', '{Id}'", Id)]
@@ -25,13 +25,13 @@ public sealed class RancherInstallationTests(SharedMariaDb mariaDb) : IDisposabl
     )
     {
         var server = await mariaDb.GetAsync();
-        var schema = await server.CreateSchemaAsync("", Stop);
+        var schema = await server.CreateSchemaAsync("", Cancellation);
         var table = $"CREATE TABLE setting ({columns}); INSERT INTO setting VALUES ({row})";
-        await server.ExecuteAsync(table, schema, Stop);
+        await server.ExecuteAsync(table, schema, Cancellation);
         var options = new MySqlCaptureOptions { Schemas = [schema] };
 
         var dump = await _lab.DumpAsync(server, options);
-        var inspection = await ServerCheck.RunAsync(DumpLab.Connection(server), options, _ => null, Stop);
+        var inspection = await ServerCheck.RunAsync(DumpLab.Connection(server), options, _ => null, Cancellation);
 
         Assert.Equal(expected, MySqlOptions.Identity.Of(dump.Report.Facts));
         Assert.Equal(expected, inspection.Survey.Rancher?.Id);
@@ -49,9 +49,9 @@ public sealed class RancherInstallationTests(SharedMariaDb mariaDb) : IDisposabl
     )
     {
         var server = await mariaDb.GetAsync();
-        var schema = await server.CreateSchemaAsync("", Stop);
+        var schema = await server.CreateSchemaAsync("", Cancellation);
         var table = $"CREATE TABLE setting ({OfRancher}); INSERT INTO setting VALUES ('api.host', '{url}')";
-        await server.ExecuteAsync(table, schema, Stop);
+        await server.ExecuteAsync(table, schema, Cancellation);
 
         var dump = await _lab.DumpAsync(server, new MySqlCaptureOptions { Schemas = [schema] });
 

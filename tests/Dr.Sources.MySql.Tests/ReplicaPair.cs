@@ -26,7 +26,7 @@ public abstract class ReplicaPair : IAsyncLifetime
     /// <summary>The option that makes a replica use the source's GTIDs.</summary>
     private protected virtual string ByGtid => "MASTER_AUTO_POSITION = 1";
 
-    private protected static CancellationToken Stop => TestContext.Current.CancellationToken;
+    private protected static CancellationToken Cancellation => TestContext.Current.CancellationToken;
 
     public async ValueTask InitializeAsync()
     {
@@ -34,14 +34,14 @@ public abstract class ReplicaPair : IAsyncLifetime
         var variables = new Dictionary<string, string> { ["server-id"] = "2", ["log-slave-updates"] = "OFF" };
         Source = await StartAsync(new SqlServerOptions());
         Replica = await StartAsync(new SqlServerOptions { Variables = variables });
-        var account = await Source.CreateUserAsync("replicator", ["REPLICATION SLAVE ON *.*"], Stop);
-        await Source.ExecuteAsync($"CREATE DATABASE {Schema}", null, Stop);
+        var account = await Source.CreateUserAsync("replicator", ["REPLICATION SLAVE ON *.*"], Cancellation);
+        await Source.ExecuteAsync($"CREATE DATABASE {Schema}", null, Cancellation);
         await Source.ExecuteAsync(
             "CREATE TABLE t (id INT PRIMARY KEY, v INT); INSERT INTO t VALUES (1, 1), (2, 2)",
             Schema,
-            Stop
+            Cancellation
         );
-        await Replica.ExecuteAsync(Follow(Source.Address, account), null, Stop);
+        await Replica.ExecuteAsync(Follow(Source.Address, account), null, Cancellation);
     }
 
     public async ValueTask DisposeAsync()
@@ -55,23 +55,23 @@ public abstract class ReplicaPair : IAsyncLifetime
     {
         await StartWithAsync(delay: 3600);
         // why: CHANGE MASTER resets MariaDB's offset in the source's log, until the replica has connected again
-        var end = long.Parse((await Source.RowsAsync(SourceLog, null, Stop))[0][1]!);
+        var end = long.Parse((await Source.RowsAsync(SourceLog, null, Cancellation))[0][1]!);
         await Waiting.UntilAsync(
             "the replica knows its position",
             Waiting.WaitTimeout,
             async _ => await StatusAsync("Exec_Master_Log_Pos") == end,
-            Stop
+            Cancellation
         );
     }
 
     /// <summary>A number of the replica's status, by its column name in MariaDB; 0 for NULL.</summary>
     public async Task<long> StatusAsync(string column)
     {
-        await using var connection = await Replica.OpenAsync(cancellationToken: Stop);
+        await using var connection = await Replica.OpenAsync(cancellationToken: Cancellation);
         await using var command = connection.CreateCommand();
         command.CommandText = $"SHOW {Word} STATUS";
-        await using var reader = await command.ExecuteReaderAsync(Stop);
-        await reader.ReadAsync(Stop);
+        await using var reader = await command.ExecuteReaderAsync(Cancellation);
+        await reader.ReadAsync(Cancellation);
         var value = reader[Word == "SLAVE" ? column : column.Replace("Master", "Source", StringComparison.Ordinal)];
         return value is DBNull ? 0 : Convert.ToInt64(value, System.Globalization.CultureInfo.InvariantCulture);
     }
@@ -86,7 +86,7 @@ public abstract class ReplicaPair : IAsyncLifetime
             async token =>
                 await Replica.ScalarAsync($"SELECT @@GLOBAL.{AppliedGtid}", null, token)
                 == await Source.ScalarAsync($"SELECT @@GLOBAL.{SourceGtid}", null, token),
-            Stop
+            Cancellation
         );
     }
 
@@ -101,7 +101,7 @@ public abstract class ReplicaPair : IAsyncLifetime
     private protected virtual string Late(int seconds) => $"CHANGE MASTER TO MASTER_DELAY = {seconds}";
 
     private Task StartWithAsync(int delay) =>
-        Replica.ExecuteAsync($"STOP {Word}; {Late(delay)}; START {Word}", null, Stop);
+        Replica.ExecuteAsync($"STOP {Word}; {Late(delay)}; START {Word}", null, Cancellation);
 }
 
 public sealed class MariaDbReplicaPair : ReplicaPair
@@ -113,13 +113,13 @@ public sealed class MariaDbReplicaPair : ReplicaPair
     private protected override string ByGtid => "MASTER_USE_GTID = slave_pos";
 
     private protected override async Task<SqlServer> StartAsync(SqlServerOptions options) =>
-        await MariaDbServer.StartAsync(options, Stop);
+        await MariaDbServer.StartAsync(options, Cancellation);
 }
 
 public sealed class OldMySqlReplicaPair : ReplicaPair
 {
     private protected override async Task<SqlServer> StartAsync(SqlServerOptions options) =>
-        await MySqlServer.StartAsync(MySqlVersion.V57, options, Stop);
+        await MySqlServer.StartAsync(MySqlVersion.V57, options, Cancellation);
 }
 
 public sealed class MySqlReplicaPair : ReplicaPair
@@ -129,7 +129,7 @@ public sealed class MySqlReplicaPair : ReplicaPair
     public override string SourceLog => "SHOW BINARY LOG STATUS";
 
     private protected override async Task<SqlServer> StartAsync(SqlServerOptions options) =>
-        await MySqlServer.StartAsync(options, Stop);
+        await MySqlServer.StartAsync(options, Cancellation);
 
     private protected override string Follow(string address, SqlAccount account) =>
         $"CHANGE REPLICATION SOURCE TO SOURCE_HOST = '{address}', SOURCE_PORT = {SqlServer.Port}, SOURCE_USER = '{account.User}', "

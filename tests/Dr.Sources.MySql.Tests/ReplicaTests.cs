@@ -10,7 +10,7 @@ public abstract class ReplicaTests : IAsyncLifetime
 {
     private readonly DumpLab _lab = new();
 
-    private static CancellationToken Stop => TestContext.Current.CancellationToken;
+    private static CancellationToken Cancellation => TestContext.Current.CancellationToken;
 
     private protected abstract ReplicaPair Pair { get; }
 
@@ -21,7 +21,7 @@ public abstract class ReplicaTests : IAsyncLifetime
     {
         var (then, before) = (await PositionAsync(), await DumpLab.DigestsAsync(Pair.Source, ReplicaPair.Schema));
         await Pair.HoldUpAsync();
-        await Pair.Source.ExecuteAsync("UPDATE t SET v = v + 1 WHERE id = 1", ReplicaPair.Schema, Stop);
+        await Pair.Source.ExecuteAsync("UPDATE t SET v = v + 1 WHERE id = 1", ReplicaPair.Schema, Cancellation);
 
         var dump = await DumpAsync(TimeSpan.FromHours(1));
 
@@ -47,12 +47,12 @@ public abstract class ReplicaTests : IAsyncLifetime
     public async Task A_replica_that_exceeds_the_allowed_lag_is_reported_with_the_lag_and_the_limit()
     {
         await Pair.HoldUpAsync();
-        await Pair.Source.ExecuteAsync("UPDATE t SET v = v + 1 WHERE id = 1", ReplicaPair.Schema, Stop);
-        await Waiting.UntilAsync("it lags", Waiting.WaitTimeout, async _ => await LagAsync() >= 2, Stop);
+        await Pair.Source.ExecuteAsync("UPDATE t SET v = v + 1 WHERE id = 1", ReplicaPair.Schema, Cancellation);
+        await Waiting.UntilAsync("it lags", Waiting.WaitTimeout, async _ => await LagAsync() >= 2, Cancellation);
 
         var dump = await DumpAsync(TimeSpan.FromSeconds(1));
         var options = new MySqlCaptureOptions { Schemas = [ReplicaPair.Schema], MaximumLag = TimeSpan.FromSeconds(1) };
-        var inspection = await ServerCheck.RunAsync(DumpLab.Connection(Pair.Replica), options, _ => null, Stop);
+        var inspection = await ServerCheck.RunAsync(DumpLab.Connection(Pair.Replica), options, _ => null, Cancellation);
 
         Assert.Contains(inspection.Findings, finding => finding.Code == "mysql.replication-lag");
         var reported = Assert.Single(dump.Report.Findings, finding => finding.Code == "mysql.replication-lag");
@@ -66,12 +66,12 @@ public abstract class ReplicaTests : IAsyncLifetime
         // why: without a start time the event runs at once
         const string made =
             "CREATE EVENT yearly ON SCHEDULE EVERY 1 YEAR STARTS '2037-01-01' DO DELETE /* it's time */ FROM t";
-        await Pair.Source.ExecuteAsync(made, ReplicaPair.Schema, Stop);
+        await Pair.Source.ExecuteAsync(made, ReplicaPair.Schema, Cancellation);
         await Pair.CatchUpAsync();
 
         var dump = await DumpAsync(TimeSpan.FromHours(1));
 
-        var events = await File.ReadAllTextAsync(dump.Files.Single(file => file.Contains("90-events")), Stop);
+        var events = await File.ReadAllTextAsync(dump.Files.Single(file => file.Contains("90-events")), Cancellation);
         Assert.Contains(" ENABLE DO DELETE", events, StringComparison.Ordinal);
         var reported = Assert.Single(dump.Report.Findings, finding => finding.Code == "mysql.event-state");
         Assert.Equal($"`{ReplicaPair.Schema}`.`yearly`", reported.Subject);
@@ -80,7 +80,7 @@ public abstract class ReplicaTests : IAsyncLifetime
     [Fact]
     public async Task A_stopped_replica_is_reported()
     {
-        await Pair.Replica.ExecuteAsync($"STOP {Pair.Word}", null, Stop);
+        await Pair.Replica.ExecuteAsync($"STOP {Pair.Word}", null, Cancellation);
 
         var dump = await DumpAsync(TimeSpan.FromHours(1));
 
@@ -100,8 +100,8 @@ public abstract class ReplicaTests : IAsyncLifetime
     /// <summary>The current position of the source.</summary>
     private async Task<MySqlPosition> PositionAsync()
     {
-        var log = (await Pair.Source.RowsAsync(Pair.SourceLog, null, Stop))[0];
-        var gtid = await Pair.Source.ScalarAsync($"SELECT @@GLOBAL.{Pair.SourceGtid}", null, Stop);
+        var log = (await Pair.Source.RowsAsync(Pair.SourceLog, null, Cancellation))[0];
+        var gtid = await Pair.Source.ScalarAsync($"SELECT @@GLOBAL.{Pair.SourceGtid}", null, Cancellation);
         return new MySqlPosition(Gtid: gtid, SourceBinlogFile: log[0], SourceBinlogOffset: long.Parse(log[1]!));
     }
 

@@ -14,7 +14,7 @@ public sealed class RowWireTests(SharedMariaDb mariaDb, SharedMySql mySql)
     // the maximum payload of one protocol packet
     private const int Packet = 0xFFFFFF;
 
-    private static CancellationToken Stop => TestContext.Current.CancellationToken;
+    private static CancellationToken Cancellation => TestContext.Current.CancellationToken;
 
     // One byte below the packet size, exactly that size (an empty packet must follow), more, and more than two packets.
     [Theory]
@@ -34,7 +34,7 @@ public sealed class RowWireTests(SharedMariaDb mariaDb, SharedMySql mySql)
 
         Assert.Equal(["before", "after"], [Encoding.ASCII.GetString(rows[0]), Encoding.ASCII.GetString(rows[2])]);
         Assert.Equal((3, length, 0), (rows.Count, rows[1].Length, rows[1].Count(value => value != 'x')));
-        Assert.Equal("1", await session.ValueAsync("SELECT 1", "go on", Stop));
+        Assert.Equal("1", await session.ValueAsync("SELECT 1", "go on", Cancellation));
     }
 
     [Theory]
@@ -52,7 +52,7 @@ public sealed class RowWireTests(SharedMariaDb mariaDb, SharedMySql mySql)
 
         Assert.Equal((MySqlErrorCode)1054, atOnce.ErrorCode);
         Assert.Equal((MySqlErrorCode)1242, later.ErrorCode);
-        Assert.Equal("1", await session.ValueAsync("SELECT 1", "go on", Stop));
+        Assert.Equal("1", await session.ValueAsync("SELECT 1", "go on", Cancellation));
     }
 
     [Fact]
@@ -74,13 +74,13 @@ public sealed class RowWireTests(SharedMariaDb mariaDb, SharedMySql mySql)
             Port = proxy.Port,
             StallTimeout = TimeSpan.FromSeconds(5),
         };
-        await using var session = await new MySqlDialer(connection, _ => null).OpenAsync(Stop);
+        await using var session = await new MySqlDialer(connection, _ => null).OpenAsync(Cancellation);
         var query = await LongAsync(server, session);
         proxy.Add(ProxyFault.StallAfter(1 << 20, ProxyDirection.FromServer));
 
         var error = Assert.Throws<DatabaseException>(() =>
         {
-            using var rows = new RowStream(session, query, Stop);
+            using var rows = new RowStream(session, query, Cancellation);
             var row = new RowBuffer();
             while (rows.Read(row)) { }
         });
@@ -104,7 +104,7 @@ public sealed class RowWireTests(SharedMariaDb mariaDb, SharedMySql mySql)
         };
 
         var error = await Assert.ThrowsAsync<DatabaseException>(() =>
-            new MySqlDialer(connection, _ => null).OpenAsync(Stop).WaitAsync(Waiting.WaitTimeout, Stop)
+            new MySqlDialer(connection, _ => null).OpenAsync(Cancellation).WaitAsync(Waiting.WaitTimeout, Cancellation)
         );
 
         proxy.AssertAllExercised();
@@ -117,7 +117,7 @@ public sealed class RowWireTests(SharedMariaDb mariaDb, SharedMySql mySql)
     {
         var server = await mariaDb.GetAsync();
         await using var session = await DumpLab.OpenAsync(server);
-        using var cancelled = CancellationTokenSource.CreateLinkedTokenSource(Stop);
+        using var cancelled = CancellationTokenSource.CreateLinkedTokenSource(Cancellation);
         var query = await LongAsync(server, session);
         var threads = $"SELECT COUNT(*) FROM information_schema.processlist WHERE id = {session.Id}";
 
@@ -134,16 +134,16 @@ public sealed class RowWireTests(SharedMariaDb mariaDb, SharedMySql mySql)
             "the statement has ended",
             TimeSpan.FromSeconds(30),
             async token => await server.ScalarAsync(threads, null, token) == "0",
-            Stop
+            Cancellation
         );
     }
 
     // why: larger than any buffer between server and client
     private static async Task<RowQuery> LongAsync(SqlServer server, MySqlSession session)
     {
-        var schema = await server.CreateSchemaAsync("", Stop);
+        var schema = await server.CreateSchemaAsync("", Cancellation);
         const string view = "CREATE VIEW endless AS SELECT REPEAT('x', 1000) AS v FROM seq_1_to_1000000";
-        await server.ExecuteAsync(view, schema, Stop);
+        await server.ExecuteAsync(view, schema, Cancellation);
         return new RowQuery(schema, "endless", [ColumnRule.Of("v", "text", "text", session.Flavour)]);
     }
 

@@ -16,7 +16,7 @@ public sealed class SilentDumperTests(SharedMariaDb mariaDb, SharedMySql mySql) 
     private static readonly TimeSpan s_timeout = TimeSpan.FromSeconds(23);
     private readonly DumpLab _lab = new();
 
-    private static CancellationToken Stop => TestContext.Current.CancellationToken;
+    private static CancellationToken Cancellation => TestContext.Current.CancellationToken;
 
     [Theory]
     [InlineData(false, "backup-stage")]
@@ -28,24 +28,24 @@ public sealed class SilentDumperTests(SharedMariaDb mariaDb, SharedMySql mySql) 
         var schema = await TableAsync(server, "InnoDB");
         await using var proxy = FaultProxy.Before(server.Address, SqlServer.Port);
         await using var control = await DumpLab.OpenAsync(server);
-        await using var reader = await Dialer(server, proxy).OpenAsync(Stop);
-        var survey = await ServerSurvey.ReadAsync(control, Stop);
+        await using var reader = await Dialer(server, proxy).OpenAsync(Cancellation);
+        var survey = await ServerSurvey.ReadAsync(control, Cancellation);
         var locking = LockStrategy.For(survey, [schema], [$"`{schema}`.t"]).Single(way => way.Name == strategy);
         var options = Options(schema);
         // why: until the first reader starts, the lock is held and its session is idle
         var silence = proxy.Add(ProxyFault.StallAfter(0, ProxyDirection.ToServer));
         var still = new SnapshotParticipants(control, [reader], null, [], null, []);
-        var taking = new SnapshotSynchronizer(still, locking, options, survey, TimeProvider.System).TakeAsync(Stop);
+        var taking = new SnapshotSynchronizer(still, locking, options, survey, TimeProvider.System).TakeAsync(Cancellation);
         await Waiting.UntilAsync(
             "the lock is held",
             Waiting.WaitTimeout,
             _ => Task.FromResult(silence.Exercised > 0),
-            Stop
+            Cancellation
         );
 
-        var writing = server.ExecuteAsync("INSERT INTO t VALUES (2)", schema, Stop);
+        var writing = server.ExecuteAsync("INSERT INTO t VALUES (2)", schema, Cancellation);
         await UntilAsync("the writer waits", () => IsWaitingAsync(server, schema));
-        await writing.WaitAsync(s_timeout, Stop);
+        await writing.WaitAsync(s_timeout, Cancellation);
         proxy.Clear();
 
         var failure = await Assert.ThrowsAsync<DatabaseException>(() => taking);
@@ -59,16 +59,16 @@ public sealed class SilentDumperTests(SharedMariaDb mariaDb, SharedMySql mySql) 
         var schema = await TableAsync(server, "MyISAM");
         await using var proxy = FaultProxy.Before(server.Address, SqlServer.Port);
         var source = new MySqlSource(Behind(server, proxy), Options(schema), _ => null, _lab, TimeProvider.System);
-        await using var capture = await source.BeginAsync(Stop);
+        await using var capture = await source.BeginAsync(Cancellation);
         proxy.Add(ProxyFault.StallAfter(0, ProxyDirection.ToServer, int.MaxValue));
         proxy.Add(ProxyFault.StallAfter(0, ProxyDirection.FromServer, int.MaxValue));
 
-        var writing = server.ExecuteAsync("INSERT INTO t VALUES (2)", schema, Stop);
+        var writing = server.ExecuteAsync("INSERT INTO t VALUES (2)", schema, Cancellation);
         await UntilAsync("the writer waits", () => IsWaitingAsync(server, schema));
-        await writing.WaitAsync(s_timeout, Stop);
+        await writing.WaitAsync(s_timeout, Cancellation);
         proxy.Clear();
 
-        await Assert.ThrowsAnyAsync<DrException>(() => capture.EndAsync(Stop));
+        await Assert.ThrowsAnyAsync<DrException>(() => capture.EndAsync(Cancellation));
     }
 
     // Such a server would show the table as empty, so truncation is blocked while the dump reads.
@@ -81,9 +81,9 @@ public sealed class SilentDumperTests(SharedMariaDb mariaDb, SharedMySql mySql) 
         // why: its clock is frozen, so it sends nothing, like a dead process
         await using var snapshot = await OfOldServerAsync(server, options, new FakeTimeProvider());
 
-        await server.ExecuteAsync("TRUNCATE TABLE t", schema, Stop).WaitAsync(s_timeout, Stop);
+        await server.ExecuteAsync("TRUNCATE TABLE t", schema, Cancellation).WaitAsync(s_timeout, Cancellation);
 
-        var error = await Assert.ThrowsAsync<DatabaseException>(() => snapshot.EndAsync(Stop));
+        var error = await Assert.ThrowsAsync<DatabaseException>(() => snapshot.EndAsync(Cancellation));
         Assert.True(error.IsLost, error.Message);
     }
 
@@ -92,15 +92,15 @@ public sealed class SilentDumperTests(SharedMariaDb mariaDb, SharedMySql mySql) 
     {
         var server = await mariaDb.GetAsync();
         var schema = await TableAsync(server, "InnoDB");
-        await server.ExecuteAsync("CREATE VIEW seen AS SELECT * FROM t", schema, Stop);
+        await server.ExecuteAsync("CREATE VIEW seen AS SELECT * FROM t", schema, Cancellation);
         await using var session = await DumpLab.OpenAsync(server);
-        var survey = await ServerSurvey.ReadAsync(session, Stop);
-        var model = await new SchemaReader(session).ReadAsync(schema, Stop);
+        var survey = await ServerSurvey.ReadAsync(session, Cancellation);
+        var model = await new SchemaReader(session).ReadAsync(schema, Cancellation);
         var options = new MySqlCaptureOptions { Schemas = [schema] };
         Task emptying;
         await using (var snapshot = await OfOldServerAsync(server, options, TimeProvider.System))
         {
-            emptying = server.ExecuteAsync("TRUNCATE TABLE t", schema, Stop);
+            emptying = server.ExecuteAsync("TRUNCATE TABLE t", schema, Cancellation);
             await UntilAsync("it waits", () => IsWaitingAsync(server, schema));
 
             // why one more turn than there are readers: a returned reader releases its locks, and the table must stay locked
@@ -108,14 +108,14 @@ public sealed class SilentDumperTests(SharedMariaDb mariaDb, SharedMySql mySql) 
             {
                 var rows = await snapshot.ReadAsync(
                     isCovered: true,
-                    reader => reader.ValueAsync($"SELECT COUNT(*) FROM {schema}.t", "read it", Stop),
-                    Stop
+                    reader => reader.ValueAsync($"SELECT COUNT(*) FROM {schema}.t", "read it", Cancellation),
+                    Cancellation
                 );
                 Assert.Equal("1", rows);
             }
 
             var view = new CaptureView(DumpLab.Connection(server), survey, [model], snapshot, DateTimeOffset.UnixEpoch);
-            await view.RefuseChangesAsync(Stop).WaitAsync(s_timeout, Stop);
+            await view.RefuseChangesAsync(Cancellation).WaitAsync(s_timeout, Cancellation);
         }
 
         await emptying;
@@ -129,11 +129,11 @@ public sealed class SilentDumperTests(SharedMariaDb mariaDb, SharedMySql mySql) 
         // why: its clock is frozen too, so it sent nothing and detected nothing in the meantime
         var clock = new FakeTimeProvider();
         var source = new MySqlSource(DumpLab.Connection(server), Options(schema), _ => null, _lab, clock);
-        await using var capture = await source.BeginAsync(Stop);
+        await using var capture = await source.BeginAsync(Cancellation);
 
-        await server.ExecuteAsync("INSERT INTO t VALUES (2)", schema, Stop).WaitAsync(s_timeout, Stop);
+        await server.ExecuteAsync("INSERT INTO t VALUES (2)", schema, Cancellation).WaitAsync(s_timeout, Cancellation);
 
-        var error = await Assert.ThrowsAsync<DatabaseException>(() => capture.EndAsync(Stop));
+        var error = await Assert.ThrowsAsync<DatabaseException>(() => capture.EndAsync(Cancellation));
         Assert.True(error.IsLost, error.Message);
     }
 
@@ -145,7 +145,7 @@ public sealed class SilentDumperTests(SharedMariaDb mariaDb, SharedMySql mySql) 
         await using var proxy = FaultProxy.Before(server.Address, SqlServer.Port);
         var clock = new FakeTimeProvider();
         var source = new MySqlSource(Behind(server, proxy), Options(schema), _ => null, _lab, clock);
-        await using var capture = await source.BeginAsync(Stop);
+        await using var capture = await source.BeginAsync(Cancellation);
         var spoken = proxy.Add(ProxyFault.StallAfter(0, ProxyDirection.ToServer));
 
         clock.Advance(s_limit);
@@ -162,8 +162,8 @@ public sealed class SilentDumperTests(SharedMariaDb mariaDb, SharedMySql mySql) 
         var writing = Task.CompletedTask;
         _lab.Health = async () =>
         {
-            writing = server.ExecuteAsync("INSERT INTO t VALUES (2)", schema, Stop);
-            await server.ScalarAsync($"SELECT SLEEP({3 * s_limit.TotalSeconds})", null, Stop);
+            writing = server.ExecuteAsync("INSERT INTO t VALUES (2)", schema, Cancellation);
+            await server.ScalarAsync($"SELECT SLEEP({3 * s_limit.TotalSeconds})", null, Cancellation);
         };
 
         var dump = await _lab.DumpAsync(server, Options(schema));
@@ -179,7 +179,7 @@ public sealed class SilentDumperTests(SharedMariaDb mariaDb, SharedMySql mySql) 
         var server = await mySql.GetAsync();
         var schema = await TableAsync(server, "MyISAM");
         var pause = $"SELECT SLEEP({1.5 * s_limit.TotalSeconds})";
-        _lab.Storing = () => server.ScalarAsync(pause, null, Stop).GetAwaiter().GetResult();
+        _lab.Storing = () => server.ScalarAsync(pause, null, Cancellation).GetAwaiter().GetResult();
 
         var dump = await _lab.DumpAsync(server, Options(schema));
 
@@ -208,34 +208,34 @@ public sealed class SilentDumperTests(SharedMariaDb mariaDb, SharedMySql mySql) 
     )
     {
         var control = await DumpLab.OpenAsync(server);
-        var model = await new SchemaReader(control).ReadAsync(options.Schemas[0], Stop);
-        var survey = await ServerSurvey.ReadAsync(control, Stop);
+        var model = await new SchemaReader(control).ReadAsync(options.Schemas[0], Cancellation);
+        var survey = await ServerSurvey.ReadAsync(control, Cancellation);
         var old = survey with
         {
             Flavour = ServerFlavour.Parse("10.2.44-MariaDB", ""),
             Grants = Grants.Parse(["GRANT LOCK TABLES, BINLOG ADMIN ON *.* TO `dr`@`%`"]),
         };
-        return await new SnapshotTaker(Dialer(server), options, old, clock).TakeAsync(control, [model], Stop);
+        return await new SnapshotTaker(Dialer(server), options, old, clock).TakeAsync(control, [model], Cancellation);
     }
 
     private static async Task<string> TableAsync(SqlServer server, string engine)
     {
-        var schema = await server.CreateSchemaAsync("", Stop);
+        var schema = await server.CreateSchemaAsync("", Cancellation);
         await server.ExecuteAsync(
             $"CREATE TABLE t (id INT PRIMARY KEY) ENGINE={engine}; INSERT INTO t VALUES (1)",
             schema,
-            Stop
+            Cancellation
         );
         return schema;
     }
 
     private static Task UntilAsync(string what, Func<Task<bool>> condition) =>
-        Waiting.UntilAsync(what, s_timeout, _ => condition(), Stop);
+        Waiting.UntilAsync(what, s_timeout, _ => condition(), Cancellation);
 
     private static async Task<bool> IsWaitingAsync(SqlServer server, string schema) =>
         await server.ScalarAsync(
             $"SELECT COUNT(*) FROM {server.Sessions} WHERE db = '{schema}' AND state LIKE 'Waiting for%'",
             null,
-            Stop
+            Cancellation
         ) != "0";
 }

@@ -14,7 +14,7 @@ public sealed class SnapshotTests(SharedMariaDb mariaDb, SharedMySql mySql) : ID
 {
     private readonly DumpLab _lab = new();
 
-    private static CancellationToken Stop => TestContext.Current.CancellationToken;
+    private static CancellationToken Cancellation => TestContext.Current.CancellationToken;
 
     [Fact]
     public async Task All_tables_are_consistent_on_MariaDB_during_concurrent_transfers() =>
@@ -61,17 +61,17 @@ public sealed class SnapshotTests(SharedMariaDb mariaDb, SharedMySql mySql) : ID
     public async Task Check_reports_missing_backup_privileges_and_also_works_over_a_socket()
     {
         var server = await mariaDb.GetAsync();
-        var schema = await server.CreateSchemaAsync("", Stop);
+        var schema = await server.CreateSchemaAsync("", Cancellation);
         var account = await server.CreateUserAsync(
             $"poor_{schema}",
             ["SELECT, SHOW VIEW, TRIGGER, EVENT, RELOAD ON *.*", "SELECT ON mysql.proc"],
-            Stop
+            Cancellation
         );
         var options = new MySqlCaptureOptions { Schemas = [schema] };
 
-        var poor = await ServerCheck.RunAsync(DumpLab.Connection(server, account), options, _ => null, Stop);
+        var poor = await ServerCheck.RunAsync(DumpLab.Connection(server, account), options, _ => null, Cancellation);
         var socket = new MySqlConnectionOptions { Socket = server.Socket, User = server.Root.User };
-        var rich = await ServerCheck.RunAsync(socket, options, _ => null, Stop);
+        var rich = await ServerCheck.RunAsync(socket, options, _ => null, Cancellation);
 
         string[] reported = ["mysql.replication-hidden", "mysql.renames-hidden", "mysql.tables-kept", "mysql.no-position"];
         Assert.Equal(reported, poor.Findings.Select(finding => finding.Code));
@@ -84,10 +84,10 @@ public sealed class SnapshotTests(SharedMariaDb mariaDb, SharedMySql mySql) : ID
     public async Task Check_names_a_schema_whose_new_tables_would_not_be_in_utf8(bool isMySql)
     {
         var server = await ServerAsync(isMySql);
-        var schema = await server.CreateSchemaAsync("CHARACTER SET latin1", Stop);
+        var schema = await server.CreateSchemaAsync("CHARACTER SET latin1", Cancellation);
         var options = new MySqlCaptureOptions { Schemas = [schema] };
 
-        var inspection = await ServerCheck.RunAsync(DumpLab.Connection(server), options, _ => null, Stop);
+        var inspection = await ServerCheck.RunAsync(DumpLab.Connection(server), options, _ => null, Cancellation);
 
         var reported = Assert.Single(inspection.Findings, finding => finding.Code == "mysql.character-set");
         Assert.Equal($"`{schema}`", reported.Subject);
@@ -98,8 +98,8 @@ public sealed class SnapshotTests(SharedMariaDb mariaDb, SharedMySql mySql) : ID
     public async Task Objects_hidden_from_the_account_fail_the_dump_and_the_missing_grant_is_named()
     {
         var server = await mariaDb.GetAsync();
-        var schema = await server.CreateSchemaAsync("", Stop);
-        var account = await server.CreateUserAsync($"blind_{schema}", [$"SELECT, TRIGGER ON {schema}.*"], Stop);
+        var schema = await server.CreateSchemaAsync("", Cancellation);
+        var account = await server.CreateUserAsync($"blind_{schema}", [$"SELECT, TRIGGER ON {schema}.*"], Cancellation);
 
         var failure = await Assert.ThrowsAsync<DrException>(() => DumpAsync(server, schema, account));
 
@@ -113,12 +113,12 @@ public sealed class SnapshotTests(SharedMariaDb mariaDb, SharedMySql mySql) : ID
     public async Task A_Liquibase_lock_is_reported_with_its_holder(bool isMySql)
     {
         var server = await ServerAsync(isMySql);
-        var schema = await server.CreateSchemaAsync("", Stop);
+        var schema = await server.CreateSchemaAsync("", Cancellation);
         await server.ExecuteAsync(
             "CREATE TABLE DATABASECHANGELOGLOCK (ID INT PRIMARY KEY, LOCKED BIT(1), LOCKGRANTED DATETIME, LOCKEDBY VARCHAR(255)); "
                 + "INSERT INTO DATABASECHANGELOGLOCK VALUES (1, b'1', NOW(), 'rancher-1')",
             schema,
-            Stop
+            Cancellation
         );
 
         var dump = await DumpAsync(server, schema);
@@ -132,7 +132,7 @@ public sealed class SnapshotTests(SharedMariaDb mariaDb, SharedMySql mySql) : ID
     {
         var server = await mariaDb.GetAsync();
 
-        var dump = await DumpAsync(server, await server.CreateSchemaAsync("", Stop));
+        var dump = await DumpAsync(server, await server.CreateSchemaAsync("", Cancellation));
 
         Assert.Contains(dump.Report.Findings, finding => finding.Code == "mysql.schema-empty");
     }
@@ -152,9 +152,9 @@ public sealed class SnapshotTests(SharedMariaDb mariaDb, SharedMySql mySql) : ID
     )
     {
         var server = await ServerAsync(isMySql);
-        var schema = await server.CreateSchemaAsync("", Stop);
-        await server.ExecuteAsync("CREATE TABLE t (id INT AUTO_INCREMENT PRIMARY KEY)", schema, Stop);
-        using var enough = new UntilDisposed(Stop);
+        var schema = await server.CreateSchemaAsync("", Cancellation);
+        await server.ExecuteAsync("CREATE TABLE t (id INT AUTO_INCREMENT PRIMARY KEY)", schema, Cancellation);
+        using var enough = new UntilDisposed(Cancellation);
         var written = 0;
         var writers = Enumerable
             .Range(0, 3)
@@ -164,7 +164,7 @@ public sealed class SnapshotTests(SharedMariaDb mariaDb, SharedMySql mySql) : ID
             "the writers write",
             Waiting.WaitTimeout,
             _ => Task.FromResult(Volatile.Read(ref written) > 100),
-            Stop
+            Cancellation
         );
 
         var dump = await DumpAsync(server, schema);
@@ -195,11 +195,11 @@ public sealed class SnapshotTests(SharedMariaDb mariaDb, SharedMySql mySql) : ID
         CancellationToken enough
     )
     {
-        await using var connection = await server.OpenAsync(schema, cancellationToken: Stop);
-        await new MySqlCommand(apart, connection).ExecuteNonQueryAsync(Stop);
+        await using var connection = await server.OpenAsync(schema, cancellationToken: Cancellation);
+        await new MySqlCommand(apart, connection).ExecuteNonQueryAsync(Cancellation);
         while (!enough.IsCancellationRequested)
         {
-            await new MySqlCommand("INSERT INTO t VALUES ()", connection).ExecuteNonQueryAsync(Stop);
+            await new MySqlCommand("INSERT INTO t VALUES ()", connection).ExecuteNonQueryAsync(Cancellation);
             written();
         }
     }

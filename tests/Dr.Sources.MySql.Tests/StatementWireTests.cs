@@ -17,7 +17,7 @@ public sealed class StatementWireTests(SharedMariaDb mariaDb, SharedMySql mySql)
     private static readonly string s_head = "INSERT INTO t (v) VALUES ('";
     private static readonly string s_tail = "')";
 
-    private static CancellationToken Stop => TestContext.Current.CancellationToken;
+    private static CancellationToken Cancellation => TestContext.Current.CancellationToken;
 
     [Theory]
     [InlineData(false)]
@@ -25,16 +25,16 @@ public sealed class StatementWireTests(SharedMariaDb mariaDb, SharedMySql mySql)
     public async Task A_statement_arrives_unchanged_and_returns_its_affected_row_count(bool isMySql)
     {
         await using var session = await SessionAsync(await ServerAsync(isMySql));
-        await session.ExecuteAsync("SET NAMES binary", Attempted, Stop);
+        await session.ExecuteAsync("SET NAMES binary", Attempted, Cancellation);
 
         var changed = await session.InsertAsync(
             Bytes(@"INSERT INTO t (v) VALUES (''),('?'),('@a'),('ü\\\'\n\0')"),
             Attempted,
-            Stop
+            Cancellation
         );
 
         Assert.Equal(4, changed);
-        var stored = await session.RowsAsync("SELECT HEX(v) AS v FROM t ORDER BY id", Attempted, Stop);
+        var stored = await session.RowsAsync("SELECT HEX(v) AS v FROM t ORDER BY id", Attempted, Cancellation);
         Assert.Equal(["", "3F", "4061", "C3BC5C270A00"], stored.Select(row => row.Text("v")));
     }
 
@@ -52,12 +52,12 @@ public sealed class StatementWireTests(SharedMariaDb mariaDb, SharedMySql mySql)
         // the command byte counts, plus two bytes if the server supports query attributes
         var length = size - (isMySql ? 3 : 1) - s_head.Length - s_tail.Length;
 
-        await session.InsertAsync(Bytes($"{s_head}{new string('x', length)}{s_tail}"), Attempted, Stop);
+        await session.InsertAsync(Bytes($"{s_head}{new string('x', length)}{s_tail}"), Attempted, Cancellation);
 
         var isWhole = await session.ValueAsync(
             $"SELECT LENGTH(v) = {length} AND SHA2(v, 256) = SHA2(REPEAT('x', {length}), 256) FROM t",
             Attempted,
-            Stop
+            Cancellation
         );
         Assert.Equal("1", isWhole);
     }
@@ -71,12 +71,12 @@ public sealed class StatementWireTests(SharedMariaDb mariaDb, SharedMySql mySql)
         session.HasFastPath = hasFastPath;
 
         var error = await Assert.ThrowsAsync<DatabaseException>(() =>
-            session.InsertAsync(Bytes("INSERT INTO nowhere (v) VALUES ('a')"), Attempted, Stop)
+            session.InsertAsync(Bytes("INSERT INTO nowhere (v) VALUES ('a')"), Attempted, Cancellation)
         );
 
         Assert.Equal(MySqlErrorCode.NoSuchTable, error.Number);
         Assert.Contains("(error 1146, 42S02)", error.Message, StringComparison.Ordinal);
-        Assert.Equal(1, await session.InsertAsync(Bytes($"{s_head}a{s_tail}"), Attempted, Stop));
+        Assert.Equal(1, await session.InsertAsync(Bytes($"{s_head}a{s_tail}"), Attempted, Cancellation));
     }
 
     [Theory]
@@ -87,17 +87,17 @@ public sealed class StatementWireTests(SharedMariaDb mariaDb, SharedMySql mySql)
         var server = await mariaDb.GetAsync();
         await using var session = await SessionAsync(server);
         session.HasFastPath = hasFastPath;
-        var schema = await session.ValueAsync("SELECT DATABASE()", Attempted, Stop);
-        await session.ExecuteAsync("START TRANSACTION", Attempted, Stop);
-        await session.InsertAsync(Bytes($"{s_head}a{s_tail}"), Attempted, Stop);
-        await server.ExecuteAsync($"KILL {session.Id}", cancellationToken: Stop);
+        var schema = await session.ValueAsync("SELECT DATABASE()", Attempted, Cancellation);
+        await session.ExecuteAsync("START TRANSACTION", Attempted, Cancellation);
+        await session.InsertAsync(Bytes($"{s_head}a{s_tail}"), Attempted, Cancellation);
+        await server.ExecuteAsync($"KILL {session.Id}", cancellationToken: Cancellation);
 
         var error = await Assert.ThrowsAsync<DatabaseException>(() =>
-            session.InsertAsync(Bytes($"{s_head}b{s_tail}"), Attempted, Stop)
+            session.InsertAsync(Bytes($"{s_head}b{s_tail}"), Attempted, Cancellation)
         );
 
         Assert.True(error.IsLost, error.Message);
-        Assert.Equal("0", await server.ScalarAsync("SELECT COUNT(*) FROM t", schema, Stop));
+        Assert.Equal("0", await server.ScalarAsync("SELECT COUNT(*) FROM t", schema, Cancellation));
     }
 
     [Theory]
@@ -108,23 +108,23 @@ public sealed class StatementWireTests(SharedMariaDb mariaDb, SharedMySql mySql)
         var server = await mariaDb.GetAsync();
         var session = await SessionAsync(server);
         session.HasFastPath = hasFastPath;
-        var schema = await session.ValueAsync("SELECT DATABASE()", Attempted, Stop);
-        await session.ExecuteAsync("START TRANSACTION", Attempted, Stop);
-        await using var other = await server.OpenAsync(schema, cancellationToken: Stop);
+        var schema = await session.ValueAsync("SELECT DATABASE()", Attempted, Cancellation);
+        await session.ExecuteAsync("START TRANSACTION", Attempted, Cancellation);
+        await using var other = await server.OpenAsync(schema, cancellationToken: Cancellation);
         await ExecuteAsync(other, "LOCK TABLES t READ");
-        using var cancelled = CancellationTokenSource.CreateLinkedTokenSource(Stop);
+        using var cancelled = CancellationTokenSource.CreateLinkedTokenSource(Cancellation);
         var threads = $"SELECT COUNT(*) FROM information_schema.processlist WHERE id = {session.Id}";
 
         var insert = session.InsertAsync(Bytes($"{s_head}a{s_tail}"), Attempted, cancelled.Token);
-        while (await server.ScalarAsync($"{threads} AND info LIKE 'INSERT%'", null, Stop) != "1") { }
+        while (await server.ScalarAsync($"{threads} AND info LIKE 'INSERT%'", null, Cancellation) != "1") { }
 
         await cancelled.CancelAsync();
         await Assert.ThrowsAnyAsync<OperationCanceledException>(() => insert);
         await session.DisposeAsync();
         await ExecuteAsync(other, "UNLOCK TABLES");
-        while (await server.ScalarAsync(threads, null, Stop) != "0") { }
+        while (await server.ScalarAsync(threads, null, Cancellation) != "0") { }
 
-        Assert.Equal("0", await server.ScalarAsync("SELECT COUNT(*) FROM t", schema, Stop));
+        Assert.Equal("0", await server.ScalarAsync("SELECT COUNT(*) FROM t", schema, Cancellation));
     }
 
     [Fact]
@@ -132,23 +132,23 @@ public sealed class StatementWireTests(SharedMariaDb mariaDb, SharedMySql mySql)
     {
         await using var server = await MariaDbServer.StartAsync(Dataset.Roomy with { Tls = true });
         var connection = DumpLab.Connection(server) with { Tls = new(server.Certificates!.AuthorityFile) };
-        var schema = await server.CreateSchemaAsync("", Stop);
-        await using var session = await new MySqlDialer(connection, _ => null).OpenAsync(Stop);
+        var schema = await server.CreateSchemaAsync("", Cancellation);
+        await using var session = await new MySqlDialer(connection, _ => null).OpenAsync(Cancellation);
         await PrepareAsync(session, schema);
 
         Assert.Equal(
             1,
-            await session.InsertAsync(Bytes($"{s_head}{new string('x', Packet)}{s_tail}"), Attempted, Stop)
+            await session.InsertAsync(Bytes($"{s_head}{new string('x', Packet)}{s_tail}"), Attempted, Cancellation)
         );
 
-        Assert.NotEqual("", (await session.FirstAsync("SHOW STATUS LIKE 'Ssl_cipher'", Attempted, Stop))!.Values[1]);
-        Assert.Equal($"{Packet}", await session.ValueAsync("SELECT LENGTH(v) FROM t", Attempted, Stop));
+        Assert.NotEqual("", (await session.FirstAsync("SHOW STATUS LIKE 'Ssl_cipher'", Attempted, Cancellation))!.Values[1]);
+        Assert.Equal($"{Packet}", await session.ValueAsync("SELECT LENGTH(v) FROM t", Attempted, Cancellation));
     }
 
     private static async Task ExecuteAsync(MySqlConnection connection, string sql)
     {
         await using var command = new MySqlCommand(sql, connection);
-        await command.ExecuteNonQueryAsync(Stop);
+        await command.ExecuteNonQueryAsync(Cancellation);
     }
 
     private static byte[] Bytes(string sql) => Encoding.UTF8.GetBytes(sql);
@@ -158,7 +158,7 @@ public sealed class StatementWireTests(SharedMariaDb mariaDb, SharedMySql mySql)
 
     private static async Task<MySqlSession> SessionAsync(SqlServer server)
     {
-        var schema = await server.CreateSchemaAsync("CHARACTER SET utf8mb4", Stop);
+        var schema = await server.CreateSchemaAsync("CHARACTER SET utf8mb4", Cancellation);
         var session = await DumpLab.OpenAsync(server);
         await PrepareAsync(session, schema);
         return session;
@@ -166,8 +166,8 @@ public sealed class StatementWireTests(SharedMariaDb mariaDb, SharedMySql mySql)
 
     private static async Task PrepareAsync(MySqlSession session, string schema)
     {
-        await session.ExecuteAsync($"USE {schema}", "prepare", Stop);
+        await session.ExecuteAsync($"USE {schema}", "prepare", Cancellation);
         const string table = "CREATE TABLE t (id INT AUTO_INCREMENT PRIMARY KEY, v LONGTEXT)";
-        await session.ExecuteAsync(table, "prepare", Stop);
+        await session.ExecuteAsync(table, "prepare", Cancellation);
     }
 }

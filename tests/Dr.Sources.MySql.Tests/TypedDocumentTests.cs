@@ -10,7 +10,7 @@ namespace Dr.Sources.MySql.Tests;
 /// <summary>Values in a JSON document whose type is lost in its text form.</summary>
 public sealed class TypedDocumentTests(SharedMySql mySql)
 {
-    private static CancellationToken Stop => TestContext.Current.CancellationToken;
+    private static CancellationToken Cancellation => TestContext.Current.CancellationToken;
 
     [Fact]
     public void Each_typed_value_is_found_at_its_path() =>
@@ -53,7 +53,7 @@ public sealed class TypedDocumentTests(SharedMySql mySql)
         var server = await mySql.GetAsync();
         var question = TypedDocument.Question("doc", ServerFlavour.Parse("8.0.4", ""));
 
-        var reported = await server.ScalarAsync($"SELECT {question} FROM (SELECT {document} AS doc) documents", null, Stop);
+        var reported = await server.ScalarAsync($"SELECT {question} FROM (SELECT {document} AS doc) documents", null, Cancellation);
 
         Assert.Equal(expected, reported);
     }
@@ -71,7 +71,7 @@ public sealed class TypedDocumentTests(SharedMySql mySql)
         var server = await mySql.GetAsync();
         var question = TypedDocument.Question("doc", ServerFlavour.Parse("5.7.44", ""));
 
-        var reported = await server.ScalarAsync($"SELECT {question} FROM (SELECT {document} AS doc) documents", null, Stop);
+        var reported = await server.ScalarAsync($"SELECT {question} FROM (SELECT {document} AS doc) documents", null, Cancellation);
 
         Assert.Equal(expected, reported);
     }

@@ -178,7 +178,7 @@ public sealed class FaultTests(SharedApiServer servers)
         await File.WriteAllTextAsync(
             folder.File("restic"),
             "#!/bin/sh\necho restic 0.14.0 compiled with go1.19.8\n",
-            VolumeLab.Stop
+            VolumeLab.Cancellation
         );
         File.SetUnixFileMode(folder.File("restic"), UnixFileMode.UserRead | UnixFileMode.UserExecute);
         using var lab = await VolumeLab.StartAsync(servers, folder.Path);

@@ -20,7 +20,7 @@ public sealed class GatewayTests : IAsyncDisposable
     private readonly HttpClient _client = new(new SocketsHttpHandler { UseProxy = false });
     private readonly List<ResticGateway> _gateways = [];
 
-    private static CancellationToken Stop => TestContext.Current.CancellationToken;
+    private static CancellationToken Cancellation => TestContext.Current.CancellationToken;
 
     [Fact]
     public async Task A_node_can_add_and_read_data_and_cannot_delete_or_replace_anything()
@@ -39,7 +39,7 @@ public sealed class GatewayTests : IAsyncDisposable
         Assert.Equal(HttpStatusCode.OK, await SendAsync(gateway, HttpMethod.Post, $"locks/{s_id}", s_content));
 
         gateway.ThrowIfFailed();
-        var stored = Assert.Single(await _store.ListAsync("", Stop).ToListAsync(Stop));
+        var stored = Assert.Single(await _store.ListAsync("", Cancellation).ToListAsync(Cancellation));
         Assert.Equal(($"dr/prod/volumes/data/{s_id[..2]}/{s_id}", 4), ($"{stored.Key}", stored.Size));
     }
 
@@ -53,7 +53,7 @@ public sealed class GatewayTests : IAsyncDisposable
             HttpStatusCode.Unauthorized,
             await SendAsync(writing, HttpMethod.Post, $"data/{s_id}", s_content, reading.Token)
         );
-        Assert.Empty(await _store.ListAsync("", Stop).ToListAsync(Stop));
+        Assert.Empty(await _store.ListAsync("", Cancellation).ToListAsync(Cancellation));
     }
 
     [Fact]
@@ -80,15 +80,15 @@ public sealed class GatewayTests : IAsyncDisposable
         var configuration = ObjectKey.Parse("dr/prod/volumes/config");
         using var first = new MemoryStream([1]);
         using var second = new MemoryStream([2]);
-        await (type == "keys" ? Task.CompletedTask : store.PutAsync(configuration, first, Stop));
+        await (type == "keys" ? Task.CompletedTask : store.PutAsync(configuration, first, Cancellation));
         var gateway = Open(store, type == "keys" ? GatewayRights.Initialize : GatewayRights.Append);
         await SendAsync(gateway, HttpMethod.Get, "config");
-        await store.DeleteAsync(configuration, Stop);
-        await store.PutAsync(configuration, second, Stop);
+        await store.DeleteAsync(configuration, Cancellation);
+        await store.PutAsync(configuration, second, Cancellation);
 
         Assert.Equal(HttpStatusCode.Forbidden, await SendAsync(gateway, HttpMethod.Post, $"{type}/{s_id}", s_content));
         Assert.Throws<DrException>(gateway.ThrowIfFailed);
-        Assert.Equal(configuration, Assert.Single(await store.ListAsync("", Stop).ToListAsync(Stop)).Key);
+        Assert.Equal(configuration, Assert.Single(await store.ListAsync("", Cancellation).ToListAsync(Cancellation)).Key);
     }
 
     public async ValueTask DisposeAsync()
@@ -120,7 +120,7 @@ public sealed class GatewayTests : IAsyncDisposable
             "Basic",
             Convert.ToBase64String(Encoding.ASCII.GetBytes($"dr:{token ?? gateway.Token}"))
         );
-        using var response = await _client.SendAsync(request, Stop);
+        using var response = await _client.SendAsync(request, Cancellation);
         return response.StatusCode;
     }
 }

@@ -65,7 +65,7 @@ internal sealed class VolumeLab : IDisposable
         );
     }
 
-    public static CancellationToken Stop => TestContext.Current.CancellationToken;
+    public static CancellationToken Cancellation => TestContext.Current.CancellationToken;
 
     public string Space { get; } = $"lab{Interlocked.Increment(ref s_labs)}";
 
@@ -139,7 +139,7 @@ internal sealed class VolumeLab : IDisposable
     public void Configure(string line) => Programs.Reconfigure("      include:", $"      {line}\n      include:");
 
     public async Task<string> KubectlAsync(string line) =>
-        (await _server.KubectlAsync(line.Split(' '), Stop)).Succeeded().Output;
+        (await _server.KubectlAsync(line.Split(' '), Cancellation)).Succeeded().Output;
 
     /// <summary>Deletes an object, and removes its finalizers as the controllers would.</summary>
     public async Task DeleteAsync(string name)
@@ -170,7 +170,7 @@ internal sealed class VolumeLab : IDisposable
                 "bash",
                 ["-euo", "pipefail", "-c", $"PATH={Path.GetDirectoryName(StockTools.Restic)}:$PATH; {script}"],
                 folder: Programs.Folder,
-                cancellationToken: Stop
+                cancellationToken: Cancellation
             )
         )
             .Succeeded()
@@ -207,5 +207,5 @@ internal sealed class VolumeLab : IDisposable
     public void Dispose() => Programs.Dispose();
 
     private Task ApplyAsync(params IEnumerable<string> objects) =>
-        _server.ApplyAsync(string.Concat(objects.Select(members => $"---\n{{apiVersion: v1, {members}}}\n")), Stop);
+        _server.ApplyAsync(string.Concat(objects.Select(members => $"---\n{{apiVersion: v1, {members}}}\n")), Cancellation);
 }

@@ -32,7 +32,7 @@ public abstract class S3RoleTests(S3RoleScenario scenario)
         Yearly = 0,
     };
 
-    private static CancellationToken Stop => TestContext.Current.CancellationToken;
+    private static CancellationToken Cancellation => TestContext.Current.CancellationToken;
 
     // more than one part, so that multipart uploads are tested too
     private static BytesSource Source => new("etcd", ("etcd/snapshot.db", StoreExtensions.SomeBytes(6 << 20)));
@@ -40,27 +40,27 @@ public abstract class S3RoleTests(S3RoleScenario scenario)
     [Fact]
     public async Task The_writer_makes_a_point_the_restorer_opens_it_the_prover_records_it_and_the_pruner_removes_it()
     {
-        var probed = await new StoreProbe(scenario.As("dr-writer"), scenario.Lab.Layout, scenario.Lab.Random).RunAsync(Stop);
-        var made = await scenario.Lab.Backup(scenario.As("dr-writer"), Source).RunAsync(Stop);
+        var probed = await new StoreProbe(scenario.As("dr-writer"), scenario.Lab.Layout, scenario.Lab.Random).RunAsync(Cancellation);
+        var made = await scenario.Lab.Backup(scenario.As("dr-writer"), Source).RunAsync(Cancellation);
         var point = await OpenAsync(made.Id);
         var verified = await new Verifier(
             scenario.As("dr-restorer"),
             scenario.Lab.Layout,
             [scenario.Lab.Identity],
             scenario.Lab.Silent
-        ).VerifyAsync(point, VerificationDepth.Opened, Stop);
+        ).VerifyAsync(point, VerificationDepth.Opened, Cancellation);
         await new ProofLog(scenario.Lab.Layout, [scenario.Lab.SigningKey.Public]).AppendAsync(
             scenario.As("dr-prover"),
             ProofOf(point),
             scenario.Lab.SigningKey,
-            Stop
+            Cancellation
         );
         var proofs = await KeysAsync($"{scenario.Lab.Layout.ProofsPrefix}{made.Id}/");
-        await scenario.Lab.Holds(scenario.As("dr-writer")).HoldAsync(made.Id, "a test", "test", Stop);
-        await scenario.Lab.Holds(scenario.As("dr-writer")).ReleaseAsync(made.Id, "it is over", "test", Stop);
+        await scenario.Lab.Holds(scenario.As("dr-writer")).HoldAsync(made.Id, "a test", "test", Cancellation);
+        await scenario.Lab.Holds(scenario.As("dr-writer")).ReleaseAsync(made.Id, "it is over", "test", Cancellation);
         scenario.Lab.Clock.Advance(TimeSpan.FromDays(1));
-        await scenario.Lab.Backup(scenario.As("dr-writer"), Source).RunAsync(Stop);
-        var pruned = await scenario.Lab.Pruner(s_newestAlone, scenario.As("dr-pruner")).RunAsync(int.MaxValue, Stop);
+        await scenario.Lab.Backup(scenario.As("dr-writer"), Source).RunAsync(Cancellation);
+        var pruned = await scenario.Lab.Pruner(s_newestAlone, scenario.As("dr-pruner")).RunAsync(int.MaxValue, Cancellation);
 
         Assert.EndsWith("read back and deleted, also as a multipart upload", probed, StringComparison.Ordinal);
         Assert.True(verified.Passed);
@@ -73,15 +73,15 @@ public abstract class S3RoleTests(S3RoleScenario scenario)
     public async Task The_prover_may_write_and_lock_everything_that_a_drill_writes()
     {
         var files = new BytesSource("files", ("files/one", [1, 2, 3]));
-        var made = await scenario.Lab.Backup(scenario.As("dr-writer"), files).RunAsync(Stop);
+        var made = await scenario.Lab.Backup(scenario.As("dr-writer"), files).RunAsync(Cancellation);
         var configuration = scenario.Configure("dr-prover");
         using var run = new DrillRun(configuration, configuration.Clusters[0], "dr-restore", ProgramEnvironment.OfProcess());
 
         var held = await run.HoldAsync(
-            await run.FindAsync($"{made.Id}", [], Stop),
+            await run.FindAsync($"{made.Id}", [], Cancellation),
             new GoodTrial(),
             scenario.Lab.Silent,
-            Stop
+            Cancellation
         );
 
         var message = string.Join('\n', held.Report.Findings);
@@ -92,7 +92,7 @@ public abstract class S3RoleTests(S3RoleScenario scenario)
         // the report and the page, each with its signature
         Assert.Equal(4, (await KeysAsync($"{held.Key}"[..^StoreLayout.DrillSuffix.Length])).Count);
         var evidence = new DrillLog(scenario.Lab.Layout, [scenario.Lab.SigningKey.Public]);
-        Assert.Equal(made.Id, Assert.Single(await evidence.ReadAsync(scenario.As("dr-restorer"), 1, Stop)).Point);
+        Assert.Equal(made.Id, Assert.Single(await evidence.ReadAsync(scenario.As("dr-restorer"), 1, Cancellation)).Point);
     }
 
     [Theory]
@@ -114,41 +114,41 @@ public abstract class S3RoleTests(S3RoleScenario scenario)
     public async Task Operations_outside_a_role_are_refused(string role, string verb, string folder)
     {
         var key = $"dr/production/{folder}/refused-{role}-{verb}";
-        await scenario.Lab.Store.PutAsync($"{key}-there", [1], Stop);
+        await scenario.Lab.Store.PutAsync($"{key}-there", [1], Cancellation);
 
         var error = await Assert.ThrowsAsync<StoreException>(() =>
             verb == "put"
-                ? scenario.As(role).PutAsync(key, [1], Stop)
-                : scenario.As(role).DeleteAsync(ObjectKey.Parse($"{key}-there"), Stop)
+                ? scenario.As(role).PutAsync(key, [1], Cancellation)
+                : scenario.As(role).DeleteAsync(ObjectKey.Parse($"{key}-there"), Cancellation)
         );
 
         Assert.Equal(StoreErrorKind.Denied, error.Kind);
-        Assert.Null(await scenario.Lab.Store.FindAsync(key, Stop));
-        Assert.NotNull(await scenario.Lab.Store.FindAsync($"{key}-there", Stop));
+        Assert.Null(await scenario.Lab.Store.FindAsync(key, Cancellation));
+        Assert.NotNull(await scenario.Lab.Store.FindAsync($"{key}-there", Cancellation));
     }
 
     [Fact]
     public async Task Stolen_writer_keys_can_spoil_a_point_temporarily_but_destroy_nothing()
     {
-        var id = (await scenario.Lab.Backup(scenario.As("dr-writer"), Source).RunAsync(Stop)).Id;
+        var id = (await scenario.Lab.Backup(scenario.As("dr-writer"), Source).RunAsync(Cancellation)).Id;
         var manifest = scenario.Lab.Layout.Manifest(id).ToString();
         using var thief = scenario.Thief("dr-writer");
         using var owner = S3TestStores.Client(scenario.Options.Endpoint!);
-        var whole = (await thief.GetObjectMetadataAsync(scenario.Options.Bucket, manifest, Stop)).VersionId;
+        var whole = (await thief.GetObjectMetadataAsync(scenario.Options.Bucket, manifest, Cancellation)).VersionId;
 
-        await RefusedAsync(() => thief.DeleteObjectAsync(scenario.Options.Bucket, manifest, Stop));
-        await RefusedAsync(() => thief.DeleteObjectAsync(scenario.Options.Bucket, manifest, whole, Stop));
-        await RefusedAsync(() => thief.DeleteBucketPolicyAsync(scenario.Options.Bucket, Stop));
+        await RefusedAsync(() => thief.DeleteObjectAsync(scenario.Options.Bucket, manifest, Cancellation));
+        await RefusedAsync(() => thief.DeleteObjectAsync(scenario.Options.Bucket, manifest, whole, Cancellation));
+        await RefusedAsync(() => thief.DeleteBucketPolicyAsync(scenario.Options.Bucket, Cancellation));
         var junk = new PutObjectRequest
         {
             BucketName = scenario.Options.Bucket,
             Key = manifest,
             ContentBody = "junk",
         };
-        var spoilt = (await thief.PutObjectAsync(junk, Stop)).VersionId;
+        var spoilt = (await thief.PutObjectAsync(junk, Cancellation)).VersionId;
 
         await Assert.ThrowsAnyAsync<DrException>(() => OpenAsync(id));
-        await owner.DeleteObjectAsync(scenario.Options.Bucket, manifest, spoilt, Stop);
+        await owner.DeleteObjectAsync(scenario.Options.Bucket, manifest, spoilt, Cancellation);
         Assert.Equal(id, (await OpenAsync(id)).Id);
     }
 
@@ -158,19 +158,19 @@ public abstract class S3RoleTests(S3RoleScenario scenario)
         var rule = new S3ObjectLock(S3LockMode.Governance, 1);
         var writer = scenario.As("dr-writer", rule);
 
-        var probed = await new StoreProbe(writer, scenario.Lab.Layout, scenario.Lab.Random).RunAsync(Stop);
-        var made = await scenario.Lab.Backup(writer, Source).RunAsync(Stop);
+        var probed = await new StoreProbe(writer, scenario.Lab.Layout, scenario.Lab.Random).RunAsync(Cancellation);
+        var made = await scenario.Lab.Backup(writer, Source).RunAsync(Cancellation);
 
         Assert.EndsWith("since it is locked, also as a multipart upload", probed, StringComparison.Ordinal);
         var locked = await Assert.ThrowsAsync<StoreException>(() =>
-            scenario.As("dr-pruner", rule).DeleteAsync(scenario.Lab.Layout.Manifest(made.Id), Stop)
+            scenario.As("dr-pruner", rule).DeleteAsync(scenario.Lab.Layout.Manifest(made.Id), Cancellation)
         );
         Assert.Equal(StoreErrorKind.Denied, locked.Kind);
 
         // a prune takes the lease, which is locked too, and skips what it may not remove yet
         scenario.Lab.Clock.Advance(TimeSpan.FromDays(1));
-        await scenario.Lab.Backup(scenario.As("dr-writer"), Source).RunAsync(Stop);
-        var pruned = await scenario.Lab.Pruner(s_newestAlone, scenario.As("dr-pruner", rule)).RunAsync(int.MaxValue, Stop);
+        await scenario.Lab.Backup(scenario.As("dr-writer"), Source).RunAsync(Cancellation);
+        var pruned = await scenario.Lab.Pruner(s_newestAlone, scenario.As("dr-pruner", rule)).RunAsync(int.MaxValue, Cancellation);
         Assert.DoesNotContain(made.Id, pruned.Removed);
     }
 
@@ -178,9 +178,9 @@ public abstract class S3RoleTests(S3RoleScenario scenario)
         Assert.Equal("AccessDenied", (await Assert.ThrowsAsync<AmazonS3Exception>(attempt)).ErrorCode);
 
     private Task<RecoveryPoint> OpenAsync(RecoveryPointId id) =>
-        new Catalog(scenario.As("dr-restorer"), scenario.Lab.Layout, [scenario.Lab.SigningKey.Public]).OpenAsync(id, Stop);
+        new Catalog(scenario.As("dr-restorer"), scenario.Lab.Layout, [scenario.Lab.SigningKey.Public]).OpenAsync(id, Cancellation);
 
-    private Task<List<string>> KeysAsync(string prefix) => scenario.As("dr-restorer").KeysAsync(prefix, Stop);
+    private Task<List<string>> KeysAsync(string prefix) => scenario.As("dr-restorer").KeysAsync(prefix, Cancellation);
 
     private Proof ProofOf(RecoveryPoint point) =>
         new()

@@ -19,7 +19,7 @@ public sealed class InputFileTests : IDisposable
 
     public InputFileTests() => File.WriteAllText(_folder.File("clean"), _clean);
 
-    private static CancellationToken Stop => TestContext.Current.CancellationToken;
+    private static CancellationToken Cancellation => TestContext.Current.CancellationToken;
 
     private string Scratch => _folder.File("unpacked");
 
@@ -49,11 +49,11 @@ public sealed class InputFileTests : IDisposable
         var file = await MakeAsync(command);
         using (var input = new InputFile(() => Scratch))
         {
-            var dump = Assert.IsType<RestoreSource.FromDump>(await input.OpenAsync(file, Stop));
+            var dump = Assert.IsType<RestoreSource.FromDump>(await input.OpenAsync(file, Cancellation));
 
             Assert.Equal(
                 _clean,
-                Encoding.UTF8.GetString(await File.ReadAllBytesAsync(dump.Path, Stop)).TrimStart('\n')
+                Encoding.UTF8.GetString(await File.ReadAllBytesAsync(dump.Path, Cancellation)).TrimStart('\n')
             );
             Assert.Equal(file, dump.Origin.File);
             Assert.Equal(UnixFileMode.UserRead | UnixFileMode.UserWrite, File.GetUnixFileMode(dump.Path));
@@ -68,7 +68,7 @@ public sealed class InputFileTests : IDisposable
         var file = await MakeAsync(@"printf 'SET @a = 1;\nCREATE PROCEDURE p()\r\nDO 1;\n'");
         using var input = new InputFile(() => throw new InvalidOperationException("no copy is needed"));
 
-        Assert.Equal(file, Assert.IsType<RestoreSource.FromDump>(await input.OpenAsync(file, Stop)).Path);
+        Assert.Equal(file, Assert.IsType<RestoreSource.FromDump>(await input.OpenAsync(file, Cancellation)).Path);
     }
 
     [Theory]
@@ -80,7 +80,7 @@ public sealed class InputFileTests : IDisposable
     public async Task A_truncated_or_damaged_archive_is_damage(string command)
     {
         var file = await MakeAsync(command);
-        var whole = await File.ReadAllBytesAsync(file, Stop);
+        var whole = await File.ReadAllBytesAsync(file, Cancellation);
         byte[][] damaged =
         [
             whole[..(whole.Length / 2)],
@@ -90,9 +90,9 @@ public sealed class InputFileTests : IDisposable
 
         foreach (var bytes in damaged)
         {
-            await File.WriteAllBytesAsync(file, bytes, Stop);
+            await File.WriteAllBytesAsync(file, bytes, Cancellation);
             using var input = new InputFile(() => Scratch);
-            await Assert.ThrowsAsync<IntegrityException>(() => input.OpenAsync(file, Stop));
+            await Assert.ThrowsAsync<IntegrityException>(() => input.OpenAsync(file, Cancellation));
         }
     }
 
@@ -101,10 +101,10 @@ public sealed class InputFileTests : IDisposable
     {
         // why random: xz stores it uncompressed, so only the checksum shows the change
         var file = await MakeAsync("head -c 100000 /dev/urandom | xz -1");
-        await File.WriteAllBytesAsync(file, Flipped(await File.ReadAllBytesAsync(file, Stop), 50_000), Stop);
+        await File.WriteAllBytesAsync(file, Flipped(await File.ReadAllBytesAsync(file, Cancellation), 50_000), Cancellation);
         using var input = new InputFile(() => Scratch);
 
-        await Assert.ThrowsAsync<IntegrityException>(() => input.OpenAsync(file, Stop));
+        await Assert.ThrowsAsync<IntegrityException>(() => input.OpenAsync(file, Cancellation));
     }
 
     [Theory]
@@ -123,7 +123,7 @@ public sealed class InputFileTests : IDisposable
         var file = await MakeAsync(command);
         using var input = new InputFile(() => Scratch);
 
-        var error = await Assert.ThrowsAsync<DrException>(() => input.OpenAsync(file, Stop));
+        var error = await Assert.ThrowsAsync<DrException>(() => input.OpenAsync(file, Cancellation));
 
         Assert.Equal(ErrorCode.Usage, error.Code);
         Assert.Contains(cause, error.Message.Split(file)[1], StringComparison.Ordinal);
@@ -134,12 +134,12 @@ public sealed class InputFileTests : IDisposable
     {
         var file = await MakeAsync("gzip <clean");
         var abandoned = Directory.CreateDirectory(Path.Combine(Scratch, "abandoned")).FullName;
-        await File.WriteAllTextAsync(Path.Combine(abandoned, ".lock"), "", Stop);
+        await File.WriteAllTextAsync(Path.Combine(abandoned, ".lock"), "", Cancellation);
         using InputFile first = new(() => Scratch),
             second = new(() => Scratch);
 
-        var running = Assert.IsType<RestoreSource.FromDump>(await first.OpenAsync(file, Stop));
-        await second.OpenAsync(file, Stop);
+        var running = Assert.IsType<RestoreSource.FromDump>(await first.OpenAsync(file, Cancellation));
+        await second.OpenAsync(file, Cancellation);
 
         Assert.Equal((true, false), (File.Exists(running.Path), Directory.Exists(abandoned)));
     }
@@ -150,7 +150,7 @@ public sealed class InputFileTests : IDisposable
     private async Task<string> MakeAsync(string command)
     {
         string[] arguments = ["-ec", $"{{ {command}; }} >input"];
-        (await StockTools.RunAsync("bash", arguments, folder: _folder.Path, cancellationToken: Stop)).Succeeded();
+        (await StockTools.RunAsync("bash", arguments, folder: _folder.Path, cancellationToken: Cancellation)).Succeeded();
         return _folder.File("input");
     }
 }

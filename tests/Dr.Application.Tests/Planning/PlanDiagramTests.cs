@@ -5,7 +5,7 @@ namespace Dr.Application.Tests.Planning;
 
 public sealed class PlanDiagramTests
 {
-    private static CancellationToken Stop => TestContext.Current.CancellationToken;
+    private static CancellationToken Cancellation => TestContext.Current.CancellationToken;
 
     [Fact]
     public void Every_step_is_a_box_and_every_arrow_is_a_dependency_that_no_other_arrow_implies()
@@ -49,7 +49,7 @@ public sealed class PlanDiagramTests
         ];
         var plans = names.Select(Called).ToList();
 
-        var drawings = await Drawing.OfAsync(plans.Select(PlanDiagram.Of), Stop);
+        var drawings = await Drawing.OfAsync(plans.Select(PlanDiagram.Of), Cancellation);
 
         Assert.Equal(plans.Count, drawings.Count);
         foreach (var (plan, drawing) in plans.Zip(drawings))
@@ -71,7 +71,7 @@ public sealed class PlanDiagramTests
             .Select(host => new RestoreStep($"keys/place@{host}", "place", "", stopped, ""));
         var plan = Plans.Of() with { Steps = [.. stops, .. places] };
 
-        var drawing = Assert.Single(await Drawing.OfAsync([PlanDiagram.Of(plan)], Stop));
+        var drawing = Assert.Single(await Drawing.OfAsync([PlanDiagram.Of(plan)], Cancellation));
 
         Assert.Equal(200, drawing.Arrows.Count);
         Assert.Contains("all 100 done", drawing.Boxes.Values);

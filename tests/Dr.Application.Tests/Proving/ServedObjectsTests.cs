@@ -15,7 +15,7 @@ public sealed class ServedObjectsTests(BareServer bare) : IClassFixture<BareServ
     private readonly ExportLab _lab = new();
     private readonly TestFolder _folder = TestFolder.Create("served");
 
-    private static CancellationToken Stop => TestContext.Current.CancellationToken;
+    private static CancellationToken Cancellation => TestContext.Current.CancellationToken;
 
     [Fact]
     public async Task Changes_before_the_snapshot_are_tolerated_and_unexplained_missing_objects_are_named()
@@ -23,16 +23,16 @@ public sealed class ServedObjectsTests(BareServer bare) : IClassFixture<BareServ
         var space = await Clusters.NewSpaceAsync(bare.Server, 5);
         await DeleteAsync(space, 4);
         var leaky = new JsonObject { ["data"] = new JsonObject { ["app.conf"] = "db.password = cAnary!passage42\n" } };
-        await bare.Server.CreateAsync([NewObject.ConfigMap(space, "leaky", leaky)], Stop);
+        await bare.Server.CreateAsync([NewObject.ConfigMap(space, "leaky", leaky)], Cancellation);
         var exported = await ExportAsync();
 
         await ChangeAsync(space, 0);
         await DeleteAsync(space, 1);
         await DeleteAsync(space, 2);
-        await bare.Server.CreateAsync([NewObject.ConfigMap(space, Clusters.MapName(2), [])], Stop);
+        await bare.Server.CreateAsync([NewObject.ConfigMap(space, Clusters.MapName(2), [])], Cancellation);
         var file = _folder.File("snapshot.db");
-        (await bare.Server.Etcd.ExecAsync(["snapshot", "save", file], Stop)).Succeeded();
-        var history = SnapshotHistory.Read(file, exported.Facts, Stop);
+        (await bare.Server.Etcd.ExecAsync(["snapshot", "save", file], Cancellation)).Succeeded();
+        var history = SnapshotHistory.Read(file, exported.Facts, Cancellation);
         // an etcd that is never compacted keeps every deletion
         Assert.DoesNotContain($"/registry/configmaps/{space}/{Clusters.MapName(4)}", history.Deleted.Keys);
         await ChangeAsync(space, 3);
@@ -105,15 +105,15 @@ public sealed class ServedObjectsTests(BareServer bare) : IClassFixture<BareServ
     )
     {
         using var client = await Clusters.ConnectAsync(bare.Server);
-        return await new ServedObjects(client, TimeProvider.System).AskAsync(facts, index, history, Stop);
+        return await new ServedObjects(client, TimeProvider.System).AskAsync(facts, index, history, Cancellation);
     }
 
     private async Task ChangeAsync(string space, int map)
     {
         string[] patch = ["patch", "configmap", Clusters.MapName(map), "--type=merge", "-p", """{"data":{"k":"v"}}"""];
-        (await bare.Server.KubectlAsync(["-n", space, .. patch], Stop)).Succeeded();
+        (await bare.Server.KubectlAsync(["-n", space, .. patch], Cancellation)).Succeeded();
     }
 
     private async Task DeleteAsync(string space, int map) =>
-        (await bare.Server.KubectlAsync(["-n", space, "delete", "configmap", Clusters.MapName(map)], Stop)).Succeeded();
+        (await bare.Server.KubectlAsync(["-n", space, "delete", "configmap", Clusters.MapName(map)], Cancellation)).Succeeded();
 }

@@ -8,20 +8,20 @@ public sealed class HostCopyTests
 {
     private readonly LocalHost _host = new("one", TimeProvider.System);
 
-    private static CancellationToken Stop => TestContext.Current.CancellationToken;
+    private static CancellationToken Cancellation => TestContext.Current.CancellationToken;
 
     [Fact]
     public async Task A_host_gets_the_plan_once_then_only_updates_and_everything_again_if_its_copy_is_gone()
     {
-        using var run = await ClaimedRun.BeginAsync(Stop);
+        using var run = await ClaimedRun.BeginAsync(Cancellation);
         var copy = run.Over(_host);
 
         await WriteAsync("first");
         // why: the length is unchanged, so only resending the plan would remove the mark
         var marked = run.ReadCopy().Replace("production", "PRODUCTION");
-        await File.WriteAllTextAsync(run.Copy, marked, Stop);
+        await File.WriteAllTextAsync(run.Copy, marked, Cancellation);
         var second = await WriteAsync("second");
-        await copy.WriteAsync(Stop);
+        await copy.WriteAsync(Cancellation);
         var alive = run.ReadCopy();
         File.Delete(run.Copy);
         await WriteAsync("third");
@@ -35,7 +35,7 @@ public sealed class HostCopyTests
         async Task<string> WriteAsync(string step)
         {
             run.Note(step);
-            await copy.WriteAsync(Stop);
+            await copy.WriteAsync(Cancellation);
             return run.ReadCopy();
         }
 
@@ -46,12 +46,12 @@ public sealed class HostCopyTests
     [Fact]
     public async Task A_link_cut_while_a_copy_is_sent_leaves_the_previous_copy_intact()
     {
-        using var run = await ClaimedRun.BeginAsync(Stop);
-        await run.Over(_host).WriteAsync(Stop);
+        using var run = await ClaimedRun.BeginAsync(Cancellation);
+        await run.Over(_host).WriteAsync(Cancellation);
         var whole = run.ReadCopy();
 
         // why: a remote program sees a cut link as the end of its input
-        await run.Over(new ChangedHost(command => command with { Input = command.Input[..^9] })).WriteAsync(Stop);
+        await run.Over(new ChangedHost(command => command with { Input = command.Input[..^9] })).WriteAsync(Cancellation);
 
         Assert.NotEmpty(whole);
         Assert.Equal(whole, run.ReadCopy());

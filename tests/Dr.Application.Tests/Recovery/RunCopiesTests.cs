@@ -9,16 +9,16 @@ namespace Dr.Application.Tests.Recovery;
 
 public sealed class RunCopiesTests
 {
-    private static CancellationToken Stop => TestContext.Current.CancellationToken;
+    private static CancellationToken Cancellation => TestContext.Current.CancellationToken;
 
     /// <summary>The run may still reach the database, and two runs would then load it.</summary>
     [Fact]
     public async Task A_run_cut_off_from_all_hosts_stops_before_another_machine_may_resume_it()
     {
-        using var run = await ClaimedRun.BeginAsync(Stop);
+        using var run = await ClaimedRun.BeginAsync(Cancellation);
         var clock = new FakeTimeProvider();
         var setup = new RestoreSetup("", clock, new SystemRandomSource(), new Progress<RunEvent>());
-        await using var copies = new RunCopies(run.Plan, run.Folder, setup, Stop);
+        await using var copies = new RunCopies(run.Plan, run.Folder, setup, Cancellation);
 
         await AnswerAsync("first");
         clock.Advance(TimeSpan.FromSeconds(40));
@@ -41,7 +41,7 @@ public sealed class RunCopiesTests
                     "the host has it",
                     Waiting.WaitTimeout,
                     _ => Task.FromResult(run.ReadCopy().Contains(note, StringComparison.Ordinal)),
-                    Stop
+                    Cancellation
                 );
             }
         }

@@ -32,7 +32,7 @@ internal sealed class CopyLab : ILeaseHolders, IDisposable
 
     public LeaseHolder Current { get; } = new("test", "boot", 1, 1);
 
-    private static CancellationToken Stop => TestContext.Current.CancellationToken;
+    private static CancellationToken Cancellation => TestContext.Current.CancellationToken;
 
     // Every run simulates a new process.
     public bool IsCertainlyDead(LeaseHolder holder) => true;
@@ -45,7 +45,7 @@ internal sealed class CopyLab : ILeaseHolders, IDisposable
         {
             TargetName = "offsite",
             Shared = Shared,
-        }.RunAsync(Stop);
+        }.RunAsync(Cancellation);
 
     public Task<PruneReport> PruneCopyAsync() =>
         new Pruner(
@@ -55,7 +55,7 @@ internal sealed class CopyLab : ILeaseHolders, IDisposable
             new StoreLeases(Target, To, this, Points.Clock),
             Points.Clock,
             Points.Silent
-        ).RunAsync(int.MaxValue, Stop);
+        ).RunAsync(int.MaxValue, Cancellation);
 
     /// <summary>The point of the next night.</summary>
     public Task<RecoveryPoint> PointAsync()
@@ -82,16 +82,16 @@ internal sealed class CopyLab : ILeaseHolders, IDisposable
             inCopy ? Target : Source,
             proof,
             Points.SigningKey,
-            Stop
+            Cancellation
         );
     }
 
     public async Task<IReadOnlyList<(RecoveryPointId, PointState)>> CopiedAsync() =>
-        [.. (await Copied.ListAsync(Stop)).Points.Select(entry => (entry.Point.Id, entry.State))];
+        [.. (await Copied.ListAsync(Cancellation)).Points.Select(entry => (entry.Point.Id, entry.State))];
 
     public static async Task FlipAsync(InMemoryObjectStore store, ObjectKey key)
     {
-        var bytes = await store.ReadAsync($"{key}", Stop);
+        var bytes = await store.ReadAsync($"{key}", Cancellation);
         bytes[^1] ^= 1;
         store.Overwrite(key, bytes);
     }
@@ -100,9 +100,9 @@ internal sealed class CopyLab : ILeaseHolders, IDisposable
     public static async Task<List<string>> ContentsAsync(IObjectReader store)
     {
         var contents = new List<string>();
-        foreach (var key in (await store.KeysAsync("", Stop)).Where(key => !key.Contains("/leases/")))
+        foreach (var key in (await store.KeysAsync("", Cancellation)).Where(key => !key.Contains("/leases/")))
         {
-            contents.Add($"{key.Split("/production/")[1]} {Digest.Of(await store.ReadAsync(key, Stop))}");
+            contents.Add($"{key.Split("/production/")[1]} {Digest.Of(await store.ReadAsync(key, Cancellation))}");
         }
 
         return contents;

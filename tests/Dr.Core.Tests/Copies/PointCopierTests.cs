@@ -12,13 +12,13 @@ public sealed class PointCopierTests : IDisposable
 {
     private readonly CopyLab _lab = new();
 
-    private static CancellationToken Stop => TestContext.Current.CancellationToken;
+    private static CancellationToken Cancellation => TestContext.Current.CancellationToken;
 
     [Fact]
     public async Task The_copy_gets_every_object_once_and_keeps_what_the_primary_loses()
     {
         var (first, second) = (await _lab.PointAsync(), await _lab.PointAsync());
-        await _lab.Points.Holds().HoldAsync(first.Id, "an audit", "a test", Stop);
+        await _lab.Points.Holds().HoldAsync(first.Id, "an audit", "a test", Cancellation);
 
         Assert.Equal([second.Id, first.Id], (await _lab.CopyAsync()).Points);
         await _lab.ProveAsync(second, ProofLevel.Proven, passed: true);
@@ -28,9 +28,9 @@ public sealed class PointCopierTests : IDisposable
         var all = await CopyLab.ContentsAsync(_lab.Source);
         Assert.Equal(all, await CopyLab.ContentsAsync(_lab.Target));
 
-        foreach (var key in await _lab.Source.KeysAsync("", Stop))
+        foreach (var key in await _lab.Source.KeysAsync("", Cancellation))
         {
-            await _lab.Source.DeleteAsync(ObjectKey.Parse(key), Stop);
+            await _lab.Source.DeleteAsync(ObjectKey.Parse(key), Cancellation);
         }
 
         await _lab.CopyAsync();
@@ -47,17 +47,17 @@ public sealed class PointCopierTests : IDisposable
         {
             using var lab = new CopyLab();
             var point = await lab.PointAsync();
-            await lab.Points.Holds().HoldAsync(point.Id, "an audit", "a test", Stop);
+            await lab.Points.Holds().HoldAsync(point.Id, "an audit", "a test", Cancellation);
             var script = new FaultScript();
             var fault = script.On(StoreVerb.Put, write);
             (arrives ? (Action)fault.LoseAnswer : () => fault.Fail())();
 
             await Assert.ThrowsAsync<StoreException>(() => lab.CopyAsync(new FaultyObjectStore(lab.Target, script)));
 
-            var listing = await lab.Copied.ListAsync(Stop);
+            var listing = await lab.Copied.ListAsync(Cancellation);
             Assert.Empty(listing.Findings);
             Assert.All(listing.Points, entry => Assert.Equal(0, entry.LostSize));
-            Assert.True(listing.Points.Count == 0 || (await lab.Copied.ReadHoldsAsync(Stop)).Contains(point.Id));
+            Assert.True(listing.Points.Count == 0 || (await lab.Copied.ReadHoldsAsync(Cancellation)).Contains(point.Id));
             await lab.CopyAsync();
             Assert.Equal(await CopyLab.ContentsAsync(lab.Source), await CopyLab.ContentsAsync(lab.Target));
         }
@@ -70,13 +70,13 @@ public sealed class PointCopierTests : IDisposable
     {
         var (intact, damaged) = (await _lab.PointAsync(), await _lab.PointAsync());
         var key = Artifact(_lab.Points.Layout, damaged);
-        await (isMissing ? _lab.Source.DeleteAsync(key, Stop) : CopyLab.FlipAsync(_lab.Source, key));
+        await (isMissing ? _lab.Source.DeleteAsync(key, Cancellation) : CopyLab.FlipAsync(_lab.Source, key));
 
         var finding = Assert.Single((await _lab.CopyAsync()).Findings);
 
         Assert.Equal(("copy.damaged", $"{damaged.Id}"), (finding.Code, finding.Subject));
         Assert.Equal([(intact.Id, PointState.Stored)], await _lab.CopiedAsync());
-        Assert.Null(await _lab.Target.FindAsync(Artifact(_lab.To, damaged), Stop));
+        Assert.Null(await _lab.Target.FindAsync(Artifact(_lab.To, damaged), Cancellation));
     }
 
     [Fact]
@@ -94,7 +94,7 @@ public sealed class PointCopierTests : IDisposable
     {
         var point = await _lab.PointAsync();
         await _lab.CopyAsync();
-        await _lab.Target.DeleteAsync(Artifact(_lab.To, point), Stop);
+        await _lab.Target.DeleteAsync(Artifact(_lab.To, point), Cancellation);
 
         await _lab.CopyAsync();
 
@@ -165,7 +165,7 @@ public sealed class PointCopierTests : IDisposable
             await _lab.PruneCopyAsync();
         }
 
-        await _lab.Points.Holds().HoldAsync(points[0], "an audit", "a test", Stop);
+        await _lab.Points.Holds().HoldAsync(points[0], "an audit", "a test", Cancellation);
         Assert.Equal(3, (await _lab.CopyAsync()).Expired);
         await _lab.PruneCopyAsync();
 
@@ -184,7 +184,7 @@ public sealed class PointCopierTests : IDisposable
         await CopyLab.FlipAsync(_lab.Source, stored[1]);
 
         Assert.Equal("copy.damaged", Assert.Single((await _lab.CopyAsync()).Findings).Code);
-        Assert.Single(await _lab.Target.KeysAsync("far/away/production/shared/", Stop));
+        Assert.Single(await _lab.Target.KeysAsync("far/away/production/shared/", Cancellation));
         Assert.Equal([(point.Id, PointState.Stored)], await _lab.CopiedAsync());
 
         await CopyLab.FlipAsync(_lab.Source, stored[1]);

@@ -14,18 +14,18 @@ public sealed class SegmentCopierTests : IDisposable
 
     public SegmentCopierTests() => _copier = new SegmentCopier(_lab.Objects(), _lab.Points.Clock);
 
-    private static CancellationToken Stop => TestContext.Current.CancellationToken;
+    private static CancellationToken Cancellation => TestContext.Current.CancellationToken;
 
     [Fact]
     public async Task Segments_are_copied_by_listing_and_then_appended_and_the_lag_follows()
     {
         await WriteAsync(2);
-        Assert.Null(await _copier.AppendAsync(_last!, Stop));
-        Assert.Equal(2, (await _copier.RunAsync(Stop)).Segments);
+        Assert.Null(await _copier.AppendAsync(_last!, Cancellation));
+        Assert.Equal(2, (await _copier.RunAsync(Cancellation)).Segments);
         await WriteAsync(3);
         Assert.Equal(TimeSpan.FromSeconds(30), Lag());
 
-        Assert.Equal(3, (await _copier.AppendAsync(_last!, Stop))!.Segments);
+        Assert.Equal(3, (await _copier.AppendAsync(_last!, Cancellation))!.Segments);
 
         Assert.Equal(TimeSpan.Zero, Lag());
         Assert.Equal(await CopyLab.ContentsAsync(_lab.Source), await CopyLab.ContentsAsync(_lab.Target));
@@ -37,23 +37,23 @@ public sealed class SegmentCopierTests : IDisposable
         await WriteAsync(3);
         await CopyLab.FlipAsync(_lab.Source, Key(_lab.Points.Layout, 2));
 
-        var report = await _copier.RunAsync(Stop);
+        var report = await _copier.RunAsync(Cancellation);
 
         Assert.Equal((2, "copy.damaged"), (report.Segments, Assert.Single(report.Findings).Code));
-        Assert.Null(await _lab.Target.FindAsync(Key(_lab.To, 2), Stop));
+        Assert.Null(await _lab.Target.FindAsync(Key(_lab.To, 2), Cancellation));
     }
 
     [Fact]
     public async Task Segments_pruned_from_the_copy_are_not_copied_again()
     {
         await WriteAsync(2);
-        await _copier.RunAsync(Stop);
-        await _lab.Target.DeleteAsync(Key(_lab.To, 1), Stop);
-        Assert.Equal(0, (await _copier.RunAsync(Stop)).Segments);
+        await _copier.RunAsync(Cancellation);
+        await _lab.Target.DeleteAsync(Key(_lab.To, 1), Cancellation);
+        Assert.Equal(0, (await _copier.RunAsync(Cancellation)).Segments);
 
         _lab.Points.Clock.Advance(TimeSpan.FromHours(2));
-        await _lab.Target.DeleteAsync(Key(_lab.To, 2), Stop);
-        Assert.Equal(0, (await _copier.RunAsync(Stop)).Segments);
+        await _lab.Target.DeleteAsync(Key(_lab.To, 2), Cancellation);
+        Assert.Equal(0, (await _copier.RunAsync(Cancellation)).Segments);
     }
 
     [Fact]
@@ -62,20 +62,20 @@ public sealed class SegmentCopierTests : IDisposable
         await WriteAsync(1);
         var first = _last!;
         await WriteAsync(1);
-        await _copier.RunAsync(Stop);
-        await _lab.Source.DeleteAsync(Key(_lab.Points.Layout, 2), Stop);
+        await _copier.RunAsync(Cancellation);
+        await _lab.Source.DeleteAsync(Key(_lab.Points.Layout, 2), Cancellation);
         _last = first;
         await WriteAsync(2);
 
-        var report = await _copier.RunAsync(Stop);
+        var report = await _copier.RunAsync(Cancellation);
         Assert.Equal((0, "copy.differs"), (report.Segments, Assert.Single(report.Findings).Code));
 
-        await using var third = await _lab.Source.OpenAsync(Key(_lab.Points.Layout, 3), 0, null, Stop);
-        await _lab.Target.PutAsync(Key(_lab.To, 3), third, Stop);
+        await using var third = await _lab.Source.OpenAsync(Key(_lab.Points.Layout, 3), 0, null, Cancellation);
+        await _lab.Target.PutAsync(Key(_lab.To, 3), third, Cancellation);
         var reader = new SegmentReader(_lab.Target, _lab.To, [_lab.Points.SigningKey.Public]);
-        var chain = Assert.Single(await reader.ListAsync(null, Stop));
+        var chain = Assert.Single(await reader.ListAsync(null, Cancellation));
         await Assert.ThrowsAsync<IntegrityException>(async () =>
-            await reader.ReadOnAsync(chain, first, Stop).ToListAsync(Stop)
+            await reader.ReadOnAsync(chain, first, Cancellation).ToListAsync(Cancellation)
         );
     }
 
@@ -117,8 +117,8 @@ public sealed class SegmentCopierTests : IDisposable
         {
             clock.Advance(TimeSpan.FromSeconds(10));
             writer.Add(new ChangeRecord('P', clock.GetUtcNow(), writer.Position.Offset, new byte[100]));
-            await writer.CommitAsync(writer.Position with { Offset = writer.Position.Offset + 1 }, Stop);
-            await writer.ConfirmAsync(clock.GetUtcNow(), Stop);
+            await writer.CommitAsync(writer.Position with { Offset = writer.Position.Offset + 1 }, Cancellation);
+            await writer.ConfirmAsync(clock.GetUtcNow(), Cancellation);
         }
     }
 }

@@ -18,7 +18,7 @@ internal sealed class KubeadmSite : IAsyncDisposable
         $"dr-lab-{System.Environment.ProcessId}-{Interlocked.Increment(ref s_sites)}{Lab.KubeadmSuffix}";
     private readonly TestFolder _folder = TestFolder.Create("kubeadm");
 
-    private static CancellationToken Stop => TestContext.Current.CancellationToken;
+    private static CancellationToken Cancellation => TestContext.Current.CancellationToken;
 
     public string Folder => _folder.Path;
 
@@ -42,7 +42,7 @@ internal sealed class KubeadmSite : IAsyncDisposable
     /// <param name="options">Of <c>lab cluster</c>.</param>
     public async Task CreateAsync(params string[] options)
     {
-        await Lab.SweepAsync(Stop);
+        await Lab.SweepAsync(Cancellation);
         Lab.Own(_name);
         await LabAsync(["cluster", .. options]);
         Put("dr-service", ProgramCall.Service);
@@ -52,7 +52,7 @@ internal sealed class KubeadmSite : IAsyncDisposable
         await System.IO.File.WriteAllTextAsync(
             File("admin.conf"),
             await LabAsync("ssh", "1", "cat /etc/kubernetes/admin.conf"),
-            Stop
+            Cancellation
         );
         System.IO.File.SetUnixFileMode(File("admin.conf"), UnixFileMode.UserRead | UnixFileMode.UserWrite);
         await LabAsync("ssh", "1", Fill);
@@ -95,7 +95,7 @@ internal sealed class KubeadmSite : IAsyncDisposable
             },
         };
 
-    public Task<ProgramResult> RunAsync(string line) => Call(line).RunAsync(Stop);
+    public Task<ProgramResult> RunAsync(string line) => Call(line).RunAsync(Cancellation);
 
     /// <summary>Kills the command when a step whose id starts with <paramref name="step"/> has ended.</summary>
     public async Task KillAfterAsync(string line, string step)
@@ -103,14 +103,14 @@ internal sealed class KubeadmSite : IAsyncDisposable
         using var program = RunningProgram.Start(Call(line));
         var isReached = await program.ReachesAsync(
             progress => progress.Word == "end" && progress.Step.StartsWith(step, StringComparison.Ordinal),
-            Stop
+            Cancellation
         );
-        var result = await program.KillAsync(Stop);
+        var result = await program.KillAsync(Cancellation);
         Assert.True(isReached, result.Error);
     }
 
     public async Task<string> LabAsync(params string[] arguments) =>
-        (await Lab.CommandAsync(_name, arguments, Stop)).Succeeded().Output.Trim();
+        (await Lab.CommandAsync(_name, arguments, Cancellation)).Succeeded().Output.Trim();
 
     public Task<string> KubectlAsync(params string[] arguments) => LabAsync(["kubectl", .. arguments]);
 
@@ -133,13 +133,13 @@ internal sealed class KubeadmSite : IAsyncDisposable
     {
         for (var attempt = 0; ; attempt++)
         {
-            var result = await Lab.CommandAsync(_name, arguments, Stop);
+            var result = await Lab.CommandAsync(_name, arguments, Cancellation);
             if (result.ExitCode == 0 || attempt == 100)
             {
                 return result.Succeeded().Output.Trim();
             }
 
-            await Task.Delay(TimeSpan.FromSeconds(3), TimeProvider.System, Stop);
+            await Task.Delay(TimeSpan.FromSeconds(3), TimeProvider.System, Cancellation);
         }
     }
 

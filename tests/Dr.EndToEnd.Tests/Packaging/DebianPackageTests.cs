@@ -24,15 +24,15 @@ public sealed class DebianPackageTests(SharedLab labs)
         find /var/lib/dr -name schedule.db -printf '%p %i\n' | diff kept.state -
         """;
 
-    private static CancellationToken Stop => TestContext.Current.CancellationToken;
+    private static CancellationToken Cancellation => TestContext.Current.CancellationToken;
 
     [Fact]
     public async Task The_package_backs_up_and_proves_under_systemd_and_an_upgrade_or_purge_loses_nothing()
     {
-        await BuiltRelease.BuildAsync(Stop);
+        await BuiltRelease.BuildAsync(Cancellation);
         var lab = await labs.GetAsync();
         await using var machine = new BareMachine(lab);
-        await machine.PrepareAsync(BuiltRelease.Deb, Stop);
+        await machine.PrepareAsync(BuiltRelease.Deb, Cancellation);
         var host = lab.Host("node5");
         try
         {
@@ -75,7 +75,7 @@ public sealed class DebianPackageTests(SharedLab labs)
             .Steps.Where(step => step.Section[..2] is "2." or "3." && !step.Script.Contains("dr-service backup"));
         foreach (var step in steps)
         {
-            var typed = await machine.TypeAsync(step, Stop);
+            var typed = await machine.TypeAsync(step, Cancellation);
             Assert.True(typed.ExitCode == step.ExitCode, $"install.md:{step.Line}: {typed.Output}");
         }
     }
@@ -88,7 +88,7 @@ public sealed class DebianPackageTests(SharedLab labs)
             "the service has made a point and proven it",
             Waiting.WaitTimeout,
             async _ => (await RunAsync(host, "as-dr-service dr-restore list --json")).Contains("\"proven\""),
-            Stop
+            Cancellation
         );
         Assert.Equal(
             "dr /usr/lib/dr/dr-service",
@@ -119,7 +119,7 @@ public sealed class DebianPackageTests(SharedLab labs)
     private static async Task<string> RunAsync(IHost host, string script)
     {
         var command = HostCommand.Shell($"set -e; cd /root/install\n{script}") with { Timeout = Waiting.WaitTimeout };
-        var result = await host.RunAsync(command, Stop);
+        var result = await host.RunAsync(command, Cancellation);
         Assert.True(result.ExitCode == 0, $"{script}\n{result}");
         return result.Output.Trim();
     }

@@ -22,7 +22,7 @@ public sealed class HelmChartTests : IAsyncDisposable
 
     private readonly KubeadmSite _site = new();
 
-    private static CancellationToken Stop => TestContext.Current.CancellationToken;
+    private static CancellationToken Cancellation => TestContext.Current.CancellationToken;
 
     private string LabName => _site.Environment["DR_LAB"];
 
@@ -31,12 +31,12 @@ public sealed class HelmChartTests : IAsyncDisposable
     [Fact]
     public async Task The_installed_chart_makes_and_proves_a_backup_with_an_account_that_cannot_read_secrets()
     {
-        await BuiltRelease.BuildAsync(Stop);
-        var image = await PodSite.BuildImageAsync(Stop);
+        await BuiltRelease.BuildAsync(Cancellation);
+        var image = await PodSite.BuildImageAsync(Cancellation);
         await StartClusterAsync(image);
         await using var stage = Stage.Create([]);
         await CreateSecretAsync(stage);
-        await File.WriteAllTextAsync(_site.File("values.yaml"), Values(image, stage.Settings.Recipients[0]), Stop);
+        await File.WriteAllTextAsync(_site.File("values.yaml"), Values(image, stage.Settings.Recipients[0]), Cancellation);
 
         await HelmAsync(
             "install",
@@ -52,7 +52,7 @@ public sealed class HelmChartTests : IAsyncDisposable
             "the pod has made a point and proven it",
             Waiting.WaitTimeout,
             async _ => (string?)(point = await NewestPointAsync())?["state"] == "proven",
-            Stop
+            Cancellation
         );
         Assert.Equal(
             ["etcd", "objects"],
@@ -90,20 +90,20 @@ public sealed class HelmChartTests : IAsyncDisposable
 
     private async Task StartClusterAsync(string image)
     {
-        await Lab.SweepAsync(Stop);
+        await Lab.SweepAsync(Cancellation);
         Lab.Own(LabName);
         await _site.LabAsync("cluster", "1");
         await File.WriteAllTextAsync(
             _site.File("admin.conf"),
             await ShellAsync("cat /etc/kubernetes/admin.conf"),
-            Stop
+            Cancellation
         );
         string[] save = ["save", "--output", $"{Disk}/root/dr.tar", image];
-        (await StockTools.RunAsync("docker", save, cancellationToken: Stop)).Succeeded();
+        (await StockTools.RunAsync("docker", save, cancellationToken: Cancellation)).Succeeded();
         await ShellAsync(
             "ctr -n k8s.io images import /root/dr.tar && install -d -o 10001 -g 10001 /srv/dr-state /srv/points"
         );
-        await File.WriteAllTextAsync($"{Disk}/root/volume.yaml", Volume, Stop);
+        await File.WriteAllTextAsync($"{Disk}/root/volume.yaml", Volume, Cancellation);
         await _site.KubectlAsync("apply", "-f", "/root/volume.yaml");
     }
 
@@ -128,7 +128,7 @@ public sealed class HelmChartTests : IAsyncDisposable
     {
         var helm = Path.Combine(Lab.Root, "eng/conda-tool.sh");
         // why: the first call downloads Helm, and the lab's network has no internet access
-        (await StockTools.RunAsync(helm, ["helm", "version"], cancellationToken: Stop)).Succeeded();
+        (await StockTools.RunAsync(helm, ["helm", "version"], cancellationToken: Cancellation)).Succeeded();
         await _site.LabAsync([
             "exec",
             helm,

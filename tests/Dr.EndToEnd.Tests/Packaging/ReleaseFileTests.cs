@@ -7,12 +7,12 @@ namespace Dr.EndToEnd.Tests.Packaging;
 [Slow]
 public sealed class ReleaseFileTests
 {
-    private static CancellationToken Stop => TestContext.Current.CancellationToken;
+    private static CancellationToken Cancellation => TestContext.Current.CancellationToken;
 
     [Fact]
     public async Task The_checksums_cover_every_package_and_all_packages_have_the_version_of_the_programs()
     {
-        await BuiltRelease.BuildAsync(Stop);
+        await BuiltRelease.BuildAsync(Cancellation);
 
         var version = (await RunAsync(Path.Combine(BuiltRelease.Folder, "dr", "dr-restore"), "--version")).Split('+')[
             0
@@ -33,14 +33,14 @@ public sealed class ReleaseFileTests
     [Fact]
     public async Task Lintian_finds_no_error_and_no_warning_in_the_Debian_package()
     {
-        await BuiltRelease.BuildAsync(Stop);
+        await BuiltRelease.BuildAsync(Cancellation);
         await RunAsync(Path.Combine(Lab.Root, "eng", "packages.sh"), "lintian");
 
         Assert.Equal("", await RunAsync("lintian", "--allow-root", "--fail-on", "error,warning", BuiltRelease.Deb));
     }
 
     private static async Task<string> RunAsync(string program, params string[] arguments) =>
-        (await StockTools.RunAsync(program, arguments, folder: BuiltRelease.Folder, cancellationToken: Stop))
+        (await StockTools.RunAsync(program, arguments, folder: BuiltRelease.Folder, cancellationToken: Cancellation))
             .Succeeded()
             .Output.Trim();
 }

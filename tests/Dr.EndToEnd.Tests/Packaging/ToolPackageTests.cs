@@ -8,25 +8,25 @@ namespace Dr.EndToEnd.Tests.Packaging;
 [Slow]
 public sealed class ToolPackageTests
 {
-    private static CancellationToken Stop => TestContext.Current.CancellationToken;
+    private static CancellationToken Cancellation => TestContext.Current.CancellationToken;
 
     [Fact]
     public async Task The_installed_tools_back_up_a_cluster_and_restore_every_key()
     {
-        await BuiltRelease.BuildAsync(Stop);
-        await using var source = await SourceClusters.StartAsync(Stop);
+        await BuiltRelease.BuildAsync(Cancellation);
+        await using var source = await SourceClusters.StartAsync(Cancellation);
         await using var stage = Stage.Create(source.Endpoints);
         var (service, restore) = (await InstallAsync(stage, "dr-service"), await InstallAsync(stage, "dr-restore"));
 
-        var backup = await (stage.Service("backup", Stage.Cluster, "--json") with { Program = service }).RunAsync(Stop);
+        var backup = await (stage.Service("backup", Stage.Cluster, "--json") with { Program = service }).RunAsync(Cancellation);
         backup.AssertExitCode(0);
-        var keys = await new Keyspace(source.Endpoints).KeysAsync(Stop);
-        await SourceClusters.LoseAsync(source, Stop);
-        (await (stage.RunOf() with { Program = restore }).RunAsync(Stop)).AssertExitCode(0);
+        var keys = await new Keyspace(source.Endpoints).KeysAsync(Cancellation);
+        await SourceClusters.LoseAsync(source, Cancellation);
+        (await (stage.RunOf() with { Program = restore }).RunAsync(Cancellation)).AssertExitCode(0);
 
-        await RestoredProof.HoldsAsync(new Keyspace(stage.Machines.Endpoints), keys, Stop);
-        var version = await (stage.Service("--version") with { Program = service }).RunAsync(Stop);
-        var shown = await (stage.Restore("show", "latest", "--json") with { Program = restore }).RunAsync(Stop);
+        await RestoredProof.HoldsAsync(new Keyspace(stage.Machines.Endpoints), keys, Cancellation);
+        var version = await (stage.Service("--version") with { Program = service }).RunAsync(Cancellation);
+        var shown = await (stage.Restore("show", "latest", "--json") with { Program = restore }).RunAsync(Cancellation);
         Assert.Equal(version.Output.Split('+')[0], (string?)shown.Json["manifest"]!["createdBy"]!["version"]);
     }
 
@@ -43,7 +43,7 @@ public sealed class ToolPackageTests
             "--tool-path",
             "tools",
         ];
-        (await StockTools.RunAsync("dotnet", install, folder: stage.Folder, cancellationToken: Stop)).Succeeded();
+        (await StockTools.RunAsync("dotnet", install, folder: stage.Folder, cancellationToken: Cancellation)).Succeeded();
         return stage.File($"tools/{name}");
     }
 }

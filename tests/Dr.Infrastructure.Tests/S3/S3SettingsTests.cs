@@ -14,7 +14,7 @@ public sealed class S3SettingsTests(SharedMinio shared)
 {
     private static readonly byte[] s_large = StoreExtensions.SomeBytes(6 << 20);
 
-    private static CancellationToken Stop => TestContext.Current.CancellationToken;
+    private static CancellationToken Cancellation => TestContext.Current.CancellationToken;
 
     [Theory]
     [InlineData(S3EncryptionMode.S3, null, "AES256")]
@@ -31,10 +31,10 @@ public sealed class S3SettingsTests(SharedMinio shared)
 
         foreach (var (name, content) in new[] { ("small", new byte[] { 1 }), ("large", s_large) })
         {
-            await store.PutAsync(name, content, Stop);
+            await store.PutAsync(name, content, Cancellation);
 
-            StoreExtensions.AssertSame(content, await store.ReadAsync(name, Stop));
-            var stored = await client.GetObjectMetadataAsync(options.Bucket, name, Stop);
+            StoreExtensions.AssertSame(content, await store.ReadAsync(name, Cancellation));
+            var stored = await client.GetObjectMetadataAsync(options.Bucket, name, Cancellation);
             Assert.Equal(method, stored.ServerSideEncryptionMethod?.Value);
         }
     }
@@ -53,10 +53,10 @@ public sealed class S3SettingsTests(SharedMinio shared)
         using var trusting = S3TestStores.Open(options with { Ca = own.AuthorityFile });
         using var refusing = S3TestStores.Open(options with { Ca = other.AuthorityFile });
 
-        await trusting.PutAsync("one", [1], Stop);
-        var refusal = await Assert.ThrowsAsync<StoreException>(() => refusing.ReadAsync("one", Stop));
+        await trusting.PutAsync("one", [1], Cancellation);
+        var refusal = await Assert.ThrowsAsync<StoreException>(() => refusing.ReadAsync("one", Cancellation));
 
-        Assert.Equal([1], await trusting.ReadAsync("one", Stop));
+        Assert.Equal([1], await trusting.ReadAsync("one", Cancellation));
         Assert.Contains("store.s3.ca", refusal.Hint, StringComparison.Ordinal);
     }
 
@@ -88,7 +88,7 @@ public sealed class S3SettingsTests(SharedMinio shared)
             )
         );
 
-        var failure = await Assert.ThrowsAsync<StoreException>(() => store.PutAsync("large", s_large, Stop));
+        var failure = await Assert.ThrowsAsync<StoreException>(() => store.PutAsync("large", s_large, Cancellation));
 
         Assert.Equal(StoreErrorKind.Failed, failure.Kind);
         Assert.Contains("503", Assert.Single(retries), StringComparison.Ordinal);
@@ -109,7 +109,7 @@ public sealed class S3SettingsTests(SharedMinio shared)
             )
         );
 
-        var listing = store.ListAsync("", Stop).Select(entry => $"{entry.Key}").ToListAsync(Stop).AsTask();
+        var listing = store.ListAsync("", Cancellation).Select(entry => $"{entry.Key}").ToListAsync(Cancellation).AsTask();
 
         if (isWhole)
         {
@@ -152,5 +152,5 @@ public sealed class S3SettingsTests(SharedMinio shared)
     }
 
     private async Task<S3StoreOptions> BucketAsync() =>
-        await S3TestStores.BucketAsync(await shared.GetAsync(), objectLock: false, Stop);
+        await S3TestStores.BucketAsync(await shared.GetAsync(), objectLock: false, Cancellation);
 }

@@ -7,17 +7,17 @@ public sealed class SendBudgetTests
 {
     private const long MiB = 1 << 20;
 
-    private static CancellationToken Stop => TestContext.Current.CancellationToken;
+    private static CancellationToken Cancellation => TestContext.Current.CancellationToken;
 
     [Fact]
     public async Task A_request_for_more_than_is_free_waits_and_is_not_overtaken()
     {
         using var budget = new SendBudget(24 * MiB);
-        var first = await budget.TakeAsync(8 * MiB, Stop);
-        var second = await budget.TakeAsync((8 * MiB) + 1, Stop);
+        var first = await budget.TakeAsync(8 * MiB, Cancellation);
+        var second = await budget.TakeAsync((8 * MiB) + 1, Cancellation);
 
-        var large = budget.TakeAsync(24 * MiB, Stop);
-        var small = budget.TakeAsync(1, Stop);
+        var large = budget.TakeAsync(24 * MiB, Cancellation);
+        var small = budget.TakeAsync(1, Cancellation);
         budget.GiveBack(first);
         Assert.False(large.IsCompleted || small.IsCompleted);
         budget.GiveBack(second);
@@ -32,8 +32,8 @@ public sealed class SendBudgetTests
     {
         using var budget = new SendBudget(8 * MiB);
 
-        var all = await budget.TakeAsync(256 * MiB, Stop);
-        var next = budget.TakeAsync(1, Stop);
+        var all = await budget.TakeAsync(256 * MiB, Cancellation);
+        var next = budget.TakeAsync(1, Cancellation);
         Assert.False(next.IsCompleted);
         budget.GiveBack(all);
 
@@ -44,13 +44,13 @@ public sealed class SendBudgetTests
     public async Task A_cancelled_wait_consumes_no_budget()
     {
         using var budget = new SendBudget(2 * MiB);
-        var one = await budget.TakeAsync(MiB, Stop);
-        using var impatient = CancellationTokenSource.CreateLinkedTokenSource(Stop);
+        var one = await budget.TakeAsync(MiB, Cancellation);
+        using var impatient = CancellationTokenSource.CreateLinkedTokenSource(Cancellation);
         var waiting = budget.TakeAsync(2 * MiB, impatient.Token);
         await impatient.CancelAsync();
         await Assert.ThrowsAnyAsync<OperationCanceledException>(() => waiting);
         budget.GiveBack(one);
 
-        Assert.Equal(2, await budget.TakeAsync(2 * MiB, Stop));
+        Assert.Equal(2, await budget.TakeAsync(2 * MiB, Cancellation));
     }
 }

@@ -33,12 +33,12 @@ public sealed class CopyTests : IDisposable
         _lab.Programs.Clock = TimeProvider.System;
     }
 
-    private static CancellationToken Stop => TestContext.Current.CancellationToken;
+    private static CancellationToken Cancellation => TestContext.Current.CancellationToken;
 
     [Fact]
     public async Task The_service_copies_and_prunes_after_its_jobs_and_a_copy_that_is_down_fails_none_of_them()
     {
-        await _lab.BackupAsync(new FakeTimeProvider(DateTimeOffset.UtcNow.AddDays(-1)), Stop);
+        await _lab.BackupAsync(new FakeTimeProvider(DateTimeOffset.UtcNow.AddDays(-1)), Cancellation);
         await RunAsync(0, "copy", "production", "--to", "near");
         await using var service = await RunningService.StartAsync(_lab.Programs, _lab.Works);
 
@@ -49,7 +49,7 @@ public sealed class CopyTests : IDisposable
             Waiting.WaitTimeout,
             async stop =>
                 (await Near().ListAsync(stop)).Points is [{ State: PointState.Proven } only] && only.Point.Id == newest,
-            Stop
+            Cancellation
         );
         await service.UntilAsync("the other has failed", _ => service.Get<CopyBoard>().All.Last().Failure is not null);
 
@@ -75,7 +75,7 @@ public sealed class CopyTests : IDisposable
     [Fact]
     public async Task The_command_serves_the_copies_that_work_and_refills_an_empty_primary()
     {
-        var point = (await _lab.BackupAsync(TimeProvider.System, Stop)).Id;
+        var point = (await _lab.BackupAsync(TimeProvider.System, Cancellation)).Id;
 
         var stores = (await RunAsync(3, "copy", "production", "--json")).Json["stores"]!;
         Assert.Equal($"{point}", (string?)stores[0]!["newest"]);
@@ -87,7 +87,7 @@ public sealed class CopyTests : IDisposable
         await RunAsync(0, "copy", "production", "--from", "near");
 
         Assert.Equal([point], await _lab.ListAsync());
-        Assert.True((await _lab.Points.Catalog.ReadHoldsAsync(Stop)).Contains(point));
+        Assert.True((await _lab.Points.Catalog.ReadHoldsAsync(Cancellation)).Contains(point));
     }
 
     [Fact]
@@ -108,21 +108,21 @@ public sealed class CopyTests : IDisposable
             "signing:",
             "alerts: {patience: 0s, channels: [{name: chat, slack: {urlFile: chat}}]}\nsigning:"
         );
-        await _lab.BackupAsync(TimeProvider.System, Stop);
+        await _lab.BackupAsync(TimeProvider.System, Cancellation);
         var artifact = Directory.GetFiles(_lab.Programs.PathOf("store"), "snapshot.db*", SearchOption.AllDirectories)[
             0
         ];
-        var bytes = await File.ReadAllBytesAsync(artifact, Stop);
+        var bytes = await File.ReadAllBytesAsync(artifact, Cancellation);
         File.Delete(artifact);
-        await File.WriteAllBytesAsync(artifact, [.. bytes[..^1], (byte)(bytes[^1] ^ 1)], Stop);
+        await File.WriteAllBytesAsync(artifact, [.. bytes[..^1], (byte)(bytes[^1] ^ 1)], Cancellation);
 
         await using var service = await RunningService.StartAsync(_lab.Programs, _lab.Works);
         var alerts = service.Get<AlertDispatcher>();
         await service.UntilAsync("it is raised", _ => alerts.Troubles.Any(trouble => trouble.Code == "copy.damaged"));
-        await alerts.TurnAsync(Stop);
+        await alerts.TurnAsync(Cancellation);
 
         Assert.Contains(chat.Requests, text => text.Body.Contains("not copied", StringComparison.Ordinal));
-        Assert.Empty((await Near().ListAsync(Stop)).Points);
+        Assert.Empty((await Near().ListAsync(Cancellation)).Points);
     }
 
     [Theory]

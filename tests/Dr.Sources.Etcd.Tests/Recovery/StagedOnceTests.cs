@@ -18,7 +18,7 @@ public sealed class StagedOnceTests : IDisposable
 {
     private readonly TestFolder _folder = TestFolder.Create("staged");
 
-    private static CancellationToken Stop => TestContext.Current.CancellationToken;
+    private static CancellationToken Cancellation => TestContext.Current.CancellationToken;
 
     public void Dispose() => _folder.Dispose();
 
@@ -26,16 +26,16 @@ public sealed class StagedOnceTests : IDisposable
     public async Task The_snapshot_is_sent_only_to_machines_whose_copy_is_missing_or_different()
     {
         var (file, copy, host) = (_folder.File("snapshot.db"), _folder.File("there/run.db"), new Elsewhere());
-        await File.WriteAllTextAsync(file, "all keys", Stop);
+        await File.WriteAllTextAsync(file, "all keys", Cancellation);
 
-        await new SnapshotCopies(file).PutAsync(host, copy, Stop);
-        await new SnapshotCopies(file).PutAsync(host, copy, Stop);
+        await new SnapshotCopies(file).PutAsync(host, copy, Cancellation);
+        await new SnapshotCopies(file).PutAsync(host, copy, Cancellation);
         var before = host.Puts;
-        await File.WriteAllTextAsync(copy, "half of", Stop);
-        await new SnapshotCopies(file).PutAsync(host, copy, Stop);
+        await File.WriteAllTextAsync(copy, "half of", Cancellation);
+        await new SnapshotCopies(file).PutAsync(host, copy, Cancellation);
 
         Assert.Equal((1, 2), (before, host.Puts));
-        Assert.Equal("all keys", await File.ReadAllTextAsync(copy, Stop));
+        Assert.Equal("all keys", await File.ReadAllTextAsync(copy, Cancellation));
     }
 
     [Fact]
@@ -46,9 +46,9 @@ public sealed class StagedOnceTests : IDisposable
         var source = new RestoreSource.FromPoint(point, new PointReader(lab.Store, lab.Layout, [lab.Identity]));
         var first = await StageAsync(source);
 
-        await lab.Store.DeleteAsync(lab.Layout.InPoint(point.Id, point.Manifest.Artifacts[0].Key), Stop);
+        await lab.Store.DeleteAsync(lab.Layout.InPoint(point.Id, point.Manifest.Artifacts[0].Key), Cancellation);
         var second = await StageAsync(source);
-        await File.WriteAllTextAsync(_folder.File("snapshot.db"), "half of", Stop);
+        await File.WriteAllTextAsync(_folder.File("snapshot.db"), "half of", Cancellation);
 
         Assert.True(first && second);
         await Assert.ThrowsAnyAsync<DrException>(() => StageAsync(source));
@@ -66,7 +66,7 @@ public sealed class StagedOnceTests : IDisposable
         var step = new RestoreStep(EtcdSteps.Stage, "", EtcdSteps.Stage, [], "");
         var none = new Dictionary<string, StepOutcome>();
         var action = new StageAction(HostSet.Of(inventory, TimeProvider.System), source);
-        await action.ExecuteAsync(new StepContext(plan, step, _folder.Path, 1, none, new Progress<RunEvent>()), Stop);
+        await action.ExecuteAsync(new StepContext(plan, step, _folder.Path, 1, none, new Progress<RunEvent>()), Cancellation);
         return action.HasCheckedBytes;
     }
 

@@ -20,7 +20,7 @@ public sealed class KeySourceTests : IDisposable
 
     private readonly TestFolder _folder = TestFolder.Create("key-source");
 
-    private static CancellationToken Stop => TestContext.Current.CancellationToken;
+    private static CancellationToken Cancellation => TestContext.Current.CancellationToken;
 
     [Theory]
     [InlineData("ssh: connect to host far port 22: Connection refused", 1)]
@@ -38,7 +38,7 @@ public sealed class KeySourceTests : IDisposable
             exec sh -c "$command"
 
             """;
-        await File.WriteAllTextAsync(_folder.File("ssh"), ssh, Stop);
+        await File.WriteAllTextAsync(_folder.File("ssh"), ssh, Cancellation);
         File.SetUnixFileMode(_folder.File("ssh"), UnixFileMode.UserRead | UnixFileMode.UserExecute);
 
         await using var capture = await BeginAsync(new SshAccess("far"), "/etc/hosts");
@@ -50,14 +50,14 @@ public sealed class KeySourceTests : IDisposable
     public async Task Files_with_an_ACL_are_reported_because_a_restore_does_not_preserve_it()
     {
         var (shared, own) = (_folder.File("shared.key"), _folder.File("own.key"));
-        await File.WriteAllTextAsync(shared, "a key", Stop);
-        await File.WriteAllTextAsync(own, "a key", Stop);
+        await File.WriteAllTextAsync(shared, "a key", Cancellation);
+        await File.WriteAllTextAsync(own, "a key", Cancellation);
         string[] give = ["-c", GiveAccess, shared];
-        (await StockTools.RunAsync(StockTools.Python, give, cancellationToken: Stop)).Succeeded();
+        (await StockTools.RunAsync(StockTools.Python, give, cancellationToken: Cancellation)).Succeeded();
 
         await using var capture = await BeginAsync(null, shared, own);
 
-        var report = await capture.EndAsync(Stop);
+        var report = await capture.EndAsync(Cancellation);
         var finding = Assert.Single(report.Findings, finding => finding.Code == "keys.access-list");
         Assert.EndsWith($": {shared}", finding.Message, StringComparison.Ordinal);
     }
@@ -73,7 +73,7 @@ public sealed class KeySourceTests : IDisposable
             Bundles = [new KeyBundle("all", "far", paths)],
         };
         var source = new KeySource(options, null, new Progress<RunEvent>(), new QuickPauses(), _folder.File("ssh"));
-        return source.BeginAsync(Stop);
+        return source.BeginAsync(Cancellation);
     }
 
     /// <summary>Retry delays end at once. Timeouts have other durations and are not affected.</summary>

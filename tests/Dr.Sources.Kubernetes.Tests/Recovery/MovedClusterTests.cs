@@ -15,7 +15,7 @@ public sealed class MovedClusterTests(MovedCluster moved, SharedApiServer shared
 {
     private readonly ObjectsLab _lab = new();
 
-    private static CancellationToken Stop => TestContext.Current.CancellationToken;
+    private static CancellationToken Cancellation => TestContext.Current.CancellationToken;
 
     [Fact]
     public async Task Objects_from_1_20_are_equivalent_in_1_34_and_unsupported_ones_are_reported()
@@ -54,7 +54,7 @@ public sealed class MovedClusterTests(MovedCluster moved, SharedApiServer shared
     {
         using var export = new ExportLab();
         var exported = await export.ExportAsync(Clusters.Options(moved.Exporter));
-        await File.WriteAllBytesAsync(_lab.Archive, exported.Tar, Stop);
+        await File.WriteAllBytesAsync(_lab.Archive, exported.Tar, Cancellation);
         var target = await shared.GetAsync(KubernetesVersion.V134);
 
         // why: other tests have created the account's namespace there
@@ -94,7 +94,7 @@ public sealed class MovedClusterTests(MovedCluster moved, SharedApiServer shared
         var account = Clusters.Options(moved.Exporter);
         using var client = await Clusters.ConnectAsync(account);
 
-        var inspection = await ListPermissions.RunAsync(account, TimeProvider.System, Stop);
+        var inspection = await ListPermissions.RunAsync(account, TimeProvider.System, Cancellation);
         var denied = await Assert.ThrowsAsync<ClusterException>(() =>
             Clusters.TakeAsync(new ObjectList(client, Clusters.Secrets, "shop"))
         );
@@ -108,6 +108,6 @@ public sealed class MovedClusterTests(MovedCluster moved, SharedApiServer shared
     private async Task AssertOutputAsync(string space, string what, string path, string expected)
     {
         string[] question = ["-n", space, "get", what, "-o", $"jsonpath={path}"];
-        Assert.Equal(expected, (await moved.Server.KubectlAsync(question, Stop)).Succeeded().Output);
+        Assert.Equal(expected, (await moved.Server.KubectlAsync(question, Cancellation)).Succeeded().Output);
     }
 }

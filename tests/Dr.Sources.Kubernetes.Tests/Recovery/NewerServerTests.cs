@@ -11,7 +11,7 @@ public sealed class NewerServerTests(SharedApiServer shared) : IDisposable
 {
     private readonly ObjectsLab _lab = new();
 
-    private static CancellationToken Stop => TestContext.Current.CancellationToken;
+    private static CancellationToken Cancellation => TestContext.Current.CancellationToken;
 
     [Fact]
     public async Task Beta_ingresses_and_definitions_are_restored_in_their_current_versions()
@@ -53,7 +53,7 @@ public sealed class NewerServerTests(SharedApiServer shared) : IDisposable
                 ),
             ],
             _lab.Archive,
-            Stop
+            Cancellation
         );
 
         var report = await _lab.RunAsync(ObjectsLab.Inventory(server));
@@ -97,5 +97,5 @@ public sealed class NewerServerTests(SharedApiServer shared) : IDisposable
         );
 
     private static async Task<string> AskAsync(ApiServer server, string what, string path) =>
-        (await server.KubectlAsync(["-n", "beta", "get", what, "-o", $"jsonpath={path}"], Stop)).Succeeded().Output;
+        (await server.KubectlAsync(["-n", "beta", "get", what, "-o", $"jsonpath={path}"], Cancellation)).Succeeded().Output;
 }

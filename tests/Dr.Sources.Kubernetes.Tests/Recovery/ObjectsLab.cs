@@ -25,7 +25,7 @@ internal sealed class ObjectsLab : IProgress<RunEvent>, IDisposable
 
     public RestoreSource Source => PlainFile.Recognise(Archive);
 
-    private static CancellationToken Stop => TestContext.Current.CancellationToken;
+    private static CancellationToken Cancellation => TestContext.Current.CancellationToken;
 
     public static Inventory Inventory(ApiServer server, Func<ObjectsInventory, ObjectsInventory>? change = null)
     {
@@ -48,8 +48,8 @@ internal sealed class ObjectsLab : IProgress<RunEvent>, IDisposable
     public async Task<RestoreReport> RunAsync(Inventory inventory, CancellationToken? cancellationToken = null)
     {
         var restoring = Restoring();
-        var plan = await restoring.PlanAsync(inventory, Source, [], Stop);
-        return await restoring.RunAsync(plan, Source, cancellationToken ?? Stop);
+        var plan = await restoring.PlanAsync(inventory, Source, [], Cancellation);
+        return await restoring.RunAsync(plan, Source, cancellationToken ?? Cancellation);
     }
 
     public void Report(RunEvent value) => Reported(value);
@@ -58,12 +58,12 @@ internal sealed class ObjectsLab : IProgress<RunEvent>, IDisposable
     public static async Task<SortedDictionary<string, JsonObject>> ReadAsync(ApiServer server)
     {
         using var client = await Clusters.ConnectAsync(server);
-        var types = (await new Discovery(client).ReadAsync(Stop)).Exported.Where(type => TypeRules.Why(type) is null);
+        var types = (await new Discovery(client).ReadAsync(Cancellation)).Exported.Where(type => TypeRules.Why(type) is null);
         var found = new SortedDictionary<string, JsonObject>(StringComparer.Ordinal);
         var services = new ServicesWithSelector();
         foreach (var type in types.OrderBy(type => type.Name == "services" ? 0 : 1))
         {
-            await foreach (var what in new ObjectList(client, type).ReadAsync(Stop))
+            await foreach (var what in new ObjectList(client, type).ReadAsync(Cancellation))
             {
                 if (what is not ListedObject listed)
                 {

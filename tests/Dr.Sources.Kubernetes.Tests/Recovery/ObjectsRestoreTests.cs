@@ -13,7 +13,7 @@ public sealed class ObjectsRestoreTests(CapturedDataset dataset) : IClassFixture
 {
     private readonly ObjectsLab _lab = new();
 
-    private static CancellationToken Stop => TestContext.Current.CancellationToken;
+    private static CancellationToken Cancellation => TestContext.Current.CancellationToken;
 
     [Fact]
     public async Task The_dataset_has_objects_of_every_kind_that_must_be_restored()
@@ -60,7 +60,7 @@ public sealed class ObjectsRestoreTests(CapturedDataset dataset) : IClassFixture
     [Fact]
     public async Task The_whole_dataset_is_restored_field_for_field_and_a_second_run_changes_nothing()
     {
-        await using var target = await ApiServer.StartAsync(cancellationToken: Stop);
+        await using var target = await ApiServer.StartAsync(cancellationToken: Cancellation);
         var report = await RunAsync(target, ObjectsLab.Everything);
 
         Assert.Empty(report.Findings.Where(finding => finding.IsDamage || finding.Severity == Severity.Critical));
@@ -88,7 +88,7 @@ public sealed class ObjectsRestoreTests(CapturedDataset dataset) : IClassFixture
         using var old = await new CapturedDataset(KubernetesVersion.V120).GetAsync();
         await using var target = await ApiServer.StartAsync(
             new ApiServerOptions { Version = KubernetesVersion.V120 },
-            Stop
+            Cancellation
         );
         File.Copy(old.Archive, _lab.Archive);
 
@@ -102,7 +102,7 @@ public sealed class ObjectsRestoreTests(CapturedDataset dataset) : IClassFixture
     [Fact, Slow]
     public async Task By_default_risky_objects_are_not_restored_and_the_report_lists_what_is_missing()
     {
-        await using var target = await ApiServer.StartAsync(cancellationToken: Stop);
+        await using var target = await ApiServer.StartAsync(cancellationToken: Cancellation);
         var report = await RunAsync(target);
         var after = await ObjectsLab.ReadAsync(target);
 
@@ -129,7 +129,7 @@ public sealed class ObjectsRestoreTests(CapturedDataset dataset) : IClassFixture
     [Fact, Slow]
     public async Task Held_workloads_have_no_replicas_until_they_are_released()
     {
-        await using var target = await ApiServer.StartAsync(cancellationToken: Stop);
+        await using var target = await ApiServer.StartAsync(cancellationToken: Cancellation);
         var held = await RunAsync(target, objects => Shop(objects) with { Replicas = ReplicaMode.Hold });
         var waiting = await ObjectsLab.ReadAsync(target);
         var released = await RunAsync(
@@ -156,7 +156,7 @@ public sealed class ObjectsRestoreTests(CapturedDataset dataset) : IClassFixture
     [Fact]
     public async Task A_selected_object_is_restored_with_only_its_namespace_or_definition()
     {
-        await using var target = await ApiServer.StartAsync(cancellationToken: Stop);
+        await using var target = await ApiServer.StartAsync(cancellationToken: Cancellation);
         await AssertMadeAsync("ConfigMap/shop/web", "configmaps shop/web", "namespaces shop");
         await AssertMadeAsync(
             "kind=Courier",
@@ -181,7 +181,7 @@ public sealed class ObjectsRestoreTests(CapturedDataset dataset) : IClassFixture
     [Fact, Slow]
     public async Task A_full_rehearsal_and_a_failed_preflight_write_nothing()
     {
-        await using var target = await ApiServer.StartAsync(cancellationToken: Stop);
+        await using var target = await ApiServer.StartAsync(cancellationToken: Cancellation);
         var anonymous = target.KubeconfigOf("nobody");
         var before = await VersionsAsync(target);
 
@@ -208,14 +208,14 @@ public sealed class ObjectsRestoreTests(CapturedDataset dataset) : IClassFixture
     [Fact, Slow]
     public async Task The_restore_waits_for_a_server_that_is_killed_and_restarted_mid_run()
     {
-        await using var target = await ApiServer.StartAsync(cancellationToken: Stop);
+        await using var target = await ApiServer.StartAsync(cancellationToken: Cancellation);
         var killed = new TaskCompletionSource();
         _lab.Reported = reported =>
         {
             if (reported.Step == ObjectsSteps.Load && reported.Kind == RunEventKind.Progressed && killed.TrySetResult())
             {
-                target.KillAsync(Stop).GetAwaiter().GetResult();
-                _ = target.StartAgainAsync(cancellationToken: Stop);
+                target.KillAsync(Cancellation).GetAwaiter().GetResult();
+                _ = target.StartAgainAsync(cancellationToken: Cancellation);
             }
         };
 
@@ -245,8 +245,8 @@ public sealed class ObjectsRestoreTests(CapturedDataset dataset) : IClassFixture
     {
         string[] uid = ["-n", "shop", "get", kind, owner, "-o", "jsonpath={.metadata.uid}"];
         string[] found = ["-n", "shop", "get", "configmap", part, "-o", "jsonpath={.metadata.ownerReferences[0].uid}"];
-        var expected = (await server.KubectlAsync(uid, Stop)).Succeeded().Output;
-        Assert.Equal(expected, (await server.KubectlAsync(found, Stop)).Succeeded().Output);
+        var expected = (await server.KubectlAsync(uid, Cancellation)).Succeeded().Output;
+        Assert.Equal(expected, (await server.KubectlAsync(found, Cancellation)).Succeeded().Output);
     }
 
     /// <summary>Every object except the self-renewing ones, with its resource version, which any write changes.</summary>
@@ -262,7 +262,7 @@ public sealed class ObjectsRestoreTests(CapturedDataset dataset) : IClassFixture
             "-o",
             "jsonpath={range .items[*]}{.kind}/{.metadata.namespace}/{.metadata.name}={.metadata.resourceVersion}{\"\\n\"}{end}",
         ];
-        return (await server.KubectlAsync(question, Stop)).Succeeded().Output;
+        return (await server.KubectlAsync(question, Cancellation)).Succeeded().Output;
     }
 
     public void Dispose() => _lab.Dispose();

@@ -12,7 +12,7 @@ public sealed class OddArchiveTests(SharedApiServer shared) : IDisposable
 {
     private readonly ObjectsLab _lab = new();
 
-    private static CancellationToken Stop => TestContext.Current.CancellationToken;
+    private static CancellationToken Cancellation => TestContext.Current.CancellationToken;
 
     [Fact]
     public async Task Types_that_the_target_serves_under_another_name_are_converted_and_missing_types_are_reported()
@@ -62,7 +62,7 @@ public sealed class OddArchiveTests(SharedApiServer shared) : IDisposable
             {"apiVersion": "v1", "kind": "List", "items": [{"apiVersion": "v1", "kind": "Namespace", "metadata": {"name": "odd-3"}},
               {"apiVersion": "v1", "kind": "ResourceQuota", "metadata": {"name": "few", "namespace": "odd-3"}, "spec": {"hard": {"services": "1"}}}]}
             """,
-            Stop
+            Cancellation
         );
         const string Ports = """ "spec": {"clusterIP": "None", "ports": [{"port": 80, "protocol": "TCP"}]} """;
         await WriteAsync(
@@ -88,18 +88,18 @@ public sealed class OddArchiveTests(SharedApiServer shared) : IDisposable
             Made.Object(Made.Maps, "odd-4", "one", """ "data": {"k": "value"} """),
             Made.Object(Made.Maps, "odd-4", "two")
         );
-        var bytes = await File.ReadAllBytesAsync(_lab.Archive, Stop);
+        var bytes = await File.ReadAllBytesAsync(_lab.Archive, Cancellation);
         if (how == "changed")
         {
             Replace(bytes, "k: value", "k: other");
         }
 
-        await File.WriteAllBytesAsync(_lab.Archive, how == "changed" ? bytes : bytes[..2048], Stop);
+        await File.WriteAllBytesAsync(_lab.Archive, how == "changed" ? bytes : bytes[..2048], Cancellation);
 
         var refused = await Assert.ThrowsAnyAsync<DrException>(() => _lab.RunAsync(ObjectsLab.Inventory(server)));
 
         Assert.Contains(expected, refused.Message, StringComparison.Ordinal);
-        Assert.NotEqual(0, (await server.KubectlAsync(["get", "namespace", "odd-4"], Stop)).ExitCode);
+        Assert.NotEqual(0, (await server.KubectlAsync(["get", "namespace", "odd-4"], Cancellation)).ExitCode);
     }
 
     private static void Replace(byte[] bytes, string from, string to)
@@ -110,7 +110,7 @@ public sealed class OddArchiveTests(SharedApiServer shared) : IDisposable
     }
 
     private Task WriteAsync(params (ResourceType, JsonObject)[] objects) =>
-        ExportedObjects.WriteAsync(objects, _lab.Archive, Stop);
+        ExportedObjects.WriteAsync(objects, _lab.Archive, Cancellation);
 
     public void Dispose() => _lab.Dispose();
 }

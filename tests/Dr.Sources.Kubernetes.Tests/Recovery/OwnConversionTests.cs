@@ -10,7 +10,7 @@ namespace Dr.Sources.Kubernetes.Tests.Recovery;
 [Slow]
 public sealed class OwnConversionTests(SharedApiServer shared)
 {
-    private static CancellationToken Stop => TestContext.Current.CancellationToken;
+    private static CancellationToken Cancellation => TestContext.Current.CancellationToken;
 
     [Fact]
     public async Task An_autoscaler_is_translated_as_the_server_does_it()
@@ -91,8 +91,8 @@ public sealed class OwnConversionTests(SharedApiServer shared)
         Assert.True(JsonNode.DeepEquals(expected, found), $"expected {expected}\nfound    {found}");
 
     private static Task CreateAsync(ApiServer server, string collection, string json) =>
-        server.CreateAsync([new NewObject(collection, json)], Stop);
+        server.CreateAsync([new NewObject(collection, json)], Cancellation);
 
     private static async Task<JsonObject> AskAsync(ApiServer server, string path) =>
-        JsonNode.Parse((await server.KubectlAsync(["get", "--raw", path], Stop)).Succeeded().Output)!.AsObject();
+        JsonNode.Parse((await server.KubectlAsync(["get", "--raw", path], Cancellation)).Succeeded().Output)!.AsObject();
 }

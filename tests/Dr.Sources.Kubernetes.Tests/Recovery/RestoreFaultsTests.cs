@@ -18,7 +18,7 @@ public sealed class RestoreFaultsTests(SharedApiServer shared) : IDisposable
     private readonly ObjectsLab _lab = new();
     private readonly ObjectsLab _other = new();
 
-    private static CancellationToken Stop => TestContext.Current.CancellationToken;
+    private static CancellationToken Cancellation => TestContext.Current.CancellationToken;
 
     [Fact, Slow]
     public async Task Repeated_429_responses_during_writes_lose_no_object()
@@ -69,7 +69,7 @@ public sealed class RestoreFaultsTests(SharedApiServer shared) : IDisposable
         var space = await Clusters.NewSpaceAsync(server);
         await server.ApplyAsync(
             $$"""{"apiVersion": "v1", "kind": "ResourceQuota", "metadata": {"name": "few", "namespace": "{{space}}"}, "spec": {"hard": {"services": "1"} } }""",
-            Stop
+            Cancellation
         );
         await SetStatusAsync(server, space, """{"status": {"hard": {"services": "1"}, "used": {"services": "0"}}}""");
         const string Spec = """{"clusterIP": "None", "ports": [{"port": 80, "protocol": "TCP", "targetPort": 80}]}""";
@@ -81,7 +81,7 @@ public sealed class RestoreFaultsTests(SharedApiServer shared) : IDisposable
                 Made.Service(space, "two", Spec),
             ],
             _lab.Archive,
-            Stop
+            Cancellation
         );
 
         var report = await _lab.RunAsync(
@@ -111,13 +111,13 @@ public sealed class RestoreFaultsTests(SharedApiServer shared) : IDisposable
         );
         var name = $"renewed-{mode}".ToLowerInvariant();
         var (_, living) = Made.Object(type, null, name, Webhook("TkVX", 7));
-        await server.ApplyAsync(living.ToJsonString(), Stop);
-        await ExportedObjects.WriteAsync([Made.Object(type, null, name, Webhook("T0xE", 5))], _lab.Archive, Stop);
+        await server.ApplyAsync(living.ToJsonString(), Cancellation);
+        await ExportedObjects.WriteAsync([Made.Object(type, null, name, Webhook("T0xE", 5))], _lab.Archive, Cancellation);
 
         var report = await _lab.RunAsync(ObjectsLab.Inventory(server, objects => objects with { Existing = mode }));
 
         const string Fields = "jsonpath={.webhooks[0].clientConfig.caBundle} {.webhooks[0].timeoutSeconds}";
-        var found = await server.KubectlAsync(["get", type.Plural, name, "-o", Fields], Stop);
+        var found = await server.KubectlAsync(["get", type.Plural, name, "-o", Fields], Cancellation);
         Assert.Equal("TkVX 5", found.Succeeded().Output);
         Assert.Equal((1, 0), (report.Objects!.Equal, report.Objects!.Different));
     }
@@ -140,7 +140,7 @@ public sealed class RestoreFaultsTests(SharedApiServer shared) : IDisposable
             Assert.Equal(Many + 1, report.Objects!.Equal + report.Objects!.Kept);
         }
 
-        var names = (await server.KubectlAsync(["-n", "twice", "get", "configmaps", "-o", "name"], Stop)).Succeeded();
+        var names = (await server.KubectlAsync(["-n", "twice", "get", "configmaps", "-o", "name"], Cancellation)).Succeeded();
         Assert.Equal(Many, names.Output.Split('\n').Count(name => name.Contains("/map-", StringComparison.Ordinal)));
     }
 
@@ -201,14 +201,14 @@ public sealed class RestoreFaultsTests(SharedApiServer shared) : IDisposable
                 .Select(number => Made.Map(space, string.Create(CultureInfo.InvariantCulture, $"map-{number:d3}")))
                 .Prepend(Made.Space(space)),
             lab.Archive,
-            Stop
+            Cancellation
         );
 
     private static async Task MeddleAsync(ApiServer server)
     {
         string[] change = ["-n", "meddled", "patch", "configmap", "map-001", "-p", """{"data": {"k": "theirs"} }"""];
-        (await server.KubectlAsync(change, Stop)).Succeeded();
-        (await server.KubectlAsync(["-n", "meddled", "delete", "configmap", "map-002"], Stop)).Succeeded();
+        (await server.KubectlAsync(change, Cancellation)).Succeeded();
+        (await server.KubectlAsync(["-n", "meddled", "delete", "configmap", "map-002"], Cancellation)).Succeeded();
     }
 
     // why: the controller that would do so does not run beside the tests' server
@@ -216,7 +216,7 @@ public sealed class RestoreFaultsTests(SharedApiServer shared) : IDisposable
     {
         var path = new Uri($"/api/v1/namespaces/{space}/resourcequotas/few/status", UriKind.Relative);
         using var body = new StringContent(status, Encoding.UTF8, "application/merge-patch+json");
-        using var answer = await server.Http.PatchAsync(path, body, Stop);
+        using var answer = await server.Http.PatchAsync(path, body, Cancellation);
         answer.EnsureSuccessStatusCode();
     }
 }

@@ -20,7 +20,7 @@ public sealed class RestoreSettingsTests(SharedApiServer shared) : IDisposable
 
     private readonly ObjectsLab _lab = new();
 
-    private static CancellationToken Stop => TestContext.Current.CancellationToken;
+    private static CancellationToken Cancellation => TestContext.Current.CancellationToken;
 
     [Fact]
     public async Task Addresses_and_ports_are_kept_mapped_or_reassigned()
@@ -45,7 +45,7 @@ public sealed class RestoreSettingsTests(SharedApiServer shared) : IDisposable
                 }
         );
         var mapped = await ServicesAsync(server, "set-1");
-        (await server.KubectlAsync(["-n", "set-1", "delete", "service", "--all"], Stop)).Succeeded();
+        (await server.KubectlAsync(["-n", "set-1", "delete", "service", "--all"], Cancellation)).Succeeded();
         await RunWholeAsync(
             server,
             objects =>
@@ -108,7 +108,7 @@ public sealed class RestoreSettingsTests(SharedApiServer shared) : IDisposable
 
         Assert.Equal((2, 2), (report.Objects!.Equal, report.Objects!.LeftOut["not-selected"]));
         Assert.Equal("value", await AskAsync(server, wanted, "configmap/one", "{.data.k}"));
-        Assert.NotEqual(0, (await server.KubectlAsync(["get", "namespace", other], Stop)).ExitCode);
+        Assert.NotEqual(0, (await server.KubectlAsync(["get", "namespace", other], Cancellation)).ExitCode);
     }
 
     [Theory]
@@ -125,7 +125,7 @@ public sealed class RestoreSettingsTests(SharedApiServer shared) : IDisposable
             var refused = await Assert.ThrowsAsync<DrException>(() => RunAsync(server, With));
             Assert.Contains("nothing was written", refused.Message, StringComparison.Ordinal);
             Assert.Contains("no such/key", refused.Message, StringComparison.Ordinal);
-            Assert.NotEqual(0, (await server.KubectlAsync(["-n", space, "get", "configmap", "good"], Stop)).ExitCode);
+            Assert.NotEqual(0, (await server.KubectlAsync(["-n", space, "get", "configmap", "good"], Cancellation)).ExitCode);
             return;
         }
 
@@ -175,14 +175,14 @@ public sealed class RestoreSettingsTests(SharedApiServer shared) : IDisposable
         var space = await Clusters.NewSpaceAsync(server);
         var theirs =
             $$"""{"apiVersion": "v1", "kind": "ConfigMap", "metadata": {"name": "one", "namespace": "{{space}}", "labels": {"whose": "theirs"} }, "data": {"k": "theirs", "more": "x"} }""";
-        await server.ApplyAsync(theirs, Stop);
+        await server.ApplyAsync(theirs, Cancellation);
         await WriteAsync(Made.Space(space), Made.Map(space, "one"));
 
         var kept = await RunAsync(server, objects => objects with { Existing = ExistingMode.Keep });
         Assert.Equal("theirs x", await DataAsync());
         var updated = await RunAsync(server, objects => objects with { Existing = ExistingMode.Update });
         Assert.Equal("value x", await DataAsync());
-        await server.ApplyAsync(theirs, Stop);
+        await server.ApplyAsync(theirs, Cancellation);
         var replaced = await RunWholeAsync(server, objects => objects with { Existing = ExistingMode.Replace });
         Assert.Equal("value ", await DataAsync());
 
@@ -205,7 +205,7 @@ public sealed class RestoreSettingsTests(SharedApiServer shared) : IDisposable
         var space = await Clusters.NewSpaceAsync(server);
         await server.ApplyAsync(
             $$"""{"apiVersion": "v1", "kind": "ConfigMap", "metadata": {"name": "living", "namespace": "{{space}}"}, "data": {"k": "right"} }""",
-            Stop
+            Cancellation
         );
         const string Cut = """ "data": {"k": "REDACTED-BY-DR"} """;
         await WriteAsync(
@@ -227,7 +227,7 @@ public sealed class RestoreSettingsTests(SharedApiServer shared) : IDisposable
     {
         var server = await shared.GetAsync();
         var space = await Clusters.NewSpaceAsync(server);
-        await server.CreateAsync([NewObject.Service(space, "web")], Stop);
+        await server.CreateAsync([NewObject.Service(space, "web")], Cancellation);
         await WriteAsync(
             Made.Space(space),
             Made.Service(space, "web", """{"clusterIP": "None", "ports": [{"name": "http", "port": 81}]}""")
@@ -302,7 +302,7 @@ public sealed class RestoreSettingsTests(SharedApiServer shared) : IDisposable
         new(false, new Dictionary<string, string> { [from] = to });
 
     private Task WriteAsync(params (ResourceType, JsonObject)[] objects) =>
-        ExportedObjects.WriteAsync(objects, _lab.Archive, Stop);
+        ExportedObjects.WriteAsync(objects, _lab.Archive, Cancellation);
 
     private Task<RestoreReport> RunAsync(ApiServer server, Func<ObjectsInventory, ObjectsInventory> change) =>
         _lab.RunAsync(ObjectsLab.Inventory(server, change));
@@ -317,7 +317,7 @@ public sealed class RestoreSettingsTests(SharedApiServer shared) : IDisposable
     }
 
     private static async Task<string> AskAsync(ApiServer server, string space, string what, string path) =>
-        (await server.KubectlAsync(["-n", space, "get", what, "-o", $"jsonpath={path}"], Stop)).Succeeded().Output;
+        (await server.KubectlAsync(["-n", space, "get", what, "-o", $"jsonpath={path}"], Cancellation)).Succeeded().Output;
 
     /// <summary>By name: name, cluster IP, node port, balancer's address.</summary>
     private static async Task<IReadOnlyDictionary<string, string>> ServicesAsync(ApiServer server, string space)

@@ -5,7 +5,7 @@ namespace Dr.Sources.Machines.Tests.LoadBalancing;
 
 public sealed class RouteProofTests
 {
-    private static CancellationToken Stop => TestContext.Current.CancellationToken;
+    private static CancellationToken Cancellation => TestContext.Current.CancellationToken;
 
     [Fact]
     public async Task A_load_balancer_that_fails_during_a_proof_is_reported_only_as_not_responding()
@@ -15,8 +15,8 @@ public sealed class RouteProofTests
         var client = new LoadBalancerClient(balancer, TimeProvider.System);
         var proof = new RouteProof(balancer, route, client, "word", TimeProvider.System);
 
-        var without = await proof.GoesOnWithoutAsync("node1", Stop);
-        var again = await proof.ComesBackAsync("node1", Stop);
+        var without = await proof.GoesOnWithoutAsync("node1", Cancellation);
+        var again = await proof.ComesBackAsync("node1", Cancellation);
 
         Assert.NotNull(without);
         Assert.Equal((LoadBalancerFindings.NoAnswerCode, "127.0.0.1:1"), (without.Code, without.Subject));

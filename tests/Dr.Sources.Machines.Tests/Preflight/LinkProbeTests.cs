@@ -12,7 +12,7 @@ public sealed class LinkProbeTests
 {
     private const string Word = "dr-preflight run-1 node3";
 
-    private static CancellationToken Stop => TestContext.Current.CancellationToken;
+    private static CancellationToken Cancellation => TestContext.Current.CancellationToken;
 
     [Theory, Slow]
     [InlineData("", Word, PortOutcome.Open)]
@@ -28,12 +28,12 @@ public sealed class LinkProbeTests
         using var peer = new TcpListener(IPAddress.Loopback, 0);
         peer.Start();
         var port = new RequiredPort(((IPEndPoint)peer.LocalEndpoint).Port, PortProtocol.Tcp, "a test", [], []);
-        using var end = CancellationTokenSource.CreateLinkedTokenSource(Stop);
+        using var end = CancellationTokenSource.CreateLinkedTokenSource(Cancellation);
         var answering = AnswerAsync(peer, part, whole, end.Token);
 
         var answers = await new LinkProbe(new LocalHost("node1", TimeProvider.System)).CallAsync(
             [new PortCall("node3", "127.0.0.1", port, Word)],
-            Stop
+            Cancellation
         );
 
         Assert.Equal(expected, Assert.Single(answers.Outcomes).Outcome);

@@ -11,7 +11,7 @@ public sealed class CalledServiceTests(LabFixture lab)
 {
     private const string Name = "dr-test-called";
 
-    private static CancellationToken Stop => TestContext.Current.CancellationToken;
+    private static CancellationToken Cancellation => TestContext.Current.CancellationToken;
 
     [Fact]
     public async Task A_stopped_service_cannot_be_socket_activated_and_starting_it_restores_its_socket()
@@ -29,9 +29,9 @@ public sealed class CalledServiceTests(LabFixture lab)
 
         // why twice: a resume stops everything again
         var stop = HostCommand.Syncing(ServiceTool.For(names).Single().Tool.Stop, Name, Name);
-        await host.RequireAsync("stop it", stop, Stop);
+        await host.RequireAsync("stop it", stop, Cancellation);
         var stopped = await InspectAsync();
-        await ServiceTool.StartAsync(host, names, reconnect: true, Stop);
+        await ServiceTool.StartAsync(host, names, reconnect: true, Cancellation);
         var started = await InspectAsync();
 
         await ShellAsync(
@@ -39,7 +39,7 @@ public sealed class CalledServiceTests(LabFixture lab)
         );
         Assert.Equal(("active, at every boot", "inactive", "active, at every boot"), (before, stopped, started));
 
-        Task<string> ShellAsync(string script) => host.RequireAsync("try it", HostCommand.Shell(script), Stop);
+        Task<string> ShellAsync(string script) => host.RequireAsync("try it", HostCommand.Shell(script), Cancellation);
 
         Task<string> InspectAsync() =>
             ShellAsync(

@@ -22,7 +22,7 @@ public sealed class ContainerServicesTests
     private const string State = "{{.State.Running}} {{.HostConfig.RestartPolicy.Name}}";
     private static readonly string s_mark = $"dr-test-{Environment.ProcessId}";
 
-    private static CancellationToken Stop => TestContext.Current.CancellationToken;
+    private static CancellationToken Cancellation => TestContext.Current.CancellationToken;
 
     [Fact]
     public async Task A_stopped_container_has_no_restart_policy_until_it_is_started_again()
@@ -31,30 +31,30 @@ public sealed class ContainerServicesTests
             $"{s_mark}-steady",
             ["--restart=always"],
             Steady,
-            Stop
+            Cancellation
         );
         var plan = PlanOf(TimeSpan.FromMinutes(2), container.Name);
 
         await new StartServicesAction(Hosts(plan), TimeProvider.System).ExecuteAsync(
             Step(plan, ServicesSteps.Start),
-            Stop
+            Cancellation
         );
-        Assert.Equal("true unless-stopped", await container.InspectAsync(State, Stop));
+        Assert.Equal("true unless-stopped", await container.InspectAsync(State, Cancellation));
 
-        await new StopServicesAction(Hosts(plan)).ExecuteAsync(Step(plan, ServicesSteps.Stop), Stop);
-        Assert.Equal("false no", await container.InspectAsync(State, Stop));
+        await new StopServicesAction(Hosts(plan)).ExecuteAsync(Step(plan, ServicesSteps.Stop), Cancellation);
+        Assert.Equal("false no", await container.InspectAsync(State, Cancellation));
     }
 
     [Fact]
     public async Task A_Rancher_that_exits_does_not_block_the_run_and_is_reported_with_its_log_and_a_hint()
     {
-        await using var steady = await NamedContainer.CreateAsync($"{s_mark}-first", [], Steady, Stop);
-        await using var broken = await NamedContainer.CreateAsync($"{s_mark}-second", [], "echo no key; exit 1", Stop);
+        await using var steady = await NamedContainer.CreateAsync($"{s_mark}-first", [], Steady, Cancellation);
+        await using var broken = await NamedContainer.CreateAsync($"{s_mark}-second", [], "echo no key; exit 1", Cancellation);
         var plan = PlanOf(TimeSpan.FromSeconds(2), steady.Name, broken.Name);
 
         var outcome = await new StartServicesAction(Hosts(plan), TimeProvider.System).ExecuteAsync(
             Step(plan, ServicesSteps.Start),
-            Stop
+            Cancellation
         );
 
         var reported = Assert.Single(outcome.Findings);
@@ -72,7 +72,7 @@ public sealed class ContainerServicesTests
         using var client = new TcpListener(IPAddress.Loopback, 0);
         client.Start();
         _ = AnswerAsync(client);
-        await using var slow = await NamedContainer.CreateAsync($"{s_mark}-slow", [], Steady, Stop);
+        await using var slow = await NamedContainer.CreateAsync($"{s_mark}-slow", [], Steady, Cancellation);
         var plan = PlanOf(
             new ServiceGroup(RoleNames.Rancher, [])
             {
@@ -84,7 +84,7 @@ public sealed class ContainerServicesTests
         var start = new StartServicesAction(Hosts(plan), TimeProvider.System);
         var first = Step(plan, ServicesSteps.Start);
 
-        var late = await start.ExecuteAsync(first, Stop);
+        var late = await start.ExecuteAsync(first, Cancellation);
         var startedAt = await StartedAtAsync();
 
         Assert.Contains("if it is only slow", Assert.Single(late.Findings).Hint, StringComparison.Ordinal);
@@ -92,14 +92,14 @@ public sealed class ContainerServicesTests
         Assert.Equal(startedAt, await ResumeAsync(Ended(late)));
         Assert.NotEqual(startedAt, await ResumeAsync(Ended(late with { Text = "left out" })));
 
-        Task<string> StartedAtAsync() => slow.InspectAsync("{{.State.StartedAt}}", Stop);
+        Task<string> StartedAtAsync() => slow.InspectAsync("{{.State.StartedAt}}", Cancellation);
 
         JournalEntry Ended(StepOutcome outcome) =>
             new(default, first.Step.Id, RunEventKind.Ended, outcome.Text, 1, outcome);
 
         async Task<string> ResumeAsync(params IReadOnlyList<JournalEntry> earlier)
         {
-            await start.ExecuteAsync(first with { Attempt = 2, Earlier = earlier }, Stop);
+            await start.ExecuteAsync(first with { Attempt = 2, Earlier = earlier }, Cancellation);
             return await StartedAtAsync();
         }
     }
@@ -107,13 +107,13 @@ public sealed class ContainerServicesTests
     [Fact]
     public async Task Preflight_refuses_a_container_that_is_missing_or_would_be_removed_when_stopped()
     {
-        await using var passing = await NamedContainer.CreateAsync($"{s_mark}-passing", ["--rm"], Steady, Stop);
+        await using var passing = await NamedContainer.CreateAsync($"{s_mark}-passing", ["--rm"], Steady, Cancellation);
         var plan = PlanOf(TimeSpan.Zero, $"{s_mark}-nowhere", passing.Name);
 
         var findings = await new ServicesPreflight(Hosts(plan)["rancher-1"], null).RunAsync(
             plan.Inventory,
             plan.Inventory.Hosts[0],
-            Stop
+            Cancellation
         );
 
         Assert.Equal(["services.no-container", "services.passing-container"], findings.Select(finding => finding.Code));
@@ -129,11 +129,11 @@ public sealed class ContainerServicesTests
         {
             for (var status = 503; ; status = 200)
             {
-                using var caller = await client.AcceptTcpClientAsync(Stop);
+                using var caller = await client.AcceptTcpClientAsync(Cancellation);
                 var stream = caller.GetStream();
-                _ = await stream.ReadAtLeastAsync(new byte[4096], 1, cancellationToken: Stop);
+                _ = await stream.ReadAtLeastAsync(new byte[4096], 1, cancellationToken: Cancellation);
                 var answer = $"HTTP/1.1 {status} -\r\nContent-Length: 0\r\nConnection: close\r\n\r\n";
-                await stream.WriteAsync(Encoding.ASCII.GetBytes(answer), Stop);
+                await stream.WriteAsync(Encoding.ASCII.GetBytes(answer), Cancellation);
             }
         }
         catch (Exception closed)

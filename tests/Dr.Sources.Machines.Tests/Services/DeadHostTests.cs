@@ -19,7 +19,7 @@ public sealed class DeadHostTests
     private const string StopOne = $"{ServicesSteps.Stop}@one";
     private static readonly StepOutcome s_started = StepOutcome.Of("all of them run");
 
-    private static CancellationToken Stop => TestContext.Current.CancellationToken;
+    private static CancellationToken Cancellation => TestContext.Current.CancellationToken;
 
     [Theory]
     [InlineData("worker")]
@@ -62,7 +62,7 @@ public sealed class DeadHostTests
 
         // why: a worker that cannot be started would not fail the run
         await Assert.ThrowsAsync<HostException>(() =>
-            new StartServicesAction(hosts, TimeProvider.System).ExecuteAsync(context, Stop)
+            new StartServicesAction(hosts, TimeProvider.System).ExecuteAsync(context, Cancellation)
         );
     }
 
@@ -82,12 +82,12 @@ public sealed class DeadHostTests
         var start = new StartServicesAction(hosts, TimeProvider.System);
         var worker = ServicesSteps.StartOf("worker", "one");
 
-        var first = await start.ExecuteAsync(Context(plan, worker, null), Stop);
+        var first = await start.ExecuteAsync(Context(plan, worker, null), Cancellation);
         var then = Context(plan, ServicesSteps.StartOf("rancher", "one"), null) with
         {
             Ended = new Dictionary<string, StepOutcome> { [worker] = first },
         };
-        var second = await start.ExecuteAsync(then, Stop);
+        var second = await start.ExecuteAsync(then, Cancellation);
 
         // why: a second wait would report it again
         Assert.Single(second.Findings);
@@ -105,7 +105,7 @@ public sealed class DeadHostTests
         var (plan, hosts) = Plan("worker");
 
         var refused = await Assert.ThrowsAsync<DrException>(() =>
-            new ServicesPreflightAction(hosts, null).ExecuteAsync(Context(plan, ServicesSteps.Preflight, null), Stop)
+            new ServicesPreflightAction(hosts, null).ExecuteAsync(Context(plan, ServicesSteps.Preflight, null), Cancellation)
         );
 
         Assert.Contains("one", refused.Message, StringComparison.Ordinal);
@@ -124,7 +124,7 @@ public sealed class DeadHostTests
         var (plan, hosts) = Plan(role);
         var machine = new Machine(hosts["one"], plan.Inventory.Host("one"), plan.Inventory, isOwn: false);
 
-        await machine.InspectAsync(TimeProvider.System, Stop);
+        await machine.InspectAsync(TimeProvider.System, Cancellation);
 
         var hint = Assert.Single(machine.Failures).Hint;
         Assert.Equal(does, hint.EndsWith("to restore the cluster without it", StringComparison.Ordinal));
@@ -137,12 +137,12 @@ public sealed class DeadHostTests
         var stop = new WithoutDeadWorkers(new StopServicesAction(hosts));
         var start = new WithoutDeadWorkers(new StartServicesAction(hosts, TimeProvider.System));
 
-        var stopped = await stop.ExecuteAsync(Context(plan, StopOne, null), Stop);
+        var stopped = await stop.ExecuteAsync(Context(plan, StopOne, null), Cancellation);
         var then = Context(plan, ServicesSteps.StartOf("worker", "one"), null) with
         {
             Ended = new Dictionary<string, StepOutcome> { [StopOne] = stopped },
         };
-        var started = await start.ExecuteAsync(then, Stop);
+        var started = await start.ExecuteAsync(then, Cancellation);
 
         var reported = Assert.Single(stopped.Findings);
         Assert.Equal((WithoutDeadWorkers.NotReadyCode, "one"), (reported.Code, reported.Subject));
@@ -156,7 +156,7 @@ public sealed class DeadHostTests
         var (plan, hosts) = Plan("master");
 
         await Assert.ThrowsAsync<HostException>(() =>
-            new WithoutDeadWorkers(new StopServicesAction(hosts)).ExecuteAsync(Context(plan, StopOne, null), Stop)
+            new WithoutDeadWorkers(new StopServicesAction(hosts)).ExecuteAsync(Context(plan, StopOne, null), Cancellation)
         );
     }
 
@@ -172,7 +172,7 @@ public sealed class DeadHostTests
             wasDead ? [WithoutDeadWorkers.NotReady(plan.Run, plan.Inventory.Host("one"), dead)] : []
         );
 
-        var outcome = await new WithoutDeadWorkers(new DoneOnce()).ExecuteAsync(Context(plan, StopOne, before), Stop);
+        var outcome = await new WithoutDeadWorkers(new DoneOnce()).ExecuteAsync(Context(plan, StopOne, before), Cancellation);
 
         Assert.Equal(expected, outcome.Text);
     }
@@ -196,7 +196,7 @@ public sealed class DeadHostTests
         var plan = HostSteps.Apply(planned);
         var claim = new HostClaim(plan.Run, DateTimeOffset.UnixEpoch, HostClaim.Here);
         var claimed = HostSteps.ClaimFile(plan.Inventory.Host("old"));
-        await new HostFiles(hosts["old"]).TryCreateAsync(claimed, claim.ToText(), Stop);
+        await new HostFiles(hosts["old"]).TryCreateAsync(claimed, claim.ToText(), Cancellation);
         var why = new HostException("cannot reach new", "switch it on");
         var left = StepOutcome.Of("", WithoutDeadWorkers.NotReady(plan.Run, plan.Inventory.Host("new"), why));
         var start = ServicesSteps.StartOf("worker", "new");
@@ -207,7 +207,7 @@ public sealed class DeadHostTests
             {
                 Earlier = [.. context.Earlier, new JournalEntry(default, start, RunEventKind.Ended, "", 1, left)],
             },
-            Stop
+            Cancellation
         );
 
         Assert.Equal("2 hosts claimed", outcome.Text);
@@ -218,7 +218,7 @@ public sealed class DeadHostTests
     {
         var (plan, hosts) = Plan(role);
         var context = Context(plan, ServicesSteps.StartOf(role, "one"), before);
-        return new StartServicesAction(hosts, TimeProvider.System).ExecuteAsync(context, Stop);
+        return new StartServicesAction(hosts, TimeProvider.System).ExecuteAsync(context, Cancellation);
     }
 
     private static StepContext Context(RestorePlan plan, string id, StepOutcome? before)

@@ -7,7 +7,7 @@ namespace Dr.Sources.Machines.Tests.Services;
 
 public sealed class DockerStartTests
 {
-    private static CancellationToken Stop => TestContext.Current.CancellationToken;
+    private static CancellationToken Cancellation => TestContext.Current.CancellationToken;
 
     [Fact]
     public async Task A_container_that_Docker_restarts_too_early_is_stopped_before_anything_else_starts()
@@ -27,7 +27,7 @@ public sealed class DockerStartTests
         );
         var worker = new ServiceNames(["docker", "kubelet"], []) { Later = ["rancher-server"] };
 
-        await ServiceTool.StartAsync(host, worker, reconnect: false, Stop);
+        await ServiceTool.StartAsync(host, worker, reconnect: false, Cancellation);
 
         Assert.Equal(
             [
@@ -36,7 +36,7 @@ public sealed class DockerStartTests
                 "docker stop -t 60 rancher-server",
                 "systemctl start kubelet",
             ],
-            (await File.ReadAllLinesAsync(folder.File("noted"), Stop)).Where(line =>
+            (await File.ReadAllLinesAsync(folder.File("noted"), Cancellation)).Where(line =>
                 line.Split(' ')[1] is "start" or "update" or "stop"
             )
         );

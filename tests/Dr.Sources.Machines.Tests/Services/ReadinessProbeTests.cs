@@ -7,7 +7,7 @@ namespace Dr.Sources.Machines.Tests.Services;
 
 public sealed class ReadinessProbeTests
 {
-    private static CancellationToken Stop => TestContext.Current.CancellationToken;
+    private static CancellationToken Cancellation => TestContext.Current.CancellationToken;
 
     /// <summary>
     /// An API server with anonymous requests disabled always returns 401. One that has just started returns 403 for a while.
@@ -25,12 +25,12 @@ public sealed class ReadinessProbeTests
         server.Start();
         using var probe = new ReadinessProbe();
 
-        var asked = probe.AskAsync(new Uri($"http://{server.LocalEndpoint}/healthz"), Stop);
-        using var caller = await server.AcceptTcpClientAsync(Stop);
+        var asked = probe.AskAsync(new Uri($"http://{server.LocalEndpoint}/healthz"), Cancellation);
+        using var caller = await server.AcceptTcpClientAsync(Cancellation);
         var stream = caller.GetStream();
-        _ = await stream.ReadAtLeastAsync(new byte[4096], 1, cancellationToken: Stop);
+        _ = await stream.ReadAtLeastAsync(new byte[4096], 1, cancellationToken: Cancellation);
         var answer = $"HTTP/1.1 {status} -\r\nContent-Length: 0\r\nConnection: close\r\n\r\n";
-        await stream.WriteAsync(Encoding.ASCII.GetBytes(answer), Stop);
+        await stream.WriteAsync(Encoding.ASCII.GetBytes(answer), Cancellation);
 
         Assert.Equal(isReady ? null : $"answers {status}", await asked);
     }

@@ -16,7 +16,7 @@ namespace Dr.Sources.Machines.Tests.Services;
 /// <summary>A run that resumes after it has started services.</summary>
 public sealed class ResumedServicesTests
 {
-    private static CancellationToken Stop => TestContext.Current.CancellationToken;
+    private static CancellationToken Cancellation => TestContext.Current.CancellationToken;
 
     [Theory]
     [InlineData("master", false, false)]
@@ -39,7 +39,7 @@ public sealed class ResumedServicesTests
 
         // why: the host is dead, so any attempt to stop a service would fail
         var stopping = new StopServicesAction(HostSet.Of(plan.Inventory, TimeProvider.System));
-        var error = await Record.ExceptionAsync(() => stopping.ExecuteAsync(context, Stop));
+        var error = await Record.ExceptionAsync(() => stopping.ExecuteAsync(context, Cancellation));
 
         Assert.Equal(isStopped, error is HostException);
 
@@ -57,7 +57,7 @@ public sealed class ResumedServicesTests
             new RestoreSetup(folder.Path, TimeProvider.System, new SystemRandomSource(), new Progress<RunEvent>())
         );
 
-        await restore.TakeOverAsync(plan.Run, PlanOf("master", "/healthz", "another").Inventory, Stop);
+        await restore.TakeOverAsync(plan.Run, PlanOf("master", "/healthz", "another").Inventory, Cancellation);
 
         var group = Assert.Single(restore.Find(plan.Run).Inventory.RequiredServices.Groups);
         Assert.Equal(("http://{address}/healthz", "server"), (group.Ready, Assert.Single(group.Units)));

@@ -17,14 +17,14 @@ public sealed class DumpSafetyTests(SharedMariaDb mariaDb) : IAsyncLifetime
     private string _live = "";
     private string _copy = "";
 
-    private static CancellationToken Stop => TestContext.Current.CancellationToken;
+    private static CancellationToken Cancellation => TestContext.Current.CancellationToken;
 
     private string Rename => $"schemas: {{{_live}: {_copy}}}";
 
     public async ValueTask InitializeAsync()
     {
         _server = await mariaDb.GetAsync();
-        (_live, _copy) = (await _server.CreateSchemaAsync("", Stop), _server.UnusedSchema());
+        (_live, _copy) = (await _server.CreateSchemaAsync("", Cancellation), _server.UnusedSchema());
         await _server.ExecuteAsync(
             $"""
             CREATE TABLE account (id INT PRIMARY KEY, name VARCHAR(20));
@@ -36,7 +36,7 @@ public sealed class DumpSafetyTests(SharedMariaDb mariaDb) : IAsyncLifetime
             CREATE EVENT nightly ON SCHEDULE EVERY 1 DAY STARTS '2037-01-01' DO DELETE FROM {_live}.log
             """,
             _live,
-            Stop
+            Cancellation
         );
     }
 
@@ -54,7 +54,7 @@ public sealed class DumpSafetyTests(SharedMariaDb mariaDb) : IAsyncLifetime
         var dump = (await DumpAsync(options)).Replace("INTO `account`", $"INTO `{_live}`.`account`");
 
         await RunAsync(dump, Rename);
-        await _server.ExecuteAsync("INSERT INTO account VALUES (2, 'new')", _copy, Stop);
+        await _server.ExecuteAsync("INSERT INTO account VALUES (2, 'new')", _copy, Cancellation);
 
         Assert.Equal(("live", "dumped,new"), (await NamesAsync(_live), await NamesAsync(_copy)));
         Assert.Equal(
@@ -107,7 +107,7 @@ public sealed class DumpSafetyTests(SharedMariaDb mariaDb) : IAsyncLifetime
         var source = PlainFile.Recognise(
             await WriteAsync((await DumpAsync("")).Replace("UNLOCK TABLES;\n", $"UNLOCK TABLES;\n{padding}"))
         );
-        using var stop = CancellationTokenSource.CreateLinkedTokenSource(Stop);
+        using var stop = CancellationTokenSource.CreateLinkedTokenSource(Cancellation);
         _lab.OnEvent = happened =>
         {
             if (happened is { Step: MySqlSteps.Load, Kind: RunEventKind.Progressed, Done: not null })
@@ -121,7 +121,7 @@ public sealed class DumpSafetyTests(SharedMariaDb mariaDb) : IAsyncLifetime
         Assert.Equal("live", await NamesAsync(_live));
         _lab.OnEvent = _ => { };
 
-        var report = await _lab.Restore.ResumeAsync(_lab.LastRun, source, Stop);
+        var report = await _lab.Restore.ResumeAsync(_lab.LastRun, source, Cancellation);
 
         Assert.Equal((null, "dumped", 1), (report.Outcome, await NamesAsync(_live), report.MySql!.Events));
         Assert.Null(await AskAsync($"SHOW DATABASES LIKE '{_live}_dr%'"));
@@ -130,11 +130,11 @@ public sealed class DumpSafetyTests(SharedMariaDb mariaDb) : IAsyncLifetime
     [Fact]
     public async Task An_account_that_cannot_create_the_trial_schema_replaces_nothing()
     {
-        var account = await _server.CreateUserAsync($"own_{_live}", [$"ALL PRIVILEGES ON {_live}.*"], Stop);
+        var account = await _server.CreateUserAsync($"own_{_live}", [$"ALL PRIVILEGES ON {_live}.*"], Cancellation);
         var source = PlainFile.Recognise(await WriteAsync(await DumpAsync("")));
 
         var error = await Assert.ThrowsAsync<DrException>(() =>
-            _lab.RunAsync(_lab.Inventory(_server, Replace, account), source, Stop)
+            _lab.RunAsync(_lab.Inventory(_server, Replace, account), source, Cancellation)
         );
 
         Assert.Contains($"`{_live}_dr_trial`.*", error.Hint, StringComparison.Ordinal);
@@ -182,22 +182,22 @@ public sealed class DumpSafetyTests(SharedMariaDb mariaDb) : IAsyncLifetime
     /// <summary>Dumps the live schema, and then changes it.</summary>
     private async Task<string> DumpAsync(string options)
     {
-        var file = await _lab.DumpAsync(_server, $"--events {options} {_live}", Stop);
-        await _server.ExecuteAsync("UPDATE account SET name = 'live'", _live, Stop);
-        return await File.ReadAllTextAsync(file, Stop);
+        var file = await _lab.DumpAsync(_server, $"--events {options} {_live}", Cancellation);
+        await _server.ExecuteAsync("UPDATE account SET name = 'live'", _live, Cancellation);
+        return await File.ReadAllTextAsync(file, Cancellation);
     }
 
     private async Task<string> WriteAsync(string dump)
     {
-        await File.WriteAllTextAsync(_lab.File("edited.sql"), dump, Stop);
+        await File.WriteAllTextAsync(_lab.File("edited.sql"), dump, Cancellation);
         return _lab.File("edited.sql");
     }
 
     private async Task<RestoreReport> RunAsync(string dump, string setting) =>
-        await _lab.RunAsync(_lab.Inventory(_server, setting), PlainFile.Recognise(await WriteAsync(dump)), Stop);
+        await _lab.RunAsync(_lab.Inventory(_server, setting), PlainFile.Recognise(await WriteAsync(dump)), Cancellation);
 
     private Task<string?> NamesAsync(string schema) =>
         AskAsync($"SELECT GROUP_CONCAT(name ORDER BY id) FROM {schema}.account");
 
-    private Task<string?> AskAsync(string sql) => _server.ScalarAsync(sql, cancellationToken: Stop);
+    private Task<string?> AskAsync(string sql) => _server.ScalarAsync(sql, cancellationToken: Cancellation);
 }

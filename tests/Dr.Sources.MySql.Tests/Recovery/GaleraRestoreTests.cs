@@ -13,25 +13,25 @@ public sealed class GaleraRestoreTests(SharedGalera shared) : IDisposable
 {
     private readonly DatabaseLab _lab = new();
 
-    private static CancellationToken Stop => TestContext.Current.CancellationToken;
+    private static CancellationToken Cancellation => TestContext.Current.CancellationToken;
 
     [Fact]
     public async Task Edge_cases_captured_on_one_node_are_restored_on_every_node_with_equal_digests()
     {
         var galera = await shared.GetAsync();
         var (written, read, other) = (galera.Nodes[0], galera.Nodes[2], galera.Nodes[1]);
-        var (schema, back) = (await written.CreateSchemaAsync("", Stop), written.UnusedSchema());
+        var (schema, back) = (await written.CreateSchemaAsync("", Cancellation), written.UnusedSchema());
         // why not the MariaDB-only dataset: it starts with a sequence that a cluster cannot create
-        await Dataset.EdgeCases.LoadAsync(written, schema, Stop);
+        await Dataset.EdgeCases.LoadAsync(written, schema, Cancellation);
         await DropUnreplicatedAsync(written, schema);
-        await GaleraCluster.AwaitSyncedAsync(read, cancellationToken: Stop);
+        await GaleraCluster.AwaitSyncedAsync(read, cancellationToken: Cancellation);
         var source = await _lab.CaptureAsync(read, 1 << 20, schema);
 
-        var report = await _lab.RunAsync(written, schema, back, source, Stop);
+        var report = await _lab.RunAsync(written, schema, back, source, Cancellation);
 
         Assert.DoesNotContain(report.Findings, finding => finding.IsDamage);
         Assert.Equal(report.MySql!.Tables, report.MySql!.Equal);
-        await GaleraCluster.AwaitSyncedAsync(other, cancellationToken: Stop);
+        await GaleraCluster.AwaitSyncedAsync(other, cancellationToken: Cancellation);
         Assert.Equal(await DumpLab.DigestsAsync(written, schema), await DumpLab.DigestsAsync(other, back));
     }
 
@@ -40,12 +40,12 @@ public sealed class GaleraRestoreTests(SharedGalera shared) : IDisposable
     {
         var galera = await shared.GetAsync();
         var node = galera.Nodes[2];
-        var well = await _lab.Restore.PreflightAsync(_lab.Inventory(node), null, [], Stop);
-        await node.ExecuteAsync("SET GLOBAL wsrep_desync = ON", null, Stop);
+        var well = await _lab.Restore.PreflightAsync(_lab.Inventory(node), null, [], Cancellation);
+        await node.ExecuteAsync("SET GLOBAL wsrep_desync = ON", null, Cancellation);
 
-        var report = await _lab.Restore.PreflightAsync(_lab.Inventory(node), null, [], Stop);
+        var report = await _lab.Restore.PreflightAsync(_lab.Inventory(node), null, [], Cancellation);
 
-        await node.ExecuteAsync("SET GLOBAL wsrep_desync = OFF", null, Stop);
+        await node.ExecuteAsync("SET GLOBAL wsrep_desync = OFF", null, Cancellation);
         var reported = Assert.Single(report.Findings, finding => finding.Code == "mysql.galera-not-ready");
         Assert.Equal(Severity.Critical, reported.Severity);
         Assert.Contains("Donor/Desynced", reported.Message, StringComparison.Ordinal);
@@ -58,20 +58,20 @@ public sealed class GaleraRestoreTests(SharedGalera shared) : IDisposable
     {
         var galera = await shared.GetAsync();
         var node = galera.Nodes[0];
-        var (schema, back) = (await node.CreateSchemaAsync("", Stop), node.UnusedSchema());
+        var (schema, back) = (await node.CreateSchemaAsync("", Cancellation), node.UnusedSchema());
         await node.ExecuteAsync(
             "CREATE TABLE t (id INT PRIMARY KEY); CREATE SEQUENCE counter START WITH 100 INCREMENT BY 7 NOCACHE",
             schema,
-            Stop
+            Cancellation
         );
         var source = await _lab.CaptureAsync(node, 1 << 20, schema);
 
-        var cached = await _lab.RewriteAsync(source, " nocache ", " cache 20 ", Stop);
-        await _lab.RunAsync(node, schema, back, cached, Stop);
+        var cached = await _lab.RewriteAsync(source, " nocache ", " cache 20 ", Cancellation);
+        await _lab.RunAsync(node, schema, back, cached, Cancellation);
 
         const string next = "SELECT NEXT VALUE FOR counter";
-        Assert.Equal("100", await node.ScalarAsync(next, back, Stop));
-        Assert.Equal("107", await node.ScalarAsync(next, back, Stop));
+        Assert.Equal("100", await node.ScalarAsync(next, back, Cancellation));
+        Assert.Equal("107", await node.ScalarAsync(next, back, Cancellation));
     }
 
     public void Dispose() => _lab.Dispose();
@@ -81,7 +81,7 @@ public sealed class GaleraRestoreTests(SharedGalera shared) : IDisposable
     {
         const string others =
             "SELECT table_name FROM information_schema.tables WHERE table_schema = DATABASE() AND engine <> 'InnoDB'";
-        var tables = (await node.RowsAsync(others, schema, Stop)).Select(row => $"`{row[0]}`");
-        await node.ExecuteAsync($"DROP TABLE {string.Join(", ", tables)}", schema, Stop);
+        var tables = (await node.RowsAsync(others, schema, Cancellation)).Select(row => $"`{row[0]}`");
+        await node.ExecuteAsync($"DROP TABLE {string.Join(", ", tables)}", schema, Cancellation);
     }
 }

@@ -12,19 +12,19 @@ public sealed class RestartedNodeTests(SharedGalera shared) : IDisposable
 {
     private readonly DatabaseLab _lab = new();
 
-    private static CancellationToken Stop => TestContext.Current.CancellationToken;
+    private static CancellationToken Cancellation => TestContext.Current.CancellationToken;
 
     [Fact]
     public async Task The_restore_waits_for_the_node_to_rejoin_and_every_node_has_every_row_once()
     {
         var galera = await shared.GetAsync();
         var (target, other) = (galera.Nodes[0], galera.Nodes[2]);
-        var (schema, back) = (await target.CreateSchemaAsync("", Stop), target.UnusedSchema());
+        var (schema, back) = (await target.CreateSchemaAsync("", Cancellation), target.UnusedSchema());
         const string rows =
             "CREATE TABLE t (id INT PRIMARY KEY, v VARCHAR(1000)); "
             + "INSERT INTO t SELECT seq, REPEAT(MD5(seq), 28) FROM seq_1_to_10000; ANALYZE TABLE t";
-        await target.ExecuteAsync(rows, schema, Stop);
-        await GaleraCluster.AwaitSyncedAsync(other, cancellationToken: Stop);
+        await target.ExecuteAsync(rows, schema, Cancellation);
+        await GaleraCluster.AwaitSyncedAsync(other, cancellationToken: Cancellation);
         var source = await _lab.CaptureAsync(other, 1 << 20, schema);
         var (killed, starting) = (0, Task.CompletedTask);
         _lab.OnEvent = reported =>
@@ -34,15 +34,15 @@ public sealed class RestartedNodeTests(SharedGalera shared) : IDisposable
                 && Interlocked.Exchange(ref killed, 1) == 0
             )
             {
-                target.KillAsync(Stop).GetAwaiter().GetResult();
-                starting = target.StartAgainAsync(Stop);
+                target.KillAsync(Cancellation).GetAwaiter().GetResult();
+                starting = target.StartAgainAsync(Cancellation);
             }
         };
 
-        var report = await _lab.RunAsync(target, schema, back, source, Stop);
+        var report = await _lab.RunAsync(target, schema, back, source, Cancellation);
 
         await starting;
-        await galera.AwaitAllSyncedAsync(Stop);
+        await galera.AwaitAllSyncedAsync(Cancellation);
         Assert.Equal((1, 1, 1), (killed, report.MySql!.Tables, report.MySql!.Equal));
         Assert.Equal(await DumpLab.DigestsAsync(other, schema), await DumpLab.DigestsAsync(other, back));
     }

@@ -19,7 +19,7 @@ public sealed class TroubledNodeTests(SharedGalera shared) : IAsyncLifetime
     private string _schema = "";
     private string _back = "";
 
-    private static CancellationToken Stop => TestContext.Current.CancellationToken;
+    private static CancellationToken Cancellation => TestContext.Current.CancellationToken;
 
     private MariaDbServer Node => _galera.Nodes[0];
 
@@ -28,20 +28,20 @@ public sealed class TroubledNodeTests(SharedGalera shared) : IAsyncLifetime
     public async ValueTask InitializeAsync()
     {
         _galera = await shared.GetAsync();
-        _schema = await Node.CreateSchemaAsync("", Stop);
-        _back = await Node.CreateSchemaAsync("", Stop);
+        _schema = await Node.CreateSchemaAsync("", Cancellation);
+        _back = await Node.CreateSchemaAsync("", Cancellation);
     }
 
     [Fact]
     public async Task A_restore_stopped_in_each_of_its_steps_is_resumed_to_completion()
     {
-        await Samples.FillAsync(Node, _schema, Stop);
+        await Samples.FillAsync(Node, _schema, Cancellation);
         // why: Galera would not replicate its rows
-        await Node.ExecuteAsync("DROP TABLE plain_old", _schema, Stop);
+        await Node.ExecuteAsync("DROP TABLE plain_old", _schema, Cancellation);
         var source = await _lab.CaptureAsync(Node, 1 << 20, _schema);
 
-        await _lab.StopInEachStepAsync(Inventory, source, Stop);
-        var report = await _lab.Restore.ResumeAsync(_lab.LastRun, source, Stop);
+        await _lab.StopInEachStepAsync(Inventory, source, Cancellation);
+        var report = await _lab.Restore.ResumeAsync(_lab.LastRun, source, Cancellation);
 
         var seen = report.MySql!;
         Assert.Equal((0L, 1, 1, 1, 1), (seen.Orphans, seen.Views, seen.Routines, seen.Triggers, seen.Events));
@@ -54,7 +54,7 @@ public sealed class TroubledNodeTests(SharedGalera shared) : IAsyncLifetime
         const string rows =
             "CREATE TABLE t (id INT PRIMARY KEY, v VARCHAR(1000)); "
             + "INSERT INTO t SELECT seq, REPEAT(MD5(seq), 28) FROM seq_1_to_10000; ANALYZE TABLE t";
-        await Node.ExecuteAsync(rows, _schema, Stop);
+        await Node.ExecuteAsync(rows, _schema, Cancellation);
         var source = await _lab.CaptureAsync(Node, 1 << 20, _schema);
         var folder = $"{Node.Folder}/data/{_back}";
         // why there: a container has a 64 MiB disk at that path, and the other nodes have free space
@@ -62,9 +62,9 @@ public sealed class TroubledNodeTests(SharedGalera shared) : IAsyncLifetime
         await ShellAsync("dd if=/dev/zero of=/dev/shm/ballast bs=1M count=58");
         try
         {
-            var error = await Assert.ThrowsAnyAsync<DrException>(() => _lab.RunAsync(Inventory, source, Stop));
+            var error = await Assert.ThrowsAnyAsync<DrException>(() => _lab.RunAsync(Inventory, source, Cancellation));
             await ShellAsync("rm /dev/shm/ballast");
-            var report = await _lab.Restore.ResumeAsync(_lab.LastRun, source, Stop);
+            var report = await _lab.Restore.ResumeAsync(_lab.LastRun, source, Cancellation);
 
             Assert.Equal(ErrorCode.Failed, error.Code);
             Assert.Contains(Node.Address, error.Message, StringComparison.Ordinal);
@@ -75,7 +75,7 @@ public sealed class TroubledNodeTests(SharedGalera shared) : IAsyncLifetime
         finally
         {
             // why: that disk is empty after the node restarts
-            await Node.ExecuteAsync($"DROP DATABASE {_back}", null, Stop);
+            await Node.ExecuteAsync($"DROP DATABASE {_back}", null, Cancellation);
         }
     }
 
@@ -87,17 +87,17 @@ public sealed class TroubledNodeTests(SharedGalera shared) : IAsyncLifetime
             "CREATE TABLE keyless (v CHAR(32)) CHARACTER SET latin1; "
                 + "INSERT INTO keyless SELECT MD5(seq % 1000) FROM seq_1_to_200000",
             _schema,
-            Stop
+            Cancellation
         );
         var source = await _lab.CaptureAsync(Node, 1 << 20, _schema);
-        await Node.ExecuteAsync("SET GLOBAL wsrep_max_ws_size = 4194304", null, Stop);
+        await Node.ExecuteAsync("SET GLOBAL wsrep_max_ws_size = 4194304", null, Cancellation);
         try
         {
-            var preflight = await _lab.Restore.PreflightAsync(Inventory, source, [], Stop);
-            var error = await Assert.ThrowsAnyAsync<DrException>(() => _lab.RunAsync(Inventory, source, Stop));
+            var preflight = await _lab.Restore.PreflightAsync(Inventory, source, [], Cancellation);
+            var error = await Assert.ThrowsAnyAsync<DrException>(() => _lab.RunAsync(Inventory, source, Cancellation));
             const string advice = "SET GLOBAL wsrep_trx_fragment_size = ";
-            await Node.ExecuteAsync($"{advice}1048576", null, Stop);
-            var report = await _lab.Restore.ResumeAsync(_lab.LastRun, source, Stop);
+            await Node.ExecuteAsync($"{advice}1048576", null, Cancellation);
+            var report = await _lab.Restore.ResumeAsync(_lab.LastRun, source, Cancellation);
 
             var reported = Assert.Single(preflight.Findings, finding => finding.Code == "mysql.galera-write-set");
             Assert.StartsWith(advice, reported.Hint, StringComparison.Ordinal);
@@ -107,7 +107,7 @@ public sealed class TroubledNodeTests(SharedGalera shared) : IAsyncLifetime
         finally
         {
             const string asBefore = "SET GLOBAL wsrep_trx_fragment_size = 0; SET GLOBAL wsrep_max_ws_size = 2147483647";
-            await Node.ExecuteAsync(asBefore, null, Stop);
+            await Node.ExecuteAsync(asBefore, null, Cancellation);
         }
     }
 
@@ -119,7 +119,7 @@ public sealed class TroubledNodeTests(SharedGalera shared) : IAsyncLifetime
 
     /// <summary>Runs a command where the node runs.</summary>
     private async Task ShellAsync(string command) =>
-        (await Node.ClientAsync($"-e 'DO 0' $({command})", Stop)).Succeeded();
+        (await Node.ClientAsync($"-e 'DO 0' $({command})", Cancellation)).Succeeded();
 
     private async Task AssertEverywhereAsync(RestoreReport report)
     {
@@ -127,7 +127,7 @@ public sealed class TroubledNodeTests(SharedGalera shared) : IAsyncLifetime
         var captured = await DumpLab.DigestsAsync(Node, _schema);
         foreach (var node in _galera.Nodes)
         {
-            await GaleraCluster.AwaitSyncedAsync(node, cancellationToken: Stop);
+            await GaleraCluster.AwaitSyncedAsync(node, cancellationToken: Cancellation);
             Assert.Equal(captured, await DumpLab.DigestsAsync(node, _back));
         }
     }
