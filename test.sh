@@ -96,7 +96,7 @@ prepare_tools() {
   eng/kubernetes.sh 1.34.3
   eng/restic.sh
   eng/sshd.sh
-  eng/telling.sh
+  eng/alerting.sh
   eng/mermaid.sh
   eng/s3.sh minio
   if [ "$DR_TEST_TIER" != default ]; then

@@ -21,7 +21,7 @@ public sealed partial class DeployedAlertTests
     [Fact, Slow]
     public async Task Every_rule_fires_exactly_when_it_should()
     {
-        var promtool = TestCache.Require("telling/bin/promtool", "eng/telling.sh");
+        var promtool = TestCache.Require("alerting/bin/promtool", "eng/alerting.sh");
         var run = await StockTools.RunAsync(promtool, ["test", "rules", "dr.rules.test.yaml"], folder: s_rules);
         Assert.True(run.ExitCode == 0, run.Output + run.Error);
 

@@ -42,7 +42,7 @@ public sealed partial class MetricsTests
         Assert.Equal(30 * 3600, ValueOf(text, "dr_recovery_point_objective_seconds", "production"));
         Assert.DoesNotContain("\ndr_recovery_point_age_seconds{", text, StringComparison.Ordinal);
         var lint = await StockTools.RunAsync(
-            TestCache.Require("telling/bin/promtool", "eng/telling.sh"),
+            TestCache.Require("alerting/bin/promtool", "eng/alerting.sh"),
             ["check", "metrics"],
             new MemoryStream(Encoding.UTF8.GetBytes(text))
         );

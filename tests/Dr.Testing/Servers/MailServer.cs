@@ -56,7 +56,7 @@ public sealed class MailServer : IAsyncDisposable
         Host = _subnet.Address(1);
         var certificates = TestCertificates.Create(_folder.Path, [Host], viaIntermediate: true);
         AuthorityFile = certificates.AuthorityFile;
-        var python = TestCache.Require("telling/python/aiosmtpd/__init__.py", "eng/telling.sh");
+        var python = TestCache.Require("alerting/python/aiosmtpd/__init__.py", "eng/alerting.sh");
         File.WriteAllText(_folder.File("server.py"), Program);
         _process = new ProcessRunner(
             "/usr/bin/env",

@@ -15,7 +15,7 @@ public sealed class PrometheusServer : IAsyncDisposable
     {
         Url = $"http://{_subnet.Address(1)}:{Port}";
         _process = new ProcessRunner(
-            TestCache.Require("telling/bin/prometheus", "eng/telling.sh"),
+            TestCache.Require("alerting/bin/prometheus", "eng/alerting.sh"),
             [
                 $"--config.file={_folder.File("prometheus.yaml")}",
                 $"--storage.tsdb.path={_folder.SubFolder("data")}",

@@ -1,21 +1,21 @@
 #!/usr/bin/env bash
-# Fetches the programs that test alerts and metrics into $DR_CACHE/telling/, without root and without changing this
+# Fetches the programs that test alerts and metrics into $DR_CACHE/alerting/, without root and without changing this
 # machine's packages; nothing is started:
 #   bin/promtool     checks metrics, alerting rules and their tests
 #   bin/prometheus   scrapes the metrics, and evaluates rules and dashboard on them
 #   python/          aiosmtpd, a mail server for /usr/bin/python3
-# Usage: eng/telling.sh    Skips the download if they are cached.
+# Usage: eng/alerting.sh    Skips the download if they are cached.
 
 # shellcheck source=eng/lib.sh
 source "$(dirname "${BASH_SOURCE[0]}")/lib.sh"
 # shellcheck source=eng/apt-sources.sh
 source "$DR_ROOT/eng/apt-sources.sh"
 
-TARGET="$DR_CACHE/telling"
+TARGET="$DR_CACHE/alerting"
 
-install_telling() {
+install_alerting() {
   [ -x "$TARGET/bin/prometheus" ] && return
-  say "telling: fetching Prometheus and aiosmtpd"
+  say "alerting: fetching Prometheus and aiosmtpd"
   local work
   work="$(mktemp -d)"
   # shellcheck disable=SC2064 # expand now, because the variable is out of scope when the trap runs
@@ -29,7 +29,7 @@ install_telling() {
   # The rename is atomic, so an interrupted run leaves no partial folder.
   rm -rf "$TARGET"
   mv "$TARGET.new" "$TARGET"
-  say "telling: $("$TARGET/bin/promtool" --version | head -n 1)"
+  say "alerting: $("$TARGET/bin/promtool" --version | head -n 1)"
 }
 
-locked telling install_telling
+locked alerting install_alerting
