@@ -40,7 +40,11 @@ internal sealed partial class ReconfigureAction(KubeadmSession session) : IStepA
         {
             await RewriteAsync(api, s_clusterInfo, "kubeconfig", WithEndpoint, cancellationToken);
             await RewriteAsync(api, s_proxy, "kubeconfig.conf", WithEndpoint, cancellationToken);
-            // why: kube-proxy reads its kubeconfig once, and may have started with the old one
+        }
+
+        // why: kube-proxy reads its kubeconfig once. One that kept running also routes by the lost state until it retries its watches
+        if (changesEndpoint || context.Facts<JoinedHosts>(KubeadmSteps.Preflight).Hosts.Count > 0)
+        {
             foreach (
                 var pod in await api.ListPodsAsync(
                     CoreApi.KubeSystem,
