@@ -47,7 +47,9 @@ public sealed partial class ConventionTests
     [Fact]
     public void Scheduler_and_queue_jobs_only_delegate()
     {
-        var jobs = Repository.SourceFiles("src/Dr.Service").Where(file => file.EndsWith("Job.cs", StringComparison.Ordinal));
+        var jobs = Repository
+            .SourceFiles("src/Dr.Service")
+            .Where(file => file.EndsWith("Job.cs", StringComparison.Ordinal));
 
         Assert.Equal(["FallsDueJob.cs", "WorkJob.cs"], jobs.Select(Path.GetFileName).Order(StringComparer.Ordinal));
         Assert.All(jobs, file => Assert.InRange(File.ReadLines(file).Count(), 1, 25));

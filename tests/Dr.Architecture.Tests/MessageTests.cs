@@ -1,7 +1,6 @@
 using System.Reflection;
 using System.Text.RegularExpressions;
 using Dr.Application.Runbooks;
-using Dr.Findings;
 using Dr.Service.Logging;
 using Microsoft.Extensions.Logging;
 

@@ -103,7 +103,9 @@ public sealed class BrowseTests(SharedMariaDb databases)
         );
 
         var table = Assert.Single(
-            (await RunAsync(stage, "ls", first, $"mysql:{schema}.host", "--json")).AssertExitCode(0).Json["items"]!.AsArray()
+            (await RunAsync(stage, "ls", first, $"mysql:{schema}.host", "--json")).AssertExitCode(0).Json[
+                "items"
+            ]!.AsArray()
         )!;
         Assert.Equal(2, (int)table["rows"]!);
         Assert.InRange((int)table["size"]!, 50, 200);

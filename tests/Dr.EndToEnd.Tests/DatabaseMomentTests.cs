@@ -71,7 +71,11 @@ public sealed class DatabaseMomentTests(SharedMariaDb mariaDb, SharedMySql mySql
     public async Task A_connection_that_is_killed_in_the_middle_of_a_table_leaves_no_point(bool isMySql)
     {
         SqlServer source = isMySql ? await mySql.GetAsync() : await mariaDb.GetAsync();
-        var account = await source.CreateUserAsync($"dump_{source.UnusedSchema()}", ["ALL PRIVILEGES ON *.*"], Cancellation);
+        var account = await source.CreateUserAsync(
+            $"dump_{source.UnusedSchema()}",
+            ["ALL PRIVILEGES ON *.*"],
+            Cancellation
+        );
         await using var stage = await BallastAsync(source, account);
         await using var slow = Slow(stage, account);
         using var backup = RunningProgram.Start(stage.Stage.Service("backup", Stage.Cluster));
@@ -108,7 +112,10 @@ public sealed class DatabaseMomentTests(SharedMariaDb mariaDb, SharedMySql mySql
 
     private static async Task MoveAndRestoreAsync(SqlServer server)
     {
-        var (schema, restored) = (await server.CreateSchemaAsync(cancellationToken: Cancellation), server.UnusedSchema());
+        var (schema, restored) = (
+            await server.CreateSchemaAsync(cancellationToken: Cancellation),
+            server.UnusedSchema()
+        );
         await using var stage = DatabaseStage.Create(server, schema);
         int before,
             after;

@@ -61,7 +61,10 @@ public sealed class DatabaseRoundTripTests(SharedMariaDb mariaDb, SharedMySql my
             ["default-time-zone"] = "+05:30",
             ["binlog_format"] = "STATEMENT",
         };
-        await using var target = await MariaDbServer.StartAsync(new SqlServerOptions { Variables = variables }, Cancellation);
+        await using var target = await MariaDbServer.StartAsync(
+            new SqlServerOptions { Variables = variables },
+            Cancellation
+        );
         stage.Aim(target);
         (await stage.Stage.RunOf().RunAsync(Cancellation)).AssertExitCode(0);
         Assert.Equal(await SumsAsync(source, schema), await SumsAsync(target, schema));
@@ -80,7 +83,10 @@ public sealed class DatabaseRoundTripTests(SharedMariaDb mariaDb, SharedMySql my
         await using var stage = DatabaseStage.Create(source, schema);
         (await stage.Stage.BackUpAsync(Cancellation)).AssertExitCode(0);
         var variables = new Dictionary<string, string> { ["max_allowed_packet"] = "4M" };
-        await using var target = await MariaDbServer.StartAsync(new SqlServerOptions { Variables = variables }, Cancellation);
+        await using var target = await MariaDbServer.StartAsync(
+            new SqlServerOptions { Variables = variables },
+            Cancellation
+        );
         stage.Aim(target);
         var refused = (await stage.Stage.RunOf().RunAsync(Cancellation)).AssertError(1, "max_allowed_packet");
         Assert.True(await CountAsync(target, schema) == "0", refused.Error);

@@ -18,7 +18,10 @@ public sealed class DatabaseSizeTests(SharedMariaDb mariaDb, SharedMySql mySql, 
     public async Task Thousands_of_tables_are_stored_in_few_objects_and_restored(bool isMySql, int tables)
     {
         SqlServer server = isMySql ? await mySql.GetAsync() : await mariaDb.GetAsync();
-        var (schema, restored) = (await server.CreateSchemaAsync(cancellationToken: Cancellation), server.UnusedSchema());
+        var (schema, restored) = (
+            await server.CreateSchemaAsync(cancellationToken: Cancellation),
+            server.UnusedSchema()
+        );
         // why: for each table, a server spends far longer waiting than working
         await Parallel.ForEachAsync(
             Enumerable.Range(0, tables).Chunk(50),
@@ -56,7 +59,10 @@ public sealed class DatabaseSizeTests(SharedMariaDb mariaDb, SharedMySql mySql, 
     public async Task Millions_of_rows_without_a_key_are_restored_with_little_memory(bool isMySql, int rows, int width)
     {
         SqlServer server = isMySql ? await mySql.GetAsync() : await mariaDb.GetAsync();
-        var (schema, restored) = (await server.CreateSchemaAsync(cancellationToken: Cancellation), server.UnusedSchema());
+        var (schema, restored) = (
+            await server.CreateSchemaAsync(cancellationToken: Cancellation),
+            server.UnusedSchema()
+        );
         var numbers = isMySql
             ? $"JSON_TABLE(CONCAT('[0', REPEAT(',0', {rows - 1}), ']'), '$[*]' COLUMNS (seq FOR ORDINALITY)) AS numbers"
             : $"seq_1_to_{rows}";
@@ -108,7 +114,10 @@ public sealed class DatabaseSizeTests(SharedMariaDb mariaDb, SharedMySql mySql, 
     public async Task Rows_of_sixteen_MiB_are_restored()
     {
         var server = await mariaDb.GetAsync();
-        var (schema, restored) = (await server.CreateSchemaAsync(cancellationToken: Cancellation), server.UnusedSchema());
+        var (schema, restored) = (
+            await server.CreateSchemaAsync(cancellationToken: Cancellation),
+            server.UnusedSchema()
+        );
         await server.ExecuteAsync(
             "CREATE TABLE large (id INT PRIMARY KEY, v LONGBLOB); "
                 + "INSERT INTO large SELECT seq, REPEAT(RANDOM_BYTES(1024), 16 * 1024) FROM seq_1_to_24; ANALYZE TABLE large",

@@ -168,7 +168,11 @@ public sealed class DatabaseStockToolsTests(SharedMariaDb mariaDb, TargetMariaDb
             "--skip-dump-date",
             schema,
         ];
-        var dump = await StockTools.RunAsync(StockTools.MariaDb("mariadb-dump"), words, cancellationToken: Cancellation);
+        var dump = await StockTools.RunAsync(
+            StockTools.MariaDb("mariadb-dump"),
+            words,
+            cancellationToken: Cancellation
+        );
         return dump.Succeeded().Output;
     }
 

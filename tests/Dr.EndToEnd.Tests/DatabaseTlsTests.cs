@@ -55,7 +55,8 @@ public sealed class DatabaseTlsTests(TlsServers servers) : IClassFixture<TlsServ
         await using var stage = await StageAsync(source, access(source));
         (await stage.BackUpAsync(Cancellation)).AssertExitCode(0);
         Aim(stage, access(target));
-        var schema = (string)(await stage.RunOf().RunAsync(Cancellation)).AssertExitCode(0).Json["mySql"]!["schemas"]![0]!;
+        var schema = (string)
+            (await stage.RunOf().RunAsync(Cancellation)).AssertExitCode(0).Json["mySql"]!["schemas"]![0]!;
         Assert.Equal("3", await target.Server.ScalarAsync("SELECT SUM(id) FROM t WHERE v = 'é'", schema, Cancellation));
     }
 
@@ -93,7 +94,10 @@ public sealed class DatabaseTlsTests(TlsServers servers) : IClassFixture<TlsServ
 
     private static async Task<Stage> StageAsync(TlsServer source, string[] access)
     {
-        var schema = await source.Server.CreateSchemaAsync("CHARACTER SET utf8mb4 COLLATE utf8mb4_general_ci", Cancellation);
+        var schema = await source.Server.CreateSchemaAsync(
+            "CHARACTER SET utf8mb4 COLLATE utf8mb4_general_ci",
+            Cancellation
+        );
         await source.Server.ExecuteAsync(
             "CREATE TABLE t (id INT PRIMARY KEY, v VARCHAR(20)); INSERT INTO t VALUES (1, 'é'), (2, 'é')",
             schema,

@@ -14,8 +14,12 @@ public sealed class DocumentSchemaTests(SharedPoint point)
     {
         var lost = await point.GetAsync();
         await using var stage = lost.Stage.Copy();
-        (await stage.Restore("verify", "latest", "--depth", "opened", "--record").RunAsync(Cancellation)).AssertExitCode(0);
-        (await stage.Service("hold", Stage.Cluster, "latest", "--because", "a test").RunAsync(Cancellation)).AssertExitCode(0);
+        (
+            await stage.Restore("verify", "latest", "--depth", "opened", "--record").RunAsync(Cancellation)
+        ).AssertExitCode(0);
+        (
+            await stage.Service("hold", Stage.Cluster, "latest", "--because", "a test").RunAsync(Cancellation)
+        ).AssertExitCode(0);
         var folder = Path.Combine(stage.Store, Stage.Cluster, "points", lost.Point);
         var holds = Directory.GetFiles(Path.Combine(stage.Store, Stage.Cluster, "holds", lost.Point), "*.json");
         await HandRestore.RunAsync(

@@ -14,7 +14,9 @@ public sealed class FromFileTests(SharedMariaDb mariaDb, SharedSource source)
         await using var stage = await source.StageAsync();
         var cluster = await source.GetAsync();
         string[] save = [$"--endpoints={cluster.Endpoints[0]}", "snapshot", "save", stage.File("snapshot")];
-        (await StockTools.RunAsync(EtcdVersion.V35.Binary("etcdctl"), save, cancellationToken: Cancellation)).Succeeded();
+        (
+            await StockTools.RunAsync(EtcdVersion.V35.Binary("etcdctl"), save, cancellationToken: Cancellation)
+        ).Succeeded();
         string[] zip = ["-m", "zipfile", "-c", stage.File("snapshot.zip"), stage.File("snapshot")];
         (await StockTools.RunAsync(StockTools.Python, zip, cancellationToken: Cancellation)).Succeeded();
 

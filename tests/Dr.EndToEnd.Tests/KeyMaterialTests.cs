@@ -26,7 +26,9 @@ public sealed class KeyMaterialTests
             await stage.Stage.Restore("verify", "latest", "--depth", "opened", "--json").RunAsync(Cancellation)
         ).AssertExitCode(0);
         Assert.Contains("point.not-opened", verified.Output, StringComparison.Ordinal);
-        (await stage.Stage.Restore("fetch", "latest", "--to", "without", "--json").RunAsync(Cancellation)).AssertExitCode(3);
+        (
+            await stage.Stage.Restore("fetch", "latest", "--to", "without", "--json").RunAsync(Cancellation)
+        ).AssertExitCode(3);
 
         stage.Identities("keys/identity.age", "escrow/identity.age");
         var run = (await stage.RestoreAsync(Cancellation)).AssertExitCode(0);
@@ -183,7 +185,11 @@ public sealed class KeyMaterialTests
         {
             foreach (var file in Directory.EnumerateFiles(folder, "*", SearchOption.AllDirectories))
             {
-                Assert.DoesNotContain(secret, await File.ReadAllTextAsync(file, Cancellation), StringComparison.Ordinal);
+                Assert.DoesNotContain(
+                    secret,
+                    await File.ReadAllTextAsync(file, Cancellation),
+                    StringComparison.Ordinal
+                );
             }
         }
     }

@@ -19,7 +19,11 @@ public sealed class KilledDatabaseTests(SharedMariaDb mariaDb, SharedMySql mySql
     {
         var source = await ServerAsync(isMySql);
         await using var stage = await CattleAsync(source);
-        var steps = (await stage.Stage.BackUpAsync(Cancellation)).AssertExitCode(0).Progress.Select(Step).Distinct().ToList();
+        var steps = (await stage.Stage.BackUpAsync(Cancellation))
+            .AssertExitCode(0)
+            .Progress.Select(Step)
+            .Distinct()
+            .ToList();
         foreach (var known in new[] { "mysql/snapshot", "seal", "read-back", "commit" })
         {
             Assert.Contains($"begin {known}", steps);
@@ -32,7 +36,10 @@ public sealed class KilledDatabaseTests(SharedMariaDb mariaDb, SharedMySql mySql
         {
             using (var backup = RunningProgram.Start(stage.Stage.Service("backup", Stage.Cluster)))
             {
-                Assert.True(await backup.ReachesAsync(line => Step(line) == step, Cancellation), $"it never said '{step}'");
+                Assert.True(
+                    await backup.ReachesAsync(line => Step(line) == step, Cancellation),
+                    $"it never said '{step}'"
+                );
                 Assert.Equal(137, (await backup.KillAsync(Cancellation)).ExitCode);
             }
 
@@ -76,7 +83,9 @@ public sealed class KilledDatabaseTests(SharedMariaDb mariaDb, SharedMySql mySql
         await using var stage = captured.Copy();
         var restored = source.UnusedSchema();
 
-        (await KilledRun.OfRowsAsync(stage, source, restored, (long)(share * (5 << 20)), Cancellation)).AssertExitCode(0);
+        (await KilledRun.OfRowsAsync(stage, source, restored, (long)(share * (5 << 20)), Cancellation)).AssertExitCode(
+            0
+        );
 
         await IsWholeAsync(stage, restored, fingerprint);
     }

@@ -18,7 +18,11 @@ public sealed class KilledRestoreTests(SharedPoint point)
         await using var stage = lost.Stage.Copy();
         var left = new List<WholeData>();
 
-        var last = await KilledRun.OfAsync(stage, async () => left.Add(await WholeData.FindAsync(stage, Cancellation)), Cancellation);
+        var last = await KilledRun.OfAsync(
+            stage,
+            async () => left.Add(await WholeData.FindAsync(stage, Cancellation)),
+            Cancellation
+        );
 
         Assert.Equal(5, (int)last.AssertExitCode(0).Json["etcd"]!["healthy"]!);
         await RestoredProof.HoldsAsync(new Keyspace(stage.Machines.Endpoints), lost.Keys, Cancellation);

@@ -84,7 +84,9 @@ public sealed class ObjectGitTests(SharedObjects shared)
         (await GitAsync(folder, "rev-list", "--count", "HEAD")).Trim();
 
     private static async Task<string> GitAsync(string folder, params string[] arguments) =>
-        (await StockTools.RunAsync("git", ["-C", folder, .. arguments], cancellationToken: Cancellation)).Succeeded().Output;
+        (await StockTools.RunAsync("git", ["-C", folder, .. arguments], cancellationToken: Cancellation))
+            .Succeeded()
+            .Output;
 
     private static string Map(string name) =>
         $"apiVersion: v1\nkind: ConfigMap\nmetadata: {{name: {name}, namespace: default}}\ndata: {{a: b}}\n";

@@ -18,7 +18,11 @@ public sealed class ObjectSecretTests
         stage.Stage.Environment["DR_DEBUG"] = "1";
 
         stage.Read(server.Kubeconfig, "leaks: block");
-        var refused = (await stage.Stage.BackUpAsync(Cancellation)).AssertError(1, "like a secret", $"{Canaries.Space}/env");
+        var refused = (await stage.Stage.BackUpAsync(Cancellation)).AssertError(
+            1,
+            "like a secret",
+            $"{Canaries.Space}/env"
+        );
         AssertClean(canaries, refused.Output + refused.Error);
         Assert.Empty(await StoreProof.HoldsOnlyWholePointsAsync(stage.Stage, Cancellation));
 
@@ -30,7 +34,10 @@ public sealed class ObjectSecretTests
         Assert.True(redacted.Contents["leaks"]!.AsArray().Count >= 20);
 
         stage.Read(server.Kubeconfig, "leaks: report");
-        var reported = await stage.OpenAsync((await stage.Stage.BackUpAsync(Cancellation)).AssertExitCode(3), Cancellation);
+        var reported = await stage.OpenAsync(
+            (await stage.Stage.BackUpAsync(Cancellation)).AssertExitCode(3),
+            Cancellation
+        );
         AssertClean(canaries, reported.Backup.Output + reported.Backup.Error);
         AssertClean(canaries, reported.Manifest.ToJsonString() + reported.SealedContents.ToJsonString());
 

@@ -103,7 +103,11 @@ public sealed class OffsiteCopyTests(SharedMinio minio, SharedSource shared)
     {
         using var copy = stage.Points("offsite");
         using var store = S3TestStores.Open(bucket);
-        var expired = new ChainDecision(Assert.Single(await copy.Segments.ListAsync(null, Cancellation)), null, long.MaxValue);
+        var expired = new ChainDecision(
+            Assert.Single(await copy.Segments.ListAsync(null, Cancellation)),
+            null,
+            long.MaxValue
+        );
         var (removed, findings) = await new SegmentRetention(copy.Layout, copy.Segments, (_, _) => null).RemoveAsync(
             store,
             [expired],

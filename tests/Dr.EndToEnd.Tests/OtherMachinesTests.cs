@@ -41,7 +41,10 @@ public sealed class OtherMachinesTests(SharedLab labs)
             using (var restore = machines.Start(stage.Restore([.. run, "--rehearsal"])))
             {
                 // why the master: the networks are restored without it, but its API server is not
-                (await PowerCut.AtAsync(machines, restore, "etcd/v2-keys", Master, Cancellation)).AssertError(1, "resume");
+                (await PowerCut.AtAsync(machines, restore, "etcd/v2-keys", Master, Cancellation)).AssertError(
+                    1,
+                    "resume"
+                );
             }
 
             (await machines.ResumeAsync(stage, Cancellation)).AssertExitCode(0);

@@ -161,7 +161,9 @@ public sealed class PreflightTests(SharedLab labs, SharedPoint point)
         {
             var refused = (await preflight.RunAsync(Cancellation, ["--json", .. against])).AssertExitCode(1).Json;
             await lab.DoAsync("power-on", "node5", Cancellation);
-            var accepted = (await preflight.RunAsync(Cancellation, "--accept", "host.disk-slow@node2")).AssertExitCode(3).Output;
+            var accepted = (await preflight.RunAsync(Cancellation, "--accept", "host.disk-slow@node2"))
+                .AssertExitCode(3)
+                .Output;
 
             var off = Assert.Single(Critical(refused), finding => (string)finding["code"]! == "host.unmeasured");
             Assert.Equal("node5", (string)off["subject"]!);

@@ -21,7 +21,9 @@ public sealed class ProofOfObjectsTests(SharedObjects shared, SharedMariaDb data
         await WholePoint.AddDatabaseAsync(stage, await databases.GetAsync(), Cancellation);
         await BackUpAsync(stage);
 
-        var held = (await stage.Restore("drill", "--json", "--to", "evidence").RunAsync(Cancellation)).AssertExitCode(0).Json;
+        var held = (await stage.Restore("drill", "--json", "--to", "evidence").RunAsync(Cancellation))
+            .AssertExitCode(0)
+            .Json;
 
         stage.HasNoSandbox();
         var report = held["report"]!;

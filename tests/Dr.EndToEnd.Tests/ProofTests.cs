@@ -137,7 +137,11 @@ public sealed class ProofTests(SharedPoint point, WholePoint whole) : IClassFixt
         // why: the leader election alone takes longer
         stage.CanProve(more: "deadline: 500ms");
 
-        (await stage.Prove().RunAsync(Cancellation)).AssertError(1, "did not end within 0.50 s", "clusters[].proof.deadline");
+        (await stage.Prove().RunAsync(Cancellation)).AssertError(
+            1,
+            "did not end within 0.50 s",
+            "clusters[].proof.deadline"
+        );
 
         stage.HasNoSandbox();
         Assert.Equal(PointState.Stored, await stage.StateAsync(Cancellation));

@@ -33,7 +33,13 @@ public sealed class QuickstartTests
 
         // script gives it a terminal
         string[] arguments = ["--quiet", "--return", "--command", $"bash -c '{Offer}'", "/dev/null"];
-        var run = await StockTools.RunAsync("script", arguments, typed, folder: Lab.Root, cancellationToken: Cancellation);
+        var run = await StockTools.RunAsync(
+            "script",
+            arguments,
+            typed,
+            folder: Lab.Root,
+            cancellationToken: Cancellation
+        );
 
         var shown = run.Succeeded().Output;
         Assert.Contains(Page, shown, StringComparison.Ordinal);

@@ -59,14 +59,23 @@ public sealed class ReleasedPointTests(SharedMariaDb mariaDb, SharedSource sourc
 
         string[] compare = ["--check", Path.Combine(Release.Site(Release.First), "fetched.sha256")];
         (
-            await StockTools.RunAsync("sha256sum", compare, folder: stage.File("fetched"), cancellationToken: Cancellation)
+            await StockTools.RunAsync(
+                "sha256sum",
+                compare,
+                folder: stage.File("fetched"),
+                cancellationToken: Cancellation
+            )
         ).Succeeded();
         Assert.Equal(
             "admin,Zürich",
             await server.ScalarAsync("SELECT GROUP_CONCAT(name ORDER BY name) FROM names", schema, Cancellation)
         );
         string[] get = ["--endpoints", stage.Machines.Endpoints[0], "get", "/registry/configmaps/shop/settings"];
-        var value = await StockTools.RunAsync(StockTools.Etcdctl(EtcdVersion.V35), get, cancellationToken: Cancellation);
+        var value = await StockTools.RunAsync(
+            StockTools.Etcdctl(EtcdVersion.V35),
+            get,
+            cancellationToken: Cancellation
+        );
         Assert.Contains("green", value.Succeeded().Output, StringComparison.Ordinal);
     }
 

@@ -58,7 +58,10 @@ public sealed class RoughNightTests(SharedLab labs, SharedPoint point)
             // why: one connection in a thousand is lost three times, and its port then appears blocked
             using (var full = machines.Begin(stage, "--accept", "network.slow,network.port-blocked"))
             {
-                Assert.True(await full.ReachesAsync("begin etcd/stage", Cancellation), "it ended before it sent anything");
+                Assert.True(
+                    await full.ReachesAsync("begin etcd/stage", Cancellation),
+                    "it ended before it sent anything"
+                );
                 await machines.CutUnderAsync(full, "node3", TimeSpan.FromSeconds(20), Cancellation);
                 // why: the tool is called once every machine has the snapshot
                 await machines.AwaitHeldToolAsync("node2", Cancellation);
@@ -69,7 +72,10 @@ public sealed class RoughNightTests(SharedLab labs, SharedPoint point)
 
             await machines.ShellAsync("node2", "umount /var/lib/dr/etcd", Cancellation);
             using var rest = machines.Resume(stage);
-            Assert.True(await rest.ReachesAsync("begin etcd/quorum", Cancellation), "it ended before the members were started");
+            Assert.True(
+                await rest.ReachesAsync("begin etcd/quorum", Cancellation),
+                "it ended before the members were started"
+            );
             // why: four make a quorum, and the proof waits for the fifth
             await machines.CutUnderAsync(rest, "node3", TimeSpan.FromSeconds(20), Cancellation);
             (await rest.EndAsync(Cancellation)).AssertExitCode(0);
@@ -101,7 +107,15 @@ public sealed class RoughNightTests(SharedLab labs, SharedPoint point)
             Assert.Equal("", await machines.ShellAsync("node2", "ls -A /var/lib/dr", Cancellation));
 
             // why on all hosts: their shared disk may be busy
-            var made = await machines.CallAsync(stage, Cancellation, "run", "latest", "--yes", "--accept", "host.disk-slow");
+            var made = await machines.CallAsync(
+                stage,
+                Cancellation,
+                "run",
+                "latest",
+                "--yes",
+                "--accept",
+                "host.disk-slow"
+            );
             Assert.Matches(@"of node2:[^""]*\(accepted\)", made.AssertExitCode(0).Output);
         }
         finally

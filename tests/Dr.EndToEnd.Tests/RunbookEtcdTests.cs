@@ -92,7 +92,11 @@ public sealed class RunbookEtcdTests(SharedLab labs)
         await site.AssertSettingsAsync(keyspace);
         Assert.Equal(configuration, await Task.WhenAll(kept.Select(site.ConfigurationAsync)));
         await plane.AwaitReadyAsync("node1", Cancellation);
-        var letter = await plane.KubectlAsync("node1", ["get", "secret/letter", "-o", "jsonpath={.data.text}"], Cancellation);
+        var letter = await plane.KubectlAsync(
+            "node1",
+            ["get", "secret/letter", "-o", "jsonpath={.data.text}"],
+            Cancellation
+        );
         Assert.Equal(Convert.ToBase64String("kept"u8), letter.Succeeded().Output);
     }
 
@@ -201,7 +205,12 @@ public sealed class RunbookEtcdTests(SharedLab labs)
         Task.WhenAll(site.LoseDiskAsync("node1"), site.LoseMachineAsync("node3"), site.LoseDiskAsync("node5"));
 
     /// <summary>Restores from the disks of two survivors that no longer respond, following that section of the runbook.</summary>
-    private static async Task ComeBackFromDiskAsync(RealMachines machines, SiteEtcd site, Stage stage, Workstation workstation)
+    private static async Task ComeBackFromDiskAsync(
+        RealMachines machines,
+        SiteEtcd site,
+        Stage stage,
+        Workstation workstation
+    )
     {
         await TypeAsync(machines, RealMachines.Kill("etcd"));
         var database = $"{machines.Lab.Disk("node2")}{SiteEtcd.Data}/member/snap/db";

@@ -27,7 +27,12 @@ public sealed class RunbookKubeadmTests(RunbookKubeadmTests.LostCluster lost)
         );
         using var shell = new PageShell(site.Folder, variables);
 
-        await PageRun.FollowAsync(Page, RunbookPage.Read(Path.Combine(Workstation.Pages, $"{Page}.md")).Steps, shell, Cancellation);
+        await PageRun.FollowAsync(
+            Page,
+            RunbookPage.Read(Path.Combine(Workstation.Pages, $"{Page}.md")).Steps,
+            shell,
+            Cancellation
+        );
         await site.AssertWorkloadAnswersAsync();
         await site.LabAsync(["off", .. s_machines]);
         await site.LabAsync(["up", .. s_machines]);

@@ -72,7 +72,9 @@ public sealed class RunbookMachineTests(SharedLab labs, SharedSource sources, Sh
         await members.HasNetworkAsync(Cancellation);
         await flannel.HasNetworkAsync(Cancellation);
         Assert.True(File.Exists(lab.Disk("node2") + ControlPlane.Manifest));
-        var report = JsonNode.Parse(await File.ReadAllTextAsync(Path.Combine(stage.NewestRun, "report.json"), Cancellation))!;
+        var report = JsonNode.Parse(
+            await File.ReadAllTextAsync(Path.Combine(stage.NewestRun, "report.json"), Cancellation)
+        )!;
         // the members' certificate already names all of them, but one API server has a new address
         Assert.Equal(1, (int)report["keys"]!["renewed"]!);
         Assert.Equal((3, 3), ((int)report["loadBalancer"]!["routes"]!, (int)report["loadBalancer"]!["proven"]!));
@@ -108,7 +110,9 @@ public sealed class RunbookMachineTests(SharedLab labs, SharedSource sources, Sh
         );
         using (var without = machines.Start(stage.Restore(next)))
         {
-            var groups = (await without.EndAsync(Cancellation)).AssertExitCode(3).Json["services"]!["groups"]!.AsArray();
+            var groups = (await without.EndAsync(Cancellation)).AssertExitCode(3).Json["services"]![
+                "groups"
+            ]!.AsArray();
             var off = Assert.Single(groups, group => group!["hosts"]!.AsArray().Count == 0);
             Assert.Equal("rancher", (string)off!["role"]!);
         }
@@ -118,7 +122,10 @@ public sealed class RunbookMachineTests(SharedLab labs, SharedSource sources, Sh
         // the run waits for a machine that only loses its link for a while
         using (var rest = machines.Start(stage.Restore(next)))
         {
-            Assert.True(await rest.ReachesAsync($"begin {StartRancher}", Cancellation), "it ended before it started Rancher");
+            Assert.True(
+                await rest.ReachesAsync($"begin {StartRancher}", Cancellation),
+                "it ended before it started Rancher"
+            );
             await machines.CutUnderAsync(rest, Lab.Servers, TimeSpan.FromSeconds(20), Cancellation);
             (await rest.EndAsync(Cancellation)).AssertExitCode(0);
         }
@@ -244,7 +251,10 @@ public sealed class RunbookMachineTests(SharedLab labs, SharedSource sources, Sh
         var workstation = new Workstation(stage);
         workstation.MoveInto(lab);
         // why: a drill passes only if all data of the point is restored, including the database
-        workstation.Write("rehearsal.yaml", [.. await File.ReadAllLinesAsync(machines.Inventory, Cancellation), .. servers.Rehearsal]);
+        workstation.Write(
+            "rehearsal.yaml",
+            [.. await File.ReadAllLinesAsync(machines.Inventory, Cancellation), .. servers.Rehearsal]
+        );
 
         await PageRun.FollowAsync("drill", workstation, Cancellation);
 

@@ -118,7 +118,10 @@ public sealed class RunbookUndoTests
     private static async Task<bool> IsStoredAsync(Stage stage, DateTimeOffset time)
     {
         using var points = stage.Points();
-        var newest = await points.Segments.NewestAsync(await points.Segments.ListAsync(null, Cancellation), Cancellation);
+        var newest = await points.Segments.NewestAsync(
+            await points.Segments.ListAsync(null, Cancellation),
+            Cancellation
+        );
         return newest.Count == 2 && newest.Values.All(segment => segment.Until > time);
     }
 

@@ -49,7 +49,10 @@ public sealed class SecondRunTests(SharedSource source, SharedPoint point)
         Assert.True(await first.ReachesAsync("begin etcd/restore@node-1", Cancellation));
 
         // why: a run that is not refused would block at the gate, like the first one
-        var second = await stage.RunOf().RunAsync(Cancellation).WaitAsync(Waiting.WaitTimeout, TimeProvider.System, Cancellation);
+        var second = await stage
+            .RunOf()
+            .RunAsync(Cancellation)
+            .WaitAsync(Waiting.WaitTimeout, TimeProvider.System, Cancellation);
 
         var run = Path.GetFileName(
             Directory.GetDirectories(stage.File("state/runs")).Order(StringComparer.Ordinal).First()

@@ -93,5 +93,7 @@ public sealed class SingleFileTests(SharedLab labs, SharedPoint point)
     }
 
     private static async Task<string> ShaAsync(string file) =>
-        (await StockTools.RunAsync("sha256sum", [file], cancellationToken: Cancellation)).Succeeded().Output.Split(' ')[0];
+        (await StockTools.RunAsync("sha256sum", [file], cancellationToken: Cancellation)).Succeeded().Output.Split(' ')[
+            0
+        ];
 }

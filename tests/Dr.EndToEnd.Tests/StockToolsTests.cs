@@ -24,7 +24,9 @@ public sealed class StockToolsTests(SharedPoint point)
         var verified = await HandRestore.RunAsync(HandRestore.Commands[0], folder, Cancellation);
         Assert.Contains("Signature Verified Successfully", verified, StringComparison.Ordinal);
         var stored = await HandRestore.RunAsync(HandRestore.Commands[1], folder, Cancellation);
-        var manifest = JsonNode.Parse(await File.ReadAllTextAsync(Path.Combine(folder, "manifest.json"), Cancellation))!;
+        var manifest = JsonNode.Parse(
+            await File.ReadAllTextAsync(Path.Combine(folder, "manifest.json"), Cancellation)
+        )!;
         Assert.Equal((string?)manifest["artifacts"]![0]!["storedDigest"], $"sha256:{stored[..64]}");
         await HandRestore.RunAsync(HandRestore.Commands[2], folder, Cancellation);
         var contents = JsonNode.Parse(await HandRestore.RunAsync(HandRestore.Commands[3], folder, Cancellation))!;

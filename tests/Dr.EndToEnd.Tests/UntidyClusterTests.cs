@@ -77,7 +77,10 @@ public sealed class UntidyClusterTests(SharedMariaDb databases)
              {"op": "add", "path": "/spec/conversion", "value": {"strategy": "Webhook", "webhook": {"conversionReviewVersions": ["v1"], "clientConfig": {"url": "https://127.0.0.1:1/"}}}}]
             """;
         (
-            await server.KubectlAsync(["patch", "crd", "topics.queues.example.com", "--type=json", "-p", Patch], Cancellation)
+            await server.KubectlAsync(
+                ["patch", "crd", "topics.queues.example.com", "--type=json", "-p", Patch],
+                Cancellation
+            )
         ).Succeeded();
         objects.Read(server.Kubeconfig, "git: {generic: generic, deployment: deployment}");
 
@@ -99,7 +102,9 @@ public sealed class UntidyClusterTests(SharedMariaDb databases)
         objects.Stage.CanProve(kubernetes: Path.GetDirectoryName(KubernetesVersion.V134.Binary("kube-apiserver")));
         (await objects.Stage.BackUpAsync(Cancellation)).AssertExitCode(0);
 
-        var verified = await objects.Stage.Restore("verify", "latest", "--depth", "opened", "--record").RunAsync(Cancellation);
+        var verified = await objects
+            .Stage.Restore("verify", "latest", "--depth", "opened", "--record")
+            .RunAsync(Cancellation);
         await objects.Stage.Prove().RunAsync(Cancellation);
 
         Assert.Contains("objects.not-in-snapshot", verified.AssertExitCode(3).Output, StringComparison.Ordinal);
@@ -126,7 +131,10 @@ public sealed class UntidyClusterTests(SharedMariaDb databases)
         );
         (await objects.Stage.BackUpAsync(Cancellation)).AssertExitCode(0);
         (
-            await server.KubectlAsync(["delete", "--wait=false", "configmap/doomed", "volumesnapshot/old"], Cancellation)
+            await server.KubectlAsync(
+                ["delete", "--wait=false", "configmap/doomed", "volumesnapshot/old"],
+                Cancellation
+            )
         ).Succeeded();
         await File.WriteAllTextAsync(
             objects.Stage.File("target.yaml"),

@@ -39,7 +39,11 @@ public sealed class ContinuousDatabaseTests(SharedMariaDb shared)
     public async Task A_server_without_a_row_based_log_is_a_finding()
     {
         var server = await shared.GetAsync();
-        await using var lab = Lab(server, await server.CreateSchemaAsync(cancellationToken: Cancellation), MariaDbPrograms);
+        await using var lab = Lab(
+            server,
+            await server.CreateSchemaAsync(cancellationToken: Cancellation),
+            MariaDbPrograms
+        );
 
         lab.Follow();
 
@@ -96,7 +100,11 @@ public sealed class ContinuousDatabaseTests(SharedMariaDb shared)
             ? await MariaDbServer.StartAsync(options, Cancellation)
             : await MySqlServer.StartAsync(MySqlVersion.V84, options, Cancellation);
         var (schema, files) = (await server.CreateSchemaAsync(cancellationToken: Cancellation), server.Certificates!);
-        var account = await server.CreateUserAsync("certified", ["ALL PRIVILEGES ON *.*"], cancellationToken: Cancellation);
+        var account = await server.CreateUserAsync(
+            "certified",
+            ["ALL PRIVILEGES ON *.*"],
+            cancellationToken: Cancellation
+        );
         await server.ExecuteAsync("ALTER USER certified REQUIRE X509; CREATE TABLE old (id INT)", schema, Cancellation);
         File.SetUnixFileMode(files.KeyFile, UnixFileMode.UserRead | UnixFileMode.UserWrite);
         var tls = $"ca: {files.AuthorityFile}, certificate: {files.CertificateFile}, key: {files.KeyFile}";
@@ -162,7 +170,11 @@ public sealed class ContinuousDatabaseTests(SharedMariaDb shared)
             Cancellation
         );
         var (moment, expected) = (await lab.CaughtUpAsync(), await server.ScalarAsync(Rows, schema, Cancellation));
-        await server.ExecuteAsync("INSERT INTO host (id, name) VALUES (5, 'later'); DROP TABLE label", schema, Cancellation);
+        await server.ExecuteAsync(
+            "INSERT INTO host (id, name) VALUES (5, 'later'); DROP TABLE label",
+            schema,
+            Cancellation
+        );
         var second = await lab.BackUpAsync();
         await lab.CaughtUpAsync();
         var copy = $"{schema}_restored";
@@ -188,7 +200,10 @@ public sealed class ContinuousDatabaseTests(SharedMariaDb shared)
         );
 
         Assert.True(run.ExitCode is 0 or 3, $"{run}");
-        Assert.Equal(("1größeü,3threeü", "1größeü,3threeü"), (expected, await server.ScalarAsync(Rows, copy, Cancellation)));
+        Assert.Equal(
+            ("1größeü,3threeü", "1größeü,3threeü"),
+            (expected, await server.ScalarAsync(Rows, copy, Cancellation))
+        );
         Assert.Equal(
             "1 2800000 0",
             await server.ScalarAsync(

@@ -20,7 +20,12 @@ public sealed partial class InitTests : IDisposable
     {
         await using var cluster = await EtcdCluster.StartAsync(new EtcdClusterOptions { Members = 1, Tls = true });
 
-        AssertError(await RunAsync("check"), 2, "there is no configuration file", "create a file with `dr-service init`");
+        AssertError(
+            await RunAsync("check"),
+            2,
+            "there is no configuration file",
+            "create a file with `dr-service init`"
+        );
         _lab.Write("dr.yaml", "\n");
         Assert.Equal(0, (await RunAsync("init")).ExitCode);
         AssertError(

@@ -110,7 +110,12 @@ public sealed class CaptureAccessTests(SecuredMembers members) : IClassFixture<S
         var files = members.Tls.Certificates!;
         var tls = new EtcdTlsOptions(files.AuthorityFile, files.CertificateFile, files.KeyFile, "localhost");
 
-        var captured = await new CaptureScenario(CaptureScenario.ConnectionTo(members.Tls) with { Tls = tls }).CaptureAsync();
+        var captured = await new CaptureScenario(
+            CaptureScenario.ConnectionTo(members.Tls) with
+            {
+                Tls = tls,
+            }
+        ).CaptureAsync();
 
         Assert.Empty(captured.Degrading);
     }

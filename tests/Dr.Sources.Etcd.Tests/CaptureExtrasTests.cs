@@ -110,7 +110,10 @@ public sealed class CaptureExtrasTests
             TimeProvider.System.GetUtcNow().AddSeconds(-100)
         );
 
-        var captured = await new CaptureScenario(CaptureScenario.ConnectionTo(cluster)) { Previous = before }.CaptureAsync();
+        var captured = await new CaptureScenario(CaptureScenario.ConnectionTo(cluster))
+        {
+            Previous = before,
+        }.CaptureAsync();
 
         var facts = captured.Report.Facts;
         Assert.Equal(123456789, (long)facts["quotaBytes"]!);
@@ -128,7 +131,10 @@ public sealed class CaptureExtrasTests
         var id = (string)first.Report.Facts["clusterId"]!;
         var before = new PreviousPosition(id, 1_000_000, TimeProvider.System.GetUtcNow().AddDays(-1));
 
-        var captured = await new CaptureScenario(CaptureScenario.ConnectionTo(cluster)) { Previous = before }.CaptureAsync();
+        var captured = await new CaptureScenario(CaptureScenario.ConnectionTo(cluster))
+        {
+            Previous = before,
+        }.CaptureAsync();
 
         Assert.Equal("etcd.revision-went-back", Assert.Single(captured.Degrading).Code);
     }

@@ -66,7 +66,10 @@ public sealed class CaptureInterruptedTests(LargeKeyspace keyspace) : IClassFixt
     {
         await using var cluster = await LargeKeyspace.StartAsync(members: 1);
         await using var proxy = FaultProxy.Before(cluster.Members[0].Address, 2379);
-        var connection = CaptureScenario.ConnectionTo(cluster) with { Endpoints = [new Uri($"http://{proxy.Address}")] };
+        var connection = CaptureScenario.ConnectionTo(cluster) with
+        {
+            Endpoints = [new Uri($"http://{proxy.Address}")],
+        };
         var options = WaitTimeout with { MinimumDeadline = TimeSpan.FromSeconds(3), SlowestBytesPerSecond = 1 << 30 };
         var scenario = new CaptureScenario(connection) { Options = options };
         await using var capture = await scenario.BeginAsync();

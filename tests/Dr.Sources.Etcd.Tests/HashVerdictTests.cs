@@ -40,7 +40,8 @@ public sealed class HashVerdictTests
     }
 
     [Fact]
-    public void A_member_that_does_not_respond_does_not_count_as_disagreeing() => Assert.Equal(2, Verdict(7, 7)!.Majority.Count);
+    public void A_member_that_does_not_respond_does_not_count_as_disagreeing() =>
+        Assert.Equal(2, Verdict(7, 7)!.Majority.Count);
 
     [Fact]
     public void Different_compact_revisions_cannot_be_compared() =>

@@ -70,9 +70,17 @@ public sealed class ClusterAccessTests(SharedApiServer shared)
         var server = await shared.GetAsync();
         var now = TimeProvider.System.GetUtcNow();
         var file = server.NewFile("token");
-        await File.WriteAllTextAsync(file, await server.TokenAsync("default", "renewed", now.AddHours(1), Cancellation), Cancellation);
+        await File.WriteAllTextAsync(
+            file,
+            await server.TokenAsync("default", "renewed", now.AddHours(1), Cancellation),
+            Cancellation
+        );
         using var client = await Clusters.ConnectAsync(Clusters.Options(server.WriteKubeconfig($"tokenFile: {file}")));
-        await File.WriteAllTextAsync(file, await server.TokenAsync("default", "again", now.AddHours(1), Cancellation), Cancellation);
+        await File.WriteAllTextAsync(
+            file,
+            await server.TokenAsync("default", "again", now.AddHours(1), Cancellation),
+            Cancellation
+        );
         string[] delete = ["delete", "serviceaccount", "-n", "default", "renewed"];
         (await server.KubectlAsync(delete, Cancellation)).Succeeded();
 

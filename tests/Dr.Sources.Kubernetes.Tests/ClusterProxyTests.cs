@@ -49,7 +49,10 @@ public sealed class ClusterProxyTests(SharedApiServer shared)
         using var called = new TcpClient();
         await called.ConnectAsync(IPEndPoint.Parse(asked.Split(' ')[1]), Cancellation);
         await near.WriteAsync("HTTP/1.1 200 OK\r\n\r\n"u8.ToArray(), Cancellation);
-        await Task.WhenAny(near.CopyToAsync(called.GetStream(), Cancellation), called.GetStream().CopyToAsync(near, Cancellation));
+        await Task.WhenAny(
+            near.CopyToAsync(called.GetStream(), Cancellation),
+            called.GetStream().CopyToAsync(near, Cancellation)
+        );
         return asked;
     }
 }

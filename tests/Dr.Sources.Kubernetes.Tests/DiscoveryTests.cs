@@ -19,7 +19,9 @@ public sealed class DiscoveryTests(SharedApiServer shared) : IClassFixture<Share
         using var client = await Clusters.ConnectAsync(server);
 
         var types = await new Discovery(client).ReadAsync(Cancellation);
-        var seen = (await server.KubectlAsync(["api-resources", "--verbs=list", "-o", "name"], Cancellation)).Succeeded();
+        var seen = (
+            await server.KubectlAsync(["api-resources", "--verbs=list", "-o", "name"], Cancellation)
+        ).Succeeded();
 
         var names = seen.Output.Split('\n', StringSplitOptions.RemoveEmptyEntries).Select(name => name.Trim());
         Assert.Equal(

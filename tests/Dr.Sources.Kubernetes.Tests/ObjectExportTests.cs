@@ -155,7 +155,9 @@ public sealed class ObjectExportTests(SharedApiServer shared, BareServer bare)
             TimeSpan.FromSeconds(60),
             async _ =>
             {
-                down = await Record.ExceptionAsync(() => new Discovery(client).ReadAsync(Cancellation)) as ClusterException;
+                down =
+                    await Record.ExceptionAsync(() => new Discovery(client).ReadAsync(Cancellation))
+                    as ClusterException;
                 return down is not null;
             },
             Cancellation
@@ -245,7 +247,11 @@ public sealed class ObjectExportTests(SharedApiServer shared, BareServer bare)
         var uid = (await server.KubectlAsync(question, Cancellation)).Succeeded().Output;
 
         var exported = await _lab.ExportAsync(Clusters.Options(server.Kubeconfig));
-        var inspection = await ListPermissions.RunAsync(Clusters.Options(server.Kubeconfig), TimeProvider.System, Cancellation);
+        var inspection = await ListPermissions.RunAsync(
+            Clusters.Options(server.Kubeconfig),
+            TimeProvider.System,
+            Cancellation
+        );
 
         Assert.NotEqual("", uid);
         Assert.Equal(uid, ObjectOptions.Identity.Of(exported.Report.Facts));

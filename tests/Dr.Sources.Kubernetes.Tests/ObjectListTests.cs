@@ -92,7 +92,10 @@ public sealed class ObjectListTests(SharedApiServer shared, BareServer bare) : I
             {
                 if (count == 1)
                 {
-                    await server.CreateAsync([NewObject.ConfigMap("default", $"other-{Guid.NewGuid()}", [])], Cancellation);
+                    await server.CreateAsync(
+                        [NewObject.ConfigMap("default", $"other-{Guid.NewGuid()}", [])],
+                        Cancellation
+                    );
                     await server.CompactAsync(Cancellation);
                 }
             }

@@ -47,7 +47,13 @@ public sealed class ObjectWritingTests(SharedApiServer shared)
 
         await client.CreateAsync(name.Type, name.Namespace, Map(name, "1"), rehearsal, Cancellation);
         var invalid = await Assert.ThrowsAsync<ClusterException>(() =>
-            client.CreateAsync(name.Type, name.Namespace, Map(name with { Name = "Not_A_Name" }, "1"), rehearsal, Cancellation)
+            client.CreateAsync(
+                name.Type,
+                name.Namespace,
+                Map(name with { Name = "Not_A_Name" }, "1"),
+                rehearsal,
+                Cancellation
+            )
         );
 
         Assert.Equal(ClusterErrorKind.Invalid, invalid.Kind);
@@ -108,7 +114,10 @@ public sealed class ObjectWritingTests(SharedApiServer shared)
         using var own = client;
         var type = new ResourceType("rbac.authorization.k8s.io", "v1", "ClusterRole", "clusterroles", false);
 
-        var found = await client.FindAsync(new ObjectName(type, null, "system:controller:job-controller"), Cancellation);
+        var found = await client.FindAsync(
+            new ObjectName(type, null, "system:controller:job-controller"),
+            Cancellation
+        );
 
         Assert.Equal("system:controller:job-controller", (string?)found!["metadata"]!["name"]);
     }

@@ -23,7 +23,11 @@ public sealed class RegistryComparisonTests
     [InlineData("pods.example.com", "example.com/v1", 0)]
     [InlineData("services.serving.knative.dev", "serving.knative.dev/v1", 0)]
     [InlineData("endpointslices.discovery.k8s.io", "discovery.k8s.io/v1", 0)]
-    public void A_type_is_counted_under_the_key_prefix_where_the_api_server_stores_it(string type, string version, long count)
+    public void A_type_is_counted_under_the_key_prefix_where_the_api_server_stores_it(
+        string type,
+        string version,
+        long count
+    )
     {
         Assert.Empty(Compare(Facts(type, version, count)));
 

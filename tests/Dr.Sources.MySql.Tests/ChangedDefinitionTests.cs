@@ -124,7 +124,8 @@ public sealed class ChangedDefinitionTests(SharedMariaDb mariaDb, SharedMySql my
         await server.ExecuteAsync($"{OneMoment.Accounts}; CREATE VIEW last_ AS SELECT 1", schema, Cancellation);
         var account = await server.CreateUserAsync($"altered_{schema}", [grant], Cancellation);
         const string alter = "SET SESSION lock_wait_timeout = 30; ALTER TABLE a ADD COLUMN w INT";
-        _lab.Started = name => DumpLab.IsCode(name) ? server.ExecuteAsync(alter, schema, Cancellation) : Task.CompletedTask;
+        _lab.Started = name =>
+            DumpLab.IsCode(name) ? server.ExecuteAsync(alter, schema, Cancellation) : Task.CompletedTask;
 
         var options = new MySqlCaptureOptions { Schemas = [schema], Connections = 1 };
         var failure = await Assert.ThrowsAnyAsync<DrException>(() => _lab.DumpAsync(server, options, account));
@@ -139,7 +140,8 @@ public sealed class ChangedDefinitionTests(SharedMariaDb mariaDb, SharedMySql my
         var schema = await server.CreateSchemaAsync("", Cancellation);
         await server.ExecuteAsync($"{OneMoment.Accounts}; CREATE VIEW last_ AS SELECT 1", schema, Cancellation);
         const string empty = "SET SESSION lock_wait_timeout = 30; TRUNCATE TABLE a";
-        _lab.Started = name => DumpLab.IsCode(name) ? server.ExecuteAsync(empty, schema, Cancellation) : Task.CompletedTask;
+        _lab.Started = name =>
+            DumpLab.IsCode(name) ? server.ExecuteAsync(empty, schema, Cancellation) : Task.CompletedTask;
 
         var dump = await _lab.DumpAsync(server, new MySqlCaptureOptions { Schemas = [schema], Connections = 1 });
 

@@ -100,7 +100,8 @@ public sealed class DisturbedSnapshotTests(SharedMariaDb mariaDb) : IDisposable
             write = server.ExecuteAsync("INSERT INTO m VALUES (2)", schema, Cancellation);
             await DumpLab.AwaitSessionAsync(server, "state LIKE 'Waiting for table%'");
         };
-        _lab.Started = name => DumpLab.IsCode(name) ? write.WaitAsync(Waiting.WaitTimeout, Cancellation) : Task.CompletedTask;
+        _lab.Started = name =>
+            DumpLab.IsCode(name) ? write.WaitAsync(Waiting.WaitTimeout, Cancellation) : Task.CompletedTask;
 
         var dump = await DumpAsync(server, schema);
 

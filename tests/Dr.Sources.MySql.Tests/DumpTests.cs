@@ -32,7 +32,9 @@ public sealed partial class DumpTests(SharedMariaDb mariaDb, SharedMySql mySql) 
     {
         await using var session = await DumpLab.OpenAsync(await mariaDb.GetAsync());
 
-        var gone = await Assert.ThrowsAsync<DrException>(() => new SchemaReader(session).ReadAsync("gone", Cancellation));
+        var gone = await Assert.ThrowsAsync<DrException>(() =>
+            new SchemaReader(session).ReadAsync("gone", Cancellation)
+        );
 
         Assert.Equal(ErrorCode.Failed, gone.Code);
     }
@@ -148,14 +150,19 @@ public sealed partial class DumpTests(SharedMariaDb mariaDb, SharedMySql mySql) 
         foreach (var column in new[] { "plain", "face", "octets", "mood" })
         {
             var value = $"SELECT HEX({column}) FROM t";
-            if (await server.ScalarAsync(value, schema, Cancellation) != await server.ScalarAsync(value, again, Cancellation))
+            if (
+                await server.ScalarAsync(value, schema, Cancellation)
+                != await server.ScalarAsync(value, again, Cancellation)
+            )
             {
                 lost.Add(column);
             }
         }
 
         Assert.Equal(lost, described.Doubtful);
-        var reported = ModelFindings.Of(model, long.MaxValue).Count(finding => finding.Code == "mysql.definition-doubtful");
+        var reported = ModelFindings
+            .Of(model, long.MaxValue)
+            .Count(finding => finding.Code == "mysql.definition-doubtful");
         Assert.Equal(lost.Count > 0 ? 1 : 0, reported);
     }
 
@@ -219,7 +226,11 @@ public sealed partial class DumpTests(SharedMariaDb mariaDb, SharedMySql mySql) 
             parts.Add(await TableDigests.ComputeAsync(session, query, Cancellation));
         }
 
-        var whole = await TableDigests.ComputeAsync(session, new RowQuery(schema, table.Name, table.Columns), Cancellation);
+        var whole = await TableDigests.ComputeAsync(
+            session,
+            new RowQuery(schema, table.Name, table.Columns),
+            Cancellation
+        );
         Assert.Equal(whole, TableDigest.Total(parts));
         return ranges;
     }

@@ -35,7 +35,10 @@ public sealed class ForeignTlsTests
             new MySqlDialer(across with { Tls = tls }, _ => null).OpenAsync(Cancellation)
         );
 
-        Assert.Equal("", (await session.FirstAsync("SHOW STATUS LIKE 'Ssl_cipher'", "ask how", Cancellation))?["Value"]);
+        Assert.Equal(
+            "",
+            (await session.FirstAsync("SHOW STATUS LIKE 'Ssl_cipher'", "ask how", Cancellation))?["Value"]
+        );
         Assert.Contains("TLS 1.2", refused.Hint, StringComparison.Ordinal);
     }
 }

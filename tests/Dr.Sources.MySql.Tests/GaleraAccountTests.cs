@@ -18,13 +18,22 @@ public sealed class GaleraAccountTests(SharedGalera shared)
         using var lab = new DumpLab();
         var (written, node) = (galera.Nodes[0], galera.Nodes[2]);
         var schema = await written.CreateSchemaAsync("", Cancellation);
-        await written.ExecuteAsync("CREATE TABLE t (id INT PRIMARY KEY); INSERT INTO t VALUES (1)", schema, Cancellation);
+        await written.ExecuteAsync(
+            "CREATE TABLE t (id INT PRIMARY KEY); INSERT INTO t VALUES (1)",
+            schema,
+            Cancellation
+        );
         string[] rights = ["SELECT, SHOW VIEW, TRIGGER, EVENT, RELOAD, PROCESS, BINLOG MONITOR, BINLOG ADMIN ON *.*"];
         var account = await written.CreateUserAsync($"plain_{schema}", rights, Cancellation);
         await GaleraCluster.AwaitSyncedAsync(node, cancellationToken: Cancellation);
         var options = new MySqlCaptureOptions { Schemas = [schema] };
 
-        var inspection = await ServerCheck.RunAsync(DumpLab.Connection(node, account), options, _ => null, Cancellation);
+        var inspection = await ServerCheck.RunAsync(
+            DumpLab.Connection(node, account),
+            options,
+            _ => null,
+            Cancellation
+        );
         var dump = await lab.DumpAsync(node, options, account);
 
         Assert.Single(inspection.Findings, finding => finding.Code == "mysql.no-desync");

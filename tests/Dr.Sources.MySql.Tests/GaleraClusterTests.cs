@@ -30,6 +30,10 @@ public sealed class GaleraClusterTests(SharedGalera shared)
     private static async Task HasAsync(MariaDbServer node, string schema, string sum) =>
         Assert.Equal(
             sum,
-            await node.ScalarAsync($"SET SESSION wsrep_sync_wait = 1; SELECT SUM(id) FROM {schema}.t", null, Cancellation)
+            await node.ScalarAsync(
+                $"SET SESSION wsrep_sync_wait = 1; SELECT SUM(id) FROM {schema}.t",
+                null,
+                Cancellation
+            )
         );
 }

@@ -83,7 +83,9 @@ public sealed class GaleraTests(SharedGalera shared)
         await GaleraCluster.AwaitSyncedAsync(node, cancellationToken: Cancellation);
         var options = new MySqlCaptureOptions { Schemas = [schema], ChunkSize = 64 << 10 };
         lab.Started = name =>
-            $"{name}".Contains("10-data-00003", StringComparison.Ordinal) ? node.KillAsync(Cancellation) : Task.CompletedTask;
+            $"{name}".Contains("10-data-00003", StringComparison.Ordinal)
+                ? node.KillAsync(Cancellation)
+                : Task.CompletedTask;
 
         var failure = await Assert.ThrowsAnyAsync<DrException>(() => lab.DumpAsync(node, options));
 
@@ -245,7 +247,12 @@ public sealed class GaleraTests(SharedGalera shared)
     }
 
     private static Task<ServerInspection> InspectAsync(SqlServer node, string schema) =>
-        ServerCheck.RunAsync(DumpLab.Connection(node), new MySqlCaptureOptions { Schemas = [schema] }, _ => null, Cancellation);
+        ServerCheck.RunAsync(
+            DumpLab.Connection(node),
+            new MySqlCaptureOptions { Schemas = [schema] },
+            _ => null,
+            Cancellation
+        );
 
     private static async Task<IReadOnlyList<string>> CodesAsync(SqlServer node, string schema)
     {

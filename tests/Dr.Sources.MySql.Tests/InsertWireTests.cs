@@ -140,7 +140,9 @@ public sealed class InsertWireTests(SharedMariaDb mariaDb)
 
     private static async Task<long> ExecutedAsync(MySqlSession session) =>
         long.Parse(
-            (await session.FirstAsync("SHOW SESSION STATUS LIKE 'Com_stmt_execute'", Attempted, Cancellation))!.Values[1]!,
+            (await session.FirstAsync("SHOW SESSION STATUS LIKE 'Com_stmt_execute'", Attempted, Cancellation))!.Values[
+                1
+            ]!,
             CultureInfo.InvariantCulture
         );
 }

@@ -168,7 +168,11 @@ public sealed class ServerRulesTests
     [InlineData("Replicate_Do_DB", "mysql", true)]
     [InlineData("Replicate_Wild_Do_Table", "cattle.%", false)]
     [InlineData("Replicate_Do_Table", "cattle.agent", true)]
-    public void A_replica_that_filters_part_of_a_captured_schema_is_reported(string filter, string value, bool isReported)
+    public void A_replica_that_filters_part_of_a_captured_schema_is_reported(
+        string filter,
+        string value,
+        bool isReported
+    )
     {
         var replica = new SqlRow([filter, "Seconds_Behind_Source"], [value, "0"]);
         var here = new MySqlConnectionOptions { Host = "127.0.0.1", User = "dr" };

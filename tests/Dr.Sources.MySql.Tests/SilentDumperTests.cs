@@ -35,7 +35,9 @@ public sealed class SilentDumperTests(SharedMariaDb mariaDb, SharedMySql mySql) 
         // why: until the first reader starts, the lock is held and its session is idle
         var silence = proxy.Add(ProxyFault.StallAfter(0, ProxyDirection.ToServer));
         var still = new SnapshotParticipants(control, [reader], null, [], null, []);
-        var taking = new SnapshotSynchronizer(still, locking, options, survey, TimeProvider.System).TakeAsync(Cancellation);
+        var taking = new SnapshotSynchronizer(still, locking, options, survey, TimeProvider.System).TakeAsync(
+            Cancellation
+        );
         await Waiting.UntilAsync(
             "the lock is held",
             Waiting.WaitTimeout,

@@ -27,10 +27,7 @@ public sealed class SnapshotTests(SharedMariaDb mariaDb, SharedMySql mySql) : ID
     [Theory, Slow]
     [InlineData("read-lock", "RELOAD, PROCESS")]
     [InlineData("table-locks", "LOCK TABLES")]
-    public async Task All_tables_are_consistent_on_MySQL_during_concurrent_transfers(
-        string strategy,
-        string rights
-    ) =>
+    public async Task All_tables_are_consistent_on_MySQL_during_concurrent_transfers(string strategy, string rights) =>
         await IsOneMomentAsync(
             await mySql.GetAsync(),
             strategy,
@@ -73,7 +70,13 @@ public sealed class SnapshotTests(SharedMariaDb mariaDb, SharedMySql mySql) : ID
         var socket = new MySqlConnectionOptions { Socket = server.Socket, User = server.Root.User };
         var rich = await ServerCheck.RunAsync(socket, options, _ => null, Cancellation);
 
-        string[] reported = ["mysql.replication-hidden", "mysql.renames-hidden", "mysql.tables-kept", "mysql.no-position"];
+        string[] reported =
+        [
+            "mysql.replication-hidden",
+            "mysql.renames-hidden",
+            "mysql.tables-kept",
+            "mysql.no-position",
+        ];
         Assert.Equal(reported, poor.Findings.Select(finding => finding.Code));
         Assert.Empty(rich.Findings);
     }
@@ -145,11 +148,7 @@ public sealed class SnapshotTests(SharedMariaDb mariaDb, SharedMySql mySql) : ID
         @":counted:1-(\d+)",
         Traits = [Tier.Name, Tier.Slow]
     )]
-    public async Task The_position_is_that_of_the_last_transaction_in_the_dump(
-        bool isMySql,
-        string apart,
-        string count
-    )
+    public async Task The_position_is_that_of_the_last_transaction_in_the_dump(bool isMySql, string apart, string count)
     {
         var server = await ServerAsync(isMySql);
         var schema = await server.CreateSchemaAsync("", Cancellation);

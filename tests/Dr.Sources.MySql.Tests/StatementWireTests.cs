@@ -141,7 +141,10 @@ public sealed class StatementWireTests(SharedMariaDb mariaDb, SharedMySql mySql)
             await session.InsertAsync(Bytes($"{s_head}{new string('x', Packet)}{s_tail}"), Attempted, Cancellation)
         );
 
-        Assert.NotEqual("", (await session.FirstAsync("SHOW STATUS LIKE 'Ssl_cipher'", Attempted, Cancellation))!.Values[1]);
+        Assert.NotEqual(
+            "",
+            (await session.FirstAsync("SHOW STATUS LIKE 'Ssl_cipher'", Attempted, Cancellation))!.Values[1]
+        );
         Assert.Equal($"{Packet}", await session.ValueAsync("SELECT LENGTH(v) FROM t", Attempted, Cancellation));
     }
 

@@ -53,7 +53,11 @@ public sealed class TypedDocumentTests(SharedMySql mySql)
         var server = await mySql.GetAsync();
         var question = TypedDocument.Question("doc", ServerFlavour.Parse("8.0.4", ""));
 
-        var reported = await server.ScalarAsync($"SELECT {question} FROM (SELECT {document} AS doc) documents", null, Cancellation);
+        var reported = await server.ScalarAsync(
+            $"SELECT {question} FROM (SELECT {document} AS doc) documents",
+            null,
+            Cancellation
+        );
 
         Assert.Equal(expected, reported);
     }
@@ -71,7 +75,11 @@ public sealed class TypedDocumentTests(SharedMySql mySql)
         var server = await mySql.GetAsync();
         var question = TypedDocument.Question("doc", ServerFlavour.Parse("5.7.44", ""));
 
-        var reported = await server.ScalarAsync($"SELECT {question} FROM (SELECT {document} AS doc) documents", null, Cancellation);
+        var reported = await server.ScalarAsync(
+            $"SELECT {question} FROM (SELECT {document} AS doc) documents",
+            null,
+            Cancellation
+        );
 
         Assert.Equal(expected, reported);
     }

@@ -88,7 +88,10 @@ public sealed class GatewayTests : IAsyncDisposable
 
         Assert.Equal(HttpStatusCode.Forbidden, await SendAsync(gateway, HttpMethod.Post, $"{type}/{s_id}", s_content));
         Assert.Throws<DrException>(gateway.ThrowIfFailed);
-        Assert.Equal(configuration, Assert.Single(await store.ListAsync("", Cancellation).ToListAsync(Cancellation)).Key);
+        Assert.Equal(
+            configuration,
+            Assert.Single(await store.ListAsync("", Cancellation).ToListAsync(Cancellation)).Key
+        );
     }
 
     public async ValueTask DisposeAsync()

@@ -207,5 +207,8 @@ internal sealed class VolumeLab : IDisposable
     public void Dispose() => Programs.Dispose();
 
     private Task ApplyAsync(params IEnumerable<string> objects) =>
-        _server.ApplyAsync(string.Concat(objects.Select(members => $"---\n{{apiVersion: v1, {members}}}\n")), Cancellation);
+        _server.ApplyAsync(
+            string.Concat(objects.Select(members => $"---\n{{apiVersion: v1, {members}}}\n")),
+            Cancellation
+        );
 }

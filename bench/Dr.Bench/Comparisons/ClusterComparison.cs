@@ -64,7 +64,12 @@ internal sealed class ClusterComparison(BenchSettings settings, BenchEnvironment
         await File.WriteAllTextAsync(_inventory, Inventory(), cancellationToken);
         await using (await CapturedMember.StartAsync(settings, settings.LargeMiB, clock, cancellationToken))
         {
-            await benchEnvironment.Measured.RunAsync(benchEnvironment.Backup, benchEnvironment.Environment, [], cancellationToken);
+            await benchEnvironment.Measured.RunAsync(
+                benchEnvironment.Backup,
+                benchEnvironment.Environment,
+                [],
+                cancellationToken
+            );
             string[] save = ["--endpoints", $"http://{CapturedMember.Address}:2379", "snapshot", "save", _plain];
             await BenchEnvironment.OutputAsync(settings.Etcdctl, save, cancellationToken);
         }

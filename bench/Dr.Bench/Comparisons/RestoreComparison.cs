@@ -42,7 +42,12 @@ internal sealed class RestoreComparison(BenchSettings settings, BenchEnvironment
         await WriteInventoryAsync(cancellationToken);
         await using (await CapturedMember.StartAsync(settings, settings.LargeMiB, clock, cancellationToken))
         {
-            await benchEnvironment.Measured.RunAsync(benchEnvironment.Backup, benchEnvironment.Environment, [], cancellationToken);
+            await benchEnvironment.Measured.RunAsync(
+                benchEnvironment.Backup,
+                benchEnvironment.Environment,
+                [],
+                cancellationToken
+            );
         }
 
         var all = new List<Measurement>();

@@ -74,10 +74,20 @@ internal sealed class LoadComparison(BenchSettings settings, BenchEnvironment be
         environment["STORE"] = Dumps;
         foreach (var name in new[] { DumpComparison.Pipeline, DumpComparison.Plain })
         {
-            await benchEnvironment.Measured.RunAsync(benchEnvironment.Script(name, ""), environment, [], cancellationToken);
+            await benchEnvironment.Measured.RunAsync(
+                benchEnvironment.Script(name, ""),
+                environment,
+                [],
+                cancellationToken
+            );
         }
 
-        await benchEnvironment.Measured.RunAsync(benchEnvironment.Backup, benchEnvironment.Environment, [], cancellationToken);
+        await benchEnvironment.Measured.RunAsync(
+            benchEnvironment.Backup,
+            benchEnvironment.Environment,
+            [],
+            cancellationToken
+        );
         await File.WriteAllTextAsync(
             Inventory,
             $"cluster: bench\nmysql:\n  socket: {server.Socket}\n  user: root\n  schemas: {{ {PreparedCattle.Schema}: {Target} }}\n",

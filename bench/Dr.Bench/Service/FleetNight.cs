@@ -49,7 +49,10 @@ internal sealed class FleetNight(BenchSettings settings, BenchEnvironment enviro
         await InspectAsync(service, cancellationToken);
         Add($"showed every kind of page {clusters.Count} times", clock.GetElapsedTime(started).TotalSeconds);
         started = clock.GetTimestamp();
-        await Task.WhenAll(service.BackUpAllAsync(clusters, cancellationToken), InspectAsync(service, cancellationToken));
+        await Task.WhenAll(
+            service.BackUpAllAsync(clusters, cancellationToken),
+            InspectAsync(service, cancellationToken)
+        );
         var backups = clock.GetElapsedTime(started).TotalSeconds;
         Add("backed up, verified and pruned every cluster, and showed the same again meanwhile", backups);
         started = clock.GetTimestamp();

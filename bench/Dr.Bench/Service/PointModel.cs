@@ -40,7 +40,11 @@ internal sealed class PointModel : IDisposable
     /// <summary>Reads the newest point of the first cluster. The point can be deleted afterwards.</summary>
     public static async Task<PointModel> ReadAsync(DrConfiguration configuration, CancellationToken cancellationToken)
     {
-        using var points = new ConfiguredPoints(configuration, configuration.Clusters[0], ProgramEnvironment.OfProcess());
+        using var points = new ConfiguredPoints(
+            configuration,
+            configuration.Clusters[0],
+            ProgramEnvironment.OfProcess()
+        );
         var point = await points.OpenAsync(PointSelector.Latest, cancellationToken);
         var contents = await points.Opening().ReadContentsAsync(point, cancellationToken);
         var manifest = point.Manifest;

@@ -9,7 +9,12 @@ internal sealed record Month(int Nights, double ResidentMiB, double PeakMiB, int
 /// <summary>
 /// Runs nights back to back. Each is a backup, its verification and a prune, for all clusters at once. Each month ends with a proof.
 /// </summary>
-internal sealed class YearOfNights(BenchSettings settings, BenchEnvironment environment, string token, TimeProvider clock)
+internal sealed class YearOfNights(
+    BenchSettings settings,
+    BenchEnvironment environment,
+    string token,
+    TimeProvider clock
+)
 {
     private const int Months = 12;
 

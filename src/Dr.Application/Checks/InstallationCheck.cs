@@ -11,7 +11,6 @@ using Dr.Infrastructure.Wording;
 using Dr.Leases;
 using Dr.Manifests;
 using Dr.Modules.Checks;
-using Dr.Modules.Topology;
 using Dr.Pipelines.Age;
 using Dr.Runs;
 using Dr.Stores;
@@ -33,7 +32,11 @@ public sealed class InstallationCheck(
 
     public async Task<CheckReport> RunAsync(IReadOnlyList<ClusterOptions> clusters, CancellationToken cancellationToken)
     {
-        _list.Check("configuration", configuration.File, () => HumanText.Count(configuration.Clusters.Count, "cluster"));
+        _list.Check(
+            "configuration",
+            configuration.File,
+            () => HumanText.Count(configuration.Clusters.Count, "cluster")
+        );
         _list.Check("signing key", configuration.Signing.Key?.ToString() ?? "none", CheckSigningKey);
         _list.Find(CheckTrusted());
         var store = ConfiguredStore.Open(configuration.Store, environment);

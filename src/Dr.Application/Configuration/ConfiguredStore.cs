@@ -25,7 +25,10 @@ public static class ConfiguredStore
     public static IObjectReader OpenReader(StoreOptions options, ProgramEnvironment environment) =>
         new ReaderHalf(Open(options, environment), options.Reading);
 
-    private sealed class ReaderHalf(IObjectReader store, BandwidthLimiter? limiter) : IObjectReader, ILockReader, IDisposable
+    private sealed class ReaderHalf(IObjectReader store, BandwidthLimiter? limiter)
+        : IObjectReader,
+            ILockReader,
+            IDisposable
     {
         public string Description => store.Description;
 

@@ -69,10 +69,7 @@ public static class ConfiguredWords
             var file = ConfigurationFile.Find(Named(parsed), environment);
             return
             [
-                .. words(
-                    DrConfiguration.Read(file, environment.Variable, SourceModules.Of(environment)),
-                    environment
-                ),
+                .. words(DrConfiguration.Read(file, environment.Variable, SourceModules.Of(environment)), environment),
             ];
         }
         catch (DrException)

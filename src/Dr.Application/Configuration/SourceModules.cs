@@ -1,7 +1,6 @@
 using Dr.Catalogs;
 using Dr.Infrastructure.CommandLine;
 using Dr.Modules.Sources;
-using Dr.Modules.Topology;
 using Dr.Sources.Etcd;
 using Dr.Sources.Keys;
 using Dr.Sources.Kubeadm;

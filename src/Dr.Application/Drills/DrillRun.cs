@@ -8,7 +8,6 @@ using Dr.Infrastructure.CommandLine;
 using Dr.Infrastructure.Wording;
 using Dr.Manifests;
 using Dr.Modules.Restores;
-using Dr.Modules.Topology;
 using Dr.Proofs;
 using Dr.Runs;
 using Dr.Stores;
@@ -30,7 +29,12 @@ public sealed class DrillRun : IDisposable
 
     /// <param name="program">The program name that is recorded in the signed documents.</param>
     /// <exception cref="KeyException">A key is missing: signing key, trusted key or identity.</exception>
-    public DrillRun(DrConfiguration configuration, ClusterOptions cluster, string program, ProgramEnvironment environment)
+    public DrillRun(
+        DrConfiguration configuration,
+        ClusterOptions cluster,
+        string program,
+        ProgramEnvironment environment
+    )
     {
         (_configuration, _cluster, _environment, _clock) = (configuration, cluster, environment, environment.Clock);
         _points = new ConfiguredPoints(configuration, cluster, environment);

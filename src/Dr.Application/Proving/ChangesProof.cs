@@ -7,7 +7,6 @@ using Dr.Manifests;
 using Dr.Modules.Restores;
 using Dr.Modules.Sandboxes;
 using Dr.Modules.Sources;
-using Dr.Modules.Topology;
 using Dr.Proofs;
 using Dr.Recovery;
 using Dr.Runs;

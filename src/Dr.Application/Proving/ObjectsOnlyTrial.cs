@@ -81,7 +81,16 @@ internal sealed class ObjectsOnlyTrial(
 
             // All objects were restored. What else an empty cluster lacks is not worth reporting every night.
             var lacking = Redacted(report.Findings);
-            var trial = TrialVerdict.Evaluate(source.Point.Manifest, plan, report with { Findings = [] }, null, lacking);
+            var trial = TrialVerdict.Evaluate(
+                source.Point.Manifest,
+                plan,
+                report with
+                {
+                    Findings = [],
+                },
+                null,
+                lacking
+            );
             return (new ObjectsReport(trial.Covered[0], lacking) { Trial = trial }, "");
         }
         // Also catches damage: if the point is damaged, reading each object finds that again.

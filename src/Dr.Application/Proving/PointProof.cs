@@ -20,7 +20,12 @@ public sealed class PointProof : IDisposable
 
     /// <param name="program">The program name that is recorded in the proof.</param>
     /// <exception cref="KeyException">A key is missing: signing key, trusted key or identity.</exception>
-    public PointProof(DrConfiguration configuration, ClusterOptions cluster, string program, ProgramEnvironment environment)
+    public PointProof(
+        DrConfiguration configuration,
+        ClusterOptions cluster,
+        string program,
+        ProgramEnvironment environment
+    )
     {
         (_configuration, _cluster, _environment) = (configuration, cluster, environment);
         _points = new ConfiguredPoints(configuration, cluster, environment);

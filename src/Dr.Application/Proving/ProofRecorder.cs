@@ -17,7 +17,12 @@ public sealed class ProofRecorder : IDisposable
 
     /// <param name="program">The program name that is recorded in the proofs.</param>
     /// <exception cref="KeyException">There is no signing key on this machine.</exception>
-    public ProofRecorder(DrConfiguration configuration, StoreLayout layout, string program, ProgramEnvironment environment)
+    public ProofRecorder(
+        DrConfiguration configuration,
+        StoreLayout layout,
+        string program,
+        ProgramEnvironment environment
+    )
     {
         _clock = environment.Clock;
         SigningKey = new ConfiguredKeys(configuration, environment.Variable).ReadSigningKey();

@@ -10,7 +10,6 @@ using Dr.Opening;
 using Dr.Pipelines;
 using Dr.Runs;
 using Dr.Sources.Etcd;
-using Dr.Sources.Etcd.Capture;
 using Dr.Sources.Etcd.Snapshots;
 using Dr.Sources.Kubernetes.Model;
 

@@ -11,7 +11,6 @@ using Dr.Modules.Topology;
 using Dr.Recovery;
 using Dr.Runs;
 using Dr.Sources.Etcd;
-using Dr.Sources.Etcd.Capture;
 using Dr.Sources.Etcd.Recovery;
 using Dr.Sources.Kubernetes;
 
@@ -19,7 +18,8 @@ namespace Dr.Application.Proving;
 
 /// <summary>Reads Secrets by restoring a point's snapshot into a sandbox and asking an API server there, as a proof does.</summary>
 /// <param name="folder">The folder of the sandbox, which is removed afterwards.</param>
-public sealed class SandboxSecrets(ProofOptions options, string folder, ProgramEnvironment environment) : ISnapshotSecrets
+public sealed class SandboxSecrets(ProofOptions options, string folder, ProgramEnvironment environment)
+    : ISnapshotSecrets
 {
     private static readonly ResourceType s_secrets = new("", "v1", "Secret", "secrets", true);
 

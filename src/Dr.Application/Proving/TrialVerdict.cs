@@ -1,5 +1,4 @@
 using Dr.Application.Configuration;
-using Dr.Application.Recovery;
 using Dr.Errors;
 using Dr.Findings;
 using Dr.Manifests;

@@ -4,13 +4,8 @@ using Dr.Infrastructure.Hosts;
 using Dr.Modules.Measurements;
 using Dr.Modules.Restores;
 using Dr.Modules.Sources;
-using Dr.Modules.Topology;
 using Dr.Recovery;
 using Dr.Recovery.Running;
-using Dr.Sources.Etcd.Planning;
-using Dr.Sources.Keys.Planning;
-using Dr.Sources.Machines.Planning;
-using Dr.Sources.Machines.Preflight;
 
 namespace Dr.Application.Recovery;
 

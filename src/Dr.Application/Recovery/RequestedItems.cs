@@ -2,7 +2,6 @@ using Dr.Application.Configuration;
 using Dr.Errors;
 using Dr.Findings;
 using Dr.Modules.Restores;
-using Dr.Modules.Topology;
 using Dr.Recovery;
 using Dr.Segments;
 

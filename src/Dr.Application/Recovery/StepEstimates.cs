@@ -2,12 +2,8 @@ using Dr.Application.Configuration;
 using Dr.Drills;
 using Dr.Errors;
 using Dr.Modules.Restores;
-using Dr.Modules.Topology;
 using Dr.Recovery;
 using Dr.Recovery.Running;
-using Dr.Sources.Etcd.Planning;
-using Dr.Sources.Kubernetes.Planning;
-using Dr.Sources.MySql.Planning;
 
 namespace Dr.Application.Recovery;
 

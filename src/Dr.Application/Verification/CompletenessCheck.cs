@@ -5,7 +5,6 @@ using Dr.Manifests;
 using Dr.Opening;
 using Dr.Runs;
 using Dr.Sources.Etcd;
-using Dr.Sources.Etcd.Capture;
 using Dr.Sources.Etcd.Snapshots;
 using Dr.Sources.Kubernetes.Model;
 

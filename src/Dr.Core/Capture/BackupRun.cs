@@ -50,7 +50,12 @@ public sealed class BackupRun(
         var id = RecoveryPointId.New(startedAt, recent.FirstOrDefault()?.Id, random);
         await using var lease = await leases.AcquireAsync($"backup {id}", cancellationToken);
         var unswept = await new UnfinishedPutsSweep(store, layout.PointsPrefix).RunAsync(cancellationToken);
-        var captures = new SourceCaptures(id, sealer, inspection is null ? [] : await inspection(cancellationToken), progress);
+        var captures = new SourceCaptures(
+            id,
+            sealer,
+            inspection is null ? [] : await inspection(cancellationToken),
+            progress
+        );
         await captures.RunAsync(sources, cancellationToken);
         var contents = await SealContentsAsync(id, captures.Captured, cancellationToken);
         var full = Shrinkage.Compare(ManifestOf(id, startedAt, captures, contents, unswept), Compared ?? recent);

@@ -23,7 +23,9 @@ public sealed class Catalog(
     // Each point and each proof takes two round trips. With this concurrency, a year of points lists in seconds from a remote store.
     private const int AtOnce = 8;
 
-    private volatile ReadOnce<RecoveryPointId, PointReading> _points = new(reading => reading.Entry is { Refusal: null });
+    private volatile ReadOnce<RecoveryPointId, PointReading> _points = new(reading =>
+        reading.Entry is { Refusal: null }
+    );
     private readonly ReadOnce<string, ILookup<RecoveryPointId, Hold>> _holds = new(_ => true);
     private readonly ReadOnce<string, (IReadOnlyList<DrillReport> Drills, StoreException? Refusal)> _drills = new(
         reading => reading.Refusal is null
@@ -66,7 +68,10 @@ public sealed class Catalog(
         }
 
         // One unreadable object affects only its point, but a store that returns no point at all must not look empty.
-        if (found.TrueForAll(reading => reading.Entry is null) && found.Find(reading => reading.Refusal is not null) is { } refused)
+        if (
+            found.TrueForAll(reading => reading.Entry is null)
+            && found.Find(reading => reading.Refusal is not null) is { } refused
+        )
         {
             throw refused.Refusal!;
         }
@@ -241,7 +246,11 @@ public sealed class Catalog(
     }
 
     /// <summary>Rechecks a point whose listed size differs from its manifest. Proofs only show what existed when they were made.</summary>
-    private async Task<PointReading> CountAsync(PointReading reading, CatalogEntry entry, CancellationToken cancellationToken)
+    private async Task<PointReading> CountAsync(
+        PointReading reading,
+        CatalogEntry entry,
+        CancellationToken cancellationToken
+    )
     {
         var point = entry.Point;
         // Listed again because the point may have been committed during the first listing. Its objects precede its manifest, so all exist now.

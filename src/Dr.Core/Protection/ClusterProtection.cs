@@ -81,7 +81,10 @@ public sealed record ClusterProtection
                 .Max(drill => (DateTimeOffset?)drill.At),
             PredictedRecovery = RecoveryPrediction.Of(listing.Points, drills),
         };
-        return seen with { Findings = [.. ProtectionRules.Evaluate(seen).OrderByDescending(finding => finding.Severity)] };
+        return seen with
+        {
+            Findings = [.. ProtectionRules.Evaluate(seen).OrderByDescending(finding => finding.Severity)],
+        };
     }
 
     /// <summary>Adds a critical finding that the listing alone does not show.</summary>

@@ -94,7 +94,9 @@ public static class RetentionPlanner
         return remains is { WasPoint: true, WrittenAt: not null }
             && (
                 facts.Holds.Contains(remains.Id)
-                || RetentionRules.Evaluate(policy, [whole, .. facts.Points], now)[remains.Id].Any(verdict => verdict.Stays)
+                || RetentionRules
+                    .Evaluate(policy, [whole, .. facts.Points], now)[remains.Id]
+                    .Any(verdict => verdict.Stays)
             );
     }
 

@@ -11,7 +11,9 @@ internal sealed class RetentionReader(IObjectReader reader, Catalog catalog)
     {
         var layout = catalog.Layout;
         var written = await WrittenAsync(layout.PointsPrefix, cancellationToken);
-        var proofEntries = await reader.ListAsync(layout.ProofsPrefix, cancellationToken).ToListAsync(cancellationToken);
+        var proofEntries = await reader
+            .ListAsync(layout.ProofsPrefix, cancellationToken)
+            .ToListAsync(cancellationToken);
         var held = await WrittenAsync(layout.HoldsPrefix, cancellationToken);
         var holds = await catalog.ReadHoldsAsync(cancellationToken);
         // Listed last, so that a point committed in the meantime is not mistaken for leftovers.
@@ -26,7 +28,10 @@ internal sealed class RetentionReader(IObjectReader reader, Catalog catalog)
         var withManifest = points
             .Select(point => point.Id)
             .Concat(unreadable.Select(finding => RecoveryPointId.Parse(finding.Subject)));
-        var proofs = proofEntries.ToLookup(entry => StoreLayout.PointOf(layout.ProofsPrefix, entry.Key), entry => entry.Key);
+        var proofs = proofEntries.ToLookup(
+            entry => StoreLayout.PointOf(layout.ProofsPrefix, entry.Key),
+            entry => entry.Key
+        );
         var checkedIds = proofs.Select(point => point.Key).OfType<RecoveryPointId>();
         var remains = written.Keys.Concat(checkedIds).Concat(held.Keys).Distinct().Except(withManifest);
         return new RetentionFacts(

@@ -74,7 +74,9 @@ public sealed partial class HostProbe(IHost host)
 
     /// <param name="folder">It need not exist yet.</param>
     public async Task<HostFreeSpace> FreeSpaceAsync(string folder, CancellationToken cancellationToken) =>
-        ParseFreeSpace(Lines(await host.RequireAsync("measure", HostCommand.Shell(FreeSpaceScript, folder), cancellationToken)));
+        ParseFreeSpace(
+            Lines(await host.RequireAsync("measure", HostCommand.Shell(FreeSpaceScript, folder), cancellationToken))
+        );
 
     /// <summary>The machine's own addresses.</summary>
     public async Task<IReadOnlyList<IPAddress>> AddressesAsync(CancellationToken cancellationToken) =>

@@ -40,7 +40,9 @@ public static class SshFailure
 
     public static HostException Of(string name, SshAccess access, HostResult result)
     {
-        var (expected, hint) = s_known.FirstOrDefault(known => result.Error.Contains(known.Mentions, StringComparison.Ordinal));
+        var (expected, hint) = s_known.FirstOrDefault(known =>
+            result.Error.Contains(known.Mentions, StringComparison.Ordinal)
+        );
         var why = result
             .Error.Split('\n', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries)
             .LastOrDefault(line => expected is null || line.Contains(expected, StringComparison.Ordinal));

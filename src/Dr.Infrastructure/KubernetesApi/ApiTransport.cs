@@ -85,7 +85,8 @@ internal sealed class ApiTransport : IDisposable
             CertificateChainPolicy = _login.Authorities is { } authorities
                 ? TrustedAuthorities.PolicyOf(authorities, _clock)
                 : null,
-            RemoteCertificateValidationCallback = (_, certificate, chain, errors) => Evaluate(certificate, chain, errors),
+            RemoteCertificateValidationCallback = (_, certificate, chain, errors) =>
+                Evaluate(certificate, chain, errors),
             ClientCertificateContext = _login.Certificate is { } own
                 ? SslStreamCertificateContext.Create(own, _login.CertificateChain, offline: true)
                 : null,

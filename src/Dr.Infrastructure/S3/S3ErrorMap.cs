@@ -114,7 +114,10 @@ internal sealed class S3ErrorMap(S3StoreOptions options, TimeProvider clock)
                 "raise the quota of the bucket or its owner, or free space"
             ),
             // MinIO passes its disk's error on like this.
-            "InternalError" when Mentions("no space left on device") => (StoreErrorKind.Full, "free space on the store"),
+            "InternalError" when Mentions("no space left on device") => (
+                StoreErrorKind.Full,
+                "free space on the store"
+            ),
             // For a missing lock, S3 returns 404 and MinIO 400.
             "NoSuchObjectLockConfiguration" => EvaluateStatus(HttpStatusCode.NotFound),
             // For the deletion of a locked object, S3 denies access and MinIO reports a bad request.

@@ -1,5 +1,4 @@
 using Dr.Errors;
-using Dr.Modules.Topology;
 using Dr.Recovery;
 using Dr.Recovery.Running;
 

@@ -1,5 +1,4 @@
 using Dr.Modules.Measurements;
-using Dr.Modules.Topology;
 using Dr.Randomness;
 using Dr.Recovery;
 using Dr.Runs;

@@ -22,7 +22,12 @@ internal sealed class BrowseOptions
     public bool HasMoment(Invocation invocation) => _moment.Read(invocation) is not null;
 
     /// <summary>Only the parts are completed, because the names of items are encrypted.</summary>
-    public static Argument<string> Item(ProgramEnvironment environment, string name, string description, ArgumentArity arity)
+    public static Argument<string> Item(
+        ProgramEnvironment environment,
+        string name,
+        string description,
+        ArgumentArity arity
+    )
     {
         var item = new Argument<string>(name)
         {

@@ -4,7 +4,6 @@ using Dr.Application.Drills;
 using Dr.Errors;
 using Dr.Infrastructure.CommandLine;
 using Dr.Modules.Restores;
-using Dr.Modules.Topology;
 using Dr.Recovery;
 using Dr.Restore.Views;
 
@@ -54,7 +53,12 @@ internal sealed class DrillCommand : DrCommand
             ? InventoryFile.Read(file, SourceModules.Of(invocation.ProgramEnvironment))
             : null;
         var cluster = configuration.Cluster(invocation.Value(_cluster) ?? inventory?.Cluster.ToString());
-        using var run = new DrillRun(configuration, cluster, RestoreComposition.ProgramName, invocation.ProgramEnvironment);
+        using var run = new DrillRun(
+            configuration,
+            cluster,
+            RestoreComposition.ProgramName,
+            invocation.ProgramEnvironment
+        );
         var source = await run.FindAsync(
             invocation.Required(_point),
             inventory is null

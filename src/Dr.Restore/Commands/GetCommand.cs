@@ -21,12 +21,7 @@ internal sealed class GetCommand : DrCommand
     {
         Arguments.Add(_point = RestoreArguments.Point(environment));
         Arguments.Add(
-            _item = BrowseOptions.Item(
-                environment,
-                "PART:NAME",
-                "the item, as `ls` names it",
-                ArgumentArity.ExactlyOne
-            )
+            _item = BrowseOptions.Item(environment, "PART:NAME", "the item, as `ls` names it", ArgumentArity.ExactlyOne)
         );
         Options.Add(_showSecrets);
         _browse = new BrowseOptions(this, environment);

@@ -75,7 +75,10 @@ internal sealed class ListCommand : DrCommand
             view = view with { Findings = [hidden, .. view.Findings] };
         }
 
-        invocation.Write(view, console => Show(console, view, points.Layout.PointsPrefix, invocation.Clock.GetUtcNow()));
+        invocation.Write(
+            view,
+            console => Show(console, view, points.Layout.PointsPrefix, invocation.Clock.GetUtcNow())
+        );
         return listing.Findings.Append(hidden).Any(finding => finding?.Severity == Severity.Critical)
             ? ErrorCode.Damaged
             : null;

@@ -34,7 +34,12 @@ internal sealed class MomentOptions
     }
 
     public static MomentChoice ChoiceOf(Invocation invocation, ConfiguredPoints points) =>
-        new(points, SourceModules.Of(invocation.ProgramEnvironment), BrowseOptions.ScratchOf(invocation), invocation.Clock);
+        new(
+            points,
+            SourceModules.Of(invocation.ProgramEnvironment),
+            BrowseOptions.ScratchOf(invocation),
+            invocation.Clock
+        );
 
     /// <summary>Warns of each of these parts that does not reach the requested moment.</summary>
     /// <returns>The exit code of a command that reads them.</returns>

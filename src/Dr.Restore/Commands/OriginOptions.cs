@@ -9,7 +9,6 @@ using Dr.Segments;
 using Dr.Sources.Etcd.Planning;
 using Dr.Sources.Etcd.Recovery;
 using Dr.Sources.Kubeadm.Planning;
-using Dr.Sources.Machines.Planning;
 
 namespace Dr.Restore.Commands;
 

@@ -2,7 +2,6 @@ using System.CommandLine;
 using Dr.Application.Configuration;
 using Dr.Errors;
 using Dr.Infrastructure.CommandLine;
-using Dr.Modules.Topology;
 using Dr.Restore.Views;
 
 namespace Dr.Restore.Commands;
@@ -48,7 +47,10 @@ internal sealed class PreflightCommand : DrCommand
 
     protected override async Task<ErrorCode?> RunAsync(Invocation invocation, CancellationToken cancellationToken)
     {
-        var inventory = InventoryFile.Read(invocation.PathOf(_inventory)!, SourceModules.Of(invocation.ProgramEnvironment));
+        var inventory = InventoryFile.Read(
+            invocation.PathOf(_inventory)!,
+            SourceModules.Of(invocation.ProgramEnvironment)
+        );
         using var composition = new RestoreComposition(invocation);
         var source = invocation.Value(_point) is { } point
             ? await composition.SourceAsync(

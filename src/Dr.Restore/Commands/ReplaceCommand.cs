@@ -42,7 +42,10 @@ internal sealed class ReplaceCommand : DrCommand
     protected override async Task<ErrorCode?> RunAsync(Invocation invocation, CancellationToken cancellationToken)
     {
         _consent.EnsurePossible(invocation);
-        var inventory = InventoryFile.Read(invocation.PathOf(_inventory)!, SourceModules.Of(invocation.ProgramEnvironment));
+        var inventory = InventoryFile.Read(
+            invocation.PathOf(_inventory)!,
+            SourceModules.Of(invocation.ProgramEnvironment)
+        );
         using var composition = new RestoreComposition(invocation);
         var source = new RestoreSource.FromMembers(invocation.Required(_members));
         var plan = await invocation.WithProgressAsync(progress =>

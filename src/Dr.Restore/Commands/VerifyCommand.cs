@@ -74,7 +74,12 @@ internal sealed class VerifyCommand : DrCommand
     }
 
     private static ProofRecorder Recording(Invocation invocation, ConfiguredPoints points) =>
-        new(invocation.ReadConfiguration(), points.Layout, RestoreComposition.ProgramName, invocation.ProgramEnvironment);
+        new(
+            invocation.ReadConfiguration(),
+            points.Layout,
+            RestoreComposition.ProgramName,
+            invocation.ProgramEnvironment
+        );
 
     private static void Show(IAnsiConsole console, VerificationView view)
     {

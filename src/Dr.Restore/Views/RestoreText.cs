@@ -2,7 +2,6 @@ using Dr.Application.Configuration;
 using Dr.Infrastructure.CommandLine;
 using Dr.Infrastructure.Wording;
 using Dr.Modules.Sources;
-using Dr.Modules.Topology;
 using Dr.Recovery;
 using Spectre.Console;
 

@@ -48,7 +48,12 @@ internal sealed class AlertTracker(TimeSpan timeout)
         ];
 
     /// <summary>Records a successful delivery.</summary>
-    public static AlertState Received(AlertState memory, string channel, IReadOnlyList<Notice> notices, DateTimeOffset now)
+    public static AlertState Received(
+        AlertState memory,
+        string channel,
+        IReadOnlyList<Notice> notices,
+        DateTimeOffset now
+    )
     {
         var open = memory.Open.ToDictionary();
         foreach (var notice in notices.Where(notice => open.ContainsKey(notice.Alert.Key)))

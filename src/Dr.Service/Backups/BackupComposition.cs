@@ -78,7 +78,10 @@ internal sealed class BackupComposition : IDisposable
         var context = _configuration.ContextOf(_cluster, recent, _environment, progress) with
         {
             Accepted = Accepted,
-            Storage = ConfiguredStorage.Of(_store, _layout, _configuration, _environment) with { BandwidthLimiter = _limiter },
+            Storage = ConfiguredStorage.Of(_store, _layout, _configuration, _environment) with
+            {
+                BandwidthLimiter = _limiter,
+            },
         };
         var run = new BackupRun(
             [.. _cluster.Sources.Select(source => new DeferredSource(source.Name, () => source.CreateSource(context)))],

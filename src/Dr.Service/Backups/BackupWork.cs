@@ -14,8 +14,11 @@ using Dr.Stores;
 namespace Dr.Service.Backups;
 
 /// <summary>The scheduled <c>dr-service backup</c>. Creates one point per due time, however many instances start it.</summary>
-internal sealed class BackupWork(DrConfiguration configuration, ProgramEnvironment environment, ClusterCatalogs catalogs)
-    : IClusterWork
+internal sealed class BackupWork(
+    DrConfiguration configuration,
+    ProgramEnvironment environment,
+    ClusterCatalogs catalogs
+) : IClusterWork
 {
     private readonly BandwidthLimiter? _limiter = BackupComposition.LimiterOf(configuration, environment);
 

@@ -54,7 +54,12 @@ internal sealed class CheckCommand : DrCommand
             ScheduleCheck.FindFailures(cluster, invocation.Clock.GetUtcNow())
         );
         report = report with { Items = [.. report.Items, .. schedules] };
-        report = await DatabaseCheck.AddToAsync(report, configuration, invocation.ProgramEnvironment, cancellationToken);
+        report = await DatabaseCheck.AddToAsync(
+            report,
+            configuration,
+            invocation.ProgramEnvironment,
+            cancellationToken
+        );
         var page = WebCredentialsCheck.Check(configuration, invocation.ProgramEnvironment);
         report = report with { Findings = [.. report.Findings, .. page.Findings] };
         report = await new ChannelCheck(configuration, invocation.ProgramEnvironment).AddToAsync(

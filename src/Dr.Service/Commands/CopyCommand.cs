@@ -57,7 +57,10 @@ internal sealed class CopyCommand : DrCommand
         var results = await invocation.WithProgressAsync(async progress =>
             await targets
                 .ToAsyncEnumerable()
-                .Select(async (to, stop) => await CopyAsync(from, to, cluster, invocation.ProgramEnvironment, progress, stop))
+                .Select(
+                    async (to, stop) =>
+                        await CopyAsync(from, to, cluster, invocation.ProgramEnvironment, progress, stop)
+                )
                 .ToListAsync(cancellationToken)
         );
         if (results.TrueForAll(result => result.Failure is not null))

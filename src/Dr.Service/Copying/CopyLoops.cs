@@ -198,7 +198,9 @@ internal sealed class CopyLoops(
         using var timer = new PeriodicTimer(s_appendEvery, Clock);
         // Each of the primary's newest segments is tried once, also if it is damaged or has expired.
         var tried = new Dictionary<string, Digest>(StringComparer.Ordinal);
-        while (Clock.GetElapsedTime(startedAt) < s_listSegmentsEvery && await timer.WaitForNextTickAsync(cancellationToken))
+        while (
+            Clock.GetElapsedTime(startedAt) < s_listSegmentsEvery && await timer.WaitForNextTickAsync(cancellationToken)
+        )
         {
             foreach (
                 var last in board

@@ -8,7 +8,8 @@ namespace Dr.Service.Hosting;
 
 /// <summary>Sends readiness and watchdog notifications to systemd (sd_notify(3)), if it requests them.</summary>
 /// <remarks>Never reports stopping: a reload stops one host and starts the next, and systemd would end the process.</remarks>
-internal sealed class SystemdNotifier(ProgramEnvironment environment, IHostApplicationLifetime lifetime) : BackgroundService
+internal sealed class SystemdNotifier(ProgramEnvironment environment, IHostApplicationLifetime lifetime)
+    : BackgroundService
 {
     protected override async Task ExecuteAsync(CancellationToken stoppingToken)
     {

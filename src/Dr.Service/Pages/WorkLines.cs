@@ -41,7 +41,9 @@ internal static class WorkLines
 
     private static Html Running(RunningWork work, DateTimeOffset now) =>
         $"""
-            <li><b>{PageLabels.Of(work.Item.Kind)} of {work.Item.Cluster}</b> for {PageLabels.Rough(now - work.StartedAt)}
+            <li><b>{PageLabels.Of(work.Item.Kind)} of {work.Item.Cluster}</b> for {PageLabels.Rough(
+                now - work.StartedAt
+            )}
             <ul>{work.Steps.Select(Step)}</ul></li>
             """;
 

@@ -15,8 +15,11 @@ using Dr.Verification;
 namespace Dr.Service.Proving;
 
 /// <summary>Reads and decrypts every object of the newest point, and of enough older points to reread all within their interval.</summary>
-internal sealed class VerifyWork(DrConfiguration configuration, ProgramEnvironment environment, ClusterCatalogs catalogs)
-    : IClusterWork
+internal sealed class VerifyWork(
+    DrConfiguration configuration,
+    ProgramEnvironment environment,
+    ClusterCatalogs catalogs
+) : IClusterWork
 {
     // During a store outage each point waits for minutes, and with a full disk every point fails.
     private const int MaxFailedAttempts = 5;

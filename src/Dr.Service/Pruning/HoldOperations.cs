@@ -7,7 +7,11 @@ using Dr.Service.Watching;
 namespace Dr.Service.Pruning;
 
 /// <summary><c>dr-service hold</c> and <c>release</c> for the web interface.</summary>
-internal sealed class HoldOperations(DrConfiguration configuration, ProgramEnvironment environment, ClusterCatalogs catalogs)
+internal sealed class HoldOperations(
+    DrConfiguration configuration,
+    ProgramEnvironment environment,
+    ClusterCatalogs catalogs
+)
 {
     // Holds are in the store, which must not be queried for every page view.
     private static readonly TimeSpan s_fresh = TimeSpan.FromMinutes(1);

@@ -7,9 +7,11 @@ using Microsoft.Extensions.Hosting;
 namespace Dr.Service.Watching;
 
 /// <summary>Polls each cluster's protection status at startup, after each of its jobs, and every few minutes.</summary>
-internal sealed class ProtectionWatch(DrConfiguration configuration, ProgramEnvironment environment, ProtectionBoard board)
-    : BackgroundService,
-        IWorkObserver
+internal sealed class ProtectionWatch(
+    DrConfiguration configuration,
+    ProgramEnvironment environment,
+    ProtectionBoard board
+) : BackgroundService, IWorkObserver
 {
     // Often enough to notice points from other instances, and objectives that are measured in hours.
     private static readonly TimeSpan s_every = TimeSpan.FromMinutes(5);

@@ -4,7 +4,8 @@ using Dr.Runs;
 namespace Dr.Service.Work;
 
 /// <summary>A job running in this process, and its progress.</summary>
-internal sealed class RunningWork(WorkItem item, DateTimeOffset startedAt, Action<RunEvent> report) : IProgress<RunEvent>
+internal sealed class RunningWork(WorkItem item, DateTimeOffset startedAt, Action<RunEvent> report)
+    : IProgress<RunEvent>
 {
     /// <summary>A job that reports no progress for this long may be stuck.</summary>
     /// <remarks>

@@ -43,7 +43,10 @@ public sealed class EtcdSource(
         var started = clock.GetUtcNow();
         var (verdict, unhashed) = await CompareAsync(survey, connections, cancellationToken);
         var ranked = MemberChoice.Of(survey, verdict, options);
-        var inspection = await V2KeysArtifact.InspectAsync(connections.At(ranked[0].Status!.Endpoint), cancellationToken);
+        var inspection = await V2KeysArtifact.InspectAsync(
+            connections.At(ranked[0].Status!.Endpoint),
+            cancellationToken
+        );
         IReadOnlyList<Finding> findings =
         [
             .. SurveyFindings.Of(survey, verdict, options),

@@ -97,7 +97,9 @@ internal sealed class SnapshotCall : ISnapshotSource
         var code = known && int.TryParse(values!.First(), CultureInfo.InvariantCulture, out var number) ? number : -1;
         if (known ? code != 0 : isEnd)
         {
-            var message = headers.TryGetValues("grpc-message", out var texts) ? Uri.UnescapeDataString(texts.First()) : "";
+            var message = headers.TryGetValues("grpc-message", out var texts)
+                ? Uri.UnescapeDataString(texts.First())
+                : "";
             var detail = known ? message : "the stream ended without a status";
             var status = known ? (StatusCode)code : StatusCode.Unavailable;
             throw EtcdErrorMap.OfStatus(Question, transport.Endpoint, status, detail);

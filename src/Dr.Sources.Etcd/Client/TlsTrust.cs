@@ -48,7 +48,8 @@ internal sealed class TlsTrust : IDisposable
         {
             CertificateRevocationCheckMode = X509RevocationMode.NoCheck,
             CertificateChainPolicy = TrustedAuthorities.PolicyOf(_authorities, _clock),
-            RemoteCertificateValidationCallback = (_, certificate, chain, errors) => Evaluate(certificate, chain, errors),
+            RemoteCertificateValidationCallback = (_, certificate, chain, errors) =>
+                Evaluate(certificate, chain, errors),
             LocalCertificateSelectionCallback = _client is null ? (_, _, _, remote, _) => AskedInVain(remote) : null,
             ClientCertificateContext = _client is null
                 ? null

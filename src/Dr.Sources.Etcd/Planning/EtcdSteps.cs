@@ -26,9 +26,12 @@ public static class EtcdSteps
         var members = inventory.RequiredEtcd.Members;
         List<RestoreStep> steps =
         [
-            new RestoreStep(Preflight, "measure and check the hosts", [], "nothing to undo: it only reads").BeforeBarriers(
-                PlanBarrier.Checked
-            ),
+            new RestoreStep(
+                Preflight,
+                "measure and check the hosts",
+                [],
+                "nothing to undo: it only reads"
+            ).BeforeBarriers(PlanBarrier.Checked),
             HostSteps.Claiming([Preflight], $"remove {Files(inventory)}"),
             // Stage first, so that a snapshot that cannot be opened or sent never takes down a running cluster.
             new RestoreStep(
@@ -37,7 +40,9 @@ public static class EtcdSteps
                 [HostSteps.Claim],
                 "remove the run's folder"
             ).BeforeBarriers(PlanBarrier.Staged),
-            Silence(plan).AfterBarriers(PlanBarrier.Staged, PlanBarrier.ServicesStopped).BeforeBarriers(PlanBarrier.Fenced),
+            Silence(plan)
+                .AfterBarriers(PlanBarrier.Staged, PlanBarrier.ServicesStopped)
+                .BeforeBarriers(PlanBarrier.Fenced),
             new(Inspect, "compute the expected state from the snapshot", [Stage], "nothing to undo: it only reads"),
         ];
         steps.AddRange(

@@ -65,7 +65,10 @@ internal sealed class PeerConnectivity(HostSet hosts, IReadOnlyList<EtcdMemberEn
     {
         var calls = listeners.Select(listener => listener.Call).ToList();
         var answers = await new LinkProbe(hosts[from]).CallAsync(calls, cancellationToken);
-        return listeners.Zip(answers.Outcomes, (listener, answer) => new PeerCall(from, listener, listener.Evaluate(answer)));
+        return listeners.Zip(
+            answers.Outcomes,
+            (listener, answer) => new PeerCall(from, listener, listener.Evaluate(answer))
+        );
     }
 
     private static Finding Blocked(IReadOnlyList<PeerCall> calls)

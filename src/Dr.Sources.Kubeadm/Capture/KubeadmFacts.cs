@@ -1,5 +1,4 @@
 using Dr.Infrastructure.KeyMaterial;
-using Dr.Sources.Kubeadm.Model;
 
 namespace Dr.Sources.Kubeadm.Capture;
 

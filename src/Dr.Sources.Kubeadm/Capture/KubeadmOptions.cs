@@ -7,7 +7,6 @@ using Dr.Modules.Topology;
 using Dr.Pipelines.Age;
 using Dr.Randomness;
 using Dr.Recovery;
-using Dr.Sources.Kubeadm.Model;
 
 namespace Dr.Sources.Kubeadm.Capture;
 

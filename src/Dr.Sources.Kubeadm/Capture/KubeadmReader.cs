@@ -119,7 +119,10 @@ public sealed class KubeadmReader(TimeProvider clock, IRandomSource random)
     private IReadOnlyList<Finding> Expiring(BundleFacts facts, ControlPlaneFiles files)
     {
         var authorities = facts with { Files = [.. facts.Files.IntersectBy(files.Authorities, file => file.Path)] };
-        return new KeyRules(clock.GetUtcNow(), s_expiryWarning).Evaluate(new KeyFacts { Bundles = [authorities] }, null);
+        return new KeyRules(clock.GetUtcNow(), s_expiryWarning).Evaluate(
+            new KeyFacts { Bundles = [authorities] },
+            null
+        );
     }
 
     private static Finding Skipped((string Host, DrException Error) failure) =>

@@ -127,9 +127,12 @@ public static class KubeadmSteps
                     )
                     .AfterBarriers(PlanBarrier.StateRestored)
             ),
-            new RestoreStep(ApiServers, "wait for the API servers", Each(ControlPlane, planes), ReadOnly).BeforeBarriers(
-                PlanBarrier.ApiReady
-            ),
+            new RestoreStep(
+                ApiServers,
+                "wait for the API servers",
+                Each(ControlPlane, planes),
+                ReadOnly
+            ).BeforeBarriers(PlanBarrier.ApiReady),
         ];
     }
 

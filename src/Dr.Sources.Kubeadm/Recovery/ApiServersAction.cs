@@ -2,7 +2,6 @@ using Dr.Errors;
 using Dr.Infrastructure.KubernetesApi;
 using Dr.Recovery;
 using Dr.Recovery.Running;
-using Dr.Sources.Kubeadm.Model;
 using Dr.Sources.Kubeadm.Planning;
 
 namespace Dr.Sources.Kubeadm.Recovery;

@@ -1,7 +1,6 @@
 using Dr.Errors;
 using Dr.Infrastructure.Hosts;
 using Dr.Recovery.Running;
-using Dr.Sources.Kubeadm.Model;
 using Dr.Sources.Kubeadm.Planning;
 
 namespace Dr.Sources.Kubeadm.Recovery;

@@ -2,7 +2,6 @@ using Dr.Findings;
 using Dr.Infrastructure.Hosts;
 using Dr.Infrastructure.KeyMaterial;
 using Dr.Recovery.Running;
-using Dr.Sources.Kubeadm.Model;
 
 namespace Dr.Sources.Kubeadm.Recovery;
 

@@ -5,7 +5,6 @@ using Dr.Infrastructure.KubernetesApi;
 using Dr.Modules.Measurements;
 using Dr.Modules.Restores;
 using Dr.Recovery.Running;
-using Dr.Sources.Kubeadm.Model;
 using Dr.Sources.Kubeadm.Planning;
 
 namespace Dr.Sources.Kubeadm.Recovery;

@@ -3,7 +3,6 @@ using Dr.Modules.Restores;
 using Dr.Modules.Topology;
 using Dr.Recovery;
 using Dr.Recovery.Running;
-using Dr.Sources.Kubeadm.Model;
 using Dr.Sources.Kubeadm.Planning;
 
 namespace Dr.Sources.Kubeadm.Recovery;

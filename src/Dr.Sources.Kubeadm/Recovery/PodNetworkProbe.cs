@@ -1,5 +1,4 @@
 using Dr.Infrastructure.Hosts;
-using Dr.Sources.Kubeadm.Model;
 
 namespace Dr.Sources.Kubeadm.Recovery;
 

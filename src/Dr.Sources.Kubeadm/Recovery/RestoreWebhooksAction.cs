@@ -1,7 +1,6 @@
 using Dr.Findings;
 using Dr.Infrastructure.KubernetesApi;
 using Dr.Recovery.Running;
-using Dr.Sources.Kubeadm.Model;
 using Dr.Sources.Kubeadm.Planning;
 
 namespace Dr.Sources.Kubeadm.Recovery;

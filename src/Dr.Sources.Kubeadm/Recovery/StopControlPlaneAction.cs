@@ -1,5 +1,4 @@
 using Dr.Recovery.Running;
-using Dr.Sources.Kubeadm.Model;
 using Dr.Sources.Kubeadm.Planning;
 
 namespace Dr.Sources.Kubeadm.Recovery;

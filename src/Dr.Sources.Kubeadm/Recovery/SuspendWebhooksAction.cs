@@ -1,6 +1,5 @@
 using Dr.Findings;
 using Dr.Recovery.Running;
-using Dr.Sources.Kubeadm.Model;
 using Dr.Sources.Kubeadm.Planning;
 
 namespace Dr.Sources.Kubeadm.Recovery;

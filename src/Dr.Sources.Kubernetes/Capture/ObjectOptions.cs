@@ -61,7 +61,11 @@ public sealed record ObjectOptions(ClusterConnectionOptions Connection, ObjectCa
 
     /// <summary>Checks that the account may list everything that would be exported, and no Secret.</summary>
     public Task CheckAsync(SourceContext context, CheckList list, CancellationToken cancellationToken) =>
-        list.CheckAsync(Name, Connection.Kubeconfig ?? "in-cluster", () => InspectAsync(context, list, cancellationToken));
+        list.CheckAsync(
+            Name,
+            Connection.Kubeconfig ?? "in-cluster",
+            () => InspectAsync(context, list, cancellationToken)
+        );
 
     private async Task<string> InspectAsync(SourceContext context, CheckList list, CancellationToken cancellationToken)
     {

@@ -94,7 +94,9 @@ internal static class DefinitionVersions
         {
             if (versions[i].ObjectAt("schema", "openAPIV3Schema") is { } schema)
             {
-                foreach (var words in new StructuralSchema().Repair(schema, $"/spec/versions/{i}/schema/openAPIV3Schema"))
+                foreach (
+                    var words in new StructuralSchema().Repair(schema, $"/spec/versions/{i}/schema/openAPIV3Schema")
+                )
                 {
                     yield return words;
                 }

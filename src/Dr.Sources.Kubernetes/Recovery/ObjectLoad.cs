@@ -145,7 +145,10 @@ internal sealed class ObjectLoad(ApiClient client, TypeMatch types, StagedObject
         }
 
         _changes.Apply(one.Name, content, one.WasThere);
-        if (Gates.Are(one.Name.Type) && await _gates.InspectAsync(one.Name, content, cancellationToken) is { } inspection)
+        if (
+            Gates.Are(one.Name.Type)
+            && await _gates.InspectAsync(one.Name, content, cancellationToken) is { } inspection
+        )
         {
             if (inspection.IsParked)
             {

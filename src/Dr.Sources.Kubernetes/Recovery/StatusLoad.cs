@@ -66,7 +66,13 @@ internal sealed class StatusLoad(ApiClient client, TypeMatch types, StagedObject
         }
         catch (ClusterException e) when (Refusals.IsOfObject(e))
         {
-            tally.Report(Refusals.Of(one.Name, e) with { Code = "objects.status-refused", Severity = Severity.Warning });
+            tally.Report(
+                Refusals.Of(one.Name, e) with
+                {
+                    Code = "objects.status-refused",
+                    Severity = Severity.Warning,
+                }
+            );
         }
     }
 }

@@ -15,7 +15,8 @@ internal sealed record LoadBalancerResponse(int? Status, IReadOnlyDictionary<str
     public bool IsUnanswered { get; init; }
 
     /// <summary>In words, for messages.</summary>
-    public string Description => Failure ?? (Status is { } status ? $"it answers {status}" : "it answers, but not in HTTP");
+    public string Description =>
+        Failure ?? (Status is { } status ? $"it answers {status}" : "it answers, but not in HTTP");
 
     public static LoadBalancerResponse Failed(string why, bool isUnanswered = false) =>
         new(null, new Dictionary<string, string>(), "") { Failure = why, IsUnanswered = isUnanswered };

@@ -25,7 +25,9 @@ internal sealed class LinkMeasuring(Inventory inventory, string run)
         var served = await Task.WhenAll(machines.Select(machine => ServeAsync(machine, cancellationToken)));
         var called = await Task.WhenAll(machines.Select(machine => CallAsync(machine, served, cancellationToken)));
         var links = called.SelectMany(from => from).ToList();
-        var received = await Task.WhenAll(served.Select(host => ReceiveAsync(host, machines, links, cancellationToken)));
+        var received = await Task.WhenAll(
+            served.Select(host => ReceiveAsync(host, machines, links, cancellationToken))
+        );
         return
         [
             .. links.Select(link =>

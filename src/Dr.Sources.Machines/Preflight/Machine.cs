@@ -68,7 +68,11 @@ public sealed class Machine(IHost host, HostEntry entry, Inventory inventory, bo
                     KubeletVersion = versions.GetValueOrDefault(Kubelet),
                     OldData = isOwn ? [.. Facts.EtcdData.Where(folder => folder != Member?.DataDirectory)] : [],
                     Certificates = Member is { } member
-                        ? await new CertificateProbe(host).InspectAsync(inventory.RequiredEtcd, member, cancellationToken)
+                        ? await new CertificateProbe(host).InspectAsync(
+                            inventory.RequiredEtcd,
+                            member,
+                            cancellationToken
+                        )
                         : [],
                 };
                 if (inventory.Etcd?.IssuesCertificates == true)

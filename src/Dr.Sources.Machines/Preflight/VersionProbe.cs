@@ -19,8 +19,13 @@ internal sealed class VersionProbe(IHost host)
         CancellationToken cancellationToken
     )
     {
-        var message = await host.RequireAsync("ask for versions", HostCommand.Shell(Script, programs), cancellationToken);
-        return message.Split('\n')
+        var message = await host.RequireAsync(
+            "ask for versions",
+            HostCommand.Shell(Script, programs),
+            cancellationToken
+        );
+        return message
+            .Split('\n')
             .Select(line => line.Split(' '))
             .Where(words => words is [_, { Length: > 0 }])
             .ToDictionary(words => words[0], words => words[1]);

@@ -9,7 +9,12 @@ internal sealed class MySqlCheck(SourceContext context, CheckList list)
 {
     public async Task<string> InspectAsync(MySqlOptions mysql, CancellationToken cancellationToken)
     {
-        var inspection = await ServerCheck.RunAsync(mysql.Connection, mysql.Capture, context.Variable, cancellationToken);
+        var inspection = await ServerCheck.RunAsync(
+            mysql.Connection,
+            mysql.Capture,
+            context.Variable,
+            cancellationToken
+        );
         list.Find(inspection.Findings);
         list.Tokens.AddBootstrapKeys(
             await KineTable.ListKeysAsync(

@@ -8,7 +8,11 @@ internal static class BinlogRequirements
 {
     /// <param name="status">The row of <c>SHOW MASTER STATUS</c>; null if there is none.</param>
     /// <returns>The first obstacle; null if there is none.</returns>
-    public static (string Why, string Hint)? Evaluate(ServerSurvey survey, SqlRow? status, IReadOnlyList<string> schemas)
+    public static (string Why, string Hint)? Evaluate(
+        ServerSurvey survey,
+        SqlRow? status,
+        IReadOnlyList<string> schemas
+    )
     {
         var (only, ignored) = (Names(status, "Binlog_Do_DB"), Names(status, "Binlog_Ignore_DB"));
         var relays = (survey["log_replica_updates"] ?? survey["log_slave_updates"]) == "ON";

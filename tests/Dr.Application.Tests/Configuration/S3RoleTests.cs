@@ -40,7 +40,9 @@ public abstract class S3RoleTests(S3RoleScenario scenario)
     [Fact]
     public async Task The_writer_makes_a_point_the_restorer_opens_it_the_prover_records_it_and_the_pruner_removes_it()
     {
-        var probed = await new StoreProbe(scenario.As("dr-writer"), scenario.Lab.Layout, scenario.Lab.Random).RunAsync(Cancellation);
+        var probed = await new StoreProbe(scenario.As("dr-writer"), scenario.Lab.Layout, scenario.Lab.Random).RunAsync(
+            Cancellation
+        );
         var made = await scenario.Lab.Backup(scenario.As("dr-writer"), Source).RunAsync(Cancellation);
         var point = await OpenAsync(made.Id);
         var verified = await new Verifier(
@@ -60,7 +62,9 @@ public abstract class S3RoleTests(S3RoleScenario scenario)
         await scenario.Lab.Holds(scenario.As("dr-writer")).ReleaseAsync(made.Id, "it is over", "test", Cancellation);
         scenario.Lab.Clock.Advance(TimeSpan.FromDays(1));
         await scenario.Lab.Backup(scenario.As("dr-writer"), Source).RunAsync(Cancellation);
-        var pruned = await scenario.Lab.Pruner(s_newestAlone, scenario.As("dr-pruner")).RunAsync(int.MaxValue, Cancellation);
+        var pruned = await scenario
+            .Lab.Pruner(s_newestAlone, scenario.As("dr-pruner"))
+            .RunAsync(int.MaxValue, Cancellation);
 
         Assert.EndsWith("read back and deleted, also as a multipart upload", probed, StringComparison.Ordinal);
         Assert.True(verified.Passed);
@@ -75,7 +79,12 @@ public abstract class S3RoleTests(S3RoleScenario scenario)
         var files = new BytesSource("files", ("files/one", [1, 2, 3]));
         var made = await scenario.Lab.Backup(scenario.As("dr-writer"), files).RunAsync(Cancellation);
         var configuration = scenario.Configure("dr-prover");
-        using var run = new DrillRun(configuration, configuration.Clusters[0], "dr-restore", ProgramEnvironment.OfProcess());
+        using var run = new DrillRun(
+            configuration,
+            configuration.Clusters[0],
+            "dr-restore",
+            ProgramEnvironment.OfProcess()
+        );
 
         var held = await run.HoldAsync(
             await run.FindAsync($"{made.Id}", [], Cancellation),
@@ -92,7 +101,10 @@ public abstract class S3RoleTests(S3RoleScenario scenario)
         // the report and the page, each with its signature
         Assert.Equal(4, (await KeysAsync($"{held.Key}"[..^StoreLayout.DrillSuffix.Length])).Count);
         var evidence = new DrillLog(scenario.Lab.Layout, [scenario.Lab.SigningKey.Public]);
-        Assert.Equal(made.Id, Assert.Single(await evidence.ReadAsync(scenario.As("dr-restorer"), 1, Cancellation)).Point);
+        Assert.Equal(
+            made.Id,
+            Assert.Single(await evidence.ReadAsync(scenario.As("dr-restorer"), 1, Cancellation)).Point
+        );
     }
 
     [Theory]
@@ -170,7 +182,9 @@ public abstract class S3RoleTests(S3RoleScenario scenario)
         // a prune takes the lease, which is locked too, and skips what it may not remove yet
         scenario.Lab.Clock.Advance(TimeSpan.FromDays(1));
         await scenario.Lab.Backup(scenario.As("dr-writer"), Source).RunAsync(Cancellation);
-        var pruned = await scenario.Lab.Pruner(s_newestAlone, scenario.As("dr-pruner", rule)).RunAsync(int.MaxValue, Cancellation);
+        var pruned = await scenario
+            .Lab.Pruner(s_newestAlone, scenario.As("dr-pruner", rule))
+            .RunAsync(int.MaxValue, Cancellation);
         Assert.DoesNotContain(made.Id, pruned.Removed);
     }
 
@@ -178,7 +192,10 @@ public abstract class S3RoleTests(S3RoleScenario scenario)
         Assert.Equal("AccessDenied", (await Assert.ThrowsAsync<AmazonS3Exception>(attempt)).ErrorCode);
 
     private Task<RecoveryPoint> OpenAsync(RecoveryPointId id) =>
-        new Catalog(scenario.As("dr-restorer"), scenario.Lab.Layout, [scenario.Lab.SigningKey.Public]).OpenAsync(id, Cancellation);
+        new Catalog(scenario.As("dr-restorer"), scenario.Lab.Layout, [scenario.Lab.SigningKey.Public]).OpenAsync(
+            id,
+            Cancellation
+        );
 
     private Task<List<string>> KeysAsync(string prefix) => scenario.As("dr-restorer").KeysAsync(prefix, Cancellation);
 
@@ -239,7 +256,11 @@ public sealed class MinioRoleTests(MinioRoleScenario scenario) : S3RoleTests(sce
     }
 }
 
-public sealed class ReleasedRoleTests(ReleasedRoleScenario scenario) : S3RoleTests(scenario), IClassFixture<ReleasedRoleScenario>;
+public sealed class ReleasedRoleTests(ReleasedRoleScenario scenario)
+    : S3RoleTests(scenario),
+        IClassFixture<ReleasedRoleScenario>;
 
 [Slow]
-public sealed class RadosRoleTests(RadosRoleScenario scenario) : S3RoleTests(scenario), IClassFixture<RadosRoleScenario>;
+public sealed class RadosRoleTests(RadosRoleScenario scenario)
+    : S3RoleTests(scenario),
+        IClassFixture<RadosRoleScenario>;

@@ -101,7 +101,11 @@ public sealed class InputFileTests : IDisposable
     {
         // why random: xz stores it uncompressed, so only the checksum shows the change
         var file = await MakeAsync("head -c 100000 /dev/urandom | xz -1");
-        await File.WriteAllBytesAsync(file, Flipped(await File.ReadAllBytesAsync(file, Cancellation), 50_000), Cancellation);
+        await File.WriteAllBytesAsync(
+            file,
+            Flipped(await File.ReadAllBytesAsync(file, Cancellation), 50_000),
+            Cancellation
+        );
         using var input = new InputFile(() => Scratch);
 
         await Assert.ThrowsAsync<IntegrityException>(() => input.OpenAsync(file, Cancellation));
@@ -150,7 +154,9 @@ public sealed class InputFileTests : IDisposable
     private async Task<string> MakeAsync(string command)
     {
         string[] arguments = ["-ec", $"{{ {command}; }} >input"];
-        (await StockTools.RunAsync("bash", arguments, folder: _folder.Path, cancellationToken: Cancellation)).Succeeded();
+        (
+            await StockTools.RunAsync("bash", arguments, folder: _folder.Path, cancellationToken: Cancellation)
+        ).Succeeded();
         return _folder.File("input");
     }
 }

@@ -146,7 +146,11 @@ public sealed class StepEstimatesTests
         Assert.Equal((3.0, 3.0, 3.0), Of(third));
 
         static (double?, double?, double?) Of(RestorePlan reported) =>
-            (Seconds(reported, HostSteps.Claim), Seconds(reported, EtcdSteps.Stage), Seconds(reported, EtcdSteps.Restore));
+            (
+                Seconds(reported, HostSteps.Claim),
+                Seconds(reported, EtcdSteps.Stage),
+                Seconds(reported, EtcdSteps.Restore)
+            );
 
         static double? Seconds(RestorePlan reported, string action) =>
             reported.Steps.First(step => step.Action == action).EstimatedSeconds;

@@ -75,7 +75,10 @@ public sealed class SandboxTrialTests(EtcdSourceFixture source) : IDisposable
 
         var reported = Assert.Single(ObjectsOnlyTrial.Redacted([cut, lone]));
 
-        Assert.Equal((Severity.Warning, "objects.redacted", "1 object"), (reported.Severity, reported.Code, reported.Subject));
+        Assert.Equal(
+            (Severity.Warning, "objects.redacted", "1 object"),
+            (reported.Severity, reported.Code, reported.Subject)
+        );
         Assert.Empty(ObjectsOnlyTrial.Redacted([lone]));
     }
 

@@ -115,5 +115,7 @@ public sealed class ServedObjectsTests(BareServer bare) : IClassFixture<BareServ
     }
 
     private async Task DeleteAsync(string space, int map) =>
-        (await bare.Server.KubectlAsync(["-n", space, "delete", "configmap", Clusters.MapName(map)], Cancellation)).Succeeded();
+        (
+            await bare.Server.KubectlAsync(["-n", space, "delete", "configmap", Clusters.MapName(map)], Cancellation)
+        ).Succeeded();
 }

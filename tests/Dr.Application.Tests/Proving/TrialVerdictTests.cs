@@ -23,7 +23,8 @@ public sealed class TrialVerdictTests : IDisposable
     public void Dispose() => _lab.Dispose();
 
     [Fact]
-    public async Task All_data_restored_and_equal_is_proven() => Assert.True(await EvaluateAsync(Report(s_etcd, s_mysql)));
+    public async Task All_data_restored_and_equal_is_proven() =>
+        Assert.True(await EvaluateAsync(Report(s_etcd, s_mysql)));
 
     [Fact]
     public async Task One_data_part_alone_proves_nothing()

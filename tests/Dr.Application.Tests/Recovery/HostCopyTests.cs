@@ -51,7 +51,8 @@ public sealed class HostCopyTests
         var whole = run.ReadCopy();
 
         // why: a remote program sees a cut link as the end of its input
-        await run.Over(new ChangedHost(command => command with { Input = command.Input[..^9] })).WriteAsync(Cancellation);
+        await run.Over(new ChangedHost(command => command with { Input = command.Input[..^9] }))
+            .WriteAsync(Cancellation);
 
         Assert.NotEmpty(whole);
         Assert.Equal(whole, run.ReadCopy());

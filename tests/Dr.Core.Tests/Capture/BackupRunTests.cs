@@ -124,7 +124,11 @@ public sealed class BackupRunTests : IDisposable
     [InlineData(1000, 500, false)]
     [InlineData(99, 1, false)]
     [InlineData(99, 0, true)]
-    public async Task A_source_that_shrank_sharply_is_still_reported_by_the_next_backup(long before, long now, bool isReported)
+    public async Task A_source_that_shrank_sharply_is_still_reported_by_the_next_backup(
+        long before,
+        long now,
+        bool isReported
+    )
     {
         var whole = await _lab.PointAsync(Rows(before));
         _lab.Clock.Advance(TimeSpan.FromDays(1));

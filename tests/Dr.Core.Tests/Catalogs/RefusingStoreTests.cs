@@ -29,9 +29,7 @@ public sealed class RefusingStoreTests : IDisposable
     [Theory]
     [InlineData(StoreErrorKind.Failed)]
     [InlineData(StoreErrorKind.Unavailable)]
-    public async Task An_unreadable_manifest_hides_only_its_point_and_only_while_it_is_unreadable(
-        StoreErrorKind kind
-    )
+    public async Task An_unreadable_manifest_hides_only_its_point_and_only_while_it_is_unreadable(StoreErrorKind kind)
     {
         var (old, newest) = (await _lab.NextAsync(), await _lab.NextAsync());
         _faults.On(StoreVerb.Open, about: $"{_lab.Layout.Manifest(old.Id)}").Fail(kind);
@@ -48,9 +46,7 @@ public sealed class RefusingStoreTests : IDisposable
     [Theory]
     [InlineData(StoreErrorKind.Denied)]
     [InlineData(StoreErrorKind.Unavailable)]
-    public async Task An_unreadable_proof_hides_only_itself_and_only_while_it_is_unreadable(
-        StoreErrorKind kind
-    )
+    public async Task An_unreadable_proof_hides_only_itself_and_only_while_it_is_unreadable(StoreErrorKind kind)
     {
         var point = await _lab.NextAsync();
         await _lab.ProveAsync(point, ProofLevel.Opened, passed: true);

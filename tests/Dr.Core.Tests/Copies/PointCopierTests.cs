@@ -57,7 +57,9 @@ public sealed class PointCopierTests : IDisposable
             var listing = await lab.Copied.ListAsync(Cancellation);
             Assert.Empty(listing.Findings);
             Assert.All(listing.Points, entry => Assert.Equal(0, entry.LostSize));
-            Assert.True(listing.Points.Count == 0 || (await lab.Copied.ReadHoldsAsync(Cancellation)).Contains(point.Id));
+            Assert.True(
+                listing.Points.Count == 0 || (await lab.Copied.ReadHoldsAsync(Cancellation)).Contains(point.Id)
+            );
             await lab.CopyAsync();
             Assert.Equal(await CopyLab.ContentsAsync(lab.Source), await CopyLab.ContentsAsync(lab.Target));
         }

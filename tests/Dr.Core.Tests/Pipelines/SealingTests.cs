@@ -43,7 +43,8 @@ public sealed class SealingTests
     }
 
     [Fact]
-    public void Sealing_without_recipients_is_refused() => Assert.Throws<KeyException>(() => Sealing.For([], Samples.Random));
+    public void Sealing_without_recipients_is_refused() =>
+        Assert.Throws<KeyException>(() => Sealing.For([], Samples.Random));
 
     [Fact]
     public async Task A_flipped_bit_anywhere_in_the_stored_form_is_found_without_any_recorded_digest()

@@ -12,7 +12,10 @@ public sealed class ZstdTests
     [InlineData(1, 7_919)]
     [InlineData(3, 131_072)]
     [InlineData(12, 1_000_003)]
-    public async Task Data_compressed_in_pieces_over_several_windows_decompresses_to_the_same_bytes(int level, int piece)
+    public async Task Data_compressed_in_pieces_over_several_windows_decompresses_to_the_same_bytes(
+        int level,
+        int piece
+    )
     {
         var stage = new ZstdStage(level);
         using var packed = new MemoryStream();

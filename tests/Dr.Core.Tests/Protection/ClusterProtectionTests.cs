@@ -68,7 +68,10 @@ public sealed class ClusterProtectionTests : IDisposable
 
         var reported = Assert.Single((await SeeAsync()).Findings);
 
-        Assert.Equal(("point.damaged", Severity.Warning, $"{old.Id}"), (reported.Code, reported.Severity, reported.Subject));
+        Assert.Equal(
+            ("point.damaged", Severity.Warning, $"{old.Id}"),
+            (reported.Code, reported.Severity, reported.Subject)
+        );
         Assert.Contains("the hashes differ", reported.Message, StringComparison.Ordinal);
     }
 

@@ -27,9 +27,8 @@ public sealed class YearOfNightsTests
     [Theory]
     [InlineData(16)]
     [InlineData(200, Traits = [Tier.Name, Tier.Slow])]
-    public void Every_night_gets_one_good_point_if_possible_and_retention_is_exact_despite_failures(
-        int clusters
-    ) => Parallel.For(0, clusters, KeepsTheRulesForAYear);
+    public void Every_night_gets_one_good_point_if_possible_and_retention_is_exact_despite_failures(int clusters) =>
+        Parallel.For(0, clusters, KeepsTheRulesForAYear);
 
     /// <summary>The same rules with all their effects, see <see cref="UnattendedCluster"/>, for the first of the clusters.</summary>
     /// <remarks>With <c>DR_WHOLE_YEAR=1</c> for 200 of them.</remarks>

@@ -10,7 +10,11 @@ internal static class KilledRun
     /// <param name="inspection">Checks the state after each kill.</param>
     /// <param name="cancellationToken">Cancels the test.</param>
     /// <returns>The last resume, which is not killed.</returns>
-    public static async Task<ProgramResult> OfAsync(Stage stage, Func<Task> inspection, CancellationToken cancellationToken)
+    public static async Task<ProgramResult> OfAsync(
+        Stage stage,
+        Func<Task> inspection,
+        CancellationToken cancellationToken
+    )
     {
         var steps = await StepsAsync(stage, cancellationToken);
         // why: a step ends as the next one begins, unless it runs on every host: then one host can finish while others are still working

@@ -86,7 +86,8 @@ internal sealed class PodSite(
         Waiting.UntilAsync(
             $"'{answer}' is what kubectl answers to {string.Join(' ', question)}",
             Waiting.WaitTimeout,
-            async token => await KubectlAsync(question, token) is { ExitCode: 0, Output: var message } && message == answer,
+            async token =>
+                await KubectlAsync(question, token) is { ExitCode: 0, Output: var message } && message == answer,
             cancellationToken
         );
 

@@ -36,7 +36,11 @@ public sealed class HelmChartTests : IAsyncDisposable
         await StartClusterAsync(image);
         await using var stage = Stage.Create([]);
         await CreateSecretAsync(stage);
-        await File.WriteAllTextAsync(_site.File("values.yaml"), Values(image, stage.Settings.Recipients[0]), Cancellation);
+        await File.WriteAllTextAsync(
+            _site.File("values.yaml"),
+            Values(image, stage.Settings.Recipients[0]),
+            Cancellation
+        );
 
         await HelmAsync(
             "install",

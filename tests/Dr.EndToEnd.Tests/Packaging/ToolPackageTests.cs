@@ -18,7 +18,9 @@ public sealed class ToolPackageTests
         await using var stage = Stage.Create(source.Endpoints);
         var (service, restore) = (await InstallAsync(stage, "dr-service"), await InstallAsync(stage, "dr-restore"));
 
-        var backup = await (stage.Service("backup", Stage.Cluster, "--json") with { Program = service }).RunAsync(Cancellation);
+        var backup = await (stage.Service("backup", Stage.Cluster, "--json") with { Program = service }).RunAsync(
+            Cancellation
+        );
         backup.AssertExitCode(0);
         var keys = await new Keyspace(source.Endpoints).KeysAsync(Cancellation);
         await SourceClusters.LoseAsync(source, Cancellation);
@@ -43,7 +45,9 @@ public sealed class ToolPackageTests
             "--tool-path",
             "tools",
         ];
-        (await StockTools.RunAsync("dotnet", install, folder: stage.Folder, cancellationToken: Cancellation)).Succeeded();
+        (
+            await StockTools.RunAsync("dotnet", install, folder: stage.Folder, cancellationToken: Cancellation)
+        ).Succeeded();
         return stage.File($"tools/{name}");
     }
 }

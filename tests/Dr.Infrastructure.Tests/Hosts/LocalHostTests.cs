@@ -37,6 +37,7 @@ public sealed class LocalHostTests : HostConformance, IDisposable
         Assert.NotNull(some.FreeInodes);
         Assert.Null(none.FreeInodes);
 
-        Task<HostFacts> InspectAsync(string folder) => probe.InspectAsync(folder, TestContext.Current.CancellationToken);
+        Task<HostFacts> InspectAsync(string folder) =>
+            probe.InspectAsync(folder, TestContext.Current.CancellationToken);
     }
 }

@@ -11,7 +11,11 @@ public sealed class SshFailureTests
     [InlineData("sudo: sorry, you must have a tty to run sudo", "must have a tty", "requiretty")]
     [InlineData("root@h: Permission denied (publickey).", "Permission denied", "sudo -E")]
     [InlineData("ssh: Could not resolve hostname h: Name or service not known", "Could not resolve", "IP addresses")]
-    public void The_root_cause_is_reported_instead_of_follow_up_errors_or_harmless_warnings(string output, string cause, string next)
+    public void The_root_cause_is_reported_instead_of_follow_up_errors_or_harmless_warnings(
+        string output,
+        string cause,
+        string next
+    )
     {
         var failure = SshFailure.Of("node1", new SshAccess("10.0.0.1"), new HostResult(255, "", output));
 

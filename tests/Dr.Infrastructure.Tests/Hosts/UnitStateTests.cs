@@ -45,11 +45,7 @@ public sealed class UnitStateTests(LabFixture lab)
         "printf '[Mount]\\nWhat=tmpfs\\nWhere=/srv/unit disk\\nType=tmpfs\\n' >'/run/systemd/system/srv-unit\\x20disk.mount'; systemctl daemon-reload",
         "systemctl start '/srv/unit disk'"
     )]
-    public async Task A_configured_but_unmounted_disk_above_a_path_is_found(
-        string name,
-        string configure,
-        string mount
-    )
+    public async Task A_configured_but_unmounted_disk_above_a_path_is_found(string name, string configure, string mount)
     {
         await RunAsync($"mkdir -p '/srv/{name} disk'; ln -s '/srv/{name} disk' /srv/{name}-link");
         var path = $"/srv/{name}-link/etcd/data";

@@ -109,7 +109,11 @@ public sealed class S3SettingsTests(SharedMinio shared)
             )
         );
 
-        var listing = store.ListAsync("", Cancellation).Select(entry => $"{entry.Key}").ToListAsync(Cancellation).AsTask();
+        var listing = store
+            .ListAsync("", Cancellation)
+            .Select(entry => $"{entry.Key}")
+            .ToListAsync(Cancellation)
+            .AsTask();
 
         if (isWhole)
         {

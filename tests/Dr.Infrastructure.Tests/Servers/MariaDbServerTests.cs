@@ -14,7 +14,11 @@ public sealed class MariaDbServerTests(SharedMariaDb shared) : SqlServerTests
     public async Task The_server_is_version_10_11_and_counts_transactions_by_GTID()
     {
         var server = await shared.GetAsync();
-        Assert.StartsWith("10.11.", await server.ScalarAsync("SELECT VERSION()", null, Cancellation), StringComparison.Ordinal);
+        Assert.StartsWith(
+            "10.11.",
+            await server.ScalarAsync("SELECT VERSION()", null, Cancellation),
+            StringComparison.Ordinal
+        );
         await server.CreateSchemaAsync(cancellationToken: Cancellation);
         Assert.Matches("^0-1-[0-9]+(,|$)", await server.ScalarAsync("SELECT @@gtid_binlog_pos", null, Cancellation));
     }

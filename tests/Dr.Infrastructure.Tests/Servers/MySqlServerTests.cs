@@ -16,7 +16,11 @@ public sealed class MySqlServerTests(SharedMySql shared) : SqlServerTests
     public async Task The_server_is_version_9_and_counts_transactions_by_GTID()
     {
         var server = await shared.GetAsync();
-        Assert.StartsWith("9.", await server.ScalarAsync("SELECT VERSION()", null, Cancellation), StringComparison.Ordinal);
+        Assert.StartsWith(
+            "9.",
+            await server.ScalarAsync("SELECT VERSION()", null, Cancellation),
+            StringComparison.Ordinal
+        );
         await server.CreateSchemaAsync(cancellationToken: Cancellation);
         Assert.Matches(
             "^[0-9a-f-]{36}:1(-[0-9]+)?(:|$)",

@@ -117,7 +117,11 @@ public abstract class SqlServerTests
         );
         Assert.Equal(
             "0:''",
-            await server.ScalarAsync("SELECT CONCAT(e + 0, ':''', e, '''') FROM choices WHERE id = 7", schema, Cancellation)
+            await server.ScalarAsync(
+                "SELECT CONCAT(e + 0, ':''', e, '''') FROM choices WHERE id = 7",
+                schema,
+                Cancellation
+            )
         );
         Assert.Equal(
             "4",
@@ -131,7 +135,9 @@ public abstract class SqlServerTests
             "D83D00410000FFFF",
             await server.ScalarAsync("SELECT HEX(c_ucs2) FROM charsets WHERE id = 4", schema, Cancellation)
         );
-        await Assert.ThrowsAsync<MySqlException>(() => server.ScalarAsync("SELECT * FROM a_on_lost", schema, Cancellation));
+        await Assert.ThrowsAsync<MySqlException>(() =>
+            server.ScalarAsync("SELECT * FROM a_on_lost", schema, Cancellation)
+        );
     }
 
     [Fact]
@@ -149,7 +155,10 @@ public abstract class SqlServerTests
             )
         );
         Assert.Equal("6000", await server.ScalarAsync("SELECT COUNT(*) FROM process_instance", schema, Cancellation));
-        Assert.Equal("0", await server.ScalarAsync("SELECT locked + 0 FROM DATABASECHANGELOGLOCK", schema, Cancellation));
+        Assert.Equal(
+            "0",
+            await server.ScalarAsync("SELECT locked + 0 FROM DATABASECHANGELOGLOCK", schema, Cancellation)
+        );
         var references = await server.RowsAsync(
             "SELECT table_name, column_name, referenced_table_name, referenced_column_name FROM information_schema.key_column_usage WHERE table_schema = DATABASE() AND referenced_table_name IS NOT NULL",
             schema,
@@ -160,7 +169,10 @@ public abstract class SqlServerTests
         {
             var orphans =
                 $"SELECT COUNT(*) FROM `{one[0]}` c LEFT JOIN `{one[2]}` p ON c.`{one[1]}` = p.`{one[3]}` WHERE c.`{one[1]}` IS NOT NULL AND p.`{one[3]}` IS NULL";
-            Assert.True(await server.ScalarAsync(orphans, schema, Cancellation) == "0", $"{one[0]}.{one[1]} has orphans");
+            Assert.True(
+                await server.ScalarAsync(orphans, schema, Cancellation) == "0",
+                $"{one[0]}.{one[1]} has orphans"
+            );
         }
     }
 

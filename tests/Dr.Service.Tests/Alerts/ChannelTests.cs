@@ -177,10 +177,7 @@ public sealed class ChannelTests : IDisposable
     [Theory]
     [InlineData("get", "GET")]
     [InlineData("post", "POST")]
-    public async Task A_good_night_pings_the_dead_mans_switch_with_the_configured_method(
-        string method,
-        string arrives
-    )
+    public async Task A_good_night_pings_the_dead_mans_switch_with_the_configured_method(string method, string arrives)
     {
         await using var server = await HttpRecorder.StartAsync();
         using var channels = Alerts(

@@ -50,7 +50,9 @@ internal sealed class HttpRecorder : IAsyncDisposable
         await context.Request.Body.CopyToAsync(body);
         var headers = string.Join('\n', context.Request.Headers.Select(header => $"{header.Key}: {header.Value}"));
         var path = context.Request.Path.ToString();
-        _requests.Enqueue(new RecordedRequest(context.Request.Method, path, headers, Encoding.UTF8.GetString(body.ToArray())));
+        _requests.Enqueue(
+            new RecordedRequest(context.Request.Method, path, headers, Encoding.UTF8.GetString(body.ToArray()))
+        );
         if (context.Request.ContentType == "application/grpc")
         {
             await ThankAsync(context.Response);

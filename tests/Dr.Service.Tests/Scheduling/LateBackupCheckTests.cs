@@ -21,11 +21,7 @@ public sealed class LateBackupCheckTests : IDisposable
     [InlineData(30, 31.5, Severity.Warning)]
     // started on time, after two missed nights
     [InlineData(30, 72.5, Severity.Warning)]
-    public async Task A_backup_later_than_its_objective_is_a_warning(
-        int objective,
-        double hours,
-        Severity? severity
-    )
+    public async Task A_backup_later_than_its_objective_is_a_warning(int objective, double hours, Severity? severity)
     {
         var cluster = new ClusterOptions
         {

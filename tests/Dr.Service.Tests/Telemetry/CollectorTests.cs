@@ -35,7 +35,9 @@ public sealed class CollectorTests
         // why: it may come in several parts
         string Sent(string service) =>
             string.Concat(
-                server.Requests.Where(message => message.Path == $"{Collector}.{service}/Export").Select(message => message.Body)
+                server
+                    .Requests.Where(message => message.Path == $"{Collector}.{service}/Export")
+                    .Select(message => message.Body)
             );
     }
 }

@@ -45,7 +45,9 @@ public sealed class SecrecyTests
                     Task.FromResult(
                         channels[..4]
                             .All(name => lab.Log.Contains($"delivery to {name} failed", StringComparison.Ordinal))
-                            && server.Requests.Any(message => message.Body.Contains("is failing:", StringComparison.Ordinal))
+                            && server.Requests.Any(message =>
+                                message.Body.Contains("is failing:", StringComparison.Ordinal)
+                            )
                     )
             );
             metrics = await lab.MetricsAsync();
@@ -58,14 +60,20 @@ public sealed class SecrecyTests
 
         Assert.Contains("dr_alert_channel_up", metrics, StringComparison.Ordinal);
         Assert.DoesNotContain(Canary, metrics + state, StringComparison.OrdinalIgnoreCase);
-        Assert.DoesNotContain(server.Requests, message => message.Body.Contains(Canary, StringComparison.OrdinalIgnoreCase));
+        Assert.DoesNotContain(
+            server.Requests,
+            message => message.Body.Contains(Canary, StringComparison.OrdinalIgnoreCase)
+        );
         // the messages did arrive
         Assert.Contains(server.Requests, message => message.Path == $"/404/{Canary}-chat");
         // why: the spans of one trace may come in several parts
         var traces = server.Requests.Where(message => message.Path == "/v1/traces").ToList();
         Assert.Contains(traces, trace => trace.Body.Contains("etcd/snapshot.db", StringComparison.Ordinal));
         Assert.All(traces, trace => Assert.Contains($"{Canary}-collector", trace.Headers, StringComparison.Ordinal));
-        Assert.Contains(server.Requests, message => message.Path == "/v1/metrics" && message.Body.Contains("dr_build_info"));
+        Assert.Contains(
+            server.Requests,
+            message => message.Path == "/v1/metrics" && message.Body.Contains("dr_build_info")
+        );
     }
 
     [Theory]
@@ -81,11 +89,7 @@ public sealed class SecrecyTests
     )]
     // the server responds with the bucket's name as its status, and echoes the whole request
     [InlineData("file:\n    directory: store", "s3: {bucket: '403', endpoint: SERVER, pathStyle: true}", "store s3")]
-    public async Task No_secret_of_an_unusable_source_or_store_is_revealed(
-        string from,
-        string to,
-        string reported
-    )
+    public async Task No_secret_of_an_unusable_source_or_store_is_revealed(string from, string to, string reported)
     {
         // why: the store's library reads its credentials from there
         Environment.SetEnvironmentVariable("AWS_ACCESS_KEY_ID", "dr");

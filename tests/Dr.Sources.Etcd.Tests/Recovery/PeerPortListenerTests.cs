@@ -18,7 +18,12 @@ public sealed class PeerPortListenerTests(LabFixture lab)
     {
         var host = lab.Lab.Host("node2");
         var peer = new Uri($"http://{Lab.Address("node2")}:2380");
-        var listener = await PeerPortListener.OpenAsync(host, peer, RunId.Parse("run-20261122T031000Z-000001"), Cancellation);
+        var listener = await PeerPortListener.OpenAsync(
+            host,
+            peer,
+            RunId.Parse("run-20261122T031000Z-000001"),
+            Cancellation
+        );
 
         var open = await CallAsync(listener);
         await lab.Lab.DoAsync(["block", "node2", "2380", "reject", "node1"], Cancellation);

@@ -66,7 +66,10 @@ public sealed class StagedOnceTests : IDisposable
         var step = new RestoreStep(EtcdSteps.Stage, "", EtcdSteps.Stage, [], "");
         var none = new Dictionary<string, StepOutcome>();
         var action = new StageAction(HostSet.Of(inventory, TimeProvider.System), source);
-        await action.ExecuteAsync(new StepContext(plan, step, _folder.Path, 1, none, new Progress<RunEvent>()), Cancellation);
+        await action.ExecuteAsync(
+            new StepContext(plan, step, _folder.Path, 1, none, new Progress<RunEvent>()),
+            Cancellation
+        );
         return action.HasCheckedBytes;
     }
 

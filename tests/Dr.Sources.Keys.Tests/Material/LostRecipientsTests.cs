@@ -18,7 +18,10 @@ public sealed class LostRecipientsTests : IDisposable
     [Theory]
     [InlineData(Data, "clusters[].recipients")]
     [InlineData(Keys, "clusters[].keys.recipients")]
-    public async Task A_recipient_of_recent_points_that_is_missing_from_the_new_one_is_reported(string artifact, string setting)
+    public async Task A_recipient_of_recent_points_that_is_missing_from_the_new_one_is_reported(
+        string artifact,
+        string setting
+    )
     {
         _lab.Recent = [await PointAsync(artifact, recipients => [.. recipients, "age1safe"])];
 

@@ -29,7 +29,11 @@ public sealed class LivingClusterTests
     [InlineData("resources.cattle.io", "restores", true)]
     [InlineData("tekton.dev", "pipelineruns", true)]
     [InlineData("example.com", "widgets", false)]
-    public void Objects_whose_creation_triggers_work_are_not_recreated_by_default(string group, string plural, bool isOrder)
+    public void Objects_whose_creation_triggers_work_are_not_recreated_by_default(
+        string group,
+        string plural,
+        bool isOrder
+    )
     {
         var name = Sample.Name(Sample.Type(group, "Any", plural), "x");
 

@@ -31,7 +31,11 @@ public sealed class ObjectComparisonTests
     [InlineData("""{"a": {"b": 1}}""", """{"a": "text"}""", "/a has another value")]
     [InlineData("""{"rules": [1]}""", """{"rules": [2]}""", "/rules/0 has another value")]
     [InlineData("""{"podSelector": {}}""", "{}", "/podSelector is missing")]
-    public void A_captured_value_that_is_missing_or_changed_is_a_difference(string wanted, string found, string expected)
+    public void A_captured_value_that_is_missing_or_changed_is_a_difference(
+        string wanted,
+        string found,
+        string expected
+    )
     {
         var difference = ObjectComparison.Between(Sample.Deployments, Json(wanted), Json(found))[0];
 
@@ -215,11 +219,7 @@ public sealed class ObjectComparisonTests
         """{"strategy": {"type": "RollingUpdate", "rollingUpdate": {"maxSurge": 7}}}""",
         "/strategy/rollingUpdate/maxSurge was not captured"
     )]
-    public void A_Kubernetes_field_with_a_non_default_value_is_reported(
-        string wanted,
-        string found,
-        string expected
-    )
+    public void A_Kubernetes_field_with_a_non_default_value_is_reported(string wanted, string found, string expected)
     {
         var difference = Assert.Single(ObjectComparison.Between(Sample.Deployments, Json(wanted), Json(found)));
 

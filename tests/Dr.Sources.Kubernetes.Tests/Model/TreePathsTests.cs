@@ -12,7 +12,8 @@ public sealed class TreePathsTests
     [InlineData("ä", "%C3%A4")]
     [InlineData("a b*", "a%20b%2A")]
     [InlineData("A_b~", "A_b%7E")]
-    public void Object_names_are_converted_to_file_names(string name, string file) => Assert.Equal(file, TreePaths.Encode(name));
+    public void Object_names_are_converted_to_file_names(string name, string file) =>
+        Assert.Equal(file, TreePaths.Encode(name));
 
     [Fact]
     public void A_name_of_any_length_gets_its_own_file()

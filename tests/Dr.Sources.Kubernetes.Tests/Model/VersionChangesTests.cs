@@ -144,7 +144,11 @@ public sealed class VersionChangesTests
     [Theory]
     [InlineData("{}", false, 1)]
     [InlineData("""{"matchLabels": {"a": "b"}}""", true, 0)]
-    public void A_budget_that_selects_no_pods_does_not_select_all_after_conversion(string selector, bool stays, int words)
+    public void A_budget_that_selects_no_pods_does_not_select_all_after_conversion(
+        string selector,
+        bool stays,
+        int words
+    )
     {
         var content = Object("policy/v1beta1", $$"""{"minAvailable": 1, "selector": {{selector}}}""");
 
@@ -200,7 +204,10 @@ public sealed class VersionChangesTests
     [InlineData("NoneOnDryRun", 0)]
     [InlineData("Some", 1)]
     [InlineData("Unknown", 1)]
-    public void A_webhook_keeps_its_old_defaults_and_settings_that_v1_cannot_express_are_reported(string effects, int unreported)
+    public void A_webhook_keeps_its_old_defaults_and_settings_that_v1_cannot_express_are_reported(
+        string effects,
+        int unreported
+    )
     {
         var content = Sample.Json(
             $$""" "apiVersion": "admissionregistration.k8s.io/v1beta1", "webhooks": [{"name": "a", "sideEffects": "{{effects}}"}] """

@@ -97,5 +97,7 @@ public sealed class NewerServerTests(SharedApiServer shared) : IDisposable
         );
 
     private static async Task<string> AskAsync(ApiServer server, string what, string path) =>
-        (await server.KubectlAsync(["-n", "beta", "get", what, "-o", $"jsonpath={path}"], Cancellation)).Succeeded().Output;
+        (await server.KubectlAsync(["-n", "beta", "get", what, "-o", $"jsonpath={path}"], Cancellation))
+            .Succeeded()
+            .Output;
 }

@@ -58,7 +58,9 @@ internal sealed class ObjectsLab : IProgress<RunEvent>, IDisposable
     public static async Task<SortedDictionary<string, JsonObject>> ReadAsync(ApiServer server)
     {
         using var client = await Clusters.ConnectAsync(server);
-        var types = (await new Discovery(client).ReadAsync(Cancellation)).Exported.Where(type => TypeRules.Why(type) is null);
+        var types = (await new Discovery(client).ReadAsync(Cancellation)).Exported.Where(type =>
+            TypeRules.Why(type) is null
+        );
         var found = new SortedDictionary<string, JsonObject>(StringComparer.Ordinal);
         var services = new ServicesWithSelector();
         foreach (var type in types.OrderBy(type => type.Name == "services" ? 0 : 1))

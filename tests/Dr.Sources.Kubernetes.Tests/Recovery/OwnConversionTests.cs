@@ -94,5 +94,7 @@ public sealed class OwnConversionTests(SharedApiServer shared)
         server.CreateAsync([new NewObject(collection, json)], Cancellation);
 
     private static async Task<JsonObject> AskAsync(ApiServer server, string path) =>
-        JsonNode.Parse((await server.KubectlAsync(["get", "--raw", path], Cancellation)).Succeeded().Output)!.AsObject();
+        JsonNode
+            .Parse((await server.KubectlAsync(["get", "--raw", path], Cancellation)).Succeeded().Output)!
+            .AsObject();
 }

@@ -112,7 +112,11 @@ public sealed class RestoreFaultsTests(SharedApiServer shared) : IDisposable
         var name = $"renewed-{mode}".ToLowerInvariant();
         var (_, living) = Made.Object(type, null, name, Webhook("TkVX", 7));
         await server.ApplyAsync(living.ToJsonString(), Cancellation);
-        await ExportedObjects.WriteAsync([Made.Object(type, null, name, Webhook("T0xE", 5))], _lab.Archive, Cancellation);
+        await ExportedObjects.WriteAsync(
+            [Made.Object(type, null, name, Webhook("T0xE", 5))],
+            _lab.Archive,
+            Cancellation
+        );
 
         var report = await _lab.RunAsync(ObjectsLab.Inventory(server, objects => objects with { Existing = mode }));
 
@@ -140,7 +144,9 @@ public sealed class RestoreFaultsTests(SharedApiServer shared) : IDisposable
             Assert.Equal(Many + 1, report.Objects!.Equal + report.Objects!.Kept);
         }
 
-        var names = (await server.KubectlAsync(["-n", "twice", "get", "configmaps", "-o", "name"], Cancellation)).Succeeded();
+        var names = (
+            await server.KubectlAsync(["-n", "twice", "get", "configmaps", "-o", "name"], Cancellation)
+        ).Succeeded();
         Assert.Equal(Many, names.Output.Split('\n').Count(name => name.Contains("/map-", StringComparison.Ordinal)));
     }
 

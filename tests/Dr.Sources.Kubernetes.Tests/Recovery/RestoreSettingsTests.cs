@@ -125,7 +125,10 @@ public sealed class RestoreSettingsTests(SharedApiServer shared) : IDisposable
             var refused = await Assert.ThrowsAsync<DrException>(() => RunAsync(server, With));
             Assert.Contains("nothing was written", refused.Message, StringComparison.Ordinal);
             Assert.Contains("no such/key", refused.Message, StringComparison.Ordinal);
-            Assert.NotEqual(0, (await server.KubectlAsync(["-n", space, "get", "configmap", "good"], Cancellation)).ExitCode);
+            Assert.NotEqual(
+                0,
+                (await server.KubectlAsync(["-n", space, "get", "configmap", "good"], Cancellation)).ExitCode
+            );
             return;
         }
 
@@ -317,7 +320,9 @@ public sealed class RestoreSettingsTests(SharedApiServer shared) : IDisposable
     }
 
     private static async Task<string> AskAsync(ApiServer server, string space, string what, string path) =>
-        (await server.KubectlAsync(["-n", space, "get", what, "-o", $"jsonpath={path}"], Cancellation)).Succeeded().Output;
+        (await server.KubectlAsync(["-n", space, "get", what, "-o", $"jsonpath={path}"], Cancellation))
+            .Succeeded()
+            .Output;
 
     /// <summary>By name: name, cluster IP, node port, balancer's address.</summary>
     private static async Task<IReadOnlyDictionary<string, string>> ServicesAsync(ApiServer server, string space)

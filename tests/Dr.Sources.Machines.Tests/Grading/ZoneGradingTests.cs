@@ -12,7 +12,8 @@ public sealed class ZoneGradingTests
     [InlineData("a a b b c")]
     [InlineData("a b c d e")]
     [InlineData("a b c")]
-    public void Zones_that_tolerate_the_loss_of_any_one_produce_no_finding(string zones) => Assert.Empty(Evaluate(zones));
+    public void Zones_that_tolerate_the_loss_of_any_one_produce_no_finding(string zones) =>
+        Assert.Empty(Evaluate(zones));
 
     [Theory]
     [InlineData("a a a b c", "a")]

@@ -49,7 +49,12 @@ public sealed class ContainerServicesTests
     public async Task A_Rancher_that_exits_does_not_block_the_run_and_is_reported_with_its_log_and_a_hint()
     {
         await using var steady = await NamedContainer.CreateAsync($"{s_mark}-first", [], Steady, Cancellation);
-        await using var broken = await NamedContainer.CreateAsync($"{s_mark}-second", [], "echo no key; exit 1", Cancellation);
+        await using var broken = await NamedContainer.CreateAsync(
+            $"{s_mark}-second",
+            [],
+            "echo no key; exit 1",
+            Cancellation
+        );
         var plan = PlanOf(TimeSpan.FromSeconds(2), steady.Name, broken.Name);
 
         var outcome = await new StartServicesAction(Hosts(plan), TimeProvider.System).ExecuteAsync(

@@ -35,7 +35,11 @@ public sealed class DeadHostTests
             {
                 var reported = Assert.Single(outcome.Findings);
                 Assert.Equal((WithoutDeadWorkers.NotReadyCode, "one"), (reported.Code, reported.Subject));
-                Assert.Contains("dr-restore resume run-20261122T031000Z-000001", reported.Hint, StringComparison.Ordinal);
+                Assert.Contains(
+                    "dr-restore resume run-20261122T031000Z-000001",
+                    reported.Hint,
+                    StringComparison.Ordinal
+                );
             }
         );
         Assert.NotSame(first, second);
@@ -105,7 +109,10 @@ public sealed class DeadHostTests
         var (plan, hosts) = Plan("worker");
 
         var refused = await Assert.ThrowsAsync<DrException>(() =>
-            new ServicesPreflightAction(hosts, null).ExecuteAsync(Context(plan, ServicesSteps.Preflight, null), Cancellation)
+            new ServicesPreflightAction(hosts, null).ExecuteAsync(
+                Context(plan, ServicesSteps.Preflight, null),
+                Cancellation
+            )
         );
 
         Assert.Contains("one", refused.Message, StringComparison.Ordinal);
@@ -156,7 +163,10 @@ public sealed class DeadHostTests
         var (plan, hosts) = Plan("master");
 
         await Assert.ThrowsAsync<HostException>(() =>
-            new WithoutDeadWorkers(new StopServicesAction(hosts)).ExecuteAsync(Context(plan, StopOne, null), Cancellation)
+            new WithoutDeadWorkers(new StopServicesAction(hosts)).ExecuteAsync(
+                Context(plan, StopOne, null),
+                Cancellation
+            )
         );
     }
 
@@ -172,7 +182,10 @@ public sealed class DeadHostTests
             wasDead ? [WithoutDeadWorkers.NotReady(plan.Run, plan.Inventory.Host("one"), dead)] : []
         );
 
-        var outcome = await new WithoutDeadWorkers(new DoneOnce()).ExecuteAsync(Context(plan, StopOne, before), Cancellation);
+        var outcome = await new WithoutDeadWorkers(new DoneOnce()).ExecuteAsync(
+            Context(plan, StopOne, before),
+            Cancellation
+        );
 
         Assert.Equal(expected, outcome.Text);
     }

@@ -147,7 +147,11 @@ public sealed class DumpTranslationTests
     [InlineData("RENAME TABLE a TO b", true, false)]
     [InlineData("DROP USER event", true, false)]
     [InlineData("SET @a = 1; DROP DATABASE cattle", true, false)]
-    public void A_statement_that_reaches_outside_the_schema_is_refused_under_a_rename(string sql, bool runsOnEmpty, bool runsOverExisting)
+    public void A_statement_that_reaches_outside_the_schema_is_refused_under_a_rename(
+        string sql,
+        bool runsOnEmpty,
+        bool runsOverExisting
+    )
     {
         Assert.False(Runs(new("cattle", "back")));
         Assert.Equal(

@@ -18,7 +18,8 @@ public sealed class ContentsRulesTests
     private static readonly TargetState s_logging = Server("log_bin=ON", "log_bin_trust_function_creators=OFF");
 
     [Fact]
-    public void A_server_that_supports_everything_captured_has_no_findings() => Assert.Equal("", Evaluate(Captured, Server()));
+    public void A_server_that_supports_everything_captured_has_no_findings() =>
+        Assert.Equal("", Evaluate(Captured, Server()));
 
     [Fact]
     public void An_unsupported_engine_collation_or_sequence_is_refused() =>
@@ -53,7 +54,10 @@ public sealed class ContentsRulesTests
     [InlineData("`f`(a INT,\nb INT) RETURNS int(11)\n    READS SQL DATA\nRETURN 1", false)]
     [InlineData("`f`() RETURNS int(11)\n    MODIFIES SQL DATA\nRETURN 1", true)]
     [InlineData("`f`() RETURNS int(11)\nRETURN 1 -- ) RETURNS x\n    DETERMINISTIC\n", true)]
-    public void A_function_counts_as_declared_only_if_its_definition_has_the_required_characteristic(string function, bool isReported)
+    public void A_function_counts_as_declared_only_if_its_definition_has_the_required_characteristic(
+        string function,
+        bool isReported
+    )
     {
         var code = $"DELIMITER ;;\nCREATE DEFINER=`a b`@`%` FUNCTION {function}\n;;\nDELIMITER ;\n";
 
@@ -159,7 +163,10 @@ public sealed class ContentsRulesTests
     [InlineData("innodb_force_primary_key=OFF", null)]
     [InlineData("pxc_strict_mode=ENFORCING", "pxc_strict_mode = PERMISSIVE")]
     [InlineData("pxc_strict_mode=PERMISSIVE", null)]
-    public void A_primary_key_requirement_that_cannot_be_overridden_is_refused_for_any_account(string setting, string? instead)
+    public void A_primary_key_requirement_that_cannot_be_overridden_is_refused_for_any_account(
+        string setting,
+        string? instead
+    )
     {
         var reported = KeyRequired(With(Server(setting), "SUPER"));
 

@@ -12,7 +12,11 @@ public sealed class DatabaseFreeSpaceTests
     [InlineData("", "/tmp", true)]
     [InlineData("-of-another", "/tmp", false)]
     [InlineData("", "/tmp/of/a/container", false)]
-    public async Task Free_space_is_checked_only_on_the_machine_of_the_server(string behindTheName, string folder, bool isKnown)
+    public async Task Free_space_is_checked_only_on_the_machine_of_the_server(
+        string behindTheName,
+        string folder,
+        bool isKnown
+    )
     {
         var stop = TestContext.Current.CancellationToken;
         var name = (await File.ReadAllTextAsync("/proc/sys/kernel/hostname", stop)).Trim();

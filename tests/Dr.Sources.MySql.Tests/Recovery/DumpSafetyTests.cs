@@ -194,7 +194,11 @@ public sealed class DumpSafetyTests(SharedMariaDb mariaDb) : IAsyncLifetime
     }
 
     private async Task<RestoreReport> RunAsync(string dump, string setting) =>
-        await _lab.RunAsync(_lab.Inventory(_server, setting), PlainFile.Recognise(await WriteAsync(dump)), Cancellation);
+        await _lab.RunAsync(
+            _lab.Inventory(_server, setting),
+            PlainFile.Recognise(await WriteAsync(dump)),
+            Cancellation
+        );
 
     private Task<string?> NamesAsync(string schema) =>
         AskAsync($"SELECT GROUP_CONCAT(name ORDER BY id) FROM {schema}.account");

@@ -108,8 +108,12 @@ public sealed class FlavourTranslationTests
         "KEY `k` (`v`) IGNORED",
         "an IGNORED index (KEY `k` (`v`) IGNORED)"
     )]
-    public void Syntax_that_another_version_does_not_support_is_detected(string from, string to, string item, string? reported) =>
-        Assert.Equal(reported, Missing(from, to, Table(item)));
+    public void Syntax_that_another_version_does_not_support_is_detected(
+        string from,
+        string to,
+        string item,
+        string? reported
+    ) => Assert.Equal(reported, Missing(from, to, Table(item)));
 
     [Theory]
     [InlineData("MyISAM", "8.0.33", "partitions of MyISAM")]

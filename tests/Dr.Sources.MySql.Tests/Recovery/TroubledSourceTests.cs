@@ -70,7 +70,11 @@ public sealed class TroubledSourceTests(SharedMariaDb mariaDb, SharedMySql mySql
 
         var reported = Assert.Single(report.Findings, finding => finding.Code == "mysql.rancher-schema");
         Assert.Equal(Severity.Critical, reported.Severity);
-        Assert.Contains("3 change sets are recorded, and only 2 are distinct", reported.Message, StringComparison.Ordinal);
+        Assert.Contains(
+            "3 change sets are recorded, and only 2 are distinct",
+            reported.Message,
+            StringComparison.Ordinal
+        );
         Assert.Empty(await _server.RowsAsync($"SHOW EVENTS FROM {_back}", cancellationToken: Cancellation));
     }
 

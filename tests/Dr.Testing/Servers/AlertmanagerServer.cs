@@ -33,7 +33,12 @@ public sealed class AlertmanagerServer : IAsyncDisposable
     {
         var server = new AlertmanagerServer();
         await server._process.StartAsync(CancellationToken.None);
-        await Waiting.UntilAsync("Alertmanager answers", Waiting.WaitTimeout, server.IsReadyAsync, CancellationToken.None);
+        await Waiting.UntilAsync(
+            "Alertmanager answers",
+            Waiting.WaitTimeout,
+            server.IsReadyAsync,
+            CancellationToken.None
+        );
         return server;
     }
 

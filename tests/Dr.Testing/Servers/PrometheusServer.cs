@@ -42,7 +42,12 @@ public sealed class PrometheusServer : IAsyncDisposable
         }
 
         await server._process.StartAsync(CancellationToken.None);
-        await Waiting.UntilAsync("Prometheus answers", Waiting.WaitTimeout, server.IsReadyAsync, CancellationToken.None);
+        await Waiting.UntilAsync(
+            "Prometheus answers",
+            Waiting.WaitTimeout,
+            server.IsReadyAsync,
+            CancellationToken.None
+        );
         return server;
     }
 

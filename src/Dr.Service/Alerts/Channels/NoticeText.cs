@@ -1,6 +1,5 @@
 using System.Globalization;
 using Dr.Application.Runbooks;
-using Dr.Findings;
 
 namespace Dr.Service.Alerts.Channels;
 

@@ -1,5 +1,4 @@
 using Dr.Application.Runbooks;
-using Dr.Findings;
 using Dr.Infrastructure.WebMarkup;
 using Markdig;
 using Markdig.Extensions.AutoIdentifiers;

@@ -27,7 +27,11 @@ internal static class SourceRules
         "EVENT",
     ];
 
-    public static IEnumerable<Finding> Evaluate(TargetState state, MySqlInventory inventory, MySqlSourceFacts? source) =>
+    public static IEnumerable<Finding> Evaluate(
+        TargetState state,
+        MySqlInventory inventory,
+        MySqlSourceFacts? source
+    ) =>
         source is null
             ? []
             :

@@ -28,7 +28,12 @@ internal static class PageRun
     }
 
     /// <summary>Runs only the commands under one third-level heading.</summary>
-    public static Task FollowPartAsync(string page, string part, Workstation workstation, CancellationToken cancellationToken)
+    public static Task FollowPartAsync(
+        string page,
+        string part,
+        Workstation workstation,
+        CancellationToken cancellationToken
+    )
     {
         var read = RunbookPage.Read(Path.Combine(Workstation.Pages, $"{page}.md"));
         var steps = read.Steps.Where(step => step.Part == part).ToList();
