@@ -1,4 +1,5 @@
 using System.Net;
+using System.Net.Sockets;
 using System.Security.Cryptography;
 using System.Text;
 using Dr.Errors;
@@ -53,6 +54,32 @@ public sealed class GatewayTests : IAsyncDisposable
             HttpStatusCode.Unauthorized,
             await SendAsync(writing, HttpMethod.Post, $"data/{s_id}", s_content, reading.Token)
         );
+        Assert.Empty(await _store.ListAsync("", Cancellation).ToListAsync(Cancellation));
+    }
+
+    [Fact]
+    public async Task An_upload_that_ends_early_is_not_acknowledged_and_stores_nothing()
+    {
+        // The configuration has no digest in its name, so only its length shows that it is incomplete.
+        var gateway = Open(
+            _store,
+            writer => GatewayRights.Append(writer) with { Types = [ResticFile.Configuration.Type] }
+        );
+        var login = Convert.ToBase64String(Encoding.ASCII.GetBytes($"dr:{gateway.Token}"));
+        using var client = new TcpClient("127.0.0.1", gateway.Port);
+        var stream = client.GetStream();
+
+        await stream.WriteAsync(
+            Encoding.ASCII.GetBytes(
+                $"POST /config HTTP/1.1\r\nHost: 127.0.0.1:1\r\nAuthorization: Basic {login}\r\nContent-Length: 9\r\n\r\nhalf"
+            ),
+            Cancellation
+        );
+        client.Client.Shutdown(SocketShutdown.Send);
+        using var response = new StreamReader(stream);
+
+        Assert.StartsWith("HTTP/1.1 503", await response.ReadLineAsync(Cancellation), StringComparison.Ordinal);
+        gateway.ThrowIfFailed();
         Assert.Empty(await _store.ListAsync("", Cancellation).ToListAsync(Cancellation));
     }
 

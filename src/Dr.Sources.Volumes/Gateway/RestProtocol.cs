@@ -17,40 +17,36 @@ internal sealed class RestProtocol(ResticFiles files, GatewayRights rights)
 
     private readonly ConcurrentDictionary<ResticFile, byte[]> _locks = new();
 
-    public async Task AnswerAsync(
-        HttpRequestHead request,
-        HttpConnection connection,
-        CancellationToken cancellationToken
-    )
+    public async Task AnswerAsync(HttpExchange exchange, CancellationToken cancellationToken)
     {
         if (rights.Writer is { } writer)
         {
             await writer.RequireSameRepositoryAsync(cancellationToken);
         }
 
-        var path = request.Path.Trim('/');
-        if (request.Method == "GET" && ResticFile.IsFolder(path))
+        var (request, path) = (exchange.Request, exchange.Path);
+        if (request.HttpMethod == "GET" && ResticFile.IsFolder(path))
         {
-            await ListAsync(path, connection, cancellationToken);
+            await ListAsync(path, exchange, cancellationToken);
         }
         else if (ResticFile.Parse(path) is not { } file)
         {
             // A store has no directories to create.
-            var creates = request.Method == "POST" && path.Length == 0;
-            await connection.RespondAsync(creates ? HttpStatusCode.OK : HttpStatusCode.NotFound, cancellationToken);
+            var creates = request.HttpMethod == "POST" && path.Length == 0;
+            await exchange.RespondAsync(creates ? HttpStatusCode.OK : HttpStatusCode.NotFound, cancellationToken);
         }
-        else if (request.Method is "GET" or "HEAD")
+        else if (request.HttpMethod is "GET" or "HEAD")
         {
-            await ReadAsync(file, request, connection, cancellationToken);
+            await ReadAsync(file, exchange, cancellationToken);
         }
         else
         {
-            var isDone = await TryChangeAsync(file, request, connection.Body, cancellationToken);
-            await connection.RespondAsync(isDone ? HttpStatusCode.OK : HttpStatusCode.Forbidden, cancellationToken);
+            var isDone = await TryChangeAsync(file, request, cancellationToken);
+            await exchange.RespondAsync(isDone ? HttpStatusCode.OK : HttpStatusCode.Forbidden, cancellationToken);
         }
     }
 
-    private async Task ListAsync(string type, HttpConnection connection, CancellationToken cancellationToken)
+    private async Task ListAsync(string type, HttpExchange exchange, CancellationToken cancellationToken)
     {
         var sizes =
             type == ResticFile.Locks
@@ -60,21 +56,12 @@ internal sealed class RestProtocol(ResticFiles files, GatewayRights rights)
             sizes.Select(one => new { Name = one.Key.Id, Size = one.Value }),
             DrJson.Line
         );
-        var body = await connection.RespondAsync(
-            HttpStatusCode.OK,
-            json.Length,
-            "Content-Type: application/vnd.x.restic.rest.v2\r\n",
-            cancellationToken
-        );
-        await body.WriteAsync(json, cancellationToken);
+        var response = await exchange.RespondAsync(HttpStatusCode.OK, json.Length, cancellationToken);
+        response.ContentType = "application/vnd.x.restic.rest.v2";
+        await response.OutputStream.WriteAsync(json, cancellationToken);
     }
 
-    private async Task ReadAsync(
-        ResticFile file,
-        HttpRequestHead request,
-        HttpConnection connection,
-        CancellationToken cancellationToken
-    )
+    private async Task ReadAsync(ResticFile file, HttpExchange exchange, CancellationToken cancellationToken)
     {
         var held = _locks.GetValueOrDefault(file);
         if (
@@ -82,51 +69,55 @@ internal sealed class RestProtocol(ResticFiles files, GatewayRights rights)
             is not { } size
         )
         {
-            await connection.RespondAsync(HttpStatusCode.NotFound, cancellationToken);
+            await exchange.RespondAsync(HttpStatusCode.NotFound, cancellationToken);
         }
-        else if (request.Method == "HEAD")
+        else if (exchange.Request.HttpMethod == "HEAD")
         {
-            await connection.RespondAsync(HttpStatusCode.OK, size, "", cancellationToken);
+            await exchange.RespondAsync(HttpStatusCode.OK, size, cancellationToken);
         }
-        else if (request.RangeOf(size) is var (offset, count))
+        else if (exchange.RangeOf(size) is var (offset, count))
         {
             await using var content = held is null
                 ? await files.OpenAsync(file, offset, count, cancellationToken)
                 : new MemoryStream(held, (int)offset, (int)count);
-            var (status, header) = request.Range is null
-                ? (HttpStatusCode.OK, "")
-                : (HttpStatusCode.PartialContent, $"Content-Range: bytes {offset}-{offset + count - 1}/{size}\r\n");
-            await content.CopyToAsync(
-                await connection.RespondAsync(status, count, header, cancellationToken),
-                1 << 17,
+            var isPartial = exchange.Range is not null;
+            var response = await exchange.RespondAsync(
+                isPartial ? HttpStatusCode.PartialContent : HttpStatusCode.OK,
+                count,
                 cancellationToken
             );
+            if (isPartial)
+            {
+                response.Headers["Content-Range"] = $"bytes {offset}-{offset + count - 1}/{size}";
+            }
+
+            await content.CopyToAsync(response.OutputStream, 1 << 17, cancellationToken);
         }
         else
         {
-            await connection.RespondAsync(HttpStatusCode.RequestedRangeNotSatisfiable, cancellationToken);
+            await exchange.RespondAsync(HttpStatusCode.RequestedRangeNotSatisfiable, cancellationToken);
         }
     }
 
     private async Task<bool> TryChangeAsync(
         ResticFile file,
-        HttpRequestHead request,
-        Stream body,
+        HttpListenerRequest request,
         CancellationToken cancellationToken
     )
     {
-        switch (request.Method, file.Type)
+        switch (request.HttpMethod, file.Type)
         {
-            case ("POST", ResticFile.Locks) when request.Length <= LargestLock && _locks.Count < MaxLocks:
-                var content = new byte[request.Length];
-                await body.ReadExactlyAsync(content, cancellationToken);
+            case ("POST", ResticFile.Locks)
+                when request.ContentLength64 is >= 0 and <= LargestLock && _locks.Count < MaxLocks:
+                var content = new byte[request.ContentLength64];
+                await request.InputStream.ReadExactlyAsync(content, cancellationToken);
                 _locks[file] = content;
                 return true;
             case ("DELETE", ResticFile.Locks):
                 _locks.TryRemove(file, out _);
                 return true;
             case ("POST", var type) when rights.Writer is { } writer && rights.Types.Contains(type):
-                await writer.PutAsync(file, body, cancellationToken);
+                await writer.PutAsync(file, request.InputStream, cancellationToken);
                 return true;
             case ("DELETE", var type) when rights.DeleteAsync is { } delete && rights.Types.Contains(type):
                 await delete(file, cancellationToken);

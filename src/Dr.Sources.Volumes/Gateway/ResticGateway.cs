@@ -16,7 +16,9 @@ internal sealed class ResticGateway : IAsyncDisposable
 {
     public const string User = "dr";
 
-    private readonly TcpListener _listener = new(IPAddress.Loopback, 0);
+    private const int MaxBindAttempts = 10;
+
+    private readonly HttpListener _listener;
     private readonly CancellationTokenSource _stop = new();
     private readonly RestProtocol _protocol;
     private readonly byte[] _authorization;
@@ -32,11 +34,11 @@ internal sealed class ResticGateway : IAsyncDisposable
             $"Basic {Convert.ToBase64String(Encoding.ASCII.GetBytes($"{User}:{Token}"))}"
         );
         _protocol = new RestProtocol(files, rights);
-        _listener.Start();
+        (_listener, Port) = Listen();
         _serving = AcceptAsync(_stop.Token);
     }
 
-    public int Port => ((IPEndPoint)_listener.LocalEndpoint).Port;
+    public int Port { get; }
 
     /// <summary>The password of <see cref="User"/>.</summary>
     public string Token { get; }
@@ -55,70 +57,102 @@ internal sealed class ResticGateway : IAsyncDisposable
     public async ValueTask DisposeAsync()
     {
         await _stop.CancelAsync();
+        // This also ends the reads and writes of open requests.
+        _listener.Close();
         await _serving;
-        _listener.Dispose();
         _stop.Dispose();
     }
 
+    // HttpListener cannot bind port 0, and another process may take a free port before it does.
+    private static (HttpListener Listener, int Port) Listen()
+    {
+        for (var attempt = 1; ; attempt++)
+        {
+            int port;
+            using (var probe = new Socket(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp))
+            {
+                probe.Bind(new IPEndPoint(IPAddress.Loopback, 0));
+                port = ((IPEndPoint)probe.LocalEndPoint!).Port;
+            }
+
+            var listener = new HttpListener { Prefixes = { $"http://127.0.0.1:{port}/" } };
+            try
+            {
+                listener.Start();
+                return (listener, port);
+            }
+            catch (HttpListenerException) when (attempt < MaxBindAttempts)
+            {
+                // A listener that failed to start has closed itself.
+            }
+        }
+    }
+
+    private static bool IsDisconnect(Exception exception) =>
+        exception is IOException or HttpListenerException or ObjectDisposedException or OperationCanceledException;
+
     private async Task AcceptAsync(CancellationToken cancellationToken)
     {
-        var connections = new List<Task>();
+        var requests = new List<Task>();
         try
         {
             while (true)
             {
-                var socket = await _listener.AcceptSocketAsync(cancellationToken);
-                connections.RemoveAll(connection => connection.IsCompletedSuccessfully);
-                connections.Add(Task.Run(() => ServeAsync(socket, cancellationToken), CancellationToken.None));
+                var context = await _listener.GetContextAsync().WaitAsync(cancellationToken);
+                var exchange = new HttpExchange(context);
+                requests.RemoveAll(request => request.IsCompletedSuccessfully);
+                requests.Add(
+                    Task.Run(() => ServeAsync(exchange, context.Response, cancellationToken), CancellationToken.None)
+                );
             }
         }
-        catch (OperationCanceledException) when (cancellationToken.IsCancellationRequested)
+        catch (Exception) when (cancellationToken.IsCancellationRequested)
         {
-            await Task.WhenAll(connections);
+            await Task.WhenAll(requests);
         }
     }
 
-    private async Task ServeAsync(Socket socket, CancellationToken cancellationToken)
+    private async Task ServeAsync(
+        HttpExchange exchange,
+        HttpListenerResponse response,
+        CancellationToken cancellationToken
+    )
     {
-        await using var stream = new NetworkStream(socket, ownsSocket: true);
-        var connection = new HttpConnection(stream);
         try
         {
-            socket.NoDelay = true;
-            while (await connection.ReadHeadAsync(cancellationToken) is { } request)
-            {
-                await AnswerAsync(request, connection, cancellationToken);
-            }
+            await AnswerAsync(exchange, cancellationToken);
+            response.Close();
         }
-        catch (Exception exception) when (exception is IOException or SocketException or OperationCanceledException)
+        catch (Exception exception) when (IsDisconnect(exception) || cancellationToken.IsCancellationRequested)
         {
-            // The connection is closed. restic repeats the request, unless it has ended.
+            // restic repeats the request, unless it has ended.
+            response.Abort();
         }
     }
 
     // Refusals are 401, 403 and 404, which restic does not retry. The store has retried already.
-    private async Task AnswerAsync(
-        HttpRequestHead request,
-        HttpConnection connection,
-        CancellationToken cancellationToken
-    )
+    private async Task AnswerAsync(HttpExchange exchange, CancellationToken cancellationToken)
     {
         var status = HttpStatusCode.Forbidden;
         try
         {
             if (
-                !CryptographicOperations.FixedTimeEquals(Encoding.ASCII.GetBytes(request.Authorization), _authorization)
+                !CryptographicOperations.FixedTimeEquals(
+                    Encoding.ASCII.GetBytes(exchange.Request.Headers["Authorization"] ?? ""),
+                    _authorization
+                )
             )
             {
                 status = HttpStatusCode.Unauthorized;
             }
             else if (_failure is null)
             {
-                await _protocol.AnswerAsync(request, connection, cancellationToken);
+                await _protocol.AnswerAsync(exchange, cancellationToken);
                 return;
             }
         }
-        catch (StoreException exception) when (exception.Kind == StoreErrorKind.NotFound && request.Method == "GET")
+        catch (StoreException exception)
+            when (exception.Kind == StoreErrorKind.NotFound && exchange.Request.HttpMethod == "GET")
         {
             status = HttpStatusCode.NotFound;
         }
@@ -126,16 +160,16 @@ internal sealed class ResticGateway : IAsyncDisposable
         {
             status = HttpStatusCode.Forbidden;
         }
-        catch (Exception exception) when (exception is not (IOException or OperationCanceledException))
+        catch (Exception exception) when (!IsDisconnect(exception))
         {
             Interlocked.CompareExchange(ref _failure, exception, null);
         }
 
-        if (connection.HasResponded)
+        if (exchange.HasResponded)
         {
-            throw new IOException($"the response to {request} is incomplete");
+            throw new IOException($"the response to {exchange.Path} is incomplete");
         }
 
-        await connection.RespondAsync(status, cancellationToken);
+        await exchange.RespondAsync(status, cancellationToken);
     }
 }

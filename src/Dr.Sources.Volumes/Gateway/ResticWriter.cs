@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using System.IO.Hashing;
+using System.Net;
 using System.Runtime.ExceptionServices;
 using System.Security.Cryptography;
 using Dr.Errors;
@@ -48,7 +49,7 @@ internal sealed class ResticWriter(IObjectStore store, ResticFiles files, Bandwi
     }
 
     /// <exception cref="InvalidDataException">The content does not match the name. Nothing was stored.</exception>
-    /// <exception cref="IOException">The content ended early. Nothing was stored.</exception>
+    /// <exception cref="HttpListenerException">The content ended early. Nothing was stored.</exception>
     /// <exception cref="DrException">The store failed, or returned other bytes.</exception>
     public async Task PutAsync(ResticFile file, Stream content, CancellationToken cancellationToken)
     {
@@ -115,7 +116,7 @@ internal sealed class ResticWriter(IObjectStore store, ResticFiles files, Bandwi
                     ? read
                     : throw new InvalidDataException($"the content of {file} does not match its name");
             }
-            catch (Exception exception) when (exception is IOException or InvalidDataException)
+            catch (Exception exception) when (exception is IOException or HttpListenerException or InvalidDataException)
             {
                 Failure = exception;
                 throw;
