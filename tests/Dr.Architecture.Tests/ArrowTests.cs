@@ -11,15 +11,15 @@ public sealed class ArrowTests
     [Fact]
     public void A_project_references_only_lower_layers()
     {
-        var layers = Repository
+        var layers = Solution
             .Layers.SelectMany((layer, index) => layer.Select(assembly => (ProjectOf(assembly), index)))
             .ToDictionary();
         var upwards =
             from project in Directory
-                .GetDirectories(Path.Combine(Repository.Root, "src"))
+                .GetDirectories(Path.Combine(Solution.Root, "src"))
                 .Select(folder => Path.GetFileName(folder))
             from reference in XDocument
-                .Load(Path.Combine(Repository.Root, "src", project, $"{project}.csproj"))
+                .Load(Path.Combine(Solution.Root, "src", project, $"{project}.csproj"))
                 .Descendants("ProjectReference")
             let target = Path.GetFileNameWithoutExtension((string)reference.Attribute("Include")!)
             where layers[target] >= layers[project]
@@ -31,12 +31,12 @@ public sealed class ArrowTests
     [Fact]
     public void The_folders_of_a_project_have_no_cycle()
     {
-        var folders = Repository
+        var folders = Solution
             .Assemblies.SelectMany(assembly => assembly.GetTypes())
             .Where(type => type.Namespace?.Split('.')[0] == "Dr")
             .ToDictionary(type => type.FullName!, FolderOf);
         var edges = (
-            from type in Repository.Architecture.Types
+            from type in Solution.Architecture.Types
             from dependency in type.Dependencies
             from target in dependency.TargetGenericArguments.Select(argument => argument.Type).Append(dependency.Target)
             let edge = (From: folders.GetValueOrDefault(type.FullName), To: folders.GetValueOrDefault(target.FullName))
@@ -66,9 +66,9 @@ public sealed class ArrowTests
     [Fact]
     public void No_library_sees_the_internals_of_another()
     {
-        var names = Repository.Assemblies.Select(assembly => assembly.GetName().Name);
+        var names = Solution.Assemblies.Select(assembly => assembly.GetName().Name);
         var friends =
-            from assembly in Repository.Assemblies
+            from assembly in Solution.Assemblies
             from friend in assembly.GetCustomAttributes<InternalsVisibleToAttribute>()
             where names.Contains(friend.AssemblyName)
             select $"{friend.AssemblyName} sees {assembly.GetName().Name}";
@@ -83,7 +83,7 @@ public sealed class ArrowTests
         string[] forbidden = ["System.Net", "System.Diagnostics.Process"];
         // why: it has address types, which certificates need, but cannot open a connection
         const string Addresses = "System.Net.Primitives";
-        var references = Repository
+        var references = Solution
             .Core.GetReferencedAssemblies()
             .Select(reference => reference.Name!)
             .Where(name => name != Addresses)
@@ -113,21 +113,21 @@ public sealed class ArrowTests
     }
 
     private static string ProjectOf(Assembly assembly) =>
-        assembly == Repository.Service ? "Dr.Service"
-        : assembly == Repository.Restore ? "Dr.Restore"
+        assembly == Solution.Service ? "Dr.Service"
+        : assembly == Solution.Restore ? "Dr.Restore"
         : assembly.GetName().Name!;
 
     // Namespaces follow folders. A top-level folder counts as one, with everything below it.
     private static string FolderOf(Type type)
     {
-        var root = type.Assembly == Repository.Core ? "Dr" : ProjectOf(type.Assembly);
+        var root = type.Assembly == Solution.Core ? "Dr" : ProjectOf(type.Assembly);
         return $"{ProjectOf(type.Assembly)}/{type.Namespace![root.Length..].TrimStart('.').Split('.')[0]}";
     }
 
     private static void AssertOnlyIn(string sdk, string home)
     {
         var strangers =
-            from type in Repository.Architecture.Types
+            from type in Solution.Architecture.Types
             where !type.Namespace.FullName.StartsWith(home, StringComparison.Ordinal)
             from dependency in type.Dependencies
             where dependency.Target.FullName.StartsWith(sdk, StringComparison.Ordinal)

@@ -9,7 +9,7 @@ public sealed class CommandReferenceTests
     [Fact]
     public void The_page_is_current()
     {
-        var page = Path.Combine(Repository.Root, "docs/reference/commands.md");
+        var page = Path.Combine(Solution.Root, "docs/reference/commands.md");
         var generated = string.Join("\n\n", Paragraphs()) + "\n";
         if (Environment.GetEnvironmentVariable("DR_WRITE_REFERENCE") == "1")
         {

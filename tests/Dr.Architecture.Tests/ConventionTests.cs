@@ -18,7 +18,7 @@ public sealed partial class ConventionTests
     ];
 
     private static IEnumerable<Type> OurTypes =>
-        Repository
+        Solution
             .Assemblies.SelectMany(assembly => assembly.GetTypes())
             .Where(type => type.Namespace?.StartsWith("Dr", StringComparison.Ordinal) == true)
             .Where(type => !type.Name.Contains('<', StringComparison.Ordinal) && !IsGenerated(type));
@@ -42,12 +42,12 @@ public sealed partial class ConventionTests
 
     [Fact]
     public void No_production_file_is_longer_than_300_lines() =>
-        Assert.Empty(Repository.SourceFiles("src").Where(file => File.ReadLines(file).Count() > 300).Select(Relative));
+        Assert.Empty(Solution.SourceFiles("src").Where(file => File.ReadLines(file).Count() > 300).Select(Relative));
 
     [Fact]
     public void Scheduler_and_queue_jobs_only_delegate()
     {
-        var jobs = Repository
+        var jobs = Solution
             .SourceFiles("src/Dr.Service")
             .Where(file => file.EndsWith("Job.cs", StringComparison.Ordinal));
 
@@ -58,7 +58,7 @@ public sealed partial class ConventionTests
     [Fact]
     public void No_source_file_has_a_marker_for_postponed_work() =>
         Assert.Empty(
-            Repository
+            Solution
                 .SourceFiles("src", "tests")
                 .Where(file => !file.EndsWith(nameof(ConventionTests) + ".cs", StringComparison.Ordinal))
                 .Where(file => Postponed().IsMatch(File.ReadAllText(file)))
@@ -68,7 +68,7 @@ public sealed partial class ConventionTests
     [Fact]
     public void Every_suppression_has_a_justification() =>
         Assert.Empty(
-            Repository
+            Solution
                 .SourceFiles("src", "tests")
                 .SelectMany(file => File.ReadLines(file).Select(line => (File: Relative(file), Line: line)))
                 .Where(place => place.Line.TrimStart().StartsWith("#pragma warning disable", StringComparison.Ordinal))
@@ -81,7 +81,7 @@ public sealed partial class ConventionTests
         var stores = OurTypes
             .Where(type => type.IsClass && type.GetInterface("IObjectStore") is not null)
             .Select(type => type.Name);
-        var suites = Repository
+        var suites = Solution
             .SourceFiles("tests")
             .Select(File.ReadAllText)
             .Where(text => text.Contains(": ObjectStoreConformance", StringComparison.Ordinal))
@@ -89,7 +89,7 @@ public sealed partial class ConventionTests
         Assert.Empty(stores.Where(store => !suites.Exists(suite => suite.Contains(store, StringComparison.Ordinal))));
     }
 
-    private static string Relative(string file) => Path.GetRelativePath(Repository.Root, file);
+    private static string Relative(string file) => Path.GetRelativePath(Solution.Root, file);
 
     // protoc's classes
     private static bool IsGenerated(Type type) => type.Namespace!.EndsWith(".Wire", StringComparison.Ordinal);

@@ -10,7 +10,7 @@ public sealed partial class DocumentTests
     public void Every_exit_code_is_documented_and_no_other()
     {
         var documented = TableRow()
-            .Matches(File.ReadAllText(Path.Combine(Repository.Root, "docs/decisions/0005-errors-and-exit-codes.md")))
+            .Matches(File.ReadAllText(Path.Combine(Solution.Root, "docs/decisions/0005-errors-and-exit-codes.md")))
             .Select(match => int.Parse(match.Groups[1].Value));
 
         Assert.Equal(Enum.GetValues<ErrorCode>().Select(code => (int)code).Prepend(0), documented);
@@ -18,12 +18,12 @@ public sealed partial class DocumentTests
 
     [Fact]
     public void Every_link_between_documents_has_an_existing_target() =>
-        Assert.Empty(Links().Where(link => !Path.Exists(Path.Combine(Repository.Root, link.Target))));
+        Assert.Empty(Links().Where(link => !Path.Exists(Path.Combine(Solution.Root, link.Target))));
 
     [Fact]
     public void Every_link_to_a_heading_resolves() =>
         Assert.Empty(
-            from file in Directory.EnumerateFiles(Repository.Root, "*.md", SearchOption.AllDirectories)
+            from file in Directory.EnumerateFiles(Solution.Root, "*.md", SearchOption.AllDirectories)
             where !file.Contains("/artifacts/", StringComparison.Ordinal)
             from Match link in Link().Matches(File.ReadAllText(file))
             let parts = link.Groups[1].Value.Split('#')
@@ -31,30 +31,30 @@ public sealed partial class DocumentTests
             where
                 !Anchors(parts[0].Length == 0 ? file : Path.Combine(Path.GetDirectoryName(file)!, parts[0]))
                     .Contains(parts[1])
-            select $"{Path.GetRelativePath(Repository.Root, file)}: {link.Groups[1].Value}"
+            select $"{Path.GetRelativePath(Solution.Root, file)}: {link.Groups[1].Value}"
         );
 
     /// <summary>During a disaster, the release archive may be all that is available, with no network.</summary>
     [Fact]
     public void Pages_named_in_hints_and_all_pages_they_link_to_are_installed()
     {
-        var copied = Copied().Match(File.ReadAllText(Path.Combine(Repository.Root, "eng/release.sh")));
+        var copied = Copied().Match(File.ReadAllText(Path.Combine(Solution.Root, "eng/release.sh")));
         var installed = copied.Groups[1].Value.Split(' ');
-        var named = Repository.SourceFiles("src").SelectMany(file => Page().Matches(File.ReadAllText(file)));
+        var named = Solution.SourceFiles("src").SelectMany(file => Page().Matches(File.ReadAllText(file)));
 
         Assert.Empty(named.Select(page => page.Value).Where(page => !IsInstalled(page)));
         Assert.Empty(Links().Where(link => IsInstalled(link.Page) && !IsInstalled(link.Target)));
 
         bool IsInstalled(string path) =>
-            installed.Contains(path.Split('/')[0]) && Path.Exists(Path.Combine(Repository.Root, path));
+            installed.Contains(path.Split('/')[0]) && Path.Exists(Path.Combine(Solution.Root, path));
     }
 
     [Fact]
     public void Every_package_is_listed_in_the_decision_on_dependencies()
     {
-        var decision = File.ReadAllText(Path.Combine(Repository.Root, "docs/decisions/0002-dependencies.md"));
+        var decision = File.ReadAllText(Path.Combine(Solution.Root, "docs/decisions/0002-dependencies.md"));
         var packages = Directory
-            .EnumerateFiles(Path.Combine(Repository.Root, "src"), "*.csproj", SearchOption.AllDirectories)
+            .EnumerateFiles(Path.Combine(Solution.Root, "src"), "*.csproj", SearchOption.AllDirectories)
             .SelectMany(file => Package().Matches(File.ReadAllText(file)).Select(match => match.Groups[1].Value));
         var unnamed = packages.Where(package => !decision.Contains(package, StringComparison.Ordinal));
         Assert.Empty(unnamed);
@@ -67,9 +67,9 @@ public sealed partial class DocumentTests
     [InlineData("volumes")]
     public void The_documented_finding_codes_of_sources_match_the_code(string source)
     {
-        var page = File.ReadAllText(Path.Combine(Repository.Root, $"docs/operations/{source}.md"));
+        var page = File.ReadAllText(Path.Combine(Solution.Root, $"docs/operations/{source}.md"));
         var explained = Regex.Matches(page, $@"^\| `({source}\.[a-z0-9-]+)` \|", RegexOptions.Multiline);
-        var used = Repository
+        var used = Solution
             .SourceFiles("src")
             .SelectMany(file => Regex.Matches(File.ReadAllText(file), $@"""({source}\.[a-z0-9-]+)"""))
             .Select(match => match.Groups[1].Value)
@@ -97,14 +97,14 @@ public sealed partial class DocumentTests
 
     /// <summary>Page and target are both paths from the repository root.</summary>
     private static IEnumerable<(string Page, string Target)> Links() =>
-        from file in Directory.EnumerateFiles(Repository.Root, "*.md", SearchOption.AllDirectories)
+        from file in Directory.EnumerateFiles(Solution.Root, "*.md", SearchOption.AllDirectories)
         where !file.Contains("/artifacts/", StringComparison.Ordinal)
         from Match link in Link().Matches(File.ReadAllText(file))
         let target = link.Groups[1].Value.Split('#')[0]
         where target.Length > 0 && !target.Contains("://", StringComparison.Ordinal)
         select (
-            Path.GetRelativePath(Repository.Root, file),
-            Path.GetRelativePath(Repository.Root, Path.Combine(Path.GetDirectoryName(file)!, target))
+            Path.GetRelativePath(Solution.Root, file),
+            Path.GetRelativePath(Solution.Root, Path.Combine(Path.GetDirectoryName(file)!, target))
         );
 
     [GeneratedRegex(@"^\| (\d+) \|", RegexOptions.Multiline)]

@@ -62,14 +62,14 @@ public sealed partial class HostScriptTests
     public void A_program_that_a_host_may_lack_is_called_only_where_there_is_a_fallback() =>
         Assert.Equal(
             s_optional.Order(StringComparer.Ordinal),
-            Repository.SourceFiles("src").SelectMany(Calls).Distinct().Order(StringComparer.Ordinal)
+            Solution.SourceFiles("src").SelectMany(Calls).Distinct().Order(StringComparer.Ordinal)
         );
 
     /// <summary>With the umask of a hardened host, a service could not enter the folder of its keys.</summary>
     [Fact]
     public void Every_mkdir_on_a_host_has_a_mode_or_a_umask()
     {
-        var scripts = Repository
+        var scripts = Solution
             .SourceFiles("src")
             .SelectMany(file => Scripts(File.ReadAllText(file)))
             .Where(script => script.Contains("mkdir", StringComparison.Ordinal))

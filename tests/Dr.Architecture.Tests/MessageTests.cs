@@ -9,7 +9,7 @@ namespace Dr.Architecture.Tests;
 /// <summary>Everything that Dr reports is explained in the documentation.</summary>
 public sealed partial class MessageTests
 {
-    private static readonly string s_runbooks = Path.Combine(Repository.Root, "runbooks");
+    private static readonly string s_runbooks = Path.Combine(Solution.Root, "runbooks");
 
     [Fact]
     public void Every_finding_code_links_to_an_existing_page_and_section()
@@ -24,7 +24,7 @@ public sealed partial class MessageTests
     public void Every_finding_code_is_explained_in_docs_operations()
     {
         var pages = string.Concat(
-            Directory.EnumerateFiles(Path.Combine(Repository.Root, "docs/operations"), "*.md").Select(File.ReadAllText)
+            Directory.EnumerateFiles(Path.Combine(Solution.Root, "docs/operations"), "*.md").Select(File.ReadAllText)
         );
 
         Assert.Empty(Codes().Where(code => !pages.Contains($"`{code}`", StringComparison.Ordinal)));
@@ -33,7 +33,7 @@ public sealed partial class MessageTests
     [Fact]
     public void Every_critical_code_has_a_page_of_its_own()
     {
-        var codes = Repository
+        var codes = Solution
             .SourceFiles("src")
             .SelectMany(file => CriticalCode().Matches(File.ReadAllText(file)))
             .Select(match => match.Groups[1].Value)
@@ -47,12 +47,12 @@ public sealed partial class MessageTests
     public void Every_command_in_a_message_is_valid()
     {
         var mistakes =
-            from file in Repository.SourceFiles("src")
+            from file in Solution.SourceFiles("src")
             from Match named in Command().Matches(File.ReadAllText(file))
             let words = Hole().Replace(named.Groups[2].Value, "X").Replace("\\\"", "\"", StringComparison.Ordinal)
             let mistake = CommandTree.MistakeOfWhole(named.Groups[1].Value, words)
             where mistake is not null
-            select $"{Path.GetRelativePath(Repository.Root, file)}: {named.Value}: {mistake}";
+            select $"{Path.GetRelativePath(Solution.Root, file)}: {named.Value}: {mistake}";
 
         Assert.Empty(mistakes);
     }
@@ -67,7 +67,7 @@ public sealed partial class MessageTests
             orderby line.EventId
             select $"{line.EventId} {Word(line.Level)} {line.EventName}";
         var documented = Row()
-            .Matches(File.ReadAllText(Path.Combine(Repository.Root, "docs/operations/logs.md")))
+            .Matches(File.ReadAllText(Path.Combine(Solution.Root, "docs/operations/logs.md")))
             .Select(row => $"{row.Groups[1].Value} {row.Groups[2].Value} {row.Groups[3].Value}");
 
         Assert.Equal(logged, documented);
@@ -76,7 +76,7 @@ public sealed partial class MessageTests
     // Many codes are in constants and tables. They are recognized by a prefix that also appears elsewhere next to a severity.
     internal static List<string> Codes()
     {
-        var sources = string.Concat(Repository.SourceFiles("src").Select(File.ReadAllText));
+        var sources = string.Concat(Solution.SourceFiles("src").Select(File.ReadAllText));
         var families = Family().Matches(sources).Select(match => match.Groups[1].Value).ToHashSet();
         var codes = Code()
             .Matches(sources)

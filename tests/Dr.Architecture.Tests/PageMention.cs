@@ -20,7 +20,7 @@ internal sealed partial record PageMention(string Place, string Program, string 
 
     public static IEnumerable<PageMention> In(string file)
     {
-        var (block, number, name) = ("", 0, Path.GetRelativePath(Repository.Root, file));
+        var (block, number, name) = ("", 0, Path.GetRelativePath(Solution.Root, file));
         foreach (var line in File.ReadLines(file))
         {
             number++;

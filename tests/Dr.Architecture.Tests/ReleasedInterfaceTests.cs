@@ -81,7 +81,7 @@ public sealed class ReleasedInterfaceTests
             "metrics",
             Regex
                 .Matches(
-                    File.ReadAllText(Path.Combine(Repository.Root, "docs/operations/metrics.md")),
+                    File.ReadAllText(Path.Combine(Solution.Root, "docs/operations/metrics.md")),
                     @"(?m)^\| `(dr_[a-z_]+)[^`]*` \| (\w+) \|"
                 )
                 .Select(row => $"{row.Groups[1]} {row.Groups[2]}")
@@ -109,7 +109,7 @@ public sealed class ReleasedInterfaceTests
     {
         var setters =
             from type in context.TypeInfo.Type.IsAssignableTo(typeof(Sectioned))
-                ? Repository.Assemblies.SelectMany(assembly => assembly.GetExportedTypes())
+                ? Solution.Assemblies.SelectMany(assembly => assembly.GetExportedTypes())
                 : []
             from method in type.GetMethods(BindingFlags.Public | BindingFlags.Static)
             where

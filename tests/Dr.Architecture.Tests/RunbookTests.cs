@@ -25,13 +25,13 @@ public sealed partial class RunbookTests
     // why: no test can run RKE2 or k3s, and the page says so
     private const string NotExecuted = "rke2-or-k3s-lost";
 
-    private static string Folder => Path.Combine(Repository.Root, "runbooks");
+    private static string Folder => Path.Combine(Solution.Root, "runbooks");
 
     private static IEnumerable<string> Pages =>
         Directory
-            .EnumerateFiles(Path.Combine(Repository.Root, "docs"), "*.md", SearchOption.AllDirectories)
+            .EnumerateFiles(Path.Combine(Solution.Root, "docs"), "*.md", SearchOption.AllDirectories)
             .Concat(Directory.EnumerateFiles(Folder, "*.md"))
-            .Append(Path.Combine(Repository.Root, "README.md"));
+            .Append(Path.Combine(Solution.Root, "README.md"));
 
     public static TheoryData<string> Disasters =>
         [
@@ -75,7 +75,7 @@ public sealed partial class RunbookTests
             from line in File.ReadLines(file).Index()
             from Match match in StatedCode().Matches(line.Item)
             where !known.Contains(int.Parse(match.Groups[1].Value, CultureInfo.InvariantCulture))
-            select $"{Path.GetRelativePath(Repository.Root, file)}:{line.Index + 1}: {match.Value}";
+            select $"{Path.GetRelativePath(Solution.Root, file)}:{line.Index + 1}: {match.Value}";
 
         Assert.Empty(unknown);
     }
@@ -108,7 +108,7 @@ public sealed partial class RunbookTests
             step => Assert.True(step.Expected.Count > 0, $"{page}.md:{step.Line}: nothing says what it prints")
         );
         Assert.Contains(
-            Repository.SourceFiles("tests/Dr.EndToEnd.Tests"),
+            Solution.SourceFiles("tests/Dr.EndToEnd.Tests"),
             file =>
                 Path.GetFileName(file).StartsWith("Runbook", StringComparison.Ordinal)
                 && File.ReadAllText(file).Contains($"\"{page}\"", StringComparison.Ordinal)

@@ -7,9 +7,11 @@ public sealed partial class SharedCodeTests
 {
     private static readonly (string Path, string Reason)[] s_exceptions =
     [
+        ("Dr.Core/ArtifactName.cs", "the format of a point says which artifacts are key material"),
         ("Dr.Core/Recovery/HostEntry.cs", "an inventory without roles has always described etcd members"),
         ("Dr.Core/Recovery/HostSteps.cs", "stored journals have the step id etcd/claim, whichever parts they restore"),
         ("Dr.Infrastructure/Hosts/Host", "the one script that probes a host also finds old etcd data"),
+        ("Dr.Infrastructure/KeyMaterial/KeyFacts.cs", "several sources record and read these facts"),
         ("Dr.Infrastructure/KubernetesApi/Api", "an API server has an etcd of its own, whose health the client checks"),
         ("Dr.Modules/Measurements/", "the hardware requirements are those of etcd, and their JSON names say so"),
         ("Dr.Modules/Restores/IHostMeasurer.cs", "new hosts are compared with the captured etcd members"),
@@ -22,22 +24,20 @@ public sealed partial class SharedCodeTests
     public void Shared_code_names_no_source_apart_from_the_listed_exceptions()
     {
         var named = (
-            from file in Repository.SourceFiles("src/Dr.Core", "src/Dr.Infrastructure", "src/Dr.Modules")
+            from file in Solution.SourceFiles("src/Dr.Core", "src/Dr.Infrastructure", "src/Dr.Modules")
             let match = Source().Match(Prose().Replace(File.ReadAllText(file), ""))
             where match.Success
-            select $"{Path.GetRelativePath(Path.Combine(Repository.Root, "src"), file)}: {match.Value}"
+            select $"{Path.GetRelativePath(Path.Combine(Solution.Root, "src"), file)}: {match.Value}"
         ).ToList();
 
-        Assert.Equal(
-            "",
-            string.Join('\n', named.Where(name => !s_exceptions.Any(exception => name.StartsWith(exception.Path))))
-        );
+        var unexpected = named.FindAll(name => !s_exceptions.Any(exception => name.StartsWith(exception.Path)));
+        Assert.True(unexpected.Count == 0, string.Join('\n', unexpected));
         Assert.All(s_exceptions, exception => Assert.Contains(named, name => name.StartsWith(exception.Path)));
     }
 
     // "Keys", "objects" and "volumes" are also words of stores and disks, so only a part's name or the prefix of a type counts.
     [GeneratedRegex(
-        @"(?i:etcd|mysql|mariadb|kubeadm|restic|loadbalancer)|RestoreParts\.|""(keys|objects|volumes)""|(class|record) (Restored)?(Keys|Objects|Volumes|Services)\w*"
+        @"(?i:etcd|mysql|mariadb|kubeadm|restic|loadbalancer)|RestoreParts\.|= ""(keys|objects|volumes)""|(class|record) (Restored)?(Keys|Objects|Volumes|Services)\w*"
     )]
     private static partial Regex Source();
 

@@ -16,7 +16,7 @@ public sealed class StoredNameTests
     public void A_section_is_written_and_read_under_the_name_of_its_property()
     {
         var setters = (
-            from type in Repository.Assemblies.SelectMany(assembly => assembly.GetExportedTypes())
+            from type in Solution.Assemblies.SelectMany(assembly => assembly.GetExportedTypes())
             from method in type.GetMethods(BindingFlags.Public | BindingFlags.Static)
             where
                 method.Name.StartsWith("set_", StringComparison.Ordinal)

@@ -29,7 +29,7 @@ public static class SourceModules
     public static PartCatalog BuiltInParts { get; } = new(BuiltIn);
 
     public static IReadOnlyList<ISourceModule> Of(ProgramEnvironment environment) =>
-        (environment as ModuleEnvironment)?.Modules ?? BuiltIn;
+        environment.Overrides.OfType<ISourceModule>().ToList() is [_, ..] modules ? modules : BuiltIn;
 
     public static IReadOnlyList<ISharedObjects> SharedObjects(ProgramEnvironment environment) =>
         [.. Of(environment).Select(module => module.SharedObjects).OfType<ISharedObjects>()];

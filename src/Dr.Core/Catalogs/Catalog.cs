@@ -101,11 +101,11 @@ public sealed class Catalog(
 
         async Task<PointReading> InspectAsync(RecoveryPointId id)
         {
-            var (listed, message) = (documents[id], proofs.GetValueOrDefault(id)?.Documents ?? []);
+            var (listed, proofObjects) = (documents[id], proofs.GetValueOrDefault(id)?.Documents ?? []);
             var reading = await _points.ReadAsync(
                 id,
-                listed.Documents.Concat(message),
-                () => ReadAsync(id, message, cancellationToken)
+                listed.Documents.Concat(proofObjects),
+                () => ReadAsync(id, proofObjects, cancellationToken)
             );
             return reading.Entry is { } entry && listed.SealedSize != entry.Point.StoredSize
                 ? await CountAsync(reading, entry, cancellationToken)
@@ -213,14 +213,14 @@ public sealed class Catalog(
 
     private async Task<PointReading> ReadAsync(
         RecoveryPointId id,
-        IReadOnlyList<ObjectEntry> message,
+        IReadOnlyList<ObjectEntry> proofObjects,
         CancellationToken cancellationToken
     )
     {
         try
         {
             var point = await OpenAsync(id, cancellationToken);
-            var proofs = await new ProofLog(layout, trusted).ReadAsync(reader, point, message, cancellationToken);
+            var proofs = await new ProofLog(layout, trusted).ReadAsync(reader, point, proofObjects, cancellationToken);
             var entry = new CatalogEntry(point, proofs.State, proofs.Valid)
             {
                 Refusal = proofs.Refusal,
@@ -269,8 +269,8 @@ public sealed class Catalog(
     private static bool IsEquivalent(PointReading one, PointReading other) =>
         one.Entry is { } before && other.Entry is { } now && before.HasSameDocuments(now);
 
-    private static IEnumerable<StoreException> RefusalsOf(IEnumerable<PointReading> checks) =>
-        checks.Select(reading => reading.Refusal ?? reading.Entry?.Refusal).OfType<StoreException>();
+    private static IEnumerable<StoreException> RefusalsOf(IEnumerable<PointReading> readings) =>
+        readings.Select(reading => reading.Refusal ?? reading.Entry?.Refusal).OfType<StoreException>();
 
     private static Finding InDoubt(RecoveryPointId id, StoreException refusal) =>
         new(
@@ -296,9 +296,4 @@ public sealed class Catalog(
         var there = await reader.ListAsync($"{manifest}", cancellationToken).ToListAsync(cancellationToken);
         return there.Exists(entry => entry.Key == manifest);
     }
-
-    /// <param name="Entry">Null if the point cannot be read or was removed in the meantime.</param>
-    /// <param name="Finding">Why the point or one of its proofs cannot be read.</param>
-    /// <param name="Refusal">The store's error if it did not return the manifest.</param>
-    private sealed record PointReading(CatalogEntry? Entry, Finding? Finding, StoreException? Refusal);
 }

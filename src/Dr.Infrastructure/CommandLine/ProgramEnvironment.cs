@@ -3,7 +3,7 @@ using Dr.Randomness;
 namespace Dr.Infrastructure.CommandLine;
 
 /// <summary>A program's streams, environment, clock and random source. Tests supply their own.</summary>
-public record ProgramEnvironment
+public sealed record ProgramEnvironment
 {
     /// <summary>Results only.</summary>
     public required TextWriter Out { get; init; }
@@ -37,6 +37,9 @@ public record ProgramEnvironment
 
     /// <summary>Receives one line before each retry of a request to the store.</summary>
     public Action<string>? OnStoreRetry { get; init; }
+
+    /// <summary>Objects that higher layers find by their type and use instead of the built-in ones, such as source modules.</summary>
+    public IReadOnlyList<object> Overrides { get; init; } = [];
 
     public static ProgramEnvironment OfProcess() =>
         new()

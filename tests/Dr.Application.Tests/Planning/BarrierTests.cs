@@ -170,6 +170,9 @@ public sealed class BarrierTests
         Assert.True(plans.Count > 100 && constraints > 1000, $"{plans.Count} plans, {constraints} constraints");
     }
 
+    private static IReadOnlyList<RestoreStep> KubeadmStepsOf(RestorePlan plan) =>
+        KubeadmSteps.For(plan with { Inventory = plan.Inventory with { Kubeadm = new KubeadmInventory() } });
+
     /// <summary>Each way to restore a cluster, with every subset of the other parts, as a rehearsal and for real.</summary>
     private static IEnumerable<RestorePlan> Combinations()
     {
@@ -193,14 +196,14 @@ public sealed class BarrierTests
                 Origin = new RestoreOrigin(null, "/root/cattle.sql"),
             },
             etcd,
-            etcd.With([], KubeadmSteps.For(etcd)),
+            etcd.With([], KubeadmStepsOf(etcd)),
             empty.With([], ObjectSteps()),
         ];
         var restores =
             from way in ways
             from subset in Enumerable.Range(0, 1 << others.Length)
             select others.Where((_, index) => ((subset >> index) & 1) == 1).Aggregate(way, (plan, add) => add(plan));
-        return from plan in restores.Concat([replacing, replacing.With([], KubeadmSteps.For(replacing))])
+        return from plan in restores.Concat([replacing, replacing.With([], KubeadmStepsOf(replacing))])
             from isRehearsal in (bool[])[false, true]
             select PlanBarrier.Apply(RehearsalSteps.Apply(HostSteps.Apply(plan with { IsRehearsal = isRehearsal })));
     }

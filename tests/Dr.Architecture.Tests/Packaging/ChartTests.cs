@@ -11,7 +11,7 @@ public sealed class ChartTests
     private const string Minimal =
         "image.tag=t,config.clusters[0].name=prod,config.clusters[0].objects.inCluster=true,config.store.s3.bucket=points";
 
-    private static readonly string s_chart = Path.Combine(Repository.Root, "deploy/helm");
+    private static readonly string s_chart = Path.Combine(Solution.Root, "deploy/helm");
 
     [Fact]
     public async Task The_chart_passes_lint() =>
@@ -21,8 +21,8 @@ public sealed class ChartTests
     public async Task The_manifests_for_kustomize_are_current()
     {
         using var folder = TestFolder.Create("manifests");
-        var committed = Path.Combine(Repository.Root, "deploy/kubernetes/base");
-        var script = Path.Combine(Repository.Root, "eng/manifests.sh");
+        var committed = Path.Combine(Solution.Root, "deploy/kubernetes/base");
+        var script = Path.Combine(Solution.Root, "eng/manifests.sh");
         if (Environment.GetEnvironmentVariable("DR_WRITE_REFERENCE") == "1")
         {
             (await StockTools.RunAsync(script, [])).Succeeded();
@@ -79,7 +79,7 @@ public sealed class ChartTests
             new JsonObject { ["name"] = "dr-keys", ["key"] = "page.token" },
             monitor["endpoints"]![0]!["authorization"]!["credentials"]
         );
-        var rules = await File.ReadAllTextAsync(Path.Combine(Repository.Root, "deploy/prometheus/dr.rules.yaml"));
+        var rules = await File.ReadAllTextAsync(Path.Combine(Solution.Root, "deploy/prometheus/dr.rules.yaml"));
         AssertEqual(Read(rules).Single(), objects["PrometheusRule"]["spec"]);
     }
 
@@ -101,7 +101,7 @@ public sealed class ChartTests
         var objects = await RenderAsync("replicas=2,config.service.database=keys/database");
 
         var overlay = Read(
-                await File.ReadAllTextAsync(Path.Combine(Repository.Root, "deploy/kubernetes/several/instances.yaml"))
+                await File.ReadAllTextAsync(Path.Combine(Solution.Root, "deploy/kubernetes/several/instances.yaml"))
             )
             .Single()["spec"]!;
         var rendered = objects["Deployment"]["spec"]!;
@@ -152,5 +152,5 @@ public sealed class ChartTests
             .ToDictionary(one => (string)one["kind"]!);
 
     private static Task<ToolResult> HelmAsync(params string[] arguments) =>
-        StockTools.RunAsync(Path.Combine(Repository.Root, "eng/conda-tool.sh"), ["helm", .. arguments]);
+        StockTools.RunAsync(Path.Combine(Solution.Root, "eng/conda-tool.sh"), ["helm", .. arguments]);
 }

@@ -104,9 +104,9 @@ public sealed class SchemaTests
         (await ValidateAsync(Configuration, text)).Succeeded();
     }
 
-    private static string PathOf(string schema) => Path.Combine(Repository.Root, "docs/reference/schema", schema);
+    private static string PathOf(string schema) => Path.Combine(Solution.Root, "docs/reference/schema", schema);
 
-    private static string Page(string name) => File.ReadAllText(Path.Combine(Repository.Root, "docs/operations", name));
+    private static string Page(string name) => File.ReadAllText(Path.Combine(Solution.Root, "docs/operations", name));
 
     private static void Parse(string schema, string text) =>
         _ =

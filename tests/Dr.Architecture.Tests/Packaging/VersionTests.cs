@@ -13,18 +13,18 @@ public sealed class VersionTests
     public async Task A_program_prints_its_version_and_a_commit_of_this_repository(string project, string name)
     {
         var configuration = new DirectoryInfo(AppContext.BaseDirectory).Name;
-        var program = Path.Combine(Repository.Root, "artifacts/bin", project, configuration, name);
+        var program = Path.Combine(Solution.Root, "artifacts/bin", project, configuration, name);
 
-        var printed = await RunAsync(Repository.Root, program, "--version");
+        var printed = await RunAsync(Solution.Root, program, "--version");
 
         Assert.Matches(@"^\d+\.\d+\.\d+(-[0-9a-z.]+)?\+[0-9a-f]{40}$", printed);
-        Assert.Equal("commit", await GitAsync(Repository.Root, "cat-file", "-t", printed.Split('+')[1]));
+        Assert.Equal("commit", await GitAsync(Solution.Root, "cat-file", "-t", printed.Split('+')[1]));
     }
 
     [Fact]
     public void No_library_records_the_commit_so_a_commit_recompiles_none() =>
         Assert.All(
-            Repository.Assemblies.Except([Repository.Service, Repository.Restore]),
+            Solution.Assemblies.Except([Solution.Service, Solution.Restore]),
             library =>
                 Assert.Equal(
                     "1.0.0",
@@ -61,7 +61,7 @@ public sealed class VersionTests
         var project = Directory.CreateDirectory(Path.Combine(root, "src/Sample")).FullName;
         foreach (var file in new[] { "Directory.Build.props", "Directory.Packages.props", "src/Program.props" })
         {
-            File.Copy(Path.Combine(Repository.Root, file), Path.Combine(root, file));
+            File.Copy(Path.Combine(Solution.Root, file), Path.Combine(root, file));
         }
 
         File.WriteAllText(

@@ -95,7 +95,7 @@ public sealed class ProgramLab : IDisposable
         using var output = new StringWriter();
         using var raw = new MemoryStream();
         using var error = new StringWriter();
-        var environment = new ModuleEnvironment
+        var environment = new ProgramEnvironment
         {
             Out = output,
             RawOut = raw,
@@ -106,7 +106,7 @@ public sealed class ProgramLab : IDisposable
             IsInTerminal = IsTerminal,
             Width = Width,
             Directory = Folder,
-            Modules = Modules,
+            Overrides = Modules ?? [],
             Variable = name => Variables.GetValueOrDefault(name),
             Clock = Clock ?? Points.Clock,
             Random = new SystemRandomSource(),

@@ -5,7 +5,7 @@ using ArchUnitNET.Loader;
 namespace Dr.Architecture.Tests;
 
 /// <summary>The assemblies and source files that the rules are checked against.</summary>
-internal static class Repository
+internal static class Solution
 {
     public static readonly Assembly Core = Assembly.Load("Dr.Core");
     public static readonly Assembly Infrastructure = Assembly.Load("Dr.Infrastructure");
