@@ -35,6 +35,8 @@ public sealed partial class HostScriptTests
         "iptables in RehearsalFirewall",
         // without it, a worker that sends no heartbeat is deleted, with a finding
         "bash in RemoveNodesAction",
+        // without it, a kubelet is moved only from the addresses in the point
+        "bash in JoinNodeAction",
         // either names the pause image; a probe that cannot run is a finding
         "ctr in PodNetworkProbe",
         "kubeadm in PodNetworkProbe",

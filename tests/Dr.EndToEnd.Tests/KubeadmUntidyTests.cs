@@ -44,6 +44,13 @@ public sealed class KubeadmUntidyTests : IAsyncDisposable
                 $"dr-restore inventory latest --control-planes {KubeadmSite.Addresses(7)} --workers {KubeadmSite.Addresses(8)} --to new.yaml"
             )
         ).AssertExitCode(0);
+        (
+            await _site.RunAsync(
+                "dr-restore run latest --inventory new.yaml --rehearsal --in-place --accept rehearsal.source-reachable --yes"
+            )
+        ).AssertError(1, "node6 is already a node");
+        // As after an earlier restore onto a machine that was then given up.
+        await _site.LabAsync("ssh", "6", "sed -i s/10.78.0.11/10.78.0.12/ /etc/kubernetes/kubelet.conf");
         await _site.KillAfterAsync("dr-restore run latest --inventory new.yaml --yes", "kubeadm/join@node7");
         Assert.NotEqual(webhooks, await WebhooksAsync());
         var report = (await _site.RunAsync($"dr-restore resume {_site.NewestRun} --json")).AssertExitCode(3).Json;

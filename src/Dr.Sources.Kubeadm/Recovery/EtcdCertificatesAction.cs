@@ -73,7 +73,7 @@ internal sealed class EtcdCertificatesAction(KubeadmSession session) : IStepActi
         Task WriteAsync(string path, string mode, string owner, string content)
         {
             written.Add(path);
-            var command = HostCommand.Shell(Script, path, mode, owner) with { Input = content };
+            var command = HostCommand.Syncing(Script, path, mode, owner) with { Input = content };
             return host.RequireAsync($"write {path}", command, cancellationToken);
         }
     }

@@ -35,12 +35,17 @@ internal sealed class JoinNodeAction(KubeadmSession session) : IStepAction
         """;
 
     // Parameters: the run, the endpoint, and the servers that no longer exist. A kubelet that uses a local proxy keeps it.
+    // Any other server that does not answer is replaced too: an earlier restore of the same point may have set it.
     // A kubelet registers its node only when it starts, and the snapshot may be older than the node.
     private const string ReconnectScript = """
         run=$1 endpoint=$2; shift 2
         for file in /etc/kubernetes/kubelet.conf /etc/kubernetes/admin.conf /etc/kubernetes/super-admin.conf; do
           server=$(sed -n 's#^ *server: *https://##p' "$file" 2>/dev/null) || continue
-          for old; do
+          silent=
+          case $server in "$endpoint" | 127.* | localhost:* | "[::1]":*) ;; *)
+            ! command -v bash >/dev/null || timeout 5 bash -c ': </dev/tcp/$0/$1' "$(echo "${server%:*}" | tr -d '[]')" "${server##*:}" 2>/dev/null || silent=$server ;;
+          esac
+          for old in "$@" $silent; do
             [ "$server" = "$old" ] || [ "${server%:*}" = "$old" ] || continue
             [ -e "$file.before-$run" ] || cp -p "$file" "$file.before-$run"
             sed -i "s#server: .*#server: https://$endpoint#" "$file"; sync "$file"

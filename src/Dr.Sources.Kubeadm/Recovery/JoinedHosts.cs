@@ -10,6 +10,9 @@ internal sealed record JoinedHosts(IReadOnlyList<string> Hosts)
     /// <summary>By host: the socket of its container runtime.</summary>
     public IReadOnlyDictionary<string, string> Sockets { get; init; } = new Dictionary<string, string>();
 
+    /// <summary>The nodes of the running cluster that neither the point nor the inventory has. A rollback drops their Node objects.</summary>
+    public IReadOnlyList<string> LaterNodes { get; init; } = [];
+
     public static bool Include(StepContext context, string host) =>
         context.Facts<JoinedHosts>(KubeadmSteps.Preflight).Hosts.Contains(host);
 

@@ -196,7 +196,10 @@ internal sealed class KubeadmPreflight(HostSet hosts, Inventory inventory, Kubea
             yield return IsolateAction.NotIsolated(host.Name, $"iptables does not work on {host.Name}");
         }
 
-        if (survey.IsJoined && !KubeadmSteps.IsControlPlane(host) && !InPlace)
+        // `inventory` lists the real workers as survivors if the real control plane is down. --in-place must not take them.
+        var isReal =
+            !survey.IsInRehearsal && session?.Material.Cluster.Nodes.Any(node => node.Address == host.Address) == true;
+        if (survey.IsJoined && !KubeadmSteps.IsControlPlane(host) && (!InPlace || isReal))
         {
             yield return Refusal(
                 "kubeadm.node-in-use",

@@ -8,6 +8,7 @@ namespace Dr.Sources.Kubeadm.Recovery;
 /// <param name="Socket">Of the container runtime, preferably that of the captured node; null if none runs.</param>
 /// <param name="HasFirewall">Whether iptables works.</param>
 /// <param name="IsJoined">Whether the machine is already a node of some cluster.</param>
+/// <param name="IsInRehearsal">Whether an earlier rehearsal has isolated it.</param>
 /// <param name="Authority">That cluster's <c>ca.crt</c>; empty if there is none.</param>
 /// <param name="EndpointAddresses">What the control-plane endpoint resolves to on this machine.</param>
 internal sealed record NodeSurvey(
@@ -18,6 +19,7 @@ internal sealed record NodeSurvey(
     bool HasEtcdImage,
     bool HasSwap,
     bool IsJoined,
+    bool IsInRehearsal,
     string Authority,
     IReadOnlyList<string> EndpointAddresses
 )
@@ -31,6 +33,7 @@ internal sealed record NodeSurvey(
         echo "$(ls /etc/kubernetes/kubelet.conf 2>/dev/null)"
         echo $([ -z "$1" ] || getent ahosts "$1" | cut -d' ' -f1 | sort -u)
         echo "$(iptables -w -t mangle -S POSTROUTING 2>/dev/null | head -n 1)"
+        echo "$(ls /etc/systemd/system/dr-rehearsal.service 2>/dev/null)"
         cat "$3" 2>/dev/null || cat /etc/kubernetes/pki/ca.crt 2>/dev/null || :
         """;
 
@@ -50,7 +53,7 @@ internal sealed record NodeSurvey(
             files?.Certificate("ca.crt").Path ?? "",
             node?.CapturedSocket ?? ""
         );
-        var lines = (await host.RequireAsync("look for kubeadm", command, cancellationToken)).Split('\n', 9);
+        var lines = (await host.RequireAsync("look for kubeadm", command, cancellationToken)).Split('\n', 10);
         return new NodeSurvey(
             VersionIn(lines[0]),
             VersionIn(lines[1]),
@@ -59,7 +62,8 @@ internal sealed record NodeSurvey(
             HasEtcdImage: lines[3].Length > 0,
             HasSwap: lines[4].Length > 0,
             IsJoined: lines[5].Length > 0,
-            Authority: lines[8],
+            IsInRehearsal: lines[8].Length > 0,
+            Authority: lines[9],
             endpoint is { IsAddress: true }
                 ? [endpoint.Host]
                 : lines[6].Split(' ', StringSplitOptions.RemoveEmptyEntries)

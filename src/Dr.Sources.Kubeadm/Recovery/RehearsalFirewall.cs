@@ -69,7 +69,7 @@ internal static class RehearsalFirewall
 
     /// <param name="allowed">Addresses and networks.</param>
     public static Task InstallAsync(IHost host, IReadOnlyList<string> allowed, CancellationToken cancellationToken) =>
-        host.RequireAsync("set up the firewall", HostCommand.Shell(InstallScript, allowed), cancellationToken);
+        host.RequireAsync("set up the firewall", HostCommand.Syncing(InstallScript, allowed), cancellationToken);
 
     /// <param name="outside">Addresses that must be blocked.</param>
     public static Task VerifyAsync(
@@ -90,7 +90,7 @@ internal static class RehearsalFirewall
             ? Task.CompletedTask
             : host.RequireAsync(
                 "remove the firewall of a rehearsal",
-                HostCommand.Shell(RemoveScript),
+                HostCommand.Syncing(RemoveScript),
                 cancellationToken
             );
 }

@@ -54,10 +54,11 @@ internal sealed class RemoveNodesAction(KubeadmSession session) : IStepAction
     public async Task<StepOutcome> ExecuteAsync(StepContext context, CancellationToken cancellationToken)
     {
         using var api = await session.ConnectAsync(context, cancellationToken);
-        var candidates = Candidates(
-            context.Plan,
-            await api.ListAsync(CoreApi.Nodes, ClusterNode.Of, cancellationToken)
-        );
+        var registered = await api.ListAsync(CoreApi.Nodes, ClusterNode.Of, cancellationToken);
+        var candidates = Candidates(context.Plan, registered);
+        var dropped = context
+            .Facts<JoinedHosts>(KubeadmSteps.Preflight)
+            .LaterNodes.Except(registered.Select(node => node.Name));
         await RemoveAsync(api, context, [.. candidates.Where(node => node.IsControlPlane)], cancellationToken);
         // why: workers often survive the loss of the control plane, and reconnect by themselves
         var workers = candidates.Where(node => !node.IsControlPlane).ToList();
@@ -81,7 +82,7 @@ internal sealed class RemoveNodesAction(KubeadmSession session) : IStepAction
                     .Select(finding => finding.Subject)
                     .DefaultIfEmpty("none")
             ) + (survivors.Count == 0 ? "" : $"; still running: {string.Join(", ", survivors)}"),
-            [.. removed, .. running.Select(Disconnected)]
+            [.. removed, .. running.Select(Disconnected), .. dropped.Select(Dropped)]
         );
     }
 
@@ -163,7 +164,22 @@ internal sealed class RemoveNodesAction(KubeadmSession session) : IStepAction
             node.Name,
             $"the node {node.Name} ({node.Address}) and its pods were deleted"
                 + (isRunning ? ", although its kubelet is running" : ""),
-            "if that machine is running or starts again, so do its containers: run `kubeadm reset` there"
+            "if that machine is running or starts again, so do its containers: "
+                + (
+                    node.IsControlPlane
+                        ? ""
+                        : "set the new endpoint in its /etc/kubernetes/kubelet.conf and restart the kubelet, or "
+                )
+                + "run `kubeadm reset` there"
+        );
+
+    private static Finding Dropped(string node) =>
+        new(
+            Severity.Warning,
+            DisconnectedCode,
+            node,
+            $"{node} joined after the point, so the restored cluster does not have it; its containers may still be running",
+            "restart its kubelet, which registers the node again, and resume the run; or run `kubeadm reset` there"
         );
 
     private static Finding Disconnected(ClusterNode node) =>

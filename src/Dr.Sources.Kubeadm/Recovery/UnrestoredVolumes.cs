@@ -51,7 +51,7 @@ internal static class UnrestoredVolumes
                 ),
             path is null
                 ? "check that its storage still exists, or restore it from its own backup"
-                : "if that machine was lost, restore the data with `--only volumes` or from its own backup; a pod finds an empty directory, or stays Pending"
+                : "if that machine survived, it still has its newest files; otherwise a pod finds an empty directory or stays Pending: restore the data with `--only volumes` or from its own backup"
         );
     }
 
