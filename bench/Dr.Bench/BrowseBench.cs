@@ -87,8 +87,8 @@ internal static class BrowseBench
             select new[]
             {
                 results.Key,
-                $"{Statistics.Median(results.Select(one => one.Wall)):0.00} s",
-                $"{results.Max(one => one.PeakMiB):0} MiB",
+                $"{Statistics.Median(results.Select(result => result.Wall)):0.00} s",
+                $"{results.Max(result => result.PeakMiB):0} MiB",
             },
         ];
     }

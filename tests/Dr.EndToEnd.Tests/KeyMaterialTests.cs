@@ -108,7 +108,7 @@ public sealed class KeyMaterialTests
 
         var finding = Assert.Single(
             changed.Json["findings"]!.AsArray(),
-            one => (string)one!["code"]! == "keys.changed"
+            finding => (string)finding!["code"]! == "keys.changed"
         );
         Assert.Contains("pki/server.crt", $"{finding!["message"]}", StringComparison.Ordinal);
         Assert.DoesNotContain("keys.changed", same.AssertExitCode(0).Output, StringComparison.Ordinal);

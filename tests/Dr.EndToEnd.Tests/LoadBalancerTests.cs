@@ -162,7 +162,7 @@ public sealed class LoadBalancerTests(SharedLab labs, SharedPoint point)
     }
 
     private static IReadOnlyList<JsonNode> Findings(JsonNode report) =>
-        [.. report["findings"]!.AsArray().Select(one => one!)];
+        [.. report["findings"]!.AsArray().Select(finding => finding!)];
 
     private async Task<LoadBalancerStage> BeginAsync(Stage stage) =>
         await LoadBalancerStage.CreateAsync(await labs.GetAsync(), stage, Cancellation);

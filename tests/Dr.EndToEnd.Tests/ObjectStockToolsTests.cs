@@ -54,7 +54,7 @@ public sealed class ObjectStockToolsTests(SharedObjects shared)
         var (restored, applied) = (await ReadAsync(stage, ours), await ReadAsync(stage, theirs));
         Assert.Equal(applied.Keys, restored.Keys);
         Assert.True(applied.Count > 80, $"{applied.Count} objects only");
-        Assert.All(applied, one => AssertSame(one.Key, Own(one.Value), Own(restored[one.Key])));
+        Assert.All(applied, pair => AssertSame(pair.Key, Own(pair.Value), Own(restored[pair.Key])));
         Assert.True(diff.ExitCode == 0, $"{diff.ExitCode}: {diff.Output} {diff.Error}");
     }
 

@@ -32,10 +32,10 @@ public sealed class SecondRunTests(SharedSource source, SharedPoint point)
     {
         await using var stage = await source.StageAsync();
         var both = await Task.WhenAll(stage.BackUpAsync(Cancellation), stage.BackUpAsync(Cancellation));
-        Assert.Contains(0, both.Select(one => one.ExitCode));
-        Assert.All(both, one => Assert.Contains(one.ExitCode, new[] { 0, 11 }));
+        Assert.Contains(0, both.Select(result => result.ExitCode));
+        Assert.All(both, result => Assert.Contains(result.ExitCode, new[] { 0, 11 }));
         var points = await StoreProof.HoldsOnlyWholePointsAsync(stage, Cancellation);
-        Assert.Equal(both.Count(one => one.ExitCode == 0), points.Count);
+        Assert.Equal(both.Count(result => result.ExitCode == 0), points.Count);
     }
 
     [Fact]

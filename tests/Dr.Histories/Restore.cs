@@ -178,8 +178,8 @@ internal sealed partial class Restore(Site site, string arguments, Item[] items)
 
         var listed = site.Dr($"dr-restore list --store {store.Name} --json").Json?["points"] as JsonArray ?? [];
         var id = listed
-            .Where(one => $"{one!["state"]}" == "proven")
-            .Select(one => $"{one!["id"]}")
+            .Where(point => $"{point!["state"]}" == "proven")
+            .Select(point => $"{point!["id"]}")
             .Where(proven => point == "latest-proven" || proven == point)
             .Max();
         HistoryException.Require(

@@ -37,8 +37,8 @@ public sealed class DeployedManifestsTests(SharedApiServer shared)
 
         var objects = Read(built.Output);
         Assert.Equal(objects.Count, taken.Output.Split('\n', StringSplitOptions.RemoveEmptyEntries).Length);
-        Assert.DoesNotContain(objects, one => (string?)one["kind"] == "Secret");
-        var deployment = Assert.Single(objects, one => (string?)one["kind"] == "Deployment");
+        Assert.DoesNotContain(objects, item => (string?)item["kind"] == "Secret");
+        var deployment = Assert.Single(objects, item => (string?)item["kind"] == "Deployment");
         Assert.Equal(instances, (int)deployment["spec"]!["replicas"]!);
     }
 
@@ -89,11 +89,11 @@ public sealed class DeployedManifestsTests(SharedApiServer shared)
     private static IEnumerable<string> Words(List<JsonObject> account)
     {
         account.Single(IsRole).Remove("rules");
-        return account.Select(one => one.ToJsonString());
+        return account.Select(item => item.ToJsonString());
     }
 
     private static bool IsRole(JsonObject one) => (string?)one["kind"] == "ClusterRole";
 
     private static List<JsonObject> Read(string yaml) =>
-        [.. YamlJson.ReadAll(new StringReader(yaml), "a manifest").Select(one => one.AsObject())];
+        [.. YamlJson.ReadAll(new StringReader(yaml), "a manifest").Select(item => item.AsObject())];
 }

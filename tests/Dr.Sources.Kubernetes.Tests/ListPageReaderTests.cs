@@ -65,7 +65,7 @@ public sealed class ListPageReaderTests
 
         var (objects, _) = await ReadAsync(text, 1400);
 
-        Assert.Equal([length + 8, 7, length + 8], objects.Select(one => one.Length));
+        Assert.Equal([length + 8, 7, length + 8], objects.Select(item => item.Length));
     }
 
     [Fact]

@@ -69,7 +69,7 @@ public sealed class PlanningTests
             string.Concat(
                 VolumesPlanner
                     .Choose(new() { Select = [entry] }, [Snapshot("a", "old"), Snapshot("b", "old")])
-                    .Select(one => one.Volume)
+                    .Select(snapshot => snapshot.Volume)
             )
         );
 

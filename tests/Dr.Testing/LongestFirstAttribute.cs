@@ -21,7 +21,7 @@ public sealed class LongestFirstAttribute(params string[] names) : Attribute, IT
             // why: xUnit passes no arguments to the orderer, and the entry assembly is the test assembly
             var tests = Assembly.GetEntryAssembly()!;
             var names = tests.GetCustomAttribute<LongestFirstAttribute>()!.Names;
-            return [.. testCollections.OrderBy(one => PlaceOf(one.TestCollectionDisplayName, names))];
+            return [.. testCollections.OrderBy(collection => PlaceOf(collection.TestCollectionDisplayName, names))];
         }
 
         private static int PlaceOf(string collection, IReadOnlyList<string> names) =>

@@ -41,9 +41,9 @@ internal sealed record StepCost(int Round, string Step, double Wall, double Cpu,
             new StepCost(
                 round,
                 "(other: start, preflight, plan, report)",
-                whole.Wall - costs.Sum(one => one.Wall),
-                whole.Cpu - costs.Sum(one => one.Cpu),
-                whole.ServerCpu - costs.Sum(one => one.ServerCpu)
+                whole.Wall - costs.Sum(cost => cost.Wall),
+                whole.Cpu - costs.Sum(cost => cost.Cpu),
+                whole.ServerCpu - costs.Sum(cost => cost.ServerCpu)
             )
         );
         return costs;

@@ -51,6 +51,6 @@ internal sealed class ObjectDumps(BenchSettings settings, BenchEnvironment envir
 
     private IEnumerable<ObjectToMake> Requests(bool isFirst) =>
         _objects
-            .Where(one => IsFirst(one.Name) == isFirst && !IsServers(one.Name))
-            .Select(one => new ObjectToMake(ApiPath.Of(one.Name.Type, one.Name.Namespace), one.Json));
+            .Where(item => IsFirst(item.Name) == isFirst && !IsServers(item.Name))
+            .Select(item => new ObjectToMake(ApiPath.Of(item.Name.Type, item.Name.Namespace), item.Json));
 }

@@ -29,7 +29,7 @@ internal sealed class ObjectStages(BenchSettings settings, ObjectDumps dumps, Ti
     public async Task RunAsync(CancellationToken cancellationToken)
     {
         await ReadAsync(cancellationToken);
-        var bytes = _served.Sum(one => (long)one.Json.Length);
+        var bytes = _served.Sum(item => (long)item.Json.Length);
         var stages = new StageClock(clock) { PlainSize = bytes };
         // The first passes are discarded because they include JIT compilation.
         foreach (var isWarm in (bool[])[false, false, true])
@@ -78,29 +78,29 @@ internal sealed class ObjectStages(BenchSettings settings, ObjectDumps dumps, Ti
             () =>
             {
                 var rules = new ObjectRules(services);
-                objects.RemoveAll(one => rules.Why(one.Name, one.Content) is not null);
-                entries = objects.ConvertAll(one => IndexEntry.Of(one.Name, one.Content));
-                objects.ForEach(one => Stripping.Strip(one.Name.Type, one.Content));
+                objects.RemoveAll(item => rules.Why(item.Name, item.Content) is not null);
+                entries = objects.ConvertAll(item => IndexEntry.Of(item.Name, item.Content));
+                objects.ForEach(item => Stripping.Strip(item.Name.Type, item.Content));
             }
         );
         stages.Measure(
             "scan for secrets",
             bytes,
-            () => objects.ForEach(one => LeakScanner.Scan(one.Name, one.Content, LeakPolicy.Block))
+            () => objects.ForEach(item => LeakScanner.Scan(item.Name, item.Content, LeakPolicy.Block))
         );
         stages.Measure(
             "record the required Secrets",
             bytes,
-            () => objects.ForEach(one => SecretReferences.In(one.Name, one.Content))
+            () => objects.ForEach(item => SecretReferences.In(item.Name, item.Content))
         );
         List<Digest> digests = [];
-        stages.Measure("digest", bytes, () => digests = objects.ConvertAll(one => CanonicalJson.DigestOf(one.Content)));
+        stages.Measure("digest", bytes, () => digests = objects.ConvertAll(item => CanonicalJson.DigestOf(item.Content)));
         var split = new TreeSplit(DeploymentRulesFile.BuiltIn);
         List<ObjectParts> parts = [];
         stages.Measure(
             "split into the trees",
             bytes,
-            () => parts = objects.ConvertAll(one => split.Split(one.Name, one.Content))
+            () => parts = objects.ConvertAll(item => split.Split(item.Name, item.Content))
         );
         stages.Measure(
             "write YAML and the index",
@@ -181,10 +181,10 @@ internal sealed class ObjectStages(BenchSettings settings, ObjectDumps dumps, Ti
     }
 
     private List<(ObjectName Name, JsonObject Content)> Parse() =>
-        _served.ConvertAll(one =>
+        _served.ConvertAll(item =>
         {
-            var content = new ListedObject(one.Type, one.Json).ToJson();
-            return (ObjectName.Of(one.Type, content), content);
+            var content = new ListedObject(item.Type, item.Json).ToJson();
+            return (ObjectName.Of(item.Type, content), content);
         });
 
     private static void NoteFirst(

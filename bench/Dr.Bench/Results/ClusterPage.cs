@@ -38,7 +38,7 @@ internal static class ClusterPage
             "Estimated and actual duration",
             $"{FirstRun}\n\n{MarkdownTable.Of(["round", "estimate s", "actual s"], figures.Estimates.Select(Row))}"
         );
-        page.Section("Contenders", string.Concat(contenders.Select(one => $"- **{one.Name}**: {one.What}\n")));
+        page.Section("Contenders", string.Concat(contenders.Select(contender => $"- **{contender.Name}**: {contender.What}\n")));
         return page.Write(figures, folder);
     }
 
@@ -66,8 +66,8 @@ internal static class ClusterPage
                 "error of the plan's estimate (worst round)",
                 // A missing estimate counts as an error of 100 %.
                 figures
-                    .Estimates.Where(one => one.Round > 0)
-                    .Max(one => Math.Abs((one.Requests ?? 0) - one.Took) / one.Took * 100),
+                    .Estimates.Where(estimate => estimate.Round > 0)
+                    .Max(estimate => Math.Abs((estimate.Requests ?? 0) - estimate.Took) / estimate.Took * 100),
                 25,
                 " %"
             ),

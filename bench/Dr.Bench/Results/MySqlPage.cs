@@ -34,7 +34,7 @@ internal static class MySqlPage
         );
         page.Section("Restore time by step", Steps(figures.Steps));
         page.Section("Dump time by stage: each stage alone, in one thread", Stages(figures.Stages));
-        page.Section("Contenders", string.Concat(contenders.Select(one => $"- **{one.Name}**: {one.What}\n")));
+        page.Section("Contenders", string.Concat(contenders.Select(contender => $"- **{contender.Name}**: {contender.What}\n")));
         return page.Write(figures, folder);
     }
 
@@ -43,14 +43,14 @@ internal static class MySqlPage
             ? ""
             : MarkdownTable.Of(
                 ["step", "wall s", "our cpu s", "server cpu s"],
-                all.GroupBy(one => one.Step)
+                all.GroupBy(timing => timing.Step)
                     .Select(rounds =>
                         (IReadOnlyList<string>)
                             [
                                 rounds.Key,
-                                $"{Statistics.Median(rounds.Select(one => one.Wall)):0.00}",
-                                $"{Statistics.Median(rounds.Select(one => one.Cpu)):0.00}",
-                                $"{Statistics.Median(rounds.Select(one => one.ServerCpu)):0.00}",
+                                $"{Statistics.Median(rounds.Select(round => round.Wall)):0.00}",
+                                $"{Statistics.Median(rounds.Select(round => round.Cpu)):0.00}",
+                                $"{Statistics.Median(rounds.Select(round => round.ServerCpu)):0.00}",
                             ]
                     )
             );
@@ -60,15 +60,15 @@ internal static class MySqlPage
             ? ""
             : MarkdownTable.Of(
                 ["stage", "input MiB", "wall s", "our cpu s", "our cpu s per GiB of SQL", "server cpu s per GiB"],
-                all.Select(one =>
+                all.Select(stage =>
                     (IReadOnlyList<string>)
                         [
-                            one.Stage,
-                            $"{one.Bytes / 1048576.0:0}",
-                            $"{one.Wall:0.00}",
-                            $"{one.Cpu:0.00}",
-                            $"{one.PerGiB:0.00}",
-                            $"{one.ServerPerGiB:0.00}",
+                            stage.Stage,
+                            $"{stage.Bytes / 1048576.0:0}",
+                            $"{stage.Wall:0.00}",
+                            $"{stage.Cpu:0.00}",
+                            $"{stage.PerGiB:0.00}",
+                            $"{stage.ServerPerGiB:0.00}",
                         ]
                 )
             );

@@ -36,10 +36,10 @@ internal static class MySqlTargets
 
     private static IEnumerable<Target> Memory(MySqlFigures figures) =>
         new[] { (Backup, figures.Dumps), (LoadComparison.Ours, figures.Loads) }
-            .Where(one => one.Item2.Count > 0)
-            .Select(one => new Target(
-                $"{one.Item1}: peak memory (the worst round)",
-                one.Item2.Where(measured => measured.Contender == one.Item1).Max(measured => measured.PeakMiB),
+            .Where(pair => pair.Item2.Count > 0)
+            .Select(pair => new Target(
+                $"{pair.Item1}: peak memory (the worst round)",
+                pair.Item2.Where(measured => measured.Contender == pair.Item1).Max(measured => measured.PeakMiB),
                 MemoryMiB,
                 " MiB"
             ));

@@ -33,7 +33,7 @@ internal static class ObjectsPage
         );
         page.Section("Restore time by step", MySqlPage.Steps(figures.Steps));
         page.Section("Dr's time by stage: each stage alone, in one thread", Stages(figures));
-        page.Section("Contenders", string.Concat(contenders.Select(one => $"- **{one.Name}**: {one.What}\n")));
+        page.Section("Contenders", string.Concat(contenders.Select(contender => $"- **{contender.Name}**: {contender.What}\n")));
         return page.Write(figures, folder);
     }
 
@@ -42,7 +42,7 @@ internal static class ObjectsPage
             ? ""
             : MarkdownTable.Of(
                 ["stage", "input MiB", "wall s", "our cpu s", "our cpu µs per object"],
-                figures.Stages.Select(one => Row(one, figures))
+                figures.Stages.Select(stage => Row(stage, figures))
             );
 
     private static IReadOnlyList<string> Row(StageCost one, ObjectsFigures figures)

@@ -31,7 +31,7 @@ internal static class ObjectsTargets
             [
                 new(
                     $"{ours}: peak memory (the worst round)",
-                    all.Where(one => one.Contender == ours).Max(one => one.PeakMiB),
+                    all.Where(round => round.Contender == ours).Max(round => round.PeakMiB),
                     MemoryMiB,
                     " MiB"
                 ),

@@ -34,7 +34,7 @@ internal static class ResultsPage
         );
         page.Section("Put latency of the captured member, in milliseconds", Latencies(figures.Latencies));
         page.Section("Capture time by stage: each stage alone", Stages(figures));
-        page.Section("Contenders", string.Concat(contenders.Select(one => $"- **{one.Name}**: {one.What}\n")));
+        page.Section("Contenders", string.Concat(contenders.Select(round => $"- **{round.Name}**: {round.What}\n")));
         return page.Write(figures, folder);
     }
 
@@ -43,17 +43,17 @@ internal static class ResultsPage
             ? ""
             : MarkdownTable.Of(
                 ["", "p50", "p99", "p99 min–max", "largest", "captures", "puts"],
-                all.GroupBy(one => one.Contender)
+                all.GroupBy(round => round.Contender)
                     .Select(rounds =>
                         (IReadOnlyList<string>)
                             [
                                 rounds.Key,
-                                $"{Statistics.Median(rounds.Select(one => one.P50)):0.00}",
-                                $"{Statistics.Median(rounds.Select(one => one.P99)):0.0}",
-                                $"{rounds.Min(one => one.P99):0.0}–{rounds.Max(one => one.P99):0.0}",
-                                $"{rounds.Max(one => one.Most):0}",
-                                $"{rounds.Sum(one => one.Captures)}",
-                                $"{rounds.Sum(one => one.Puts)}",
+                                $"{Statistics.Median(rounds.Select(round => round.P50)):0.00}",
+                                $"{Statistics.Median(rounds.Select(round => round.P99)):0.0}",
+                                $"{rounds.Min(round => round.P99):0.0}–{rounds.Max(round => round.P99):0.0}",
+                                $"{rounds.Max(round => round.Most):0}",
+                                $"{rounds.Sum(round => round.Captures)}",
+                                $"{rounds.Sum(round => round.Puts)}",
                             ]
                     )
             );
@@ -63,14 +63,14 @@ internal static class ResultsPage
             ? ""
             : MarkdownTable.Of(
                 ["stage", "input MiB", "wall s", "cpu s", "cpu s per GiB of snapshot"],
-                figures.Stages.Select(one =>
+                figures.Stages.Select(stage =>
                     (IReadOnlyList<string>)
                         [
-                            one.Stage,
-                            $"{one.Bytes / 1048576.0:0}",
-                            $"{one.Wall:0.00}",
-                            $"{one.Cpu:0.00}",
-                            $"{one.PerGiB:0.00}",
+                            stage.Stage,
+                            $"{stage.Bytes / 1048576.0:0}",
+                            $"{stage.Wall:0.00}",
+                            $"{stage.Cpu:0.00}",
+                            $"{stage.PerGiB:0.00}",
                         ]
                 )
             );

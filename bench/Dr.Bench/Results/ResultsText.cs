@@ -57,7 +57,7 @@ internal sealed class ResultsText
         return $"- {machine.Cores} cores, {machine.Processor}, {sha}; {machine.MemoryGiB:0.#} GiB memory; Linux {machine.Kernel}\n"
             + $"- disk: {machine.DiskMiBPerSecond:0} MiB/s written and synced, {machine.SyncMilliseconds:0.00} ms for a small write with fsync\n"
             + $"- one-minute load average: {machine.LoadAtBegin:0.0} at the start, {loadAtEnd:0.0} at the end\n"
-            + $"- {string.Join(", ", versions.Select(one => $"{one.Key} {one.Value}"))}\n";
+            + $"- {string.Join(", ", versions.Select(version => $"{version.Key} {version.Value}"))}\n";
     }
 
     public static string Table(IReadOnlyList<Measurement> all, IReadOnlyList<Command> contenders, string server) =>
@@ -66,7 +66,7 @@ internal sealed class ResultsText
             : MarkdownTable.Of(
                 ["", "wall s", "min–max", "cpu s", "system cpu s", server, "peak MiB", "output MiB", "ours ÷ this"],
                 contenders
-                    .Select(one => all.Where(measured => measured.Contender == one.Name).ToList())
+                    .Select(contender => all.Where(measured => measured.Contender == contender.Name).ToList())
                     .Where(rounds => rounds.Count > 0)
                     .Select(rounds => Row(rounds, all))
             );
@@ -74,17 +74,17 @@ internal sealed class ResultsText
     private static string[] Row(List<Measurement> rounds, IReadOnlyList<Measurement> all)
     {
         var name = rounds[0].Contender;
-        var ours = all.Select(one => one.Contender).First(one => one.StartsWith("dr-", StringComparison.Ordinal));
+        var ours = all.Select(round => round.Contender).First(contender => contender.StartsWith("dr-", StringComparison.Ordinal));
         return
         [
             name,
-            $"{Statistics.Median(rounds.Select(one => one.Wall)):0.00}",
-            $"{rounds.Min(one => one.Wall):0.00}–{rounds.Max(one => one.Wall):0.00}",
-            $"{Statistics.Median(rounds.Select(one => one.Cpu)):0.00}",
-            $"{Statistics.Median(rounds.Select(one => one.System)):0.00}",
-            $"{Statistics.Median(rounds.Select(one => one.ServerCpu)):0.00}",
-            $"{Statistics.Median(rounds.Select(one => one.PeakMiB)):0}",
-            $"{Statistics.Median(rounds.Select(one => one.Bytes / 1048576.0)):0}",
+            $"{Statistics.Median(rounds.Select(round => round.Wall)):0.00}",
+            $"{rounds.Min(round => round.Wall):0.00}–{rounds.Max(round => round.Wall):0.00}",
+            $"{Statistics.Median(rounds.Select(round => round.Cpu)):0.00}",
+            $"{Statistics.Median(rounds.Select(round => round.System)):0.00}",
+            $"{Statistics.Median(rounds.Select(round => round.ServerCpu)):0.00}",
+            $"{Statistics.Median(rounds.Select(round => round.PeakMiB)):0}",
+            $"{Statistics.Median(rounds.Select(round => round.Bytes / 1048576.0)):0}",
             name == ours ? "" : $"{Targets.Ratio(all, ours, name):0.00}",
         ];
     }

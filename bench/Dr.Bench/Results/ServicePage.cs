@@ -62,14 +62,14 @@ internal static class ServicePage
             ? ""
             : MarkdownTable.Of(
                 ["nights per cluster", "resident MiB", "peak MiB", "threads", "handles"],
-                figures.Year.Select(one =>
+                figures.Year.Select(sample =>
                     (string[])
                         [
-                            $"{one.Nights}",
-                            $"{one.ResidentMiB:0}",
-                            $"{one.PeakMiB:0}",
-                            $"{one.Threads}",
-                            $"{one.Handles}",
+                            $"{sample.Nights}",
+                            $"{sample.ResidentMiB:0}",
+                            $"{sample.PeakMiB:0}",
+                            $"{sample.Threads}",
+                            $"{sample.Handles}",
                         ]
                 )
             )
@@ -80,8 +80,8 @@ internal static class ServicePage
             ? ""
             : MarkdownTable.Of(
                 ["one service", "wall s", "resident MiB", "peak MiB"],
-                fleet.Stages.Select(one =>
-                    (string[])[one.Done, $"{one.Seconds:0}", $"{one.ResidentMiB:0}", $"{one.PeakMiB:0}"]
+                fleet.Stages.Select(stage =>
+                    (string[])[stage.Done, $"{stage.Seconds:0}", $"{stage.ResidentMiB:0}", $"{stage.PeakMiB:0}"]
                 )
             )
                 + $"\n{fleet.Clusters} clusters with {fleet.Points} points. The first page was served {fleet.FirstPage:0.0} s after startup.\n"
@@ -99,8 +99,8 @@ internal static class ServicePage
             ? ""
             : MarkdownTable.Of(
                 ["round", "idle s", "under load s", "responses/s"],
-                figures.Page.Select(one =>
-                    (string[])[$"{one.Round}", $"{one.Quiet:0.00}", $"{one.Busy:0.00}", $"{one.PerSecond:0}"]
+                figures.Page.Select(load =>
+                    (string[])[$"{load.Round}", $"{load.Quiet:0.00}", $"{load.Busy:0.00}", $"{load.PerSecond:0}"]
                 )
             );
 }

@@ -60,7 +60,7 @@ internal static class Targets
             var (mib, all) in new[] { (figures.SmallMiB, figures.SmallCaptures), (figures.LargeMiB, figures.Captures) }
         )
         {
-            var peaks = all.Where(one => one.Contender == Ours).Select(one => one.PeakMiB).ToList();
+            var peaks = all.Where(round => round.Contender == Ours).Select(round => round.PeakMiB).ToList();
             if (peaks.Count > 0)
             {
                 yield return new($"backup: peak memory at {mib} MiB (the worst round)", peaks.Max(), 150, " MiB");
@@ -77,12 +77,12 @@ internal static class Targets
         }
 
         IEnumerable<double> P99(string contender) =>
-            all.Where(one => one.Contender == contender).OrderBy(one => one.Round).Select(one => one.P99);
+            all.Where(round => round.Contender == contender).OrderBy(round => round.Round).Select(round => round.P99);
     }
 
     public static double Ratio(IReadOnlyList<Measurement> all, string ours, string reference) =>
         Statistics.MedianRatio(Walls(all, ours), Walls(all, reference));
 
     private static IEnumerable<double> Walls(IReadOnlyList<Measurement> all, string contender) =>
-        all.Where(one => one.Contender == contender).OrderBy(one => one.Round).Select(one => one.Wall);
+        all.Where(round => round.Contender == contender).OrderBy(round => round.Round).Select(round => round.Wall);
 }

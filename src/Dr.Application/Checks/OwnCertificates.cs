@@ -17,7 +17,7 @@ internal static partial class OwnCertificates
 
     /// <summary>An expired certificate is not reported here, because the check of its source fails.</summary>
     public static IEnumerable<Finding> EndingSoon(ClusterOptions cluster, DateTimeOffset now) =>
-        from own in FilesOf(cluster).Select(Read).SelectMany(one => NamedBy(one).Select(Read).Prepend(one))
+        from own in FilesOf(cluster).Select(Read).SelectMany(file => NamedBy(file).Select(Read).Prepend(file))
         from certificate in KeyReading.Certificates(own)
         let end = new DateTimeOffset(certificate.NotAfter)
         where end > now && end - now < NoticeOf(certificate)

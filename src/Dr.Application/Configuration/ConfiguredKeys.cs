@@ -71,7 +71,7 @@ public sealed class ConfiguredKeys(DrConfiguration configuration, Func<string, s
     {
         var trusted = configuration.Signing.Trusted.Select(TryReadTrusted).ToList();
         // An unreadable trusted key may be this key. Even if it is not, it must not prevent a backup.
-        if (trusted.Count > 0 && trusted.TrueForAll(one => one is not null && one.Id != key.Id))
+        if (trusted.Count > 0 && trusted.TrueForAll(trustedKey => trustedKey is not null && trustedKey.Id != key.Id))
         {
             throw new KeyException(
                 $"the signing key {reference} ({key.Id}) is not among signing.trusted, so its signatures would not be trusted",

@@ -125,20 +125,20 @@ public sealed record DrConfiguration
         }
 
         var copy =
-            Copies.FirstOrDefault(one => one.Name == store)
+            Copies.FirstOrDefault(copy => copy.Name == store)
             ?? throw new DrException(
                 ErrorCode.Usage,
                 $"{File} has no store '{store}'",
                 Copies.Count == 0
                     ? "add it under `copies`; see docs/operations/copies.md"
-                    : $"it has {string.Join(", ", Copies.Select(one => one.Name).Prepend(CopyOptions.Primary))}"
+                    : $"it has {string.Join(", ", Copies.Select(copy => copy.Name).Prepend(CopyOptions.Primary))}"
             );
         return original with
         {
             Store = copy.Store,
             StoreName = copy.Name,
             Original = original,
-            Clusters = [.. original.Clusters.Select(one => one with { Retention = copy.Retention(one.Retention) })],
+            Clusters = [.. original.Clusters.Select(cluster => cluster with { Retention = copy.Retention(cluster.Retention) })],
         };
     }
 

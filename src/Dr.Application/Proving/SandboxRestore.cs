@@ -46,12 +46,12 @@ internal sealed class SandboxRestore(Sandbox sandbox, ProgramEnvironment environ
     internal static IReadOnlyList<Finding> OfThePoint(IReadOnlyList<Finding> findings)
     {
         // If a clause was skipped when a table was created, its definition differs too.
-        var changed = findings.Where(one => one.Code == ClauseSkipped).Select(one => one.Subject).ToHashSet();
+        var changed = findings.Where(finding => finding.Code == ClauseSkipped).Select(finding => finding.Subject).ToHashSet();
         return
         [
             .. findings
-                .Where(one => !s_ofTheSandbox.Contains(one.Code))
-                .Where(one => one.Code != "mysql.definition-differs" || !changed.Contains(one.Subject))
+                .Where(finding => !s_ofTheSandbox.Contains(finding.Code))
+                .Where(finding => finding.Code != "mysql.definition-differs" || !changed.Contains(finding.Subject))
                 .Select(InSandbox),
         ];
     }

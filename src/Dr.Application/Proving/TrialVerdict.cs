@@ -40,8 +40,8 @@ public static class TrialVerdict
         var (catalog, parts) = (new PartCatalog(modules), DataParts(manifest, modules));
         var verdicts = modules
             .Select(module => (Part: module.Name, Verdict: module.Evaluate(manifest, plan, report)))
-            .Where(one => one.Verdict is not null)
-            .ToDictionary(one => one.Part, one => one.Verdict!);
+            .Where(result => result.Verdict is not null)
+            .ToDictionary(result => result.Part, result => result.Verdict!);
         List<Finding> hollow =
         [
             .. parts

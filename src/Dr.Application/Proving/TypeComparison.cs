@@ -27,8 +27,8 @@ internal sealed class TypeComparison(ObjectTypeFacts type, LeakPolicy leaks, Sna
 
     /// <summary>Every object that was added, by namespace and name.</summary>
     public IEnumerable<(string Name, ObjectMatch Match)> Matches =>
-        _listed.Select(one =>
-            (one.Key, _served.TryGetValue(one.Key, out var match) ? match : Evaluate(one.Key, one.Value, null))
+        _listed.Select(pair =>
+            (pair.Key, _served.TryGetValue(pair.Key, out var match) ? match : Evaluate(pair.Key, pair.Value, null))
         );
 
     public void Add(IndexEntry entry) =>

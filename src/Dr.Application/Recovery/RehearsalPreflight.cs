@@ -149,6 +149,6 @@ internal sealed class RehearsalPreflight(HostSet hosts, RestoreSource? source)
     private static IEnumerable<IPAddress> OwnAddresses() =>
         NetworkInterface
             .GetAllNetworkInterfaces()
-            .SelectMany(one => one.GetIPProperties().UnicastAddresses)
-            .Select(one => one.Address);
+            .SelectMany(adapter => adapter.GetIPProperties().UnicastAddresses)
+            .Select(unicast => unicast.Address);
 }

@@ -38,8 +38,8 @@ public sealed class StepEstimates(PartCatalog catalog)
                             Median(places[true].Select(run => Of(plan, step, run)))
                             ?? Median(others[false].Select(run => Elsewhere(plan, step, run)))
                             ?? Median(held[DrillPlace.Rehearsal].Select(drill => Of(plan, step, drill)))
-                            ?? Median(others[true].Select(one => Crowded(plan, step, Of(plan, step, one))))
-                            ?? Median(held[DrillPlace.Sandbox].Select(one => Crowded(plan, step, Of(plan, step, one))))
+                            ?? Median(others[true].Select(past => Crowded(plan, step, Of(plan, step, past))))
+                            ?? Median(held[DrillPlace.Sandbox].Select(drill => Crowded(plan, step, Of(plan, step, drill))))
                             ?? TransferOf(step)?.Seconds(plan),
                     }
                 ),

@@ -102,8 +102,8 @@ internal static class ExportAccount
                 cluster:
             {{string.Join(
                 '\n',
-                settings.Where(one => one.Value is not null).Select(one =>
-                    $"      {one.Key}: {YamlQuoting.Text(one.Value!)}"
+                settings.Where(setting => setting.Value is not null).Select(setting =>
+                    $"      {setting.Key}: {YamlQuoting.Text(setting.Value!)}"
                 )
             )}}
             users:

@@ -117,7 +117,7 @@ public sealed class InventoryGenerator(SshAccess ssh, TimeProvider clock)
                     : Uri.CheckHostName(target) == UriHostNameType.Dns
             )
             {
-                return $"{literal ?? (await Dns.GetHostAddressesAsync(target, cancellationToken)).OrderBy(one => one.AddressFamily).First()}";
+                return $"{literal ?? (await Dns.GetHostAddressesAsync(target, cancellationToken)).OrderBy(candidate => candidate.AddressFamily).First()}";
             }
         }
         catch (SocketException exception)

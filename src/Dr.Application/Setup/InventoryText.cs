@@ -100,7 +100,7 @@ internal static class InventoryText
         ];
         foreach (var rule in rules)
         {
-            foreach (var (index, machine) in matched.Index().Where(one => one.Item.Replaces is null))
+            foreach (var (index, machine) in matched.Index().Where(entry => entry.Item.Replaces is null))
             {
                 if (free.Find(node => rule(machine, node)) is { Name: not null } found)
                 {

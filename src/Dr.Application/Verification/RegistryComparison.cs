@@ -36,13 +36,13 @@ internal static class RegistryComparison
             .Select(type =>
                 (Type: type, Stored: StoredType.Count(type, counts[RevisionOf(type.ResourceVersion)!.Value]))
             )
-            .Where(one => one.Stored != one.Type.Listed)
-            .ToLookup(one => one.Stored == 0);
+            .Where(count => count.Stored != count.Type.Listed)
+            .ToLookup(count => count.Stored == 0);
         var unreported = own.Except(reported).Select(type => type.Type).ToList();
-        var elsewhere = differing[true].Select(one => one.Type.Type).ToList();
+        var elsewhere = differing[true].Select(count => count.Type.Type).ToList();
         return
         [
-            .. differing[false].Select(one => Differs(one.Type, one.Stored)),
+            .. differing[false].Select(count => Differs(count.Type, count.Stored)),
             .. unreported.Count == 0 ? [] : new[] { Unknown(unreported, reported.Count == 0) },
             .. elsewhere.Count == 0 ? [] : new[] { NotInSnapshot(elsewhere) },
         ];

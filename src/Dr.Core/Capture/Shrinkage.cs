@@ -29,7 +29,7 @@ public static class Shrinkage
         var earlier = recent.Select(point => point.Manifest).ToList();
         var sources = recent
             .SelectMany(point => point.Sources)
-            .Union(earlier.SelectMany(one => one.LastGood ?? []).Select(state => state.Source))
+            .Union(earlier.SelectMany(point => point.LastGood ?? []).Select(state => state.Source))
             .Except(manifest.Accepted ?? []);
         var (states, findings) = (new List<LastGoodState>(), new List<Finding>());
         foreach (var good in sources.Select(source => LastGoodOf(source, recent, earlier)).OfType<LastGoodState>())

@@ -94,7 +94,7 @@ public sealed class Catalog(
         )
         {
             Lost = lost,
-            Refused = [.. committed.Zip(found).Where(one => one.Second.Refusal is not null).Select(one => one.First)],
+            Refused = [.. committed.Zip(found).Where(pair => pair.Second.Refusal is not null).Select(pair => pair.First)],
         };
         listing = await ArchivedObjects.MarkAsync(reader, listing, documents, cancellationToken);
         return await new SharedDataCheck(reader, layout, shared ?? []).ApplyAsync(listing, cancellationToken);
@@ -258,10 +258,10 @@ public sealed class Catalog(
             .ListAsync($"{layout.PointsPrefix}{point.Id}/", cancellationToken)
             .ToListAsync(cancellationToken);
         // Compared by key: artifacts left by a failed source must not make up for lost ones.
-        var keys = point.Manifest.Objects().Select(one => layout.InPoint(point.Id, one.Key)).ToHashSet();
-        var lost = point.StoredSize - there.Where(one => keys.Contains(one.Key)).Sum(one => one.Size);
+        var keys = point.Manifest.Objects().Select(stored => layout.InPoint(point.Id, stored.Key)).ToHashSet();
+        var lost = point.StoredSize - there.Where(stored => keys.Contains(stored.Key)).Sum(stored => stored.Size);
         // A prune removes the manifest first, and may have started since the listing.
-        return !there.Exists(one => one.Key == layout.Manifest(point.Id)) ? new PointReading(null, null, null)
+        return !there.Exists(stored => stored.Key == layout.Manifest(point.Id)) ? new PointReading(null, null, null)
             : lost > 0 ? reading with { Entry = entry with { OwnState = PointState.Suspect, LostSize = lost } }
             : reading;
     }

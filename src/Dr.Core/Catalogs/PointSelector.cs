@@ -137,7 +137,7 @@ public static class PointSelector
     private static CatalogEntry? ById(RecoveryPointId id, CatalogListing listing)
     {
         var known = listing.Points.FirstOrDefault(entry => entry.Point.Id == id);
-        return known is null && listing.Findings.FirstOrDefault(one => one.Subject == $"{id}") is { } finding
+        return known is null && listing.Findings.FirstOrDefault(finding => finding.Subject == $"{id}") is { } finding
             ? throw new IntegrityException(finding.Message, finding.Hint)
             : known;
     }

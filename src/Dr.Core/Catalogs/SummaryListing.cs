@@ -29,14 +29,14 @@ public sealed record SummaryListing(
         var (documents, proofs) = (listed[0], listed[1]);
         // The newest is read again. It is the likeliest to be restored, and shows whether the store still returns objects at all.
         var unchanged = cached
-            .Where(one =>
-                documents.GetValueOrDefault(one.Summary.Id) is { InArchiveClass: [] }
-                && one.Fingerprint == FingerprintOf(one.Summary.Id)
+            .Where(item =>
+                documents.GetValueOrDefault(item.Summary.Id) is { InArchiveClass: [] }
+                && item.Fingerprint == FingerprintOf(item.Summary.Id)
             )
-            .OrderByDescending(one => one.Summary.Id)
+            .OrderByDescending(item => item.Summary.Id)
             .Skip(1)
             .ToList();
-        unchanged.ForEach(one => documents.Remove(one.Summary.Id));
+        unchanged.ForEach(item => documents.Remove(item.Summary.Id));
 
         var listing = await catalog.ListAsync(documents, proofs, cancellationToken);
         if (listing.Lost.Count > 0)
@@ -47,14 +47,14 @@ public sealed record SummaryListing(
         }
 
         var read = listing.Points.Select(entry => (Entry: entry, Summary: PointSummary.Of(entry))).ToList();
-        var intact = read.Where(one => IsIntact(one.Entry, documents[one.Summary.Id]))
-            .Select(one => new CachedSummary(FingerprintOf(one.Summary.Id), one.Summary));
-        var points = read.Select(one => one.Summary).Concat(unchanged.Select(one => one.Summary));
+        var intact = read.Where(item => IsIntact(item.Entry, documents[item.Summary.Id]))
+            .Select(item => new CachedSummary(FingerprintOf(item.Summary.Id), item.Summary));
+        var points = read.Select(item => item.Summary).Concat(unchanged.Select(item => item.Summary));
         return new SummaryListing(
             [.. points.OrderByDescending(point => point.Id)],
             listing.Unfinished,
             listing.Findings,
-            [.. intact.Concat(unchanged).OrderByDescending(one => one.Summary.Id)]
+            [.. intact.Concat(unchanged).OrderByDescending(item => item.Summary.Id)]
         );
 
         Task<Dictionary<RecoveryPointId, ListedObjects>> ListAsync(string prefix) =>

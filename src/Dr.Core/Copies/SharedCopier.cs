@@ -15,8 +15,8 @@ internal sealed class SharedCopier(ObjectCopier objects, ISharedObjects shared)
         _copied.UnionWith(there.Select(copy => copy.Key));
         return
         [
-            .. (await shared.ListAsync(objects.Source, objects.From, cancellationToken)).Where(one =>
-                !there.Contains(one with { Key = objects.From.In(objects.To, one.Key) })
+            .. (await shared.ListAsync(objects.Source, objects.From, cancellationToken)).Where(segment =>
+                !there.Contains(segment with { Key = objects.From.In(objects.To, segment.Key) })
             ),
         ];
     }

@@ -60,7 +60,7 @@ public sealed record PlanBarrier(string Name, string? Host = null)
     {
         var holders = plan
             .Steps.SelectMany(step => step.HoldsUp.Select(barrier => (barrier, step.Id)))
-            .ToLookup(one => one.barrier, one => one.Id);
+            .ToLookup(pair => pair.barrier, pair => pair.Id);
         return plan with
         {
             Steps =

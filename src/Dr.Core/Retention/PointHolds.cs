@@ -35,7 +35,7 @@ public sealed class PointHolds(
         var hold = await AppendAsync(id, because, who, released: false, default, cancellationToken);
         await AwaitPruneAsync(cancellationToken);
         await _catalog.OpenAsync(id, cancellationToken);
-        return (await _book.ReadAsync(store, cancellationToken))[id].Any(one => one.At == hold.At)
+        return (await _book.ReadAsync(store, cancellationToken))[id].Any(stored => stored.At == hold.At)
             ? hold
             : throw new DrException(
                 ErrorCode.Failed,

@@ -26,7 +26,7 @@ public sealed class ReplayPlanner(
     )
     {
         if (
-            chains.LastOrDefault(one => one.Id <= point.Id) is not { } chain
+            chains.LastOrDefault(chain => chain.Id <= point.Id) is not { } chain
             || await FirstAsync(chain, point, start, cancellationToken) is not { } first
         )
         {

@@ -285,7 +285,7 @@ public sealed class SegmentReader(IObjectReader reader, StoreLayout layout, IRea
         }
 
         var line = head[..end].ToArray();
-        return trusted.Any(one => one.Verifies(line, signature))
+        return trusted.Any(key => key.Verifies(line, signature))
             ? DocumentFormat.Parse<SegmentHeader>(line, SegmentHeader.FormatName, $"the segment {key}") with
             {
                 OwnDigest = Digest.Of(line),

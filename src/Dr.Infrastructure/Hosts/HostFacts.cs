@@ -43,8 +43,8 @@ public sealed record HostFacts(
 
     /// <summary>Whether an existing listener conflicts with this address and port. <c>0.0.0.0</c> means all addresses.</summary>
     public bool Listens(string address, int port) =>
-        Listening.Any(one =>
-            one.Port == port && (one.Address == address || one.Address == "*" || address == "0.0.0.0")
+        Listening.Any(listener =>
+            listener.Port == port && (listener.Address == address || listener.Address == "*" || address == "0.0.0.0")
         );
 }
 

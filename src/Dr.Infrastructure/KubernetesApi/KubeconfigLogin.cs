@@ -37,15 +37,15 @@ internal sealed class KubeconfigLogin
     {
         var (content, extras) = await LoadAsync(file, cancellationToken);
         var name = context ?? content.CurrentContext;
-        var known = string.Join(", ", (content.Contexts ?? []).Select(one => one.Name));
+        var known = string.Join(", ", (content.Contexts ?? []).Select(context => context.Name));
         var details = string.IsNullOrEmpty(name)
             ? throw Failure(file, "it has no current context", $"name one of its contexts: {known}")
-            : (content.Contexts ?? []).FirstOrDefault(one => one.Name == name)?.ContextDetails
+            : (content.Contexts ?? []).FirstOrDefault(context => context.Name == name)?.ContextDetails
                 ?? throw Failure(file, $"it has no context '{name}'", $"name one of its contexts: {known}");
         var (proxy, tokenFile) = (extras.ProxyOf(details.Cluster ?? ""), extras.TokenFileOf(details.User ?? ""));
         var login = new KubeconfigLogin(file, name, proxy, tokenFile, clock);
-        var cluster = (content.Clusters ?? []).FirstOrDefault(one => one.Name == details.Cluster)?.ClusterEndpoint;
-        var user = (content.Users ?? []).FirstOrDefault(one => one.Name == details.User)?.UserCredentials;
+        var cluster = (content.Clusters ?? []).FirstOrDefault(entry => entry.Name == details.Cluster)?.ClusterEndpoint;
+        var user = (content.Users ?? []).FirstOrDefault(entry => entry.Name == details.User)?.UserCredentials;
         return await login.AssembleAsync(
             cluster ?? throw login.Wrong($"its cluster '{details.Cluster}' is not in the file"),
             string.IsNullOrEmpty(details.User)

@@ -28,10 +28,10 @@ public static class Spelling
                 .OrderByDescending(name => SharedEnds(text, name))
                 .Take(MaxCompared)
                 .Select(name => (Name: name, Distances: Distances(wanted, name.ToUpperInvariant())))
-                .OrderBy(one => one.Distances.Min())
-                .ThenBy(one => one.Distances[^1])
+                .OrderBy(candidate => candidate.Distances.Min())
+                .ThenBy(candidate => candidate.Distances[^1])
                 .Take(MaxSuggested)
-                .Select(one => one.Name),
+                .Select(candidate => candidate.Name),
         ];
     }
 

@@ -25,8 +25,8 @@ public sealed record HardwareProfile(
         return asked.Count == 0
             ? null
             : new Requirement(
-                Join(figure, [.. asked.Select(one => one.Want).OfType<double>()]),
-                Join(figure, [.. asked.Select(one => one.Must).OfType<double>()])
+                Join(figure, [.. asked.Select(requirement => requirement.Want).OfType<double>()]),
+                Join(figure, [.. asked.Select(requirement => requirement.Must).OfType<double>()])
             );
     }
 

@@ -15,7 +15,7 @@ public sealed class BundleBrowser(RestoreSource.FromPoint source, string part) :
     public async Task<WrittenItem?> WriteAsync(string name, Stream output, CancellationToken cancellationToken)
     {
         var files = await ReadAsync(name, cancellationToken);
-        if (files.Find(one => one.Name == name) is not { } file)
+        if (files.Find(file => file.Name == name) is not { } file)
         {
             return null;
         }

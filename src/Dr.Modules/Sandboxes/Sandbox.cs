@@ -138,7 +138,7 @@ public sealed class Sandbox : IAsyncDisposable
             {
                 // Kill them: in a graceful stop the members wait for each other, and their data is discarded anyway.
                 var detached = new DetachedServices(Host, Clock);
-                await Task.WhenAll(Services().Select(one => detached.KillAsync(one, CancellationToken.None)));
+                await Task.WhenAll(Services().Select(service => detached.KillAsync(service, CancellationToken.None)));
                 await new HostFiles(Host).RemoveAsync(Folder, CancellationToken.None);
             }
             catch (Exception exception)

@@ -10,6 +10,6 @@ public sealed class ServerPrograms(string? path)
     /// <param name="folder">The only folder to search; null to search all.</param>
     public string? Find(string? folder, string name) =>
         (folder is null ? (path ?? "").Split(':', StringSplitOptions.RemoveEmptyEntries).Concat(s_more) : [folder])
-            .Select(one => Path.Combine(one, name))
+            .Select(directory => Path.Combine(directory, name))
             .FirstOrDefault(File.Exists);
 }

@@ -117,7 +117,7 @@ internal sealed class DiffCommand : DrCommand
     private static string Summary(DiffReport report)
     {
         var counts = Enum.GetValues<ChangeKind>()
-            .Select(kind => $"{report.Changes.Count(one => one.Change == kind)} {kind.Word()}");
+            .Select(kind => $"{report.Changes.Count(change => change.Change == kind)} {kind.Word()}");
         return $"{string.Join(", ", counts)} from {report.From} to {report.To}; compared: {string.Join(", ", report.Compared.DefaultIfEmpty("nothing"))}";
     }
 }

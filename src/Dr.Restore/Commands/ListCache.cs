@@ -38,8 +38,8 @@ internal sealed class ListCache(string state, ConfiguredPoints points, TimeProvi
         var listing = await SummaryListing.ReadAsync(points.Catalog, points.Reader, before.Points, cancellationToken);
         if (
             !listing
-                .Cacheable.Select(one => one.Fingerprint)
-                .SequenceEqual(before.Points.Select(one => one.Fingerprint))
+                .Cacheable.Select(summary => summary.Fingerprint)
+                .SequenceEqual(before.Points.Select(point => point.Fingerprint))
         )
         {
             Write(before with { Points = listing.Cacheable });

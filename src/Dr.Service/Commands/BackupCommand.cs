@@ -74,7 +74,7 @@ internal sealed class BackupCommand : DrCommand
         var report = await invocation.WithProgressAsync(progress =>
             composition.RunAsync(inspection: null, progress, cancellationToken)
         );
-        foreach (var options in stores.Select(one => one.Store))
+        foreach (var options in stores.Select(store => store.Store))
         {
             var store = ConfiguredStore.Open(options, invocation.ProgramEnvironment);
             using var connections = store as IDisposable;

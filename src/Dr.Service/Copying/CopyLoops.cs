@@ -205,7 +205,7 @@ internal sealed class CopyLoops(
             foreach (
                 var last in board
                     .NewestSegments(Cluster)
-                    .Where(one => tried.GetValueOrDefault(one.Source) != one.OwnDigest)
+                    .Where(segment => tried.GetValueOrDefault(segment.Source) != segment.OwnDigest)
             )
             {
                 tried[last.Source] = last.OwnDigest;

@@ -27,8 +27,8 @@ internal static class FailureLines
             ? Html.None
             : $"""
                 <section><h2>Failed backups</h2>
-                <ul class="findings">{cluster.Failures.Take(all ? int.MaxValue : Few).Select(one =>
-                    Item(cluster, one)
+                <ul class="findings">{cluster.Failures.Take(all ? int.MaxValue : Few).Select(failure =>
+                    Item(cluster, failure)
                 )}</ul>
                 {(all ? Html.None : More(cluster))}</section>
                 """;

@@ -89,7 +89,7 @@ internal sealed class FailureHistory(DrConfiguration configuration, TimeProvider
                 ? JsonSerializer.Deserialize<FailedBackup?[]>(File.ReadAllBytes(FileOf(cluster)), DrJson.Options)
                 : null;
             // The serializer does not reject null in a list.
-            return [.. (read ?? []).OfType<FailedBackup>().Where(one => one.Log.All(line => line is not null))];
+            return [.. (read ?? []).OfType<FailedBackup>().Where(failure => failure.Log.All(line => line is not null))];
         }
         catch (Exception exception) when (exception is IOException or UnauthorizedAccessException or JsonException)
         {

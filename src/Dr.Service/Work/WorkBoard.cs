@@ -51,11 +51,11 @@ internal sealed class WorkBoard(IEnumerable<IWorkObserver> observers)
     // An export may repeat the same findings for a thousand objects every night, and weeks of outcomes are kept.
     private WorkResult Interned(WorkItem item, WorkResult result)
     {
-        var before = _ended.LastOrDefault(one => one.Item.Cluster == item.Cluster && one.Item.Kind == item.Kind);
+        var before = _ended.LastOrDefault(outcome => outcome.Item.Cluster == item.Cluster && outcome.Item.Kind == item.Kind);
         var known = before?.Result.Findings.ToHashSet() ?? [];
         return result with
         {
-            Findings = [.. result.Findings.Select(one => known.TryGetValue(one, out var same) ? same : one)],
+            Findings = [.. result.Findings.Select(finding => known.TryGetValue(finding, out var same) ? same : finding)],
         };
     }
 

@@ -18,7 +18,7 @@ internal static partial class LostKeys
     {
         var (bundles, leftOut) = (report.Facts.Deserialize<KeyFacts>(DrJson.Options)!.Bundles, report.LeftOut);
         return from key in recent.SelectMany(Held).DistinctBy(key => (key.Bundle.Name, key.File.Path))
-            where !leftOut.Any(one => one.What == $"{KeyFacts.Artifact(key.Bundle.Name)}")
+            where !leftOut.Any(left => left.What == $"{KeyFacts.Artifact(key.Bundle.Name)}")
             // Null: the bundle itself is gone.
             let host = bundles.FirstOrDefault(bundle => bundle.Name == key.Bundle.Name)?.Host
             // Moving a file to another bundle is not a loss, and a file common to all hosts may now come from a different one.

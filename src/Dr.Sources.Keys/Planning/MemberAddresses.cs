@@ -13,7 +13,7 @@ internal static class MemberAddresses
         var old = plan.Keys!.Members;
         var now = plan.Inventory.Etcd?.Members ?? [];
         var gone = Gone(plan);
-        var added = now.Where(one => !old.Any(member => IsAt(member, one))).ToList();
+        var added = now.Where(current => !old.Any(member => IsAt(member, current))).ToList();
         var heirs = added.Count > 0 ? added : now;
         return gone.SelectMany((member, index) => Led(member, heirs[index % heirs.Count]))
             .Concat(old.Except(gone).SelectMany(member => Led(member, null)));
@@ -42,7 +42,7 @@ internal static class MemberAddresses
             ? []
             :
             [
-                .. old.Where(member => !now.Any(one => IsAt(member, one)))
+                .. old.Where(member => !now.Any(current => IsAt(member, current)))
                     .OrderBy(member => member.Name, StringComparer.Ordinal),
             ];
     }

@@ -44,7 +44,7 @@ public sealed class CertificateRenewal(
     {
         var names = certificate
             .Extensions.OfType<X509SubjectAlternativeNameExtension>()
-            .SelectMany(all => all.EnumerateDnsNames().Concat(all.EnumerateIPAddresses().Select(one => $"{one}")))
+            .SelectMany(all => all.EnumerateDnsNames().Concat(all.EnumerateIPAddresses().Select(address => $"{address}")))
             .ToHashSet();
         return names.Any(name => addresses.TryGetValue(name, out var now) && !names.Contains(now));
     }

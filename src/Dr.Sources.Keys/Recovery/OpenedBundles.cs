@@ -37,7 +37,7 @@ internal sealed class OpenedBundles(RestoreSource.FromPoint source, RestoreSetup
         var captured = await CapturedAsync(inventory, cancellationToken);
         var move = new BundleMove(KeyAddresses.On(host, plan), setup.Clock.GetUtcNow(), setup.Random);
         // All bundles: a certificate's CA may be in one that this host does not get.
-        var (fitted, findings) = move.Apply([.. captured.Select(one => one.File)]);
+        var (fitted, findings) = move.Apply([.. captured.Select(item => item.File)]);
         var theirs = inventory.BundlesOn(host.Name);
         var files = captured.Zip(fitted).Where(pair => theirs.Contains(pair.First.Bundle)).ToList();
         var paths = files.Select(pair => pair.Second.Path).ToHashSet();

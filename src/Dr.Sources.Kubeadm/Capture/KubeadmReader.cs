@@ -90,8 +90,8 @@ public sealed class KubeadmReader(TimeProvider clock, IRandomSource random)
             ),
             [
                 .. (await api.ListWorkloadsAsync(cancellationToken))
-                    .Where(one => one.Desired > 0 && one.Ready >= one.Desired)
-                    .Select(one => one.Name),
+                    .Where(workload => workload.Desired > 0 && workload.Ready >= workload.Desired)
+                    .Select(workload => workload.Name),
             ]
         )
         {

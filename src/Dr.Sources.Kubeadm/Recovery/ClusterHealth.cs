@@ -38,11 +38,11 @@ internal sealed class ClusterHealth(
     public IReadOnlyList<Readiness> Workloads =>
         field ??= [.. workloads.IntersectBy(expected.Workloads, workload => workload.Name).Select(Evaluate)];
 
-    public bool IsReady => Nodes.Concat(ControlPlanePods).Concat(Workloads).All(one => one.Problem is null);
+    public bool IsReady => Nodes.Concat(ControlPlanePods).Concat(Workloads).All(readiness => readiness.Problem is null);
 
     /// <summary>Whether everything that is not ready is a workload for which waiting will not help.</summary>
     public bool IsStuck =>
-        Nodes.Concat(ControlPlanePods).Concat(Workloads).All(one => one.Problem is null || one.IsStuck);
+        Nodes.Concat(ControlPlanePods).Concat(Workloads).All(readiness => readiness.Problem is null || readiness.IsStuck);
 
     public IEnumerable<Finding> Findings =>
         [
@@ -67,7 +67,7 @@ internal sealed class ClusterHealth(
         ];
 
     public static ReadyCount Count(IReadOnlyList<Readiness> all) =>
-        new(all.Count(one => one.Problem is null), all.Count);
+        new(all.Count(readiness => readiness.Problem is null), all.Count);
 
     private string? ProblemOf(string node) =>
         !nodes.TryGetValue(node, out var problem) ? "it is not registered"
@@ -95,7 +95,7 @@ internal sealed class ClusterHealth(
         var own = _byOwner[workload.Name]
             .Select(pod => (Pod: pod, Problem: ProblemOf(pod, expected.NewNodes.Contains(pod.Node))))
             .ToList();
-        var failing = own.FindAll(one => one.Problem is not null);
+        var failing = own.FindAll(state => state.Problem is not null);
         var ready = own.Count - failing.Count;
         return ready >= workload.Desired
             ? new Readiness(workload.Name, null)
@@ -108,7 +108,7 @@ internal sealed class ClusterHealth(
                             ? $"; {reason}"
                             : ""
                     ),
-                failing.Count > 0 && failing.TrueForAll(one => one.Pod.IsStuck)
+                failing.Count > 0 && failing.TrueForAll(state => state.Pod.IsStuck)
             );
     }
 
@@ -118,13 +118,13 @@ internal sealed class ClusterHealth(
         string code,
         Func<string, string> hint
     ) =>
-        all.Where(one => one.Problem is not null)
-            .Select(one => new Finding(
+        all.Where(readiness => readiness.Problem is not null)
+            .Select(readiness => new Finding(
                 severity,
                 code,
-                one.Name,
-                $"{one.Name} is not ready: {one.Problem}",
-                hint(one.Name)
+                readiness.Name,
+                $"{readiness.Name} is not ready: {readiness.Problem}",
+                hint(readiness.Name)
             ));
 }
 

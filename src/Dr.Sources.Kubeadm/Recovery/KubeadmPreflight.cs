@@ -163,7 +163,7 @@ internal sealed class KubeadmPreflight(HostSet hosts, Inventory inventory, Kubea
 
     private IEnumerable<Finding> Endpoint(HostEntry host, NodeSurvey survey, KubeadmSession opened)
     {
-        var foreign = survey.EndpointAddresses.Except(inventory.Hosts.Select(one => one.Address)).ToList();
+        var foreign = survey.EndpointAddresses.Except(inventory.Hosts.Select(host => host.Address)).ToList();
         // why: the kubelets of a rehearsal have valid certificates, and would register with the real cluster
         var wrong = IsRehearsal
             ? foreign
@@ -172,7 +172,7 @@ internal sealed class KubeadmPreflight(HostSet hosts, Inventory inventory, Kubea
         {
             var planes = string.Join(
                 ", ",
-                inventory.Hosts.Where(KubeadmSteps.IsControlPlane).Select(one => one.Address)
+                inventory.Hosts.Where(KubeadmSteps.IsControlPlane).Select(plane => plane.Address)
             );
             yield return Refusal(
                 "kubeadm.endpoint-wrong",

@@ -26,7 +26,7 @@ internal sealed class ObjectBrowser(
     public static ObjectBrowser Of(RestoreSource.FromPoint source, string scratch) =>
         new(
             new ObjectNames([.. ObjectsFacts.Of(source.Point.Manifest)!.Types.Select(type => type.ToResource())]),
-            [.. source.Findings.Where(one => one.Code == ObjectsFacts.UnlistedCode).Select(one => one.Subject)],
+            [.. source.Findings.Where(finding => finding.Code == ObjectsFacts.UnlistedCode).Select(finding => finding.Subject)],
             (tar, stop) => source.CopyAsync(ObjectsFacts.Archive, tar, stop),
             scratch
         );
@@ -69,8 +69,8 @@ internal sealed class ObjectBrowser(
         (await OpenAsync(cancellationToken))
             .ReadStored(entry => keys.Contains(ObjectNames.KeyOf(entry)))
             .ToDictionary(
-                one => ObjectNames.KeyOf(one.Entry),
-                one => Encoding.UTF8.GetString(ObjectYaml.ToUtf8(one.Parse()))
+                item => ObjectNames.KeyOf(item.Entry),
+                item => Encoding.UTF8.GetString(ObjectYaml.ToUtf8(item.Parse()))
             );
 
     public void Dispose() => _tar?.Dispose();

@@ -29,7 +29,7 @@ internal sealed class ObjectNames(IReadOnlyList<ResourceType> types)
     public HashSet<string> TypesOf(string prefix)
     {
         var kind = prefix.Split('/')[0];
-        var exact = _kinds.Where(one => one.Value == kind).Select(one => one.Key).ToHashSet(StringComparer.Ordinal);
+        var exact = _kinds.Where(pair => pair.Value == kind).Select(pair => pair.Key).ToHashSet(StringComparer.Ordinal);
         return exact.Count > 0
             ? exact
             : [.. types.Where(type => prefix.Length == 0 || ObjectSelection.Is(type, kind)).Select(type => type.Name)];

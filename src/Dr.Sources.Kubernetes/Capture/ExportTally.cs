@@ -70,7 +70,7 @@ internal sealed class ExportTally
     /// <param name="apart">Objects that kustomize cannot carry.</param>
     public IEnumerable<Finding> Findings(int apart) =>
         [
-            .. Refused.Select(one => ExportGaps.OfType(one.Type, one.Refusal)),
+            .. Refused.Select(refusal => ExportGaps.OfType(refusal.Type, refusal.Refusal)),
             .. _gone.Select(Gone),
             .. Leaks
                 .OrderBy(leaks => leaks.Key.Kind.Code, StringComparer.Ordinal)

@@ -36,7 +36,7 @@ internal static class ListPermissions
                 }
             }
         );
-        var ordered = refused.OrderBy(one => one.Type.Name, StringComparer.Ordinal).ToList();
+        var ordered = refused.OrderBy(refusal => refusal.Type.Name, StringComparer.Ordinal).ToList();
         if (ordered.Count > 0 && ordered.Count == plan.Types.Count)
         {
             throw ordered[0].Refusal;
@@ -45,13 +45,13 @@ internal static class ListPermissions
         var maySecrets = await client.MayAsync("list", "", "secrets", null, cancellationToken);
         return new AccessFacts(
             client.Capabilities.Text,
-            ordered.Exists(one => one.Type.Name == "namespaces")
+            ordered.Exists(refusal => refusal.Type.Name == "namespaces")
                 ? null
                 : await KubeSystem.ReadUidAsync(client, cancellationToken),
             plan.Types.Count,
             [
                 .. plan.Down.Select(ExportGaps.OfApi),
-                .. ordered.Select(one => ExportGaps.OfType(one.Type, one.Refusal)),
+                .. ordered.Select(refusal => ExportGaps.OfType(refusal.Type, refusal.Refusal)),
                 .. maySecrets ? [MayReadSecrets(client)] : Array.Empty<Finding>(),
             ]
         );

@@ -104,7 +104,7 @@ internal sealed class AddedFields(ResourceType type)
 
     private bool IsKnownKey(ComparedPlace at, JsonNode value) =>
         value is JsonObject keys && at.Key is "labels" or "annotations"
-            ? keys.All(one => KnownKeys.Are(_type, at.Pointer, one.Key))
+            ? keys.All(key => KnownKeys.Are(_type, at.Pointer, key.Key))
             : at.IsExact
                 && at.Pointer.LastIndexOf('/') is var end and > 0
                 && KnownKeys.Are(_type, at.Pointer[..end], at.Key);

@@ -53,13 +53,13 @@ internal static class DefinitionVersions
         foreach (var member in s_ofVersions)
         {
             spec.Remove(member, out var shared);
-            foreach (var version in versions.Where(one => shared is not null && one[member] is null))
+            foreach (var version in versions.Where(version => shared is not null && version[member] is null))
             {
                 version[member] = shared!.DeepClone();
             }
         }
 
-        foreach (var column in versions.SelectMany(one => one.ListAt("additionalPrinterColumns")).OfType<JsonObject>())
+        foreach (var column in versions.SelectMany(version => version.ListAt("additionalPrinterColumns")).OfType<JsonObject>())
         {
             if (column.Remove("JSONPath", out var path))
             {

@@ -143,7 +143,7 @@ internal sealed class FieldWalk(AddedFields added)
     {
         var walk = new FieldWalk(added);
         walk.Item(wanted, found, at);
-        return walk._differences.TrueForAll(one => one.Kind == DifferenceKind.Unknown);
+        return walk._differences.TrueForAll(difference => difference.Kind == DifferenceKind.Unknown);
     }
 
     private void Item(JsonNode? wanted, JsonNode? found, ComparedPlace at)

@@ -17,7 +17,7 @@ internal sealed class ServiceChanges(ObjectsInventory inventory)
     {
         var ports = spec.ListAt("ports").OfType<JsonObject>().Select(port => (Parent: port, Key: "nodePort"));
         var all = ports.Append((Parent: spec, Key: "healthCheckNodePort")).ToList();
-        return all.Select(one => Port(one.Parent, one.Key)).ToList().Contains(true)
+        return all.Select(port => Port(port.Parent, port.Key)).ToList().Contains(true)
             ? ObjectChange.NodePort
             : ObjectChange.None;
     }

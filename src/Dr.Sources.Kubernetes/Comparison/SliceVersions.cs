@@ -32,7 +32,7 @@ internal static class SliceVersions
             }
 
             // why: v1 shows the rest of old slices as deprecatedTopology, and drops it from new ones
-            unreported.AddRange(topology.Select(one => $"/endpoints/{i}/topology: v1 has no field for {one.Key}"));
+            unreported.AddRange(topology.Select(ignored => $"/endpoints/{i}/topology: v1 has no field for {ignored.Key}"));
         }
 
         return unreported;

@@ -24,7 +24,7 @@ internal sealed class DefinitionSchemas
             return schemas;
         }
 
-        var custom = objects.Select(one => one.Name.Type).Where(type => !type.IsKubernetes).Distinct();
+        var custom = objects.Select(item => item.Name.Type).Where(type => !type.IsKubernetes).Distinct();
         foreach (var type in custom.Select(types.For).OfType<ResourceType>().Distinct())
         {
             var name = new ObjectName(definitions, null, type.Name);
@@ -44,7 +44,7 @@ internal sealed class DefinitionSchemas
     private static JsonNode? SchemaIn(JsonObject definition, string version) =>
         (
             (definition["spec"]?["versions"] as JsonArray ?? [])
-                .FirstOrDefault(one => (string?)one?["name"] == version)
+                .FirstOrDefault(served => (string?)served?["name"] == version)
                 ?["schema"]
             ?? definition["spec"]?["validation"]
         )?["openAPIV3Schema"];

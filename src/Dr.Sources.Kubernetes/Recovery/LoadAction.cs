@@ -53,7 +53,7 @@ internal sealed class LoadAction(TargetCluster target) : IStepAction
     )
     {
         // why: definitions were written, and awaited, in a step of their own
-        var objects = wave.Objects.Where(one => one.Name.Type.Name != CustomTypes.Definitions).ToList();
+        var objects = wave.Objects.Where(item => item.Name.Type.Name != CustomTypes.Definitions).ToList();
         return load.WriteAsync(name, objects, Report, cancellationToken);
 
         void Report(int done)

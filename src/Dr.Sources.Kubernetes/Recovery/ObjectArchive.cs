@@ -45,7 +45,7 @@ public sealed class ObjectArchive(string path)
     /// <summary>All objects with their lines.</summary>
     /// <exception cref="IntegrityException">The files do not match the index, or an object differs from the captured one.</exception>
     public IEnumerable<(IndexEntry Entry, ObjectName Name, JsonObject Content)> ReadObjects() =>
-        ReadStored(_ => true).Select(one => (one.Entry, one.Name, one.Parse()));
+        ReadStored(_ => true).Select(item => (item.Entry, item.Name, item.Parse()));
 
     /// <summary>The wanted objects, each parsed only on demand.</summary>
     /// <inheritdoc cref="ReadObjects"/>

@@ -56,7 +56,7 @@ internal sealed class ObjectLoad(ApiClient client, TypeMatch types, StagedObject
     {
         var tally = new WaveTally();
         await EachAsync(
-            [.. staged.Objects.Where(one => one.IsRelinked)],
+            [.. staged.Objects.Where(item => item.IsRelinked)],
             (one, token) => RelinkOneAsync(one, tally, token),
             _ => { },
             cancellationToken

@@ -11,7 +11,7 @@ internal sealed class OwnerLinks(ApiClient client, TypeMatch types, IReadOnlyLis
 {
     private readonly HashSet<ObjectNeed> _owners =
     [
-        .. objects.SelectMany(one => one.Owners.SelectMany(owner => Places(one.Name, owner))),
+        .. objects.SelectMany(item => item.Owners.SelectMany(owner => Places(item.Name, owner))),
     ];
     private readonly ConcurrentDictionary<ObjectNeed, string> _uids = new();
 

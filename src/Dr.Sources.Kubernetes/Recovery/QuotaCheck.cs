@@ -13,8 +13,8 @@ internal sealed class QuotaCheck(ApiClient client)
     public async Task<IReadOnlyList<Finding>> RunAsync(StagedObjects staged, CancellationToken cancellationToken)
     {
         var counts = staged
-            .Objects.Where(one => one.Name.Namespace is not null && !one.WasThere)
-            .GroupBy(one => (one.Name.Namespace!, one.Name.Type.Name))
+            .Objects.Where(item => item.Name.Namespace is not null && !item.WasThere)
+            .GroupBy(item => (item.Name.Namespace!, item.Name.Type.Name))
             .ToDictionary(group => group.Key, group => group.Count());
         var evaluated = await new ObjectList(client, s_quotas).SelectAsync(
             quota => Evaluate(quota, counts).ToList(),

@@ -23,7 +23,7 @@ internal sealed class ReadBack(ApiClient client, TypeMatch types)
     {
         using var stop = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         var waiting = new Queue<List<StagedObject>>(
-            objects.GroupBy(one => one.Name.Type).Select(type => type.ToList())
+            objects.GroupBy(item => item.Name.Type).Select(type => type.ToList())
         );
         var started = new Queue<(List<StagedObject> Objects, Task<Dictionary<StagedObject, T>> Verdicts)>();
         try
@@ -90,7 +90,7 @@ internal sealed class ReadBack(ApiClient client, TypeMatch types)
     )
     {
         var verdicts = new Dictionary<StagedObject, T>(ReferenceEqualityComparer.Instance);
-        var wanted = objects.ToDictionary(one => (one.Name.Namespace ?? "", one.Name.Name));
+        var wanted = objects.ToDictionary(item => (item.Name.Namespace ?? "", item.Name.Name));
         await foreach (var what in new ObjectList(client, type).ReadAsync(cancellationToken))
         {
             switch (what)

@@ -54,7 +54,7 @@ internal sealed class RehearseAction(TargetCluster target) : IStepAction
     }
 
     private static List<StagedObject> Sample(StagedObjects staged) =>
-        [.. staged.Objects.GroupBy(one => one.Name.Type).SelectMany(type => type.Take(OfEachType))];
+        [.. staged.Objects.GroupBy(item => item.Name.Type).SelectMany(type => type.Take(OfEachType))];
 
     private async Task<(int Done, int Skipped, List<Finding> Refused)> TryAsync(
         ApiClient client,

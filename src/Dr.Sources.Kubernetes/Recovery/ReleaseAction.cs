@@ -39,7 +39,7 @@ internal sealed class ReleaseAction(TargetCluster target) : IStepAction
         var changes = new ObjectChanges(target.Inventory);
         var writer = new ObjectWriter(client);
         var (held, findings) = (0, new List<Finding>());
-        foreach (var one in staged.Objects.Where(one => !one.WasThere))
+        foreach (var one in staged.Objects.Where(item => !item.WasThere))
         {
             if (!ObjectChanges.Holds(one.Name.Type) || changes.Releasing(one.Name, staged.Read(one)) is not { } patch)
             {

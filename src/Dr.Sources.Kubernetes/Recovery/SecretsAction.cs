@@ -122,7 +122,7 @@ internal sealed class SecretsAction(TargetCluster target, RestoreSource source) 
         );
         await load.WriteAsync(
             "namespaces",
-            [.. staged.Objects.Where(one => one.Name.Type.Name == "namespaces")],
+            [.. staged.Objects.Where(item => item.Name.Type.Name == "namespaces")],
             _ => { },
             cancellationToken
         );

@@ -25,7 +25,7 @@ internal static class StagedOrder
             }
         }
 
-        var order = RestoreGraph.Order([.. objects.Select(one => one.Name)], Nodes(noted, isChosen, objects));
+        var order = RestoreGraph.Order([.. objects.Select(item => item.Name)], Nodes(noted, isChosen, objects));
         Write(to, order, objects);
         return order.Cycles;
     }
@@ -43,7 +43,7 @@ internal static class StagedOrder
     private static void Write(string to, RestoreOrder order, List<StagedObject> objects)
     {
         // The order returns the same name instances that it was given.
-        var byName = objects.ToDictionary<StagedObject, object>(one => one.Name, ReferenceEqualityComparer.Instance);
+        var byName = objects.ToDictionary<StagedObject, object>(item => item.Name, ReferenceEqualityComparer.Instance);
         var relinked = order.Relinks.ToHashSet<object>(ReferenceEqualityComparer.Instance);
         using var output = StagedLines.Create(to);
         foreach (var wave in order.Waves)

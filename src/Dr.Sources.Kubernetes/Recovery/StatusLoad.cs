@@ -22,7 +22,7 @@ internal sealed class StatusLoad(ApiClient client, TypeMatch types, StagedObject
             return tally.ToResult(wave);
         }
 
-        var byName = staged.Objects.ToDictionary(one => (one.Name.Type.Name, one.Name.Namespace, one.Name.Name));
+        var byName = staged.Objects.ToDictionary(item => (item.Name.Type.Name, item.Name.Namespace, item.Name.Name));
         var options = new ParallelOptions
         {
             MaxDegreeOfParallelism = inventory.Connections,

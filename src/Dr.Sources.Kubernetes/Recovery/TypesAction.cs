@@ -22,7 +22,7 @@ internal sealed class TypesAction(TargetCluster target, TimeProvider clock) : IS
         using var client = await target.ConnectAsync(cancellationToken);
         var types = await TargetCluster.TypesAsync(client, cancellationToken);
         using var staged = StagedObjects.Open(context.Folder);
-        var definitions = staged.Objects.Where(one => one.Name.Type.Name == CustomTypes.Definitions).ToList();
+        var definitions = staged.Objects.Where(item => item.Name.Type.Name == CustomTypes.Definitions).ToList();
         using var progress = new LoadProgress(context.Folder);
         var load = new ObjectLoad(client, types, staged, target.Inventory);
         var result = await progress.OnceAsync(
@@ -45,7 +45,7 @@ internal sealed class TypesAction(TargetCluster target, TimeProvider clock) : IS
     )
     {
         var startedAt = clock.GetTimestamp();
-        var open = definitions.Where(one => !result.NotWritten.Contains($"{one.Name}")).ToList();
+        var open = definitions.Where(definition => !result.NotWritten.Contains($"{definition.Name}")).ToList();
         while (open.Count > 0)
         {
             var waiting = new List<StagedObject>();
@@ -69,10 +69,10 @@ internal sealed class TypesAction(TargetCluster target, TimeProvider clock) : IS
 
         return
         [
-            .. open.Select(one => new Finding(
+            .. open.Select(item => new Finding(
                 Severity.Critical,
                 "objects.definition-not-served",
-                $"{one.Name}",
+                $"{item.Name}",
                 $"the server does not serve it within {s_timeout.TotalSeconds:0} s",
                 "check its conditions with kubectl get crd -o yaml; until it is served, its objects are refused"
             )),

@@ -33,7 +33,7 @@ public static class HostGrading
                 Add(graded, host, figure, value(host), profile);
             }
 
-            foreach (var (figure, value) in s_ofSome.Where(one => one.Value(host) is not null))
+            foreach (var (figure, value) in s_ofSome.Where(check => check.Value(host) is not null))
             {
                 Add(graded, host, figure, value(host), profile);
             }

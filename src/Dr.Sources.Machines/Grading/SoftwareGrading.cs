@@ -25,10 +25,10 @@ public static class SoftwareGrading
             .Concat(Systemd(host))
             .Concat(Leftovers(host))
             .Concat(
-                host.Certificates.SelectMany(one =>
-                    one.Problem is { } problem
-                        ? [Unusable(host, one.Path, problem, comes)]
-                        : Certificate(host, one, now, comes(one.Path))
+                host.Certificates.SelectMany(certificate =>
+                    certificate.Problem is { } problem
+                        ? [Unusable(host, certificate.Path, problem, comes)]
+                        : Certificate(host, certificate, now, comes(certificate.Path))
                 )
             );
 

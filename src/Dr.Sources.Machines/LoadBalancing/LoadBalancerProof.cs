@@ -50,7 +50,7 @@ internal sealed class LoadBalancerProof(
             await Task.WhenAll(echoes.Values.Select(echo => CloseAsync(echo, findings)));
         }
 
-        findings.AddRange(client.Refusals.Select(one => LoadBalancerFindings.Certificate(one.Key, one.Value)));
+        findings.AddRange(client.Refusals.Select(refusal => LoadBalancerFindings.Certificate(refusal.Key, refusal.Value)));
         var proven = routes.Count(route =>
             IsOpen(route, open) && !findings.Exists(finding => Concerns(finding, route))
         );
@@ -96,12 +96,12 @@ internal sealed class LoadBalancerProof(
                 }
             })
         );
-        findings.AddRange(opened.Select(one => one.Failure).OfType<Finding>());
+        findings.AddRange(opened.Select(host => host.Failure).OfType<Finding>());
         List<BackendPlace> open =
         [
-            .. opened.SelectMany(one => one.Ports.Select(port => new BackendPlace(one.Name, port))),
+            .. opened.SelectMany(host => host.Ports.Select(port => new BackendPlace(host.Name, port))),
         ];
-        var failed = opened.Where(one => one.Failure is not null).Select(one => one.Name).ToHashSet();
+        var failed = opened.Where(host => host.Failure is not null).Select(host => host.Name).ToHashSet();
         findings.AddRange(
             balancer
                 .Backends.Except(open)

@@ -36,15 +36,15 @@ internal sealed class LoadBalancerRestore(RestoreSetup setup) : IRestorePart
         return new PreflightReport([
             // On new machines the load balancer does not run until the restore starts it.
             .. answers
-                .Where(one => one.Answer.IsUnanswered)
-                .Select(one =>
-                    LoadBalancerFindings.NoAnswer(balancer, one.Port, one.Answer.Description) with
+                .Where(answer => answer.Answer.IsUnanswered)
+                .Select(result =>
+                    LoadBalancerFindings.NoAnswer(balancer, result.Port, result.Answer.Description) with
                     {
                         Severity = Severity.Notice,
                     }
                 ),
-            .. client.Refusals.Select(one =>
-                LoadBalancerFindings.Certificate(one.Key, one.Value) with
+            .. client.Refusals.Select(refusal =>
+                LoadBalancerFindings.Certificate(refusal.Key, refusal.Value) with
                 {
                     Severity = Severity.Warning,
                 }

@@ -35,7 +35,7 @@ internal sealed class CertificateProbe(IHost host)
             }
         }
 
-        return [.. seen.DistinctBy(one => one.Path)];
+        return [.. seen.DistinctBy(certificate => certificate.Path)];
     }
 
     private static IEnumerable<(TlsFiles Files, string Name)> Uses(EtcdInventory etcd, EtcdMemberEntry member)

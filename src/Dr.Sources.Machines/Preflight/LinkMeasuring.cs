@@ -55,8 +55,8 @@ internal sealed class LinkMeasuring(Inventory inventory, string run)
 
     private async Task<ServedHost> ServeAsync(Machine machine, CancellationToken cancellationToken)
     {
-        var required = RequiredPorts.Of(machine.Entry, inventory).DistinctBy(one => $"{one.Port}").ToList();
-        var free = required.Select(one => one.Port).Where(port => Holder(machine, port) is null).ToList();
+        var required = RequiredPorts.Of(machine.Entry, inventory).DistinctBy(needed => $"{needed.Port}").ToList();
+        var free = required.Select(needed => needed.Port).Where(port => Holder(machine, port) is null).ToList();
         var host = new ServedHost(
             machine,
             required,
@@ -76,7 +76,7 @@ internal sealed class LinkMeasuring(Inventory inventory, string run)
     {
         var isTcp = port.Protocol == PortProtocol.Tcp;
         return machine.Facts!.Holders.TryGetValue((isTcp, port.Number), out var holder) ? holder
-            : isTcp && machine.Facts.Listening.Any(one => one.Port == port.Number) ? "an unknown program"
+            : isTcp && machine.Facts.Listening.Any(listener => listener.Port == port.Number) ? "an unknown program"
             : null;
     }
 
@@ -91,13 +91,13 @@ internal sealed class LinkMeasuring(Inventory inventory, string run)
             .Select(host =>
                 (
                     Host: host,
-                    Ports: host.Required.Where(one => one.Port.From.Intersect(from.Entry.Roles).Any()).ToList()
+                    Ports: host.Required.Where(needed => needed.Port.From.Intersect(from.Entry.Roles).Any()).ToList()
                 )
             )
             .ToList();
         var calls = targets
             .SelectMany(target =>
-                target.Ports.Where(one => target.Host.IsServed(one.Port)).Select(one => Call(from, target.Host, one))
+                target.Ports.Where(needed => target.Host.IsServed(needed.Port)).Select(needed => Call(from, target.Host, needed))
             )
             .ToList();
         LinkAnswers? answers = null;
@@ -117,7 +117,7 @@ internal sealed class LinkMeasuring(Inventory inventory, string run)
             .. targets.Select(target => new LinkMeasurement(
                 from.Entry.Name,
                 target.Host.Name,
-                [.. target.Ports.Select(one => target.Host.Measured(one.Port, outcomes))]
+                [.. target.Ports.Select(port => target.Host.Measured(port.Port, outcomes))]
             )
             {
                 RoundTrip = answers?.RoundTrips.TryGetValue(target.Host.Name, out var time) == true ? time : null,
@@ -153,8 +153,8 @@ internal sealed class LinkMeasuring(Inventory inventory, string run)
 
         var received = await host.Listeners.ReceivedAsync(sent, cancellationToken);
         return received
-            .Where(one => callers.ContainsKey(one.Word))
-            .Select(one => (one.Port, callers[one.Word]))
+            .Where(call => callers.ContainsKey(call.Word))
+            .Select(call => (call.Port, callers[call.Word]))
             .ToHashSet();
     }
 

@@ -46,7 +46,7 @@ internal sealed class MachinesPreflight(HostSet hosts, RestoreSetup setup, KeyFa
     private Machine Machine(Inventory inventory, HostEntry entry)
     {
         var machine = hosts[entry.Name].Machine;
-        var isOwn = inventory.Hosts.Count > 1 && inventory.Hosts.Count(one => hosts[one.Name].Machine == machine) == 1;
+        var isOwn = inventory.Hosts.Count > 1 && inventory.Hosts.Count(host => hosts[host.Name].Machine == machine) == 1;
         return new Machine(hosts[entry.Name], entry, inventory, isOwn);
     }
 
@@ -104,7 +104,7 @@ internal sealed class MachinesPreflight(HostSet hosts, RestoreSetup setup, KeyFa
         [
             .. machines.SelectMany(machine => machine.Failures),
             .. Elsewhere(inventory, machines),
-            .. graded.Select(one => one.Finding).OfType<Finding>(),
+            .. graded.Select(result => result.Finding).OfType<Finding>(),
             .. LinkGrading.Ports(links),
             .. seen.Where(machine => machine.IsOwn).SelectMany(machine => LinkMeasuring.Taken(machine, inventory)),
             .. measured.SelectMany(host =>
@@ -123,7 +123,7 @@ internal sealed class MachinesPreflight(HostSet hosts, RestoreSetup setup, KeyFa
             profile.Name,
             measured,
             links,
-            [.. graded.Select(one => one.Grade)],
+            [.. graded.Select(result => result.Grade)],
             WithoutEchoes(findings)
         )
         {

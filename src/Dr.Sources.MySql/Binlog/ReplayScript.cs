@@ -106,7 +106,7 @@ internal sealed class ReplayScript(
     // A server that ignores the case of names logs them as they were typed.
     private string? TargetOf(string schema) =>
         targets.GetValueOrDefault(schema)
-        ?? targets.FirstOrDefault(one => one.Key.Equals(schema, StringComparison.OrdinalIgnoreCase)).Value;
+        ?? targets.FirstOrDefault(target => target.Key.Equals(schema, StringComparison.OrdinalIgnoreCase)).Value;
 
     private List<BinlogEvent> Events(ChangeRecord record)
     {

@@ -146,7 +146,7 @@ internal sealed class TransactionFilter(BinlogEvent format, IReadOnlySet<string>
     {
         if (_hasRecords)
         {
-            _savepoints.ForEach(one => keep(BinlogRecords.Savepoint, one.Bytes));
+            _savepoints.ForEach(savepoint => keep(BinlogRecords.Savepoint, savepoint.Bytes));
             _savepoints.Clear();
         }
     }

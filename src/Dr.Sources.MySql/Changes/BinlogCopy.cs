@@ -14,7 +14,7 @@ internal sealed class BinlogCopy(SegmentWriter writer, CommitTimes times, IReadO
     {
         using var all = BinlogEvent
             .ReadAll(events, hasChecksums: false)
-            .SkipWhile(one => one.Type != BinlogEventType.Format)
+            .SkipWhile(next => next.Type != BinlogEventType.Format)
             .GetEnumerator();
         var format = all.MoveNext() ? all.Current : throw Unreadable();
         var file = BinlogRecords.Split(writer.Position.Offset).File;

@@ -68,13 +68,13 @@ internal sealed class MySqlChangeLog : IChangeLog
                 record.Kind switch
                 {
                     BinlogRecords.Format => string.Concat(
-                        script.OfFormat(record).Prepend("COMMIT").Append("START TRANSACTION").Select(one => $"{one};\n")
+                        script.OfFormat(record).Prepend("COMMIT").Append("START TRANSACTION").Select(statement => $"{statement};\n")
                     ),
                     BinlogRecords.Definition => string.Concat(
                         script
                             .OfDefinition(record)
-                            .Statements.Select(one =>
-                                one.StartsWith("USE ", StringComparison.Ordinal) ? $"{one};\n" : CodeText.Delimited(one)
+                            .Statements.Select(statement =>
+                                statement.StartsWith("USE ", StringComparison.Ordinal) ? $"{statement};\n" : CodeText.Delimited(one)
                             )
                     ),
                     _ => string.Concat(script.OfChange(record).Select(statement => $"{statement};\n")),

@@ -30,8 +30,8 @@ internal sealed class VolumeBrowser(VolumeTools tools, RestoreSource.FromPoint s
             return
             [
                 .. Snapshots
-                    .Where(one => PointItem.IsBelow(one.Name, prefix, '/'))
-                    .Select(one => Item(one.Name, one.Bytes, one.Snapshot)),
+                    .Where(snapshot => PointItem.IsBelow(snapshot.Name, prefix, '/'))
+                    .Select(volume => Item(volume.Name, volume.Bytes, volume.Snapshot)),
             ];
         }
 

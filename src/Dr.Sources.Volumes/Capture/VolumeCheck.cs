@@ -30,11 +30,11 @@ internal sealed class VolumeCheck(VolumeOptions options, SourceContext context, 
 
         foreach (
             var volumes in survey
-                .Wanted.Where(one => one.Node is not null || one.Volume.Claim is not null)
-                .GroupBy(one => one.Node)
+                .Wanted.Where(item => item.Node is not null || item.Volume.Claim is not null)
+                .GroupBy(item => item.Node)
         )
         {
-            var subject = volumes.Key ?? string.Join(", ", volumes.Select(one => one.Volume.Name));
+            var subject = volumes.Key ?? string.Join(", ", volumes.Select(item => item.Volume.Name));
             await list.CheckAsync(
                 "volume node",
                 subject,
@@ -88,7 +88,7 @@ internal sealed class VolumeCheck(VolumeOptions options, SourceContext context, 
             wanted.Hook?.ContainerIn([.. survey.Cluster.PodsOf(wanted.Volume).Where(pod => pod.Node == wanted.Node)]);
         }
 
-        var paths = volumes.Where(one => one.Volume.Claim is not null).Select(one => one.Volume.Path!);
+        var paths = volumes.Where(item => item.Volume.Claim is not null).Select(item => item.Volume.Path!);
         var result = await node.RunAsync(
             GatewayRights.Read,
             Script,

@@ -30,7 +30,7 @@ internal sealed class VolumeSurvey
             Add(volume);
         }
 
-        Findings.AddRange(options.Hooks.Where(hook => !Wanted.Exists(one => one.Hook == hook)).Select(Unused));
+        Findings.AddRange(options.Hooks.Where(hook => !Wanted.Exists(item => item.Hook == hook)).Select(Unused));
     }
 
     public ClusterStorage Cluster { get; }

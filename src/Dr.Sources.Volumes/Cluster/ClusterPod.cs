@@ -44,7 +44,7 @@ public sealed record ClusterPod(
                 name,
                 pod.TextAt("spec", "nodeName"),
                 claims,
-                [.. containers.Select(one => new PodContainer(one, running.GetValueOrDefault(one)))]
+                [.. containers.Select(container => new PodContainer(container, running.GetValueOrDefault(container)))]
             )
             {
                 HostPaths = paths,

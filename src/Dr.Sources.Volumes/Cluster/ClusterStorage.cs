@@ -87,10 +87,10 @@ public sealed record ClusterStorage(
     private static ClusterVolume Bind(JsonObject volume, IEnumerable<JsonObject> claims)
     {
         var wanted = volume.At("spec", "claimRef");
-        var claim = claims.FirstOrDefault(one =>
-            one.TextAt("metadata", "namespace") == wanted.TextAt("namespace")
-            && one.TextAt("metadata", "name") == wanted.TextAt("name")
-            && (wanted.TextAt("uid") is not { } uid || uid == one.TextAt("metadata", "uid"))
+        var claim = claims.FirstOrDefault(claim =>
+            claim.TextAt("metadata", "namespace") == wanted.TextAt("namespace")
+            && claim.TextAt("metadata", "name") == wanted.TextAt("name")
+            && (wanted.TextAt("uid") is not { } uid || uid == claim.TextAt("metadata", "uid"))
         );
         var labels = new[] { claim, volume }.SelectMany(owner => owner.ObjectAt("metadata", "labels") ?? []);
         return new ClusterVolume(volume)

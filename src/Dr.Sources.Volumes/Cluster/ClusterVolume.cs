@@ -78,8 +78,8 @@ public sealed record ClusterVolume(JsonObject Content)
     private static bool Matches(JsonNode? match, string? value) =>
         match.TextAt("operator") switch
         {
-            "In" => match.ListAt("values").Any(one => one.AsText() == value),
-            "NotIn" => match.ListAt("values").All(one => one.AsText() != value),
+            "In" => match.ListAt("values").Any(listed => listed.AsText() == value),
+            "NotIn" => match.ListAt("values").All(listed => listed.AsText() != value),
             "DoesNotExist" => value is null,
             _ => value is not null,
         };

@@ -50,10 +50,10 @@ internal sealed class RestProtocol(ResticFiles files, GatewayRights rights)
     {
         var sizes =
             type == ResticFile.Locks
-                ? _locks.ToDictionary(one => one.Key, one => one.Value.LongLength)
+                ? _locks.ToDictionary(pair => pair.Key, pair => pair.Value.LongLength)
                 : await files.ListAsync(type, cancellationToken);
         var json = JsonSerializer.SerializeToUtf8Bytes(
-            sizes.Select(one => new { Name = one.Key.Id, Size = one.Value }),
+            sizes.Select(size => new { Name = size.Key.Id, Size = size.Value }),
             DrJson.Line
         );
         var response = await exchange.RespondAsync(HttpStatusCode.OK, json.Length, cancellationToken);

@@ -24,7 +24,7 @@ internal sealed class MoveAction(string name, TargetApi api, TimeProvider clock)
             .Select(host => context.Facts<PlacedVolumes>(RestoreStep.IdOn(host, VolumesSteps.Place)))
             .ToList();
         var restored = volumes
-            .Targets.Where(target => placed.Exists(one => one.Volumes.Contains(target.Volume)))
+            .Targets.Where(target => placed.Exists(result => result.Volumes.Contains(target.Volume)))
             .ToList();
         var moving = restored.FindAll(target =>
             target.Moves && (name == VolumesSteps.Finish || !target.Snapshot.IsPinned)
@@ -54,7 +54,7 @@ internal sealed class MoveAction(string name, TargetApi api, TimeProvider clock)
             restored.Sum(target => target.Snapshot.Bytes)
         )
         {
-            OldData = [.. placed.SelectMany(one => one.OldData)],
+            OldData = [.. placed.SelectMany(result => result.OldData)],
         };
         return name == VolumesSteps.Pin
             ? StepOutcome.Of(text)

@@ -36,8 +36,8 @@ internal static class ResticPassword
         try
         {
             var reader = storage.Opening();
-            var point = points.FirstOrDefault(one =>
-                one.Manifest.Artifacts.Any(entry =>
+            var point = points.FirstOrDefault(point =>
+                point.Manifest.Artifacts.Any(entry =>
                     entry.Name == VolumesFacts.PasswordArtifact && reader.CanOpen(entry)
                 )
             );

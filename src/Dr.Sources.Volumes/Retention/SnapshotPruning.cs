@@ -76,9 +76,9 @@ internal sealed class SnapshotPruning(VolumeTools tools, SourceStorage storage) 
         var removal = new GuardedRemoval(storage.Store, restic, lease, tools.Clock);
         // What the primary still has would be copied here again.
         var inPrimary = (await storage.ListPrimaryAsync(new RepositoryObjects(), cancellationToken))
-            .Select(one => one.Digest)
+            .Select(stored => stored.Digest)
             .ToHashSet();
-        foreach (var snapshot in snapshots.Keys.Except(named).Where(one => !inPrimary.Contains(one.Digest)))
+        foreach (var snapshot in snapshots.Keys.Except(named).Where(stored => !inPrimary.Contains(stored.Digest)))
         {
             await removal.RemoveAsync(snapshot, cancellationToken);
         }

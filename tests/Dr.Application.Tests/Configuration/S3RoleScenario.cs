@@ -84,7 +84,7 @@ public abstract class S3RoleScenario : IAsyncLifetime
 
     public virtual ValueTask DisposeAsync()
     {
-        _opened.ForEach(one => one.Dispose());
+        _opened.ForEach(store => store.Dispose());
         return ValueTask.CompletedTask;
     }
 }

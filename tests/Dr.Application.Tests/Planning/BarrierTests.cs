@@ -67,14 +67,14 @@ public sealed class BarrierTests
     [InlineData("services/stop@host-2", "docker update --restart=unless-stopped rancher-server; docker start rancher")]
     [InlineData("etcd/fence", "systemctl enable --now etcd")]
     public void A_manual_undo_survives_a_reboot(string step, string command) =>
-        Assert.Contains(command, s_plan.Steps.Single(one => one.Id == step).Undo, StringComparison.Ordinal);
+        Assert.Contains(command, s_plan.Steps.Single(other => other.Id == step).Undo, StringComparison.Ordinal);
 
     /// <summary>A step may have been refused because unrelated data is stored there.</summary>
     [Theory]
     [InlineData("mysql/schema", "if `dr_restore_journal` there names run-20261122T031000Z-000001")]
     [InlineData("etcd/restore@host-2", "if it holds member/.restored-by-run-20261122T031000Z-000001")]
     public void A_manual_undo_removes_only_data_that_the_run_marked_as_its_own(string step, string condition) =>
-        Assert.EndsWith(condition, s_plan.Steps.Single(one => one.Id == step).Undo, StringComparison.Ordinal);
+        Assert.EndsWith(condition, s_plan.Steps.Single(other => other.Id == step).Undo, StringComparison.Ordinal);
 
     [Fact]
     public void A_single_part_waits_for_no_other_part()
@@ -268,7 +268,7 @@ public sealed class BarrierTests
     /// <summary>All steps that must finish before that step starts.</summary>
     private static HashSet<string> Before(RestorePlan plan, string step)
     {
-        var steps = plan.Steps.ToDictionary(one => one.Id);
+        var steps = plan.Steps.ToDictionary(step => step.Id);
         var before = new HashSet<string>();
         var ahead = new Queue<string>(steps[step].After);
         while (ahead.TryDequeue(out var id))

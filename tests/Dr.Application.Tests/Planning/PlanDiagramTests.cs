@@ -103,9 +103,9 @@ public sealed class PlanDiagramTests
     {
         foreach (var step in plan.Steps)
         {
-            var box = Assert.Single(drawing.Boxes, one => one.Value == $"{step.Id}\n{step.Title}").Key;
+            var box = Assert.Single(drawing.Boxes, candidate => candidate.Value == $"{step.Id}\n{step.Title}").Key;
             Assert.Equal(
-                Before(step.Id, id => plan.Steps.Single(one => one.Id == id).After).Order(StringComparer.Ordinal),
+                Before(step.Id, id => plan.Steps.Single(step => step.Id == id).After).Order(StringComparer.Ordinal),
                 Before(box, to => drawing.Arrows.Where(arrow => arrow.To == to).Select(arrow => arrow.From))
                     .Select(other => drawing.Boxes[other].Split('\n'))
                     .Where(lines => lines.Length > 1)

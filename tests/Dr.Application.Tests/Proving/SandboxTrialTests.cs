@@ -108,8 +108,8 @@ public sealed class SandboxTrialTests(EtcdSourceFixture source) : IDisposable
             "mysql.rows-differ s.locked",
             "mysql.definition-differs s.open",
         ];
-        var words = found.Select(one => one.Split(' '));
-        var findings = words.Select(one => new Finding(Severity.Warning, one[0], one[1], "")).ToList();
+        var words = found.Select(line => line.Split(' '));
+        var findings = words.Select(word => new Finding(Severity.Warning, word[0], word[1], "")).ToList();
 
         var reported = SandboxRestore.OfThePoint(findings).Select(finding => $"{finding.Code} {finding.Subject}");
 

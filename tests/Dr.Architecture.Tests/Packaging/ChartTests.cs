@@ -149,7 +149,7 @@ public sealed class ChartTests
 
     private static async Task<Dictionary<string, JsonNode>> RenderAsync(string values = "replicas=1") =>
         Read((await HelmAsync("template", "dr", s_chart, "--set", Minimal, "--set", values)).Succeeded().Output)
-            .ToDictionary(one => (string)one["kind"]!);
+            .ToDictionary(item => (string)item["kind"]!);
 
     private static Task<ToolResult> HelmAsync(params string[] arguments) =>
         StockTools.RunAsync(Path.Combine(Solution.Root, "eng/conda-tool.sh"), ["helm", .. arguments]);

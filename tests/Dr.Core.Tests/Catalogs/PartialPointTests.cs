@@ -120,7 +120,7 @@ public sealed class PartialPointTests : IDisposable
 
         var plan = RetentionPlanner.Plan(_lab.Layout.Cluster, new RetentionPolicy(), facts, now);
 
-        Assert.Equal(["newest proven copy of mysql"], plan.Decisions.Single(one => one.Id == points[1490].Id).Reasons);
+        Assert.Equal(["newest proven copy of mysql"], plan.Decisions.Single(decision => decision.Id == points[1490].Id).Reasons);
     }
 
     [Fact]

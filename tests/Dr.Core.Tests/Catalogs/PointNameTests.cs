@@ -92,8 +92,8 @@ public sealed class PointNameTests : IDisposable
     {
         await HourlyAsync();
         var newest = await HourlyAsync();
-        var keys = await _lab.Store.ListAsync("", CancellationToken.None).Select(one => $"{one.Key}").ToListAsync();
-        var key = keys.Single(one => one.Contains($"{newest.Id}") && one.EndsWith(document, StringComparison.Ordinal));
+        var keys = await _lab.Store.ListAsync("", CancellationToken.None).Select(entry => $"{entry.Key}").ToListAsync();
+        var key = keys.Single(key => key.Contains($"{newest.Id}") && key.EndsWith(document, StringComparison.Ordinal));
         var faults = new FaultScript();
         faults.On(StoreVerb.Open, about: key).Fail(StoreErrorKind.Denied);
 

@@ -65,7 +65,7 @@ public sealed class CopyTests : IDisposable
         Assert.True(statuses[1].Lag > TimeSpan.Zero);
         Assert.Empty(statuses.SelectMany(status => status.Findings(DateTimeOffset.UtcNow)));
         var later = DateTimeOffset.UtcNow.AddMinutes(16);
-        Assert.Equal(["copy.failed"], statuses.SelectMany(status => status.Findings(later)).Select(one => one.Code));
+        Assert.Equal(["copy.failed"], statuses.SelectMany(status => status.Findings(later)).Select(finding => finding.Code));
         Assert.Equal(
             "copy.lag",
             Assert.Single((statuses[0] with { Lag = TimeSpan.FromHours(2) }).Findings(later)).Code

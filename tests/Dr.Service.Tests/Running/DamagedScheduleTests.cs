@@ -24,7 +24,7 @@ public sealed class DamagedScheduleTests : IDisposable
         _lab.Programs.Write("state/schedule.db", string.Concat(Enumerable.Repeat("no database at all\n", 500)));
 
         await using var service = await RunningService.StartAsync(_lab.Programs, _lab.Works);
-        await service.UntilAsync("the night is over", one => one.Ended.Count >= _lab.Works.Length);
+        await service.UntilAsync("the night is over", running => running.Ended.Count >= _lab.Works.Length);
         await service.Get<AlertDispatcher>().TurnAsync(CancellationToken.None);
 
         Assert.StartsWith(
@@ -43,7 +43,7 @@ public sealed class DamagedScheduleTests : IDisposable
 
         await using var service = await RunningService.StartAsync(_lab.Programs, _lab.Works);
 
-        await service.UntilAsync("the night is over", one => one.Ended.Count >= _lab.Works.Length);
+        await service.UntilAsync("the night is over", running => running.Ended.Count >= _lab.Works.Length);
     }
 
     [Fact]

@@ -64,7 +64,7 @@ internal sealed class InstanceLab : IDisposable
     private async Task<IEnumerable<string>> ReadRunningAsync()
     {
         var work = await ReadAsync(1, "/api/v1/work");
-        return work.Length == 0 ? [] : JsonNode.Parse(work)!["running"]!.AsArray().Select(one => NameOf(one!));
+        return work.Length == 0 ? [] : JsonNode.Parse(work)!["running"]!.AsArray().Select(job => NameOf(job!));
 
         static string NameOf(JsonNode one) =>
             $"{one["kind"]!.GetValue<string>()} of {one["cluster"]!.GetValue<string>()}";

@@ -98,7 +98,7 @@ public sealed class OddNightsTests : IAsyncDisposable
 
     /// <summary>When each job of that kind was due, oldest first.</summary>
     private List<DateTimeOffset> Done(WorkKind kind) =>
-        [.. Get<WorkBoard>().Ended.Where(one => one.Item.Kind == kind).Select(one => one.Item.DueAt).Reverse()];
+        [.. Get<WorkBoard>().Ended.Where(outcome => outcome.Item.Kind == kind).Select(outcome => outcome.Item.DueAt).Reverse()];
 
     private T Get<T>()
         where T : notnull => _lab.Host.Services.GetRequiredService<T>();

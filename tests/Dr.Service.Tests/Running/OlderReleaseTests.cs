@@ -62,8 +62,8 @@ public sealed class OlderReleaseTests : IDisposable
         await using var service = await RunningService.StartWholeAsync(_lab);
         await service.UntilAsync(
             "a new point and the old one are verified",
-            one =>
-                one.Get<ProtectionBoard>().Find(name)?.Listing.Points
+            running =>
+                running.Get<ProtectionBoard>().Find(name)?.Listing.Points
                     is [{ State: PointState.Verified }, { State: PointState.Verified }]
         );
         await service.Get<AlertDispatcher>().TurnAsync(CancellationToken.None);

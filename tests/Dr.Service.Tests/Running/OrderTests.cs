@@ -52,7 +52,7 @@ public sealed class OrderTests : IDisposable
         // why: a user who resumes a cluster wants its current health, and the store is read again after each job
         await service.UntilAsync(
             "the drill was read",
-            one => one.Get<ProtectionBoard>().DrillsOf(point.Cluster).Count > 0
+            running => running.Get<ProtectionBoard>().DrillsOf(point.Cluster).Count > 0
         );
 
         Assert.Equal($"{point.Id}", (await ReadAsync($"{Cluster}/points"))[0]!["id"]!.GetValue<string>());

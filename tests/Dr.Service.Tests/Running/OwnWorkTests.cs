@@ -33,12 +33,12 @@ public sealed class OwnWorkTests : IDisposable
         );
         var name = _lab.Points.Layout.Cluster;
         await using var service = await RunningService.StartWholeAsync(_lab);
-        await service.UntilAsync("the night is over", one => one.Ended.Any(Is(WorkKind.Prune)));
+        await service.UntilAsync("the night is over", running => running.Ended.Any(Is(WorkKind.Prune)));
 
         service.Get<WorkQueue>().RunNow(name, WorkKind.Check);
         service.Get<WorkQueue>().RunNow(name, WorkKind.Drill);
-        await service.UntilAsync("the drill was held", one => one.Ended.Any(Is(WorkKind.Drill)));
-        await service.UntilAsync("its evidence was read", one => one.Get<ProtectionBoard>().DrillsOf(name).Count > 0);
+        await service.UntilAsync("the drill was held", running => running.Ended.Any(Is(WorkKind.Drill)));
+        await service.UntilAsync("its evidence was read", running => running.Get<ProtectionBoard>().DrillsOf(name).Count > 0);
 
         Assert.Equal(
             Enum.GetValues<WorkKind>().Order(),
@@ -79,7 +79,7 @@ public sealed class OwnWorkTests : IDisposable
         await using var service = await RunningService.StartWholeAsync(_lab);
 
         service.Get<WorkQueue>().RunNow(name, WorkKind.Drill);
-        await service.UntilAsync("its report was read", one => one.Get<ProtectionBoard>().DrillsOf(name).Count > 0);
+        await service.UntilAsync("its report was read", running => running.Get<ProtectionBoard>().DrillsOf(name).Count > 0);
 
         var report = service.Get<ProtectionBoard>().DrillsOf(name)[0];
         Assert.Equal(DrillOutcome.Passed, report.Outcome);
@@ -154,7 +154,7 @@ public sealed class OwnWorkTests : IDisposable
         await using (var service = await RunningService.StartWholeAsync(_lab))
         {
             service.Get<WorkQueue>().RunNow(_lab.Points.Layout.Cluster, WorkKind.Check);
-            await service.UntilAsync("a backup was made", one => one.Ended.Any(Is(WorkKind.Backup)));
+            await service.UntilAsync("a backup was made", running => running.Ended.Any(Is(WorkKind.Backup)));
         }
 
         Assert.Equal(3, before.ExitCode);

@@ -65,12 +65,12 @@ public sealed class PauseTests : IDisposable
 
         await service.Get<IWorkSchedule>().ResumeAsync(cluster, CancellationToken.None);
         Assert.Empty(await InspectAsync(service));
-        await service.UntilAsync("the backup is made", one => one.Ended.Count > 0);
+        await service.UntilAsync("the backup is made", running => running.Ended.Count > 0);
 
         async Task<RunningService> StartAsync()
         {
             var started = await RunningService.StartAsync(lab.Programs, lab.Works);
-            await started.UntilAsync("the pause is known", one => one.Get<Pauses>().Has(cluster));
+            await started.UntilAsync("the pause is known", running => running.Get<Pauses>().Has(cluster));
             return started;
         }
     }

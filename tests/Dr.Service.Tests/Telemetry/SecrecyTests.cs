@@ -105,7 +105,7 @@ public sealed class SecrecyTests
         await using (var service = await RunningService.StartWholeAsync(lab, log))
         {
             service.Get<WorkQueue>().RunNow(lab.Points.Layout.Cluster, WorkKind.Check);
-            await service.UntilAsync("it was checked", one => one.Ended.Any(done => done.Item.Kind == WorkKind.Check));
+            await service.UntilAsync("it was checked", running => running.Ended.Any(done => done.Item.Kind == WorkKind.Check));
             foreach (var path in new[] { "/", "/clusters/production", "/work", "/metrics", "/api/v1/clusters" })
             {
                 pages += await service.ReadPageAsync(path);

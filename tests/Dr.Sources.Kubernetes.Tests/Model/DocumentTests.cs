@@ -32,7 +32,7 @@ public sealed partial class DocumentTests
 
     [Fact]
     public void The_page_lists_every_tolerated_difference_verbatim() =>
-        AssertTable("# What may differ afterwards", ObjectComparison.Tolerated.Select(one => (one.Code, one.Why)));
+        AssertTable("# What may differ afterwards", ObjectComparison.Tolerated.Select(rule => (rule.Code, rule.Why)));
 
     [Fact]
     public void The_page_names_every_exactly_compared_map_and_every_key_that_may_be_added() =>

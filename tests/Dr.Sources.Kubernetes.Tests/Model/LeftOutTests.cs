@@ -31,7 +31,7 @@ public sealed class LeftOutTests
             (TypeRules.Revisions, Sample.Type("apps", "ControllerRevision", "controllerrevisions")),
         ];
 
-        Assert.All(cases, one => Assert.Equal(one.Rule, TypeRules.Why(one.Type)));
+        Assert.All(cases, example => Assert.Equal(example.Rule, TypeRules.Why(example.Type)));
     }
 
     [Fact]

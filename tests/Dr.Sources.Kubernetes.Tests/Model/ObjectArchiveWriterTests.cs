@@ -69,7 +69,7 @@ public sealed class ObjectArchiveWriterTests
         var entries = await ReadAsync(await WriteAsync(objects));
 
         Assert.Equal(
-            objects.SelectMany(one => one.Files).Select(file => file.Path),
+            objects.SelectMany(item => item.Files).Select(file => file.Path),
             entries.Take(objects.Length).Select(entry => entry.Name)
         );
     }

@@ -109,7 +109,7 @@ internal sealed class ObjectsLab : IProgress<RunEvent>, IDisposable
     {
         const string servers = "services default/kubernetes";
         Assert.Equal(before.Keys.Where(name => name != servers), after.Keys.Where(name => name != servers));
-        foreach (var (name, content) in before.Where(one => one.Key != servers))
+        foreach (var (name, content) in before.Where(pair => pair.Key != servers))
         {
             Assert.True(
                 JsonNode.DeepEquals(content, after[name]),

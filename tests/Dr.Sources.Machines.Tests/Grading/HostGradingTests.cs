@@ -39,7 +39,7 @@ public sealed class HostGradingTests
         GradeResult expected
     )
     {
-        var graded = Evaluate(Fit("a") with { SyncP99 = measured }).Single(one => one.Grade.Figure == "fdatasyncP99");
+        var graded = Evaluate(Fit("a") with { SyncP99 = measured }).Single(result => result.Grade.Figure == "fdatasyncP99");
 
         Assert.Equal(expected, graded.Grade.Result);
         Assert.Equal(
@@ -56,7 +56,7 @@ public sealed class HostGradingTests
     [Fact]
     public void A_finding_has_the_measured_value_the_required_value_and_a_hint()
     {
-        var finding = Evaluate(Fit("a") with { SyncP99 = 48.21 }).Select(one => one.Finding).OfType<Finding>().Single();
+        var finding = Evaluate(Fit("a") with { SyncP99 = 48.21 }).Select(result => result.Finding).OfType<Finding>().Single();
 
         Assert.Equal(("host.disk-slow", "a"), (finding.Code, finding.Subject));
         Assert.Equal(
@@ -71,7 +71,7 @@ public sealed class HostGradingTests
     {
         var both = Fit("a") with { Roles = ["etcd", "master"], Cores = 3, SyncP99 = 61 };
 
-        var grades = Evaluate(both).Select(one => one.Grade).ToDictionary(grade => grade.Figure);
+        var grades = Evaluate(both).Select(result => result.Grade).ToDictionary(grade => grade.Figure);
 
         Assert.Equal((4, GradeResult.Warn), (grades["cores"].Want, grades["cores"].Result));
         Assert.Equal(
@@ -85,7 +85,7 @@ public sealed class HostGradingTests
     {
         var grades = Evaluate(Fit("a") with { MemoryBytes = (long)(7.4 * (1L << 30)) });
 
-        Assert.Equal(GradeResult.Pass, grades.Single(one => one.Grade.Figure == "memory").Grade.Result);
+        Assert.Equal(GradeResult.Pass, grades.Single(result => result.Grade.Figure == "memory").Grade.Result);
     }
 
     [Fact]
@@ -112,7 +112,7 @@ public sealed class HostGradingTests
             },
         ];
 
-        var failed = HostGrading.Evaluate(hosts, s_profile).Select(one => one.Finding).OfType<Finding>().ToList();
+        var failed = HostGrading.Evaluate(hosts, s_profile).Select(result => result.Finding).OfType<Finding>().ToList();
 
         var only = Assert.Single(failed);
         Assert.Equal(("host.clock-skewed", "c", Severity.Critical), (only.Code, only.Subject, only.Severity));
@@ -125,7 +125,7 @@ public sealed class HostGradingTests
     {
         var graded = Evaluate(Fit("a") with { ClockOffset = offset, ClockUncertainty = uncertainty });
 
-        Assert.Equal(expected, graded.Single(one => one.Grade.Figure == "clockSkew").Grade.Result);
+        Assert.Equal(expected, graded.Single(result => result.Grade.Figure == "clockSkew").Grade.Result);
     }
 
     [Fact]
@@ -135,8 +135,8 @@ public sealed class HostGradingTests
         var with = Fit("a") with { Roles = ["master"], Docker = docker };
         var without = with with { Docker = docker with { StorageDriver = "overlay2", ThinPoolFree = null } };
 
-        Assert.Contains(Evaluate(with), one => one.Finding?.Code == "docker.pool-full");
-        Assert.DoesNotContain(Evaluate(without), one => one.Grade.Figure == "thinPoolFree");
+        Assert.Contains(Evaluate(with), result => result.Finding?.Code == "docker.pool-full");
+        Assert.DoesNotContain(Evaluate(without), result => result.Grade.Figure == "thinPoolFree");
     }
 
     [Theory]
@@ -146,7 +146,7 @@ public sealed class HostGradingTests
     {
         var graded = Evaluate(Fit("a") with { FreeInodes = free });
 
-        Assert.Equal(expected, graded.SingleOrDefault(one => one.Grade.Figure == "freeInodes")?.Grade.Result);
+        Assert.Equal(expected, graded.SingleOrDefault(result => result.Grade.Figure == "freeInodes")?.Grade.Result);
     }
 
     private static List<Graded> Evaluate(HostMeasurement host) => [.. HostGrading.Evaluate([host], s_profile)];

@@ -36,7 +36,7 @@ public sealed partial class RequiredPortsTests
 
         var ports = RequiredPorts.Of(host, new Inventory(ClusterName.Parse("production"), [host]) { Etcd = etcd });
 
-        Assert.All(ports, one => Assert.Equal(host.Address, one.Address));
+        Assert.All(ports, port => Assert.Equal(host.Address, port.Address));
     }
 
     private static string Page([CallerFilePath] string file = "") =>

@@ -24,7 +24,7 @@ public sealed class VersionProbeTests
 
         Assert.Equal(
             ["etcd 3.5.16", "kube-apiserver 1.34.3", "kubelet 1.34.3"],
-            versions.Select(one => $"{one.Key} {one.Value}")
+            versions.Select(version => $"{version.Key} {version.Value}")
         );
     }
 }

@@ -253,7 +253,7 @@ public sealed class ContentsRulesTests
             Survey = new ServerSurvey
             {
                 Flavour = ServerFlavour.Parse("8.4.3", ""),
-                Variables = variables.ToDictionary(one => one.Split('=')[0], one => one.Split('=')[1]),
+                Variables = variables.ToDictionary(variable => variable.Split('=')[0], variable => variable.Split('=')[1]),
                 Grants = Grants.Parse([]),
                 Replication = [],
             },

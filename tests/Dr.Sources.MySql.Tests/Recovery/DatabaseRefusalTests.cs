@@ -155,7 +155,7 @@ public sealed class DatabaseRefusalTests(SharedMariaDb mariaDb, SharedSamples sa
         await _server.ExecuteAsync("DROP TABLE plain_old", _schema, Cancellation);
         var source = (RestoreSource.FromPoint)await _lab.CaptureAsync(_server, 1 << 20, _schema);
         var data = (await new PointScripts(source).SchemaAsync(_schema, Cancellation)).Data[0];
-        var artifact = source.Point.Manifest.Artifacts.Single(one => one.Name == data.Name);
+        var artifact = source.Point.Manifest.Artifacts.Single(artifact => artifact.Name == data.Name);
         await _lab.DamageAsync(source.Point, artifact, Cancellation);
 
         var error = await Assert.ThrowsAnyAsync<DrException>(() =>
@@ -182,7 +182,7 @@ public sealed class DatabaseRefusalTests(SharedMariaDb mariaDb, SharedSamples sa
         );
         var source = (RestoreSource.FromPoint)await _lab.CaptureAsync(_server, 1 << 20, _schema);
         var data = (await new PointScripts(source).SchemaAsync(_schema, Cancellation)).Data[0];
-        var artifact = source.Point.Manifest.Artifacts.Single(one => one.Name == data.Name);
+        var artifact = source.Point.Manifest.Artifacts.Single(artifact => artifact.Name == data.Name);
         await _lab.DamageAsync(source.Point, artifact, Cancellation);
         await _server.ExecuteAsync($"CREATE DATABASE {_back}", cancellationToken: Cancellation);
         await _server.ExecuteAsync("CREATE TABLE mine (id INT); INSERT INTO mine VALUES (42)", _back, Cancellation);

@@ -188,7 +188,7 @@ public sealed class FlavourTranslationTests
     private static string? Missing(string from, string to, string table) =>
         VersionRules
             .Find(ServerFlavour.Parse(from, ""), ServerFlavour.Parse(to, ""), new SchemaDefinitions([table], [], ""))
-            .Select(one => one.What)
+            .Select(difference => difference.What)
             .SingleOrDefault();
 
     private static string Table(string item) => $"CREATE TABLE `t` (\n  {item}\n) ENGINE=InnoDB";

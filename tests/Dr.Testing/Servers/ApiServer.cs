@@ -115,7 +115,7 @@ public sealed class ApiServer : IAsyncDisposable
     public async ValueTask DisposeAsync()
     {
         await Task.WhenAll(
-            _controllers.Append(_server).OfType<ProcessRunner>().Select(one => one.DisposeAsync().AsTask())
+            _controllers.Append(_server).OfType<ProcessRunner>().Select(runner => runner.DisposeAsync().AsTask())
         );
         if (_options.Etcd is null)
         {

@@ -42,7 +42,7 @@ internal sealed class EtcdMemberFactory(EtcdClusterOptions options, TestFolder f
             $"--advertise-client-urls={member.Endpoint}",
             $"--listen-peer-urls={member.PeerUrl}",
             $"--initial-advertise-peer-urls={member.PeerUrl}",
-            $"--initial-cluster={string.Join(',', all.Select(one => $"{one.Name}={one.PeerUrl}"))}",
+            $"--initial-cluster={string.Join(',', all.Select(peer => $"{peer.Name}={peer.PeerUrl}"))}",
             $"--initial-cluster-state={state}",
             $"--initial-cluster-token={_token}",
             "--logger=zap",

@@ -31,7 +31,7 @@ internal static class SqlFlags
 
     /// <summary>These come last, so that a test can override any flag.</summary>
     public static IEnumerable<string> Variables(SqlServerOptions options) =>
-        options.Variables.Select(one => $"--{one.Key}={one.Value}");
+        options.Variables.Select(variable => $"--{variable.Key}={variable.Value}");
 
     public static Task<ContainerRunner> ContainerAsync(
         string image,

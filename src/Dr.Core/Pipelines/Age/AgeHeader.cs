@@ -68,7 +68,7 @@ internal static class AgeHeader
             ?? throw new KeyException(
                 identities.Count == 0
                     ? "the object is sealed and no identity was given"
-                    : $"the object is not sealed to any of the configured identities: {string.Join(" and ", identities.Select(one => one.Recipient))}",
+                    : $"the object is not sealed to any of the configured identities: {string.Join(" and ", identities.Select(identity => identity.Recipient))}",
                 "specify the identity file of one of the point's recipients; `dr-restore show POINT` lists them"
             );
     }

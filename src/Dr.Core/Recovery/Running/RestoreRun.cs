@@ -39,8 +39,8 @@ public sealed class RestoreRun(IReadOnlyList<IStepAction> actions, TimeProvider 
                 break;
             }
 
-            var work = await Task.WhenAny(running.Select(one => one.Work));
-            var ended = running.First(one => one.Work == work);
+            var work = await Task.WhenAny(running.Select(active => active.Work));
+            var ended = running.First(active => active.Work == work);
             running.Remove(ended);
             if (!work.IsCompletedSuccessfully)
             {

@@ -16,7 +16,7 @@ internal sealed class RunFailures(RestorePlan plan)
     /// <param name="isCancelled">Whether the run was cancelled. Only one of the interrupted steps is then reported.</param>
     public void Add(RestoreStep step, Exception? error, bool isCancelled)
     {
-        if (!isCancelled || !_all.Exists(one => one.Error is DrException { Code: ErrorCode.Cancelled }))
+        if (!isCancelled || !_all.Exists(failure => failure.Error is DrException { Code: ErrorCode.Cancelled }))
         {
             _all.Add((step, Explain(step, error, isCancelled)));
         }
@@ -25,7 +25,7 @@ internal sealed class RunFailures(RestorePlan plan)
     /// <param name="isReset">The run has changed nothing, and has released its hosts.</param>
     public Exception ToError(RunState state, bool isReset = false)
     {
-        var errors = _all.Select(one => one.Error).ToList();
+        var errors = _all.Select(failure => failure.Error).ToList();
         // A bug is rethrown as it is, because its message alone is not enough.
         if (errors.Find(error => error is not DrException) is { } defect)
         {
@@ -90,7 +90,7 @@ internal sealed class RunFailures(RestorePlan plan)
         }
 
         // This run did not change what another run holds.
-        var undo = string.Join("; ", _all.Where(one => !IsHeld(one.Error)).Select(one => one.Step.Undo).Distinct());
+        var undo = string.Join("; ", _all.Where(failure => !IsHeld(failure.Error)).Select(failure => failure.Step.Undo).Distinct());
         return $"run `dr-restore resume {plan.Run}` to continue"
             + (undo.Length == 0 ? "" : $"; to undo what failed: {undo}");
     }

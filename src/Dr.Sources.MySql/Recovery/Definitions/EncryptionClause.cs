@@ -28,8 +28,8 @@ internal static partial class EncryptionClause
         TableText.Of(statement) is { } table
             ? Clause()
                 .Matches(SqlMask.Of(statement), statement.Length - table.Tail.Length)
-                .Where(one =>
-                    statement.AsSpan(one.Index, one.Length).Contains("ENCRYPT", StringComparison.OrdinalIgnoreCase)
+                .Where(match =>
+                    statement.AsSpan(match.Index, match.Length).Contains("ENCRYPT", StringComparison.OrdinalIgnoreCase)
                 )
             : [];
 

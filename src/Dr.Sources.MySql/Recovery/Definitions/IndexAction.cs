@@ -58,11 +58,11 @@ internal sealed class IndexAction(TargetServer server, PointScripts scripts, Tim
         await journal.EnsureOursAsync(control, cancellationToken);
         var names = context.Plan.RequiredMySql.Schemas.ToDictionary(plan => plan.Name, plan => plan.Target);
         var (from, to) = (scripts.Flavour, control.Flavour);
-        var statements = script.Statements.ToLookup(one => one.MakesForeignKeys);
+        var statements = script.Statements.ToLookup(statement => statement.MakesForeignKeys);
         var indexes = statements[false]
-            .Select(one => one with { Text = FlavourTranslation.Of(one.Text, from, to) })
+            .Select(definition => definition with { Text = FlavourTranslation.Of(definition.Text, from, to) })
             .ToList();
-        var foreignKeys = statements[true].Select(one => one with { Text = References.Rename(one.Text, names) });
+        var foreignKeys = statements[true].Select(definition => definition with { Text = References.Rename(definition.Text, names) });
         return new Work(
             new DefinitionRun(context, server, schema, journal, artifact, script.Settings, clock),
             LargestFirst(indexes, facts),

@@ -98,9 +98,9 @@ internal sealed class LoadAction(TargetServer server, PointScripts scripts, Time
             .. loads
                 .GroupBy(load => (load.Schema, load.Facts.Parts[0].Table))
                 .SelectMany(table => table.Select((load, index) => (Load: load, Moment: (double)index / table.Count())))
-                .OrderBy(one => one.Moment)
-                .ThenByDescending(one => sizes[one.Load.Facts.Name])
-                .Select(one => one.Load),
+                .OrderBy(item => item.Moment)
+                .ThenByDescending(item => sizes[item.Load.Facts.Name])
+                .Select(item => item.Load),
         ];
 }
 

@@ -153,13 +153,13 @@ internal sealed class StageTablesAction(TargetServer server, PointScripts script
         var parts = schema.Data.SelectMany(data => data.Parts).Where(part => part.Table == table.Name);
         var facts = schema with
         {
-            Tables = [schema.Tables.Single(one => one.Name == table.Name) with { Name = table.Staging }],
+            Tables = [schema.Tables.Single(candidate => candidate.Name == table.Name) with { Name = table.Staging }],
             Data =
             [
                 new MySqlDataFacts(schema.Structure, [.. parts.Select(part => part with { Table = table.Staging })]),
             ],
         };
-        var staged = model with { Tables = [model.Tables.Single(one => one.Name == table.Staging)] };
+        var staged = model with { Tables = [model.Tables.Single(candidate => candidate.Name == table.Staging)] };
         var (seen, findings) = await new SchemaExamination(server, staged, facts).RunAsync(1, cancellationToken);
         return findings is [var finding, ..]
             ? throw new IntegrityException(

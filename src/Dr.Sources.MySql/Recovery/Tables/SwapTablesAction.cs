@@ -46,9 +46,9 @@ internal sealed class SwapTablesAction(TargetServer server, PointScripts scripts
 
         var seen = context.Facts<MySqlObservation>(TablePlanner.Stage) with
         {
-            Triggers = tables.Sum(one => one.Script.Triggers.Count),
+            Triggers = tables.Sum(table => table.Script.Triggers.Count),
         };
-        return StepOutcome.With(string.Join(", ", tables.Select(one => one.Plan)), seen, []);
+        return StepOutcome.With(string.Join(", ", tables.Select(table => table.Plan)), seen, []);
     }
 
     private async Task SwapAsync(TablePlan table, int attempt, CancellationToken cancellationToken)

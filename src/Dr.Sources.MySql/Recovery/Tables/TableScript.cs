@@ -38,12 +38,12 @@ internal sealed partial record TableScript(
             ? (await scripts.DefinitionsAsync(name, cancellationToken)).Statements
             : [];
         var own = later
-            .Where(one => one.Text.StartsWith($"{DefinitionStatement.Of(table)}\n", StringComparison.Ordinal))
+            .Where(statement => statement.Text.StartsWith($"{DefinitionStatement.Of(table)}\n", StringComparison.Ordinal))
             .ToList();
         return new TableScript(
-            structure.Statements.First(one => TableText.Of(one.Text)?.Name == table).Text,
-            [.. own.Where(one => !one.MakesForeignKeys).Select(one => one.Text)],
-            own.Find(one => one.MakesForeignKeys)?.Text,
+            structure.Statements.First(statement => TableText.Of(statement.Text)?.Name == table).Text,
+            [.. own.Where(statement => !statement.MakesForeignKeys).Select(statement => statement.Text)],
+            own.Find(statement => statement.MakesForeignKeys)?.Text,
             await TriggersAsync(scripts, schema, table, cancellationToken)
         );
     }
@@ -70,7 +70,7 @@ internal sealed partial record TableScript(
                 using var reader = new SqlScriptReader(script, LargestStatement);
                 while (await reader.ReadAsync(stop))
                 {
-                    if (heads.Find(one => reader.Statement.Span.StartsWith(one.Head)).Table is { } table)
+                    if (heads.Find(head => reader.Statement.Span.StartsWith(head.Head)).Table is { } table)
                     {
                         visitor(table, reader.Statement.Span);
                     }
