@@ -9,7 +9,7 @@ namespace Dr.Architecture.Tests;
 /// <summary>A source that the product does not know works in both programs once it is registered.</summary>
 public sealed class NewSourceTests : IDisposable
 {
-    private readonly ProgramLab _lab = new("new-source")
+    private readonly ProgramFixture _fixture = new("new-source")
     {
         Clock = TimeProvider.System,
         Modules = [.. SourceModules.BuiltIn, new NotesModule()],
@@ -18,12 +18,12 @@ public sealed class NewSourceTests : IDisposable
     [Fact]
     public async Task A_new_source_is_configured_checked_backed_up_proven_restored_and_reported()
     {
-        _lab.Write("notes.txt", "hello");
-        _lab.Reconfigure(
+        _fixture.Write("notes.txt", "hello");
+        _fixture.Reconfigure(
             "etcd:\n      endpoints: [http://127.0.0.1:1]",
             "notes: {file: notes.txt}\n    proof: {parts: [notes], binaries: {editor: /opt/editor}}"
         );
-        _lab.Write("inventory.yaml", "cluster: production\nnotes: {file: restored.txt}\n");
+        _fixture.Write("inventory.yaml", "cluster: production\nnotes: {file: restored.txt}\n");
 
         var check = await SucceedsAsync(ServiceProgram.RunAsync, "check");
         await SucceedsAsync(ServiceProgram.RunAsync, "backup production");
@@ -33,7 +33,7 @@ public sealed class NewSourceTests : IDisposable
             RestoreProgram.RunAsync,
             "run latest-proven --inventory inventory.yaml --only notes --yes --json"
         );
-        File.Delete(_lab.PathOf("restored.txt"));
+        File.Delete(_fixture.PathOf("restored.txt"));
         var resumed = await SucceedsAsync(RestoreProgram.RunAsync, $"resume {restored.Json["run"]}");
 
         Assert.Matches("(?m)^ok +notes .*5 bytes", check.Out);
@@ -43,18 +43,18 @@ public sealed class NewSourceTests : IDisposable
         Assert.Matches("(?m)^notes +5 bytes written", resumed.Out);
         Assert.Equal(
             "hello",
-            await File.ReadAllTextAsync(_lab.PathOf("restored.txt"), TestContext.Current.CancellationToken)
+            await File.ReadAllTextAsync(_fixture.PathOf("restored.txt"), TestContext.Current.CancellationToken)
         );
     }
 
-    public void Dispose() => _lab.Dispose();
+    public void Dispose() => _fixture.Dispose();
 
     private async Task<ProgramRun> SucceedsAsync(
         Func<IReadOnlyList<string>, ProgramEnvironment, Task<int>> program,
         string line
     )
     {
-        var run = await _lab.RunAsync(program, line.Split(' '));
+        var run = await _fixture.RunAsync(program, line.Split(' '));
         Assert.True(run.ExitCode == 0, $"{line}: {run}");
         return run;
     }

@@ -56,7 +56,7 @@ public sealed class ReleasedInterfaceTests
     [Fact]
     public async Task Fields_of_json_results_stay()
     {
-        using var lab = new ProgramLab("released");
+        using var fixture = new ProgramFixture("released");
         string[][] untyped =
         [
             ["completion", "bash"],
@@ -67,7 +67,7 @@ public sealed class ReleasedInterfaceTests
             .ToList();
         foreach (var arguments in untyped)
         {
-            var printed = (await lab.RunAsync(ServiceProgram.RunAsync, [.. arguments, "--json"])).Json;
+            var printed = (await fixture.RunAsync(ServiceProgram.RunAsync, [.. arguments, "--json"])).Json;
             fields.AddRange(JsonFields.Values(printed, $"{arguments[0]} ").Select(line => line.Split(" = ")[0]));
         }
 

@@ -124,7 +124,7 @@ public sealed class ContinuousDatabaseTests(SharedMariaDb shared)
         Assert.Contains("CREATE TABLE newer", changes, StringComparison.Ordinal);
     }
 
-    private static FollowLab Lab(SqlServer server, string schema, string? programs, string? login = null) =>
+    private static FollowFixture Lab(SqlServer server, string schema, string? programs, string? login = null) =>
         new(
             $"mysql: {{host: {server.Address}, {login ?? $"user: {server.Root.User}, passwordFile: {server.Root.PasswordFile}"}, schemas: [{schema}]}}",
             $"proof: {{binaries: {{mysql: {programs}}}}}"

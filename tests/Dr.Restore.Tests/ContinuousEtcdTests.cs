@@ -260,7 +260,7 @@ public sealed class ContinuousEtcdTests
     private static Task<EtcdCluster> StartAsync(int members) =>
         EtcdCluster.StartAsync(new EtcdClusterOptions { Members = members }, Cancellation);
 
-    private static FollowLab Lab(EtcdCluster etcd) =>
+    private static FollowFixture Lab(EtcdCluster etcd) =>
         new($"etcd: {{endpoints: [{string.Join(", ", etcd.Endpoints)}]}}");
 
     private static EtcdClient Connect(EtcdCluster etcd) =>
@@ -280,20 +280,20 @@ public sealed class ContinuousEtcdTests
             },
         };
 
-    private static async Task<string> PutAsync(FollowLab lab, EtcdCluster etcd, string name)
+    private static async Task<string> PutAsync(FollowFixture lab, EtcdCluster etcd, string name)
     {
         await etcd.Gateway.PutAsync($"/k/{name}", "-", Cancellation);
         return await lab.CaughtUpAsync();
     }
 
-    private static async Task<RecoveryPoint> BackUpAndFollowOnAsync(FollowLab lab)
+    private static async Task<RecoveryPoint> BackUpAndFollowOnAsync(FollowFixture lab)
     {
         var point = await lab.BackUpAsync();
         await lab.CaughtUpAsync();
         return point;
     }
 
-    private static async Task<IEnumerable<string>> KeysAsync(FollowLab lab, string moment) =>
+    private static async Task<IEnumerable<string>> KeysAsync(FollowFixture lab, string moment) =>
         (await lab.RestoreAsync(0, "ls", "latest", "etcd:/k/", "--at", moment, "--json")).Json["items"]!
             .AsArray()
             .Select(item => $"{item!["name"]}"[3..]);

@@ -11,7 +11,7 @@ namespace Dr.Restore.Tests;
 /// <summary>The commands of a restore on a point that holds etcd and a database, with a real server to restore onto.</summary>
 public sealed class DatabaseCommandTests(SharedMariaDb mariaDb) : IAsyncLifetime
 {
-    private readonly ProgramLab _lab = new("restore-database");
+    private readonly ProgramFixture _fixture = new("restore-database");
     private SqlServer _server = null!;
     private string _schema = "";
 
@@ -19,7 +19,7 @@ public sealed class DatabaseCommandTests(SharedMariaDb mariaDb) : IAsyncLifetime
 
     public async ValueTask InitializeAsync()
     {
-        _lab.Clock = TimeProvider.System;
+        _fixture.Clock = TimeProvider.System;
         _server = await mariaDb.GetAsync();
         _schema = await _server.CreateSchemaAsync("CHARACTER SET utf8mb3", Cancellation);
         await Dataset.FilledCattle.LoadAsync(_server, _schema, Cancellation);
@@ -33,11 +33,11 @@ public sealed class DatabaseCommandTests(SharedMariaDb mariaDb) : IAsyncLifetime
             },
             new MySqlCaptureOptions { Schemas = [_schema] },
             _ => null,
-            _lab.Points.Silent,
+            _fixture.Points.Silent,
             TimeProvider.System
         );
-        await _lab.Points.PointAsync(new BytesSource("etcd", ("etcd/snapshot.db", [1, 2, 3])), database);
-        _lab.Write(
+        await _fixture.Points.PointAsync(new BytesSource("etcd", ("etcd/snapshot.db", [1, 2, 3])), database);
+        _fixture.Write(
             "hosts.yaml",
             $$"""
             cluster: production
@@ -86,8 +86,8 @@ public sealed class DatabaseCommandTests(SharedMariaDb mariaDb) : IAsyncLifetime
     [Fact]
     public async Task A_plan_names_the_cluster_of_the_point_if_the_inventory_names_another()
     {
-        var inventory = await File.ReadAllTextAsync(_lab.PathOf("hosts.yaml"), Cancellation);
-        _lab.Write("other.yaml", inventory.Replace("production", "prod", StringComparison.Ordinal));
+        var inventory = await File.ReadAllTextAsync(_fixture.PathOf("hosts.yaml"), Cancellation);
+        _fixture.Write("other.yaml", inventory.Replace("production", "prod", StringComparison.Ordinal));
 
         var own = await DecisionsAsync("hosts.yaml");
         var other = await DecisionsAsync("other.yaml");
@@ -148,9 +148,9 @@ public sealed class DatabaseCommandTests(SharedMariaDb mariaDb) : IAsyncLifetime
 
     public ValueTask DisposeAsync()
     {
-        _lab.Dispose();
+        _fixture.Dispose();
         return ValueTask.CompletedTask;
     }
 
-    private Task<ProgramRun> RunAsync(params string[] arguments) => _lab.RunAsync(RestoreProgram.RunAsync, arguments);
+    private Task<ProgramRun> RunAsync(params string[] arguments) => _fixture.RunAsync(RestoreProgram.RunAsync, arguments);
 }

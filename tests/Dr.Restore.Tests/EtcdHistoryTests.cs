@@ -17,7 +17,7 @@ public sealed class EtcdHistoryTests
     public async Task A_restored_cluster_with_the_same_id_and_a_higher_revision_is_a_gap(bool hasChangeAfterPoint)
     {
         await using var etcd = await EtcdCluster.StartAsync(new() { Members = 1, ExtraFlags = [Token] }, Cancellation);
-        await using var follower = new FollowLab($"etcd: {{endpoints: [{etcd.Endpoints[0]}]}}");
+        await using var follower = new FollowFixture($"etcd: {{endpoints: [{etcd.Endpoints[0]}]}}");
         var snapshot = follower.Lab.PathOf("older.db");
         (await etcd.ExecAsync(["snapshot", "save", snapshot], Cancellation)).Succeeded();
         await etcd.Gateway.PutAsync("/key", "old", Cancellation);
@@ -46,7 +46,7 @@ public sealed class EtcdHistoryTests
     )
     {
         await using var etcd = await EtcdCluster.StartAsync(new() { Members = 1, ExtraFlags = [Token] }, Cancellation);
-        await using var follower = new FollowLab($"etcd: {{endpoints: [{etcd.Endpoints[0]}]}}");
+        await using var follower = new FollowFixture($"etcd: {{endpoints: [{etcd.Endpoints[0]}]}}");
         var snapshot = follower.Lab.PathOf("older.db");
         await etcd.Gateway.PutAsync("/key", "first", Cancellation);
         (await etcd.ExecAsync(["snapshot", "save", snapshot], Cancellation)).Succeeded();
@@ -73,7 +73,7 @@ public sealed class EtcdHistoryTests
     {
         var options = new EtcdClusterOptions { Members = 1, Version = isOlder ? EtcdVersion.V34 : EtcdVersion.V35 };
         await using var etcd = await EtcdCluster.StartAsync(options, Cancellation);
-        await using var follower = new FollowLab($"etcd: {{endpoints: [{etcd.Endpoints[0]}]}}");
+        await using var follower = new FollowFixture($"etcd: {{endpoints: [{etcd.Endpoints[0]}]}}");
         await etcd.Gateway.PutAsync("/a", "1", Cancellation);
         await etcd.Gateway.PutAsync("/a", "2", Cancellation);
         await follower.BackUpAsync();

@@ -4,7 +4,7 @@ using Dr.Testing.Servers;
 namespace Dr.Restore.Tests;
 
 /// <summary>A server with a row-based binary log, a point of its schema <c>cattle</c>, and a running follower.</summary>
-internal sealed class FollowedDatabase(SqlServer server, FollowLab follower) : IAsyncDisposable
+internal sealed class FollowedDatabase(SqlServer server, FollowFixture follower) : IAsyncDisposable
 {
     public const string MariaDb = "MariaDB 10.11";
     public const string NewerMariaDb = "MariaDB 11.8";
@@ -13,7 +13,7 @@ internal sealed class FollowedDatabase(SqlServer server, FollowLab follower) : I
 
     public SqlServer Server => server;
 
-    public FollowLab Follower => follower;
+    public FollowFixture Follower => follower;
 
     private static CancellationToken Cancellation => TestContext.Current.CancellationToken;
 
@@ -44,7 +44,7 @@ internal sealed class FollowedDatabase(SqlServer server, FollowLab follower) : I
         var program = server is MySqlServer { Version: var version }
             ? TestCache.Require($"mysql/{version}/bin/mysqlbinlog", "eng/mysql.sh")
             : StockTools.MariaDb("mariadb-binlog");
-        var follower = new FollowLab(
+        var follower = new FollowFixture(
             $"mysql: {{{Login(server, server.Root)}, schemas: [cattle]}}",
             $"proof: {{binaries: {{mysql: {Path.GetDirectoryName(program)}}}}}"
         );

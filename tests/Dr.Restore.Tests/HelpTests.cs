@@ -5,7 +5,7 @@ namespace Dr.Restore.Tests;
 
 public sealed class HelpTests : IDisposable
 {
-    private readonly ProgramLab _lab = new("restore-help");
+    private readonly ProgramFixture _fixture = new("restore-help");
 
     public static TheoryData<string> Commands =>
         [
@@ -56,7 +56,7 @@ public sealed class HelpTests : IDisposable
         Assert.Equal(Commands.Select(row => row.Data), offered);
     }
 
-    public void Dispose() => _lab.Dispose();
+    public void Dispose() => _fixture.Dispose();
 
-    private Task<ProgramRun> RunAsync(params string[] arguments) => _lab.RunAsync(RestoreProgram.RunAsync, arguments);
+    private Task<ProgramRun> RunAsync(params string[] arguments) => _fixture.RunAsync(RestoreProgram.RunAsync, arguments);
 }

@@ -9,28 +9,28 @@ namespace Dr.Restore.Tests;
 /// <summary>The cache of <c>list</c>, over a real store of files.</summary>
 public sealed class ListCacheTests : IAsyncLifetime
 {
-    private readonly ProgramLab _lab = new("restore-list-cache");
+    private readonly ProgramFixture _fixture = new("restore-list-cache");
     private RecoveryPoint _oldest = null!;
 
-    private string Cache => _lab.PathOf("state/list-cache/production.cache");
+    private string Cache => _fixture.PathOf("state/list-cache/production.cache");
 
-    private string Manifest => _lab.PathOf($"store/{_lab.Points.Layout.Manifest(_oldest.Id)}");
+    private string Manifest => _fixture.PathOf($"store/{_fixture.Points.Layout.Manifest(_oldest.Id)}");
 
     private string Snapshot => Path.Join(Path.GetDirectoryName(Manifest), "etcd/snapshot.db.zst.age");
 
     public async ValueTask InitializeAsync()
     {
         var etcd = ("etcd/snapshot.db", new byte[] { 1 });
-        _oldest = await _lab.Points.PointAsync(new BytesSource("etcd", etcd), new BytesSource("keys"));
-        _lab.Points.Clock.Advance(TimeSpan.FromHours(1));
-        await _lab.Points.PointAsync(new BytesSource("etcd", etcd), new FailingSource("mysql"));
-        _lab.Points.Clock.Advance(TimeSpan.FromHours(1));
-        await _lab.Points.PointAsync(new BytesSource("etcd", etcd));
+        _oldest = await _fixture.Points.PointAsync(new BytesSource("etcd", etcd), new BytesSource("keys"));
+        _fixture.Points.Clock.Advance(TimeSpan.FromHours(1));
+        await _fixture.Points.PointAsync(new BytesSource("etcd", etcd), new FailingSource("mysql"));
+        _fixture.Points.Clock.Advance(TimeSpan.FromHours(1));
+        await _fixture.Points.PointAsync(new BytesSource("etcd", etcd));
     }
 
     public ValueTask DisposeAsync()
     {
-        _lab.Dispose();
+        _fixture.Dispose();
         return ValueTask.CompletedTask;
     }
 
@@ -45,7 +45,7 @@ public sealed class ListCacheTests : IAsyncLifetime
         Assert.Equal(text.Out, (await RunAsync("list")).Out);
         Assert.Equal(4, (await RunAsync("show", "20261122T02")).ExitCode);
         Assert.Equal(4, (await RunAsync("fetch", "20261122T02", "--to", "fetched")).ExitCode);
-        _lab.Points.Clock.Advance(TimeSpan.FromDays(7));
+        _fixture.Points.Clock.Advance(TimeSpan.FromDays(7));
         Assert.Equal(4, (await ListAsync()).ExitCode);
     }
 
@@ -54,7 +54,7 @@ public sealed class ListCacheTests : IAsyncLifetime
     {
         await ListAsync();
 
-        Rot(Directory.GetFiles(_lab.PathOf("store"), "manifest.json", SearchOption.AllDirectories).Max()!);
+        Rot(Directory.GetFiles(_fixture.PathOf("store"), "manifest.json", SearchOption.AllDirectories).Max()!);
 
         Assert.Equal(4, (await ListAsync()).ExitCode);
     }
@@ -106,8 +106,8 @@ public sealed class ListCacheTests : IAsyncLifetime
         }
         else if (fault == "unwritable")
         {
-            Directory.Delete(_lab.PathOf("state"), recursive: true);
-            _lab.Write("state", "not a folder");
+            Directory.Delete(_fixture.PathOf("state"), recursive: true);
+            _fixture.Write("state", "not a folder");
         }
         else
         {
@@ -124,8 +124,8 @@ public sealed class ListCacheTests : IAsyncLifetime
         await ListAsync();
         Rot(Manifest);
 
-        Directory.Move(_lab.PathOf("store"), _lab.PathOf("copy"));
-        _lab.Reconfigure("directory: store", "directory: copy");
+        Directory.Move(_fixture.PathOf("store"), _fixture.PathOf("copy"));
+        _fixture.Reconfigure("directory: store", "directory: copy");
 
         Assert.Equal(4, (await ListAsync()).ExitCode);
     }
@@ -144,7 +144,7 @@ public sealed class ListCacheTests : IAsyncLifetime
                 )
         );
 
-        (_lab.IsTerminal, _lab.Width, _lab.Variables["TERM"]) = (true, 70, "dumb");
+        (_fixture.IsTerminal, _fixture.Width, _fixture.Variables["TERM"]) = (true, 70, "dumb");
 
         Assert.All((await RunAsync("list")).Out.Split('\n'), line => Assert.InRange(line.Length, 0, 70));
     }
@@ -172,7 +172,7 @@ public sealed class ListCacheTests : IAsyncLifetime
                 await RunAsync("verify", $"{_oldest.Id}", "--depth", "opened", "--record");
                 break;
             case "new hold":
-                await _lab.Points.Holds().HoldAsync(_oldest.Id, "audit", "ada", CancellationToken.None);
+                await _fixture.Points.Holds().HoldAsync(_oldest.Id, "audit", "ada", CancellationToken.None);
                 break;
             case "replaced manifest":
                 Replace(Manifest);
@@ -180,7 +180,7 @@ public sealed class ListCacheTests : IAsyncLifetime
             case "replaced proof":
                 Replace(
                     Directory
-                        .GetFiles(_lab.PathOf($"store/dr/production/proofs/{_oldest.Id}"), "*-opened.json")
+                        .GetFiles(_fixture.PathOf($"store/dr/production/proofs/{_oldest.Id}"), "*-opened.json")
                         .Single()
                 );
                 break;
@@ -197,10 +197,10 @@ public sealed class ListCacheTests : IAsyncLifetime
                 Directory.Delete(Path.GetDirectoryName(Manifest)!, recursive: true);
                 break;
             default:
-                using (var other = SigningKey.New(_lab.Points.Random))
+                using (var other = SigningKey.New(_fixture.Points.Random))
                 {
-                    _lab.Write("signing.pub.pem", other.Public.ToPem());
-                    _lab.Reconfigure("  key: signing.key\n", "");
+                    _fixture.Write("signing.pub.pem", other.Public.ToPem());
+                    _fixture.Reconfigure("  key: signing.key\n", "");
                 }
 
                 break;
@@ -213,5 +213,5 @@ public sealed class ListCacheTests : IAsyncLifetime
         return (run.ExitCode, run.Out, run.Error);
     }
 
-    private Task<ProgramRun> RunAsync(params string[] arguments) => _lab.RunAsync(RestoreProgram.RunAsync, arguments);
+    private Task<ProgramRun> RunAsync(params string[] arguments) => _fixture.RunAsync(RestoreProgram.RunAsync, arguments);
 }

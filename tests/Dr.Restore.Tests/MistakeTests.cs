@@ -10,7 +10,7 @@ namespace Dr.Restore.Tests;
 /// <summary>User errors, and how the program reports them.</summary>
 public sealed class MistakeTests : IDisposable
 {
-    private readonly ProgramLab _lab = new("restore-mistakes");
+    private readonly ProgramFixture _lab = new("restore-mistakes");
 
     private static BytesSource Source => new("etcd", ("etcd/snapshot.db", [1, 2, 3]));
 

@@ -11,7 +11,7 @@ public sealed class NewerDataTests
     public async Task The_plan_names_newer_points_and_changes_or_reports_that_nothing_was_compared()
     {
         await using var etcd = await EtcdCluster.StartAsync(new() { Members = 1 }, Cancellation);
-        await using var fixture = new FollowLab($"etcd: {{endpoints: [{etcd.Endpoints[0]}]}}");
+        await using var fixture = new FollowFixture($"etcd: {{endpoints: [{etcd.Endpoints[0]}]}}");
         fixture.Lab.Write(
             "hosts.yaml",
             $"cluster: production\nhosts: [{{name: a, address: 127.0.0.1, directory: a}}]\netcd: {{binaries: {EtcdVersion.V35.Folder}, "

@@ -10,7 +10,7 @@ namespace Dr.Restore.Tests;
 public sealed class PointCommandTests : IDisposable
 {
     private const string Snapshot = "etcd/snapshot.db";
-    private readonly ProgramLab _lab = new("restore-points");
+    private readonly ProgramFixture _fixture = new("restore-points");
     private readonly byte[] _content = new byte[300_000];
 
     public PointCommandTests() => new Random(7).NextBytes(_content);
@@ -20,11 +20,11 @@ public sealed class PointCommandTests : IDisposable
     [Fact]
     public async Task List_shows_the_newest_point_first_and_the_state_of_each()
     {
-        var old = await _lab.Points.PointAsync(Source);
-        _lab.Points.Clock.Advance(TimeSpan.FromHours(3));
+        var old = await _fixture.Points.PointAsync(Source);
+        _fixture.Points.Clock.Advance(TimeSpan.FromHours(3));
         var warning = new Finding(Severity.Warning, "etcd.member-down", "etcd-5", "does not answer");
-        var young = await _lab.Points.PointAsync(Source.Finding(warning));
-        _lab.Points.Clock.Advance(TimeSpan.FromMinutes(5));
+        var young = await _fixture.Points.PointAsync(Source.Finding(warning));
+        _fixture.Points.Clock.Advance(TimeSpan.FromMinutes(5));
 
         var text = await RunAsync("list");
         var json = (await RunAsync("list", "--json")).Json;
@@ -41,8 +41,8 @@ public sealed class PointCommandTests : IDisposable
     [Fact]
     public async Task List_and_show_mark_partial_and_held_points()
     {
-        var point = await _lab.Points.PointAsync(Source, new FailingSource("mysql"));
-        await _lab.Points.Holds().HoldAsync(point.Id, "ticket-4711", "ada", CancellationToken.None);
+        var point = await _fixture.Points.PointAsync(Source, new FailingSource("mysql"));
+        await _fixture.Points.Holds().HoldAsync(point.Id, "ticket-4711", "ada", CancellationToken.None);
 
         var listed = (await RunAsync("list", "--json")).Json["points"]![0]!;
 
@@ -58,9 +58,9 @@ public sealed class PointCommandTests : IDisposable
     [Fact]
     public async Task Verify_reports_a_damaged_proof()
     {
-        await _lab.Points.PointAsync(Source);
+        await _fixture.Points.PointAsync(Source);
         File.WriteAllText(
-            Directory.GetFiles(_lab.PathOf("store"), "*-stored.json", SearchOption.AllDirectories).Single(),
+            Directory.GetFiles(_fixture.PathOf("store"), "*-stored.json", SearchOption.AllDirectories).Single(),
             "{"
         );
 
@@ -75,13 +75,13 @@ public sealed class PointCommandTests : IDisposable
     [InlineData(true)]
     public async Task Control_characters_are_printed_escaped(bool isTerminal)
     {
-        await _lab.Points.PointAsync(
+        await _fixture.Points.PointAsync(
             Source.Finding(new Finding(Severity.Warning, "etcd.member-down", "etcd\e]0;title\a", "is down"))
         );
-        _lab.IsTerminal = isTerminal;
+        _fixture.IsTerminal = isTerminal;
 
         var shown = await RunAsync("show", "latest");
-        _lab.Reconfigure("state: state", "\"key\\e]0;title\\a\": 1");
+        _fixture.Reconfigure("state: state", "\"key\\e]0;title\\a\": 1");
         var refused = await RunAsync("list");
 
         Assert.Contains(@"etcd\x1b]0;title\x07", shown.Out, StringComparison.Ordinal);
@@ -91,9 +91,9 @@ public sealed class PointCommandTests : IDisposable
     [Fact]
     public async Task List_shows_keys_only_for_a_point_that_contains_keys()
     {
-        await _lab.Points.PointAsync(Source, new BytesSource("keys", ("keys/pki.tar", [1])));
-        _lab.Points.Clock.Advance(TimeSpan.FromHours(1));
-        await _lab.Points.PointAsync(Source, new BytesSource("keys"));
+        await _fixture.Points.PointAsync(Source, new BytesSource("keys", ("keys/pki.tar", [1])));
+        _fixture.Points.Clock.Advance(TimeSpan.FromHours(1));
+        await _fixture.Points.PointAsync(Source, new BytesSource("keys"));
 
         var lines = (await RunAsync("list")).Out.TrimEnd().Split('\n');
 
@@ -105,9 +105,9 @@ public sealed class PointCommandTests : IDisposable
     public async Task A_narrow_terminal_does_not_truncate_ids()
     {
         var warning = new Finding(Severity.Warning, "etcd.member-down", "etcd-5", "does not answer");
-        var point = await _lab.Points.PointAsync(Source.Finding(warning));
-        _lab.Points.Clock.Advance(TimeSpan.FromMinutes(59));
-        (_lab.IsTerminal, _lab.Width) = (true, 80);
+        var point = await _fixture.Points.PointAsync(Source.Finding(warning));
+        _fixture.Points.Clock.Advance(TimeSpan.FromMinutes(59));
+        (_fixture.IsTerminal, _fixture.Width) = (true, 80);
 
         var run = await RunAsync("list");
 
@@ -117,12 +117,12 @@ public sealed class PointCommandTests : IDisposable
     [Fact]
     public async Task List_shows_the_age_of_a_point_even_after_one_dated_in_the_future()
     {
-        var now = _lab.Points.Clock.GetUtcNow();
-        _lab.Points.Clock.AdjustTime(now.AddYears(1));
-        _lab.Points.Recent = [await _lab.Points.PointAsync(Source)];
-        _lab.Points.Clock.AdjustTime(now);
-        var point = await _lab.Points.PointAsync(Source);
-        _lab.Points.Clock.Advance(TimeSpan.FromMinutes(5));
+        var now = _fixture.Points.Clock.GetUtcNow();
+        _fixture.Points.Clock.AdjustTime(now.AddYears(1));
+        _fixture.Points.Recent = [await _fixture.Points.PointAsync(Source)];
+        _fixture.Points.Clock.AdjustTime(now);
+        var point = await _fixture.Points.PointAsync(Source);
+        _fixture.Points.Clock.Advance(TimeSpan.FromMinutes(5));
 
         Assert.Matches($"(?m)^{point.Id} +5 min ", (await RunAsync("list")).Out);
     }
@@ -134,13 +134,13 @@ public sealed class PointCommandTests : IDisposable
 
         Assert.Equal(0, run.ExitCode);
         Assert.Contains("has no recovery points", run.Out, StringComparison.Ordinal);
-        Assert.Contains($"under {_lab.Points.Layout.PointsPrefix}", run.Out, StringComparison.Ordinal);
+        Assert.Contains($"under {_fixture.Points.Layout.PointsPrefix}", run.Out, StringComparison.Ordinal);
     }
 
     [Fact]
     public async Task Show_prints_objects_positions_proofs_and_omissions()
     {
-        var point = await _lab.Points.PointAsync(Source);
+        var point = await _fixture.Points.PointAsync(Source);
 
         var run = await RunAsync("show", $"{point.Id}");
         var json = (await RunAsync("show", "latest", "--json")).Json;
@@ -157,7 +157,7 @@ public sealed class PointCommandTests : IDisposable
     [Fact]
     public async Task Verify_writes_nothing_unless_asked_to_record()
     {
-        await _lab.Points.PointAsync(Source);
+        await _fixture.Points.PointAsync(Source);
         var before = Files();
 
         var stored = await RunAsync("verify", "latest");
@@ -165,11 +165,11 @@ public sealed class PointCommandTests : IDisposable
         Assert.Equal((0, 0), (stored.ExitCode, opened.ExitCode));
         Assert.Equal(before, Files());
 
-        _lab.Points.Clock.Advance(TimeSpan.FromSeconds(1));
+        _fixture.Points.Clock.Advance(TimeSpan.FromSeconds(1));
         var recorded = await RunAsync("verify", "latest", "--depth", "opened", "--record", "--json");
 
         Assert.Equal(0, recorded.ExitCode);
-        Assert.Equal($"{_lab.Points.Identity.Recipient}", (string?)recorded.Json["proof"]!["openedBy"]);
+        Assert.Equal($"{_fixture.Points.Identity.Recipient}", (string?)recorded.Json["proof"]!["openedBy"]);
         Assert.Equal(before.Count + 2, Files().Count);
         Assert.Contains("verified", (await RunAsync("list")).Out, StringComparison.Ordinal);
     }
@@ -177,8 +177,8 @@ public sealed class PointCommandTests : IDisposable
     [Fact]
     public async Task The_bandwidth_limit_of_the_service_does_not_apply_to_restores()
     {
-        await _lab.Points.PointAsync(Source);
-        _lab.Reconfigure("  prefix: dr", "  prefix: dr\n  bandwidth: 1MiB");
+        await _fixture.Points.PointAsync(Source);
+        _fixture.Reconfigure("  prefix: dr", "  prefix: dr\n  bandwidth: 1MiB");
 
         // the clock is frozen here, so any wait would last forever
         var run = await RunAsync("fetch", "latest", "--to", "out").WaitAsync(Waiting.WaitTimeout);
@@ -191,9 +191,9 @@ public sealed class PointCommandTests : IDisposable
     [InlineData("opened")]
     public async Task One_flipped_bit_is_damage_and_a_recorded_one_makes_the_point_suspect(string depth)
     {
-        var point = await _lab.Points.PointAsync(Source);
+        var point = await _fixture.Points.PointAsync(Source);
         Flip(ObjectFile(point));
-        _lab.Points.Clock.Advance(TimeSpan.FromSeconds(1));
+        _fixture.Points.Clock.Advance(TimeSpan.FromSeconds(1));
 
         var run = await RunAsync("verify", "latest", "--depth", depth, "--record", "--json");
 
@@ -205,41 +205,41 @@ public sealed class PointCommandTests : IDisposable
     [Fact]
     public async Task Fetch_writes_the_captured_bytes_for_their_owner_only()
     {
-        await _lab.Points.PointAsync(Source);
+        await _fixture.Points.PointAsync(Source);
 
         var run = await RunAsync("fetch", "latest", "--to", "out", "--json");
 
         Assert.Equal(0, run.ExitCode);
-        var file = _lab.PathOf($"out/{Snapshot}");
+        var file = _fixture.PathOf($"out/{Snapshot}");
         Assert.Equal(_content, await File.ReadAllBytesAsync(file));
         Assert.Equal(UnixFileMode.UserRead | UnixFileMode.UserWrite, File.GetUnixFileMode(file));
         Assert.Equal(file, run.Json["files"]![0]!["path"]!.GetValue<string>());
-        Assert.Equal(2, Directory.GetFiles(_lab.PathOf("out"), "*", SearchOption.AllDirectories).Length);
+        Assert.Equal(2, Directory.GetFiles(_fixture.PathOf("out"), "*", SearchOption.AllDirectories).Length);
     }
 
     [Fact]
     public async Task Fetch_never_overwrites()
     {
-        await _lab.Points.PointAsync(Source);
-        Directory.CreateDirectory(_lab.PathOf("out/etcd"));
-        _lab.Write($"out/{Snapshot}", "precious");
+        await _fixture.Points.PointAsync(Source);
+        Directory.CreateDirectory(_fixture.PathOf("out/etcd"));
+        _fixture.Write($"out/{Snapshot}", "precious");
 
         var run = await RunAsync("fetch", "latest", "--to", "out");
 
         Assert.Equal(2, run.ExitCode);
-        Assert.Equal("precious", await File.ReadAllTextAsync(_lab.PathOf($"out/{Snapshot}")));
+        Assert.Equal("precious", await File.ReadAllTextAsync(_fixture.PathOf($"out/{Snapshot}")));
     }
 
     [Fact]
     public async Task Fetch_leaves_no_file_of_a_damaged_artifact()
     {
-        var point = await _lab.Points.PointAsync(Source);
+        var point = await _fixture.Points.PointAsync(Source);
         Flip(ObjectFile(point));
 
         var run = await RunAsync("fetch", "latest", "--to", "out");
 
         Assert.Equal(4, run.ExitCode);
-        Assert.Empty(Directory.GetFiles(_lab.PathOf("out"), "*", SearchOption.AllDirectories));
+        Assert.Empty(Directory.GetFiles(_fixture.PathOf("out"), "*", SearchOption.AllDirectories));
     }
 
     [Theory]
@@ -254,11 +254,11 @@ public sealed class PointCommandTests : IDisposable
         bool expected
     )
     {
-        await _lab.Points.PointAsync(Source);
-        _lab.IsTerminal = terminal;
+        await _fixture.Points.PointAsync(Source);
+        _fixture.IsTerminal = terminal;
         if (variable is not null)
         {
-            _lab.Variables[variable] = "dumb";
+            _fixture.Variables[variable] = "dumb";
         }
 
         var run = await RunAsync("show", "latest");
@@ -270,7 +270,7 @@ public sealed class PointCommandTests : IDisposable
     [Fact]
     public async Task Progress_is_printed_as_lines_on_stderr_and_quiet_suppresses_it()
     {
-        await _lab.Points.PointAsync(Source);
+        await _fixture.Points.PointAsync(Source);
 
         var reported = await RunAsync("verify", "latest");
         var quiet = await RunAsync("verify", "latest", "--quiet");
@@ -280,7 +280,7 @@ public sealed class PointCommandTests : IDisposable
         Assert.Empty(quiet.Error);
     }
 
-    public void Dispose() => _lab.Dispose();
+    public void Dispose() => _fixture.Dispose();
 
     private static void Flip(string file)
     {
@@ -290,10 +290,10 @@ public sealed class PointCommandTests : IDisposable
     }
 
     private string ObjectFile(RecoveryPoint point) =>
-        _lab.PathOf($"store/{_lab.Points.Layout.InPoint(point.Id, Snapshot + ".zst.age")}");
+        _fixture.PathOf($"store/{_fixture.Points.Layout.InPoint(point.Id, Snapshot + ".zst.age")}");
 
     private List<string> Files() =>
-        [.. Directory.GetFiles(_lab.PathOf("store"), "*", SearchOption.AllDirectories).Order(StringComparer.Ordinal)];
+        [.. Directory.GetFiles(_fixture.PathOf("store"), "*", SearchOption.AllDirectories).Order(StringComparer.Ordinal)];
 
-    private Task<ProgramRun> RunAsync(params string[] arguments) => _lab.RunAsync(RestoreProgram.RunAsync, arguments);
+    private Task<ProgramRun> RunAsync(params string[] arguments) => _fixture.RunAsync(RestoreProgram.RunAsync, arguments);
 }

@@ -5,18 +5,18 @@ namespace Dr.Restore.Tests;
 
 public sealed class PointNameCommandTests : IDisposable
 {
-    private readonly ProgramLab _lab = new("restore-names");
+    private readonly ProgramFixture _fixture = new("restore-names");
 
-    public void Dispose() => _lab.Dispose();
+    public void Dispose() => _fixture.Dispose();
 
     [Theory]
     [InlineData("show")]
     [InlineData("verify")]
     public async Task A_command_takes_a_date_or_part_of_an_id_and_suggests_ids(string command)
     {
-        var id = $"{(await _lab.Points.PointAsync(new BytesSource("etcd", ("etcd/snapshot.db", [1])))).Id}";
-        _lab.Points.Clock.Advance(TimeSpan.FromDays(1));
-        await _lab.Points.PointAsync(new BytesSource("etcd", ("etcd/snapshot.db", [2])));
+        var id = $"{(await _fixture.Points.PointAsync(new BytesSource("etcd", ("etcd/snapshot.db", [1])))).Id}";
+        _fixture.Points.Clock.Advance(TimeSpan.FromDays(1));
+        await _fixture.Points.PointAsync(new BytesSource("etcd", ("etcd/snapshot.db", [2])));
 
         foreach (
             var (text, code) in new[]
@@ -30,7 +30,7 @@ public sealed class PointNameCommandTests : IDisposable
             }
         )
         {
-            var run = await _lab.RunAsync(RestoreProgram.RunAsync, command, text);
+            var run = await _fixture.RunAsync(RestoreProgram.RunAsync, command, text);
             Assert.Equal(code, run.ExitCode);
             Assert.Contains(id, code == 0 ? run.Out : run.Error, StringComparison.Ordinal);
         }

@@ -22,7 +22,7 @@ public sealed class ProcessTests : IDisposable
         """;
 
     private static readonly string s_program = Path.Combine(AppContext.BaseDirectory, "dr-restore");
-    private readonly ProgramLab _lab = new("restore-process");
+    private readonly ProgramFixture _fixture = new("restore-process");
 
     [Theory]
     [InlineData(Signals.Interrupt)]
@@ -92,7 +92,7 @@ public sealed class ProcessTests : IDisposable
     [Fact]
     public async Task Completion_suggests_the_point_ids_of_a_file_store()
     {
-        var point = await _lab.Points.PointAsync(new BytesSource("etcd", ("etcd/snapshot.db", [1])));
+        var point = await _fixture.Points.PointAsync(new BytesSource("etcd", ("etcd/snapshot.db", [1])));
 
         Assert.Contains($"{point.Id}", await SuggestAsync("dr-restore show 2026"));
     }
@@ -103,20 +103,20 @@ public sealed class ProcessTests : IDisposable
     [InlineData("fish", "grep", "complete -f -c dr-restore")]
     public async Task The_completion_scripts_are_valid_in_their_shells(string shell, string tool, string argument)
     {
-        var run = await _lab.RunAsync(RestoreProgram.RunAsync, "completion", shell);
-        _lab.Write("script", run.Out);
+        var run = await _fixture.RunAsync(RestoreProgram.RunAsync, "completion", shell);
+        _fixture.Write("script", run.Out);
 
-        (await StockTools.RunAsync(tool, [argument, _lab.PathOf("script")])).Succeeded();
+        (await StockTools.RunAsync(tool, [argument, _fixture.PathOf("script")])).Succeeded();
     }
 
-    public void Dispose() => _lab.Dispose();
+    public void Dispose() => _fixture.Dispose();
 
     /// <summary>A store that never responds, so that a command which queries it runs until it is stopped.</summary>
     private TcpListener SilentStore()
     {
         var silent = new TcpListener(IPAddress.Loopback, 0);
         silent.Start();
-        _lab.Reconfigure(
+        _fixture.Reconfigure(
             "  file:\n    directory: store\n",
             $"  s3:\n    bucket: points\n    endpoint: http://{silent.LocalEndpoint}\n    pathStyle: true\n"
         );
@@ -136,7 +136,7 @@ public sealed class ProcessTests : IDisposable
         var start = new ProcessStartInfo(program, arguments)
         {
             UseShellExecute = false,
-            WorkingDirectory = _lab.Folder,
+            WorkingDirectory = _fixture.Folder,
             RedirectStandardInput = true,
             RedirectStandardOutput = true,
             RedirectStandardError = true,

@@ -82,7 +82,7 @@ public sealed class RequestedMomentTests(SharedMariaDb shared)
         );
     }
 
-    private static async Task<FollowLab> PrepareAsync(SqlServer server, string schema, params string[] sources)
+    private static async Task<FollowFixture> PrepareAsync(SqlServer server, string schema, params string[] sources)
     {
         await server.ExecuteAsync(
             "CREATE TABLE host (id INT PRIMARY KEY); INSERT INTO host VALUES (1)",
@@ -90,7 +90,7 @@ public sealed class RequestedMomentTests(SharedMariaDb shared)
             Cancellation
         );
         var login = $"host: {server.Address}, user: {server.Root.User}, passwordFile: {server.Root.PasswordFile}";
-        var fixture = new FollowLab([
+        var fixture = new FollowFixture([
             .. sources,
             $"mysql: {{{login}, schemas: [{schema}]}}",
             $"proof: {{binaries: {{mysql: {Path.GetDirectoryName(StockTools.MariaDb("mariadb-binlog"))}}}}}",
@@ -102,7 +102,7 @@ public sealed class RequestedMomentTests(SharedMariaDb shared)
         return fixture;
     }
 
-    private static Task<ProgramRun> RestoreAsync(FollowLab fixture, int exitCode, params string[] options) =>
+    private static Task<ProgramRun> RestoreAsync(FollowFixture fixture, int exitCode, params string[] options) =>
         fixture.RestoreAsync(exitCode, ["run", "latest", "--inventory", "hosts.yaml", "--yes", "--json", .. options]);
 
     private static IEnumerable<string> States(ProgramRun run) =>

@@ -10,7 +10,7 @@ namespace Dr.Restore.Tests;
 /// <summary><c>run --table</c> into a schema that is in use.</summary>
 public sealed class TableRestoreTests(SharedMariaDb mariaDb) : IDisposable
 {
-    private readonly ProgramLab _lab = new("restore-table") { Clock = TimeProvider.System };
+    private readonly ProgramFixture _fixture = new("restore-table") { Clock = TimeProvider.System };
     private SqlServer _server = null!;
     private string _schema = "";
 
@@ -46,7 +46,7 @@ public sealed class TableRestoreTests(SharedMariaDb mariaDb) : IDisposable
     public async Task A_damaged_point_replaces_nothing()
     {
         await BackUpAsync(await mariaDb.GetAsync());
-        var data = Assert.Single(Directory.GetFiles(_lab.PathOf("store"), "10-data-*", SearchOption.AllDirectories));
+        var data = Assert.Single(Directory.GetFiles(_fixture.PathOf("store"), "10-data-*", SearchOption.AllDirectories));
         var bytes = await File.ReadAllBytesAsync(data, Cancellation);
         bytes[^1] ^= 1;
         await File.WriteAllBytesAsync(data, bytes, Cancellation);
@@ -60,7 +60,7 @@ public sealed class TableRestoreTests(SharedMariaDb mariaDb) : IDisposable
         );
     }
 
-    public void Dispose() => _lab.Dispose();
+    public void Dispose() => _fixture.Dispose();
 
     private async Task ReplaceAsync(SqlServer server)
     {
@@ -117,12 +117,12 @@ public sealed class TableRestoreTests(SharedMariaDb mariaDb) : IDisposable
             User = server.Root.User,
             Password = SecretReference.Parse(server.Root.PasswordFile, server.Root.PasswordFile),
         };
-        await _lab.Points.PointAsync(
+        await _fixture.Points.PointAsync(
             new MySqlSource(
                 connection,
                 new MySqlCaptureOptions { Schemas = [_schema] },
                 _ => null,
-                _lab.Points.Silent,
+                _fixture.Points.Silent,
                 TimeProvider.System
             )
         );
@@ -135,11 +135,11 @@ public sealed class TableRestoreTests(SharedMariaDb mariaDb) : IDisposable
 
     private Task<ProgramRun> RunAsync(string setting, params string[] tables)
     {
-        _lab.Write(
+        _fixture.Write(
             "hosts.yaml",
             $"cluster: production\nmysql:\n  host: {_server.Address}\n  user: {_server.Root.User}\n  passwordFile: {_server.Root.PasswordFile}\n  {setting}\n"
         );
-        return _lab.RunAsync(
+        return _fixture.RunAsync(
             RestoreProgram.RunAsync,
             [
                 "run",

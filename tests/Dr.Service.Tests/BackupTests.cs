@@ -16,7 +16,7 @@ namespace Dr.Service.Tests;
 
 public sealed class BackupTests : IDisposable
 {
-    private readonly ProgramLab _lab = new("service-backup");
+    private readonly ProgramFixture _fixture = new("service-backup");
 
     [Fact]
     public async Task Check_then_backup_of_a_real_cluster_makes_a_point_that_opens()
@@ -34,8 +34,8 @@ public sealed class BackupTests : IDisposable
         );
         Assert.True(backup.ExitCode == 0, backup.ToString());
         var id = RecoveryPointId.Parse(backup.Json["id"]!.GetValue<string>());
-        var point = await _lab.Points.Catalog.OpenAsync(id, CancellationToken.None);
-        Assert.True((await _lab.Points.VerifyAsync(point, VerificationDepth.Opened)).Passed);
+        var point = await _fixture.Points.Catalog.OpenAsync(id, CancellationToken.None);
+        Assert.True((await _fixture.Points.VerifyAsync(point, VerificationDepth.Opened)).Passed);
         Assert.Equal("dr-service", point.Manifest.CreatedBy.Program);
     }
 
@@ -60,9 +60,9 @@ public sealed class BackupTests : IDisposable
     {
         var hosts = "[{name: here, kind: local}, {name: far, address: 127.0.0.1, ssh: {port: 1}}]";
         var bundles = "{near: {host: here, paths: [/etc/hosts]}, far: {host: far, paths: [/etc/hosts]}}";
-        _lab.Reconfigure(
+        _fixture.Reconfigure(
             "etcd:\n      endpoints: [http://127.0.0.1:1]",
-            $"keys: {{recipients: [{_lab.Points.Identity.Recipient}], hosts: {hosts}, bundles: {bundles}}}"
+            $"keys: {{recipients: [{_fixture.Points.Identity.Recipient}], hosts: {hosts}, bundles: {bundles}}}"
         );
 
         var check = await RunAsync("check");
@@ -70,7 +70,7 @@ public sealed class BackupTests : IDisposable
         // why: a backup retries such a host for more than a minute
         while (!backup.IsCompleted)
         {
-            _lab.Points.Clock.Advance(TimeSpan.FromSeconds(1));
+            _fixture.Points.Clock.Advance(TimeSpan.FromSeconds(1));
             await Task.Delay(TimeSpan.FromMilliseconds(5), TimeProvider.System);
         }
 
@@ -83,10 +83,10 @@ public sealed class BackupTests : IDisposable
     public async Task A_backup_respects_the_bandwidth_limit_of_its_store()
     {
         var key = new byte[2 << 20];
-        _lab.Points.Random.Fill(key);
-        await File.WriteAllBytesAsync(_lab.PathOf("large.key"), key);
-        _lab.Reconfigure("  prefix: dr", "  prefix: dr\n  bandwidth: 1MiB");
-        CaptureKeysAlone(_lab.PathOf("large.key"));
+        _fixture.Points.Random.Fill(key);
+        await File.WriteAllBytesAsync(_fixture.PathOf("large.key"), key);
+        _fixture.Reconfigure("  prefix: dr", "  prefix: dr\n  bandwidth: 1MiB");
+        CaptureKeysAlone(_fixture.PathOf("large.key"));
 
         var backup = await RunAsync("backup", "production", "--json");
 
@@ -97,16 +97,16 @@ public sealed class BackupTests : IDisposable
     [Fact]
     public async Task A_recipient_removed_during_a_signing_key_rotation_is_reported()
     {
-        using var onCall = Identity.New(_lab.Points.Random);
-        using var next = SigningKey.New(_lab.Points.Random);
+        using var onCall = Identity.New(_fixture.Points.Random);
+        using var next = SigningKey.New(_fixture.Points.Random);
         CaptureKeysAlone("/etc/hosts");
-        _lab.Reconfigure("    recipients: [", $"    recipients: [{onCall.Recipient}, ");
+        _fixture.Reconfigure("    recipients: [", $"    recipients: [{onCall.Recipient}, ");
         var before = await RunAsync("backup", "production");
-        _lab.WriteSecret("next.key", next.ToSecretPem());
-        _lab.Write("next.pub.pem", next.Public.ToPem());
-        _lab.Reconfigure("key: signing.key", "key: next.key");
-        _lab.Reconfigure("trusted: [", "trusted: [next.pub.pem, ");
-        _lab.Reconfigure($"{onCall.Recipient}, ", "");
+        _fixture.WriteSecret("next.key", next.ToSecretPem());
+        _fixture.Write("next.pub.pem", next.Public.ToPem());
+        _fixture.Reconfigure("key: signing.key", "key: next.key");
+        _fixture.Reconfigure("trusted: [", "trusted: [next.pub.pem, ");
+        _fixture.Reconfigure($"{onCall.Recipient}, ", "");
 
         var backup = await RunAsync("backup", "production");
 
@@ -118,7 +118,7 @@ public sealed class BackupTests : IDisposable
     public async Task Key_facts_in_the_format_of_another_release_do_not_fail_a_backup()
     {
         var facts = new JsonObject { ["bundles"] = "in its own way" };
-        await _lab.Points.PointAsync(new BytesSource("keys", ("keys/all.tar", [1])) { Facts = facts });
+        await _fixture.Points.PointAsync(new BytesSource("keys", ("keys/all.tar", [1])) { Facts = facts });
         CaptureKeysAlone("/etc/hosts");
 
         Assert.Equal(0, (await RunAsync("backup", "production")).ExitCode);
@@ -127,7 +127,7 @@ public sealed class BackupTests : IDisposable
     [Fact]
     public async Task A_cluster_that_cannot_be_reached_leaves_nothing_in_the_store()
     {
-        _lab.Clock = TimeProvider.System;
+        _fixture.Clock = TimeProvider.System;
 
         var run = await RunAsync("backup", "production");
 
@@ -144,11 +144,11 @@ public sealed class BackupTests : IDisposable
     [InlineData("key: signing.key", "key: untrusted.key")]
     public async Task A_missing_key_is_reported_before_the_backup_starts(string from, string to)
     {
-        using var untrusted = SigningKey.New(_lab.Points.Random);
-        _lab.WriteSecret("untrusted.key", untrusted.ToSecretPem());
-        _lab.Write("open.key", _lab.Points.SigningKey.ToSecretPem());
-        File.SetUnixFileMode(_lab.PathOf("open.key"), (UnixFileMode)0x1A4); // 0644
-        _lab.Reconfigure(from, to);
+        using var untrusted = SigningKey.New(_fixture.Points.Random);
+        _fixture.WriteSecret("untrusted.key", untrusted.ToSecretPem());
+        _fixture.Write("open.key", _fixture.Points.SigningKey.ToSecretPem());
+        File.SetUnixFileMode(_fixture.PathOf("open.key"), (UnixFileMode)0x1A4); // 0644
+        _fixture.Reconfigure(from, to);
 
         var run = await RunAsync("backup", "production");
 
@@ -159,7 +159,7 @@ public sealed class BackupTests : IDisposable
     [Fact]
     public async Task Duplicate_cluster_names_are_refused_before_the_backup_starts()
     {
-        _lab.Reconfigure("clusters:\n", "clusters:\n  - name: production\n");
+        _fixture.Reconfigure("clusters:\n", "clusters:\n  - name: production\n");
 
         var run = await RunAsync("backup", "production");
 
@@ -171,12 +171,12 @@ public sealed class BackupTests : IDisposable
     [Fact]
     public void An_unreadable_trusted_key_of_another_signer_does_not_prevent_signing()
     {
-        _lab.Reconfigure("trusted: [", "trusted: [lost.pub.pem, ");
-        var configuration = DrConfiguration.Read(_lab.PathOf("dr.yaml"), _ => null);
+        _fixture.Reconfigure("trusted: [", "trusted: [lost.pub.pem, ");
+        var configuration = DrConfiguration.Read(_fixture.PathOf("dr.yaml"), _ => null);
 
         using var key = new ConfiguredKeys(configuration, _ => null).ReadSigningKey();
 
-        Assert.Equal(_lab.Points.SigningKey.Public.Id, key.Public.Id);
+        Assert.Equal(_fixture.Points.SigningKey.Public.Id, key.Public.Id);
     }
 
     [Theory]
@@ -196,9 +196,9 @@ public sealed class BackupTests : IDisposable
         string section
     )
     {
-        _lab.Write("open", "a-password");
-        File.SetUnixFileMode(_lab.PathOf("open"), (UnixFileMode)0x1A4); // 0644
-        _lab.Reconfigure(from, $"{section}{with}}}");
+        _fixture.Write("open", "a-password");
+        File.SetUnixFileMode(_fixture.PathOf("open"), (UnixFileMode)0x1A4); // 0644
+        _fixture.Reconfigure(from, $"{section}{with}}}");
 
         foreach (var command in new[] { new[] { "backup", "production" }, ["check"] })
         {
@@ -217,14 +217,14 @@ public sealed class BackupTests : IDisposable
     {
         await using var server = await MariaDbServer.StartAsync();
         await server.ExecuteAsync("CREATE DATABASE cattle; CREATE TABLE cattle.one (id INT PRIMARY KEY)");
-        _lab.Write("open", "a-password");
-        File.SetUnixFileMode(_lab.PathOf("open"), (UnixFileMode)0x1A4); // 0644
-        _lab.Reconfigure(
+        _fixture.Write("open", "a-password");
+        File.SetUnixFileMode(_fixture.PathOf("open"), (UnixFileMode)0x1A4); // 0644
+        _fixture.Reconfigure(
             "    recipients:",
             $"      user: root\n      passwordFile: open\n    mysql: {{host: {server.Address}, user: root, passwordFile: {server.Root.PasswordFile}}}\n    recipients:"
         );
-        var configuration = DrConfiguration.Read(_lab.PathOf("dr.yaml"), _ => null);
-        var environment = Unattended.At(_lab.Folder, TimeProvider.System);
+        var configuration = DrConfiguration.Read(_fixture.PathOf("dr.yaml"), _ => null);
+        var environment = Unattended.At(_fixture.Folder, TimeProvider.System);
         using var catalogs = new ClusterCatalogs(configuration, environment);
         var work = new BackupWork(configuration, environment, catalogs);
         var dueAt = TimeProvider.System.GetUtcNow();
@@ -233,17 +233,17 @@ public sealed class BackupTests : IDisposable
         await Assert.ThrowsAsync<KeyException>(BackUpAsync);
 
         Assert.Equal(ErrorCode.Failed, first.Code);
-        var point = Assert.Single((await _lab.Points.Catalog.ListAsync(CancellationToken.None)).Points).Point;
+        var point = Assert.Single((await _fixture.Points.Catalog.ListAsync(CancellationToken.None)).Points).Point;
         Assert.Equal(("mysql", "etcd"), (Assert.Single(point.Sources), Assert.Single(point.Missing)));
 
         Task BackUpAsync() =>
-            work.DoAsync(configuration.Clusters[0], dueAt, _lab.Points.Silent, CancellationToken.None);
+            work.DoAsync(configuration.Clusters[0], dueAt, _fixture.Points.Silent, CancellationToken.None);
     }
 
     [Fact]
     public async Task A_concurrent_run_is_refused_and_names_the_lease_holder()
     {
-        var other = new StoreLeases(_lab.Points.Store, _lab.Points.Layout, new OtherHolder(), _lab.Points.Clock);
+        var other = new StoreLeases(_fixture.Points.Store, _fixture.Points.Layout, new OtherHolder(), _fixture.Points.Clock);
         await using var lease = await other.AcquireAsync("backup of somebody else", CancellationToken.None);
 
         var run = await RunAsync("backup", "production");
@@ -269,7 +269,7 @@ public sealed class BackupTests : IDisposable
     [Fact]
     public async Task With_several_clusters_the_hint_shows_how_to_name_one()
     {
-        _lab.Reconfigure("clusters:\n", "clusters:\n  - name: staging\n");
+        _fixture.Reconfigure("clusters:\n", "clusters:\n  - name: staging\n");
 
         var run = await RunAsync("rbac");
 
@@ -277,28 +277,28 @@ public sealed class BackupTests : IDisposable
         Assert.Contains("hint: name one with `dr-service rbac NAME`", run.Error, StringComparison.Ordinal);
     }
 
-    public void Dispose() => _lab.Dispose();
+    public void Dispose() => _fixture.Dispose();
 
     private void Reach(EtcdCluster cluster)
     {
-        _lab.Clock = TimeProvider.System;
-        _lab.Reconfigure("http://127.0.0.1:1", string.Join(", ", cluster.Endpoints));
+        _fixture.Clock = TimeProvider.System;
+        _fixture.Reconfigure("http://127.0.0.1:1", string.Join(", ", cluster.Endpoints));
     }
 
     /// <summary>Needs no server. Time advances only while a caller waits.</summary>
     private void CaptureKeysAlone(string path)
     {
-        _lab.Clock = new SkippingClock();
-        _lab.Reconfigure(
+        _fixture.Clock = new SkippingClock();
+        _fixture.Reconfigure(
             "etcd:\n      endpoints: [http://127.0.0.1:1]",
-            $"keys: {{recipients: [{_lab.Points.Identity.Recipient}], hosts: [{{name: here, kind: local}}], "
+            $"keys: {{recipients: [{_fixture.Points.Identity.Recipient}], hosts: [{{name: here, kind: local}}], "
                 + $"bundles: {{all: {{host: here, paths: [{path}]}}}}}}"
         );
     }
 
-    private string[] Files() => Directory.GetFiles(_lab.PathOf("store"), "*", SearchOption.AllDirectories);
+    private string[] Files() => Directory.GetFiles(_fixture.PathOf("store"), "*", SearchOption.AllDirectories);
 
-    private Task<ProgramRun> RunAsync(params string[] arguments) => _lab.RunAsync(ServiceProgram.RunAsync, arguments);
+    private Task<ProgramRun> RunAsync(params string[] arguments) => _fixture.RunAsync(ServiceProgram.RunAsync, arguments);
 
     private sealed class OtherHolder : ILeaseHolders
     {

@@ -9,28 +9,28 @@ namespace Dr.Service.Tests;
 public sealed class CheckWorkTests : IDisposable
 {
     private const string Source = "    etcd:\n      endpoints: [http://127.0.0.1:1]\n";
-    private readonly ProgramLab _lab = new("check-work");
+    private readonly ProgramFixture _fixture = new("check-work");
 
     [Fact]
     public async Task The_daily_check_fails_for_backup_prerequisites_only_on_a_machine_that_takes_backups()
     {
         var making = await CheckAsync();
-        _lab.Reconfigure(Source, "");
+        _fixture.Reconfigure(Source, "");
         var proving = await CheckAsync();
 
         Assert.Equal(ErrorCode.Failed, making.Code);
         Assert.Null(proving.Code);
     }
 
-    public void Dispose() => _lab.Dispose();
+    public void Dispose() => _fixture.Dispose();
 
     private Task<WorkResult> CheckAsync()
     {
-        var configuration = DrConfiguration.Read(_lab.PathOf("dr.yaml"), _ => null);
+        var configuration = DrConfiguration.Read(_fixture.PathOf("dr.yaml"), _ => null);
         return new CheckWork(configuration, ProgramEnvironment.OfProcess()).DoAsync(
             configuration.Clusters[0],
             default,
-            _lab.Points.Silent,
+            _fixture.Points.Silent,
             CancellationToken.None
         );
     }

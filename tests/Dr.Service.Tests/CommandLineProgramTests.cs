@@ -7,13 +7,13 @@ namespace Dr.Service.Tests;
 /// <summary>What both programs do with every outcome of a command.</summary>
 public sealed class CommandLineProgramTests : IDisposable
 {
-    private readonly ProgramLab _lab = new("command-line");
+    private readonly ProgramFixture _fixture = new("command-line");
 
     [Fact]
     public async Task An_unexpected_exception_fails_with_its_type_and_shows_its_stack_only_on_demand()
     {
         var plain = await RunAsync(() => throw new InvalidOperationException("the moon is full"));
-        _lab.Variables["DR_DEBUG"] = "1";
+        _fixture.Variables["DR_DEBUG"] = "1";
         var debug = await RunAsync(() => throw new InvalidOperationException("the moon is full"));
 
         Assert.Equal((1, 1), (plain.ExitCode, debug.ExitCode));
@@ -60,12 +60,12 @@ public sealed class CommandLineProgramTests : IDisposable
         Assert.Contains(hint, run.Error, StringComparison.Ordinal);
     }
 
-    public void Dispose() => _lab.Dispose();
+    public void Dispose() => _fixture.Dispose();
 
     private Task<ProgramRun> RunAsync(Func<ErrorCode?> outcome) => RunAsync("dr-test", outcome, "outcome");
 
     private Task<ProgramRun> RunAsync(string program, Func<ErrorCode?> outcome, params string[] arguments) =>
-        _lab.RunAsync(
+        _fixture.RunAsync(
             (words, environment) =>
                 CommandLineProgram.RunAsync(
                     program,

@@ -54,7 +54,7 @@ public sealed partial class DeployedAlertTests
             ConfigurationFor(new Uri(lab.Host.Urls.Single())),
             new Dictionary<string, string>
             {
-                ["dr-token"] = PageLab.Token,
+                ["dr-token"] = PageFixture.Token,
                 ["dr.rules.yaml"] = File.ReadAllText(Path.Combine(s_rules, "dr.rules.yaml")),
             }
         );
@@ -92,7 +92,7 @@ public sealed partial class DeployedAlertTests
     /// <summary>Has data for every metric, and a second cluster without a point.</summary>
     private static async Task StartServiceAsync(HostLab lab, string chat)
     {
-        lab.Programs.WriteSecret("token", PageLab.Token);
+        lab.Programs.WriteSecret("token", PageFixture.Token);
         lab.Programs.WriteSecret("chat-url", chat);
         await lab.Programs.Points.ProveAsync(await lab.PointAsync());
         await lab.StartAsync(

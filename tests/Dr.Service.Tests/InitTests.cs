@@ -11,9 +11,9 @@ namespace Dr.Service.Tests;
 /// <summary>A first-time user in an empty folder.</summary>
 public sealed partial class InitTests : IDisposable
 {
-    private readonly ProgramLab _lab = new("service-init") { Clock = TimeProvider.System };
+    private readonly ProgramFixture _fixture = new("service-init") { Clock = TimeProvider.System };
 
-    public InitTests() => File.Delete(_lab.PathOf("dr.yaml"));
+    public InitTests() => File.Delete(_fixture.PathOf("dr.yaml"));
 
     [Fact]
     public async Task From_an_empty_folder_each_message_gives_the_next_step_until_a_backup_can_be_taken()
@@ -26,7 +26,7 @@ public sealed partial class InitTests : IDisposable
             "there is no configuration file",
             "create a file with `dr-service init`"
         );
-        _lab.Write("dr.yaml", "\n");
+        _fixture.Write("dr.yaml", "\n");
         Assert.Equal(0, (await RunAsync("init")).ExitCode);
         AssertError(
             await RunAsync("check"),
@@ -43,7 +43,7 @@ public sealed partial class InitTests : IDisposable
         Copy(cluster.Certificates!.AuthorityFile, "keys/etcd-ca.pem");
         Copy(cluster.Certificates!.CertificateFile, "keys/etcd-client.pem");
         Copy(cluster.Certificates!.KeyFile, "keys/etcd-client.key");
-        File.SetUnixFileMode(_lab.PathOf("keys/etcd-client.key"), UnixFileMode.UserRead);
+        File.SetUnixFileMode(_fixture.PathOf("keys/etcd-client.key"), UnixFileMode.UserRead);
 
         var check = await RunAsync("check");
 
@@ -57,13 +57,13 @@ public sealed partial class InitTests : IDisposable
     {
         await RunAsync("init");
         FillIn("<https:", "https://10.0.0.11:2379");
-        FillIn("<the recipient", _lab.Points.Identity.Recipient.ToString());
-        FillIn("<age1", _lab.Points.Identity.Recipient.ToString());
-        var text = await File.ReadAllTextAsync(_lab.PathOf("dr.yaml"));
+        FillIn("<the recipient", _fixture.Points.Identity.Recipient.ToString());
+        FillIn("<age1", _fixture.Points.Identity.Recipient.ToString());
+        var text = await File.ReadAllTextAsync(_fixture.PathOf("dr.yaml"));
         var all = SwitchedOff().Replace(FolderStore().Replace(text, ""), "$1");
-        _lab.Write("dr.yaml", all);
+        _fixture.Write("dr.yaml", all);
 
-        var read = DrConfiguration.Read(_lab.PathOf("dr.yaml"), _ => null);
+        var read = DrConfiguration.Read(_fixture.PathOf("dr.yaml"), _ => null);
 
         var only = Assert.Single(read.Clusters);
         Assert.Equal("recovery-points", read.Store.S3!.Bucket);
@@ -78,11 +78,11 @@ public sealed partial class InitTests : IDisposable
     [Fact]
     public async Task The_generated_configuration_is_readable_by_any_service_user()
     {
-        _lab.WriteSecret("dr.yaml", "");
+        _fixture.WriteSecret("dr.yaml", "");
 
         await RunAsync("init");
 
-        Assert.True(File.GetUnixFileMode(_lab.PathOf("dr.yaml")).HasFlag(UnixFileMode.OtherRead));
+        Assert.True(File.GetUnixFileMode(_fixture.PathOf("dr.yaml")).HasFlag(UnixFileMode.OtherRead));
     }
 
     [Theory]
@@ -90,12 +90,12 @@ public sealed partial class InitTests : IDisposable
     [InlineData(".")]
     public async Task An_edited_configuration_is_never_overwritten(string to)
     {
-        _lab.Write("dr.yaml", "precious");
+        _fixture.Write("dr.yaml", "precious");
 
         var run = await RunAsync("init", "--to", to);
 
         AssertError(run, 2, "will not overwrite", "use the existing file");
-        Assert.Equal("precious", await File.ReadAllTextAsync(_lab.PathOf("dr.yaml")));
+        Assert.Equal("precious", await File.ReadAllTextAsync(_fixture.PathOf("dr.yaml")));
     }
 
     [Theory]
@@ -110,12 +110,12 @@ public sealed partial class InitTests : IDisposable
     [InlineData("clusters: [{name: Production_1}]", "is not a valid cluster name", "use 1 to 63 characters")]
     public async Task A_failed_init_is_reported_with_the_next_step(string text, string what, string how)
     {
-        _lab.Write("dr.yaml", text);
+        _fixture.Write("dr.yaml", text);
 
         AssertError(await RunAsync("check"), 2, what, how);
     }
 
-    public void Dispose() => _lab.Dispose();
+    public void Dispose() => _fixture.Dispose();
 
     private static void AssertError(ProgramRun run, int code, params string[] words)
     {
@@ -123,15 +123,15 @@ public sealed partial class InitTests : IDisposable
         Assert.All(words, word => Assert.Contains(word, run.Out + run.Error, StringComparison.Ordinal));
     }
 
-    private void Copy(string from, string to) => File.Copy(from, _lab.PathOf(to));
+    private void Copy(string from, string to) => File.Copy(from, _fixture.PathOf(to));
 
     private void FillIn(string begins, string value) =>
-        _lab.Write(
+        _fixture.Write(
             "dr.yaml",
-            Regex.Replace(File.ReadAllText(_lab.PathOf("dr.yaml")), $"{Regex.Escape(begins)}[^>]*>", value)
+            Regex.Replace(File.ReadAllText(_fixture.PathOf("dr.yaml")), $"{Regex.Escape(begins)}[^>]*>", value)
         );
 
-    private Task<ProgramRun> RunAsync(params string[] arguments) => _lab.RunAsync(ServiceProgram.RunAsync, arguments);
+    private Task<ProgramRun> RunAsync(params string[] arguments) => _fixture.RunAsync(ServiceProgram.RunAsync, arguments);
 
     [GeneratedRegex(@"^( *)#(?=\w|  )", RegexOptions.Multiline)]
     private static partial Regex SwitchedOff();

@@ -6,7 +6,7 @@ namespace Dr.Service.Tests;
 public sealed class KeygenTests : IDisposable
 {
     private const UnixFileMode OwnerOnly = UnixFileMode.UserRead | UnixFileMode.UserWrite;
-    private readonly ProgramLab _lab = new("service-keygen");
+    private readonly ProgramFixture _fixture = new("service-keygen");
 
     [Fact]
     public async Task Private_keys_are_for_their_owner_only_and_never_printed()
@@ -14,9 +14,9 @@ public sealed class KeygenTests : IDisposable
         var run = await RunAsync("keygen", "--to", "keys");
 
         Assert.Equal(0, run.ExitCode);
-        Assert.Equal(OwnerOnly, File.GetUnixFileMode(_lab.PathOf("keys/signing.key")));
-        Assert.Equal(OwnerOnly, File.GetUnixFileMode(_lab.PathOf("keys/identity.age")));
-        Assert.Equal(OwnerOnly | UnixFileMode.UserExecute, File.GetUnixFileMode(_lab.PathOf("keys")));
+        Assert.Equal(OwnerOnly, File.GetUnixFileMode(_fixture.PathOf("keys/signing.key")));
+        Assert.Equal(OwnerOnly, File.GetUnixFileMode(_fixture.PathOf("keys/identity.age")));
+        Assert.Equal(OwnerOnly | UnixFileMode.UserExecute, File.GetUnixFileMode(_fixture.PathOf("keys")));
         Assert.DoesNotContain("AGE-SECRET-KEY", run.ToString(), StringComparison.Ordinal);
         Assert.DoesNotContain("PRIVATE", run.ToString(), StringComparison.Ordinal);
         Assert.Contains("Escrow the identity now", run.Out, StringComparison.Ordinal);
@@ -27,14 +27,14 @@ public sealed class KeygenTests : IDisposable
     {
         var keys = (await RunAsync("keygen", "--to", "keys", "--json")).Json;
 
-        var age = await StockTools.RunAsync(StockTools.AgeKeygen, ["-y", _lab.PathOf("keys/identity.age")]);
+        var age = await StockTools.RunAsync(StockTools.AgeKeygen, ["-y", _fixture.PathOf("keys/identity.age")]);
         var openssl = await StockTools.RunAsync(
             StockTools.OpenSsl,
-            ["pkey", "-pubout", "-in", _lab.PathOf("keys/signing.key")]
+            ["pkey", "-pubout", "-in", _fixture.PathOf("keys/signing.key")]
         );
 
         Assert.Equal(keys["identity"]!["recipient"]!.GetValue<string>(), age.Output.Trim());
-        Assert.Equal(await File.ReadAllTextAsync(_lab.PathOf("keys/signing.pub.pem")), openssl.Output);
+        Assert.Equal(await File.ReadAllTextAsync(_fixture.PathOf("keys/signing.pub.pem")), openssl.Output);
     }
 
     [Theory]
@@ -43,14 +43,14 @@ public sealed class KeygenTests : IDisposable
     [InlineData("identity.age")]
     public async Task A_key_that_exists_is_never_overwritten_and_none_is_written_beside_it(string existing)
     {
-        Directory.CreateDirectory(_lab.PathOf("keys"));
-        _lab.Write($"keys/{existing}", "precious");
+        Directory.CreateDirectory(_fixture.PathOf("keys"));
+        _fixture.Write($"keys/{existing}", "precious");
 
         var run = await RunAsync("keygen", "--to", "keys");
 
         Assert.Equal(2, run.ExitCode);
-        Assert.Equal("precious", await File.ReadAllTextAsync(_lab.PathOf($"keys/{existing}")));
-        Assert.Single(Directory.GetFiles(_lab.PathOf("keys")));
+        Assert.Equal("precious", await File.ReadAllTextAsync(_fixture.PathOf($"keys/{existing}")));
+        Assert.Single(Directory.GetFiles(_fixture.PathOf("keys")));
     }
 
     [Theory]
@@ -74,7 +74,7 @@ public sealed class KeygenTests : IDisposable
 
         Assert.Equal(["identity.age"], Names("one"));
         Assert.Equal(["signing.key", "signing.pub.pem"], Names("two"));
-        Assert.False(Directory.Exists(_lab.PathOf("three")));
+        Assert.False(Directory.Exists(_fixture.PathOf("three")));
     }
 
     [Fact]
@@ -89,10 +89,10 @@ public sealed class KeygenTests : IDisposable
     public async Task Keygen_advises_updating_the_safe_for_a_new_signing_key() =>
         Assert.Contains("to the safe", (await RunAsync("keygen", "--signing-only")).Out, StringComparison.Ordinal);
 
-    public void Dispose() => _lab.Dispose();
+    public void Dispose() => _fixture.Dispose();
 
     private IEnumerable<string?> Names(string folder) =>
-        Directory.GetFiles(_lab.PathOf(folder)).Select(Path.GetFileName).Order(StringComparer.Ordinal);
+        Directory.GetFiles(_fixture.PathOf(folder)).Select(Path.GetFileName).Order(StringComparer.Ordinal);
 
-    private Task<ProgramRun> RunAsync(params string[] arguments) => _lab.RunAsync(ServiceProgram.RunAsync, arguments);
+    private Task<ProgramRun> RunAsync(params string[] arguments) => _fixture.RunAsync(ServiceProgram.RunAsync, arguments);
 }

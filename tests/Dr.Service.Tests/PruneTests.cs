@@ -12,15 +12,15 @@ namespace Dr.Service.Tests;
 
 public sealed class PruneTests : IDisposable
 {
-    private readonly ProgramLab _lab = new("service-prune");
+    private readonly ProgramFixture _fixture = new("service-prune");
 
     public PruneTests() =>
-        _lab.Reconfigure(
+        _fixture.Reconfigure(
             "  - name: production\n",
             "  - name: production\n    retention: {atLeast: 1, daily: 2, weekly: 0, monthly: 0, yearly: 0, timeZone: Europe/Berlin}\n"
         );
 
-    public void Dispose() => _lab.Dispose();
+    public void Dispose() => _fixture.Dispose();
 
     [Fact]
     public async Task A_dry_run_shows_every_point_with_its_reasons_and_removes_none()
@@ -67,9 +67,9 @@ public sealed class PruneTests : IDisposable
 
         await RunAsync("hold", "production", suffix, "--because", "audit");
         var byDate = await RunAsync("release", "production", date, "--json");
-        _lab.Points.Clock.Advance(TimeSpan.FromMinutes(1));
+        _fixture.Points.Clock.Advance(TimeSpan.FromMinutes(1));
         await RunAsync("hold", "production", date, "--because", "audit");
-        Directory.Delete(_lab.PathOf($"store/dr/production/points/{point}"), recursive: true);
+        Directory.Delete(_fixture.PathOf($"store/dr/production/points/{point}"), recursive: true);
         var bySuffix = await RunAsync("release", "production", suffix, "--json");
 
         Assert.All([byDate, bySuffix], run => Assert.Equal($"{point}", (string)run.Json["id"]!));
@@ -107,11 +107,11 @@ public sealed class PruneTests : IDisposable
         var reported = await PruneByItselfAsync();
         Assert.Equal(ErrorCode.Degraded, reported.Code);
         Assert.Equal("prune.many", Assert.Single(reported.Findings).Code);
-        _lab.Points.Clock.Advance(TimeSpan.FromDays(3) - TimeSpan.FromMinutes(1));
+        _fixture.Points.Clock.Advance(TimeSpan.FromDays(3) - TimeSpan.FromMinutes(1));
         await PruneByItselfAsync();
         Assert.Equal(points, await IdsAsync());
 
-        _lab.Points.Clock.Advance(TimeSpan.FromMinutes(1));
+        _fixture.Points.Clock.Advance(TimeSpan.FromMinutes(1));
         Assert.Equal(ErrorCode.Degraded, (await PruneByItselfAsync()).Code);
         Assert.Equal(3, (await IdsAsync()).Count());
         Assert.Null((await PruneByItselfAsync()).Code);
@@ -121,7 +121,7 @@ public sealed class PruneTests : IDisposable
     [Fact]
     public async Task A_weekly_prune_removes_all_points_that_expired_that_week()
     {
-        _lab.Reconfigure("state: state", "state: state\nschedule: {prune: 0 4 * * 0}");
+        _fixture.Reconfigure("state: state", "state: state\nschedule: {prune: 0 4 * * 0}");
         var points = await NightsAsync(10);
 
         Assert.Null((await PruneByItselfAsync()).Code);
@@ -134,8 +134,8 @@ public sealed class PruneTests : IDisposable
     {
         var points = await NightsAsync(10);
         await PruneByItselfAsync();
-        _lab.Points.Clock.Advance(TimeSpan.FromDays(3));
-        _lab.Reconfigure("daily: 2", "daily: 1");
+        _fixture.Points.Clock.Advance(TimeSpan.FromDays(3));
+        _fixture.Reconfigure("daily: 2", "daily: 1");
 
         Assert.Equal("prune.many", Assert.Single((await PruneByItselfAsync()).Findings).Code);
 
@@ -153,7 +153,7 @@ public sealed class PruneTests : IDisposable
         Assert.Contains("prune.many", reported.Out, StringComparison.Ordinal);
         Assert.Equal(points, await IdsAsync());
 
-        _lab.Points.Clock.Advance(TimeSpan.FromDays(3));
+        _fixture.Points.Clock.Advance(TimeSpan.FromDays(3));
         Assert.Equal(3, (await RunAsync("prune", "production", "--unattended")).ExitCode);
         Assert.Equal(5, (await IdsAsync()).Count());
     }
@@ -161,11 +161,11 @@ public sealed class PruneTests : IDisposable
     [Fact]
     public async Task Without_delete_rights_the_service_does_not_prune_and_reports_overdue_pruning()
     {
-        _lab.Reconfigure("yearly: 0,", "yearly: 0, unattended: false,");
+        _fixture.Reconfigure("yearly: 0,", "yearly: 0, unattended: false,");
         var points = await NightsAsync(4);
 
         Assert.Null((await PruneByItselfAsync()).Code);
-        _lab.Points.Clock.Advance(TimeSpan.FromDays(14));
+        _fixture.Points.Clock.Advance(TimeSpan.FromDays(14));
         var late = await PruneByItselfAsync();
 
         Assert.Equal(ErrorCode.Degraded, late.Code);
@@ -176,26 +176,26 @@ public sealed class PruneTests : IDisposable
     [Fact]
     public async Task Pruning_of_a_long_held_point_is_overdue_only_two_weeks_after_its_release()
     {
-        _lab.Reconfigure("yearly: 0,", "yearly: 0, unattended: false,");
+        _fixture.Reconfigure("yearly: 0,", "yearly: 0, unattended: false,");
         var points = await NightsAsync(3);
         await RunAsync("hold", "production", $"{points[0]}", "--because", "the auditor asked");
-        _lab.Points.Clock.Advance(TimeSpan.FromDays(30));
+        _fixture.Points.Clock.Advance(TimeSpan.FromDays(30));
         await RunAsync("release", "production", $"{points[0]}");
 
         Assert.Null((await PruneByItselfAsync()).Code);
-        _lab.Points.Clock.Advance(TimeSpan.FromDays(14));
+        _fixture.Points.Clock.Advance(TimeSpan.FromDays(14));
         Assert.Equal("prune.behind", Assert.Single((await PruneByItselfAsync()).Findings).Code);
     }
 
     // Like a service that has just started.
     private async Task<WorkResult> PruneByItselfAsync()
     {
-        var environment = ProgramEnvironment.OfProcess() with { Clock = _lab.Points.Clock };
-        var configuration = DrConfiguration.Read(_lab.PathOf("dr.yaml"), _ => null);
+        var environment = ProgramEnvironment.OfProcess() with { Clock = _fixture.Points.Clock };
+        var configuration = DrConfiguration.Read(_fixture.PathOf("dr.yaml"), _ => null);
         using var catalogs = new ClusterCatalogs(configuration, environment);
         return await new PruneWork(configuration, environment, catalogs).DoAsync(
             configuration.Clusters[0],
-            _lab.Points.Clock.GetUtcNow(),
+            _fixture.Points.Clock.GetUtcNow(),
             new Progress<RunEvent>(),
             TestContext.Current.CancellationToken
         );
@@ -206,19 +206,19 @@ public sealed class PruneTests : IDisposable
         var points = new List<RecoveryPointId>();
         for (var night = 0; night < count; night++)
         {
-            points.Add((await _lab.Points.PointAsync(new BytesSource("etcd", ("snapshot.db", [1, 2, 3])))).Id);
-            _lab.Points.Clock.Advance(TimeSpan.FromDays(1));
+            points.Add((await _fixture.Points.PointAsync(new BytesSource("etcd", ("snapshot.db", [1, 2, 3])))).Id);
+            _fixture.Points.Clock.Advance(TimeSpan.FromDays(1));
         }
 
         return points;
     }
 
     private async Task<IEnumerable<RecoveryPointId>> IdsAsync() =>
-        (await _lab.Points.Catalog.ListAsync(CancellationToken.None)).Points.Select(entry => entry.Point.Id).Reverse();
+        (await _fixture.Points.Catalog.ListAsync(CancellationToken.None)).Points.Select(entry => entry.Point.Id).Reverse();
 
     private Task<ProgramRun> RunAsync(params string[] arguments)
     {
-        _lab.Variables["USER"] = "kim";
-        return _lab.RunAsync(ServiceProgram.RunAsync, arguments);
+        _fixture.Variables["USER"] = "kim";
+        return _fixture.RunAsync(ServiceProgram.RunAsync, arguments);
     }
 }

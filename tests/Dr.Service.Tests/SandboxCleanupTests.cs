@@ -9,18 +9,18 @@ namespace Dr.Service.Tests;
 
 public sealed class SandboxCleanupTests : IDisposable
 {
-    private readonly ProgramLab _lab = new("proving-sweep");
+    private readonly ProgramFixture _fixture = new("proving-sweep");
 
-    public void Dispose() => _lab.Dispose();
+    public void Dispose() => _fixture.Dispose();
 
     [Fact]
     public async Task A_sandbox_that_cannot_be_removed_does_not_end_the_service()
     {
-        var configuration = DrConfiguration.Read(_lab.PathOf("dr.yaml"), _ => null);
+        var configuration = DrConfiguration.Read(_fixture.PathOf("dr.yaml"), _ => null);
         var sandbox = PointProof.FolderOf(configuration, configuration.Clusters[0]);
         // deeper than the maximum path length, so listing the files fails even for root
         var folders = string.Join('/', Enumerable.Repeat(new string('x', 200), 12));
-        var (upper, lower) = (Path.Combine(sandbox, folders), _lab.PathOf("lower"));
+        var (upper, lower) = (Path.Combine(sandbox, folders), _fixture.PathOf("lower"));
         Directory.CreateDirectory(upper);
         Directory.CreateDirectory(Path.Combine(lower, folders));
         Directory.Move(lower, Path.Combine(upper, "lower"));
@@ -44,10 +44,10 @@ public sealed class SandboxCleanupTests : IDisposable
         string proof
     )
     {
-        _lab.Reconfigure("    recipients:", $"    proof: {{ {proof} }}\n    recipients:");
-        var configuration = DrConfiguration.Read(_lab.PathOf("dr.yaml"), _ => null);
-        var (left, living) = (_lab.PathOf($"{folder}/former.sandbox"), _lab.PathOf($"{folder}/living.sandbox"));
-        var foreign = _lab.PathOf($"{folder}/foreign.sandbox");
+        _fixture.Reconfigure("    recipients:", $"    proof: {{ {proof} }}\n    recipients:");
+        var configuration = DrConfiguration.Read(_fixture.PathOf("dr.yaml"), _ => null);
+        var (left, living) = (_fixture.PathOf($"{folder}/former.sandbox"), _fixture.PathOf($"{folder}/living.sandbox"));
+        var foreign = _fixture.PathOf($"{folder}/foreign.sandbox");
         Directory.CreateDirectory(Path.Combine(left, "node-1"));
         await File.WriteAllTextAsync($"{left}.lock", "");
         Directory.CreateDirectory(living);
@@ -58,12 +58,12 @@ public sealed class SandboxCleanupTests : IDisposable
         await sweep.StartAsync(CancellationToken.None);
         await sweep.ExecuteTask!;
 
-        Assert.Equal([foreign, living], Directory.GetDirectories(_lab.PathOf(folder)).Order(StringComparer.Ordinal));
+        Assert.Equal([foreign, living], Directory.GetDirectories(_fixture.PathOf(folder)).Order(StringComparer.Ordinal));
     }
 
     private SandboxCleanup Sweep(DrConfiguration configuration, TimeProvider clock)
     {
-        var environment = Unattended.At(_lab.Folder, clock);
+        var environment = Unattended.At(_fixture.Folder, clock);
         return new SandboxCleanup(configuration, environment, NullLogger<SandboxCleanup>.Instance);
     }
 }

@@ -8,22 +8,22 @@ namespace Dr.Service.Tests;
 
 public sealed class ServiceHostTests : IDisposable
 {
-    private readonly ProgramLab _lab = new("service-host");
+    private readonly ProgramFixture _fixture = new("service-host");
 
-    public void Dispose() => _lab.Dispose();
+    public void Dispose() => _fixture.Dispose();
 
     [Fact]
     public async Task A_part_that_stops_too_slowly_is_logged_and_does_not_delay_a_reload()
     {
-        _lab.Reconfigure(
+        _fixture.Reconfigure(
             "state: state",
             "state: state\nservice: {listen: 'http://127.0.0.1:0'}\n"
                 + "schedule: {backup: never, proof: never, check: never, drill: never}"
         );
         using var log = new StringWriter();
-        var environment = Unattended.At(_lab.Folder, TimeProvider.System) with { Error = log };
+        var environment = Unattended.At(_fixture.Folder, TimeProvider.System) with { Error = log };
         await using var host = ServiceHost.Build(
-            DrConfiguration.Read(_lab.PathOf("dr.yaml"), _ => null),
+            DrConfiguration.Read(_fixture.PathOf("dr.yaml"), _ => null),
             environment,
             services => services.AddSingleton<IHostedService>(new SlowPart())
         );

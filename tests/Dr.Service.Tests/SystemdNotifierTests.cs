@@ -12,7 +12,7 @@ namespace Dr.Service.Tests;
 public sealed class SystemdNotifierTests : IAsyncDisposable
 {
     private const string Ready = "READY=1\nWATCHDOG=1";
-    private readonly ProgramLab _lab = new("systemd") { Clock = TimeProvider.System };
+    private readonly ProgramFixture _fixture = new("systemd") { Clock = TimeProvider.System };
     private readonly Socket _socket = new(AddressFamily.Unix, SocketType.Dgram, ProtocolType.Unspecified);
     private readonly CancellationTokenSource _stop = new();
     private Task<ProgramRun>? _run;
@@ -20,13 +20,13 @@ public sealed class SystemdNotifierTests : IAsyncDisposable
     [Fact]
     public async Task Systemd_is_notified_of_readiness_and_liveness_and_never_of_a_stop_during_a_reload()
     {
-        var name = $"dr-test-{Path.GetFileName(_lab.Folder)}";
+        var name = $"dr-test-{Path.GetFileName(_fixture.Folder)}";
         _socket.Bind(new UnixDomainSocketEndPoint($"\0{name}"));
-        _lab.Variables["NOTIFY_SOCKET"] = $"@{name}";
-        _lab.Variables["WATCHDOG_USEC"] = "20000";
+        _fixture.Variables["NOTIFY_SOCKET"] = $"@{name}";
+        _fixture.Variables["WATCHDOG_USEC"] = "20000";
 
         var reload = new TaskCompletionSource<Action>();
-        _run = _lab.RunAsync(
+        _run = _fixture.RunAsync(
             async (_, environment) =>
             {
                 using var life = new ServiceReloadLoop(() => Read(environment.Variable), environment);
@@ -54,15 +54,15 @@ public sealed class SystemdNotifierTests : IAsyncDisposable
     [Fact]
     public async Task A_configuration_that_fails_to_start_is_rolled_back_and_the_page_reports_it()
     {
-        var name = $"dr-test-{Path.GetFileName(_lab.Folder)}";
+        var name = $"dr-test-{Path.GetFileName(_fixture.Folder)}";
         _socket.Bind(new UnixDomainSocketEndPoint($"\0{name}"));
-        _lab.Variables["NOTIFY_SOCKET"] = $"@{name}";
+        _fixture.Variables["NOTIFY_SOCKET"] = $"@{name}";
         using var taken = new TcpListener(IPAddress.Loopback, 0);
         taken.Start();
         using var subnet = LoopbackSubnet.Claim();
         var page = new Uri($"http://{subnet.Address(1)}:8420");
         var (reads, reload) = (0, new TaskCompletionSource<Action>());
-        _run = _lab.RunAsync(
+        _run = _fixture.RunAsync(
             async (_, environment) =>
             {
                 using var life = new ServiceReloadLoop(Next, environment);
@@ -72,7 +72,7 @@ public sealed class SystemdNotifierTests : IAsyncDisposable
 
                 DrConfiguration Next()
                 {
-                    var (read, missing) = (Read(environment.Variable), _lab.PathOf("not-there"));
+                    var (read, missing) = (Read(environment.Variable), _fixture.PathOf("not-there"));
                     return read with
                     {
                         Service = ++reads switch
@@ -109,11 +109,11 @@ public sealed class SystemdNotifierTests : IAsyncDisposable
         await (_run ?? Task.CompletedTask);
         _stop.Dispose();
         _socket.Dispose();
-        _lab.Dispose();
+        _fixture.Dispose();
     }
 
     private DrConfiguration Read(Func<string, string?> variable) =>
-        DrConfiguration.Read(_lab.PathOf("dr.yaml"), variable) with
+        DrConfiguration.Read(_fixture.PathOf("dr.yaml"), variable) with
         {
             Service = new ServiceOptions { Listen = new Uri("http://127.0.0.1:0") },
         };

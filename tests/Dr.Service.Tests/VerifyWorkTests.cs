@@ -19,18 +19,18 @@ namespace Dr.Service.Tests;
 public sealed class VerifyWorkTests : IDisposable
 {
     private const string Snapshot = "snapshot.db.zst.age";
-    private readonly ProgramLab _lab = new("verify-work");
+    private readonly ProgramFixture _fixture = new("verify-work");
     private readonly ClusterCatalogs _catalogs;
 
     public VerifyWorkTests() =>
-        _catalogs = new ClusterCatalogs(Configuration, Unattended.At(_lab.Folder, _lab.Points.Clock));
+        _catalogs = new ClusterCatalogs(Configuration, Unattended.At(_fixture.Folder, _fixture.Points.Clock));
 
-    private DrConfiguration Configuration => DrConfiguration.Read(_lab.PathOf("dr.yaml"), _ => null);
+    private DrConfiguration Configuration => DrConfiguration.Read(_fixture.PathOf("dr.yaml"), _ => null);
 
     public void Dispose()
     {
         _catalogs.Dispose();
-        _lab.Dispose();
+        _fixture.Dispose();
     }
 
     [Fact]
@@ -42,7 +42,7 @@ public sealed class VerifyWorkTests : IDisposable
 
         Assert.Null(result.Code);
         Assert.Equal(point.Id, result.Point);
-        var entry = Assert.Single((await _lab.Points.Catalog.ListAsync(CancellationToken.None)).Points);
+        var entry = Assert.Single((await _fixture.Points.Catalog.ListAsync(CancellationToken.None)).Points);
         Assert.Equal(PointState.Verified, entry.State);
         Assert.Equal("dr-service", entry.Proofs.Single(proof => proof.Level == ProofLevel.Opened).By.Program);
     }
@@ -50,7 +50,7 @@ public sealed class VerifyWorkTests : IDisposable
     [Fact]
     public async Task A_corrupted_old_point_is_found_in_its_turn()
     {
-        _lab.Reconfigure("    recipients:", "    proof: { rereadEvery: 3d }\n    recipients:");
+        _fixture.Reconfigure("    recipients:", "    proof: { rereadEvery: 3d }\n    recipients:");
         var old = await PointAsync();
         for (var night = 0; night < 4; night++)
         {
@@ -73,13 +73,13 @@ public sealed class VerifyWorkTests : IDisposable
     [Fact]
     public async Task A_point_that_was_sealed_to_another_identity_is_read_in_its_turn_too()
     {
-        _lab.Reconfigure("    recipients:", "    proof: { rereadEvery: 3d }\n    recipients:");
-        using var former = Identity.New(_lab.Points.Random);
-        var identity = _lab.Points.Identity;
-        _lab.Points.Identity = former;
+        _fixture.Reconfigure("    recipients:", "    proof: { rereadEvery: 3d }\n    recipients:");
+        using var former = Identity.New(_fixture.Points.Random);
+        var identity = _fixture.Points.Identity;
+        _fixture.Points.Identity = former;
         var old = await PointAsync();
-        _lab.Points.Identity = identity;
-        _lab.Points.Clock.Advance(TimeSpan.FromDays(1));
+        _fixture.Points.Identity = identity;
+        _fixture.Points.Clock.Advance(TimeSpan.FromDays(1));
         await PointAsync();
         Rot(old);
 
@@ -91,18 +91,18 @@ public sealed class VerifyWorkTests : IDisposable
     [Fact]
     public async Task An_unreadable_object_does_not_count_against_the_nightly_share()
     {
-        _lab.Reconfigure("    recipients:", "    proof: { rereadEvery: 3d }\n    recipients:");
+        _fixture.Reconfigure("    recipients:", "    proof: { rereadEvery: 3d }\n    recipients:");
         var points = new List<RecoveryPoint>();
         for (var night = 0; night < 3; night++)
         {
             points.Add(await PointAsync());
-            _lab.Points.Clock.Advance(TimeSpan.FromDays(1));
+            _fixture.Points.Clock.Advance(TimeSpan.FromDays(1));
         }
 
         // why: root may read every file, but a socket cannot be opened as one
         using var socket = new Socket(AddressFamily.Unix, SocketType.Stream, ProtocolType.Unspecified);
-        socket.Bind(new UnixDomainSocketEndPoint(_lab.PathOf("s")));
-        File.Move(_lab.PathOf("s"), FileOf(points[0]), overwrite: true);
+        socket.Bind(new UnixDomainSocketEndPoint(_fixture.PathOf("s")));
+        File.Move(_fixture.PathOf("s"), FileOf(points[0]), overwrite: true);
 
         var result = await NightAsync();
 
@@ -114,7 +114,7 @@ public sealed class VerifyWorkTests : IDisposable
         Assert.Equal(
             // a socket has no bytes
             [PointState.Verified, PointState.Verified, PointState.Suspect],
-            (await _lab.Points.Catalog.ListAsync(CancellationToken.None)).Points.Select(entry => entry.State)
+            (await _fixture.Points.Catalog.ListAsync(CancellationToken.None)).Points.Select(entry => entry.State)
         );
     }
 
@@ -124,7 +124,7 @@ public sealed class VerifyWorkTests : IDisposable
     public async Task The_newest_point_stays_verified_if_time_or_disk_space_runs_out_afterwards(bool isTime)
     {
         var old = await PointAsync();
-        _lab.Points.Clock.Advance(TimeSpan.FromDays(1));
+        _fixture.Points.Clock.Advance(TimeSpan.FromDays(1));
         await PointAsync();
         var started = 0;
 
@@ -133,7 +133,7 @@ public sealed class VerifyWorkTests : IDisposable
         Assert.Equal(ErrorCode.Degraded, result.Code);
         Assert.Equal(("point.unread", $"{old.Id}"), Assert.Single(result.Findings.Select(f => (f.Code, f.Subject))));
 
-        void TakeHours(RunEvent step) => _lab.Points.Clock.Advance(TimeSpan.FromHours(6));
+        void TakeHours(RunEvent step) => _fixture.Points.Clock.Advance(TimeSpan.FromHours(6));
 
         void FillDisk(RunEvent step)
         {
@@ -150,7 +150,7 @@ public sealed class VerifyWorkTests : IDisposable
     public async Task After_a_night_finds_a_corrupted_manifest_this_process_no_longer_trusts_its_point()
     {
         var old = await PointAsync();
-        _lab.Points.Clock.Advance(TimeSpan.FromDays(1));
+        _fixture.Points.Clock.Advance(TimeSpan.FromDays(1));
         var newest = await PointAsync();
         await SeenAsync();
         Rot(old, StoreLayout.ManifestName);
@@ -167,10 +167,10 @@ public sealed class VerifyWorkTests : IDisposable
     public async Task After_the_next_night_this_process_no_longer_trusts_a_corrupted_proof()
     {
         await PointAsync();
-        _lab.Points.Clock.Advance(TimeSpan.FromDays(1));
+        _fixture.Points.Clock.Advance(TimeSpan.FromDays(1));
         var proven = await PointAsync();
-        await _lab.Points.ProveAsync(proven);
-        _lab.Points.Clock.Advance(TimeSpan.FromDays(1));
+        await _fixture.Points.ProveAsync(proven);
+        _fixture.Points.Clock.Advance(TimeSpan.FromDays(1));
         await PointAsync();
         Assert.Equal(PointState.Proven, await StateOfAsync(proven));
         Rot(proven, "*-proven.json");
@@ -185,12 +185,12 @@ public sealed class VerifyWorkTests : IDisposable
     /// <param name="hear">Called for each step.</param>
     private async Task<WorkResult> NightAsync(Action<RunEvent>? hear = null)
     {
-        _lab.Points.Clock.Advance(TimeSpan.FromDays(1));
+        _fixture.Points.Clock.Advance(TimeSpan.FromDays(1));
         var configuration = Configuration;
-        var environment = Unattended.At(_lab.Folder, _lab.Points.Clock);
+        var environment = Unattended.At(_fixture.Folder, _fixture.Points.Clock);
         return await new VerifyWork(configuration, environment, _catalogs).DoAsync(
             configuration.Clusters[0],
-            _lab.Points.Clock.GetUtcNow(),
+            _fixture.Points.Clock.GetUtcNow(),
             new Listener(hear),
             CancellationToken.None
         );
@@ -198,21 +198,21 @@ public sealed class VerifyWorkTests : IDisposable
 
     /// <summary>What the page shows and a prune counts.</summary>
     private async Task<IEnumerable<RecoveryPointId>> SeenAsync() =>
-        (await _catalogs.Of(_lab.Points.Layout.Cluster).ListAsync(CancellationToken.None)).Points.Select(entry =>
+        (await _catalogs.Of(_fixture.Points.Layout.Cluster).ListAsync(CancellationToken.None)).Points.Select(entry =>
             entry.Point.Id
         );
 
     private async Task<PointState> StateOfAsync(RecoveryPoint point)
     {
-        var seen = await _catalogs.Of(_lab.Points.Layout.Cluster).ListAsync(CancellationToken.None);
+        var seen = await _catalogs.Of(_fixture.Points.Layout.Cluster).ListAsync(CancellationToken.None);
         return seen.Points.Single(entry => entry.Point.Id == point.Id).State;
     }
 
     private Task<RecoveryPoint> PointAsync()
     {
         var bytes = new byte[5_000];
-        _lab.Points.Random.Fill(bytes);
-        return _lab.Points.PointAsync(new BytesSource("etcd", ("etcd/snapshot.db", bytes)));
+        _fixture.Points.Random.Fill(bytes);
+        return _fixture.Points.PointAsync(new BytesSource("etcd", ("etcd/snapshot.db", bytes)));
     }
 
     // Like disk corruption: neither size nor modification time changes.
@@ -227,7 +227,7 @@ public sealed class VerifyWorkTests : IDisposable
 
     private string FileOf(RecoveryPoint point, string name = Snapshot) =>
         Directory
-            .GetFiles(_lab.PathOf("store"), name, SearchOption.AllDirectories)
+            .GetFiles(_fixture.PathOf("store"), name, SearchOption.AllDirectories)
             .Single(path => path.Contains($"{point.Id}", StringComparison.Ordinal));
 
     private sealed class Listener(Action<RunEvent>? hear) : IProgress<RunEvent>

@@ -11,32 +11,32 @@ namespace Dr.Service.Tests;
 public sealed class WebCredentialsTests : IDisposable
 {
     private const string Clusters = "/api/v1/clusters";
-    private readonly ProgramLab _lab = new("page-keys");
+    private readonly ProgramFixture _fixture = new("page-keys");
 
     [Fact]
     public async Task With_a_half_renewed_certificate_the_service_starts_on_its_configured_address_and_reports_it()
     {
-        var files = TestCertificates.Create(_lab.Folder, ["127.0.0.1"]);
+        var files = TestCertificates.Create(_fixture.Folder, ["127.0.0.1"]);
         File.SetUnixFileMode(files.KeyFile, UnixFileMode.UserRead | UnixFileMode.UserWrite);
-        _lab.WriteSecret("token", PageLab.Token);
+        _fixture.WriteSecret("token", PageFixture.Token);
         const string Tls = "{certificate: server.crt, key: client.key}";
         Configure($"{{listen: 'https://0.0.0.0:0', tls: {Tls}, login: {{tokenFile: token}}}}");
 
-        await using var service = await RunningService.StartAsync(_lab);
+        await using var service = await RunningService.StartAsync(_fixture);
 
         Assert.Equal(("https", "0.0.0.0"), (service.Address.Scheme, service.Address.Host));
         Assert.Contains(service.Get<AlertDispatcher>().Troubles, trouble => trouble.Code == "keys.page");
-        var check = await _lab.RunAsync(ServiceProgram.RunAsync, "check");
+        var check = await _fixture.RunAsync(ServiceProgram.RunAsync, "check");
         Assert.Contains("keys.page", check.Out, StringComparison.Ordinal);
     }
 
     [Fact]
     public async Task With_an_unusable_token_the_service_starts_and_refuses_all_logins()
     {
-        _lab.WriteSecret("token", "short");
+        _fixture.WriteSecret("token", "short");
         Configure("{listen: 'http://127.0.0.1:0', login: {tokenFile: token}}");
 
-        await using var service = await RunningService.StartAsync(_lab);
+        await using var service = await RunningService.StartAsync(_fixture);
 
         Assert.Equal(HttpStatusCode.OK, await service.AskAsync(HttpMethod.Get, Clusters));
         Assert.Equal(
@@ -45,7 +45,7 @@ public sealed class WebCredentialsTests : IDisposable
         );
     }
 
-    public void Dispose() => _lab.Dispose();
+    public void Dispose() => _fixture.Dispose();
 
-    private void Configure(string service) => _lab.Reconfigure("state: state", $"state: state\nservice: {service}");
+    private void Configure(string service) => _fixture.Reconfigure("state: state", $"state: state\nservice: {service}");
 }

@@ -10,15 +10,15 @@ public sealed class KubeadmProofTests
     [Fact]
     public async Task A_point_whose_control_plane_could_not_be_read_is_not_proven()
     {
-        using var lab = new PointLab();
+        using var fixture = new PointFixture();
         static BytesSource Etcd() => new("etcd", ("etcd/snapshot.db", [1]));
         var (other, partial) = (
-            await lab.PointAsync(Etcd()),
-            await lab.PointAsync(Etcd(), new FailingSource("kubeadm"))
+            await fixture.PointAsync(Etcd()),
+            await fixture.PointAsync(Etcd(), new FailingSource("kubeadm"))
         );
         var (proof, reader) = (
-            new KubeadmProof(lab.Clock, lab.Random),
-            new PointReader(lab.Store, lab.Layout, [lab.Identity])
+            new KubeadmProof(fixture.Clock, fixture.Random),
+            new PointReader(fixture.Store, fixture.Layout, [fixture.Identity])
         );
 
         var finding = Assert.Single(await proof.CheckAsync(partial, reader, TestContext.Current.CancellationToken));

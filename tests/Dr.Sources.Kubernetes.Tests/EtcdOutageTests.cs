@@ -10,14 +10,14 @@ public sealed class EtcdOutageTests
     {
         var stop = TestContext.Current.CancellationToken;
         await using var server = await ApiServer.StartAsync(new ApiServerOptions(), stop);
-        using var lab = new ExportLab();
+        using var fixture = new ExportFixture();
         await server.Etcd.KillMemberAsync(0, stop);
 
         // The server caches the result of its check for a moment.
         while ((await server.KubectlAsync(["get", "--raw", "/readyz"], stop)).ExitCode == 0) { }
 
         var error = await Assert.ThrowsAsync<ClusterException>(() =>
-            lab.ExportAsync(new ClusterConnectionOptions { Kubeconfig = server.Kubeconfig })
+            fixture.ExportAsync(new ClusterConnectionOptions { Kubeconfig = server.Kubeconfig })
         );
 
         Assert.Contains("cannot reach its etcd", error.Message, StringComparison.Ordinal);

@@ -18,7 +18,7 @@ public sealed class ObjectExportTests(SharedApiServer shared, BareServer bare)
         IClassFixture<SharedApiServer>,
         IDisposable
 {
-    private readonly ExportLab _lab = new();
+    private readonly ExportFixture _fixture = new();
 
     private static CancellationToken Cancellation => TestContext.Current.CancellationToken;
 
@@ -27,7 +27,7 @@ public sealed class ObjectExportTests(SharedApiServer shared, BareServer bare)
     {
         var server = bare.Server;
         await using var held = await HeldList.CreateAsync(server);
-        var export = _lab.ExportAsync(held.Through(server.Kubeconfig));
+        var export = _fixture.ExportAsync(held.Through(server.Kubeconfig));
 
         await held.StandStillAsync();
         await DeleteAsync(server, $"/api/v1/namespaces/{held.Space}/configmaps/map-0000");
@@ -47,7 +47,7 @@ public sealed class ObjectExportTests(SharedApiServer shared, BareServer bare)
     {
         var server = bare.Server;
         await using var held = await HeldList.CreateAsync(server);
-        var export = _lab.ExportAsync(held.Through(server.Kubeconfig));
+        var export = _fixture.ExportAsync(held.Through(server.Kubeconfig));
 
         await held.StandStillAsync();
         await server.KillAsync(Cancellation);
@@ -68,7 +68,7 @@ public sealed class ObjectExportTests(SharedApiServer shared, BareServer bare)
         await server.ApplyAsync(role, Cancellation);
         var file = server.NewFile("token");
         var first = await WriteTokenAsync(server, file);
-        var export = _lab.ExportAsync(held.Through(server.WriteKubeconfig($"tokenFile: {file}")));
+        var export = _fixture.ExportAsync(held.Through(server.WriteKubeconfig($"tokenFile: {file}")));
 
         await held.StandStillAsync();
         string[] delete = ["-n", ExportRole.Namespace, "delete", "serviceaccount", ExportRole.Name];
@@ -82,7 +82,7 @@ public sealed class ObjectExportTests(SharedApiServer shared, BareServer bare)
         var exported = await export;
         Assert.Equal(HeldList.Names, exported.NamesIn(held.Space));
         var late = Clusters.Options(server.WriteKubeconfig($"token: {first}"));
-        var refused = await Assert.ThrowsAsync<ClusterException>(() => _lab.ExportAsync(late));
+        var refused = await Assert.ThrowsAsync<ClusterException>(() => _fixture.ExportAsync(late));
         Assert.Equal(ClusterErrorKind.Unauthenticated, refused.Kind);
     }
 
@@ -93,7 +93,7 @@ public sealed class ObjectExportTests(SharedApiServer shared, BareServer bare)
         await server.ApplyAsync(Definition("gadgets", "test.example"), Cancellation);
         (await server.KubectlAsync(["wait", "--for=condition=established", "--all", "crd"], Cancellation)).Succeeded();
         await using var held = await HeldList.CreateAsync(server);
-        var export = _lab.ExportAsync(held.Through(server.Kubeconfig), new ObjectCaptureOptions { Lists = 1 });
+        var export = _fixture.ExportAsync(held.Through(server.Kubeconfig), new ObjectCaptureOptions { Lists = 1 });
 
         await held.StandStillAsync();
         (await server.KubectlAsync(["delete", "crd", "gadgets.test.example"], Cancellation)).Succeeded();
@@ -112,9 +112,9 @@ public sealed class ObjectExportTests(SharedApiServer shared, BareServer bare)
         const string Type = "latecomers.late.example";
         var connection = Clusters.Options(bare.Server.Kubeconfig);
 
-        var exported = await _lab.ExportAsync(connection, asked: () => DefineAsync(served: false));
+        var exported = await _fixture.ExportAsync(connection, asked: () => DefineAsync(served: false));
         var failed = await Assert.ThrowsAsync<ClusterException>(() =>
-            _lab.ExportAsync(connection, asked: () => DefineAsync(served: true))
+            _fixture.ExportAsync(connection, asked: () => DefineAsync(served: true))
         );
 
         Assert.StartsWith(
@@ -162,7 +162,7 @@ public sealed class ObjectExportTests(SharedApiServer shared, BareServer bare)
             },
             Cancellation
         );
-        var partial = await _lab.ExportAsync(Clusters.Options(server.Kubeconfig));
+        var partial = await _fixture.ExportAsync(Clusters.Options(server.Kubeconfig));
         var target = await TargetCluster.TypesAsync(client, Cancellation);
 
         Assert.Equal(Clusters.ConfigMaps, target.For(Clusters.ConfigMaps));
@@ -180,13 +180,13 @@ public sealed class ObjectExportTests(SharedApiServer shared, BareServer bare)
         var server = bare.Server;
         await using var held = await HeldList.CreateAsync(server);
         using var cancel = CancellationTokenSource.CreateLinkedTokenSource(Cancellation);
-        var export = _lab.ExportAsync(held.Through(server.Kubeconfig), stop: cancel.Token);
+        var export = _fixture.ExportAsync(held.Through(server.Kubeconfig), stop: cancel.Token);
 
         await held.StandStillAsync();
         await cancel.CancelAsync();
 
         await Assert.ThrowsAnyAsync<OperationCanceledException>(() => export);
-        Assert.Empty(Directory.Exists(_lab.Scratch) ? Directory.GetFileSystemEntries(_lab.Scratch) : []);
+        Assert.Empty(Directory.Exists(_fixture.Scratch) ? Directory.GetFileSystemEntries(_fixture.Scratch) : []);
     }
 
     [Fact]
@@ -219,8 +219,8 @@ public sealed class ObjectExportTests(SharedApiServer shared, BareServer bare)
         await RunPodAsync(server, "10.0.0.31");
         var kubeconfig = await server.KubeconfigOfAccountAsync(ExportRole.Namespace, ExportRole.Name, Cancellation);
 
-        var limited = await _lab.ExportAsync(Clusters.Options(kubeconfig));
-        var all = await _lab.ExportAsync(admin);
+        var limited = await _fixture.ExportAsync(Clusters.Options(kubeconfig));
+        var all = await _fixture.ExportAsync(admin);
 
         Assert.Equal(all.Facts.Types.Select(type => type.Type), limited.Facts.Types.Select(type => type.Type));
         Assert.Equal(Counts(all), Counts(limited));
@@ -246,7 +246,7 @@ public sealed class ObjectExportTests(SharedApiServer shared, BareServer bare)
         string[] question = ["get", "namespace", "kube-system", "-o", "jsonpath={.metadata.uid}"];
         var uid = (await server.KubectlAsync(question, Cancellation)).Succeeded().Output;
 
-        var exported = await _lab.ExportAsync(Clusters.Options(server.Kubeconfig));
+        var exported = await _fixture.ExportAsync(Clusters.Options(server.Kubeconfig));
         var inspection = await ListPermissions.RunAsync(
             Clusters.Options(server.Kubeconfig),
             TimeProvider.System,
@@ -258,7 +258,7 @@ public sealed class ObjectExportTests(SharedApiServer shared, BareServer bare)
         Assert.Equal(uid, inspection.ClusterUid);
     }
 
-    public void Dispose() => _lab.Dispose();
+    public void Dispose() => _fixture.Dispose();
 
     /// <summary>Exports under each policy, with a ConfigMap that contains this password.</summary>
     private async Task<(DrException Refused, Exported Redacted, Exported Reported)> ExportLeakAsync(
@@ -283,7 +283,7 @@ public sealed class ObjectExportTests(SharedApiServer shared, BareServer bare)
         }
 
         Task<Exported> ExportAsync(LeakPolicy policy) =>
-            _lab.ExportAsync(Clusters.Options(bare.Server.Kubeconfig), new ObjectCaptureOptions { Leaks = policy });
+            _fixture.ExportAsync(Clusters.Options(bare.Server.Kubeconfig), new ObjectCaptureOptions { Leaks = policy });
     }
 
     /// <summary>Asserts that the location of the secret is reported and its value is not.</summary>

@@ -11,7 +11,7 @@ namespace Dr.Sources.MySql.Tests;
 [Collection(nameof(DumpCollection))]
 public sealed class ChangedDefinitionTests(SharedMariaDb mariaDb, SharedMySql mySql) : IDisposable
 {
-    private readonly DumpLab _lab = new();
+    private readonly DumpFixture _fixture = new();
 
     private static CancellationToken Cancellation => TestContext.Current.CancellationToken;
 
@@ -34,7 +34,7 @@ public sealed class ChangedDefinitionTests(SharedMariaDb mariaDb, SharedMySql my
         // why: an account with BACKUP_ADMIN would block the change
         string[] rights = ["SELECT, SHOW VIEW, TRIGGER, EVENT, LOCK TABLES ON *.*"];
         var account = isMySql ? await server.CreateUserAsync($"changed_{schema}", rights, Cancellation) : server.Root;
-        _lab.Health = () =>
+        _fixture.Health = () =>
             server.ExecuteAsync(string.Format(CultureInfo.InvariantCulture, change, schema), null, Cancellation);
 
         var failure = await Assert.ThrowsAnyAsync<DrException>(() => DumpAsync(server, schema, account));
@@ -74,11 +74,11 @@ public sealed class ChangedDefinitionTests(SharedMariaDb mariaDb, SharedMySql my
         string[] grants = [$"SELECT, SHOW VIEW, TRIGGER, EVENT, BACKUP_ADMIN, {rights} ON *.*"];
         var account = await server.CreateUserAsync($"keeper_{schema}", grants, Cancellation);
         Task changing = Task.CompletedTask;
-        _lab.Health = () =>
+        _fixture.Health = () =>
         {
             changing = server.ExecuteAsync(change, schema, Cancellation);
             // why: readers also block changes to tables that they have read, but nothing has been read yet
-            return DumpLab.AwaitSessionAsync(server, $"db = '{schema}' AND state = 'Waiting for backup lock'");
+            return DumpFixture.AwaitSessionAsync(server, $"db = '{schema}' AND state = 'Waiting for backup lock'");
         };
 
         var dump = await DumpAsync(server, schema, account);
@@ -96,7 +96,7 @@ public sealed class ChangedDefinitionTests(SharedMariaDb mariaDb, SharedMySql my
         var schema = await server.CreateSchemaAsync("", Cancellation);
         await server.ExecuteAsync(OneMoment.Accounts, schema, Cancellation);
         var changed = 0;
-        _lab.Reported = reported =>
+        _fixture.Reported = reported =>
         {
             // why at this step: all definitions have been read, and nothing is locked yet
             if (
@@ -124,11 +124,11 @@ public sealed class ChangedDefinitionTests(SharedMariaDb mariaDb, SharedMySql my
         await server.ExecuteAsync($"{OneMoment.Accounts}; CREATE VIEW last_ AS SELECT 1", schema, Cancellation);
         var account = await server.CreateUserAsync($"altered_{schema}", [grant], Cancellation);
         const string alter = "SET SESSION lock_wait_timeout = 30; ALTER TABLE a ADD COLUMN w INT";
-        _lab.Started = name =>
-            DumpLab.IsCode(name) ? server.ExecuteAsync(alter, schema, Cancellation) : Task.CompletedTask;
+        _fixture.Started = name =>
+            DumpFixture.IsCode(name) ? server.ExecuteAsync(alter, schema, Cancellation) : Task.CompletedTask;
 
         var options = new MySqlCaptureOptions { Schemas = [schema], Connections = 1 };
-        var failure = await Assert.ThrowsAnyAsync<DrException>(() => _lab.DumpAsync(server, options, account));
+        var failure = await Assert.ThrowsAnyAsync<DrException>(() => _fixture.DumpAsync(server, options, account));
 
         Assert.Contains("`a` was changed", failure.Message, StringComparison.Ordinal);
     }
@@ -140,20 +140,20 @@ public sealed class ChangedDefinitionTests(SharedMariaDb mariaDb, SharedMySql my
         var schema = await server.CreateSchemaAsync("", Cancellation);
         await server.ExecuteAsync($"{OneMoment.Accounts}; CREATE VIEW last_ AS SELECT 1", schema, Cancellation);
         const string empty = "SET SESSION lock_wait_timeout = 30; TRUNCATE TABLE a";
-        _lab.Started = name =>
-            DumpLab.IsCode(name) ? server.ExecuteAsync(empty, schema, Cancellation) : Task.CompletedTask;
+        _fixture.Started = name =>
+            DumpFixture.IsCode(name) ? server.ExecuteAsync(empty, schema, Cancellation) : Task.CompletedTask;
 
-        var dump = await _lab.DumpAsync(server, new MySqlCaptureOptions { Schemas = [schema], Connections = 1 });
+        var dump = await _fixture.DumpAsync(server, new MySqlCaptureOptions { Schemas = [schema], Connections = 1 });
 
         Assert.Equal(4, dump.Facts.Rows);
         Assert.Equal("0", await server.ScalarAsync("SELECT COUNT(*) FROM a", schema, Cancellation));
     }
 
-    public void Dispose() => _lab.Dispose();
+    public void Dispose() => _fixture.Dispose();
 
     private async Task<SqlServer> ServerAsync(bool isMySql) =>
         isMySql ? await mySql.GetAsync() : await mariaDb.GetAsync();
 
     private Task<Dump> DumpAsync(SqlServer server, string schema, SqlAccount account) =>
-        _lab.DumpAsync(server, new MySqlCaptureOptions { Schemas = [schema] }, account);
+        _fixture.DumpAsync(server, new MySqlCaptureOptions { Schemas = [schema] }, account);
 }

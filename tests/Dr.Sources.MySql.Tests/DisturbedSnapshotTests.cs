@@ -10,7 +10,7 @@ namespace Dr.Sources.MySql.Tests;
 [Collection(nameof(DumpCollection))]
 public sealed class DisturbedSnapshotTests(SharedMariaDb mariaDb) : IDisposable
 {
-    private readonly DumpLab _lab = new();
+    private readonly DumpFixture _fixture = new();
 
     private static CancellationToken Cancellation => TestContext.Current.CancellationToken;
 
@@ -25,10 +25,10 @@ public sealed class DisturbedSnapshotTests(SharedMariaDb mariaDb) : IDisposable
             + "CREATE TABLE new (id INT PRIMARY KEY); INSERT INTO new VALUES (1), (2)";
         await server.ExecuteAsync(tables, schema, Cancellation);
         var flushing = Task.CompletedTask;
-        _lab.Health = async () =>
+        _fixture.Health = async () =>
         {
             flushing = server.ExecuteAsync("FLUSH TABLES", schema, Cancellation);
-            await DumpLab.AwaitSessionAsync(server, "info = 'FLUSH TABLES' AND state LIKE 'Waiting%'");
+            await DumpFixture.AwaitSessionAsync(server, "info = 'FLUSH TABLES' AND state LIKE 'Waiting%'");
         };
 
         var dump = await DumpAsync(server, schema);
@@ -44,9 +44,9 @@ public sealed class DisturbedSnapshotTests(SharedMariaDb mariaDb) : IDisposable
         var schema = await server.CreateSchemaAsync("", Cancellation);
         await Dataset.FilledCattle.LoadAsync(server, schema, Cancellation);
         var account = await server.CreateUserAsync($"killed_{schema}", ["ALL ON *.*"], Cancellation);
-        var before = await DumpLab.DigestsAsync(server, schema);
+        var before = await DumpFixture.DigestsAsync(server, schema);
         var killed = false;
-        _lab.Started = async name =>
+        _fixture.Started = async name =>
         {
             if (!killed && name.ToString().Contains("10-data-00003", StringComparison.Ordinal))
             {
@@ -62,7 +62,7 @@ public sealed class DisturbedSnapshotTests(SharedMariaDb mariaDb) : IDisposable
         };
 
         var options = new MySqlCaptureOptions { Schemas = [schema], ChunkSize = 64 << 10 };
-        var dump = await _lab.DumpAsync(server, options, account);
+        var dump = await _fixture.DumpAsync(server, options, account);
 
         Assert.True(killed);
         Assert.Equal(before, dump.Digests);
@@ -75,7 +75,7 @@ public sealed class DisturbedSnapshotTests(SharedMariaDb mariaDb) : IDisposable
         var schema = await server.CreateSchemaAsync("", Cancellation);
         await Dataset.FilledCattle.LoadAsync(server, schema, Cancellation);
         var account = await server.CreateUserAsync($"gone_{schema}", ["ALL ON *.*"], Cancellation);
-        _lab.Health = () => server.KillConnectionsAsync(account.User, Cancellation);
+        _fixture.Health = () => server.KillConnectionsAsync(account.User, Cancellation);
 
         var failure = await Assert.ThrowsAsync<SourceUnavailableException>(() => DumpAsync(server, schema, account));
 
@@ -95,13 +95,13 @@ public sealed class DisturbedSnapshotTests(SharedMariaDb mariaDb) : IDisposable
             Cancellation
         );
         Task write = Task.CompletedTask;
-        _lab.Health = async () =>
+        _fixture.Health = async () =>
         {
             write = server.ExecuteAsync("INSERT INTO m VALUES (2)", schema, Cancellation);
-            await DumpLab.AwaitSessionAsync(server, "state LIKE 'Waiting for table%'");
+            await DumpFixture.AwaitSessionAsync(server, "state LIKE 'Waiting for table%'");
         };
-        _lab.Started = name =>
-            DumpLab.IsCode(name) ? write.WaitAsync(Waiting.WaitTimeout, Cancellation) : Task.CompletedTask;
+        _fixture.Started = name =>
+            DumpFixture.IsCode(name) ? write.WaitAsync(Waiting.WaitTimeout, Cancellation) : Task.CompletedTask;
 
         var dump = await DumpAsync(server, schema);
 
@@ -122,8 +122,8 @@ public sealed class DisturbedSnapshotTests(SharedMariaDb mariaDb) : IDisposable
         Assert.DoesNotContain(account.Password, failure.ToString(), StringComparison.Ordinal);
     }
 
-    public void Dispose() => _lab.Dispose();
+    public void Dispose() => _fixture.Dispose();
 
     private Task<Dump> DumpAsync(SqlServer server, string schema, SqlAccount? account = null) =>
-        _lab.DumpAsync(server, new MySqlCaptureOptions { Schemas = [schema] }, account);
+        _fixture.DumpAsync(server, new MySqlCaptureOptions { Schemas = [schema] }, account);
 }

@@ -15,7 +15,7 @@ namespace Dr.Sources.MySql.Tests;
 [Collection(nameof(DumpCollection))]
 public sealed partial class DumpTests(SharedMariaDb mariaDb, SharedMySql mySql) : IDisposable
 {
-    private readonly DumpLab _lab = new();
+    private readonly DumpFixture _fixture = new();
 
     private static CancellationToken Cancellation => TestContext.Current.CancellationToken;
 
@@ -30,7 +30,7 @@ public sealed partial class DumpTests(SharedMariaDb mariaDb, SharedMySql mySql) 
     [Fact]
     public async Task A_missing_schema_is_a_retryable_backup_failure()
     {
-        await using var session = await DumpLab.OpenAsync(await mariaDb.GetAsync());
+        await using var session = await DumpFixture.OpenAsync(await mariaDb.GetAsync());
 
         var gone = await Assert.ThrowsAsync<DrException>(() =>
             new SchemaReader(session).ReadAsync("gone", Cancellation)
@@ -48,7 +48,7 @@ public sealed partial class DumpTests(SharedMariaDb mariaDb, SharedMySql mySql) 
         SqlServer server = isMySql ? await mySql.GetAsync() : await mariaDb.GetAsync();
         var schema = await server.CreateSchemaAsync("", Cancellation);
         await Dataset.EdgeCaseTables.LoadAsync(server, schema, Cancellation);
-        await using var session = await DumpLab.OpenAsync(server);
+        await using var session = await DumpFixture.OpenAsync(server);
         var model = await new SchemaReader(session).ReadAsync(schema, Cancellation);
         var kinds = new HashSet<KeyType>();
         var most = 0;
@@ -118,7 +118,7 @@ public sealed partial class DumpTests(SharedMariaDb mariaDb, SharedMySql mySql) 
             "CREATE TABLE a (id UUID PRIMARY KEY); CREATE TABLE b (id ENUM('b', 'a') PRIMARY KEY); "
             + "CREATE TABLE c (id FLOAT PRIMARY KEY); CREATE TABLE d (id INT PRIMARY KEY)";
         await server.ExecuteAsync(tables, schema, Cancellation);
-        await using var session = await DumpLab.OpenAsync(server);
+        await using var session = await DumpFixture.OpenAsync(server);
         var model = await new SchemaReader(session).ReadAsync(schema, Cancellation);
 
         var reported = ModelFindings.Of(model, chunkSize: 1).Where(finding => finding.Code == "mysql.no-key");
@@ -139,7 +139,7 @@ public sealed partial class DumpTests(SharedMariaDb mariaDb, SharedMySql mySql) 
             "CREATE TABLE t (id INT PRIMARY KEY COMMENT 'why?', plain VARCHAR(9) DEFAULT 'é€', face VARCHAR(9) DEFAULT '😀', "
             + "octets VARBINARY(9) DEFAULT 0x80FF, mood ENUM('😀', 'x'))";
         await server.ExecuteAsync($"{table}; {row}", schema, Cancellation);
-        await using var session = await DumpLab.OpenAsync(server);
+        await using var session = await DumpFixture.OpenAsync(server);
         var model = await new SchemaReader(session).ReadAsync(schema, Cancellation);
         var described = model.Tables.Single().Definition;
         var again = await server.CreateSchemaAsync("CHARACTER SET utf8mb4", Cancellation);
@@ -179,7 +179,7 @@ public sealed partial class DumpTests(SharedMariaDb mariaDb, SharedMySql mySql) 
             await Dataset.EdgeCaseTables.LoadAsync(server, schema, Cancellation);
         }
 
-        var dump = await _lab.DumpAsync(my, new MySqlCaptureOptions { Schemas = [schema] });
+        var dump = await _fixture.DumpAsync(my, new MySqlCaptureOptions { Schemas = [schema] });
         var emptied = dump.Schema.Tables.Select(table =>
             $"DELETE FROM `{table.Name.Replace("`", "``", StringComparison.Ordinal)}`"
         );
@@ -189,14 +189,14 @@ public sealed partial class DumpTests(SharedMariaDb mariaDb, SharedMySql mySql) 
             await maria.LoadAsync(file, null, Cancellation);
         }
 
-        var moved = await DumpLab.DigestsAsync(maria, schema);
+        var moved = await DumpFixture.DigestsAsync(maria, schema);
         Assert.NotEqual(dump.Digests[signed], moved[signed]);
         // MariaDB cannot store a negative zero. That is the only difference between the two.
         await my.ExecuteAsync($"UPDATE {signed} SET f = 0, ff = 0, d = 0, dd = 0 WHERE id = 8", schema, Cancellation);
-        Assert.Equal(Lines(await DumpLab.DigestsAsync(my, schema)), Lines(moved));
+        Assert.Equal(Lines(await DumpFixture.DigestsAsync(my, schema)), Lines(moved));
     }
 
-    public void Dispose() => _lab.Dispose();
+    public void Dispose() => _fixture.Dispose();
 
     private static async Task<(MySqlSession Session, string Schema, TableModel Table)> TableAsync(
         SqlServer server,
@@ -205,7 +205,7 @@ public sealed partial class DumpTests(SharedMariaDb mariaDb, SharedMySql mySql) 
     {
         var schema = await server.CreateSchemaAsync("", Cancellation);
         await server.ExecuteAsync(rows, schema, Cancellation);
-        var session = await DumpLab.OpenAsync(server);
+        var session = await DumpFixture.OpenAsync(server);
         var model = await new SchemaReader(session).ReadAsync(schema, Cancellation);
         return (session, schema, Assert.Single(model.Tables));
     }
@@ -242,9 +242,9 @@ public sealed partial class DumpTests(SharedMariaDb mariaDb, SharedMySql mySql) 
     {
         var schema = await server.CreateSchemaAsync("CHARACTER SET utf8mb3 COLLATE utf8mb3_general_ci", Cancellation);
         await Dataset.EdgeCasesOf(server).LoadAsync(server, schema, Cancellation);
-        var before = await DumpLab.DigestsAsync(server, schema);
+        var before = await DumpFixture.DigestsAsync(server, schema);
         var made = await DefinitionsAsync(server, schema);
-        var dump = await _lab.DumpAsync(server, new MySqlCaptureOptions { Schemas = [schema], ChunkSize = 1 << 20 });
+        var dump = await _fixture.DumpAsync(server, new MySqlCaptureOptions { Schemas = [schema], ChunkSize = 1 << 20 });
         await server.ExecuteAsync($"DROP DATABASE {schema}", null, Cancellation);
 
         foreach (var file in dump.Files)
@@ -254,7 +254,7 @@ public sealed partial class DumpTests(SharedMariaDb mariaDb, SharedMySql mySql) 
         }
 
         Assert.Equal(Lines(before), Lines(dump.Digests));
-        Assert.Equal(Lines(before), Lines(await DumpLab.DigestsAsync(server, schema)));
+        Assert.Equal(Lines(before), Lines(await DumpFixture.DigestsAsync(server, schema)));
         Assert.Equal(made, await DefinitionsAsync(server, schema));
         Assert.Equal(dump.Facts.Rows, before.Values.Sum(digest => digest.Rows));
     }
@@ -262,7 +262,7 @@ public sealed partial class DumpTests(SharedMariaDb mariaDb, SharedMySql mySql) 
     /// <summary>All definitions in the schema as Dr reads them, except broken views, which cannot be recreated.</summary>
     private static async Task<IReadOnlyList<string>> DefinitionsAsync(SqlServer server, string schema)
     {
-        await using var session = await DumpLab.OpenAsync(server);
+        await using var session = await DumpFixture.OpenAsync(server);
         var model = await new SchemaReader(session).ReadAsync(schema, Cancellation);
         return
         [

@@ -23,7 +23,7 @@ public sealed class ForeignTlsTests
         await server.ExecuteAsync(Foreign, null, Cancellation);
         await using var proxy = FaultProxy.Before(server.Address, SqlServer.Port);
         // why in capitals: any host name other than localhost is treated as a remote machine
-        var across = DumpLab.Connection(server) with
+        var across = DumpFixture.Connection(server) with
         {
             Host = "LOCALHOST",
             Port = proxy.Port,

@@ -15,7 +15,7 @@ public sealed class GaleraAccountTests(SharedGalera shared)
     public async Task A_node_that_the_account_may_not_desync_is_still_captured_and_this_is_reported()
     {
         var galera = await shared.GetAsync();
-        using var lab = new DumpLab();
+        using var fixture = new DumpFixture();
         var (written, node) = (galera.Nodes[0], galera.Nodes[2]);
         var schema = await written.CreateSchemaAsync("", Cancellation);
         await written.ExecuteAsync(
@@ -29,12 +29,12 @@ public sealed class GaleraAccountTests(SharedGalera shared)
         var options = new MySqlCaptureOptions { Schemas = [schema] };
 
         var inspection = await ServerCheck.RunAsync(
-            DumpLab.Connection(node, account),
+            DumpFixture.Connection(node, account),
             options,
             _ => null,
             Cancellation
         );
-        var dump = await lab.DumpAsync(node, options, account);
+        var dump = await fixture.DumpAsync(node, options, account);
 
         Assert.Single(inspection.Findings, finding => finding.Code == "mysql.no-desync");
         Assert.Single(dump.Report.Findings, finding => finding.Code == "mysql.no-desync");

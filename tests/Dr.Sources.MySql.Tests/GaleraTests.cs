@@ -21,7 +21,7 @@ public sealed class GaleraTests(SharedGalera shared)
     public async Task A_node_is_desynced_only_while_it_is_read_and_the_next_run_cleans_up_after_a_crashed_one()
     {
         var galera = await shared.GetAsync();
-        using var lab = new DumpLab();
+        using var fixture = new DumpFixture();
         var node = galera.Nodes[2];
         var schema = await galera.Nodes[0].CreateSchemaAsync("", Cancellation);
         await Dataset.FilledCattle.LoadAsync(galera.Nodes[0], schema, Cancellation);
@@ -30,18 +30,18 @@ public sealed class GaleraTests(SharedGalera shared)
         var options = new MySqlCaptureOptions { Schemas = [schema] };
         var during = "";
         IReadOnlyList<string> reported = [];
-        lab.Health = async () => (during, reported) = (await DesyncAsync(node), await CodesAsync(node, schema));
+        fixture.Health = async () => (during, reported) = (await DesyncAsync(node), await CodesAsync(node, schema));
 
-        var dump = await lab.DumpAsync(node, options);
+        var dump = await fixture.DumpAsync(node, options);
 
         Assert.Equal("ON", during);
         Assert.DoesNotContain("mysql.desync-left", reported);
         Assert.Equal("OFF", await DesyncAsync(node));
         Assert.Equal("galera", dump.Facts.Role);
         Assert.Contains(':', dump.Facts.Position!.Galera!);
-        Assert.Equal(await DumpLab.DigestsAsync(galera.Nodes[1], schema), dump.Digests);
+        Assert.Equal(await DumpFixture.DigestsAsync(galera.Nodes[1], schema), dump.Digests);
 
-        await DieAsync(lab, node, options);
+        await DieAsync(fixture, node, options);
         Assert.Equal("ON", await DesyncAsync(node));
         await Waiting.UntilAsync(
             "a check tells of it",
@@ -49,8 +49,8 @@ public sealed class GaleraTests(SharedGalera shared)
             async _ => (await CodesAsync(node, schema)).Contains("mysql.desync-left"),
             Cancellation
         );
-        lab.Health = () => Task.CompletedTask;
-        var next = await lab.DumpAsync(node, options);
+        fixture.Health = () => Task.CompletedTask;
+        var next = await fixture.DumpAsync(node, options);
 
         Assert.Contains(next.Report.Findings, finding => finding.Code == "mysql.desync-left");
         Assert.Equal("OFF", await DesyncAsync(node));
@@ -60,10 +60,10 @@ public sealed class GaleraTests(SharedGalera shared)
     public async Task A_node_is_resynced_even_if_its_connections_are_lost()
     {
         var galera = await shared.GetAsync();
-        using var lab = new DumpLab();
+        using var fixture = new DumpFixture();
         var node = galera.Nodes[2];
         var schema = await TableAsync(galera, node);
-        var capture = await lab.Source(node, new MySqlCaptureOptions { Schemas = [schema] }).BeginAsync(Cancellation);
+        var capture = await fixture.Source(node, new MySqlCaptureOptions { Schemas = [schema] }).BeginAsync(Cancellation);
         var during = await DesyncAsync(node);
 
         await node.KillConnectionsAsync(node.Root.User, Cancellation);
@@ -76,26 +76,26 @@ public sealed class GaleraTests(SharedGalera shared)
     public async Task A_node_that_dies_while_it_is_read_is_reported_and_captured_again_after_it_restarts()
     {
         var galera = await shared.GetAsync();
-        using var lab = new DumpLab();
+        using var fixture = new DumpFixture();
         var node = galera.Nodes[2];
         var schema = await galera.Nodes[0].CreateSchemaAsync("", Cancellation);
         await Dataset.FilledCattle.LoadAsync(galera.Nodes[0], schema, Cancellation);
         await GaleraCluster.AwaitSyncedAsync(node, cancellationToken: Cancellation);
         var options = new MySqlCaptureOptions { Schemas = [schema], ChunkSize = 64 << 10 };
-        lab.Started = name =>
+        fixture.Started = name =>
             $"{name}".Contains("10-data-00003", StringComparison.Ordinal)
                 ? node.KillAsync(Cancellation)
                 : Task.CompletedTask;
 
-        var failure = await Assert.ThrowsAnyAsync<DrException>(() => lab.DumpAsync(node, options));
+        var failure = await Assert.ThrowsAnyAsync<DrException>(() => fixture.DumpAsync(node, options));
 
         await node.StartAgainAsync(Cancellation);
         await galera.AwaitAllSyncedAsync(Cancellation);
-        lab.Started = _ => Task.CompletedTask;
-        var next = await lab.DumpAsync(node, options);
+        fixture.Started = _ => Task.CompletedTask;
+        var next = await fixture.DumpAsync(node, options);
         Assert.Contains(node.Address, failure.Message, StringComparison.Ordinal);
         Assert.Equal("OFF", await DesyncAsync(node));
-        Assert.Equal(await DumpLab.DigestsAsync(galera.Nodes[1], schema), next.Digests);
+        Assert.Equal(await DumpFixture.DigestsAsync(galera.Nodes[1], schema), next.Digests);
     }
 
     [Theory]
@@ -105,10 +105,10 @@ public sealed class GaleraTests(SharedGalera shared)
     public async Task A_definition_change_through_another_node_is_detected(string change)
     {
         var galera = await shared.GetAsync();
-        using var lab = new DumpLab();
+        using var fixture = new DumpFixture();
         var (node, other) = (galera.Nodes[2], galera.Nodes[0]);
         var schema = await TableAsync(galera, node);
-        lab.Health = async () =>
+        fixture.Health = async () =>
         {
             await other.ExecuteAsync(change, schema, Cancellation);
             // why: DDL is applied in the same order on every node, so a node that has this change has the other one too
@@ -122,7 +122,7 @@ public sealed class GaleraTests(SharedGalera shared)
         };
 
         var options = new MySqlCaptureOptions { Schemas = [schema] };
-        var failure = await Assert.ThrowsAnyAsync<DrException>(() => lab.DumpAsync(node, options));
+        var failure = await Assert.ThrowsAnyAsync<DrException>(() => fixture.DumpAsync(node, options));
 
         Assert.Contains("definitions", failure.Hint, StringComparison.Ordinal);
         Assert.Equal("OFF", await DesyncAsync(node));
@@ -132,14 +132,14 @@ public sealed class GaleraTests(SharedGalera shared)
     public async Task The_dump_of_a_node_locked_by_another_session_times_out_and_the_node_is_resynced()
     {
         var galera = await shared.GetAsync();
-        using var lab = new DumpLab { Clock = new Recovery.HastyClock() };
+        using var fixture = new DumpFixture { Clock = new Recovery.HastyClock() };
         var node = galera.Nodes[2];
         var schema = await TableAsync(galera, node);
         await using var holder = await node.OpenAsync(schema, cancellationToken: Cancellation);
         await new MySqlCommand("BACKUP STAGE START", holder).ExecuteNonQueryAsync(Cancellation);
 
         var options = new MySqlCaptureOptions { Schemas = [schema], LockTimeout = TimeSpan.FromSeconds(1) };
-        var failure = await Assert.ThrowsAnyAsync<DrException>(() => lab.DumpAsync(node, options));
+        var failure = await Assert.ThrowsAnyAsync<DrException>(() => fixture.DumpAsync(node, options));
 
         Assert.Contains("1205", failure.Message, StringComparison.Ordinal);
         Assert.Equal("OFF", await DesyncAsync(node));
@@ -150,7 +150,7 @@ public sealed class GaleraTests(SharedGalera shared)
     public async Task A_node_with_wsrep_sync_wait_is_captured_while_other_nodes_receive_writes()
     {
         var galera = await shared.GetAsync();
-        using var lab = new DumpLab();
+        using var fixture = new DumpFixture();
         var node = galera.Nodes[2];
         var schema = await TableAsync(galera, node);
         using var enough = CancellationTokenSource.CreateLinkedTokenSource(Cancellation);
@@ -158,8 +158,8 @@ public sealed class GaleraTests(SharedGalera shared)
         var writing = WriteAsync(galera.Nodes[0], schema, enough.Token);
         try
         {
-            var dump = await lab.DumpAsync(node, new MySqlCaptureOptions { Schemas = [schema] });
-            var seen = await DumpLab.AskEachAsync(node, schema, $"SELECT COUNT(*) FROM {schema}.t");
+            var dump = await fixture.DumpAsync(node, new MySqlCaptureOptions { Schemas = [schema] });
+            var seen = await DumpFixture.AskEachAsync(node, schema, $"SELECT COUNT(*) FROM {schema}.t");
 
             Assert.Equal("backup-stage", dump.Facts.LockStrategy);
             Assert.NotEqual(0, dump.Facts.Rows);
@@ -177,15 +177,15 @@ public sealed class GaleraTests(SharedGalera shared)
     public async Task A_desync_set_by_another_client_is_reported_and_left_in_place()
     {
         var galera = await shared.GetAsync();
-        using var lab = new DumpLab();
+        using var fixture = new DumpFixture();
         var node = galera.Nodes[2];
         var schema = await TableAsync(galera, node);
         var options = new MySqlCaptureOptions { Schemas = [schema] };
         // why: a desync that Dr has ended must leave no marker that makes Dr treat the next desync as its own
-        await lab.DumpAsync(node, options);
+        await fixture.DumpAsync(node, options);
         await node.ExecuteAsync("SET GLOBAL wsrep_desync = ON", null, Cancellation);
 
-        var dump = await lab.DumpAsync(node, options);
+        var dump = await fixture.DumpAsync(node, options);
 
         Assert.Contains(dump.Report.Findings, finding => finding.Code == "mysql.desynced");
         Assert.Equal("ON", await DesyncAsync(node));
@@ -217,14 +217,14 @@ public sealed class GaleraTests(SharedGalera shared)
     public async Task The_writer_node_stays_in_service_while_it_is_read()
     {
         var galera = await shared.GetAsync();
-        using var lab = new DumpLab();
+        using var fixture = new DumpFixture();
         var node = galera.Nodes[0];
         var schema = await node.CreateSchemaAsync("", Cancellation);
         await Dataset.FilledCattle.LoadAsync(node, schema, Cancellation);
         var during = "";
-        lab.Health = async () => during = await DesyncAsync(node);
+        fixture.Health = async () => during = await DesyncAsync(node);
 
-        var dump = await lab.DumpAsync(node, new MySqlCaptureOptions { Schemas = [schema] });
+        var dump = await fixture.DumpAsync(node, new MySqlCaptureOptions { Schemas = [schema] });
 
         Assert.Equal("OFF", during);
         Assert.Contains(dump.Report.Findings, finding => finding.Code == "mysql.galera-writer");
@@ -248,7 +248,7 @@ public sealed class GaleraTests(SharedGalera shared)
 
     private static Task<ServerInspection> InspectAsync(SqlServer node, string schema) =>
         ServerCheck.RunAsync(
-            DumpLab.Connection(node),
+            DumpFixture.Connection(node),
             new MySqlCaptureOptions { Schemas = [schema] },
             _ => null,
             Cancellation
@@ -282,11 +282,11 @@ public sealed class GaleraTests(SharedGalera shared)
     }
 
     /// <summary>The state after a machine crashes or loses its network: the node stays desynced.</summary>
-    private static async Task DieAsync(DumpLab lab, SqlServer node, MySqlCaptureOptions options)
+    private static async Task DieAsync(DumpFixture fixture, SqlServer node, MySqlCaptureOptions options)
     {
         await using var proxy = FaultProxy.Before(node.Address, SqlServer.Port);
-        var connection = DumpLab.Connection(node) with { Host = "127.0.0.1", Port = proxy.Port };
-        var source = new MySqlSource(connection, options, _ => null, lab, TimeProvider.System);
+        var connection = DumpFixture.Connection(node) with { Host = "127.0.0.1", Port = proxy.Port };
+        var source = new MySqlSource(connection, options, _ => null, fixture, TimeProvider.System);
         var capture = await source.BeginAsync(Cancellation);
         await proxy.RefuseAsync();
         await capture.DisposeAsync();

@@ -12,7 +12,7 @@ namespace Dr.Sources.MySql.Tests;
 [Collection(nameof(DumpCollection))]
 public sealed class HeldUpMomentTests(SharedMariaDb mariaDb, SharedMySql mySql) : IDisposable
 {
-    private readonly DumpLab _lab = new();
+    private readonly DumpFixture _fixture = new();
 
     private static CancellationToken Cancellation => TestContext.Current.CancellationToken;
 
@@ -26,11 +26,11 @@ public sealed class HeldUpMomentTests(SharedMariaDb mariaDb, SharedMySql mySql) 
         var account = await server.CreateUserAsync($"patient_{schema}", rights, Cancellation);
         await using var slow = await server.OpenAsync(schema, cancellationToken: Cancellation);
         var running = new MySqlCommand("SELECT SLEEP(600), 'private'", slow).ExecuteScalarAsync(Cancellation);
-        await DumpLab.AwaitSessionAsync(server, $"id = {slow.ServerThread} AND time >= 2");
+        await DumpFixture.AwaitSessionAsync(server, $"id = {slow.ServerThread} AND time >= 2");
 
         var options = new MySqlCaptureOptions { Schemas = [schema], LongestQuery = TimeSpan.FromSeconds(1) };
         var failure = await Assert.ThrowsAsync<SourceUnavailableException>(() =>
-            _lab.DumpAsync(server, options, account)
+            _fixture.DumpAsync(server, options, account)
         );
 
         Assert.Contains($"KILL {slow.ServerThread}", failure.Hint, StringComparison.Ordinal);
@@ -60,14 +60,14 @@ public sealed class HeldUpMomentTests(SharedMariaDb mariaDb, SharedMySql mySql) 
 
         await using var writer = await server.OpenAsync(schema, cancellationToken: Cancellation);
         var writing = await BeginAsync(server, writer, "UPDATE a SET v = SLEEP(600)");
-        _lab.Clock = new Recovery.HastyClock();
+        _fixture.Clock = new Recovery.HastyClock();
         var options = new MySqlCaptureOptions
         {
             Schemas = [schema],
             LockTimeout = TimeSpan.FromSeconds(1),
             LongestQuery = TimeSpan.FromSeconds(1),
         };
-        var late = await Assert.ThrowsAsync<SourceUnavailableException>(() => _lab.DumpAsync(server, options));
+        var late = await Assert.ThrowsAsync<SourceUnavailableException>(() => _fixture.DumpAsync(server, options));
 
         Assert.Contains($"KILL {writer.ServerThread}", late.Hint, StringComparison.Ordinal);
         await server.ExecuteAsync($"KILL {writer.ServerThread}", null, Cancellation);
@@ -112,7 +112,7 @@ public sealed class HeldUpMomentTests(SharedMariaDb mariaDb, SharedMySql mySql) 
         await server.ExecuteAsync(OneMoment.Accounts, schema, Cancellation);
         string[] rights = [$"SELECT, SHOW VIEW, TRIGGER, EVENT{right} ON *.*"];
         var account = await server.CreateUserAsync($"refused_{schema}", rights, Cancellation);
-        var dialer = new MySqlDialer(DumpLab.Connection(server, account), _ => null);
+        var dialer = new MySqlDialer(DumpFixture.Connection(server, account), _ => null);
         var control = await dialer.OpenAsync(Cancellation);
         var model = await new SchemaReader(control).ReadAsync(schema, Cancellation);
         var survey = await ServerSurvey.ReadAsync(control, Cancellation);
@@ -134,10 +134,10 @@ public sealed class HeldUpMomentTests(SharedMariaDb mariaDb, SharedMySql mySql) 
         var server = await mariaDb.GetAsync();
         var schema = await server.CreateSchemaAsync("", Cancellation);
         await server.ExecuteAsync(OneMoment.Accounts, schema, Cancellation);
-        await using var control = await DumpLab.OpenAsync(server);
-        await using var reader = await DumpLab.OpenAsync(server);
-        await using var keeper = await DumpLab.OpenAsync(server);
-        await using var opener = await DumpLab.OpenAsync(server);
+        await using var control = await DumpFixture.OpenAsync(server);
+        await using var reader = await DumpFixture.OpenAsync(server);
+        await using var keeper = await DumpFixture.OpenAsync(server);
+        await using var opener = await DumpFixture.OpenAsync(server);
         var survey = await ServerSurvey.ReadAsync(control, Cancellation);
         var options = new MySqlCaptureOptions { Schemas = [schema] };
         // why: the keeper fails to lock the missing table only after all other sessions have started
@@ -171,10 +171,10 @@ public sealed class HeldUpMomentTests(SharedMariaDb mariaDb, SharedMySql mySql) 
         await server.ExecuteAsync(OneMoment.Accounts, schema, Cancellation);
         await using var holder = await server.OpenAsync(schema, cancellationToken: Cancellation);
         await new MySqlCommand(holds, holder).ExecuteNonQueryAsync(Cancellation);
-        _lab.Clock = new Recovery.HastyClock();
+        _fixture.Clock = new Recovery.HastyClock();
 
         var options = new MySqlCaptureOptions { Schemas = [schema], LockTimeout = TimeSpan.FromSeconds(1) };
-        var failure = await Assert.ThrowsAnyAsync<DrException>(() => _lab.DumpAsync(server, options));
+        var failure = await Assert.ThrowsAnyAsync<DrException>(() => _fixture.DumpAsync(server, options));
 
         Assert.Contains("1205", failure.Message, StringComparison.Ordinal);
         await new MySqlCommand(releases, holder).ExecuteNonQueryAsync(Cancellation);
@@ -205,14 +205,14 @@ public sealed class HeldUpMomentTests(SharedMariaDb mariaDb, SharedMySql mySql) 
         Assert.Equal(5, dump.Facts.Rows);
     }
 
-    public void Dispose() => _lab.Dispose();
+    public void Dispose() => _fixture.Dispose();
 
     /// <summary>Starts a statement that sleeps on a table, and waits until it has run for a second.</summary>
     /// <returns>A task that completes when the statement ends.</returns>
     private static async Task<Task> BeginAsync(SqlServer server, MySqlConnection connection, string statement)
     {
         var running = new MySqlCommand(statement, connection).ExecuteNonQueryAsync(Cancellation);
-        await DumpLab.AwaitSessionAsync(
+        await DumpFixture.AwaitSessionAsync(
             server,
             $"id = {connection.ServerThread} AND time >= 1 AND state = 'User sleep'"
         );
@@ -233,5 +233,5 @@ public sealed class HeldUpMomentTests(SharedMariaDb mariaDb, SharedMySql mySql) 
         isMySql ? await mySql.GetAsync() : await mariaDb.GetAsync();
 
     private Task<Dump> DumpAsync(SqlServer server, string schema, SqlAccount? account = null) =>
-        _lab.DumpAsync(server, new MySqlCaptureOptions { Schemas = [schema] }, account);
+        _fixture.DumpAsync(server, new MySqlCaptureOptions { Schemas = [schema] }, account);
 }

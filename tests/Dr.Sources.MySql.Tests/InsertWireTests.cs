@@ -27,7 +27,7 @@ public sealed class InsertWireTests(SharedMariaDb mariaDb)
         var server = await mariaDb.GetAsync();
         var schema = await server.CreateSchemaAsync("CHARACTER SET utf8mb4", Cancellation);
         await Dataset.EdgeCasesOf(server).LoadAsync(server, schema, Cancellation);
-        await using var session = await DumpLab.OpenAsync(server);
+        await using var session = await DumpFixture.OpenAsync(server);
         var tables = (await new SchemaReader(session).ReadAsync(schema, Cancellation)).Tables;
         var kinds = new HashSet<ColumnKind>();
 
@@ -57,7 +57,7 @@ public sealed class InsertWireTests(SharedMariaDb mariaDb)
         var schema = await server.CreateSchemaAsync("", Cancellation);
         await server.ExecuteAsync("SET GLOBAL max_prepared_stmt_count = 0", null, Cancellation);
         await server.ExecuteAsync("CREATE TABLE t (id INT PRIMARY KEY, v VARCHAR(200))", schema, Cancellation);
-        await using var session = await DumpLab.OpenAsync(server);
+        await using var session = await DumpFixture.OpenAsync(server);
         await session.ExecuteAsync($"USE {schema}", Attempted, Cancellation);
         var rows = Enumerable.Range(1, 5000).Select(id => $"({id},'{new string('x', 100)}')");
         var insert = Encoding.UTF8.GetBytes($"INSERT INTO `t` (`id`,`v`) VALUES\n{string.Join(",\n", rows)}");

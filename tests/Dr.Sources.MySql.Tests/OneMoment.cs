@@ -6,7 +6,7 @@ using Dr.Testing.Servers;
 namespace Dr.Sources.MySql.Tests;
 
 /// <summary>Verifies that a dump is consistent while money moves between two tables.</summary>
-internal sealed class OneMoment(DumpLab lab)
+internal sealed class OneMoment(DumpFixture fixture)
 {
     public const string Accounts =
         "CREATE TABLE a (id INT PRIMARY KEY, v INT); CREATE TABLE b (id INT PRIMARY KEY, v INT); "
@@ -26,11 +26,11 @@ internal sealed class OneMoment(DumpLab lab)
             .Range(1, 3)
             .Select(writer => MoveAsync(server, schema, writer, () => Interlocked.Increment(ref moved), enough.Token))
             .ToList();
-        lab.Started = _ => GoOnAsync();
+        fixture.Started = _ => GoOnAsync();
 
         await GoOnAsync();
-        var left = await DumpLab.AskEachAsync(server, schema, $"SELECT SUM(v) FROM {schema}.a", account);
-        var dump = await lab.DumpAsync(server, new MySqlCaptureOptions { Schemas = [schema], ChunkSize = 1 }, account);
+        var left = await DumpFixture.AskEachAsync(server, schema, $"SELECT SUM(v) FROM {schema}.a", account);
+        var dump = await fixture.DumpAsync(server, new MySqlCaptureOptions { Schemas = [schema], ChunkSize = 1 }, account);
 
         await enough.CancelAsync();
         await Task.WhenAll(writers);

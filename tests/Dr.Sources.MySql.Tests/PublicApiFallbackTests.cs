@@ -19,7 +19,7 @@ public sealed class PublicApiFallbackTests(SharedMariaDb mariaDb, SharedMySql my
     [Fact]
     public async Task The_pinned_MySqlConnector_has_the_private_members_of_the_fast_path()
     {
-        await using var session = await DumpLab.OpenAsync(await mariaDb.GetAsync());
+        await using var session = await DumpFixture.OpenAsync(await mariaDb.GetAsync());
 
         Assert.True(session.HasFastPath, "adapt the accessors in StatementWire to this version of MySqlConnector");
     }
@@ -32,7 +32,7 @@ public sealed class PublicApiFallbackTests(SharedMariaDb mariaDb, SharedMySql my
         SqlServer server = isMySql ? await mySql.GetAsync() : await mariaDb.GetAsync();
         var schema = await server.CreateSchemaAsync("CHARACTER SET utf8mb4", Cancellation);
         await Dataset.EdgeCasesOf(server).LoadAsync(server, schema, Cancellation);
-        await using var fast = await DumpLab.OpenAsync(server);
+        await using var fast = await DumpFixture.OpenAsync(server);
         await using var fallback = await OpenFallbackAsync(server);
         var tables = (await new SchemaReader(fast).ReadAsync(schema, Cancellation)).Tables;
         Assert.NotEmpty(tables);
@@ -81,7 +81,7 @@ public sealed class PublicApiFallbackTests(SharedMariaDb mariaDb, SharedMySql my
 
     private static async Task<MySqlSession> OpenFallbackAsync(SqlServer server)
     {
-        var session = await DumpLab.OpenAsync(server);
+        var session = await DumpFixture.OpenAsync(server);
         session.HasFastPath = false;
         return session;
     }
@@ -109,7 +109,7 @@ public sealed class PublicApiFallbackTests(SharedMariaDb mariaDb, SharedMySql my
     {
         var copy = source with { Schema = await server.CreateSchemaAsync("CHARACTER SET utf8mb4", Cancellation) };
         var columns = Sql.Names(source.Columns.Select(column => column.Facts.Name));
-        await using var session = await DumpLab.OpenAsync(server);
+        await using var session = await DumpFixture.OpenAsync(server);
         session.HasFastPath = hasFastPath;
         await session.ExecuteAsync($"USE {copy.Schema}", Attempted, Cancellation);
         await session.ExecuteAsync(SessionHeader.Settings("binary"), Attempted, Cancellation);
@@ -127,7 +127,7 @@ public sealed class PublicApiFallbackTests(SharedMariaDb mariaDb, SharedMySql my
         }
 
         await session.CommitAsync(Attempted, Cancellation);
-        await using var other = await DumpLab.OpenAsync(server);
+        await using var other = await DumpFixture.OpenAsync(server);
         return (rows, await TableDigests.ComputeAsync(other, copy, Cancellation));
     }
 }

@@ -25,7 +25,7 @@ public sealed class QuotedValuesTests(SharedMariaDb mariaDb, SharedMySql mySql)
             schema,
             Cancellation
         );
-        await using var session = await DumpLab.OpenAsync(server);
+        await using var session = await DumpFixture.OpenAsync(server);
         await session.ExecuteAsync($"USE {schema}", "use it", Cancellation);
         await session.ExecuteAsync("SET SESSION sql_mode = 'STRICT_ALL_TABLES'", "be strict", Cancellation);
         foreach (

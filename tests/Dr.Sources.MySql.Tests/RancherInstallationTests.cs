@@ -9,7 +9,7 @@ public sealed class RancherInstallationTests(SharedMariaDb mariaDb) : IDisposabl
 {
     private const string Id = "5b0f8a52-6f0e-4c1b-8d53-0a1f6f1f2c77";
     private const string OfRancher = "name VARCHAR(99) PRIMARY KEY, value MEDIUMTEXT";
-    private readonly DumpLab _lab = new();
+    private readonly DumpFixture _fixture = new();
 
     private static CancellationToken Cancellation => TestContext.Current.CancellationToken;
 
@@ -30,8 +30,8 @@ public sealed class RancherInstallationTests(SharedMariaDb mariaDb) : IDisposabl
         await server.ExecuteAsync(table, schema, Cancellation);
         var options = new MySqlCaptureOptions { Schemas = [schema] };
 
-        var dump = await _lab.DumpAsync(server, options);
-        var inspection = await ServerCheck.RunAsync(DumpLab.Connection(server), options, _ => null, Cancellation);
+        var dump = await _fixture.DumpAsync(server, options);
+        var inspection = await ServerCheck.RunAsync(DumpFixture.Connection(server), options, _ => null, Cancellation);
 
         Assert.Equal(expected, MySqlOptions.Identity.Of(dump.Report.Facts));
         Assert.Equal(expected, inspection.Survey.Rancher?.Id);
@@ -53,10 +53,10 @@ public sealed class RancherInstallationTests(SharedMariaDb mariaDb) : IDisposabl
         var table = $"CREATE TABLE setting ({OfRancher}); INSERT INTO setting VALUES ('api.host', '{url}')";
         await server.ExecuteAsync(table, schema, Cancellation);
 
-        var dump = await _lab.DumpAsync(server, new MySqlCaptureOptions { Schemas = [schema] });
+        var dump = await _fixture.DumpAsync(server, new MySqlCaptureOptions { Schemas = [schema] });
 
         Assert.Equal(expected, (string?)dump.Report.Facts["rancherEndpoint"]);
     }
 
-    public void Dispose() => _lab.Dispose();
+    public void Dispose() => _fixture.Dispose();
 }

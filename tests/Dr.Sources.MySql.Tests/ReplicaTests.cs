@@ -8,7 +8,7 @@ namespace Dr.Sources.MySql.Tests;
 /// <summary>A replica is captured instead of its source. The point records the position in the source's log, and the lag.</summary>
 public abstract class ReplicaTests : IAsyncLifetime
 {
-    private readonly DumpLab _lab = new();
+    private readonly DumpFixture _fixture = new();
 
     private static CancellationToken Cancellation => TestContext.Current.CancellationToken;
 
@@ -19,7 +19,7 @@ public abstract class ReplicaTests : IAsyncLifetime
     [Fact]
     public async Task The_position_is_the_source_position_that_the_replica_had_applied()
     {
-        var (then, before) = (await PositionAsync(), await DumpLab.DigestsAsync(Pair.Source, ReplicaPair.Schema));
+        var (then, before) = (await PositionAsync(), await DumpFixture.DigestsAsync(Pair.Source, ReplicaPair.Schema));
         await Pair.HoldUpAsync();
         await Pair.Source.ExecuteAsync("UPDATE t SET v = v + 1 WHERE id = 1", ReplicaPair.Schema, Cancellation);
 
@@ -37,7 +37,7 @@ public abstract class ReplicaTests : IAsyncLifetime
     {
         var end = await PositionAsync();
 
-        var dump = await _lab.DumpAsync(Pair.Source, new MySqlCaptureOptions { Schemas = [ReplicaPair.Schema] });
+        var dump = await _fixture.DumpAsync(Pair.Source, new MySqlCaptureOptions { Schemas = [ReplicaPair.Schema] });
 
         Assert.Equal("standalone", dump.Facts.Role);
         Assert.Equal(new MySqlPosition(end.Gtid, end.SourceBinlogFile, end.SourceBinlogOffset), dump.Facts.Position);
@@ -52,7 +52,7 @@ public abstract class ReplicaTests : IAsyncLifetime
 
         var dump = await DumpAsync(TimeSpan.FromSeconds(1));
         var options = new MySqlCaptureOptions { Schemas = [ReplicaPair.Schema], MaximumLag = TimeSpan.FromSeconds(1) };
-        var inspection = await ServerCheck.RunAsync(DumpLab.Connection(Pair.Replica), options, _ => null, Cancellation);
+        var inspection = await ServerCheck.RunAsync(DumpFixture.Connection(Pair.Replica), options, _ => null, Cancellation);
 
         Assert.Contains(inspection.Findings, finding => finding.Code == "mysql.replication-lag");
         var reported = Assert.Single(dump.Report.Findings, finding => finding.Code == "mysql.replication-lag");
@@ -90,12 +90,12 @@ public abstract class ReplicaTests : IAsyncLifetime
 
     public ValueTask DisposeAsync()
     {
-        _lab.Dispose();
+        _fixture.Dispose();
         return ValueTask.CompletedTask;
     }
 
     private Task<Dump> DumpAsync(TimeSpan allowed) =>
-        _lab.DumpAsync(Pair.Replica, new MySqlCaptureOptions { Schemas = [ReplicaPair.Schema], MaximumLag = allowed });
+        _fixture.DumpAsync(Pair.Replica, new MySqlCaptureOptions { Schemas = [ReplicaPair.Schema], MaximumLag = allowed });
 
     /// <summary>The current position of the source.</summary>
     private async Task<MySqlPosition> PositionAsync()

@@ -26,7 +26,7 @@ public sealed class RowWireTests(SharedMariaDb mariaDb, SharedMySql mySql)
     [InlineData(true, Packet + 1, Traits = [Tier.Name, Tier.Slow])]
     public async Task A_row_larger_than_a_packet_is_read_whole_between_its_neighbours(bool isMySql, int size)
     {
-        await using var session = await DumpLab.OpenAsync(await ServerAsync(isMySql));
+        await using var session = await DumpFixture.OpenAsync(await ServerAsync(isMySql));
         // a value has a length prefix of four bytes, or nine from 16 MiB up
         var length = size - (size <= Packet ? 4 : 9);
 
@@ -42,7 +42,7 @@ public sealed class RowWireTests(SharedMariaDb mariaDb, SharedMySql mySql)
     [InlineData(true, Traits = [Tier.Name, Tier.Slow])]
     public async Task A_server_error_is_reported_with_its_number_and_the_session_stays_usable(bool isMySql)
     {
-        await using var session = await DumpLab.OpenAsync(await ServerAsync(isMySql));
+        await using var session = await DumpFixture.OpenAsync(await ServerAsync(isMySql));
 
         var atOnce = Assert.Throws<MySqlException>(() => Read(session, "SELECT nothing"));
         // why: this query fails after some rows have been sent
@@ -58,7 +58,7 @@ public sealed class RowWireTests(SharedMariaDb mariaDb, SharedMySql mySql)
     [Fact]
     public async Task A_statement_that_returns_no_result_set_is_rejected()
     {
-        await using var session = await DumpLab.OpenAsync(await mariaDb.GetAsync());
+        await using var session = await DumpFixture.OpenAsync(await mariaDb.GetAsync());
 
         Assert.Throws<IOException>(() => Read(session, "SET @a = 1"));
     }
@@ -68,7 +68,7 @@ public sealed class RowWireTests(SharedMariaDb mariaDb, SharedMySql mySql)
     {
         var server = await mariaDb.GetAsync();
         await using var proxy = FaultProxy.Before(server.Address, SqlServer.Port);
-        var connection = DumpLab.Connection(server) with
+        var connection = DumpFixture.Connection(server) with
         {
             Host = "127.0.0.1",
             Port = proxy.Port,
@@ -96,7 +96,7 @@ public sealed class RowWireTests(SharedMariaDb mariaDb, SharedMySql mySql)
         var server = await mariaDb.GetAsync();
         await using var proxy = FaultProxy.Before(server.Address, SqlServer.Port);
         proxy.Add(ProxyFault.StallAfter(0, ProxyDirection.FromServer));
-        var connection = DumpLab.Connection(server) with
+        var connection = DumpFixture.Connection(server) with
         {
             Host = "127.0.0.1",
             Port = proxy.Port,
@@ -116,7 +116,7 @@ public sealed class RowWireTests(SharedMariaDb mariaDb, SharedMySql mySql)
     public async Task A_cancelled_reader_stops_at_once_and_ends_its_statement_on_the_server()
     {
         var server = await mariaDb.GetAsync();
-        await using var session = await DumpLab.OpenAsync(server);
+        await using var session = await DumpFixture.OpenAsync(server);
         using var cancelled = CancellationTokenSource.CreateLinkedTokenSource(Cancellation);
         var query = await LongAsync(server, session);
         var threads = $"SELECT COUNT(*) FROM information_schema.processlist WHERE id = {session.Id}";

@@ -14,7 +14,7 @@ public sealed class SilentDumperTests(SharedMariaDb mariaDb, SharedMySql mySql) 
 {
     private static readonly TimeSpan s_limit = TimeSpan.FromSeconds(5);
     private static readonly TimeSpan s_timeout = TimeSpan.FromSeconds(23);
-    private readonly DumpLab _lab = new();
+    private readonly DumpFixture _fixture = new();
 
     private static CancellationToken Cancellation => TestContext.Current.CancellationToken;
 
@@ -27,7 +27,7 @@ public sealed class SilentDumperTests(SharedMariaDb mariaDb, SharedMySql mySql) 
         SqlServer server = onMySql ? await mySql.GetAsync() : await mariaDb.GetAsync();
         var schema = await TableAsync(server, "InnoDB");
         await using var proxy = FaultProxy.Before(server.Address, SqlServer.Port);
-        await using var control = await DumpLab.OpenAsync(server);
+        await using var control = await DumpFixture.OpenAsync(server);
         await using var reader = await Dialer(server, proxy).OpenAsync(Cancellation);
         var survey = await ServerSurvey.ReadAsync(control, Cancellation);
         var locking = LockStrategy.For(survey, [schema], [$"`{schema}`.t"]).Single(way => way.Name == strategy);
@@ -60,7 +60,7 @@ public sealed class SilentDumperTests(SharedMariaDb mariaDb, SharedMySql mySql) 
         var server = await mariaDb.GetAsync();
         var schema = await TableAsync(server, "MyISAM");
         await using var proxy = FaultProxy.Before(server.Address, SqlServer.Port);
-        var source = new MySqlSource(Behind(server, proxy), Options(schema), _ => null, _lab, TimeProvider.System);
+        var source = new MySqlSource(Behind(server, proxy), Options(schema), _ => null, _fixture, TimeProvider.System);
         await using var capture = await source.BeginAsync(Cancellation);
         proxy.Add(ProxyFault.StallAfter(0, ProxyDirection.ToServer, int.MaxValue));
         proxy.Add(ProxyFault.StallAfter(0, ProxyDirection.FromServer, int.MaxValue));
@@ -95,7 +95,7 @@ public sealed class SilentDumperTests(SharedMariaDb mariaDb, SharedMySql mySql) 
         var server = await mariaDb.GetAsync();
         var schema = await TableAsync(server, "InnoDB");
         await server.ExecuteAsync("CREATE VIEW seen AS SELECT * FROM t", schema, Cancellation);
-        await using var session = await DumpLab.OpenAsync(server);
+        await using var session = await DumpFixture.OpenAsync(server);
         var survey = await ServerSurvey.ReadAsync(session, Cancellation);
         var model = await new SchemaReader(session).ReadAsync(schema, Cancellation);
         var options = new MySqlCaptureOptions { Schemas = [schema] };
@@ -116,7 +116,7 @@ public sealed class SilentDumperTests(SharedMariaDb mariaDb, SharedMySql mySql) 
                 Assert.Equal("1", rows);
             }
 
-            var view = new CaptureView(DumpLab.Connection(server), survey, [model], snapshot, DateTimeOffset.UnixEpoch);
+            var view = new CaptureView(DumpFixture.Connection(server), survey, [model], snapshot, DateTimeOffset.UnixEpoch);
             await view.RefuseChangesAsync(Cancellation).WaitAsync(s_timeout, Cancellation);
         }
 
@@ -130,7 +130,7 @@ public sealed class SilentDumperTests(SharedMariaDb mariaDb, SharedMySql mySql) 
         var schema = await TableAsync(server, "MyISAM");
         // why: its clock is frozen too, so it sent nothing and detected nothing in the meantime
         var clock = new FakeTimeProvider();
-        var source = new MySqlSource(DumpLab.Connection(server), Options(schema), _ => null, _lab, clock);
+        var source = new MySqlSource(DumpFixture.Connection(server), Options(schema), _ => null, _fixture, clock);
         await using var capture = await source.BeginAsync(Cancellation);
 
         await server.ExecuteAsync("INSERT INTO t VALUES (2)", schema, Cancellation).WaitAsync(s_timeout, Cancellation);
@@ -146,7 +146,7 @@ public sealed class SilentDumperTests(SharedMariaDb mariaDb, SharedMySql mySql) 
         var schema = await TableAsync(server, "InnoDB");
         await using var proxy = FaultProxy.Before(server.Address, SqlServer.Port);
         var clock = new FakeTimeProvider();
-        var source = new MySqlSource(Behind(server, proxy), Options(schema), _ => null, _lab, clock);
+        var source = new MySqlSource(Behind(server, proxy), Options(schema), _ => null, _fixture, clock);
         await using var capture = await source.BeginAsync(Cancellation);
         var spoken = proxy.Add(ProxyFault.StallAfter(0, ProxyDirection.ToServer));
 
@@ -162,13 +162,13 @@ public sealed class SilentDumperTests(SharedMariaDb mariaDb, SharedMySql mySql) 
         var server = await mariaDb.GetAsync();
         var schema = await TableAsync(server, "MyISAM");
         var writing = Task.CompletedTask;
-        _lab.Health = async () =>
+        _fixture.Health = async () =>
         {
             writing = server.ExecuteAsync("INSERT INTO t VALUES (2)", schema, Cancellation);
             await server.ScalarAsync($"SELECT SLEEP({3 * s_limit.TotalSeconds})", null, Cancellation);
         };
 
-        var dump = await _lab.DumpAsync(server, Options(schema));
+        var dump = await _fixture.DumpAsync(server, Options(schema));
 
         await writing;
         Assert.Equal(1, dump.Facts.Rows);
@@ -181,19 +181,19 @@ public sealed class SilentDumperTests(SharedMariaDb mariaDb, SharedMySql mySql) 
         var server = await mySql.GetAsync();
         var schema = await TableAsync(server, "MyISAM");
         var pause = $"SELECT SLEEP({1.5 * s_limit.TotalSeconds})";
-        _lab.Storing = () => server.ScalarAsync(pause, null, Cancellation).GetAwaiter().GetResult();
+        _fixture.Storing = () => server.ScalarAsync(pause, null, Cancellation).GetAwaiter().GetResult();
 
-        var dump = await _lab.DumpAsync(server, Options(schema));
+        var dump = await _fixture.DumpAsync(server, Options(schema));
 
         Assert.Equal(1, dump.Facts.Rows);
     }
 
-    public void Dispose() => _lab.Dispose();
+    public void Dispose() => _fixture.Dispose();
 
     private static MySqlCaptureOptions Options(string schema) => new() { Schemas = [schema], SilenceLimit = s_limit };
 
     private static MySqlConnectionOptions Behind(SqlServer server, FaultProxy proxy) =>
-        DumpLab.Connection(server) with
+        DumpFixture.Connection(server) with
         {
             Host = "127.0.0.1",
             Port = proxy.Port,
@@ -201,7 +201,7 @@ public sealed class SilentDumperTests(SharedMariaDb mariaDb, SharedMySql mySql) 
 
     private static MySqlDialer Dialer(SqlServer server, FaultProxy proxy) => new(Behind(server, proxy), _ => null);
 
-    private static MySqlDialer Dialer(SqlServer server) => new(DumpLab.Connection(server), _ => null);
+    private static MySqlDialer Dialer(SqlServer server) => new(DumpFixture.Connection(server), _ => null);
 
     private static async Task<Snapshot> OfOldServerAsync(
         SqlServer server,
@@ -209,7 +209,7 @@ public sealed class SilentDumperTests(SharedMariaDb mariaDb, SharedMySql mySql) 
         TimeProvider clock
     )
     {
-        var control = await DumpLab.OpenAsync(server);
+        var control = await DumpFixture.OpenAsync(server);
         var model = await new SchemaReader(control).ReadAsync(options.Schemas[0], Cancellation);
         var survey = await ServerSurvey.ReadAsync(control, Cancellation);
         var old = survey with

@@ -12,7 +12,7 @@ namespace Dr.Sources.MySql.Tests;
 [Collection(nameof(DumpCollection))]
 public sealed class SnapshotTests(SharedMariaDb mariaDb, SharedMySql mySql) : IDisposable
 {
-    private readonly DumpLab _lab = new();
+    private readonly DumpFixture _fixture = new();
 
     private static CancellationToken Cancellation => TestContext.Current.CancellationToken;
 
@@ -66,7 +66,7 @@ public sealed class SnapshotTests(SharedMariaDb mariaDb, SharedMySql mySql) : ID
         );
         var options = new MySqlCaptureOptions { Schemas = [schema] };
 
-        var poor = await ServerCheck.RunAsync(DumpLab.Connection(server, account), options, _ => null, Cancellation);
+        var poor = await ServerCheck.RunAsync(DumpFixture.Connection(server, account), options, _ => null, Cancellation);
         var socket = new MySqlConnectionOptions { Socket = server.Socket, User = server.Root.User };
         var rich = await ServerCheck.RunAsync(socket, options, _ => null, Cancellation);
 
@@ -90,7 +90,7 @@ public sealed class SnapshotTests(SharedMariaDb mariaDb, SharedMySql mySql) : ID
         var schema = await server.CreateSchemaAsync("CHARACTER SET latin1", Cancellation);
         var options = new MySqlCaptureOptions { Schemas = [schema] };
 
-        var inspection = await ServerCheck.RunAsync(DumpLab.Connection(server), options, _ => null, Cancellation);
+        var inspection = await ServerCheck.RunAsync(DumpFixture.Connection(server), options, _ => null, Cancellation);
 
         var reported = Assert.Single(inspection.Findings, finding => finding.Code == "mysql.character-set");
         Assert.Equal($"`{schema}`", reported.Subject);
@@ -175,16 +175,16 @@ public sealed class SnapshotTests(SharedMariaDb mariaDb, SharedMySql mySql) : ID
         Assert.InRange(dump.Facts.Rows, 100, written - 1);
     }
 
-    public void Dispose() => _lab.Dispose();
+    public void Dispose() => _fixture.Dispose();
 
     private async Task<SqlServer> ServerAsync(bool isMySql) =>
         isMySql ? await mySql.GetAsync() : await mariaDb.GetAsync();
 
     private Task<Dump> DumpAsync(SqlServer server, string schema, SqlAccount? account = null) =>
-        _lab.DumpAsync(server, new MySqlCaptureOptions { Schemas = [schema] }, account);
+        _fixture.DumpAsync(server, new MySqlCaptureOptions { Schemas = [schema] }, account);
 
     private Task IsOneMomentAsync(SqlServer server, string strategy, IReadOnlyList<string> grants) =>
-        new OneMoment(_lab).HoldsAsync(server, strategy, grants);
+        new OneMoment(_fixture).HoldsAsync(server, strategy, grants);
 
     private static async Task InsertAsync(
         SqlServer server,

@@ -131,7 +131,7 @@ public sealed class StatementWireTests(SharedMariaDb mariaDb, SharedMySql mySql)
     public async Task Statements_work_the_same_way_over_TLS()
     {
         await using var server = await MariaDbServer.StartAsync(Dataset.Roomy with { Tls = true });
-        var connection = DumpLab.Connection(server) with { Tls = new(server.Certificates!.AuthorityFile) };
+        var connection = DumpFixture.Connection(server) with { Tls = new(server.Certificates!.AuthorityFile) };
         var schema = await server.CreateSchemaAsync("", Cancellation);
         await using var session = await new MySqlDialer(connection, _ => null).OpenAsync(Cancellation);
         await PrepareAsync(session, schema);
@@ -162,7 +162,7 @@ public sealed class StatementWireTests(SharedMariaDb mariaDb, SharedMySql mySql)
     private static async Task<MySqlSession> SessionAsync(SqlServer server)
     {
         var schema = await server.CreateSchemaAsync("CHARACTER SET utf8mb4", Cancellation);
-        var session = await DumpLab.OpenAsync(server);
+        var session = await DumpFixture.OpenAsync(server);
         await PrepareAsync(session, schema);
         return session;
     }

@@ -200,7 +200,7 @@ public sealed class BucketTests(SharedApiServer servers, SharedMinio minio)
         Assert.Equal(captured, await lab.DigestAsync("data"));
     }
 
-    private async Task<(VolumeLab, S3StoreOptions)> StartAsync(string? role, bool isCopy = false)
+    private async Task<(VolumeFixture, S3StoreOptions)> StartAsync(string? role, bool isCopy = false)
     {
         var server = await minio.GetAsync();
         var bucket = await S3TestStores.BucketAsync(server, objectLock: true, Cancellation);
@@ -209,7 +209,7 @@ public sealed class BucketTests(SharedApiServer servers, SharedMinio minio)
             await server.CreateRolesAsync(Path.Combine(Lab.Root, "deploy", "s3"), bucket.Bucket, Cancellation);
         }
 
-        var lab = await VolumeLab.StartAsync(servers);
+        var lab = await VolumeFixture.StartAsync(servers);
         lab.Programs.Clock = _clock;
         var s3 =
             $"s3: {{bucket: {bucket.Bucket}, endpoint: '{bucket.Endpoint}', pathStyle: true, objectLock: {{mode: governance, days: 2}}{(role is null ? "" : $", profile: {role}")}}}";
@@ -221,7 +221,7 @@ public sealed class BucketTests(SharedApiServer servers, SharedMinio minio)
         return (lab, bucket);
     }
 
-    private async Task AssertAlertAsync(VolumeLab lab, string key)
+    private async Task AssertAlertAsync(VolumeFixture lab, string key)
     {
         lab.Programs.Reconfigure("state: state", "state: state\nservice: {listen: 'http://127.0.0.1:0'}");
         var configuration = DrConfiguration.Read(lab.PathOf("dr.yaml"), _ => null);

@@ -8,61 +8,61 @@ public sealed class RestoreTargetTests(SharedApiServer servers)
     [Fact]
     public async Task A_directory_that_another_volume_or_a_mount_uses_is_refused_and_an_unrelated_dead_node_is_ignored()
     {
-        using var lab = await VolumeLab.StartAsync(servers);
-        await lab.AddAsync("data", "b");
-        var captured = await lab.DigestAsync("data");
-        await lab.BackUpAsync();
-        await lab.ShellAsync(
+        using var fixture = await VolumeFixture.StartAsync(servers);
+        await fixture.AddAsync("data", "b");
+        var captured = await fixture.DigestAsync("data");
+        await fixture.BackUpAsync();
+        await fixture.ShellAsync(
             "mkdir data/inner elsewhere; ln -s data link; sed -i 's/address: 127.0.0.1,/& kind: ssh, ssh: {port: 1},/' inventory.yaml"
         );
-        var current = await lab.DigestAsync("data");
+        var current = await fixture.DigestAsync("data");
 
-        foreach (var path in (string[])[lab.PathOf("data"), lab.PathOf("link/inner"), lab.Programs.Folder])
+        foreach (var path in (string[])[fixture.PathOf("data"), fixture.PathOf("link/inner"), fixture.Programs.Folder])
         {
-            await lab.AddAsync("other", "c", $"local: {{path: {path}}}");
-            Assert.Contains($"{lab.Space}/other", $"{await lab.RestoreAsync(1, "data")}", StringComparison.Ordinal);
-            await lab.DeleteAsync($"pv/{lab.Space}-other");
+            await fixture.AddAsync("other", "c", $"local: {{path: {path}}}");
+            Assert.Contains($"{fixture.Space}/other", $"{await fixture.RestoreAsync(1, "data")}", StringComparison.Ordinal);
+            await fixture.DeleteAsync($"pv/{fixture.Space}-other");
         }
         foreach (var (from, to) in new[] { ("elsewhere", "data/inner"), ("data", "elsewhere") })
         {
-            await lab.ShellAsync($"mount --bind {from} {to}");
+            await fixture.ShellAsync($"mount --bind {from} {to}");
             try
             {
-                Assert.Contains(lab.PathOf(to), $"{await lab.RestoreAsync(1, "data")}", StringComparison.Ordinal);
+                Assert.Contains(fixture.PathOf(to), $"{await fixture.RestoreAsync(1, "data")}", StringComparison.Ordinal);
             }
             finally
             {
-                await lab.ShellAsync($"umount {to}");
+                await fixture.ShellAsync($"umount {to}");
             }
         }
 
-        Assert.Equal(current, await lab.DigestAsync("data"));
-        await lab.RestoreAsync(0, "data");
-        Assert.Equal(captured, await lab.DigestAsync("data"));
+        Assert.Equal(current, await fixture.DigestAsync("data"));
+        await fixture.RestoreAsync(0, "data");
+        Assert.Equal(captured, await fixture.DigestAsync("data"));
     }
 
     [Fact, Slow]
     public async Task A_released_volume_is_restored_and_those_without_a_place_or_a_snapshot_are_reported()
     {
-        using var lab = await VolumeLab.StartAsync(servers);
+        using var fixture = await VolumeFixture.StartAsync(servers);
         foreach (var claim in (string[])["deleted", "released", "uncopied"])
         {
-            await lab.AddAsync(claim);
+            await fixture.AddAsync(claim);
         }
-        await lab.ShellAsync("rm -r uncopied");
-        var captured = await lab.DigestAsync("released");
-        await lab.RunAsync(3, "dr-service backup production");
-        await lab.DeleteAsync($"pv/{lab.Space}-deleted");
-        await lab.DeleteAsync("pvc/released");
-        lab.Change("released");
+        await fixture.ShellAsync("rm -r uncopied");
+        var captured = await fixture.DigestAsync("released");
+        await fixture.RunAsync(3, "dr-service backup production");
+        await fixture.DeleteAsync($"pv/{fixture.Space}-deleted");
+        await fixture.DeleteAsync("pvc/released");
+        fixture.Change("released");
 
-        var run = await lab.RunAsync(3, "dr-restore run latest --inventory inventory.yaml --yes --json");
+        var run = await fixture.RunAsync(3, "dr-restore run latest --inventory inventory.yaml --yes --json");
 
         Assert.Equal(
-            [$"{lab.Space}/released reached", $"{lab.Space}/deleted notRestored", $"{lab.Space}/uncopied notRestored"],
-            VolumeLab.Rows(run)
+            [$"{fixture.Space}/released reached", $"{fixture.Space}/deleted notRestored", $"{fixture.Space}/uncopied notRestored"],
+            VolumeFixture.Rows(run)
         );
-        Assert.Equal(captured, await lab.DigestAsync("released"));
+        Assert.Equal(captured, await fixture.DigestAsync("released"));
     }
 
     [Theory, Slow]
@@ -70,24 +70,24 @@ public sealed class RestoreTargetTests(SharedApiServer servers)
     [InlineData("keep", "objects.claim-unbound")]
     public async Task A_claim_without_its_files_or_its_volume_is_not_restored(string mode, string code)
     {
-        using var lab = await VolumeLab.StartAsync(servers);
+        using var fixture = await VolumeFixture.StartAsync(servers);
         var kubeconfig = (await servers.GetAsync()).Kubeconfig;
-        lab.Programs.Reconfigure("    volumes:", $"    objects: {{kubeconfig: {kubeconfig}}}\n    volumes:");
-        lab.Programs.Write(
+        fixture.Programs.Reconfigure("    volumes:", $"    objects: {{kubeconfig: {kubeconfig}}}\n    volumes:");
+        fixture.Programs.Write(
             "objects.yaml",
             $"cluster: production\nobjects: {{kubeconfig: {kubeconfig}, volumes: {mode}}}\n"
         );
-        await lab.AddAsync("data");
-        await lab.BackUpAsync();
-        await lab.DeleteAsync("pvc/data");
-        await lab.DeleteAsync($"pv/{lab.Space}-data");
+        await fixture.AddAsync("data");
+        await fixture.BackUpAsync();
+        await fixture.DeleteAsync("pvc/data");
+        await fixture.DeleteAsync($"pv/{fixture.Space}-data");
 
-        var run = await lab.RunAsync(
+        var run = await fixture.RunAsync(
             3,
-            $"dr-restore run latest --inventory objects.yaml --select namespace/{lab.Space} --yes --json"
+            $"dr-restore run latest --inventory objects.yaml --select namespace/{fixture.Space} --yes --json"
         );
 
         var finding = Assert.Single(run.Json["findings"]!.AsArray(), finding => $"{finding!["code"]}" == code);
-        Assert.Equal(["objects reached", $"{finding!["subject"]} notRestored"], VolumeLab.Rows(run));
+        Assert.Equal(["objects reached", $"{finding!["subject"]} notRestored"], VolumeFixture.Rows(run));
     }
 }

@@ -16,38 +16,38 @@ public sealed class RoundTripTests(SharedApiServer servers)
     [Fact]
     public async Task A_volume_is_proven_browsed_and_restored_with_its_metadata_and_also_by_stock_tools_alone()
     {
-        using var lab = await VolumeLab.StartAsync(servers);
-        await lab.AddAsync("data");
-        await lab.ShellAsync(Fill);
-        var captured = await lab.DigestAsync("data");
-        var point = await lab.BackUpAsync();
-        await lab.ShellAsync("echo later >data/random");
+        using var fixture = await VolumeFixture.StartAsync(servers);
+        await fixture.AddAsync("data");
+        await fixture.ShellAsync(Fill);
+        var captured = await fixture.DigestAsync("data");
+        var point = await fixture.BackUpAsync();
+        await fixture.ShellAsync("echo later >data/random");
 
-        await lab.RunAsync(0, "dr-service prove production");
-        var listed = await lab.RunAsync(0, $"dr-restore ls latest volumes:{lab.Space}/data/deep/er --json");
-        var file = await lab.RunAsync(0, $"dr-restore get latest volumes:{lab.Space}/data/deep/er/[a]*$x");
-        await lab.UseAsync("data");
-        var refused = await lab.RestoreAsync(1, "data");
-        await lab.KubectlAsync($"-n {lab.Space} delete pod user --force");
-        var report = (await lab.RestoreAsync(0, "data", "latest-proven")).Json;
+        await fixture.RunAsync(0, "dr-service prove production");
+        var listed = await fixture.RunAsync(0, $"dr-restore ls latest volumes:{fixture.Space}/data/deep/er --json");
+        var file = await fixture.RunAsync(0, $"dr-restore get latest volumes:{fixture.Space}/data/deep/er/[a]*$x");
+        await fixture.UseAsync("data");
+        var refused = await fixture.RestoreAsync(1, "data");
+        await fixture.KubectlAsync($"-n {fixture.Space} delete pod user --force");
+        var report = (await fixture.RestoreAsync(0, "data", "latest-proven")).Json;
 
         Assert.Equal(
-            [$"{lab.Space}/data/deep/er/[a]*$x"],
+            [$"{fixture.Space}/data/deep/er/[a]*$x"],
             listed.Json["items"]!.AsArray().Select(item => $"{item!["name"]}")
         );
         Assert.Equal("one\n", file.Out);
-        Assert.Contains($"{lab.Space}/user", $"{refused}", StringComparison.Ordinal);
-        Assert.Equal(captured, await lab.DigestAsync("data"));
-        Assert.Equal("later", await lab.ShellAsync($"cat data.before-{report["run"]}/random"));
-        Assert.Equal(captured, await RestoreWithStockToolsAsync(lab, point));
+        Assert.Contains($"{fixture.Space}/user", $"{refused}", StringComparison.Ordinal);
+        Assert.Equal(captured, await fixture.DigestAsync("data"));
+        Assert.Equal("later", await fixture.ShellAsync($"cat data.before-{report["run"]}/random"));
+        Assert.Equal(captured, await RestoreWithStockToolsAsync(fixture, point));
 
         // A resume must not replace what the application has written since.
-        await lab.ShellAsync("echo newest >data/random");
-        await lab.RunAsync(0, $"dr-restore resume {report["run"]}");
-        Assert.Equal("newest", await lab.ShellAsync("cat data/random"));
+        await fixture.ShellAsync("echo newest >data/random");
+        await fixture.RunAsync(0, $"dr-restore resume {report["run"]}");
+        Assert.Equal("newest", await fixture.ShellAsync("cat data/random"));
         Assert.Equal(
             "",
-            await lab.ShellAsync(
+            await fixture.ShellAsync(
                 $"! grep -rlF -f <({Password(point)}) . && ls -A . node | sed -n '/^.dr-restore\\|^restic\\./p'"
             )
         );
@@ -57,39 +57,39 @@ public sealed class RoundTripTests(SharedApiServer servers)
     [Slow]
     public async Task A_volume_on_a_mount_point_keeps_the_old_data_inside_where_no_backup_copies_it()
     {
-        using var lab = await VolumeLab.StartAsync(servers);
-        await lab.AddAsync("data");
-        await lab.ShellAsync("mv data disk; mkdir data; mount --bind disk data");
+        using var fixture = await VolumeFixture.StartAsync(servers);
+        await fixture.AddAsync("data");
+        await fixture.ShellAsync("mv data disk; mkdir data; mount --bind disk data");
         try
         {
-            await lab.ShellAsync(Fill);
-            var captured = await lab.DigestAsync("data/deep");
-            await lab.BackUpAsync();
-            await lab.ShellAsync(
+            await fixture.ShellAsync(Fill);
+            var captured = await fixture.DigestAsync("data/deep");
+            await fixture.BackUpAsync();
+            await fixture.ShellAsync(
                 """rm -r data/deep; echo later >data/.added; chown 0:0 data; python3 -c "import os; os.removexattr('data', 'user.kind')" """
             );
 
-            await lab.RestoreAsync(0, "data");
-            await lab.BackUpAsync();
+            await fixture.RestoreAsync(0, "data");
+            await fixture.BackUpAsync();
 
-            Assert.Equal(captured, await lab.DigestAsync("data/deep"));
+            Assert.Equal(captured, await fixture.DigestAsync("data/deep"));
             Assert.Equal(
                 "1234:2345 2750\nb'test'",
-                await lab.ShellAsync(
+                await fixture.ShellAsync(
                     """stat -c '%u:%g %a' data; python3 -c "import os; print(os.getxattr('data', 'user.kind'))" """
                 )
             );
-            Assert.Equal("later", await lab.ShellAsync("[ ! -e data/.added ] && cat data/.dr-before-*/.added"));
+            Assert.Equal("later", await fixture.ShellAsync("[ ! -e data/.added ] && cat data/.dr-before-*/.added"));
             Assert.Equal(
                 6,
-                (await lab.RunAsync(0, $"dr-restore ls latest volumes:{lab.Space}/data --json")).Json["items"]!
+                (await fixture.RunAsync(0, $"dr-restore ls latest volumes:{fixture.Space}/data --json")).Json["items"]!
                     .AsArray()
                     .Count
             );
         }
         finally
         {
-            await lab.ShellAsync("umount data");
+            await fixture.ShellAsync("umount data");
         }
     }
 
@@ -97,42 +97,42 @@ public sealed class RoundTripTests(SharedApiServer servers)
     [Slow]
     public async Task After_the_signing_key_is_replaced_an_identity_lets_the_next_backup_open_the_repository()
     {
-        using var lab = await VolumeLab.StartAsync(servers);
-        await lab.AddAsync("data");
-        var captured = await lab.DigestAsync("data");
-        var first = await lab.BackUpAsync();
-        await lab.ShellAsync(
+        using var fixture = await VolumeFixture.StartAsync(servers);
+        await fixture.AddAsync("data");
+        var captured = await fixture.DigestAsync("data");
+        var first = await fixture.BackUpAsync();
+        await fixture.ShellAsync(
             "openssl genpkey -algorithm ed25519 >signing.key; openssl pkey -in signing.key -pubout >new.pem"
         );
-        lab.Programs.Reconfigure("[signing.pub.pem]", "[signing.pub.pem, new.pem]");
-        lab.Programs.Reconfigure("[identity.age]", "[]");
+        fixture.Programs.Reconfigure("[signing.pub.pem]", "[signing.pub.pem, new.pem]");
+        fixture.Programs.Reconfigure("[identity.age]", "[]");
 
-        await lab.RunAsync((int)ErrorCode.KeyMissing, "dr-service backup production");
-        lab.Programs.Reconfigure("identities: []", "identities: [identity.age]");
-        var second = await lab.BackUpAsync();
+        await fixture.RunAsync((int)ErrorCode.KeyMissing, "dr-service backup production");
+        fixture.Programs.Reconfigure("identities: []", "identities: [identity.age]");
+        var second = await fixture.BackUpAsync();
 
-        Assert.NotEqual(await lab.ShellAsync(Password(first)), await lab.ShellAsync(Password(second)));
-        Assert.Equal(captured, await RestoreWithStockToolsAsync(lab, first));
-        Assert.Equal(captured, await RestoreWithStockToolsAsync(lab, second));
+        Assert.NotEqual(await fixture.ShellAsync(Password(first)), await fixture.ShellAsync(Password(second)));
+        Assert.Equal(captured, await RestoreWithStockToolsAsync(fixture, first));
+        Assert.Equal(captured, await RestoreWithStockToolsAsync(fixture, second));
     }
 
     private static string Password(string point) =>
         $"age -d -i identity.age store/dr/production/points/{point}/volumes/password.zst.age | zstd -d";
 
     // The commands of docs/operations/volumes.md.
-    private static async Task<string> RestoreWithStockToolsAsync(VolumeLab lab, string point)
+    private static async Task<string> RestoreWithStockToolsAsync(VolumeFixture fixture, string point)
     {
         var manifest = $"store/dr/production/points/{point}/manifest.json";
-        var snapshot = JsonNode.Parse(await lab.ShellAsync($"cat {manifest}"))!["sources"]!["volumes"]!["snapshots"]![
+        var snapshot = JsonNode.Parse(await fixture.ShellAsync($"cat {manifest}"))!["sources"]!["volumes"]!["snapshots"]![
             0
         ]!;
-        await lab.ShellAsync(
+        await fixture.ShellAsync(
             $"""
-            restic --repo {lab.Stored} --password-file <({Password(point)}) --no-lock --no-cache restore {snapshot[
+            restic --repo {fixture.Stored} --password-file <({Password(point)}) --no-lock --no-cache restore {snapshot[
                 "snapshot"
             ]} --target {point} --verify
             """
         );
-        return await lab.DigestAsync($"{point}{snapshot["snapshotPath"]}");
+        return await fixture.DigestAsync($"{point}{snapshot["snapshotPath"]}");
     }
 }

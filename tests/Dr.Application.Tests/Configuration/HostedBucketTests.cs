@@ -30,7 +30,7 @@ public sealed class HostedBucketTests(SharedMinio minio)
         var bucket = await BucketAsync() with { ObjectLock = s_week };
         using var store = S3TestStores.Open(bucket);
         using var owner = new BucketOwner(bucket);
-        using var lab = new PointLab(store);
+        using var lab = new PointFixture(store);
         var point = await lab.PointAsync(Etcd);
         var keys = await store.KeysAsync(lab.Layout.PointsPrefix, Cancellation);
         var snapshot = await store.ReadAsync(keys.Single(key => key.Contains("snapshot")), Cancellation);
@@ -60,7 +60,7 @@ public sealed class HostedBucketTests(SharedMinio minio)
         using var unlocked = S3TestStores.Open(bucket);
         using var target = S3TestStores.Open(bucket with { ObjectLock = s_week });
         using var owner = new BucketOwner(bucket);
-        using var lab = new PointLab();
+        using var lab = new PointFixture();
         var point = await lab.PointAsync(Etcd);
         var manifest = $"{lab.Layout.Manifest(point.Id)}";
         foreach (var key in (await lab.Store.KeysAsync(lab.Layout.PointsPrefix, Cancellation)).Except([manifest]))
@@ -87,7 +87,7 @@ public sealed class HostedBucketTests(SharedMinio minio)
         var bucket = await BucketAsync();
         using var store = S3TestStores.Open(bucket with { ObjectLock = s_week });
         using var owner = new BucketOwner(bucket);
-        using var lab = new PointLab(store);
+        using var lab = new PointFixture(store);
         var shipped = await File.ReadAllTextAsync(Path.Combine(Lab.Root, "deploy/s3/lifecycle.json"), Cancellation);
         (
             await (await minio.GetAsync()).AskAsync(["ilm", "import", $"dr/{bucket.Bucket}"], Cancellation, shipped)
@@ -135,7 +135,7 @@ public sealed class HostedBucketTests(SharedMinio minio)
         var bucket = await BucketAsync();
         await using var proxy = FaultProxy.BeforeHttp(bucket.Endpoint!);
         using var store = S3TestStores.Open(bucket with { Endpoint = new Uri($"http://{proxy.Address}") });
-        using var lab = new PointLab(store);
+        using var lab = new PointFixture(store);
         proxy.Add(
             ProxyFault.Answer(
                 HttpStatusCode.OK,
@@ -176,7 +176,7 @@ public sealed class HostedBucketTests(SharedMinio minio)
         var bucket = await BucketAsync();
         await using var proxy = FaultProxy.BeforeHttp(bucket.Endpoint!);
         using var store = S3TestStores.Open(bucket with { Endpoint = new Uri($"http://{proxy.Address}") });
-        using var lab = new PointLab(store);
+        using var lab = new PointFixture(store);
         var point = await lab.PointAsync(Etcd);
         var entries = await store.ListAsync(lab.Layout.PointsPrefix, Cancellation).ToListAsync(Cancellation);
         var listing = string.Concat(

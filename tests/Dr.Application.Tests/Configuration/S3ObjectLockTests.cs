@@ -114,10 +114,10 @@ public sealed class RadosObjectLockTests(SharedRadosGateway shared) : S3ObjectLo
     public async Task A_server_that_accepts_a_second_put_is_detected_and_the_hint_names_the_setting()
     {
         using var store = S3TestStores.Open(await BucketAsync(objectLock: true));
-        using var lab = new PointLab(store);
+        using var fixture = new PointFixture(store);
 
         var error = await Assert.ThrowsAsync<DrException>(() =>
-            new StoreProbe(store, lab.Layout, lab.Random).RunAsync(Cancellation)
+            new StoreProbe(store, fixture.Layout, fixture.Random).RunAsync(Cancellation)
         );
 
         Assert.Contains("`conditionalPuts: none`", error.Hint, StringComparison.Ordinal);

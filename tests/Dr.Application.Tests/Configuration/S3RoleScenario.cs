@@ -16,13 +16,13 @@ public abstract class S3RoleScenario : IAsyncLifetime
     public S3StoreOptions Options { get; private set; } = null!;
 
     /// <summary>Keys, and the store as the owner of the bucket sees it.</summary>
-    public PointLab Lab { get; private set; } = null!;
+    public PointFixture Lab { get; private set; } = null!;
 
     public async ValueTask InitializeAsync()
     {
         Options = await SetAsync(TestContext.Current.CancellationToken);
         var store = S3TestStores.Open(Options);
-        Lab = new PointLab(store);
+        Lab = new PointFixture(store);
         _opened.AddRange([store, Lab]);
     }
 

@@ -14,18 +14,18 @@ namespace Dr.Application.Tests.Drills;
 /// <summary>The records that a drill writes.</summary>
 public sealed class DrillRunTests : IDisposable
 {
-    private readonly ProgramLab _lab = new("drill-run");
+    private readonly ProgramFixture _fixture = new("drill-run");
 
     private static CancellationToken Cancellation => TestContext.Current.CancellationToken;
 
     [Fact]
     public async Task Neither_the_proof_nor_the_evidence_names_an_object_that_the_point_holds()
     {
-        await _lab.Points.PointAsync(new BytesSource("files", ("files/one", [1, 2, 3])));
+        await _fixture.Points.PointAsync(new BytesSource("files", ("files/one", [1, 2, 3])));
 
         await HoldAsync(new NamingTrial());
 
-        var files = Directory.GetFiles(_lab.PathOf("store"), "*", SearchOption.AllDirectories);
+        var files = Directory.GetFiles(_fixture.PathOf("store"), "*", SearchOption.AllDirectories);
         var reported = files.Select(file => File.ReadAllText(file)).ToList();
         // the proof, the evidence, and its HTML page
         Assert.Equal(3, reported.Count(text => text.Contains("1 of configmaps", StringComparison.Ordinal)));
@@ -35,8 +35,8 @@ public sealed class DrillRunTests : IDisposable
     [Fact]
     public async Task Damage_found_before_a_drill_aborted_is_in_its_evidence()
     {
-        await _lab.Points.PointAsync(new BytesSource("files", ("files/one", [1, 2, 3])));
-        var file = Assert.Single(Directory.GetFiles(_lab.PathOf("store"), "one.zst.age", SearchOption.AllDirectories));
+        await _fixture.Points.PointAsync(new BytesSource("files", ("files/one", [1, 2, 3])));
+        var file = Assert.Single(Directory.GetFiles(_fixture.PathOf("store"), "one.zst.age", SearchOption.AllDirectories));
         var bytes = await File.ReadAllBytesAsync(file, Cancellation);
         bytes[^1] ^= 1;
         await File.WriteAllBytesAsync(file, bytes, Cancellation);
@@ -47,15 +47,15 @@ public sealed class DrillRunTests : IDisposable
         Assert.Equal(ErrorCode.Damaged, held.Report.Code);
     }
 
-    public void Dispose() => _lab.Dispose();
+    public void Dispose() => _fixture.Dispose();
 
     private async Task<HeldDrill> HoldAsync(IDrillTrial trial)
     {
-        var configuration = DrConfiguration.Read(_lab.PathOf("dr.yaml"), _ => null);
-        var environment = Unattended.At(_lab.Folder, _lab.Points.Clock);
+        var configuration = DrConfiguration.Read(_fixture.PathOf("dr.yaml"), _ => null);
+        var environment = Unattended.At(_fixture.Folder, _fixture.Points.Clock);
         using var run = new DrillRun(configuration, configuration.Clusters[0], "dr-test", environment);
         var source = await run.FindAsync(Cancellation);
-        return await run.HoldAsync(source, trial, _lab.Points.Silent, Cancellation);
+        return await run.HoldAsync(source, trial, _fixture.Points.Silent, Cancellation);
     }
 
     /// <summary>A restore that names the object that differs.</summary>

@@ -13,8 +13,8 @@ namespace Dr.Application.Tests.Drills;
 [Collection(RestoreCollection.Name)]
 public sealed class RehearsalDrillTests(EtcdSourceFixture source) : IAsyncDisposable
 {
-    private readonly RestoreLab _lab = new(EtcdVersion.V35, size: 1);
-    private readonly PointLab _points = new();
+    private readonly RestoreFixture _fixture = new(EtcdVersion.V35, size: 1);
+    private readonly PointFixture _points = new();
 
     private static CancellationToken Cancellation => TestContext.Current.CancellationToken;
 
@@ -38,9 +38,9 @@ public sealed class RehearsalDrillTests(EtcdSourceFixture source) : IAsyncDispos
         var reader = new PointReader(_points.Store, _points.Layout, [_points.Identity]);
         var point = new RestoreSource.FromPoint(await _points.PointAsync(etcd), reader);
         var drill = new RehearsalDrill(
-            await _lab.PlanAsync(point, Cancellation),
-            _lab.File("scratch"),
-            _ => _lab.Restore
+            await _fixture.PlanAsync(point, Cancellation),
+            _fixture.File("scratch"),
+            _ => _fixture.Restore
         );
 
         var seen = await drill.RunAsync(point, _points.Silent, Cancellation);
@@ -48,12 +48,12 @@ public sealed class RehearsalDrillTests(EtcdSourceFixture source) : IAsyncDispos
         Assert.Equal(1, seen.Restore!.Etcd!.Healthy);
         Assert.False(seen.Passed);
         Assert.Contains(seen.Findings, finding => finding.Code == "proof.keyspace-differs");
-        Assert.Empty(Directory.GetFiles(_lab.File("scratch")));
+        Assert.Empty(Directory.GetFiles(_fixture.File("scratch")));
     }
 
     public async ValueTask DisposeAsync()
     {
-        await _lab.DisposeAsync();
+        await _fixture.DisposeAsync();
         _points.Dispose();
     }
 }

@@ -32,7 +32,7 @@ public sealed class RestorePartsTests
         bool isPart
     )
     {
-        using var lab = new PointLab();
+        using var fixture = new PointFixture();
         var facts = new KeyFacts
         {
             Bundles = [.. Enumerable.Repeat(new BundleFacts("pki", "master-1", [], []), bundles)],
@@ -40,7 +40,7 @@ public sealed class RestorePartsTests
         };
         var keys = new BytesSource(RestoreParts.Keys) { Facts = facts.ToJson(), LeftOut = new(leftOut, "a test") };
 
-        var point = await lab.PointAsync(new BytesSource(Etcd, ("etcd/snapshot.db", [1, 2, 3])), keys);
+        var point = await fixture.PointAsync(new BytesSource(Etcd, ("etcd/snapshot.db", [1, 2, 3])), keys);
 
         string[] expected = isPart ? [RestoreParts.Keys, Etcd] : [Etcd];
         Assert.Equal(expected, SourceModules.BuiltInParts.HeldBy(point.Manifest));

@@ -51,7 +51,7 @@ public sealed class SourcePlacesTests
     [Fact]
     public async Task A_point_with_cluster_objects_names_kubelets_too()
     {
-        using var points = new PointLab();
+        using var points = new PointFixture();
         var objects = new BytesSource(ObjectsFacts.SourceName, ($"{ObjectsFacts.Archive}", [0]))
         {
             Facts = Sample.Facts.ToJson(),

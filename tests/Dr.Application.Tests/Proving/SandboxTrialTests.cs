@@ -24,7 +24,7 @@ namespace Dr.Application.Tests.Proving;
 public sealed class SandboxTrialTests(EtcdSourceFixture source) : IDisposable
 {
     private readonly TestFolder _folder = TestFolder.Create("trial");
-    private readonly PointLab _points = new();
+    private readonly PointFixture _points = new();
 
     private static CancellationToken Cancellation => TestContext.Current.CancellationToken;
 

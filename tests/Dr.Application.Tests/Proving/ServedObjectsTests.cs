@@ -12,7 +12,7 @@ namespace Dr.Application.Tests.Proving;
 /// <summary>A cluster keeps changing during a backup. A proof tolerates the differences that this explains, and no others.</summary>
 public sealed class ServedObjectsTests(BareServer bare) : IClassFixture<BareServer>, IDisposable
 {
-    private readonly ExportLab _lab = new();
+    private readonly ExportFixture _fixture = new();
     private readonly TestFolder _folder = TestFolder.Create("served");
 
     private static CancellationToken Cancellation => TestContext.Current.CancellationToken;
@@ -86,13 +86,13 @@ public sealed class ServedObjectsTests(BareServer bare) : IClassFixture<BareServ
 
     public void Dispose()
     {
-        _lab.Dispose();
+        _fixture.Dispose();
         _folder.Dispose();
     }
 
     // why: fields stripped from an object must be stripped from the restored one too
     private Task<Exported> ExportAsync() =>
-        _lab.ExportAsync(
+        _fixture.ExportAsync(
             Clusters.Options(bare.Server.Kubeconfig),
             new ObjectCaptureOptions { Leaks = LeakPolicy.Redact }
         );

@@ -11,9 +11,9 @@ namespace Dr.Application.Tests.Proving;
 /// <summary>Two clusters under one name in one store, whichever sources they have.</summary>
 public sealed class SourceIdentityTests : IDisposable
 {
-    private readonly PointLab _lab = new();
+    private readonly PointFixture _fixture = new();
 
-    public void Dispose() => _lab.Dispose();
+    public void Dispose() => _fixture.Dispose();
 
     [Theory]
     [InlineData("etcd")]
@@ -61,9 +61,9 @@ public sealed class SourceIdentityTests : IDisposable
     )
     {
         await BackUpAsync(ObjectOptions.Identity, there);
-        var newest = (await _lab.Catalog.ReadRecentAsync(_lab.Clock.GetUtcNow(), CancellationToken.None))[0];
+        var newest = (await _fixture.Catalog.ReadRecentAsync(_fixture.Clock.GetUtcNow(), CancellationToken.None))[0];
 
-        var reported = ObjectOptions.Identity.Compare(_lab.Layout.Cluster, here, newest).ToList();
+        var reported = ObjectOptions.Identity.Compare(_fixture.Layout.Cluster, here, newest).ToList();
 
         Assert.Equal(isReported, reported.Exists(SourceIdentity.IsReportedBy));
         Assert.All(reported, finding => Assert.Equal(Severity.Warning, finding.Severity));
@@ -76,14 +76,14 @@ public sealed class SourceIdentityTests : IDisposable
 
     private async Task<IEnumerable<(string Code, Severity Severity)>> BackUpAsync(SourceIdentity identity, string? id)
     {
-        _lab.Clock.Advance(TimeSpan.FromDays(1));
-        var since = _lab.Clock.GetUtcNow() - Shrinkage.Memory;
-        _lab.Recent = await _lab.Catalog.ReadRecentAsync(since, CancellationToken.None);
+        _fixture.Clock.Advance(TimeSpan.FromDays(1));
+        var since = _fixture.Clock.GetUtcNow() - Shrinkage.Memory;
+        _fixture.Recent = await _fixture.Catalog.ReadRecentAsync(since, CancellationToken.None);
         var source = new BytesSource(identity.Source, ($"{identity.Source}/all", [1, 2, 3]))
         {
             Facts = new() { [identity.Field] = id },
         };
-        var point = await _lab.PointAsync(identity.Watch(source, _lab.Layout.Cluster, _lab.Recent));
+        var point = await _fixture.PointAsync(identity.Watch(source, _fixture.Layout.Cluster, _fixture.Recent));
         return point.Manifest.Findings.Select(finding => (finding.Code, finding.Severity));
     }
 }

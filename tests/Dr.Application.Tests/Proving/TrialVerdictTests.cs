@@ -18,9 +18,9 @@ public sealed class TrialVerdictTests : IDisposable
     private static readonly EtcdObservation s_etcd = new(5, 5, 100, 200, "etcd-1", 7, 42);
     private static readonly MySqlObservation s_mysql = new("MariaDB", ["cattle"], 3, 9, 0, 0, 0, 0, 0, 0, 3, 3);
     private static readonly string[] s_both = ["etcd", "mysql"];
-    private readonly PointLab _lab = new();
+    private readonly PointFixture _fixture = new();
 
-    public void Dispose() => _lab.Dispose();
+    public void Dispose() => _fixture.Dispose();
 
     [Fact]
     public async Task All_data_restored_and_equal_is_proven() =>
@@ -107,7 +107,7 @@ public sealed class TrialVerdictTests : IDisposable
     public async Task An_export_without_objects_proves_nothing_though_it_was_read()
     {
         var none = new BytesSource("objects", ("objects/data", [1])) { Facts = new JsonObject { ["objects"] = 0 } };
-        var point = await _lab.PointAsync(Source("mysql"), none);
+        var point = await _fixture.PointAsync(Source("mysql"), none);
         var read = new CoveredPart("objects", "0 objects read");
 
         var trial = TrialVerdict.Evaluate(point.Manifest, Plans.Of(), Report(null, s_mysql), read, []);
@@ -186,7 +186,7 @@ public sealed class TrialVerdictTests : IDisposable
         IReadOnlyList<Finding>? findings = null
     )
     {
-        var point = await _lab.PointAsync([.. sources.Select(Source)]);
+        var point = await _fixture.PointAsync([.. sources.Select(Source)]);
         return TrialVerdict.Evaluate(point.Manifest, plan, report, asked, findings ?? []);
     }
 
@@ -195,8 +195,8 @@ public sealed class TrialVerdictTests : IDisposable
     private RestoreReport Report(EtcdObservation? etcd, MySqlObservation? mysql) =>
         new()
         {
-            Run = RunId.New(_lab.Clock, _lab.Random),
-            Cluster = _lab.Layout.Cluster,
+            Run = RunId.New(_fixture.Clock, _fixture.Random),
+            Cluster = _fixture.Layout.Cluster,
             Origin = new RestoreOrigin(File: "/a"),
             Degraded = false,
             Damaged = false,

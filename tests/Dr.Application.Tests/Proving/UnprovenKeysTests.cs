@@ -15,23 +15,23 @@ namespace Dr.Application.Tests.Proving;
 /// <summary>Keys that no machine opens, because the identity is kept in a safe.</summary>
 public sealed class UnprovenKeysTests : IDisposable
 {
-    private readonly PointLab _lab = new();
+    private readonly PointFixture _fixture = new();
     private readonly Identity _safe = Identity.New(new SystemRandomSource());
 
     [Fact]
     public async Task Keys_unopened_for_a_quarter_are_reported_until_opened_regardless_of_automatic_verification()
     {
         var point = await PointAsync(_safe);
-        _lab.Clock.Advance(TimeSpan.FromDays(99));
-        await VerifyAsync(point, _lab.Identity);
+        _fixture.Clock.Advance(TimeSpan.FromDays(99));
+        await VerifyAsync(point, _fixture.Identity);
         Assert.False(await IsReportedAsync());
-        _lab.Clock.Advance(TimeSpan.FromDays(2));
+        _fixture.Clock.Advance(TimeSpan.FromDays(2));
         Assert.True(await IsReportedAsync());
 
-        await VerifyAsync(point, _lab.Identity, _safe);
+        await VerifyAsync(point, _fixture.Identity, _safe);
 
         Assert.False(await IsReportedAsync());
-        _lab.Clock.Advance(TimeSpan.FromDays(101));
+        _fixture.Clock.Advance(TimeSpan.FromDays(101));
         Assert.True(await IsReportedAsync());
     }
 
@@ -39,8 +39,8 @@ public sealed class UnprovenKeysTests : IDisposable
     public async Task A_night_without_captured_keys_does_not_count_as_opening_them()
     {
         await PointAsync(_safe);
-        _lab.Clock.Advance(TimeSpan.FromDays(101));
-        await VerifyAsync(await _lab.NextAsync(), _lab.Identity);
+        _fixture.Clock.Advance(TimeSpan.FromDays(101));
+        await VerifyAsync(await _fixture.NextAsync(), _fixture.Identity);
         await PointAsync(_safe);
 
         Assert.True(await IsReportedAsync());
@@ -50,59 +50,59 @@ public sealed class UnprovenKeysTests : IDisposable
     public async Task Nothing_is_reported_if_the_identity_of_the_point_opens_its_keys_or_keys_are_no_longer_captured()
     {
         await PointAsync(_safe);
-        _lab.Clock.Advance(TimeSpan.FromDays(101));
+        _fixture.Clock.Advance(TimeSpan.FromDays(101));
 
-        await PointAsync(_lab.Identity, _safe);
+        await PointAsync(_fixture.Identity, _safe);
         Assert.False(await IsReportedAsync());
 
-        await _lab.NextAsync();
+        await _fixture.NextAsync();
         Assert.False(await IsReportedAsync());
     }
 
     [Fact]
     public async Task The_newest_point_whose_keys_were_opened_is_never_pruned()
     {
-        await VerifyAsync(await PointAsync(_safe), _lab.Identity, _safe);
+        await VerifyAsync(await PointAsync(_safe), _fixture.Identity, _safe);
         var opened = await PointAsync(_safe);
-        await VerifyAsync(opened, _lab.Identity, _safe);
-        await VerifyAsync(await PointAsync(_safe), _lab.Identity);
+        await VerifyAsync(opened, _fixture.Identity, _safe);
+        await VerifyAsync(await PointAsync(_safe), _fixture.Identity);
         var newest = await PointAsync(_safe);
 
-        await _lab.PruneAsync();
+        await _fixture.PruneAsync();
 
-        Assert.Equal([opened.Id, newest.Id], await _lab.IdsAsync());
+        Assert.Equal([opened.Id, newest.Id], await _fixture.IdsAsync());
     }
 
     [Fact]
     public async Task Use_of_a_single_identity_for_a_quarter_is_reported_until_another_one_opens_a_point()
     {
-        _lab.Others = [_safe.Recipient];
-        var point = await _lab.NextAsync();
+        _fixture.Others = [_safe.Recipient];
+        var point = await _fixture.NextAsync();
         // earlier releases did not record which identity was used
-        await _lab.ProveAsync(point, ProofLevel.Opened, passed: true);
-        _lab.Clock.Advance(TimeSpan.FromDays(200));
+        await _fixture.ProveAsync(point, ProofLevel.Opened, passed: true);
+        _fixture.Clock.Advance(TimeSpan.FromDays(200));
         Assert.False(await IsReportedAsync());
 
-        await VerifyAsync(point, _lab.Identity);
-        _lab.Clock.Advance(TimeSpan.FromDays(99));
-        await VerifyAsync(point, _lab.Identity);
+        await VerifyAsync(point, _fixture.Identity);
+        _fixture.Clock.Advance(TimeSpan.FromDays(99));
+        await VerifyAsync(point, _fixture.Identity);
         Assert.False(await IsReportedAsync());
-        _lab.Clock.Advance(TimeSpan.FromDays(2));
+        _fixture.Clock.Advance(TimeSpan.FromDays(2));
         Assert.True(await IsReportedAsync());
 
         await VerifyAsync(point, _safe);
 
         Assert.False(await IsReportedAsync());
-        _lab.Clock.Advance(TimeSpan.FromDays(101));
-        await VerifyAsync(point, _lab.Identity);
+        _fixture.Clock.Advance(TimeSpan.FromDays(101));
+        await VerifyAsync(point, _fixture.Identity);
         Assert.True(await IsReportedAsync());
     }
 
     [Fact]
     public async Task Where_points_have_a_single_recipient_there_is_no_other_identity_to_try()
     {
-        await VerifyAsync(await _lab.NextAsync(), _lab.Identity);
-        _lab.Clock.Advance(TimeSpan.FromDays(101));
+        await VerifyAsync(await _fixture.NextAsync(), _fixture.Identity);
+        _fixture.Clock.Advance(TimeSpan.FromDays(101));
 
         Assert.False(await IsReportedAsync());
     }
@@ -110,28 +110,28 @@ public sealed class UnprovenKeysTests : IDisposable
     [Fact]
     public async Task The_newest_point_that_a_second_identity_opened_is_never_pruned()
     {
-        _lab.Others = [_safe.Recipient];
-        var opened = await _lab.NextAsync();
-        await VerifyAsync(opened, _lab.Identity);
+        _fixture.Others = [_safe.Recipient];
+        var opened = await _fixture.NextAsync();
+        await VerifyAsync(opened, _fixture.Identity);
         await VerifyAsync(opened, _safe);
-        await VerifyAsync(await _lab.NextAsync(), _lab.Identity);
-        var newest = await _lab.NextAsync();
+        await VerifyAsync(await _fixture.NextAsync(), _fixture.Identity);
+        var newest = await _fixture.NextAsync();
 
-        await _lab.PruneAsync();
+        await _fixture.PruneAsync();
 
-        Assert.Equal([opened.Id, newest.Id], await _lab.IdsAsync());
+        Assert.Equal([opened.Id, newest.Id], await _fixture.IdsAsync());
     }
 
     public void Dispose()
     {
-        _lab.Dispose();
+        _fixture.Dispose();
         _safe.Dispose();
     }
 
     private Task<RecoveryPoint> PointAsync(params IReadOnlyList<Identity> keyHolders)
     {
-        _lab.Clock.Advance(TimeSpan.FromDays(1));
-        return _lab.PointAsync(
+        _fixture.Clock.Advance(TimeSpan.FromDays(1));
+        return _fixture.PointAsync(
             new BytesSource(KeyFacts.SourceName, ("keys/pki.tar", [1]))
             {
                 Facts = new KeyFacts { Bundles = [] }.ToJson(),
@@ -142,9 +142,9 @@ public sealed class UnprovenKeysTests : IDisposable
 
     private async Task VerifyAsync(RecoveryPoint point, params IReadOnlyList<Identity> identities)
     {
-        var verifier = new Verifier(_lab.Store, _lab.Layout, identities, _lab.Silent);
+        var verifier = new Verifier(_fixture.Store, _fixture.Layout, identities, _fixture.Silent);
         var report = await verifier.VerifyAsync(point, VerificationDepth.Opened, CancellationToken.None);
-        await _lab.ProveAsync(
+        await _fixture.ProveAsync(
             point,
             ProofLevel.Opened,
             report.Passed,
@@ -155,8 +155,8 @@ public sealed class UnprovenKeysTests : IDisposable
 
     private async Task<bool> IsReportedAsync()
     {
-        var (listing, now) = (await _lab.ListAsync(), _lab.Clock.GetUtcNow());
-        var seen = ClusterProtection.Of(_lab.Layout.Cluster, listing, [], Objective.Default, now);
+        var (listing, now) = (await _fixture.ListAsync(), _fixture.Clock.GetUtcNow());
+        var seen = ClusterProtection.Of(_fixture.Layout.Cluster, listing, [], Objective.Default, now);
         return seen.Findings.Any(finding => finding.Code == "keys.unproven");
     }
 }

@@ -92,14 +92,14 @@ public sealed class SchemaTests
     [Fact]
     public async Task Init_names_the_schema_in_the_first_line_and_writes_it_beside_the_file()
     {
-        using var lab = new ProgramLab("schema");
+        using var fixture = new ProgramFixture("schema");
 
-        var run = await lab.RunAsync(ServiceProgram.RunAsync, ["init", "--to", "site/dr.yaml"]);
+        var run = await fixture.RunAsync(ServiceProgram.RunAsync, ["init", "--to", "site/dr.yaml"]);
 
         Assert.True(run.ExitCode == 0, $"{run}");
-        var text = await File.ReadAllTextAsync(lab.PathOf("site/dr.yaml"));
+        var text = await File.ReadAllTextAsync(fixture.PathOf("site/dr.yaml"));
         Assert.StartsWith($"# yaml-language-server: $schema=./{Configuration}\n", text);
-        var written = JsonNode.Parse(await File.ReadAllTextAsync(lab.PathOf($"site/{Configuration}")))!;
+        var written = JsonNode.Parse(await File.ReadAllTextAsync(fixture.PathOf($"site/{Configuration}")))!;
         Assert.Equal("dr.yaml", (string?)written["title"]);
         (await ValidateAsync(Configuration, text)).Succeeded();
     }

@@ -17,9 +17,9 @@ namespace Dr.Core.Tests.Capture;
 public sealed class BackupRunTests : IDisposable
 {
     private readonly InMemoryObjectStore _store = new();
-    private readonly PointLab _lab;
+    private readonly PointFixture _fixture;
 
-    public BackupRunTests() => _lab = new PointLab(_store);
+    public BackupRunTests() => _fixture = new PointFixture(_store);
 
     private static BytesSource Source =>
         new("etcd", ("etcd/snapshot.db", Samples.Bytes(100_000)), ("etcd/more", [1, 2]));
@@ -27,15 +27,15 @@ public sealed class BackupRunTests : IDisposable
     [Fact]
     public async Task A_backup_makes_a_point_that_the_catalog_lists_and_the_verifier_passes()
     {
-        var point = await _lab.PointAsync(Source);
+        var point = await _fixture.PointAsync(Source);
 
-        var listing = await _lab.Catalog.ListAsync(CancellationToken.None);
+        var listing = await _fixture.Catalog.ListAsync(CancellationToken.None);
         var entry = Assert.Single(listing.Points);
         Assert.Equal(point.Id, entry.Point.Id);
         Assert.Equal(PointState.Stored, entry.State);
         Assert.Equal(ProofLevel.Stored, Assert.Single(entry.Proofs).Level);
         Assert.Equal(42, (int?)point.Manifest.Sources["etcd"]?["revision"]);
-        Assert.True((await _lab.VerifyAsync(point, VerificationDepth.Opened)).Passed);
+        Assert.True((await _fixture.VerifyAsync(point, VerificationDepth.Opened)).Passed);
     }
 
     [Fact]
@@ -43,7 +43,7 @@ public sealed class BackupRunTests : IDisposable
     {
         var warning = new Finding(Severity.Warning, "etcd.member-down", "etcd-5", "does not answer");
 
-        var report = await _lab.Backup(Source.Finding(warning)).RunAsync(CancellationToken.None);
+        var report = await _fixture.Backup(Source.Finding(warning)).RunAsync(CancellationToken.None);
 
         Assert.True(report.Degraded);
         Assert.Equal(warning, Assert.Single(report.Findings));
@@ -54,13 +54,13 @@ public sealed class BackupRunTests : IDisposable
     {
         var artifacts = Enumerable.Range(0, 20).Select(n => ($"mysql/{n:00}", Samples.Bytes((20 - n) * 10_000)));
 
-        var point = await _lab.PointAsync(new BytesSource("mysql", [.. artifacts]) { Parallelism = 4 });
+        var point = await _fixture.PointAsync(new BytesSource("mysql", [.. artifacts]) { Parallelism = 4 });
 
         Assert.Equal(
             Enumerable.Range(0, 20).Select(n => $"mysql/{n:00}"),
             point.Manifest.Artifacts.Select(artifact => $"{artifact.Name}")
         );
-        Assert.True((await _lab.VerifyAsync(point, VerificationDepth.Opened)).Passed);
+        Assert.True((await _fixture.VerifyAsync(point, VerificationDepth.Opened)).Passed);
     }
 
     [Fact]
@@ -68,9 +68,9 @@ public sealed class BackupRunTests : IDisposable
     {
         var secret = new JsonObject { ["table"] = "salaries" };
 
-        var point = await _lab.PointAsync(new BytesSource("mysql", ("mysql/a", [1])) { SealedFacts = secret });
+        var point = await _fixture.PointAsync(new BytesSource("mysql", ("mysql/a", [1])) { SealedFacts = secret });
 
-        var contents = await new PointReader(_store, _lab.Layout, [_lab.Identity]).ReadContentsAsync(
+        var contents = await new PointReader(_store, _fixture.Layout, [_fixture.Identity]).ReadContentsAsync(
             point,
             CancellationToken.None
         );
@@ -85,9 +85,9 @@ public sealed class BackupRunTests : IDisposable
     [Fact]
     public async Task A_clock_that_went_back_does_not_make_an_older_point_the_latest()
     {
-        var before = await _lab.PointAsync(Source);
-        using var later = new PointLab(_store) { Recent = [before] };
-        later.Clock.AdjustTime(_lab.Clock.GetUtcNow() - TimeSpan.FromHours(1));
+        var before = await _fixture.PointAsync(Source);
+        using var later = new PointFixture(_store) { Recent = [before] };
+        later.Clock.AdjustTime(_fixture.Clock.GetUtcNow() - TimeSpan.FromHours(1));
 
         var report = await later.Backup(Source).RunAsync(CancellationToken.None);
 
@@ -99,24 +99,24 @@ public sealed class BackupRunTests : IDisposable
     [Fact]
     public async Task A_clock_that_was_once_a_year_ahead_is_reported_for_a_few_nights_and_not_for_a_year()
     {
-        var now = _lab.Clock.GetUtcNow();
-        _lab.Clock.AdjustTime(now.AddYears(1));
-        var newest = await _lab.PointAsync(Source);
-        _lab.Clock.AdjustTime(now);
+        var now = _fixture.Clock.GetUtcNow();
+        _fixture.Clock.AdjustTime(now.AddYears(1));
+        var newest = await _fixture.PointAsync(Source);
+        _fixture.Clock.AdjustTime(now);
         var reported = new List<bool>();
         for (var night = 1; night <= 7; night++)
         {
-            _lab.Clock.Advance(TimeSpan.FromDays(1));
-            var since = _lab.Clock.GetUtcNow() - Shrinkage.Memory;
-            _lab.Recent = await _lab.Catalog.ReadRecentAsync(since, CancellationToken.None);
-            var next = await _lab.PointAsync(Source);
+            _fixture.Clock.Advance(TimeSpan.FromDays(1));
+            var since = _fixture.Clock.GetUtcNow() - Shrinkage.Memory;
+            _fixture.Recent = await _fixture.Catalog.ReadRecentAsync(since, CancellationToken.None);
+            var next = await _fixture.PointAsync(Source);
             Assert.True(next.Id > newest.Id);
             reported.Add(next.IsDegraded);
             newest = next;
         }
 
         Assert.Equal([true, true, true, true, false, false, false], reported);
-        Assert.Equal(3, _lab.Recent.Count);
+        Assert.Equal(3, _fixture.Recent.Count);
     }
 
     [Theory]
@@ -130,13 +130,13 @@ public sealed class BackupRunTests : IDisposable
         bool isReported
     )
     {
-        var whole = await _lab.PointAsync(Rows(before));
-        _lab.Clock.Advance(TimeSpan.FromDays(1));
+        var whole = await _fixture.PointAsync(Rows(before));
+        _fixture.Clock.Advance(TimeSpan.FromDays(1));
         // why: a reported finding must not be resolved by the next backup
-        _lab.Recent = [await _lab.PointAsync(Rows(now)), whole];
-        _lab.Clock.Advance(TimeSpan.FromDays(1));
+        _fixture.Recent = [await _fixture.PointAsync(Rows(now)), whole];
+        _fixture.Clock.Advance(TimeSpan.FromDays(1));
 
-        var report = await _lab.Backup(Rows(now)).RunAsync(CancellationToken.None);
+        var report = await _fixture.Backup(Rows(now)).RunAsync(CancellationToken.None);
 
         Assert.Equal(isReported ? ["point.shrunk"] : [], report.Findings.Select(finding => finding.Code));
         Assert.Equal(isReported, report.Degraded);
@@ -148,11 +148,11 @@ public sealed class BackupRunTests : IDisposable
     [Fact]
     public async Task A_source_that_was_removed_from_the_backup_is_reported()
     {
-        var whole = await _lab.PointAsync(Source, new BytesSource("mysql", ("mysql/a", [1])));
-        _lab.Clock.Advance(TimeSpan.FromDays(1));
-        _lab.Recent = [await _lab.PointAsync(Source), whole];
+        var whole = await _fixture.PointAsync(Source, new BytesSource("mysql", ("mysql/a", [1])));
+        _fixture.Clock.Advance(TimeSpan.FromDays(1));
+        _fixture.Recent = [await _fixture.PointAsync(Source), whole];
 
-        var report = await _lab.Backup(Source).RunAsync(CancellationToken.None);
+        var report = await _fixture.Backup(Source).RunAsync(CancellationToken.None);
 
         var finding = Assert.Single(report.Findings);
         Assert.Equal(("point.shrunk", "mysql"), (finding.Code, finding.Subject));
@@ -182,9 +182,9 @@ public sealed class BackupRunTests : IDisposable
                 fault.Fail();
             }
 
-            using var lab = new PointLab(store);
+            using var fixture = new PointFixture(store);
             var failure = await Record.ExceptionAsync(() =>
-                lab.Backup(new FaultyObjectStore(store, script), Source).RunAsync(CancellationToken.None)
+                fixture.Backup(new FaultyObjectStore(store, script), Source).RunAsync(CancellationToken.None)
             );
             if (failure is null)
             {
@@ -193,10 +193,10 @@ public sealed class BackupRunTests : IDisposable
 
             failures++;
             Assert.IsType<StoreException>(failure);
-            await AssertNoneOrWholeAsync(lab);
-            lab.Clock.Advance(TimeSpan.FromMinutes(6));
-            var next = await lab.PointAsync(Source);
-            Assert.True((await lab.VerifyAsync(next, VerificationDepth.Opened)).Passed);
+            await AssertNoneOrWholeAsync(fixture);
+            fixture.Clock.Advance(TimeSpan.FromMinutes(6));
+            var next = await fixture.PointAsync(Source);
+            Assert.True((await fixture.VerifyAsync(next, VerificationDepth.Opened)).Passed);
         }
 
         Assert.True(failures >= 1, "the fault never struck");
@@ -206,22 +206,22 @@ public sealed class BackupRunTests : IDisposable
     public async Task A_store_that_corrupts_written_bytes_is_detected_before_the_commit()
     {
         var failure = await Assert.ThrowsAsync<IntegrityException>(() =>
-            _lab.Backup(new LyingStore(_store), Source).RunAsync(CancellationToken.None)
+            _fixture.Backup(new LyingStore(_store), Source).RunAsync(CancellationToken.None)
         );
 
         Assert.Contains("differs from what was", failure.Message, StringComparison.Ordinal);
-        Assert.Empty((await _lab.Catalog.ListAsync(CancellationToken.None)).Points);
+        Assert.Empty((await _fixture.Catalog.ListAsync(CancellationToken.None)).Points);
     }
 
-    public void Dispose() => _lab.Dispose();
+    public void Dispose() => _fixture.Dispose();
 
-    private static async Task AssertNoneOrWholeAsync(PointLab lab)
+    private static async Task AssertNoneOrWholeAsync(PointFixture fixture)
     {
-        var listing = await lab.Catalog.ListAsync(CancellationToken.None);
+        var listing = await fixture.Catalog.ListAsync(CancellationToken.None);
         Assert.Empty(listing.Findings);
         foreach (var entry in listing.Points)
         {
-            Assert.True((await lab.VerifyAsync(entry.Point, VerificationDepth.Opened)).Passed);
+            Assert.True((await fixture.VerifyAsync(entry.Point, VerificationDepth.Opened)).Passed);
         }
     }
 

@@ -15,20 +15,20 @@ namespace Dr.Core.Tests.Catalogs;
 /// <summary>Which points exist, and how far they are trusted.</summary>
 public sealed class CatalogTests : IDisposable
 {
-    private readonly PointLab _lab = new();
+    private readonly PointFixture _fixture = new();
 
-    private InMemoryObjectStore Store => (InMemoryObjectStore)_lab.Store;
+    private InMemoryObjectStore Store => (InMemoryObjectStore)_fixture.Store;
 
     [Fact]
     public async Task Latest_is_the_newest_and_an_unfinished_capture_is_not_a_point()
     {
-        var older = await _lab.NextAsync();
-        var newer = await _lab.NextAsync();
+        var older = await _fixture.NextAsync();
+        var newer = await _fixture.NextAsync();
         var dead = RecoveryPointId.Parse("20300101T000000Z-abcdef");
-        Store.Overwrite(_lab.Layout.InPoint(dead, "etcd/snapshot.db.zst.age"), [1]);
-        Store.Overwrite(_lab.Layout.InPoint(dead, "manifest.json.sig"), [1]);
+        Store.Overwrite(_fixture.Layout.InPoint(dead, "etcd/snapshot.db.zst.age"), [1]);
+        Store.Overwrite(_fixture.Layout.InPoint(dead, "manifest.json.sig"), [1]);
 
-        var listing = await _lab.ListAsync();
+        var listing = await _fixture.ListAsync();
 
         Assert.Equal([newer.Id, older.Id], listing.Points.Select(entry => entry.Point.Id));
         Assert.Equal(dead, Assert.Single(listing.Unfinished));
@@ -39,11 +39,11 @@ public sealed class CatalogTests : IDisposable
     [Fact]
     public async Task Latest_skips_an_untrusted_manifest_and_the_listing_reports_it()
     {
-        var good = await _lab.NextAsync();
-        var bad = await _lab.NextAsync();
-        _lab.Damage(bad);
+        var good = await _fixture.NextAsync();
+        var bad = await _fixture.NextAsync();
+        _fixture.Damage(bad);
 
-        var listing = await _lab.ListAsync();
+        var listing = await _fixture.ListAsync();
 
         Assert.Equal(good.Id, PointSelector.Select("latest", listing).Point.Id);
         var finding = Assert.Single(listing.Findings);
@@ -54,10 +54,10 @@ public sealed class CatalogTests : IDisposable
     [Fact]
     public async Task A_point_signed_by_another_key_is_not_trusted()
     {
-        var point = await _lab.NextAsync();
-        using var stranger = SigningKey.New(_lab.Random);
+        var point = await _fixture.NextAsync();
+        using var stranger = SigningKey.New(_fixture.Random);
 
-        var catalog = new Catalog(Store, _lab.Layout, [stranger.Public]);
+        var catalog = new Catalog(Store, _fixture.Layout, [stranger.Public]);
 
         Assert.Empty((await catalog.ListAsync(CancellationToken.None)).Points);
         await Assert.ThrowsAsync<IntegrityException>(() => catalog.OpenAsync(point.Id, CancellationToken.None));
@@ -66,8 +66,8 @@ public sealed class CatalogTests : IDisposable
     [Fact]
     public async Task Without_a_trusted_key_nothing_is_trusted()
     {
-        await _lab.NextAsync();
-        var catalog = new Catalog(Store, _lab.Layout, []);
+        await _fixture.NextAsync();
+        var catalog = new Catalog(Store, _fixture.Layout, []);
         await Assert.ThrowsAsync<KeyException>(() => catalog.ListAsync(CancellationToken.None));
     }
 
@@ -77,8 +77,8 @@ public sealed class CatalogTests : IDisposable
     [InlineData("yesterday", ErrorCode.Usage)]
     public async Task A_missing_point_is_reported_as_not_found(string text, ErrorCode code)
     {
-        await _lab.NextAsync();
-        var listing = await _lab.ListAsync();
+        await _fixture.NextAsync();
+        var listing = await _fixture.ListAsync();
 
         var refused = Assert.Throws<DrException>(() => PointSelector.Select(text, listing));
 
@@ -89,13 +89,13 @@ public sealed class CatalogTests : IDisposable
     [Fact]
     public async Task A_point_removed_while_the_catalog_is_read_is_gone_and_not_damaged()
     {
-        var point = await _lab.NextAsync();
+        var point = await _fixture.NextAsync();
         var (script, gate) = (new FaultScript(), new TaskCompletionSource());
         script.On(StoreVerb.Open, about: StoreLayout.ManifestName).HoldUntil(gate.Task);
 
-        var listing = _lab.CatalogWith(script).ListAsync(CancellationToken.None);
+        var listing = _fixture.CatalogWith(script).ListAsync(CancellationToken.None);
         script.AssertAllExercised();
-        await Store.DeleteAsync(_lab.Layout.Manifest(point.Id), CancellationToken.None);
+        await Store.DeleteAsync(_fixture.Layout.Manifest(point.Id), CancellationToken.None);
         gate.SetResult();
 
         Assert.Equal((0, 0), ((await listing).Points.Count, (await listing).Findings.Count));
@@ -104,29 +104,29 @@ public sealed class CatalogTests : IDisposable
     [Fact]
     public async Task Proofs_raise_the_state_and_a_newer_failed_one_makes_the_point_suspect()
     {
-        var point = await _lab.NextAsync();
-        await _lab.ProveAsync(point, ProofLevel.Opened, true);
+        var point = await _fixture.NextAsync();
+        await _fixture.ProveAsync(point, ProofLevel.Opened, true);
         Assert.Equal(PointState.Verified, await StateAsync());
-        await _lab.ProveAsync(point, ProofLevel.Proven, true);
+        await _fixture.ProveAsync(point, ProofLevel.Proven, true);
         Assert.Equal(PointState.Proven, await StateAsync());
-        await _lab.ProveAsync(point, ProofLevel.Stored, false);
+        await _fixture.ProveAsync(point, ProofLevel.Stored, false);
         Assert.Equal(PointState.Suspect, await StateAsync());
     }
 
     [Fact]
     public async Task A_proven_point_with_missing_bytes_is_skipped_and_an_intact_one_needs_no_further_request()
     {
-        var (old, newest) = (await _lab.NextAsync(), await _lab.NextAsync());
-        await _lab.ProveAsync(old, ProofLevel.Proven, true);
-        await _lab.ProveAsync(newest, ProofLevel.Proven, true);
+        var (old, newest) = (await _fixture.NextAsync(), await _fixture.NextAsync());
+        await _fixture.ProveAsync(old, ProofLevel.Proven, true);
+        await _fixture.ProveAsync(newest, ProofLevel.Proven, true);
         var script = new FaultScript();
         // why: this point must not be listed on its own, so the fault must never trigger
         script.On(StoreVerb.List, about: $"{old.Id}").Fail();
-        var catalog = _lab.CatalogWith(script);
+        var catalog = _fixture.CatalogWith(script);
         var whole = await catalog.ListAsync(CancellationToken.None);
 
         await Store.DeleteAsync(
-            _lab.Layout.InPoint(newest.Id, newest.Manifest.Artifacts[0].Key),
+            _fixture.Layout.InPoint(newest.Id, newest.Manifest.Artifacts[0].Key),
             CancellationToken.None
         );
         var torn = await catalog.ListAsync(CancellationToken.None);
@@ -140,10 +140,10 @@ public sealed class CatalogTests : IDisposable
     [Fact]
     public async Task A_forged_or_moved_proof_is_ignored()
     {
-        var point = await _lab.NextAsync();
-        var other = await _lab.NextAsync();
-        await _lab.ProveAsync(other, ProofLevel.Proven, true);
-        await foreach (var entry in Store.ListAsync(_lab.Layout.ProofsPrefix + other.Id, CancellationToken.None))
+        var point = await _fixture.NextAsync();
+        var other = await _fixture.NextAsync();
+        await _fixture.ProveAsync(other, ProofLevel.Proven, true);
+        await foreach (var entry in Store.ListAsync(_fixture.Layout.ProofsPrefix + other.Id, CancellationToken.None))
         {
             var moved = entry
                 .Key.ToString()
@@ -153,7 +153,7 @@ public sealed class CatalogTests : IDisposable
             Store.Overwrite(ObjectKey.Parse(moved), content.ToArray());
         }
 
-        var states = (await _lab.ListAsync()).Points.ToDictionary(entry => entry.Point.Id, entry => entry.State);
+        var states = (await _fixture.ListAsync()).Points.ToDictionary(entry => entry.Point.Id, entry => entry.State);
         Assert.Equal(PointState.Proven, states[other.Id]);
         Assert.Equal(PointState.Stored, states[point.Id]);
     }
@@ -163,7 +163,7 @@ public sealed class CatalogTests : IDisposable
     [InlineData("\"version\": \"1.0\"", "\"version\": \"2.0\"", false)]
     public async Task An_unknown_field_is_ignored_and_an_unknown_major_refused(string from, string to, bool readable)
     {
-        var point = await _lab.NextAsync();
+        var point = await _fixture.NextAsync();
         var text = System.Text.Encoding.UTF8.GetString(DrJson.ToBytes(point.Manifest));
         var changed = System.Text.Encoding.UTF8.GetBytes(text.Replace(from, to, StringComparison.Ordinal));
 
@@ -182,10 +182,10 @@ public sealed class CatalogTests : IDisposable
     [Fact]
     public async Task A_check_by_a_clock_that_was_a_year_ahead_hides_no_later_failure()
     {
-        var point = await _lab.NextAsync();
-        await _lab.ProveAsync(point, ProofLevel.Proven, passed: true, _lab.Clock.GetUtcNow().AddYears(1));
-        _lab.Clock.Advance(TimeSpan.FromDays(1));
-        await _lab.ProveAsync(point, ProofLevel.Proven, passed: false);
+        var point = await _fixture.NextAsync();
+        await _fixture.ProveAsync(point, ProofLevel.Proven, passed: true, _fixture.Clock.GetUtcNow().AddYears(1));
+        _fixture.Clock.Advance(TimeSpan.FromDays(1));
+        await _fixture.ProveAsync(point, ProofLevel.Proven, passed: false);
 
         Assert.Equal(PointState.Suspect, await StateAsync());
     }
@@ -193,7 +193,7 @@ public sealed class CatalogTests : IDisposable
     [Fact]
     public async Task A_point_still_returns_its_full_manifest_after_garbage_collection()
     {
-        var signed = DrJson.ToBytes((await _lab.NextAsync()).Manifest);
+        var signed = DrJson.ToBytes((await _fixture.NextAsync()).Manifest);
         var (point, manifest) = Remember(signed);
 
         GC.Collect();
@@ -205,22 +205,22 @@ public sealed class CatalogTests : IDisposable
     [Fact]
     public async Task Values_shared_by_a_point_and_its_proofs_are_kept_in_memory_once()
     {
-        await _lab.ProveAsync(await _lab.NextAsync(), ProofLevel.Opened, passed: true);
+        await _fixture.ProveAsync(await _fixture.NextAsync(), ProofLevel.Opened, passed: true);
 
-        var entry = Assert.Single((await _lab.ListAsync()).Points);
+        var entry = Assert.Single((await _fixture.ListAsync()).Points);
 
         Assert.Equal(2, entry.Proofs.Count);
         Assert.All(entry.Proofs, proof => Assert.Same(entry.Point.Id.ToString(), proof.Id.ToString()));
         Assert.Same(entry.Proofs[0].By, entry.Proofs[1].By);
-        Assert.Same(_lab.Layout.Cluster.ToString(), entry.Point.Cluster.ToString());
+        Assert.Same(_fixture.Layout.Cluster.ToString(), entry.Point.Cluster.ToString());
     }
 
     [Fact]
     public async Task An_unchanged_document_that_is_read_again_is_not_kept_in_memory_twice()
     {
         var noticed = new Finding(Severity.Notice, "etcd.alarm", "etcd-1", "there was an alarm");
-        await _lab.ProveAsync(await _lab.NextAsync(), ProofLevel.Opened, passed: true, findings: [noticed]);
-        var (kept, reconnect) = (_lab.Catalog, _lab.Catalog);
+        await _fixture.ProveAsync(await _fixture.NextAsync(), ProofLevel.Opened, passed: true, findings: [noticed]);
+        var (kept, reconnect) = (_fixture.Catalog, _fixture.Catalog);
         var before = await kept.ListAsync(CancellationToken.None);
         await reconnect.ListAsync(CancellationToken.None);
 
@@ -230,7 +230,7 @@ public sealed class CatalogTests : IDisposable
         Assert.Same(Assert.Single(before.Points), Assert.Single(after.Points));
     }
 
-    public void Dispose() => _lab.Dispose();
+    public void Dispose() => _fixture.Dispose();
 
     // why: in a separate method, nothing else references the manifest
     [MethodImpl(MethodImplOptions.NoInlining)]
@@ -240,5 +240,5 @@ public sealed class CatalogTests : IDisposable
         return (new RecoveryPoint(manifest, signed), new WeakReference(manifest));
     }
 
-    private async Task<PointState> StateAsync() => Assert.Single((await _lab.ListAsync()).Points).State;
+    private async Task<PointState> StateAsync() => Assert.Single((await _fixture.ListAsync()).Points).State;
 }

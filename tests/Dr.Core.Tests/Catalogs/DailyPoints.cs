@@ -10,15 +10,15 @@ namespace Dr.Core.Tests.Catalogs;
 /// <summary>Creates one point a day, records its checks, and damages it.</summary>
 internal static class DailyPoints
 {
-    public static async Task<RecoveryPoint> NextAsync(this PointLab lab)
+    public static async Task<RecoveryPoint> NextAsync(this PointFixture fixture)
     {
-        lab.Clock.Advance(TimeSpan.FromDays(1));
-        return await lab.PointAsync(new BytesSource("etcd", ("etcd/snapshot.db", [1, 2, 3])));
+        fixture.Clock.Advance(TimeSpan.FromDays(1));
+        return await fixture.PointAsync(new BytesSource("etcd", ("etcd/snapshot.db", [1, 2, 3])));
     }
 
     /// <summary>Records the result of a check of the point, just after the previous record unless a time is given.</summary>
     public static Task ProveAsync(
-        this PointLab lab,
+        this PointFixture fixture,
         RecoveryPoint point,
         ProofLevel level,
         bool passed,
@@ -27,7 +27,7 @@ internal static class DailyPoints
         string? openedBy = null
     )
     {
-        lab.Clock.Advance(TimeSpan.FromSeconds(1));
+        fixture.Clock.Advance(TimeSpan.FromSeconds(1));
         var proof = new Proof
         {
             Id = point.Id,
@@ -35,21 +35,21 @@ internal static class DailyPoints
             ManifestDigest = point.ManifestDigest,
             Level = level,
             Passed = passed,
-            At = at ?? lab.Clock.GetUtcNow(),
+            At = at ?? fixture.Clock.GetUtcNow(),
             By = point.Manifest.CreatedBy,
             Findings = findings ?? [],
             OpenedBy = openedBy,
         };
-        return new ProofLog(lab.Layout, []).AppendAsync(lab.Store, proof, lab.SigningKey, CancellationToken.None);
+        return new ProofLog(fixture.Layout, []).AppendAsync(fixture.Store, proof, fixture.SigningKey, CancellationToken.None);
     }
 
     /// <summary>Changes its manifest so that it no longer matches the signature.</summary>
-    public static void Damage(this PointLab lab, RecoveryPoint point) =>
-        ((InMemoryObjectStore)lab.Store).Overwrite(lab.Layout.Manifest(point.Id), [1, 2, 3]);
+    public static void Damage(this PointFixture fixture, RecoveryPoint point) =>
+        ((InMemoryObjectStore)fixture.Store).Overwrite(fixture.Layout.Manifest(point.Id), [1, 2, 3]);
 
-    public static Task<CatalogListing> ListAsync(this PointLab lab) => lab.Catalog.ListAsync(CancellationToken.None);
+    public static Task<CatalogListing> ListAsync(this PointFixture fixture) => fixture.Catalog.ListAsync(CancellationToken.None);
 
     /// <summary>A catalog whose store fails some reads.</summary>
-    public static Catalog CatalogWith(this PointLab lab, FaultScript faults) =>
-        new(new FaultyObjectStore(lab.Store, faults), lab.Layout, [lab.SigningKey.Public]);
+    public static Catalog CatalogWith(this PointFixture fixture, FaultScript faults) =>
+        new(new FaultyObjectStore(fixture.Store, faults), fixture.Layout, [fixture.SigningKey.Public]);
 }

@@ -14,7 +14,7 @@ namespace Dr.Core.Tests.Catalogs;
 
 public sealed class PartialPointTests : IDisposable
 {
-    private readonly PointLab _lab = new();
+    private readonly PointFixture _fixture = new();
 
     private static BytesSource Etcd => new("etcd", ("etcd/snapshot.db", [1, 2, 3]));
 
@@ -25,9 +25,9 @@ public sealed class PartialPointTests : IDisposable
     {
         var failure = new InvalidOperationException("first line\n  shop/private-name");
 
-        var report = await _lab.Backup(new FailingSource("objects", failure), Etcd).RunAsync(CancellationToken.None);
+        var report = await _fixture.Backup(new FailingSource("objects", failure), Etcd).RunAsync(CancellationToken.None);
 
-        var point = Assert.Single((await _lab.ListAsync()).Points).Point;
+        var point = Assert.Single((await _fixture.ListAsync()).Points).Point;
         Assert.Equal(["etcd"], point.Sources);
         Assert.Equal(["objects"], point.Missing);
         Assert.True(report.Degraded);
@@ -40,21 +40,21 @@ public sealed class PartialPointTests : IDisposable
     [Fact]
     public async Task Key_material_alone_makes_no_point()
     {
-        var backup = _lab.Backup(new FailingSource("etcd"), new BytesSource("keys", ("keys/pki.tar", [1])));
+        var backup = _fixture.Backup(new FailingSource("etcd"), new BytesSource("keys", ("keys/pki.tar", [1])));
 
         await Assert.ThrowsAsync<SourceUnavailableException>(() => backup.RunAsync(CancellationToken.None));
 
-        Assert.Empty((await _lab.ListAsync()).Points);
+        Assert.Empty((await _fixture.ListAsync()).Points);
     }
 
     [Fact]
     public async Task A_failed_store_makes_no_point()
     {
-        var backup = _lab.Backup(Etcd, new FailingSource("mysql", new StoreException(StoreErrorKind.Full, "full", "")));
+        var backup = _fixture.Backup(Etcd, new FailingSource("mysql", new StoreException(StoreErrorKind.Full, "full", "")));
 
         await Assert.ThrowsAsync<StoreException>(() => backup.RunAsync(CancellationToken.None));
 
-        Assert.Empty((await _lab.ListAsync()).Points);
+        Assert.Empty((await _fixture.ListAsync()).Points);
     }
 
     [Theory]
@@ -63,7 +63,7 @@ public sealed class PartialPointTests : IDisposable
     public async Task Latest_is_the_newest_point_with_the_needed_parts(string text)
     {
         var (whole, partial) = (await NightAsync(MySql), await NightAsync(new FailingSource("mysql")));
-        var listing = await _lab.ListAsync();
+        var listing = await _fixture.ListAsync();
 
         var forEtcd = ChosenPoint.Select(text, listing, ["etcd"]);
         var forBoth = ChosenPoint.Select(text, listing, ["etcd", "mysql"]);
@@ -83,11 +83,11 @@ public sealed class PartialPointTests : IDisposable
         }
 
         var seen = ClusterProtection.Of(
-            _lab.Layout.Cluster,
-            await _lab.ListAsync(),
+            _fixture.Layout.Cluster,
+            await _fixture.ListAsync(),
             [],
             new Objective(TimeSpan.FromHours(26), TimeSpan.FromHours(4)),
-            _lab.Clock.GetUtcNow()
+            _fixture.Clock.GetUtcNow()
         );
 
         Assert.Equal(("mysql", 3), (seen.OldestSource?.Source, seen.ProvenAge?.Days));
@@ -98,14 +98,14 @@ public sealed class PartialPointTests : IDisposable
     [Fact]
     public void Retention_keeps_the_newest_proven_copy_of_a_source_that_keeps_failing()
     {
-        var now = _lab.Clock.GetUtcNow();
+        var now = _fixture.Clock.GetUtcNow();
         var points = Enumerable
             .Range(0, 1500)
             .Select(age => now.AddDays(-age))
             .Select(
                 (time, age) =>
                     new PointFacts(
-                        RecoveryPointId.New(time, null, _lab.Random),
+                        RecoveryPointId.New(time, null, _fixture.Random),
                         time,
                         PointState.Proven,
                         IsDegraded: true
@@ -118,7 +118,7 @@ public sealed class PartialPointTests : IDisposable
             .ToList();
         var facts = new RetentionFacts(points, [], [], Array.Empty<Hold>().ToLookup(hold => hold.Id));
 
-        var plan = RetentionPlanner.Plan(_lab.Layout.Cluster, new RetentionPolicy(), facts, now);
+        var plan = RetentionPlanner.Plan(_fixture.Layout.Cluster, new RetentionPolicy(), facts, now);
 
         Assert.Equal(["newest proven copy of mysql"], plan.Decisions.Single(decision => decision.Id == points[1490].Id).Reasons);
     }
@@ -127,28 +127,28 @@ public sealed class PartialPointTests : IDisposable
     public async Task A_backup_stays_due_until_every_source_is_in_a_point()
     {
         var due = (await NightAsync(new FailingSource("mysql"))).StartedAt;
-        Assert.False((await _lab.ListAsync()).HasPointSince(due, _lab.Clock.GetUtcNow()));
+        Assert.False((await _fixture.ListAsync()).HasPointSince(due, _fixture.Clock.GetUtcNow()));
 
-        await _lab.PointAsync(new FailingSource("etcd"), MySql);
+        await _fixture.PointAsync(new FailingSource("etcd"), MySql);
 
-        Assert.True((await _lab.ListAsync()).HasPointSince(due, _lab.Clock.GetUtcNow()));
+        Assert.True((await _fixture.ListAsync()).HasPointSince(due, _fixture.Clock.GetUtcNow()));
     }
 
     [Fact]
     public async Task A_retry_that_gains_no_source_commits_no_point()
     {
-        _lab.Retried = ["mysql"];
+        _fixture.Retried = ["mysql"];
 
-        await Assert.ThrowsAsync<SourceUnavailableException>(() => _lab.PointAsync(Etcd, new FailingSource("mysql")));
+        await Assert.ThrowsAsync<SourceUnavailableException>(() => _fixture.PointAsync(Etcd, new FailingSource("mysql")));
 
-        Assert.Empty((await _lab.ListAsync()).Points);
-        Assert.Equal(["etcd"], (await _lab.PointAsync(new FailingSource("etcd"), MySql)).Missing);
+        Assert.Empty((await _fixture.ListAsync()).Points);
+        Assert.Equal(["etcd"], (await _fixture.PointAsync(new FailingSource("etcd"), MySql)).Missing);
     }
 
     [Fact]
     public async Task A_damaged_source_gives_exit_code_4_although_another_succeeds()
     {
-        var backup = _lab.Backup(
+        var backup = _fixture.Backup(
             new FailingSource("etcd", new DrException(ErrorCode.Damaged, "members differ", "")),
             MySql
         );
@@ -163,10 +163,10 @@ public sealed class PartialPointTests : IDisposable
     {
         var complete = await NightAsync(MySql.Finding(new(Severity.Warning, "mysql.other", "", "")));
         await NightAsync(MySql.Finding(new(Severity.Warning, $"mysql.{code}", "", "")));
-        var (listing, now) = (await _lab.ListAsync(), _lab.Clock.GetUtcNow());
+        var (listing, now) = (await _fixture.ListAsync(), _fixture.Clock.GetUtcNow());
 
         var protection = ClusterProtection.Of(
-            _lab.Layout.Cluster,
+            _fixture.Layout.Cluster,
             listing,
             [],
             new Objective(TimeSpan.FromHours(26), TimeSpan.FromHours(4)),
@@ -187,21 +187,21 @@ public sealed class PartialPointTests : IDisposable
     {
         var good = await NightAsync(MySql);
         var during = await NightAsync(MySql.Finding(new(Severity.Warning, "mysql.restore-unfinished", "cattle", "")));
-        var listing = await _lab.ListAsync();
+        var listing = await _fixture.ListAsync();
 
         Assert.Equal(PointState.Verified, listing.Points[0].State);
         Assert.Equal(good.Id, ChosenPoint.Select("latest", listing, ["mysql"]).Point.Id);
         Assert.Equal(during.Id, ChosenPoint.Select("latest", listing, ["etcd"]).Point.Id);
-        Assert.False(listing.HasPointSince(during.StartedAt, _lab.Clock.GetUtcNow()));
+        Assert.False(listing.HasPointSince(during.StartedAt, _fixture.Clock.GetUtcNow()));
     }
 
-    public void Dispose() => _lab.Dispose();
+    public void Dispose() => _fixture.Dispose();
 
     private async Task<RecoveryPoint> NightAsync(ISource database)
     {
-        _lab.Clock.Advance(TimeSpan.FromDays(1));
-        var point = await _lab.PointAsync(Etcd, database);
-        await _lab.ProveAsync(point, ProofLevel.Proven, passed: true);
+        _fixture.Clock.Advance(TimeSpan.FromDays(1));
+        var point = await _fixture.PointAsync(Etcd, database);
+        await _fixture.ProveAsync(point, ProofLevel.Proven, passed: true);
         return point;
     }
 }

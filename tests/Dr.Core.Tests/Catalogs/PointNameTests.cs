@@ -13,18 +13,18 @@ namespace Dr.Core.Tests.Catalogs;
 public sealed class PointNameTests : IDisposable
 {
     private const string Day = "2026-11-22";
-    private readonly PointLab _lab = new();
+    private readonly PointFixture _fixture = new();
 
-    public void Dispose() => _lab.Dispose();
+    public void Dispose() => _fixture.Dispose();
 
     [Fact]
     public async Task A_unique_prefix_or_suffix_names_its_point_even_if_that_failed_its_check()
     {
         var point = await HourlyAsync();
-        await _lab.ProveAsync(point, ProofLevel.Opened, passed: false);
-        await _lab.NextAsync();
+        await _fixture.ProveAsync(point, ProofLevel.Opened, passed: false);
+        await _fixture.NextAsync();
 
-        var listing = await _lab.ListAsync();
+        var listing = await _fixture.ListAsync();
 
         Assert.Equal(point.Id, ChosenPoint.Select("20261122", listing, []).Point.Id);
         Assert.Equal(point.Id, ChosenPoint.Select($"{point.Id}"[^6..], listing, []).Point.Id);
@@ -34,7 +34,7 @@ public sealed class PointNameTests : IDisposable
     public async Task An_ambiguous_prefix_lists_its_candidates_including_the_untrusted_ones()
     {
         var (good, bad) = (await HourlyAsync(), await HourlyAsync());
-        _lab.Damage(bad);
+        _fixture.Damage(bad);
 
         var ambiguous = await RefusalAsync("20261122");
 
@@ -50,7 +50,7 @@ public sealed class PointNameTests : IDisposable
         Assert.Equal(ErrorCode.Usage, (await RefusalAsync("")).Code);
         for (var day = 0; day < 4; day++)
         {
-            await _lab.NextAsync();
+            await _fixture.NextAsync();
         }
 
         foreach (var text in new[] { "2026-11-20", $"{first.Id}"[^6..^1] + "x", $"{first.Id}"[1..^1] + "x" })
@@ -64,13 +64,13 @@ public sealed class PointNameTests : IDisposable
     [Fact]
     public async Task A_date_means_the_newest_point_of_that_day_regardless_of_other_days()
     {
-        _lab.Damage(await HourlyAsync());
+        _fixture.Damage(await HourlyAsync());
         await HourlyAsync();
         var newest = await HourlyAsync();
-        _lab.Damage(await _lab.NextAsync());
-        await _lab.NextAsync();
+        _fixture.Damage(await _fixture.NextAsync());
+        await _fixture.NextAsync();
 
-        Assert.Equal(newest.Id, ChosenPoint.Select(Day, await _lab.ListAsync(), []).Point.Id);
+        Assert.Equal(newest.Id, ChosenPoint.Select(Day, await _fixture.ListAsync(), []).Point.Id);
     }
 
     [Fact]
@@ -78,7 +78,7 @@ public sealed class PointNameTests : IDisposable
     {
         await HourlyAsync();
         var bad = await HourlyAsync();
-        _lab.Damage(bad);
+        _fixture.Damage(bad);
 
         var refusal = Assert.IsType<IntegrityException>(await RefusalAsync(Day));
 
@@ -92,12 +92,12 @@ public sealed class PointNameTests : IDisposable
     {
         await HourlyAsync();
         var newest = await HourlyAsync();
-        var keys = await _lab.Store.ListAsync("", CancellationToken.None).Select(entry => $"{entry.Key}").ToListAsync();
+        var keys = await _fixture.Store.ListAsync("", CancellationToken.None).Select(entry => $"{entry.Key}").ToListAsync();
         var key = keys.Single(key => key.Contains($"{newest.Id}") && key.EndsWith(document, StringComparison.Ordinal));
         var faults = new FaultScript();
         faults.On(StoreVerb.Open, about: key).Fail(StoreErrorKind.Denied);
 
-        var listing = await _lab.CatalogWith(faults).ListAsync(CancellationToken.None);
+        var listing = await _fixture.CatalogWith(faults).ListAsync(CancellationToken.None);
 
         Assert.Equal(ErrorCode.Failed, Assert.Throws<DrException>(() => ChosenPoint.Select(Day, listing, [])).Code);
     }
@@ -107,9 +107,9 @@ public sealed class PointNameTests : IDisposable
     {
         await HourlyAsync();
         var suspect = await HourlyAsync();
-        await _lab.ProveAsync(suspect, ProofLevel.Opened, passed: false);
+        await _fixture.ProveAsync(suspect, ProofLevel.Opened, passed: false);
 
-        var listing = await _lab.ListAsync();
+        var listing = await _fixture.ListAsync();
 
         Assert.Equal(suspect.Id, PointSelector.Select(Day, listing).Point.Id);
         Assert.Throws<IntegrityException>(() => ChosenPoint.Select(Day, listing, []));
@@ -120,10 +120,10 @@ public sealed class PointNameTests : IDisposable
     {
         var whole = await HourlyAsync(new BytesSource("mysql", ("mysql/dump", [1])));
         var partial = await HourlyAsync(new FailingSource("mysql"));
-        _lab.Clock.Advance(TimeSpan.FromDays(1));
+        _fixture.Clock.Advance(TimeSpan.FromDays(1));
         var next = await HourlyAsync(new FailingSource("mysql"));
 
-        var listing = await _lab.ListAsync();
+        var listing = await _fixture.ListAsync();
 
         var chosen = ChosenPoint.Select(Day, listing, ["mysql"]);
         Assert.Equal((whole.Id, partial.Id), (chosen.Point.Id, Assert.Single(chosen.PassedOver).Id));
@@ -133,29 +133,29 @@ public sealed class PointNameTests : IDisposable
     [Fact]
     public async Task A_date_finds_points_whose_ids_were_moved_into_the_future()
     {
-        var now = _lab.Clock.GetUtcNow();
-        _lab.Clock.Advance(TimeSpan.FromDays(400));
-        _lab.Recent = [await HourlyAsync()];
-        _lab.Clock.AdjustTime(now);
+        var now = _fixture.Clock.GetUtcNow();
+        _fixture.Clock.Advance(TimeSpan.FromDays(400));
+        _fixture.Recent = [await HourlyAsync()];
+        _fixture.Clock.AdjustTime(now);
         var moved = await HourlyAsync();
         Assert.True(moved.Id.Time > now.AddYears(1));
-        Assert.Equal(moved.Id, PointSelector.Select(Day, await _lab.ListAsync()).Point.Id);
+        Assert.Equal(moved.Id, PointSelector.Select(Day, await _fixture.ListAsync()).Point.Id);
 
-        _lab.Recent = [moved];
-        _lab.Damage(await HourlyAsync());
+        _fixture.Recent = [moved];
+        _fixture.Damage(await HourlyAsync());
 
         Assert.IsType<IntegrityException>(await RefusalAsync(Day));
     }
 
     private async Task<DrException> RefusalAsync(string text)
     {
-        var listing = await _lab.ListAsync();
+        var listing = await _fixture.ListAsync();
         return Assert.ThrowsAny<DrException>(() => PointSelector.Select(text, listing));
     }
 
     private Task<RecoveryPoint> HourlyAsync(params ISource[] more)
     {
-        _lab.Clock.Advance(TimeSpan.FromHours(1));
-        return _lab.PointAsync([new BytesSource("etcd", ("etcd/snapshot.db", [1, 2, 3])), .. more]);
+        _fixture.Clock.Advance(TimeSpan.FromHours(1));
+        return _fixture.PointAsync([new BytesSource("etcd", ("etcd/snapshot.db", [1, 2, 3])), .. more]);
     }
 }

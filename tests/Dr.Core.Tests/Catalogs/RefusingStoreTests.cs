@@ -10,18 +10,18 @@ namespace Dr.Core.Tests.Catalogs;
 /// <summary>A store that fails some reads: what the catalog still lists, and when it lists nothing.</summary>
 public sealed class RefusingStoreTests : IDisposable
 {
-    private readonly PointLab _lab = new();
+    private readonly PointFixture _fixture = new();
     private readonly FaultScript _faults = new();
 
-    public void Dispose() => _lab.Dispose();
+    public void Dispose() => _fixture.Dispose();
 
     [Fact]
     public async Task A_failed_listing_gives_no_listing_at_all()
     {
-        await _lab.NextAsync();
+        await _fixture.NextAsync();
         _faults.On(StoreVerb.List).CutAfter(1);
 
-        await Assert.ThrowsAsync<StoreException>(() => _lab.CatalogWith(_faults).ListAsync(CancellationToken.None));
+        await Assert.ThrowsAsync<StoreException>(() => _fixture.CatalogWith(_faults).ListAsync(CancellationToken.None));
 
         _faults.AssertAllExercised();
     }
@@ -31,9 +31,9 @@ public sealed class RefusingStoreTests : IDisposable
     [InlineData(StoreErrorKind.Unavailable)]
     public async Task An_unreadable_manifest_hides_only_its_point_and_only_while_it_is_unreadable(StoreErrorKind kind)
     {
-        var (old, newest) = (await _lab.NextAsync(), await _lab.NextAsync());
-        _faults.On(StoreVerb.Open, about: $"{_lab.Layout.Manifest(old.Id)}").Fail(kind);
-        var catalog = _lab.CatalogWith(_faults);
+        var (old, newest) = (await _fixture.NextAsync(), await _fixture.NextAsync());
+        _faults.On(StoreVerb.Open, about: $"{_fixture.Layout.Manifest(old.Id)}").Fail(kind);
+        var catalog = _fixture.CatalogWith(_faults);
 
         var listing = await catalog.ListAsync(CancellationToken.None);
 
@@ -48,11 +48,11 @@ public sealed class RefusingStoreTests : IDisposable
     [InlineData(StoreErrorKind.Unavailable)]
     public async Task An_unreadable_proof_hides_only_itself_and_only_while_it_is_unreadable(StoreErrorKind kind)
     {
-        var point = await _lab.NextAsync();
-        await _lab.ProveAsync(point, ProofLevel.Opened, passed: true);
-        await _lab.ProveAsync(point, ProofLevel.Proven, passed: true);
+        var point = await _fixture.NextAsync();
+        await _fixture.ProveAsync(point, ProofLevel.Opened, passed: true);
+        await _fixture.ProveAsync(point, ProofLevel.Proven, passed: true);
         _faults.On(StoreVerb.Open, about: "proven.json").Fail(kind);
-        var catalog = _lab.CatalogWith(_faults);
+        var catalog = _fixture.CatalogWith(_faults);
 
         var (first, second) = (
             await catalog.ListAsync(CancellationToken.None),
@@ -69,13 +69,13 @@ public sealed class RefusingStoreTests : IDisposable
     [Fact]
     public async Task A_store_with_no_readable_manifest_is_not_treated_as_empty()
     {
-        await _lab.NextAsync();
-        await _lab.NextAsync();
+        await _fixture.NextAsync();
+        await _fixture.NextAsync();
         _faults.On(StoreVerb.Open, nth: 1, about: StoreLayout.ManifestName).Fail(StoreErrorKind.Denied);
         _faults.On(StoreVerb.Open, nth: 2, about: StoreLayout.ManifestName).Fail(StoreErrorKind.Denied);
 
         var refused = await Assert.ThrowsAsync<StoreException>(() =>
-            _lab.CatalogWith(_faults).ListAsync(CancellationToken.None)
+            _fixture.CatalogWith(_faults).ListAsync(CancellationToken.None)
         );
 
         Assert.Equal(StoreErrorKind.Denied, refused.Kind);
@@ -85,13 +85,13 @@ public sealed class RefusingStoreTests : IDisposable
     [Fact]
     public async Task A_store_that_is_too_busy_for_several_points_counts_as_unavailable_and_not_as_data_loss()
     {
-        await _lab.NextAsync();
+        await _fixture.NextAsync();
         for (var lost = 0; lost < 4; lost++)
         {
-            _faults.On(StoreVerb.Open, about: $"{_lab.Layout.Manifest((await _lab.NextAsync()).Id)}").Fail();
+            _faults.On(StoreVerb.Open, about: $"{_fixture.Layout.Manifest((await _fixture.NextAsync()).Id)}").Fail();
         }
 
-        await Assert.ThrowsAsync<StoreException>(() => _lab.CatalogWith(_faults).ListAsync(CancellationToken.None));
+        await Assert.ThrowsAsync<StoreException>(() => _fixture.CatalogWith(_faults).ListAsync(CancellationToken.None));
 
         _faults.AssertAllExercised();
     }
@@ -99,10 +99,10 @@ public sealed class RefusingStoreTests : IDisposable
     [Fact]
     public async Task An_unreadable_manifest_does_not_stop_a_backup_from_finding_the_point_before_it()
     {
-        var (old, newest) = (await _lab.NextAsync(), await _lab.NextAsync());
-        _faults.On(StoreVerb.Open, about: $"{_lab.Layout.Manifest(newest.Id)}").Fail();
+        var (old, newest) = (await _fixture.NextAsync(), await _fixture.NextAsync());
+        _faults.On(StoreVerb.Open, about: $"{_fixture.Layout.Manifest(newest.Id)}").Fail();
 
-        var recent = await _lab.CatalogWith(_faults).ReadRecentAsync(newest.StartedAt, CancellationToken.None);
+        var recent = await _fixture.CatalogWith(_faults).ReadRecentAsync(newest.StartedAt, CancellationToken.None);
 
         Assert.Equal([old.Id], recent.Select(point => point.Id));
         _faults.AssertAllExercised();

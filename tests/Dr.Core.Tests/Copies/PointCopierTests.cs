@@ -10,31 +10,31 @@ namespace Dr.Core.Tests.Copies;
 
 public sealed class PointCopierTests : IDisposable
 {
-    private readonly CopyLab _lab = new();
+    private readonly CopyFixture _fixture = new();
 
     private static CancellationToken Cancellation => TestContext.Current.CancellationToken;
 
     [Fact]
     public async Task The_copy_gets_every_object_once_and_keeps_what_the_primary_loses()
     {
-        var (first, second) = (await _lab.PointAsync(), await _lab.PointAsync());
-        await _lab.Points.Holds().HoldAsync(first.Id, "an audit", "a test", Cancellation);
+        var (first, second) = (await _fixture.PointAsync(), await _fixture.PointAsync());
+        await _fixture.Points.Holds().HoldAsync(first.Id, "an audit", "a test", Cancellation);
 
-        Assert.Equal([second.Id, first.Id], (await _lab.CopyAsync()).Points);
-        await _lab.ProveAsync(second, ProofLevel.Proven, passed: true);
-        var again = await _lab.CopyAsync();
+        Assert.Equal([second.Id, first.Id], (await _fixture.CopyAsync()).Points);
+        await _fixture.ProveAsync(second, ProofLevel.Proven, passed: true);
+        var again = await _fixture.CopyAsync();
 
         Assert.Equal((0, 0), (again.Points.Count, again.Bytes));
-        var all = await CopyLab.ContentsAsync(_lab.Source);
-        Assert.Equal(all, await CopyLab.ContentsAsync(_lab.Target));
+        var all = await CopyFixture.ContentsAsync(_fixture.Source);
+        Assert.Equal(all, await CopyFixture.ContentsAsync(_fixture.Target));
 
-        foreach (var key in await _lab.Source.KeysAsync("", Cancellation))
+        foreach (var key in await _fixture.Source.KeysAsync("", Cancellation))
         {
-            await _lab.Source.DeleteAsync(ObjectKey.Parse(key), Cancellation);
+            await _fixture.Source.DeleteAsync(ObjectKey.Parse(key), Cancellation);
         }
 
-        await _lab.CopyAsync();
-        Assert.Equal(all, await CopyLab.ContentsAsync(_lab.Target));
+        await _fixture.CopyAsync();
+        Assert.Equal(all, await CopyFixture.ContentsAsync(_fixture.Target));
     }
 
     [Theory]
@@ -45,23 +45,23 @@ public sealed class PointCopierTests : IDisposable
         // Three sealed objects, and a hold, a manifest and a proof with their signatures.
         for (var write = 1; write <= 9; write++)
         {
-            using var lab = new CopyLab();
-            var point = await lab.PointAsync();
-            await lab.Points.Holds().HoldAsync(point.Id, "an audit", "a test", Cancellation);
+            using var fixture = new CopyFixture();
+            var point = await fixture.PointAsync();
+            await fixture.Points.Holds().HoldAsync(point.Id, "an audit", "a test", Cancellation);
             var script = new FaultScript();
             var fault = script.On(StoreVerb.Put, write);
             (arrives ? (Action)fault.LoseAnswer : () => fault.Fail())();
 
-            await Assert.ThrowsAsync<StoreException>(() => lab.CopyAsync(new FaultyObjectStore(lab.Target, script)));
+            await Assert.ThrowsAsync<StoreException>(() => fixture.CopyAsync(new FaultyObjectStore(fixture.Target, script)));
 
-            var listing = await lab.Copied.ListAsync(Cancellation);
+            var listing = await fixture.Copied.ListAsync(Cancellation);
             Assert.Empty(listing.Findings);
             Assert.All(listing.Points, entry => Assert.Equal(0, entry.LostSize));
             Assert.True(
-                listing.Points.Count == 0 || (await lab.Copied.ReadHoldsAsync(Cancellation)).Contains(point.Id)
+                listing.Points.Count == 0 || (await fixture.Copied.ReadHoldsAsync(Cancellation)).Contains(point.Id)
             );
-            await lab.CopyAsync();
-            Assert.Equal(await CopyLab.ContentsAsync(lab.Source), await CopyLab.ContentsAsync(lab.Target));
+            await fixture.CopyAsync();
+            Assert.Equal(await CopyFixture.ContentsAsync(fixture.Source), await CopyFixture.ContentsAsync(fixture.Target));
         }
     }
 
@@ -70,63 +70,63 @@ public sealed class PointCopierTests : IDisposable
     [InlineData(true)]
     public async Task A_damaged_or_missing_artifact_is_not_copied_and_affects_no_other_point(bool isMissing)
     {
-        var (intact, damaged) = (await _lab.PointAsync(), await _lab.PointAsync());
-        var key = Artifact(_lab.Points.Layout, damaged);
-        await (isMissing ? _lab.Source.DeleteAsync(key, Cancellation) : CopyLab.FlipAsync(_lab.Source, key));
+        var (intact, damaged) = (await _fixture.PointAsync(), await _fixture.PointAsync());
+        var key = Artifact(_fixture.Points.Layout, damaged);
+        await (isMissing ? _fixture.Source.DeleteAsync(key, Cancellation) : CopyFixture.FlipAsync(_fixture.Source, key));
 
-        var finding = Assert.Single((await _lab.CopyAsync()).Findings);
+        var finding = Assert.Single((await _fixture.CopyAsync()).Findings);
 
         Assert.Equal(("copy.damaged", $"{damaged.Id}"), (finding.Code, finding.Subject));
-        Assert.Equal([(intact.Id, PointState.Stored)], await _lab.CopiedAsync());
-        Assert.Null(await _lab.Target.FindAsync(Artifact(_lab.To, damaged), Cancellation));
+        Assert.Equal([(intact.Id, PointState.Stored)], await _fixture.CopiedAsync());
+        Assert.Null(await _fixture.Target.FindAsync(Artifact(_fixture.To, damaged), Cancellation));
     }
 
     [Fact]
     public async Task A_point_is_not_committed_over_an_object_that_differs_in_the_copy()
     {
-        var point = await _lab.PointAsync();
-        _lab.Target.Overwrite(Artifact(_lab.To, point), [1]);
+        var point = await _fixture.PointAsync();
+        _fixture.Target.Overwrite(Artifact(_fixture.To, point), [1]);
 
-        Assert.Equal("copy.differs", Assert.Single((await _lab.CopyAsync()).Findings).Code);
-        Assert.Empty(await _lab.CopiedAsync());
+        Assert.Equal("copy.differs", Assert.Single((await _fixture.CopyAsync()).Findings).Code);
+        Assert.Empty(await _fixture.CopiedAsync());
     }
 
     [Fact]
     public async Task An_artifact_that_the_copy_has_lost_is_copied_again()
     {
-        var point = await _lab.PointAsync();
-        await _lab.CopyAsync();
-        await _lab.Target.DeleteAsync(Artifact(_lab.To, point), Cancellation);
+        var point = await _fixture.PointAsync();
+        await _fixture.CopyAsync();
+        await _fixture.Target.DeleteAsync(Artifact(_fixture.To, point), Cancellation);
 
-        await _lab.CopyAsync();
+        await _fixture.CopyAsync();
 
-        Assert.Equal(await CopyLab.ContentsAsync(_lab.Source), await CopyLab.ContentsAsync(_lab.Target));
+        Assert.Equal(await CopyFixture.ContentsAsync(_fixture.Source), await CopyFixture.ContentsAsync(_fixture.Target));
     }
 
     [Fact]
     public async Task A_failed_proof_follows_the_point_unless_only_the_original_is_damaged()
     {
-        var (bad, rotten) = (await _lab.PointAsync(), await _lab.PointAsync());
-        await _lab.CopyAsync();
-        await CopyLab.FlipAsync(_lab.Source, Artifact(_lab.Points.Layout, rotten));
-        await _lab.ProveAsync(bad, ProofLevel.Proven, passed: false);
-        await _lab.ProveAsync(rotten, ProofLevel.Opened, passed: false);
+        var (bad, rotten) = (await _fixture.PointAsync(), await _fixture.PointAsync());
+        await _fixture.CopyAsync();
+        await CopyFixture.FlipAsync(_fixture.Source, Artifact(_fixture.Points.Layout, rotten));
+        await _fixture.ProveAsync(bad, ProofLevel.Proven, passed: false);
+        await _fixture.ProveAsync(rotten, ProofLevel.Opened, passed: false);
 
-        await _lab.CopyAsync();
+        await _fixture.CopyAsync();
 
-        Assert.Equal([(rotten.Id, PointState.Stored), (bad.Id, PointState.Suspect)], await _lab.CopiedAsync());
+        Assert.Equal([(rotten.Id, PointState.Stored), (bad.Id, PointState.Suspect)], await _fixture.CopiedAsync());
     }
 
     [Fact]
     public async Task A_later_proof_of_the_original_does_not_hide_that_the_copy_failed_a_check()
     {
-        var point = await _lab.PointAsync();
-        await _lab.CopyAsync();
-        await _lab.ProveAsync(point, ProofLevel.Opened, passed: false, inCopy: true);
-        await _lab.ProveAsync(point, ProofLevel.Opened, passed: true);
+        var point = await _fixture.PointAsync();
+        await _fixture.CopyAsync();
+        await _fixture.ProveAsync(point, ProofLevel.Opened, passed: false, inCopy: true);
+        await _fixture.ProveAsync(point, ProofLevel.Opened, passed: true);
 
-        Assert.Equal("copy.differs", Assert.Single((await _lab.CopyAsync()).Findings).Code);
-        Assert.Equal([(point.Id, PointState.Suspect)], await _lab.CopiedAsync());
+        Assert.Equal("copy.differs", Assert.Single((await _fixture.CopyAsync()).Findings).Code);
+        Assert.Equal([(point.Id, PointState.Suspect)], await _fixture.CopiedAsync());
     }
 
     [Theory]
@@ -138,20 +138,20 @@ public sealed class PointCopierTests : IDisposable
         string command
     )
     {
-        var point = await _lab.PointAsync();
-        await _lab.CopyAsync();
-        await _lab.ProveAsync(point, level, passed: false, inCopy: true);
+        var point = await _fixture.PointAsync();
+        await _fixture.CopyAsync();
+        await _fixture.ProveAsync(point, level, passed: false, inCopy: true);
 
-        Assert.Contains(command, Assert.Single((await _lab.CopyAsync()).Findings).Hint, StringComparison.Ordinal);
+        Assert.Contains(command, Assert.Single((await _fixture.CopyAsync()).Findings).Hint, StringComparison.Ordinal);
 
-        await _lab.ProveAsync(point, level, passed: true, inCopy: true);
-        Assert.Empty((await _lab.CopyAsync()).Findings);
+        await _fixture.ProveAsync(point, level, passed: true, inCopy: true);
+        Assert.Empty((await _fixture.CopyAsync()).Findings);
     }
 
     [Fact]
     public async Task A_copy_with_a_shorter_retention_receives_each_point_once_and_keeps_held_ones()
     {
-        _lab.Policy = new RetentionPolicy
+        _fixture.Policy = new RetentionPolicy
         {
             AtLeast = 1,
             Daily = 2,
@@ -162,39 +162,39 @@ public sealed class PointCopierTests : IDisposable
         var points = new List<RecoveryPointId>();
         for (var night = 0; night < 6; night++)
         {
-            points.Add((await _lab.PointAsync()).Id);
-            Assert.Equal([points[^1]], (await _lab.CopyAsync()).Points);
-            await _lab.PruneCopyAsync();
+            points.Add((await _fixture.PointAsync()).Id);
+            Assert.Equal([points[^1]], (await _fixture.CopyAsync()).Points);
+            await _fixture.PruneCopyAsync();
         }
 
-        await _lab.Points.Holds().HoldAsync(points[0], "an audit", "a test", Cancellation);
-        Assert.Equal(3, (await _lab.CopyAsync()).Expired);
-        await _lab.PruneCopyAsync();
+        await _fixture.Points.Holds().HoldAsync(points[0], "an audit", "a test", Cancellation);
+        Assert.Equal(3, (await _fixture.CopyAsync()).Expired);
+        await _fixture.PruneCopyAsync();
 
-        Assert.Equal([points[5], points[4], points[0]], (await _lab.CopiedAsync()).Select(point => point.Item1));
+        Assert.Equal([points[5], points[4], points[0]], (await _fixture.CopiedAsync()).Select(point => point.Item1));
     }
 
     [Fact]
     public async Task Shared_objects_stop_at_damage_and_no_proof_vouches_for_the_point_until_they_are_complete()
     {
-        _lab.Shared = [new NamedByDigest()];
-        var point = await _lab.PointAsync();
-        await _lab.ProveAsync(point, ProofLevel.Proven, passed: true);
+        _fixture.Shared = [new NamedByDigest()];
+        var point = await _fixture.PointAsync();
+        await _fixture.ProveAsync(point, ProofLevel.Proven, passed: true);
         var keys = Enumerable.Range(0, 3).Select(number => $"{Digest.Of([(byte)number])}"[7..]).ToList();
         var stored = keys.Select((key, number) => ObjectKey.Parse($"dr/production/shared/{number}/{key}")).ToList();
-        stored.ForEach(key => _lab.Source.Overwrite(key, [(byte)stored.IndexOf(key)]));
-        await CopyLab.FlipAsync(_lab.Source, stored[1]);
+        stored.ForEach(key => _fixture.Source.Overwrite(key, [(byte)stored.IndexOf(key)]));
+        await CopyFixture.FlipAsync(_fixture.Source, stored[1]);
 
-        Assert.Equal("copy.damaged", Assert.Single((await _lab.CopyAsync()).Findings).Code);
-        Assert.Single(await _lab.Target.KeysAsync("far/away/production/shared/", Cancellation));
-        Assert.Equal([(point.Id, PointState.Stored)], await _lab.CopiedAsync());
+        Assert.Equal("copy.damaged", Assert.Single((await _fixture.CopyAsync()).Findings).Code);
+        Assert.Single(await _fixture.Target.KeysAsync("far/away/production/shared/", Cancellation));
+        Assert.Equal([(point.Id, PointState.Stored)], await _fixture.CopiedAsync());
 
-        await CopyLab.FlipAsync(_lab.Source, stored[1]);
-        await _lab.CopyAsync();
-        Assert.Equal(await CopyLab.ContentsAsync(_lab.Source), await CopyLab.ContentsAsync(_lab.Target));
+        await CopyFixture.FlipAsync(_fixture.Source, stored[1]);
+        await _fixture.CopyAsync();
+        Assert.Equal(await CopyFixture.ContentsAsync(_fixture.Source), await CopyFixture.ContentsAsync(_fixture.Target));
     }
 
-    public void Dispose() => _lab.Dispose();
+    public void Dispose() => _fixture.Dispose();
 
     private static ObjectKey Artifact(StoreLayout layout, RecoveryPoint point) =>
         layout.InPoint(point.Id, point.Manifest.Artifacts[0].Key);

@@ -8,11 +8,11 @@ namespace Dr.Core.Tests.Copies;
 public sealed class SegmentCopierTests : IDisposable
 {
     private static readonly RecoveryPointId s_chain = RecoveryPointId.Parse("20261122T020000Z-7f3a9c");
-    private readonly CopyLab _lab = new();
+    private readonly CopyFixture _fixture = new();
     private readonly SegmentCopier _copier;
     private SegmentHeader? _last;
 
-    public SegmentCopierTests() => _copier = new SegmentCopier(_lab.Objects(), _lab.Points.Clock);
+    public SegmentCopierTests() => _copier = new SegmentCopier(_fixture.Objects(), _fixture.Points.Clock);
 
     private static CancellationToken Cancellation => TestContext.Current.CancellationToken;
 
@@ -28,19 +28,19 @@ public sealed class SegmentCopierTests : IDisposable
         Assert.Equal(3, (await _copier.AppendAsync(_last!, Cancellation))!.Segments);
 
         Assert.Equal(TimeSpan.Zero, Lag());
-        Assert.Equal(await CopyLab.ContentsAsync(_lab.Source), await CopyLab.ContentsAsync(_lab.Target));
+        Assert.Equal(await CopyFixture.ContentsAsync(_fixture.Source), await CopyFixture.ContentsAsync(_fixture.Target));
     }
 
     [Fact]
     public async Task A_damaged_segment_is_left_out_and_later_ones_are_copied()
     {
         await WriteAsync(3);
-        await CopyLab.FlipAsync(_lab.Source, Key(_lab.Points.Layout, 2));
+        await CopyFixture.FlipAsync(_fixture.Source, Key(_fixture.Points.Layout, 2));
 
         var report = await _copier.RunAsync(Cancellation);
 
         Assert.Equal((2, "copy.damaged"), (report.Segments, Assert.Single(report.Findings).Code));
-        Assert.Null(await _lab.Target.FindAsync(Key(_lab.To, 2), Cancellation));
+        Assert.Null(await _fixture.Target.FindAsync(Key(_fixture.To, 2), Cancellation));
     }
 
     [Fact]
@@ -48,11 +48,11 @@ public sealed class SegmentCopierTests : IDisposable
     {
         await WriteAsync(2);
         await _copier.RunAsync(Cancellation);
-        await _lab.Target.DeleteAsync(Key(_lab.To, 1), Cancellation);
+        await _fixture.Target.DeleteAsync(Key(_fixture.To, 1), Cancellation);
         Assert.Equal(0, (await _copier.RunAsync(Cancellation)).Segments);
 
-        _lab.Points.Clock.Advance(TimeSpan.FromHours(2));
-        await _lab.Target.DeleteAsync(Key(_lab.To, 2), Cancellation);
+        _fixture.Points.Clock.Advance(TimeSpan.FromHours(2));
+        await _fixture.Target.DeleteAsync(Key(_fixture.To, 2), Cancellation);
         Assert.Equal(0, (await _copier.RunAsync(Cancellation)).Segments);
     }
 
@@ -63,32 +63,32 @@ public sealed class SegmentCopierTests : IDisposable
         var first = _last!;
         await WriteAsync(1);
         await _copier.RunAsync(Cancellation);
-        await _lab.Source.DeleteAsync(Key(_lab.Points.Layout, 2), Cancellation);
+        await _fixture.Source.DeleteAsync(Key(_fixture.Points.Layout, 2), Cancellation);
         _last = first;
         await WriteAsync(2);
 
         var report = await _copier.RunAsync(Cancellation);
         Assert.Equal((0, "copy.differs"), (report.Segments, Assert.Single(report.Findings).Code));
 
-        await using var third = await _lab.Source.OpenAsync(Key(_lab.Points.Layout, 3), 0, null, Cancellation);
-        await _lab.Target.PutAsync(Key(_lab.To, 3), third, Cancellation);
-        var reader = new SegmentReader(_lab.Target, _lab.To, [_lab.Points.SigningKey.Public]);
+        await using var third = await _fixture.Source.OpenAsync(Key(_fixture.Points.Layout, 3), 0, null, Cancellation);
+        await _fixture.Target.PutAsync(Key(_fixture.To, 3), third, Cancellation);
+        var reader = new SegmentReader(_fixture.Target, _fixture.To, [_fixture.Points.SigningKey.Public]);
         var chain = Assert.Single(await reader.ListAsync(null, Cancellation));
         await Assert.ThrowsAsync<IntegrityException>(async () =>
             await reader.ReadOnAsync(chain, first, Cancellation).ToListAsync(Cancellation)
         );
     }
 
-    public void Dispose() => _lab.Dispose();
+    public void Dispose() => _fixture.Dispose();
 
     private static ObjectKey Key(StoreLayout layout, long number) => layout.Segment("etcd", s_chain, number);
 
     private TimeSpan Lag() =>
-        CopyLag.Of([], null, [("etcd", s_chain, _last!.Until)], _copier.Newest, _lab.Points.Clock.GetUtcNow());
+        CopyLag.Of([], null, [("etcd", s_chain, _last!.Until)], _copier.Newest, _fixture.Points.Clock.GetUtcNow());
 
     private async Task WriteAsync(int count)
     {
-        var (points, clock) = (_lab.Points, _lab.Points.Clock);
+        var (points, clock) = (_fixture.Points, _fixture.Points.Clock);
         var signer = new SegmentSigner(
             points.Store,
             points.Layout,
@@ -108,7 +108,7 @@ public sealed class SegmentCopierTests : IDisposable
             Since = clock.GetUtcNow(),
             Until = clock.GetUtcNow(),
             WrittenAt = clock.GetUtcNow(),
-            By = _lab.Current,
+            By = _fixture.Current,
             KeepSeconds = 3600,
         };
         var next = _last is null ? first : SegmentWriter.After(_last);

@@ -8,15 +8,15 @@ namespace Dr.Core.Tests.Drills;
 
 public sealed class DrillLogTests : IDisposable
 {
-    private readonly PointLab _lab = new();
+    private readonly PointFixture _fixture = new();
 
     [Fact]
     public async Task An_unreadable_drill_is_missing_only_while_it_is_unreadable()
     {
         var (older, newer) = (await HoldAsync(), await HoldAsync());
         var script = new FaultScript();
-        script.On(StoreVerb.Open, about: $"{_lab.Layout.Drill(newer)}").Fail(StoreErrorKind.Unavailable);
-        var catalog = new Catalog(new FaultyObjectStore(_lab.Store, script), _lab.Layout, [_lab.SigningKey.Public]);
+        script.On(StoreVerb.Open, about: $"{_fixture.Layout.Drill(newer)}").Fail(StoreErrorKind.Unavailable);
+        var catalog = new Catalog(new FaultyObjectStore(_fixture.Store, script), _fixture.Layout, [_fixture.SigningKey.Public]);
 
         var first = await catalog.ReadDrillsAsync(CancellationToken.None);
         var second = await catalog.ReadDrillsAsync(CancellationToken.None);
@@ -26,18 +26,18 @@ public sealed class DrillLogTests : IDisposable
         script.AssertAllExercised();
     }
 
-    public void Dispose() => _lab.Dispose();
+    public void Dispose() => _fixture.Dispose();
 
     private async Task<DateTimeOffset> HoldAsync()
     {
-        _lab.Clock.Advance(TimeSpan.FromDays(90));
-        var now = _lab.Clock.GetUtcNow();
-        var drill = SampleDrills.Drill() with { Cluster = _lab.Layout.Cluster, CapturedAt = now, At = now };
-        await new DrillLog(_lab.Layout, []).AppendAsync(
-            _lab.Store,
+        _fixture.Clock.Advance(TimeSpan.FromDays(90));
+        var now = _fixture.Clock.GetUtcNow();
+        var drill = SampleDrills.Drill() with { Cluster = _fixture.Layout.Cluster, CapturedAt = now, At = now };
+        await new DrillLog(_fixture.Layout, []).AppendAsync(
+            _fixture.Store,
             drill,
             page: [],
-            _lab.SigningKey,
+            _fixture.SigningKey,
             CancellationToken.None
         );
         return drill.At;

@@ -7,12 +7,12 @@ namespace Dr.Core.Tests.Proofs;
 public sealed class RereadPlanTests : IDisposable
 {
     private const int Nights = 10;
-    private readonly PointLab _lab = new();
+    private readonly PointFixture _fixture = new();
     private readonly List<CatalogEntry> _points = [];
 
-    private DateTimeOffset Now => _lab.Clock.GetUtcNow();
+    private DateTimeOffset Now => _fixture.Clock.GetUtcNow();
 
-    public void Dispose() => _lab.Dispose();
+    public void Dispose() => _fixture.Dispose();
 
     [Theory]
     [InlineData(ProofLevel.Opened)]
@@ -33,7 +33,7 @@ public sealed class RereadPlanTests : IDisposable
                 _points,
                 entry => Assert.InRange(Now - RereadPlan.LastRead(entry), TimeSpan.Zero, TimeSpan.FromDays(Nights))
             );
-            _lab.Clock.Advance(TimeSpan.FromDays(1));
+            _fixture.Clock.Advance(TimeSpan.FromDays(1));
         }
     }
 
@@ -43,7 +43,7 @@ public sealed class RereadPlanTests : IDisposable
         for (var point = 0; point < 30; point++)
         {
             await AddAsync(10_000);
-            _lab.Clock.Advance(TimeSpan.FromDays(1));
+            _fixture.Clock.Advance(TimeSpan.FromDays(1));
         }
 
         var tonight = RereadPlan.Tonight(_points, Nights, Now);
@@ -59,7 +59,7 @@ public sealed class RereadPlanTests : IDisposable
         for (var night = 0; night < 20; night++)
         {
             await AddAsync(10_000);
-            _lab.Clock.Advance(TimeSpan.FromDays(1));
+            _fixture.Clock.Advance(TimeSpan.FromDays(1));
         }
 
         var old = 0;
@@ -73,7 +73,7 @@ public sealed class RereadPlanTests : IDisposable
                 Read(entry, ProofLevel.Opened);
             }
 
-            _lab.Clock.Advance(TimeSpan.FromHours(1));
+            _fixture.Clock.Advance(TimeSpan.FromHours(1));
         }
 
         // a tenth of 21 to 38 points, as in a night
@@ -86,7 +86,7 @@ public sealed class RereadPlanTests : IDisposable
         for (var point = 0; point < 5; point++)
         {
             await AddAsync(10_000);
-            _lab.Clock.Advance(TimeSpan.FromDays(1));
+            _fixture.Clock.Advance(TimeSpan.FromDays(1));
         }
 
         var read = new HashSet<RecoveryPointId>();
@@ -100,7 +100,7 @@ public sealed class RereadPlanTests : IDisposable
                 Read(entry, ProofLevel.Opened);
             }
 
-            _lab.Clock.Advance(TimeSpan.FromDays(1));
+            _fixture.Clock.Advance(TimeSpan.FromDays(1));
         }
 
         Assert.Equal(_points.Count, read.Count);
@@ -112,8 +112,8 @@ public sealed class RereadPlanTests : IDisposable
     private async Task AddAsync(int size)
     {
         var bytes = new byte[size];
-        _lab.Random.Fill(bytes);
-        var point = await _lab.PointAsync(new BytesSource("etcd", ("etcd/snapshot.db", bytes)));
+        _fixture.Random.Fill(bytes);
+        var point = await _fixture.PointAsync(new BytesSource("etcd", ("etcd/snapshot.db", bytes)));
         _points.Add(new CatalogEntry(point, PointState.Stored, []));
     }
 
@@ -122,7 +122,7 @@ public sealed class RereadPlanTests : IDisposable
         var proof = new Proof
         {
             Id = entry.Point.Id,
-            Cluster = _lab.Layout.Cluster,
+            Cluster = _fixture.Layout.Cluster,
             ManifestDigest = entry.Point.ManifestDigest,
             Level = level,
             Passed = true,

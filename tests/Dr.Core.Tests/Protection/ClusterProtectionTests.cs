@@ -11,9 +11,9 @@ namespace Dr.Core.Tests.Protection;
 public sealed class ClusterProtectionTests : IDisposable
 {
     private static readonly Objective s_objective = new(TimeSpan.FromHours(30), TimeSpan.FromMinutes(10));
-    private readonly PointLab _lab = new();
+    private readonly PointFixture _fixture = new();
 
-    public void Dispose() => _lab.Dispose();
+    public void Dispose() => _fixture.Dispose();
 
     [Fact]
     public async Task A_cluster_without_a_point_is_not_protected() =>
@@ -26,7 +26,7 @@ public sealed class ClusterProtectionTests : IDisposable
 
         Assert.Empty((await SeeAsync()).Findings);
 
-        _lab.Clock.Advance(TimeSpan.FromHours(31));
+        _fixture.Clock.Advance(TimeSpan.FromHours(31));
         var late = Assert.Single((await SeeAsync()).Findings);
         Assert.Equal(("protection.rpo-missed", Severity.Critical), (late.Code, late.Severity));
     }
@@ -35,15 +35,15 @@ public sealed class ClusterProtectionTests : IDisposable
     public async Task Data_loss_is_measured_from_the_newest_proven_point_and_not_from_the_newest()
     {
         await ProveAsync(await PointAsync(1000), passed: true);
-        _lab.Clock.Advance(TimeSpan.FromHours(24));
+        _fixture.Clock.Advance(TimeSpan.FromHours(24));
         await PointAsync(1000);
-        _lab.Clock.Advance(TimeSpan.FromHours(5));
+        _fixture.Clock.Advance(TimeSpan.FromHours(5));
 
         var seen = await SeeAsync();
 
         Assert.Equal(29, (int)seen.ProvenAge!.Value.TotalHours);
         Assert.Empty(seen.Findings);
-        _lab.Clock.Advance(TimeSpan.FromHours(2));
+        _fixture.Clock.Advance(TimeSpan.FromHours(2));
         Assert.Equal("protection.rpo-missed", Assert.Single((await SeeAsync()).Findings).Code);
     }
 
@@ -63,7 +63,7 @@ public sealed class ClusterProtectionTests : IDisposable
     {
         var old = await PointAsync(1000);
         await ProveAsync(old, passed: false);
-        _lab.Clock.Advance(TimeSpan.FromHours(24));
+        _fixture.Clock.Advance(TimeSpan.FromHours(24));
         await ProveAsync(await PointAsync(1000), passed: true);
 
         var reported = Assert.Single((await SeeAsync()).Findings);
@@ -80,7 +80,7 @@ public sealed class ClusterProtectionTests : IDisposable
     {
         var locked = new Finding(Severity.Warning, "proof.secrets-locked", "etcd", "nobody could read the Secrets");
         await ProveAsync(await PointAsync(1000), passed: true, warnings: [locked]);
-        _lab.Clock.Advance(TimeSpan.FromHours(24));
+        _fixture.Clock.Advance(TimeSpan.FromHours(24));
         var next = await PointAsync(1000);
         Assert.Equal(locked, Assert.Single((await SeeAsync()).Findings));
 
@@ -93,7 +93,7 @@ public sealed class ClusterProtectionTests : IDisposable
     public async Task The_time_of_a_restore_is_predicted_from_the_last_proof_and_grows_with_the_point()
     {
         await ProveAsync(await PointAsync(100_000), passed: true, seconds: 360);
-        _lab.Clock.Advance(TimeSpan.FromHours(1));
+        _fixture.Clock.Advance(TimeSpan.FromHours(1));
         await PointAsync(200_000);
 
         var seen = await SeeAsync();
@@ -106,7 +106,7 @@ public sealed class ClusterProtectionTests : IDisposable
     public async Task The_last_drill_on_rehearsal_machines_counts_where_it_was_slower_than_the_last_proof()
     {
         var old = await PointAsync(100_000);
-        _lab.Clock.Advance(TimeSpan.FromDays(1));
+        _fixture.Clock.Advance(TimeSpan.FromDays(1));
         await ProveAsync(await PointAsync(200_000), passed: true, seconds: 100);
 
         Assert.InRange(await PredictAsync(Drill(old, seconds: 200)), 350, 400);
@@ -141,12 +141,12 @@ public sealed class ClusterProtectionTests : IDisposable
     [Fact]
     public async Task A_proven_point_dated_in_the_future_hides_no_later_unproven_point()
     {
-        var now = _lab.Clock.GetUtcNow();
-        _lab.Clock.AdjustTime(now.AddYears(1));
+        var now = _fixture.Clock.GetUtcNow();
+        _fixture.Clock.AdjustTime(now.AddYears(1));
         await ProveAsync(await PointAsync(1), passed: true);
-        _lab.Clock.AdjustTime(now);
+        _fixture.Clock.AdjustTime(now);
         await PointAsync(1);
-        _lab.Clock.Advance(TimeSpan.FromHours(31));
+        _fixture.Clock.Advance(TimeSpan.FromHours(31));
 
         var seen = await SeeAsync();
 
@@ -173,19 +173,19 @@ public sealed class ClusterProtectionTests : IDisposable
         IReadOnlyList<DrillReport>? drills = null
     ) =>
         ClusterProtection.Of(
-            _lab.Layout.Cluster,
-            await _lab.Catalog.ListAsync(CancellationToken.None),
+            _fixture.Layout.Cluster,
+            await _fixture.Catalog.ListAsync(CancellationToken.None),
             drills ?? [],
             s_objective,
-            _lab.Clock.GetUtcNow(),
+            _fixture.Clock.GetUtcNow(),
             isCheckedHere
         );
 
     private Task<RecoveryPoint> PointAsync(int size)
     {
         var bytes = new byte[size];
-        _lab.Random.Fill(bytes);
-        return _lab.PointAsync(new BytesSource("etcd", ("snapshot.db", bytes)));
+        _fixture.Random.Fill(bytes);
+        return _fixture.PointAsync(new BytesSource("etcd", ("snapshot.db", bytes)));
     }
 
     private Task ProveAsync(
@@ -195,25 +195,25 @@ public sealed class ClusterProtectionTests : IDisposable
         IReadOnlyList<Finding>? warnings = null
     )
     {
-        _lab.Clock.Advance(TimeSpan.FromMilliseconds(1));
+        _fixture.Clock.Advance(TimeSpan.FromMilliseconds(1));
         var proof = new Proof
         {
             Id = point.Id,
-            Cluster = _lab.Layout.Cluster,
+            Cluster = _fixture.Layout.Cluster,
             ManifestDigest = point.ManifestDigest,
             Level = ProofLevel.Proven,
             Passed = passed,
-            At = _lab.Clock.GetUtcNow(),
+            At = _fixture.Clock.GetUtcNow(),
             By = point.Manifest.CreatedBy,
             Findings = passed
                 ? warnings ?? []
                 : [new Finding(Severity.Critical, "etcd.hash", "etcd-1", "the hashes differ")],
             Seconds = seconds,
         };
-        return new ProofLog(_lab.Layout, [_lab.SigningKey.Public]).AppendAsync(
-            _lab.Store,
+        return new ProofLog(_fixture.Layout, [_fixture.SigningKey.Public]).AppendAsync(
+            _fixture.Store,
             proof,
-            _lab.SigningKey,
+            _fixture.SigningKey,
             CancellationToken.None
         );
     }
@@ -222,10 +222,10 @@ public sealed class ClusterProtectionTests : IDisposable
     private DrillReport Drill(RecoveryPoint neighbour, double seconds) =>
         SampleDrills.Drill() with
         {
-            Cluster = _lab.Layout.Cluster,
+            Cluster = _fixture.Layout.Cluster,
             ManifestDigest = neighbour.ManifestDigest,
             CapturedAt = neighbour.StartedAt.AddHours(-1),
-            At = _lab.Clock.GetUtcNow(),
+            At = _fixture.Clock.GetUtcNow(),
             Place = DrillPlace.Rehearsal,
             Machines = ["node1"],
             Seconds = 2 * seconds,

@@ -28,11 +28,11 @@ public sealed class LossTests : IDisposable
         Yearly = 0,
     };
 
-    private readonly PointLab _lab = new();
+    private readonly PointFixture _fixture = new();
     private readonly TestFolder _state = TestFolder.Create("known");
     private readonly Catalog _catalog;
 
-    public LossTests() => _catalog = _lab.Catalog;
+    public LossTests() => _catalog = _fixture.Catalog;
 
     private static CancellationToken Cancellation => TestContext.Current.CancellationToken;
 
@@ -49,24 +49,24 @@ public sealed class LossTests : IDisposable
                 Source("mysql", 20_000 + (300 * (night % 30)) + (20 * night))
             );
             var pruned = await new Pruner(
-                _lab.Store,
+                _fixture.Store,
                 _catalog,
                 new RetentionPolicy(),
-                _lab.Leases(),
-                _lab.Clock,
-                _lab.Silent
+                _fixture.Leases(),
+                _fixture.Clock,
+                _fixture.Silent
             ).RunAsync(int.MaxValue, Cancellation);
             var listing = await _catalog.ListAsync(Cancellation);
 
             Assert.Empty(point.Manifest.Findings.Concat(pruned.Findings));
             Assert.Empty(
-                ClusterProtection.Of(point.Cluster, listing, [], Objective.Default, _lab.Clock.GetUtcNow()).Findings
+                ClusterProtection.Of(point.Cluster, listing, [], Objective.Default, _fixture.Clock.GetUtcNow()).Findings
             );
             Assert.Null(await CheckAsync());
         }
 
         Assert.InRange((await _catalog.ListAsync(Cancellation)).Points.Count, 25, 35);
-        Assert.InRange((await _lab.Store.KeysAsync(_lab.Layout.LeasesPrefix, Cancellation)).Count, 20, 40);
+        Assert.InRange((await _fixture.Store.KeysAsync(_fixture.Layout.LeasesPrefix, Cancellation)).Count, 20, 40);
     }
 
     [Theory]
@@ -87,7 +87,7 @@ public sealed class LossTests : IDisposable
         Assert.Equal(finding, await CheckAsync(copy));
         Assert.EndsWith($": {first.Id}", finding!.Message, StringComparison.Ordinal);
 
-        await StoreMarkers.AddAsync(_lab.Store, _lab.Layout, StoreMarkers.Accepted, $"{third.Id}", Cancellation);
+        await StoreMarkers.AddAsync(_fixture.Store, _fixture.Layout, StoreMarkers.Accepted, $"{third.Id}", Cancellation);
         Assert.Null(await CheckAsync(copy));
 
         await DeleteAsync(second);
@@ -100,12 +100,12 @@ public sealed class LossTests : IDisposable
     public async Task A_point_that_is_back_ends_the_finding_except_in_a_copy(string? copy, bool stays)
     {
         var point = await NightAsync(Source("etcd", 1));
-        var manifest = await _lab.Store.ReadAsync($"{_lab.Layout.Manifest(point.Id)}", Cancellation);
+        var manifest = await _fixture.Store.ReadAsync($"{_fixture.Layout.Manifest(point.Id)}", Cancellation);
         await CheckAsync(copy);
         await DeleteAsync(point);
         Assert.NotNull(await CheckAsync(copy));
 
-        await _lab.Store.PutAsync($"{_lab.Layout.Manifest(point.Id)}", manifest, Cancellation);
+        await _fixture.Store.PutAsync($"{_fixture.Layout.Manifest(point.Id)}", manifest, Cancellation);
 
         Assert.Equal(stays, await CheckAsync(copy) is not null);
     }
@@ -117,14 +117,14 @@ public sealed class LossTests : IDisposable
         await CheckAsync();
 
         Assert.Null(
-            await new KnownPoints(_state.Path, _lab.Store, _lab.Layout, _lab.Clock).CheckAsync([], Cancellation)
+            await new KnownPoints(_state.Path, _fixture.Store, _fixture.Layout, _fixture.Clock).CheckAsync([], Cancellation)
         );
     }
 
     [Fact]
     public async Task A_full_store_is_pruned_and_that_is_no_loss()
     {
-        await _lab.NightsAsync(3);
+        await _fixture.NightsAsync(3);
         await CheckAsync();
         var full = new FaultScript();
 
@@ -134,7 +134,7 @@ public sealed class LossTests : IDisposable
             full.On(StoreVerb.Put, put).Fail(StoreErrorKind.Full);
         }
 
-        var report = await _lab.PruneAsync(full);
+        var report = await _fixture.PruneAsync(full);
 
         full.AssertAllExercised();
         Assert.Equal(2, report.Removed.Count);
@@ -154,7 +154,7 @@ public sealed class LossTests : IDisposable
                 ? new FailingSource("etcd", new SourceUnavailableException("down", ""))
                 : Source("etcd", 2);
             var point = await NightAsync(etcd, Source("mysql", 500));
-            await _lab.Pruner(s_newestOnly).RunAsync(int.MaxValue, Cancellation);
+            await _fixture.Pruner(s_newestOnly).RunAsync(int.MaxValue, Cancellation);
 
             Assert.Equal(
                 night < 5 ? [] : [("etcd", true)],
@@ -170,11 +170,11 @@ public sealed class LossTests : IDisposable
         }
 
         var keys = end == "accepted" ? 2 : 200;
-        _lab.Accepted = end == "accepted" ? ["etcd"] : [];
+        _fixture.Accepted = end == "accepted" ? ["etcd"] : [];
         Assert.Empty(Losses(await NightAsync(Source("etcd", keys), Source("mysql", 500))));
-        _lab.Accepted = [];
+        _fixture.Accepted = [];
         var last = await NightAsync(Source("etcd", keys), Source("mysql", 500));
-        await _lab.Pruner(s_newestOnly).RunAsync(int.MaxValue, Cancellation);
+        await _fixture.Pruner(s_newestOnly).RunAsync(int.MaxValue, Cancellation);
 
         Assert.Empty(Losses(last));
         Assert.Equal([last.Id], (await _catalog.ListAsync(Cancellation)).Ids);
@@ -186,16 +186,16 @@ public sealed class LossTests : IDisposable
         await NightAsync(Source("etcd", 300), Source("mysql", 500));
         Assert.Equal("mysql", Assert.Single(Losses(await NightAsync(Source("etcd", 300)))).Subject);
 
-        _lab.Accepted = ["mysql"];
+        _fixture.Accepted = ["mysql"];
         await NightAsync(Source("etcd", 300));
-        _lab.Accepted = [];
+        _fixture.Accepted = [];
 
         Assert.Empty(Losses(await NightAsync(Source("etcd", 300))));
     }
 
     public void Dispose()
     {
-        _lab.Dispose();
+        _fixture.Dispose();
         _state.Dispose();
     }
 
@@ -207,25 +207,25 @@ public sealed class LossTests : IDisposable
 
     private async Task<RecoveryPoint> NightAsync(params ISource[] sources)
     {
-        _lab.Clock.Advance(TimeSpan.FromDays(1));
-        _lab.Recent = await _catalog.ReadRecentAsync(_lab.Clock.GetUtcNow() - Shrinkage.Memory, Cancellation);
-        var point = await _lab.PointAsync(sources);
-        await _lab.ProveAsync(point, ProofLevel.Proven, passed: true);
+        _fixture.Clock.Advance(TimeSpan.FromDays(1));
+        _fixture.Recent = await _catalog.ReadRecentAsync(_fixture.Clock.GetUtcNow() - Shrinkage.Memory, Cancellation);
+        var point = await _fixture.PointAsync(sources);
+        await _fixture.ProveAsync(point, ProofLevel.Proven, passed: true);
         return point;
     }
 
     private async Task DeleteAsync(RecoveryPoint point)
     {
-        await _lab.Store.DeleteAsync(_lab.Layout.Manifest(point.Id), Cancellation);
-        foreach (var key in await _lab.Store.KeysAsync($"{_lab.Layout.ProofsPrefix}{point.Id}/", Cancellation))
+        await _fixture.Store.DeleteAsync(_fixture.Layout.Manifest(point.Id), Cancellation);
+        foreach (var key in await _fixture.Store.KeysAsync($"{_fixture.Layout.ProofsPrefix}{point.Id}/", Cancellation))
         {
-            await _lab.Store.DeleteAsync(ObjectKey.Parse(key), Cancellation);
+            await _fixture.Store.DeleteAsync(ObjectKey.Parse(key), Cancellation);
         }
     }
 
     // Each check simulates a new process.
     private async Task<Finding?> CheckAsync(string? copy = null) =>
-        await new KnownPoints(_state.Path, _lab.Store, _lab.Layout, _lab.Clock, copy).CheckAsync(
+        await new KnownPoints(_state.Path, _fixture.Store, _fixture.Layout, _fixture.Clock, copy).CheckAsync(
             (await _catalog.ListAsync(Cancellation)).Ids,
             Cancellation
         );

@@ -7,16 +7,16 @@ namespace Dr.Core.Tests.Protection;
 
 public sealed class NightsTests : IDisposable
 {
-    private readonly PointLab _lab = new();
+    private readonly PointFixture _fixture = new();
 
-    public void Dispose() => _lab.Dispose();
+    public void Dispose() => _fixture.Dispose();
 
     [Fact]
     public async Task The_best_point_of_a_night_counts_and_a_night_without_a_point_is_still_listed()
     {
         await PointAsync();
         await PointAsync(new Finding(Severity.Warning, "etcd.member-down", "etcd-2", "a member is down"));
-        _lab.Clock.Advance(TimeSpan.FromDays(2));
+        _fixture.Clock.Advance(TimeSpan.FromDays(2));
         await PointAsync(new Finding(Severity.Warning, "etcd.member-down", "etcd-2", "a member is down"));
 
         var nights = await LastAsync(4, []);
@@ -35,7 +35,7 @@ public sealed class NightsTests : IDisposable
     [Fact]
     public void A_capture_that_died_is_a_failed_night_only_when_the_day_is_over()
     {
-        var id = RecoveryPointId.New(_lab.Clock.GetUtcNow(), null, _lab.Random);
+        var id = RecoveryPointId.New(_fixture.Clock.GetUtcNow(), null, _fixture.Random);
         var listing = new CatalogListing([], [id], []);
         var day = new DateOnly(2026, 11, 22);
 
@@ -57,10 +57,10 @@ public sealed class NightsTests : IDisposable
     [Fact]
     public async Task A_point_that_follows_a_future_dated_one_belongs_to_the_night_it_was_taken()
     {
-        var now = _lab.Clock.GetUtcNow();
-        _lab.Clock.AdjustTime(now.AddYears(1));
+        var now = _fixture.Clock.GetUtcNow();
+        _fixture.Clock.AdjustTime(now.AddYears(1));
         await PointAsync();
-        _lab.Clock.AdjustTime(now);
+        _fixture.Clock.AdjustTime(now);
         await PointAsync();
 
         var night = Assert.Single(await LastAsync(1, []));
@@ -70,8 +70,8 @@ public sealed class NightsTests : IDisposable
 
     private async Task<IReadOnlyList<Night>> LastAsync(int count, Dictionary<DateOnly, NightState> remembered)
     {
-        var today = Nights.DateOf(_lab.Clock.GetUtcNow());
-        var listing = await _lab.Catalog.ListAsync(CancellationToken.None);
+        var today = Nights.DateOf(_fixture.Clock.GetUtcNow());
+        var listing = await _fixture.Catalog.ListAsync(CancellationToken.None);
         return Nights.Last(Nights.Of(listing, today), remembered, today, count);
     }
 
@@ -83,6 +83,6 @@ public sealed class NightsTests : IDisposable
             source.Finding(finding);
         }
 
-        _lab.Recent = [await _lab.PointAsync(source)];
+        _fixture.Recent = [await _fixture.PointAsync(source)];
     }
 }

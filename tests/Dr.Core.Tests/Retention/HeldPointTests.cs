@@ -11,41 +11,41 @@ namespace Dr.Core.Tests.Retention;
 public sealed class HeldPointTests : IDisposable
 {
     private static readonly TimeSpan s_generous = TimeSpan.FromMinutes(2);
-    private readonly PointLab _lab = new();
+    private readonly PointFixture _fixture = new();
 
     private static CancellationToken Cancellation => TestContext.Current.CancellationToken;
 
-    public void Dispose() => _lab.Dispose();
+    public void Dispose() => _fixture.Dispose();
 
     [Fact]
     public async Task A_held_point_stays_until_it_is_released()
     {
-        var points = await _lab.NightsAsync(2);
-        await _lab.Holds().HoldAsync(points[0].Id, "the auditor asked", "kim", Cancellation);
+        var points = await _fixture.NightsAsync(2);
+        await _fixture.Holds().HoldAsync(points[0].Id, "the auditor asked", "kim", Cancellation);
 
-        var held = await _lab.PruneAsync();
-        var ended = await _lab.Holds().ReleaseAsync(points[0].Id, "done", "kim", Cancellation);
-        var released = await _lab.PruneAsync();
+        var held = await _fixture.PruneAsync();
+        var ended = await _fixture.Holds().ReleaseAsync(points[0].Id, "done", "kim", Cancellation);
+        var released = await _fixture.PruneAsync();
 
         Assert.Empty(held.Removed);
         Assert.Equal("the auditor asked", Assert.Single(ended).Because);
         Assert.Equal([points[0].Id], released.Removed);
-        Assert.Equal([points[1].Id], await _lab.IdsAsync());
+        Assert.Equal([points[1].Id], await _fixture.IdsAsync());
     }
 
     [Fact]
     public async Task A_hold_that_no_trusted_key_signed_keeps_the_point_and_such_a_release_does_not_end_one()
     {
-        var points = await _lab.NightsAsync(3);
-        await _lab.Holds().HoldAsync(points[0].Id, "the auditor asked", "kim", Cancellation);
-        var later = _lab.Clock.GetUtcNow().AddMinutes(1);
-        await _lab.Store.PutAsync(_lab.Layout.Hold(points[0].Id, later, "released").ToString(), [1], Cancellation);
-        await _lab.Store.PutAsync(_lab.Layout.Hold(points[1].Id, later, "held").ToString(), [1], Cancellation);
+        var points = await _fixture.NightsAsync(3);
+        await _fixture.Holds().HoldAsync(points[0].Id, "the auditor asked", "kim", Cancellation);
+        var later = _fixture.Clock.GetUtcNow().AddMinutes(1);
+        await _fixture.Store.PutAsync(_fixture.Layout.Hold(points[0].Id, later, "released").ToString(), [1], Cancellation);
+        await _fixture.Store.PutAsync(_fixture.Layout.Hold(points[1].Id, later, "held").ToString(), [1], Cancellation);
 
-        Assert.Empty((await _lab.PruneAsync()).Removed);
+        Assert.Empty((await _fixture.PruneAsync()).Removed);
 
-        await _lab.Holds().ReleaseAsync(points[1].Id, "nobody knows of it", "kim", Cancellation);
-        var plan = await _lab.Pruner(Nights.NewestAlone).PlanAsync(Cancellation);
+        await _fixture.Holds().ReleaseAsync(points[1].Id, "nobody knows of it", "kim", Cancellation);
+        var plan = await _fixture.Pruner(Nights.NewestAlone).PlanAsync(Cancellation);
         Assert.Equal([points[1].Id], plan.Going.Select(decision => decision.Id));
     }
 
@@ -54,7 +54,7 @@ public sealed class HeldPointTests : IDisposable
     [InlineData(true)]
     public async Task A_hold_that_came_too_late_is_reported(bool isLeaseUnread)
     {
-        var points = await _lab.NightsAsync(2);
+        var points = await _fixture.NightsAsync(2);
         var (prune, gate) = Stalled();
         var faults = new FaultScript();
         if (isLeaseUnread)
@@ -62,7 +62,7 @@ public sealed class HeldPointTests : IDisposable
             faults.On(StoreVerb.Open, about: "leases/").Fail();
         }
 
-        var holds = _lab.Holds(new FaultyObjectStore(_lab.Store, faults));
+        var holds = _fixture.Holds(new FaultyObjectStore(_fixture.Store, faults));
         var hold = holds.HoldAsync(points[0].Id, "wait", "kim", Cancellation);
         Assert.False(hold.IsCompleted);
         gate.SetResult();
@@ -72,7 +72,7 @@ public sealed class HeldPointTests : IDisposable
             s_generous,
             _ =>
             {
-                _lab.Clock.Advance(TimeSpan.FromSeconds(1));
+                _fixture.Clock.Advance(TimeSpan.FromSeconds(1));
                 return Task.FromResult(hold.IsCompleted);
             },
             Cancellation
@@ -84,15 +84,15 @@ public sealed class HeldPointTests : IDisposable
     [Fact]
     public async Task A_point_that_is_held_during_a_prune_stays()
     {
-        var points = await _lab.NightsAsync(3);
+        var points = await _fixture.NightsAsync(3);
         var (prune, gate) = Stalled();
 
         var hold = Histories.Hold(points[0].Id);
-        await new HoldLog(_lab.Layout, []).AppendAsync(_lab.Store, hold, _lab.SigningKey, Cancellation);
+        await new HoldLog(_fixture.Layout, []).AppendAsync(_fixture.Store, hold, _fixture.SigningKey, Cancellation);
         gate.SetResult();
 
         Assert.Equal([points[1].Id], (await prune).Removed);
-        Assert.Equal([points[0].Id, points[2].Id], await _lab.IdsAsync());
+        Assert.Equal([points[0].Id, points[2].Id], await _fixture.IdsAsync());
     }
 
     /// <summary>A prune that has made its plan and waits at its first delete until the gate opens.</summary>
@@ -100,6 +100,6 @@ public sealed class HeldPointTests : IDisposable
     {
         var (faults, gate) = (new FaultScript(), new TaskCompletionSource());
         faults.On(StoreVerb.Delete, 1, "manifest.json").HoldUntil(gate.Task);
-        return (_lab.PruneAsync(faults), gate);
+        return (_fixture.PruneAsync(faults), gate);
     }
 }

@@ -22,32 +22,32 @@ internal static class Nights
     private static CancellationToken Cancellation => TestContext.Current.CancellationToken;
 
     /// <returns>Their points, oldest first; the newest is days old.</returns>
-    public static async Task<IReadOnlyList<RecoveryPoint>> NightsAsync(this PointLab lab, int count)
+    public static async Task<IReadOnlyList<RecoveryPoint>> NightsAsync(this PointFixture fixture, int count)
     {
         var points = new List<RecoveryPoint>();
         for (var night = 0; night < count; night++)
         {
-            points.Add(await lab.PointAsync(new BytesSource("etcd", ("snapshot.db", [1, 2, 3]))));
-            lab.Clock.Advance(TimeSpan.FromDays(1));
+            points.Add(await fixture.PointAsync(new BytesSource("etcd", ("snapshot.db", [1, 2, 3]))));
+            fixture.Clock.Advance(TimeSpan.FromDays(1));
         }
 
-        lab.Clock.Advance(TimeSpan.FromDays(2));
+        fixture.Clock.Advance(TimeSpan.FromDays(2));
         return points;
     }
 
-    public static Task<PruneReport> PruneAsync(this PointLab lab, FaultScript? faults = null) =>
-        lab.PruneAsync(faults is null ? lab.Store : new FaultyObjectStore(lab.Store, faults));
+    public static Task<PruneReport> PruneAsync(this PointFixture fixture, FaultScript? faults = null) =>
+        fixture.PruneAsync(faults is null ? fixture.Store : new FaultyObjectStore(fixture.Store, faults));
 
-    public static Task<PruneReport> PruneAsync(this PointLab lab, IObjectStore store) =>
-        lab.Pruner(NewestAlone, store).RunAsync(int.MaxValue, Cancellation);
+    public static Task<PruneReport> PruneAsync(this PointFixture fixture, IObjectStore store) =>
+        fixture.Pruner(NewestAlone, store).RunAsync(int.MaxValue, Cancellation);
 
     /// <summary>Every id that has at least one object.</summary>
-    public static async Task<IReadOnlyList<RecoveryPointId>> IdsAsync(this PointLab lab)
+    public static async Task<IReadOnlyList<RecoveryPointId>> IdsAsync(this PointFixture fixture)
     {
         var ids = new SortedSet<RecoveryPointId>();
-        foreach (var prefix in new[] { lab.Layout.PointsPrefix, lab.Layout.ProofsPrefix, lab.Layout.HoldsPrefix })
+        foreach (var prefix in new[] { fixture.Layout.PointsPrefix, fixture.Layout.ProofsPrefix, fixture.Layout.HoldsPrefix })
         {
-            var keys = await lab.Store.KeysAsync(prefix, Cancellation);
+            var keys = await fixture.Store.KeysAsync(prefix, Cancellation);
             ids.UnionWith(keys.Select(key => StoreLayout.PointOf(prefix, ObjectKey.Parse(key))!.Value));
         }
 

@@ -20,7 +20,7 @@ internal sealed class UnattendedCluster : IDisposable
 {
     private static readonly TimeSpan s_surelyDead = TimeSpan.FromDays(2);
     private static readonly DueWork s_nothing = new(null, null, null);
-    private readonly PointLab _lab = new();
+    private readonly PointFixture _fixture = new();
     private readonly SortedDictionary<RecoveryPointId, PointFacts> _made = [];
     private readonly Random _random;
     private readonly IObjectStore _store;
@@ -30,9 +30,9 @@ internal sealed class UnattendedCluster : IDisposable
     public UnattendedCluster(Random random)
     {
         _random = random;
-        _store = new FaultyObjectStore(_lab.Store, Faults);
+        _store = new FaultyObjectStore(_fixture.Store, Faults);
         // why: the service keeps one too, and reads no document twice
-        _catalog = _lab.CatalogWith(Faults);
+        _catalog = _fixture.CatalogWith(Faults);
     }
 
     public FaultScript Faults { get; } = new();
@@ -49,18 +49,18 @@ internal sealed class UnattendedCluster : IDisposable
 
     private static BytesSource Etcd => new("etcd", ("etcd/snapshot.db", [1, 2, 3]));
 
-    public void Dispose() => _lab.Dispose();
+    public void Dispose() => _fixture.Dispose();
 
     /// <summary>Runs due jobs until none is left or one fails. The next poll retries it.</summary>
     /// <param name="last">The last scheduled backup time.</param>
     public async Task InspectAsync(DateTimeOffset now, DateTimeOffset last)
     {
-        _lab.Clock.SetUtcNow(now);
+        _fixture.Clock.SetUtcNow(now);
         try
         {
             while (await DoNextAsync(last))
             {
-                _lab.Clock.Advance(TimeSpan.FromMinutes(10));
+                _fixture.Clock.Advance(TimeSpan.FromMinutes(10));
             }
         }
         catch (DrException exception) when (exception is StoreException or SourceUnavailableException)
@@ -72,21 +72,21 @@ internal sealed class UnattendedCluster : IDisposable
     /// <summary>The store is unavailable: every attempt fails and changes nothing.</summary>
     public async Task FailCheckAsync(DateTimeOffset now)
     {
-        _lab.Clock.SetUtcNow(now);
-        var before = await _lab.Store.KeysAsync("", Cancellation);
+        _fixture.Clock.SetUtcNow(now);
+        var before = await _fixture.Store.KeysAsync("", Cancellation);
         foreach (var attempt in new Func<Task>[] { ListAsync, () => BackUpAsync(Etcd), () => PruneAsync(_store) })
         {
             Faults.On(StoreVerb.List).Fail();
             await Assert.ThrowsAsync<StoreException>(attempt);
         }
 
-        Assert.Equal(before, await _lab.Store.KeysAsync("", Cancellation));
+        Assert.Equal(before, await _fixture.Store.KeysAsync("", Cancellation));
     }
 
     private async Task<bool> DoNextAsync(DateTimeOffset last)
     {
         var listing = await ListAsync();
-        var due = DueWork.Of(listing, SchedulePolicy.Default, last, null, _lab.Clock.GetUtcNow());
+        var due = DueWork.Of(listing, SchedulePolicy.Default, last, null, _fixture.Clock.GetUtcNow());
         if (due.Backup is not null)
         {
             await BackUpWithLuckAsync();
@@ -137,7 +137,7 @@ internal sealed class UnattendedCluster : IDisposable
         return BackUpAsync(source);
     }
 
-    private Task BackUpAsync(ISource source) => _lab.Backup(_store, source).RunAsync(Cancellation);
+    private Task BackUpAsync(ISource source) => _fixture.Backup(_store, source).RunAsync(Cancellation);
 
     /// <summary>One snapshot in sixteen has been corrupted since it was sealed.</summary>
     private async Task VerifyAsync(RecoveryPoint point)
@@ -145,22 +145,22 @@ internal sealed class UnattendedCluster : IDisposable
         var isRotten = _random.Next(16) == 0;
         if (isRotten)
         {
-            var key = _lab.Layout.InPoint(point.Id, point.Manifest.Artifacts[0].Key);
-            var bytes = await _lab.Store.ReadAsync($"{key}", Cancellation);
+            var key = _fixture.Layout.InPoint(point.Id, point.Manifest.Artifacts[0].Key);
+            var bytes = await _fixture.Store.ReadAsync($"{key}", Cancellation);
             bytes[^1] ^= 1;
-            ((InMemoryObjectStore)_lab.Store).Overwrite(key, bytes);
+            ((InMemoryObjectStore)_fixture.Store).Overwrite(key, bytes);
         }
 
-        var report = await _lab.VerifyAsync(point, VerificationDepth.Opened);
+        var report = await _fixture.VerifyAsync(point, VerificationDepth.Opened);
         Assert.Equal(!isRotten, report.Passed);
-        await _lab.ProveAsync(point, ProofLevel.Opened, report.Passed);
+        await _fixture.ProveAsync(point, ProofLevel.Opened, report.Passed);
     }
 
     /// <summary>One restore in sixteen differs from what was captured. One prune in sixteen is killed at a delete.</summary>
     private async Task ProveAsync(RecoveryPoint point)
     {
         var isEqual = _random.Next(16) > 0;
-        await _lab.ProveAsync(point, ProofLevel.Proven, isEqual);
+        await _fixture.ProveAsync(point, ProofLevel.Proven, isEqual);
         if (isEqual)
         {
             var isKilled = _random.Next(16) == 0;
@@ -170,13 +170,13 @@ internal sealed class UnattendedCluster : IDisposable
 
     private async Task PruneAsync(IObjectStore store)
     {
-        var pruner = new Pruner(store, _catalog, Retention, _lab.Leases(store), _lab.Clock, _lab.Silent);
+        var pruner = new Pruner(store, _catalog, Retention, _fixture.Leases(store), _fixture.Clock, _fixture.Silent);
         var report = await pruner.RunAsync(MostNow, Cancellation);
         Assert.Empty(report.Findings);
         Assert.InRange(report.Removed.Count, 0, 7);
         if (report.Postponed > 0)
         {
-            PostponedAt = _lab.Clock.GetUtcNow();
+            PostponedAt = _fixture.Clock.GetUtcNow();
             return;
         }
 
@@ -184,7 +184,7 @@ internal sealed class UnattendedCluster : IDisposable
         var all = _made.Values.Select(point => new Noted(DateOnly.FromDateTime(point.StartedAt.UtcDateTime), point));
         Assert.Equal(CalendarCount.Of([.. all], Retention), listing.Points.Select(entry => entry.Point.Id).Reverse());
         // leftovers of dead captures and killed prunes
-        Assert.DoesNotContain(listing.Unfinished, id => _lab.Clock.GetUtcNow() - id.Time > s_surelyDead);
+        Assert.DoesNotContain(listing.Unfinished, id => _fixture.Clock.GetUtcNow() - id.Time > s_surelyDead);
     }
 
     /// <summary>As the service does it, see <see cref="PruneLimit"/>.</summary>

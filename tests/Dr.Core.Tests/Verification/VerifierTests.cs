@@ -12,13 +12,13 @@ namespace Dr.Core.Tests.Verification;
 public sealed class VerifierTests : IAsyncLifetime
 {
     private readonly InMemoryObjectStore _store = new();
-    private readonly PointLab _lab;
+    private readonly PointFixture _fixture;
     private RecoveryPoint _point = null!;
 
-    public VerifierTests() => _lab = new PointLab(_store);
+    public VerifierTests() => _fixture = new PointFixture(_store);
 
     public async ValueTask InitializeAsync() =>
-        _point = await _lab.PointAsync(new BytesSource("etcd", ("etcd/snapshot.db", Samples.Bytes(60_000))));
+        _point = await _fixture.PointAsync(new BytesSource("etcd", ("etcd/snapshot.db", Samples.Bytes(60_000))));
 
     [Theory]
     [InlineData(VerificationDepth.Stored)]
@@ -27,7 +27,7 @@ public sealed class VerifierTests : IAsyncLifetime
     {
         foreach (var entry in _point.Manifest.Objects())
         {
-            var key = _lab.Layout.InPoint(_point.Id, entry.Key);
+            var key = _fixture.Layout.InPoint(_point.Id, entry.Key);
             var whole = await ReadAsync(key);
             for (var place = 0; place < whole.Length; place += Math.Max(1, whole.Length / 40))
             {
@@ -40,7 +40,7 @@ public sealed class VerifierTests : IAsyncLifetime
             _store.Overwrite(key, whole);
         }
 
-        Assert.True((await _lab.VerifyAsync(_point, depth)).Passed);
+        Assert.True((await _fixture.VerifyAsync(_point, depth)).Passed);
     }
 
     [Theory]
@@ -50,7 +50,7 @@ public sealed class VerifierTests : IAsyncLifetime
     {
         foreach (var entry in _point.Manifest.Objects())
         {
-            var key = _lab.Layout.InPoint(_point.Id, entry.Key);
+            var key = _fixture.Layout.InPoint(_point.Id, entry.Key);
             var whole = await ReadAsync(key);
             int[] lengths = [0, 1, 21, 22, 200, .. Enumerable.Range(whole.Length - 64, 64)];
             foreach (var length in lengths)
@@ -72,7 +72,7 @@ public sealed class VerifierTests : IAsyncLifetime
     [InlineData(StoreLayout.ManifestName + StoreLayout.SignatureSuffix)]
     public async Task A_flipped_bit_or_a_cut_anywhere_in_manifest_and_signature_is_found(string name)
     {
-        var key = _lab.Layout.InPoint(_point.Id, name);
+        var key = _fixture.Layout.InPoint(_point.Id, name);
         var whole = await ReadAsync(key);
         for (var place = 0; place < whole.Length; place++)
         {
@@ -80,35 +80,35 @@ public sealed class VerifierTests : IAsyncLifetime
             damaged[place] ^= 0x20;
             _store.Overwrite(key, damaged);
             await Assert.ThrowsAsync<IntegrityException>(() =>
-                _lab.Catalog.OpenAsync(_point.Id, CancellationToken.None)
+                _fixture.Catalog.OpenAsync(_point.Id, CancellationToken.None)
             );
             _store.Overwrite(key, whole[..place]);
             await Assert.ThrowsAsync<IntegrityException>(() =>
-                _lab.Catalog.OpenAsync(_point.Id, CancellationToken.None)
+                _fixture.Catalog.OpenAsync(_point.Id, CancellationToken.None)
             );
         }
 
         _store.Overwrite(key, whole);
-        await _lab.Catalog.OpenAsync(_point.Id, CancellationToken.None);
+        await _fixture.Catalog.OpenAsync(_point.Id, CancellationToken.None);
     }
 
     [Fact]
     public async Task A_manifest_moved_to_another_id_or_a_swapped_contents_is_found()
     {
-        _lab.Clock.Advance(TimeSpan.FromDays(1));
-        var other = await _lab.PointAsync(new BytesSource("etcd", ("etcd/snapshot.db", Samples.Bytes(60_000))));
+        _fixture.Clock.Advance(TimeSpan.FromDays(1));
+        var other = await _fixture.PointAsync(new BytesSource("etcd", ("etcd/snapshot.db", Samples.Bytes(60_000))));
         await MoveAsync(other.Id, _point.Id, StoreLayout.ContentsName + StoreLayout.SealedSuffix);
         await AssertFoundAsync(VerificationDepth.Opened, "contents of another point");
 
         await MoveAsync(other.Id, _point.Id, StoreLayout.ManifestName);
         await MoveAsync(other.Id, _point.Id, StoreLayout.ManifestName + StoreLayout.SignatureSuffix);
-        await Assert.ThrowsAsync<IntegrityException>(() => _lab.Catalog.OpenAsync(_point.Id, CancellationToken.None));
+        await Assert.ThrowsAsync<IntegrityException>(() => _fixture.Catalog.OpenAsync(_point.Id, CancellationToken.None));
     }
 
     [Fact]
     public async Task Without_a_matching_identity_opening_is_inconclusive_and_not_a_finding()
     {
-        var verifier = new Verifier(_store, _lab.Layout, [], _lab.Silent);
+        var verifier = new Verifier(_store, _fixture.Layout, [], _fixture.Silent);
 
         await Assert.ThrowsAsync<KeyException>(() =>
             verifier.VerifyAsync(_point, VerificationDepth.Opened, CancellationToken.None)
@@ -121,7 +121,7 @@ public sealed class VerifierTests : IAsyncLifetime
     {
         var script = new FaultScript();
         script.On(StoreVerb.Open).Fail();
-        var verifier = new Verifier(new FaultyObjectStore(_store, script), _lab.Layout, [_lab.Identity], _lab.Silent);
+        var verifier = new Verifier(new FaultyObjectStore(_store, script), _fixture.Layout, [_fixture.Identity], _fixture.Silent);
 
         await Assert.ThrowsAsync<StoreException>(() =>
             verifier.VerifyAsync(_point, VerificationDepth.Stored, CancellationToken.None)
@@ -134,12 +134,12 @@ public sealed class VerifierTests : IAsyncLifetime
     [InlineData(VerificationDepth.Opened)]
     public async Task A_point_pruned_during_verification_is_gone_and_not_damaged(VerificationDepth depth)
     {
-        foreach (var key in await _store.KeysAsync(_lab.Layout.PointsPrefix, CancellationToken.None))
+        foreach (var key in await _store.KeysAsync(_fixture.Layout.PointsPrefix, CancellationToken.None))
         {
             await _store.DeleteAsync(ObjectKey.Parse(key), CancellationToken.None);
         }
 
-        var gone = await Assert.ThrowsAsync<DrException>(() => _lab.VerifyAsync(_point, depth));
+        var gone = await Assert.ThrowsAsync<DrException>(() => _fixture.VerifyAsync(_point, depth));
 
         Assert.Equal(ErrorCode.NoSuchPoint, gone.Code);
     }
@@ -159,18 +159,18 @@ public sealed class VerifierTests : IAsyncLifetime
 
     public ValueTask DisposeAsync()
     {
-        _lab.Dispose();
+        _fixture.Dispose();
         return ValueTask.CompletedTask;
     }
 
     private async Task AssertFoundAsync(VerificationDepth depth, string damage)
     {
-        var report = await _lab.VerifyAsync(_point, depth);
+        var report = await _fixture.VerifyAsync(_point, depth);
         Assert.False(report.Passed, $"not found: {damage}");
     }
 
     private async Task MoveAsync(RecoveryPointId from, RecoveryPointId to, string name) =>
-        _store.Overwrite(_lab.Layout.InPoint(to, name), await ReadAsync(_lab.Layout.InPoint(from, name)));
+        _store.Overwrite(_fixture.Layout.InPoint(to, name), await ReadAsync(_fixture.Layout.InPoint(from, name)));
 
     private async Task<byte[]> ReadAsync(ObjectKey key)
     {

@@ -29,28 +29,28 @@ public sealed class S3CatalogTests(SharedRadosGateway shared)
         using var watched = S3TestStores.Open(
             S3TestStores.Options(gateway, bucket, new Uri($"http://{proxy.Address}"))
         );
-        using var lab = new PointLab(direct);
+        using var fixture = new PointFixture(direct);
         var points = new List<RecoveryPoint>();
         for (var night = 0; night < 3; night++)
         {
-            points.Add(await lab.PointAsync(new BytesSource("etcd", ("etcd/snapshot.db", [1, 2, 3]))));
-            lab.Clock.Advance(TimeSpan.FromDays(1));
+            points.Add(await fixture.PointAsync(new BytesSource("etcd", ("etcd/snapshot.db", [1, 2, 3]))));
+            fixture.Clock.Advance(TimeSpan.FromDays(1));
         }
 
-        var catalog = new Catalog(watched, lab.Layout, [lab.SigningKey.Public]);
+        var catalog = new Catalog(watched, fixture.Layout, [fixture.SigningKey.Public]);
         var (first, documents) = await InspectAsync();
         // each backup writes a manifest and a proof, each with a signature
         Assert.Equal((3, 12), (first.Points.Count, documents));
         (_, documents) = await InspectAsync();
         Assert.Equal(0, documents);
 
-        await ProveAsync(lab, points[2]);
+        await ProveAsync(fixture, points[2]);
         (var proven, documents) = await InspectAsync();
         Assert.Equal((PointState.Proven, 6), (proven.Points[0].State, documents));
 
-        await direct.DeleteAsync(lab.Layout.Manifest(points[0].Id), Cancellation);
-        await direct.DeleteAsync(lab.Layout.Manifest(points[1].Id), Cancellation);
-        await direct.PutAsync(lab.Layout.Manifest(points[1].Id), new MemoryStream([1, 2, 3]), Cancellation);
+        await direct.DeleteAsync(fixture.Layout.Manifest(points[0].Id), Cancellation);
+        await direct.DeleteAsync(fixture.Layout.Manifest(points[1].Id), Cancellation);
+        await direct.PutAsync(fixture.Layout.Manifest(points[1].Id), new MemoryStream([1, 2, 3]), Cancellation);
         (var changed, documents) = await InspectAsync();
         Assert.Equal([points[2].Id], changed.Points.Select(entry => entry.Point.Id));
         Assert.Equal([points[0].Id], changed.Lost);
@@ -74,8 +74,8 @@ public sealed class S3CatalogTests(SharedRadosGateway shared)
         var bucket = await gateway.CreateBucketAsync(cancellationToken: Cancellation);
         await using var proxy = FaultProxy.BeforeHttp(gateway.Endpoint);
         using var store = S3TestStores.Open(S3TestStores.Options(gateway, bucket, new Uri($"http://{proxy.Address}")));
-        using var lab = new PointLab(store);
-        var point = await lab.PointAsync(new BytesSource("etcd", ("etcd/snapshot.db", [1, 2, 3])));
+        using var fixture = new PointFixture(store);
+        var point = await fixture.PointAsync(new BytesSource("etcd", ("etcd/snapshot.db", [1, 2, 3])));
         foreach (var name in new[] { "manifest.json", "snapshot.db" })
         {
             proxy.Add(
@@ -86,8 +86,8 @@ public sealed class S3CatalogTests(SharedRadosGateway shared)
             );
         }
 
-        Assert.Equal(point.Id, Assert.Single((await lab.Catalog.ListAsync(Cancellation)).Points).Point.Id);
-        Assert.True((await lab.VerifyAsync(point, VerificationDepth.Opened)).Passed);
+        Assert.Equal(point.Id, Assert.Single((await fixture.Catalog.ListAsync(Cancellation)).Points).Point.Id);
+        Assert.True((await fixture.VerifyAsync(point, VerificationDepth.Opened)).Passed);
         proxy.AssertAllExercised();
     }
 
@@ -102,21 +102,21 @@ public sealed class S3CatalogTests(SharedRadosGateway shared)
         return false;
     }
 
-    private static Task ProveAsync(PointLab lab, RecoveryPoint point) =>
-        new ProofLog(lab.Layout, [lab.SigningKey.Public]).AppendAsync(
-            lab.Store,
+    private static Task ProveAsync(PointFixture fixture, RecoveryPoint point) =>
+        new ProofLog(fixture.Layout, [fixture.SigningKey.Public]).AppendAsync(
+            fixture.Store,
             new Proof
             {
                 Id = point.Id,
-                Cluster = lab.Layout.Cluster,
+                Cluster = fixture.Layout.Cluster,
                 ManifestDigest = point.ManifestDigest,
                 Level = ProofLevel.Proven,
                 Passed = true,
-                At = lab.Clock.GetUtcNow(),
+                At = fixture.Clock.GetUtcNow(),
                 By = point.Manifest.CreatedBy,
                 Findings = [],
             },
-            lab.SigningKey,
+            fixture.SigningKey,
             Cancellation
         );
 }

@@ -32,18 +32,18 @@ public abstract class S3PruneTests
     {
         var options = await BucketAsync(objectLock: true);
         using var store = S3TestStores.Open(options);
-        using var lab = new PointLab(store);
-        var points = await NightsAsync(lab, 4);
+        using var fixture = new PointFixture(store);
+        var points = await NightsAsync(fixture, 4);
         using var client = S3TestStores.Client(options.Endpoint!);
-        await RetainAsync(client, options.Bucket, ArtifactOf(lab, points[0]));
-        await HoldAsync(client, options.Bucket, ArtifactOf(lab, points[1]));
+        await RetainAsync(client, options.Bucket, ArtifactOf(fixture, points[0]));
+        await HoldAsync(client, options.Bucket, ArtifactOf(fixture, points[1]));
 
-        var report = await lab.Pruner(s_newestAlone).RunAsync(int.MaxValue, Cancellation);
+        var report = await fixture.Pruner(s_newestAlone).RunAsync(int.MaxValue, Cancellation);
 
         Assert.Equal([points[2]], report.Removed);
         Assert.Equal(
             [points[3], points[1], points[0]],
-            (await lab.Catalog.ListAsync(Cancellation)).Points.Select(entry => entry.Point.Id)
+            (await fixture.Catalog.ListAsync(Cancellation)).Points.Select(entry => entry.Point.Id)
         );
         Assert.StartsWith("locked until ", Assert.Single(report.Plan.Decisions[^1].Reasons), StringComparison.Ordinal);
         Assert.Equal(["under a legal hold of the store"], report.Plan.Decisions[^2].Reasons);
@@ -55,18 +55,18 @@ public abstract class S3PruneTests
     {
         var options = await BucketAsync(objectLock: true);
         using var store = S3TestStores.Open(options);
-        using var lab = new PointLab(store);
-        var points = await NightsAsync(lab, 2);
+        using var fixture = new PointFixture(store);
+        var points = await NightsAsync(fixture, 2);
         using var locking = S3TestStores.Open(options with { ObjectLock = new S3ObjectLock(S3LockMode.Governance, 3) });
 
-        var report = await lab.Pruner(s_newestAlone, locking).RunAsync(int.MaxValue, Cancellation);
+        var report = await fixture.Pruner(s_newestAlone, locking).RunAsync(int.MaxValue, Cancellation);
 
         Assert.Equal([points[0]], report.Removed);
         Assert.Empty(report.Findings);
         using var client = S3TestStores.Client(options.Endpoint!);
         var left = await client.ListVersionsAsync(
             options.Bucket,
-            $"{lab.Layout.PointsPrefix}{points[0]}/",
+            $"{fixture.Layout.PointsPrefix}{points[0]}/",
             Cancellation
         );
         Assert.Empty(left.Versions ?? []);
@@ -76,10 +76,10 @@ public abstract class S3PruneTests
     public async Task An_unversioned_bucket_has_no_locks_to_query()
     {
         using var store = S3TestStores.Open(await BucketAsync(objectLock: false));
-        using var lab = new PointLab(store);
-        var points = await NightsAsync(lab, 2);
+        using var fixture = new PointFixture(store);
+        var points = await NightsAsync(fixture, 2);
 
-        var report = await lab.Pruner(s_newestAlone).RunAsync(int.MaxValue, Cancellation);
+        var report = await fixture.Pruner(s_newestAlone).RunAsync(int.MaxValue, Cancellation);
 
         Assert.Equal([points[0]], report.Removed);
         Assert.Empty(report.Findings);
@@ -89,20 +89,20 @@ public abstract class S3PruneTests
         );
     }
 
-    private static async Task<IReadOnlyList<RecoveryPointId>> NightsAsync(PointLab lab, int count)
+    private static async Task<IReadOnlyList<RecoveryPointId>> NightsAsync(PointFixture fixture, int count)
     {
         var points = new List<RecoveryPointId>();
         for (var night = 0; night < count; night++)
         {
-            points.Add((await lab.PointAsync(new BytesSource("etcd", ("snapshot.db", [1, 2, 3])))).Id);
-            lab.Clock.Advance(TimeSpan.FromDays(1));
+            points.Add((await fixture.PointAsync(new BytesSource("etcd", ("snapshot.db", [1, 2, 3])))).Id);
+            fixture.Clock.Advance(TimeSpan.FromDays(1));
         }
 
         return points;
     }
 
-    private static string ArtifactOf(PointLab lab, RecoveryPointId id) =>
-        $"{lab.Layout.InPoint(id, "snapshot.db" + StoreLayout.SealedSuffix)}";
+    private static string ArtifactOf(PointFixture fixture, RecoveryPointId id) =>
+        $"{fixture.Layout.InPoint(id, "snapshot.db" + StoreLayout.SealedSuffix)}";
 
     private static Task RetainAsync(AmazonS3Client client, string bucket, string key) =>
         client.PutObjectRetentionAsync(

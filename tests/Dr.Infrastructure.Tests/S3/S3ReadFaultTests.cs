@@ -44,12 +44,12 @@ public sealed class S3ReadFaultTests(SharedRadosGateway shared) : S3FaultScenari
     [Fact]
     public async Task A_flipped_bit_in_a_small_object_is_reported_as_damage()
     {
-        using var lab = new PointLab(Store);
+        using var fixture = new PointFixture(Store);
         var snapshot = StoreExtensions.SomeBytes(100_000);
-        var point = await lab.PointAsync(new BytesSource("etcd", ("etcd/snapshot.db", snapshot)));
+        var point = await fixture.PointAsync(new BytesSource("etcd", ("etcd/snapshot.db", snapshot)));
         Proxy.Add(ProxyFault.FlipAfter(50_000, ProxyDirection.FromServer));
 
-        var report = await lab.VerifyAsync(point, VerificationDepth.Stored);
+        var report = await fixture.VerifyAsync(point, VerificationDepth.Stored);
 
         Assert.True(Assert.Single(report.Findings).IsDamage);
         Proxy.AssertAllExercised();

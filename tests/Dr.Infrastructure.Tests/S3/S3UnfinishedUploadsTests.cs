@@ -39,9 +39,9 @@ public sealed class S3UnfinishedUploadsTests(SharedRadosGateway shared)
         using var client = gateway.CreateClient();
         await BeginAsync(client, bucket, "dr/production/points/killed", "dr/another/points/at-work");
         using var store = S3TestStores.Open(S3TestStores.Options(gateway, bucket), new TwoDaysOn());
-        using var lab = new PointLab(store);
+        using var fixture = new PointFixture(store);
 
-        var point = await lab.PointAsync(new BytesSource("etcd", ("etcd/snapshot.db", [1, 2, 3])));
+        var point = await fixture.PointAsync(new BytesSource("etcd", ("etcd/snapshot.db", [1, 2, 3])));
 
         Assert.Empty(point.Manifest.Findings);
         var left = await client.ListMultipartUploadsAsync(bucket, Cancellation);
@@ -56,9 +56,9 @@ public sealed class S3UnfinishedUploadsTests(SharedRadosGateway shared)
         using var client = gateway.CreateClient();
         await client.PutBucketPolicyAsync(bucket, NoLooking(bucket), Cancellation);
         using var store = S3TestStores.Open(S3TestStores.Options(gateway, bucket));
-        using var lab = new PointLab(store);
+        using var fixture = new PointFixture(store);
 
-        var point = await lab.PointAsync(new BytesSource("etcd", ("etcd/snapshot.db", [1, 2, 3])));
+        var point = await fixture.PointAsync(new BytesSource("etcd", ("etcd/snapshot.db", [1, 2, 3])));
 
         var remark = Assert.Single(point.Manifest.Findings);
         Assert.Equal(("store.unfinished-puts", false), (remark.Code, remark.IsDegrading));

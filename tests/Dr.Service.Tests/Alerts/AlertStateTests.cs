@@ -10,37 +10,37 @@ namespace Dr.Service.Tests.Alerts;
 /// <summary>Sent alerts are remembered, and that state never suppresses a needed alert.</summary>
 public sealed class AlertStateTests : IDisposable
 {
-    private readonly AlertLab _lab = new();
+    private readonly AlertFixture _fixture = new();
 
     [Fact]
     public async Task A_restart_neither_repeats_an_alert_nor_loses_its_resolution()
     {
-        await _lab.GoodNightAsync();
-        _lab.End(WorkKind.Backup, ErrorCode.Failed);
-        await _lab.RestartAsync();
-        await _lab.PassAsync(AlertLab.Hour);
-        await _lab.RestartAsync();
-        await _lab.PassAsync(AlertLab.Hour);
+        await _fixture.GoodNightAsync();
+        _fixture.End(WorkKind.Backup, ErrorCode.Failed);
+        await _fixture.RestartAsync();
+        await _fixture.PassAsync(AlertFixture.Hour);
+        await _fixture.RestartAsync();
+        await _fixture.PassAsync(AlertFixture.Hour);
 
-        Assert.Equal(["+work.backup-failed"], _lab.Chat.Received);
+        Assert.Equal(["+work.backup-failed"], _fixture.Chat.Received);
 
-        await _lab.RestartAsync();
-        _lab.End(WorkKind.Backup);
-        await _lab.PassAsync(AlertLab.Hour);
+        await _fixture.RestartAsync();
+        _fixture.End(WorkKind.Backup);
+        await _fixture.PassAsync(AlertFixture.Hour);
 
-        Assert.Equal(["+work.backup-failed", "-work.backup-failed"], _lab.Chat.Received);
+        Assert.Equal(["+work.backup-failed", "-work.backup-failed"], _fixture.Chat.Received);
     }
 
     [Fact]
     public async Task A_restart_during_a_store_outage_does_not_repeat_the_outage_alert()
     {
-        await _lab.GoodNightAsync();
-        await _lab.PassWithoutStoreAsync(AlertLab.Hour);
-        await _lab.RestartAsync();
-        await _lab.PassWithoutStoreAsync(AlertLab.Hour);
-        await _lab.PassAsync(AlertLab.Hour);
+        await _fixture.GoodNightAsync();
+        await _fixture.PassWithoutStoreAsync(AlertFixture.Hour);
+        await _fixture.RestartAsync();
+        await _fixture.PassWithoutStoreAsync(AlertFixture.Hour);
+        await _fixture.PassAsync(AlertFixture.Hour);
 
-        Assert.Equal(["+store.unreadable", "-store.unreadable"], _lab.Chat.Received);
+        Assert.Equal(["+store.unreadable", "-store.unreadable"], _fixture.Chat.Received);
     }
 
     [Fact]
@@ -85,7 +85,7 @@ public sealed class AlertStateTests : IDisposable
             """;
         using var folder = TestFolder.Create("earlier-alerts");
         await File.WriteAllTextAsync(folder.File("alerts.json"), Earlier);
-        var (book, now) = (new AlertTracker(AlertLab.Hour), new DateTimeOffset(2026, 12, 18, 9, 0, 0, TimeSpan.Zero));
+        var (book, now) = (new AlertTracker(AlertFixture.Hour), new DateTimeOffset(2026, 12, 18, 9, 0, 0, TimeSpan.Zero));
 
         var memory = await new FileAlertStateStore(folder.File("alerts.json"), NullLogger.Instance).ChangeAsync(
             Task.FromResult,
@@ -93,22 +93,22 @@ public sealed class AlertStateTests : IDisposable
         );
 
         Assert.Single(memory!.Open);
-        Assert.Empty(book.DueFor(_lab.Chat, AlertTracker.Update(memory, now), now));
+        Assert.Empty(book.DueFor(_fixture.Chat, AlertTracker.Update(memory, now), now));
         var repaired = AlertTracker.Update(memory.With("production/backup", now, []), now);
-        Assert.True(Assert.Single(book.DueFor(_lab.Chat, repaired, now + AlertLab.Hour)).IsOver);
+        Assert.True(Assert.Single(book.DueFor(_fixture.Chat, repaired, now + AlertFixture.Hour)).IsOver);
     }
 
     [Fact]
     public async Task An_alert_for_a_job_that_no_longer_runs_here_is_resolved_at_the_next_start_with_the_reason()
     {
-        await _lab.GoodNightAsync();
-        _lab.End(WorkKind.Check, ErrorCode.Failed);
-        await _lab.PassAsync(AlertLab.Hour);
-        await _lab.RestartAsync(without: WorkKind.Check);
-        await _lab.PassAsync(AlertLab.Hour);
+        await _fixture.GoodNightAsync();
+        _fixture.End(WorkKind.Check, ErrorCode.Failed);
+        await _fixture.PassAsync(AlertFixture.Hour);
+        await _fixture.RestartAsync(without: WorkKind.Check);
+        await _fixture.PassAsync(AlertFixture.Hour);
 
-        Assert.Equal(["+work.check-failed", "-work.check-failed"], _lab.Chat.Received);
-        Assert.Contains("no longer monitored here", _lab.Chat.Notices[1].Alert.Message, StringComparison.Ordinal);
+        Assert.Equal(["+work.check-failed", "-work.check-failed"], _fixture.Chat.Received);
+        Assert.Contains("no longer monitored here", _fixture.Chat.Notices[1].Alert.Message, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -122,7 +122,7 @@ public sealed class AlertStateTests : IDisposable
         memory = AlertTracker.Update(memory, now);
 
         var book = new AlertTracker(timeout);
-        Assert.Equal(alert, Assert.Single(book.DueFor(_lab.Chat, memory, now + timeout)).Alert);
+        Assert.Equal(alert, Assert.Single(book.DueFor(_fixture.Chat, memory, now + timeout)).Alert);
         Assert.True(book.IsBeatDue(memory, now + timeout));
     }
 
@@ -157,11 +157,11 @@ public sealed class AlertStateTests : IDisposable
             var now = started.AddDays(day);
             var alert = new Alert(severity, "etcd.alarm", "production", "etcd-1 has no space");
             memory = AlertTracker.Update(memory.With("production", now, [alert]), now);
-            var due = book.DueFor(_lab.Pager, memory, now);
-            memory = AlertTracker.Received(memory, _lab.Pager.Name, due, now);
+            var due = book.DueFor(_fixture.Pager, memory, now);
+            memory = AlertTracker.Received(memory, _fixture.Pager.Name, due, now);
             return due;
         }
     }
 
-    public void Dispose() => _lab.Dispose();
+    public void Dispose() => _fixture.Dispose();
 }

@@ -18,30 +18,30 @@ public sealed class LossAlertTests
     public async Task The_first_poll_after_a_start_sends_vanished_points_and_every_finding_of_a_partial_point()
     {
         await using var chat = await HttpRecorder.StartAsync();
-        using var lab = new ProgramLab("loss");
-        lab.WriteSecret("chat.url", chat.Url);
-        lab.Reconfigure(
+        using var fixture = new ProgramFixture("loss");
+        fixture.WriteSecret("chat.url", chat.Url);
+        fixture.Reconfigure(
             "state: state",
             "state: state\nservice: {listen: 'http://127.0.0.1:0'}\nalerts: {patience: 0s, channels: [{name: chat, slack: {urlFile: chat.url}}]}"
         );
-        lab.Points.Clock.AdjustTime(DateTimeOffset.UtcNow.AddHours(-1));
-        var good = await lab.Points.PointAsync(Source("etcd", 300), Source("mysql", 300), Source("objects", 300));
-        await using (var service = await RunningService.StartAsync(lab))
+        fixture.Points.Clock.AdjustTime(DateTimeOffset.UtcNow.AddHours(-1));
+        var good = await fixture.Points.PointAsync(Source("etcd", 300), Source("mysql", 300), Source("objects", 300));
+        await using (var service = await RunningService.StartAsync(fixture))
         {
             await service.UntilAsync(
                 "the point is known",
-                _ => File.Exists(lab.PathOf("state/points/production.json"))
+                _ => File.Exists(fixture.PathOf("state/points/production.json"))
             );
         }
 
         // The disk is no longer mounted, and tonight's backup goes into the empty directory.
-        Directory.Move(lab.PathOf("store/dr"), lab.PathOf("unmounted"));
-        lab.Points.Recent = [good];
-        await lab.Points.PointAsync(
+        Directory.Move(fixture.PathOf("store/dr"), fixture.PathOf("unmounted"));
+        fixture.Points.Recent = [good];
+        await fixture.Points.PointAsync(
             Source("etcd", 0),
             new FailingSource("objects", new SourceUnavailableException("no answer", ""))
         );
-        await using var restarted = await RunningService.StartAsync(lab);
+        await using var restarted = await RunningService.StartAsync(fixture);
         await Waiting.UntilAsync(
             "the chat has an alert before the next minute",
             TimeSpan.FromSeconds(50),
@@ -60,24 +60,24 @@ public sealed class LossAlertTests
     [Fact]
     public async Task An_alert_is_sent_again_when_it_is_about_another_source_and_ends_with_a_later_manual_backup()
     {
-        using var lab = new AlertLab();
-        await lab.GoodNightAsync();
+        using var fixture = new AlertFixture();
+        await fixture.GoodNightAsync();
         foreach (var source in new[] { "etcd", "etcd", "mysql" })
         {
-            lab.End(
+            fixture.End(
                 WorkKind.Backup,
                 ErrorCode.Degraded,
                 new Finding(Severity.Warning, "point.shrunk", source, "is empty")
             );
-            await lab.PassAsync(AlertLab.Hour);
+            await fixture.PassAsync(AlertFixture.Hour);
         }
 
-        await lab.ManualBackupAsync();
-        await lab.PassAsync(AlertLab.Hour);
+        await fixture.ManualBackupAsync();
+        await fixture.PassAsync(AlertFixture.Hour);
 
         Assert.Equal(
             [("etcd: is empty", false), ("mysql: is empty", false), ("mysql: is empty", true)],
-            lab.Chat.Notices.Select(notice => (notice.Alert.Message, notice.IsOver))
+            fixture.Chat.Notices.Select(notice => (notice.Alert.Message, notice.IsOver))
         );
     }
 

@@ -12,69 +12,69 @@ namespace Dr.Service.Tests.Alerts;
 /// <summary>Alerts during and after an outage of the store or the shared database.</summary>
 public sealed class OutageAlertTests : IDisposable
 {
-    private readonly AlertLab _lab = new();
+    private readonly AlertFixture _fixture = new();
 
     [Fact]
     public async Task A_store_outage_of_three_nights_alerts_once_until_all_jobs_have_caught_up()
     {
-        await _lab.GoodNightAsync();
-        await _lab.PassAsync(AlertLab.Hour);
+        await _fixture.GoodNightAsync();
+        await _fixture.PassAsync(AlertFixture.Hour);
         for (var night = 0; night < 3; night++)
         {
-            await _lab.PassWithoutStoreAsync(AlertLab.Day);
-            _lab.End(WorkKind.Backup, ErrorCode.Failed);
-            _lab.End(WorkKind.Prove, ErrorCode.Failed);
+            await _fixture.PassWithoutStoreAsync(AlertFixture.Day);
+            _fixture.End(WorkKind.Backup, ErrorCode.Failed);
+            _fixture.End(WorkKind.Prove, ErrorCode.Failed);
         }
 
-        Assert.Equal(["+store.unreadable"], _lab.Pager.Received);
-        Assert.Contains("production", _lab.Pager.Notices[0].Alert.Message, StringComparison.Ordinal);
+        Assert.Equal(["+store.unreadable"], _fixture.Pager.Received);
+        Assert.Contains("production", _fixture.Pager.Notices[0].Alert.Message, StringComparison.Ordinal);
 
-        await _lab.PassAsync(3 * AlertLab.Hour);
-        await _lab.GoodNightAsync();
-        await _lab.PassAsync(12 * AlertLab.Hour);
+        await _fixture.PassAsync(3 * AlertFixture.Hour);
+        await _fixture.GoodNightAsync();
+        await _fixture.PassAsync(12 * AlertFixture.Hour);
 
-        Assert.Equal(["+store.unreadable", "-store.unreadable"], _lab.Pager.Received);
-        Assert.Equal(_lab.Pager.Received, _lab.Chat.Received);
+        Assert.Equal(["+store.unreadable", "-store.unreadable"], _fixture.Pager.Received);
+        Assert.Equal(_fixture.Pager.Received, _fixture.Chat.Received);
     }
 
     [Fact]
     public async Task A_job_that_does_not_catch_up_after_an_outage_alerts_the_same_day()
     {
-        await _lab.GoodNightAsync();
-        await _lab.PassWithoutStoreAsync(2 * AlertLab.Day);
-        await _lab.PassAsync(8 * AlertLab.Hour);
+        await _fixture.GoodNightAsync();
+        await _fixture.PassWithoutStoreAsync(2 * AlertFixture.Day);
+        await _fixture.PassAsync(8 * AlertFixture.Hour);
 
-        Assert.Equal(["+store.unreadable", "-store.unreadable", "+protection.rpo-missed"], _lab.Pager.Received);
+        Assert.Equal(["+store.unreadable", "-store.unreadable", "+protection.rpo-missed"], _fixture.Pager.Received);
     }
 
     [Fact]
     public async Task Repeated_short_outages_do_not_hide_that_a_cluster_is_late()
     {
-        await _lab.GoodNightAsync();
-        await _lab.PassAsync(30 * AlertLab.Hour);
+        await _fixture.GoodNightAsync();
+        await _fixture.PassAsync(30 * AlertFixture.Hour);
         for (var outage = 0; outage < 4; outage++)
         {
-            await _lab.PassWithoutStoreAsync(TimeSpan.FromMinutes(10));
-            await _lab.PassAsync(3 * AlertLab.Hour);
+            await _fixture.PassWithoutStoreAsync(TimeSpan.FromMinutes(10));
+            await _fixture.PassAsync(3 * AlertFixture.Hour);
         }
 
-        Assert.Equal(["+protection.rpo-missed"], _lab.Pager.Received);
+        Assert.Equal(["+protection.rpo-missed"], _fixture.Pager.Received);
     }
 
     [Fact]
     public async Task A_failure_between_two_outages_is_not_resolved_by_the_second_outage()
     {
-        await _lab.GoodNightAsync();
-        await _lab.PassWithoutStoreAsync(AlertLab.Hour);
-        await _lab.PassAsync(AlertLab.Hour);
-        _lab.End(WorkKind.Backup, ErrorCode.Failed);
-        await _lab.PassAsync(AlertLab.Hour);
-        await _lab.PassWithoutStoreAsync(AlertLab.Hour);
-        await _lab.PassAsync(AlertLab.Hour);
+        await _fixture.GoodNightAsync();
+        await _fixture.PassWithoutStoreAsync(AlertFixture.Hour);
+        await _fixture.PassAsync(AlertFixture.Hour);
+        _fixture.End(WorkKind.Backup, ErrorCode.Failed);
+        await _fixture.PassAsync(AlertFixture.Hour);
+        await _fixture.PassWithoutStoreAsync(AlertFixture.Hour);
+        await _fixture.PassAsync(AlertFixture.Hour);
 
         Assert.Equal(
             ["+store.unreadable", "-store.unreadable", "+work.backup-failed", "+store.unreadable", "-store.unreadable"],
-            _lab.Pager.Received
+            _fixture.Pager.Received
         );
     }
 
@@ -82,7 +82,7 @@ public sealed class OutageAlertTests : IDisposable
     public async Task A_store_that_one_instance_cannot_read_alerts_even_if_another_instance_can_read_it()
     {
         var (clock, ledger) = (new FakeTimeProvider(), new SharedLedger());
-        var deliveries = new AlertSender([], null, new AlertTracker(AlertLab.Hour), clock, NullLogger.Instance);
+        var deliveries = new AlertSender([], null, new AlertTracker(AlertFixture.Hour), clock, NullLogger.Instance);
         var names = new AlertSources(new HashSet<string> { "production" }, new HashSet<string>());
         using var dispatcher = new AlertDispatcher(ledger, deliveries, names, clock);
         var cluster = ClusterName.Parse("production");
@@ -109,63 +109,63 @@ public sealed class OutageAlertTests : IDisposable
     public async Task A_failure_during_a_shared_database_outage_stays_open_after_the_outage()
     {
         await using var database = await PostgresServer.StartAsync(disk: "150m");
-        using var lab = new AlertLab(database.ConnectionString);
-        await lab.GoodNightAsync();
-        await lab.PassAsync(TimeSpan.FromMinutes(5));
+        using var fixture = new AlertFixture(database.ConnectionString);
+        await fixture.GoodNightAsync();
+        await fixture.PassAsync(TimeSpan.FromMinutes(5));
 
         database.Fill();
-        lab.End(WorkKind.Backup, ErrorCode.Failed);
-        await lab.PassAsync(AlertLab.Hour);
+        fixture.End(WorkKind.Backup, ErrorCode.Failed);
+        await fixture.PassAsync(AlertFixture.Hour);
         database.ReleaseSpace();
-        await lab.PassAsync(2 * AlertLab.Hour);
+        await fixture.PassAsync(2 * AlertFixture.Hour);
 
-        Assert.Equal(["+work.backup-failed", "+work.database-away", "-work.database-away"], lab.Chat.Received);
+        Assert.Equal(["+work.backup-failed", "+work.database-away", "-work.database-away"], fixture.Chat.Received);
     }
 
     [Fact]
     public async Task A_shared_database_with_an_unresolvable_host_name_is_reported()
     {
         // the name is too long to be valid, so no DNS query is needed
-        using var lab = new AlertLab($"Host={new string('n', 64)};Username=dr");
-        await lab.GoodNightAsync();
+        using var fixture = new AlertFixture($"Host={new string('n', 64)};Username=dr");
+        await fixture.GoodNightAsync();
 
-        await lab.PassAsync(AlertLab.Hour);
+        await fixture.PassAsync(AlertFixture.Hour);
 
-        Assert.Equal(["+work.database-away"], lab.Chat.Received);
+        Assert.Equal(["+work.database-away"], fixture.Chat.Received);
     }
 
     [Fact]
     public async Task Only_one_instance_sends_alerts_and_another_takes_over_when_it_dies()
     {
         await using var database = await PostgresServer.StartAsync();
-        using var lab = new AlertLab(database.ConnectionString);
-        lab.AddInstance();
-        await lab.GoodNightAsync();
-        lab.End(WorkKind.Backup, ErrorCode.Failed);
-        await lab.PassAsync(TimeSpan.FromMinutes(10));
-        Assert.Empty(lab.Chat.Received);
+        using var fixture = new AlertFixture(database.ConnectionString);
+        fixture.AddInstance();
+        await fixture.GoodNightAsync();
+        fixture.End(WorkKind.Backup, ErrorCode.Failed);
+        await fixture.PassAsync(TimeSpan.FromMinutes(10));
+        Assert.Empty(fixture.Chat.Received);
 
-        lab.KillFirst();
-        lab.AddInstance();
-        await lab.PassAsync(AlertLab.Hour);
-        Assert.Equal(["+work.backup-failed"], lab.Chat.Received);
+        fixture.KillFirst();
+        fixture.AddInstance();
+        await fixture.PassAsync(AlertFixture.Hour);
+        Assert.Equal(["+work.backup-failed"], fixture.Chat.Received);
 
-        lab.KillFirst();
-        lab.End(WorkKind.Backup);
-        await lab.PassAsync(AlertLab.Hour);
-        Assert.Equal(["+work.backup-failed", "-work.backup-failed"], lab.Chat.Received);
+        fixture.KillFirst();
+        fixture.End(WorkKind.Backup);
+        await fixture.PassAsync(AlertFixture.Hour);
+        Assert.Equal(["+work.backup-failed", "-work.backup-failed"], fixture.Chat.Received);
 
-        await lab.PassWithoutStoreAsync(AlertLab.Hour);
-        await lab.PassAsync(AlertLab.Hour);
-        Assert.Equal(["+store.unreadable", "-store.unreadable"], lab.Chat.Received.Skip(2));
+        await fixture.PassWithoutStoreAsync(AlertFixture.Hour);
+        await fixture.PassAsync(AlertFixture.Hour);
+        Assert.Equal(["+store.unreadable", "-store.unreadable"], fixture.Chat.Received.Skip(2));
 
         await database.DisposeAsync();
-        lab.End(WorkKind.Check, ErrorCode.Failed);
-        await lab.PassAsync(AlertLab.Hour);
-        Assert.Equal(["+work.check-failed", "+work.database-away"], lab.Chat.Received.Skip(4));
+        fixture.End(WorkKind.Check, ErrorCode.Failed);
+        await fixture.PassAsync(AlertFixture.Hour);
+        Assert.Equal(["+work.check-failed", "+work.database-away"], fixture.Chat.Received.Skip(4));
     }
 
-    public void Dispose() => _lab.Dispose();
+    public void Dispose() => _fixture.Dispose();
 
     private sealed class SharedLedger : IAlertStateStore
     {

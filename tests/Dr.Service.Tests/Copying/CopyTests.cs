@@ -24,13 +24,13 @@ public sealed class CopyTests : IDisposable
             file: {directory: down}
         """;
 
-    private readonly NightLab _lab = new();
+    private readonly NightFixture _fixture = new();
 
     public CopyTests()
     {
-        Directory.CreateDirectory(_lab.Programs.PathOf("near"));
-        _lab.Programs.Reconfigure("signing:", $"{Copies}\nsigning:");
-        _lab.Programs.Clock = TimeProvider.System;
+        Directory.CreateDirectory(_fixture.Programs.PathOf("near"));
+        _fixture.Programs.Reconfigure("signing:", $"{Copies}\nsigning:");
+        _fixture.Programs.Clock = TimeProvider.System;
     }
 
     private static CancellationToken Cancellation => TestContext.Current.CancellationToken;
@@ -38,12 +38,12 @@ public sealed class CopyTests : IDisposable
     [Fact]
     public async Task The_service_copies_and_prunes_after_its_jobs_and_a_copy_that_is_down_fails_none_of_them()
     {
-        await _lab.BackupAsync(new FakeTimeProvider(DateTimeOffset.UtcNow.AddDays(-1)), Cancellation);
+        await _fixture.BackupAsync(new FakeTimeProvider(DateTimeOffset.UtcNow.AddDays(-1)), Cancellation);
         await RunAsync(0, "copy", "production", "--to", "near");
-        await using var service = await RunningService.StartAsync(_lab.Programs, _lab.Works);
+        await using var service = await RunningService.StartAsync(_fixture.Programs, _fixture.Works);
 
         await service.UntilAsync("the night is over", _ => service.Ended.Any(job => job.Item.Kind == WorkKind.Prune));
-        var newest = (await _lab.ListAsync())[0];
+        var newest = (await _fixture.ListAsync())[0];
         await Waiting.UntilAsync(
             "the copy has only the new point, proven",
             Waiting.WaitTimeout,
@@ -54,7 +54,7 @@ public sealed class CopyTests : IDisposable
         await service.UntilAsync("the other has failed", _ => service.Get<CopyBoard>().All.Last().Failure is not null);
 
         Assert.All(service.Ended, job => Assert.True(job.IsGood));
-        Assert.Equal(2, (await _lab.ListAsync()).Count);
+        Assert.Equal(2, (await _fixture.ListAsync()).Count);
         var page = await service.ReadPageAsync("/clusters/production");
         Assert.Contains($"<dt>near</dt><dd>Up to date. Newest point: {newest}.", page, StringComparison.Ordinal);
         Assert.Matches("<dt>down</dt>.*Failing since", page);
@@ -75,7 +75,7 @@ public sealed class CopyTests : IDisposable
     [Fact]
     public async Task The_command_serves_the_copies_that_work_and_refills_an_empty_primary()
     {
-        var point = (await _lab.BackupAsync(TimeProvider.System, Cancellation)).Id;
+        var point = (await _fixture.BackupAsync(TimeProvider.System, Cancellation)).Id;
 
         var stores = (await RunAsync(3, "copy", "production", "--json")).Json["stores"]!;
         Assert.Equal($"{point}", (string?)stores[0]!["newest"]);
@@ -83,17 +83,17 @@ public sealed class CopyTests : IDisposable
         await RunAsync(1, "copy", "production", "--to", "down");
         await RunAsync(0, "hold", "production", "latest", "--because", "an audit", "--store", "near");
 
-        Directory.Delete(_lab.Programs.PathOf("store/dr"), recursive: true);
+        Directory.Delete(_fixture.Programs.PathOf("store/dr"), recursive: true);
         await RunAsync(0, "copy", "production", "--from", "near");
 
-        Assert.Equal([point], await _lab.ListAsync());
-        Assert.True((await _lab.Points.Catalog.ReadHoldsAsync(Cancellation)).Contains(point));
+        Assert.Equal([point], await _fixture.ListAsync());
+        Assert.True((await _fixture.Points.Catalog.ReadHoldsAsync(Cancellation)).Contains(point));
     }
 
     [Fact]
     public async Task Check_tries_every_copy()
     {
-        var run = await _lab.Programs.RunAsync(ServiceProgram.RunAsync, "check");
+        var run = await _fixture.Programs.RunAsync(ServiceProgram.RunAsync, "check");
 
         Assert.Matches("(?m)^ok +copy +near", run.Out);
         Assert.Matches(@"copy\.failed +down", run.Out);
@@ -103,20 +103,20 @@ public sealed class CopyTests : IDisposable
     public async Task Damage_that_copying_finds_is_sent_to_the_alert_channel()
     {
         await using var chat = await HttpRecorder.StartAsync();
-        _lab.Programs.WriteSecret("chat", $"{chat.Url}/services/x");
-        _lab.Programs.Reconfigure(
+        _fixture.Programs.WriteSecret("chat", $"{chat.Url}/services/x");
+        _fixture.Programs.Reconfigure(
             "signing:",
             "alerts: {patience: 0s, channels: [{name: chat, slack: {urlFile: chat}}]}\nsigning:"
         );
-        await _lab.BackupAsync(TimeProvider.System, Cancellation);
-        var artifact = Directory.GetFiles(_lab.Programs.PathOf("store"), "snapshot.db*", SearchOption.AllDirectories)[
+        await _fixture.BackupAsync(TimeProvider.System, Cancellation);
+        var artifact = Directory.GetFiles(_fixture.Programs.PathOf("store"), "snapshot.db*", SearchOption.AllDirectories)[
             0
         ];
         var bytes = await File.ReadAllBytesAsync(artifact, Cancellation);
         File.Delete(artifact);
         await File.WriteAllBytesAsync(artifact, [.. bytes[..^1], (byte)(bytes[^1] ^ 1)], Cancellation);
 
-        await using var service = await RunningService.StartAsync(_lab.Programs, _lab.Works);
+        await using var service = await RunningService.StartAsync(_fixture.Programs, _fixture.Works);
         var alerts = service.Get<AlertDispatcher>();
         await service.UntilAsync("it is raised", _ => alerts.Troubles.Any(trouble => trouble.Code == "copy.damaged"));
         await alerts.TurnAsync(Cancellation);
@@ -133,7 +133,7 @@ public sealed class CopyTests : IDisposable
     [InlineData("file: {directory: down}", "prefix: x", "a copy must hold exactly one of")]
     public async Task An_error_in_the_copies_section_is_reported(string from, string to, string message)
     {
-        _lab.Programs.Reconfigure(from, to);
+        _fixture.Programs.Reconfigure(from, to);
 
         Assert.Contains(message, (await RunAsync(2, "copy", "production")).Error, StringComparison.Ordinal);
     }
@@ -148,25 +148,25 @@ public sealed class CopyTests : IDisposable
             StringComparison.Ordinal
         );
 
-    public void Dispose() => _lab.Dispose();
+    public void Dispose() => _fixture.Dispose();
 
     private Catalog Near() =>
         new(
             new FileSystemObjectStore(
-                new() { Root = _lab.Programs.PathOf("near") },
+                new() { Root = _fixture.Programs.PathOf("near") },
                 TimeProvider.System,
-                _lab.Points.Random
+                _fixture.Points.Random
             ),
-            _lab.Points.Layout with
+            _fixture.Points.Layout with
             {
                 Prefix = "",
             },
-            [_lab.Points.SigningKey.Public]
+            [_fixture.Points.SigningKey.Public]
         );
 
     private async Task<ProgramRun> RunAsync(int exitCode, params string[] arguments)
     {
-        var run = await _lab.Programs.RunAsync(ServiceProgram.RunAsync, arguments);
+        var run = await _fixture.Programs.RunAsync(ServiceProgram.RunAsync, arguments);
         Assert.True(run.ExitCode == exitCode, $"{run}");
         return run;
     }

@@ -17,7 +17,7 @@ public sealed class ApiDescriptionTests : IAsyncLifetime
     private const string Description = "/api/v1/openapi.json";
     private const string Cluster = "/api/v1/clusters/production";
     private static readonly string s_schemas = Path.Combine(MetricsPage.Root, "docs/design/schema");
-    private readonly PageLab _lab = new();
+    private readonly PageFixture _fixture = new();
 
     // By request: the actual response and the expected schema.
     private readonly JsonObject _answers = [];
@@ -25,13 +25,13 @@ public sealed class ApiDescriptionTests : IAsyncLifetime
 
     public ValueTask InitializeAsync() => ValueTask.CompletedTask;
 
-    public ValueTask DisposeAsync() => _lab.DisposeAsync();
+    public ValueTask DisposeAsync() => _fixture.DisposeAsync();
 
     [Fact]
     public async Task Every_route_responds_as_described_regardless_of_earlier_requests()
     {
         var point = await SetUpAsync();
-        using var known = _lab.Visitor(PageLab.Token);
+        using var known = _fixture.Visitor(PageFixture.Token);
         var document = (await known.GetFromJsonAsync<JsonObject>(Description))!;
         var ways =
             from way in document["paths"]!.AsObject()
@@ -68,8 +68,8 @@ public sealed class ApiDescriptionTests : IAsyncLifetime
     [Fact]
     public async Task Error_responses_are_described_too()
     {
-        await _lab.StartAsync();
-        using var known = _lab.Visitor(PageLab.Token);
+        await _fixture.StartAsync();
+        using var known = _fixture.Visitor(PageFixture.Token);
         var document = (await known.GetFromJsonAsync<JsonObject>(Description))!;
         var promise = document["paths"]!["/api/v1/clusters/{cluster}"]!["get"]!["responses"]!;
 
@@ -85,8 +85,8 @@ public sealed class ApiDescriptionTests : IAsyncLifetime
     [Fact]
     public async Task The_description_is_valid_and_all_its_references_resolve()
     {
-        await _lab.StartAsync();
-        using var visitor = _lab.Visitor();
+        await _fixture.StartAsync();
+        using var visitor = _fixture.Visitor();
 
         var read = OpenApiDocument.Parse(await visitor.GetStringAsync(Description), "json").Diagnostic!;
 
@@ -96,8 +96,8 @@ public sealed class ApiDescriptionTests : IAsyncLifetime
     [Fact]
     public async Task Released_routes_and_fields_stay()
     {
-        await _lab.StartAsync();
-        using var visitor = _lab.Visitor();
+        await _fixture.StartAsync();
+        using var visitor = _fixture.Visitor();
         var document = (await visitor.GetFromJsonAsync<JsonObject>(Description))!;
 
         var fields =
@@ -115,17 +115,17 @@ public sealed class ApiDescriptionTests : IAsyncLifetime
     /// <summary>A point with its proof and a drill, a running job, a successful job and a failed job.</summary>
     private async Task<RecoveryPoint> SetUpAsync()
     {
-        var points = _lab.Programs.Points;
+        var points = _fixture.Programs.Points;
         var point = await points.PointAsync(new BytesSource("etcd", ("etcd/snapshot.db", new byte[1000])));
         await points.ProveAsync(point);
         await points.DrillAsync(point);
-        await _lab.StartAsync();
+        await _fixture.StartAsync();
         var now = points.Clock.GetUtcNow();
-        _lab.Work.Begin(new WorkItem(point.Cluster, WorkKind.Verify, now), now).Report(new("etcd", default, "reads"));
+        _fixture.Work.Begin(new WorkItem(point.Cluster, WorkKind.Verify, now), now).Report(new("etcd", default, "reads"));
         foreach (var code in new ErrorCode?[] { null, ErrorCode.Failed })
         {
             var result = new WorkResult(code, "it ended") { Point = code is null ? point.Id : null };
-            _lab.Work.End(new WorkOutcome(new WorkItem(point.Cluster, WorkKind.Check, now), now, now, result));
+            _fixture.Work.End(new WorkOutcome(new WorkItem(point.Cluster, WorkKind.Check, now), now, now, result));
         }
 
         return point;
@@ -167,10 +167,10 @@ public sealed class ApiDescriptionTests : IAsyncLifetime
             ["components"] = document["components"]!.DeepClone(),
             ["properties"] = _promises.DeepClone(),
         };
-        _lab.Programs.Write("schema.json", schema.ToJsonString());
-        _lab.Programs.Write("answers.json", _answers.ToJsonString());
+        _fixture.Programs.Write("schema.json", schema.ToJsonString());
+        _fixture.Programs.Write("answers.json", _answers.ToJsonString());
         string[] validate = ["-m", "jsonschema", "--error-format", "{error.json_path}: {error.message}\n"];
-        var files = new[] { "-i", _lab.Programs.PathOf("answers.json"), _lab.Programs.PathOf("schema.json") };
+        var files = new[] { "-i", _fixture.Programs.PathOf("answers.json"), _fixture.Programs.PathOf("schema.json") };
         var run = await StockTools.RunAsync(StockTools.Python, [.. validate, .. files]);
         return run.ExitCode == 0 ? "" : run.Output + run.Error;
     }

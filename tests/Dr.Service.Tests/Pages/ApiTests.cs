@@ -9,21 +9,21 @@ namespace Dr.Service.Tests.Pages;
 
 public sealed class ApiTests : IAsyncLifetime
 {
-    private readonly PageLab _lab = new();
+    private readonly PageFixture _fixture = new();
 
     public ValueTask InitializeAsync() => ValueTask.CompletedTask;
 
-    public ValueTask DisposeAsync() => _lab.DisposeAsync();
+    public ValueTask DisposeAsync() => _fixture.DisposeAsync();
 
     [Fact]
     public async Task The_API_returns_what_the_pages_show()
     {
-        var points = _lab.Programs.Points;
+        var points = _fixture.Programs.Points;
         var point = await points.PointAsync(new BytesSource("etcd", ("etcd/snapshot.db", new byte[1000])));
         await points.ProveAsync(point);
         points.Clock.Advance(TimeSpan.FromHours(1));
-        await _lab.StartAsync();
-        _lab.Work.Begin(new WorkItem(point.Cluster, WorkKind.Verify, default), points.Clock.GetUtcNow());
+        await _fixture.StartAsync();
+        _fixture.Work.Begin(new WorkItem(point.Cluster, WorkKind.Verify, default), points.Clock.GetUtcNow());
 
         var cluster = (await GetAsync("/api/v1/clusters"))![0]!;
         var details = await GetAsync($"/api/v1/clusters/production/points/{point.Id}");
@@ -44,9 +44,9 @@ public sealed class ApiTests : IAsyncLifetime
     {
         var source = new BytesSource("etcd", ("etcd/snapshot.db", new byte[10]));
         source.Finding(new Finding(Severity.Warning, "etcd.member-down", "etcd-2", "a member is down"));
-        var point = await _lab.Programs.Points.PointAsync(source);
-        await _lab.StartAsync();
-        using var known = _lab.Visitor(PageLab.Token);
+        var point = await _fixture.Programs.Points.PointAsync(source);
+        await _fixture.StartAsync();
+        using var known = _fixture.Visitor(PageFixture.Token);
         const string Points = "/api/v1/clusters/production/points";
         Assert.False((await GetAsync(Points))![0]!["held"]!.GetValue<bool>());
 
@@ -62,10 +62,10 @@ public sealed class ApiTests : IAsyncLifetime
     [Fact]
     public async Task While_holds_cannot_be_read_the_API_does_not_report_a_point_as_not_held()
     {
-        await _lab.Programs.Points.PointAsync(new BytesSource("etcd", ("etcd/snapshot.db", new byte[10])));
-        await _lab.StartAsync();
+        await _fixture.Programs.Points.PointAsync(new BytesSource("etcd", ("etcd/snapshot.db", new byte[10])));
+        await _fixture.StartAsync();
 
-        Directory.Move(_lab.Programs.PathOf("store"), _lab.Programs.PathOf("unplugged"));
+        Directory.Move(_fixture.Programs.PathOf("store"), _fixture.Programs.PathOf("unplugged"));
 
         Assert.Null((await GetAsync("/api/v1/clusters/production/points"))![0]!["held"]);
     }
@@ -73,9 +73,9 @@ public sealed class ApiTests : IAsyncLifetime
     [Fact]
     public async Task API_actions_require_the_token()
     {
-        await _lab.StartAsync();
-        using var stranger = _lab.Visitor();
-        using var known = _lab.Visitor(PageLab.Token);
+        await _fixture.StartAsync();
+        using var stranger = _fixture.Visitor();
+        using var known = _fixture.Visitor(PageFixture.Token);
         const string Path = "/api/v1/clusters/production/work";
 
         using var refused = await stranger.PostAsJsonAsync(Path, new { kind = "backup" });
@@ -90,15 +90,15 @@ public sealed class ApiTests : IAsyncLifetime
             Text((await unknown.Content.ReadFromJsonAsync<JsonNode>())!, "hint")
         );
         Assert.Equal(HttpStatusCode.Accepted, accepted.StatusCode);
-        Assert.Equal(["Backup of production"], _lab.Schedule.Orders);
-        Assert.Contains(_lab.Log, line => line.Contains("the login token asked for backup", StringComparison.Ordinal));
+        Assert.Equal(["Backup of production"], _fixture.Schedule.Orders);
+        Assert.Contains(_fixture.Log, line => line.Contains("the login token asked for backup", StringComparison.Ordinal));
     }
 
     [Fact]
     public async Task The_API_returns_who_paused_a_cluster()
     {
-        await _lab.StartAsync();
-        using var known = _lab.Visitor(PageLab.Token);
+        await _fixture.StartAsync();
+        using var known = _fixture.Visitor(PageFixture.Token);
         const string Path = "/api/v1/clusters/production/pause";
         Assert.Equal("null", await known.GetStringAsync(Path));
 
@@ -112,7 +112,7 @@ public sealed class ApiTests : IAsyncLifetime
     [Fact]
     public async Task The_description_lists_every_route_and_types_ids_as_strings()
     {
-        await _lab.StartAsync();
+        await _fixture.StartAsync();
 
         var document = (await GetAsync("/api/v1/openapi.json"))!;
 
@@ -125,8 +125,8 @@ public sealed class ApiTests : IAsyncLifetime
     [Fact]
     public async Task The_health_endpoint_is_public_and_reveals_nothing_else()
     {
-        await _lab.StartAsync("login: {tokenFile: token, required: true}");
-        using var visitor = _lab.Visitor();
+        await _fixture.StartAsync("login: {tokenFile: token, required: true}");
+        using var visitor = _fixture.Visitor();
 
         Assert.Equal("alive\n", await visitor.GetStringAsync("/healthz"));
         Assert.Equal("ready\n", await visitor.GetStringAsync("/readyz"));
@@ -135,7 +135,7 @@ public sealed class ApiTests : IAsyncLifetime
 
     private async Task<JsonNode?> GetAsync(string path)
     {
-        using var visitor = _lab.Visitor();
+        using var visitor = _fixture.Visitor();
         return await visitor.GetFromJsonAsync<JsonNode>(path);
     }
 

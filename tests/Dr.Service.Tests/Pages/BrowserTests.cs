@@ -17,7 +17,7 @@ namespace Dr.Service.Tests.Pages;
 /// <summary>Checks that need a real browser.</summary>
 public sealed class BrowserTests(Chromium chromium) : IClassFixture<Chromium>, IAsyncLifetime
 {
-    private readonly PageLab _lab = new();
+    private readonly PageFixture _lab = new();
     private readonly List<string> _complaints = [];
     private RecoveryPoint _point = null!;
 
@@ -164,7 +164,7 @@ public sealed class BrowserTests(Chromium chromium) : IClassFixture<Chromium>, I
     [Fact, Slow]
     public async Task When_the_session_has_ended_the_page_asks_for_a_login_and_shows_nothing_old()
     {
-        await using var lab = new PageLab();
+        await using var lab = new PageFixture();
         await lab.StartAsync("login: {tokenFile: token, required: true}");
         // why: a page with a running job refreshes every three seconds
         lab.Work.Begin(new WorkItem(_point.Manifest.Cluster, WorkKind.Backup, default), default);
@@ -183,7 +183,7 @@ public sealed class BrowserTests(Chromium chromium) : IClassFixture<Chromium>, I
     public async Task The_overview_shows_the_verdict_and_ninety_nights_at_once()
     {
         const int Width = 1200;
-        await using var lab = new PageLab();
+        await using var lab = new PageFixture();
         var points = lab.Programs.Points;
         var today = Nights.DateOf(points.Clock.GetUtcNow());
         // most of their points have been pruned, but the page remembers the outcomes
@@ -288,7 +288,7 @@ public sealed class BrowserTests(Chromium chromium) : IClassFixture<Chromium>, I
     {
         // why: a browser focuses the field on the first paint, a while after the page has loaded
         await page.Locator("input[name=token]:focus").WaitForAsync();
-        await page.Keyboard.TypeAsync(PageLab.Token);
+        await page.Keyboard.TypeAsync(PageFixture.Token);
         await page.Keyboard.PressAsync("Enter");
     }
 

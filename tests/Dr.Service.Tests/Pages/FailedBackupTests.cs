@@ -15,19 +15,19 @@ public sealed class FailedBackupTests : IAsyncLifetime
 {
     private const string Cluster = "/clusters/production";
     private const string Evil = "<script>alert(1)</script>";
-    private readonly PageLab _lab = new();
+    private readonly PageFixture _fixture = new();
 
     public ValueTask InitializeAsync() => ValueTask.CompletedTask;
 
-    public ValueTask DisposeAsync() => _lab.DisposeAsync();
+    public ValueTask DisposeAsync() => _fixture.DisposeAsync();
 
     [Fact]
     public async Task A_failed_backup_shows_its_cause_and_log_as_text_also_after_a_restart()
     {
-        await _lab.StartAsync();
-        _lab.FailBackup($"cause {Evil}", new RunEvent($"step {Evil}", RunEventKind.Failed, $"line {Evil}"));
+        await _fixture.StartAsync();
+        _fixture.FailBackup($"cause {Evil}", new RunEvent($"step {Evil}", RunEventKind.Failed, $"line {Evil}"));
 
-        await _lab.RestartAsync();
+        await _fixture.RestartAsync();
 
         var encoded = WebUtility.HtmlEncode(Evil);
         foreach (var path in new[] { "/", Cluster })
@@ -38,18 +38,18 @@ public sealed class FailedBackupTests : IAsyncLifetime
         var page = await ReadAsync($"{Cluster}/failures/1");
         Assert.Equal(3, Regex.Count(page, $"(cause|step|line) {Regex.Escape(encoded)}"));
         Assert.Contains("title=\"22 Nov: failed\"", await ReadAsync("/"), StringComparison.Ordinal);
-        using var visitor = _lab.Visitor();
+        using var visitor = _fixture.Visitor();
         Assert.Equal(HttpStatusCode.NotFound, (await visitor.GetAsync($"{Cluster}/failures/2")).StatusCode);
     }
 
     [Fact]
     public async Task A_later_point_takes_the_failure_off_the_overview_but_not_off_the_page_of_its_cluster()
     {
-        await _lab.StartAsync();
-        _lab.FailBackup("no member answers");
+        await _fixture.StartAsync();
+        _fixture.FailBackup("no member answers");
 
-        await _lab.Programs.Points.PointAsync(new BytesSource("etcd", ("etcd/snapshot.db", [1])));
-        await _lab.InspectAsync();
+        await _fixture.Programs.Points.PointAsync(new BytesSource("etcd", ("etcd/snapshot.db", [1])));
+        await _fixture.InspectAsync();
 
         Assert.Equal((0, 1), (Links(await ReadAsync("/")), Links(await ReadAsync(Cluster))));
         Assert.Contains("title=\"22 Nov: stored\"", await ReadAsync("/"), StringComparison.Ordinal);
@@ -58,23 +58,23 @@ public sealed class FailedBackupTests : IAsyncLifetime
     [Fact]
     public async Task Only_failures_of_backups_are_kept_with_retries_as_one_and_up_to_a_limit()
     {
-        await _lab.StartAsync();
-        var item = new WorkItem(_lab.Programs.Points.Layout.Cluster, WorkKind.Backup, default);
+        await _fixture.StartAsync();
+        var item = new WorkItem(_fixture.Programs.Points.Layout.Cluster, WorkKind.Backup, default);
         foreach (var code in new ErrorCode?[] { null, ErrorCode.Degraded, ErrorCode.Cancelled, ErrorCode.LeaseHeld })
         {
-            _lab.Work.End(new WorkOutcome(item, default, default, new WorkResult(code, "other")));
+            _fixture.Work.End(new WorkOutcome(item, default, default, new WorkResult(code, "other")));
         }
 
-        _lab.Work.End(new(item with { Kind = WorkKind.Prune }, default, default, new(ErrorCode.Failed, "other")));
-        _lab.FailBackup("same");
-        _lab.FailBackup("same");
+        _fixture.Work.End(new(item with { Kind = WorkKind.Prune }, default, default, new(ErrorCode.Failed, "other")));
+        _fixture.FailBackup("same");
+        _fixture.FailBackup("same");
         Assert.Equal(1, Links(await ReadAsync(Cluster)));
         Assert.Contains("2 attempts", await ReadAsync(Cluster), StringComparison.Ordinal);
 
         for (var day = 0; day < FailureHistory.Kept; day++)
         {
-            _lab.SkipDay();
-            _lab.FailBackup("same");
+            _fixture.SkipDay();
+            _fixture.FailBackup("same");
         }
 
         Assert.Equal(FailureHistory.Kept, Links(await ReadAsync($"{Cluster}?all=true")));
@@ -100,12 +100,12 @@ public sealed class FailedBackupTests : IAsyncLifetime
     [InlineData("production.json.new/blocked", "")]
     public async Task An_unusable_history_does_not_hide_new_failures(string file, string content)
     {
-        var path = _lab.Programs.PathOf($"state/nights/failures/{file}");
+        var path = _fixture.Programs.PathOf($"state/nights/failures/{file}");
         Directory.CreateDirectory(Path.GetDirectoryName(path)!);
         await File.WriteAllTextAsync(path, content);
-        await _lab.StartAsync();
+        await _fixture.StartAsync();
 
-        _lab.FailBackup("no member answers");
+        _fixture.FailBackup("no member answers");
 
         Assert.Equal(1, Links(await ReadAsync(Cluster)));
     }
@@ -113,19 +113,19 @@ public sealed class FailedBackupTests : IAsyncLifetime
     [Fact]
     public async Task The_log_of_a_real_backup_names_the_failed_step_and_no_secret()
     {
-        using var lab = new ProgramLab("failed-backup");
-        lab.WriteSecret("password", "canary-password\n");
-        lab.Reconfigure(
+        using var fixture = new ProgramFixture("failed-backup");
+        fixture.WriteSecret("password", "canary-password\n");
+        fixture.Reconfigure(
             "etcd:\n      endpoints: [http://127.0.0.1:1]",
             "mysql: {host: 127.0.0.1, port: 1, user: dr, passwordFile: password}\n"
                 + "    etcd: {endpoints: ['http://127.0.0.1:1'], user: dr, passwordFile: password}"
         );
-        lab.Reconfigure("state: state", "state: state\nservice: {listen: 'http://127.0.0.1:0'}");
-        await using var service = await RunningService.StartWholeAsync(lab);
+        fixture.Reconfigure("state: state", "state: state\nservice: {listen: 'http://127.0.0.1:0'}");
+        await using var service = await RunningService.StartWholeAsync(fixture);
 
-        service.Get<WorkQueue>().RunNow(lab.Points.Layout.Cluster, WorkKind.Backup);
+        service.Get<WorkQueue>().RunNow(fixture.Points.Layout.Cluster, WorkKind.Backup);
 
-        var file = lab.PathOf("state/nights/failures/production.json");
+        var file = fixture.PathOf("state/nights/failures/production.json");
         await service.UntilAsync("the backup failed", _ => File.Exists(file));
         var page = await service.ReadPageAsync($"{Cluster}/failures/1");
         Assert.True(page.Contains("<code>mysql/capture</code> <b class=\"critical\">failed</b>"), page);
@@ -136,7 +136,7 @@ public sealed class FailedBackupTests : IAsyncLifetime
 
     private async Task<string> ReadAsync(string path)
     {
-        using var visitor = _lab.Visitor();
+        using var visitor = _fixture.Visitor();
         return await visitor.GetStringAsync(path);
     }
 }

@@ -7,17 +7,17 @@ namespace Dr.Service.Tests.Pages;
 
 public sealed partial class LoginTests : IAsyncLifetime
 {
-    private readonly PageLab _lab = new();
+    private readonly PageFixture _fixture = new();
 
     public ValueTask InitializeAsync() => ValueTask.CompletedTask;
 
-    public ValueTask DisposeAsync() => _lab.DisposeAsync();
+    public ValueTask DisposeAsync() => _fixture.DisposeAsync();
 
     [Fact]
     public async Task Readers_cannot_make_changes_and_token_holders_can()
     {
-        await _lab.StartAsync();
-        using var visitor = _lab.Visitor();
+        await _fixture.StartAsync();
+        using var visitor = _fixture.Visitor();
         Assert.DoesNotContain(
             "action=\"/clusters/production/work\"",
             await visitor.GetStringAsync("/clusters/production"),
@@ -26,10 +26,10 @@ public sealed partial class LoginTests : IAsyncLifetime
         using var refused = await PostAsync(visitor, "/clusters/production/work", ("kind", "Backup"));
         Assert.Equal(
             ("/login", 0),
-            (refused.Headers.Location!.OriginalString.Split('?')[0], _lab.Schedule.Orders.Count)
+            (refused.Headers.Location!.OriginalString.Split('?')[0], _fixture.Schedule.Orders.Count)
         );
 
-        using var login = await LogInAsync(visitor, PageLab.Token);
+        using var login = await LogInAsync(visitor, PageFixture.Token);
         Assert.Equal("/", login.Headers.Location!.ToString());
         await SendFormAsync(visitor, "/clusters/production", "/clusters/production/work", ("kind", "Backup"));
         await SendFormAsync(visitor, "/clusters/production", "/clusters/production/pause");
@@ -39,15 +39,15 @@ public sealed partial class LoginTests : IAsyncLifetime
             StringComparison.Ordinal
         );
 
-        Assert.Equal(["Backup of production", "pause of production"], _lab.Schedule.Orders);
+        Assert.Equal(["Backup of production", "pause of production"], _fixture.Schedule.Orders);
     }
 
     [Fact]
     public async Task A_form_not_sent_by_our_own_page_has_no_effect()
     {
-        await _lab.StartAsync();
-        using var visitor = _lab.Visitor();
-        using var login = await LogInAsync(visitor, PageLab.Token);
+        await _fixture.StartAsync();
+        using var visitor = _fixture.Visitor();
+        using var login = await LogInAsync(visitor, PageFixture.Token);
 
         using var bare = await PostAsync(visitor, "/clusters/production/work", ("kind", "Backup"));
         visitor.DefaultRequestHeaders.Add("Sec-Fetch-Site", "cross-site");
@@ -55,10 +55,10 @@ public sealed partial class LoginTests : IAsyncLifetime
         using var foreign = await PostAsync(visitor, "/clusters/production/work", ("kind", "Backup"), ("form", token));
 
         Assert.Equal((HttpStatusCode.BadRequest, HttpStatusCode.Forbidden), (bare.StatusCode, foreign.StatusCode));
-        Assert.Empty(_lab.Schedule.Orders);
-        Assert.Contains(_lab.Log, line => line.Contains("did not come from this service", StringComparison.Ordinal));
+        Assert.Empty(_fixture.Schedule.Orders);
+        Assert.Contains(_fixture.Log, line => line.Contains("did not come from this service", StringComparison.Ordinal));
         Assert.Contains(
-            _lab.Log,
+            _fixture.Log,
             line => line.Contains("the request came from another site", StringComparison.Ordinal)
         );
     }
@@ -66,40 +66,40 @@ public sealed partial class LoginTests : IAsyncLifetime
     [Fact]
     public async Task A_wrong_token_is_logged_also_where_none_is_needed()
     {
-        await _lab.StartAsync();
-        using var program = _lab.Visitor("guess");
+        await _fixture.StartAsync();
+        using var program = _fixture.Visitor("guess");
 
         Assert.Equal(HttpStatusCode.OK, (await program.GetAsync("/api/v1/clusters")).StatusCode);
 
-        Assert.Single(_lab.Log, line => line.Contains("wrong login token from", StringComparison.Ordinal));
+        Assert.Single(_fixture.Log, line => line.Contains("wrong login token from", StringComparison.Ordinal));
     }
 
     [Fact]
     public async Task A_page_with_a_form_logs_no_warning()
     {
-        await _lab.StartAsync();
-        using var visitor = _lab.Visitor();
-        using var login = await LogInAsync(visitor, PageLab.Token);
-        _lab.Log.Clear();
+        await _fixture.StartAsync();
+        using var visitor = _fixture.Visitor();
+        using var login = await LogInAsync(visitor, PageFixture.Token);
+        _fixture.Log.Clear();
 
         Assert.NotEmpty(await FormTokenAsync(visitor, "/clusters/production"));
 
-        Assert.All(_lab.Log, line => Assert.StartsWith("Information ", line, StringComparison.Ordinal));
+        Assert.All(_fixture.Log, line => Assert.StartsWith("Information ", line, StringComparison.Ordinal));
     }
 
     [Fact]
     public async Task A_session_ends_on_timeout_on_logout_and_when_the_token_changes()
     {
-        await _lab.StartAsync("login: {tokenFile: token, required: true}");
-        using var visitor = _lab.Visitor();
+        await _fixture.StartAsync("login: {tokenFile: token, required: true}");
+        using var visitor = _fixture.Visitor();
         Assert.Equal("/login", (await visitor.GetAsync("/")).Headers.Location!.OriginalString.Split('?')[0]);
 
-        (await LogInAsync(visitor, PageLab.Token)).Dispose();
+        (await LogInAsync(visitor, PageFixture.Token)).Dispose();
         Assert.Equal(HttpStatusCode.OK, (await visitor.GetAsync("/")).StatusCode);
-        _lab.Programs.Points.Clock.Advance(TimeSpan.FromMinutes(61));
+        _fixture.Programs.Points.Clock.Advance(TimeSpan.FromMinutes(61));
         Assert.Equal(HttpStatusCode.Found, (await visitor.GetAsync("/")).StatusCode);
 
-        (await LogInAsync(visitor, PageLab.Token)).Dispose();
+        (await LogInAsync(visitor, PageFixture.Token)).Dispose();
         await SendFormAsync(visitor, "/", "/logout");
         Assert.Equal(HttpStatusCode.Found, (await visitor.GetAsync("/")).StatusCode);
     }
@@ -107,9 +107,9 @@ public sealed partial class LoginTests : IAsyncLifetime
     [Fact]
     public async Task An_automatic_refresh_does_not_extend_a_session_and_opening_a_page_does()
     {
-        await _lab.StartAsync("login: {tokenFile: token, required: true}");
-        using var visitor = _lab.Visitor();
-        (await LogInAsync(visitor, PageLab.Token)).Dispose();
+        await _fixture.StartAsync("login: {tokenFile: token, required: true}");
+        using var visitor = _fixture.Visitor();
+        (await LogInAsync(visitor, PageFixture.Token)).Dispose();
 
         Assert.Equal(HttpStatusCode.OK, await AfterAsync(TimeSpan.FromMinutes(40)));
         visitor.DefaultRequestHeaders.Add("Dr-Renewal", "1");
@@ -118,7 +118,7 @@ public sealed partial class LoginTests : IAsyncLifetime
 
         async Task<HttpStatusCode> AfterAsync(TimeSpan time)
         {
-            _lab.Programs.Points.Clock.Advance(time);
+            _fixture.Programs.Points.Clock.Advance(time);
             using var answer = await visitor.GetAsync("/");
             return answer.StatusCode;
         }
@@ -127,24 +127,24 @@ public sealed partial class LoginTests : IAsyncLifetime
     [Fact]
     public async Task Failed_logins_delay_even_the_right_token_and_no_secret_is_revealed()
     {
-        await _lab.StartAsync();
-        using var visitor = _lab.Visitor();
+        await _fixture.StartAsync();
+        using var visitor = _fixture.Visitor();
         for (var wrong = 0; wrong < 10; wrong++)
         {
             using var refused = await LogInAsync(visitor, $"guess-{wrong}");
             Assert.Equal(HttpStatusCode.Unauthorized, refused.StatusCode);
         }
 
-        using var program = _lab.Visitor(PageLab.Token);
-        Assert.Equal(HttpStatusCode.TooManyRequests, (await LogInAsync(visitor, PageLab.Token)).StatusCode);
+        using var program = _fixture.Visitor(PageFixture.Token);
+        Assert.Equal(HttpStatusCode.TooManyRequests, (await LogInAsync(visitor, PageFixture.Token)).StatusCode);
         Assert.Equal(HttpStatusCode.TooManyRequests, (await program.GetAsync("/api/v1/clusters")).StatusCode);
         Assert.Equal(HttpStatusCode.OK, (await visitor.GetAsync("/")).StatusCode);
 
-        _lab.Programs.Points.Clock.Advance(TimeSpan.FromMinutes(5));
-        Assert.Equal(HttpStatusCode.Found, (await LogInAsync(visitor, PageLab.Token)).StatusCode);
-        Assert.Contains(_lab.Log, line => line.Contains("wrong login token from", StringComparison.Ordinal));
-        Assert.DoesNotContain(_lab.Log, line => line.Contains(PageLab.Token, StringComparison.Ordinal));
-        Assert.DoesNotContain(_lab.Log, line => line.Contains("guess-", StringComparison.Ordinal));
+        _fixture.Programs.Points.Clock.Advance(TimeSpan.FromMinutes(5));
+        Assert.Equal(HttpStatusCode.Found, (await LogInAsync(visitor, PageFixture.Token)).StatusCode);
+        Assert.Contains(_fixture.Log, line => line.Contains("wrong login token from", StringComparison.Ordinal));
+        Assert.DoesNotContain(_fixture.Log, line => line.Contains(PageFixture.Token, StringComparison.Ordinal));
+        Assert.DoesNotContain(_fixture.Log, line => line.Contains("guess-", StringComparison.Ordinal));
     }
 
     [Theory]
@@ -154,10 +154,10 @@ public sealed partial class LoginTests : IAsyncLifetime
     {
         if (token is not null)
         {
-            _lab.Programs.WriteSecret("other", token);
+            _fixture.Programs.WriteSecret("other", token);
         }
 
-        var refused = await Assert.ThrowsAsync<KeyException>(() => _lab.StartAsync("login: {tokenFile: other}"));
+        var refused = await Assert.ThrowsAsync<KeyException>(() => _fixture.StartAsync("login: {tokenFile: other}"));
 
         Assert.Contains(message, refused.Message, StringComparison.Ordinal);
     }
@@ -165,10 +165,10 @@ public sealed partial class LoginTests : IAsyncLifetime
     [Fact]
     public async Task A_point_is_held_and_released_with_a_reason()
     {
-        var point = await _lab.Programs.Points.PointAsync(new BytesSource("etcd", ("etcd/snapshot.db", new byte[10])));
-        await _lab.StartAsync();
-        using var visitor = _lab.Visitor();
-        (await LogInAsync(visitor, PageLab.Token)).Dispose();
+        var point = await _fixture.Programs.Points.PointAsync(new BytesSource("etcd", ("etcd/snapshot.db", new byte[10])));
+        await _fixture.StartAsync();
+        using var visitor = _fixture.Visitor();
+        (await LogInAsync(visitor, PageFixture.Token)).Dispose();
         var page = $"/clusters/production/points/{point.Id}";
 
         await SendFormAsync(visitor, page, $"{page}/hold", ("because", "before the upgrade"));

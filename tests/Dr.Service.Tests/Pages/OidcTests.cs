@@ -14,7 +14,7 @@ namespace Dr.Service.Tests.Pages;
 /// <summary>A small OpenID provider on this machine: its document, its key, and tokens of many kinds.</summary>
 public sealed class OidcTests : IAsyncLifetime
 {
-    private readonly PageLab _lab = new();
+    private readonly PageFixture _fixture = new();
     private readonly RsaSecurityKey _key = new(RSA.Create(2048)) { KeyId = "one" };
     private readonly RsaSecurityKey _foreign = new(RSA.Create(2048)) { KeyId = "one" };
     private WebApplication _provider = null!;
@@ -52,12 +52,12 @@ public sealed class OidcTests : IAsyncLifetime
                 )
         );
         await _provider.StartAsync();
-        await _lab.StartAsync($"login: {{required: true, oidc: {{authority: '{Authority}', audience: dr}}}}");
+        await _fixture.StartAsync($"login: {{required: true, oidc: {{authority: '{Authority}', audience: dr}}}}");
     }
 
     public async ValueTask DisposeAsync()
     {
-        await _lab.DisposeAsync();
+        await _fixture.DisposeAsync();
         await _provider.DisposeAsync();
     }
 
@@ -65,19 +65,19 @@ public sealed class OidcTests : IAsyncLifetime
     public async Task Only_users_authenticated_by_the_provider_can_run_actions_under_their_name()
     {
         Assert.Equal(HttpStatusCode.Accepted, await OrderAsync(TokenFor("dr", _key)));
-        Assert.Equal(["Backup of production"], _lab.Schedule.Orders);
-        Assert.Contains(_lab.Log, line => line.Contains("anna asked for backup", StringComparison.Ordinal));
+        Assert.Equal(["Backup of production"], _fixture.Schedule.Orders);
+        Assert.Contains(_fixture.Log, line => line.Contains("anna asked for backup", StringComparison.Ordinal));
 
         Assert.Equal(HttpStatusCode.Unauthorized, await OrderAsync(TokenFor("another", _key)));
         Assert.Equal(HttpStatusCode.Unauthorized, await OrderAsync(TokenFor("dr", _foreign)));
         Assert.Equal(HttpStatusCode.Unauthorized, await OrderAsync(TokenFor("dr", _key, hours: -2)));
-        Assert.Single(_lab.Schedule.Orders);
-        Assert.Contains(_lab.Log, line => line.Contains("wrong login token from", StringComparison.Ordinal));
+        Assert.Single(_fixture.Schedule.Orders);
+        Assert.Contains(_fixture.Log, line => line.Contains("wrong login token from", StringComparison.Ordinal));
     }
 
     private async Task<HttpStatusCode> OrderAsync(string token)
     {
-        using var visitor = _lab.Visitor(token);
+        using var visitor = _fixture.Visitor(token);
         using var answer = await visitor.PostAsJsonAsync("/api/v1/clusters/production/work", new { kind = "backup" });
         return answer.StatusCode;
     }

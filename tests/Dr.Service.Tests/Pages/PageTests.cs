@@ -16,30 +16,30 @@ namespace Dr.Service.Tests.Pages;
 public sealed partial class PageTests : IAsyncLifetime
 {
     private const string Evil = "<script>alert(1)</script>";
-    private readonly PageLab _lab = new();
+    private readonly PageFixture _fixture = new();
 
     public ValueTask InitializeAsync() => ValueTask.CompletedTask;
 
-    public ValueTask DisposeAsync() => _lab.DisposeAsync();
+    public ValueTask DisposeAsync() => _fixture.DisposeAsync();
 
     [Fact]
     public async Task The_first_line_shows_whether_the_cluster_can_be_restored()
     {
-        await _lab.StartAsync();
+        await _fixture.StartAsync();
         Assert.Contains("No point of production is proven", await ReadAsync("/"), StringComparison.Ordinal);
 
         var point = await PointAsync();
         Assert.Contains("Not tested yet.", await ReadAsync("/"), StringComparison.Ordinal);
 
-        await _lab.Programs.Points.ProveAsync(point);
-        _lab.Programs.Points.Clock.Advance(TimeSpan.FromHours(29));
+        await _fixture.Programs.Points.ProveAsync(point);
+        _fixture.Programs.Points.Clock.Advance(TimeSpan.FromHours(29));
         Assert.Contains(
             "production can be restored as it was 29 h ago",
             await ReadAsync("/"),
             StringComparison.Ordinal
         );
 
-        _lab.Programs.Points.Clock.Advance(TimeSpan.FromHours(2));
+        _fixture.Programs.Points.Clock.Advance(TimeSpan.FromHours(2));
         var late = await ReadAsync("/");
         Assert.Contains("Not protected.", late, StringComparison.Ordinal);
         Assert.Contains("Not protected", late, StringComparison.Ordinal);
@@ -50,7 +50,7 @@ public sealed partial class PageTests : IAsyncLifetime
     [InlineData("\nalerts: {heartbeat: {urlFile: token}}", false)]
     public async Task The_page_warns_if_no_alert_channel_is_configured(string alerts, bool isSeen)
     {
-        await _lab.StartAsync($"login: {{tokenFile: token}}{alerts}");
+        await _fixture.StartAsync($"login: {{tokenFile: token}}{alerts}");
 
         Assert.Equal(isSeen, (await ReadAsync("/")).Contains("alerts.no-channel", StringComparison.Ordinal));
     }
@@ -58,11 +58,11 @@ public sealed partial class PageTests : IAsyncLifetime
     [Fact]
     public async Task An_unreadable_store_is_not_shown_as_healthy()
     {
-        await _lab.StartAsync();
-        await _lab.Programs.Points.ProveAsync(await PointAsync());
+        await _fixture.StartAsync();
+        await _fixture.Programs.Points.ProveAsync(await PointAsync());
         Assert.Contains("Yes.", await ReadAsync("/"), StringComparison.Ordinal);
 
-        Directory.Move(_lab.Programs.PathOf("store"), _lab.Programs.PathOf("unplugged"));
+        Directory.Move(_fixture.Programs.PathOf("store"), _fixture.Programs.PathOf("unplugged"));
 
         Assert.Contains("Unknown.", await ReadAsync("/"), StringComparison.Ordinal);
         Assert.Contains("cannot be read", await ReadAsync("/clusters/production"), StringComparison.Ordinal);
@@ -72,9 +72,9 @@ public sealed partial class PageTests : IAsyncLifetime
     public async Task A_hanging_store_does_not_block_the_cluster_and_point_pages()
     {
         var point = await PointAsync();
-        await _lab.StartAsync();
-        await new StuckObjects(_lab.Programs).AddHoldAsync(point);
-        using var visitor = _lab.Visitor();
+        await _fixture.StartAsync();
+        await new StuckObjects(_fixture.Programs).AddHoldAsync(point);
+        using var visitor = _fixture.Visitor();
 
         var page = visitor.GetStringAsync("/clusters/production");
         await Waiting.UntilAsync(
@@ -82,7 +82,7 @@ public sealed partial class PageTests : IAsyncLifetime
             Waiting.WaitTimeout,
             _ =>
             {
-                _lab.Programs.Points.Clock.Advance(TimeSpan.FromSeconds(20));
+                _fixture.Programs.Points.Clock.Advance(TimeSpan.FromSeconds(20));
                 return Task.FromResult(page.IsCompleted);
             },
             CancellationToken.None
@@ -90,7 +90,7 @@ public sealed partial class PageTests : IAsyncLifetime
         Assert.Contains($"{point.Id}", await page, StringComparison.Ordinal);
 
         // the first read of the holds has not finished, so no request waits for a second one
-        _lab.Programs.Points.Clock.Advance(TimeSpan.FromMinutes(1));
+        _fixture.Programs.Points.Clock.Advance(TimeSpan.FromMinutes(1));
         var later = await visitor.GetStringAsync($"/clusters/production/points/{point.Id}");
         Assert.Contains($"{point.Id}", later, StringComparison.Ordinal);
     }
@@ -98,14 +98,14 @@ public sealed partial class PageTests : IAsyncLifetime
     [Fact]
     public async Task A_pause_is_shown_and_the_alert_for_a_forgotten_pause_links_to_it()
     {
-        await _lab.StartAsync();
+        await _fixture.StartAsync();
         var point = await PointAsync();
-        await _lab.Programs.Points.ProveAsync(point);
+        await _fixture.Programs.Points.ProveAsync(point);
         Assert.Contains("Yes.", await ReadAsync("/"), StringComparison.Ordinal);
 
-        await _lab.Schedule.PauseAsync(point.Cluster, "kim", CancellationToken.None);
+        await _fixture.Schedule.PauseAsync(point.Cluster, "kim", CancellationToken.None);
         Assert.Contains("Needs attention", await ReadAsync("/"), StringComparison.Ordinal);
-        _lab.Programs.Points.Clock.Advance(TimeSpan.FromHours(31));
+        _fixture.Programs.Points.Clock.Advance(TimeSpan.FromHours(31));
 
         Assert.Contains("Paused by kim since", await ReadAsync("/"), StringComparison.Ordinal);
         var page = await ReadAsync("/clusters/production");
@@ -118,11 +118,11 @@ public sealed partial class PageTests : IAsyncLifetime
     public async Task Data_from_a_cluster_is_always_rendered_as_text()
     {
         var point = await PointAsync(new Finding(Severity.Critical, "etcd.alarm", Evil, Evil, $"`{Evil}`"));
-        await _lab.Programs.Points.ProveAsync(point, new Finding(Severity.Critical, "etcd.hash", Evil, Evil, Evil));
-        await _lab.StartAsync();
+        await _fixture.Programs.Points.ProveAsync(point, new Finding(Severity.Critical, "etcd.hash", Evil, Evil, Evil));
+        await _fixture.StartAsync();
         var item = new WorkItem(point.Cluster, WorkKind.Backup, default);
-        _lab.Work.Begin(item, default).Report(new(Evil, Runs.RunEventKind.Started, Evil));
-        _lab.Work.End(
+        _fixture.Work.Begin(item, default).Report(new(Evil, Runs.RunEventKind.Started, Evil));
+        _fixture.Work.End(
             new(
                 item with
                 {
@@ -146,8 +146,8 @@ public sealed partial class PageTests : IAsyncLifetime
     public async Task No_page_has_a_broken_link()
     {
         var point = await PointAsync(new Finding(Severity.Warning, "etcd.member-down", "etcd-2", "a member is down"));
-        await _lab.StartAsync();
-        using var visitor = _lab.Visitor();
+        await _fixture.StartAsync();
+        using var visitor = _fixture.Visitor();
         var seen = new HashSet<string> { "/" };
         var open = new Queue<string>(seen);
         while (open.TryDequeue(out var path))
@@ -173,7 +173,7 @@ public sealed partial class PageTests : IAsyncLifetime
     [Fact]
     public async Task With_several_instances_the_jobs_page_links_to_the_jobs_of_the_others()
     {
-        await _lab.StartAsync("database: database");
+        await _fixture.StartAsync("database: database");
 
         Assert.Contains("<a href=\"/queue\">", await ReadAsync("/work"), StringComparison.Ordinal);
     }
@@ -181,12 +181,12 @@ public sealed partial class PageTests : IAsyncLifetime
     [Fact]
     public async Task A_night_is_remembered_when_its_point_is_removed()
     {
-        await _lab.StartAsync();
+        await _fixture.StartAsync();
         var point = await PointAsync();
-        await _lab.Programs.Points.ProveAsync(point);
+        await _fixture.Programs.Points.ProveAsync(point);
         await ReadAsync("/");
 
-        Directory.Delete(_lab.Programs.PathOf($"store/dr/production/points/{point.Id}"), recursive: true);
+        Directory.Delete(_fixture.Programs.PathOf($"store/dr/production/points/{point.Id}"), recursive: true);
 
         Assert.Contains("22 Nov: proven, removed since", await ReadAsync("/"), StringComparison.Ordinal);
     }
@@ -195,10 +195,10 @@ public sealed partial class PageTests : IAsyncLifetime
     public async Task Drills_are_read_from_the_store_wherever_they_ran()
     {
         var point = await PointAsync();
-        await _lab.StartAsync();
+        await _fixture.StartAsync();
         Assert.Contains("No drills yet.", await ReadAsync("/work"), StringComparison.Ordinal);
 
-        await _lab.Programs.Points.DrillAsync(point);
+        await _fixture.Programs.Points.DrillAsync(point);
 
         foreach (var page in new[] { "/work", "/clusters/production" })
         {
@@ -210,11 +210,11 @@ public sealed partial class PageTests : IAsyncLifetime
     [Fact]
     public async Task Drill_evidence_is_served_as_signed_and_with_scripts_blocked()
     {
-        await _lab.StartAsync();
-        await _lab.Programs.Points.DrillAsync(await PointAsync(), page: Evil);
+        await _fixture.StartAsync();
+        await _fixture.Programs.Points.DrillAsync(await PointAsync(), page: Evil);
         var links = Link().Matches(await ReadAsync("/work")).Select(match => match.Groups[1].Value);
         var link = Assert.Single(links, address => address.Contains("/drills/", StringComparison.Ordinal));
-        using var visitor = _lab.Visitor();
+        using var visitor = _fixture.Visitor();
 
         using var evidence = await visitor.GetAsync(link);
 
@@ -223,7 +223,7 @@ public sealed partial class PageTests : IAsyncLifetime
         Assert.StartsWith("sandbox; default-src 'none';", policy, StringComparison.Ordinal);
         Assert.DoesNotContain("script", policy, StringComparison.Ordinal);
 
-        var file = Directory.GetFiles(_lab.Programs.PathOf("store/dr/production/drills"), "*.html").Single();
+        var file = Directory.GetFiles(_fixture.Programs.PathOf("store/dr/production/drills"), "*.html").Single();
         await File.WriteAllTextAsync(file, "<h1>Passed</h1>");
         using var changed = await visitor.GetAsync(link);
         Assert.Equal(HttpStatusCode.BadGateway, changed.StatusCode);
@@ -232,15 +232,15 @@ public sealed partial class PageTests : IAsyncLifetime
     [Fact]
     public async Task The_restore_time_is_marked_as_data_only_until_a_rehearsal_was_timed()
     {
-        await _lab.StartAsync();
+        await _fixture.StartAsync();
         var point = await PointAsync();
-        await _lab.Programs.Points.ProveAsync(point);
+        await _fixture.Programs.Points.ProveAsync(point);
         var proven = await ReadAsync("/");
         Assert.Contains("0 s ago, the data in about 90 s.", proven, StringComparison.Ordinal);
         const string DataOnly = "data only";
         Assert.Contains($"{DataOnly}; objective: 1 h", proven, StringComparison.Ordinal);
 
-        await _lab.Programs.Points.DrillAsync(point);
+        await _fixture.Programs.Points.DrillAsync(point);
 
         var rehearsed = await ReadAsync("/");
         Assert.Contains("0 s ago, in about 90 s.", rehearsed, StringComparison.Ordinal);
@@ -251,9 +251,9 @@ public sealed partial class PageTests : IAsyncLifetime
     public async Task The_cluster_page_shows_what_the_last_proof_skipped()
     {
         const string Skipped = "objects was not tried: there is no kube-apiserver on this machine";
-        await _lab.StartAsync();
+        await _fixture.StartAsync();
         var finding = new Finding(Severity.Notice, TrialReport.NotCoveredCode, "objects", Skipped);
-        await _lab.Programs.Points.ProveAsync(await PointAsync(), finding);
+        await _fixture.Programs.Points.ProveAsync(await PointAsync(), finding);
 
         Assert.Contains("Yes.", await ReadAsync("/"), StringComparison.Ordinal);
         Assert.Contains(Skipped, await ReadAsync("/clusters/production"), StringComparison.Ordinal);
@@ -266,7 +266,7 @@ public sealed partial class PageTests : IAsyncLifetime
         var frozen = Path.Combine(MetricsPage.Root, "tests/Dr.EndToEnd.Tests/frozen/v1/store/production/points");
         var manifest = Directory.GetFiles(frozen, "manifest.json", SearchOption.AllDirectories).Single();
         var facts = Manifest.Parse(await File.ReadAllBytesAsync(manifest), manifest).Sources["etcd"]!.AsObject();
-        var points = _lab.Programs.Points;
+        var points = _fixture.Programs.Points;
         var small = await PointAsync();
         points.Clock.Advance(TimeSpan.FromDays(1));
         points.Clock.AutoAdvanceAmount = TimeSpan.FromSeconds(1);
@@ -275,7 +275,7 @@ public sealed partial class PageTests : IAsyncLifetime
             new BytesSource("etcd", ("etcd/snapshot.db", content)) { Facts = facts.DeepClone().AsObject() }
         );
         points.Clock.AutoAdvanceAmount = TimeSpan.Zero;
-        await _lab.StartAsync();
+        await _fixture.StartAsync();
 
         var page = await ReadAsync("/clusters/production");
 
@@ -292,8 +292,8 @@ public sealed partial class PageTests : IAsyncLifetime
 
     private async Task<string> ReadAsync(string path)
     {
-        await _lab.InspectAsync();
-        using var visitor = _lab.Visitor();
+        await _fixture.InspectAsync();
+        using var visitor = _fixture.Visitor();
         return await visitor.GetStringAsync(path);
     }
 
@@ -305,7 +305,7 @@ public sealed partial class PageTests : IAsyncLifetime
             source.Finding(finding);
         }
 
-        return await _lab.Programs.Points.PointAsync(source);
+        return await _fixture.Programs.Points.PointAsync(source);
     }
 
     [GeneratedRegex("(?:href|src)=\"([^\"#]+)")]

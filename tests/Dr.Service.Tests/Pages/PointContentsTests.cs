@@ -14,18 +14,18 @@ namespace Dr.Service.Tests.Pages;
 public sealed class PointContentsTests(Chromium chromium) : IClassFixture<Chromium>, IAsyncLifetime
 {
     private const string Cluster = "/clusters/production";
-    private readonly PageLab _lab = new();
+    private readonly PageFixture _fixture = new();
 
     public ValueTask InitializeAsync() => ValueTask.CompletedTask;
 
-    public ValueTask DisposeAsync() => _lab.DisposeAsync();
+    public ValueTask DisposeAsync() => _fixture.DisposeAsync();
 
     [Fact]
     public async Task A_point_shows_what_it_holds_and_what_changed_without_an_identity()
     {
         var (first, second) = (await PointAsync(_ => { }), await PointAsync(Change));
-        File.Delete(_lab.Programs.PathOf("identity.age"));
-        await _lab.StartAsync();
+        File.Delete(_fixture.Programs.PathOf("identity.age"));
+        await _fixture.StartAsync();
 
         var (list, page) = (await TextAsync(Cluster), await TextAsync($"{Cluster}/points/{second.Id}"));
 
@@ -48,7 +48,7 @@ public sealed class PointContentsTests(Chromium chromium) : IClassFixture<Chromi
         await PointAsync(_ => { });
         var partial = await PointAsync(facts => (facts["mysql"], facts["etcd"]!["keys"]) = (null, "many"));
         var whole = await PointAsync(_ => { });
-        await _lab.StartAsync();
+        await _fixture.StartAsync();
 
         Assert.Contains("mysql Not in this point.", await TextAsync($"{Cluster}/points/{partial.Id}"));
         Assert.Contains("mysql Not in the previous point.", await TextAsync($"{Cluster}/points/{whole.Id}"));
@@ -60,18 +60,18 @@ public sealed class PointContentsTests(Chromium chromium) : IClassFixture<Chromi
     {
         await PointAsync(_ => { });
         var point = await PointAsync(Change);
-        await _lab.Programs.Points.ProveAsync(point);
-        await _lab.StartAsync();
-        _lab.FailBackup($"cannot put /mnt/{new string('x', 90)}: no space left on device");
-        _lab.SkipDay();
+        await _fixture.Programs.Points.ProveAsync(point);
+        await _fixture.StartAsync();
+        _fixture.FailBackup($"cannot put /mnt/{new string('x', 90)}: no space left on device");
+        _fixture.SkipDay();
         const string Cause = "cannot reach etcd at https://10.0.1.11:2379: connection refused";
-        _lab.FailBackup(
+        _fixture.FailBackup(
             Cause,
             new("lease", RunEventKind.Started, "take the lock"),
             new("lease", RunEventKind.Ended, ""),
             new("etcd/capture", RunEventKind.Failed, Cause)
         );
-        await using var context = await chromium.Browser.NewContextAsync(new() { BaseURL = $"{_lab.Address}" });
+        await using var context = await chromium.Browser.NewContextAsync(new() { BaseURL = $"{_fixture.Address}" });
         // why: a loaded machine is ten times slower
         context.SetDefaultTimeout(120_000);
         var page = await context.NewPageAsync();
@@ -115,8 +115,8 @@ public sealed class PointContentsTests(Chromium chromium) : IClassFixture<Chromi
             .Single();
         var facts = JsonNode.Parse(File.ReadAllText(file))!["sources"]!.AsObject();
         change(facts);
-        _lab.Programs.Points.Clock.Advance(TimeSpan.FromDays(1));
-        return _lab.Programs.Points.PointAsync([.. facts.Select(source => Source(source.Key, source.Value))]);
+        _fixture.Programs.Points.Clock.Advance(TimeSpan.FromDays(1));
+        return _fixture.Programs.Points.PointAsync([.. facts.Select(source => Source(source.Key, source.Value))]);
 
         static ISource Source(string name, JsonNode? facts) =>
             facts is null
@@ -126,7 +126,7 @@ public sealed class PointContentsTests(Chromium chromium) : IClassFixture<Chromi
 
     private async Task<string> TextAsync(string path)
     {
-        using var visitor = _lab.Visitor();
+        using var visitor = _fixture.Visitor();
         var page = await visitor.GetStringAsync(path);
         return WebUtility.HtmlDecode(Regex.Replace(page.Replace("<wbr>", ""), @"(<[^>]*>|\s)+", " "));
     }

@@ -11,18 +11,18 @@ namespace Dr.Service.Tests.Pages;
 internal static class PointRecords
 {
     /// <summary>Records the result of a proof of the point.</summary>
-    public static Task ProveAsync(this PointLab lab, RecoveryPoint point, params Finding[] findings) =>
-        lab.CheckAsync(point, ProofLevel.Proven, findings);
+    public static Task ProveAsync(this PointFixture fixture, RecoveryPoint point, params Finding[] findings) =>
+        fixture.CheckAsync(point, ProofLevel.Proven, findings);
 
     /// <summary>Records the result of a check of the point at the given level.</summary>
     public static Task CheckAsync(
-        this PointLab lab,
+        this PointFixture fixture,
         RecoveryPoint point,
         ProofLevel level,
         params Finding[] findings
     ) =>
-        new ProofLog(lab.Layout with { Cluster = point.Cluster }, [lab.SigningKey.Public]).AppendAsync(
-            lab.Store,
+        new ProofLog(fixture.Layout with { Cluster = point.Cluster }, [fixture.SigningKey.Public]).AppendAsync(
+            fixture.Store,
             new Proof
             {
                 Id = point.Id,
@@ -30,19 +30,19 @@ internal static class PointRecords
                 ManifestDigest = point.ManifestDigest,
                 Level = level,
                 Passed = !findings.Any(finding => finding.IsDegrading),
-                At = lab.Clock.GetUtcNow(),
+                At = fixture.Clock.GetUtcNow(),
                 By = new CreatedBy("dr-test", "0", "test"),
                 Findings = findings,
                 Seconds = 90,
             },
-            lab.SigningKey,
+            fixture.SigningKey,
             CancellationToken.None
         );
 
     /// <summary>Records a restore onto rehearsal machines, as <c>dr-restore drill</c> does elsewhere.</summary>
     /// <param name="page">Replaces the default page of such a drill.</param>
     public static Task DrillAsync(
-        this PointLab lab,
+        this PointFixture fixture,
         RecoveryPoint point,
         DateTimeOffset? at = null,
         string? page = null
@@ -54,7 +54,7 @@ internal static class PointRecords
             Point = point.Id,
             ManifestDigest = point.ManifestDigest,
             CapturedAt = point.StartedAt,
-            At = at ?? lab.Clock.GetUtcNow(),
+            At = at ?? fixture.Clock.GetUtcNow(),
             By = new CreatedBy("dr-restore", "0", "test"),
             HeldBy = "somebody",
             Place = DrillPlace.Rehearsal,
@@ -69,13 +69,13 @@ internal static class PointRecords
             Versions = new Dictionary<string, string>(),
             Findings = [],
             // as after any change of the restore scope: some steps are in only one of the two drills
-            Before = new DrillComparison(lab.Clock.GetUtcNow(), 80, [new("new", Now: 1), new("gone", Before: 2)]),
+            Before = new DrillComparison(fixture.Clock.GetUtcNow(), 80, [new("new", Now: 1), new("gone", Before: 2)]),
         };
-        return new DrillLog(lab.Layout, [lab.SigningKey.Public]).AppendAsync(
-            lab.Store,
+        return new DrillLog(fixture.Layout, [fixture.SigningKey.Public]).AppendAsync(
+            fixture.Store,
             drill,
             page is null ? DrillPage.Render(drill, []) : Encoding.UTF8.GetBytes(page),
-            lab.SigningKey,
+            fixture.SigningKey,
             CancellationToken.None
         );
     }

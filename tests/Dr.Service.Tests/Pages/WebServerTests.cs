@@ -9,17 +9,17 @@ namespace Dr.Service.Tests.Pages;
 
 public sealed class WebServerTests : IAsyncLifetime
 {
-    private readonly PageLab _lab = new();
+    private readonly PageFixture _fixture = new();
 
     public ValueTask InitializeAsync() => ValueTask.CompletedTask;
 
-    public ValueTask DisposeAsync() => _lab.DisposeAsync();
+    public ValueTask DisposeAsync() => _fixture.DisposeAsync();
 
     [Fact]
     public async Task Browsers_may_run_only_our_own_scripts()
     {
-        await _lab.StartAsync();
-        using var visitor = _lab.Visitor();
+        await _fixture.StartAsync();
+        using var visitor = _fixture.Visitor();
         foreach (var path in new[] { "/", "/nothing", "/api/v1/clusters", "/assets/page.js" })
         {
             using var answer = await visitor.GetAsync(path);
@@ -38,52 +38,52 @@ public sealed class WebServerTests : IAsyncLifetime
     [InlineData("/clusters/production/drills/..%2fpoints", 400)]
     public async Task Path_tricks_are_refused_and_logged_on_one_line(string path, int status)
     {
-        await _lab.StartAsync();
-        using var visitor = _lab.Visitor();
+        await _fixture.StartAsync();
+        using var visitor = _fixture.Visitor();
 
         using var answer = await visitor.GetAsync(path);
 
         Assert.Equal(status, (int)answer.StatusCode);
-        var line = Assert.Single(_lab.Log, line => line.Contains("refused GET", StringComparison.Ordinal));
+        var line = Assert.Single(_fixture.Log, line => line.Contains("refused GET", StringComparison.Ordinal));
         Assert.DoesNotContain('\n', line);
     }
 
     [Fact]
     public async Task Refused_requests_are_logged_ten_per_second_with_a_count_of_the_rest()
     {
-        await _lab.StartAsync();
-        using var visitor = _lab.Visitor();
+        await _fixture.StartAsync();
+        using var visitor = _fixture.Visitor();
         for (var request = 0; request < 13; request++)
         {
             using var refused = await visitor.GetAsync("/api/v1/clusters/nobody");
             Assert.Equal(HttpStatusCode.NotFound, refused.StatusCode);
         }
 
-        _lab.Programs.Points.Clock.Advance(TimeSpan.FromSeconds(1));
+        _fixture.Programs.Points.Clock.Advance(TimeSpan.FromSeconds(1));
         using var later = await visitor.GetAsync("/nothing");
 
-        Assert.Equal(11, _lab.Log.Count(line => line.Contains("refused GET", StringComparison.Ordinal)));
-        Assert.Single(_lab.Log, line => line.Contains("refused 3 more", StringComparison.Ordinal));
+        Assert.Equal(11, _fixture.Log.Count(line => line.Contains("refused GET", StringComparison.Ordinal)));
+        Assert.Single(_fixture.Log, line => line.Contains("refused 3 more", StringComparison.Ordinal));
     }
 
     [Fact]
     public async Task A_body_that_is_too_long_is_not_read()
     {
-        await _lab.StartAsync();
-        using var visitor = _lab.Visitor(PageLab.Token);
+        await _fixture.StartAsync();
+        using var visitor = _fixture.Visitor(PageFixture.Token);
         using var body = new StringContent($"{{\"kind\": \"{new string('x', 20_000)}\"}}", null, "application/json");
 
         using var answer = await visitor.PostAsync("/api/v1/clusters/production/work", body);
 
         Assert.Equal(HttpStatusCode.RequestEntityTooLarge, answer.StatusCode);
-        Assert.Contains(_lab.Log, line => line.Contains("with 413", StringComparison.Ordinal));
+        Assert.Contains(_fixture.Log, line => line.Contains("with 413", StringComparison.Ordinal));
     }
 
     [Fact]
     public async Task A_page_is_rendered_once_per_second_regardless_of_request_count_and_query_string()
     {
-        await _lab.StartAsync(keepsPages: true);
-        using var visitor = _lab.Visitor();
+        await _fixture.StartAsync(keepsPages: true);
+        using var visitor = _fixture.Visitor();
         foreach (var path in new[] { "/", "/api/v1/clusters" })
         {
             // why until: a busy machine may need more than that second for two requests
@@ -93,8 +93,8 @@ public sealed class WebServerTests : IAsyncLifetime
                 async token =>
                 {
                     var first = await visitor.GetStringAsync(path, token);
-                    _lab.Programs.Points.Clock.Advance(TimeSpan.FromDays(1));
-                    var now = _lab.Programs.Points.Clock.GetUtcNow().Ticks;
+                    _fixture.Programs.Points.Clock.Advance(TimeSpan.FromDays(1));
+                    var now = _fixture.Programs.Points.Clock.GetUtcNow().Ticks;
                     return await visitor.GetStringAsync($"{path}?time={now}", token) == first;
                 },
                 CancellationToken.None
@@ -105,8 +105,8 @@ public sealed class WebServerTests : IAsyncLifetime
     [Fact]
     public async Task A_foreign_host_name_that_resolves_to_this_machine_is_refused()
     {
-        await _lab.StartAsync();
-        using var visitor = _lab.Visitor();
+        await _fixture.StartAsync();
+        using var visitor = _fixture.Visitor();
         visitor.DefaultRequestHeaders.Host = "evil.example.org";
 
         Assert.Equal(HttpStatusCode.MisdirectedRequest, (await visitor.GetAsync("/api/v1/clusters")).StatusCode);
@@ -119,10 +119,10 @@ public sealed class WebServerTests : IAsyncLifetime
     [InlineData("login: {required: true}", "no login method is configured")]
     public void A_page_that_others_could_misuse_is_refused_before_it_is_served(string service, string mistake)
     {
-        _lab.Programs.Write("dr.yaml", $"{_lab.Programs.Configuration}service:\n  {service}\n");
+        _fixture.Programs.Write("dr.yaml", $"{_fixture.Programs.Configuration}service:\n  {service}\n");
 
         var refused = Assert.Throws<ConfigurationException>(() =>
-            DrConfiguration.Read(_lab.Programs.PathOf("dr.yaml"), _ => null)
+            DrConfiguration.Read(_fixture.Programs.PathOf("dr.yaml"), _ => null)
         );
 
         Assert.Contains(mistake, Assert.Single(refused.Problems), StringComparison.Ordinal);
@@ -131,15 +131,15 @@ public sealed class WebServerTests : IAsyncLifetime
     [Fact]
     public async Task A_renewed_certificate_is_served_and_an_invalid_one_is_ignored_and_logged_once()
     {
-        var first = TestCertificates.Create(_lab.Programs.Folder, ["127.0.0.1"]);
+        var first = TestCertificates.Create(_fixture.Programs.Folder, ["127.0.0.1"]);
         File.SetUnixFileMode(first.ServerKeyFile, UnixFileMode.UserRead | UnixFileMode.UserWrite);
-        await _lab.StartAsync("tls: {certificate: server.crt, key: server.key}", "https");
+        await _fixture.StartAsync("tls: {certificate: server.crt, key: server.key}", "https");
         var before = await ShownAsync();
         Assert.Equal(await File.ReadAllTextAsync(first.ServerCertificateFile), before);
 
-        var second = TestCertificates.Create(_lab.Programs.Folder, ["127.0.0.1"]);
+        var second = TestCertificates.Create(_fixture.Programs.Folder, ["127.0.0.1"]);
         Assert.Equal(before, await ShownAsync());
-        _lab.Programs.Points.Clock.Advance(TimeSpan.FromMinutes(1));
+        _fixture.Programs.Points.Clock.Advance(TimeSpan.FromMinutes(1));
 
         var after = await ShownAsync();
         Assert.Equal(await File.ReadAllTextAsync(second.ServerCertificateFile), after);
@@ -147,12 +147,12 @@ public sealed class WebServerTests : IAsyncLifetime
         await File.WriteAllTextAsync(second.ServerCertificateFile, "half of one");
         for (var minute = 0; minute < 3; minute++)
         {
-            _lab.Programs.Points.Clock.Advance(TimeSpan.FromMinutes(1));
+            _fixture.Programs.Points.Clock.Advance(TimeSpan.FromMinutes(1));
             Assert.Equal(after, await ShownAsync());
         }
 
         Assert.Single(
-            _lab.Log,
+            _fixture.Log,
             line => line.Contains("the previous certificate stays in use", StringComparison.Ordinal)
         );
     }
@@ -160,25 +160,25 @@ public sealed class WebServerTests : IAsyncLifetime
     [Fact]
     public async Task Without_a_certificate_requests_are_served_and_the_page_warns_until_one_exists()
     {
-        var files = TestCertificates.Create(_lab.Programs.Folder, ["127.0.0.1"]);
+        var files = TestCertificates.Create(_fixture.Programs.Folder, ["127.0.0.1"]);
         File.SetUnixFileMode(files.ServerKeyFile, UnixFileMode.UserRead | UnixFileMode.UserWrite);
         var whole = await File.ReadAllTextAsync(files.ServerCertificateFile);
         await File.WriteAllTextAsync(files.ServerCertificateFile, "half of one");
-        await _lab.StartAsync("tls: {certificate: server.crt, key: server.key}", "https");
-        _lab.Dispatcher.Found(new Alert(Severity.Warning, "keys.page", "", "it has no certificate"));
+        await _fixture.StartAsync("tls: {certificate: server.crt, key: server.key}", "https");
+        _fixture.Dispatcher.Found(new Alert(Severity.Warning, "keys.page", "", "it has no certificate"));
         Assert.NotEqual(whole, await ShownAsync());
         using var visitor = Probe();
         Assert.Contains("keys.page", await visitor.GetStringAsync("/"), StringComparison.Ordinal);
 
         await File.WriteAllTextAsync(files.ServerCertificateFile, whole);
-        _lab.Programs.Points.Clock.Advance(TimeSpan.FromMinutes(1));
+        _fixture.Programs.Points.Clock.Advance(TimeSpan.FromMinutes(1));
         Assert.Equal(whole, await ShownAsync());
         await Waiting.UntilAsync(
             "the page says so no more",
             Waiting.WaitTimeout,
             async token =>
             {
-                await _lab.Dispatcher.TurnAsync(token);
+                await _fixture.Dispatcher.TurnAsync(token);
                 return !(await visitor.GetStringAsync("/", token)).Contains("keys.page", StringComparison.Ordinal);
             },
             CancellationToken.None
@@ -208,6 +208,6 @@ public sealed class WebServerTests : IAsyncLifetime
             }
         )
         {
-            BaseAddress = _lab.Address,
+            BaseAddress = _fixture.Address,
         };
 }

@@ -15,21 +15,21 @@ namespace Dr.Service.Tests.Running;
 /// <summary>An unusable schedule file never causes a missed night.</summary>
 public sealed class DamagedScheduleTests : IDisposable
 {
-    private readonly NightLab _lab = new();
+    private readonly NightFixture _fixture = new();
 
     [Fact]
     public async Task A_damaged_file_is_set_aside_the_night_runs_and_lost_pauses_are_reported()
     {
-        Directory.CreateDirectory(_lab.Programs.PathOf("state"));
-        _lab.Programs.Write("state/schedule.db", string.Concat(Enumerable.Repeat("no database at all\n", 500)));
+        Directory.CreateDirectory(_fixture.Programs.PathOf("state"));
+        _fixture.Programs.Write("state/schedule.db", string.Concat(Enumerable.Repeat("no database at all\n", 500)));
 
-        await using var service = await RunningService.StartAsync(_lab.Programs, _lab.Works);
-        await service.UntilAsync("the night is over", running => running.Ended.Count >= _lab.Works.Length);
+        await using var service = await RunningService.StartAsync(_fixture.Programs, _fixture.Works);
+        await service.UntilAsync("the night is over", running => running.Ended.Count >= _fixture.Works.Length);
         await service.Get<AlertDispatcher>().TurnAsync(CancellationToken.None);
 
         Assert.StartsWith(
             "no database",
-            await File.ReadAllTextAsync(_lab.Programs.PathOf("state/schedule.db.damaged")),
+            await File.ReadAllTextAsync(_fixture.Programs.PathOf("state/schedule.db.damaged")),
             StringComparison.Ordinal
         );
         Assert.Contains("all pauses were lost", await service.ReadPageAsync(), StringComparison.Ordinal);
@@ -39,20 +39,20 @@ public sealed class DamagedScheduleTests : IDisposable
     public async Task An_unwritable_file_does_not_prevent_the_nightly_jobs()
     {
         // why: root can write anywhere, but cannot create a database at the path of a folder
-        Directory.CreateDirectory(_lab.Programs.PathOf("state/schedule.db"));
+        Directory.CreateDirectory(_fixture.Programs.PathOf("state/schedule.db"));
 
-        await using var service = await RunningService.StartAsync(_lab.Programs, _lab.Works);
+        await using var service = await RunningService.StartAsync(_fixture.Programs, _fixture.Works);
 
-        await service.UntilAsync("the night is over", running => running.Ended.Count >= _lab.Works.Length);
+        await service.UntilAsync("the night is over", running => running.Ended.Count >= _fixture.Works.Length);
     }
 
     [Fact]
     public async Task A_file_with_tables_of_an_older_version_is_set_aside_and_a_new_one_is_used()
     {
-        _lab.Programs.Reconfigure("check: never", "check: '* * * * * ?'");
+        _fixture.Programs.Reconfigure("check: never", "check: '* * * * * ?'");
         var check = new ScriptedWork(WorkKind.Check, (_, _) => Task.CompletedTask);
-        await (await RunningService.StartAsync(_lab.Programs, check)).DisposeAsync();
-        var path = _lab.Programs.PathOf("state/schedule.db");
+        await (await RunningService.StartAsync(_fixture.Programs, check)).DisposeAsync();
+        var path = _fixture.Programs.PathOf("state/schedule.db");
         await using (var file = new SqliteConnection($"Data Source={path};Pooling=False"))
         {
             await file.OpenAsync();
@@ -62,7 +62,7 @@ public sealed class DamagedScheduleTests : IDisposable
             await change.ExecuteNonQueryAsync();
         }
 
-        await using var next = await RunningService.StartAsync(_lab.Programs, check);
+        await using var next = await RunningService.StartAsync(_fixture.Programs, check);
         await next.UntilAsync("the schedule goes on", _ => next.Ended.Count > 0);
 
         Assert.True(File.Exists($"{path}.damaged"));
@@ -71,16 +71,16 @@ public sealed class DamagedScheduleTests : IDisposable
     [Fact, Slow]
     public async Task A_file_deleted_under_a_running_service_is_recreated_and_lost_pauses_are_reported()
     {
-        _lab.Programs.Reconfigure("check: never", "check: '* * * * * ?'");
+        _fixture.Programs.Reconfigure("check: never", "check: '* * * * * ?'");
         var check = new ScriptedWork(WorkKind.Check, (_, _) => Task.CompletedTask);
-        await using var service = await RunningService.StartAsync(_lab.Programs, check);
+        await using var service = await RunningService.StartAsync(_fixture.Programs, check);
         await service.UntilAsync("the schedule is at work", _ => service.Ended.Count > 0);
 
         // as after a check while another user's file was at that path
         service
             .Get<AlertDispatcher>()
             .Found(new Alert(Severity.Warning, "work.database-away", "", "nobody may write there"));
-        File.Delete(_lab.Programs.PathOf("state/schedule.db"));
+        File.Delete(_fixture.Programs.PathOf("state/schedule.db"));
         // the first check finds no tables and creates them, the second one fills them
         await service.Get<Timetable>().InspectAsync(CancellationToken.None);
         await service.Get<Timetable>().InspectAsync(CancellationToken.None);
@@ -94,12 +94,12 @@ public sealed class DamagedScheduleTests : IDisposable
     [Fact]
     public async Task A_full_disk_is_reported_skips_no_night_and_the_schedule_resumes_once_space_is_free()
     {
-        var state = Directory.CreateDirectory(_lab.Programs.PathOf("state")).FullName;
+        var state = Directory.CreateDirectory(_fixture.Programs.PathOf("state")).FullName;
         await using var disk = await Mount.TmpfsAsync(state, "4m", CancellationToken.None);
-        _lab.Programs.Reconfigure("check: never", "check: '* * * * * ?'");
+        _fixture.Programs.Reconfigure("check: never", "check: '* * * * * ?'");
         await using var service = await RunningService.StartAsync(
-            _lab.Programs,
-            _lab.Works[0],
+            _fixture.Programs,
+            _fixture.Works[0],
             new ScriptedWork(WorkKind.Check, (_, _) => Task.CompletedTask),
             new ScriptedWork(WorkKind.Prune, (_, token) => WriteAsync(Path.Combine(state, "scratch"), token))
         );
@@ -110,8 +110,8 @@ public sealed class DamagedScheduleTests : IDisposable
         var ballast = Fill(state);
         try
         {
-            var point = Assert.Single(await _lab.ListAsync());
-            await _lab.Points.Store.DeleteAsync(_lab.Points.Layout.Manifest(point), CancellationToken.None);
+            var point = Assert.Single(await _fixture.ListAsync());
+            await _fixture.Points.Store.DeleteAsync(_fixture.Points.Layout.Manifest(point), CancellationToken.None);
             await service.Get<ProtectionBoard>().RefreshAsync(cluster, CancellationToken.None);
             service.Get<WorkQueue>().RunNow(cluster.Name, WorkKind.Prune);
             await service.UntilAsync("a backup takes place all the same", _ => Ended(WorkKind.Backup).Count == 2);
@@ -133,7 +133,7 @@ public sealed class DamagedScheduleTests : IDisposable
         await service.UntilAsync("what failed is done", _ => Ended(WorkKind.Prune)[^1].Result.Code is null);
         await PauseAsync();
         Assert.False(await IsReportedAsync());
-        Assert.Single(await _lab.ListAsync());
+        Assert.Single(await _fixture.ListAsync());
 
         List<WorkOutcome> Ended(WorkKind kind) => [.. service.Ended.Where(outcome => outcome.Item.Kind == kind)];
 
@@ -148,7 +148,7 @@ public sealed class DamagedScheduleTests : IDisposable
         }
     }
 
-    public void Dispose() => _lab.Dispose();
+    public void Dispose() => _fixture.Dispose();
 
     /// <summary>Like a capture whose lists exceed the memory budget.</summary>
     private static async Task WriteAsync(string path, CancellationToken cancellationToken)

@@ -16,12 +16,12 @@ namespace Dr.Service.Tests.Running;
 /// <summary><c>kill -9</c> in the middle of each scheduled job.</summary>
 public sealed class KilledInstanceTests : IDisposable
 {
-    private readonly InstanceLab _lab = new();
+    private readonly InstanceFixture _fixture = new();
 
     // why: points that are days old would be verified again, before and alongside the job that is killed here
     public KilledInstanceTests() => Points.Clock.AdjustTime(DateTimeOffset.UtcNow.AddHours(-4));
 
-    private PointLab Points => _lab.Programs.Points;
+    private PointFixture Points => _fixture.Programs.Points;
 
     [Fact, Slow]
     public async Task A_job_of_a_killed_instance_is_run_once_by_the_other_instance()
@@ -38,11 +38,11 @@ public sealed class KilledInstanceTests : IDisposable
         await using var database = await PostgresServer.StartAsync();
         await using var cluster = await EtcdCluster.StartAsync(new EtcdClusterOptions { Members = 1 });
         await cluster.Gateway.PutAsync("/registry/namespaces/default", "something to come back");
-        _lab.Programs.WriteSecret("database", $"{database.ConnectionString};Password=canary");
-        _lab.Programs.WriteSecret("token", PageLab.Token);
+        _fixture.Programs.WriteSecret("database", $"{database.ConnectionString};Password=canary");
+        _fixture.Programs.WriteSecret("token", PageFixture.Token);
         ConfigureShared("first.yaml", 1, cluster.Endpoints[0]);
         ConfigureShared("second.yaml", 2, cluster.Endpoints[0]);
-        var stuck = new StuckObjects(_lab.Programs);
+        var stuck = new StuckObjects(_fixture.Programs);
         await stuck.AddArtifactAsync(await BackupAsync("stored"), "etcd/snapshot.db");
         var verified = await BackupAsync("verified");
         await Points.CheckAsync(verified, ProofLevel.Opened);
@@ -55,28 +55,28 @@ public sealed class KilledInstanceTests : IDisposable
         // a frozen member blocks a backup or check of its cluster until the client times out
         await cluster.PauseMemberAsync(0);
 
-        await using var first = _lab.Start("first.yaml");
-        await InstanceLab.UntilAsync("the first is up", () => _lab.AnswersAsync(1));
+        await using var first = _fixture.Start("first.yaml");
+        await InstanceFixture.UntilAsync("the first is up", () => _fixture.AnswersAsync(1));
         foreach (var work in works)
         {
-            await _lab.OrderAsync(work);
+            await _fixture.OrderAsync(work);
         }
 
-        await _lab.UntilAtWorkAsync(works);
-        await InstanceLab.UntilAsync("the first holds the lease", async () => await HolderAsync("living") == first.Id);
-        await using var second = _lab.Start("second.yaml");
-        await InstanceLab.UntilAsync("the second is up", () => _lab.AnswersAsync(2));
+        await _fixture.UntilAtWorkAsync(works);
+        await InstanceFixture.UntilAsync("the first holds the lease", async () => await HolderAsync("living") == first.Id);
+        await using var second = _fixture.Start("second.yaml");
+        await InstanceFixture.UntilAsync("the second is up", () => _fixture.AnswersAsync(2));
         await first.EndAsync(Signals.Kill);
         stuck.Free();
         await cluster.UnpauseMemberAsync(0);
 
-        await InstanceLab.UntilAsync(
+        await InstanceFixture.UntilAsync(
             "the second has done it all",
             () => Task.FromResult(works.All(work => EndsOf(work).Any(second.HasLogged)))
         );
         const string Left =
             "select count(*) from dr_queue.job where statename in ('Enqueued', 'Scheduled', 'Processing')";
-        await InstanceLab.UntilAsync("nothing is left to do", async () => await database.AskAsync(Left) == "0");
+        await InstanceFixture.UntilAsync("nothing is left to do", async () => await database.AskAsync(Left) == "0");
         Assert.Single(await ListAsync("living"));
         Assert.Equal(PointState.Proven, (await ListAsync("verified"))[0].State);
         var (code, log) = await second.EndAsync(Signals.Terminate);
@@ -89,18 +89,18 @@ public sealed class KilledInstanceTests : IDisposable
     public async Task A_killed_verification_and_drill_rerun_at_the_next_start_and_a_check_at_its_next_time()
     {
         // a pipe without a writer blocks reads of the point, and a server that never responds blocks checks of the cluster
-        var stuck = new StuckObjects(_lab.Programs);
+        var stuck = new StuckObjects(_fixture.Programs);
         await stuck.AddArtifactAsync(
             await Points.PointAsync(new BytesSource("files", ("files/one", [1, 2, 3]))),
             "files/one"
         );
         using var silent = new TcpListener(IPAddress.Loopback, 0);
         silent.Start();
-        _lab.Programs.Reconfigure("[http://127.0.0.1:1]", $"[http://{silent.LocalEndpoint}]\n      callTimeout: 10m");
+        _fixture.Programs.Reconfigure("[http://127.0.0.1:1]", $"[http://{silent.LocalEndpoint}]\n      callTimeout: 10m");
         var hour = DateTimeOffset.UtcNow.AddHours(-2).Hour;
-        _lab.Programs.Reconfigure(
+        _fixture.Programs.Reconfigure(
             "state: state",
-            $"state: state\nservice: {{listen: '{_lab.AddressOf(1)}'}}\n"
+            $"state: state\nservice: {{listen: '{_fixture.AddressOf(1)}'}}\n"
                 + $"schedule: {{backup: never, proof: never, check: '* * * * * ?', drill: 0 {hour} * * *}}"
         );
 
@@ -108,16 +108,16 @@ public sealed class KilledInstanceTests : IDisposable
         stuck.Free();
         silent.Stop();
 
-        await using var next = _lab.Start();
-        await InstanceLab.UntilAsync(
+        await using var next = _fixture.Start();
+        await InstanceFixture.UntilAsync(
             "the check ended",
             () => Task.FromResult(next.HasLogged("check of production failed"))
         );
-        await InstanceLab.UntilAsync(
+        await InstanceFixture.UntilAsync(
             "the drill has left its evidence",
             async () => (await Points.Catalog.ReadDrillsAsync(CancellationToken.None)).Count == 1
         );
-        await InstanceLab.UntilAsync(
+        await InstanceFixture.UntilAsync(
             "the point is verified",
             async () => (await Points.Catalog.ListAsync(CancellationToken.None)).Points[0].State == PointState.Verified
         );
@@ -137,26 +137,26 @@ public sealed class KilledInstanceTests : IDisposable
         };
         var point = await Points.PointAsync(source);
         await Points.CheckAsync(point, ProofLevel.Opened);
-        var stuck = new StuckObjects(_lab.Programs);
+        var stuck = new StuckObjects(_fixture.Programs);
         await stuck.AddArtifactAsync(point, "etcd/snapshot.db");
         var programs = EtcdVersion.V35.Folder;
-        _lab.Programs.Reconfigure("    recipients:", $"    proof: {{binaries: {{etcd: {programs}}}}}\n    recipients:");
-        _lab.Programs.Reconfigure(
+        _fixture.Programs.Reconfigure("    recipients:", $"    proof: {{binaries: {{etcd: {programs}}}}}\n    recipients:");
+        _fixture.Programs.Reconfigure(
             "state: state",
-            $"state: state\nservice: {{listen: '{_lab.AddressOf(1)}'}}\n"
+            $"state: state\nservice: {{listen: '{_fixture.AddressOf(1)}'}}\n"
                 + "schedule: {backup: never, check: never, drill: never}"
         );
 
         await KillInAsync("prove of production");
         stuck.Free();
         // why: a proof that lacks its program ends at once and leaves no record, so each start repeats it, followed by a prune
-        _lab.Programs.Reconfigure(programs, "/none");
+        _fixture.Programs.Reconfigure(programs, "/none");
         await stuck.AddHoldAsync(point);
         await KillInAsync("prune of production");
         stuck.Free();
 
-        await using var next = _lab.Start();
-        await InstanceLab.UntilAsync(
+        await using var next = _fixture.Start();
+        await InstanceFixture.UntilAsync(
             "the prune ended",
             () => Task.FromResult(next.HasLogged("prune of production done"))
         );
@@ -168,22 +168,22 @@ public sealed class KilledInstanceTests : IDisposable
     {
         await using var cluster = await EtcdCluster.StartAsync(new EtcdClusterOptions { Members = 1 });
         await cluster.Gateway.PutAsync("/registry/namespaces/default", "something to come back");
-        _lab.Programs.WriteSecret("token", PageLab.Token);
-        _lab.Programs.Reconfigure("http://127.0.0.1:1", cluster.Endpoints[0]);
-        _lab.Programs.Reconfigure(
+        _fixture.Programs.WriteSecret("token", PageFixture.Token);
+        _fixture.Programs.Reconfigure("http://127.0.0.1:1", cluster.Endpoints[0]);
+        _fixture.Programs.Reconfigure(
             "state: state",
-            $"state: state\nservice: {{listen: '{_lab.AddressOf(1)}', login: {{tokenFile: token}}}}\n"
+            $"state: state\nservice: {{listen: '{_fixture.AddressOf(1)}', login: {{tokenFile: token}}}}\n"
                 + "schedule: {backup: never, proof: never, check: never, drill: never}"
         );
-        await using var service = _lab.Start();
-        await InstanceLab.UntilAsync("it is up", () => _lab.AnswersAsync(1));
+        await using var service = _fixture.Start();
+        await InstanceFixture.UntilAsync("it is up", () => _fixture.AnswersAsync(1));
 
         // the lease of a machine that lost power 4 minutes 55 seconds ago
         Points.Clock.AdjustTime(DateTimeOffset.UtcNow.AddMinutes(-5).AddSeconds(5));
         await Points.Leases().AcquireAsync("backup", CancellationToken.None);
         var end = (await Points.Leases().FindHeldAsync(CancellationToken.None))!.ExpiresAt;
-        await _lab.OrderAsync("backup of production");
-        await InstanceLab.UntilAsync(
+        await _fixture.OrderAsync("backup of production");
+        await InstanceFixture.UntilAsync(
             "the backup is made",
             () => Task.FromResult(service.HasLogged("backup of production done"))
         );
@@ -192,15 +192,15 @@ public sealed class KilledInstanceTests : IDisposable
         Assert.True(point.CompletedAt >= end, $"made at {point.CompletedAt:O}, and the lease ended at {end:O}");
     }
 
-    public void Dispose() => _lab.Dispose();
+    public void Dispose() => _fixture.Dispose();
 
     /// <summary>Two instances with the same database, for a running cluster and for points checked to different levels.</summary>
     private void ConfigureShared(string file, int number, string endpoint)
     {
-        var text = _lab.Programs.Configuration;
+        var text = _fixture.Programs.Configuration;
         var source =
             $"etcd: {{endpoints: ['{endpoint}'], callTimeout: 10m}}, recipients: [{Points.Identity.Recipient}]";
-        _lab.Programs.Write(
+        _fixture.Programs.Write(
             file,
             $$"""
             clusters:
@@ -210,7 +210,7 @@ public sealed class KilledInstanceTests : IDisposable
               - {name: verified, {{source}}, proof: {binaries: {etcd: {{EtcdVersion.V35.Folder}} } } }
             schedule: {backup: never, proof: never, check: never, drill: never}
             service:
-              listen: {{_lab.AddressOf(number)}}
+              listen: {{_fixture.AddressOf(number)}}
               login: {tokenFile: token}
               database: database
               takeOver: 30s
@@ -223,8 +223,8 @@ public sealed class KilledInstanceTests : IDisposable
     /// <summary>Starts the service, and kills it as soon as all of these jobs are running.</summary>
     private async Task KillInAsync(params string[] works)
     {
-        await using var service = _lab.Start();
-        await _lab.UntilAtWorkAsync(works);
+        await using var service = _fixture.Start();
+        await _fixture.UntilAtWorkAsync(works);
         await service.EndAsync(Signals.Kill);
     }
 
@@ -233,8 +233,8 @@ public sealed class KilledInstanceTests : IDisposable
 
     private async Task<RecoveryPoint> BackupAsync(string cluster)
     {
-        _lab.Programs.Clock = TimeProvider.System;
-        var run = await _lab.Programs.RunAsync(ServiceProgram.RunAsync, "backup", cluster, "--config", "first.yaml");
+        _fixture.Programs.Clock = TimeProvider.System;
+        var run = await _fixture.Programs.RunAsync(ServiceProgram.RunAsync, "backup", cluster, "--config", "first.yaml");
         Assert.True(run.ExitCode == 0, run.ToString());
         return (await ListAsync(cluster))[0].Point;
     }

@@ -14,18 +14,18 @@ namespace Dr.Service.Tests.Running;
 /// <summary>The scheduled jobs of the service, computed from a real store.</summary>
 public sealed class NightTests : IDisposable
 {
-    private readonly NightLab _lab = new();
+    private readonly NightFixture _fixture = new();
 
     [Fact]
     public async Task Three_missed_nights_cause_one_backup_marked_as_late_and_the_other_jobs_follow_once()
     {
-        await _lab.BackupAsync(new FakeTimeProvider(DateTimeOffset.UtcNow.AddDays(-3)), CancellationToken.None);
-        await _lab.ProveAsync(ProofLevel.Opened, CancellationToken.None);
-        await _lab.ProveAsync(ProofLevel.Proven, CancellationToken.None);
+        await _fixture.BackupAsync(new FakeTimeProvider(DateTimeOffset.UtcNow.AddDays(-3)), CancellationToken.None);
+        await _fixture.ProveAsync(ProofLevel.Opened, CancellationToken.None);
+        await _fixture.ProveAsync(ProofLevel.Proven, CancellationToken.None);
         WorkKind[] all = [WorkKind.Backup, WorkKind.Verify, WorkKind.Prove, WorkKind.Prune];
 
         using var log = new StringWriter();
-        await using (var service = await RunningService.StartAsync(_lab.Programs, log, _lab.Works))
+        await using (var service = await RunningService.StartAsync(_fixture.Programs, log, _fixture.Works))
         {
             await service.UntilAsync("the newest point is proven and the others pruned", IsOver);
 
@@ -38,46 +38,46 @@ public sealed class NightTests : IDisposable
 
         Assert.Contains("(schedule.late)", log.ToString(), StringComparison.Ordinal);
         // the first service's memory is gone, but the store remains
-        Directory.Delete(_lab.Programs.PathOf("state"), recursive: true);
-        var point = (await _lab.ListAsync())[0];
-        await using (var next = await RunningService.StartAsync(_lab.Programs, _lab.Works))
+        Directory.Delete(_fixture.Programs.PathOf("state"), recursive: true);
+        var point = (await _fixture.ListAsync())[0];
+        await using (var next = await RunningService.StartAsync(_fixture.Programs, _fixture.Works))
         {
-            await next.UntilAsync("it has read the store", service => _lab.SeenBy(service) is not null);
-            next.Get<WorkQueue>().RunNow(_lab.Points.Layout.Cluster, WorkKind.Prune);
+            await next.UntilAsync("it has read the store", service => _fixture.SeenBy(service) is not null);
+            next.Get<WorkQueue>().RunNow(_fixture.Points.Layout.Cluster, WorkKind.Prune);
             await next.UntilAsync("it does what it is told", service => service.Ended.Count > 0);
 
             Assert.Equal([WorkKind.Prune], next.Ended.Select(outcome => outcome.Item.Kind));
-            Assert.Equal(point, (await _lab.ListAsync())[0]);
+            Assert.Equal(point, (await _fixture.ListAsync())[0]);
         }
 
         bool IsOver(RunningService service) =>
-            service.Ended.Count >= all.Length && _lab.SeenBy(service)?.Newest is { State: PointState.Proven };
+            service.Ended.Count >= all.Length && _fixture.SeenBy(service)?.Newest is { State: PointState.Proven };
     }
 
     [Fact]
     public async Task A_drill_interrupted_by_a_machine_failure_is_rerun_once_by_the_next_service()
     {
-        _lab.Programs.Reconfigure(
+        _fixture.Programs.Reconfigure(
             "check: never, drill: never",
             $"check: never, drill: 30 {DateTimeOffset.UtcNow.AddHours(-2).Hour} * * *"
         );
-        await _lab.BackupAsync(new FakeTimeProvider(DateTimeOffset.UtcNow.AddDays(-3)), CancellationToken.None);
-        var point = await _lab.Points.Catalog.OpenAsync((await _lab.ListAsync())[0], CancellationToken.None);
-        var drill = new ScriptedWork(WorkKind.Drill, (_, _) => _lab.Points.DrillAsync(point, DateTimeOffset.UtcNow));
+        await _fixture.BackupAsync(new FakeTimeProvider(DateTimeOffset.UtcNow.AddDays(-3)), CancellationToken.None);
+        var point = await _fixture.Points.Catalog.OpenAsync((await _fixture.ListAsync())[0], CancellationToken.None);
+        var drill = new ScriptedWork(WorkKind.Drill, (_, _) => _fixture.Points.DrillAsync(point, DateTimeOffset.UtcNow));
 
-        await using (var service = await RunningService.StartAsync(_lab.Programs, [.. _lab.Works, drill]))
+        await using (var service = await RunningService.StartAsync(_fixture.Programs, [.. _fixture.Works, drill]))
         {
             await service.UntilAsync("the drill was held", service => Drills(service) == 1);
             await service.UntilAsync(
                 "the store was read since",
-                service => _lab.SeenBy(service)?.DrilledAt is not null
+                service => _fixture.SeenBy(service)?.DrilledAt is not null
             );
         }
 
-        Directory.Delete(_lab.Programs.PathOf("state"), recursive: true);
-        await using var next = await RunningService.StartAsync(_lab.Programs, [.. _lab.Works, drill]);
-        await next.UntilAsync("it has read the store", service => _lab.SeenBy(service) is not null);
-        next.Get<WorkQueue>().RunNow(_lab.Points.Layout.Cluster, WorkKind.Prune);
+        Directory.Delete(_fixture.Programs.PathOf("state"), recursive: true);
+        await using var next = await RunningService.StartAsync(_fixture.Programs, [.. _fixture.Works, drill]);
+        await next.UntilAsync("it has read the store", service => _fixture.SeenBy(service) is not null);
+        next.Get<WorkQueue>().RunNow(_fixture.Points.Layout.Cluster, WorkKind.Prune);
         await next.UntilAsync("it does what it is told", service => service.Ended.Count > 0);
         Assert.Equal(0, Drills(next));
 
@@ -88,8 +88,8 @@ public sealed class NightTests : IDisposable
     [Fact]
     public async Task A_prune_with_its_own_schedule_runs_on_it_and_not_after_a_proof()
     {
-        _lab.Programs.Reconfigure("drill: never", "drill: never, prune: '* * * * * ?'");
-        await using var service = await RunningService.StartAsync(_lab.Programs, _lab.Works);
+        _fixture.Programs.Reconfigure("drill: never", "drill: never, prune: '* * * * * ?'");
+        await using var service = await RunningService.StartAsync(_fixture.Programs, _fixture.Works);
         await service.UntilAsync("a proof has ended", _ => DueTimes(WorkKind.Prove).Any());
         var proven = DateTimeOffset.UtcNow;
 
@@ -105,9 +105,9 @@ public sealed class NightTests : IDisposable
     [Fact]
     public async Task An_inconclusive_proof_is_not_retried_all_day()
     {
-        _lab.Works[2] = new ScriptedWork(WorkKind.Prove, (_, _) => Task.CompletedTask);
-        await using var service = await RunningService.StartAsync(_lab.Programs, _lab.Works);
-        await service.UntilAsync("the night is over", service => service.Ended.Count >= _lab.Works.Length);
+        _fixture.Works[2] = new ScriptedWork(WorkKind.Prove, (_, _) => Task.CompletedTask);
+        await using var service = await RunningService.StartAsync(_fixture.Programs, _fixture.Works);
+        await service.UntilAsync("the night is over", service => service.Ended.Count >= _fixture.Works.Length);
         var proof = Assert.Single(service.Ended, outcome => outcome.Item.Kind == WorkKind.Prove).Item;
         var queue = service.Get<WorkQueue>();
 
@@ -127,18 +127,18 @@ public sealed class NightTests : IDisposable
                 return Task.Delay(Timeout.InfiniteTimeSpan, token);
             }
         );
-        var service = await RunningService.StartAsync(_lab.Programs, endless);
+        var service = await RunningService.StartAsync(_fixture.Programs, endless);
         var board = service.Get<WorkBoard>();
         await started.Task.WaitAsync(Waiting.WaitTimeout);
         await service.DisposeAsync();
         Assert.Empty(board.Ended);
         Assert.Empty(board.Running);
 
-        await using var next = await RunningService.StartAsync(_lab.Programs, _lab.Works[0]);
+        await using var next = await RunningService.StartAsync(_fixture.Programs, _fixture.Works[0]);
         await next.UntilAsync("the point is there", service => service.Ended.Count > 0);
 
         Assert.Null(Assert.Single(next.Ended).Result.Code);
-        Assert.Single(await _lab.ListAsync());
+        Assert.Single(await _fixture.ListAsync());
     }
 
     [Fact]
@@ -146,14 +146,14 @@ public sealed class NightTests : IDisposable
     {
         var (script, gate) = (new FaultScript(), new TaskCompletionSource());
         script.On(StoreVerb.Put, about: "snapshot.db").HoldUntil(gate.Task);
-        var store = new FaultyObjectStore(_lab.Points.Store, script);
+        var store = new FaultyObjectStore(_fixture.Points.Store, script);
         var backup = new ScriptedWork(
             WorkKind.Backup,
-            (_, token) => _lab.BackupAsync(TimeProvider.System, token, store)
+            (_, token) => _fixture.BackupAsync(TimeProvider.System, token, store)
         );
-        await using var one = await RunningService.StartAsync(_lab.Programs, backup);
-        _lab.Programs.Reconfigure("state: state", "state: other");
-        await using var other = await RunningService.StartAsync(_lab.Programs, backup);
+        await using var one = await RunningService.StartAsync(_fixture.Programs, backup);
+        _fixture.Programs.Reconfigure("state: state", "state: other");
+        await using var other = await RunningService.StartAsync(_fixture.Programs, backup);
         RunningService[] both = [one, other];
 
         await other.UntilAsync("one met the lease", _ => both.Any(service => QueueOf(service).ScheduledCount() > 0));
@@ -161,7 +161,7 @@ public sealed class NightTests : IDisposable
         await other.UntilAsync("both are done", _ => both.All(service => QueueOf(service).SucceededListCount() > 0));
 
         Assert.Null(Assert.Single(both.SelectMany(service => service.Ended)).Result.Code);
-        Assert.Single(await _lab.ListAsync());
+        Assert.Single(await _fixture.ListAsync());
         foreach (var dispatcher in both.Select(service => service.Get<AlertDispatcher>()))
         {
             await dispatcher.TurnAsync(CancellationToken.None);
@@ -174,5 +174,5 @@ public sealed class NightTests : IDisposable
         static IMonitoringApi QueueOf(RunningService service) => service.Get<JobStorage>().GetMonitoringApi();
     }
 
-    public void Dispose() => _lab.Dispose();
+    public void Dispose() => _fixture.Dispose();
 }

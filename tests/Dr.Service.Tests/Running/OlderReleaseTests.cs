@@ -39,27 +39,27 @@ public sealed class OlderReleaseTests : IDisposable
         }
         """;
 
-    private readonly ProgramLab _lab = new("older-release");
+    private readonly ProgramFixture _fixture = new("older-release");
 
     [Fact]
     public async Task After_an_upgrade_old_points_and_alerts_are_read_and_the_next_night_runs()
     {
         var badNight = Nights.DateOf(DateTimeOffset.UtcNow).AddDays(-100);
         await LeaveAsync(badNight);
-        _lab.Reconfigure("trusted: [", "trusted: [older.pub.pem, ");
-        _lab.Reconfigure("identities: [", "identities: [older.age, ");
-        _lab.Reconfigure(
+        _fixture.Reconfigure("trusted: [", "trusted: [older.pub.pem, ");
+        _fixture.Reconfigure("identities: [", "identities: [older.age, ");
+        _fixture.Reconfigure(
             "etcd:\n      endpoints: [http://127.0.0.1:1]",
-            $"keys: {{recipients: [{_lab.Points.Identity.Recipient}], hosts: [{{name: here, kind: local}}], "
+            $"keys: {{recipients: [{_fixture.Points.Identity.Recipient}], hosts: [{{name: here, kind: local}}], "
                 + "bundles: {names: {host: here, paths: [/etc/hosts]}}}"
         );
-        _lab.Reconfigure(
+        _fixture.Reconfigure(
             "state: state",
             "state: state\nservice: {listen: 'http://127.0.0.1:0'}\nschedule: {proof: never, check: never, drill: never}"
         );
-        var name = _lab.Points.Layout.Cluster;
+        var name = _fixture.Points.Layout.Cluster;
 
-        await using var service = await RunningService.StartWholeAsync(_lab);
+        await using var service = await RunningService.StartWholeAsync(_fixture);
         await service.UntilAsync(
             "a new point and the old one are verified",
             running =>
@@ -76,16 +76,16 @@ public sealed class OlderReleaseTests : IDisposable
         Assert.Equal(NightState.Failed, service.Get<NightHistory>().Of(name)[badNight]);
     }
 
-    public void Dispose() => _lab.Dispose();
+    public void Dispose() => _fixture.Dispose();
 
     private async Task LeaveAsync(DateOnly badNight)
     {
-        string[] copy = ["-r", Path.Combine(s_frozen, "store"), _lab.PathOf("store/dr")];
+        string[] copy = ["-r", Path.Combine(s_frozen, "store"), _fixture.PathOf("store/dr")];
         (await StockTools.RunAsync("cp", copy)).Succeeded();
-        _lab.Write("older.pub.pem", await File.ReadAllTextAsync(Path.Combine(s_frozen, "keys/signing.pub.pem")));
-        _lab.WriteSecret("older.age", await File.ReadAllTextAsync(Path.Combine(s_frozen, "keys/identity.age")));
-        Directory.CreateDirectory(_lab.PathOf("state/nights"));
-        _lab.Write("state/alerts.json", Alerts);
-        _lab.Write("state/nights/production.json", $$"""{"{{badNight:yyyy-MM-dd}}": "failed"}""");
+        _fixture.Write("older.pub.pem", await File.ReadAllTextAsync(Path.Combine(s_frozen, "keys/signing.pub.pem")));
+        _fixture.WriteSecret("older.age", await File.ReadAllTextAsync(Path.Combine(s_frozen, "keys/identity.age")));
+        Directory.CreateDirectory(_fixture.PathOf("state/nights"));
+        _fixture.Write("state/alerts.json", Alerts);
+        _fixture.Write("state/nights/production.json", $$"""{"{{badNight:yyyy-MM-dd}}": "failed"}""");
     }
 }

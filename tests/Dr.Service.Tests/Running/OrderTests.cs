@@ -13,12 +13,12 @@ namespace Dr.Service.Tests.Running;
 public sealed class OrderTests : IDisposable
 {
     private const string Cluster = "/api/v1/clusters/production";
-    private readonly ProgramLab _lab = new("orders");
+    private readonly ProgramFixture _fixture = new("orders");
 
     public OrderTests()
     {
-        _lab.WriteSecret("token", PageLab.Token);
-        _lab.Reconfigure(
+        _fixture.WriteSecret("token", PageFixture.Token);
+        _fixture.Reconfigure(
             "state: state",
             "state: state\nservice: {listen: 'http://127.0.0.1:0', login: {tokenFile: token}}\n"
                 + "schedule: {backup: never, proof: never, drill: never}"
@@ -30,10 +30,10 @@ public sealed class OrderTests : IDisposable
     {
         var backup = new ScriptedWork(
             WorkKind.Backup,
-            (_, _) => _lab.Points.PointAsync(new BytesSource("etcd", ("etcd/snapshot.db", [1, 2, 3])))
+            (_, _) => _fixture.Points.PointAsync(new BytesSource("etcd", ("etcd/snapshot.db", [1, 2, 3])))
         );
         var check = new ScriptedWork(WorkKind.Check, (_, _) => Task.CompletedTask);
-        await using var service = await RunningService.StartAsync(_lab, backup, check);
+        await using var service = await RunningService.StartAsync(_fixture, backup, check);
 
         await OrderAsync("work", HttpStatusCode.Accepted, new { kind = "backup" });
         await service.UntilAsync("the new point was read", _ => Seen()?.Newest is not null);
@@ -44,7 +44,7 @@ public sealed class OrderTests : IDisposable
         await OrderAsync($"points/{point.Id}/release", HttpStatusCode.NoContent, new { because = "it went well" });
         Assert.Empty(await HoldsAsync());
 
-        await _lab.Points.DrillAsync(point);
+        await _fixture.Points.DrillAsync(point);
         await OrderAsync("pause", HttpStatusCode.NoContent);
         Assert.NotNull(await PauseAsync());
         await OrderAsync("resume", HttpStatusCode.NoContent);
@@ -66,19 +66,19 @@ public sealed class OrderTests : IDisposable
         {
             var path = $"{Cluster}/{what}";
             Assert.Equal(HttpStatusCode.Unauthorized, await service.AskAsync(HttpMethod.Post, path, order: order));
-            Assert.Equal(answer, await service.AskAsync(HttpMethod.Post, path, PageLab.Token, order));
+            Assert.Equal(answer, await service.AskAsync(HttpMethod.Post, path, PageFixture.Token, order));
         }
 
         async Task<IEnumerable<string>> HoldsAsync() =>
-            (await _lab.Points.Catalog.ReadHoldsAsync(CancellationToken.None))[point.Id].Select(hold => hold.Because);
+            (await _fixture.Points.Catalog.ReadHoldsAsync(CancellationToken.None))[point.Id].Select(hold => hold.Because);
 
         Task<WorkPause?> PauseAsync() =>
             service.Get<IWorkSchedule>().FindPauseAsync(point.Cluster, CancellationToken.None);
 
         async Task<JsonNode> ReadAsync(string path) => JsonNode.Parse(await service.ReadPageAsync(path))!;
 
-        ClusterProtection? Seen() => service.Get<ProtectionBoard>().Find(_lab.Points.Layout.Cluster);
+        ClusterProtection? Seen() => service.Get<ProtectionBoard>().Find(_fixture.Points.Layout.Cluster);
     }
 
-    public void Dispose() => _lab.Dispose();
+    public void Dispose() => _fixture.Dispose();
 }

@@ -14,7 +14,7 @@ namespace Dr.Service.Tests.Running;
 /// <summary>A night of the service without fakes: real members, real jobs, a sandbox with real servers.</summary>
 public sealed class OwnWorkTests : IDisposable
 {
-    private readonly ProgramLab _lab = new("own-work");
+    private readonly ProgramFixture _fixture = new("own-work");
 
     [Fact]
     public async Task A_cluster_is_backed_up_verified_proven_pruned_checked_and_drilled_and_locked_Secrets_are_reported()
@@ -22,17 +22,17 @@ public sealed class OwnWorkTests : IDisposable
         await using var cluster = await EtcdCluster.StartAsync(new EtcdClusterOptions { Members = 3 });
         await cluster.Gateway.PutAsync("/registry/namespaces/default", "something to come back");
         await cluster.Gateway.PutAsync("/registry/secrets/default/login", "k8s:enc:aescbc:v1:key1:sealed");
-        _lab.Reconfigure("[http://127.0.0.1:1]", $"[{string.Join(", ", cluster.Endpoints)}]");
-        _lab.Reconfigure(
+        _fixture.Reconfigure("[http://127.0.0.1:1]", $"[{string.Join(", ", cluster.Endpoints)}]");
+        _fixture.Reconfigure(
             "    recipients:",
             $"    proof: {{binaries: {{etcd: {EtcdVersion.V35.Folder}}}}}\n    recipients:"
         );
-        _lab.Reconfigure(
+        _fixture.Reconfigure(
             "state: state",
             "state: state\nservice: {listen: 'http://127.0.0.1:0'}\nschedule: {check: never, drill: never}"
         );
-        var name = _lab.Points.Layout.Cluster;
-        await using var service = await RunningService.StartWholeAsync(_lab);
+        var name = _fixture.Points.Layout.Cluster;
+        await using var service = await RunningService.StartWholeAsync(_fixture);
         await service.UntilAsync("the night is over", running => running.Ended.Any(Is(WorkKind.Prune)));
 
         service.Get<WorkQueue>().RunNow(name, WorkKind.Check);
@@ -56,14 +56,14 @@ public sealed class OwnWorkTests : IDisposable
     {
         await using var cluster = await EtcdCluster.StartAsync(new EtcdClusterOptions { Members = 1 });
         await cluster.Gateway.PutAsync("/registry/namespaces/default", "something to come back");
-        Directory.CreateDirectory(_lab.PathOf("offsite"));
-        _lab.Clock = TimeProvider.System;
-        _lab.Reconfigure("http://127.0.0.1:1", cluster.Endpoints[0]);
-        _lab.Reconfigure(
+        Directory.CreateDirectory(_fixture.PathOf("offsite"));
+        _fixture.Clock = TimeProvider.System;
+        _fixture.Reconfigure("http://127.0.0.1:1", cluster.Endpoints[0]);
+        _fixture.Reconfigure(
             "    recipients:",
             $"    proof: {{binaries: {{etcd: {EtcdVersion.V35.Folder}}}}}\n    recipients:"
         );
-        _lab.Reconfigure(
+        _fixture.Reconfigure(
             "state: state",
             """
             state: state
@@ -74,9 +74,9 @@ public sealed class OwnWorkTests : IDisposable
         );
         Assert.Equal(0, (await RunAsync("backup", "production")).ExitCode);
         Assert.Equal(0, (await RunAsync("copy", "production")).ExitCode);
-        Directory.Delete(_lab.PathOf("store/dr"), recursive: true);
-        var name = _lab.Points.Layout.Cluster;
-        await using var service = await RunningService.StartWholeAsync(_lab);
+        Directory.Delete(_fixture.PathOf("store/dr"), recursive: true);
+        var name = _fixture.Points.Layout.Cluster;
+        await using var service = await RunningService.StartWholeAsync(_fixture);
 
         service.Get<WorkQueue>().RunNow(name, WorkKind.Drill);
         await service.UntilAsync("its report was read", running => running.Get<ProtectionBoard>().DrillsOf(name).Count > 0);
@@ -91,10 +91,10 @@ public sealed class OwnWorkTests : IDisposable
     {
         await using var theirs = await EtcdCluster.StartAsync(new EtcdClusterOptions { Members = 1 });
         await using var ours = await EtcdCluster.StartAsync(new EtcdClusterOptions { Members = 1 });
-        _lab.Clock = TimeProvider.System;
-        _lab.Reconfigure("http://127.0.0.1:1", theirs.Endpoints[0]);
+        _fixture.Clock = TimeProvider.System;
+        _fixture.Reconfigure("http://127.0.0.1:1", theirs.Endpoints[0]);
         Assert.Equal(0, (await RunAsync("backup", "production")).ExitCode);
-        _lab.Reconfigure(theirs.Endpoints[0], ours.Endpoints[0]);
+        _fixture.Reconfigure(theirs.Endpoints[0], ours.Endpoints[0]);
 
         await AssertSettledAfterCheckAsync("etcd.other-cluster");
     }
@@ -107,8 +107,8 @@ public sealed class OwnWorkTests : IDisposable
             "CREATE DATABASE cattle; CREATE TABLE cattle.setting (name VARCHAR(99) PRIMARY KEY, value TEXT); "
                 + "INSERT INTO cattle.setting VALUES ('install.uuid', UUID())"
         );
-        _lab.Clock = TimeProvider.System;
-        _lab.Reconfigure(
+        _fixture.Clock = TimeProvider.System;
+        _fixture.Reconfigure(
             "etcd:\n      endpoints: [http://127.0.0.1:1]",
             $"mysql: {{host: {server.Address}, user: root, passwordFile: {server.Root.PasswordFile}}}"
         );
@@ -122,38 +122,38 @@ public sealed class OwnWorkTests : IDisposable
     public async Task Reading_points_respects_the_bandwidth_limit_of_their_store()
     {
         var bytes = new byte[2 << 20];
-        _lab.Points.Random.Fill(bytes);
-        await _lab.Points.PointAsync(new BytesSource("files", ("files/one", bytes)));
-        _lab.Reconfigure("  prefix: dr", "  prefix: dr\n  bandwidth: 1MiB");
-        _lab.Reconfigure(
+        _fixture.Points.Random.Fill(bytes);
+        await _fixture.Points.PointAsync(new BytesSource("files", ("files/one", bytes)));
+        _fixture.Reconfigure("  prefix: dr", "  prefix: dr\n  bandwidth: 1MiB");
+        _fixture.Reconfigure(
             "state: state",
             "state: state\nservice: {listen: 'http://127.0.0.1:0'}\n"
                 + "schedule: {backup: never, proof: never, check: never, drill: never}"
         );
 
-        await using var service = await RunningService.StartWholeAsync(_lab);
+        await using var service = await RunningService.StartWholeAsync(_fixture);
         await service.UntilAsync("the point is verified", _ => Newest()?.State == PointState.Verified);
 
         // two seconds for two MiB, less a burst of a tenth
         Assert.True(Newest()!.Proofs.Single(proof => proof.Level == ProofLevel.Opened).Seconds > 1.8);
 
-        CatalogEntry? Newest() => service.Get<ProtectionBoard>().Find(_lab.Points.Layout.Cluster)?.Newest;
+        CatalogEntry? Newest() => service.Get<ProtectionBoard>().Find(_fixture.Points.Layout.Cluster)?.Newest;
     }
 
-    public void Dispose() => _lab.Dispose();
+    public void Dispose() => _fixture.Dispose();
 
     /// <summary>A check reports the finding, the service then takes a backup, and the next check no longer reports it.</summary>
     private async Task AssertSettledAfterCheckAsync(string code)
     {
-        _lab.Reconfigure(
+        _fixture.Reconfigure(
             "identities: [identity.age]",
             "service: {listen: 'http://127.0.0.1:0'}\nschedule: {check: never, drill: never}"
         );
 
         var before = await RunAsync("check");
-        await using (var service = await RunningService.StartWholeAsync(_lab))
+        await using (var service = await RunningService.StartWholeAsync(_fixture))
         {
-            service.Get<WorkQueue>().RunNow(_lab.Points.Layout.Cluster, WorkKind.Check);
+            service.Get<WorkQueue>().RunNow(_fixture.Points.Layout.Cluster, WorkKind.Check);
             await service.UntilAsync("a backup was made", running => running.Ended.Any(Is(WorkKind.Backup)));
         }
 
@@ -164,5 +164,5 @@ public sealed class OwnWorkTests : IDisposable
 
     private static Func<WorkOutcome, bool> Is(WorkKind kind) => outcome => outcome.Item.Kind == kind;
 
-    private Task<ProgramRun> RunAsync(params string[] arguments) => _lab.RunAsync(ServiceProgram.RunAsync, arguments);
+    private Task<ProgramRun> RunAsync(params string[] arguments) => _fixture.RunAsync(ServiceProgram.RunAsync, arguments);
 }

@@ -16,21 +16,21 @@ namespace Dr.Service.Tests.Running;
 /// <summary>A paused cluster, for which no job starts automatically.</summary>
 public sealed class PauseTests : IDisposable
 {
-    private readonly ProgramLab _lab = new("pause");
+    private readonly ProgramFixture _fixture = new("pause");
 
     [Fact]
     public async Task The_schedule_starts_jobs_unless_the_cluster_is_paused_and_a_pause_survives_a_restart()
     {
         var cluster = ClusterName.Parse("production");
-        RunningService.Configure(_lab, "backup: never, check: '* * * * * ?', drill: never", [cluster]);
+        RunningService.Configure(_fixture, "backup: never, check: '* * * * * ?', drill: never", [cluster]);
         var check = new ScriptedWork(WorkKind.Check, (_, _) => Task.CompletedTask);
-        await using (var service = await RunningService.StartAsync(_lab, check))
+        await using (var service = await RunningService.StartAsync(_fixture, check))
         {
             await service.UntilAsync("two times have come", _ => service.Ended.Count >= 2);
             await service.Get<Pauses>().BeginAsync(cluster, "somebody", CancellationToken.None);
         }
 
-        await using var next = await RunningService.StartAsync(_lab, check);
+        await using var next = await RunningService.StartAsync(_fixture, check);
         var pauses = next.Get<Pauses>();
         Assert.Equal("somebody", (await pauses.FindAsync(cluster, CancellationToken.None))?.Who);
         next.Get<WorkQueue>().RunNow(cluster, WorkKind.Check);
@@ -45,10 +45,10 @@ public sealed class PauseTests : IDisposable
     [Fact]
     public async Task A_backup_due_during_a_pause_is_reported_until_the_pause_ends_and_then_runs()
     {
-        using var lab = new NightLab();
-        var cluster = lab.Points.Layout.Cluster;
+        using var fixture = new NightFixture();
+        var cluster = fixture.Points.Layout.Cluster;
         // why: a service without job handlers starts no job before the pause
-        await using (var idle = await RunningService.StartAsync(lab.Programs))
+        await using (var idle = await RunningService.StartAsync(fixture.Programs))
         {
             await idle.Get<IWorkSchedule>().PauseAsync(cluster, "somebody", CancellationToken.None);
         }
@@ -58,7 +58,7 @@ public sealed class PauseTests : IDisposable
             Assert.Empty(await InspectAsync(early));
         }
 
-        await AgePauseAsync(lab.Programs.PathOf("state/schedule.db"));
+        await AgePauseAsync(fixture.Programs.PathOf("state/schedule.db"));
         await using var service = await StartAsync();
         Assert.Contains("somebody", Assert.Single(await InspectAsync(service)).Message, StringComparison.Ordinal);
         Assert.Empty(service.Ended);
@@ -69,7 +69,7 @@ public sealed class PauseTests : IDisposable
 
         async Task<RunningService> StartAsync()
         {
-            var started = await RunningService.StartAsync(lab.Programs, lab.Works);
+            var started = await RunningService.StartAsync(fixture.Programs, fixture.Works);
             await started.UntilAsync("the pause is known", running => running.Get<Pauses>().Has(cluster));
             return started;
         }
@@ -79,10 +79,10 @@ public sealed class PauseTests : IDisposable
     public async Task A_pause_removes_waiting_jobs_and_announces_none()
     {
         var (busy, paused) = (ClusterName.Parse("busy"), ClusterName.Parse("paused"));
-        RunningService.Configure(_lab, "backup: never, drill: never", [busy, paused]);
+        RunningService.Configure(_fixture, "backup: never, drill: never", [busy, paused]);
         var gate = new TaskCompletionSource();
         var check = new ScriptedWork(WorkKind.Check, (_, token) => gate.Task.WaitAsync(token));
-        await using var service = await RunningService.StartAsync(_lab, check);
+        await using var service = await RunningService.StartAsync(_fixture, check);
         var (queue, schedule) = (service.Get<WorkQueue>(), service.Get<IWorkSchedule>());
         queue.RunNow(busy, WorkKind.Check);
         await service.UntilAsync("one is at work", _ => service.Get<WorkBoard>().Running.Count == 1);
@@ -104,7 +104,7 @@ public sealed class PauseTests : IDisposable
     public async Task A_job_that_fails_during_a_pause_waits_until_the_pause_ends_however_late()
     {
         var cluster = ClusterName.Parse("production");
-        RunningService.Configure(_lab, "backup: never, drill: never", [cluster]);
+        RunningService.Configure(_fixture, "backup: never, drill: never", [cluster]);
         var (gate, attempts) = (new TaskCompletionSource(), 0);
         var check = new ScriptedWork(WorkKind.Check, (_, _) => Task.CompletedTask);
         var prove = new ScriptedWork(
@@ -118,7 +118,7 @@ public sealed class PauseTests : IDisposable
                 }
             }
         );
-        await using var service = await RunningService.StartAsync(_lab, check, prove);
+        await using var service = await RunningService.StartAsync(_fixture, check, prove);
         var (queue, schedule) = (service.Get<WorkQueue>(), service.Get<IWorkSchedule>());
         var proof = new WorkItem(cluster, WorkKind.Prove, DateTimeOffset.UtcNow);
         Assert.True(queue.Add(proof));
@@ -144,10 +144,10 @@ public sealed class PauseTests : IDisposable
     public async Task A_job_from_another_queue_waits_for_a_slot_and_for_the_end_of_a_pause()
     {
         var (busy, paused) = (ClusterName.Parse("busy"), ClusterName.Parse("paused"));
-        RunningService.Configure(_lab, "backup: never, drill: never", [busy, paused]);
+        RunningService.Configure(_fixture, "backup: never, drill: never", [busy, paused]);
         var gate = new TaskCompletionSource();
         var check = new ScriptedWork(WorkKind.Check, (_, token) => gate.Task.WaitAsync(token));
-        await using var service = await RunningService.StartAsync(_lab, check);
+        await using var service = await RunningService.StartAsync(_fixture, check);
         service.Get<WorkQueue>().RunNow(busy, WorkKind.Check);
         await service.UntilAsync("one is at work", _ => service.Get<WorkBoard>().Running.Count == 1);
 
@@ -163,7 +163,7 @@ public sealed class PauseTests : IDisposable
         Assert.Equal(busy, Assert.Single(service.Ended).Item.Cluster);
     }
 
-    public void Dispose() => _lab.Dispose();
+    public void Dispose() => _fixture.Dispose();
 
     /// <summary>The pause alerts after the next poll of the store.</summary>
     private static async Task<IEnumerable<Finding>> InspectAsync(RunningService service)

@@ -7,9 +7,9 @@ namespace Dr.Service.Tests.Running;
 /// <summary>A dr.yaml that was changed without reloading the service.</summary>
 public sealed class PendingConfigurationCheckTests : IDisposable
 {
-    private readonly ProgramLab _lab = new("next-start");
+    private readonly ProgramFixture _fixture = new("next-start");
 
-    public void Dispose() => _lab.Dispose();
+    public void Dispose() => _fixture.Dispose();
 
     [Theory]
     [InlineData("state: state", "staet: state", "would not start again")]
@@ -22,7 +22,7 @@ public sealed class PendingConfigurationCheckTests : IDisposable
     )
     {
         var running = Read();
-        _lab.Reconfigure(from, to);
+        _fixture.Reconfigure(from, to);
 
         var alert = PendingConfigurationCheck.Evaluate(Read, running);
 
@@ -30,5 +30,5 @@ public sealed class PendingConfigurationCheckTests : IDisposable
         Assert.Contains(reported ?? "", alert?.Message ?? "", StringComparison.Ordinal);
     }
 
-    private DrConfiguration Read() => DrConfiguration.Read(_lab.PathOf("dr.yaml"), _ => null);
+    private DrConfiguration Read() => DrConfiguration.Read(_fixture.PathOf("dr.yaml"), _ => null);
 }

@@ -11,22 +11,22 @@ namespace Dr.Service.Tests.Running;
 /// <summary>The service's view of a store, on a test clock.</summary>
 public sealed class ProtectionBoardTests : IDisposable
 {
-    private readonly ProgramLab _lab = new("board");
+    private readonly ProgramFixture _fixture = new("board");
     private readonly DrConfiguration _configuration;
     private readonly ClusterOptions _cluster;
     private readonly ProtectionBoard _protection;
 
     public ProtectionBoardTests()
     {
-        _configuration = DrConfiguration.Read(_lab.PathOf("dr.yaml"), _ => null);
+        _configuration = DrConfiguration.Read(_fixture.PathOf("dr.yaml"), _ => null);
         _cluster = _configuration.Clusters[0];
-        _protection = Board(_lab.Points.Clock);
+        _protection = Board(_fixture.Points.Clock);
     }
 
     [Fact]
     public async Task A_slow_poll_does_not_overwrite_the_result_of_a_later_one()
     {
-        var clock = new HoldingClock(_lab.Points.Clock);
+        var clock = new HoldingClock(_fixture.Points.Clock);
         var protection = Board(clock);
         var slow = Task.Run(() => protection.RefreshAsync(_cluster, CancellationToken.None));
         await clock.Asked.Task;
@@ -46,7 +46,7 @@ public sealed class ProtectionBoardTests : IDisposable
         var manifest = await HangAtAsync(point);
 
         var inspection = _protection.RefreshAsync(_cluster, CancellationToken.None);
-        _lab.Points.Clock.Advance(TimeSpan.FromMinutes(11));
+        _fixture.Points.Clock.Advance(TimeSpan.FromMinutes(11));
         await inspection;
         await _protection.RefreshAsync(_cluster, CancellationToken.None);
 
@@ -71,33 +71,33 @@ public sealed class ProtectionBoardTests : IDisposable
     public async Task A_trusted_key_that_was_replaced_in_its_file_counts_without_a_restart()
     {
         var point = await PointAsync();
-        using var former = SigningKey.New(_lab.Points.Random);
-        _lab.Write("signing.pub.pem", former.Public.ToPem());
+        using var former = SigningKey.New(_fixture.Points.Random);
+        _fixture.Write("signing.pub.pem", former.Public.ToPem());
         await _protection.RefreshAsync(_cluster, CancellationToken.None);
         Assert.Empty(_protection.Find(_cluster.Name)!.Listing.Points);
 
-        _lab.Write("signing.pub.pem", _lab.Points.SigningKey.Public.ToPem());
+        _fixture.Write("signing.pub.pem", _fixture.Points.SigningKey.Public.ToPem());
         await _protection.RefreshAsync(_cluster, CancellationToken.None);
 
         Assert.Equal(point.Id, Assert.Single(_protection.Find(_cluster.Name)!.Listing.Points).Point.Id);
     }
 
-    public void Dispose() => _lab.Dispose();
+    public void Dispose() => _fixture.Dispose();
 
     private ProtectionBoard Board(TimeProvider clock) =>
         new(
             _configuration,
-            new ClusterCatalogs(_configuration, Unattended.At(_lab.Folder, _lab.Points.Clock)),
+            new ClusterCatalogs(_configuration, Unattended.At(_fixture.Folder, _fixture.Points.Clock)),
             clock,
             []
         );
 
-    private Task<RecoveryPoint> PointAsync() => _lab.Points.PointAsync(new BytesSource("etcd", ("a", [1])));
+    private Task<RecoveryPoint> PointAsync() => _fixture.Points.PointAsync(new BytesSource("etcd", ("a", [1])));
 
     /// <summary>Replaces its manifest with a pipe, so that opening it hangs as on a lost network file system.</summary>
     private async Task<string> HangAtAsync(RecoveryPoint point)
     {
-        var manifest = _lab.PathOf($"store/{_lab.Points.Layout.Manifest(point.Id)}");
+        var manifest = _fixture.PathOf($"store/{_fixture.Points.Layout.Manifest(point.Id)}");
         File.Move(manifest, $"{manifest}.aside");
         (await StockTools.RunAsync("mkfifo", [manifest])).Succeeded();
         return manifest;

@@ -6,12 +6,12 @@ namespace Dr.Service.Tests.Running;
 
 public sealed class QueuePageTests : IDisposable
 {
-    private readonly ProgramLab _lab = new("queue-page");
+    private readonly ProgramFixture _fixture = new("queue-page");
 
     public QueuePageTests()
     {
-        _lab.WriteSecret("token", PageLab.Token);
-        _lab.Reconfigure(
+        _fixture.WriteSecret("token", PageFixture.Token);
+        _fixture.Reconfigure(
             "state: state",
             "state: state\nservice: {listen: 'http://127.0.0.1:0', login: {tokenFile: token, required: true}}"
         );
@@ -20,21 +20,21 @@ public sealed class QueuePageTests : IDisposable
     [Fact]
     public async Task The_queue_page_is_read_only_and_open_to_readers_of_the_other_pages()
     {
-        await using var service = await RunningService.StartAsync(_lab);
+        await using var service = await RunningService.StartAsync(_fixture);
 
-        Assert.Equal(HttpStatusCode.OK, await service.AskAsync(HttpMethod.Get, "/queue", PageLab.Token));
+        Assert.Equal(HttpStatusCode.OK, await service.AskAsync(HttpMethod.Get, "/queue", PageFixture.Token));
         Assert.NotEqual(HttpStatusCode.OK, await service.AskAsync(HttpMethod.Get, "/queue"));
         Assert.NotEqual(HttpStatusCode.OK, await service.AskAsync(HttpMethod.Get, "/queue/jobs/enqueued"));
-        var order = await service.AskAsync(HttpMethod.Post, "/queue/jobs/actions/requeue/1", PageLab.Token);
+        var order = await service.AskAsync(HttpMethod.Post, "/queue/jobs/actions/requeue/1", PageFixture.Token);
         Assert.InRange((int)order, 400, 499);
     }
 
     [Fact]
     public async Task The_queue_page_allows_inline_styles_only_and_has_no_inline_script()
     {
-        await using var service = await RunningService.StartAsync(_lab);
+        await using var service = await RunningService.StartAsync(_fixture);
         using var visitor = new HttpClient();
-        visitor.DefaultRequestHeaders.Authorization = new("Bearer", PageLab.Token);
+        visitor.DefaultRequestHeaders.Authorization = new("Bearer", PageFixture.Token);
 
         using var answer = await visitor.GetAsync(new Uri(service.Address, "/queue"));
 
@@ -47,5 +47,5 @@ public sealed class QueuePageTests : IDisposable
         Assert.DoesNotMatch(@"<script(?! src=)|\son[a-z]+=|javascript:", await answer.Content.ReadAsStringAsync());
     }
 
-    public void Dispose() => _lab.Dispose();
+    public void Dispose() => _fixture.Dispose();
 }

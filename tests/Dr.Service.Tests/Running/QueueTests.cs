@@ -15,13 +15,13 @@ namespace Dr.Service.Tests.Running;
 /// <summary>How the queue treats many clusters and failures.</summary>
 public sealed class QueueTests : IDisposable
 {
-    private readonly ProgramLab _lab = new("queue");
+    private readonly ProgramFixture _fixture = new("queue");
 
     [Fact]
     public async Task Clusters_run_in_order_within_the_concurrency_limit_and_an_endless_proof_blocks_none()
     {
         var clusters = Enumerable.Range(0, 21).Select(number => ClusterName.Parse($"cluster-{number}")).ToList();
-        RunningService.Configure(_lab, "backup: never, check: never, drill: never", clusters, atOnce: 3);
+        RunningService.Configure(_fixture, "backup: never, check: never, drill: never", clusters, atOnce: 3);
         var (order, started, now, most) = (new ClusterName[clusters.Count], 0, 0, 0);
         // none ends before all three concurrent jobs have started, so the next three start after them in any thread order
         var threes = clusters.Chunk(3).Select(_ => new TaskCompletionSource()).ToList();
@@ -44,7 +44,7 @@ public sealed class QueueTests : IDisposable
         );
         var endless = new ScriptedWork(WorkKind.Prove, (_, token) => Task.Delay(Timeout.InfiniteTimeSpan, token));
         var verify = new ScriptedWork(WorkKind.Verify, (_, _) => Task.CompletedTask);
-        await using var service = await RunningService.StartAsync(_lab, check, verify, endless);
+        await using var service = await RunningService.StartAsync(_fixture, check, verify, endless);
         var queue = service.Get<WorkQueue>();
 
         clusters.ForEach(cluster => queue.RunNow(cluster, WorkKind.Prove));
@@ -65,7 +65,7 @@ public sealed class QueueTests : IDisposable
         var (failing, held) = (ClusterName.Parse("failing"), ClusterName.Parse("held"));
         var keyless = ClusterName.Parse("keyless");
         RunningService.Configure(
-            _lab,
+            _fixture,
             "backup: never, check: never, drill: never",
             [failing, held, keyless],
             atOnce: 2
@@ -82,7 +82,7 @@ public sealed class QueueTests : IDisposable
                     "mend it"
                 )
         );
-        await using var service = await RunningService.StartAsync(_lab, work);
+        await using var service = await RunningService.StartAsync(_fixture, work);
         var vain = new WorkItem(keyless, WorkKind.Check, DateTimeOffset.UtcNow);
 
         Assert.True(service.Get<WorkQueue>().Add(vain));
@@ -216,8 +216,8 @@ public sealed class QueueTests : IDisposable
     {
         var check = new ScriptedWork(WorkKind.Check, (_, _) => Task.CompletedTask);
         var prove = new ScriptedWork(WorkKind.Prove, (_, _) => Task.CompletedTask);
-        _lab.Reconfigure("identities: [identity.age]", "");
-        var configuration = DrConfiguration.Read(_lab.PathOf("dr.yaml"), _ => null);
+        _fixture.Reconfigure("identities: [identity.age]", "");
+        var configuration = DrConfiguration.Read(_fixture.PathOf("dr.yaml"), _ => null);
         var abilities = new WorkCapabilities(configuration, new WorkRegistry([check, prove]));
 
         Assert.Throws<ArgumentException>(() => new WorkRegistry([check, check]));
@@ -227,7 +227,7 @@ public sealed class QueueTests : IDisposable
         Assert.Contains("Drill: this version cannot run it automatically", abilities.Missing);
     }
 
-    public void Dispose() => _lab.Dispose();
+    public void Dispose() => _fixture.Dispose();
 
     /// <summary>Mimics Hangfire's own state, which only Hangfire can create.</summary>
     private sealed class TakenState(DateTime at) : IState

@@ -18,24 +18,24 @@ namespace Dr.Service.Tests.Running;
 public sealed class ReleasedStateTests : IDisposable
 {
     private static readonly ClusterName s_cluster = ClusterName.Parse("lab");
-    private readonly ProgramLab _lab = new("released-state");
+    private readonly ProgramFixture _fixture = new("released-state");
 
-    private string Runs => _lab.PathOf("state/runs");
+    private string Runs => _fixture.PathOf("state/runs");
 
-    public void Dispose() => _lab.Dispose();
+    public void Dispose() => _fixture.Dispose();
 
     [Fact]
     public async Task The_service_keeps_the_pause_from_the_Quartz_database_and_the_record_of_nights()
     {
         await CopyStateAsync(Release.First);
-        RunningService.Configure(_lab, "check: never, drill: never", [s_cluster]);
+        RunningService.Configure(_fixture, "check: never, drill: never", [s_cluster]);
         var nights = new NightHistory(
-            DrConfiguration.Read(_lab.PathOf("dr.yaml"), _ => null),
+            DrConfiguration.Read(_fixture.PathOf("dr.yaml"), _ => null),
             NullLogger<NightHistory>.Instance
         );
         Assert.Equal(NightState.Proven, nights.Of(s_cluster)[new DateOnly(2026, 12, 26)]);
 
-        await using var service = await RunningService.StartAsync(_lab);
+        await using var service = await RunningService.StartAsync(_fixture);
 
         var pause = await service.Get<Pauses>().FindAsync(s_cluster, CancellationToken.None);
         Assert.Equal("the login token", pause?.Who);
@@ -47,7 +47,7 @@ public sealed class ReleasedStateTests : IDisposable
     public async Task The_alert_memory_is_read_whole(string release)
     {
         await CopyStateAsync(release);
-        var file = _lab.PathOf("state/alerts.json");
+        var file = _fixture.PathOf("state/alerts.json");
         var stored = await File.ReadAllTextAsync(file);
 
         var memory = await new FileAlertStateStore(file, NullLogger.Instance).ChangeAsync(
@@ -93,7 +93,7 @@ public sealed class ReleasedStateTests : IDisposable
 
     private async Task CopyStateAsync(string release) =>
         (
-            await StockTools.RunAsync("cp", ["-rT", Path.Combine(Release.Site(release), "state"), _lab.PathOf("state")])
+            await StockTools.RunAsync("cp", ["-rT", Path.Combine(Release.Site(release), "state"), _fixture.PathOf("state")])
         ).Succeeded();
 
     /// <summary>Every stored value is still there after it was read and written again.</summary>

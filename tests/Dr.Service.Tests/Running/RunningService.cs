@@ -22,14 +22,14 @@ internal sealed class RunningService : IAsyncDisposable
     public IReadOnlyList<WorkOutcome> Ended => [.. Get<WorkBoard>().Ended.Reverse()];
 
     /// <summary>Writes a dr.yaml with many clusters and nothing to back up.</summary>
-    /// <param name="lab">Provides the store and keys.</param>
+    /// <param name="fixture">Provides the store and keys.</param>
     /// <param name="schedule">Without its braces.</param>
     /// <param name="clusters">Their names.</param>
     /// <param name="atOnce">The maximum number of concurrent jobs.</param>
-    public static void Configure(ProgramLab lab, string schedule, IReadOnlyList<ClusterName> clusters, int atOnce = 1)
+    public static void Configure(ProgramFixture fixture, string schedule, IReadOnlyList<ClusterName> clusters, int atOnce = 1)
     {
-        var text = lab.Configuration;
-        lab.Write(
+        var text = fixture.Configuration;
+        fixture.Write(
             "dr.yaml",
             $$"""
             clusters: [{{string.Join(", ", clusters.Select(cluster => $"{{name: {cluster}}}"))}}]
@@ -41,13 +41,13 @@ internal sealed class RunningService : IAsyncDisposable
     }
 
     /// <summary>Starts the service with the test's job handlers.</summary>
-    public static Task<RunningService> StartAsync(ProgramLab lab, params IClusterWork[] works) =>
-        StartAsync(lab, TextWriter.Null, works);
+    public static Task<RunningService> StartAsync(ProgramFixture fixture, params IClusterWork[] works) =>
+        StartAsync(fixture, TextWriter.Null, works);
 
-    /// <inheritdoc cref="StartAsync(ProgramLab, IClusterWork[])"/>
-    public static Task<RunningService> StartAsync(ProgramLab lab, TextWriter log, params IClusterWork[] works) =>
+    /// <inheritdoc cref="StartAsync(ProgramFixture, IClusterWork[])"/>
+    public static Task<RunningService> StartAsync(ProgramFixture fixture, TextWriter log, params IClusterWork[] works) =>
         StartAsync(
-            lab,
+            fixture,
             services =>
             {
                 services.RemoveAll<IClusterWork>();
@@ -57,17 +57,17 @@ internal sealed class RunningService : IAsyncDisposable
         );
 
     /// <summary>Starts the service with its production job handlers.</summary>
-    public static Task<RunningService> StartWholeAsync(ProgramLab lab, TextWriter? log = null) =>
-        StartAsync(lab, _ => { }, log);
+    public static Task<RunningService> StartWholeAsync(ProgramFixture fixture, TextWriter? log = null) =>
+        StartAsync(fixture, _ => { }, log);
 
     private static async Task<RunningService> StartAsync(
-        ProgramLab lab,
+        ProgramFixture fixture,
         Action<IServiceCollection> change,
         TextWriter? log = null
     )
     {
-        var environment = Unattended.At(lab.Folder, TimeProvider.System) with { Error = log ?? TextWriter.Null };
-        var configuration = DrConfiguration.Read(lab.PathOf("dr.yaml"), _ => null);
+        var environment = Unattended.At(fixture.Folder, TimeProvider.System) with { Error = log ?? TextWriter.Null };
+        var configuration = DrConfiguration.Read(fixture.PathOf("dr.yaml"), _ => null);
         var host = ServiceHost.Build(configuration, environment, change);
         await host.StartAsync();
         return new RunningService(host);

@@ -28,23 +28,23 @@ public sealed class SharedDatabaseTests : IDisposable
     // scheduler versions often add a column, and this is such a column
     private const string Aged = "alter table qrtz_triggers drop column retry_policy";
     private const string Arranged = "select trigger_name from qrtz_triggers where coalesce(retry_policy, '') = ''";
-    private readonly NightLab _lab = new();
+    private readonly NightFixture _fixture = new();
 
     [Fact, Slow]
     public async Task A_database_outage_restart_or_restore_from_yesterday_neither_skips_nor_repeats_a_night()
     {
         await using var database = await PostgresServer.StartAsync();
-        _lab.Programs.WriteSecret("database", database.ConnectionString);
-        _lab.Programs.Reconfigure("127.0.0.1:0'", "127.0.0.1:0', database: database, takeOver: 5s");
+        _fixture.Programs.WriteSecret("database", database.ConnectionString);
+        _fixture.Programs.Reconfigure("127.0.0.1:0'", "127.0.0.1:0', database: database, takeOver: 5s");
         var (script, gate) = (new FaultScript(), new TaskCompletionSource());
         script.On(StoreVerb.Put, about: "snapshot.db").HoldUntil(gate.Task);
-        var store = new FaultyObjectStore(_lab.Points.Store, script);
+        var store = new FaultyObjectStore(_fixture.Points.Store, script);
         var backup = new ScriptedWork(
             WorkKind.Backup,
-            (_, token) => _lab.BackupAsync(TimeProvider.System, token, store)
+            (_, token) => _fixture.BackupAsync(TimeProvider.System, token, store)
         );
         var check = new ScriptedWork(WorkKind.Check, (_, _) => Task.CompletedTask);
-        await using var service = await RunningService.StartAsync(_lab.Programs, backup, check);
+        await using var service = await RunningService.StartAsync(_fixture.Programs, backup, check);
         var cluster = service.Get<DrConfiguration>().Clusters[0];
         await service.UntilAsync("the backup is at work", _ => service.Get<WorkBoard>().Running.Count > 0);
 
@@ -57,10 +57,10 @@ public sealed class SharedDatabaseTests : IDisposable
         await CheckAsync();
         await AwaitBackupsAsync(database);
         Assert.Equal(1, CountOf(WorkKind.Backup));
-        var point = Assert.Single(await _lab.ListAsync());
+        var point = Assert.Single(await _fixture.ListAsync());
 
         await database.EndAsync();
-        await _lab.Points.Store.DeleteAsync(_lab.Points.Layout.Manifest(point), CancellationToken.None);
+        await _fixture.Points.Store.DeleteAsync(_fixture.Points.Layout.Manifest(point), CancellationToken.None);
         await service.Get<ProtectionBoard>().RefreshAsync(cluster, CancellationToken.None);
         await service.UntilAsync("a backup takes place without it", _ => CountOf(WorkKind.Backup) == 2);
         await database.BeginAsync();
@@ -87,9 +87,9 @@ public sealed class SharedDatabaseTests : IDisposable
     public async Task A_full_database_is_reported_and_neither_skips_nor_repeats_a_night()
     {
         await using var database = await PostgresServer.StartAsync(disk: "150m");
-        _lab.Programs.WriteSecret("database", database.ConnectionString);
-        _lab.Programs.Reconfigure("127.0.0.1:0'", "127.0.0.1:0', database: database, takeOver: 5s");
-        _lab.Programs.Reconfigure("check: never", "check: '* * * * * ?'");
+        _fixture.Programs.WriteSecret("database", database.ConnectionString);
+        _fixture.Programs.Reconfigure("127.0.0.1:0'", "127.0.0.1:0', database: database, takeOver: 5s");
+        _fixture.Programs.Reconfigure("check: never", "check: '* * * * * ?'");
         var (started, gate) = (new TaskCompletionSource(), new TaskCompletionSource());
         var backup = new ScriptedWork(
             WorkKind.Backup,
@@ -97,11 +97,11 @@ public sealed class SharedDatabaseTests : IDisposable
             {
                 started.TrySetResult();
                 await gate.Task.WaitAsync(token);
-                await _lab.BackupAsync(TimeProvider.System, token);
+                await _fixture.BackupAsync(TimeProvider.System, token);
             }
         );
         var check = new ScriptedWork(WorkKind.Check, (_, _) => Task.CompletedTask);
-        await using var service = await RunningService.StartAsync(_lab.Programs, backup, check);
+        await using var service = await RunningService.StartAsync(_fixture.Programs, backup, check);
         await started.Task.WaitAsync(Waiting.WaitTimeout);
 
         database.Fill();
@@ -123,8 +123,8 @@ public sealed class SharedDatabaseTests : IDisposable
             SharedDatabase.RefuseAwayAsync(configuration, service.Get<ProgramEnvironment>(), CancellationToken.None)
         );
 
-        var point = Assert.Single(await _lab.ListAsync());
-        await _lab.Points.Store.DeleteAsync(_lab.Points.Layout.Manifest(point), CancellationToken.None);
+        var point = Assert.Single(await _fixture.ListAsync());
+        await _fixture.Points.Store.DeleteAsync(_fixture.Points.Layout.Manifest(point), CancellationToken.None);
         await service.Get<ProtectionBoard>().RefreshAsync(configuration.Clusters[0], CancellationToken.None);
         await service.UntilAsync("a backup takes place without it", _ => CountOf(WorkKind.Backup) == 2);
 
@@ -133,7 +133,7 @@ public sealed class SharedDatabaseTests : IDisposable
         await service.UntilAsync("the schedule goes on", _ => CountOf(WorkKind.Check) > before + 3);
         await AwaitBackupsAsync(database);
         Assert.Equal(2, CountOf(WorkKind.Backup));
-        Assert.Single(await _lab.ListAsync());
+        Assert.Single(await _fixture.ListAsync());
 
         int CountOf(WorkKind kind) => service.Ended.Count(outcome => outcome.Item.Kind == kind);
     }
@@ -142,12 +142,12 @@ public sealed class SharedDatabaseTests : IDisposable
     public async Task One_of_two_instances_runs_each_due_job_and_the_survivor_continues_after_the_database_is_emptied()
     {
         await using var database = await PostgresServer.StartAsync();
-        _lab.Programs.WriteSecret("database", database.ConnectionString);
-        _lab.Programs.Reconfigure("127.0.0.1:0'", "127.0.0.1:0', database: database, takeOver: 30s");
-        _lab.Programs.Reconfigure("check: never", "check: '* * * * * ?'");
+        _fixture.Programs.WriteSecret("database", database.ConnectionString);
+        _fixture.Programs.Reconfigure("127.0.0.1:0'", "127.0.0.1:0', database: database, takeOver: 30s");
+        _fixture.Programs.Reconfigure("check: never", "check: '* * * * * ?'");
         var check = new ScriptedWork(WorkKind.Check, (_, _) => Task.CompletedTask);
-        await using var one = await RunningService.StartAsync(_lab.Programs, check);
-        await using (var other = await RunningService.StartAsync(_lab.Programs, check))
+        await using var one = await RunningService.StartAsync(_fixture.Programs, check);
+        await using (var other = await RunningService.StartAsync(_fixture.Programs, check))
         {
             await Waiting.UntilAsync(
                 "both keep the schedule",
@@ -186,17 +186,17 @@ public sealed class SharedDatabaseTests : IDisposable
     public async Task Tables_of_an_older_release_are_recreated_by_two_instances_starting_together_and_pauses_are_kept()
     {
         await using var database = await PostgresServer.StartAsync();
-        _lab.Programs.WriteSecret("database", database.ConnectionString);
-        _lab.Programs.Reconfigure("127.0.0.1:0'", "127.0.0.1:0', database: database");
-        var cluster = _lab.Points.Layout.Cluster;
-        await using (var before = await RunningService.StartAsync(_lab.Programs))
+        _fixture.Programs.WriteSecret("database", database.ConnectionString);
+        _fixture.Programs.Reconfigure("127.0.0.1:0'", "127.0.0.1:0', database: database");
+        var cluster = _fixture.Points.Layout.Cluster;
+        await using (var before = await RunningService.StartAsync(_fixture.Programs))
         {
             await before.Get<IWorkSchedule>().PauseAsync(cluster, "somebody", CancellationToken.None);
         }
 
         await database.AskAsync(Aged);
-        await using var one = ServiceProcess.Start("dr-service.dll", _lab.Programs.Folder, "run");
-        await using var other = ServiceProcess.Start("dr-service.dll", _lab.Programs.Folder, "run");
+        await using var one = ServiceProcess.Start("dr-service.dll", _fixture.Programs.Folder, "run");
+        await using var other = ServiceProcess.Start("dr-service.dll", _fixture.Programs.Folder, "run");
         ServiceProcess[] both = [one, other];
         await Waiting.UntilAsync(
             "both are up",
@@ -221,9 +221,9 @@ public sealed class SharedDatabaseTests : IDisposable
     public async Task Old_tables_restored_under_a_running_service_are_recreated()
     {
         await using var database = await PostgresServer.StartAsync();
-        _lab.Programs.WriteSecret("database", database.ConnectionString);
-        _lab.Programs.Reconfigure("127.0.0.1:0'", "127.0.0.1:0', database: database");
-        await using var service = await RunningService.StartAsync(_lab.Programs, _lab.Works[0]);
+        _fixture.Programs.WriteSecret("database", database.ConnectionString);
+        _fixture.Programs.Reconfigure("127.0.0.1:0'", "127.0.0.1:0', database: database");
+        await using var service = await RunningService.StartAsync(_fixture.Programs, _fixture.Works[0]);
         await database.AskAsync(Aged);
 
         // the first check finds old tables and creates new ones, the second one fills them
@@ -236,8 +236,8 @@ public sealed class SharedDatabaseTests : IDisposable
     public async Task Old_tables_in_which_another_program_keeps_its_schedule_are_left_alone()
     {
         await using var database = await PostgresServer.StartAsync();
-        _lab.Programs.WriteSecret("database", database.ConnectionString);
-        _lab.Programs.Reconfigure("127.0.0.1:0'", "127.0.0.1:0', database: database");
+        _fixture.Programs.WriteSecret("database", database.ConnectionString);
+        _fixture.Programs.Reconfigure("127.0.0.1:0'", "127.0.0.1:0', database: database");
         Assert.Null(await PrepareAsync());
         await database.AskAsync(Aged);
         await database.AskAsync(
@@ -253,15 +253,15 @@ public sealed class SharedDatabaseTests : IDisposable
     public async Task A_read_only_database_is_detected_before_SIGHUP_stops_anything_and_does_not_block_a_start()
     {
         await using var database = await PostgresServer.StartAsync();
-        _lab.Programs.Reconfigure("127.0.0.1:0'", "127.0.0.1:0', database: database");
+        _fixture.Programs.Reconfigure("127.0.0.1:0'", "127.0.0.1:0', database: database");
         await MissesNoRightAsync(database);
         await database.AskAsync("create table dr_alerts (memory text not null)");
         await database.AskAsync("alter role postgres set default_transaction_read_only = on");
-        _lab.Programs.WriteSecret("database", database.ConnectionString);
-        var configuration = DrConfiguration.Read(_lab.Programs.PathOf("dr.yaml"), _ => null);
+        _fixture.Programs.WriteSecret("database", database.ConnectionString);
+        var configuration = DrConfiguration.Read(_fixture.Programs.PathOf("dr.yaml"), _ => null);
 
         var refusal = await Assert.ThrowsAsync<DrException>(() =>
-            _lab.Programs.RunAsync(
+            _fixture.Programs.RunAsync(
                 async (_, environment) =>
                 {
                     await SharedDatabase.RefuseAwayAsync(configuration, environment, CancellationToken.None);
@@ -271,12 +271,12 @@ public sealed class SharedDatabaseTests : IDisposable
         );
 
         Assert.Contains("read-only", refusal.Message, StringComparison.Ordinal);
-        var check = await _lab.Programs.RunAsync(ServiceProgram.RunAsync, "check");
+        var check = await _fixture.Programs.RunAsync(ServiceProgram.RunAsync, "check");
         Assert.Matches(@"work\.database-away .*read-only", check.Out);
 
         await database.AskAsync("begin read write; alter role postgres reset default_transaction_read_only; commit");
         await database.EndAsync();
-        await using var service = ServiceProcess.Start("dr-service.dll", _lab.Programs.Folder, "run");
+        await using var service = ServiceProcess.Start("dr-service.dll", _fixture.Programs.Folder, "run");
         await Waiting.UntilAsync(
             "the night is begun without it",
             Waiting.WaitTimeout,
@@ -297,12 +297,12 @@ public sealed class SharedDatabaseTests : IDisposable
     {
         // the name is too long to be valid, so no DNS query is needed
         var anonymous = new string('n', 64);
-        _lab.Programs.Reconfigure("127.0.0.1:0'", "127.0.0.1:0', database: database");
+        _fixture.Programs.Reconfigure("127.0.0.1:0'", "127.0.0.1:0', database: database");
 
         Assert.Contains(anonymous, await WhyAwayAsync($"Host={anonymous};Username=dr"), StringComparison.Ordinal);
     }
 
-    public void Dispose() => _lab.Dispose();
+    public void Dispose() => _fixture.Dispose();
 
     /// <summary>An account with too few rights counts as unusable: the service would not even start with it.</summary>
     private async Task MissesNoRightAsync(PostgresServer database)
@@ -322,17 +322,17 @@ public sealed class SharedDatabaseTests : IDisposable
     /// <summary>Like a service at startup.</summary>
     private Task<string?> PrepareAsync() =>
         SharedDatabase.PrepareAsync(
-            DrConfiguration.Read(_lab.Programs.PathOf("dr.yaml"), _ => null),
-            Unattended.At(_lab.Programs.Folder, TimeProvider.System),
+            DrConfiguration.Read(_fixture.Programs.PathOf("dr.yaml"), _ => null),
+            Unattended.At(_fixture.Programs.Folder, TimeProvider.System),
             CancellationToken.None
         );
 
     private Task<string?> WhyAwayAsync(string connection)
     {
-        _lab.Programs.WriteSecret("database", connection);
+        _fixture.Programs.WriteSecret("database", connection);
         return SharedDatabase.WhyAwayAsync(
-            DrConfiguration.Read(_lab.Programs.PathOf("dr.yaml"), _ => null),
-            Unattended.At(_lab.Programs.Folder, TimeProvider.System),
+            DrConfiguration.Read(_fixture.Programs.PathOf("dr.yaml"), _ => null),
+            Unattended.At(_fixture.Programs.Folder, TimeProvider.System),
             CancellationToken.None
         );
     }

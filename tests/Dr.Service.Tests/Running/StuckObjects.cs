@@ -6,7 +6,7 @@ using Dr.Testing.CommandLine;
 namespace Dr.Service.Tests.Running;
 
 /// <summary>Pipes without a writer in the store of a lab: reading one blocks forever.</summary>
-internal sealed class StuckObjects(ProgramLab lab)
+internal sealed class StuckObjects(ProgramFixture fixture)
 {
     private readonly List<Action> _undo = [];
 
@@ -37,9 +37,9 @@ internal sealed class StuckObjects(ProgramLab lab)
         _undo.Clear();
     }
 
-    private StoreLayout LayoutOf(RecoveryPoint point) => lab.Points.Layout with { Cluster = point.Cluster };
+    private StoreLayout LayoutOf(RecoveryPoint point) => fixture.Points.Layout with { Cluster = point.Cluster };
 
-    private string PathOf(ObjectKey key) => lab.PathOf($"store/{key}");
+    private string PathOf(ObjectKey key) => fixture.PathOf($"store/{key}");
 
     private static async Task MakePipeAsync(string path)
     {

@@ -11,7 +11,7 @@ namespace Dr.Service.Tests.Running;
 /// <summary>Scheduled times, including those written with a wrong clock.</summary>
 public sealed class TimetableTests : IDisposable
 {
-    private readonly ProgramLab _lab = new("timetable");
+    private readonly ProgramFixture _lab = new("timetable");
 
     [Fact]
     public async Task A_schedule_written_with_a_clock_a_year_ahead_resumes_at_the_next_start()

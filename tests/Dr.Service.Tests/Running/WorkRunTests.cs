@@ -17,7 +17,7 @@ namespace Dr.Service.Tests.Running;
 /// <summary>One job, without queue or schedule, on a test clock.</summary>
 public sealed class WorkRunTests : IDisposable
 {
-    private readonly ProgramLab _lab = new("work");
+    private readonly ProgramFixture _fixture = new("work");
     private readonly WorkBoard _board = new([]);
     private readonly ProgramEnvironment _environment;
     private readonly DrConfiguration _configuration;
@@ -26,8 +26,8 @@ public sealed class WorkRunTests : IDisposable
 
     public WorkRunTests()
     {
-        _environment = Unattended.At(_lab.Folder, _lab.Points.Clock);
-        _configuration = DrConfiguration.Read(_lab.PathOf("dr.yaml"), _ => null);
+        _environment = Unattended.At(_fixture.Folder, _fixture.Points.Clock);
+        _configuration = DrConfiguration.Read(_fixture.PathOf("dr.yaml"), _ => null);
         _catalogs = new ClusterCatalogs(_configuration, _environment);
         _protection = new ProtectionBoard(_configuration, _catalogs, _environment.Clock, []);
     }
@@ -36,12 +36,12 @@ public sealed class WorkRunTests : IDisposable
     public async Task A_job_completed_since_it_became_due_is_not_repeated()
     {
         var run = Create(
-            new ScriptedWork(WorkKind.Backup, (_, _) => _lab.Points.PointAsync(new BytesSource("etcd", ("a", [1]))))
+            new ScriptedWork(WorkKind.Backup, (_, _) => _fixture.Points.PointAsync(new BytesSource("etcd", ("a", [1]))))
         );
-        var tonight = new WorkItem(_lab.Points.Layout.Cluster, WorkKind.Backup, _lab.Points.Clock.GetUtcNow());
+        var tonight = new WorkItem(_fixture.Points.Layout.Cluster, WorkKind.Backup, _fixture.Points.Clock.GetUtcNow());
 
         Assert.NotNull(await run.RunAsync(tonight, CancellationToken.None));
-        _lab.Points.Clock.Advance(TimeSpan.FromHours(1));
+        _fixture.Points.Clock.Advance(TimeSpan.FromHours(1));
         Assert.Null(await run.RunAsync(tonight, CancellationToken.None));
         Assert.Single(_board.Ended);
         Assert.NotNull(await run.RunAsync(tonight with { DueAt = tonight.DueAt.AddHours(1) }, CancellationToken.None));
@@ -51,7 +51,7 @@ public sealed class WorkRunTests : IDisposable
     public async Task A_job_for_a_cluster_that_this_instance_does_not_know_yet_is_left_for_a_retry()
     {
         var run = Create(new ScriptedWork(WorkKind.Prove, (_, _) => Task.CompletedTask));
-        var proof = new WorkItem(ClusterName.Parse("new-one"), WorkKind.Prove, _lab.Points.Clock.GetUtcNow());
+        var proof = new WorkItem(ClusterName.Parse("new-one"), WorkKind.Prove, _fixture.Points.Clock.GetUtcNow());
 
         var reported = await Assert.ThrowsAsync<DrException>(() => run.RunAsync(proof, CancellationToken.None));
 
@@ -61,15 +61,15 @@ public sealed class WorkRunTests : IDisposable
     [Fact]
     public async Task A_backup_is_not_repeated_if_another_run_took_it_between_the_store_poll_and_the_lease()
     {
-        var dueAt = _lab.Points.Clock.GetUtcNow();
-        await _lab.Points.PointAsync(new BytesSource("etcd", ("a", [1])));
+        var dueAt = _fixture.Points.Clock.GetUtcNow();
+        await _fixture.Points.PointAsync(new BytesSource("etcd", ("a", [1])));
         var backup = new BackupWork(_configuration, _environment, _catalogs);
 
         await Assert.ThrowsAsync<LeaseHeldException>(() =>
-            backup.DoAsync(_configuration.Clusters[0], dueAt, _lab.Points.Silent, CancellationToken.None)
+            backup.DoAsync(_configuration.Clusters[0], dueAt, _fixture.Points.Silent, CancellationToken.None)
         );
 
-        Assert.Single((await _lab.Points.Catalog.ListAsync(CancellationToken.None)).Points);
+        Assert.Single((await _fixture.Points.Catalog.ListAsync(CancellationToken.None)).Points);
     }
 
     [Theory]
@@ -78,7 +78,7 @@ public sealed class WorkRunTests : IDisposable
     public async Task A_hanging_job_frees_its_slot_and_is_abandoned_after_half_a_day(bool canBeEnded)
     {
         await using var run = Create(Endless(canBeEnded));
-        var item = new WorkItem(_lab.Points.Layout.Cluster, WorkKind.Check, _lab.Points.Clock.GetUtcNow());
+        var item = new WorkItem(_fixture.Points.Layout.Cluster, WorkKind.Check, _fixture.Points.Clock.GetUtcNow());
         var place = run.RunAsync(item, CancellationToken.None);
         await PassUntilAsync("its place is free", () => place.IsCompleted);
 
@@ -97,7 +97,7 @@ public sealed class WorkRunTests : IDisposable
     public async Task A_progressing_job_keeps_its_slot_and_is_abandoned_after_half_a_day()
     {
         await using var run = Create(Endless(canBeEnded: true));
-        var item = new WorkItem(_lab.Points.Layout.Cluster, WorkKind.Check, _lab.Points.Clock.GetUtcNow());
+        var item = new WorkItem(_fixture.Points.Layout.Cluster, WorkKind.Check, _fixture.Points.Clock.GetUtcNow());
         var place = run.RunAsync(item, CancellationToken.None);
         await PassUntilAsync(
             "it is given up",
@@ -118,14 +118,14 @@ public sealed class WorkRunTests : IDisposable
         var end = new TaskCompletionSource();
         var proof = new ScriptedWork(WorkKind.Prove, (_, token) => end.Task.WaitAsync(token));
         await using var run = Create(proof, Endless(canBeEnded: true, WorkKind.Drill));
-        var item = new WorkItem(_lab.Points.Layout.Cluster, WorkKind.Prove, _lab.Points.Clock.GetUtcNow());
+        var item = new WorkItem(_fixture.Points.Layout.Cluster, WorkKind.Prove, _fixture.Points.Clock.GetUtcNow());
         var first = run.RunAsync(item, CancellationToken.None);
         await PassUntilAsync("the place of the proof is free", () => first.IsCompleted);
         await Assert.ThrowsAsync<LeaseHeldException>(() => first);
 
         var second = run.RunAsync(item with { Kind = WorkKind.Drill }, CancellationToken.None);
-        var later = _lab.Points.Clock.GetUtcNow().AddHours(2);
-        await PassUntilAsync("hours have passed", () => _lab.Points.Clock.GetUtcNow() > later);
+        var later = _fixture.Points.Clock.GetUtcNow().AddHours(2);
+        await PassUntilAsync("hours have passed", () => _fixture.Points.Clock.GetUtcNow() > later);
         Assert.False(second.IsCompleted);
 
         end.SetResult();
@@ -146,12 +146,12 @@ public sealed class WorkRunTests : IDisposable
             }
         );
         await using var run = Create(proof);
-        var item = new WorkItem(_lab.Points.Layout.Cluster, WorkKind.Prove, _lab.Points.Clock.GetUtcNow());
+        var item = new WorkItem(_fixture.Points.Layout.Cluster, WorkKind.Prove, _fixture.Points.Clock.GetUtcNow());
         var place = run.RunAsync(item, CancellationToken.None);
         await PassUntilAsync("its place is free", () => place.IsCompleted);
         await Assert.ThrowsAsync<LeaseHeldException>(() => place);
         await Assert.ThrowsAsync<LeaseHeldException>(() => run.RunAsync(item, CancellationToken.None));
-        var now = item with { DueAt = _lab.Points.Clock.GetUtcNow() };
+        var now = item with { DueAt = _fixture.Points.Clock.GetUtcNow() };
         await Assert.ThrowsAsync<LeaseHeldException>(() => run.RunAsync(now, CancellationToken.None));
 
         // it leaves no record in the store, as when a program needed for a full proof is missing
@@ -177,7 +177,7 @@ public sealed class WorkRunTests : IDisposable
             }
         );
         var run = Create(work);
-        var item = new WorkItem(_lab.Points.Layout.Cluster, WorkKind.Check, _lab.Points.Clock.GetUtcNow());
+        var item = new WorkItem(_fixture.Points.Layout.Cluster, WorkKind.Check, _fixture.Points.Clock.GetUtcNow());
         var place = run.RunAsync(item, CancellationToken.None);
         await PassUntilAsync("its place is free", () => place.IsCompleted);
         await Assert.ThrowsAsync<LeaseHeldException>(() => place);
@@ -194,8 +194,8 @@ public sealed class WorkRunTests : IDisposable
     [Fact]
     public void A_finding_that_repeats_every_night_is_kept_in_memory_once()
     {
-        var now = _lab.Points.Clock.GetUtcNow();
-        var item = new WorkItem(_lab.Points.Layout.Cluster, WorkKind.Backup, now);
+        var now = _fixture.Points.Clock.GetUtcNow();
+        var item = new WorkItem(_fixture.Points.Layout.Cluster, WorkKind.Backup, now);
         for (var night = 0; night < 2; night++)
         {
             Finding[] findings = [new(Severity.Notice, "objects.leak", $"{item.Cluster}", "a password")];
@@ -205,7 +205,7 @@ public sealed class WorkRunTests : IDisposable
         Assert.Same(_board.Ended[0].Result.Findings[0], _board.Ended[1].Result.Findings[0]);
     }
 
-    public void Dispose() => _lab.Dispose();
+    public void Dispose() => _fixture.Dispose();
 
     private static ScriptedWork Endless(bool canBeEnded, WorkKind kind = WorkKind.Check) =>
         new(kind, (_, token) => Task.Delay(Timeout.InfiniteTimeSpan, canBeEnded ? token : CancellationToken.None));
@@ -218,7 +218,7 @@ public sealed class WorkRunTests : IDisposable
             _ =>
             {
                 var isSo = condition();
-                _lab.Points.Clock.Advance(TimeSpan.FromMinutes(10));
+                _fixture.Points.Clock.Advance(TimeSpan.FromMinutes(10));
                 return Task.FromResult(isSo);
             },
             CancellationToken.None
@@ -230,7 +230,7 @@ public sealed class WorkRunTests : IDisposable
             new WorkRegistry(works),
             _protection,
             _board,
-            _lab.Points.Clock,
+            _fixture.Points.Clock,
             NullLogger<WorkRun>.Instance
         );
 }

@@ -11,9 +11,9 @@ public sealed class ClusterTimesTests
     [Fact]
     public void A_check_is_due_even_for_a_cluster_that_only_another_instance_knows()
     {
-        using var lab = new ProgramLab("cluster-times");
-        var configuration = DrConfiguration.Read(lab.PathOf("dr.yaml"), _ => null);
-        var now = lab.Points.Clock.GetUtcNow();
+        using var fixture = new ProgramFixture("cluster-times");
+        var configuration = DrConfiguration.Read(fixture.PathOf("dr.yaml"), _ => null);
+        var now = fixture.Points.Clock.GetUtcNow();
 
         var check = ClusterTimes.WorkOf(new TriggerKey($"{WorkKind.Check}", "new-one"), now, configuration);
 

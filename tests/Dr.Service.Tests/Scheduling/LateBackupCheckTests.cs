@@ -9,7 +9,7 @@ namespace Dr.Service.Tests.Scheduling;
 
 public sealed class LateBackupCheckTests : IDisposable
 {
-    private readonly PointLab _points = new();
+    private readonly PointFixture _points = new();
 
     [Theory]
     // a second backup after a damaged one

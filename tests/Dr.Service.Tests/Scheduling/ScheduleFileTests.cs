@@ -15,7 +15,7 @@ public sealed class ScheduleFileTests
     public async Task A_file_whose_check_was_interrupted_is_not_set_aside()
     {
         using var folder = TestFolder.Create("schedule-file");
-        using var alerts = new AlertLab();
+        using var alerts = new AlertFixture();
         var path = folder.File("schedule.db");
         var file = new ScheduleFile(path, Keep, alerts.Dispatcher, NullLogger<ScheduleFile>.Instance);
 
@@ -35,7 +35,7 @@ public sealed class ScheduleFileTests
     public async Task A_file_that_cannot_be_recreated_under_a_running_service_is_reported()
     {
         using var folder = TestFolder.Create("schedule-file");
-        using var alerts = new AlertLab();
+        using var alerts = new AlertFixture();
         // why: root can write anywhere, but cannot create a database at the path of a folder
         var file = new ScheduleFile(folder.Path, _ => { }, alerts.Dispatcher, NullLogger<ScheduleFile>.Instance);
 

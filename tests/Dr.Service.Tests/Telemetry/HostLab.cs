@@ -19,9 +19,9 @@ internal sealed class HostLab : IAsyncDisposable
     private readonly StringBuilder _log = new();
     private readonly HttpClient _client = new();
 
-    public HostLab(string name) => Programs = new ProgramLab(name);
+    public HostLab(string name) => Programs = new ProgramFixture(name);
 
-    public ProgramLab Programs { get; }
+    public ProgramFixture Programs { get; }
 
     public WebApplication Host { get; private set; } = null!;
 

@@ -96,7 +96,7 @@ public sealed class SecrecyTests
         Environment.SetEnvironmentVariable("AWS_SECRET_ACCESS_KEY", $"{Canary}-key");
         Environment.SetEnvironmentVariable("AWS_SESSION_TOKEN", $"{Canary}-session");
         await using var server = await HttpRecorder.StartAsync();
-        using var lab = new ProgramLab("secrecy-work");
+        using var lab = new ProgramFixture("secrecy-work");
         lab.WriteSecret("password", $"{Canary}-password\n");
         lab.Reconfigure(from, to.Replace("SERVER", server.Url));
         lab.Reconfigure("state: state", "state: state\nservice: {listen: 'http://127.0.0.1:0'}");
@@ -125,7 +125,7 @@ public sealed class SecrecyTests
     [Fact]
     public async Task The_shared_database_password_is_not_revealed_when_the_service_runs_without_the_database()
     {
-        using var lab = new ProgramLab("secrecy-alone");
+        using var lab = new ProgramFixture("secrecy-alone");
         lab.WriteSecret("database", $"Host=127.0.0.1;Port=1;Username=dr;Password={Canary}");
         lab.Reconfigure("state: state", "state: state\nservice: {listen: 'http://127.0.0.1:0', database: database}");
         await using var service = ServiceProcess.Start("dr-service.dll", lab.Folder, "run");
@@ -144,7 +144,7 @@ public sealed class SecrecyTests
     [Fact]
     public async Task The_shared_database_password_is_not_revealed_when_the_service_cannot_read_it()
     {
-        using var lab = new ProgramLab("secrecy-database");
+        using var lab = new ProgramFixture("secrecy-database");
         lab.WriteSecret("database", $"Host=127.0.0.1;Pasword={Canary}");
         lab.Reconfigure("state: state", "state: state\nservice: {database: database}");
         lab.Variables["DR_DEBUG"] = "1";

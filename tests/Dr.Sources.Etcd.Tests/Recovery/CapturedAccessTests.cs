@@ -19,12 +19,12 @@ public sealed class CapturedAccessTests
     [Fact]
     public async Task A_cluster_with_TLS_and_passwords_is_restored_without_client_certificates_and_not_silently_without_TLS()
     {
-        using var points = new PointLab();
+        using var points = new PointFixture();
         await using var plain = await EtcdCluster.StartAsync(
             new() { Members = 1, Authentication = true },
             Cancellation
         );
-        await using var first = new RestoreLab(EtcdVersion.V35, size: 1);
+        await using var first = new RestoreFixture(EtcdVersion.V35, size: 1);
         var files = Secure(first, plain.PasswordFile!);
         var original = await CaptureAsync(points, CaptureScenario.ConnectionTo(plain));
         await plain.KillMemberAsync(0, Cancellation);
@@ -36,7 +36,7 @@ public sealed class CapturedAccessTests
         var source = await CaptureAsync(points, withCertificate);
         await first.KillAsync(0);
 
-        await using var second = new RestoreLab(
+        await using var second = new RestoreFixture(
             EtcdVersion.V35,
             $"user: root\npasswordFile: {plain.PasswordFile}",
             size: 1
@@ -64,28 +64,28 @@ public sealed class CapturedAccessTests
     [Fact]
     public async Task A_point_records_the_command_line_and_a_restore_waits_for_its_election_timeout()
     {
-        using var points = new PointLab();
+        using var points = new PointFixture();
         await using var cluster = await EtcdCluster.StartAsync(new() { Members = 1, Tls = true }, Cancellation);
         var source = await CaptureAsync(points, CaptureScenario.ConnectionTo(cluster));
-        await using var lab = new RestoreLab(EtcdVersion.V35, "extraArguments: [--election-timeout=20000]", size: 1);
+        await using var fixture = new RestoreFixture(EtcdVersion.V35, "extraArguments: [--election-timeout=20000]", size: 1);
 
-        var (facts, plan) = (EtcdSourceFacts.Of(source.Point.Manifest), await lab.PlanAsync(source, Cancellation));
-        Secure(lab, "/password");
-        var refusal = await Assert.ThrowsAsync<DrException>(() => lab.PlanAsync(source, Cancellation));
+        var (facts, plan) = (EtcdSourceFacts.Of(source.Point.Manifest), await fixture.PlanAsync(source, Cancellation));
+        Secure(fixture, "/password");
+        var refusal = await Assert.ThrowsAsync<DrException>(() => fixture.PlanAsync(source, Cancellation));
 
         Assert.Equal(cluster.Certificates!.ServerCertificateFile, facts.Members[0].Service!.Get("cert-file"));
         Assert.True(facts.ClientCertAuth);
-        Assert.Equal(TimeSpan.FromSeconds(140), lab.Setup.ReadyWithinFor(plan));
+        Assert.Equal(TimeSpan.FromSeconds(140), fixture.Setup.ReadyWithinFor(plan));
         Assert.Contains("etcd.clientTls", refusal.Hint, StringComparison.Ordinal);
     }
 
-    private static EtcdConnectionOptions EtcdConnectionsOf(RestoreLab lab) =>
-        Etcd.Recovery.EtcdConnections.Options(lab.Inventory.RequiredEtcd, TimeSpan.FromSeconds(30));
+    private static EtcdConnectionOptions EtcdConnectionsOf(RestoreFixture fixture) =>
+        Etcd.Recovery.EtcdConnections.Options(fixture.Inventory.RequiredEtcd, TimeSpan.FromSeconds(30));
 
-    private static TestCertificates Secure(RestoreLab lab, string passwordFile)
+    private static TestCertificates Secure(RestoreFixture fixture, string passwordFile)
     {
-        var files = TestCertificates.Create(Directory.CreateDirectory(lab.File("tls")).FullName, [lab.Address(1)]);
-        lab.Configure(
+        var files = TestCertificates.Create(Directory.CreateDirectory(fixture.File("tls")).FullName, [fixture.Address(1)]);
+        fixture.Configure(
             $"tls: {{ca: {files.AuthorityFile}, certificate: {files.ServerCertificateFile}, key: {files.ServerKeyFile}}}\n"
                 + $"clientTls: {{ca: {files.AuthorityFile}}}\nuser: root\npasswordFile: {passwordFile}"
         );
@@ -93,7 +93,7 @@ public sealed class CapturedAccessTests
     }
 
     private static async Task<RestoreSource.FromPoint> CaptureAsync(
-        PointLab points,
+        PointFixture points,
         EtcdConnectionOptions connection
     ) =>
         new(

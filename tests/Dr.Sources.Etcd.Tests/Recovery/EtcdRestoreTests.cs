@@ -25,15 +25,15 @@ public sealed class EtcdRestoreTests(EtcdSourceFixture source)
     [Fact]
     public async Task Five_members_are_restored_at_once_from_a_file_of_stock_etcdctl()
     {
-        await using var lab = new RestoreLab(EtcdVersion.V35);
+        await using var fixture = new RestoreFixture(EtcdVersion.V35);
 
-        var report = await lab.RunAsync(File35, Cancellation);
+        var report = await fixture.RunAsync(File35, Cancellation);
 
         AssertWhole(report);
         Assert.Equal(EtcdSourceFixture.Keys, report.Etcd!.Keys);
         Assert.Empty(report.MustBeRestarted);
         Assert.True(report.Etcd!.RevisionAfter >= report.Etcd!.RevisionBefore + BumpRule.WhenUnknown);
-        Assert.False(File.Exists(HostSteps.ClaimFile(lab.Inventory.Hosts[0])));
+        Assert.False(File.Exists(HostSteps.ClaimFile(fixture.Inventory.Hosts[0])));
         Assert.True(File.Exists(source.File35));
     }
 
@@ -43,9 +43,9 @@ public sealed class EtcdRestoreTests(EtcdSourceFixture source)
     [InlineData(7)]
     public async Task The_inventory_decides_how_many_members_there_are(int size)
     {
-        await using var lab = new RestoreLab(EtcdVersion.V35, size: size);
+        await using var fixture = new RestoreFixture(EtcdVersion.V35, size: size);
 
-        var report = await lab.RunAsync(File35, Cancellation);
+        var report = await fixture.RunAsync(File35, Cancellation);
 
         Assert.Equal((size, size), (report.Etcd!.Members, report.Etcd!.Healthy));
         Assert.Equal(EtcdSourceFixture.Keys, report.Etcd!.Keys);
@@ -54,7 +54,7 @@ public sealed class EtcdRestoreTests(EtcdSourceFixture source)
     [Fact]
     public async Task A_sealed_point_of_a_destroyed_cluster_restores_five_members_with_the_recorded_data()
     {
-        using var points = new PointLab();
+        using var points = new PointFixture();
         await using var cluster = await EtcdCluster.StartAsync(new EtcdClusterOptions(), Cancellation);
         await cluster.Gateway.LoadAsync(KubernetesKeys.Generate(300), cancellationToken: Cancellation);
         var revision = await cluster.Gateway.RevisionAsync(Cancellation);
@@ -63,27 +63,27 @@ public sealed class EtcdRestoreTests(EtcdSourceFixture source)
         );
         await cluster.DestroyAsync(Cancellation);
 
-        await using var lab = new RestoreLab(EtcdVersion.V35);
+        await using var fixture = new RestoreFixture(EtcdVersion.V35);
         var restore = new RestoreSource.FromPoint(
             point,
             new PointReader(points.Store, points.Layout, [points.Identity])
         );
 
-        var report = await lab.RunAsync(restore, Cancellation);
+        var report = await fixture.RunAsync(restore, Cancellation);
 
         AssertWhole(report);
         Assert.Equal(300, report.Etcd!.Keys);
         Assert.True(report.Etcd!.RevisionAfter >= revision + BumpRule.Least);
         Assert.DoesNotContain(report.Findings, finding => finding.Code == "etcd.old-members-unknown");
-        Assert.Empty(Directory.GetFiles(Path.Combine(lab.Setup.RunsFolder, report.Run.ToString()), "snapshot*"));
+        Assert.Empty(Directory.GetFiles(Path.Combine(fixture.Setup.RunsFolder, report.Run.ToString()), "snapshot*"));
     }
 
     [Fact]
     public async Task A_client_that_cached_the_old_revision_is_forced_to_relist_and_then_misses_nothing()
     {
-        await using var lab = new RestoreLab(EtcdVersion.V35);
-        await lab.RunAsync(File35, Cancellation);
-        using var client = lab.Connect(2);
+        await using var fixture = new RestoreFixture(EtcdVersion.V35);
+        await fixture.RunAsync(File35, Cancellation);
+        using var client = fixture.Connect(2);
 
         var refused = await FirstAsync(client, source.Revision35 + 1);
         var all = new RangeRequest
@@ -108,10 +108,10 @@ public sealed class EtcdRestoreTests(EtcdSourceFixture source)
     [Fact, Slow]
     public async Task Without_the_flags_of_newer_tools_the_report_lists_what_must_be_restarted()
     {
-        await using var lab = new RestoreLab(EtcdVersion.V34);
+        await using var fixture = new RestoreFixture(EtcdVersion.V34);
 
-        await EtcdSourceFixture.CaptureAsync(EtcdVersion.V34, lab.File("3.4.db"));
-        var report = await lab.RunAsync(new RestoreSource.FromFile(lab.File("3.4.db")), Cancellation);
+        await EtcdSourceFixture.CaptureAsync(EtcdVersion.V34, fixture.File("3.4.db"));
+        var report = await fixture.RunAsync(new RestoreSource.FromFile(fixture.File("3.4.db")), Cancellation);
 
         AssertWhole(report);
         Assert.Contains(
@@ -124,29 +124,29 @@ public sealed class EtcdRestoreTests(EtcdSourceFixture source)
     [Fact]
     public async Task Members_with_TLS_are_started_and_verified_with_the_inventorys_certificates()
     {
-        await using var lab = new RestoreLab(EtcdVersion.V35);
+        await using var fixture = new RestoreFixture(EtcdVersion.V35);
         var files = TestCertificates.Create(
-            Directory.CreateDirectory(lab.File("tls")).FullName,
-            Enumerable.Range(1, 5).Select(lab.Address)
+            Directory.CreateDirectory(fixture.File("tls")).FullName,
+            Enumerable.Range(1, 5).Select(fixture.Address)
         );
-        lab.Configure(
+        fixture.Configure(
             $"tls: {{ca: {files.AuthorityFile}, certificate: {files.ServerCertificateFile}, key: {files.ServerKeyFile}}}\n"
                 + $"clientTls: {{ca: {files.AuthorityFile}, certificate: {files.CertificateFile}, key: {files.KeyFile}}}"
         );
 
-        AssertWhole(await lab.RunAsync(File35, Cancellation));
-        Assert.All(lab.Inventory.RequiredEtcd.Members, member => Assert.Equal("https", member.ClientUrl.Scheme));
+        AssertWhole(await fixture.RunAsync(File35, Cancellation));
+        Assert.All(fixture.Inventory.RequiredEtcd.Members, member => Assert.Equal("https", member.ClientUrl.Scheme));
     }
 
     [Fact]
     public async Task A_member_that_cannot_start_leaves_a_degraded_cluster_that_a_resume_repairs()
     {
-        await using var lab = new RestoreLab(EtcdVersion.V35);
-        lab.Script("etcd", """case "$*" in *--name=etcd-3*) echo "no such luck" >&2; exit 1;; esac""");
+        await using var fixture = new RestoreFixture(EtcdVersion.V35);
+        fixture.Script("etcd", """case "$*" in *--name=etcd-3*) echo "no such luck" >&2; exit 1;; esac""");
 
-        var degraded = await lab.RunAsync(File35, Cancellation);
-        lab.Script("etcd", "");
-        var whole = await lab.ResumeAsync(degraded.Run, File35, Cancellation);
+        var degraded = await fixture.RunAsync(File35, Cancellation);
+        fixture.Script("etcd", "");
+        var whole = await fixture.ResumeAsync(degraded.Run, File35, Cancellation);
 
         Assert.Equal(ErrorCode.Degraded, degraded.Outcome);
         Assert.Equal((4, 5), (degraded.Etcd!.Healthy, degraded.Etcd!.Members));
@@ -160,38 +160,38 @@ public sealed class EtcdRestoreTests(EtcdSourceFixture source)
     [Fact]
     public async Task Two_members_of_five_are_not_a_quorum_and_a_resume_finishes_after_the_cause_is_fixed()
     {
-        await using var lab = new RestoreLab(EtcdVersion.V35);
-        lab.Script("etcd", """case "$*" in *--name=etcd-[345]*) exit 1;; esac""");
-        lab.Configure(setup => setup with { ReadyWithin = TimeSpan.FromSeconds(1) });
+        await using var fixture = new RestoreFixture(EtcdVersion.V35);
+        fixture.Script("etcd", """case "$*" in *--name=etcd-[345]*) exit 1;; esac""");
+        fixture.Configure(setup => setup with { ReadyWithin = TimeSpan.FromSeconds(1) });
 
-        var error = await Assert.ThrowsAsync<DrException>(() => lab.RunAsync(File35, Cancellation));
-        lab.Script("etcd", "");
-        lab.Configure(setup => setup with { ReadyWithin = TimeSpan.FromSeconds(60) });
-        var whole = await lab.ResumeAsync(lab.LastRun, File35, Cancellation);
+        var error = await Assert.ThrowsAsync<DrException>(() => fixture.RunAsync(File35, Cancellation));
+        fixture.Script("etcd", "");
+        fixture.Configure(setup => setup with { ReadyWithin = TimeSpan.FromSeconds(60) });
+        var whole = await fixture.ResumeAsync(fixture.LastRun, File35, Cancellation);
 
         Assert.Contains("etcd/quorum", error.Message, StringComparison.Ordinal);
-        Assert.Contains($"dr-restore resume {lab.LastRun}", error.Hint, StringComparison.Ordinal);
+        Assert.Contains($"dr-restore resume {fixture.LastRun}", error.Hint, StringComparison.Ordinal);
         AssertWhole(whole);
     }
 
     [Fact]
     public async Task A_cluster_that_dies_before_verification_is_reported_and_a_resume_verifies_it()
     {
-        await using var lab = new RestoreLab(EtcdVersion.V35, size: 1);
-        lab.OnEvent = happened =>
+        await using var fixture = new RestoreFixture(EtcdVersion.V35, size: 1);
+        fixture.OnEvent = happened =>
         {
             if (happened is { Step: EtcdSteps.Verify, Kind: RunEventKind.Started })
             {
-                lab.OnEvent = _ => { };
-                lab.KillAsync(0).GetAwaiter().GetResult();
+                fixture.OnEvent = _ => { };
+                fixture.KillAsync(0).GetAwaiter().GetResult();
             }
         };
 
-        var dead = await Assert.ThrowsAsync<DrException>(() => lab.RunAsync(File35, Cancellation));
-        var report = await lab.ResumeAsync(lab.LastRun, File35, Cancellation);
+        var dead = await Assert.ThrowsAsync<DrException>(() => fixture.RunAsync(File35, Cancellation));
+        var report = await fixture.ResumeAsync(fixture.LastRun, File35, Cancellation);
 
         Assert.Contains("only 0 of 1 members are healthy", dead.Message, StringComparison.Ordinal);
-        Assert.Contains($"dr-restore resume {lab.LastRun}", dead.Hint, StringComparison.Ordinal);
+        Assert.Contains($"dr-restore resume {fixture.LastRun}", dead.Hint, StringComparison.Ordinal);
         Assert.Equal((1, 1), (report.Etcd!.Healthy, report.Etcd!.Members));
         Assert.NotNull(report.Etcd!.Hash);
     }

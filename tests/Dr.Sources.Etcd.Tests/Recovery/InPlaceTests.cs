@@ -15,10 +15,10 @@ namespace Dr.Sources.Etcd.Tests.Recovery;
 
 /// <summary>Restores onto the machines of the old cluster.</summary>
 [Collection(RestoreCollection.Name)]
-public sealed class InPlaceTests(EtcdSourceFixture source, LivingLab shared) : IClassFixture<LivingLab>, IAsyncLifetime
+public sealed class InPlaceTests(EtcdSourceFixture source, LivingFixture shared) : IClassFixture<LivingFixture>, IAsyncLifetime
 {
     private static readonly ByteString s_later = ByteString.CopyFromUtf8("/registry/later");
-    private RestoreLab _lab = null!;
+    private RestoreFixture _fixture = null!;
 
     private static CancellationToken Cancellation => TestContext.Current.CancellationToken;
 
@@ -26,8 +26,8 @@ public sealed class InPlaceTests(EtcdSourceFixture source, LivingLab shared) : I
 
     public async ValueTask InitializeAsync()
     {
-        _lab = await shared.GetAsync(Cancellation);
-        using var client = _lab.Connect(1);
+        _fixture = await shared.GetAsync(Cancellation);
+        using var client = _fixture.Connect(1);
         await client.PutAsync(new PutRequest { Key = s_later, Value = s_later }, Cancellation);
     }
 
@@ -36,19 +36,19 @@ public sealed class InPlaceTests(EtcdSourceFixture source, LivingLab shared) : I
     [Fact]
     public async Task A_running_cluster_is_refused_until_accepted_and_then_rolled_back_with_its_old_data_kept()
     {
-        var refused = await Assert.ThrowsAsync<DrException>(() => _lab.RunAsync(File35, Cancellation));
+        var refused = await Assert.ThrowsAsync<DrException>(() => _fixture.RunAsync(File35, Cancellation));
         Assert.Equal(1, await CountAsync(4, s_later));
 
-        _lab.Configure(setup => setup with { InPlace = true });
+        _fixture.Configure(setup => setup with { InPlace = true });
         await using var proxy = AnotherAddress();
-        var report = await _lab.RunAsync(File35, Cancellation);
+        var report = await _fixture.RunAsync(File35, Cancellation);
 
         Assert.Contains("--in-place", refused.Hint, StringComparison.Ordinal);
         Assert.False(report.Degraded, string.Join("\n", report.Findings));
         Assert.Equal(5, report.Etcd!.Healthy);
         Assert.Equal(0, await CountAsync(4, s_later));
         Assert.Equal(5, report.Findings.Count(finding => finding.Code == "etcd.data-kept" && finding.Hint.Length > 0));
-        foreach (var member in _lab.Inventory.RequiredEtcd.Members)
+        foreach (var member in _fixture.Inventory.RequiredEtcd.Members)
         {
             Assert.True(File.Exists(Path.Combine(member.KeptBeside(report.Run), "member/snap/db")));
         }
@@ -57,11 +57,11 @@ public sealed class InPlaceTests(EtcdSourceFixture source, LivingLab shared) : I
     [Fact, Slow]
     public async Task Without_a_quorum_all_members_are_restored_from_the_best_survivor()
     {
-        await _lab.LoseAsync(0, 1, 2);
-        _lab.Configure(setup => setup with { InPlace = true });
+        await _fixture.LoseAsync(0, 1, 2);
+        _fixture.Configure(setup => setup with { InPlace = true });
 
         var survivor = await SaveAsync();
-        var report = await _lab.RunAsync(survivor, Cancellation);
+        var report = await _fixture.RunAsync(survivor, Cancellation);
 
         Assert.False(report.Degraded, string.Join("\n", report.Findings));
         Assert.Equal(5, report.Etcd!.Healthy);
@@ -73,14 +73,14 @@ public sealed class InPlaceTests(EtcdSourceFixture source, LivingLab shared) : I
     [Fact, Slow]
     public async Task Survivors_that_no_longer_respond_are_read_from_disk()
     {
-        await _lab.LoseAsync(0, 1, 2);
+        await _fixture.LoseAsync(0, 1, 2);
         var kept = await SaveAsync();
-        await Task.WhenAll(_lab.StopAsync(3), _lab.StopAsync(4));
-        _lab.Configure(setup => setup with { InPlace = true });
+        await Task.WhenAll(_fixture.StopAsync(3), _fixture.StopAsync(4));
+        _fixture.Configure(setup => setup with { InPlace = true });
 
         var refused = await Assert.ThrowsAsync<DrException>(SaveAsync);
-        File.Copy(Path.Combine(_lab.DataDirectory(3), "member/snap/db"), _lab.File("survivor.db"));
-        var report = await _lab.RunAsync(new RestoreSource.FromFile(_lab.File("survivor.db")), Cancellation);
+        File.Copy(Path.Combine(_fixture.DataDirectory(3), "member/snap/db"), _fixture.File("survivor.db"));
+        var report = await _fixture.RunAsync(new RestoreSource.FromFile(_fixture.File("survivor.db")), Cancellation);
 
         Assert.Contains(kept.Path, refused.Hint, StringComparison.Ordinal);
         Assert.Contains("member/snap/db", refused.Hint, StringComparison.Ordinal);
@@ -92,13 +92,13 @@ public sealed class InPlaceTests(EtcdSourceFixture source, LivingLab shared) : I
     [Fact]
     public async Task A_snapshot_that_cannot_be_staged_leaves_the_running_cluster_intact()
     {
-        _lab.Configure(setup => setup with { InPlace = true });
-        File.Copy(source.File35, _lab.File("given.db"));
-        var given = new RestoreSource.FromFile(_lab.File("given.db"));
-        var plan = await _lab.PlanAsync(given, Cancellation);
+        _fixture.Configure(setup => setup with { InPlace = true });
+        File.Copy(source.File35, _fixture.File("given.db"));
+        var given = new RestoreSource.FromFile(_fixture.File("given.db"));
+        var plan = await _fixture.PlanAsync(given, Cancellation);
         await File.AppendAllTextAsync(given.Path, "more", Cancellation);
 
-        await Assert.ThrowsAsync<DrException>(() => _lab.Restore.RunAsync(plan, given, Cancellation));
+        await Assert.ThrowsAsync<DrException>(() => _fixture.Restore.RunAsync(plan, given, Cancellation));
 
         Assert.Equal(1, await CountAsync(4, s_later));
     }
@@ -106,18 +106,18 @@ public sealed class InPlaceTests(EtcdSourceFixture source, LivingLab shared) : I
     [Fact]
     public async Task A_run_that_never_claimed_its_hosts_cannot_be_resumed_over_the_result_of_another_run()
     {
-        _lab.Configure(setup => setup with { InPlace = true });
-        var claim = HostSteps.ClaimFile(_lab.Inventory.Hosts[0]);
+        _fixture.Configure(setup => setup with { InPlace = true });
+        var claim = HostSteps.ClaimFile(_fixture.Inventory.Hosts[0]);
         var other = new HostClaim(
             RunId.Parse("run-20261122T031000Z-7f3a9c"),
             TimeProvider.System.GetUtcNow(),
             "desk-1"
         );
         await File.WriteAllTextAsync(claim, other.ToText(), Cancellation);
-        await Assert.ThrowsAsync<LeaseHeldException>(() => _lab.RunAsync(File35, Cancellation));
+        await Assert.ThrowsAsync<LeaseHeldException>(() => _fixture.RunAsync(File35, Cancellation));
         File.Delete(claim);
 
-        var refused = await Assert.ThrowsAsync<DrException>(() => _lab.ResumeAsync(_lab.LastRun, File35, Cancellation));
+        var refused = await Assert.ThrowsAsync<DrException>(() => _fixture.ResumeAsync(_fixture.LastRun, File35, Cancellation));
 
         Assert.Contains("never claimed its hosts", refused.Message, StringComparison.Ordinal);
         Assert.Equal(1, await CountAsync(4, s_later));
@@ -126,15 +126,15 @@ public sealed class InPlaceTests(EtcdSourceFixture source, LivingLab shared) : I
     [Fact, Slow]
     public async Task A_restore_from_a_survivor_is_refused_if_the_survivors_have_or_regain_a_quorum()
     {
-        await _lab.LoseAsync(0);
-        await _lab.LoseAsync(1);
+        await _fixture.LoseAsync(0);
+        await _fixture.LoseAsync(1);
         var refused = await Assert.ThrowsAsync<DrException>(SaveAsync);
-        await _lab.StopAsync(2);
+        await _fixture.StopAsync(2);
         var survivor = await SaveAsync();
         await StartAgainAsync(2);
-        _lab.Configure(setup => setup with { InPlace = true });
+        _fixture.Configure(setup => setup with { InPlace = true });
 
-        var late = await Assert.ThrowsAsync<DrException>(() => _lab.RunAsync(survivor, Cancellation));
+        var late = await Assert.ThrowsAsync<DrException>(() => _fixture.RunAsync(survivor, Cancellation));
 
         Assert.Equal(ErrorCode.Usage, refused.Code);
         Assert.Contains("dr-restore replace", refused.Hint, StringComparison.Ordinal);
@@ -145,17 +145,17 @@ public sealed class InPlaceTests(EtcdSourceFixture source, LivingLab shared) : I
     [Fact, Slow]
     public async Task Foreign_data_in_an_emptied_directory_is_not_mistaken_for_restored_data()
     {
-        _lab.Configure(setup => setup with { InPlace = true });
-        _lab.Script("etcdutl", """case "$*" in *--name=etcd-4*) exit 1;; esac""");
+        _fixture.Configure(setup => setup with { InPlace = true });
+        _fixture.Script("etcdutl", """case "$*" in *--name=etcd-4*) exit 1;; esac""");
         await using var proxy = AnotherAddress();
-        await Assert.ThrowsAsync<DrException>(() => _lab.RunAsync(File35, Cancellation));
-        _lab.Script("etcdutl", "");
-        var run = _lab.LastRun;
-        Directory.CreateDirectory(Path.Combine(_lab.DataDirectory(3), "member"));
+        await Assert.ThrowsAsync<DrException>(() => _fixture.RunAsync(File35, Cancellation));
+        _fixture.Script("etcdutl", "");
+        var run = _fixture.LastRun;
+        Directory.CreateDirectory(Path.Combine(_fixture.DataDirectory(3), "member"));
 
-        var refused = await Assert.ThrowsAsync<DrException>(() => _lab.ResumeAsync(run, File35, Cancellation));
-        Directory.Delete(_lab.DataDirectory(3), recursive: true);
-        var report = await _lab.ResumeAsync(run, File35, Cancellation);
+        var refused = await Assert.ThrowsAsync<DrException>(() => _fixture.ResumeAsync(run, File35, Cancellation));
+        Directory.Delete(_fixture.DataDirectory(3), recursive: true);
+        var report = await _fixture.ResumeAsync(run, File35, Cancellation);
 
         Assert.Contains("holds data again", refused.Message, StringComparison.Ordinal);
         Assert.Equal(5, report.Etcd!.Healthy);
@@ -170,9 +170,9 @@ public sealed class InPlaceTests(EtcdSourceFixture source, LivingLab shared) : I
         int times
     )
     {
-        _lab.Configure(setup => setup with { InPlace = true });
+        _fixture.Configure(setup => setup with { InPlace = true });
         var run = await StoppedAsync(File35, action, times);
-        foreach (var member in _lab.Inventory.RequiredEtcd.Members)
+        foreach (var member in _fixture.Inventory.RequiredEtcd.Members)
         {
             if (Directory.Exists(member.DataDirectory))
             {
@@ -183,7 +183,7 @@ public sealed class InPlaceTests(EtcdSourceFixture source, LivingLab shared) : I
         }
 
         await Task.WhenAll(Enumerable.Range(0, 5).Select(StartAgainAsync));
-        var refused = await Assert.ThrowsAsync<DrException>(() => _lab.ResumeAsync(run, File35, Cancellation));
+        var refused = await Assert.ThrowsAsync<DrException>(() => _fixture.ResumeAsync(run, File35, Cancellation));
 
         Assert.Contains("undone by hand", refused.Message, StringComparison.Ordinal);
         Assert.Contains("claim.json", refused.Hint, StringComparison.Ordinal);
@@ -193,13 +193,13 @@ public sealed class InPlaceTests(EtcdSourceFixture source, LivingLab shared) : I
     [Fact, Slow]
     public async Task Restored_members_started_by_another_tool_are_not_mistaken_for_a_quorum_of_survivors()
     {
-        await _lab.LoseAsync(0, 1, 2);
-        _lab.Configure(setup => setup with { InPlace = true });
+        await _fixture.LoseAsync(0, 1, 2);
+        _fixture.Configure(setup => setup with { InPlace = true });
         var survivor = await SaveAsync();
         var run = await StoppedAsync(survivor);
         await Task.WhenAll(Enumerable.Range(0, 3).Select(StartAgainAsync));
 
-        var report = await _lab.ResumeAsync(run, survivor, Cancellation);
+        var report = await _fixture.ResumeAsync(run, survivor, Cancellation);
 
         Assert.Equal(5, report.Etcd!.Healthy);
         Assert.Equal(1, await CountAsync(3, s_later));
@@ -208,18 +208,18 @@ public sealed class InPlaceTests(EtcdSourceFixture source, LivingLab shared) : I
     /// <summary>A proxy to a member, as if the member advertised a different address from the one in the inventory.</summary>
     private FaultProxy AnotherAddress()
     {
-        var proxy = FaultProxy.Before(_lab.Address(5), 2379);
-        _lab.Configure($"oldEndpoints: [\"http://{proxy.Address}\"]");
+        var proxy = FaultProxy.Before(_fixture.Address(5), 2379);
+        _fixture.Configure($"oldEndpoints: [\"http://{proxy.Address}\"]");
         return proxy;
     }
 
     /// <summary>A run that ended before any member was started; by default, when all but the fourth had their data.</summary>
     private async Task<RunId> StoppedAsync(RestoreSource from, string action = EtcdSteps.Restore, int times = 4)
     {
-        _lab.Script("etcdutl", """case "$*" in *--name=etcd-4*) sleep 600;; esac""");
+        _fixture.Script("etcdutl", """case "$*" in *--name=etcd-4*) sleep 600;; esac""");
         using var stop = CancellationTokenSource.CreateLinkedTokenSource(Cancellation);
         var left = times;
-        _lab.OnEvent = happened =>
+        _fixture.OnEvent = happened =>
         {
             if (
                 happened.Kind == RunEventKind.Ended
@@ -230,15 +230,15 @@ public sealed class InPlaceTests(EtcdSourceFixture source, LivingLab shared) : I
                 stop.Cancel();
             }
         };
-        await Assert.ThrowsAsync<DrException>(() => _lab.RunAsync(from, stop.Token));
-        _lab.OnEvent = _ => { };
-        _lab.Script("etcdutl", "");
-        return _lab.LastRun;
+        await Assert.ThrowsAsync<DrException>(() => _fixture.RunAsync(from, stop.Token));
+        _fixture.OnEvent = _ => { };
+        _fixture.Script("etcdutl", "");
+        return _fixture.LastRun;
     }
 
     private async Task StartAgainAsync(int member)
     {
-        var plan = _lab.Restore.Find(_lab.LastRun);
+        var plan = _fixture.Restore.Find(_fixture.LastRun);
         var (etcd, entry) = (plan.Inventory.RequiredEtcd, plan.Inventory.RequiredEtcd.Members[member]);
         var services = new LocalHost("test", TimeProvider.System).Services;
         await services.StartAsync(EtcdServiceDefinition.Of(plan, entry), Cancellation);
@@ -253,15 +253,15 @@ public sealed class InPlaceTests(EtcdSourceFixture source, LivingLab shared) : I
     }
 
     private Task<RestoreSource.FromFile> SaveAsync() =>
-        new SurvivingMembers(_lab.Setup.Progress, TimeProvider.System).SaveAsync(
-            _lab.Inventory,
-            _lab.File("survivors"),
+        new SurvivingMembers(_fixture.Setup.Progress, TimeProvider.System).SaveAsync(
+            _fixture.Inventory,
+            _fixture.File("survivors"),
             Cancellation
         );
 
     private async Task<long> CountAsync(int member, ByteString key)
     {
-        using var client = _lab.Connect(member);
+        using var client = _fixture.Connect(member);
         var read = new RangeRequest { Key = key, CountOnly = true };
         return (await client.RangeAsync(read, Cancellation)).Count;
     }

@@ -25,9 +25,9 @@ public sealed class RefusalTests(EtcdSourceFixture source)
     [Fact]
     public async Task Hosts_without_faults_are_measured_and_accepted()
     {
-        await using var lab = new RestoreLab(EtcdVersion.V35);
+        await using var fixture = new RestoreFixture(EtcdVersion.V35);
 
-        var report = await lab.Restore.PreflightAsync(lab.Inventory, File35, [], Cancellation);
+        var report = await fixture.Restore.PreflightAsync(fixture.Inventory, File35, [], Cancellation);
 
         Assert.False(report.Refused);
         Assert.All(report.Hosts, host => Assert.Equal(("3.5.16", true), (host.EtcdVersion, host.CanBump)));
@@ -38,26 +38,26 @@ public sealed class RefusalTests(EtcdSourceFixture source)
     [Fact]
     public async Task An_old_data_directory_is_refused_by_name_and_left_alone()
     {
-        await using var lab = new RestoreLab(EtcdVersion.V35);
-        var old = Path.Combine(Directory.CreateDirectory(lab.DataDirectory(3)).FullName, "member");
+        await using var fixture = new RestoreFixture(EtcdVersion.V35);
+        var old = Path.Combine(Directory.CreateDirectory(fixture.DataDirectory(3)).FullName, "member");
         await File.WriteAllTextAsync(old, "precious", Cancellation);
 
-        var error = await Assert.ThrowsAsync<DrException>(() => lab.RunAsync(File35, Cancellation));
+        var error = await Assert.ThrowsAsync<DrException>(() => fixture.RunAsync(File35, Cancellation));
 
         Assert.Equal(ErrorCode.Failed, error.Code);
-        Assert.Contains(lab.DataDirectory(3), error.Message, StringComparison.Ordinal);
+        Assert.Contains(fixture.DataDirectory(3), error.Message, StringComparison.Ordinal);
         Assert.Equal("precious", await File.ReadAllTextAsync(old, Cancellation));
-        Assert.False(Directory.Exists(lab.DataDirectory(0)));
-        Assert.False(File.Exists(HostSteps.ClaimFile(lab.Inventory.Hosts[0])));
+        Assert.False(Directory.Exists(fixture.DataDirectory(0)));
+        Assert.False(File.Exists(HostSteps.ClaimFile(fixture.Inventory.Hosts[0])));
     }
 
     [Fact]
     public async Task A_quota_smaller_than_the_file_is_refused_in_preflight_and_in_the_plan()
     {
-        await using var lab = new RestoreLab(EtcdVersion.V35, "quotaBytes: 512KiB");
+        await using var fixture = new RestoreFixture(EtcdVersion.V35, "quotaBytes: 512KiB");
 
-        var report = await lab.Restore.PreflightAsync(lab.Inventory, File35, [], Cancellation);
-        var error = await Assert.ThrowsAsync<DrException>(() => lab.PlanAsync(File35, Cancellation));
+        var report = await fixture.Restore.PreflightAsync(fixture.Inventory, File35, [], Cancellation);
+        var error = await Assert.ThrowsAsync<DrException>(() => fixture.PlanAsync(File35, Cancellation));
 
         Assert.Contains(
             report.Findings,
@@ -69,18 +69,18 @@ public sealed class RefusalTests(EtcdSourceFixture source)
     [Fact]
     public async Task A_second_run_on_the_same_hosts_fails_and_names_the_run_that_holds_them()
     {
-        await using var lab = new RestoreLab(EtcdVersion.V35);
+        await using var fixture = new RestoreFixture(EtcdVersion.V35);
         Exception? second = null;
-        lab.OnEvent = happened =>
+        fixture.OnEvent = happened =>
         {
             if (happened is { Step: EtcdSteps.Stage, Kind: Dr.Runs.RunEventKind.Started })
             {
-                lab.OnEvent = _ => { };
-                second = Record.Exception(() => lab.RunAsync(File35, Cancellation).GetAwaiter().GetResult());
+                fixture.OnEvent = _ => { };
+                second = Record.Exception(() => fixture.RunAsync(File35, Cancellation).GetAwaiter().GetResult());
             }
         };
 
-        var report = await lab.RunAsync(File35, Cancellation);
+        var report = await fixture.RunAsync(File35, Cancellation);
 
         var held = Assert.IsType<LeaseHeldException>(second);
         Assert.Equal(ErrorCode.LeaseHeld, held.Code);
@@ -93,8 +93,8 @@ public sealed class RefusalTests(EtcdSourceFixture source)
     [InlineData(false)]
     public async Task A_resumable_run_is_reported_before_other_obstacles_to_a_second_run(bool withEtcd)
     {
-        await using var lab = new RestoreLab(EtcdVersion.V35, size: 1);
-        using var points = new PointLab();
+        await using var fixture = new RestoreFixture(EtcdVersion.V35, size: 1);
+        using var points = new PointFixture();
         var etcd = new BytesSource("etcd", ("etcd/snapshot.db", [1]))
         {
             Facts = new()
@@ -107,9 +107,9 @@ public sealed class RefusalTests(EtcdSourceFixture source)
         // why: unreadable facts fail the plan at the same stage as a schema that has tables
         var point = await points.PointAsync(etcd, new BytesSource("mysql", ("mysql/a", [1])));
         var reader = new PointReader(points.Store, points.Layout, [points.Identity]);
-        var inventory = lab.Inventory with
+        var inventory = fixture.Inventory with
         {
-            Etcd = withEtcd ? lab.Inventory.Etcd : null,
+            Etcd = withEtcd ? fixture.Inventory.Etcd : null,
             MySql = new MySqlInventory { User = "root" },
             Services = withEtcd ? null : new ServicesInventory([]),
         };
@@ -123,16 +123,16 @@ public sealed class RefusalTests(EtcdSourceFixture source)
         Assert.Contains($"dr-restore resume {run}", held.Hint, StringComparison.Ordinal);
 
         Task PlanAsync() =>
-            lab.Restore.PlanAsync(inventory, new RestoreSource.FromPoint(point, reader), [], Cancellation);
+            fixture.Restore.PlanAsync(inventory, new RestoreSource.FromPoint(point, reader), [], Cancellation);
     }
 
     [Fact]
     public async Task An_old_member_that_still_answers_is_refused()
     {
         await using var cluster = await EtcdCluster.StartAsync(new EtcdClusterOptions { Members = 1 }, Cancellation);
-        await using var lab = new RestoreLab(EtcdVersion.V35, $"oldEndpoints: [{cluster.Endpoints[0]}]");
+        await using var fixture = new RestoreFixture(EtcdVersion.V35, $"oldEndpoints: [{cluster.Endpoints[0]}]");
 
-        var error = await Assert.ThrowsAsync<DrException>(() => lab.RunAsync(File35, Cancellation));
+        var error = await Assert.ThrowsAsync<DrException>(() => fixture.RunAsync(File35, Cancellation));
 
         Assert.Contains(cluster.Endpoints[0], error.Message, StringComparison.Ordinal);
         Assert.Contains("stop etcd there", error.Hint, StringComparison.Ordinal);
@@ -151,13 +151,13 @@ public sealed class RefusalTests(EtcdSourceFixture source)
             Cancellation
         );
         var endpoint = $"{scheme}://{new Uri(cluster.Endpoints[0]).Authority}";
-        await using var lab = new RestoreLab(EtcdVersion.V35, $"oldEndpoints: [{endpoint}]");
+        await using var fixture = new RestoreFixture(EtcdVersion.V35, $"oldEndpoints: [{endpoint}]");
         if (hangs)
         {
             await cluster.PauseMemberAsync(0, Cancellation);
         }
 
-        var error = await Assert.ThrowsAsync<DrException>(() => lab.RunAsync(File35, Cancellation));
+        var error = await Assert.ThrowsAsync<DrException>(() => fixture.RunAsync(File35, Cancellation));
 
         Assert.Contains($"an old member still answers at {endpoint}", error.Message, StringComparison.Ordinal);
     }
@@ -165,11 +165,11 @@ public sealed class RefusalTests(EtcdSourceFixture source)
     [Fact]
     public async Task Certificates_that_the_same_run_restores_need_not_exist_yet()
     {
-        await using var lab = new RestoreLab(
+        await using var fixture = new RestoreFixture(
             EtcdVersion.V35,
             "tls: {ca: /none/ca.crt, certificate: /none/x.crt, key: /none/x.key}"
         );
-        var inventory = lab.Inventory with
+        var inventory = fixture.Inventory with
         {
             Keys = new KeysInventory
             {
@@ -177,8 +177,8 @@ public sealed class RefusalTests(EtcdSourceFixture source)
             },
         };
 
-        var whole = await lab.Restore.PreflightAsync(inventory, null, [], Cancellation);
-        var alone = await lab.Restore.PreflightAsync(inventory, null, [RestoreParts.Etcd], Cancellation);
+        var whole = await fixture.Restore.PreflightAsync(inventory, null, [], Cancellation);
+        var alone = await fixture.Restore.PreflightAsync(inventory, null, [RestoreParts.Etcd], Cancellation);
 
         Assert.Equal((3, 12), Missing(whole));
         Assert.Equal((0, 15), Missing(alone));
@@ -196,15 +196,15 @@ public sealed class RefusalTests(EtcdSourceFixture source)
     [Fact]
     public async Task A_certificate_that_the_other_members_reject_is_refused_regardless_of_accepted_findings()
     {
-        await using var lab = new RestoreLab(EtcdVersion.V35);
-        var folder = Directory.CreateDirectory(lab.File("tls")).FullName;
-        var files = TestCertificates.Create(folder, Enumerable.Range(1, 4).Select(lab.Address));
-        lab.Configure(
+        await using var fixture = new RestoreFixture(EtcdVersion.V35);
+        var folder = Directory.CreateDirectory(fixture.File("tls")).FullName;
+        var files = TestCertificates.Create(folder, Enumerable.Range(1, 4).Select(fixture.Address));
+        fixture.Configure(
             $"tls: {{ca: {files.AuthorityFile}, certificate: {files.ServerCertificateFile}, key: {files.ServerKeyFile}}}"
         );
-        lab.Configure(setup => setup with { Accepted = ["certificate.other-name"] });
+        fixture.Configure(setup => setup with { Accepted = ["certificate.other-name"] });
 
-        var report = await lab.Restore.PreflightAsync(lab.Inventory, null, [], Cancellation);
+        var report = await fixture.Restore.PreflightAsync(fixture.Inventory, null, [], Cancellation);
 
         var finding = Assert.Single(report.Findings, finding => finding.Severity == Severity.Critical);
         Assert.Equal(("certificate.peer-name", "etcd-5"), (finding.Code, finding.Subject));
@@ -213,11 +213,11 @@ public sealed class RefusalTests(EtcdSourceFixture source)
     [Fact]
     public async Task A_port_that_is_taken_is_refused()
     {
-        await using var lab = new RestoreLab(EtcdVersion.V35);
-        using var listener = new System.Net.Sockets.TcpListener(System.Net.IPAddress.Parse(lab.Address(2)), 2380);
+        await using var fixture = new RestoreFixture(EtcdVersion.V35);
+        using var listener = new System.Net.Sockets.TcpListener(System.Net.IPAddress.Parse(fixture.Address(2)), 2380);
         listener.Start();
 
-        var report = await lab.Restore.PreflightAsync(lab.Inventory, null, [], Cancellation);
+        var report = await fixture.Restore.PreflightAsync(fixture.Inventory, null, [], Cancellation);
 
         var finding = Assert.Single(report.Findings, finding => finding.Severity == Severity.Critical);
         Assert.Equal(
@@ -229,8 +229,8 @@ public sealed class RefusalTests(EtcdSourceFixture source)
     [Fact]
     public async Task Planning_fails_if_no_identity_can_decrypt_the_point()
     {
-        await using var lab = new RestoreLab(EtcdVersion.V35);
-        using var points = new PointLab();
+        await using var fixture = new RestoreFixture(EtcdVersion.V35);
+        using var points = new PointFixture();
         var point = await points.PointAsync(
             new BytesSource("etcd", ("etcd/snapshot.db", [1]))
             {
@@ -245,18 +245,18 @@ public sealed class RefusalTests(EtcdSourceFixture source)
         var stranger = new PointReader(points.Store, points.Layout, []);
 
         await Assert.ThrowsAsync<KeyException>(() =>
-            lab.PlanAsync(new RestoreSource.FromPoint(point, stranger), Cancellation)
+            fixture.PlanAsync(new RestoreSource.FromPoint(point, stranger), Cancellation)
         );
     }
 
     [Fact]
     public async Task A_data_directory_that_cannot_be_renamed_is_refused()
     {
-        await using var lab = new RestoreLab(EtcdVersion.V35);
-        Directory.CreateDirectory(Path.GetDirectoryName(lab.DataDirectory(1))!);
-        Directory.CreateSymbolicLink(lab.DataDirectory(1), Directory.CreateDirectory(lab.File("disk")).FullName);
+        await using var fixture = new RestoreFixture(EtcdVersion.V35);
+        Directory.CreateDirectory(Path.GetDirectoryName(fixture.DataDirectory(1))!);
+        Directory.CreateSymbolicLink(fixture.DataDirectory(1), Directory.CreateDirectory(fixture.File("disk")).FullName);
 
-        var report = await lab.Restore.PreflightAsync(lab.Inventory, null, [], Cancellation);
+        var report = await fixture.Restore.PreflightAsync(fixture.Inventory, null, [], Cancellation);
 
         var finding = Assert.Single(report.Findings, finding => finding.Severity == Severity.Critical);
         Assert.Equal(("etcd.data-mounted", "etcd-2"), (finding.Code, finding.Subject));
@@ -265,11 +265,11 @@ public sealed class RefusalTests(EtcdSourceFixture source)
     [Fact]
     public async Task Missing_tools_are_a_finding_for_every_host_and_planning_fails()
     {
-        await using var lab = new RestoreLab(EtcdVersion.V35);
-        lab.Script("etcd", "exit 1");
+        await using var fixture = new RestoreFixture(EtcdVersion.V35);
+        fixture.Script("etcd", "exit 1");
 
-        var report = await lab.Restore.PreflightAsync(lab.Inventory, null, [], Cancellation);
-        await Assert.ThrowsAnyAsync<DrException>(() => lab.PlanAsync(File35, Cancellation));
+        var report = await fixture.Restore.PreflightAsync(fixture.Inventory, null, [], Cancellation);
+        await Assert.ThrowsAnyAsync<DrException>(() => fixture.PlanAsync(File35, Cancellation));
 
         Assert.Equal(5, report.Findings.Count(finding => finding.Code == "etcd.tools-missing"));
     }
@@ -281,13 +281,13 @@ public sealed class RefusalTests(EtcdSourceFixture source)
     [InlineData(-32)]
     public async Task A_flipped_bit_in_a_given_file_is_damage_before_anything_is_touched(int at)
     {
-        await using var lab = new RestoreLab(EtcdVersion.V35);
+        await using var fixture = new RestoreFixture(EtcdVersion.V35);
         var bytes = await File.ReadAllBytesAsync(source.File35, Cancellation);
         bytes[at < 0 ? bytes.Length + at : at] ^= 1;
-        await File.WriteAllBytesAsync(lab.File("flipped.db"), bytes, Cancellation);
+        await File.WriteAllBytesAsync(fixture.File("flipped.db"), bytes, Cancellation);
 
         await Assert.ThrowsAsync<IntegrityException>(() =>
-            lab.PlanAsync(new RestoreSource.FromFile(lab.File("flipped.db")), Cancellation)
+            fixture.PlanAsync(new RestoreSource.FromFile(fixture.File("flipped.db")), Cancellation)
         );
     }
 
@@ -297,12 +297,12 @@ public sealed class RefusalTests(EtcdSourceFixture source)
     [InlineData(4096 + 32)]
     public async Task A_truncated_file_is_damage_before_anything_is_touched(int missing)
     {
-        await using var lab = new RestoreLab(EtcdVersion.V35);
+        await using var fixture = new RestoreFixture(EtcdVersion.V35);
         var bytes = await File.ReadAllBytesAsync(source.File35, Cancellation);
-        await File.WriteAllBytesAsync(lab.File("cut.db"), bytes[..^missing], Cancellation);
+        await File.WriteAllBytesAsync(fixture.File("cut.db"), bytes[..^missing], Cancellation);
 
         await Assert.ThrowsAsync<IntegrityException>(() =>
-            lab.PlanAsync(new RestoreSource.FromFile(lab.File("cut.db")), Cancellation)
+            fixture.PlanAsync(new RestoreSource.FromFile(fixture.File("cut.db")), Cancellation)
         );
     }
 }

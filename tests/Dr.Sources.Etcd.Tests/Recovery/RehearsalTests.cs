@@ -18,18 +18,18 @@ namespace Dr.Sources.Etcd.Tests.Recovery;
 [Collection(RestoreCollection.Name)]
 public sealed class RehearsalTests(EtcdSourceFixture source, SharedApiServer servers) : IAsyncDisposable
 {
-    private readonly RestoreLab _lab = new(EtcdVersion.V35);
+    private readonly RestoreFixture _fixture = new(EtcdVersion.V35);
 
     private static CancellationToken Cancellation => TestContext.Current.CancellationToken;
 
     private RestoreSource File35 => new RestoreSource.FromFile(source.File35);
 
-    public ValueTask DisposeAsync() => _lab.DisposeAsync();
+    public ValueTask DisposeAsync() => _fixture.DisposeAsync();
 
     [Fact, Slow]
     public async Task A_target_that_can_reach_or_is_part_of_the_running_cluster_is_refused_unless_accepted()
     {
-        using var points = new PointLab();
+        using var points = new PointFixture();
         var server = await servers.GetAsync();
         await using var cluster = await EtcdCluster.StartAsync(new EtcdClusterOptions(), Cancellation);
         await cluster.Gateway.LoadAsync(KubernetesKeys.Generate(50), cancellationToken: Cancellation);
@@ -44,16 +44,16 @@ public sealed class RehearsalTests(EtcdSourceFixture source, SharedApiServer ser
         var revision = await cluster.Gateway.RevisionAsync(Cancellation);
         var reader = new PointReader(points.Store, points.Layout, [points.Identity]);
         var restore = new RestoreSource.FromPoint(point, reader);
-        _lab.Configure(setup => setup with { IsRehearsal = true });
-        var itself = _lab.Inventory with { Objects = new ObjectsInventory { Kubeconfig = server.Kubeconfig } };
-        var objects = await _lab.Restore.PlanAsync(itself, restore, [RestoreParts.Objects], Cancellation);
+        _fixture.Configure(setup => setup with { IsRehearsal = true });
+        var itself = _fixture.Inventory with { Objects = new ObjectsInventory { Kubeconfig = server.Kubeconfig } };
+        var objects = await _fixture.Restore.PlanAsync(itself, restore, [RestoreParts.Objects], Cancellation);
 
-        var refused = await Assert.ThrowsAsync<DrException>(() => _lab.RunAsync(restore, Cancellation));
+        var refused = await Assert.ThrowsAsync<DrException>(() => _fixture.RunAsync(restore, Cancellation));
         var harmful = await Assert.ThrowsAsync<DrException>(() =>
-            _lab.Restore.RunAsync(objects, restore, Cancellation)
+            _fixture.Restore.RunAsync(objects, restore, Cancellation)
         );
-        _lab.Configure(setup => setup with { Accepted = [Acceptance.SourceReachable] });
-        var report = await _lab.RunAsync(restore, Cancellation);
+        _fixture.Configure(setup => setup with { Accepted = [Acceptance.SourceReachable] });
+        var report = await _fixture.RunAsync(restore, Cancellation);
 
         Assert.Contains("not isolated from the real cluster", refused.Message, StringComparison.Ordinal);
         Assert.Contains($"--accept {Acceptance.SourceReachable}", refused.Hint, StringComparison.Ordinal);
@@ -72,28 +72,28 @@ public sealed class RehearsalTests(EtcdSourceFixture source, SharedApiServer ser
     [Fact, Slow]
     public async Task A_rehearsal_requires_the_address_of_the_real_cluster_and_a_resume_checks_it_again()
     {
-        _lab.Configure(setup => setup with { IsRehearsal = true });
-        var refused = await Assert.ThrowsAsync<DrException>(() => _lab.RunAsync(File35, Cancellation));
+        _fixture.Configure(setup => setup with { IsRehearsal = true });
+        var refused = await Assert.ThrowsAsync<DrException>(() => _fixture.RunAsync(File35, Cancellation));
 
-        _lab.Configure($"oldEndpoints: [\"http://{_lab.Address(200)}:2379\"]");
+        _fixture.Configure($"oldEndpoints: [\"http://{_fixture.Address(200)}:2379\"]");
         using var stop = CancellationTokenSource.CreateLinkedTokenSource(Cancellation);
-        _lab.OnEvent = happened =>
+        _fixture.OnEvent = happened =>
         {
             if (happened is { Step: EtcdSteps.Fence, Kind: RunEventKind.Started })
             {
                 stop.Cancel();
             }
         };
-        await Assert.ThrowsAsync<DrException>(() => _lab.RunAsync(File35, stop.Token));
-        _lab.OnEvent = _ => { };
-        using var real = new System.Net.Sockets.TcpListener(System.Net.IPAddress.Parse(_lab.Address(200)), 2379);
+        await Assert.ThrowsAsync<DrException>(() => _fixture.RunAsync(File35, stop.Token));
+        _fixture.OnEvent = _ => { };
+        using var real = new System.Net.Sockets.TcpListener(System.Net.IPAddress.Parse(_fixture.Address(200)), 2379);
         real.Start();
-        var opened = await Assert.ThrowsAsync<DrException>(() => _lab.ResumeAsync(_lab.LastRun, File35, Cancellation));
+        var opened = await Assert.ThrowsAsync<DrException>(() => _fixture.ResumeAsync(_fixture.LastRun, File35, Cancellation));
         real.Stop();
-        var report = await _lab.ResumeAsync(_lab.LastRun, File35, Cancellation);
+        var report = await _fixture.ResumeAsync(_fixture.LastRun, File35, Cancellation);
 
-        _lab.Configure(setup => setup with { InPlace = true });
-        var again = await _lab.RunAsync(File35, Cancellation);
+        _fixture.Configure(setup => setup with { InPlace = true });
+        var again = await _fixture.RunAsync(File35, Cancellation);
 
         Assert.Equal(5, again.Etcd!.Healthy);
         Assert.Contains("etcd.oldEndpoints", refused.Hint, StringComparison.Ordinal);

@@ -13,19 +13,19 @@ namespace Dr.Sources.Etcd.Tests.Recovery;
 
 /// <summary>One dead member of a running cluster.</summary>
 [Collection(RestoreCollection.Name)]
-public sealed class ReplacementTests(LivingLab shared) : IClassFixture<LivingLab>, IAsyncLifetime
+public sealed class ReplacementTests(LivingFixture shared) : IClassFixture<LivingFixture>, IAsyncLifetime
 {
     private const int Dead = 3;
 
     // why: another test may have used this cluster before, and its key proves nothing for this test
     private readonly ByteString _meanwhile = ByteString.CopyFromUtf8($"/registry/meanwhile-{Guid.CreateVersion7():n}");
-    private RestoreLab _lab = null!;
+    private RestoreFixture _fixture = null!;
 
     private static CancellationToken Cancellation => TestContext.Current.CancellationToken;
 
-    private RestoreSource Living => new RestoreSource.FromMembers(_lab.Inventory.RequiredEtcd.Members[Dead].Name);
+    private RestoreSource Living => new RestoreSource.FromMembers(_fixture.Inventory.RequiredEtcd.Members[Dead].Name);
 
-    public async ValueTask InitializeAsync() => _lab = await shared.GetAsync(Cancellation);
+    public async ValueTask InitializeAsync() => _fixture = await shared.GetAsync(Cancellation);
 
     public ValueTask DisposeAsync() => ValueTask.CompletedTask;
 
@@ -33,40 +33,40 @@ public sealed class ReplacementTests(LivingLab shared) : IClassFixture<LivingLab
     public async Task A_dead_member_is_replaced_and_gets_the_latest_writes_while_a_worker_is_also_down()
     {
         var old = await IdAsync();
-        await _lab.LoseAsync(Dead);
+        await _fixture.LoseAsync(Dead);
         await WriteAsync();
 
-        var plan = await _lab.PlanAsync(Living, Cancellation);
+        var plan = await _fixture.PlanAsync(Living, Cancellation);
         var worker = new HostEntry("worker-7", "192.0.2.7", HostEntry.OverSsh, "/var/lib/dr")
         {
             Ssh = new SshAccess("worker-7.invalid"),
         };
         plan = plan with { Inventory = plan.Inventory with { Hosts = [worker, .. plan.Inventory.Hosts] } };
         var blocked = await Assert.ThrowsAsync<DrException>(() =>
-            _lab.Restore.RunAsync(OutOfReach(plan), Living, Cancellation)
+            _fixture.Restore.RunAsync(OutOfReach(plan), Living, Cancellation)
         );
-        var report = await _lab.Restore.RunAsync(plan, Living, Cancellation);
+        var report = await _fixture.Restore.RunAsync(plan, Living, Cancellation);
 
         Assert.Contains("cannot be reached from etcd-1, etcd-2", blocked.Message, StringComparison.Ordinal);
         Assert.Contains("--accept network.port-blocked", blocked.Hint, StringComparison.Ordinal);
         await AssertWholeAsync(report);
         Assert.NotEqual(old, await IdAsync());
-        Assert.False(File.Exists(HostSteps.ClaimFile(_lab.Inventory.Hosts[0])));
+        Assert.False(File.Exists(HostSteps.ClaimFile(_fixture.Inventory.Hosts[0])));
     }
 
     [Fact, Slow]
     public async Task A_replacement_stopped_before_each_of_its_steps_is_resumed_to_completion()
     {
-        await _lab.LoseAsync(Dead);
+        await _fixture.LoseAsync(Dead);
         await WriteAsync();
-        await StoppedAsync(MemberSteps.Remove, token => _lab.RunAsync(Living, token));
-        var run = _lab.LastRun;
+        await StoppedAsync(MemberSteps.Remove, token => _fixture.RunAsync(Living, token));
+        var run = _fixture.LastRun;
         foreach (var step in (string[])[MemberSteps.Add, MemberSteps.Start, MemberSteps.Promote, MemberSteps.Verify])
         {
-            await StoppedAsync(step, token => _lab.ResumeAsync(run, Living, token));
+            await StoppedAsync(step, token => _fixture.ResumeAsync(run, Living, token));
         }
 
-        var report = await _lab.ResumeAsync(run, Living, Cancellation);
+        var report = await _fixture.ResumeAsync(run, Living, Cancellation);
 
         await AssertWholeAsync(report);
     }
@@ -75,19 +75,19 @@ public sealed class ReplacementTests(LivingLab shared) : IClassFixture<LivingLab
     [Fact, Slow]
     public async Task A_machine_wiped_after_its_member_joined_gets_a_new_member_instead_of_the_same_one()
     {
-        await _lab.LoseAsync(Dead);
+        await _fixture.LoseAsync(Dead);
         await WriteAsync();
-        await StoppedAsync(MemberSteps.Verify, token => _lab.RunAsync(Living, token));
-        await _lab.StopAsync(Dead);
-        Directory.Delete(_lab.HostFolder(Dead), recursive: true);
+        await StoppedAsync(MemberSteps.Verify, token => _fixture.RunAsync(Living, token));
+        await _fixture.StopAsync(Dead);
+        Directory.Delete(_fixture.HostFolder(Dead), recursive: true);
 
-        var refused = await Assert.ThrowsAsync<DrException>(() => _lab.ResumeAsync(_lab.LastRun, Living, Cancellation));
-        foreach (var claim in _lab.Inventory.Hosts.Select(HostSteps.ClaimFile).Where(File.Exists))
+        var refused = await Assert.ThrowsAsync<DrException>(() => _fixture.ResumeAsync(_fixture.LastRun, Living, Cancellation));
+        foreach (var claim in _fixture.Inventory.Hosts.Select(HostSteps.ClaimFile).Where(File.Exists))
         {
             File.Delete(claim);
         }
 
-        var report = await _lab.RunAsync(Living, Cancellation);
+        var report = await _fixture.RunAsync(Living, Cancellation);
 
         Assert.Contains("etcd-4 was replaced or wiped", refused.Message, StringComparison.Ordinal);
         await AssertWholeAsync(report);
@@ -96,30 +96,30 @@ public sealed class ReplacementTests(LivingLab shared) : IClassFixture<LivingLab
     [Fact, Slow]
     public async Task A_responding_member_is_replaced_only_if_that_is_accepted_and_its_data_is_kept()
     {
-        var refused = await Assert.ThrowsAsync<DrException>(() => _lab.RunAsync(Living, Cancellation));
+        var refused = await Assert.ThrowsAsync<DrException>(() => _fixture.RunAsync(Living, Cancellation));
         await WriteAsync();
 
-        _lab.Configure(setup => setup with { InPlace = true });
-        var report = await _lab.RunAsync(Living, Cancellation);
+        _fixture.Configure(setup => setup with { InPlace = true });
+        var report = await _fixture.RunAsync(Living, Cancellation);
 
         Assert.Contains("it is not dead", refused.Message, StringComparison.Ordinal);
         await AssertWholeAsync(report);
-        var kept = _lab.Inventory.RequiredEtcd.Members[Dead].KeptBeside(report.Run);
+        var kept = _fixture.Inventory.RequiredEtcd.Members[Dead].KeptBeside(report.Run);
         Assert.True(File.Exists(Path.Combine(kept, "member/snap/db")));
     }
 
     [Fact, Slow]
     public async Task Two_dead_members_are_replaced_together_and_replacing_only_one_is_refused()
     {
-        await _lab.LoseAsync(Dead);
-        await _lab.LoseAsync(0);
+        await _fixture.LoseAsync(Dead);
+        await _fixture.LoseAsync(0);
         await WriteAsync();
 
-        var refused = await Assert.ThrowsAsync<DrException>(() => _lab.RunAsync(Living, Cancellation));
+        var refused = await Assert.ThrowsAsync<DrException>(() => _fixture.RunAsync(Living, Cancellation));
         var renamed = await Assert.ThrowsAsync<DrException>(() =>
-            _lab.Restore.PlanAsync(Renamed(), new RestoreSource.FromMembers("db-etcd-4"), [], Cancellation)
+            _fixture.Restore.PlanAsync(Renamed(), new RestoreSource.FromMembers("db-etcd-4"), [], Cancellation)
         );
-        var report = await _lab.RunAsync(new RestoreSource.FromMembers("etcd-4", "etcd-1", "etcd-4"), Cancellation);
+        var report = await _fixture.RunAsync(new RestoreSource.FromMembers("etcd-4", "etcd-1", "etcd-4"), Cancellation);
 
         Assert.Contains("dr-restore replace etcd-4 etcd-1", refused.Hint, StringComparison.Ordinal);
         Assert.Contains("dr-restore replace db-etcd-4 db-etcd-1", renamed.Hint, StringComparison.Ordinal);
@@ -129,9 +129,9 @@ public sealed class ReplacementTests(LivingLab shared) : IClassFixture<LivingLab
     [Fact, Slow]
     public async Task Without_a_quorum_no_member_is_replaced_and_the_hint_names_the_alternative()
     {
-        await _lab.LoseAsync(0, 1, Dead);
+        await _fixture.LoseAsync(0, 1, Dead);
 
-        var refused = await Assert.ThrowsAsync<DrException>(() => _lab.RunAsync(Living, Cancellation));
+        var refused = await Assert.ThrowsAsync<DrException>(() => _fixture.RunAsync(Living, Cancellation));
 
         Assert.Contains("--from-survivors", refused.Hint, StringComparison.Ordinal);
     }
@@ -140,14 +140,14 @@ public sealed class ReplacementTests(LivingLab shared) : IClassFixture<LivingLab
     public async Task An_unknown_member_name_and_a_blocking_learner_are_reported_at_once()
     {
         var typo = new RestoreSource.FromMembers("etcd-33");
-        using var living = new RunningMembers(_lab.Inventory, [], TimeProvider.System);
-        var peer = new Uri($"http://{_lab.Address(33)}:2380");
+        using var living = new RunningMembers(_fixture.Inventory, [], TimeProvider.System);
+        var peer = new Uri($"http://{_fixture.Address(33)}:2380");
         var learner = await living.ChangeAsync(leader => leader.AddLearnerAsync(peer, Cancellation), Cancellation);
 
-        var refused = await Assert.ThrowsAsync<DrException>(() => _lab.RunAsync(typo, Cancellation));
-        var second = await Assert.ThrowsAsync<DrException>(() => _lab.PlanAsync(Living, Cancellation));
+        var refused = await Assert.ThrowsAsync<DrException>(() => _fixture.RunAsync(typo, Cancellation));
+        var second = await Assert.ThrowsAsync<DrException>(() => _fixture.PlanAsync(Living, Cancellation));
         var everybody = new RestoreSource.FromMembers("etcd-1", "etcd-2", "etcd-3", "etcd-4", "etcd-5");
-        var noMemberLeft = await Assert.ThrowsAsync<DrException>(() => _lab.PlanAsync(everybody, Cancellation));
+        var noMemberLeft = await Assert.ThrowsAsync<DrException>(() => _fixture.PlanAsync(everybody, Cancellation));
 
         Assert.Equal(ErrorCode.Usage, refused.Code);
         Assert.Contains("etcd-3", refused.Hint, StringComparison.Ordinal);
@@ -163,7 +163,7 @@ public sealed class ReplacementTests(LivingLab shared) : IClassFixture<LivingLab
         var members = etcd.Members.Select((member, at) => at == Dead ? member with { PeerUrl = nowhere } : member);
         return plan with
         {
-            Run = RunId.New(_lab.Setup.Clock, _lab.Setup.Random),
+            Run = RunId.New(_fixture.Setup.Clock, _fixture.Setup.Random),
             Inventory = plan.Inventory with { Etcd = etcd with { Members = [.. members] } },
         };
     }
@@ -171,15 +171,15 @@ public sealed class ReplacementTests(LivingLab shared) : IClassFixture<LivingLab
     /// <summary>An inventory that uses different names for the members.</summary>
     private Inventory Renamed()
     {
-        var etcd = _lab.Inventory.RequiredEtcd;
+        var etcd = _fixture.Inventory.RequiredEtcd;
         var members = etcd.Members.Select(member => member with { Name = $"db-{member.Name}" });
-        return _lab.Inventory with { Etcd = etcd with { Members = [.. members] } };
+        return _fixture.Inventory with { Etcd = etcd with { Members = [.. members] } };
     }
 
     private async Task StoppedAsync(string before, Func<CancellationToken, Task> run)
     {
         using var stop = CancellationTokenSource.CreateLinkedTokenSource(Cancellation);
-        _lab.OnEvent = happened =>
+        _fixture.OnEvent = happened =>
         {
             if (happened.Kind == RunEventKind.Started && happened.Step.StartsWith(before, StringComparison.Ordinal))
             {
@@ -188,18 +188,18 @@ public sealed class ReplacementTests(LivingLab shared) : IClassFixture<LivingLab
         };
         var cancelled = await Assert.ThrowsAsync<DrException>(() => run(stop.Token));
         Assert.Equal(ErrorCode.Cancelled, cancelled.Code);
-        _lab.OnEvent = _ => { };
+        _fixture.OnEvent = _ => { };
     }
 
     private async Task WriteAsync()
     {
-        using var client = _lab.Connect(2);
+        using var client = _fixture.Connect(2);
         await client.PutAsync(new PutRequest { Key = _meanwhile, Value = _meanwhile }, Cancellation);
     }
 
     private async Task<ulong> IdAsync()
     {
-        using var client = _lab.Connect(Dead);
+        using var client = _fixture.Connect(Dead);
         return (await client.GetStatusAsync(Cancellation)).Header.MemberId;
     }
 
@@ -208,7 +208,7 @@ public sealed class ReplacementTests(LivingLab shared) : IClassFixture<LivingLab
         Assert.False(report.Degraded, string.Join("\n", report.Findings));
         Assert.Equal((5, 5), (report.Etcd!.Members, report.Etcd!.Healthy));
         Assert.NotNull(report.Etcd!.Hash);
-        using var client = _lab.Connect(Dead);
+        using var client = _fixture.Connect(Dead);
         var own = new RangeRequest { Key = _meanwhile, Serializable = true };
         Assert.Single((await client.RangeAsync(own, Cancellation)).Kvs);
         Assert.DoesNotContain((await client.ListMembersAsync(Cancellation)).Members, member => member.IsLearner);

@@ -41,12 +41,12 @@ public sealed class StagedOnceTests : IDisposable
     [Fact]
     public async Task A_fully_decrypted_snapshot_is_not_read_from_the_store_again()
     {
-        using var lab = new PointLab();
-        var point = await lab.PointAsync(new BytesSource("etcd", ("etcd/snapshot.db", "all keys"u8.ToArray())));
-        var source = new RestoreSource.FromPoint(point, new PointReader(lab.Store, lab.Layout, [lab.Identity]));
+        using var fixture = new PointFixture();
+        var point = await fixture.PointAsync(new BytesSource("etcd", ("etcd/snapshot.db", "all keys"u8.ToArray())));
+        var source = new RestoreSource.FromPoint(point, new PointReader(fixture.Store, fixture.Layout, [fixture.Identity]));
         var first = await StageAsync(source);
 
-        await lab.Store.DeleteAsync(lab.Layout.InPoint(point.Id, point.Manifest.Artifacts[0].Key), Cancellation);
+        await fixture.Store.DeleteAsync(fixture.Layout.InPoint(point.Id, point.Manifest.Artifacts[0].Key), Cancellation);
         var second = await StageAsync(source);
         await File.WriteAllTextAsync(_folder.File("snapshot.db"), "half of", Cancellation);
 

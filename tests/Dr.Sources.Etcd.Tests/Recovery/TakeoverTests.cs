@@ -19,15 +19,15 @@ namespace Dr.Sources.Etcd.Tests.Recovery;
 public sealed class TakeoverTests(EtcdSourceFixture source) : IAsyncDisposable
 {
     private const string FirstMachine = "the-first-machine";
-    private readonly RestoreLab _lab = new(EtcdVersion.V35);
+    private readonly RestoreFixture _fixture = new(EtcdVersion.V35);
 
     private static CancellationToken Cancellation => TestContext.Current.CancellationToken;
 
     private RestoreSource File35 => new RestoreSource.FromFile(source.File35);
 
-    private ClusterRestore Elsewhere => new(_lab.Setup with { RunsFolder = _lab.File("runs-elsewhere") });
+    private ClusterRestore Elsewhere => new(_fixture.Setup with { RunsFolder = _fixture.File("runs-elsewhere") });
 
-    public ValueTask DisposeAsync() => _lab.DisposeAsync();
+    public ValueTask DisposeAsync() => _fixture.DisposeAsync();
 
     [Fact]
     public async Task A_run_whose_machine_is_gone_is_finished_by_another_that_has_only_the_inventory()
@@ -35,14 +35,14 @@ public sealed class TakeoverTests(EtcdSourceFixture source) : IAsyncDisposable
         var run = await StoppedAsync();
         Age(run, RunCopies.Dead);
 
-        await Elsewhere.TakeOverAsync(run, _lab.Inventory, Cancellation);
+        await Elsewhere.TakeOverAsync(run, _fixture.Inventory, Cancellation);
         var report = await Elsewhere.ResumeAsync(run, File35, Cancellation);
 
         Assert.False(report.Degraded, string.Join("\n", report.Findings));
         Assert.Equal(5, report.Etcd!.Healthy);
         Assert.Single(report.Steps, step => step.Step == EtcdSteps.Preflight);
         Assert.DoesNotContain(
-            _lab.Inventory.Hosts,
+            _fixture.Inventory.Hosts,
             host => File.Exists(RunCopy.FileOn(host, run)) || File.Exists(HostSteps.ClaimFile(host))
         );
     }
@@ -52,7 +52,7 @@ public sealed class TakeoverTests(EtcdSourceFixture source) : IAsyncDisposable
     {
         var run = await StoppedAsync();
         await ClaimAsync(FirstMachine, since: -1);
-        var copies = _lab.Inventory.Hosts.Select(host => RunCopy.FileOn(host, run)).ToList();
+        var copies = _fixture.Inventory.Hosts.Select(host => RunCopy.FileOn(host, run)).ToList();
         File.Delete(copies[0]);
         var lines = await File.ReadAllLinesAsync(copies[1], Cancellation);
         await File.WriteAllLinesAsync(copies[1], lines[..3], Cancellation);
@@ -60,7 +60,7 @@ public sealed class TakeoverTests(EtcdSourceFixture source) : IAsyncDisposable
         await File.AppendAllTextAsync(copies[3], "{\"at\":\"2026-", Cancellation);
         Age(run, RunCopies.Dead);
 
-        await Elsewhere.TakeOverAsync(run, _lab.Inventory, Cancellation);
+        await Elsewhere.TakeOverAsync(run, _fixture.Inventory, Cancellation);
         var report = await Elsewhere.ResumeAsync(run, File35, Cancellation);
 
         Assert.Equal(5, report.Etcd!.Healthy);
@@ -72,19 +72,19 @@ public sealed class TakeoverTests(EtcdSourceFixture source) : IAsyncDisposable
         var run = await StoppedAsync();
 
         var refused = await Assert.ThrowsAsync<LeaseHeldException>(() =>
-            Elsewhere.TakeOverAsync(run, _lab.Inventory, Cancellation)
+            Elsewhere.TakeOverAsync(run, _fixture.Inventory, Cancellation)
         );
 
         Assert.Contains("another machine is running it", refused.Message, StringComparison.Ordinal);
-        Assert.Equal(5, (await _lab.ResumeAsync(run, File35, Cancellation)).Etcd!.Healthy);
+        Assert.Equal(5, (await _fixture.ResumeAsync(run, File35, Cancellation)).Etcd!.Healthy);
     }
 
     [Fact, Slow]
     public async Task A_machine_whose_run_was_taken_over_stops()
     {
-        var held = _lab.File("held");
-        _lab.Script("etcdutl", $"case \"$*\" in *restore*--data-dir=*) touch {held}; sleep 60;; esac");
-        var running = _lab.RunAsync(File35, Cancellation);
+        var held = _fixture.File("held");
+        _fixture.Script("etcdutl", $"case \"$*\" in *restore*--data-dir=*) touch {held}; sleep 60;; esac");
+        var running = _fixture.RunAsync(File35, Cancellation);
         await Waiting.UntilAsync(
             "the tool is held",
             TimeSpan.FromSeconds(60),
@@ -104,7 +104,7 @@ public sealed class TakeoverTests(EtcdSourceFixture source) : IAsyncDisposable
         var run = await StoppedAsync();
         await ClaimAsync("another-machine", since: 1);
 
-        var refused = await Assert.ThrowsAsync<LeaseHeldException>(() => _lab.ResumeAsync(run, File35, Cancellation));
+        var refused = await Assert.ThrowsAsync<LeaseHeldException>(() => _fixture.ResumeAsync(run, File35, Cancellation));
 
         Assert.Contains($"has taken {run} over", refused.Message, StringComparison.Ordinal);
     }
@@ -113,12 +113,12 @@ public sealed class TakeoverTests(EtcdSourceFixture source) : IAsyncDisposable
     public async Task A_machine_that_was_replaced_mid_run_is_reported_and_nothing_is_started()
     {
         var run = await StoppedAsync();
-        Directory.Delete(_lab.HostFolder(2), recursive: true);
+        Directory.Delete(_fixture.HostFolder(2), recursive: true);
 
-        var refused = await Assert.ThrowsAsync<DrException>(() => _lab.ResumeAsync(run, File35, Cancellation));
+        var refused = await Assert.ThrowsAsync<DrException>(() => _fixture.ResumeAsync(run, File35, Cancellation));
 
         Assert.Contains("etcd-3 was replaced or wiped", refused.Message, StringComparison.Ordinal);
-        Assert.Equal(ServiceState.Stopped, await _lab.StateAsync(0));
+        Assert.Equal(ServiceState.Stopped, await _fixture.StateAsync(0));
     }
 
     [Fact, Slow]
@@ -126,16 +126,16 @@ public sealed class TakeoverTests(EtcdSourceFixture source) : IAsyncDisposable
     {
         var run = await StoppedAsync(EtcdSteps.Fence);
 
-        var report = await _lab.ResumeAsync(run, File35, Cancellation);
+        var report = await _fixture.ResumeAsync(run, File35, Cancellation);
 
-        Assert.NotEqual(Environment.MachineName, _lab.Restore.Find(run).Machine);
+        Assert.NotEqual(Environment.MachineName, _fixture.Restore.Find(run).Machine);
         Assert.Equal(5, report.Etcd!.Healthy);
     }
 
     [Fact, Slow]
     public async Task A_run_from_a_file_stays_with_its_machine_until_the_other_one_has_that_file_too()
     {
-        var (given, keys) = (_lab.File("given.db"), _lab.File("v2-keys.json"));
+        var (given, keys) = (_fixture.File("given.db"), _fixture.File("v2-keys.json"));
         File.Copy(source.File35, given);
         await File.WriteAllTextAsync(keys, "{}", Cancellation);
         var run = await StoppedAsync(EtcdSteps.Fence, new RestoreSource.FromFile(given));
@@ -144,17 +144,17 @@ public sealed class TakeoverTests(EtcdSourceFixture source) : IAsyncDisposable
         Age(run, RunCopies.Dead);
 
         var refused = await Assert.ThrowsAsync<DrException>(() =>
-            Elsewhere.TakeOverAsync(run, _lab.Inventory, Cancellation)
+            Elsewhere.TakeOverAsync(run, _fixture.Inventory, Cancellation)
         );
         File.Copy(source.File35, given);
         var withoutKeys = await Assert.ThrowsAsync<DrException>(() =>
-            Elsewhere.TakeOverAsync(run, _lab.Inventory, Cancellation)
+            Elsewhere.TakeOverAsync(run, _fixture.Inventory, Cancellation)
         );
 
         Assert.Contains($".dr/{run}.db", refused.Hint, StringComparison.Ordinal);
         Assert.Contains("v2-keys.json", withoutKeys.Message, StringComparison.Ordinal);
         var claim = HostClaim.Parse(
-            await File.ReadAllTextAsync(HostSteps.ClaimFile(_lab.Inventory.Hosts[0]), Cancellation)
+            await File.ReadAllTextAsync(HostSteps.ClaimFile(_fixture.Inventory.Hosts[0]), Cancellation)
         );
         Assert.Equal(FirstMachine, claim!.By);
     }
@@ -163,11 +163,11 @@ public sealed class TakeoverTests(EtcdSourceFixture source) : IAsyncDisposable
     public async Task A_local_run_keeps_its_own_inventory_and_reports_that()
     {
         var run = await StoppedAsync(EtcdSteps.Preflight);
-        await _lab.Restore.TakeOverAsync(run, _lab.Inventory, Cancellation);
-        _lab.Configure("quotaBytes: 4GiB");
+        await _fixture.Restore.TakeOverAsync(run, _fixture.Inventory, Cancellation);
+        _fixture.Configure("quotaBytes: 4GiB");
 
         var refused = await Assert.ThrowsAsync<DrException>(() =>
-            _lab.Restore.TakeOverAsync(run, _lab.Inventory, Cancellation)
+            _fixture.Restore.TakeOverAsync(run, _fixture.Inventory, Cancellation)
         );
 
         Assert.Equal(ErrorCode.Usage, refused.Code);
@@ -186,10 +186,10 @@ public sealed class TakeoverTests(EtcdSourceFixture source) : IAsyncDisposable
         );
         Age(run, RunCopies.Dead);
         // why the worker: an in-place run does not involve every machine in its inventory
-        var worker = new HostEntry("worker-1", "127.0.0.1", HostEntry.Local, _lab.File("worker-1"));
-        var here = _lab.Inventory with
+        var worker = new HostEntry("worker-1", "127.0.0.1", HostEntry.Local, _fixture.File("worker-1"));
+        var here = _fixture.Inventory with
         {
-            Hosts = [worker, .. _lab.Inventory.Hosts],
+            Hosts = [worker, .. _fixture.Inventory.Hosts],
             MySql = database with { PasswordFile = "/here/password" },
             Objects = new ObjectsInventory { Kubeconfig = "/here/admin.conf" },
         };
@@ -206,7 +206,7 @@ public sealed class TakeoverTests(EtcdSourceFixture source) : IAsyncDisposable
         await Elsewhere.TakeOverAsync(run, here, Cancellation);
 
         var taken = Elsewhere.Find(run).Inventory;
-        Assert.Equal(_lab.Inventory.Hosts.Select(host => host.Name), taken.Hosts.Select(host => host.Name));
+        Assert.Equal(_fixture.Inventory.Hosts.Select(host => host.Name), taken.Hosts.Select(host => host.Name));
         Assert.Equal(reported, taken.MySql!.HostRegistrationUrl);
         Assert.Equal("/here/password", taken.MySql!.PasswordFile);
         Assert.Equal("/here/admin.conf", taken.Objects!.Kubeconfig);
@@ -217,7 +217,7 @@ public sealed class TakeoverTests(EtcdSourceFixture source) : IAsyncDisposable
     public async Task Takeover_of_a_run_that_no_host_knows_fails()
     {
         var refused = await Assert.ThrowsAsync<DrException>(() =>
-            Elsewhere.TakeOverAsync(RunId.Parse("run-20261122T031000Z-7f3a9c"), _lab.Inventory, Cancellation)
+            Elsewhere.TakeOverAsync(RunId.Parse("run-20261122T031000Z-7f3a9c"), _fixture.Inventory, Cancellation)
         );
 
         Assert.Equal(ErrorCode.Usage, refused.Code);
@@ -231,25 +231,25 @@ public sealed class TakeoverTests(EtcdSourceFixture source) : IAsyncDisposable
     )
     {
         from ??= File35;
-        var plan = await _lab.PlanAsync(from, Cancellation);
+        var plan = await _fixture.PlanAsync(from, Cancellation);
         plan = plan with { Machine = FirstMachine, Inventory = change?.Invoke(plan.Inventory) ?? plan.Inventory };
         using var stop = CancellationTokenSource.CreateLinkedTokenSource(Cancellation);
-        _lab.OnEvent = happened =>
+        _fixture.OnEvent = happened =>
         {
             if (happened.Kind == RunEventKind.Started && happened.Step.StartsWith(before, StringComparison.Ordinal))
             {
                 stop.Cancel();
             }
         };
-        await Assert.ThrowsAsync<DrException>(() => _lab.Restore.RunAsync(plan, from, stop.Token));
-        _lab.OnEvent = _ => { };
-        return _lab.LastRun;
+        await Assert.ThrowsAsync<DrException>(() => _fixture.Restore.RunAsync(plan, from, stop.Token));
+        _fixture.OnEvent = _ => { };
+        return _fixture.LastRun;
     }
 
     /// <summary>Assigns the claims to another machine, dated that many minutes from now.</summary>
     private async Task ClaimAsync(string machine, int since)
     {
-        foreach (var file in _lab.Inventory.Hosts.Select(HostSteps.ClaimFile))
+        foreach (var file in _fixture.Inventory.Hosts.Select(HostSteps.ClaimFile))
         {
             var claim = HostClaim.Parse(await File.ReadAllTextAsync(file, Cancellation))!;
             var other = claim with { By = machine, At = claim.At.AddMinutes(since) };
@@ -259,7 +259,7 @@ public sealed class TakeoverTests(EtcdSourceFixture source) : IAsyncDisposable
 
     private void Age(RunId run, TimeSpan by)
     {
-        foreach (var copy in _lab.Inventory.Hosts.Select(host => RunCopy.FileOn(host, run)).Where(File.Exists))
+        foreach (var copy in _fixture.Inventory.Hosts.Select(host => RunCopy.FileOn(host, run)).Where(File.Exists))
         {
             File.SetLastWriteTimeUtc(copy, File.GetLastWriteTimeUtc(copy) - by - TimeSpan.FromSeconds(1));
         }

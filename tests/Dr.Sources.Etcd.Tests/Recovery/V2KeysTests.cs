@@ -37,7 +37,7 @@ public sealed class V2KeysTests(EtcdSourceFixture source)
             Version = version,
             ExtraFlags = [V2Rule.Flag],
         };
-        using var points = new PointLab();
+        using var points = new PointFixture();
         await using var cluster = await EtcdCluster.StartAsync(options, Cancellation);
         await PutAsync(cluster.Endpoints[0], Config, ("value", Network));
         await PutAsync(cluster.Endpoints[0], Lease, ("value", Holder), ("ttl", $"{Hour}"));
@@ -48,16 +48,16 @@ public sealed class V2KeysTests(EtcdSourceFixture source)
             new EtcdSource(CaptureScenario.ConnectionTo(cluster), new(), null, points.Silent, TimeProvider.System)
         );
         await cluster.DestroyAsync(Cancellation);
-        await using var lab = new RestoreLab(version);
+        await using var fixture = new RestoreFixture(version);
 
-        var report = await lab.RunAsync(
+        var report = await fixture.RunAsync(
             new RestoreSource.FromPoint(point, new PointReader(points.Store, points.Layout, [points.Identity])),
             Cancellation
         );
 
         Assert.Equal(5, report.Etcd!.Healthy);
         Assert.False(report.Degraded, string.Join("\n", report.Findings));
-        foreach (var member in lab.Inventory.RequiredEtcd.Members)
+        foreach (var member in fixture.Inventory.RequiredEtcd.Members)
         {
             var (config, lease) = (await GetAsync(member, Config), await GetAsync(member, Lease));
             Assert.Equal(Network, (string?)config["value"]);
@@ -75,34 +75,34 @@ public sealed class V2KeysTests(EtcdSourceFixture source)
     [Fact, Slow]
     public async Task V2_keys_survive_a_lost_quorum_and_a_replaced_member_serves_them_too()
     {
-        await using var lab = new RestoreLab(EtcdVersion.V35, $"extraArguments: [\"{V2Rule.Flag}\"]");
-        await lab.RunAsync(new RestoreSource.FromFile(source.File35), Cancellation);
-        var members = lab.Inventory.RequiredEtcd.Members;
+        await using var fixture = new RestoreFixture(EtcdVersion.V35, $"extraArguments: [\"{V2Rule.Flag}\"]");
+        await fixture.RunAsync(new RestoreSource.FromFile(source.File35), Cancellation);
+        var members = fixture.Inventory.RequiredEtcd.Members;
         await PutAsync($"{members[0].ClientUrl}", Config, ("value", Network));
         // why: from here on, only the cluster itself shows that it serves the v2 store
-        lab.Configure("");
-        lab.Configure(setup => setup with { InPlace = true });
+        fixture.Configure("");
+        fixture.Configure(setup => setup with { InPlace = true });
 
         await PutAsync($"{members[4].ClientUrl}", Lease, ("value", "{}"), ("ttl", "5"));
-        await lab.LoseAsync(0, 1, 2);
+        await fixture.LoseAsync(0, 1, 2);
         await Waiting.UntilAsync(
             "the lease has run out, and nobody can remove it",
             Waiting.WaitTimeout,
             async _ => (int?)(await GetAsync(members[4], Lease))["ttl"] < 0,
             Cancellation
         );
-        var survivor = await new SurvivingMembers(lab.Setup.Progress, TimeProvider.System).SaveAsync(
-            lab.Inventory,
-            lab.File("survivors"),
+        var survivor = await new SurvivingMembers(fixture.Setup.Progress, TimeProvider.System).SaveAsync(
+            fixture.Inventory,
+            fixture.File("survivors"),
             Cancellation
         );
-        var report = await lab.RunAsync(survivor, Cancellation);
+        var report = await fixture.RunAsync(survivor, Cancellation);
         Assert.Equal(Network, (string?)(await GetAsync(members[4], Config))["value"]);
         Assert.InRange((int)(await GetAsync(members[4], Lease))["ttl"]!, Day - 600, Day);
         Assert.StartsWith("flanneld", Assert.Single(report.MustBeRestarted), StringComparison.Ordinal);
 
-        await lab.LoseAsync(2);
-        await lab.RunAsync(new RestoreSource.FromMembers(members[2].Name), Cancellation);
+        await fixture.LoseAsync(2);
+        await fixture.RunAsync(new RestoreSource.FromMembers(members[2].Name), Cancellation);
         Assert.Equal(Network, (string?)(await GetAsync(members[2], Config))["value"]);
     }
 

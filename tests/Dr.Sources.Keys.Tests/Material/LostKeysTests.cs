@@ -9,19 +9,19 @@ namespace Dr.Sources.Keys.Tests.Material;
 
 public sealed class LostKeysTests : IDisposable
 {
-    private readonly PointLab _lab = new();
+    private readonly PointFixture _fixture = new();
     private readonly TestAuthority _authority = new();
 
     [Fact]
     public async Task A_key_that_vanishes_from_a_captured_folder_is_reported_for_days_even_after_a_night_without_its_host()
     {
         var encryption = TestAuthority.Text("/etc/kubernetes/encryption.yaml", "kind: EncryptionConfiguration\n");
-        var whole = await _lab.PointAsync(Captured(_authority.File, _authority.KeyFile, encryption));
-        _lab.Clock.Advance(TimeSpan.FromDays(1));
-        _lab.Recent = [await _lab.PointAsync(Source()), whole];
-        _lab.Clock.Advance(TimeSpan.FromDays(1));
+        var whole = await _fixture.PointAsync(Captured(_authority.File, _authority.KeyFile, encryption));
+        _fixture.Clock.Advance(TimeSpan.FromDays(1));
+        _fixture.Recent = [await _fixture.PointAsync(Source()), whole];
+        _fixture.Clock.Advance(TimeSpan.FromDays(1));
 
-        var report = await _lab.Backup(Captured(_authority.File)).RunAsync(CancellationToken.None);
+        var report = await _fixture.Backup(Captured(_authority.File)).RunAsync(CancellationToken.None);
 
         Assert.Equal(
             [$"pki: {_authority.KeyFile.Path}", $"pki: {encryption.Path}"],
@@ -43,10 +43,10 @@ public sealed class LostKeysTests : IDisposable
     {
         var (one, oneKey) = Pair("/etc/etcd/pki/node-1");
         var (two, twoKey) = Pair("/etc/etcd/pki/node-2");
-        _lab.Recent = [await _lab.PointAsync(Captured(one, oneKey, two, twoKey))];
-        _lab.Clock.Advance(TimeSpan.FromDays(1));
+        _fixture.Recent = [await _fixture.PointAsync(Captured(one, oneKey, two, twoKey))];
+        _fixture.Clock.Advance(TimeSpan.FromDays(1));
 
-        var report = await _lab.Backup(Captured(one, oneKey, two)).RunAsync(CancellationToken.None);
+        var report = await _fixture.Backup(Captured(one, oneKey, two)).RunAsync(CancellationToken.None);
 
         Assert.Equal($"pki: {twoKey.Path}", Assert.Single(report.Findings).Subject);
     }
@@ -56,12 +56,12 @@ public sealed class LostKeysTests : IDisposable
     {
         var (one, oneKey) = Pair("/etc/etcd/server");
         var pki = Bundle("pki", _authority.File, _authority.KeyFile);
-        _lab.Recent = [await _lab.PointAsync(Source(pki, Bundle("etcd", one, oneKey)))];
-        _lab.Clock.Advance(TimeSpan.FromDays(1));
+        _fixture.Recent = [await _fixture.PointAsync(Source(pki, Bundle("etcd", one, oneKey)))];
+        _fixture.Clock.Advance(TimeSpan.FromDays(1));
         var unread = new LeftOut("keys/etcd.tar", "master-1 does not answer");
 
-        var forgotten = await _lab.Backup(Source(pki)).RunAsync(CancellationToken.None);
-        var away = await _lab.Backup(Source(unread, pki)).RunAsync(CancellationToken.None);
+        var forgotten = await _fixture.Backup(Source(pki)).RunAsync(CancellationToken.None);
+        var away = await _fixture.Backup(Source(unread, pki)).RunAsync(CancellationToken.None);
 
         var finding = Assert.Single(forgotten.Findings);
         Assert.Equal(("keys.gone", $"etcd: {oneKey.Path}"), (finding.Code, finding.Subject));
@@ -77,19 +77,19 @@ public sealed class LostKeysTests : IDisposable
         var (_, moved) = Pair("/etc/etcd/peer");
         var (old, oldKey) = Pair("/etc/haproxy/certs/site-2025-11-01");
         var (rotated, rotatedKey) = Pair("/etc/haproxy/certs/site-2026-11-01");
-        _lab.Recent = [await _lab.PointAsync(Captured(_authority.File, certificate, key, moved, old, oldKey))];
-        _lab.Clock.Advance(TimeSpan.FromDays(1));
+        _fixture.Recent = [await _fixture.PointAsync(Captured(_authority.File, certificate, key, moved, old, oldKey))];
+        _fixture.Clock.Advance(TimeSpan.FromDays(1));
         moved = moved with { Path = "/etc/etcd/pki/member.key" };
         var now = Source(Bundle("pki", _authority.File, renewed, newKey, rotated, rotatedKey), Bundle("etcd", moved));
 
-        var report = await _lab.Backup(now).RunAsync(CancellationToken.None);
+        var report = await _fixture.Backup(now).RunAsync(CancellationToken.None);
 
         Assert.Empty(report.Findings);
     }
 
     public void Dispose()
     {
-        _lab.Dispose();
+        _fixture.Dispose();
         _authority.Dispose();
     }
 
@@ -113,6 +113,6 @@ public sealed class LostKeysTests : IDisposable
                 Facts = new KeyFacts { Bundles = bundles }.ToJson(),
                 LeftOut = leftOut,
             },
-            report => LostKeys.Since(_lab.Recent, report)
+            report => LostKeys.Since(_fixture.Recent, report)
         );
 }

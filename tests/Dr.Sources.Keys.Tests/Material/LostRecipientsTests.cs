@@ -10,7 +10,7 @@ public sealed class LostRecipientsTests : IDisposable
 {
     private const string Data = "contents.json";
     private const string Keys = "keys/pki.tar";
-    private readonly PointLab _lab = new();
+    private readonly PointFixture _fixture = new();
 
     private static BytesSource Source =>
         new(KeyFacts.SourceName, (Keys, [1])) { Facts = new KeyFacts { Bundles = [] }.ToJson() };
@@ -23,27 +23,27 @@ public sealed class LostRecipientsTests : IDisposable
         string setting
     )
     {
-        _lab.Recent = [await PointAsync(artifact, recipients => [.. recipients, "age1safe"])];
+        _fixture.Recent = [await PointAsync(artifact, recipients => [.. recipients, "age1safe"])];
 
-        var report = await _lab.Backup(Source).RunAsync(CancellationToken.None);
+        var report = await _fixture.Backup(Source).RunAsync(CancellationToken.None);
 
         var finding = Assert.Single(report.Findings);
         Assert.Equal(
             ("keys.recipient-gone", Severity.Warning, setting),
             (finding.Code, finding.Severity, finding.Subject)
         );
-        Assert.StartsWith($"age1safe could open {_lab.Recent[0].Id}", finding.Message, StringComparison.Ordinal);
+        Assert.StartsWith($"age1safe could open {_fixture.Recent[0].Id}", finding.Message, StringComparison.Ordinal);
     }
 
     [Fact]
     public async Task A_recipient_that_was_replaced_by_another_is_not_reported()
     {
-        _lab.Recent = [await PointAsync(Data, _ => ["age1former"])];
+        _fixture.Recent = [await PointAsync(Data, _ => ["age1former"])];
 
-        Assert.Empty((await _lab.Backup(Source).RunAsync(CancellationToken.None)).Findings);
+        Assert.Empty((await _fixture.Backup(Source).RunAsync(CancellationToken.None)).Findings);
     }
 
-    public void Dispose() => _lab.Dispose();
+    public void Dispose() => _fixture.Dispose();
 
     /// <summary>A point from yesterday that lists different recipients for one artifact.</summary>
     private async Task<RecoveryPoint> PointAsync(
@@ -51,13 +51,13 @@ public sealed class LostRecipientsTests : IDisposable
         Func<IReadOnlyList<string>, IReadOnlyList<string>> change
     )
     {
-        var manifest = (await _lab.PointAsync(Source)).Manifest;
+        var manifest = (await _fixture.PointAsync(Source)).Manifest;
         manifest = manifest with
         {
             Artifacts = [.. manifest.Artifacts.Select(Changed)],
             Contents = Changed(manifest.Contents),
         };
-        _lab.Clock.Advance(TimeSpan.FromDays(1));
+        _fixture.Clock.Advance(TimeSpan.FromDays(1));
         return new RecoveryPoint(manifest, DrJson.ToBytes(manifest));
 
         ArtifactEntry Changed(ArtifactEntry entry) =>

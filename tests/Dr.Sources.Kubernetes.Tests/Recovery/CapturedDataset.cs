@@ -44,7 +44,7 @@ public sealed class CapturedDataset : IDisposable
         await LinkAsync(source, "part", "web", stop, "Deployment", "apps/v1");
         Counts = await CountAsync(source, stop);
         await ExportedObjects.WriteAsync(source, Archive, stop);
-        Objects = ObjectsLab.AsRestored(await ObjectsLab.ReadAsync(source));
+        Objects = ObjectsFixture.AsRestored(await ObjectsFixture.ReadAsync(source));
     }
 
     private static async Task<Dictionary<string, int>> CountAsync(ApiServer server, CancellationToken stop)

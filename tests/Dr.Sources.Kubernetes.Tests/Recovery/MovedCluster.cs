@@ -30,11 +30,11 @@ public sealed class MovedCluster : IAsyncLifetime
         var stop = TestContext.Current.CancellationToken;
         var options = new ApiServerOptions { Version = KubernetesVersion.V134 };
         options = options with { Controllers = [.. options.Controllers, .. s_controllers] };
-        using var lab = new ObjectsLab();
+        using var fixture = new ObjectsFixture();
         using var dataset = new CapturedDataset(KubernetesVersion.V120);
-        File.Copy((await dataset.GetAsync()).Archive, lab.Archive);
+        File.Copy((await dataset.GetAsync()).Archive, fixture.Archive);
         Server = await ApiServer.StartAsync(options, stop);
-        Report = await lab.RunAsync(ObjectsLab.Inventory(Server, ObjectsLab.Everything));
+        Report = await fixture.RunAsync(ObjectsFixture.Inventory(Server, ObjectsFixture.Everything));
 
         await Server.ApplyAsync(ObjectDataset.OfToday, stop);
         await Server.CreateAsync(

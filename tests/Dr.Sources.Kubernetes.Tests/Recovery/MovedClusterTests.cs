@@ -13,7 +13,7 @@ public sealed class MovedClusterTests(MovedCluster moved, SharedApiServer shared
     : IClassFixture<MovedCluster>,
         IDisposable
 {
-    private readonly ObjectsLab _lab = new();
+    private readonly ObjectsFixture _fixture = new();
 
     private static CancellationToken Cancellation => TestContext.Current.CancellationToken;
 
@@ -52,29 +52,29 @@ public sealed class MovedClusterTests(MovedCluster moved, SharedApiServer shared
     [Fact]
     public async Task An_export_of_1_34_with_the_printed_role_is_fully_restored_in_another_cluster()
     {
-        using var export = new ExportLab();
+        using var export = new ExportFixture();
         var exported = await export.ExportAsync(Clusters.Options(moved.Exporter));
-        await File.WriteAllBytesAsync(_lab.Archive, exported.Tar, Cancellation);
+        await File.WriteAllBytesAsync(_fixture.Archive, exported.Tar, Cancellation);
         var target = await shared.GetAsync(KubernetesVersion.V134);
 
         // why: other tests have created the account's namespace there
-        var report = await _lab.RunAsync(
-            ObjectsLab.Inventory(
+        var report = await _fixture.RunAsync(
+            ObjectsFixture.Inventory(
                 target,
-                objects => ObjectsLab.Everything(objects) with { Existing = ExistingMode.Update }
+                objects => ObjectsFixture.Everything(objects) with { Existing = ExistingMode.Update }
             )
         );
 
         Assert.Empty(report.Findings.Where(finding => finding.Severity == Severity.Critical));
         Assert.Equal(exported.Index.Count - 1, report.Objects!.Equal);
-        var before = await ObjectsLab.ReadAsync(moved.Server);
-        var after = await ObjectsLab.ReadAsync(target);
+        var before = await ObjectsFixture.ReadAsync(moved.Server);
+        var after = await ObjectsFixture.ReadAsync(target);
         foreach (var others in after.Keys.Except(before.Keys).ToList())
         {
             after.Remove(others);
         }
 
-        ObjectsLab.AssertSame(before, after);
+        ObjectsFixture.AssertSame(before, after);
         Assert.DoesNotContain(before.Keys, name => name.Contains(" shop/of-today-", StringComparison.Ordinal));
         Assert.DoesNotContain(
             exported.Files.Values,
@@ -103,7 +103,7 @@ public sealed class MovedClusterTests(MovedCluster moved, SharedApiServer shared
         Assert.Equal(403, denied.Status?.Code);
     }
 
-    public void Dispose() => _lab.Dispose();
+    public void Dispose() => _fixture.Dispose();
 
     private async Task AssertOutputAsync(string space, string what, string path, string expected)
     {

@@ -9,7 +9,7 @@ namespace Dr.Sources.Kubernetes.Tests.Recovery;
 /// <summary>Restores into a server without the beta versions, like every server since 1.22.</summary>
 public sealed class NewerServerTests(SharedApiServer shared) : IDisposable
 {
-    private readonly ObjectsLab _lab = new();
+    private readonly ObjectsFixture _fixture = new();
 
     private static CancellationToken Cancellation => TestContext.Current.CancellationToken;
 
@@ -52,11 +52,11 @@ public sealed class NewerServerTests(SharedApiServer shared) : IDisposable
                     """ "spec": {"size": "large", "port": "http"} """
                 ),
             ],
-            _lab.Archive,
+            _fixture.Archive,
             Cancellation
         );
 
-        var report = await _lab.RunAsync(ObjectsLab.Inventory(server));
+        var report = await _fixture.RunAsync(ObjectsFixture.Inventory(server));
 
         var critical = report.Findings.Where(finding => finding.Severity == Severity.Critical).ToList();
         Assert.True(critical.Count == 1, string.Join('\n', critical.Select(finding => finding.Message)));
@@ -75,7 +75,7 @@ public sealed class NewerServerTests(SharedApiServer shared) : IDisposable
         Assert.Equal("large", await AskAsync(server, "parcel/one", "{.spec.size}"));
     }
 
-    public void Dispose() => _lab.Dispose();
+    public void Dispose() => _fixture.Dispose();
 
     private const string Backends =
         "{.spec.defaultBackend.service.name}/{.spec.defaultBackend.service.port.name} "

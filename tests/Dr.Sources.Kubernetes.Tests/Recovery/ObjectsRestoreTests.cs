@@ -11,7 +11,7 @@ namespace Dr.Sources.Kubernetes.Tests.Recovery;
 /// <summary>From one real server into another, empty one.</summary>
 public sealed class ObjectsRestoreTests(CapturedDataset dataset) : IClassFixture<CapturedDataset>, IDisposable
 {
-    private readonly ObjectsLab _lab = new();
+    private readonly ObjectsFixture _fixture = new();
 
     private static CancellationToken Cancellation => TestContext.Current.CancellationToken;
 
@@ -61,10 +61,10 @@ public sealed class ObjectsRestoreTests(CapturedDataset dataset) : IClassFixture
     public async Task The_whole_dataset_is_restored_field_for_field_and_a_second_run_changes_nothing()
     {
         await using var target = await ApiServer.StartAsync(cancellationToken: Cancellation);
-        var report = await RunAsync(target, ObjectsLab.Everything);
+        var report = await RunAsync(target, ObjectsFixture.Everything);
 
         Assert.Empty(report.Findings.Where(finding => finding.IsDamage || finding.Severity == Severity.Critical));
-        ObjectsLab.AssertSame(dataset.Objects, await ObjectsLab.ReadAsync(target));
+        ObjectsFixture.AssertSame(dataset.Objects, await ObjectsFixture.ReadAsync(target));
         Assert.Equal((0, 0), (report.Objects!.Different, report.Objects!.Missing));
         Assert.Equal(report.Objects!.Objects, report.Objects!.Equal);
         Assert.True(report.Objects!.Objects > 80);
@@ -72,11 +72,11 @@ public sealed class ObjectsRestoreTests(CapturedDataset dataset) : IClassFixture
         await AssertOwnedAsync(target, "second", "first");
         await AssertOwnedAsync(target, "part", "web", "deployment");
 
-        await RunAsync(target, objects => ObjectsLab.Everything(objects) with { Existing = ExistingMode.Update });
+        await RunAsync(target, objects => ObjectsFixture.Everything(objects) with { Existing = ExistingMode.Update });
         var once = await VersionsAsync(target);
         var again = await RunAsync(
             target,
-            objects => ObjectsLab.Everything(objects) with { Existing = ExistingMode.Update }
+            objects => ObjectsFixture.Everything(objects) with { Existing = ExistingMode.Update }
         );
         Assert.Equal(once, await VersionsAsync(target));
         Assert.Equal(again.Objects!.Objects, again.Objects!.Equal);
@@ -90,12 +90,12 @@ public sealed class ObjectsRestoreTests(CapturedDataset dataset) : IClassFixture
             new ApiServerOptions { Version = KubernetesVersion.V120 },
             Cancellation
         );
-        File.Copy(old.Archive, _lab.Archive);
+        File.Copy(old.Archive, _fixture.Archive);
 
-        var report = await _lab.RunAsync(ObjectsLab.Inventory(target, ObjectsLab.Everything));
+        var report = await _fixture.RunAsync(ObjectsFixture.Inventory(target, ObjectsFixture.Everything));
 
         Assert.Empty(report.Findings.Where(finding => finding.IsDamage || finding.Severity == Severity.Critical));
-        ObjectsLab.AssertSame(old.Objects, await ObjectsLab.ReadAsync(target));
+        ObjectsFixture.AssertSame(old.Objects, await ObjectsFixture.ReadAsync(target));
         Assert.Equal(report.Objects!.Objects, report.Objects!.Equal);
     }
 
@@ -104,7 +104,7 @@ public sealed class ObjectsRestoreTests(CapturedDataset dataset) : IClassFixture
     {
         await using var target = await ApiServer.StartAsync(cancellationToken: Cancellation);
         var report = await RunAsync(target);
-        var after = await ObjectsLab.ReadAsync(target);
+        var after = await ObjectsFixture.ReadAsync(target);
 
         Assert.DoesNotContain(after.Keys, name => name.StartsWith("persistentvolumes ", StringComparison.Ordinal));
         Assert.Null(after["persistentvolumeclaims shop-data/orders"]["spec"]!["volumeName"]);
@@ -131,7 +131,7 @@ public sealed class ObjectsRestoreTests(CapturedDataset dataset) : IClassFixture
     {
         await using var target = await ApiServer.StartAsync(cancellationToken: Cancellation);
         var held = await RunAsync(target, objects => Shop(objects) with { Replicas = ReplicaMode.Hold });
-        var waiting = await ObjectsLab.ReadAsync(target);
+        var waiting = await ObjectsFixture.ReadAsync(target);
         var released = await RunAsync(
             target,
             objects =>
@@ -142,7 +142,7 @@ public sealed class ObjectsRestoreTests(CapturedDataset dataset) : IClassFixture
                     Release = true,
                 }
         );
-        var after = await ObjectsLab.ReadAsync(target);
+        var after = await ObjectsFixture.ReadAsync(target);
 
         Assert.Equal(3, held.Objects!.Held);
         Assert.Equal("0", waiting["deployments.apps shop/web"]["spec"]!["replicas"]!.ToString());
@@ -166,9 +166,9 @@ public sealed class ObjectsRestoreTests(CapturedDataset dataset) : IClassFixture
 
         async Task AssertMadeAsync(string select, params string[] expected)
         {
-            var before = await ObjectsLab.ReadAsync(target);
+            var before = await ObjectsFixture.ReadAsync(target);
             var report = await RunAsync(target, objects => objects with { Select = [select] });
-            var after = await ObjectsLab.ReadAsync(target);
+            var after = await ObjectsFixture.ReadAsync(target);
             // why: the controller gives each namespace its account
             var made = after
                 .Keys.Except(before.Keys)
@@ -191,7 +191,7 @@ public sealed class ObjectsRestoreTests(CapturedDataset dataset) : IClassFixture
         Assert.Equal(before, await VersionsAsync(target));
         var report = await RunAsync(
             target,
-            objects => ObjectsLab.Everything(objects) with { Rehearse = RehearsalMode.Only }
+            objects => ObjectsFixture.Everything(objects) with { Rehearse = RehearsalMode.Only }
         );
 
         Assert.Equal(before, await VersionsAsync(target));
@@ -202,7 +202,7 @@ public sealed class ObjectsRestoreTests(CapturedDataset dataset) : IClassFixture
             report.Steps.Select(step => step.Step)
         );
         Assert.Empty(report.Findings.Where(finding => finding.Code == "objects.would-be-refused"));
-        Assert.Empty(Directory.GetFiles(_lab.Runs, "staged.*", SearchOption.AllDirectories));
+        Assert.Empty(Directory.GetFiles(_fixture.Runs, "staged.*", SearchOption.AllDirectories));
     }
 
     [Fact, Slow]
@@ -210,7 +210,7 @@ public sealed class ObjectsRestoreTests(CapturedDataset dataset) : IClassFixture
     {
         await using var target = await ApiServer.StartAsync(cancellationToken: Cancellation);
         var killed = new TaskCompletionSource();
-        _lab.Reported = reported =>
+        _fixture.Reported = reported =>
         {
             if (reported.Step == ObjectsSteps.Load && reported.Kind == RunEventKind.Progressed && killed.TrySetResult())
             {
@@ -219,11 +219,11 @@ public sealed class ObjectsRestoreTests(CapturedDataset dataset) : IClassFixture
             }
         };
 
-        var report = await RunAsync(target, ObjectsLab.Everything);
+        var report = await RunAsync(target, ObjectsFixture.Everything);
 
         Assert.True(killed.Task.IsCompleted);
         Assert.Empty(report.Findings.Where(finding => finding.Severity == Severity.Critical));
-        ObjectsLab.AssertSame(dataset.Objects, await ObjectsLab.ReadAsync(target));
+        ObjectsFixture.AssertSame(dataset.Objects, await ObjectsFixture.ReadAsync(target));
     }
 
     private static ObjectsInventory Shop(ObjectsInventory objects) =>
@@ -237,8 +237,8 @@ public sealed class ObjectsRestoreTests(CapturedDataset dataset) : IClassFixture
         Func<ObjectsInventory, ObjectsInventory>? change = null
     )
     {
-        File.Copy((await dataset.GetAsync()).Archive, _lab.Archive, overwrite: true);
-        return await _lab.RunAsync(ObjectsLab.Inventory(target, change));
+        File.Copy((await dataset.GetAsync()).Archive, _fixture.Archive, overwrite: true);
+        return await _fixture.RunAsync(ObjectsFixture.Inventory(target, change));
     }
 
     private static async Task AssertOwnedAsync(ApiServer server, string part, string owner, string kind = "configmap")
@@ -265,5 +265,5 @@ public sealed class ObjectsRestoreTests(CapturedDataset dataset) : IClassFixture
         return (await server.KubectlAsync(question, Cancellation)).Succeeded().Output;
     }
 
-    public void Dispose() => _lab.Dispose();
+    public void Dispose() => _fixture.Dispose();
 }

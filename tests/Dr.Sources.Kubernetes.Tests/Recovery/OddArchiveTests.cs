@@ -10,7 +10,7 @@ namespace Dr.Sources.Kubernetes.Tests.Recovery;
 /// <summary>Archives from other cluster versions, archives with owned objects, and damaged archives.</summary>
 public sealed class OddArchiveTests(SharedApiServer shared) : IDisposable
 {
-    private readonly ObjectsLab _lab = new();
+    private readonly ObjectsFixture _fixture = new();
 
     private static CancellationToken Cancellation => TestContext.Current.CancellationToken;
 
@@ -28,7 +28,7 @@ public sealed class OddArchiveTests(SharedApiServer shared) : IDisposable
             Made.Object(gone, "odd-1", "wish")
         );
 
-        var report = await _lab.RunAsync(ObjectsLab.Inventory(server));
+        var report = await _fixture.RunAsync(ObjectsFixture.Inventory(server));
 
         Assert.Equal((2, 1), (report.Objects!.Equal, report.Objects!.Missing));
         var missing = Assert.Single(report.Findings, finding => finding.Subject == "wishes.policy odd-1/wish");
@@ -45,7 +45,7 @@ public sealed class OddArchiveTests(SharedApiServer shared) : IDisposable
             """ "ownerReferences": [{"apiVersion": "apps/v1", "kind": "Deployment", "name": "gone", "uid": "1"}] """;
         await WriteAsync(Made.Space("odd-2"), Made.Object(Made.Maps, "odd-2", "part", metadata: Owners));
 
-        var report = await _lab.RunAsync(ObjectsLab.Inventory(server));
+        var report = await _fixture.RunAsync(ObjectsFixture.Inventory(server));
 
         var finding = Assert.Single(report.Findings, finding => finding.Code == "objects.owner-missing");
         Assert.Contains("Deployment gone", finding.Message, StringComparison.Ordinal);
@@ -71,7 +71,7 @@ public sealed class OddArchiveTests(SharedApiServer shared) : IDisposable
             Made.Object(Made.Services, "odd-3", "two", Ports)
         );
 
-        var report = await _lab.RunAsync(ObjectsLab.Inventory(server));
+        var report = await _fixture.RunAsync(ObjectsFixture.Inventory(server));
 
         var finding = Assert.Single(report.Findings, finding => finding.Code == "objects.quota");
         Assert.Contains("allows 1 services in odd-3, and 2 more", finding.Message, StringComparison.Ordinal);
@@ -88,15 +88,15 @@ public sealed class OddArchiveTests(SharedApiServer shared) : IDisposable
             Made.Object(Made.Maps, "odd-4", "one", """ "data": {"k": "value"} """),
             Made.Object(Made.Maps, "odd-4", "two")
         );
-        var bytes = await File.ReadAllBytesAsync(_lab.Archive, Cancellation);
+        var bytes = await File.ReadAllBytesAsync(_fixture.Archive, Cancellation);
         if (how == "changed")
         {
             Replace(bytes, "k: value", "k: other");
         }
 
-        await File.WriteAllBytesAsync(_lab.Archive, how == "changed" ? bytes : bytes[..2048], Cancellation);
+        await File.WriteAllBytesAsync(_fixture.Archive, how == "changed" ? bytes : bytes[..2048], Cancellation);
 
-        var refused = await Assert.ThrowsAnyAsync<DrException>(() => _lab.RunAsync(ObjectsLab.Inventory(server)));
+        var refused = await Assert.ThrowsAnyAsync<DrException>(() => _fixture.RunAsync(ObjectsFixture.Inventory(server)));
 
         Assert.Contains(expected, refused.Message, StringComparison.Ordinal);
         Assert.NotEqual(0, (await server.KubectlAsync(["get", "namespace", "odd-4"], Cancellation)).ExitCode);
@@ -110,7 +110,7 @@ public sealed class OddArchiveTests(SharedApiServer shared) : IDisposable
     }
 
     private Task WriteAsync(params (ResourceType, JsonObject)[] objects) =>
-        ExportedObjects.WriteAsync(objects, _lab.Archive, Cancellation);
+        ExportedObjects.WriteAsync(objects, _fixture.Archive, Cancellation);
 
-    public void Dispose() => _lab.Dispose();
+    public void Dispose() => _fixture.Dispose();
 }

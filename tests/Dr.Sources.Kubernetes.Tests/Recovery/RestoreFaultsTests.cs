@@ -15,8 +15,8 @@ namespace Dr.Sources.Kubernetes.Tests.Recovery;
 public sealed class RestoreFaultsTests(SharedApiServer shared) : IDisposable
 {
     private const int Many = 120;
-    private readonly ObjectsLab _lab = new();
-    private readonly ObjectsLab _other = new();
+    private readonly ObjectsFixture _fixture = new();
+    private readonly ObjectsFixture _other = new();
 
     private static CancellationToken Cancellation => TestContext.Current.CancellationToken;
 
@@ -26,12 +26,12 @@ public sealed class RestoreFaultsTests(SharedApiServer shared) : IDisposable
         var server = await shared.GetAsync();
         await using var client = server.OpenPlainProxy();
         await using var proxy = FaultProxy.BeforeHttp(client.Endpoint);
-        await WriteAsync(_lab, "storm-1");
+        await WriteAsync(_fixture, "storm-1");
         var storm = proxy.Add(
             ProxyFault.Answer(HttpStatusCode.TooManyRequests, 40, TimeSpan.FromSeconds(1), IsWriting)
         );
 
-        var report = await _lab.RunAsync(Through(server, proxy));
+        var report = await _fixture.RunAsync(Through(server, proxy));
 
         Assert.Equal(40, storm.Exercised);
         Assert.Empty(report.Findings);
@@ -44,9 +44,9 @@ public sealed class RestoreFaultsTests(SharedApiServer shared) : IDisposable
         var server = await shared.GetAsync();
         await using var client = server.OpenPlainProxy();
         await using var proxy = FaultProxy.BeforeHttp(client.Endpoint);
-        await WriteAsync(_lab, "storm-2");
+        await WriteAsync(_fixture, "storm-2");
         var cut = 0;
-        _lab.Reported = reported =>
+        _fixture.Reported = reported =>
         {
             if (reported is { Step: ObjectsSteps.Load } && Interlocked.Exchange(ref cut, 1) == 0)
             {
@@ -55,7 +55,7 @@ public sealed class RestoreFaultsTests(SharedApiServer shared) : IDisposable
             }
         };
 
-        var report = await _lab.RunAsync(Through(server, proxy));
+        var report = await _fixture.RunAsync(Through(server, proxy));
 
         proxy.AssertAllExercised();
         Assert.Empty(report.Findings);
@@ -80,12 +80,12 @@ public sealed class RestoreFaultsTests(SharedApiServer shared) : IDisposable
                 Made.Service(space, "one", Spec),
                 Made.Service(space, "two", Spec),
             ],
-            _lab.Archive,
+            _fixture.Archive,
             Cancellation
         );
 
-        var report = await _lab.RunAsync(
-            ObjectsLab.Inventory(server, objects => objects with { Rehearse = RehearsalMode.None })
+        var report = await _fixture.RunAsync(
+            ObjectsFixture.Inventory(server, objects => objects with { Rehearse = RehearsalMode.None })
         );
 
         var refused = Assert.Single(report.Findings, finding => finding.Code == "objects.refused");
@@ -114,11 +114,11 @@ public sealed class RestoreFaultsTests(SharedApiServer shared) : IDisposable
         await server.ApplyAsync(living.ToJsonString(), Cancellation);
         await ExportedObjects.WriteAsync(
             [Made.Object(type, null, name, Webhook("T0xE", 5))],
-            _lab.Archive,
+            _fixture.Archive,
             Cancellation
         );
 
-        var report = await _lab.RunAsync(ObjectsLab.Inventory(server, objects => objects with { Existing = mode }));
+        var report = await _fixture.RunAsync(ObjectsFixture.Inventory(server, objects => objects with { Existing = mode }));
 
         const string Fields = "jsonpath={.webhooks[0].clientConfig.caBundle} {.webhooks[0].timeoutSeconds}";
         var found = await server.KubectlAsync(["get", type.Plural, name, "-o", Fields], Cancellation);
@@ -130,12 +130,12 @@ public sealed class RestoreFaultsTests(SharedApiServer shared) : IDisposable
     public async Task Two_concurrent_restores_into_one_cluster_give_the_same_result_as_one()
     {
         var server = await shared.GetAsync();
-        await WriteAsync(_lab, "twice");
-        File.Copy(_lab.Archive, _other.Archive);
+        await WriteAsync(_fixture, "twice");
+        File.Copy(_fixture.Archive, _other.Archive);
 
         var reports = await Task.WhenAll(
-            _lab.RunAsync(ObjectsLab.Inventory(server)),
-            _other.RunAsync(ObjectsLab.Inventory(server))
+            _fixture.RunAsync(ObjectsFixture.Inventory(server)),
+            _other.RunAsync(ObjectsFixture.Inventory(server))
         );
 
         foreach (var report in reports)
@@ -154,8 +154,8 @@ public sealed class RestoreFaultsTests(SharedApiServer shared) : IDisposable
     public async Task An_object_changed_or_deleted_before_verification_is_reported_as_damage()
     {
         var server = await shared.GetAsync();
-        await WriteAsync(_lab, "meddled");
-        _lab.Reported = reported =>
+        await WriteAsync(_fixture, "meddled");
+        _fixture.Reported = reported =>
         {
             if (reported is { Step: ObjectsSteps.Verify, Kind: RunEventKind.Started })
             {
@@ -163,7 +163,7 @@ public sealed class RestoreFaultsTests(SharedApiServer shared) : IDisposable
             }
         };
 
-        var report = await _lab.RunAsync(ObjectsLab.Inventory(server));
+        var report = await _fixture.RunAsync(ObjectsFixture.Inventory(server));
 
         var changed = Assert.Single(report.Findings, finding => finding.Code == "objects.differs");
         Assert.Equal("configmaps meddled/map-001", changed.Subject);
@@ -179,7 +179,7 @@ public sealed class RestoreFaultsTests(SharedApiServer shared) : IDisposable
 
     public void Dispose()
     {
-        _lab.Dispose();
+        _fixture.Dispose();
         _other.Dispose();
     }
 
@@ -195,18 +195,18 @@ public sealed class RestoreFaultsTests(SharedApiServer shared) : IDisposable
         request.Method == "POST" && request.Path.EndsWith("/configmaps", StringComparison.Ordinal);
 
     private static Inventory Through(ApiServer server, FaultProxy proxy) =>
-        ObjectsLab.Inventory(
+        ObjectsFixture.Inventory(
             server,
             objects => objects with { Kubeconfig = server.WriteKubeconfigFor(new Uri($"http://{proxy.Address}")) }
         );
 
-    private static Task WriteAsync(ObjectsLab lab, string space) =>
+    private static Task WriteAsync(ObjectsFixture fixture, string space) =>
         ExportedObjects.WriteAsync(
             Enumerable
                 .Range(0, Many)
                 .Select(number => Made.Map(space, string.Create(CultureInfo.InvariantCulture, $"map-{number:d3}")))
                 .Prepend(Made.Space(space)),
-            lab.Archive,
+            fixture.Archive,
             Cancellation
         );
 

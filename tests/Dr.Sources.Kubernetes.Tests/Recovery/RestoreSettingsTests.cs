@@ -18,7 +18,7 @@ public sealed class RestoreSettingsTests(SharedApiServer shared) : IDisposable
     private const string Balanced =
         """{"type": "LoadBalancer", "loadBalancerIP": "192.0.2.7", "ports": [{"port": 80, "protocol": "TCP", "targetPort": 80, "nodePort": 31778}]}""";
 
-    private readonly ObjectsLab _lab = new();
+    private readonly ObjectsFixture _fixture = new();
 
     private static CancellationToken Cancellation => TestContext.Current.CancellationToken;
 
@@ -246,7 +246,7 @@ public sealed class RestoreSettingsTests(SharedApiServer shared) : IDisposable
         );
     }
 
-    public void Dispose() => _lab.Dispose();
+    public void Dispose() => _fixture.Dispose();
 
     private const string FinishedJob = """
         "spec": {"backoffLimit": 6, "completions": 1, "parallelism": 1, "template": {"spec": {"restartPolicy": "Never", "containers": [{"name": "c", "image": "i"}]}}},
@@ -305,10 +305,10 @@ public sealed class RestoreSettingsTests(SharedApiServer shared) : IDisposable
         new(false, new Dictionary<string, string> { [from] = to });
 
     private Task WriteAsync(params (ResourceType, JsonObject)[] objects) =>
-        ExportedObjects.WriteAsync(objects, _lab.Archive, Cancellation);
+        ExportedObjects.WriteAsync(objects, _fixture.Archive, Cancellation);
 
     private Task<RestoreReport> RunAsync(ApiServer server, Func<ObjectsInventory, ObjectsInventory> change) =>
-        _lab.RunAsync(ObjectsLab.Inventory(server, change));
+        _fixture.RunAsync(ObjectsFixture.Inventory(server, change));
 
     /// <summary>Runs the restore and asserts that it fully succeeded.</summary>
     private async Task<RestoreReport> RunWholeAsync(ApiServer server, Func<ObjectsInventory, ObjectsInventory> change)

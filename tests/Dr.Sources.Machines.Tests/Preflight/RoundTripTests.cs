@@ -6,7 +6,7 @@ using Dr.Testing.Servers;
 namespace Dr.Sources.Machines.Tests.Preflight;
 
 [Collection(LabCollection.Name)]
-public sealed class RoundTripTests(LabFixture lab)
+public sealed class RoundTripTests(LabFixture fixture)
 {
     // ("bash",12,3) instead of ("bash",pid=12,fd=3)
     private const string OldTool = """
@@ -19,7 +19,7 @@ public sealed class RoundTripTests(LabFixture lab)
     [Fact]
     public async Task Round_trips_are_also_read_from_the_ss_of_the_first_RHEL_7()
     {
-        var host = lab.Lab.Host("node1");
+        var host = fixture.Lab.Host("node1");
         var ssh = new RequiredPort(22, PortProtocol.Tcp, "ssh", [], []);
         await host.RunAsync(HostCommand.Shell(OldTool), Cancellation);
 

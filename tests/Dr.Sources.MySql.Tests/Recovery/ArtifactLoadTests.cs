@@ -16,7 +16,7 @@ namespace Dr.Sources.MySql.Tests.Recovery;
 [Collection(nameof(DatabaseCollection))]
 public sealed class ArtifactLoadTests(SharedMariaDb mariaDb) : IAsyncLifetime
 {
-    private readonly DatabaseLab _lab = new();
+    private readonly DatabaseFixture _fixture = new();
     private SqlServer _server = null!;
     private MySqlSession _session = null!;
     private PlannedLoad _load = null!;
@@ -32,26 +32,26 @@ public sealed class ArtifactLoadTests(SharedMariaDb mariaDb) : IAsyncLifetime
         const string rows =
             "CREATE TABLE t (id INT AUTO_INCREMENT PRIMARY KEY) AUTO_INCREMENT = 1000; INSERT INTO t SELECT seq FROM seq_1_to_100";
         await _server.ExecuteAsync(rows, schema, Cancellation);
-        var source = await _lab.CaptureAsync(_server, 1 << 20, schema);
-        var plan = await _lab.Restore.PlanAsync(
-            _lab.Inventory(_server, $"schemas: {{{schema}: {back}}}"),
+        var source = await _fixture.CaptureAsync(_server, 1 << 20, schema);
+        var plan = await _fixture.Restore.PlanAsync(
+            _fixture.Inventory(_server, $"schemas: {{{schema}: {back}}}"),
             source,
             [],
             Cancellation
         );
-        await _lab.StopAsync(
+        await _fixture.StopAsync(
             MySqlSteps.Load,
             RunEventKind.Started,
-            stop => _lab.Restore.RunAsync(plan, source, stop),
+            stop => _fixture.Restore.RunAsync(plan, source, stop),
             Cancellation
         );
         _scripts = new PointScripts((RestoreSource.FromPoint)source);
         var facts = await _scripts.SchemaAsync(schema, Cancellation);
-        var journal = new RestoreJournal(plan.RequiredMySql.Schemas[0], _lab.LastRun);
+        var journal = new RestoreJournal(plan.RequiredMySql.Schemas[0], _fixture.LastRun);
         _load = new PlannedLoad(plan.RequiredMySql.Schemas[0], facts.Data[0], journal, new HashSet<string>(), false);
         _session = await new TargetServer(plan.Inventory.RequiredMySql).OpenAsync(back, Cancellation);
         var step = plan.Steps.First(step => step.Id == MySqlSteps.Load);
-        _context = new StepContext(plan, step, "", 1, new Dictionary<string, StepOutcome>(), _lab);
+        _context = new StepContext(plan, step, "", 1, new Dictionary<string, StepOutcome>(), _fixture);
     }
 
     // This happens when the response to a commit is lost and the artifact is retried.
@@ -113,7 +113,7 @@ public sealed class ArtifactLoadTests(SharedMariaDb mariaDb) : IAsyncLifetime
     public async ValueTask DisposeAsync()
     {
         await _session.DisposeAsync();
-        _lab.Dispose();
+        _fixture.Dispose();
     }
 
     private Task LoadAsync(PlannedLoad load) =>

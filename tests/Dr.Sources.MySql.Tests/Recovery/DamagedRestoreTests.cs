@@ -11,7 +11,7 @@ namespace Dr.Sources.MySql.Tests.Recovery;
 [Collection(nameof(DatabaseCollection))]
 public sealed class DamagedRestoreTests(SharedMariaDb mariaDb, SharedMySql mySql, SharedSamples samples) : IDisposable
 {
-    private readonly DatabaseLab _lab = new();
+    private readonly DatabaseFixture _fixture = new();
     private SqlServer _server = null!;
     private string _back = "";
 
@@ -88,7 +88,7 @@ public sealed class DamagedRestoreTests(SharedMariaDb mariaDb, SharedMySql mySql
         Assert.Contains("checksum", finding.Message, StringComparison.OrdinalIgnoreCase);
     }
 
-    public void Dispose() => _lab.Dispose();
+    public void Dispose() => _fixture.Dispose();
 
     private async Task<RestoreReport> RestoreAsync(SqlServer server, string meddling)
     {
@@ -102,13 +102,13 @@ public sealed class DamagedRestoreTests(SharedMariaDb mariaDb, SharedMySql mySql
     private async Task<RestoreReport> RestoreAsync(CapturedSchema schema, Func<Task> meddle)
     {
         _back = _server.UnusedSchema();
-        _lab.OnEvent = reported =>
+        _fixture.OnEvent = reported =>
         {
             if (reported is { Kind: RunEventKind.Ended, Step: MySqlSteps.Code })
             {
                 meddle().GetAwaiter().GetResult();
             }
         };
-        return await _lab.RunAsync(_server, schema.Name, _back, schema.Source, Cancellation);
+        return await _fixture.RunAsync(_server, schema.Name, _back, schema.Source, Cancellation);
     }
 }

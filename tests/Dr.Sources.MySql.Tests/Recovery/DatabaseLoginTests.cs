@@ -12,7 +12,7 @@ namespace Dr.Sources.MySql.Tests.Recovery;
 [Collection(nameof(DatabaseCollection))]
 public sealed class DatabaseLoginTests(SharedMariaDb mariaDb) : IAsyncLifetime
 {
-    private readonly DatabaseLab _lab = new();
+    private readonly DatabaseFixture _fixture = new();
     private SqlServer _server = null!;
     private string _schema = "";
     private RestoreSource _source = null!;
@@ -24,7 +24,7 @@ public sealed class DatabaseLoginTests(SharedMariaDb mariaDb) : IAsyncLifetime
         _server = await mariaDb.GetAsync();
         _schema = await _server.CreateSchemaAsync(cancellationToken: Cancellation);
         await _server.ExecuteAsync("CREATE TABLE t (id INT PRIMARY KEY)", _schema, Cancellation);
-        _source = await _lab.CaptureAsync(_server, 1 << 20, _schema);
+        _source = await _fixture.CaptureAsync(_server, 1 << 20, _schema);
     }
 
     [Fact]
@@ -33,10 +33,10 @@ public sealed class DatabaseLoginTests(SharedMariaDb mariaDb) : IAsyncLifetime
         var account = await _server.CreateUserAsync($"wrong_{_schema}", ["ALL PRIVILEGES ON *.*"], Cancellation);
         const string wrong = "not-the-password-3f1c";
         await File.WriteAllTextAsync(account.PasswordFile, wrong, Cancellation);
-        var inventory = _lab.Inventory(_server, account: account);
+        var inventory = _fixture.Inventory(_server, account: account);
 
-        var error = await Assert.ThrowsAnyAsync<DrException>(() => _lab.RunAsync(inventory, _source, Cancellation));
-        var report = await _lab.Restore.PreflightAsync(inventory, null, [], Cancellation);
+        var error = await Assert.ThrowsAnyAsync<DrException>(() => _fixture.RunAsync(inventory, _source, Cancellation));
+        var report = await _fixture.Restore.PreflightAsync(inventory, null, [], Cancellation);
 
         Assert.Contains("password", error.Hint, StringComparison.Ordinal);
         Assert.True(report.Refused);
@@ -50,7 +50,7 @@ public sealed class DatabaseLoginTests(SharedMariaDb mariaDb) : IAsyncLifetime
         File.SetUnixFileMode(account.PasswordFile, (UnixFileMode)0x1A4); // 0644
 
         var error = await Assert.ThrowsAsync<KeyException>(() =>
-            _lab.RunAsync(_lab.Inventory(_server, account: account), _source, Cancellation)
+            _fixture.RunAsync(_fixture.Inventory(_server, account: account), _source, Cancellation)
         );
 
         Assert.Contains("chmod 600", error.Hint, StringComparison.Ordinal);
@@ -62,17 +62,17 @@ public sealed class DatabaseLoginTests(SharedMariaDb mariaDb) : IAsyncLifetime
         const string variable = "DR_TEST_DATABASE_PASSWORD";
         string[] lines = [$"host: {_server.Address}", $"user: {_server.Root.User}", $"passwordVariable: {variable}"];
         // as they appear under `mysql` in dr.yaml and in an inventory
-        var captured = YamlFile.Parse(string.Join('\n', lines), _lab.File("dr.yaml"), "", MySqlOptions.Bind);
+        var captured = YamlFile.Parse(string.Join('\n', lines), _fixture.File("dr.yaml"), "", MySqlOptions.Bind);
         var inventory = InventoryFile.Parse(
             $"cluster: production\nmysql: {{ {string.Join(", ", lines)} }}",
-            _lab.File("inventory.yaml")
+            _fixture.File("inventory.yaml")
         );
 
         var unset = await Assert.ThrowsAsync<KeyException>(() =>
-            _lab.Restore.PreflightAsync(inventory, null, [], Cancellation)
+            _fixture.Restore.PreflightAsync(inventory, null, [], Cancellation)
         );
         Environment.SetEnvironmentVariable(variable, _server.Root.Password);
-        var report = await _lab.Restore.PreflightAsync(inventory, null, [], Cancellation);
+        var report = await _fixture.Restore.PreflightAsync(inventory, null, [], Cancellation);
         var dialer = new MySqlDialer(captured.Connection, Environment.GetEnvironmentVariable);
         await using var session = await dialer.OpenAsync(Cancellation);
 
@@ -84,7 +84,7 @@ public sealed class DatabaseLoginTests(SharedMariaDb mariaDb) : IAsyncLifetime
 
     public ValueTask DisposeAsync()
     {
-        _lab.Dispose();
+        _fixture.Dispose();
         return ValueTask.CompletedTask;
     }
 }

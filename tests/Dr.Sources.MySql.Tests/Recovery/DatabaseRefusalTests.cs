@@ -12,7 +12,7 @@ namespace Dr.Sources.MySql.Tests.Recovery;
 [Collection(nameof(DatabaseCollection))]
 public sealed class DatabaseRefusalTests(SharedMariaDb mariaDb, SharedSamples samples) : IAsyncLifetime
 {
-    private readonly DatabaseLab _lab = new();
+    private readonly DatabaseFixture _fixture = new();
     private SqlServer _server = null!;
     private string _schema = "";
     private string _back = "";
@@ -34,10 +34,10 @@ public sealed class DatabaseRefusalTests(SharedMariaDb mariaDb, SharedSamples sa
     {
         await _server.ExecuteAsync($"CREATE DATABASE {_back}", cancellationToken: Cancellation);
         await _server.ExecuteAsync("CREATE TABLE mine (id INT); INSERT INTO mine VALUES (42)", _back, Cancellation);
-        var inventory = _lab.Inventory(_server, Renamed);
+        var inventory = _fixture.Inventory(_server, Renamed);
 
-        var preflight = await _lab.Restore.PreflightAsync(inventory, _source, [], Cancellation);
-        var error = await Assert.ThrowsAsync<DrException>(() => _lab.RunAsync(inventory, _source, Cancellation));
+        var preflight = await _fixture.Restore.PreflightAsync(inventory, _source, [], Cancellation);
+        var error = await Assert.ThrowsAsync<DrException>(() => _fixture.RunAsync(inventory, _source, Cancellation));
 
         Assert.Contains(
             preflight.Findings,
@@ -54,10 +54,10 @@ public sealed class DatabaseRefusalTests(SharedMariaDb mariaDb, SharedSamples sa
         await _server.ExecuteAsync($"CREATE DATABASE {_back}", cancellationToken: Cancellation);
         await Samples.FillAsync(_server, _back, Cancellation);
         await _server.ExecuteAsync("CREATE TABLE mine (id INT)", _back, Cancellation);
-        var inventory = _lab.Inventory(_server, $"{Renamed}\noverwrite: replace");
+        var inventory = _fixture.Inventory(_server, $"{Renamed}\noverwrite: replace");
 
-        var preflight = await _lab.Restore.PreflightAsync(inventory, _source, [], Cancellation);
-        var report = await _lab.RunAsync(inventory, _source, Cancellation);
+        var preflight = await _fixture.Restore.PreflightAsync(inventory, _source, [], Cancellation);
+        var report = await _fixture.RunAsync(inventory, _source, Cancellation);
 
         Assert.Contains(preflight.Findings, finding => finding.Code == "mysql.schema-replaced");
         Assert.Equal(report.MySql!.Tables, report.MySql!.Equal);
@@ -78,9 +78,9 @@ public sealed class DatabaseRefusalTests(SharedMariaDb mariaDb, SharedSamples sa
             [$"SELECT, INSERT, CREATE ON `{_back}`.*"],
             Cancellation
         );
-        var inventory = _lab.Inventory(_server, Renamed, account);
+        var inventory = _fixture.Inventory(_server, Renamed, account);
 
-        var report = await _lab.Restore.PreflightAsync(inventory, _source, [], Cancellation);
+        var report = await _fixture.Restore.PreflightAsync(inventory, _source, [], Cancellation);
 
         var rights = Assert.Single(report.Findings, finding => finding.Code == "mysql.privileges");
         Assert.Equal(Severity.Critical, rights.Severity);
@@ -99,8 +99,8 @@ public sealed class DatabaseRefusalTests(SharedMariaDb mariaDb, SharedSamples sa
         };
         await using var server = await MariaDbServer.StartAsync(options, Cancellation);
 
-        var report = await _lab.Restore.PreflightAsync(
-            _lab.Inventory(server, "rancherNodes: 5"),
+        var report = await _fixture.Restore.PreflightAsync(
+            _fixture.Inventory(server, "rancherNodes: 5"),
             null,
             [],
             Cancellation
@@ -128,8 +128,8 @@ public sealed class DatabaseRefusalTests(SharedMariaDb mariaDb, SharedSamples sa
         string? severity
     )
     {
-        var inventory = _lab.Inventory(_server, $"{Renamed}\noverwrite: replace");
-        var facts = (await _lab.Restore.PlanAsync(inventory, _source, [], Cancellation)).RequiredMySql.Source;
+        var inventory = _fixture.Inventory(_server, $"{Renamed}\noverwrite: replace");
+        var facts = (await _fixture.Restore.PlanAsync(inventory, _source, [], Cancellation)).RequiredMySql.Source;
         var server = await new TargetSurvey(new TargetServer(inventory.RequiredMySql)).RunAsync([], Cancellation);
         Assert.True(server.FreeBytes > 0, "the disk of a server on this machine was not looked at");
         // why: one byte below the size, one byte below twice the size, and exactly twice the size
@@ -153,13 +153,13 @@ public sealed class DatabaseRefusalTests(SharedMariaDb mariaDb, SharedSamples sa
         await Samples.FillAsync(_server, _schema, Cancellation);
         // why: rows loaded into a non-transactional table stay until the next attempt removes them
         await _server.ExecuteAsync("DROP TABLE plain_old", _schema, Cancellation);
-        var source = (RestoreSource.FromPoint)await _lab.CaptureAsync(_server, 1 << 20, _schema);
+        var source = (RestoreSource.FromPoint)await _fixture.CaptureAsync(_server, 1 << 20, _schema);
         var data = (await new PointScripts(source).SchemaAsync(_schema, Cancellation)).Data[0];
         var artifact = source.Point.Manifest.Artifacts.Single(artifact => artifact.Name == data.Name);
-        await _lab.DamageAsync(source.Point, artifact, Cancellation);
+        await _fixture.DamageAsync(source.Point, artifact, Cancellation);
 
         var error = await Assert.ThrowsAnyAsync<DrException>(() =>
-            _lab.RunAsync(_lab.Inventory(_server, Renamed), source, Cancellation)
+            _fixture.RunAsync(_fixture.Inventory(_server, Renamed), source, Cancellation)
         );
 
         Assert.Equal(ErrorCode.Damaged, error.Code);
@@ -180,15 +180,15 @@ public sealed class DatabaseRefusalTests(SharedMariaDb mariaDb, SharedSamples sa
             _schema,
             Cancellation
         );
-        var source = (RestoreSource.FromPoint)await _lab.CaptureAsync(_server, 1 << 20, _schema);
+        var source = (RestoreSource.FromPoint)await _fixture.CaptureAsync(_server, 1 << 20, _schema);
         var data = (await new PointScripts(source).SchemaAsync(_schema, Cancellation)).Data[0];
         var artifact = source.Point.Manifest.Artifacts.Single(artifact => artifact.Name == data.Name);
-        await _lab.DamageAsync(source.Point, artifact, Cancellation);
+        await _fixture.DamageAsync(source.Point, artifact, Cancellation);
         await _server.ExecuteAsync($"CREATE DATABASE {_back}", cancellationToken: Cancellation);
         await _server.ExecuteAsync("CREATE TABLE mine (id INT); INSERT INTO mine VALUES (42)", _back, Cancellation);
 
         var error = await Assert.ThrowsAnyAsync<DrException>(() =>
-            _lab.RunAsync(_lab.Inventory(_server, $"{Renamed}\noverwrite: replace"), source, Cancellation)
+            _fixture.RunAsync(_fixture.Inventory(_server, $"{Renamed}\noverwrite: replace"), source, Cancellation)
         );
 
         Assert.Equal(ErrorCode.Damaged, error.Code);
@@ -197,7 +197,7 @@ public sealed class DatabaseRefusalTests(SharedMariaDb mariaDb, SharedSamples sa
 
     public ValueTask DisposeAsync()
     {
-        _lab.Dispose();
+        _fixture.Dispose();
         return ValueTask.CompletedTask;
     }
 }

@@ -10,7 +10,7 @@ namespace Dr.Sources.MySql.Tests.Recovery;
 [Collection(nameof(DatabaseCollection))]
 public sealed class DatabaseRestoreTests(SharedMariaDb mariaDb, SharedMySql mySql) : IDisposable
 {
-    private readonly DatabaseLab _lab = new();
+    private readonly DatabaseFixture _fixture = new();
 
     private static CancellationToken Cancellation => TestContext.Current.CancellationToken;
 
@@ -20,9 +20,9 @@ public sealed class DatabaseRestoreTests(SharedMariaDb mariaDb, SharedMySql mySq
         await using var server = await MariaDbServer.StartAsync(Dataset.Roomy, Cancellation);
         var schema = await server.CreateSchemaAsync("CHARACTER SET utf8mb3", Cancellation);
         await Dataset.EdgeCasesOf(server).LoadAsync(server, schema, Cancellation);
-        var source = await _lab.CaptureAsync(server, 1 << 20, schema);
+        var source = await _fixture.CaptureAsync(server, 1 << 20, schema);
 
-        var report = await _lab.RunAsync(server, schema, "restored", source, Cancellation);
+        var report = await _fixture.RunAsync(server, schema, "restored", source, Cancellation);
 
         Assert.All(report.Findings, finding => Assert.NotEqual(Severity.Critical, finding.Severity));
         var seen = report.MySql!;
@@ -36,9 +36,9 @@ public sealed class DatabaseRestoreTests(SharedMariaDb mariaDb, SharedMySql mySq
         var server = await mariaDb.GetAsync();
         var schema = await server.CreateSchemaAsync("CHARACTER SET utf8mb3", Cancellation);
         await Dataset.FilledCattle.LoadAsync(server, schema, Cancellation);
-        var source = await _lab.CaptureAsync(server, 1 << 20, schema);
+        var source = await _fixture.CaptureAsync(server, 1 << 20, schema);
 
-        var report = await _lab.RunAsync(server, schema, "cattle", source, Cancellation);
+        var report = await _fixture.RunAsync(server, schema, "cattle", source, Cancellation);
 
         Assert.False(report.Degraded, string.Join("\n", report.Findings));
         var seen = report.MySql!;
@@ -60,10 +60,10 @@ public sealed class DatabaseRestoreTests(SharedMariaDb mariaDb, SharedMySql mySq
             + string.Join(", ", all.Select(other => $"ADD FOREIGN KEY (c{other}) REFERENCES t{other} (id)"))
         );
         await server.ExecuteAsync(string.Join(";\n", [.. made, .. tied]), schema, Cancellation);
-        var source = await _lab.CaptureAsync(server, 1 << 20, schema);
+        var source = await _fixture.CaptureAsync(server, 1 << 20, schema);
 
-        var report = await _lab.RunAsync(
-            _lab.Inventory(server, $"schemas: {{{schema}: tied}}\nconnections: 8"),
+        var report = await _fixture.RunAsync(
+            _fixture.Inventory(server, $"schemas: {{{schema}: tied}}\nconnections: 8"),
             source,
             Cancellation
         );
@@ -87,9 +87,9 @@ public sealed class DatabaseRestoreTests(SharedMariaDb mariaDb, SharedMySql mySq
             schema,
             Cancellation
         );
-        var source = await _lab.CaptureAsync(server, 1 << 20, schema);
+        var source = await _fixture.CaptureAsync(server, 1 << 20, schema);
 
-        var report = await _lab.RunAsync(server, schema, back, source, Cancellation);
+        var report = await _fixture.RunAsync(server, schema, back, source, Cancellation);
 
         Assert.False(report.Damaged, string.Join("\n", report.Findings));
         Assert.Equal((3, 3), (report.MySql!.Tables, report.MySql!.Equal));
@@ -113,9 +113,9 @@ public sealed class DatabaseRestoreTests(SharedMariaDb mariaDb, SharedMySql mySq
             schema,
             Cancellation
         );
-        var source = await _lab.CaptureAsync(server, 1 << 20, schema);
+        var source = await _fixture.CaptureAsync(server, 1 << 20, schema);
 
-        await _lab.RunAsync(server, schema, back, source, Cancellation);
+        await _fixture.RunAsync(server, schema, back, source, Cancellation);
 
         foreach (var (sequence, next) in new[] { ("anew", "21"), ("lowered", "10"), ("used_up", "3") })
         {
@@ -142,9 +142,9 @@ public sealed class DatabaseRestoreTests(SharedMariaDb mariaDb, SharedMySql mySq
             + $"INSERT IGNORE INTO of_{set} VALUES (1, X'{bytes}'), (2, 'aéßЖ€日本😀')"
         );
         await server.ExecuteAsync(string.Join(";\n", made), schema, Cancellation);
-        var source = await _lab.CaptureAsync(server, 1 << 20, schema);
+        var source = await _fixture.CaptureAsync(server, 1 << 20, schema);
 
-        var report = await _lab.RunAsync(server, schema, back, source, Cancellation);
+        var report = await _fixture.RunAsync(server, schema, back, source, Cancellation);
 
         Assert.False(report.Damaged, string.Join("\n", report.Findings));
         Assert.Equal((sets.Count, sets.Count), (report.MySql!.Tables, report.MySql!.Equal));
@@ -155,5 +155,5 @@ public sealed class DatabaseRestoreTests(SharedMariaDb mariaDb, SharedMySql mySq
         );
     }
 
-    public void Dispose() => _lab.Dispose();
+    public void Dispose() => _fixture.Dispose();
 }

@@ -10,7 +10,7 @@ namespace Dr.Sources.MySql.Tests.Recovery;
 [Slow]
 public sealed class DefinerTests : IDisposable
 {
-    private readonly DatabaseLab _lab = new();
+    private readonly DatabaseFixture _fixture = new();
 
     private static CancellationToken Cancellation => TestContext.Current.CancellationToken;
 
@@ -24,7 +24,7 @@ public sealed class DefinerTests : IDisposable
             schema,
             Cancellation
         );
-        var source = await _lab.CaptureAsync(server, 1 << 20, schema);
+        var source = await _fixture.CaptureAsync(server, 1 << 20, schema);
         string[] rights =
         [
             $"ALL ON {back}.*",
@@ -32,14 +32,14 @@ public sealed class DefinerTests : IDisposable
             "SELECT (User, Host) ON mysql.user",
         ];
         var account = await server.CreateUserAsync("restorer", rights, Cancellation);
-        var inventory = _lab.Inventory(server, $"schemas: {{{schema}: {back}}}", account);
+        var inventory = _fixture.Inventory(server, $"schemas: {{{schema}: {back}}}", account);
 
-        var refused = await Assert.ThrowsAsync<DrException>(() => _lab.RunAsync(inventory, source, Cancellation));
+        var refused = await Assert.ThrowsAsync<DrException>(() => _fixture.RunAsync(inventory, source, Cancellation));
         var made = await server.RowsAsync($"SHOW DATABASES LIKE '{back}'", null, Cancellation);
         await server.ExecuteAsync("REVOKE SELECT (User, Host) ON mysql.user FROM restorer", null, Cancellation);
-        var stopped = await Assert.ThrowsAsync<DrException>(() => _lab.RunAsync(inventory, source, Cancellation));
+        var stopped = await Assert.ThrowsAsync<DrException>(() => _fixture.RunAsync(inventory, source, Cancellation));
         await server.ExecuteAsync("GRANT ALLOW_NONEXISTENT_DEFINER ON *.* TO restorer", null, Cancellation);
-        var report = await _lab.Restore.ResumeAsync(_lab.LastRun, source, Cancellation);
+        var report = await _fixture.Restore.ResumeAsync(_fixture.LastRun, source, Cancellation);
 
         Assert.Contains("ALLOW_NONEXISTENT_DEFINER", refused.Hint, StringComparison.Ordinal);
         Assert.Empty(made);
@@ -50,5 +50,5 @@ public sealed class DefinerTests : IDisposable
         Assert.Contains("ghost@nowhere", reported.Message, StringComparison.Ordinal);
     }
 
-    public void Dispose() => _lab.Dispose();
+    public void Dispose() => _fixture.Dispose();
 }

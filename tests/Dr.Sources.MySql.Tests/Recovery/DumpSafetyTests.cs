@@ -12,7 +12,7 @@ namespace Dr.Sources.MySql.Tests.Recovery;
 public sealed class DumpSafetyTests(SharedMariaDb mariaDb) : IAsyncLifetime
 {
     private const string Replace = "overwrite: replace";
-    private readonly DatabaseLab _lab = new();
+    private readonly DatabaseFixture _fixture = new();
     private SqlServer _server = null!;
     private string _live = "";
     private string _copy = "";
@@ -42,7 +42,7 @@ public sealed class DumpSafetyTests(SharedMariaDb mariaDb) : IAsyncLifetime
 
     public ValueTask DisposeAsync()
     {
-        _lab.Dispose();
+        _fixture.Dispose();
         return ValueTask.CompletedTask;
     }
 
@@ -108,7 +108,7 @@ public sealed class DumpSafetyTests(SharedMariaDb mariaDb) : IAsyncLifetime
             await WriteAsync((await DumpAsync("")).Replace("UNLOCK TABLES;\n", $"UNLOCK TABLES;\n{padding}"))
         );
         using var stop = CancellationTokenSource.CreateLinkedTokenSource(Cancellation);
-        _lab.OnEvent = happened =>
+        _fixture.OnEvent = happened =>
         {
             if (happened is { Step: MySqlSteps.Load, Kind: RunEventKind.Progressed, Done: not null })
             {
@@ -116,12 +116,12 @@ public sealed class DumpSafetyTests(SharedMariaDb mariaDb) : IAsyncLifetime
             }
         };
         await Assert.ThrowsAsync<DrException>(() =>
-            _lab.RunAsync(_lab.Inventory(_server, Replace), source, stop.Token)
+            _fixture.RunAsync(_fixture.Inventory(_server, Replace), source, stop.Token)
         );
         Assert.Equal("live", await NamesAsync(_live));
-        _lab.OnEvent = _ => { };
+        _fixture.OnEvent = _ => { };
 
-        var report = await _lab.Restore.ResumeAsync(_lab.LastRun, source, Cancellation);
+        var report = await _fixture.Restore.ResumeAsync(_fixture.LastRun, source, Cancellation);
 
         Assert.Equal((null, "dumped", 1), (report.Outcome, await NamesAsync(_live), report.MySql!.Events));
         Assert.Null(await AskAsync($"SHOW DATABASES LIKE '{_live}_dr%'"));
@@ -134,7 +134,7 @@ public sealed class DumpSafetyTests(SharedMariaDb mariaDb) : IAsyncLifetime
         var source = PlainFile.Recognise(await WriteAsync(await DumpAsync("")));
 
         var error = await Assert.ThrowsAsync<DrException>(() =>
-            _lab.RunAsync(_lab.Inventory(_server, Replace, account), source, Cancellation)
+            _fixture.RunAsync(_fixture.Inventory(_server, Replace, account), source, Cancellation)
         );
 
         Assert.Contains($"`{_live}_dr_trial`.*", error.Hint, StringComparison.Ordinal);
@@ -182,20 +182,20 @@ public sealed class DumpSafetyTests(SharedMariaDb mariaDb) : IAsyncLifetime
     /// <summary>Dumps the live schema, and then changes it.</summary>
     private async Task<string> DumpAsync(string options)
     {
-        var file = await _lab.DumpAsync(_server, $"--events {options} {_live}", Cancellation);
+        var file = await _fixture.DumpAsync(_server, $"--events {options} {_live}", Cancellation);
         await _server.ExecuteAsync("UPDATE account SET name = 'live'", _live, Cancellation);
         return await File.ReadAllTextAsync(file, Cancellation);
     }
 
     private async Task<string> WriteAsync(string dump)
     {
-        await File.WriteAllTextAsync(_lab.File("edited.sql"), dump, Cancellation);
-        return _lab.File("edited.sql");
+        await File.WriteAllTextAsync(_fixture.File("edited.sql"), dump, Cancellation);
+        return _fixture.File("edited.sql");
     }
 
     private async Task<RestoreReport> RunAsync(string dump, string setting) =>
-        await _lab.RunAsync(
-            _lab.Inventory(_server, setting),
+        await _fixture.RunAsync(
+            _fixture.Inventory(_server, setting),
             PlainFile.Recognise(await WriteAsync(dump)),
             Cancellation
         );

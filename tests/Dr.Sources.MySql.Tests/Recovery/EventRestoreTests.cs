@@ -10,7 +10,7 @@ namespace Dr.Sources.MySql.Tests.Recovery;
 [Collection(nameof(DatabaseCollection))]
 public sealed class EventRestoreTests(SharedMariaDb mariaDb, SharedMySql mySql) : IAsyncLifetime
 {
-    private readonly DatabaseLab _lab = new();
+    private readonly DatabaseFixture _fixture = new();
     private SqlServer _server = null!;
     private string _schema = "";
 
@@ -31,12 +31,12 @@ public sealed class EventRestoreTests(SharedMariaDb mariaDb, SharedMySql mySql) 
     public async Task Events_of_a_replaced_schema_do_not_run_on_the_restored_rows()
     {
         await _server.ExecuteAsync("DROP EVENT daily", _schema, Cancellation);
-        var source = await _lab.CaptureAsync(_server, 1 << 20, _schema);
+        var source = await _fixture.CaptureAsync(_server, 1 << 20, _schema);
         var back = await _server.CreateSchemaAsync("", Cancellation);
         await _server.ExecuteAsync("CREATE EVENT old ON SCHEDULE EVERY 1 DAY DO DELETE FROM t", back, Cancellation);
 
-        await _lab.RunAsync(
-            _lab.Inventory(_server, $"schemas: {{{_schema}: {back}}}\noverwrite: replace"),
+        await _fixture.RunAsync(
+            _fixture.Inventory(_server, $"schemas: {{{_schema}: {back}}}\noverwrite: replace"),
             source,
             Cancellation
         );
@@ -53,7 +53,7 @@ public sealed class EventRestoreTests(SharedMariaDb mariaDb, SharedMySql mySql) 
             Cancellation
         );
 
-        await IsReportedAsync("once", await _lab.CaptureAsync(_server, 1 << 20, _schema));
+        await IsReportedAsync("once", await _fixture.CaptureAsync(_server, 1 << 20, _schema));
     }
 
     [Fact]
@@ -64,9 +64,9 @@ public sealed class EventRestoreTests(SharedMariaDb mariaDb, SharedMySql mySql) 
             _schema,
             Cancellation
         );
-        var source = await _lab.CaptureAsync(_server, 1 << 20, _schema);
+        var source = await _fixture.CaptureAsync(_server, 1 << 20, _schema);
 
-        await IsReportedAsync("abroad", await _lab.RewriteAsync(source, "'+01:00'", "'Europe/Berlin'", Cancellation));
+        await IsReportedAsync("abroad", await _fixture.RewriteAsync(source, "'+01:00'", "'Europe/Berlin'", Cancellation));
     }
 
     [Fact, Slow]
@@ -77,9 +77,9 @@ public sealed class EventRestoreTests(SharedMariaDb mariaDb, SharedMySql mySql) 
             _schema,
             Cancellation
         );
-        var source = await _lab.CaptureAsync(_server, 1 << 20, _schema);
+        var source = await _fixture.CaptureAsync(_server, 1 << 20, _schema);
 
-        var report = await _lab.RunAsync(_lab.Inventory(await mySql.GetAsync()), source, Cancellation);
+        var report = await _fixture.RunAsync(_fixture.Inventory(await mySql.GetAsync()), source, Cancellation);
 
         var reported = Assert.Single(report.Findings, finding => finding.Code == "mysql.mode-unknown");
         Assert.Equal((Severity.Warning, _schema), (reported.Severity, reported.Subject));
@@ -89,7 +89,7 @@ public sealed class EventRestoreTests(SharedMariaDb mariaDb, SharedMySql mySql) 
 
     public ValueTask DisposeAsync()
     {
-        _lab.Dispose();
+        _fixture.Dispose();
         return ValueTask.CompletedTask;
     }
 
@@ -97,7 +97,7 @@ public sealed class EventRestoreTests(SharedMariaDb mariaDb, SharedMySql mySql) 
     {
         var back = _server.UnusedSchema();
 
-        var report = await _lab.RunAsync(_server, _schema, back, source, Cancellation);
+        var report = await _fixture.RunAsync(_server, _schema, back, source, Cancellation);
 
         var reported = Assert.Single(report.Findings, finding => finding.Severity > Severity.Notice);
         Assert.Equal(("mysql.event-missing", $"{back}.{name}"), (reported.Code, reported.Subject));

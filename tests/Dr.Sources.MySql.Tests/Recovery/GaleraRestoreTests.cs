@@ -11,7 +11,7 @@ namespace Dr.Sources.MySql.Tests.Recovery;
 [Slow]
 public sealed class GaleraRestoreTests(SharedGalera shared) : IDisposable
 {
-    private readonly DatabaseLab _lab = new();
+    private readonly DatabaseFixture _fixture = new();
 
     private static CancellationToken Cancellation => TestContext.Current.CancellationToken;
 
@@ -25,14 +25,14 @@ public sealed class GaleraRestoreTests(SharedGalera shared) : IDisposable
         await Dataset.EdgeCases.LoadAsync(written, schema, Cancellation);
         await DropUnreplicatedAsync(written, schema);
         await GaleraCluster.AwaitSyncedAsync(read, cancellationToken: Cancellation);
-        var source = await _lab.CaptureAsync(read, 1 << 20, schema);
+        var source = await _fixture.CaptureAsync(read, 1 << 20, schema);
 
-        var report = await _lab.RunAsync(written, schema, back, source, Cancellation);
+        var report = await _fixture.RunAsync(written, schema, back, source, Cancellation);
 
         Assert.DoesNotContain(report.Findings, finding => finding.IsDamage);
         Assert.Equal(report.MySql!.Tables, report.MySql!.Equal);
         await GaleraCluster.AwaitSyncedAsync(other, cancellationToken: Cancellation);
-        Assert.Equal(await DumpLab.DigestsAsync(written, schema), await DumpLab.DigestsAsync(other, back));
+        Assert.Equal(await DumpFixture.DigestsAsync(written, schema), await DumpFixture.DigestsAsync(other, back));
     }
 
     [Fact]
@@ -40,10 +40,10 @@ public sealed class GaleraRestoreTests(SharedGalera shared) : IDisposable
     {
         var galera = await shared.GetAsync();
         var node = galera.Nodes[2];
-        var well = await _lab.Restore.PreflightAsync(_lab.Inventory(node), null, [], Cancellation);
+        var well = await _fixture.Restore.PreflightAsync(_fixture.Inventory(node), null, [], Cancellation);
         await node.ExecuteAsync("SET GLOBAL wsrep_desync = ON", null, Cancellation);
 
-        var report = await _lab.Restore.PreflightAsync(_lab.Inventory(node), null, [], Cancellation);
+        var report = await _fixture.Restore.PreflightAsync(_fixture.Inventory(node), null, [], Cancellation);
 
         await node.ExecuteAsync("SET GLOBAL wsrep_desync = OFF", null, Cancellation);
         var reported = Assert.Single(report.Findings, finding => finding.Code == "mysql.galera-not-ready");
@@ -64,17 +64,17 @@ public sealed class GaleraRestoreTests(SharedGalera shared) : IDisposable
             schema,
             Cancellation
         );
-        var source = await _lab.CaptureAsync(node, 1 << 20, schema);
+        var source = await _fixture.CaptureAsync(node, 1 << 20, schema);
 
-        var cached = await _lab.RewriteAsync(source, " nocache ", " cache 20 ", Cancellation);
-        await _lab.RunAsync(node, schema, back, cached, Cancellation);
+        var cached = await _fixture.RewriteAsync(source, " nocache ", " cache 20 ", Cancellation);
+        await _fixture.RunAsync(node, schema, back, cached, Cancellation);
 
         const string next = "SELECT NEXT VALUE FOR counter";
         Assert.Equal("100", await node.ScalarAsync(next, back, Cancellation));
         Assert.Equal("107", await node.ScalarAsync(next, back, Cancellation));
     }
 
-    public void Dispose() => _lab.Dispose();
+    public void Dispose() => _fixture.Dispose();
 
     /// <summary>Rows of non-InnoDB tables stay on the node that they were written to.</summary>
     private static async Task DropUnreplicatedAsync(SqlServer node, string schema)

@@ -13,7 +13,7 @@ namespace Dr.Sources.MySql.Tests.Recovery;
 [Collection(nameof(DatabaseCollection))]
 public sealed class InterruptedLoadTests(SharedMariaDb mariaDb, SharedSamples samples) : IAsyncLifetime
 {
-    private readonly DatabaseLab _lab = new();
+    private readonly DatabaseFixture _fixture = new();
     private SqlServer _server = null!;
     private SqlAccount _account = null!;
     private string _schema = "";
@@ -23,7 +23,7 @@ public sealed class InterruptedLoadTests(SharedMariaDb mariaDb, SharedSamples sa
     private static CancellationToken Cancellation => TestContext.Current.CancellationToken;
 
     private Inventory Inventory =>
-        _lab.Inventory(_server, $"schemas: {{{_schema}: {_target}}}\nconnections: 2", _account);
+        _fixture.Inventory(_server, $"schemas: {{{_schema}: {_target}}}\nconnections: 2", _account);
 
     public async ValueTask InitializeAsync()
     {
@@ -36,16 +36,16 @@ public sealed class InterruptedLoadTests(SharedMariaDb mariaDb, SharedSamples sa
     [Fact]
     public async Task A_run_stopped_in_each_of_its_steps_is_resumed_to_completion()
     {
-        await _lab.StopInEachStepAsync(Inventory, _source, Cancellation);
+        await _fixture.StopInEachStepAsync(Inventory, _source, Cancellation);
 
-        await AssertWholeAsync(await _lab.Restore.ResumeAsync(_lab.LastRun, _source, Cancellation));
+        await AssertWholeAsync(await _fixture.Restore.ResumeAsync(_fixture.LastRun, _source, Cancellation));
     }
 
     [Fact]
     public async Task Connections_killed_during_a_load_cause_no_data_loss()
     {
         var killed = 0;
-        _lab.OnEvent = happened =>
+        _fixture.OnEvent = happened =>
         {
             if (
                 happened is { Step: MySqlSteps.Load, Kind: RunEventKind.Progressed }
@@ -56,7 +56,7 @@ public sealed class InterruptedLoadTests(SharedMariaDb mariaDb, SharedSamples sa
             }
         };
 
-        var report = await _lab.RunAsync(Inventory, _source, Cancellation);
+        var report = await _fixture.RunAsync(Inventory, _source, Cancellation);
 
         Assert.True(killed > 0);
         await AssertWholeAsync(report);
@@ -70,7 +70,7 @@ public sealed class InterruptedLoadTests(SharedMariaDb mariaDb, SharedSamples sa
         (_schema, _source) = await samples.GetAsync(_server, chunk: 64 << 20, more: large);
         var half = 0;
         using var stop = CancellationTokenSource.CreateLinkedTokenSource(Cancellation);
-        _lab.OnEvent = happened =>
+        _fixture.OnEvent = happened =>
         {
             if (half == 0 && happened is { Step: MySqlSteps.Load, Kind: RunEventKind.Progressed })
             {
@@ -83,9 +83,9 @@ public sealed class InterruptedLoadTests(SharedMariaDb mariaDb, SharedSamples sa
             }
         };
 
-        await Assert.ThrowsAsync<DrException>(() => _lab.RunAsync(Inventory, _source, stop.Token));
+        await Assert.ThrowsAsync<DrException>(() => _fixture.RunAsync(Inventory, _source, stop.Token));
         Assert.InRange(half, 1, 19_999);
-        var report = await _lab.Restore.ResumeAsync(_lab.LastRun, _source, Cancellation);
+        var report = await _fixture.Restore.ResumeAsync(_fixture.LastRun, _source, Cancellation);
 
         await AssertWholeAsync(report);
         Assert.Equal("20000", await _server.ScalarAsync("SELECT COUNT(*) FROM plain_large", _target, Cancellation));
@@ -102,7 +102,7 @@ public sealed class InterruptedLoadTests(SharedMariaDb mariaDb, SharedSamples sa
         await using var target = await MariaDbServer.StartAsync(options, Cancellation);
         await using var dead = new MySqlConnection(target.ConnectionString(_schema));
         var given = 0;
-        _lab.OnEvent = happened =>
+        _fixture.OnEvent = happened =>
         {
             if (happened is { Step: MySqlSteps.Load, Kind: RunEventKind.Started })
             {
@@ -119,7 +119,7 @@ public sealed class InterruptedLoadTests(SharedMariaDb mariaDb, SharedSamples sa
             }
         };
 
-        var report = await _lab.RunAsync(_lab.Inventory(target), _source, Cancellation);
+        var report = await _fixture.RunAsync(_fixture.Inventory(target), _source, Cancellation);
 
         Assert.Equal(1, given);
         Assert.Equal((report.MySql!.Tables, 0L), (report.MySql!.Equal, report.MySql!.Orphans));
@@ -131,7 +131,7 @@ public sealed class InterruptedLoadTests(SharedMariaDb mariaDb, SharedSamples sa
     public async Task Index_creation_waits_for_a_table_that_another_connection_has_locked()
     {
         // why: by default a session waits a minute before it reports a lock timeout
-        var source = await _lab.RewriteAsync(
+        var source = await _fixture.RewriteAsync(
             _source,
             "unique_checks = 0",
             "unique_checks = 0, lock_wait_timeout = 1",
@@ -139,7 +139,7 @@ public sealed class InterruptedLoadTests(SharedMariaDb mariaDb, SharedSamples sa
         );
         await using var dead = await _server.OpenAsync(cancellationToken: Cancellation);
         var given = 0;
-        _lab.OnEvent = happened =>
+        _fixture.OnEvent = happened =>
         {
             if (happened is { Step: MySqlSteps.Indexes, Kind: RunEventKind.Started })
             {
@@ -154,7 +154,7 @@ public sealed class InterruptedLoadTests(SharedMariaDb mariaDb, SharedSamples sa
             }
         };
 
-        var report = await _lab.RunAsync(Inventory, source, Cancellation);
+        var report = await _fixture.RunAsync(Inventory, source, Cancellation);
 
         Assert.Equal(1, given);
         await AssertWholeAsync(report);
@@ -163,18 +163,18 @@ public sealed class InterruptedLoadTests(SharedMariaDb mariaDb, SharedSamples sa
     [Fact]
     public async Task A_second_run_is_refused_on_a_schema_that_the_first_has_claimed()
     {
-        var plan = await _lab.Restore.PlanAsync(Inventory, _source, [], Cancellation);
+        var plan = await _fixture.Restore.PlanAsync(Inventory, _source, [], Cancellation);
         var first = await StoppedAsync();
 
         // why: planned before the first run started, as a concurrent user would do
-        var second = await Assert.ThrowsAnyAsync<DrException>(() => _lab.Restore.RunAsync(plan, _source, Cancellation));
+        var second = await Assert.ThrowsAnyAsync<DrException>(() => _fixture.Restore.RunAsync(plan, _source, Cancellation));
         Assert.Contains(_target, second.Message, StringComparison.Ordinal);
         var typedAgain = await Assert.ThrowsAsync<LeaseHeldException>(() =>
-            _lab.Restore.PlanAsync(Inventory, _source, [], Cancellation)
+            _fixture.Restore.PlanAsync(Inventory, _source, [], Cancellation)
         );
         Assert.Contains($"dr-restore resume {first}", typedAgain.Hint, StringComparison.Ordinal);
 
-        await AssertWholeAsync(await _lab.Restore.ResumeAsync(first, _source, Cancellation));
+        await AssertWholeAsync(await _fixture.Restore.ResumeAsync(first, _source, Cancellation));
     }
 
     [Fact]
@@ -184,36 +184,36 @@ public sealed class InterruptedLoadTests(SharedMariaDb mariaDb, SharedSamples sa
         await _server.ExecuteAsync($"DROP DATABASE {_target}; CREATE DATABASE {_target}", null, Cancellation);
 
         var dropped = await Assert.ThrowsAsync<DrException>(() =>
-            _lab.Restore.ResumeAsync(first, _source, Cancellation)
+            _fixture.Restore.ResumeAsync(first, _source, Cancellation)
         );
         await _server.ExecuteAsync($"DROP DATABASE {_target}", null, Cancellation);
         var second = await StoppedAsync();
         var taken = await Assert.ThrowsAnyAsync<DrException>(() =>
-            _lab.Restore.ResumeAsync(first, _source, Cancellation)
+            _fixture.Restore.ResumeAsync(first, _source, Cancellation)
         );
 
         Assert.Contains("another client dropped", dropped.Message, StringComparison.Ordinal);
         Assert.Equal(ErrorCode.LeaseHeld, taken.Code);
         Assert.Contains($"{second}", taken.Message, StringComparison.Ordinal);
-        await AssertWholeAsync(await _lab.Restore.ResumeAsync(second, _source, Cancellation));
+        await AssertWholeAsync(await _fixture.Restore.ResumeAsync(second, _source, Cancellation));
     }
 
     public ValueTask DisposeAsync()
     {
-        _lab.Dispose();
+        _fixture.Dispose();
         return ValueTask.CompletedTask;
     }
 
     /// <summary>A run that ended before its first row.</summary>
     private async Task<RunId> StoppedAsync()
     {
-        await _lab.StopAsync(
+        await _fixture.StopAsync(
             MySqlSteps.Load,
             RunEventKind.Started,
-            stop => _lab.RunAsync(Inventory, _source, stop),
+            stop => _fixture.RunAsync(Inventory, _source, stop),
             Cancellation
         );
-        return _lab.LastRun;
+        return _fixture.LastRun;
     }
 
     private async Task AssertWholeAsync(RestoreReport report)

@@ -11,7 +11,7 @@ namespace Dr.Sources.MySql.Tests.Recovery;
 public sealed class KilledConnectionsTests(SharedMariaDb mariaDb, SharedMySql mySql, SharedSamples samples)
     : IDisposable
 {
-    private readonly DatabaseLab _lab = new();
+    private readonly DatabaseFixture _fixture = new();
 
     private static CancellationToken Cancellation => TestContext.Current.CancellationToken;
 
@@ -23,7 +23,7 @@ public sealed class KilledConnectionsTests(SharedMariaDb mariaDb, SharedMySql my
         var back = target.UnusedSchema();
         var account = await target.CreateUserAsync($"restorer_{back}", ["ALL PRIVILEGES ON *.*"], Cancellation);
         var killed = 0;
-        _lab.OnEvent = reported =>
+        _fixture.OnEvent = reported =>
         {
             if (
                 reported is { Step: MySqlSteps.Load, Kind: RunEventKind.Progressed }
@@ -34,13 +34,13 @@ public sealed class KilledConnectionsTests(SharedMariaDb mariaDb, SharedMySql my
             }
         };
 
-        var inventory = _lab.Inventory(target, $"schemas: {{{schema}: {back}}}\nconnections: 2", account);
-        var report = await _lab.RunAsync(inventory, source, Cancellation);
+        var inventory = _fixture.Inventory(target, $"schemas: {{{schema}: {back}}}\nconnections: 2", account);
+        var report = await _fixture.RunAsync(inventory, source, Cancellation);
 
         Assert.True(killed > 0);
         Assert.False(report.Damaged, string.Join("\n", report.Findings));
         Assert.Equal((report.MySql!.Tables, 0L), (report.MySql!.Equal, report.MySql!.Orphans));
     }
 
-    public void Dispose() => _lab.Dispose();
+    public void Dispose() => _fixture.Dispose();
 }

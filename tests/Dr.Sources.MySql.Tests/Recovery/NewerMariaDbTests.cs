@@ -14,7 +14,7 @@ public sealed class NewerMariaDbTests(NewerMariaDb newer, SharedMariaDb mariaDb,
     : IClassFixture<NewerMariaDb>,
         IDisposable
 {
-    private readonly DatabaseLab _lab = new();
+    private readonly DatabaseFixture _fixture = new();
 
     private static CancellationToken Cancellation => TestContext.Current.CancellationToken;
 
@@ -60,9 +60,9 @@ public sealed class NewerMariaDbTests(NewerMariaDb newer, SharedMariaDb mariaDb,
             schema,
             Cancellation
         );
-        var source = await _lab.CaptureAsync(newer.Server, 1 << 20, schema);
+        var source = await _fixture.CaptureAsync(newer.Server, 1 << 20, schema);
 
-        var report = await _lab.RunAsync(_lab.Inventory(await mariaDb.GetAsync()), source, Cancellation);
+        var report = await _fixture.RunAsync(_fixture.Inventory(await mariaDb.GetAsync()), source, Cancellation);
 
         var damage = Assert.Single(report.Findings, finding => finding.IsDamage);
         Assert.Equal(("mysql.rows-differ", $"{schema}.late"), (damage.Code, damage.Subject));
@@ -81,12 +81,12 @@ public sealed class NewerMariaDbTests(NewerMariaDb newer, SharedMariaDb mariaDb,
         Assert.Empty(await target.RowsAsync($"SHOW DATABASES LIKE '{schema}'", null, Cancellation));
     }
 
-    public void Dispose() => _lab.Dispose();
+    public void Dispose() => _fixture.Dispose();
 
-    /// <summary>Like <see cref="DatabaseLab.MoveAsync"/>, but also fails if any collation has changed.</summary>
+    /// <summary>Like <see cref="DatabaseFixture.MoveAsync"/>, but also fails if any collation has changed.</summary>
     private async Task MoveAsync(SqlServer from, SqlServer to, string schema, string name)
     {
-        await _lab.MoveAsync(from, to, schema, name, Cancellation);
+        await _fixture.MoveAsync(from, to, schema, name, Cancellation);
 
         Assert.Equal(await CollationsAsync(from, schema), await CollationsAsync(to, name));
     }

@@ -11,7 +11,7 @@ namespace Dr.Sources.MySql.Tests.Recovery;
 [Collection(nameof(DatabaseCollection))]
 public sealed class OddTargetTests(SharedMariaDb mariaDb, SharedMySql mySql, SharedSamples samples) : IAsyncLifetime
 {
-    private readonly DatabaseLab _lab = new();
+    private readonly DatabaseFixture _fixture = new();
     private SqlServer _origin = null!;
 
     private static CancellationToken Cancellation => TestContext.Current.CancellationToken;
@@ -72,7 +72,7 @@ public sealed class OddTargetTests(SharedMariaDb mariaDb, SharedMySql mySql, Sha
         await using var target = await MariaDbServer.StartAsync(options, Cancellation);
         var source = (await SamplesAsync()).Source;
 
-        var report = await _lab.Restore.PreflightAsync(_lab.Inventory(target), source, [], Cancellation);
+        var report = await _fixture.Restore.PreflightAsync(_fixture.Inventory(target), source, [], Cancellation);
         var error = await Assert.ThrowsAsync<DrException>(() => RunAsync(target));
 
         var reported = Assert.Single(report.Findings, finding => finding.Code == "mysql.packet-too-small");
@@ -87,13 +87,13 @@ public sealed class OddTargetTests(SharedMariaDb mariaDb, SharedMySql mySql, Sha
         await using var target = await MariaDbServer.StartAsync(SmallNames, Cancellation);
         var (schema, source) = await SamplesAsync();
 
-        var report = await _lab.Restore.PreflightAsync(_lab.Inventory(target), source, [], Cancellation);
+        var report = await _fixture.Restore.PreflightAsync(_fixture.Inventory(target), source, [], Cancellation);
 
         Assert.True(report.Refused);
         var reported = Assert.Single(report.Findings, finding => finding.Severity == Severity.Critical);
         Assert.Equal("mysql.table-name-case", reported.Code);
         Assert.NotEmpty(reported.Hint!);
-        await Assert.ThrowsAsync<DrException>(() => _lab.RunAsync(_lab.Inventory(target), source, Cancellation));
+        await Assert.ThrowsAsync<DrException>(() => _fixture.RunAsync(_fixture.Inventory(target), source, Cancellation));
         var made = $"SELECT COUNT(*) FROM information_schema.SCHEMATA WHERE SCHEMA_NAME = '{schema}'";
         Assert.Equal("0", await target.ScalarAsync(made, cancellationToken: Cancellation));
     }
@@ -104,9 +104,9 @@ public sealed class OddTargetTests(SharedMariaDb mariaDb, SharedMySql mySql, Sha
         await using var target = await MariaDbServer.StartAsync(SmallNames, Cancellation);
         await target.ExecuteAsync("CREATE DATABASE taken; CREATE TABLE taken.t (id INT)", null, Cancellation);
         var (schema, source) = await SamplesAsync();
-        var inventory = _lab.Inventory(target, $"schemas: {{{schema}: TAKEN}}");
+        var inventory = _fixture.Inventory(target, $"schemas: {{{schema}: TAKEN}}");
 
-        var report = await _lab.Restore.PreflightAsync(inventory, source, [], Cancellation);
+        var report = await _fixture.Restore.PreflightAsync(inventory, source, [], Cancellation);
 
         Assert.Contains(report.Findings, finding => finding is { Code: "mysql.schema-in-use", Subject: "TAKEN" });
     }
@@ -115,11 +115,11 @@ public sealed class OddTargetTests(SharedMariaDb mariaDb, SharedMySql mySql, Sha
     public async Task Functions_that_a_binary_log_forbids_for_all_accounts_are_refused_before_anything_is_created()
     {
         var (schema, captured) = await SamplesAsync();
-        var source = await _lab.RewriteAsync(captured, "    DETERMINISTIC\n", "", Cancellation);
+        var source = await _fixture.RewriteAsync(captured, "    DETERMINISTIC\n", "", Cancellation);
         var back = _origin.UnusedSchema();
 
         var error = await Assert.ThrowsAsync<DrException>(() =>
-            _lab.RunAsync(_origin, schema, back, source, Cancellation)
+            _fixture.RunAsync(_origin, schema, back, source, Cancellation)
         );
 
         Assert.Contains("twice", error.Message, StringComparison.Ordinal);
@@ -164,9 +164,9 @@ public sealed class OddTargetTests(SharedMariaDb mariaDb, SharedMySql mySql, Sha
             schema,
             Cancellation
         );
-        var source = await _lab.CaptureAsync(origin, 256 << 10, schema);
+        var source = await _fixture.CaptureAsync(origin, 256 << 10, schema);
 
-        var report = await _lab.RunAsync(_lab.Inventory(target), source, Cancellation);
+        var report = await _fixture.RunAsync(_fixture.Inventory(target), source, Cancellation);
 
         Assert.Equal(report.MySql!.Tables, report.MySql!.Equal);
         Assert.DoesNotContain(report.Findings, finding => finding.Code.EndsWith("-differs", StringComparison.Ordinal));
@@ -188,7 +188,7 @@ public sealed class OddTargetTests(SharedMariaDb mariaDb, SharedMySql mySql, Sha
             : await MariaDbServer.StartAsync(new SqlServerOptions { DiskMiB = 80 }, Cancellation);
 
         var source = (await SamplesAsync(large)).Source;
-        var preflight = await _lab.Restore.PreflightAsync(_lab.Inventory(target), source, [], Cancellation);
+        var preflight = await _fixture.Restore.PreflightAsync(_fixture.Inventory(target), source, [], Cancellation);
         var error = await Assert.ThrowsAnyAsync<DrException>(() => RunAsync(target, large));
 
         var space = Assert.Single(preflight.Findings, finding => finding.Code == "mysql.room-unknown");
@@ -217,12 +217,12 @@ public sealed class OddTargetTests(SharedMariaDb mariaDb, SharedMySql mySql, Sha
         // why not root: the privileges in docs/operations/inventory.md do not allow reading the server's log
         string[] rights = [$"ALL ON {schema}.*", "SET_ANY_DEFINER, ALLOW_NONEXISTENT_DEFINER, SHOW_ROUTINE ON *.*"];
         var account = await target.CreateUserAsync("restorer", rights, Cancellation);
-        _lab.Clock = new HastyClock();
+        _fixture.Clock = new HastyClock();
         const string fill = "-e 'DO 0' $(dd if=/dev/zero of=/dev/shm/ballast bs=1M count=60)";
         (await target.ClientAsync(fill, Cancellation)).Succeeded();
 
         var error = await Assert.ThrowsAnyAsync<DrException>(() =>
-            _lab.RunAsync(_lab.Inventory(target, account: account), source, Cancellation)
+            _fixture.RunAsync(_fixture.Inventory(target, account: account), source, Cancellation)
         );
 
         Assert.Contains("disk is full", error.Message, StringComparison.Ordinal);
@@ -231,12 +231,12 @@ public sealed class OddTargetTests(SharedMariaDb mariaDb, SharedMySql mySql, Sha
 
     public ValueTask DisposeAsync()
     {
-        _lab.Dispose();
+        _fixture.Dispose();
         return ValueTask.CompletedTask;
     }
 
     private Task<CapturedSchema> SamplesAsync(string more = "") => samples.GetAsync(_origin, "latin1", 256 << 10, more);
 
     private async Task<RestoreReport> RunAsync(SqlServer target, string more = "") =>
-        await _lab.RunAsync(_lab.Inventory(target), (await SamplesAsync(more)).Source, Cancellation);
+        await _fixture.RunAsync(_fixture.Inventory(target), (await SamplesAsync(more)).Source, Cancellation);
 }

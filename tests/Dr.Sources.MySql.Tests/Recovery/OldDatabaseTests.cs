@@ -9,7 +9,7 @@ namespace Dr.Sources.MySql.Tests.Recovery;
 [Collection(nameof(DatabaseCollection))]
 public sealed class OldDatabaseTests(SharedMariaDb mariaDb, SharedMySql mySql) : IDisposable
 {
-    private readonly DatabaseLab _lab = new();
+    private readonly DatabaseFixture _fixture = new();
 
     private static CancellationToken Cancellation => TestContext.Current.CancellationToken;
 
@@ -46,10 +46,10 @@ public sealed class OldDatabaseTests(SharedMariaDb mariaDb, SharedMySql mySql) :
             await old.ExecuteAsync(statement, schema, Cancellation);
         }
 
-        var source = await _lab.CaptureAsync(old, 1 << 20, schema);
+        var source = await _fixture.CaptureAsync(old, 1 << 20, schema);
         var target = await mariaDb.GetAsync();
 
-        var report = await _lab.RunAsync(_lab.Inventory(target), source, Cancellation);
+        var report = await _fixture.RunAsync(_fixture.Inventory(target), source, Cancellation);
 
         Assert.Equal((5, 5), (report.MySql!.Tables, report.MySql!.Equal));
         Assert.Equal(1, report.MySql!.Routines);
@@ -81,10 +81,10 @@ public sealed class OldDatabaseTests(SharedMariaDb mariaDb, SharedMySql mySql) :
             schema,
             Cancellation
         );
-        var source = await _lab.CaptureAsync(server, 1 << 20, schema);
-        var old = await _lab.RewriteAsync(source, "utf8mb3", "utf8", Cancellation);
+        var source = await _fixture.CaptureAsync(server, 1 << 20, schema);
+        var old = await _fixture.RewriteAsync(source, "utf8mb3", "utf8", Cancellation);
 
-        var report = await _lab.RunAsync(server, schema, $"{schema}_back", old, Cancellation);
+        var report = await _fixture.RunAsync(server, schema, $"{schema}_back", old, Cancellation);
 
         Assert.Equal((2, 2), (report.MySql!.Tables, report.MySql!.Equal));
         Assert.DoesNotContain(report.Findings, finding => finding.Code.EndsWith("-differs", StringComparison.Ordinal));
@@ -102,10 +102,10 @@ public sealed class OldDatabaseTests(SharedMariaDb mariaDb, SharedMySql mySql) :
         var schema = await server.CreateSchemaAsync("CHARACTER SET utf8mb4", Cancellation);
         const string table = "CREATE TABLE t (id INT PRIMARY KEY) COMMENT='locked'; INSERT INTO t VALUES (1)";
         await server.ExecuteAsync(table, schema, Cancellation);
-        var source = await _lab.CaptureAsync(server, 1 << 20, schema);
-        var locked = await _lab.RewriteAsync(source, "COMMENT='locked'", clause, Cancellation);
+        var source = await _fixture.CaptureAsync(server, 1 << 20, schema);
+        var locked = await _fixture.RewriteAsync(source, "COMMENT='locked'", clause, Cancellation);
 
-        var report = await _lab.RunAsync(server, schema, $"{schema}_back", locked, Cancellation);
+        var report = await _fixture.RunAsync(server, schema, $"{schema}_back", locked, Cancellation);
 
         Assert.Equal((1, 1), (report.MySql!.Tables, report.MySql!.Equal));
         var reported = Assert.Single(report.Findings, finding => finding.Code == "mysql.clause-skipped");
@@ -123,12 +123,12 @@ public sealed class OldDatabaseTests(SharedMariaDb mariaDb, SharedMySql mySql) :
             schema,
             Cancellation
         );
-        var source = await _lab.CaptureAsync(server, 1 << 20, schema);
+        var source = await _fixture.CaptureAsync(server, 1 << 20, schema);
 
-        var report = await _lab.RunAsync(server, schema, $"{schema}_back", source, Cancellation);
+        var report = await _fixture.RunAsync(server, schema, $"{schema}_back", source, Cancellation);
 
         Assert.Equal((1, false), (report.MySql!.ForeignKeys, report.Damaged));
     }
 
-    public void Dispose() => _lab.Dispose();
+    public void Dispose() => _fixture.Dispose();
 }

@@ -9,7 +9,7 @@ namespace Dr.Sources.MySql.Tests.Recovery;
 [Slow]
 public sealed class OldDumpTests(SharedMySql mySql) : IDisposable
 {
-    private readonly DatabaseLab _lab = new();
+    private readonly DatabaseFixture _fixture = new();
 
     private static CancellationToken Cancellation => TestContext.Current.CancellationToken;
 
@@ -18,7 +18,7 @@ public sealed class OldDumpTests(SharedMySql mySql) : IDisposable
     {
         var server = await mySql.GetAsync();
         var schema = server.UnusedSchema();
-        var file = _lab.File("old.sql");
+        var file = _fixture.File("old.sql");
         await File.WriteAllTextAsync(
             file,
             $"""
@@ -42,7 +42,7 @@ public sealed class OldDumpTests(SharedMySql mySql) : IDisposable
             Cancellation
         );
 
-        await _lab.RunAsync(_lab.Inventory(server), PlainFile.Recognise(file), Cancellation);
+        await _fixture.RunAsync(_fixture.Inventory(server), PlainFile.Recognise(file), Cancellation);
 
         Assert.Equal(
             "utf8mb4_general_ci",
@@ -61,5 +61,5 @@ public sealed class OldDumpTests(SharedMySql mySql) : IDisposable
         );
     }
 
-    public void Dispose() => _lab.Dispose();
+    public void Dispose() => _fixture.Dispose();
 }

@@ -11,7 +11,7 @@ public sealed class OlderMySqlTests(OlderMySql older, SharedMariaDb mariaDb, Sha
     : IClassFixture<OlderMySql>,
         IDisposable
 {
-    private readonly DatabaseLab _lab = new();
+    private readonly DatabaseFixture _fixture = new();
 
     private static CancellationToken Cancellation => TestContext.Current.CancellationToken;
 
@@ -25,8 +25,8 @@ public sealed class OlderMySqlTests(OlderMySql older, SharedMariaDb mariaDb, Sha
         var schema = await server.CreateSchemaAsync("CHARACTER SET utf8mb4 COLLATE utf8mb4_general_ci", Cancellation);
         await Dataset.EdgeCases.LoadAsync(server, schema, Cancellation);
 
-        await _lab.MoveAsync(server, server, schema, server.UnusedSchema(), Cancellation);
-        await _lab.MoveAsync(server, await mySql.GetAsync(), schema, schema, Cancellation);
+        await _fixture.MoveAsync(server, server, schema, server.UnusedSchema(), Cancellation);
+        await _fixture.MoveAsync(server, await mySql.GetAsync(), schema, schema, Cancellation);
     }
 
     [Theory]
@@ -40,8 +40,8 @@ public sealed class OlderMySqlTests(OlderMySql older, SharedMariaDb mariaDb, Sha
         var schema = await server.CreateSchemaAsync("CHARACTER SET utf8", Cancellation);
         await Dataset.FilledCattle.LoadAsync(server, schema, Cancellation);
 
-        await _lab.MoveAsync(server, target, schema, schema, Cancellation);
-        await _lab.MoveAsync(target, server, schema, server.UnusedSchema(), Cancellation);
+        await _fixture.MoveAsync(server, target, schema, schema, Cancellation);
+        await _fixture.MoveAsync(target, server, schema, server.UnusedSchema(), Cancellation);
     }
 
     [Theory]
@@ -55,13 +55,13 @@ public sealed class OlderMySqlTests(OlderMySql older, SharedMariaDb mariaDb, Sha
         string rights
     )
     {
-        using var lab = new DumpLab();
-        await new OneMoment(lab).HoldsAsync(
+        using var fixture = new DumpFixture();
+        await new OneMoment(fixture).HoldsAsync(
             await older.GetAsync(version),
             strategy,
             [$"SELECT, SHOW VIEW, TRIGGER, EVENT, {rights} ON *.*"]
         );
     }
 
-    public void Dispose() => _lab.Dispose();
+    public void Dispose() => _fixture.Dispose();
 }

@@ -12,7 +12,7 @@ namespace Dr.Sources.MySql.Tests.Recovery;
 [Slow]
 public sealed class OtherFlavourTests(SharedMariaDb mariaDb, SharedMySql mySql) : IDisposable
 {
-    private readonly DatabaseLab _lab = new();
+    private readonly DatabaseFixture _fixture = new();
 
     private static CancellationToken Cancellation => TestContext.Current.CancellationToken;
 
@@ -121,9 +121,9 @@ public sealed class OtherFlavourTests(SharedMariaDb mariaDb, SharedMySql mySql) 
             schema,
             Cancellation
         );
-        var point = await _lab.CaptureAsync(source, 1 << 20, schema);
+        var point = await _fixture.CaptureAsync(source, 1 << 20, schema);
 
-        var report = await _lab.RunAsync(_lab.Inventory(target), point, Cancellation);
+        var report = await _fixture.RunAsync(_fixture.Inventory(target), point, Cancellation);
 
         var reported = report.Findings.Where(finding => finding.Code == "mysql.clause-skipped").ToList();
         Assert.Equal([$"{schema}.a", $"{schema}.b"], reported.Select(finding => finding.Subject).Order());
@@ -153,8 +153,8 @@ public sealed class OtherFlavourTests(SharedMariaDb mariaDb, SharedMySql mySql) 
             );
         }
 
-        var point = await _lab.CaptureAsync(source, 1 << 20, schema);
-        var report = await _lab.RunAsync(_lab.Inventory(target), point, Cancellation);
+        var point = await _fixture.CaptureAsync(source, 1 << 20, schema);
+        var report = await _fixture.RunAsync(_fixture.Inventory(target), point, Cancellation);
 
         Assert.Equal((2, 2), (report.MySql!.Tables, report.MySql!.Equal));
         Assert.DoesNotContain(report.Findings, finding => finding.Code == "mysql.clause-skipped");
@@ -175,7 +175,7 @@ public sealed class OtherFlavourTests(SharedMariaDb mariaDb, SharedMySql mySql) 
         Assert.Equal("large x,large y,small x,small y", columns);
     }
 
-    public void Dispose() => _lab.Dispose();
+    public void Dispose() => _fixture.Dispose();
 
     private static Func<SqlServer, string, Task> Of(string sql) =>
         (server, schema) => server.ExecuteAsync(sql, schema, Cancellation);
@@ -184,8 +184,8 @@ public sealed class OtherFlavourTests(SharedMariaDb mariaDb, SharedMySql mySql) 
     {
         var schema = await source.CreateSchemaAsync("CHARACTER SET utf8mb4 COLLATE utf8mb4_general_ci", Cancellation);
         await dataset.LoadAsync(source, schema, Cancellation);
-        var point = await _lab.CaptureAsync(source, 1 << 20, schema);
-        return await _lab.RunAsync(_lab.Inventory(target), point, Cancellation);
+        var point = await _fixture.CaptureAsync(source, 1 << 20, schema);
+        return await _fixture.RunAsync(_fixture.Inventory(target), point, Cancellation);
     }
 
     /// <summary>What the preflight finds no equivalent for, and the run refuses.</summary>
@@ -193,10 +193,10 @@ public sealed class OtherFlavourTests(SharedMariaDb mariaDb, SharedMySql mySql) 
     {
         var schema = await source.CreateSchemaAsync("CHARACTER SET utf8mb4 COLLATE utf8mb4_general_ci", Cancellation);
         await Dataset.EdgeCasesOf(source).LoadAsync(source, schema, Cancellation);
-        var point = await _lab.CaptureAsync(source, 1 << 20, schema);
-        var report = await _lab.Restore.PreflightAsync(_lab.Inventory(target), point, [], Cancellation);
+        var point = await _fixture.CaptureAsync(source, 1 << 20, schema);
+        var report = await _fixture.Restore.PreflightAsync(_fixture.Inventory(target), point, [], Cancellation);
         var error = await Assert.ThrowsAnyAsync<DrException>(() =>
-            _lab.RunAsync(_lab.Inventory(target), point, Cancellation)
+            _fixture.RunAsync(_fixture.Inventory(target), point, Cancellation)
         );
         var made = await target.ScalarAsync(
             $"SELECT CAST(COUNT(*) AS CHAR) FROM information_schema.SCHEMATA WHERE SCHEMA_NAME = '{schema}'",
@@ -228,9 +228,9 @@ public sealed class OtherFlavourTests(SharedMariaDb mariaDb, SharedMySql mySql) 
     {
         var schema = await source.CreateSchemaAsync("CHARACTER SET utf8mb4 COLLATE utf8mb4_general_ci", Cancellation);
         await fill(source, schema);
-        var point = await _lab.CaptureAsync(source, 1 << 20, schema);
+        var point = await _fixture.CaptureAsync(source, 1 << 20, schema);
         var error = await Assert.ThrowsAnyAsync<DrException>(() =>
-            _lab.RunAsync(_lab.Inventory(target), point, Cancellation)
+            _fixture.RunAsync(_fixture.Inventory(target), point, Cancellation)
         );
         Assert.NotEmpty(error.Hint);
         return error;

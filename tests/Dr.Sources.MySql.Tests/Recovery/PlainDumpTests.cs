@@ -16,14 +16,14 @@ namespace Dr.Sources.MySql.Tests.Recovery;
 public sealed class PlainDumpTests(SharedMariaDb mariaDb, SharedSamples samples) : IAsyncLifetime
 {
     private const string Everything = "--routines --events --triggers --single-transaction";
-    private readonly DatabaseLab _lab = new();
+    private readonly DatabaseFixture _fixture = new();
     private SqlServer _server = null!;
     private string _schema = "";
     private string _back = "";
 
     private static CancellationToken Cancellation => TestContext.Current.CancellationToken;
 
-    private Inventory Inventory => _lab.Inventory(_server, $"schemas: {{{_schema}: {_back}}}");
+    private Inventory Inventory => _fixture.Inventory(_server, $"schemas: {{{_schema}: {_back}}}");
 
     public async ValueTask InitializeAsync()
     {
@@ -42,7 +42,7 @@ public sealed class PlainDumpTests(SharedMariaDb mariaDb, SharedSamples samples)
         var source = PlainFile.Recognise(await DumpAsync($"{Everything} {how}"));
 
         Assert.IsType<RestoreSource.FromDump>(source);
-        var report = await _lab.RunAsync(Inventory, source, Cancellation);
+        var report = await _fixture.RunAsync(Inventory, source, Cancellation);
 
         Assert.False(report.Degraded, string.Join("\n", report.Findings));
         Assert.Null(report.MySql!.Equal);
@@ -68,7 +68,7 @@ public sealed class PlainDumpTests(SharedMariaDb mariaDb, SharedSamples samples)
             Cancellation
         );
 
-        var report = await _lab.RunAsync(Inventory, PlainFile.Recognise(await DumpAsync(Everything)), Cancellation);
+        var report = await _fixture.RunAsync(Inventory, PlainFile.Recognise(await DumpAsync(Everything)), Cancellation);
 
         Assert.DoesNotContain(report.Findings, finding => finding.Code == "mysql.old-schema-named");
         Assert.Equal(2, report.MySql!.Triggers);
@@ -90,7 +90,7 @@ public sealed class PlainDumpTests(SharedMariaDb mariaDb, SharedSamples samples)
             Cancellation
         );
 
-        await _lab.RunAsync(Inventory, PlainFile.Recognise(await DumpAsync(Everything)), Cancellation);
+        await _fixture.RunAsync(Inventory, PlainFile.Recognise(await DumpAsync(Everything)), Cancellation);
 
         const string bytes = "SELECT HEX(v), HEX(b) FROM halves ORDER BY id";
         Assert.Equal(
@@ -114,7 +114,7 @@ public sealed class PlainDumpTests(SharedMariaDb mariaDb, SharedSamples samples)
         );
         var source = PlainFile.Recognise(file);
         var before = "";
-        _lab.OnEvent = reported =>
+        _fixture.OnEvent = reported =>
         {
             if (reported is { Step: MySqlSteps.Verify, Kind: RunEventKind.Ended })
             {
@@ -122,7 +122,7 @@ public sealed class PlainDumpTests(SharedMariaDb mariaDb, SharedSamples samples)
             }
         };
 
-        var report = await _lab.RunAsync(Inventory, source, Cancellation);
+        var report = await _fixture.RunAsync(Inventory, source, Cancellation);
 
         Assert.Equal(("0", 1), (before, report.MySql!.Events));
         Assert.Equal("1", await _server.ScalarAsync($"{events}'{_back}'", cancellationToken: Cancellation));
@@ -134,14 +134,14 @@ public sealed class PlainDumpTests(SharedMariaDb mariaDb, SharedSamples samples)
     public async Task A_truncated_dump_is_refused_before_anything_is_created(string how)
     {
         var whole = await DumpAsync($"{Everything} {how}");
-        var cut = _lab.File("cut.sql");
+        var cut = _fixture.File("cut.sql");
         var bytes = await File.ReadAllBytesAsync(whole, Cancellation);
         // why there: after a complete statement, only the missing end marker reveals the truncation
         var end = bytes.AsSpan(0, bytes.Length / 2).LastIndexOf(";\n"u8) + 2;
         await File.WriteAllBytesAsync(cut, bytes[..end], Cancellation);
 
         var error = await Assert.ThrowsAsync<IntegrityException>(() =>
-            _lab.RunAsync(Inventory, PlainFile.Recognise(cut), Cancellation)
+            _fixture.RunAsync(Inventory, PlainFile.Recognise(cut), Cancellation)
         );
 
         Assert.Contains("not a complete dump", error.Message, StringComparison.Ordinal);
@@ -156,10 +156,10 @@ public sealed class PlainDumpTests(SharedMariaDb mariaDb, SharedSamples samples)
         var source = await StoppedAsync("--skip-add-drop-table");
         foreach (var step in new[] { MySqlSteps.Verify, MySqlSteps.Activate })
         {
-            await _lab.StopAsync(
+            await _fixture.StopAsync(
                 step,
                 RunEventKind.Started,
-                stop => _lab.Restore.ResumeAsync(_lab.LastRun, source, stop),
+                stop => _fixture.Restore.ResumeAsync(_fixture.LastRun, source, stop),
                 Cancellation
             );
         }
@@ -167,7 +167,7 @@ public sealed class PlainDumpTests(SharedMariaDb mariaDb, SharedSamples samples)
         // the state after the process is killed right after creating the event
         await _server.ExecuteAsync("CREATE EVENT later ON SCHEDULE EVERY 1 DAY DO DO 0", _back, Cancellation);
 
-        var report = await _lab.Restore.ResumeAsync(_lab.LastRun, source, Cancellation);
+        var report = await _fixture.Restore.ResumeAsync(_fixture.LastRun, source, Cancellation);
 
         Assert.Equal((28_010L, 1), (report.MySql!.Rows, report.MySql!.Events));
         await Samples.AssertEqualAsync(_server, _schema, _back, Cancellation);
@@ -179,16 +179,16 @@ public sealed class PlainDumpTests(SharedMariaDb mariaDb, SharedSamples samples)
         var source = await StoppedAsync("");
 
         var typedAgain = await Assert.ThrowsAsync<LeaseHeldException>(() =>
-            _lab.RunAsync(Inventory, source, Cancellation)
+            _fixture.RunAsync(Inventory, source, Cancellation)
         );
-        Assert.Contains($"dr-restore resume {_lab.LastRun}", typedAgain.Hint, StringComparison.Ordinal);
+        Assert.Contains($"dr-restore resume {_fixture.LastRun}", typedAgain.Hint, StringComparison.Ordinal);
 
         // The state after a machine loses power: a dump locks each table that it fills.
         await using var dead = await _server.OpenAsync(_back, cancellationToken: Cancellation);
         const string locking = "CREATE TABLE half_full (id INT); LOCK TABLES half_full WRITE";
         await new MySqlCommand(locking, dead).ExecuteNonQueryAsync(Cancellation);
         var given = 0;
-        _lab.OnEvent = happened =>
+        _fixture.OnEvent = happened =>
         {
             if (
                 happened.Text.StartsWith("waiting for another connection's transaction: ", StringComparison.Ordinal)
@@ -198,7 +198,7 @@ public sealed class PlainDumpTests(SharedMariaDb mariaDb, SharedSamples samples)
                 dead.Close();
             }
         };
-        await _lab.Restore.ResumeAsync(_lab.LastRun, source, Cancellation);
+        await _fixture.Restore.ResumeAsync(_fixture.LastRun, source, Cancellation);
 
         Assert.Equal(1, given);
         await Samples.AssertEqualAsync(_server, _schema, _back, Cancellation);
@@ -212,7 +212,7 @@ public sealed class PlainDumpTests(SharedMariaDb mariaDb, SharedSamples samples)
         // why: restoring the user table would remove an account that is not in the dump
         await _server.CreateUserAsync($"later_{_schema}", [], Cancellation);
 
-        var report = await _lab.RunAsync(Inventory, source, Cancellation);
+        var report = await _fixture.RunAsync(Inventory, source, Cancellation);
 
         await Samples.AssertEqualAsync(_server, _schema, _back, Cancellation);
         Assert.Equal([_back], report.MySql!.Schemas);
@@ -227,11 +227,11 @@ public sealed class PlainDumpTests(SharedMariaDb mariaDb, SharedSamples samples)
     [Fact]
     public async Task A_dump_of_the_system_schemas_is_refused()
     {
-        var file = _lab.File("all.sql");
+        var file = _fixture.File("all.sql");
         await File.WriteAllTextAsync(file, "USE `mysql`;\nCREATE TABLE `user` (id INT);\n", Cancellation);
 
         var error = await Assert.ThrowsAsync<DrException>(() =>
-            _lab.RunAsync(_lab.Inventory(_server), PlainFile.Recognise(file), Cancellation)
+            _fixture.RunAsync(_fixture.Inventory(_server), PlainFile.Recognise(file), Cancellation)
         );
 
         Assert.Equal(ErrorCode.Usage, error.Code);
@@ -240,7 +240,7 @@ public sealed class PlainDumpTests(SharedMariaDb mariaDb, SharedSamples samples)
 
     public ValueTask DisposeAsync()
     {
-        _lab.Dispose();
+        _fixture.Dispose();
         return ValueTask.CompletedTask;
     }
 
@@ -251,16 +251,16 @@ public sealed class PlainDumpTests(SharedMariaDb mariaDb, SharedSamples samples)
         await Samples.FillAsync(_server, _schema, Cancellation);
     }
 
-    private Task<string> DumpAsync(string options) => _lab.DumpAsync(_server, $"{options} {_schema}", Cancellation);
+    private Task<string> DumpAsync(string options) => _fixture.DumpAsync(_server, $"{options} {_schema}", Cancellation);
 
     /// <summary>A dump, and a run that was stopped in the middle of it.</summary>
     private async Task<RestoreSource> StoppedAsync(string options)
     {
         var source = PlainFile.Recognise(await DumpAsync($"{Everything} {options}"));
-        await _lab.StopAsync(
+        await _fixture.StopAsync(
             MySqlSteps.Load,
             RunEventKind.Progressed,
-            stop => _lab.RunAsync(Inventory, source, stop),
+            stop => _fixture.RunAsync(Inventory, source, stop),
             Cancellation
         );
         return source;

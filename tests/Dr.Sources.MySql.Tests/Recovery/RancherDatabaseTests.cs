@@ -13,7 +13,7 @@ namespace Dr.Sources.MySql.Tests.Recovery;
 public sealed class RancherDatabaseTests(SharedMariaDb mariaDb, SharedMySql mySql) : IAsyncLifetime
 {
     private const string Moved = "hostRegistrationUrl: http://rancher-drill:8080";
-    private readonly DatabaseLab _lab = new();
+    private readonly DatabaseFixture _fixture = new();
     private SqlServer _server = null!;
     private string _schema = null!;
     private RestoreSource _source = null!;
@@ -38,7 +38,7 @@ public sealed class RancherDatabaseTests(SharedMariaDb mariaDb, SharedMySql mySq
             _schema,
             Cancellation
         );
-        _source = await _lab.CaptureAsync(_server, 1 << 20, _schema);
+        _source = await _fixture.CaptureAsync(_server, 1 << 20, _schema);
     }
 
     [Fact]
@@ -64,7 +64,7 @@ public sealed class RancherDatabaseTests(SharedMariaDb mariaDb, SharedMySql mySq
     public async Task An_address_that_was_never_set_is_reported()
     {
         await _server.ExecuteAsync("DELETE FROM setting WHERE name = 'api.host'", _schema, Cancellation);
-        _source = await _lab.CaptureAsync(_server, 1 << 20, _schema);
+        _source = await _fixture.CaptureAsync(_server, 1 << 20, _schema);
 
         var report = await RunAsync("");
 
@@ -79,7 +79,7 @@ public sealed class RancherDatabaseTests(SharedMariaDb mariaDb, SharedMySql mySq
     public async Task A_change_log_that_Rancher_would_not_find_is_reported_with_a_fix(string change, string hint)
     {
         await _server.ExecuteAsync(change, _schema, Cancellation);
-        _source = await _lab.CaptureAsync(_server, 1 << 20, _schema);
+        _source = await _fixture.CaptureAsync(_server, 1 << 20, _schema);
 
         var report = await RunAsync("");
 
@@ -91,7 +91,7 @@ public sealed class RancherDatabaseTests(SharedMariaDb mariaDb, SharedMySql mySq
     [Fact]
     public async Task A_rehearsal_is_refused_without_its_own_address_or_into_the_real_database()
     {
-        _lab.IsRehearsal = true;
+        _fixture.IsRehearsal = true;
 
         var refused = await Assert.ThrowsAsync<DrException>(() => RunAsync(""));
         var itself = await Assert.ThrowsAsync<DrException>(() => RunAsync(Moved));
@@ -104,7 +104,7 @@ public sealed class RancherDatabaseTests(SharedMariaDb mariaDb, SharedMySql mySq
     [Fact, Slow]
     public async Task A_rehearsal_on_another_server_sets_its_own_host_address_and_leaves_the_real_database_untouched()
     {
-        _lab.IsRehearsal = true;
+        _fixture.IsRehearsal = true;
         var other = await mySql.GetAsync();
 
         var report = await RunAsync(Moved, other);
@@ -116,13 +116,13 @@ public sealed class RancherDatabaseTests(SharedMariaDb mariaDb, SharedMySql mySq
 
     public ValueTask DisposeAsync()
     {
-        _lab.Dispose();
+        _fixture.Dispose();
         return ValueTask.CompletedTask;
     }
 
     private Task<RestoreReport> RunAsync(string line, SqlServer? target = null) =>
-        _lab.RunAsync(
-            _lab.Inventory(target ?? _server, $"schemas: {{{_schema}: {Target}}}\n{line}"),
+        _fixture.RunAsync(
+            _fixture.Inventory(target ?? _server, $"schemas: {{{_schema}: {Target}}}\n{line}"),
             _source,
             Cancellation
         );

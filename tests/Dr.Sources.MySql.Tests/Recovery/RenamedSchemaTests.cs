@@ -9,7 +9,7 @@ namespace Dr.Sources.MySql.Tests.Recovery;
 [Collection(nameof(DatabaseCollection))]
 public sealed class RenamedSchemaTests(SharedMariaDb mariaDb, SharedMySql mySql) : IDisposable
 {
-    private readonly DatabaseLab _lab = new();
+    private readonly DatabaseFixture _fixture = new();
 
     private static CancellationToken Cancellation => TestContext.Current.CancellationToken;
 
@@ -108,11 +108,11 @@ public sealed class RenamedSchemaTests(SharedMariaDb mariaDb, SharedMySql mySql)
             Cancellation
         );
         var (back, other) = (server.UnusedSchema(), server.UnusedSchema());
-        var inventory = _lab.Inventory(server, $"schemas: {{{child}: {back}, {parent}: {other}}}");
+        var inventory = _fixture.Inventory(server, $"schemas: {{{child}: {back}, {parent}: {other}}}");
 
-        var report = await _lab.RunAsync(
+        var report = await _fixture.RunAsync(
             inventory,
-            await _lab.CaptureAsync(server, 1 << 20, child, parent),
+            await _fixture.CaptureAsync(server, 1 << 20, child, parent),
             Cancellation
         );
 
@@ -123,7 +123,7 @@ public sealed class RenamedSchemaTests(SharedMariaDb mariaDb, SharedMySql mySql)
         Assert.Equal(other, await server.ScalarAsync(question, back, Cancellation));
     }
 
-    public void Dispose() => _lab.Dispose();
+    public void Dispose() => _fixture.Dispose();
 
     private async Task<SqlServer> ServerAsync(bool onMySql) =>
         onMySql ? await mySql.GetAsync() : await mariaDb.GetAsync();
@@ -134,7 +134,7 @@ public sealed class RenamedSchemaTests(SharedMariaDb mariaDb, SharedMySql mySql)
     private async Task<(RestoreReport Report, string Back)> RestoreAsync(SqlServer server, string schema)
     {
         var back = server.UnusedSchema();
-        var source = await _lab.CaptureAsync(server, 1 << 20, schema);
-        return (await _lab.RunAsync(server, schema, back, source, Cancellation), back);
+        var source = await _fixture.CaptureAsync(server, 1 << 20, schema);
+        return (await _fixture.RunAsync(server, schema, back, source, Cancellation), back);
     }
 }

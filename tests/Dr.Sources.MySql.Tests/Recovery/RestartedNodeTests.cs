@@ -10,7 +10,7 @@ namespace Dr.Sources.MySql.Tests.Recovery;
 [Slow]
 public sealed class RestartedNodeTests(SharedGalera shared) : IDisposable
 {
-    private readonly DatabaseLab _lab = new();
+    private readonly DatabaseFixture _fixture = new();
 
     private static CancellationToken Cancellation => TestContext.Current.CancellationToken;
 
@@ -25,9 +25,9 @@ public sealed class RestartedNodeTests(SharedGalera shared) : IDisposable
             + "INSERT INTO t SELECT seq, REPEAT(MD5(seq), 28) FROM seq_1_to_10000; ANALYZE TABLE t";
         await target.ExecuteAsync(rows, schema, Cancellation);
         await GaleraCluster.AwaitSyncedAsync(other, cancellationToken: Cancellation);
-        var source = await _lab.CaptureAsync(other, 1 << 20, schema);
+        var source = await _fixture.CaptureAsync(other, 1 << 20, schema);
         var (killed, starting) = (0, Task.CompletedTask);
-        _lab.OnEvent = reported =>
+        _fixture.OnEvent = reported =>
         {
             if (
                 reported is { Step: MySqlSteps.Load, Kind: RunEventKind.Progressed }
@@ -39,13 +39,13 @@ public sealed class RestartedNodeTests(SharedGalera shared) : IDisposable
             }
         };
 
-        var report = await _lab.RunAsync(target, schema, back, source, Cancellation);
+        var report = await _fixture.RunAsync(target, schema, back, source, Cancellation);
 
         await starting;
         await galera.AwaitAllSyncedAsync(Cancellation);
         Assert.Equal((1, 1, 1), (killed, report.MySql!.Tables, report.MySql!.Equal));
-        Assert.Equal(await DumpLab.DigestsAsync(other, schema), await DumpLab.DigestsAsync(other, back));
+        Assert.Equal(await DumpFixture.DigestsAsync(other, schema), await DumpFixture.DigestsAsync(other, back));
     }
 
-    public void Dispose() => _lab.Dispose();
+    public void Dispose() => _fixture.Dispose();
 }

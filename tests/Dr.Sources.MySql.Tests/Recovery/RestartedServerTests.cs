@@ -15,7 +15,7 @@ namespace Dr.Sources.MySql.Tests.Recovery;
 public sealed class RestartedServerTests(SharedMariaDb mariaDb, SharedSamples samples) : IAsyncLifetime
 {
     private static readonly TimeSpan s_timeout = TimeSpan.FromMinutes(1);
-    private readonly DatabaseLab _lab = new();
+    private readonly DatabaseFixture _fixture = new();
     private SqlServer _target = null!;
     private RestoreSource _source = null!;
     private string _schema = "";
@@ -46,13 +46,13 @@ public sealed class RestartedServerTests(SharedMariaDb mariaDb, SharedSamples sa
             starting = _target.StartAgainAsync(Cancellation);
         });
 
-        var report = await _lab.RunAsync(_lab.Inventory(_target), _source, Cancellation);
+        var report = await _fixture.RunAsync(_fixture.Inventory(_target), _source, Cancellation);
 
         await starting;
         AssertWhole(report);
         Assert.Equal(1, _befallen);
         Assert.Contains(
-            _lab.Events,
+            _fixture.Events,
             reported => reported.Text.StartsWith("waiting for the server: ", StringComparison.Ordinal)
         );
     }
@@ -61,11 +61,11 @@ public sealed class RestartedServerTests(SharedMariaDb mariaDb, SharedSamples sa
     public async Task A_server_that_stays_down_is_named_in_the_error_and_resume_loads_every_row_once()
     {
         _target = await MariaDbServer.StartAsync(cancellationToken: Cancellation);
-        _lab.Clock = new HastyClock();
+        _fixture.Clock = new HastyClock();
         InTheMiddle(() => _target.KillAsync(Cancellation));
 
         var error = await Assert.ThrowsAnyAsync<DrException>(() =>
-            _lab.RunAsync(_lab.Inventory(_target), _source, Cancellation)
+            _fixture.RunAsync(_fixture.Inventory(_target), _source, Cancellation)
         );
 
         Assert.Equal(ErrorCode.Failed, error.Code);
@@ -74,9 +74,9 @@ public sealed class RestartedServerTests(SharedMariaDb mariaDb, SharedSamples sa
         await _target.StartAgainAsync(Cancellation);
 
         // and once more, after all rows were in
-        _lab.Clock = TimeProvider.System;
+        _fixture.Clock = TimeProvider.System;
         At(MySqlSteps.Indexes, RunEventKind.Started, () => _target.KillAsync(Cancellation));
-        await Assert.ThrowsAnyAsync<DrException>(() => _lab.Restore.ResumeAsync(_lab.LastRun, _source, Cancellation));
+        await Assert.ThrowsAnyAsync<DrException>(() => _fixture.Restore.ResumeAsync(_fixture.LastRun, _source, Cancellation));
         Assert.Equal(1, _befallen);
         await _target.StartAgainAsync(Cancellation);
         await ResumeAsync();
@@ -86,11 +86,11 @@ public sealed class RestartedServerTests(SharedMariaDb mariaDb, SharedSamples sa
     public async Task A_frozen_server_fails_the_run_and_resume_loads_every_row_once()
     {
         _target = await MariaDbServer.StartAsync(cancellationToken: Cancellation);
-        _lab.Clock = new HastyClock();
+        _fixture.Clock = new HastyClock();
         InTheMiddle(() => _target.PauseAsync(Cancellation));
 
         var error = await Assert.ThrowsAnyAsync<DrException>(() =>
-            _lab.RunAsync(_lab.Inventory(_target), _source, Cancellation)
+            _fixture.RunAsync(_fixture.Inventory(_target), _source, Cancellation)
         );
 
         Assert.Contains("is not responding", error.Message, StringComparison.Ordinal);
@@ -102,12 +102,12 @@ public sealed class RestartedServerTests(SharedMariaDb mariaDb, SharedSamples sa
     public async Task A_server_that_freezes_before_the_first_row_also_fails_the_run()
     {
         _target = await MariaDbServer.StartAsync(cancellationToken: Cancellation);
-        _lab.Clock = new HastyClock();
+        _fixture.Clock = new HastyClock();
         await using var keeper = await _target.OpenAsync(cancellationToken: Cancellation);
         await new MySqlCommand("FLUSH TABLES WITH READ LOCK", keeper).ExecuteNonQueryAsync(Cancellation);
 
-        var running = _lab.RunAsync(_lab.Inventory(_target), _source, Cancellation);
-        await DumpLab.AwaitSessionAsync(_target, "info LIKE 'CREATE DATABASE %'");
+        var running = _fixture.RunAsync(_fixture.Inventory(_target), _source, Cancellation);
+        await DumpFixture.AwaitSessionAsync(_target, "info LIKE 'CREATE DATABASE %'");
         await _target.PauseAsync(Cancellation);
         var error = await Assert.ThrowsAnyAsync<DrException>(() => running.WaitAsync(s_timeout, Cancellation));
 
@@ -119,10 +119,10 @@ public sealed class RestartedServerTests(SharedMariaDb mariaDb, SharedSamples sa
     public async Task Rows_missing_from_the_indexes_of_a_killed_server_are_not_duplicated()
     {
         _target = await MariaDbServer.StartAsync(cancellationToken: Cancellation);
-        await _lab.StopAsync(
+        await _fixture.StopAsync(
             MySqlSteps.Load,
             RunEventKind.Started,
-            stop => _lab.RunAsync(_lab.Inventory(_target), _source, stop),
+            stop => _fixture.RunAsync(_fixture.Inventory(_target), _source, stop),
             Cancellation
         );
 
@@ -138,7 +138,7 @@ public sealed class RestartedServerTests(SharedMariaDb mariaDb, SharedSamples sa
     public async ValueTask DisposeAsync()
     {
         await _target.DisposeAsync();
-        _lab.Dispose();
+        _fixture.Dispose();
     }
 
     private void InTheMiddle(Func<Task> befall) => At(MySqlSteps.Load, RunEventKind.Progressed, befall);
@@ -146,7 +146,7 @@ public sealed class RestartedServerTests(SharedMariaDb mariaDb, SharedSamples sa
     private void At(string step, RunEventKind kind, Func<Task> befall)
     {
         _befallen = 0;
-        _lab.OnEvent = reported =>
+        _fixture.OnEvent = reported =>
         {
             if (reported.Step == step && reported.Kind == kind && Interlocked.Exchange(ref _befallen, 1) == 0)
             {
@@ -173,13 +173,13 @@ public sealed class RestartedServerTests(SharedMariaDb mariaDb, SharedSamples sa
             _schema,
             Cancellation
         );
-        await DumpLab.AwaitSessionAsync(_target, "state = 'User lock'");
+        await DumpFixture.AwaitSessionAsync(_target, "state = 'User lock'");
         var second = _target.ExecuteAsync(
             "INSERT INTO plain_old VALUES (100000, GET_LOCK('second', 600))",
             _schema,
             Cancellation
         );
-        await DumpLab.AwaitSessionAsync(_target, "state = 'Waiting for table level lock'");
+        await DumpFixture.AwaitSessionAsync(_target, "state = 'Waiting for table level lock'");
         await new MySqlCommand("DO RELEASE_LOCK('first')", keeper).ExecuteNonQueryAsync(Cancellation);
         await first;
         await _target.KillAsync(Cancellation);
@@ -188,8 +188,8 @@ public sealed class RestartedServerTests(SharedMariaDb mariaDb, SharedSamples sa
 
     private async Task ResumeAsync()
     {
-        _lab.Clock = TimeProvider.System;
-        AssertWhole(await _lab.Restore.ResumeAsync(_lab.LastRun, _source, Cancellation));
+        _fixture.Clock = TimeProvider.System;
+        AssertWhole(await _fixture.Restore.ResumeAsync(_fixture.LastRun, _source, Cancellation));
     }
 
     private static void AssertWhole(RestoreReport report)

@@ -6,7 +6,7 @@ namespace Dr.Sources.MySql.Tests.Recovery;
 /// <summary>Sample schemas and a point of each, created once per set of arguments. Tests must not change them.</summary>
 public sealed class SharedSamples : IDisposable
 {
-    private readonly DatabaseLab _lab = new();
+    private readonly DatabaseFixture _fixture = new();
     private readonly Dictionary<(SqlServer, string, int, string), CapturedSchema> _made = [];
 
     /// <param name="server">The server that holds the samples.</param>
@@ -31,14 +31,14 @@ public sealed class SharedSamples : IDisposable
                 await server.ExecuteAsync(more, schema, stop);
             }
 
-            made = new CapturedSchema(schema, await _lab.CaptureAsync(server, chunk, schema));
+            made = new CapturedSchema(schema, await _fixture.CaptureAsync(server, chunk, schema));
             _made.Add(key, made);
         }
 
         return made;
     }
 
-    public void Dispose() => _lab.Dispose();
+    public void Dispose() => _fixture.Dispose();
 }
 
 /// <summary>A schema on its server, and the restore source captured from it.</summary>

@@ -10,7 +10,7 @@ namespace Dr.Sources.MySql.Tests.Recovery;
 [Collection(nameof(DatabaseCollection))]
 public sealed class SqlModeTests(SharedMariaDb mariaDb, SharedMySql mySql) : IDisposable
 {
-    private readonly DatabaseLab _lab = new();
+    private readonly DatabaseFixture _fixture = new();
 
     private static CancellationToken Cancellation => TestContext.Current.CancellationToken;
 
@@ -23,7 +23,7 @@ public sealed class SqlModeTests(SharedMariaDb mariaDb, SharedMySql mySql) : IDi
         var (schema, source) = await CaptureAsync(server);
         var back = server.UnusedSchema();
 
-        await _lab.RunAsync(server, schema, back, source, Cancellation);
+        await _fixture.RunAsync(server, schema, back, source, Cancellation);
 
         Assert.Equal(await FireAsync(server, schema), await FireAsync(server, back));
     }
@@ -34,7 +34,7 @@ public sealed class SqlModeTests(SharedMariaDb mariaDb, SharedMySql mySql) : IDi
         var (origin, target) = (await mariaDb.GetAsync(), await mySql.GetAsync());
         var (_, source) = await CaptureAsync(origin);
 
-        var report = await _lab.RunAsync(_lab.Inventory(target), source, Cancellation);
+        var report = await _fixture.RunAsync(_fixture.Inventory(target), source, Cancellation);
 
         var modes = await ModesAsync(origin);
         // why: that mode concerns accounts and does not affect stored code
@@ -44,7 +44,7 @@ public sealed class SqlModeTests(SharedMariaDb mariaDb, SharedMySql mySql) : IDi
         Assert.All(unknown, mode => Assert.Contains(reported, finding => finding.Message.Contains($" {mode},")));
     }
 
-    public void Dispose() => _lab.Dispose();
+    public void Dispose() => _fixture.Dispose();
 
     /// <summary>A schema with a trigger for each mode.</summary>
     private async Task<(string Schema, RestoreSource Source)> CaptureAsync(SqlServer server)
@@ -65,7 +65,7 @@ public sealed class SqlModeTests(SharedMariaDb mariaDb, SharedMySql mySql) : IDi
             await server.ExecuteAsync(trigger, schema, Cancellation);
         }
 
-        return (schema, await _lab.CaptureAsync(server, 1 << 20, schema));
+        return (schema, await _fixture.CaptureAsync(server, 1 << 20, schema));
     }
 
     /// <summary>The result and the mode of each trigger.</summary>

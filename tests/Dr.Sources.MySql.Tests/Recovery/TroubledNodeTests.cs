@@ -14,7 +14,7 @@ namespace Dr.Sources.MySql.Tests.Recovery;
 [Slow]
 public sealed class TroubledNodeTests(SharedGalera shared) : IAsyncLifetime
 {
-    private readonly DatabaseLab _lab = new();
+    private readonly DatabaseFixture _fixture = new();
     private GaleraCluster _galera = null!;
     private string _schema = "";
     private string _back = "";
@@ -23,7 +23,7 @@ public sealed class TroubledNodeTests(SharedGalera shared) : IAsyncLifetime
 
     private MariaDbServer Node => _galera.Nodes[0];
 
-    private Inventory Inventory => _lab.Inventory(Node, $"schemas: {{{_schema}: {_back}}}");
+    private Inventory Inventory => _fixture.Inventory(Node, $"schemas: {{{_schema}: {_back}}}");
 
     public async ValueTask InitializeAsync()
     {
@@ -38,10 +38,10 @@ public sealed class TroubledNodeTests(SharedGalera shared) : IAsyncLifetime
         await Samples.FillAsync(Node, _schema, Cancellation);
         // why: Galera would not replicate its rows
         await Node.ExecuteAsync("DROP TABLE plain_old", _schema, Cancellation);
-        var source = await _lab.CaptureAsync(Node, 1 << 20, _schema);
+        var source = await _fixture.CaptureAsync(Node, 1 << 20, _schema);
 
-        await _lab.StopInEachStepAsync(Inventory, source, Cancellation);
-        var report = await _lab.Restore.ResumeAsync(_lab.LastRun, source, Cancellation);
+        await _fixture.StopInEachStepAsync(Inventory, source, Cancellation);
+        var report = await _fixture.Restore.ResumeAsync(_fixture.LastRun, source, Cancellation);
 
         var seen = report.MySql!;
         Assert.Equal((0L, 1, 1, 1, 1), (seen.Orphans, seen.Views, seen.Routines, seen.Triggers, seen.Events));
@@ -55,21 +55,21 @@ public sealed class TroubledNodeTests(SharedGalera shared) : IAsyncLifetime
             "CREATE TABLE t (id INT PRIMARY KEY, v VARCHAR(1000)); "
             + "INSERT INTO t SELECT seq, REPEAT(MD5(seq), 28) FROM seq_1_to_10000; ANALYZE TABLE t";
         await Node.ExecuteAsync(rows, _schema, Cancellation);
-        var source = await _lab.CaptureAsync(Node, 1 << 20, _schema);
+        var source = await _fixture.CaptureAsync(Node, 1 << 20, _schema);
         var folder = $"{Node.Folder}/data/{_back}";
         // why there: a container has a 64 MiB disk at that path, and the other nodes have free space
         await ShellAsync($"mv '{folder}' /dev/shm/ && ln -s '/dev/shm/{_back}' '{folder}'");
         await ShellAsync("dd if=/dev/zero of=/dev/shm/ballast bs=1M count=58");
         try
         {
-            var error = await Assert.ThrowsAnyAsync<DrException>(() => _lab.RunAsync(Inventory, source, Cancellation));
+            var error = await Assert.ThrowsAnyAsync<DrException>(() => _fixture.RunAsync(Inventory, source, Cancellation));
             await ShellAsync("rm /dev/shm/ballast");
-            var report = await _lab.Restore.ResumeAsync(_lab.LastRun, source, Cancellation);
+            var report = await _fixture.Restore.ResumeAsync(_fixture.LastRun, source, Cancellation);
 
             Assert.Equal(ErrorCode.Failed, error.Code);
             Assert.Contains(Node.Address, error.Message, StringComparison.Ordinal);
             Assert.Contains("free space", error.Hint, StringComparison.Ordinal);
-            Assert.Contains($"dr-restore resume {_lab.LastRun}", error.Hint, StringComparison.Ordinal);
+            Assert.Contains($"dr-restore resume {_fixture.LastRun}", error.Hint, StringComparison.Ordinal);
             await AssertEverywhereAsync(report);
         }
         finally
@@ -89,15 +89,15 @@ public sealed class TroubledNodeTests(SharedGalera shared) : IAsyncLifetime
             _schema,
             Cancellation
         );
-        var source = await _lab.CaptureAsync(Node, 1 << 20, _schema);
+        var source = await _fixture.CaptureAsync(Node, 1 << 20, _schema);
         await Node.ExecuteAsync("SET GLOBAL wsrep_max_ws_size = 4194304", null, Cancellation);
         try
         {
-            var preflight = await _lab.Restore.PreflightAsync(Inventory, source, [], Cancellation);
-            var error = await Assert.ThrowsAnyAsync<DrException>(() => _lab.RunAsync(Inventory, source, Cancellation));
+            var preflight = await _fixture.Restore.PreflightAsync(Inventory, source, [], Cancellation);
+            var error = await Assert.ThrowsAnyAsync<DrException>(() => _fixture.RunAsync(Inventory, source, Cancellation));
             const string advice = "SET GLOBAL wsrep_trx_fragment_size = ";
             await Node.ExecuteAsync($"{advice}1048576", null, Cancellation);
-            var report = await _lab.Restore.ResumeAsync(_lab.LastRun, source, Cancellation);
+            var report = await _fixture.Restore.ResumeAsync(_fixture.LastRun, source, Cancellation);
 
             var reported = Assert.Single(preflight.Findings, finding => finding.Code == "mysql.galera-write-set");
             Assert.StartsWith(advice, reported.Hint, StringComparison.Ordinal);
@@ -113,7 +113,7 @@ public sealed class TroubledNodeTests(SharedGalera shared) : IAsyncLifetime
 
     public ValueTask DisposeAsync()
     {
-        _lab.Dispose();
+        _fixture.Dispose();
         return ValueTask.CompletedTask;
     }
 
@@ -124,11 +124,11 @@ public sealed class TroubledNodeTests(SharedGalera shared) : IAsyncLifetime
     private async Task AssertEverywhereAsync(RestoreReport report)
     {
         Assert.Equal(report.MySql!.Tables, report.MySql!.Equal);
-        var captured = await DumpLab.DigestsAsync(Node, _schema);
+        var captured = await DumpFixture.DigestsAsync(Node, _schema);
         foreach (var node in _galera.Nodes)
         {
             await GaleraCluster.AwaitSyncedAsync(node, cancellationToken: Cancellation);
-            Assert.Equal(captured, await DumpLab.DigestsAsync(node, _back));
+            Assert.Equal(captured, await DumpFixture.DigestsAsync(node, _back));
         }
     }
 }

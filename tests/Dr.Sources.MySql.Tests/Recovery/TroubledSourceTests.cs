@@ -10,7 +10,7 @@ namespace Dr.Sources.MySql.Tests.Recovery;
 [Collection(nameof(DatabaseCollection))]
 public sealed class TroubledSourceTests(SharedMariaDb mariaDb, SharedMySql mySql) : IDisposable
 {
-    private readonly DatabaseLab _lab = new();
+    private readonly DatabaseFixture _fixture = new();
     private SqlServer _server = null!;
     private string _back = "";
 
@@ -90,7 +90,7 @@ public sealed class TroubledSourceTests(SharedMariaDb mariaDb, SharedMySql mySql
         Assert.False(report.Degraded, string.Join('\n', report.Findings));
     }
 
-    public void Dispose() => _lab.Dispose();
+    public void Dispose() => _fixture.Dispose();
 
     /// <summary>Captures the samples plus what these statements add, and restores them to a second schema.</summary>
     private async Task<RestoreReport> RestoreAsync(bool isMySql, string trouble)
@@ -100,7 +100,7 @@ public sealed class TroubledSourceTests(SharedMariaDb mariaDb, SharedMySql mySql
         var schema = await _server.CreateSchemaAsync(cancellationToken: Cancellation);
         await Samples.FillAsync(_server, schema, Cancellation);
         await _server.ExecuteAsync(trouble, schema, Cancellation);
-        var source = await _lab.CaptureAsync(_server, 1 << 20, schema);
-        return await _lab.RunAsync(_server, schema, _back, source, Cancellation);
+        var source = await _fixture.CaptureAsync(_server, 1 << 20, schema);
+        return await _fixture.RunAsync(_server, schema, _back, source, Cancellation);
     }
 }

@@ -12,7 +12,7 @@ namespace Dr.Sources.MySql.Tests.Recovery;
 [Collection(nameof(DatabaseCollection))]
 public sealed class UnfinishedRestoreTests(SharedMariaDb mariaDb, SharedSamples samples) : IDisposable
 {
-    private readonly DatabaseLab _lab = new();
+    private readonly DatabaseFixture _fixture = new();
 
     private static CancellationToken Cancellation => TestContext.Current.CancellationToken;
 
@@ -22,17 +22,17 @@ public sealed class UnfinishedRestoreTests(SharedMariaDb mariaDb, SharedSamples 
         var server = await mariaDb.GetAsync();
         var (schema, source) = await samples.GetAsync(server);
         var (used, back) = (server.UnusedSchema(), server.UnusedSchema());
-        await _lab.StopAsync(
+        await _fixture.StopAsync(
             MySqlSteps.Activate,
             RunEventKind.Started,
-            stop => _lab.RunAsync(server, schema, used, source, stop),
+            stop => _fixture.RunAsync(server, schema, used, source, stop),
             Cancellation
         );
-        var run = _lab.LastRun;
+        var run = _fixture.LastRun;
 
-        var point = (RestoreSource.FromPoint)await _lab.CaptureAsync(server, 1 << 20, used);
+        var point = (RestoreSource.FromPoint)await _fixture.CaptureAsync(server, 1 << 20, used);
         var inspection = await InspectAsync(server, used);
-        var report = await _lab.RunAsync(server, used, back, point, Cancellation);
+        var report = await _fixture.RunAsync(server, used, back, point, Cancellation);
 
         Assert.Equal(ItemState.NotChecked, Assert.Single(report.Rows).State);
         Assert.Equal(report.MySql!.Tables, report.MySql!.Equal);
@@ -67,21 +67,21 @@ public sealed class UnfinishedRestoreTests(SharedMariaDb mariaDb, SharedSamples 
             schema,
             Cancellation
         );
-        var source = await _lab.CaptureAsync(server, 1 << 20, schema);
-        var older = await _lab.RewriteAsync(source, "older_journal", "dr_restore_journal", Cancellation);
+        var source = await _fixture.CaptureAsync(server, 1 << 20, schema);
+        var older = await _fixture.RewriteAsync(source, "older_journal", "dr_restore_journal", Cancellation);
 
-        var report = await _lab.RunAsync(server, schema, back, older, Cancellation);
+        var report = await _fixture.RunAsync(server, schema, back, older, Cancellation);
 
         Assert.False(report.Degraded, string.Join("\n", report.Findings));
         Assert.Equal((1, 1L, 1), (report.MySql!.Tables, report.MySql!.Rows, report.MySql!.Equal));
         Assert.Equal("t", Assert.Single(await server.RowsAsync("SHOW TABLES", back, Cancellation))[0]);
     }
 
-    public void Dispose() => _lab.Dispose();
+    public void Dispose() => _fixture.Dispose();
 
     private static Task<ServerInspection> InspectAsync(SqlServer server, string schema) =>
         ServerCheck.RunAsync(
-            DumpLab.Connection(server),
+            DumpFixture.Connection(server),
             new MySqlCaptureOptions { Schemas = [schema] },
             _ => null,
             Cancellation

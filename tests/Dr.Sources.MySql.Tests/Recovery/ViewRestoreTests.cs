@@ -8,7 +8,7 @@ namespace Dr.Sources.MySql.Tests.Recovery;
 [Collection(nameof(DatabaseCollection))]
 public sealed class ViewRestoreTests(SharedMariaDb mariaDb) : IAsyncLifetime
 {
-    private readonly DatabaseLab _lab = new();
+    private readonly DatabaseFixture _fixture = new();
     private SqlServer _server = null!;
     private string _one = "";
     private string _other = "";
@@ -32,10 +32,10 @@ public sealed class ViewRestoreTests(SharedMariaDb mariaDb) : IAsyncLifetime
     [Fact]
     public async Task Cross_schema_views_are_created_whichever_schema_is_restored_first()
     {
-        var source = await _lab.CaptureAsync(_server, 1 << 20, _one, _other);
+        var source = await _fixture.CaptureAsync(_server, 1 << 20, _one, _other);
         await _server.ExecuteAsync($"DROP DATABASE {_one}; DROP DATABASE {_other}", cancellationToken: Cancellation);
 
-        var report = await _lab.RunAsync(_lab.Inventory(_server), source, Cancellation);
+        var report = await _fixture.RunAsync(_fixture.Inventory(_server), source, Cancellation);
 
         Assert.Equal((5, false), (report.MySql!.Views, report.Degraded));
     }
@@ -43,10 +43,10 @@ public sealed class ViewRestoreTests(SharedMariaDb mariaDb) : IAsyncLifetime
     [Fact]
     public async Task Views_on_a_schema_that_is_not_restored_are_reported_and_everything_else_is_restored()
     {
-        var source = await _lab.CaptureAsync(_server, 1 << 20, _one);
+        var source = await _fixture.CaptureAsync(_server, 1 << 20, _one);
         await _server.ExecuteAsync($"DROP DATABASE {_one}; DROP DATABASE {_other}", cancellationToken: Cancellation);
 
-        var report = await _lab.RunAsync(_lab.Inventory(_server), source, Cancellation);
+        var report = await _fixture.RunAsync(_fixture.Inventory(_server), source, Cancellation);
 
         Assert.Equal((1, false), (report.MySql!.Views, report.Damaged));
         Assert.Equal(
@@ -59,7 +59,7 @@ public sealed class ViewRestoreTests(SharedMariaDb mariaDb) : IAsyncLifetime
 
     public ValueTask DisposeAsync()
     {
-        _lab.Dispose();
+        _fixture.Dispose();
         return ValueTask.CompletedTask;
     }
 

@@ -7,11 +7,11 @@ using Dr.Testing.Servers;
 namespace Dr.Service.Tests.Running;
 
 /// <summary>Runs <c>dr-service run</c> as real processes, each on its own address, and sends them requests.</summary>
-internal sealed class InstanceLab : IDisposable
+internal sealed class InstanceFixture : IDisposable
 {
     private readonly LoopbackSubnet _subnet = LoopbackSubnet.Claim();
 
-    public ProgramLab Programs { get; } = new("instances");
+    public ProgramFixture Programs { get; } = new("instances");
 
     /// <summary>The listen address of the instance with that number.</summary>
     public string AddressOf(int number) => $"http://{_subnet.Address(number)}:8420";
@@ -26,7 +26,7 @@ internal sealed class InstanceLab : IDisposable
     {
         var (kind, cluster) = (work.Split(' ')[0], work.Split(' ')[^1]);
         using var client = new HttpClient();
-        client.DefaultRequestHeaders.Authorization = new("Bearer", PageLab.Token);
+        client.DefaultRequestHeaders.Authorization = new("Bearer", PageFixture.Token);
         var address = new Uri($"{AddressOf(1)}/api/v1/clusters/{cluster}/work");
         using var answer = await client.PostAsJsonAsync(address, new { kind });
     }

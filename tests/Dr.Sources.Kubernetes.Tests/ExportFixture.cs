@@ -14,7 +14,7 @@ using Dr.Testing.Servers;
 namespace Dr.Sources.Kubernetes.Tests;
 
 /// <summary>Exports objects of a server into memory.</summary>
-internal sealed class ExportLab : IDisposable
+internal sealed class ExportFixture : IDisposable
 {
     private readonly TestFolder _folder = TestFolder.Create("export");
 

@@ -17,12 +17,12 @@ using Microsoft.Extensions.Logging;
 namespace Dr.Service.Tests.Pages;
 
 /// <summary>The web interface as users reach it: a real server on a local address, over a store with real points.</summary>
-internal sealed class PageLab : IAsyncDisposable
+internal sealed class PageFixture : IAsyncDisposable
 {
     public const string Token = "0123456789abcdef0123456789abcdef";
     private WebApplication? _host;
 
-    public ProgramLab Programs { get; } = new("service-page");
+    public ProgramFixture Programs { get; } = new("service-page");
 
     /// <summary>Every line that the service logged.</summary>
     public ConcurrentQueue<string> Log { get; } = new();

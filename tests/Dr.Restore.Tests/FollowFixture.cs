@@ -16,14 +16,14 @@ using Dr.Testing.Servers;
 namespace Dr.Restore.Tests;
 
 /// <summary>An installation whose followers run in this process, on a store that can be cut off.</summary>
-internal sealed class FollowLab : IFollowerObserver, IAsyncDisposable
+internal sealed class FollowFixture : IFollowerObserver, IAsyncDisposable
 {
     private readonly List<(Task Running, CancellationTokenSource Cancellation)> _followers = [];
     private readonly CutStore _store;
     private volatile SegmentHeader? _newest;
 
     /// <param name="source">The lines of dr.yaml below the cluster.</param>
-    public FollowLab(params string[] source)
+    public FollowFixture(params string[] source)
     {
         Lab.Variables["PATH"] = Environment.GetEnvironmentVariable("PATH")!;
         Lab.Reconfigure(
@@ -33,7 +33,7 @@ internal sealed class FollowLab : IFollowerObserver, IAsyncDisposable
         _store = new CutStore(Lab.Points.Store);
     }
 
-    public ProgramLab Lab { get; } = new("follow") { Clock = TimeProvider.System };
+    public ProgramFixture Lab { get; } = new("follow") { Clock = TimeProvider.System };
 
     public bool IsStoreDown
     {

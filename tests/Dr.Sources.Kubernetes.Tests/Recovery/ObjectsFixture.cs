@@ -13,7 +13,7 @@ using Dr.Testing.Servers;
 namespace Dr.Sources.Kubernetes.Tests.Recovery;
 
 /// <summary>An archive, a cluster to restore it into, and a folder for the runs.</summary>
-internal sealed class ObjectsLab : IProgress<RunEvent>, IDisposable
+internal sealed class ObjectsFixture : IProgress<RunEvent>, IDisposable
 {
     private readonly TestFolder _folder = TestFolder.Create("objects");
 

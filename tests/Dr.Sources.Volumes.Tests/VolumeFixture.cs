@@ -15,13 +15,13 @@ namespace Dr.Sources.Volumes.Tests;
 /// Both programs with a real API server and stock restic. The nodes are this machine; the kubeadm tests cover SSH. Each lab has a
 /// namespace and nodes of its own.
 /// </summary>
-internal sealed class VolumeLab : IDisposable
+internal sealed class VolumeFixture : IDisposable
 {
     private static int s_labs;
 
     private readonly ApiServer _server;
 
-    private VolumeLab(ApiServer server, string resticFolder)
+    private VolumeFixture(ApiServer server, string resticFolder)
     {
         _server = server;
         var tools = new VolumeTools(resticFolder, TimeProvider.System, new SystemRandomSource())
@@ -34,7 +34,7 @@ internal sealed class VolumeLab : IDisposable
                     : new LocalHost(name, TimeProvider.System);
             },
         };
-        Programs = new ProgramLab("volumes")
+        Programs = new ProgramFixture("volumes")
         {
             Clock = TimeProvider.System,
             Modules = [.. SourceModules.BuiltIn.Where(module => module is not VolumesModule), new VolumesModule(tools)],
@@ -69,7 +69,7 @@ internal sealed class VolumeLab : IDisposable
 
     public string Space { get; } = $"lab{Interlocked.Increment(ref s_labs)}";
 
-    public ProgramLab Programs { get; }
+    public ProgramFixture Programs { get; }
 
     /// <summary>Nodes on which nothing listens for SSH.</summary>
     public HashSet<string> Down { get; } = [];
@@ -81,17 +81,17 @@ internal sealed class VolumeLab : IDisposable
     public string Stored => PathOf("store/dr/production/volumes");
 
     /// <summary>Starts a lab with the nodes SPACE-a, SPACE-b and SPACE-c.</summary>
-    public static async Task<VolumeLab> StartAsync(SharedApiServer servers, string? resticFolder = null)
+    public static async Task<VolumeFixture> StartAsync(SharedApiServer servers, string? resticFolder = null)
     {
-        var lab = new VolumeLab(await servers.GetAsync(), resticFolder ?? Path.GetDirectoryName(StockTools.Restic)!);
-        await lab.ApplyAsync([
-            $"kind: Namespace, metadata: {{name: {lab.Space}}}",
-            $"kind: ServiceAccount, metadata: {{name: user, namespace: {lab.Space}}}",
+        var fixture = new VolumeFixture(await servers.GetAsync(), resticFolder ?? Path.GetDirectoryName(StockTools.Restic)!);
+        await fixture.ApplyAsync([
+            $"kind: Namespace, metadata: {{name: {fixture.Space}}}",
+            $"kind: ServiceAccount, metadata: {{name: user, namespace: {fixture.Space}}}",
             .. "abc".Select(node =>
-                $$"""kind: Node, metadata: {name: {{lab.Space}}-{{node}}, labels: {kubernetes.io/hostname: {{lab.Space}}-{{node}} } }, status: {addresses: [{type: InternalIP, address: 127.0.0.1}]}"""
+                $$"""kind: Node, metadata: {name: {{fixture.Space}}-{{node}}, labels: {kubernetes.io/hostname: {{fixture.Space}}-{{node}} } }, status: {addresses: [{type: InternalIP, address: 127.0.0.1}]}"""
             ),
         ]);
-        return lab;
+        return fixture;
     }
 
     public static string[] Codes(JsonNode? report) =>

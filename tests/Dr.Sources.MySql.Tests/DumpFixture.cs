@@ -13,7 +13,7 @@ using Dr.Testing.Servers;
 namespace Dr.Sources.MySql.Tests;
 
 /// <summary>Captures schemas of a server into plain files, as a backup does before it seals them.</summary>
-internal sealed class DumpLab : IDisposable, IProgress<RunEvent>
+internal sealed class DumpFixture : IDisposable, IProgress<RunEvent>
 {
     private readonly TestFolder _folder = TestFolder.Create("dump");
 

@@ -19,13 +19,13 @@ using Dr.Testing.Stores;
 namespace Dr.Sources.MySql.Tests.Recovery;
 
 /// <summary>A store, a folder for runs, and helpers that capture a schema from one server and restore it onto another.</summary>
-internal sealed class DatabaseLab : IDisposable, IProgress<RunEvent>
+internal sealed class DatabaseFixture : IDisposable, IProgress<RunEvent>
 {
     private readonly TestFolder _folder = TestFolder.Create("database");
     private readonly InMemoryObjectStore _store = new();
-    private readonly PointLab _points;
+    private readonly PointFixture _points;
 
-    public DatabaseLab() => _points = new PointLab(_store);
+    public DatabaseFixture() => _points = new PointFixture(_store);
 
     public List<RunEvent> Events { get; } = [];
 
@@ -51,7 +51,7 @@ internal sealed class DatabaseLab : IDisposable, IProgress<RunEvent>
     public async Task<RestoreSource> CaptureAsync(SqlServer server, int chunk, params IReadOnlyList<string> schemas)
     {
         var source = new MySqlSource(
-            DumpLab.Connection(server),
+            DumpFixture.Connection(server),
             new MySqlCaptureOptions { Schemas = schemas, ChunkSize = chunk },
             _ => null,
             this,

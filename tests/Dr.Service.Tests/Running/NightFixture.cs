@@ -13,9 +13,9 @@ using Dr.Testing.Points;
 namespace Dr.Service.Tests.Running;
 
 /// <summary>A cluster whose backup is due, and jobs that create and prove real points of it.</summary>
-internal sealed class NightLab : IDisposable
+internal sealed class NightFixture : IDisposable
 {
-    public NightLab()
+    public NightFixture()
     {
         // why: the last scheduled time is then two to three hours ago, whenever the test runs
         var hour = DateTimeOffset.UtcNow.AddHours(-2).Hour;
@@ -32,9 +32,9 @@ internal sealed class NightLab : IDisposable
         ];
     }
 
-    public ProgramLab Programs { get; } = new("nights");
+    public ProgramFixture Programs { get; } = new("nights");
 
-    public PointLab Points => Programs.Points;
+    public PointFixture Points => Programs.Points;
 
     /// <summary>All jobs of a night, in order.</summary>
     public IClusterWork[] Works { get; }

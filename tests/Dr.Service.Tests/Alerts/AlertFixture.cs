@@ -14,19 +14,19 @@ using Microsoft.Extensions.Time.Testing;
 namespace Dr.Service.Tests.Alerts;
 
 /// <summary>A cluster with alerting, and a clock that only the test advances.</summary>
-internal sealed class AlertLab : IDisposable
+internal sealed class AlertFixture : IDisposable
 {
     public static readonly TimeSpan Hour = TimeSpan.FromHours(1);
     public static readonly TimeSpan Day = TimeSpan.FromDays(1);
     private static readonly TimeSpan s_timeout = TimeSpan.FromMinutes(15);
-    private readonly PointLab _points = new();
+    private readonly PointFixture _points = new();
     private readonly TestFolder _folder = TestFolder.Create("alerts");
     private readonly List<AlertDispatcher> _others = [];
     private readonly Func<IAlertStateStore> _ledger;
     private WorkKind[] _kinds = Enum.GetValues<WorkKind>();
 
     /// <param name="database">The database shared by several instances. Without it, a single instance uses a file.</param>
-    public AlertLab(string? database = null)
+    public AlertFixture(string? database = null)
     {
         _ledger = () =>
             database is null

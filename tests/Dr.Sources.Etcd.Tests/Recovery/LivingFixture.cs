@@ -11,13 +11,13 @@ namespace Dr.Sources.Etcd.Tests.Recovery;
 /// A restored cluster that the tests of a class use one at a time. If a test leaves anything other than five serving members on unclaimed
 /// hosts, the next test gets a new cluster.
 /// </summary>
-public sealed class LivingLab(EtcdSourceFixture source) : IAsyncDisposable
+public sealed class LivingFixture(EtcdSourceFixture source) : IAsyncDisposable
 {
-    private RestoreLab? _lab;
+    private RestoreFixture? _fixture;
 
-    internal async Task<RestoreLab> GetAsync(CancellationToken cancellationToken)
+    internal async Task<RestoreFixture> GetAsync(CancellationToken cancellationToken)
     {
-        if (_lab is { } used && await IsWholeAsync(used, cancellationToken))
+        if (_fixture is { } used && await IsWholeAsync(used, cancellationToken))
         {
             // why: what one test has accepted, or configured about old members, must not affect the next
             used.Configure("");
@@ -27,23 +27,23 @@ public sealed class LivingLab(EtcdSourceFixture source) : IAsyncDisposable
         }
 
         await DisposeAsync();
-        _lab = new RestoreLab(EtcdVersion.V35);
-        await _lab.RunAsync(new RestoreSource.FromFile(source.File35), cancellationToken);
-        return _lab;
+        _fixture = new RestoreFixture(EtcdVersion.V35);
+        await _fixture.RunAsync(new RestoreSource.FromFile(source.File35), cancellationToken);
+        return _fixture;
     }
 
     public async ValueTask DisposeAsync()
     {
-        if (_lab is { } lab)
+        if (_fixture is { } fixture)
         {
-            _lab = null;
-            await lab.DisposeAsync();
+            _fixture = null;
+            await fixture.DisposeAsync();
         }
     }
 
-    private static async Task<bool> IsWholeAsync(RestoreLab lab, CancellationToken cancellationToken)
+    private static async Task<bool> IsWholeAsync(RestoreFixture fixture, CancellationToken cancellationToken)
     {
-        var etcd = lab.Inventory.RequiredEtcd;
+        var etcd = fixture.Inventory.RequiredEtcd;
         var statuses = await Task.WhenAll(
             etcd.Members.Select(member =>
                 EtcdConnections.FindStatusAsync(member.ClientUrl, etcd, TimeProvider.System, cancellationToken)
@@ -51,14 +51,14 @@ public sealed class LivingLab(EtcdSourceFixture source) : IAsyncDisposable
         );
         if (
             statuses.Any(status => status is null or { Leader: 0 })
-            || lab.Inventory.Hosts.Any(host => File.Exists(HostSteps.ClaimFile(host)))
+            || fixture.Inventory.Hosts.Any(host => File.Exists(HostSteps.ClaimFile(host)))
         )
         {
             return false;
         }
 
         // why: a member that was added but never started does not serve, and would block the next test
-        using var client = lab.Connect(0);
+        using var client = fixture.Connect(0);
         return (await client.ListMembersAsync(cancellationToken)).Members.Count == etcd.Members.Count;
     }
 }

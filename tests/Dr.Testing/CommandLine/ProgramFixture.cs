@@ -10,23 +10,23 @@ using Xunit;
 namespace Dr.Testing.CommandLine;
 
 /// <summary>A folder with keys, a real file store and a dr.yaml, in which programs run through their real entry point.</summary>
-public sealed class ProgramLab : IDisposable
+public sealed class ProgramFixture : IDisposable
 {
     private const UnixFileMode OwnerOnly = UnixFileMode.UserRead | UnixFileMode.UserWrite;
     private readonly TestFolder _folder;
 
-    public ProgramLab(string name)
+    public ProgramFixture(string name)
     {
         _folder = TestFolder.Create(name);
         var store = new FileSystemStoreOptions { Root = _folder.SubFolder("store") };
-        Points = new PointLab(new FileSystemObjectStore(store, TimeProvider.System, new SystemRandomSource()));
+        Points = new PointFixture(new FileSystemObjectStore(store, TimeProvider.System, new SystemRandomSource()));
         WriteSecret("signing.key", Points.SigningKey.ToSecretPem());
         Write("signing.pub.pem", Points.SigningKey.Public.ToPem());
         WriteSecret("identity.age", Points.Identity.ToSecretText() + "\n");
         Write("dr.yaml", Configuration);
     }
 
-    public PointLab Points { get; }
+    public PointFixture Points { get; }
 
     public string Folder => _folder.Path;
 

@@ -15,14 +15,14 @@ using Microsoft.Extensions.Time.Testing;
 namespace Dr.Testing.Points;
 
 /// <summary>Creates, lists and verifies points of one cluster in a given store, with its own keys.</summary>
-public sealed class PointLab : IDisposable
+public sealed class PointFixture : IDisposable
 {
     private static readonly CreatedBy s_createdBy = new("dr-test", "0", "test");
 
-    public PointLab(IObjectStore store) => Store = store;
+    public PointFixture(IObjectStore store) => Store = store;
 
     /// <summary>Uses an in-memory store with this fixture's clock.</summary>
-    public PointLab() => Store = new InMemoryObjectStore(Clock);
+    public PointFixture() => Store = new InMemoryObjectStore(Clock);
 
     public IObjectStore Store { get; }
 

@@ -19,14 +19,14 @@ namespace Dr.Sources.Etcd.Tests.Recovery;
 /// Local hosts (five by default), each on its own loopback address, a folder for runs, and what a restore needs. Stops everything that was
 /// started.
 /// </summary>
-internal sealed class RestoreLab : IAsyncDisposable
+internal sealed class RestoreFixture : IAsyncDisposable
 {
     private readonly TestFolder _folder = TestFolder.Create("restore");
     private readonly LoopbackSubnet _subnet = LoopbackSubnet.Claim();
     private readonly int _size;
     private string _binaries;
 
-    public RestoreLab(EtcdVersion version, string etcdLines = "", int size = 5)
+    public RestoreFixture(EtcdVersion version, string etcdLines = "", int size = 5)
     {
         _size = size;
         Version = version;
@@ -158,12 +158,12 @@ internal sealed class RestoreLab : IAsyncDisposable
     /// <summary>Called for each event, while the step is blocked.</summary>
     public Action<RunEvent> OnEvent { get; set; } = _ => { };
 
-    private sealed class Recorder(RestoreLab lab) : IProgress<RunEvent>
+    private sealed class Recorder(RestoreFixture fixture) : IProgress<RunEvent>
     {
         public void Report(RunEvent value)
         {
-            lab.OnEvent(value);
-            var events = lab.Events;
+            fixture.OnEvent(value);
+            var events = fixture.Events;
             lock (events)
             {
                 events.Add(value);

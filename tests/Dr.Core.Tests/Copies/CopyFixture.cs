@@ -12,11 +12,11 @@ using Dr.Testing.Stores;
 namespace Dr.Core.Tests.Copies;
 
 /// <summary>A primary store with points, and a second store with another prefix.</summary>
-internal sealed class CopyLab : ILeaseHolders, IDisposable
+internal sealed class CopyFixture : ILeaseHolders, IDisposable
 {
-    public CopyLab() => Target = new InMemoryObjectStore(Points.Clock);
+    public CopyFixture() => Target = new InMemoryObjectStore(Points.Clock);
 
-    public PointLab Points { get; } = new();
+    public PointFixture Points { get; } = new();
 
     public InMemoryObjectStore Source => (InMemoryObjectStore)Points.Store;
 
