@@ -40,7 +40,7 @@ public sealed class StoredNameTests
     public void Job_kinds_keep_their_stored_names() =>
         Assert.Equal(
             ["Backup", "Verify", "Prove", "Prune", "Check", "Drill"],
-            Enum.GetValues<WorkKind>().Select(kind => kind.StoredName())
+            Enum.GetValues<JobKind>().Select(kind => kind.StoredName())
         );
 
     private static void AssertName(MethodInfo setter)

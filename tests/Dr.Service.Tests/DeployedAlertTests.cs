@@ -99,10 +99,10 @@ public sealed partial class DeployedAlertTests
             "  login: {tokenFile: token, required: true}\n"
                 + "alerts: {channels: [{name: chat, slack: {urlFile: chat-url}}]}\n",
             clusters: 1,
-            works: [new ScriptedWork(WorkKind.Check, (_, _) => Task.CompletedTask)]
+            works: [new ScriptedWork(JobKind.Check, (_, _) => Task.CompletedTask)]
         );
-        lab.End(lab.Begin(WorkKind.Backup), new WorkResult(null, "done"));
-        lab.End(lab.Begin(WorkKind.Prove), new WorkResult(ErrorCode.Failed, "no room"));
+        lab.End(lab.Begin(JobKind.Backup), new JobResult(null, "done"));
+        lab.End(lab.Begin(JobKind.Prove), new JobResult(ErrorCode.Failed, "no room"));
     }
 
     /// <summary>The documented configuration, pointed at this service and with shorter intervals.</summary>

@@ -188,12 +188,12 @@ public sealed class PruneTests : IDisposable
     }
 
     // Like a service that has just started.
-    private async Task<WorkResult> PruneByItselfAsync()
+    private async Task<JobResult> PruneByItselfAsync()
     {
         var environment = ProgramEnvironment.OfProcess() with { Clock = _fixture.Points.Clock };
         var configuration = DrConfiguration.Read(_fixture.PathOf("dr.yaml"), _ => null);
         using var catalogs = new ClusterCatalogs(configuration, environment);
-        return await new PruneWork(configuration, environment, catalogs).DoAsync(
+        return await new PruneJob(configuration, environment, catalogs).DoAsync(
             configuration.Clusters[0],
             _fixture.Points.Clock.GetUtcNow(),
             new Progress<RunEvent>(),

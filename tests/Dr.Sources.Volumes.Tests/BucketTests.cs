@@ -228,7 +228,7 @@ public sealed class BucketTests(SharedApiServer servers, SharedMinio minio)
         await using var service = ServiceHost.Build(
             configuration,
             Unattended.At(lab.Programs.Folder, _clock),
-            services => services.RemoveAll<IClusterWork>()
+            services => services.RemoveAll<IClusterJob>()
         );
         await service.StartAsync(Cancellation);
         var alerts = service.Services.GetRequiredService<AlertDispatcher>();

@@ -15,7 +15,7 @@ internal sealed class AlertDispatcher(
     AlertSender deliveries,
     AlertSources names,
     TimeProvider clock
-) : BackgroundService, IWorkObserver, IProtectionObserver
+) : BackgroundService, IJobObserver, IProtectionObserver
 {
     // Not a valid cluster name, so it cannot collide with one.
     private const string LedgerSource = "(ledger)";
@@ -31,7 +31,7 @@ internal sealed class AlertDispatcher(
     private readonly ConcurrentQueue<Func<AlertState, AlertState>> _notes = new([memory => memory.Only(names)]);
 
     // The running jobs of this process, with the time of their last progress report.
-    private readonly ConcurrentDictionary<WorkItem, DateTimeOffset> _lastProgress = new();
+    private readonly ConcurrentDictionary<JobItem, DateTimeOffset> _lastProgress = new();
 
     // The predicted restore time of each cluster, or its RTO until a restore has been timed.
     private readonly ConcurrentDictionary<ClusterName, TimeSpan> _restores = new();
@@ -71,9 +71,9 @@ internal sealed class AlertDispatcher(
     private IEnumerable<Alert> OpenOfService =>
         _memory.Open.Values.Where(open => open is { OverSince: null, Alert.Subject: "" }).Select(open => open.Alert);
 
-    public void Started(WorkItem item, DateTimeOffset at) => _lastProgress[item] = at;
+    public void Started(JobItem item, DateTimeOffset at) => _lastProgress[item] = at;
 
-    public void Progressed(WorkItem item, RunEvent step)
+    public void Progressed(JobItem item, RunEvent step)
     {
         // An abandoned job may still report progress. Adding it again would leave an entry that is never removed.
         if (_lastProgress.TryGetValue(item, out var before))
@@ -82,7 +82,7 @@ internal sealed class AlertDispatcher(
         }
     }
 
-    public void Ended(WorkOutcome outcome)
+    public void Ended(JobOutcome outcome)
     {
         _lastProgress.TryRemove(outcome.Item, out _);
         _notes.Enqueue(memory => memory.With(outcome));
@@ -173,16 +173,16 @@ internal sealed class AlertDispatcher(
     {
         var silent = _lastProgress
             .Where(work => now - work.Value >= SilenceOf(work.Key))
-            .Select(work => WorkAlerts.Silent(work.Key, work.Value))
+            .Select(work => JobAlerts.Silent(work.Key, work.Value))
             .ToList();
         _notes.Enqueue(memory => memory.With(s_silentSource, now, silent));
     }
 
     // A proof may spend an hour comparing one table, but not longer than a whole restore takes.
-    private TimeSpan SilenceOf(WorkItem item)
+    private TimeSpan SilenceOf(JobItem item)
     {
-        var most = item.Kind is WorkKind.Prove or WorkKind.Drill ? _restores.GetValueOrDefault(item.Cluster) : default;
-        return most > RunningWork.Silence ? most : RunningWork.Silence;
+        var most = item.Kind is JobKind.Prove or JobKind.Drill ? _restores.GetValueOrDefault(item.Cluster) : default;
+        return most > RunningJob.Silence ? most : RunningJob.Silence;
     }
 
     // Repeated in each cycle, because an instance that starts discards the per-process alerts of the others.

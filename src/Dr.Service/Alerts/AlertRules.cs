@@ -49,7 +49,7 @@ internal static class AlertRules
     // Only job failures are suppressed: a store outage does not cause a job's findings.
     private static bool IsConsequence(AlertState memory, string source, Observation seen, Alert alert) =>
         (
-            WorkAlerts.IsFailure(alert)
+            JobAlerts.IsFailure(alert)
             && (seen.IsByOutage || memory.Outages.GetValueOrDefault(alert.Subject)?.Explains(seen.At) == true)
         )
         || (

@@ -18,11 +18,11 @@ internal static class AlertServices
             .AddSingleton(provider =>
                 AlertSources.Of(
                     provider.GetRequiredService<DrConfiguration>(),
-                    provider.GetRequiredService<WorkCapabilities>()
+                    provider.GetRequiredService<JobCapabilities>()
                 )
             )
             .AddSingleton<AlertDispatcher>()
-            .AddSingleton<IWorkObserver>(provider => provider.GetRequiredService<AlertDispatcher>())
+            .AddSingleton<IJobObserver>(provider => provider.GetRequiredService<AlertDispatcher>())
             .AddSingleton<IProtectionObserver>(provider => provider.GetRequiredService<AlertDispatcher>())
             .AddSingleton<IHostedService>(provider => provider.GetRequiredService<AlertDispatcher>());
 

@@ -7,14 +7,14 @@ namespace Dr.Service.Alerts;
 /// <param name="Sources">Clusters and their jobs on this machine: see <see cref="AlertState.Seen"/>.</param>
 internal sealed record AlertSources(IReadOnlySet<string> Sources, IReadOnlySet<string> Channels)
 {
-    public static AlertSources Of(DrConfiguration configuration, WorkCapabilities abilities) =>
+    public static AlertSources Of(DrConfiguration configuration, JobCapabilities abilities) =>
         new(
             configuration.Clusters.SelectMany(cluster => SourcesOf(cluster, abilities)).ToHashSet(),
             configuration.Alerts.Channels.Select(channel => channel.Name).ToHashSet()
         );
 
-    private static IEnumerable<string> SourcesOf(ClusterOptions cluster, WorkCapabilities abilities) =>
-        Enum.GetValues<WorkKind>()
+    private static IEnumerable<string> SourcesOf(ClusterOptions cluster, JobCapabilities abilities) =>
+        Enum.GetValues<JobKind>()
             .Where(kind => abilities.Has(cluster, kind))
             .Select(kind => AlertState.SourceOf(cluster.Name, kind))
             .Append($"{cluster.Name}");

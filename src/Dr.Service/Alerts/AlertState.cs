@@ -33,7 +33,7 @@ internal sealed record AlertState
     /// <summary>The first successful backup or proof since the last heartbeat.</summary>
     public DateTimeOffset? GoodSince { get; init; }
 
-    public static string SourceOf(ClusterName cluster, WorkKind kind) => $"{cluster}/{kind.Word()}";
+    public static string SourceOf(ClusterName cluster, JobKind kind) => $"{cluster}/{kind.Word()}";
 
     public AlertState With(ClusterProtection protection)
     {
@@ -83,7 +83,7 @@ internal sealed record AlertState
         return this with { Outages = Outages.With(name, outage) };
     }
 
-    public AlertState With(WorkOutcome outcome)
+    public AlertState With(JobOutcome outcome)
     {
         // An abandoned job gives no information about the cluster.
         if (outcome.IsGivenUp)
@@ -99,10 +99,10 @@ internal sealed record AlertState
             return this;
         }
 
-        var alerts = WorkAlerts
+        var alerts = JobAlerts
             .Of(outcome, last?.Alerts ?? [])
             .Where(alert => alert.Code != AlertRules.LateCode || IsNews(outcome));
-        var isNight = outcome.IsGood && outcome.Item.Kind is WorkKind.Backup or WorkKind.Prove;
+        var isNight = outcome.IsGood && outcome.Item.Kind is JobKind.Backup or JobKind.Prove;
         return this with
         {
             Seen = Seen.With(source, new Observation(outcome.EndedAt, [.. alerts]) { DueAt = outcome.Item.DueAt }),
@@ -158,7 +158,7 @@ internal sealed record AlertState
     }
 
     /// <summary>Whether the missed backups that this one makes up for have not been reported yet.</summary>
-    private bool IsNews(WorkOutcome made)
+    private bool IsNews(JobOutcome made)
     {
         var cluster = made.Item.Cluster.ToString();
         return made.IsGood

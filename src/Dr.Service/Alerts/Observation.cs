@@ -25,22 +25,22 @@ internal sealed record Observation(DateTimeOffset At, IReadOnlyList<Alert> Alert
 
     // A later backup, such as one that accepts a change, replaces the findings of this one.
     private Observation WithoutOlderFindings(string source, ClusterProtection seen) =>
-        source == AlertState.SourceOf(seen.Cluster, WorkKind.Backup)
+        source == AlertState.SourceOf(seen.Cluster, JobKind.Backup)
         && seen.Past.FirstOrDefault()?.Point is { Missing: [] } newest
         && newest.StartedAt > At
             ? this with
             {
-                Alerts = [.. Alerts.Where(alert => WorkAlerts.IsFailure(alert) || alert.Code == AlertRules.LateCode)],
+                Alerts = [.. Alerts.Where(alert => JobAlerts.IsFailure(alert) || alert.Code == AlertRules.LateCode)],
             }
             : this;
 
     private Observation WithoutSettled(string source, ClusterProtection seen) =>
         source.Split('/') is [var cluster, var word]
         && cluster == seen.Cluster.ToString()
-        && WorkKindNames.Find(word) is { } kind
+        && JobKindNames.Find(word) is { } kind
         // Verification also reads old points, which a proof of the newest one does not cover.
-        && kind != WorkKind.Verify
-        && WorkEvidence.IsDone(new WorkItem(seen.Cluster, kind, DoneSince(kind)), seen, seen.At)
+        && kind != JobKind.Verify
+        && JobEvidence.IsDone(new JobItem(seen.Cluster, kind, DoneSince(kind)), seen, seen.At)
         && Alerts.Any(alert => IsSettled(kind, alert))
             ? this with
             {
@@ -49,8 +49,8 @@ internal sealed record Observation(DateTimeOffset At, IReadOnlyList<Alert> Alert
             : this;
 
     // An attempt may fail after storing its result, and the retry then has nothing to do. A failed drill also stores evidence.
-    private DateTimeOffset DoneSince(WorkKind kind) =>
-        kind == WorkKind.Drill || DueAt is not { } due ? At.AddTicks(1) : due;
+    private DateTimeOffset DoneSince(JobKind kind) =>
+        kind == JobKind.Drill || DueAt is not { } due ? At.AddTicks(1) : due;
 
-    private static bool IsSettled(WorkKind kind, Alert alert) => kind == WorkKind.Drill || WorkAlerts.IsFailure(alert);
+    private static bool IsSettled(JobKind kind, Alert alert) => kind == JobKind.Drill || JobAlerts.IsFailure(alert);
 }

@@ -39,7 +39,7 @@ internal sealed record ApiCluster(
     IReadOnlyList<Night> Nights,
     IReadOnlyList<ApiRunning> Running,
     IReadOnlyList<ApiDue> Next,
-    WorkPause? Pause
+    JobPause? Pause
 )
 {
     public static ApiCluster Of(ClusterStatus status)

@@ -12,7 +12,7 @@ namespace Dr.Service.Api;
 /// <param name="Point">The recovery point that the job worked on.</param>
 internal sealed record ApiEnded(
     ClusterName Cluster,
-    WorkKind Kind,
+    JobKind Kind,
     [property: JsonPropertyName("begunAt")] DateTimeOffset StartedAt,
     DateTimeOffset EndedAt,
     ErrorCode? Code,
@@ -22,7 +22,7 @@ internal sealed record ApiEnded(
     IReadOnlyList<Finding> Findings
 )
 {
-    public static ApiEnded Of(WorkOutcome outcome) =>
+    public static ApiEnded Of(JobOutcome outcome) =>
         new(
             outcome.Item.Cluster,
             outcome.Item.Kind,

@@ -3,7 +3,7 @@ using Dr.Service.Work;
 namespace Dr.Service.Api;
 
 /// <param name="Kind">The job to run now.</param>
-internal sealed record RunOrder(WorkKind Kind);
+internal sealed record RunOrder(JobKind Kind);
 
 /// <param name="Because">The reason, which is recorded.</param>
 internal sealed record HoldOrder(string Because);

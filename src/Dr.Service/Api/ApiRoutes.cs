@@ -14,10 +14,10 @@ namespace Dr.Service.Api;
 /// <summary>The JSON API, with the same data and actions as the web interface.</summary>
 internal sealed class ApiRoutes(
     StatusBoard status,
-    WorkBoard work,
+    JobTracker work,
     HoldOperations keeping,
     OperatorActions orders,
-    IWorkSchedule schedule
+    IJobSchedule schedule
 )
 {
     private const string Version = $"{RouteConventions.ApiRoot}/v1";

@@ -7,10 +7,10 @@ namespace Dr.Service.Api;
 /// <summary>A running job with its unfinished steps.</summary>
 internal sealed record ApiRunning(
     ClusterName Cluster,
-    WorkKind Kind,
+    JobKind Kind,
     [property: JsonPropertyName("begunAt")] DateTimeOffset StartedAt,
     IReadOnlyList<RunEvent> Steps
 )
 {
-    public static ApiRunning Of(RunningWork work) => new(work.Item.Cluster, work.Item.Kind, work.StartedAt, work.Steps);
+    public static ApiRunning Of(RunningJob work) => new(work.Item.Cluster, work.Item.Kind, work.StartedAt, work.Steps);
 }

@@ -11,5 +11,5 @@ internal sealed record ApiWork(
     IReadOnlyList<ApiEnded> Ended,
     IReadOnlyList<ApiDue> Next,
     IReadOnlyList<Finding> Findings,
-    IReadOnlyList<WorkKind> Kinds
+    IReadOnlyList<JobKind> Kinds
 );

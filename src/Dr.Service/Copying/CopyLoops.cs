@@ -41,16 +41,16 @@ internal sealed class CopyLoops(
         new BoundedChannelOptions(1) { FullMode = BoundedChannelFullMode.DropWrite }
     );
     private readonly UnattendedPrune _prune = new(copy.StoreState);
-    private WorkItem? _pruneDue;
+    private JobItem? _pruneDue;
 
     public ClusterName Cluster => cluster.Name;
 
     private TimeProvider Clock => environment.Clock;
 
     /// <summary>Starts the next run at once. After a prune of the primary, that run also prunes the copy.</summary>
-    public void After(WorkItem job)
+    public void After(JobItem job)
     {
-        if (job.Kind == WorkKind.Prune)
+        if (job.Kind == JobKind.Prune)
         {
             Volatile.Write(ref _pruneDue, job);
         }
@@ -169,11 +169,11 @@ internal sealed class CopyLoops(
         cancellationToken.ThrowIfCancellationRequested();
     }
 
-    private async Task PruneAsync(WorkItem due, CancellationToken cancellationToken)
+    private async Task PruneAsync(JobItem due, CancellationToken cancellationToken)
     {
         using var composition = new PruneComposition(copy, cluster, environment);
         var pruner = composition.Pruner(new Progress<RunEvent>());
-        var report = await _prune.RunAsync(pruner, cluster, PruneWork.Previous(cluster, due.DueAt), cancellationToken);
+        var report = await _prune.RunAsync(pruner, cluster, PruneJob.Previous(cluster, due.DueAt), cancellationToken);
         var hint = $"run `dr-service prune {Cluster} --store {copy.StoreName} --dry-run`";
         IReadOnlyList<Finding> problems =
         [

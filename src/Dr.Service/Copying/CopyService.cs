@@ -15,7 +15,7 @@ internal sealed class CopyService(
     CopyBoard board,
     AlertDispatcher alerts,
     ILogger<CopyService> logger
-) : BackgroundService, IWorkObserver
+) : BackgroundService, IJobObserver
 {
     // Each upload holds its parts in memory.
     private const int UploadsAtOnce = 2;
@@ -31,7 +31,7 @@ internal sealed class CopyService(
         select new CopyLoops(copy, cluster, environment, board, uploads, limiter, logger),
     ];
 
-    public void Ended(WorkOutcome outcome) =>
+    public void Ended(JobOutcome outcome) =>
         _loops.FindAll(loops => loops.Cluster == outcome.Item.Cluster).ForEach(loops => loops.After(outcome.Item));
 
     protected override Task ExecuteAsync(CancellationToken stoppingToken) =>

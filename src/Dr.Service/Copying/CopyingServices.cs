@@ -9,6 +9,6 @@ internal static class CopyingServices
     public static IServiceCollection AddCopying(this IServiceCollection services) =>
         services
             .AddSingleton<CopyService>()
-            .AddSingleton<IWorkObserver>(provider => provider.GetRequiredService<CopyService>())
+            .AddSingleton<IJobObserver>(provider => provider.GetRequiredService<CopyService>())
             .AddSingleton<IHostedService>(provider => provider.GetRequiredService<CopyService>());
 }

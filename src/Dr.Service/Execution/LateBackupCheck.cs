@@ -13,14 +13,14 @@ namespace Dr.Service.Execution;
 internal static class LateBackupCheck
 {
     public static IReadOnlyList<Finding> Of(
-        WorkItem item,
+        JobItem item,
         ClusterOptions cluster,
         ClusterProtection? seen,
         DateTimeOffset now
     )
     {
         // Nothing can be missed before the first point.
-        if (item.Kind != WorkKind.Backup || seen?.Newest is not { } newest)
+        if (item.Kind != JobKind.Backup || seen?.Newest is not { } newest)
         {
             return [];
         }
@@ -28,10 +28,10 @@ internal static class LateBackupCheck
         var before = newest.Point.StartedAt;
         // protection.rpo-missed ends with the next proof, so it is never sent if the service was down.
         // The grace period is needed because, with an RPO of one day, every nightly backup is a few seconds late.
-        var isTooLate = now - before > cluster.Objective.RecoveryPoint + DueWork.Grace;
+        var isTooLate = now - before > cluster.Objective.RecoveryPoint + DueJob.Grace;
         var missed = ClusterTimes.Of(cluster).Backup?.CountBetween(before, now) ?? 0;
         // missed is 0 for a second backup that replaces a damaged point.
-        if (missed == 0 || (!isTooLate && now - item.DueAt < DueWork.Grace))
+        if (missed == 0 || (!isTooLate && now - item.DueAt < DueJob.Grace))
         {
             return [];
         }

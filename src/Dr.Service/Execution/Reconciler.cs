@@ -21,16 +21,16 @@ namespace Dr.Service.Execution;
 /// </summary>
 internal sealed class Reconciler(
     DrConfiguration configuration,
-    WorkCapabilities abilities,
+    JobCapabilities abilities,
     Pauses pauses,
-    WorkQueue queue,
+    JobQueue queue,
     ILogger<Reconciler> log
-) : BackgroundService, IProtectionObserver, IWorkObserver
+) : BackgroundService, IProtectionObserver, IJobObserver
 {
-    private readonly Channel<WorkItem> _due = Channel.CreateUnbounded<WorkItem>();
+    private readonly Channel<JobItem> _due = Channel.CreateUnbounded<JobItem>();
 
     // Deduplicates items: each query to an unavailable database may take a minute, and all clusters are polled every five.
-    private readonly ConcurrentDictionary<WorkItem, bool> _noted = new();
+    private readonly ConcurrentDictionary<JobItem, bool> _noted = new();
 
     public void Seen(ClusterProtection protection)
     {
@@ -41,7 +41,7 @@ internal sealed class Reconciler(
     }
 
     /// <summary>Queues follow-up jobs that leave no record in the store. If one is lost, the next night or check queues it again.</summary>
-    public void Ended(WorkOutcome outcome)
+    public void Ended(JobOutcome outcome)
     {
         var cluster = configuration.Cluster(outcome.Item.Cluster.ToString());
         // A machine that cannot prove every part of a point must still prune, or its store fills up. Retention keeps proven points.
@@ -49,17 +49,17 @@ internal sealed class Reconciler(
             cluster.Schedule.PruneAfterProof
             && outcome.IsGood
             && outcome.Item.Kind == LastCheckOf(cluster)
-            && abilities.Has(cluster, WorkKind.Prune)
+            && abilities.Has(cluster, JobKind.Prune)
         )
         {
-            Note(new WorkItem(cluster.Name, WorkKind.Prune, outcome.EndedAt));
+            Note(new JobItem(cluster.Name, JobKind.Prune, outcome.EndedAt));
         }
 
         // Tonight's point is from another cluster with the same name, or from before a restore, so this cluster still needs one.
-        var isOther = outcome.Item.Kind == WorkKind.Check && outcome.Result.Findings.Any(SourceIdentity.IsReportedBy);
+        var isOther = outcome.Item.Kind == JobKind.Check && outcome.Result.Findings.Any(SourceIdentity.IsReportedBy);
         if (isOther && cluster.Schedule.Backup is not null)
         {
-            Note(new WorkItem(cluster.Name, WorkKind.Backup, outcome.EndedAt));
+            Note(new JobItem(cluster.Name, JobKind.Backup, outcome.EndedAt));
         }
     }
 
@@ -78,7 +78,7 @@ internal sealed class Reconciler(
         }
     }
 
-    private void Note(WorkItem item)
+    private void Note(JobItem item)
     {
         if (_noted.TryAdd(item, true))
         {
@@ -102,7 +102,7 @@ internal sealed class Reconciler(
         }
     }
 
-    private async Task AddAsync(WorkItem item, CancellationToken cancellationToken)
+    private async Task AddAsync(JobItem item, CancellationToken cancellationToken)
     {
         try
         {
@@ -133,35 +133,35 @@ internal sealed class Reconciler(
     }
 
     // The last check that every new point goes through.
-    private WorkKind LastCheckOf(ClusterOptions cluster) =>
-        cluster.Schedule.ProofAfterBackup && abilities.Has(cluster, WorkKind.Prove) ? WorkKind.Prove : WorkKind.Verify;
+    private JobKind LastCheckOf(ClusterOptions cluster) =>
+        cluster.Schedule.ProofAfterBackup && abilities.Has(cluster, JobKind.Prove) ? JobKind.Prove : JobKind.Verify;
 
-    private IEnumerable<WorkItem> DueFor(ClusterOptions cluster, ClusterProtection seen)
+    private IEnumerable<JobItem> DueFor(ClusterOptions cluster, ClusterProtection seen)
     {
         var times = ClusterTimes.Of(cluster);
         var (lastBackup, lastProof) = (times.Backup?.Last(seen.At), times.Proof?.Last(seen.At));
-        var due = DueWork.Of(seen.Listing, cluster.Schedule, lastBackup, lastProof, seen.At);
-        if (due.Backup is { } backup && abilities.Has(cluster, WorkKind.Backup))
+        var due = DueJob.Of(seen.Listing, cluster.Schedule, lastBackup, lastProof, seen.At);
+        if (due.Backup is { } backup && abilities.Has(cluster, JobKind.Backup))
         {
-            yield return new WorkItem(cluster.Name, WorkKind.Backup, backup);
+            yield return new JobItem(cluster.Name, JobKind.Backup, backup);
         }
 
-        if (due.Verification is { } verification && abilities.Has(cluster, WorkKind.Verify))
+        if (due.Verification is { } verification && abilities.Has(cluster, JobKind.Verify))
         {
-            yield return new WorkItem(cluster.Name, WorkKind.Verify, verification);
+            yield return new JobItem(cluster.Name, JobKind.Verify, verification);
         }
-        else if (due.Proof is { } proof && abilities.Has(cluster, WorkKind.Prove))
+        else if (due.Proof is { } proof && abilities.Has(cluster, JobKind.Prove))
         {
-            yield return new WorkItem(cluster.Name, WorkKind.Prove, proof);
+            yield return new JobItem(cluster.Name, JobKind.Prove, proof);
         }
 
         var lastDrill = times.Drill?.Last(seen.At);
         if (
-            DueWork.Drill(seen.Listing, seen.DrilledAt, cluster.Schedule, lastDrill, seen.At) is { } drill
-            && abilities.Has(cluster, WorkKind.Drill)
+            DueJob.Drill(seen.Listing, seen.DrilledAt, cluster.Schedule, lastDrill, seen.At) is { } drill
+            && abilities.Has(cluster, JobKind.Drill)
         )
         {
-            yield return new WorkItem(cluster.Name, WorkKind.Drill, drill);
+            yield return new JobItem(cluster.Name, JobKind.Drill, drill);
         }
     }
 }

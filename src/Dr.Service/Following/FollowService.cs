@@ -24,8 +24,8 @@ internal sealed class FollowService(
     ClusterCatalogs catalogs,
     FollowBoard board,
     AlertDispatcher alerts,
-    WorkQueue queue,
-    IWorkSchedule schedule,
+    JobQueue queue,
+    IJobSchedule schedule,
     ILogger<FollowService> logger
 ) : BackgroundService
 {
@@ -107,7 +107,7 @@ internal sealed class FollowService(
     {
         if (schedule.PauseOf(cluster) is null)
         {
-            queue.RunNow(cluster, WorkKind.Backup);
+            queue.RunNow(cluster, JobKind.Backup);
         }
     }
 

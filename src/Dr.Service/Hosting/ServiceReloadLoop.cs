@@ -129,7 +129,7 @@ internal sealed class ServiceReloadLoop(Func<DrConfiguration> read, ProgramEnvir
     private async Task<bool> MayJoinAsync(WebApplication host, DrConfiguration configuration, CancellationToken end)
     {
         if (
-            host.Services.GetRequiredService<WorkBoard>().Running.Count > 0
+            host.Services.GetRequiredService<JobTracker>().Running.Count > 0
             || configuration.Clusters.Any(cluster => host.Services.GetRequiredService<Pauses>().Has(cluster.Name))
         )
         {

@@ -7,11 +7,11 @@ using Microsoft.Extensions.Logging;
 namespace Dr.Service.Logging;
 
 /// <summary>Logs job outcomes, and when a cluster's points become unreadable or readable again.</summary>
-internal sealed class EventLog(ILogger<EventLog> logger) : IWorkObserver, IProtectionObserver
+internal sealed class EventLog(ILogger<EventLog> logger) : IJobObserver, IProtectionObserver
 {
     private readonly ConcurrentDictionary<ClusterName, bool> _unreadable = new();
 
-    public void Ended(WorkOutcome outcome)
+    public void Ended(JobOutcome outcome)
     {
         var work = outcome.Item.ToString();
         var seconds = Math.Round((outcome.EndedAt - outcome.StartedAt).TotalSeconds, 1);
@@ -50,7 +50,7 @@ internal sealed class EventLog(ILogger<EventLog> logger) : IWorkObserver, IProte
     }
 
     // Only the codes: an export may have a thousand findings, which the web interface and the API show in full.
-    private static string TextOf(WorkResult result) =>
+    private static string TextOf(JobResult result) =>
         result.Findings.Count == 0
             ? result.Text
             : $"{result.Text} ({string.Join(", ", result.Findings.Select(finding => finding.Code).Distinct())})";

@@ -21,7 +21,7 @@ internal static class LoggingServices
         logging
             .Services.AddSingleton<ConsoleFormatter>(new LogFormatter(environment, configuration.Service.Log))
             .AddSingleton<EventLog>()
-            .AddSingleton<IWorkObserver>(provider => provider.GetRequiredService<EventLog>())
+            .AddSingleton<IJobObserver>(provider => provider.GetRequiredService<EventLog>())
             .AddSingleton<IProtectionObserver>(provider => provider.GetRequiredService<EventLog>());
         return logging;
     }

@@ -6,7 +6,7 @@ namespace Dr.Service.Pages;
 /// <summary>The forms for logged-in users. Each carries an antiforgery token.</summary>
 internal static class ActionForms
 {
-    public static Html OfCluster(ClusterName cluster, IReadOnlyList<WorkKind> kinds, WorkPause? pause, Html token) =>
+    public static Html OfCluster(ClusterName cluster, IReadOnlyList<JobKind> kinds, JobPause? pause, Html token) =>
         $"""
             <section class="actions" aria-label="Actions">
             {kinds.Select(kind => Button($"/clusters/{cluster}/work", "kind", kind.ToString(), $"Run {PageLabels.Of(kind)} now", token))}

@@ -21,7 +21,7 @@ internal sealed class ActionRoutes(OperatorActions orders)
 
     private async Task<IResult> RunNowAsync(HttpContext context, ClusterName cluster)
     {
-        if (!Enum.TryParse<WorkKind>(await FieldAsync(context, "kind"), out var kind))
+        if (!Enum.TryParse<JobKind>(await FieldAsync(context, "kind"), out var kind))
         {
             return Results.BadRequest();
         }

@@ -21,13 +21,13 @@ internal static class ClusterPage
         return $"""
             <header class="head"><h1>{cluster.Name}</h1>{HealthMark.Of(cluster.Health)}</header>
             {(cluster.WhyUnknown is { } why ? $"""<p class="why">Its points cannot be read: {why}</p>""" : Html.None)}
-            {WorkLines.Paused(cluster.Pause)}
+            {JobLines.Paused(cluster.Pause)}
             {ClusterFacts.Of(cluster)}
             {NightStrip.Of(cluster.Nights)}{NightStrip.Legend()}
             {FindingList.Of(cluster.Protection?.Findings ?? [])}
             {FollowLines.Of(cluster.Followed, cluster.At)}
             {CopyLines.Of(cluster.Copies)}
-            {WorkLines.Running(cluster.Running, cluster.At)}
+            {JobLines.Running(cluster.Running, cluster.At)}
             {actions}
             {FailureLines.Section(cluster, all)}
             <section><h2>Recovery points</h2>
@@ -42,7 +42,7 @@ internal static class ClusterPage
             {(cluster.Protection?.Newest is { } newest ? Captured(newest) : Html.None)}
             {NotTried([.. cluster.NotTried])}
             <section><h2>Drills</h2>{DrillLines.Of(cluster.Drills, cluster.At)}</section>
-            <section><h2>Next</h2>{WorkLines.Next(cluster.Next, cluster.At)}</section>
+            <section><h2>Next</h2>{JobLines.Next(cluster.Next, cluster.At)}</section>
             """;
     }
 

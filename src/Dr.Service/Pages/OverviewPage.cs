@@ -36,10 +36,10 @@ internal static class OverviewPage
             )}</header>
             {ClusterFacts.Of(cluster)}
             {NightStrip.Of(cluster.Nights)}
-            {WorkLines.Paused(cluster.Pause)}
+            {JobLines.Paused(cluster.Pause)}
             {Worst(cluster)}
             {FailureLines.Current(cluster)}
-            {WorkLines.Running(cluster.Running, cluster.At)}
+            {JobLines.Running(cluster.Running, cluster.At)}
             </article>
             """;
 

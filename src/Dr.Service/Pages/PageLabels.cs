@@ -29,14 +29,14 @@ internal static class PageLabels
 
     public static string Of(PointState state) => state == PointState.Suspect ? "failed its check" : state.Word();
 
-    public static string Of(WorkKind kind) =>
+    public static string Of(JobKind kind) =>
         kind switch
         {
-            WorkKind.Backup => "backup",
-            WorkKind.Verify => "verification",
-            WorkKind.Prove => "proof",
-            WorkKind.Prune => "pruning",
-            WorkKind.Check => "check",
+            JobKind.Backup => "backup",
+            JobKind.Verify => "verification",
+            JobKind.Prove => "proof",
+            JobKind.Prune => "pruning",
+            JobKind.Check => "check",
             _ => "drill",
         };
 

@@ -14,11 +14,11 @@ namespace Dr.Service.Pages;
 /// <summary>The read-only pages.</summary>
 internal sealed class PageRoutes(
     StatusBoard status,
-    WorkBoard work,
+    JobTracker work,
     HoldOperations keeping,
     PageFrame frame,
     TimeProvider clock,
-    IWorkSchedule schedule
+    IJobSchedule schedule
 )
 {
     public void Map(IEndpointRouteBuilder routes)
@@ -67,7 +67,7 @@ internal sealed class PageRoutes(
             : Results.NotFound();
 
     private IResult Work(HttpContext context) =>
-        frame.Show(context, "Work", WorkPage.Of(work, status, clock.GetUtcNow()));
+        frame.Show(context, "Work", JobPage.Of(work, status, clock.GetUtcNow()));
 
     private IResult Runbook(HttpContext context, string name) =>
         RunbookPages.Find(name) is { } page ? frame.Show(context, "Runbooks", page) : Results.NotFound();

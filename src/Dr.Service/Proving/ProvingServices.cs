@@ -7,8 +7,8 @@ internal static class ProvingServices
 {
     public static IServiceCollection AddProving(this IServiceCollection services) =>
         services
-            .AddSingleton<IClusterWork, ProveWork>()
-            .AddSingleton<IClusterWork, VerifyWork>()
-            .AddSingleton<IClusterWork, DrillWork>()
+            .AddSingleton<IClusterJob, ProveJob>()
+            .AddSingleton<IClusterJob, VerifyJob>()
+            .AddSingleton<IClusterJob, DrillJob>()
             .AddHostedService<SandboxCleanup>();
 }

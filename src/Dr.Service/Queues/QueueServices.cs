@@ -37,9 +37,9 @@ internal static class QueueServices
                 provider.GetRequiredService<IServiceScopeFactory>()
             ))
             .AddHangfire(Configure)
-            .AddSingleton<WorkSlots>()
-            .AddSingleton<WorkQueue>();
-        foreach (var (queues, atOnce) in WorkSlots.ByQueues(options))
+            .AddSingleton<JobSlots>()
+            .AddSingleton<JobQueue>();
+        foreach (var (queues, atOnce) in JobSlots.ByQueues(options))
         {
             services.AddHangfireServer(server => Serve(server, queues, atOnce));
         }
@@ -63,7 +63,7 @@ internal static class QueueServices
     private static IServiceCollection AddSpare(this IServiceCollection services, ServiceOptions options)
     {
         var spare = InMemory();
-        foreach (var (queues, atOnce) in WorkSlots.ByQueues(options))
+        foreach (var (queues, atOnce) in JobSlots.ByQueues(options))
         {
             services.AddHangfireServer((_, server) => Serve(server, queues, atOnce), spare);
         }

@@ -59,12 +59,12 @@ internal sealed class RetryAttribute : JobFilterAttribute, IElectStateFilter, IA
         }
 
         var reported = context.BackgroundJob.Job.Args;
-        var item = new WorkItem(
+        var item = new JobItem(
             ClusterName.Parse((string)reported[1]),
-            WorkKindNames.Parse((string)reported[0]),
+            JobKindNames.Parse((string)reported[0]),
             default
         );
-        var waits = item.Kind is WorkKind.Prove or WorkKind.Drill ? s_rarely : s_soon;
+        var waits = item.Kind is JobKind.Prove or JobKind.Drill ? s_rarely : s_soon;
         var failures = Count(context, "failures");
         if (failures <= waits.Length)
         {
@@ -75,7 +75,7 @@ internal sealed class RetryAttribute : JobFilterAttribute, IElectStateFilter, IA
         // A failed job would be listed forever if no dr.yaml has the cluster any more. An instance that still has the cluster
         // queues the job again from the store, so the queue must not remember it as unable to succeed.
         context.CandidateState = new DeletedState { Reason = $"failed {failures} times" };
-        context.Transaction.RemoveHash(WorkQueue.KeyOf(item));
+        context.Transaction.RemoveHash(JobQueue.KeyOf(item));
     }
 
     public void OnStateApplied(ApplyStateContext context, IWriteOnlyTransaction transaction)

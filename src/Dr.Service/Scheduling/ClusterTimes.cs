@@ -26,29 +26,29 @@ internal sealed record ClusterTimes(
     }
 
     /// <summary>The kinds that have a schedule. Verification has none, because it follows a backup.</summary>
-    public IEnumerable<(WorkKind Kind, CronTimes Times)> All =>
+    public IEnumerable<(JobKind Kind, CronTimes Times)> All =>
         new[]
         {
-            Timed(WorkKind.Backup, Backup),
-            Timed(WorkKind.Prove, Proof),
-            Timed(WorkKind.Prune, Prune),
-            Timed(WorkKind.Check, Check),
-            Timed(WorkKind.Drill, Drill),
-        }.OfType<(WorkKind, CronTimes)>();
+            Timed(JobKind.Backup, Backup),
+            Timed(JobKind.Prove, Proof),
+            Timed(JobKind.Prune, Prune),
+            Timed(JobKind.Check, Check),
+            Timed(JobKind.Drill, Drill),
+        }.OfType<(JobKind, CronTimes)>();
 
     /// <summary>The job for a fired trigger. The trigger's group is the cluster, and its name is the kind.</summary>
     /// <returns>Null if only an instance with a newer dr.yaml has this schedule. That instance finds the due job from the store.</returns>
-    public static WorkItem? WorkOf(TriggerKey trigger, DateTimeOffset fired, DrConfiguration configuration)
+    public static JobItem? WorkOf(TriggerKey trigger, DateTimeOffset fired, DrConfiguration configuration)
     {
-        var (name, kind) = (ClusterName.Parse(trigger.Group), WorkKindNames.Parse(trigger.Name));
+        var (name, kind) = (ClusterName.Parse(trigger.Group), JobKindNames.Parse(trigger.Name));
         var cluster = configuration.Clusters.FirstOrDefault(cluster => cluster.Name == name);
         var times = cluster is null ? null : Of(cluster).All.FirstOrDefault(pair => pair.Kind == kind).Times;
         // Checks and prunes leave no record in the store, so they would be lost.
-        return times is null && WorkEvidence.Knows(kind)
+        return times is null && JobEvidence.Knows(kind)
             ? null
-            : new WorkItem(name, kind, times?.Started(fired) ?? fired);
+            : new JobItem(name, kind, times?.Started(fired) ?? fired);
     }
 
-    private static (WorkKind, CronTimes)? Timed(WorkKind kind, CronTimes? times) =>
+    private static (JobKind, CronTimes)? Timed(JobKind kind, CronTimes? times) =>
         times is null ? null : (kind, times);
 }

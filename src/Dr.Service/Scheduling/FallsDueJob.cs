@@ -5,7 +5,7 @@ using Quartz;
 namespace Dr.Service.Scheduling;
 
 /// <summary>Queues a job when its trigger fires.</summary>
-internal sealed class FallsDueJob(DrConfiguration configuration, WorkQueue queue, TimeProvider clock) : IJob
+internal sealed class FallsDueJob(DrConfiguration configuration, JobQueue queue, TimeProvider clock) : IJob
 {
     public ValueTask Execute(IJobExecutionContext context, CancellationToken cancellationToken = default)
     {

@@ -11,7 +11,7 @@ namespace Dr.Service.Scheduling;
 /// <summary>Alerts on backups skipped during a pause, which may be forgotten or may have reappeared with a restored database.</summary>
 internal sealed class PausedBackupAlerts(
     DrConfiguration configuration,
-    WorkCapabilities abilities,
+    JobCapabilities abilities,
     Pauses pauses,
     AlertDispatcher alerts
 ) : IProtectionObserver
@@ -42,8 +42,8 @@ internal sealed class PausedBackupAlerts(
     private bool HasMissed(ClusterProtection seen, DateTimeOffset paused)
     {
         var cluster = configuration.Cluster(seen.Cluster.ToString());
-        return abilities.Has(cluster, WorkKind.Backup)
-            && ClusterTimes.Of(cluster).Backup?.Last(seen.At - DueWork.Grace) is { } due
+        return abilities.Has(cluster, JobKind.Backup)
+            && ClusterTimes.Of(cluster).Backup?.Last(seen.At - DueJob.Grace) is { } due
             && due > paused
             && !seen.Listing.HasPointSince(due, seen.At);
     }

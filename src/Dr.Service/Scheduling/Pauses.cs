@@ -13,13 +13,13 @@ internal sealed class Pauses(DrConfiguration configuration, ISchedulerFactory sc
     : BackgroundService
 {
     private static readonly TimeSpan s_every = TimeSpan.FromMinutes(5);
-    private volatile IReadOnlyDictionary<ClusterName, WorkPause> _paused = new Dictionary<ClusterName, WorkPause>();
+    private volatile IReadOnlyDictionary<ClusterName, JobPause> _paused = new Dictionary<ClusterName, JobPause>();
 
     /// <summary>Whether any instance has paused the cluster. The value may be a few minutes old.</summary>
     public bool Has(ClusterName cluster) => _paused.ContainsKey(cluster);
 
     /// <summary>The cached pause, if any: see <see cref="Has"/>.</summary>
-    public WorkPause? Of(ClusterName cluster) => _paused.GetValueOrDefault(cluster);
+    public JobPause? Of(ClusterName cluster) => _paused.GetValueOrDefault(cluster);
 
     /// <summary>Stops scheduling jobs for the cluster until <see cref="EndAsync"/>, across restarts. Running jobs continue.</summary>
     /// <exception cref="DrException">The schedule database is unavailable or full.</exception>
@@ -59,13 +59,13 @@ internal sealed class Pauses(DrConfiguration configuration, ISchedulerFactory sc
 
     /// <summary>Null if the cluster is not paused.</summary>
     /// <exception cref="DrException">The schedule's database does not answer.</exception>
-    public async Task<WorkPause?> FindAsync(ClusterName cluster, CancellationToken cancellationToken)
+    public async Task<JobPause?> FindAsync(ClusterName cluster, CancellationToken cancellationToken)
     {
         try
         {
             var scheduler = await schedulers.GetScheduler(cancellationToken);
             var pause = await scheduler.GetTriggerGroupPause(cluster.ToString(), cancellationToken);
-            return pause is null ? null : new WorkPause(pause.RequestedBy ?? "", pause.PausedAtUtc);
+            return pause is null ? null : new JobPause(pause.RequestedBy ?? "", pause.PausedAtUtc);
         }
         catch (SchedulerException exception)
         {
@@ -97,7 +97,7 @@ internal sealed class Pauses(DrConfiguration configuration, ISchedulerFactory sc
     {
         try
         {
-            var paused = new Dictionary<ClusterName, WorkPause>();
+            var paused = new Dictionary<ClusterName, JobPause>();
             foreach (var cluster in configuration.Clusters)
             {
                 if (await FindAsync(cluster.Name, cancellationToken) is { } pause)

@@ -20,5 +20,5 @@ internal static class ScheduleCheck
             ErrorCode.Usage
         );
 
-    private static string KeyOf(WorkKind kind) => kind == WorkKind.Prove ? "proof" : kind.Word();
+    private static string KeyOf(JobKind kind) => kind == JobKind.Prove ? "proof" : kind.Word();
 }

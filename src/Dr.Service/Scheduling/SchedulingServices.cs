@@ -81,7 +81,7 @@ internal static class SchedulingServices
             .AddQuartzHostedService(options => options.WaitForJobsToComplete = true)
             .AddSingleton<Timetable>()
             .AddSingleton<Pauses>()
-            .AddSingleton<IWorkSchedule, WorkSchedule>()
+            .AddSingleton<IJobSchedule, JobSchedule>()
             .AddSingleton<IProtectionObserver, PausedBackupAlerts>()
             .AddSingleton<IHostedService>(provider => provider.GetRequiredService<Timetable>())
             .AddSingleton<IHostedService>(provider => provider.GetRequiredService<Pauses>());

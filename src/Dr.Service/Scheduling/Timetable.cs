@@ -13,7 +13,7 @@ namespace Dr.Service.Scheduling;
 /// <param name="tables">Null if the schedule is in memory.</param>
 internal sealed class Timetable(
     DrConfiguration configuration,
-    WorkCapabilities abilities,
+    JobCapabilities abilities,
     ISchedulerFactory schedulers,
     TimeProvider clock,
     AlertDispatcher alerts,
@@ -39,7 +39,7 @@ internal sealed class Timetable(
     }
 
     /// <summary>A cluster's next scheduled jobs, soonest first. Jobs that follow another job have no time and are omitted.</summary>
-    public IReadOnlyList<WorkItem> Next(ClusterOptions cluster)
+    public IReadOnlyList<JobItem> Next(ClusterOptions cluster)
     {
         var now = clock.GetUtcNow();
         return
@@ -47,7 +47,7 @@ internal sealed class Timetable(
             .. Scheduled(cluster)
                 .Select(pair => (pair.Kind, At: pair.Times.Next(now)))
                 .Where(pair => pair.At is not null)
-                .Select(pair => new WorkItem(cluster.Name, pair.Kind, pair.At!.Value))
+                .Select(pair => new JobItem(cluster.Name, pair.Kind, pair.At!.Value))
                 .OrderBy(item => item.DueAt),
         ];
     }
@@ -119,7 +119,7 @@ internal sealed class Timetable(
         }
     }
 
-    private IEnumerable<(WorkKind Kind, CronTimes Times)> Scheduled(ClusterOptions cluster) =>
+    private IEnumerable<(JobKind Kind, CronTimes Times)> Scheduled(ClusterOptions cluster) =>
         ClusterTimes.Of(cluster).All.Where(pair => abilities.Has(cluster, pair.Kind));
 
     private IEnumerable<ITrigger> TriggersOf(ClusterOptions cluster) =>

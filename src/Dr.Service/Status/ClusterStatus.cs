@@ -44,16 +44,16 @@ internal sealed record ClusterStatus
             ? last
             : null;
 
-    public required IReadOnlyList<RunningWork> Running { get; init; }
+    public required IReadOnlyList<RunningJob> Running { get; init; }
 
     /// <summary>The drills in the store, newest first.</summary>
     public required IReadOnlyList<DrillReport> Drills { get; init; }
 
     /// <summary>Soonest first.</summary>
-    public required IReadOnlyList<WorkItem> Next { get; init; }
+    public required IReadOnlyList<JobItem> Next { get; init; }
 
     /// <summary>Null if the cluster is not paused.</summary>
-    public required WorkPause? Pause { get; init; }
+    public required JobPause? Pause { get; init; }
 
     public Health Health =>
         Protection is null || WhyUnknown is not null

@@ -10,7 +10,7 @@ namespace Dr.Service.Status;
 /// <summary>Actions requested through the web interface or the API. Each is logged with the user's name.</summary>
 internal sealed class OperatorActions(
     DrConfiguration configuration,
-    IWorkSchedule schedule,
+    IJobSchedule schedule,
     HoldOperations keeping,
     ILogger<OperatorActions> log
 )
@@ -18,19 +18,19 @@ internal sealed class OperatorActions(
     private const int MaxReasonLength = 200;
 
     /// <exception cref="DrException">The cluster is unknown, the action is unsupported, or the queue is unavailable. Applies to all actions.</exception>
-    public void RunNow(ClusterName cluster, WorkKind kind, string who)
+    public void RunNow(ClusterName cluster, JobKind kind, string who)
     {
         if (!schedule.Kinds.Contains(kind))
         {
             throw new DrException(ErrorCode.Usage, $"this instance does not run jobs of the kind '{kind}'", "");
         }
 
-        log.Asked(who, $"{new WorkItem(cluster, kind, default)}");
+        log.Asked(who, $"{new JobItem(cluster, kind, default)}");
         schedule.RunNow(Known(cluster), kind);
     }
 
     /// <summary>Null if the cluster is not paused.</summary>
-    public Task<WorkPause?> FindPauseAsync(ClusterName cluster, CancellationToken cancellationToken) =>
+    public Task<JobPause?> FindPauseAsync(ClusterName cluster, CancellationToken cancellationToken) =>
         schedule.FindPauseAsync(Known(cluster), cancellationToken);
 
     public Task PauseAsync(ClusterName cluster, string who, CancellationToken cancellationToken)

@@ -18,10 +18,10 @@ internal sealed class StatusBoard(
     FailureHistory failures,
     FollowBoard followed,
     CopyBoard copies,
-    WorkBoard work,
+    JobTracker work,
     AlertDispatcher alerts,
     TimeProvider clock,
-    IWorkSchedule schedule
+    IJobSchedule schedule
 )
 {
     // A quarter of a year, which includes holidays and upgrades.
@@ -34,7 +34,7 @@ internal sealed class StatusBoard(
     public bool HasOthers => configuration.Service.Database is not null;
 
     /// <summary>The scheduled jobs of all clusters, soonest first.</summary>
-    public IReadOnlyList<WorkItem> Next =>
+    public IReadOnlyList<JobItem> Next =>
         [.. configuration.Clusters.SelectMany(cluster => schedule.Next(cluster.Name)).OrderBy(item => item.DueAt)];
 
     /// <summary>The stored drills of all clusters.</summary>

@@ -23,15 +23,15 @@ internal static class LastSuccesses
             .Where(proof => proof is { Level: ProofLevel.Proven, Passed: true });
         return
         [
-            .. Newest(seen, WorkKind.Backup, points.Select(entry => entry.Point.CompletedAt)),
-            .. Newest(seen, WorkKind.Prove, proofs.Select(proof => proof.At)),
+            .. Newest(seen, JobKind.Backup, points.Select(entry => entry.Point.CompletedAt)),
+            .. Newest(seen, JobKind.Prove, proofs.Select(proof => proof.At)),
         ];
     }
 
     // A timestamp from a clock that was ahead would hide that jobs have stopped.
     private static IEnumerable<KeyValuePair<string, DateTimeOffset>> Newest(
         ClusterProtection seen,
-        WorkKind kind,
+        JobKind kind,
         IEnumerable<DateTimeOffset> times
     ) =>
         times

@@ -6,10 +6,10 @@ using Dr.Service.Work;
 namespace Dr.Service.Telemetry;
 
 /// <summary>Counts the jobs that finished in this process.</summary>
-internal sealed class RunMetrics : IWorkObserver
+internal sealed class RunMetrics : IJobObserver
 {
     private readonly Counter<long> _runs;
-    private readonly ConcurrentDictionary<(ClusterName, WorkKind), TimeSpan> _took = new();
+    private readonly ConcurrentDictionary<(ClusterName, JobKind), TimeSpan> _took = new();
 
     public RunMetrics(IMeterFactory meters)
     {
@@ -23,7 +23,7 @@ internal sealed class RunMetrics : IWorkObserver
         );
     }
 
-    public void Ended(WorkOutcome outcome)
+    public void Ended(JobOutcome outcome)
     {
         var (cluster, kind) = (outcome.Item.Cluster, outcome.Item.Kind);
         _took[(cluster, kind)] = outcome.EndedAt - outcome.StartedAt;

@@ -27,12 +27,12 @@ internal sealed class ServiceMetrics
         DrConfiguration configuration,
         TimeProvider clock,
         ProtectionBoard protections,
-        WorkBoard work,
+        JobTracker work,
         FollowBoard followed,
         CopyBoard copies,
         AlertDispatcher alerts,
         AlertSender deliveries,
-        IWorkSchedule schedule
+        IJobSchedule schedule
     )
     {
         (_configuration, _clock, _protections) = (configuration, clock, protections);
@@ -93,7 +93,7 @@ internal sealed class ServiceMetrics
         Gauge("dr_store_readable", "1 if the last read of the cluster's points succeeded, else 0", Readable);
     }
 
-    private void DescribeWork(WorkBoard work, AlertDispatcher alerts, IWorkSchedule schedule)
+    private void DescribeWork(JobTracker work, AlertDispatcher alerts, IJobSchedule schedule)
     {
         Gauge(
             "dr_run_last_success_timestamp_seconds",

@@ -7,6 +7,6 @@ internal static class Tags
 {
     public static KeyValuePair<string, object?>[] Of(ClusterName cluster) => [new("cluster", cluster.ToString())];
 
-    public static KeyValuePair<string, object?>[] Of(ClusterName cluster, WorkKind kind) =>
+    public static KeyValuePair<string, object?>[] Of(ClusterName cluster, JobKind kind) =>
         [.. Of(cluster), new("kind", kind.Word())];
 }

@@ -20,7 +20,7 @@ internal static class TelemetryServices
 
     // The possible outcomes of a job.
     private const int Outcomes = 4;
-    private static readonly int s_kinds = Enum.GetValues<WorkKind>().Length;
+    private static readonly int s_kinds = Enum.GetValues<JobKind>().Length;
 
     // The library reads them itself, from the host's configuration.
     private static readonly string[] s_variables =
@@ -41,15 +41,15 @@ internal static class TelemetryServices
 
         builder
             .Services.AddSingleton<ServiceMetrics>()
-            .AddSingleton<IWorkObserver, RunMetrics>()
-            .AddSingleton<IWorkObserver, WorkTraces>();
+            .AddSingleton<IJobObserver, RunMetrics>()
+            .AddSingleton<IJobObserver, JobTraces>();
         var version = ProgramIdentity.Of(ServiceIdentity.Name).Version;
         var telemetry = builder
             .Services.ConfigureOpenTelemetryMeterProvider(OnlyOurs)
             .AddOpenTelemetry()
             .ConfigureResource(resource => resource.AddService(ServiceIdentity.Name, serviceVersion: version))
             .WithMetrics(metrics => metrics.AddMeter(ServiceMetrics.MeterName).AddPrometheusExporter())
-            .WithTracing(traces => traces.AddSource(WorkTraces.SourceName));
+            .WithTracing(traces => traces.AddSource(JobTraces.SourceName));
         if (environment.Variable(Endpoint) is not null)
         {
             telemetry.UseOtlpExporter();

@@ -12,27 +12,27 @@ namespace Dr.Service.Watching;
 
 /// <summary>Keeps the failed backups of this instance across restarts, because they may leave nothing in the store. For display only.</summary>
 internal sealed class FailureHistory(DrConfiguration configuration, TimeProvider clock, ILogger<FailureHistory> log)
-    : IWorkObserver
+    : IJobObserver
 {
     // A month of failed nights.
     public const int Kept = 30;
 
     // By job, because the next backup of a cluster may begin before the end of the last one is reported.
-    private readonly ConcurrentDictionary<WorkItem, StepLog> _running = new();
+    private readonly ConcurrentDictionary<JobItem, StepLog> _running = new();
     private readonly ConcurrentDictionary<ClusterName, IReadOnlyList<FailedBackup>> _failures = new();
 
     /// <summary>Newest first.</summary>
     public IReadOnlyList<FailedBackup> Of(ClusterName cluster) => _failures.GetOrAdd(cluster, Read);
 
-    public void Started(WorkItem item, DateTimeOffset at)
+    public void Started(JobItem item, DateTimeOffset at)
     {
-        if (item.Kind == WorkKind.Backup)
+        if (item.Kind == JobKind.Backup)
         {
             _running[item] = new StepLog();
         }
     }
 
-    public void Progressed(WorkItem item, RunEvent step)
+    public void Progressed(JobItem item, RunEvent step)
     {
         if (_running.TryGetValue(item, out var steps))
         {
@@ -40,9 +40,9 @@ internal sealed class FailureHistory(DrConfiguration configuration, TimeProvider
         }
     }
 
-    public void Ended(WorkOutcome outcome)
+    public void Ended(JobOutcome outcome)
     {
-        if (outcome.Item.Kind != WorkKind.Backup)
+        if (outcome.Item.Kind != JobKind.Backup)
         {
             return;
         }
@@ -57,7 +57,7 @@ internal sealed class FailureHistory(DrConfiguration configuration, TimeProvider
 
     private static List<FailedBackup> Add(
         IReadOnlyList<FailedBackup> before,
-        WorkOutcome outcome,
+        JobOutcome outcome,
         IReadOnlyList<StepLogLine> lines
     )
     {

@@ -11,13 +11,13 @@ internal sealed class ProtectionWatch(
     DrConfiguration configuration,
     ProgramEnvironment environment,
     ProtectionBoard board
-) : BackgroundService, IWorkObserver
+) : BackgroundService, IJobObserver
 {
     // Often enough to notice points from other instances, and objectives that are measured in hours.
     private static readonly TimeSpan s_every = TimeSpan.FromMinutes(5);
     private readonly Channel<ClusterName> _ended = Channel.CreateUnbounded<ClusterName>();
 
-    public void Ended(WorkOutcome outcome) => _ended.Writer.TryWrite(outcome.Item.Cluster);
+    public void Ended(JobOutcome outcome) => _ended.Writer.TryWrite(outcome.Item.Cluster);
 
     protected override Task ExecuteAsync(CancellationToken stoppingToken) =>
         Task.WhenAll(RefreshAllAsync(stoppingToken), RefreshEndedAsync(stoppingToken));

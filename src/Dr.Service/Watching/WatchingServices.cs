@@ -13,8 +13,8 @@ internal static class WatchingServices
             .AddSingleton<ProtectionWatch>()
             .AddSingleton<NightHistory>()
             .AddSingleton<FailureHistory>()
-            .AddSingleton<IWorkObserver>(provider => provider.GetRequiredService<FailureHistory>())
+            .AddSingleton<IJobObserver>(provider => provider.GetRequiredService<FailureHistory>())
             .AddSingleton<IProtectionObserver>(provider => provider.GetRequiredService<NightHistory>())
-            .AddSingleton<IWorkObserver>(provider => provider.GetRequiredService<ProtectionWatch>())
+            .AddSingleton<IJobObserver>(provider => provider.GetRequiredService<ProtectionWatch>())
             .AddSingleton<IHostedService>(provider => provider.GetRequiredService<ProtectionWatch>());
 }

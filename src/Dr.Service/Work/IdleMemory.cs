@@ -1,13 +1,13 @@
 namespace Dr.Service.Work;
 
 /// <summary>Returns memory to the system after the last job, because the service is mostly idle and shares its machine.</summary>
-internal sealed class IdleMemory : IWorkObserver
+internal sealed class IdleMemory : IJobObserver
 {
     private int _running;
 
-    public void Started(WorkItem item, DateTimeOffset at) => Interlocked.Increment(ref _running);
+    public void Started(JobItem item, DateTimeOffset at) => Interlocked.Increment(ref _running);
 
-    public void Ended(WorkOutcome outcome)
+    public void Ended(JobOutcome outcome)
     {
         if (Interlocked.Decrement(ref _running) == 0)
         {

@@ -19,7 +19,7 @@ namespace Dr.Core.Tests.Schedules;
 internal sealed class UnattendedCluster : IDisposable
 {
     private static readonly TimeSpan s_surelyDead = TimeSpan.FromDays(2);
-    private static readonly DueWork s_nothing = new(null, null, null);
+    private static readonly DueJob s_nothing = new(null, null, null);
     private readonly PointFixture _fixture = new();
     private readonly SortedDictionary<RecoveryPointId, PointFacts> _made = [];
     private readonly Random _random;
@@ -86,7 +86,7 @@ internal sealed class UnattendedCluster : IDisposable
     private async Task<bool> DoNextAsync(DateTimeOffset last)
     {
         var listing = await ListAsync();
-        var due = DueWork.Of(listing, SchedulePolicy.Default, last, null, _fixture.Clock.GetUtcNow());
+        var due = DueJob.Of(listing, SchedulePolicy.Default, last, null, _fixture.Clock.GetUtcNow());
         if (due.Backup is not null)
         {
             await BackUpWithLuckAsync();

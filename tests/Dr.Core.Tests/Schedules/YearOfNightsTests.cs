@@ -18,7 +18,7 @@ public sealed class YearOfNightsTests
     // when the retention rules of the real clusters become stricter
     private static readonly DateTimeOffset s_stricter = s_begin.AddDays(330);
     private static readonly SchedulePolicy s_schedule = SchedulePolicy.Default with { Jitter = TimeSpan.FromHours(3) };
-    private static readonly DueWork s_nothing = new(null, null, null);
+    private static readonly DueJob s_nothing = new(null, null, null);
 
     /// <summary>
     /// The rules alone. The number of each cluster is its seed. In one poll in eight the cluster does not respond. Of eight checks
@@ -169,7 +169,7 @@ public sealed class YearOfNightsTests
             }
         }
 
-        DueWork Due() => DueWork.Of(store.Listing, s_schedule, last, null, now);
+        DueJob Due() => DueJob.Of(store.Listing, s_schedule, last, null, now);
     }
 
     private static void Prune(SimulatedStore store, RetentionPolicy retention, DateTimeOffset now)

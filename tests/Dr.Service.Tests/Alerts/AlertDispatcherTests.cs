@@ -15,16 +15,16 @@ public sealed class AlertDispatcherTests : IDisposable
     public async Task A_backup_that_succeeds_on_retry_does_not_alert_and_one_that_fails_again_alerts_once()
     {
         await _fixture.GoodNightAsync();
-        _fixture.End(WorkKind.Backup, ErrorCode.Failed);
+        _fixture.End(JobKind.Backup, ErrorCode.Failed);
         await _fixture.PassAsync(TimeSpan.FromMinutes(10));
-        _fixture.End(WorkKind.Backup);
+        _fixture.End(JobKind.Backup);
         await _fixture.PassAsync(AlertFixture.Hour);
 
         Assert.Empty(_fixture.Chat.Received);
 
-        _fixture.End(WorkKind.Backup, ErrorCode.Failed);
+        _fixture.End(JobKind.Backup, ErrorCode.Failed);
         await _fixture.PassAsync(AlertFixture.Hour);
-        _fixture.End(WorkKind.Backup, ErrorCode.Failed);
+        _fixture.End(JobKind.Backup, ErrorCode.Failed);
         await _fixture.PassAsync(AlertFixture.Hour);
 
         var notice = Assert.Single(_fixture.Chat.Notices);
@@ -56,7 +56,7 @@ public sealed class AlertDispatcherTests : IDisposable
         await _fixture.PassAsync(AlertFixture.Hour);
         Assert.Equal(["-work.backup-silent", "+work.backup-silent"], _fixture.Chat.Received.Skip(1));
 
-        _fixture.Dispatcher.Ended(new WorkOutcome(backup, backup.DueAt, backup.DueAt, new WorkResult(null, "done")));
+        _fixture.Dispatcher.Ended(new JobOutcome(backup, backup.DueAt, backup.DueAt, new JobResult(null, "done")));
         await _fixture.PassAsync(AlertFixture.Hour);
         Assert.Equal(["-work.backup-silent"], _fixture.Chat.Received.Skip(3));
     }
@@ -70,7 +70,7 @@ public sealed class AlertDispatcherTests : IDisposable
     )
     {
         await _fixture.GoodNightAsync(restore: TimeSpan.FromMinutes(restoreMinutes));
-        _fixture.Begin(WorkKind.Prove);
+        _fixture.Begin(JobKind.Prove);
         await _fixture.PassAsync(TimeSpan.FromMinutes(reportedAfter));
         Assert.Empty(_fixture.Chat.Received);
 
@@ -114,7 +114,7 @@ public sealed class AlertDispatcherTests : IDisposable
     public async Task Drill_alerts_are_resolved_by_the_next_drill_wherever_it_runs()
     {
         await _fixture.GoodNightAsync();
-        _fixture.End(WorkKind.Drill, ErrorCode.Failed, new Finding(Severity.Warning, "drill.failed", "", "no room"));
+        _fixture.End(JobKind.Drill, ErrorCode.Failed, new Finding(Severity.Warning, "drill.failed", "", "no room"));
         await _fixture.PassAsync(AlertFixture.Hour);
         Assert.Equal(["+drill.failed", "+work.drill-failed"], _fixture.Chat.Received.Order(StringComparer.Ordinal));
 
@@ -129,9 +129,9 @@ public sealed class AlertDispatcherTests : IDisposable
     {
         var down = new Finding(Severity.Warning, "etcd.member-down", "etcd-1", "etcd-1 does not answer");
         await _fixture.GoodNightAsync();
-        _fixture.End(WorkKind.Check, ErrorCode.Degraded, down);
+        _fixture.End(JobKind.Check, ErrorCode.Degraded, down);
         await _fixture.PassAsync(AlertFixture.Hour);
-        _fixture.End(WorkKind.Check, ErrorCode.Degraded, down, down with { Subject = "etcd-2" });
+        _fixture.End(JobKind.Check, ErrorCode.Degraded, down, down with { Subject = "etcd-2" });
         await _fixture.PassAsync(AlertFixture.Hour);
 
         Assert.Equal([1, 2], _fixture.Chat.Notices.Select(notice => notice.Alert.Count));
@@ -153,9 +153,9 @@ public sealed class AlertDispatcherTests : IDisposable
         await _fixture.GoodNightAsync(passed: false);
         await _fixture.GoodNightAsync();
         var damage = new Finding(Severity.Critical, "point.damaged", "etcd/snapshot.db", "its bytes are others");
-        _fixture.End(WorkKind.Verify, ErrorCode.Damaged, damage);
+        _fixture.End(JobKind.Verify, ErrorCode.Damaged, damage);
         await _fixture.PassAsync(AlertFixture.Hour);
-        _fixture.End(WorkKind.Verify);
+        _fixture.End(JobKind.Verify);
         await _fixture.PassAsync(AlertFixture.Hour);
 
         Assert.Equal(["+work.verify-failed", "+point.damaged", "-work.verify-failed"], _fixture.Pager.Received);

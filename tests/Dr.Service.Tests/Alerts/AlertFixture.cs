@@ -23,7 +23,7 @@ internal sealed class AlertFixture : IDisposable
     private readonly TestFolder _folder = TestFolder.Create("alerts");
     private readonly List<AlertDispatcher> _others = [];
     private readonly Func<IAlertStateStore> _ledger;
-    private WorkKind[] _kinds = Enum.GetValues<WorkKind>();
+    private JobKind[] _kinds = Enum.GetValues<JobKind>();
 
     /// <param name="database">The database shared by several instances. Without it, a single instance uses a file.</param>
     public AlertFixture(string? database = null)
@@ -49,9 +49,9 @@ internal sealed class AlertFixture : IDisposable
 
     /// <summary>Stops the service and continues in a new process.</summary>
     /// <param name="without">A job kind that no longer runs here.</param>
-    public async Task RestartAsync(params WorkKind[] without)
+    public async Task RestartAsync(params JobKind[] without)
     {
-        _kinds = [.. Enum.GetValues<WorkKind>().Except(without)];
+        _kinds = [.. Enum.GetValues<JobKind>().Except(without)];
         await Dispatcher.StopAsync(CancellationToken.None);
         Dispatcher.Dispose();
         Dispatcher = Start();
@@ -108,14 +108,14 @@ internal sealed class AlertFixture : IDisposable
         );
 
     /// <summary>Starts a job that reports no progress.</summary>
-    public WorkItem Begin(WorkKind kind = WorkKind.Backup)
+    public JobItem Begin(JobKind kind = JobKind.Backup)
     {
-        var item = new WorkItem(Cluster, kind, Clock.GetUtcNow());
+        var item = new JobItem(Cluster, kind, Clock.GetUtcNow());
         Dispatcher.Started(item, item.DueAt);
         return item;
     }
 
-    public void End(WorkKind kind, ErrorCode? code = null, params IReadOnlyList<Finding> findings) =>
+    public void End(JobKind kind, ErrorCode? code = null, params IReadOnlyList<Finding> findings) =>
         End(kind, Clock.GetUtcNow(), code, findings);
 
     /// <summary>A backup commits its point and then fails. The retry will find it done and report nothing.</summary>
@@ -124,7 +124,7 @@ internal sealed class AlertFixture : IDisposable
         var due = Clock.GetUtcNow();
         await _points.PointAsync(new BytesSource("etcd", ("snapshot.db", [1, 2, 3])));
         Clock.Advance(TimeSpan.FromSeconds(1));
-        End(WorkKind.Backup, due, ErrorCode.Failed, []);
+        End(JobKind.Backup, due, ErrorCode.Failed, []);
     }
 
     public Task ManualBackupAsync() => _points.PointAsync(new BytesSource("etcd", ("snapshot.db", [1, 2, 3])));
@@ -159,8 +159,8 @@ internal sealed class AlertFixture : IDisposable
             CancellationToken.None
         );
         Clock.Advance(TimeSpan.FromSeconds(1));
-        End(WorkKind.Backup);
-        End(WorkKind.Prove, passed ? null : ErrorCode.Damaged);
+        End(JobKind.Backup);
+        End(JobKind.Prove, passed ? null : ErrorCode.Damaged);
     }
 
     public void Dispose()
@@ -181,11 +181,11 @@ internal sealed class AlertFixture : IDisposable
             )
         );
 
-    private void End(WorkKind kind, DateTimeOffset dueAt, ErrorCode? code, IReadOnlyList<Finding> findings)
+    private void End(JobKind kind, DateTimeOffset dueAt, ErrorCode? code, IReadOnlyList<Finding> findings)
     {
         var now = Clock.GetUtcNow();
-        var result = new WorkResult(code, code is null ? "done" : "it did not work", "look") { Findings = findings };
-        Dispatcher.Ended(new WorkOutcome(new WorkItem(Cluster, kind, dueAt), now, now, result));
+        var result = new JobResult(code, code is null ? "done" : "it did not work", "look") { Findings = findings };
+        Dispatcher.Ended(new JobOutcome(new JobItem(Cluster, kind, dueAt), now, now, result));
     }
 
     private AlertDispatcher Start()

@@ -16,7 +16,7 @@ public sealed class AlertStateTests : IDisposable
     public async Task A_restart_neither_repeats_an_alert_nor_loses_its_resolution()
     {
         await _fixture.GoodNightAsync();
-        _fixture.End(WorkKind.Backup, ErrorCode.Failed);
+        _fixture.End(JobKind.Backup, ErrorCode.Failed);
         await _fixture.RestartAsync();
         await _fixture.PassAsync(AlertFixture.Hour);
         await _fixture.RestartAsync();
@@ -25,7 +25,7 @@ public sealed class AlertStateTests : IDisposable
         Assert.Equal(["+work.backup-failed"], _fixture.Chat.Received);
 
         await _fixture.RestartAsync();
-        _fixture.End(WorkKind.Backup);
+        _fixture.End(JobKind.Backup);
         await _fixture.PassAsync(AlertFixture.Hour);
 
         Assert.Equal(["+work.backup-failed", "-work.backup-failed"], _fixture.Chat.Received);
@@ -102,9 +102,9 @@ public sealed class AlertStateTests : IDisposable
     public async Task An_alert_for_a_job_that_no_longer_runs_here_is_resolved_at_the_next_start_with_the_reason()
     {
         await _fixture.GoodNightAsync();
-        _fixture.End(WorkKind.Check, ErrorCode.Failed);
+        _fixture.End(JobKind.Check, ErrorCode.Failed);
         await _fixture.PassAsync(AlertFixture.Hour);
-        await _fixture.RestartAsync(without: WorkKind.Check);
+        await _fixture.RestartAsync(without: JobKind.Check);
         await _fixture.PassAsync(AlertFixture.Hour);
 
         Assert.Equal(["+work.check-failed", "-work.check-failed"], _fixture.Chat.Received);

@@ -13,7 +13,7 @@ public sealed class DeliveryTests : IDisposable
     {
         _fixture.Pager.IsBroken = true;
         await _fixture.GoodNightAsync();
-        _fixture.End(WorkKind.Backup, ErrorCode.Failed);
+        _fixture.End(JobKind.Backup, ErrorCode.Failed);
         await _fixture.PassAsync(3 * AlertFixture.Hour);
 
         Assert.Equal(["+work.backup-failed", "+alerts.channel-failing"], _fixture.Chat.Received);
@@ -35,9 +35,9 @@ public sealed class DeliveryTests : IDisposable
     {
         _fixture.Pager.IsRevoked = true;
         await _fixture.GoodNightAsync();
-        _fixture.End(WorkKind.Backup, ErrorCode.Failed);
+        _fixture.End(JobKind.Backup, ErrorCode.Failed);
         await _fixture.PassAsync(AlertFixture.Hour);
-        _fixture.End(WorkKind.Backup);
+        _fixture.End(JobKind.Backup);
         await _fixture.PassAsync(AlertFixture.Day);
 
         Assert.DoesNotContain("-alerts.channel-failing", _fixture.Chat.Received);
@@ -47,9 +47,9 @@ public sealed class DeliveryTests : IDisposable
     public async Task Alerts_recorded_while_the_service_stopped_during_a_delivery_are_sent_after_the_restart()
     {
         await _fixture.GoodNightAsync();
-        _fixture.End(WorkKind.Backup, ErrorCode.Failed);
+        _fixture.End(JobKind.Backup, ErrorCode.Failed);
         await _fixture.PassAsync(TimeSpan.FromMinutes(15));
-        _fixture.End(WorkKind.Check, ErrorCode.Failed);
+        _fixture.End(JobKind.Check, ErrorCode.Failed);
 
         await _fixture.RestartWithinTurnAsync();
         await _fixture.PassAsync(AlertFixture.Hour);
@@ -65,7 +65,7 @@ public sealed class DeliveryTests : IDisposable
         Assert.Equal(1, _fixture.Heartbeat.Beats);
 
         await _fixture.GoodNightAsync();
-        _fixture.End(WorkKind.Prove, ErrorCode.Failed);
+        _fixture.End(JobKind.Prove, ErrorCode.Failed);
         await _fixture.PassAsync(12 * AlertFixture.Hour);
         Assert.Equal(1, _fixture.Heartbeat.Beats);
 

@@ -65,7 +65,7 @@ public sealed class LossAlertTests
         foreach (var source in new[] { "etcd", "etcd", "mysql" })
         {
             fixture.End(
-                WorkKind.Backup,
+                JobKind.Backup,
                 ErrorCode.Degraded,
                 new Finding(Severity.Warning, "point.shrunk", source, "is empty")
             );
@@ -102,8 +102,8 @@ public sealed class LossAlertTests
     public void A_scheduled_backup_replaces_the_waiting_retry_of_an_earlier_one()
     {
         using var storage = QueueServices.InMemory();
-        var queue = new WorkQueue(new BackgroundJobClient(storage), storage, TimeProvider.System);
-        var first = new WorkItem(ClusterName.Parse("production"), WorkKind.Backup, DateTimeOffset.UtcNow.AddHours(-1));
+        var queue = new JobQueue(new BackgroundJobClient(storage), storage, TimeProvider.System);
+        var first = new JobItem(ClusterName.Parse("production"), JobKind.Backup, DateTimeOffset.UtcNow.AddHours(-1));
         queue.Add(first, TimeSpan.FromHours(1));
 
         Assert.False(queue.Add(first));

@@ -22,8 +22,8 @@ public sealed class OutageAlertTests : IDisposable
         for (var night = 0; night < 3; night++)
         {
             await _fixture.PassWithoutStoreAsync(AlertFixture.Day);
-            _fixture.End(WorkKind.Backup, ErrorCode.Failed);
-            _fixture.End(WorkKind.Prove, ErrorCode.Failed);
+            _fixture.End(JobKind.Backup, ErrorCode.Failed);
+            _fixture.End(JobKind.Prove, ErrorCode.Failed);
         }
 
         Assert.Equal(["+store.unreadable"], _fixture.Pager.Received);
@@ -67,7 +67,7 @@ public sealed class OutageAlertTests : IDisposable
         await _fixture.GoodNightAsync();
         await _fixture.PassWithoutStoreAsync(AlertFixture.Hour);
         await _fixture.PassAsync(AlertFixture.Hour);
-        _fixture.End(WorkKind.Backup, ErrorCode.Failed);
+        _fixture.End(JobKind.Backup, ErrorCode.Failed);
         await _fixture.PassAsync(AlertFixture.Hour);
         await _fixture.PassWithoutStoreAsync(AlertFixture.Hour);
         await _fixture.PassAsync(AlertFixture.Hour);
@@ -114,7 +114,7 @@ public sealed class OutageAlertTests : IDisposable
         await fixture.PassAsync(TimeSpan.FromMinutes(5));
 
         database.Fill();
-        fixture.End(WorkKind.Backup, ErrorCode.Failed);
+        fixture.End(JobKind.Backup, ErrorCode.Failed);
         await fixture.PassAsync(AlertFixture.Hour);
         database.ReleaseSpace();
         await fixture.PassAsync(2 * AlertFixture.Hour);
@@ -141,7 +141,7 @@ public sealed class OutageAlertTests : IDisposable
         using var fixture = new AlertFixture(database.ConnectionString);
         fixture.AddInstance();
         await fixture.GoodNightAsync();
-        fixture.End(WorkKind.Backup, ErrorCode.Failed);
+        fixture.End(JobKind.Backup, ErrorCode.Failed);
         await fixture.PassAsync(TimeSpan.FromMinutes(10));
         Assert.Empty(fixture.Chat.Received);
 
@@ -151,7 +151,7 @@ public sealed class OutageAlertTests : IDisposable
         Assert.Equal(["+work.backup-failed"], fixture.Chat.Received);
 
         fixture.KillFirst();
-        fixture.End(WorkKind.Backup);
+        fixture.End(JobKind.Backup);
         await fixture.PassAsync(AlertFixture.Hour);
         Assert.Equal(["+work.backup-failed", "-work.backup-failed"], fixture.Chat.Received);
 
@@ -160,7 +160,7 @@ public sealed class OutageAlertTests : IDisposable
         Assert.Equal(["+store.unreadable", "-store.unreadable"], fixture.Chat.Received.Skip(2));
 
         await database.DisposeAsync();
-        fixture.End(WorkKind.Check, ErrorCode.Failed);
+        fixture.End(JobKind.Check, ErrorCode.Failed);
         await fixture.PassAsync(AlertFixture.Hour);
         Assert.Equal(["+work.check-failed", "+work.database-away"], fixture.Chat.Received.Skip(4));
     }

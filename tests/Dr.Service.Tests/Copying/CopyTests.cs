@@ -42,7 +42,7 @@ public sealed class CopyTests : IDisposable
         await RunAsync(0, "copy", "production", "--to", "near");
         await using var service = await RunningService.StartAsync(_fixture.Programs, _fixture.Works);
 
-        await service.UntilAsync("the night is over", _ => service.Ended.Any(job => job.Item.Kind == WorkKind.Prune));
+        await service.UntilAsync("the night is over", _ => service.Ended.Any(job => job.Item.Kind == JobKind.Prune));
         var newest = (await _fixture.ListAsync())[0];
         await Waiting.UntilAsync(
             "the copy has only the new point, proven",

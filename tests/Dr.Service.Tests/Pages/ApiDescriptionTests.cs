@@ -121,11 +121,11 @@ public sealed class ApiDescriptionTests : IAsyncLifetime
         await points.DrillAsync(point);
         await _fixture.StartAsync();
         var now = points.Clock.GetUtcNow();
-        _fixture.Work.Begin(new WorkItem(point.Cluster, WorkKind.Verify, now), now).Report(new("etcd", default, "reads"));
+        _fixture.Work.Begin(new JobItem(point.Cluster, JobKind.Verify, now), now).Report(new("etcd", default, "reads"));
         foreach (var code in new ErrorCode?[] { null, ErrorCode.Failed })
         {
-            var result = new WorkResult(code, "it ended") { Point = code is null ? point.Id : null };
-            _fixture.Work.End(new WorkOutcome(new WorkItem(point.Cluster, WorkKind.Check, now), now, now, result));
+            var result = new JobResult(code, "it ended") { Point = code is null ? point.Id : null };
+            _fixture.Work.End(new JobOutcome(new JobItem(point.Cluster, JobKind.Check, now), now, now, result));
         }
 
         return point;

@@ -23,7 +23,7 @@ public sealed class ApiTests : IAsyncLifetime
         await points.ProveAsync(point);
         points.Clock.Advance(TimeSpan.FromHours(1));
         await _fixture.StartAsync();
-        _fixture.Work.Begin(new WorkItem(point.Cluster, WorkKind.Verify, default), points.Clock.GetUtcNow());
+        _fixture.Work.Begin(new JobItem(point.Cluster, JobKind.Verify, default), points.Clock.GetUtcNow());
 
         var cluster = (await GetAsync("/api/v1/clusters"))![0]!;
         var details = await GetAsync($"/api/v1/clusters/production/points/{point.Id}");

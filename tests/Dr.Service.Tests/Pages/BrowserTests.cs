@@ -54,8 +54,8 @@ public sealed class BrowserTests(Chromium chromium) : IClassFixture<Chromium>, I
         string[] withForms = ["/clusters/production", $"/clusters/production/points/{_point.Id}"];
         var finding = new Finding(Severity.Warning, "etcd.member-down", "etcd-2", "a member is down", "start `etcd`");
         var now = _lab.Programs.Points.Clock.GetUtcNow();
-        var result = new WorkResult(ErrorCode.Degraded, "a backup would be degraded") { Findings = [finding] };
-        _lab.Work.End(new WorkOutcome(new WorkItem(_point.Cluster, WorkKind.Check, now), now, now, result));
+        var result = new JobResult(ErrorCode.Degraded, "a backup would be degraded") { Findings = [finding] };
+        _lab.Work.End(new JobOutcome(new JobItem(_point.Cluster, JobKind.Check, now), now, now, result));
         foreach (var scheme in new[] { ColorScheme.Light, ColorScheme.Dark })
         {
             var page = await OpenAsync(scheme);
@@ -139,7 +139,7 @@ public sealed class BrowserTests(Chromium chromium) : IClassFixture<Chromium>, I
     [Fact, Slow]
     public async Task Job_progress_refreshes_automatically_and_a_stopped_service_is_shown()
     {
-        var item = new WorkItem(_point.Manifest.Cluster, WorkKind.Backup, default);
+        var item = new JobItem(_point.Manifest.Cluster, JobKind.Backup, default);
         var work = _lab.Work.Begin(item, _lab.Programs.Points.Clock.GetUtcNow());
         work.Report(new RunEvent("etcd/snapshot.db", RunEventKind.Progressed, "", 10, 100));
         var page = await OpenAsync(ColorScheme.Light);
@@ -167,7 +167,7 @@ public sealed class BrowserTests(Chromium chromium) : IClassFixture<Chromium>, I
         await using var lab = new PageFixture();
         await lab.StartAsync("login: {tokenFile: token, required: true}");
         // why: a page with a running job refreshes every three seconds
-        lab.Work.Begin(new WorkItem(_point.Manifest.Cluster, WorkKind.Backup, default), default);
+        lab.Work.Begin(new JobItem(_point.Manifest.Cluster, JobKind.Backup, default), default);
         var page = await OpenAsync(ColorScheme.Light);
         await page.GotoAsync(lab.Address.ToString());
         await TypeTokenAsync(page);

@@ -59,13 +59,13 @@ public sealed class FailedBackupTests : IAsyncLifetime
     public async Task Only_failures_of_backups_are_kept_with_retries_as_one_and_up_to_a_limit()
     {
         await _fixture.StartAsync();
-        var item = new WorkItem(_fixture.Programs.Points.Layout.Cluster, WorkKind.Backup, default);
+        var item = new JobItem(_fixture.Programs.Points.Layout.Cluster, JobKind.Backup, default);
         foreach (var code in new ErrorCode?[] { null, ErrorCode.Degraded, ErrorCode.Cancelled, ErrorCode.LeaseHeld })
         {
-            _fixture.Work.End(new WorkOutcome(item, default, default, new WorkResult(code, "other")));
+            _fixture.Work.End(new JobOutcome(item, default, default, new JobResult(code, "other")));
         }
 
-        _fixture.Work.End(new(item with { Kind = WorkKind.Prune }, default, default, new(ErrorCode.Failed, "other")));
+        _fixture.Work.End(new(item with { Kind = JobKind.Prune }, default, default, new(ErrorCode.Failed, "other")));
         _fixture.FailBackup("same");
         _fixture.FailBackup("same");
         Assert.Equal(1, Links(await ReadAsync(Cluster)));
@@ -123,7 +123,7 @@ public sealed class FailedBackupTests : IAsyncLifetime
         fixture.Reconfigure("state: state", "state: state\nservice: {listen: 'http://127.0.0.1:0'}");
         await using var service = await RunningService.StartWholeAsync(fixture);
 
-        service.Get<WorkQueue>().RunNow(fixture.Points.Layout.Cluster, WorkKind.Backup);
+        service.Get<JobQueue>().RunNow(fixture.Points.Layout.Cluster, JobKind.Backup);
 
         var file = fixture.PathOf("state/nights/failures/production.json");
         await service.UntilAsync("the backup failed", _ => File.Exists(file));

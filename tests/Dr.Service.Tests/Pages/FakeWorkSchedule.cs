@@ -3,27 +3,27 @@ using Dr.Service.Work;
 namespace Dr.Service.Tests.Pages;
 
 /// <summary>Records the requests. The real schedule has its own tests.</summary>
-internal sealed class FakeWorkSchedule : IWorkSchedule
+internal sealed class FakeWorkSchedule : IJobSchedule
 {
     public List<string> Orders { get; } = [];
 
-    public IReadOnlyList<WorkKind> Kinds { get; } = [WorkKind.Backup, WorkKind.Prove];
+    public IReadOnlyList<JobKind> Kinds { get; } = [JobKind.Backup, JobKind.Prove];
 
-    private WorkPause? Pause { get; set; }
+    private JobPause? Pause { get; set; }
 
-    public IReadOnlyList<WorkItem> Next(ClusterName cluster) =>
-        [new(cluster, WorkKind.Backup, new DateTimeOffset(2026, 11, 23, 2, 0, 0, TimeSpan.Zero))];
+    public IReadOnlyList<JobItem> Next(ClusterName cluster) =>
+        [new(cluster, JobKind.Backup, new DateTimeOffset(2026, 11, 23, 2, 0, 0, TimeSpan.Zero))];
 
-    public WorkPause? PauseOf(ClusterName cluster) => Pause;
+    public JobPause? PauseOf(ClusterName cluster) => Pause;
 
-    public Task<WorkPause?> FindPauseAsync(ClusterName cluster, CancellationToken cancellationToken) =>
+    public Task<JobPause?> FindPauseAsync(ClusterName cluster, CancellationToken cancellationToken) =>
         Task.FromResult(Pause);
 
-    public void RunNow(ClusterName cluster, WorkKind kind) => Orders.Add($"{kind} of {cluster}");
+    public void RunNow(ClusterName cluster, JobKind kind) => Orders.Add($"{kind} of {cluster}");
 
     public Task PauseAsync(ClusterName cluster, string who, CancellationToken cancellationToken)
     {
-        Pause = new WorkPause(who, new DateTimeOffset(2026, 11, 22, 9, 0, 0, TimeSpan.Zero));
+        Pause = new JobPause(who, new DateTimeOffset(2026, 11, 22, 9, 0, 0, TimeSpan.Zero));
         Orders.Add($"pause of {cluster}");
         return Task.CompletedTask;
     }

@@ -31,7 +31,7 @@ internal sealed class PageFixture : IAsyncDisposable
 
     public Uri Address => new(_host!.Urls.Single());
 
-    public WorkBoard Work => _host!.Services.GetRequiredService<WorkBoard>();
+    public JobTracker Work => _host!.Services.GetRequiredService<JobTracker>();
 
     public AlertDispatcher Dispatcher => _host!.Services.GetRequiredService<AlertDispatcher>();
 
@@ -53,10 +53,10 @@ internal sealed class PageFixture : IAsyncDisposable
             .Services.AddSingleton(configuration)
             .AddSingleton(Unattended.At(Programs.Folder, Programs.Points.Clock))
             .AddSingleton<TimeProvider>(Programs.Points.Clock)
-            .AddSingleton<WorkBoard>()
-            .AddSingleton<WorkRegistry>()
-            .AddSingleton<WorkCapabilities>()
-            .AddSingleton<IWorkSchedule>(Schedule)
+            .AddSingleton<JobTracker>()
+            .AddSingleton<JobRegistry>()
+            .AddSingleton<JobCapabilities>()
+            .AddSingleton<IJobSchedule>(Schedule)
             .AddSingleton<HoldOperations>()
             .AddWatching()
             .AddAlerts(database: null);
@@ -90,10 +90,10 @@ internal sealed class PageFixture : IAsyncDisposable
     public void FailBackup(string cause, params RunEvent[] steps)
     {
         var clock = Programs.Points.Clock;
-        var work = Work.Begin(new(Programs.Points.Layout.Cluster, WorkKind.Backup, default), clock.GetUtcNow());
+        var work = Work.Begin(new(Programs.Points.Layout.Cluster, JobKind.Backup, default), clock.GetUtcNow());
         Array.ForEach(steps, work.Report);
-        var result = new WorkResult(ErrorCode.Failed, cause, "run `dr-service check`");
-        Work.End(new WorkOutcome(work.Item, work.StartedAt, clock.GetUtcNow(), result));
+        var result = new JobResult(ErrorCode.Failed, cause, "run `dr-service check`");
+        Work.End(new JobOutcome(work.Item, work.StartedAt, clock.GetUtcNow(), result));
         clock.Advance(TimeSpan.FromSeconds(1));
     }
 

@@ -120,13 +120,13 @@ public sealed partial class PageTests : IAsyncLifetime
         var point = await PointAsync(new Finding(Severity.Critical, "etcd.alarm", Evil, Evil, $"`{Evil}`"));
         await _fixture.Programs.Points.ProveAsync(point, new Finding(Severity.Critical, "etcd.hash", Evil, Evil, Evil));
         await _fixture.StartAsync();
-        var item = new WorkItem(point.Cluster, WorkKind.Backup, default);
+        var item = new JobItem(point.Cluster, JobKind.Backup, default);
         _fixture.Work.Begin(item, default).Report(new(Evil, Runs.RunEventKind.Started, Evil));
         _fixture.Work.End(
             new(
                 item with
                 {
-                    Kind = WorkKind.Check,
+                    Kind = JobKind.Check,
                 },
                 default,
                 default,

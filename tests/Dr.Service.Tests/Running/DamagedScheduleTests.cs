@@ -50,7 +50,7 @@ public sealed class DamagedScheduleTests : IDisposable
     public async Task A_file_with_tables_of_an_older_version_is_set_aside_and_a_new_one_is_used()
     {
         _fixture.Programs.Reconfigure("check: never", "check: '* * * * * ?'");
-        var check = new ScriptedWork(WorkKind.Check, (_, _) => Task.CompletedTask);
+        var check = new ScriptedWork(JobKind.Check, (_, _) => Task.CompletedTask);
         await (await RunningService.StartAsync(_fixture.Programs, check)).DisposeAsync();
         var path = _fixture.Programs.PathOf("state/schedule.db");
         await using (var file = new SqliteConnection($"Data Source={path};Pooling=False"))
@@ -72,7 +72,7 @@ public sealed class DamagedScheduleTests : IDisposable
     public async Task A_file_deleted_under_a_running_service_is_recreated_and_lost_pauses_are_reported()
     {
         _fixture.Programs.Reconfigure("check: never", "check: '* * * * * ?'");
-        var check = new ScriptedWork(WorkKind.Check, (_, _) => Task.CompletedTask);
+        var check = new ScriptedWork(JobKind.Check, (_, _) => Task.CompletedTask);
         await using var service = await RunningService.StartAsync(_fixture.Programs, check);
         await service.UntilAsync("the schedule is at work", _ => service.Ended.Count > 0);
 
@@ -100,11 +100,11 @@ public sealed class DamagedScheduleTests : IDisposable
         await using var service = await RunningService.StartAsync(
             _fixture.Programs,
             _fixture.Works[0],
-            new ScriptedWork(WorkKind.Check, (_, _) => Task.CompletedTask),
-            new ScriptedWork(WorkKind.Prune, (_, token) => WriteAsync(Path.Combine(state, "scratch"), token))
+            new ScriptedWork(JobKind.Check, (_, _) => Task.CompletedTask),
+            new ScriptedWork(JobKind.Prune, (_, token) => WriteAsync(Path.Combine(state, "scratch"), token))
         );
         var (cluster, dispatcher) = (service.Get<DrConfiguration>().Clusters[0], service.Get<AlertDispatcher>());
-        await service.UntilAsync("there is a point", _ => Ended(WorkKind.Backup).Count == 1);
+        await service.UntilAsync("there is a point", _ => Ended(JobKind.Backup).Count == 1);
         await service.Get<ProtectionBoard>().RefreshAsync(cluster, CancellationToken.None);
 
         var ballast = Fill(state);
@@ -113,10 +113,10 @@ public sealed class DamagedScheduleTests : IDisposable
             var point = Assert.Single(await _fixture.ListAsync());
             await _fixture.Points.Store.DeleteAsync(_fixture.Points.Layout.Manifest(point), CancellationToken.None);
             await service.Get<ProtectionBoard>().RefreshAsync(cluster, CancellationToken.None);
-            service.Get<WorkQueue>().RunNow(cluster.Name, WorkKind.Prune);
-            await service.UntilAsync("a backup takes place all the same", _ => Ended(WorkKind.Backup).Count == 2);
-            await service.UntilAsync("what needs room has failed", _ => Ended(WorkKind.Prune).Count > 0);
-            Assert.Contains("free space", Ended(WorkKind.Prune)[0].Result.Hint, StringComparison.Ordinal);
+            service.Get<JobQueue>().RunNow(cluster.Name, JobKind.Prune);
+            await service.UntilAsync("a backup takes place all the same", _ => Ended(JobKind.Backup).Count == 2);
+            await service.UntilAsync("what needs room has failed", _ => Ended(JobKind.Prune).Count > 0);
+            Assert.Contains("free space", Ended(JobKind.Prune)[0].Result.Hint, StringComparison.Ordinal);
             Assert.True(await IsReportedAsync());
             var refusal = await Assert.ThrowsAsync<DrException>(PauseAsync);
             Assert.Contains("full", refusal.Message, StringComparison.Ordinal);
@@ -127,17 +127,17 @@ public sealed class DamagedScheduleTests : IDisposable
             File.Delete(ballast);
         }
 
-        service.Get<WorkQueue>().RunNow(cluster.Name, WorkKind.Prune);
-        var before = Ended(WorkKind.Check).Count;
-        await service.UntilAsync("the schedule goes on", _ => Ended(WorkKind.Check).Count > before + 1);
-        await service.UntilAsync("what failed is done", _ => Ended(WorkKind.Prune)[^1].Result.Code is null);
+        service.Get<JobQueue>().RunNow(cluster.Name, JobKind.Prune);
+        var before = Ended(JobKind.Check).Count;
+        await service.UntilAsync("the schedule goes on", _ => Ended(JobKind.Check).Count > before + 1);
+        await service.UntilAsync("what failed is done", _ => Ended(JobKind.Prune)[^1].Result.Code is null);
         await PauseAsync();
         Assert.False(await IsReportedAsync());
         Assert.Single(await _fixture.ListAsync());
 
-        List<WorkOutcome> Ended(WorkKind kind) => [.. service.Ended.Where(outcome => outcome.Item.Kind == kind)];
+        List<JobOutcome> Ended(JobKind kind) => [.. service.Ended.Where(outcome => outcome.Item.Kind == kind)];
 
-        Task PauseAsync() => service.Get<IWorkSchedule>().PauseAsync(cluster.Name, "somebody", CancellationToken.None);
+        Task PauseAsync() => service.Get<IJobSchedule>().PauseAsync(cluster.Name, "somebody", CancellationToken.None);
 
         async Task<bool> IsReportedAsync()
         {

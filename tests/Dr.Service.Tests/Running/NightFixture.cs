@@ -25,10 +25,10 @@ internal sealed class NightFixture : IDisposable
         );
         Works =
         [
-            new ScriptedWork(WorkKind.Backup, (_, token) => BackupAsync(TimeProvider.System, token)),
-            new ScriptedWork(WorkKind.Verify, (_, token) => ProveAsync(ProofLevel.Opened, token)),
-            new ScriptedWork(WorkKind.Prove, (_, token) => ProveAsync(ProofLevel.Proven, token)),
-            new ScriptedWork(WorkKind.Prune, (_, _) => Task.CompletedTask),
+            new ScriptedWork(JobKind.Backup, (_, token) => BackupAsync(TimeProvider.System, token)),
+            new ScriptedWork(JobKind.Verify, (_, token) => ProveAsync(ProofLevel.Opened, token)),
+            new ScriptedWork(JobKind.Prove, (_, token) => ProveAsync(ProofLevel.Proven, token)),
+            new ScriptedWork(JobKind.Prune, (_, _) => Task.CompletedTask),
         ];
     }
 
@@ -37,7 +37,7 @@ internal sealed class NightFixture : IDisposable
     public PointFixture Points => Programs.Points;
 
     /// <summary>All jobs of a night, in order.</summary>
-    public IClusterWork[] Works { get; }
+    public IClusterJob[] Works { get; }
 
     /// <summary>What the service last read from the store.</summary>
     public ClusterProtection? SeenBy(RunningService service) =>

@@ -22,7 +22,7 @@ public sealed class NightTests : IDisposable
         await _fixture.BackupAsync(new FakeTimeProvider(DateTimeOffset.UtcNow.AddDays(-3)), CancellationToken.None);
         await _fixture.ProveAsync(ProofLevel.Opened, CancellationToken.None);
         await _fixture.ProveAsync(ProofLevel.Proven, CancellationToken.None);
-        WorkKind[] all = [WorkKind.Backup, WorkKind.Verify, WorkKind.Prove, WorkKind.Prune];
+        JobKind[] all = [JobKind.Backup, JobKind.Verify, JobKind.Prove, JobKind.Prune];
 
         using var log = new StringWriter();
         await using (var service = await RunningService.StartAsync(_fixture.Programs, log, _fixture.Works))
@@ -43,10 +43,10 @@ public sealed class NightTests : IDisposable
         await using (var next = await RunningService.StartAsync(_fixture.Programs, _fixture.Works))
         {
             await next.UntilAsync("it has read the store", service => _fixture.SeenBy(service) is not null);
-            next.Get<WorkQueue>().RunNow(_fixture.Points.Layout.Cluster, WorkKind.Prune);
+            next.Get<JobQueue>().RunNow(_fixture.Points.Layout.Cluster, JobKind.Prune);
             await next.UntilAsync("it does what it is told", service => service.Ended.Count > 0);
 
-            Assert.Equal([WorkKind.Prune], next.Ended.Select(outcome => outcome.Item.Kind));
+            Assert.Equal([JobKind.Prune], next.Ended.Select(outcome => outcome.Item.Kind));
             Assert.Equal(point, (await _fixture.ListAsync())[0]);
         }
 
@@ -63,7 +63,7 @@ public sealed class NightTests : IDisposable
         );
         await _fixture.BackupAsync(new FakeTimeProvider(DateTimeOffset.UtcNow.AddDays(-3)), CancellationToken.None);
         var point = await _fixture.Points.Catalog.OpenAsync((await _fixture.ListAsync())[0], CancellationToken.None);
-        var drill = new ScriptedWork(WorkKind.Drill, (_, _) => _fixture.Points.DrillAsync(point, DateTimeOffset.UtcNow));
+        var drill = new ScriptedWork(JobKind.Drill, (_, _) => _fixture.Points.DrillAsync(point, DateTimeOffset.UtcNow));
 
         await using (var service = await RunningService.StartAsync(_fixture.Programs, [.. _fixture.Works, drill]))
         {
@@ -77,12 +77,12 @@ public sealed class NightTests : IDisposable
         Directory.Delete(_fixture.Programs.PathOf("state"), recursive: true);
         await using var next = await RunningService.StartAsync(_fixture.Programs, [.. _fixture.Works, drill]);
         await next.UntilAsync("it has read the store", service => _fixture.SeenBy(service) is not null);
-        next.Get<WorkQueue>().RunNow(_fixture.Points.Layout.Cluster, WorkKind.Prune);
+        next.Get<JobQueue>().RunNow(_fixture.Points.Layout.Cluster, JobKind.Prune);
         await next.UntilAsync("it does what it is told", service => service.Ended.Count > 0);
         Assert.Equal(0, Drills(next));
 
         static int Drills(RunningService service) =>
-            service.Ended.Count(outcome => outcome.Item.Kind == WorkKind.Drill);
+            service.Ended.Count(outcome => outcome.Item.Kind == JobKind.Drill);
     }
 
     [Fact]
@@ -90,26 +90,26 @@ public sealed class NightTests : IDisposable
     {
         _fixture.Programs.Reconfigure("drill: never", "drill: never, prune: '* * * * * ?'");
         await using var service = await RunningService.StartAsync(_fixture.Programs, _fixture.Works);
-        await service.UntilAsync("a proof has ended", _ => DueTimes(WorkKind.Prove).Any());
+        await service.UntilAsync("a proof has ended", _ => DueTimes(JobKind.Prove).Any());
         var proven = DateTimeOffset.UtcNow;
 
-        await service.UntilAsync("a later prune has ended", _ => DueTimes(WorkKind.Prune).Any(due => due > proven));
+        await service.UntilAsync("a later prune has ended", _ => DueTimes(JobKind.Prune).Any(due => due > proven));
 
         // why: scheduled times are whole seconds, and a proof ends at any time
-        Assert.All(DueTimes(WorkKind.Prune), due => Assert.Equal(0, due.Ticks % TimeSpan.TicksPerSecond));
+        Assert.All(DueTimes(JobKind.Prune), due => Assert.Equal(0, due.Ticks % TimeSpan.TicksPerSecond));
 
-        IEnumerable<DateTimeOffset> DueTimes(WorkKind kind) =>
+        IEnumerable<DateTimeOffset> DueTimes(JobKind kind) =>
             service.Ended.Where(outcome => outcome.Item.Kind == kind).Select(outcome => outcome.Item.DueAt);
     }
 
     [Fact]
     public async Task An_inconclusive_proof_is_not_retried_all_day()
     {
-        _fixture.Works[2] = new ScriptedWork(WorkKind.Prove, (_, _) => Task.CompletedTask);
+        _fixture.Works[2] = new ScriptedWork(JobKind.Prove, (_, _) => Task.CompletedTask);
         await using var service = await RunningService.StartAsync(_fixture.Programs, _fixture.Works);
         await service.UntilAsync("the night is over", service => service.Ended.Count >= _fixture.Works.Length);
-        var proof = Assert.Single(service.Ended, outcome => outcome.Item.Kind == WorkKind.Prove).Item;
-        var queue = service.Get<WorkQueue>();
+        var proof = Assert.Single(service.Ended, outcome => outcome.Item.Kind == JobKind.Prove).Item;
+        var queue = service.Get<JobQueue>();
 
         Assert.False(queue.Add(proof));
         Assert.True(queue.Add(proof with { DueAt = proof.DueAt.AddSeconds(1) }));
@@ -120,7 +120,7 @@ public sealed class NightTests : IDisposable
     {
         var started = new TaskCompletionSource();
         var endless = new ScriptedWork(
-            WorkKind.Backup,
+            JobKind.Backup,
             (_, token) =>
             {
                 started.TrySetResult();
@@ -128,7 +128,7 @@ public sealed class NightTests : IDisposable
             }
         );
         var service = await RunningService.StartAsync(_fixture.Programs, endless);
-        var board = service.Get<WorkBoard>();
+        var board = service.Get<JobTracker>();
         await started.Task.WaitAsync(Waiting.WaitTimeout);
         await service.DisposeAsync();
         Assert.Empty(board.Ended);
@@ -148,7 +148,7 @@ public sealed class NightTests : IDisposable
         script.On(StoreVerb.Put, about: "snapshot.db").HoldUntil(gate.Task);
         var store = new FaultyObjectStore(_fixture.Points.Store, script);
         var backup = new ScriptedWork(
-            WorkKind.Backup,
+            JobKind.Backup,
             (_, token) => _fixture.BackupAsync(TimeProvider.System, token, store)
         );
         await using var one = await RunningService.StartAsync(_fixture.Programs, backup);

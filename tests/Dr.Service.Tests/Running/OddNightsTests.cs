@@ -38,8 +38,8 @@ public sealed class OddNightsTests : IAsyncDisposable
             await PassToAsync(night.AddHours(1));
         }
 
-        Assert.Equal(nights, Done(WorkKind.Backup));
-        Assert.Equal(nights, Done(WorkKind.Check));
+        Assert.Equal(nights, Done(JobKind.Backup));
+        Assert.Equal(nights, Done(JobKind.Check));
     }
 
     [Fact]
@@ -55,8 +55,8 @@ public sealed class OddNightsTests : IAsyncDisposable
         await PassToAsync(next);
 
         await AwaitWorkAsync(next);
-        Assert.Equal([next], Done(WorkKind.Backup));
-        Assert.Equal([next], Done(WorkKind.Check));
+        Assert.Equal([next], Done(JobKind.Backup));
+        Assert.Equal([next], Done(JobKind.Check));
     }
 
     public ValueTask DisposeAsync() => _lab.DisposeAsync();
@@ -70,8 +70,8 @@ public sealed class OddNightsTests : IAsyncDisposable
             $"schedule: {{backup: 30 2 * * *, check: 30 2 * * *, drill: never, {policy}}}\n",
             works:
             [
-                new ScriptedWork(WorkKind.Backup, (_, _) => _lab.PointAsync()),
-                new ScriptedWork(WorkKind.Check, (_, _) => Task.CompletedTask),
+                new ScriptedWork(JobKind.Backup, (_, _) => _lab.PointAsync()),
+                new ScriptedWork(JobKind.Check, (_, _) => Task.CompletedTask),
             ]
         );
     }
@@ -86,7 +86,7 @@ public sealed class OddNightsTests : IAsyncDisposable
     private async Task AwaitTriggersAsync(DateTimeOffset next)
     {
         var scheduler = await Get<ISchedulerFactory>().GetScheduler(CancellationToken.None);
-        foreach (var kind in new[] { WorkKind.Backup, WorkKind.Check })
+        foreach (var kind in new[] { JobKind.Backup, JobKind.Check })
         {
             var key = new TriggerKey($"{kind}", $"{Cluster.Name}");
             await UntilAsync(
@@ -97,8 +97,8 @@ public sealed class OddNightsTests : IAsyncDisposable
     }
 
     /// <summary>When each job of that kind was due, oldest first.</summary>
-    private List<DateTimeOffset> Done(WorkKind kind) =>
-        [.. Get<WorkBoard>().Ended.Where(outcome => outcome.Item.Kind == kind).Select(outcome => outcome.Item.DueAt).Reverse()];
+    private List<DateTimeOffset> Done(JobKind kind) =>
+        [.. Get<JobTracker>().Ended.Where(outcome => outcome.Item.Kind == kind).Select(outcome => outcome.Item.DueAt).Reverse()];
 
     private T Get<T>()
         where T : notnull => _lab.Host.Services.GetRequiredService<T>();
@@ -107,7 +107,7 @@ public sealed class OddNightsTests : IAsyncDisposable
     {
         await UntilAsync(
             $"backup and check of {due:u} were done",
-            () => Task.FromResult(Done(WorkKind.Backup).Intersect(Done(WorkKind.Check)).Contains(due))
+            () => Task.FromResult(Done(JobKind.Backup).Intersect(Done(JobKind.Check)).Contains(due))
         );
         // why: trigger and reconciler may both have queued the backup. The second one queries the store, and would mistake the next
         // clock jump for a hanging store

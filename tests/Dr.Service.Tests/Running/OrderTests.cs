@@ -29,10 +29,10 @@ public sealed class OrderTests : IDisposable
     public async Task Backup_hold_and_pause_requests_need_the_token()
     {
         var backup = new ScriptedWork(
-            WorkKind.Backup,
+            JobKind.Backup,
             (_, _) => _fixture.Points.PointAsync(new BytesSource("etcd", ("etcd/snapshot.db", [1, 2, 3])))
         );
-        var check = new ScriptedWork(WorkKind.Check, (_, _) => Task.CompletedTask);
+        var check = new ScriptedWork(JobKind.Check, (_, _) => Task.CompletedTask);
         await using var service = await RunningService.StartAsync(_fixture, backup, check);
 
         await OrderAsync("work", HttpStatusCode.Accepted, new { kind = "backup" });
@@ -72,8 +72,8 @@ public sealed class OrderTests : IDisposable
         async Task<IEnumerable<string>> HoldsAsync() =>
             (await _fixture.Points.Catalog.ReadHoldsAsync(CancellationToken.None))[point.Id].Select(hold => hold.Because);
 
-        Task<WorkPause?> PauseAsync() =>
-            service.Get<IWorkSchedule>().FindPauseAsync(point.Cluster, CancellationToken.None);
+        Task<JobPause?> PauseAsync() =>
+            service.Get<IJobSchedule>().FindPauseAsync(point.Cluster, CancellationToken.None);
 
         async Task<JsonNode> ReadAsync(string path) => JsonNode.Parse(await service.ReadPageAsync(path))!;
 

@@ -23,7 +23,7 @@ public sealed class PauseTests : IDisposable
     {
         var cluster = ClusterName.Parse("production");
         RunningService.Configure(_fixture, "backup: never, check: '* * * * * ?', drill: never", [cluster]);
-        var check = new ScriptedWork(WorkKind.Check, (_, _) => Task.CompletedTask);
+        var check = new ScriptedWork(JobKind.Check, (_, _) => Task.CompletedTask);
         await using (var service = await RunningService.StartAsync(_fixture, check))
         {
             await service.UntilAsync("two times have come", _ => service.Ended.Count >= 2);
@@ -33,7 +33,7 @@ public sealed class PauseTests : IDisposable
         await using var next = await RunningService.StartAsync(_fixture, check);
         var pauses = next.Get<Pauses>();
         Assert.Equal("somebody", (await pauses.FindAsync(cluster, CancellationToken.None))?.Who);
-        next.Get<WorkQueue>().RunNow(cluster, WorkKind.Check);
+        next.Get<JobQueue>().RunNow(cluster, JobKind.Check);
         await next.UntilAsync("what somebody wants is done all the same", _ => next.Ended.Count > 0);
         Assert.Single(next.Ended);
 
@@ -50,7 +50,7 @@ public sealed class PauseTests : IDisposable
         // why: a service without job handlers starts no job before the pause
         await using (var idle = await RunningService.StartAsync(fixture.Programs))
         {
-            await idle.Get<IWorkSchedule>().PauseAsync(cluster, "somebody", CancellationToken.None);
+            await idle.Get<IJobSchedule>().PauseAsync(cluster, "somebody", CancellationToken.None);
         }
 
         await using (var early = await StartAsync())
@@ -63,7 +63,7 @@ public sealed class PauseTests : IDisposable
         Assert.Contains("somebody", Assert.Single(await InspectAsync(service)).Message, StringComparison.Ordinal);
         Assert.Empty(service.Ended);
 
-        await service.Get<IWorkSchedule>().ResumeAsync(cluster, CancellationToken.None);
+        await service.Get<IJobSchedule>().ResumeAsync(cluster, CancellationToken.None);
         Assert.Empty(await InspectAsync(service));
         await service.UntilAsync("the backup is made", running => running.Ended.Count > 0);
 
@@ -81,18 +81,18 @@ public sealed class PauseTests : IDisposable
         var (busy, paused) = (ClusterName.Parse("busy"), ClusterName.Parse("paused"));
         RunningService.Configure(_fixture, "backup: never, drill: never", [busy, paused]);
         var gate = new TaskCompletionSource();
-        var check = new ScriptedWork(WorkKind.Check, (_, token) => gate.Task.WaitAsync(token));
+        var check = new ScriptedWork(JobKind.Check, (_, token) => gate.Task.WaitAsync(token));
         await using var service = await RunningService.StartAsync(_fixture, check);
-        var (queue, schedule) = (service.Get<WorkQueue>(), service.Get<IWorkSchedule>());
-        queue.RunNow(busy, WorkKind.Check);
-        await service.UntilAsync("one is at work", _ => service.Get<WorkBoard>().Running.Count == 1);
-        queue.Add(new WorkItem(paused, WorkKind.Check, DateTimeOffset.UtcNow));
+        var (queue, schedule) = (service.Get<JobQueue>(), service.Get<IJobSchedule>());
+        queue.RunNow(busy, JobKind.Check);
+        await service.UntilAsync("one is at work", _ => service.Get<JobTracker>().Running.Count == 1);
+        queue.Add(new JobItem(paused, JobKind.Check, DateTimeOffset.UtcNow));
         Assert.NotEmpty(schedule.Next(paused));
 
         await schedule.PauseAsync(paused, "somebody", CancellationToken.None);
         Assert.Empty(schedule.Next(paused));
         gate.SetResult();
-        await service.UntilAsync("it is done", _ => queue.RunNow(busy, WorkKind.Check));
+        await service.UntilAsync("it is done", _ => queue.RunNow(busy, JobKind.Check));
         await service.UntilAsync("another one is done", _ => service.Ended.Count == 2);
         Assert.All(service.Ended, outcome => Assert.Equal(busy, outcome.Item.Cluster));
 
@@ -106,9 +106,9 @@ public sealed class PauseTests : IDisposable
         var cluster = ClusterName.Parse("production");
         RunningService.Configure(_fixture, "backup: never, drill: never", [cluster]);
         var (gate, attempts) = (new TaskCompletionSource(), 0);
-        var check = new ScriptedWork(WorkKind.Check, (_, _) => Task.CompletedTask);
+        var check = new ScriptedWork(JobKind.Check, (_, _) => Task.CompletedTask);
         var prove = new ScriptedWork(
-            WorkKind.Prove,
+            JobKind.Prove,
             async (_, token) =>
             {
                 await gate.Task.WaitAsync(token);
@@ -119,10 +119,10 @@ public sealed class PauseTests : IDisposable
             }
         );
         await using var service = await RunningService.StartAsync(_fixture, check, prove);
-        var (queue, schedule) = (service.Get<WorkQueue>(), service.Get<IWorkSchedule>());
-        var proof = new WorkItem(cluster, WorkKind.Prove, DateTimeOffset.UtcNow);
+        var (queue, schedule) = (service.Get<JobQueue>(), service.Get<IJobSchedule>());
+        var proof = new JobItem(cluster, JobKind.Prove, DateTimeOffset.UtcNow);
         Assert.True(queue.Add(proof));
-        await service.UntilAsync("it is at work", _ => service.Get<WorkBoard>().Running.Count == 1);
+        await service.UntilAsync("it is at work", _ => service.Get<JobTracker>().Running.Count == 1);
 
         await schedule.PauseAsync(cluster, "somebody", CancellationToken.None);
         gate.SetResult();
@@ -136,7 +136,7 @@ public sealed class PauseTests : IDisposable
         Assert.True(queue.Add(proof));
         await service.UntilAsync("it is done, and what else was missed is looked for", _ => Done().Count() == 2);
 
-        IEnumerable<WorkKind> Done() =>
+        IEnumerable<JobKind> Done() =>
             service.Ended.Where(outcome => outcome.Result.Code is null).Select(outcome => outcome.Item.Kind).Distinct();
     }
 
@@ -146,15 +146,15 @@ public sealed class PauseTests : IDisposable
         var (busy, paused) = (ClusterName.Parse("busy"), ClusterName.Parse("paused"));
         RunningService.Configure(_fixture, "backup: never, drill: never", [busy, paused]);
         var gate = new TaskCompletionSource();
-        var check = new ScriptedWork(WorkKind.Check, (_, token) => gate.Task.WaitAsync(token));
+        var check = new ScriptedWork(JobKind.Check, (_, token) => gate.Task.WaitAsync(token));
         await using var service = await RunningService.StartAsync(_fixture, check);
-        service.Get<WorkQueue>().RunNow(busy, WorkKind.Check);
-        await service.UntilAsync("one is at work", _ => service.Get<WorkBoard>().Running.Count == 1);
+        service.Get<JobQueue>().RunNow(busy, JobKind.Check);
+        await service.UntilAsync("one is at work", _ => service.Get<JobTracker>().Running.Count == 1);
 
         // as the spare queue does after an outage of the shared database
         var job = ActivatorUtilities.CreateInstance<WorkJob>(service.Get<IServiceProvider>());
         var dueAt = DateTimeOffset.UtcNow.AddHours(-1);
-        var other = job.DoAsync($"{WorkKind.Check}", $"{paused}", dueAt, CancellationToken.None);
+        var other = job.DoAsync($"{JobKind.Check}", $"{paused}", dueAt, CancellationToken.None);
         await service.Get<Pauses>().BeginAsync(paused, "somebody", CancellationToken.None);
         gate.SetResult();
 

@@ -26,7 +26,7 @@ public sealed class QueueTests : IDisposable
         // none ends before all three concurrent jobs have started, so the next three start after them in any thread order
         var threes = clusters.Chunk(3).Select(_ => new TaskCompletionSource()).ToList();
         var check = new ScriptedWork(
-            WorkKind.Check,
+            JobKind.Check,
             async (cluster, _) =>
             {
                 var here = Interlocked.Increment(ref now);
@@ -42,14 +42,14 @@ public sealed class QueueTests : IDisposable
                 Interlocked.Decrement(ref now);
             }
         );
-        var endless = new ScriptedWork(WorkKind.Prove, (_, token) => Task.Delay(Timeout.InfiniteTimeSpan, token));
-        var verify = new ScriptedWork(WorkKind.Verify, (_, _) => Task.CompletedTask);
+        var endless = new ScriptedWork(JobKind.Prove, (_, token) => Task.Delay(Timeout.InfiniteTimeSpan, token));
+        var verify = new ScriptedWork(JobKind.Verify, (_, _) => Task.CompletedTask);
         await using var service = await RunningService.StartAsync(_fixture, check, verify, endless);
-        var queue = service.Get<WorkQueue>();
+        var queue = service.Get<JobQueue>();
 
-        clusters.ForEach(cluster => queue.RunNow(cluster, WorkKind.Prove));
-        Assert.All(clusters, cluster => Assert.True(queue.RunNow(cluster, WorkKind.Check)));
-        Assert.All(clusters, cluster => Assert.True(queue.RunNow(cluster, WorkKind.Verify)));
+        clusters.ForEach(cluster => queue.RunNow(cluster, JobKind.Prove));
+        Assert.All(clusters, cluster => Assert.True(queue.RunNow(cluster, JobKind.Check)));
+        Assert.All(clusters, cluster => Assert.True(queue.RunNow(cluster, JobKind.Verify)));
         await service.UntilAsync(
             "every cluster was checked and verified",
             _ => service.Ended.Count == 2 * clusters.Count
@@ -72,7 +72,7 @@ public sealed class QueueTests : IDisposable
         );
         var seen = new ConcurrentDictionary<ClusterName, bool>();
         var work = new ScriptedWork(
-            WorkKind.Check,
+            JobKind.Check,
             (cluster, _) =>
                 !seen.TryAdd(cluster, true) ? Task.CompletedTask
                 : cluster == held ? throw new LeaseHeldException("another run is at work", "wait")
@@ -83,11 +83,11 @@ public sealed class QueueTests : IDisposable
                 )
         );
         await using var service = await RunningService.StartAsync(_fixture, work);
-        var vain = new WorkItem(keyless, WorkKind.Check, DateTimeOffset.UtcNow);
+        var vain = new JobItem(keyless, JobKind.Check, DateTimeOffset.UtcNow);
 
-        Assert.True(service.Get<WorkQueue>().Add(vain));
-        service.Get<WorkQueue>().RunNow(failing, WorkKind.Check);
-        service.Get<WorkQueue>().RunNow(held, WorkKind.Check);
+        Assert.True(service.Get<JobQueue>().Add(vain));
+        service.Get<JobQueue>().RunNow(failing, JobKind.Check);
+        service.Get<JobQueue>().RunNow(held, JobKind.Check);
         await service.UntilAsync(
             "both are done",
             _ => service.Ended.Count(outcome => outcome.Result.Code is null) == 2
@@ -96,8 +96,8 @@ public sealed class QueueTests : IDisposable
         Assert.Equal([ErrorCode.Failed, null], CodesOf(failing));
         Assert.Equal([null], CodesOf(held));
         Assert.Equal([ErrorCode.KeyMissing], CodesOf(keyless));
-        Assert.False(service.Get<WorkQueue>().Add(vain));
-        Assert.True(service.Get<WorkQueue>().Add(vain with { DueAt = vain.DueAt.AddSeconds(1) }));
+        Assert.False(service.Get<JobQueue>().Add(vain));
+        Assert.True(service.Get<JobQueue>().Add(vain with { DueAt = vain.DueAt.AddSeconds(1) }));
 
         IEnumerable<ErrorCode?> CodesOf(ClusterName cluster) =>
             service.Ended.Where(outcome => outcome.Item.Cluster == cluster).Select(outcome => outcome.Result.Code);
@@ -108,11 +108,11 @@ public sealed class QueueTests : IDisposable
     {
         using var storage = new InMemoryStorage();
         var client = new BackgroundJobClient(storage);
-        var queue = new WorkQueue(client, storage, TimeProvider.System);
-        var item = new WorkItem(ClusterName.Parse("removed"), WorkKind.Check, DateTimeOffset.UtcNow);
+        var queue = new JobQueue(client, storage, TimeProvider.System);
+        var item = new JobItem(ClusterName.Parse("removed"), JobKind.Check, DateTimeOffset.UtcNow);
         queue.Add(item);
         var seen = storage.GetMonitoringApi();
-        var failed = seen.EnqueuedJobs(WorkQueue.Captures, 0, 1).Single().Key;
+        var failed = seen.EnqueuedJobs(JobQueue.Captures, 0, 1).Single().Key;
         using var connection = storage.GetConnection();
         connection.SetJobParameter(failed, "failures", "6");
 
@@ -126,10 +126,10 @@ public sealed class QueueTests : IDisposable
     public void A_job_that_the_queue_itself_gave_up_is_forgotten_when_it_is_requeued()
     {
         var storage = new InMemoryStorage();
-        var queue = new WorkQueue(new BackgroundJobClient(storage), storage, TimeProvider.System);
-        var item = new WorkItem(ClusterName.Parse("production"), WorkKind.Check, DateTimeOffset.UtcNow);
+        var queue = new JobQueue(new BackgroundJobClient(storage), storage, TimeProvider.System);
+        var item = new JobItem(ClusterName.Parse("production"), JobKind.Check, DateTimeOffset.UtcNow);
         queue.Add(item);
-        var failed = storage.GetMonitoringApi().EnqueuedJobs(WorkQueue.Captures, 0, 1).Single().Key;
+        var failed = storage.GetMonitoringApi().EnqueuedJobs(JobQueue.Captures, 0, 1).Single().Key;
         using var connection = storage.GetConnection();
         // as Hangfire does if it could not record a job's result: it bypasses our filters
         var hangfire = new BackgroundJobClient(storage, new JobFilterCollection());
@@ -146,16 +146,16 @@ public sealed class QueueTests : IDisposable
     {
         var storage = new InMemoryStorage();
         var client = new BackgroundJobClient(storage);
-        var ahead = new WorkQueue(client, storage, TimeProvider.System);
-        var right = new WorkQueue(client, storage, new FakeTimeProvider(DateTimeOffset.UtcNow.AddDays(-1)));
-        var item = new WorkItem(ClusterName.Parse("production"), WorkKind.Prove, DateTimeOffset.UtcNow);
+        var ahead = new JobQueue(client, storage, TimeProvider.System);
+        var right = new JobQueue(client, storage, new FakeTimeProvider(DateTimeOffset.UtcNow.AddDays(-1)));
+        var item = new JobItem(ClusterName.Parse("production"), JobKind.Prove, DateTimeOffset.UtcNow);
 
         Assert.True(ahead.Add(item, TimeSpan.FromHours(1)));
         Assert.False(ahead.Add(item));
         Assert.True(right.Add(item));
 
         var seen = storage.GetMonitoringApi();
-        Assert.Equal((1L, 0L), (seen.EnqueuedCount(WorkQueue.Proofs), seen.ScheduledCount()));
+        Assert.Equal((1L, 0L), (seen.EnqueuedCount(JobQueue.Proofs), seen.ScheduledCount()));
     }
 
     [Fact]
@@ -164,10 +164,10 @@ public sealed class QueueTests : IDisposable
         using var storage = new InMemoryStorage();
         var client = new BackgroundJobClient(storage);
         var clock = new FakeTimeProvider(DateTimeOffset.UtcNow);
-        var queue = new WorkQueue(client, storage, clock);
-        var item = new WorkItem(ClusterName.Parse("production"), WorkKind.Prove, clock.GetUtcNow());
+        var queue = new JobQueue(client, storage, clock);
+        var item = new JobItem(ClusterName.Parse("production"), JobKind.Prove, clock.GetUtcNow());
         queue.Add(item);
-        var taken = storage.GetMonitoringApi().EnqueuedJobs(WorkQueue.Proofs, 0, 1).Single().Key;
+        var taken = storage.GetMonitoringApi().EnqueuedJobs(JobQueue.Proofs, 0, 1).Single().Key;
         client.ChangeState(taken, new TakenState(clock.GetUtcNow().UtcDateTime));
 
         clock.Advance(TimeSpan.FromHours(12));
@@ -180,16 +180,16 @@ public sealed class QueueTests : IDisposable
     public void A_proof_is_taken_before_drills_that_fell_due_earlier()
     {
         using var storage = new InMemoryStorage();
-        var queue = new WorkQueue(new BackgroundJobClient(storage), storage, TimeProvider.System);
+        var queue = new JobQueue(new BackgroundJobClient(storage), storage, TimeProvider.System);
         var (cluster, now) = (ClusterName.Parse("production"), DateTimeOffset.UtcNow);
-        var queues = WorkSlots.ByQueues(new ServiceOptions())[^1].Queues;
-        queue.Add(new WorkItem(cluster, WorkKind.Drill, now.AddHours(-2)));
-        queue.Add(new WorkItem(cluster, WorkKind.Prove, now));
+        var queues = JobSlots.ByQueues(new ServiceOptions())[^1].Queues;
+        queue.Add(new JobItem(cluster, JobKind.Drill, now.AddHours(-2)));
+        queue.Add(new JobItem(cluster, JobKind.Prove, now));
 
         using var connection = storage.GetConnection();
         using var taken = connection.FetchNextJob(queues, CancellationToken.None);
 
-        Assert.Equal(nameof(WorkKind.Prove), connection.GetJobData(taken.JobId)?.Job?.Args[0]);
+        Assert.Equal(nameof(JobKind.Prove), connection.GetJobData(taken.JobId)?.Job?.Args[0]);
         // the in-memory storage takes them in this order, PostgreSQL alphabetically
         Assert.Equal(queues.Order(StringComparer.Ordinal), queues);
     }
@@ -198,15 +198,15 @@ public sealed class QueueTests : IDisposable
     public void A_manual_request_runs_immediately_even_if_the_job_is_waiting_for_a_retry()
     {
         using var storage = new InMemoryStorage();
-        var queue = new WorkQueue(new BackgroundJobClient(storage), storage, TimeProvider.System);
+        var queue = new JobQueue(new BackgroundJobClient(storage), storage, TimeProvider.System);
         var (cluster, now) = (ClusterName.Parse("production"), DateTimeOffset.UtcNow);
-        queue.Add(new WorkItem(cluster, WorkKind.Backup, now.AddHours(-2)), TimeSpan.FromMinutes(30));
+        queue.Add(new JobItem(cluster, JobKind.Backup, now.AddHours(-2)), TimeSpan.FromMinutes(30));
 
-        Assert.True(queue.RunNow(cluster, WorkKind.Backup));
+        Assert.True(queue.RunNow(cluster, JobKind.Backup));
 
         // otherwise a manual backup from an hour ago would satisfy it
         var seen = storage.GetMonitoringApi();
-        var wanted = Assert.Single(seen.EnqueuedJobs(WorkQueue.Captures, 0, 2)).Value;
+        var wanted = Assert.Single(seen.EnqueuedJobs(JobQueue.Captures, 0, 2)).Value;
         Assert.InRange(Assert.IsType<DateTimeOffset>(wanted?.Job?.Args[2]), now, now.AddMinutes(1));
         Assert.Equal(0L, seen.ScheduledCount());
     }
@@ -214,15 +214,15 @@ public sealed class QueueTests : IDisposable
     [Fact]
     public void Duplicate_job_kinds_are_refused_and_unavailable_ones_are_reported_with_the_reason()
     {
-        var check = new ScriptedWork(WorkKind.Check, (_, _) => Task.CompletedTask);
-        var prove = new ScriptedWork(WorkKind.Prove, (_, _) => Task.CompletedTask);
+        var check = new ScriptedWork(JobKind.Check, (_, _) => Task.CompletedTask);
+        var prove = new ScriptedWork(JobKind.Prove, (_, _) => Task.CompletedTask);
         _fixture.Reconfigure("identities: [identity.age]", "");
         var configuration = DrConfiguration.Read(_fixture.PathOf("dr.yaml"), _ => null);
-        var abilities = new WorkCapabilities(configuration, new WorkRegistry([check, prove]));
+        var abilities = new JobCapabilities(configuration, new JobRegistry([check, prove]));
 
-        Assert.Throws<ArgumentException>(() => new WorkRegistry([check, check]));
-        Assert.True(abilities.Has(configuration.Clusters[0], WorkKind.Check));
-        Assert.False(abilities.Has(configuration.Clusters[0], WorkKind.Prove));
+        Assert.Throws<ArgumentException>(() => new JobRegistry([check, check]));
+        Assert.True(abilities.Has(configuration.Clusters[0], JobKind.Check));
+        Assert.False(abilities.Has(configuration.Clusters[0], JobKind.Prove));
         Assert.Contains($"Prove: {configuration.File} names no identity", abilities.Missing);
         Assert.Contains("Drill: this version cannot run it automatically", abilities.Missing);
     }

@@ -17,10 +17,10 @@ public sealed class RetryTests
     private const string Rarely = "10 30 60";
 
     [Theory]
-    [InlineData(nameof(WorkKind.Backup), Soon)]
-    [InlineData(nameof(WorkKind.Verify), Soon)]
-    [InlineData(nameof(WorkKind.Prove), Rarely)]
-    [InlineData(nameof(WorkKind.Drill), Rarely)]
+    [InlineData(nameof(JobKind.Backup), Soon)]
+    [InlineData(nameof(JobKind.Verify), Soon)]
+    [InlineData(nameof(JobKind.Prove), Rarely)]
+    [InlineData(nameof(JobKind.Drill), Rarely)]
     public void A_failed_job_is_retried_soon_and_a_proof_or_drill_rarely_until_attempts_run_out(
         string kind,
         string minutes
@@ -31,7 +31,7 @@ public sealed class RetryTests
     [InlineData(ErrorCode.Usage)]
     [InlineData(ErrorCode.Cancelled)]
     public void A_failure_that_needs_user_action_is_not_retried(ErrorCode code) =>
-        Assert.Equal("Deleted", After(nameof(WorkKind.Backup), new DrException(code, "no key", "make one")));
+        Assert.Equal("Deleted", After(nameof(JobKind.Backup), new DrException(code, "no key", "make one")));
 
     [Theory]
     [InlineData(ErrorCode.KeyMissing, "5 5 5 5 5 5 Deleted")]
@@ -40,14 +40,14 @@ public sealed class RetryTests
     public void A_job_that_lacks_something_here_is_retried_for_another_instance(ErrorCode code, string expected) =>
         Assert.Equal(
             expected,
-            After(nameof(WorkKind.Backup), new DrException(code, "no key", "make one"), isShared: true)
+            After(nameof(JobKind.Backup), new DrException(code, "no key", "make one"), isShared: true)
         );
 
     [Fact]
     public void A_job_blocked_by_a_lease_is_retried_every_five_minutes_without_limit() =>
         Assert.Equal(
             "0.1 1 5 5 5 5 5 5 Scheduled",
-            After(nameof(WorkKind.Prove), new LeaseHeldException("held", "wait"))
+            After(nameof(JobKind.Prove), new LeaseHeldException("held", "wait"))
         );
 
     [Fact]
@@ -62,7 +62,7 @@ public sealed class RetryTests
         TimeSpan KeptAfter(IState end)
         {
             var job = client.Create<WorkJob>(
-                work => work.DoAsync(nameof(WorkKind.Check), "production", default, CancellationToken.None),
+                work => work.DoAsync(nameof(JobKind.Check), "production", default, CancellationToken.None),
                 new EnqueuedState()
             );
             client.ChangeState(job, end);

@@ -19,7 +19,7 @@ internal sealed class RunningService : IAsyncDisposable
     private RunningService(WebApplication host) => _host = host;
 
     /// <summary>The finished jobs, oldest first.</summary>
-    public IReadOnlyList<WorkOutcome> Ended => [.. Get<WorkBoard>().Ended.Reverse()];
+    public IReadOnlyList<JobOutcome> Ended => [.. Get<JobTracker>().Ended.Reverse()];
 
     /// <summary>Writes a dr.yaml with many clusters and nothing to back up.</summary>
     /// <param name="fixture">Provides the store and keys.</param>
@@ -41,16 +41,16 @@ internal sealed class RunningService : IAsyncDisposable
     }
 
     /// <summary>Starts the service with the test's job handlers.</summary>
-    public static Task<RunningService> StartAsync(ProgramFixture fixture, params IClusterWork[] works) =>
+    public static Task<RunningService> StartAsync(ProgramFixture fixture, params IClusterJob[] works) =>
         StartAsync(fixture, TextWriter.Null, works);
 
-    /// <inheritdoc cref="StartAsync(ProgramFixture, IClusterWork[])"/>
-    public static Task<RunningService> StartAsync(ProgramFixture fixture, TextWriter log, params IClusterWork[] works) =>
+    /// <inheritdoc cref="StartAsync(ProgramFixture, IClusterJob[])"/>
+    public static Task<RunningService> StartAsync(ProgramFixture fixture, TextWriter log, params IClusterJob[] works) =>
         StartAsync(
             fixture,
             services =>
             {
-                services.RemoveAll<IClusterWork>();
+                services.RemoveAll<IClusterJob>();
                 Array.ForEach(works, work => services.AddSingleton(work));
             },
             log

@@ -5,11 +5,11 @@ using Dr.Service.Work;
 namespace Dr.Service.Tests.Running;
 
 /// <summary>A job whose behavior the test defines.</summary>
-internal sealed class ScriptedWork(WorkKind kind, Func<ClusterName, CancellationToken, Task> work) : IClusterWork
+internal sealed class ScriptedWork(JobKind kind, Func<ClusterName, CancellationToken, Task> work) : IClusterJob
 {
-    public WorkKind Kind => kind;
+    public JobKind Kind => kind;
 
-    public async Task<WorkResult> DoAsync(
+    public async Task<JobResult> DoAsync(
         ClusterOptions cluster,
         DateTimeOffset dueAt,
         IProgress<RunEvent> progress,
@@ -17,6 +17,6 @@ internal sealed class ScriptedWork(WorkKind kind, Func<ClusterName, Cancellation
     )
     {
         await work(cluster.Name, cancellationToken);
-        return new WorkResult(null, "done");
+        return new JobResult(null, "done");
     }
 }

@@ -40,34 +40,34 @@ public sealed class SharedDatabaseTests : IDisposable
         script.On(StoreVerb.Put, about: "snapshot.db").HoldUntil(gate.Task);
         var store = new FaultyObjectStore(_fixture.Points.Store, script);
         var backup = new ScriptedWork(
-            WorkKind.Backup,
+            JobKind.Backup,
             (_, token) => _fixture.BackupAsync(TimeProvider.System, token, store)
         );
-        var check = new ScriptedWork(WorkKind.Check, (_, _) => Task.CompletedTask);
+        var check = new ScriptedWork(JobKind.Check, (_, _) => Task.CompletedTask);
         await using var service = await RunningService.StartAsync(_fixture.Programs, backup, check);
         var cluster = service.Get<DrConfiguration>().Clusters[0];
-        await service.UntilAsync("the backup is at work", _ => service.Get<WorkBoard>().Running.Count > 0);
+        await service.UntilAsync("the backup is at work", _ => service.Get<JobTracker>().Running.Count > 0);
 
         await database.SaveAsync();
         gate.SetResult();
-        await service.UntilAsync("the backup is done", _ => CountOf(WorkKind.Backup) == 1);
+        await service.UntilAsync("the backup is done", _ => CountOf(JobKind.Backup) == 1);
         await CheckAsync();
 
         await database.GoBackAsync();
         await CheckAsync();
         await AwaitBackupsAsync(database);
-        Assert.Equal(1, CountOf(WorkKind.Backup));
+        Assert.Equal(1, CountOf(JobKind.Backup));
         var point = Assert.Single(await _fixture.ListAsync());
 
         await database.EndAsync();
         await _fixture.Points.Store.DeleteAsync(_fixture.Points.Layout.Manifest(point), CancellationToken.None);
         await service.Get<ProtectionBoard>().RefreshAsync(cluster, CancellationToken.None);
-        await service.UntilAsync("a backup takes place without it", _ => CountOf(WorkKind.Backup) == 2);
+        await service.UntilAsync("a backup takes place without it", _ => CountOf(JobKind.Backup) == 2);
         await database.BeginAsync();
         await AwaitBackupsAsync(database);
-        Assert.Equal(2, CountOf(WorkKind.Backup));
+        Assert.Equal(2, CountOf(JobKind.Backup));
 
-        int CountOf(WorkKind kind) => service.Ended.Count(outcome => outcome.Item.Kind == kind);
+        int CountOf(JobKind kind) => service.Ended.Count(outcome => outcome.Item.Kind == kind);
 
         // why: the first request may still get a stale connection, and then runs without the database
         Task CheckAsync() =>
@@ -76,7 +76,7 @@ public sealed class SharedDatabaseTests : IDisposable
                 Waiting.WaitTimeout,
                 async token =>
                 {
-                    service.Get<WorkQueue>().RunNow(cluster.Name, WorkKind.Check);
+                    service.Get<JobQueue>().RunNow(cluster.Name, JobKind.Check);
                     return await database.AskAsync(Checked, token) != "0";
                 },
                 CancellationToken.None
@@ -92,7 +92,7 @@ public sealed class SharedDatabaseTests : IDisposable
         _fixture.Programs.Reconfigure("check: never", "check: '* * * * * ?'");
         var (started, gate) = (new TaskCompletionSource(), new TaskCompletionSource());
         var backup = new ScriptedWork(
-            WorkKind.Backup,
+            JobKind.Backup,
             async (_, token) =>
             {
                 started.TrySetResult();
@@ -100,13 +100,13 @@ public sealed class SharedDatabaseTests : IDisposable
                 await _fixture.BackupAsync(TimeProvider.System, token);
             }
         );
-        var check = new ScriptedWork(WorkKind.Check, (_, _) => Task.CompletedTask);
+        var check = new ScriptedWork(JobKind.Check, (_, _) => Task.CompletedTask);
         await using var service = await RunningService.StartAsync(_fixture.Programs, backup, check);
         await started.Task.WaitAsync(Waiting.WaitTimeout);
 
         database.Fill();
         gate.SetResult();
-        await service.UntilAsync("the backup is done", _ => CountOf(WorkKind.Backup) == 1);
+        await service.UntilAsync("the backup is done", _ => CountOf(JobKind.Backup) == 1);
         await Waiting.UntilAsync(
             "the queue stands still",
             Waiting.WaitTimeout,
@@ -126,16 +126,16 @@ public sealed class SharedDatabaseTests : IDisposable
         var point = Assert.Single(await _fixture.ListAsync());
         await _fixture.Points.Store.DeleteAsync(_fixture.Points.Layout.Manifest(point), CancellationToken.None);
         await service.Get<ProtectionBoard>().RefreshAsync(configuration.Clusters[0], CancellationToken.None);
-        await service.UntilAsync("a backup takes place without it", _ => CountOf(WorkKind.Backup) == 2);
+        await service.UntilAsync("a backup takes place without it", _ => CountOf(JobKind.Backup) == 2);
 
         database.ReleaseSpace();
-        var before = CountOf(WorkKind.Check);
-        await service.UntilAsync("the schedule goes on", _ => CountOf(WorkKind.Check) > before + 3);
+        var before = CountOf(JobKind.Check);
+        await service.UntilAsync("the schedule goes on", _ => CountOf(JobKind.Check) > before + 3);
         await AwaitBackupsAsync(database);
-        Assert.Equal(2, CountOf(WorkKind.Backup));
+        Assert.Equal(2, CountOf(JobKind.Backup));
         Assert.Single(await _fixture.ListAsync());
 
-        int CountOf(WorkKind kind) => service.Ended.Count(outcome => outcome.Item.Kind == kind);
+        int CountOf(JobKind kind) => service.Ended.Count(outcome => outcome.Item.Kind == kind);
     }
 
     [Fact]
@@ -145,7 +145,7 @@ public sealed class SharedDatabaseTests : IDisposable
         _fixture.Programs.WriteSecret("database", database.ConnectionString);
         _fixture.Programs.Reconfigure("127.0.0.1:0'", "127.0.0.1:0', database: database, takeOver: 30s");
         _fixture.Programs.Reconfigure("check: never", "check: '* * * * * ?'");
-        var check = new ScriptedWork(WorkKind.Check, (_, _) => Task.CompletedTask);
+        var check = new ScriptedWork(JobKind.Check, (_, _) => Task.CompletedTask);
         await using var one = await RunningService.StartAsync(_fixture.Programs, check);
         await using (var other = await RunningService.StartAsync(_fixture.Programs, check))
         {
@@ -168,7 +168,7 @@ public sealed class SharedDatabaseTests : IDisposable
 
         // why paused: a scheduler that cannot record a due job retries after 15 seconds
         var cluster = one.Get<DrConfiguration>().Clusters[0].Name;
-        await one.Get<IWorkSchedule>().PauseAsync(cluster, "somebody", CancellationToken.None);
+        await one.Get<IJobSchedule>().PauseAsync(cluster, "somebody", CancellationToken.None);
         await database.AskAsync(
             "alter schema public rename to aside; alter schema dr_queue rename to queue_aside; create schema public"
         );
@@ -191,7 +191,7 @@ public sealed class SharedDatabaseTests : IDisposable
         var cluster = _fixture.Points.Layout.Cluster;
         await using (var before = await RunningService.StartAsync(_fixture.Programs))
         {
-            await before.Get<IWorkSchedule>().PauseAsync(cluster, "somebody", CancellationToken.None);
+            await before.Get<IJobSchedule>().PauseAsync(cluster, "somebody", CancellationToken.None);
         }
 
         await database.AskAsync(Aged);

@@ -22,7 +22,7 @@ public sealed class StoreOutageTests
 
         """;
 
-    private static readonly WorkKind[] s_night = [WorkKind.Backup, WorkKind.Verify, WorkKind.Prune];
+    private static readonly JobKind[] s_night = [JobKind.Backup, JobKind.Verify, JobKind.Prune];
 
     [Fact]
     public async Task Three_nights_without_a_store_alert_once_and_one_backup_catches_up_before_any_prune()
@@ -35,20 +35,20 @@ public sealed class StoreOutageTests
             Settings,
             works:
             [
-                new ScriptedWork(WorkKind.Backup, (_, _) => lab.PointAsync()),
+                new ScriptedWork(JobKind.Backup, (_, _) => lab.PointAsync()),
                 new ScriptedWork(
-                    WorkKind.Verify,
+                    JobKind.Verify,
                     async (_, token) =>
                         await points.CheckAsync(
                             (await points.Catalog.ListAsync(token)).Points[0].Point,
                             ProofLevel.Opened
                         )
                 ),
-                new ScriptedWork(WorkKind.Prune, (_, _) => Task.CompletedTask),
+                new ScriptedWork(JobKind.Prune, (_, _) => Task.CompletedTask),
             ]
         );
         var service = lab.Host.Services;
-        var work = service.GetRequiredService<WorkBoard>();
+        var work = service.GetRequiredService<JobTracker>();
         await UntilAsync("the first night is over", () => Done().Count == s_night.Length);
 
         Directory.Move(store, $"{store}.away");
@@ -57,7 +57,7 @@ public sealed class StoreOutageTests
             await UntilAsync("no work is running", () => work.Running.Count == 0);
             points.Clock.Advance(TimeSpan.FromDays(1));
             // why: after a jump of a day the scheduled trigger may fire a moment late; the two result in one attempt
-            service.GetRequiredService<WorkQueue>().RunNow(points.Layout.Cluster, WorkKind.Backup);
+            service.GetRequiredService<JobQueue>().RunNow(points.Layout.Cluster, JobKind.Backup);
             await UntilAsync($"the backup of night {night} has failed", () => work.Ended.Count - Done().Count >= night);
         }
 
@@ -75,7 +75,7 @@ public sealed class StoreOutageTests
         Assert.Equal(["CRITICAL store.unreadable", "OVER store.unreadable"], Reported());
         Assert.Equal(2, (await points.Catalog.ListAsync(CancellationToken.None)).Points.Count);
 
-        IReadOnlyList<WorkKind> Done() =>
+        IReadOnlyList<JobKind> Done() =>
             [
                 .. work
                     .Ended.Reverse()

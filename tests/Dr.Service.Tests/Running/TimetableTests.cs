@@ -18,11 +18,11 @@ public sealed class TimetableTests : IDisposable
     {
         var cluster = ClusterName.Parse("production");
         RunningService.Configure(_lab, "backup: never, check: '* * * * * ?', drill: never", [cluster]);
-        var check = new ScriptedWork(WorkKind.Check, (_, _) => Task.CompletedTask);
+        var check = new ScriptedWork(JobKind.Check, (_, _) => Task.CompletedTask);
         await using (var service = await RunningService.StartAsync(_lab, check))
         {
             var scheduler = await service.Get<ISchedulerFactory>().GetScheduler(CancellationToken.None);
-            var key = new TriggerKey($"{WorkKind.Check}", $"{cluster}");
+            var key = new TriggerKey($"{JobKind.Check}", $"{cluster}");
             await PutOffAsync(scheduler, key, DateTimeOffset.UtcNow.AddYears(1));
         }
 
@@ -37,11 +37,11 @@ public sealed class TimetableTests : IDisposable
         var now = lab.Programs.Points.Clock.GetUtcNow();
         await lab.StartAsync(
             "schedule: {backup: never, drill: never}\n",
-            works: [new ScriptedWork(WorkKind.Check, (_, _) => Task.CompletedTask)]
+            works: [new ScriptedWork(JobKind.Check, (_, _) => Task.CompletedTask)]
         );
         var schedulers = lab.Host.Services.GetRequiredService<ISchedulerFactory>();
         var scheduler = await schedulers.GetScheduler(CancellationToken.None);
-        var key = new TriggerKey($"{WorkKind.Check}", $"{lab.Programs.Points.Layout.Cluster}");
+        var key = new TriggerKey($"{JobKind.Check}", $"{lab.Programs.Points.Layout.Cluster}");
         await PutOffAsync(scheduler, key, now.AddYears(1));
 
         await lab.PassUntilAsync(
@@ -58,7 +58,7 @@ public sealed class TimetableTests : IDisposable
             "backup: never, check: 0 9 * * *, drill: never",
             [ClusterName.Parse("production")]
         );
-        var check = new ScriptedWork(WorkKind.Check, (_, _) => Task.CompletedTask);
+        var check = new ScriptedWork(JobKind.Check, (_, _) => Task.CompletedTask);
         await (await RunningService.StartAsync(_lab, check)).DisposeAsync();
         await using (var file = new SqliteConnection($"Data Source={_lab.PathOf("state/schedule.db")};Pooling=False"))
         {
@@ -77,11 +77,11 @@ public sealed class TimetableTests : IDisposable
     public async Task A_past_date_does_not_stop_the_service_and_an_impossible_date_is_refused()
     {
         var cluster = ClusterName.Parse("production");
-        var check = new ScriptedWork(WorkKind.Check, (_, _) => Task.CompletedTask);
+        var check = new ScriptedWork(JobKind.Check, (_, _) => Task.CompletedTask);
         RunningService.Configure(_lab, "backup: never, check: '0 0 10 15 6 ? 2024', drill: never", [cluster]);
         await using (var service = await RunningService.StartAsync(_lab, check))
         {
-            Assert.Empty(service.Get<IWorkSchedule>().Next(cluster));
+            Assert.Empty(service.Get<IJobSchedule>().Next(cluster));
         }
 
         _lab.Reconfigure("15 6 ? 2024", "30 2 ?");

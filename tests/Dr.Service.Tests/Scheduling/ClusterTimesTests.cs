@@ -15,10 +15,10 @@ public sealed class ClusterTimesTests
         var configuration = DrConfiguration.Read(fixture.PathOf("dr.yaml"), _ => null);
         var now = fixture.Points.Clock.GetUtcNow();
 
-        var check = ClusterTimes.WorkOf(new TriggerKey($"{WorkKind.Check}", "new-one"), now, configuration);
+        var check = ClusterTimes.WorkOf(new TriggerKey($"{JobKind.Check}", "new-one"), now, configuration);
 
-        Assert.Equal(new WorkItem(ClusterName.Parse("new-one"), WorkKind.Check, now), check);
+        Assert.Equal(new JobItem(ClusterName.Parse("new-one"), JobKind.Check, now), check);
         // the other instance finds in the store that it has no point
-        Assert.Null(ClusterTimes.WorkOf(new TriggerKey($"{WorkKind.Backup}", "new-one"), now, configuration));
+        Assert.Null(ClusterTimes.WorkOf(new TriggerKey($"{JobKind.Backup}", "new-one"), now, configuration));
     }
 }

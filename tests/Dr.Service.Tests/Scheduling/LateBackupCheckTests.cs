@@ -35,7 +35,7 @@ public sealed class LateBackupCheckTests : IDisposable
         var listing = await _points.Catalog.ListAsync(CancellationToken.None);
         var seen = ClusterProtection.Of(cluster.Name, listing, [], cluster.Objective, now);
 
-        var late = LateBackupCheck.Of(new WorkItem(cluster.Name, WorkKind.Backup, dueAt), cluster, seen, now);
+        var late = LateBackupCheck.Of(new JobItem(cluster.Name, JobKind.Backup, dueAt), cluster, seen, now);
 
         Assert.Equal(severity, late.SingleOrDefault()?.Severity);
     }

@@ -21,9 +21,9 @@ public sealed class CollectorTests
         {
             lab.Programs.Variables["OTEL_EXPORTER_OTLP_ENDPOINT"] = server.Url;
             await lab.StartAsync();
-            var work = lab.Begin(WorkKind.Backup);
+            var work = lab.Begin(JobKind.Backup);
             work.Report(new RunEvent("etcd/snapshot.db", RunEventKind.Started, "snapshot"));
-            lab.End(work, new WorkResult(null, "done"));
+            lab.End(work, new JobResult(null, "done"));
             // why: disposal waits five seconds for what is still to be sent, and a busy machine may need longer
             lab.Host.Services.GetRequiredService<TracerProvider>().ForceFlush();
             lab.Host.Services.GetRequiredService<MeterProvider>().ForceFlush();

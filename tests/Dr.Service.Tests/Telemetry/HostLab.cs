@@ -39,7 +39,7 @@ internal sealed class HostLab : IAsyncDisposable
     /// <param name="more">The rest of dr.yaml.</param>
     /// <param name="clusters">The number of clusters in addition to the one with points.</param>
     /// <param name="works">Its job handlers.</param>
-    public async Task StartAsync(string more = "", int clusters = 0, params IClusterWork[] works)
+    public async Task StartAsync(string more = "", int clusters = 0, params IClusterJob[] works)
     {
         var names = Enumerable.Range(1, clusters).Select(number => $"  - name: cluster-{number}\n");
         var text = Programs.Configuration.Replace("clusters:\n", $"clusters:\n{string.Concat(names)}");
@@ -55,7 +55,7 @@ internal sealed class HostLab : IAsyncDisposable
             environment,
             services =>
             {
-                services.RemoveAll<IClusterWork>();
+                services.RemoveAll<IClusterJob>();
                 Array.ForEach(works, work => services.AddSingleton(work));
             }
         );
@@ -66,18 +66,18 @@ internal sealed class HostLab : IAsyncDisposable
         Programs.Points.PointAsync(new BytesSource("etcd", ("snapshot.db", [1, 2, 3])));
 
     /// <summary>A job that ends immediately.</summary>
-    public RunningWork Begin(WorkKind kind)
+    public RunningJob Begin(JobKind kind)
     {
         var now = Programs.Points.Clock.GetUtcNow();
         return Host
-            .Services.GetRequiredService<WorkBoard>()
-            .Begin(new WorkItem(Programs.Points.Layout.Cluster, kind, now), now);
+            .Services.GetRequiredService<JobTracker>()
+            .Begin(new JobItem(Programs.Points.Layout.Cluster, kind, now), now);
     }
 
-    public void End(RunningWork work, WorkResult result) =>
+    public void End(RunningJob work, JobResult result) =>
         Host
-            .Services.GetRequiredService<WorkBoard>()
-            .End(new WorkOutcome(work.Item, work.StartedAt, Programs.Points.Clock.GetUtcNow(), result));
+            .Services.GetRequiredService<JobTracker>()
+            .End(new JobOutcome(work.Item, work.StartedAt, Programs.Points.Clock.GetUtcNow(), result));
 
     public Task<string> MetricsAsync() => _client.GetStringAsync(new Uri($"{Host.Urls.First()}/metrics"));
 

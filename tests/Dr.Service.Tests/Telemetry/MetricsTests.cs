@@ -24,9 +24,9 @@ public sealed partial class MetricsTests
         var text = await AwaitStoreAsync(lab);
         var succeeded = ValueOf(text, "dr_run_last_success_timestamp_seconds", "backup");
         Assert.InRange(succeeded - point.CompletedAt.ToUnixTimeSeconds(), 0, 1);
-        lab.End(lab.Begin(WorkKind.Backup), new WorkResult(null, "done"));
-        lab.End(lab.Begin(WorkKind.Prove), new WorkResult(ErrorCode.Failed, "no room"));
-        lab.Begin(WorkKind.Check);
+        lab.End(lab.Begin(JobKind.Backup), new JobResult(null, "done"));
+        lab.End(lab.Begin(JobKind.Prove), new JobResult(ErrorCode.Failed, "no room"));
+        lab.Begin(JobKind.Check);
         lab.Programs.Points.Clock.Advance(TimeSpan.FromHours(5));
 
         await Waiting.UntilAsync(
@@ -73,12 +73,12 @@ public sealed partial class MetricsTests
     {
         await using var lab = new HostLab("metrics-many");
         await lab.StartAsync(clusters: 99);
-        var runs = lab.Host.Services.GetServices<IWorkObserver>().OfType<RunMetrics>().Single();
+        var runs = lab.Host.Services.GetServices<IJobObserver>().OfType<RunMetrics>().Single();
         var ended =
             from cluster in lab.Host.Services.GetRequiredService<DrConfiguration>().Clusters
-            from kind in Enum.GetValues<WorkKind>()
+            from kind in Enum.GetValues<JobKind>()
             from code in new ErrorCode?[] { null, ErrorCode.Degraded, ErrorCode.Failed, ErrorCode.Cancelled }
-            select new WorkOutcome(new WorkItem(cluster.Name, kind, default), default, default, new(code, ""));
+            select new JobOutcome(new JobItem(cluster.Name, kind, default), default, default, new(code, ""));
         foreach (var outcome in ended)
         {
             runs.Ended(outcome);
@@ -89,7 +89,7 @@ public sealed partial class MetricsTests
             .Where(line => line.Groups[2].Value.Contains("cluster=", StringComparison.Ordinal))
             .ToLookup(line => line.Groups[1].Value, line => line.Groups[3].Value);
 
-        var jobs = 100 * Enum.GetValues<WorkKind>().Length;
+        var jobs = 100 * Enum.GetValues<JobKind>().Length;
         Assert.Equal(Enumerable.Repeat("1", jobs * 4), series["dr_runs_total"]);
         Assert.Equal(jobs, series["dr_run_duration_seconds"].Count());
     }

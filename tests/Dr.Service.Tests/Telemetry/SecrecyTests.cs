@@ -34,10 +34,10 @@ public sealed class SecrecyTests
             lab.Programs.Variables["OTEL_EXPORTER_OTLP_HEADERS"] = $"authorization={Canary}-collector";
             await lab.StartAsync(Alerts);
 
-            var work = lab.Begin(WorkKind.Backup);
+            var work = lab.Begin(JobKind.Backup);
             work.Report(new RunEvent("etcd/snapshot.db", RunEventKind.Started, "snapshot"));
             work.Report(new RunEvent("etcd/snapshot.db", RunEventKind.Failed, "no connection"));
-            lab.End(work, new WorkResult(ErrorCode.Failed, "no member answers", "check the network"));
+            lab.End(work, new JobResult(ErrorCode.Failed, "no member answers", "check the network"));
             string[] channels = ["chat", "manager", "mail", "wrong", "good"];
             await lab.PassUntilAsync(
                 "every channel was tried and the good one was told",
@@ -104,8 +104,8 @@ public sealed class SecrecyTests
         var pages = "";
         await using (var service = await RunningService.StartWholeAsync(lab, log))
         {
-            service.Get<WorkQueue>().RunNow(lab.Points.Layout.Cluster, WorkKind.Check);
-            await service.UntilAsync("it was checked", running => running.Ended.Any(done => done.Item.Kind == WorkKind.Check));
+            service.Get<JobQueue>().RunNow(lab.Points.Layout.Cluster, JobKind.Check);
+            await service.UntilAsync("it was checked", running => running.Ended.Any(done => done.Item.Kind == JobKind.Check));
             foreach (var path in new[] { "/", "/clusters/production", "/work", "/metrics", "/api/v1/clusters" })
             {
                 pages += await service.ReadPageAsync(path);

@@ -1,9 +1,0 @@
-using Dr.Service.Work;
-
-namespace Dr.Service.Queues;
-
-/// <summary>Runs the work that the queue delivers. <see cref="RetryAttribute"/> decides from its exception whether to retry.</summary>
-internal interface IWorkConsumer
-{
-    Task RunAsync(WorkItem item, CancellationToken cancellationToken);
-}

@@ -1,8 +1,0 @@
-namespace Dr.Service.Work;
-
-/// <summary>One job.</summary>
-/// <param name="DueAt">Part of its identity: a job that has been done since this time is not repeated.</param>
-internal sealed record WorkItem(ClusterName Cluster, WorkKind Kind, DateTimeOffset DueAt)
-{
-    public override string ToString() => $"{Kind.Word()} of {Cluster}";
-}

@@ -1,4 +1,0 @@
-namespace Dr.Service.Work;
-
-/// <summary>A pause of a cluster's scheduled jobs.</summary>
-internal sealed record WorkPause(string Who, DateTimeOffset Since);
