@@ -13,7 +13,7 @@ namespace Dr.Service.Api;
 
 /// <summary>The JSON API, with the same data and actions as the web interface.</summary>
 internal sealed class ApiRoutes(
-    StatusBoard status,
+    StatusTracker status,
     JobTracker work,
     HoldOperations keeping,
     OperatorActions orders,

@@ -16,9 +16,9 @@ internal static class HealthRoutes
     }
 
     // An unavailable store counts as ready, because the page that reports it must stay reachable.
-    private static IResult Ready(DrConfiguration configuration, ProtectionBoard board) =>
+    private static IResult Ready(DrConfiguration configuration, ProtectionTracker tracker) =>
         configuration.Clusters.All(cluster =>
-            board.Find(cluster.Name) is not null || board.WhyUnknown(cluster.Name) is not null
+            tracker.Find(cluster.Name) is not null || tracker.WhyUnknown(cluster.Name) is not null
         )
             ? Results.Text("ready\n")
             : Results.Text("the stores are being read\n", statusCode: StatusCodes.Status503ServiceUnavailable);

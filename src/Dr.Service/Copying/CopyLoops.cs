@@ -23,7 +23,7 @@ internal sealed class CopyLoops(
     DrConfiguration copy,
     ClusterOptions cluster,
     ProgramEnvironment environment,
-    CopyBoard board,
+    CopyTracker tracker,
     SemaphoreSlim uploads,
     BandwidthLimiter? limiter,
     ILogger logger
@@ -203,7 +203,7 @@ internal sealed class CopyLoops(
         )
         {
             foreach (
-                var last in board
+                var last in tracker
                     .NewestSegments(Cluster)
                     .Where(segment => tried.GetValueOrDefault(segment.Source) != segment.OwnDigest)
             )
@@ -227,5 +227,5 @@ internal sealed class CopyLoops(
             );
     }
 
-    private CopyStatus Change(Func<CopyStatus, CopyStatus> change) => board.Change(Cluster, copy.StoreName, change);
+    private CopyStatus Change(Func<CopyStatus, CopyStatus> change) => tracker.Change(Cluster, copy.StoreName, change);
 }

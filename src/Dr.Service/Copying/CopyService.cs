@@ -12,7 +12,7 @@ namespace Dr.Service.Copying;
 internal sealed class CopyService(
     DrConfiguration configuration,
     ProgramEnvironment environment,
-    CopyBoard board,
+    CopyTracker tracker,
     AlertDispatcher alerts,
     ILogger<CopyService> logger
 ) : BackgroundService, IJobObserver
@@ -28,7 +28,7 @@ internal sealed class CopyService(
         let uploads = new SemaphoreSlim(UploadsAtOnce)
         let limiter = BackupComposition.LimiterOf(copy, environment)
         from cluster in copy.Clusters
-        select new CopyLoops(copy, cluster, environment, board, uploads, limiter, logger),
+        select new CopyLoops(copy, cluster, environment, tracker, uploads, limiter, logger),
     ];
 
     public void Ended(JobOutcome outcome) =>
@@ -46,7 +46,7 @@ internal sealed class CopyService(
         {
             foreach (var cluster in configuration.Clusters.Select(cluster => cluster.Name))
             {
-                var findings = board.Of(cluster).SelectMany(status => status.Findings(environment.Clock.GetUtcNow()));
+                var findings = tracker.Of(cluster).SelectMany(status => status.Findings(environment.Clock.GetUtcNow()));
                 alerts.Replace($"{cluster}", CopyStatus.Codes, findings);
             }
         }

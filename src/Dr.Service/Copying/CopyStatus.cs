@@ -47,7 +47,7 @@ internal sealed record CopyStatus(ClusterName Cluster, string Name, DateTimeOffs
     public IReadOnlyDictionary<string, SegmentHeader> NewestSegments { get; init; } =
         new Dictionary<string, SegmentHeader>(StringComparer.Ordinal);
 
-    /// <summary>Set by <see cref="CopyBoard"/> when the status is read.</summary>
+    /// <summary>Set by <see cref="CopyTracker"/> when the status is read.</summary>
     public TimeSpan Lag { get; init; }
 
     /// <summary>Why the last attempt failed; null if it did not.</summary>

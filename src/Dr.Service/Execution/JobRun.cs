@@ -13,8 +13,8 @@ namespace Dr.Service.Execution;
 internal sealed class JobRun(
     DrConfiguration configuration,
     JobRegistry register,
-    ProtectionBoard protection,
-    JobTracker board,
+    ProtectionTracker protection,
+    JobTracker tracker,
     TimeProvider clock,
     ILogger<JobRun> log
 ) : IAsyncDisposable
@@ -59,7 +59,7 @@ internal sealed class JobRun(
         }
 
         var late = LateBackupCheck.Of(item, cluster, protection.Find(cluster.Name), clock.GetUtcNow());
-        var running = board.Begin(item, clock.GetUtcNow());
+        var running = tracker.Begin(item, clock.GetUtcNow());
         var work = ReportAsync(cluster, running, late, cancellationToken);
         await AwaitSilenceAsync(work, running);
         return await work;
@@ -177,5 +177,5 @@ internal sealed class JobRun(
         && JobEvidence.IsDone(item, seen, clock.GetUtcNow());
 
     private void End(RunningJob running, JobResult result) =>
-        board.End(new JobOutcome(running.Item, running.StartedAt, clock.GetUtcNow(), result));
+        tracker.End(new JobOutcome(running.Item, running.StartedAt, clock.GetUtcNow(), result));
 }

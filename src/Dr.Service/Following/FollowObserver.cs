@@ -12,7 +12,7 @@ namespace Dr.Service.Following;
 internal sealed class FollowObserver(
     ClusterName cluster,
     string source,
-    FollowBoard board,
+    FollowTracker tracker,
     Action requestPoint,
     Action chainStarted,
     TimeProvider clock,
@@ -29,7 +29,7 @@ internal sealed class FollowObserver(
 
     public void Seen(SegmentHeader header, bool isOwn)
     {
-        var before = board.Change(
+        var before = tracker.Change(
             cluster,
             source,
             status =>
@@ -72,7 +72,7 @@ internal sealed class FollowObserver(
 
     public void Blocked(Finding obstacle)
     {
-        board.Change(cluster, source, status => status with { IsBlocked = true });
+        tracker.Change(cluster, source, status => status with { IsBlocked = true });
         Stop($"{obstacle.Subject} {obstacle.Message}");
     }
 
@@ -81,7 +81,7 @@ internal sealed class FollowObserver(
     private void Stop(string why)
     {
         _isWriting = false;
-        if (board.Change(cluster, source, status => status with { Problem = why }).Problem != why)
+        if (tracker.Change(cluster, source, status => status with { Problem = why }).Problem != why)
         {
             logger.ChangesNotFollowed(source, $"{cluster}", why);
         }

@@ -22,7 +22,7 @@ internal sealed class FollowService(
     DrConfiguration configuration,
     ProgramEnvironment environment,
     ClusterCatalogs catalogs,
-    FollowBoard board,
+    FollowTracker tracker,
     AlertDispatcher alerts,
     JobQueue queue,
     IJobSchedule schedule,
@@ -48,7 +48,7 @@ internal sealed class FollowService(
     {
         var context = configuration.ContextOf(cluster, [], environment, new Progress<RunEvent>());
         var sources = FollowedSource.Of(cluster, SourceModules.Of(environment), context).ToList();
-        sources.ForEach(source => board.Add(new FollowStatus(cluster.Name, source.Name, Clock.GetUtcNow())));
+        sources.ForEach(source => tracker.Add(new FollowStatus(cluster.Name, source.Name, Clock.GetUtcNow())));
         return Task.WhenAll([
             .. sources.Select(source =>
                 Task.Run(() => FollowAsync(cluster, source, cancellationToken), cancellationToken)
@@ -63,7 +63,7 @@ internal sealed class FollowService(
         var observer = new FollowObserver(
             cluster.Name,
             source.Name,
-            board,
+            tracker,
             () => RequestPoint(cluster.Name),
             () => _polled.TryRemove(cluster.Name, out _),
             Clock,
@@ -122,7 +122,7 @@ internal sealed class FollowService(
 
     private Task AlertAsync(ClusterOptions cluster)
     {
-        var findings = board
+        var findings = tracker
             .Of(cluster.Name)
             .SelectMany(status => FollowFindings.Of(status, cluster.Continuous!, Clock.GetUtcNow()));
         alerts.Replace($"{cluster.Name}", [FollowFindings.LagCode, FollowFindings.GapCode], findings);
@@ -144,9 +144,9 @@ internal sealed class FollowService(
                 (await catalogs.Of(cluster).ListAsync(cancellationToken)).UsableSince(),
                 cancellationToken
             );
-            foreach (var source in board.Of(cluster).Select(status => status.Source))
+            foreach (var source in tracker.Of(cluster).Select(status => status.Source))
             {
-                board.Change(
+                tracker.Change(
                     cluster,
                     source,
                     status => status with { Windows = [.. windows.Where(window => window.Source == source)] }

@@ -10,7 +10,7 @@ using Microsoft.AspNetCore.Routing;
 namespace Dr.Service.Pages;
 
 /// <summary>Serves the signed evidence of a drill. A request selects a known drill and never supplies a store key.</summary>
-internal sealed class EvidenceRoutes(StatusBoard status, ClusterCatalogs catalogs, TimeProvider clock)
+internal sealed class EvidenceRoutes(StatusTracker status, ClusterCatalogs catalogs, TimeProvider clock)
 {
     // Short, because a user is waiting.
     private static readonly TimeSpan s_timeout = TimeSpan.FromSeconds(20);

@@ -13,7 +13,7 @@ namespace Dr.Service.Pages;
 
 /// <summary>The read-only pages.</summary>
 internal sealed class PageRoutes(
-    StatusBoard status,
+    StatusTracker status,
     JobTracker work,
     HoldOperations keeping,
     PageFrame frame,

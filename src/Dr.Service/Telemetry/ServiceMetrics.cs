@@ -19,17 +19,17 @@ internal sealed class ServiceMetrics
     public const string MeterName = "Dr";
     private readonly DrConfiguration _configuration;
     private readonly TimeProvider _clock;
-    private readonly ProtectionBoard _protections;
+    private readonly ProtectionTracker _protections;
     private readonly Meter _meter;
 
     public ServiceMetrics(
         IMeterFactory meters,
         DrConfiguration configuration,
         TimeProvider clock,
-        ProtectionBoard protections,
+        ProtectionTracker protections,
         JobTracker work,
-        FollowBoard followed,
-        CopyBoard copies,
+        FollowTracker followed,
+        CopyTracker copies,
         AlertDispatcher alerts,
         AlertSender deliveries,
         IJobSchedule schedule
@@ -150,7 +150,7 @@ internal sealed class ServiceMetrics
         );
     }
 
-    private void DescribeChanges(FollowBoard followed)
+    private void DescribeChanges(FollowTracker followed)
     {
         Gauge(
             "dr_continuous_lag_seconds",
@@ -174,7 +174,7 @@ internal sealed class ServiceMetrics
             [.. Tags.Of(status.Cluster), new("source", status.Source)];
     }
 
-    private void DescribeCopies(CopyBoard copies)
+    private void DescribeCopies(CopyTracker copies)
     {
         Gauge(
             "dr_copy_lag_seconds",

@@ -10,7 +10,7 @@ namespace Dr.Service.Watching;
 internal sealed class ProtectionWatch(
     DrConfiguration configuration,
     ProgramEnvironment environment,
-    ProtectionBoard board
+    ProtectionTracker tracker
 ) : BackgroundService, IJobObserver
 {
     // Often enough to notice points from other instances, and objectives that are measured in hours.
@@ -29,7 +29,7 @@ internal sealed class ProtectionWatch(
         {
             foreach (var cluster in configuration.Clusters)
             {
-                await board.RefreshAsync(cluster, cancellationToken);
+                await tracker.RefreshAsync(cluster, cancellationToken);
             }
         } while (await timer.WaitForNextTickAsync(cancellationToken));
     }
@@ -38,7 +38,7 @@ internal sealed class ProtectionWatch(
     {
         await foreach (var name in _ended.Reader.ReadAllAsync(cancellationToken))
         {
-            await board.RefreshAsync(configuration.Cluster(name.ToString()), cancellationToken);
+            await tracker.RefreshAsync(configuration.Cluster(name.ToString()), cancellationToken);
         }
     }
 }

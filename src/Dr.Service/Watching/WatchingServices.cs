@@ -9,7 +9,7 @@ internal static class WatchingServices
     public static IServiceCollection AddWatching(this IServiceCollection services) =>
         services
             .AddSingleton<ClusterCatalogs>()
-            .AddSingleton<ProtectionBoard>()
+            .AddSingleton<ProtectionTracker>()
             .AddSingleton<ProtectionWatch>()
             .AddSingleton<NightHistory>()
             .AddSingleton<FailureHistory>()

@@ -51,7 +51,7 @@ public sealed class CopyTests : IDisposable
                 (await Near().ListAsync(stop)).Points is [{ State: PointState.Proven } only] && only.Point.Id == newest,
             Cancellation
         );
-        await service.UntilAsync("the other has failed", _ => service.Get<CopyBoard>().All.Last().Failure is not null);
+        await service.UntilAsync("the other has failed", _ => service.Get<CopyTracker>().All.Last().Failure is not null);
 
         Assert.All(service.Ended, job => Assert.True(job.IsGood));
         Assert.Equal(2, (await _fixture.ListAsync()).Count);
@@ -61,7 +61,7 @@ public sealed class CopyTests : IDisposable
         var metrics = await service.ReadPageAsync("/metrics");
         Assert.Matches("""dr_copy_lag_seconds\{.*copy="near".*\} 0\b""", metrics);
         Assert.Matches("""dr_copy_failing\{.*copy="down".*\} 1\b""", metrics);
-        var statuses = service.Get<CopyBoard>().All.ToList();
+        var statuses = service.Get<CopyTracker>().All.ToList();
         Assert.True(statuses[1].Lag > TimeSpan.Zero);
         Assert.Empty(statuses.SelectMany(status => status.Findings(DateTimeOffset.UtcNow)));
         var later = DateTimeOffset.UtcNow.AddMinutes(16);

@@ -14,17 +14,17 @@ public sealed class FollowFindingsTests
     private readonly Microsoft.Extensions.Time.Testing.FakeTimeProvider _clock = new(
         new DateTimeOffset(2026, 11, 22, 2, 0, 0, TimeSpan.Zero)
     );
-    private readonly FollowBoard _board = new();
+    private readonly FollowTracker _tracker = new();
     private readonly FollowObserver _observer;
     private int _backups;
 
     public FollowFindingsTests()
     {
-        _board.Add(new FollowStatus(s_cluster, "etcd", _clock.GetUtcNow()));
+        _tracker.Add(new FollowStatus(s_cluster, "etcd", _clock.GetUtcNow()));
         _observer = new FollowObserver(
             s_cluster,
             "etcd",
-            _board,
+            _tracker,
             () => _backups++,
             () => { },
             _clock,
@@ -63,7 +63,7 @@ public sealed class FollowFindingsTests
         Assert.Empty(Findings());
     }
 
-    private List<Finding> Findings() => [.. FollowFindings.Of(_board.All[0], s_options, _clock.GetUtcNow())];
+    private List<Finding> Findings() => [.. FollowFindings.Of(_tracker.All[0], s_options, _clock.GetUtcNow())];
 
     private SegmentHeader Segment() =>
         new()

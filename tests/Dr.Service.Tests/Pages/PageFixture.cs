@@ -101,7 +101,7 @@ internal sealed class PageFixture : IAsyncDisposable
     public Task InspectAsync()
     {
         var configuration = _host!.Services.GetRequiredService<DrConfiguration>();
-        return _host.Services.GetRequiredService<ProtectionBoard>().RefreshAsync(configuration.Clusters[0], default);
+        return _host.Services.GetRequiredService<ProtectionTracker>().RefreshAsync(configuration.Clusters[0], default);
     }
 
     /// <summary>A client with its own cookies that does not follow redirects.</summary>

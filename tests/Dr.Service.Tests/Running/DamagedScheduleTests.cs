@@ -105,14 +105,14 @@ public sealed class DamagedScheduleTests : IDisposable
         );
         var (cluster, dispatcher) = (service.Get<DrConfiguration>().Clusters[0], service.Get<AlertDispatcher>());
         await service.UntilAsync("there is a point", _ => Ended(JobKind.Backup).Count == 1);
-        await service.Get<ProtectionBoard>().RefreshAsync(cluster, CancellationToken.None);
+        await service.Get<ProtectionTracker>().RefreshAsync(cluster, CancellationToken.None);
 
         var ballast = Fill(state);
         try
         {
             var point = Assert.Single(await _fixture.ListAsync());
             await _fixture.Points.Store.DeleteAsync(_fixture.Points.Layout.Manifest(point), CancellationToken.None);
-            await service.Get<ProtectionBoard>().RefreshAsync(cluster, CancellationToken.None);
+            await service.Get<ProtectionTracker>().RefreshAsync(cluster, CancellationToken.None);
             service.Get<JobQueue>().RunNow(cluster.Name, JobKind.Prune);
             await service.UntilAsync("a backup takes place all the same", _ => Ended(JobKind.Backup).Count == 2);
             await service.UntilAsync("what needs room has failed", _ => Ended(JobKind.Prune).Count > 0);

@@ -18,18 +18,18 @@ namespace Dr.Service.Tests.Running;
 public sealed class JobRunTests : IDisposable
 {
     private readonly ProgramFixture _fixture = new("work");
-    private readonly JobTracker _board = new([]);
+    private readonly JobTracker _tracker = new([]);
     private readonly ProgramEnvironment _environment;
     private readonly DrConfiguration _configuration;
     private readonly ClusterCatalogs _catalogs;
-    private readonly ProtectionBoard _protection;
+    private readonly ProtectionTracker _protection;
 
     public JobRunTests()
     {
         _environment = Unattended.At(_fixture.Folder, _fixture.Points.Clock);
         _configuration = DrConfiguration.Read(_fixture.PathOf("dr.yaml"), _ => null);
         _catalogs = new ClusterCatalogs(_configuration, _environment);
-        _protection = new ProtectionBoard(_configuration, _catalogs, _environment.Clock, []);
+        _protection = new ProtectionTracker(_configuration, _catalogs, _environment.Clock, []);
     }
 
     [Fact]
@@ -43,7 +43,7 @@ public sealed class JobRunTests : IDisposable
         Assert.NotNull(await run.RunAsync(tonight, CancellationToken.None));
         _fixture.Points.Clock.Advance(TimeSpan.FromHours(1));
         Assert.Null(await run.RunAsync(tonight, CancellationToken.None));
-        Assert.Single(_board.Ended);
+        Assert.Single(_tracker.Ended);
         Assert.NotNull(await run.RunAsync(tonight with { DueAt = tonight.DueAt.AddHours(1) }, CancellationToken.None));
     }
 
@@ -85,12 +85,12 @@ public sealed class JobRunTests : IDisposable
         await Assert.ThrowsAsync<LeaseHeldException>(() => place);
         var again = item with { DueAt = item.DueAt.AddMinutes(1) };
         await Assert.ThrowsAsync<LeaseHeldException>(() => run.RunAsync(again, CancellationToken.None));
-        Assert.Equal(item, Assert.Single(_board.Running).Item);
-        Assert.Empty(_board.Ended);
+        Assert.Equal(item, Assert.Single(_tracker.Running).Item);
+        Assert.Empty(_tracker.Ended);
 
-        await PassUntilAsync("it is given up", () => _board.Ended.Count > 0);
-        Assert.Contains("did not end within 12 hours", _board.Ended[0].Result.Text, StringComparison.Ordinal);
-        Assert.Empty(_board.Running);
+        await PassUntilAsync("it is given up", () => _tracker.Ended.Count > 0);
+        Assert.Contains("did not end within 12 hours", _tracker.Ended[0].Result.Text, StringComparison.Ordinal);
+        Assert.Empty(_tracker.Running);
     }
 
     [Fact]
@@ -103,7 +103,7 @@ public sealed class JobRunTests : IDisposable
             "it is given up",
             () =>
             {
-                _board.Running.FirstOrDefault()?.Report(new RunEvent("copy", RunEventKind.Progressed, "", 1));
+                _tracker.Running.FirstOrDefault()?.Report(new RunEvent("copy", RunEventKind.Progressed, "", 1));
                 return place.IsCompleted;
             }
         );
@@ -188,7 +188,7 @@ public sealed class JobRunTests : IDisposable
         undone.SetResult();
         await ending;
 
-        Assert.Empty(_board.Running);
+        Assert.Empty(_tracker.Running);
     }
 
     [Fact]
@@ -199,10 +199,10 @@ public sealed class JobRunTests : IDisposable
         for (var night = 0; night < 2; night++)
         {
             Finding[] findings = [new(Severity.Notice, "objects.leak", $"{item.Cluster}", "a password")];
-            _board.End(new JobOutcome(item, now, now, new JobResult(null, "done") { Findings = findings }));
+            _tracker.End(new JobOutcome(item, now, now, new JobResult(null, "done") { Findings = findings }));
         }
 
-        Assert.Same(_board.Ended[0].Result.Findings[0], _board.Ended[1].Result.Findings[0]);
+        Assert.Same(_tracker.Ended[0].Result.Findings[0], _tracker.Ended[1].Result.Findings[0]);
     }
 
     public void Dispose() => _fixture.Dispose();
@@ -229,7 +229,7 @@ public sealed class JobRunTests : IDisposable
             _configuration,
             new JobRegistry(works),
             _protection,
-            _board,
+            _tracker,
             _fixture.Points.Clock,
             NullLogger<JobRun>.Instance
         );

@@ -41,7 +41,7 @@ internal sealed class NightFixture : IDisposable
 
     /// <summary>What the service last read from the store.</summary>
     public ClusterProtection? SeenBy(RunningService service) =>
-        service.Get<ProtectionBoard>().Find(Points.Layout.Cluster);
+        service.Get<ProtectionTracker>().Find(Points.Layout.Cluster);
 
     /// <summary>Newest first.</summary>
     public async Task<IReadOnlyList<RecoveryPointId>> ListAsync() =>

@@ -128,11 +128,11 @@ public sealed class NightTests : IDisposable
             }
         );
         var service = await RunningService.StartAsync(_fixture.Programs, endless);
-        var board = service.Get<JobTracker>();
+        var tracker = service.Get<JobTracker>();
         await started.Task.WaitAsync(Waiting.WaitTimeout);
         await service.DisposeAsync();
-        Assert.Empty(board.Ended);
-        Assert.Empty(board.Running);
+        Assert.Empty(tracker.Ended);
+        Assert.Empty(tracker.Running);
 
         await using var next = await RunningService.StartAsync(_fixture.Programs, _fixture.Works[0]);
         await next.UntilAsync("the point is there", service => service.Ended.Count > 0);

@@ -80,7 +80,7 @@ public sealed class OddNightsTests : IAsyncDisposable
     private async Task PassToAsync(DateTimeOffset time)
     {
         _lab.Programs.Points.Clock.SetUtcNow(time);
-        await Get<ProtectionBoard>().RefreshAsync(Cluster, CancellationToken.None);
+        await Get<ProtectionTracker>().RefreshAsync(Cluster, CancellationToken.None);
     }
 
     private async Task AwaitTriggersAsync(DateTimeOffset next)
@@ -111,7 +111,7 @@ public sealed class OddNightsTests : IAsyncDisposable
         );
         // why: trigger and reconciler may both have queued the backup. The second one queries the store, and would mistake the next
         // clock jump for a hanging store
-        await Get<ProtectionBoard>().RefreshAsync(Cluster, CancellationToken.None);
+        await Get<ProtectionTracker>().RefreshAsync(Cluster, CancellationToken.None);
         var queue = Get<JobStorage>().GetMonitoringApi();
         await UntilAsync(
             "the queue is empty",

@@ -63,12 +63,12 @@ public sealed class OlderReleaseTests : IDisposable
         await service.UntilAsync(
             "a new point and the old one are verified",
             running =>
-                running.Get<ProtectionBoard>().Find(name)?.Listing.Points
+                running.Get<ProtectionTracker>().Find(name)?.Listing.Points
                     is [{ State: PointState.Verified }, { State: PointState.Verified }]
         );
         await service.Get<AlertDispatcher>().TurnAsync(CancellationToken.None);
 
-        var listing = service.Get<ProtectionBoard>().Find(name)!.Listing;
+        var listing = service.Get<ProtectionTracker>().Find(name)!.Listing;
         Assert.Empty(listing.Findings);
         var point = (await File.ReadAllTextAsync(Path.Combine(s_frozen, "point"))).Trim();
         Assert.Equal(point, $"{listing.Points[1].Point.Id}");

@@ -52,7 +52,7 @@ public sealed class OrderTests : IDisposable
         // why: a user who resumes a cluster wants its current health, and the store is read again after each job
         await service.UntilAsync(
             "the drill was read",
-            running => running.Get<ProtectionBoard>().DrillsOf(point.Cluster).Count > 0
+            running => running.Get<ProtectionTracker>().DrillsOf(point.Cluster).Count > 0
         );
 
         Assert.Equal($"{point.Id}", (await ReadAsync($"{Cluster}/points"))[0]!["id"]!.GetValue<string>());
@@ -77,7 +77,7 @@ public sealed class OrderTests : IDisposable
 
         async Task<JsonNode> ReadAsync(string path) => JsonNode.Parse(await service.ReadPageAsync(path))!;
 
-        ClusterProtection? Seen() => service.Get<ProtectionBoard>().Find(_fixture.Points.Layout.Cluster);
+        ClusterProtection? Seen() => service.Get<ProtectionTracker>().Find(_fixture.Points.Layout.Cluster);
     }
 
     public void Dispose() => _fixture.Dispose();

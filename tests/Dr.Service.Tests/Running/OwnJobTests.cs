@@ -38,15 +38,15 @@ public sealed class OwnJobTests : IDisposable
         service.Get<JobQueue>().RunNow(name, JobKind.Check);
         service.Get<JobQueue>().RunNow(name, JobKind.Drill);
         await service.UntilAsync("the drill was held", running => running.Ended.Any(Is(JobKind.Drill)));
-        await service.UntilAsync("its evidence was read", running => running.Get<ProtectionBoard>().DrillsOf(name).Count > 0);
+        await service.UntilAsync("its evidence was read", running => running.Get<ProtectionTracker>().DrillsOf(name).Count > 0);
 
         Assert.Equal(
             Enum.GetValues<JobKind>().Order(),
             service.Ended.Select(outcome => outcome.Item.Kind).Distinct().Order()
         );
         Assert.All(service.Ended, outcome => Assert.Null(outcome.Result.Code));
-        Assert.Equal(DrillOutcome.Passed, service.Get<ProtectionBoard>().DrillsOf(name)[0].Outcome);
-        var seen = service.Get<ProtectionBoard>().Find(name)!;
+        Assert.Equal(DrillOutcome.Passed, service.Get<ProtectionTracker>().DrillsOf(name)[0].Outcome);
+        var seen = service.Get<ProtectionTracker>().Find(name)!;
         Assert.Equal(PointState.Proven, seen.Newest!.State);
         Assert.Contains("proof.secrets-locked", seen.Findings.Select(finding => finding.Code));
     }
@@ -79,9 +79,9 @@ public sealed class OwnJobTests : IDisposable
         await using var service = await RunningService.StartWholeAsync(_fixture);
 
         service.Get<JobQueue>().RunNow(name, JobKind.Drill);
-        await service.UntilAsync("its report was read", running => running.Get<ProtectionBoard>().DrillsOf(name).Count > 0);
+        await service.UntilAsync("its report was read", running => running.Get<ProtectionTracker>().DrillsOf(name).Count > 0);
 
-        var report = service.Get<ProtectionBoard>().DrillsOf(name)[0];
+        var report = service.Get<ProtectionTracker>().DrillsOf(name)[0];
         Assert.Equal(DrillOutcome.Passed, report.Outcome);
         Assert.Contains("copy.drilled", report.Findings.Select(finding => finding.Code));
     }
@@ -137,7 +137,7 @@ public sealed class OwnJobTests : IDisposable
         // two seconds for two MiB, less a burst of a tenth
         Assert.True(Newest()!.Proofs.Single(proof => proof.Level == ProofLevel.Opened).Seconds > 1.8);
 
-        CatalogEntry? Newest() => service.Get<ProtectionBoard>().Find(_fixture.Points.Layout.Cluster)?.Newest;
+        CatalogEntry? Newest() => service.Get<ProtectionTracker>().Find(_fixture.Points.Layout.Cluster)?.Newest;
     }
 
     public void Dispose() => _fixture.Dispose();

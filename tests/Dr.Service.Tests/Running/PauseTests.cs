@@ -169,7 +169,7 @@ public sealed class PauseTests : IDisposable
     private static async Task<IEnumerable<Finding>> InspectAsync(RunningService service)
     {
         var (cluster, dispatcher) = (service.Get<DrConfiguration>().Clusters[0], service.Get<AlertDispatcher>());
-        await service.Get<ProtectionBoard>().RefreshAsync(cluster, CancellationToken.None);
+        await service.Get<ProtectionTracker>().RefreshAsync(cluster, CancellationToken.None);
         await dispatcher.TurnAsync(CancellationToken.None);
         return dispatcher.Troubles.Where(trouble => trouble.Code == PausedBackupAlerts.Code);
     }

@@ -14,7 +14,7 @@ public sealed class ProtectionBoardTests : IDisposable
     private readonly ProgramFixture _fixture = new("board");
     private readonly DrConfiguration _configuration;
     private readonly ClusterOptions _cluster;
-    private readonly ProtectionBoard _protection;
+    private readonly ProtectionTracker _protection;
 
     public ProtectionBoardTests()
     {
@@ -84,7 +84,7 @@ public sealed class ProtectionBoardTests : IDisposable
 
     public void Dispose() => _fixture.Dispose();
 
-    private ProtectionBoard Board(TimeProvider clock) =>
+    private ProtectionTracker Board(TimeProvider clock) =>
         new(
             _configuration,
             new ClusterCatalogs(_configuration, Unattended.At(_fixture.Folder, _fixture.Points.Clock)),

@@ -61,7 +61,7 @@ public sealed class SharedDatabaseTests : IDisposable
 
         await database.EndAsync();
         await _fixture.Points.Store.DeleteAsync(_fixture.Points.Layout.Manifest(point), CancellationToken.None);
-        await service.Get<ProtectionBoard>().RefreshAsync(cluster, CancellationToken.None);
+        await service.Get<ProtectionTracker>().RefreshAsync(cluster, CancellationToken.None);
         await service.UntilAsync("a backup takes place without it", _ => CountOf(JobKind.Backup) == 2);
         await database.BeginAsync();
         await AwaitBackupsAsync(database);
@@ -125,7 +125,7 @@ public sealed class SharedDatabaseTests : IDisposable
 
         var point = Assert.Single(await _fixture.ListAsync());
         await _fixture.Points.Store.DeleteAsync(_fixture.Points.Layout.Manifest(point), CancellationToken.None);
-        await service.Get<ProtectionBoard>().RefreshAsync(configuration.Clusters[0], CancellationToken.None);
+        await service.Get<ProtectionTracker>().RefreshAsync(configuration.Clusters[0], CancellationToken.None);
         await service.UntilAsync("a backup takes place without it", _ => CountOf(JobKind.Backup) == 2);
 
         database.ReleaseSpace();

@@ -67,7 +67,7 @@ public sealed class StoreOutageTests
         Directory.Move($"{store}.away", store);
         // why: the watch does this every five minutes. The clock is stopped, so no other night becomes due meanwhile
         var cluster = service.GetRequiredService<DrConfiguration>().Clusters[0];
-        await service.GetRequiredService<ProtectionBoard>().RefreshAsync(cluster, CancellationToken.None);
+        await service.GetRequiredService<ProtectionTracker>().RefreshAsync(cluster, CancellationToken.None);
         await UntilAsync("all is made up for", () => Done().Count >= 2 * s_night.Length);
         await lab.PassUntilAsync("people hear that it is over", () => Task.FromResult(Reported().Count > 1));
 

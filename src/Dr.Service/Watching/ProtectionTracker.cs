@@ -9,7 +9,7 @@ using Dr.Service.Work;
 namespace Dr.Service.Watching;
 
 /// <summary>The latest protection status of each cluster.</summary>
-internal sealed class ProtectionBoard(
+internal sealed class ProtectionTracker(
     DrConfiguration configuration,
     ClusterCatalogs catalogs,
     TimeProvider clock,

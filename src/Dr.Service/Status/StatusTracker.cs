@@ -11,13 +11,13 @@ using Dr.Service.Work;
 namespace Dr.Service.Status;
 
 /// <summary>Combines the in-memory status of this process. It never queries or blocks, so it can serve any number of requests.</summary>
-internal sealed class StatusBoard(
+internal sealed class StatusTracker(
     DrConfiguration configuration,
-    ProtectionBoard protection,
+    ProtectionTracker protection,
     NightHistory nights,
     FailureHistory failures,
-    FollowBoard followed,
-    CopyBoard copies,
+    FollowTracker followed,
+    CopyTracker copies,
     JobTracker work,
     AlertDispatcher alerts,
     TimeProvider clock,

@@ -3,7 +3,7 @@ using System.Collections.Concurrent;
 namespace Dr.Service.Following;
 
 /// <summary>The latest status of each followed source.</summary>
-internal sealed class FollowBoard
+internal sealed class FollowTracker
 {
     private readonly ConcurrentDictionary<(ClusterName Cluster, string Source), FollowStatus> _statuses = new();
 

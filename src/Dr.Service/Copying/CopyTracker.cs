@@ -8,10 +8,10 @@ using Dr.Service.Watching;
 namespace Dr.Service.Copying;
 
 /// <summary>The latest status of each copy. The lag is computed when it is read, so it keeps growing while a copy hangs.</summary>
-internal sealed class CopyBoard(
+internal sealed class CopyTracker(
     DrConfiguration configuration,
-    ProtectionBoard protection,
-    FollowBoard followed,
+    ProtectionTracker protection,
+    FollowTracker followed,
     TimeProvider clock
 )
 {
