@@ -5,7 +5,7 @@ namespace Dr.Testing.Datasets;
 /// <summary>SQL files that fill a schema, loaded by the server's own stock client.</summary>
 public sealed class Dataset
 {
-    private const string Newer = "hurtful-newer.sql";
+    private const string Newer = "edge-cases-newer.sql";
     private readonly IReadOnlyList<string> _files;
 
     private Dataset(params IReadOnlyList<string> files) => _files = files;
@@ -13,14 +13,14 @@ public sealed class Dataset
     /// <summary>
     /// Edge values of every type, and every kind of key, reference, view, routine, trigger and event that both flavours support.
     /// </summary>
-    public static Dataset EdgeCases { get; } = new("hurtful.sql", "hurtful-keys.sql", Newer, "hurtful-code.sql");
+    public static Dataset EdgeCases { get; } = new("edge-cases.sql", "edge-cases-keys.sql", Newer, "edge-cases-code.sql");
 
     /// <summary>Tables only: no views, routines, triggers or events.</summary>
-    public static Dataset EdgeCaseTables { get; } = new("hurtful.sql", "hurtful-keys.sql", Newer);
+    public static Dataset EdgeCaseTables { get; } = new("edge-cases.sql", "edge-cases-keys.sql", Newer);
 
     /// <summary>Adds flavour-specific features: sequences, INET6 and packages, or native JSON, SRIDs and functional indexes.</summary>
     public static Dataset EdgeCasesOf(SqlServer server) =>
-        new([.. EdgeCases._files, server is MySqlServer ? "hurtful-mysql.sql" : "hurtful-mariadb.sql"]);
+        new([.. EdgeCases._files, server is MySqlServer ? "edge-cases-mysql.sql" : "edge-cases-mariadb.sql"]);
 
     /// <summary>Server options for <see cref="EdgeCases"/>, which has rows of 16 MiB and statements more than twice that size.</summary>
     public static SqlServerOptions Roomy { get; } =

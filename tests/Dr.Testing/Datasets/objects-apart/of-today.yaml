@@ -1,4 +1,4 @@
-# what Kubernetes has learnt between 1.20 and 1.34
+# features that Kubernetes added between 1.20 and 1.34
 apiVersion: apiextensions.k8s.io/v1
 kind: CustomResourceDefinition
 metadata: {name: ledgers.shop.example}

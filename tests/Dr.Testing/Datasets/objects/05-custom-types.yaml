@@ -1,4 +1,4 @@
-# several versions, one of them served no more, with status, scale, defaults and columns
+# several versions, one of them no longer served, with status, scale, defaults and columns
 apiVersion: apiextensions.k8s.io/v1
 kind: CustomResourceDefinition
 metadata: {name: baskets.shop.example}

@@ -47,7 +47,7 @@ kind: Service
 metadata: {name: payments, namespace: shop}
 spec: {type: ExternalName, externalName: payments.partner.example}
 ---
-# no selector: somebody fills the endpoints by hand
+# no selector: the user writes the endpoints
 apiVersion: v1
 kind: Service
 metadata: {name: mainframe, namespace: shop}

@@ -6,7 +6,7 @@ spec:
   - {type: Container, default: {cpu: 500m, memory: 256Mi}, defaultRequest: {cpu: 100m, memory: 64Mi}, max: {cpu: "2"}, min: {cpu: 10m}, maxLimitRequestRatio: {cpu: "10"}}
   - {type: PersistentVolumeClaim, max: {storage: 500Gi}, min: {storage: 1Gi}}
 ---
-# less than the workloads beside it need: whoever restores it before them stops them
+# less than the workloads of its namespace need: if it is restored first, it blocks them
 apiVersion: v1
 kind: ResourceQuota
 metadata: {name: tight, namespace: shop-data}

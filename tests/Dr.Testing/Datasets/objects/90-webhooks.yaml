@@ -1,4 +1,4 @@
-# their services do not exist; selectors keep them away from everything but what carries the label
+# their services do not exist; their selectors match only objects with the label
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingWebhookConfiguration
 metadata: {name: check.shop.example}

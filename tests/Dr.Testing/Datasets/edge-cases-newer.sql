@@ -1,4 +1,4 @@
--- What MySQL 5.7 does not have yet, and all later servers of both flavours do.
+-- Features of all servers after MySQL 5.7, in both flavours.
 SET NAMES utf8mb4;
 SET time_zone = '+00:00', sql_mode = 'NO_AUTO_VALUE_ON_ZERO', foreign_key_checks = 0;
 

@@ -1,11 +1,11 @@
--- What MariaDB alone has. After the others.
+-- Features of MariaDB only. Loaded after the other files.
 SET NAMES utf8mb4;
 SET time_zone = '+00:00', sql_mode = '', foreign_key_checks = 0;
 
 CREATE SEQUENCE counter START WITH 100 INCREMENT BY 7 MINVALUE -50 MAXVALUE 100000 CACHE 20 CYCLE;
 SELECT NEXT VALUE FOR counter, NEXT VALUE FOR counter;
 CREATE SEQUENCE `down ``seq` START WITH -1 INCREMENT BY -1 NOCACHE;
--- begun anew, so that it stands behind its START; set back behind it; at its end
+-- sequences that have cycled to below their START, were set back below it, or are exhausted
 CREATE SEQUENCE begun_anew START WITH 100 INCREMENT BY 7 MINVALUE -50 MAXVALUE 120 NOCACHE CYCLE;
 SELECT NEXT VALUE FOR begun_anew, NEXT VALUE FOR begun_anew, NEXT VALUE FOR begun_anew, NEXT VALUE FOR begun_anew;
 CREATE SEQUENCE set_back START WITH 100;

@@ -1,8 +1,8 @@
--- Keys of every kind, references in circles, partitions, generated columns, row formats. For MariaDB 10.11 and MySQL 9 alike.
+-- Keys of every kind, circular references, partitions, generated columns, row formats. For MariaDB 10.11 and MySQL 9 alike.
 SET NAMES utf8mb4;
 SET time_zone = '+00:00', sql_mode = 'NO_AUTO_VALUE_ON_ZERO', foreign_key_checks = 0;
 
--- gone again at the end
+-- dropped at the end
 CREATE TABLE digit (i INT NOT NULL PRIMARY KEY);
 INSERT INTO digit VALUES (0), (1), (2), (3), (4), (5), (6), (7), (8), (9);
 
@@ -67,7 +67,7 @@ CREATE TABLE child_of_two (a INT NOT NULL, b VARCHAR(20) NOT NULL, c DATE NOT NU
   CONSTRAINT of_sparse FOREIGN KEY (u) REFERENCES tree (id)) CHARACTER SET utf8mb4 COLLATE utf8mb4_general_ci;
 INSERT INTO child_of_two SELECT a, b, c, 1 + v % 4 FROM key_composite LIMIT 50;
 
--- what is computed is not copied
+-- generated columns are not copied
 CREATE TABLE computed_plain (
   id INT NOT NULL PRIMARY KEY, a INT, b INT GENERATED ALWAYS AS (a * 2) VIRTUAL, c VARCHAR(40) GENERATED ALWAYS AS (CONCAT('it''s ', a)) STORED, KEY (b), KEY (c)
 ) CHARACTER SET utf8mb4 COLLATE utf8mb4_general_ci;

@@ -1,4 +1,4 @@
--- Views, routines, triggers and events as nobody likes to copy them. After hurtful.sql and hurtful-keys.sql; for MariaDB and MySQL alike.
+-- Views, routines, triggers and events that are hard to copy. After edge-cases.sql and edge-cases-keys.sql; for MariaDB and MySQL alike.
 SET NAMES utf8mb4;
 SET time_zone = '+00:00', sql_mode = '', foreign_key_checks = 0;
 
@@ -47,7 +47,7 @@ SET sql_mode = 'ANSI_QUOTES'$$
 CREATE TRIGGER ansi_trigger AFTER DELETE ON watched FOR EACH ROW INSERT INTO "fired" ("what") VALUES ('gone')$$
 SET sql_mode = ''$$
 
--- events that must not run before the end
+-- events that must not run until the restore has finished
 SET time_zone = '+05:30'$$
 CREATE EVENT yearly ON SCHEDULE EVERY 1 YEAR STARTS '2037-01-01 00:00:00' ENDS '2037-12-31 23:59:59' ON COMPLETION PRESERVE ENABLE COMMENT 'it''s;' DO
 BEGIN
@@ -59,7 +59,7 @@ SET time_zone = '+00:00', sql_mode = ''$$
 CREATE DEFINER = `nobody;'s`@`no.where` EVENT of_a_stranger ON SCHEDULE EVERY '1:30' HOUR_MINUTE STARTS '2036-01-01 00:00:00' DO SET @x = 1$$
 DELIMITER ;
 
--- views: on views, on nothing, named against the order in which they need each other
+-- views: on views, on nothing, and with names that sort against their dependencies
 CREATE VIEW z_base AS SELECT `order` AS n, `from where` AS `as; is`, 'it''s \\ ü😀;' AS said FROM `select` WHERE `order` > 0;
 CREATE ALGORITHM = MERGE SQL SECURITY INVOKER VIEW a_on_z AS SELECT n, said FROM z_base WITH CASCADED CHECK OPTION;
 CREATE VIEW `b ``on a` AS SELECT a_on_z.n, delimited(a_on_z.n) AS d FROM a_on_z JOIN z_base USING (n);

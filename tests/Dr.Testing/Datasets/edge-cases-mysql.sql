@@ -1,11 +1,11 @@
--- What MySQL 9 alone has. After the others.
+-- Features of MySQL 9 only. Loaded after the other files.
 SET NAMES utf8mb4;
 SET time_zone = '+00:00', sql_mode = '', foreign_key_checks = 0;
 
 CREATE TABLE own_json (id INT NOT NULL PRIMARY KEY, doc JSON);
 CREATE TABLE own_tags (id INT NOT NULL PRIMARY KEY, v JSON, KEY many ((CAST(v->'$.tags' AS UNSIGNED ARRAY))));
 INSERT INTO own_tags VALUES (1, '{"tags": [1, 2, 3]}'), (2, '{"tags": []}'), (3, NULL);
--- What the text of a document does not tell: a DECIMAL from a DOUBLE, a DATE from a string, bytes from their base64.
+-- The text of a JSON document does not distinguish a DECIMAL from a DOUBLE, a DATE from a string, bytes from their base64.
 INSERT INTO own_json VALUES (1, JSON_OBJECT('d', CAST(1.10 AS DECIMAL(10,2)), 'u', CAST(18446744073709551615 AS UNSIGNED), 'f', 1e0, 'neg', -0e0)),
   (2, JSON_OBJECT('date', CAST('2024-02-29' AS DATE), 'time', CAST('-12:00:00.5' AS TIME(6)), 'dt', CAST('2024-01-01 00:00:00.000001' AS DATETIME(6)))),
   (3, JSON_OBJECT('opaque', CAST(X'00FF27' AS JSON))), (8, CAST(CAST('0000-00-00' AS DATE) AS JSON)), (9, CAST(1.5 AS JSON)), (10, CAST(CAST(7 AS UNSIGNED) AS JSON)),

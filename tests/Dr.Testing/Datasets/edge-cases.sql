@@ -1,5 +1,5 @@
--- Tables made to hurt whoever copies them, for MariaDB 10.11 and MySQL 9 alike. Loaded with the stock client into an empty schema
--- of a server with max_allowed_packet of 64 MiB or more. What no text editor shows is written as hex.
+-- Tables that are hard to copy, for MariaDB 10.11 and MySQL 9 alike. Loaded with the stock client into an empty schema
+-- of a server with max_allowed_packet of 64 MiB or more. Unprintable values are written in hex.
 SET NAMES utf8mb4;
 SET time_zone = '+00:00', sql_mode = 'NO_AUTO_VALUE_ON_ZERO,ALLOW_INVALID_DATES', foreign_key_checks = 0;
 
@@ -34,7 +34,7 @@ INSERT INTO fractions VALUES
   (10, 1, 2, 3, 0.25, 8388609.5, 2.71828, 123456789012345680, 1),
   (11, 1, 2, 3, 0.25, 0.30000001192092896, 1, 1.0000000000000002, 1);
 
--- times that .NET has none for
+-- times that .NET cannot represent
 CREATE TABLE times (
   id INT NOT NULL PRIMARY KEY,
   d DATE, dt DATETIME, dt6 DATETIME(6), ts TIMESTAMP NULL, ts6 TIMESTAMP(6) NULL DEFAULT NULL, t TIME, t6 TIME(6), y YEAR,
@@ -99,7 +99,7 @@ CREATE TABLE choices (
 ) CHARACTER SET utf8mb4 COLLATE utf8mb4_general_ci;
 INSERT INTO choices VALUES (1, '', 'only', '', ''), (2, NULL, NULL, NULL, NULL), (3, 'it''s', 'two', 'x,''q'',\\', 18446744073709551615),
   (4, 'back\\slash', 'only', 'ü', '64'), (5, 'ÿ€', 'only', 'y z', '01,64'), (6, 'NULL', 'two', 31, 1);
--- why: without strict mode a value that is no member becomes the empty text with the number 0, which is not the member ''
+-- why: without strict mode an unlisted value becomes the empty text with the number 0, which is not the member ''
 INSERT IGNORE INTO choices (id, e, e1) VALUES (7, 'no member', 'no member');
 
 CREATE TABLE documents (id INT NOT NULL PRIMARY KEY, doc JSON, note TEXT CHARACTER SET utf8mb4 COLLATE utf8mb4_general_ci)
