@@ -33,7 +33,10 @@ public sealed class DocumentSchemaTests(SharedPoint point)
         (await ValidateAsync("contents", stage.File("contents.json"))).Succeeded();
         (await ValidateAsync("hold", Assert.Single(holds))).Succeeded();
         Assert.Equal(2, proofs.Length);
-        Assert.All(await Task.WhenAll(proofs.Select(proof => ValidateAsync("proof", proof))), result => result.Succeeded());
+        Assert.All(
+            await Task.WhenAll(proofs.Select(proof => ValidateAsync("proof", proof))),
+            result => result.Succeeded()
+        );
     }
 
     [Fact]

@@ -152,5 +152,6 @@ public sealed class DatabaseCommandTests(SharedMariaDb mariaDb) : IAsyncLifetime
         return ValueTask.CompletedTask;
     }
 
-    private Task<ProgramRun> RunAsync(params string[] arguments) => _fixture.RunAsync(RestoreProgram.RunAsync, arguments);
+    private Task<ProgramRun> RunAsync(params string[] arguments) =>
+        _fixture.RunAsync(RestoreProgram.RunAsync, arguments);
 }

@@ -58,5 +58,6 @@ public sealed class HelpTests : IDisposable
 
     public void Dispose() => _fixture.Dispose();
 
-    private Task<ProgramRun> RunAsync(params string[] arguments) => _fixture.RunAsync(RestoreProgram.RunAsync, arguments);
+    private Task<ProgramRun> RunAsync(params string[] arguments) =>
+        _fixture.RunAsync(RestoreProgram.RunAsync, arguments);
 }

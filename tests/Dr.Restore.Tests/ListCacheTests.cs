@@ -213,5 +213,6 @@ public sealed class ListCacheTests : IAsyncLifetime
         return (run.ExitCode, run.Out, run.Error);
     }
 
-    private Task<ProgramRun> RunAsync(params string[] arguments) => _fixture.RunAsync(RestoreProgram.RunAsync, arguments);
+    private Task<ProgramRun> RunAsync(params string[] arguments) =>
+        _fixture.RunAsync(RestoreProgram.RunAsync, arguments);
 }

@@ -293,7 +293,12 @@ public sealed class PointCommandTests : IDisposable
         _fixture.PathOf($"store/{_fixture.Points.Layout.InPoint(point.Id, Snapshot + ".zst.age")}");
 
     private List<string> Files() =>
-        [.. Directory.GetFiles(_fixture.PathOf("store"), "*", SearchOption.AllDirectories).Order(StringComparer.Ordinal)];
+        [
+            .. Directory
+                .GetFiles(_fixture.PathOf("store"), "*", SearchOption.AllDirectories)
+                .Order(StringComparer.Ordinal),
+        ];
 
-    private Task<ProgramRun> RunAsync(params string[] arguments) => _fixture.RunAsync(RestoreProgram.RunAsync, arguments);
+    private Task<ProgramRun> RunAsync(params string[] arguments) =>
+        _fixture.RunAsync(RestoreProgram.RunAsync, arguments);
 }

@@ -46,7 +46,9 @@ public sealed class TableRestoreTests(SharedMariaDb mariaDb) : IDisposable
     public async Task A_damaged_point_replaces_nothing()
     {
         await BackUpAsync(await mariaDb.GetAsync());
-        var data = Assert.Single(Directory.GetFiles(_fixture.PathOf("store"), "10-data-*", SearchOption.AllDirectories));
+        var data = Assert.Single(
+            Directory.GetFiles(_fixture.PathOf("store"), "10-data-*", SearchOption.AllDirectories)
+        );
         var bytes = await File.ReadAllBytesAsync(data, Cancellation);
         bytes[^1] ^= 1;
         await File.WriteAllBytesAsync(data, bytes, Cancellation);

@@ -243,7 +243,12 @@ public sealed class BackupTests : IDisposable
     [Fact]
     public async Task A_concurrent_run_is_refused_and_names_the_lease_holder()
     {
-        var other = new StoreLeases(_fixture.Points.Store, _fixture.Points.Layout, new OtherHolder(), _fixture.Points.Clock);
+        var other = new StoreLeases(
+            _fixture.Points.Store,
+            _fixture.Points.Layout,
+            new OtherHolder(),
+            _fixture.Points.Clock
+        );
         await using var lease = await other.AcquireAsync("backup of somebody else", CancellationToken.None);
 
         var run = await RunAsync("backup", "production");
@@ -298,7 +303,8 @@ public sealed class BackupTests : IDisposable
 
     private string[] Files() => Directory.GetFiles(_fixture.PathOf("store"), "*", SearchOption.AllDirectories);
 
-    private Task<ProgramRun> RunAsync(params string[] arguments) => _fixture.RunAsync(ServiceProgram.RunAsync, arguments);
+    private Task<ProgramRun> RunAsync(params string[] arguments) =>
+        _fixture.RunAsync(ServiceProgram.RunAsync, arguments);
 
     private sealed class OtherHolder : ILeaseHolders
     {

@@ -153,7 +153,10 @@ public sealed class CheckTests : IDisposable
         );
         _fixture.Write("client.pem", certificate.ExportCertificatePem());
         _fixture.WriteSecret("client.key", key.ExportPkcs8PrivateKeyPem());
-        _fixture.Write("admin.conf", "users: [{name: dr, user: {client-certificate: client.pem, client-key: client.key}}]");
+        _fixture.Write(
+            "admin.conf",
+            "users: [{name: dr, user: {client-certificate: client.pem, client-key: client.key}}]"
+        );
         _fixture.Reconfigure("[http://127.0.0.1:1]", login);
         Assert.DoesNotContain("keys.expiring", (await CheckAsync()).Out, StringComparison.Ordinal);
 

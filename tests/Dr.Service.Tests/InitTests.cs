@@ -131,7 +131,8 @@ public sealed partial class InitTests : IDisposable
             Regex.Replace(File.ReadAllText(_fixture.PathOf("dr.yaml")), $"{Regex.Escape(begins)}[^>]*>", value)
         );
 
-    private Task<ProgramRun> RunAsync(params string[] arguments) => _fixture.RunAsync(ServiceProgram.RunAsync, arguments);
+    private Task<ProgramRun> RunAsync(params string[] arguments) =>
+        _fixture.RunAsync(ServiceProgram.RunAsync, arguments);
 
     [GeneratedRegex(@"^( *)#(?=\w|  )", RegexOptions.Multiline)]
     private static partial Regex SwitchedOff();

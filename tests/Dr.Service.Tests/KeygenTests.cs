@@ -94,5 +94,6 @@ public sealed class KeygenTests : IDisposable
     private IEnumerable<string?> Names(string folder) =>
         Directory.GetFiles(_fixture.PathOf(folder)).Select(Path.GetFileName).Order(StringComparer.Ordinal);
 
-    private Task<ProgramRun> RunAsync(params string[] arguments) => _fixture.RunAsync(ServiceProgram.RunAsync, arguments);
+    private Task<ProgramRun> RunAsync(params string[] arguments) =>
+        _fixture.RunAsync(ServiceProgram.RunAsync, arguments);
 }

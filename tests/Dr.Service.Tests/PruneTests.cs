@@ -214,7 +214,9 @@ public sealed class PruneTests : IDisposable
     }
 
     private async Task<IEnumerable<RecoveryPointId>> IdsAsync() =>
-        (await _fixture.Points.Catalog.ListAsync(CancellationToken.None)).Points.Select(entry => entry.Point.Id).Reverse();
+        (await _fixture.Points.Catalog.ListAsync(CancellationToken.None))
+            .Points.Select(entry => entry.Point.Id)
+            .Reverse();
 
     private Task<ProgramRun> RunAsync(params string[] arguments)
     {

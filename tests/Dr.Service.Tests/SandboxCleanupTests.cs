@@ -58,7 +58,10 @@ public sealed class SandboxCleanupTests : IDisposable
         await sweep.StartAsync(CancellationToken.None);
         await sweep.ExecuteTask!;
 
-        Assert.Equal([foreign, living], Directory.GetDirectories(_fixture.PathOf(folder)).Order(StringComparer.Ordinal));
+        Assert.Equal(
+            [foreign, living],
+            Directory.GetDirectories(_fixture.PathOf(folder)).Order(StringComparer.Ordinal)
+        );
     }
 
     private SandboxCleanup Sweep(DrConfiguration configuration, TimeProvider clock)

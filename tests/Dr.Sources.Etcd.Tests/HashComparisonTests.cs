@@ -46,7 +46,9 @@ public sealed class HashComparisonTests
     {
         await using var cluster = await EtcdCluster.StartAsync(new EtcdClusterOptions { Members = 1 }, Cancellation);
         var survey = Surveys.Healthy.With(1, member => Survivor(member, cluster, 100_000).Following(1));
-        survey = Enumerable.Range(2, 4).Aggregate(survey, (left, number) => left.With(number, member => member.Applied(1)));
+        survey = Enumerable
+            .Range(2, 4)
+            .Aggregate(survey, (left, number) => left.With(number, member => member.Applied(1)));
         var options = new EtcdCaptureOptions();
         using var connections = new MemberConnections(
             new EtcdConnectionOptions { Endpoints = [] },

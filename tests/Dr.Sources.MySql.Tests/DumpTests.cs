@@ -244,7 +244,10 @@ public sealed partial class DumpTests(SharedMariaDb mariaDb, SharedMySql mySql) 
         await Dataset.EdgeCasesOf(server).LoadAsync(server, schema, Cancellation);
         var before = await DumpFixture.DigestsAsync(server, schema);
         var made = await DefinitionsAsync(server, schema);
-        var dump = await _fixture.DumpAsync(server, new MySqlCaptureOptions { Schemas = [schema], ChunkSize = 1 << 20 });
+        var dump = await _fixture.DumpAsync(
+            server,
+            new MySqlCaptureOptions { Schemas = [schema], ChunkSize = 1 << 20 }
+        );
         await server.ExecuteAsync($"DROP DATABASE {schema}", null, Cancellation);
 
         foreach (var file in dump.Files)

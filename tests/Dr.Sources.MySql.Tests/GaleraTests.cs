@@ -63,7 +63,9 @@ public sealed class GaleraTests(SharedGalera shared)
         using var fixture = new DumpFixture();
         var node = galera.Nodes[2];
         var schema = await TableAsync(galera, node);
-        var capture = await fixture.Source(node, new MySqlCaptureOptions { Schemas = [schema] }).BeginAsync(Cancellation);
+        var capture = await fixture
+            .Source(node, new MySqlCaptureOptions { Schemas = [schema] })
+            .BeginAsync(Cancellation);
         var during = await DesyncAsync(node);
 
         await node.KillConnectionsAsync(node.Root.User, Cancellation);

@@ -15,7 +15,9 @@ public sealed class ManyQuestionsTests(SharedMariaDb mariaDb, SharedMySql mySql)
     [InlineData(true, Traits = [Tier.Name, Tier.Slow])]
     public async Task Each_query_gets_its_own_result_and_a_failed_query_is_identified(bool isMySql)
     {
-        await using var session = await DumpFixture.OpenAsync(isMySql ? await mySql.GetAsync() : await mariaDb.GetAsync());
+        await using var session = await DumpFixture.OpenAsync(
+            isMySql ? await mySql.GetAsync() : await mariaDb.GetAsync()
+        );
         var questions = Enumerable.Range(0, 250).Select(number => $"SELECT {number} AS n, ';' AS `a;b`").ToList();
 
         var answers = await session.AnswersAsync(questions, index => $"ask {index}", Cancellation);

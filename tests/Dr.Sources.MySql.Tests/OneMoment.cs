@@ -30,7 +30,11 @@ internal sealed class OneMoment(DumpFixture fixture)
 
         await GoOnAsync();
         var left = await DumpFixture.AskEachAsync(server, schema, $"SELECT SUM(v) FROM {schema}.a", account);
-        var dump = await fixture.DumpAsync(server, new MySqlCaptureOptions { Schemas = [schema], ChunkSize = 1 }, account);
+        var dump = await fixture.DumpAsync(
+            server,
+            new MySqlCaptureOptions { Schemas = [schema], ChunkSize = 1 },
+            account
+        );
 
         await enough.CancelAsync();
         await Task.WhenAll(writers);

@@ -52,7 +52,12 @@ public abstract class ReplicaTests : IAsyncLifetime
 
         var dump = await DumpAsync(TimeSpan.FromSeconds(1));
         var options = new MySqlCaptureOptions { Schemas = [ReplicaPair.Schema], MaximumLag = TimeSpan.FromSeconds(1) };
-        var inspection = await ServerCheck.RunAsync(DumpFixture.Connection(Pair.Replica), options, _ => null, Cancellation);
+        var inspection = await ServerCheck.RunAsync(
+            DumpFixture.Connection(Pair.Replica),
+            options,
+            _ => null,
+            Cancellation
+        );
 
         Assert.Contains(inspection.Findings, finding => finding.Code == "mysql.replication-lag");
         var reported = Assert.Single(dump.Report.Findings, finding => finding.Code == "mysql.replication-lag");
@@ -95,7 +100,10 @@ public abstract class ReplicaTests : IAsyncLifetime
     }
 
     private Task<Dump> DumpAsync(TimeSpan allowed) =>
-        _fixture.DumpAsync(Pair.Replica, new MySqlCaptureOptions { Schemas = [ReplicaPair.Schema], MaximumLag = allowed });
+        _fixture.DumpAsync(
+            Pair.Replica,
+            new MySqlCaptureOptions { Schemas = [ReplicaPair.Schema], MaximumLag = allowed }
+        );
 
     /// <summary>The current position of the source.</summary>
     private async Task<MySqlPosition> PositionAsync()

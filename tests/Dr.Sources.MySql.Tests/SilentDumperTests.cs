@@ -116,7 +116,13 @@ public sealed class SilentDumperTests(SharedMariaDb mariaDb, SharedMySql mySql) 
                 Assert.Equal("1", rows);
             }
 
-            var view = new CaptureView(DumpFixture.Connection(server), survey, [model], snapshot, DateTimeOffset.UnixEpoch);
+            var view = new CaptureView(
+                DumpFixture.Connection(server),
+                survey,
+                [model],
+                snapshot,
+                DateTimeOffset.UnixEpoch
+            );
             await view.RefuseChangesAsync(Cancellation).WaitAsync(s_timeout, Cancellation);
         }
 

@@ -66,7 +66,12 @@ public sealed class SnapshotTests(SharedMariaDb mariaDb, SharedMySql mySql) : ID
         );
         var options = new MySqlCaptureOptions { Schemas = [schema] };
 
-        var poor = await ServerCheck.RunAsync(DumpFixture.Connection(server, account), options, _ => null, Cancellation);
+        var poor = await ServerCheck.RunAsync(
+            DumpFixture.Connection(server, account),
+            options,
+            _ => null,
+            Cancellation
+        );
         var socket = new MySqlConnectionOptions { Socket = server.Socket, User = server.Root.User };
         var rich = await ServerCheck.RunAsync(socket, options, _ => null, Cancellation);
 

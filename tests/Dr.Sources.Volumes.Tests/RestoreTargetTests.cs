@@ -20,7 +20,11 @@ public sealed class RestoreTargetTests(SharedApiServer servers)
         foreach (var path in (string[])[fixture.PathOf("data"), fixture.PathOf("link/inner"), fixture.Programs.Folder])
         {
             await fixture.AddAsync("other", "c", $"local: {{path: {path}}}");
-            Assert.Contains($"{fixture.Space}/other", $"{await fixture.RestoreAsync(1, "data")}", StringComparison.Ordinal);
+            Assert.Contains(
+                $"{fixture.Space}/other",
+                $"{await fixture.RestoreAsync(1, "data")}",
+                StringComparison.Ordinal
+            );
             await fixture.DeleteAsync($"pv/{fixture.Space}-other");
         }
         foreach (var (from, to) in new[] { ("elsewhere", "data/inner"), ("data", "elsewhere") })
@@ -28,7 +32,11 @@ public sealed class RestoreTargetTests(SharedApiServer servers)
             await fixture.ShellAsync($"mount --bind {from} {to}");
             try
             {
-                Assert.Contains(fixture.PathOf(to), $"{await fixture.RestoreAsync(1, "data")}", StringComparison.Ordinal);
+                Assert.Contains(
+                    fixture.PathOf(to),
+                    $"{await fixture.RestoreAsync(1, "data")}",
+                    StringComparison.Ordinal
+                );
             }
             finally
             {
@@ -59,7 +67,11 @@ public sealed class RestoreTargetTests(SharedApiServer servers)
         var run = await fixture.RunAsync(3, "dr-restore run latest --inventory inventory.yaml --yes --json");
 
         Assert.Equal(
-            [$"{fixture.Space}/released reached", $"{fixture.Space}/deleted notRestored", $"{fixture.Space}/uncopied notRestored"],
+            [
+                $"{fixture.Space}/released reached",
+                $"{fixture.Space}/deleted notRestored",
+                $"{fixture.Space}/uncopied notRestored",
+            ],
             VolumeFixture.Rows(run)
         );
         Assert.Equal(captured, await fixture.DigestAsync("released"));

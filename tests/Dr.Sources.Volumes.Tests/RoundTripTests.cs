@@ -123,9 +123,9 @@ public sealed class RoundTripTests(SharedApiServer servers)
     private static async Task<string> RestoreWithStockToolsAsync(VolumeFixture fixture, string point)
     {
         var manifest = $"store/dr/production/points/{point}/manifest.json";
-        var snapshot = JsonNode.Parse(await fixture.ShellAsync($"cat {manifest}"))!["sources"]!["volumes"]!["snapshots"]![
-            0
-        ]!;
+        var snapshot = JsonNode.Parse(await fixture.ShellAsync($"cat {manifest}"))!["sources"]!["volumes"]![
+            "snapshots"
+        ]![0]!;
         await fixture.ShellAsync(
             $"""
             restic --repo {fixture.Stored} --password-file <({Password(point)}) --no-lock --no-cache restore {snapshot[

@@ -83,7 +83,10 @@ internal sealed class VolumeFixture : IDisposable
     /// <summary>Starts a lab with the nodes SPACE-a, SPACE-b and SPACE-c.</summary>
     public static async Task<VolumeFixture> StartAsync(SharedApiServer servers, string? resticFolder = null)
     {
-        var fixture = new VolumeFixture(await servers.GetAsync(), resticFolder ?? Path.GetDirectoryName(StockTools.Restic)!);
+        var fixture = new VolumeFixture(
+            await servers.GetAsync(),
+            resticFolder ?? Path.GetDirectoryName(StockTools.Restic)!
+        );
         await fixture.ApplyAsync([
             $"kind: Namespace, metadata: {{name: {fixture.Space}}}",
             $"kind: ServiceAccount, metadata: {{name: user, namespace: {fixture.Space}}}",

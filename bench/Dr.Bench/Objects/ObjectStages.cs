@@ -94,7 +94,11 @@ internal sealed class ObjectStages(BenchSettings settings, ObjectDumps dumps, Ti
             () => objects.ForEach(item => SecretReferences.In(item.Name, item.Content))
         );
         List<Digest> digests = [];
-        stages.Measure("digest", bytes, () => digests = objects.ConvertAll(item => CanonicalJson.DigestOf(item.Content)));
+        stages.Measure(
+            "digest",
+            bytes,
+            () => digests = objects.ConvertAll(item => CanonicalJson.DigestOf(item.Content))
+        );
         var split = new TreeSplit(DeploymentRulesFile.BuiltIn);
         List<ObjectParts> parts = [];
         stages.Measure(

@@ -38,7 +38,10 @@ internal static class ClusterPage
             "Estimated and actual duration",
             $"{FirstRun}\n\n{MarkdownTable.Of(["round", "estimate s", "actual s"], figures.Estimates.Select(Row))}"
         );
-        page.Section("Contenders", string.Concat(contenders.Select(contender => $"- **{contender.Name}**: {contender.What}\n")));
+        page.Section(
+            "Contenders",
+            string.Concat(contenders.Select(contender => $"- **{contender.Name}**: {contender.What}\n"))
+        );
         return page.Write(figures, folder);
     }
 

@@ -34,7 +34,10 @@ internal static class MySqlPage
         );
         page.Section("Restore time by step", Steps(figures.Steps));
         page.Section("Dump time by stage: each stage alone, in one thread", Stages(figures.Stages));
-        page.Section("Contenders", string.Concat(contenders.Select(contender => $"- **{contender.Name}**: {contender.What}\n")));
+        page.Section(
+            "Contenders",
+            string.Concat(contenders.Select(contender => $"- **{contender.Name}**: {contender.What}\n"))
+        );
         return page.Write(figures, folder);
     }
 

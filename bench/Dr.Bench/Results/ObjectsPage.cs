@@ -33,7 +33,10 @@ internal static class ObjectsPage
         );
         page.Section("Restore time by step", MySqlPage.Steps(figures.Steps));
         page.Section("Dr's time by stage: each stage alone, in one thread", Stages(figures));
-        page.Section("Contenders", string.Concat(contenders.Select(contender => $"- **{contender.Name}**: {contender.What}\n")));
+        page.Section(
+            "Contenders",
+            string.Concat(contenders.Select(contender => $"- **{contender.Name}**: {contender.What}\n"))
+        );
         return page.Write(figures, folder);
     }
 

@@ -74,7 +74,8 @@ internal sealed class ResultsText
     private static string[] Row(List<Measurement> rounds, IReadOnlyList<Measurement> all)
     {
         var name = rounds[0].Contender;
-        var ours = all.Select(round => round.Contender).First(contender => contender.StartsWith("dr-", StringComparison.Ordinal));
+        var ours = all.Select(round => round.Contender)
+            .First(contender => contender.StartsWith("dr-", StringComparison.Ordinal));
         return
         [
             name,

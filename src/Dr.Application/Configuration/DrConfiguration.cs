@@ -138,7 +138,10 @@ public sealed record DrConfiguration
             Store = copy.Store,
             StoreName = copy.Name,
             Original = original,
-            Clusters = [.. original.Clusters.Select(cluster => cluster with { Retention = copy.Retention(cluster.Retention) })],
+            Clusters =
+            [
+                .. original.Clusters.Select(cluster => cluster with { Retention = copy.Retention(cluster.Retention) }),
+            ],
         };
     }
 

@@ -46,7 +46,10 @@ internal sealed class SandboxRestore(Sandbox sandbox, ProgramEnvironment environ
     internal static IReadOnlyList<Finding> OfThePoint(IReadOnlyList<Finding> findings)
     {
         // If a clause was skipped when a table was created, its definition differs too.
-        var changed = findings.Where(finding => finding.Code == ClauseSkipped).Select(finding => finding.Subject).ToHashSet();
+        var changed = findings
+            .Where(finding => finding.Code == ClauseSkipped)
+            .Select(finding => finding.Subject)
+            .ToHashSet();
         return
         [
             .. findings

@@ -39,7 +39,9 @@ public sealed class StepEstimates(PartCatalog catalog)
                             ?? Median(others[false].Select(run => Elsewhere(plan, step, run)))
                             ?? Median(held[DrillPlace.Rehearsal].Select(drill => Of(plan, step, drill)))
                             ?? Median(others[true].Select(past => Crowded(plan, step, Of(plan, step, past))))
-                            ?? Median(held[DrillPlace.Sandbox].Select(drill => Crowded(plan, step, Of(plan, step, drill))))
+                            ?? Median(
+                                held[DrillPlace.Sandbox].Select(drill => Crowded(plan, step, Of(plan, step, drill)))
+                            )
                             ?? TransferOf(step)?.Seconds(plan),
                     }
                 ),

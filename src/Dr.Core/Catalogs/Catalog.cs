@@ -94,7 +94,10 @@ public sealed class Catalog(
         )
         {
             Lost = lost,
-            Refused = [.. committed.Zip(found).Where(pair => pair.Second.Refusal is not null).Select(pair => pair.First)],
+            Refused =
+            [
+                .. committed.Zip(found).Where(pair => pair.Second.Refusal is not null).Select(pair => pair.First),
+            ],
         };
         listing = await ArchivedObjects.MarkAsync(reader, listing, documents, cancellationToken);
         return await new SharedDataCheck(reader, layout, shared ?? []).ApplyAsync(listing, cancellationToken);

@@ -32,7 +32,9 @@ public sealed record CatalogListing(
 
     /// <summary>The ids of all points, including those that cannot be read or trusted.</summary>
     public IEnumerable<RecoveryPointId> Ids =>
-        Points.Select(entry => entry.Point.Id).Union(Findings.Select(finding => RecoveryPointId.Parse(finding.Subject)));
+        Points
+            .Select(entry => entry.Point.Id)
+            .Union(Findings.Select(finding => RecoveryPointId.Parse(finding.Subject)));
 
     internal static Finding ManifestLost(RecoveryPointId id) =>
         new(

@@ -23,7 +23,8 @@ public sealed class SegmentCopier(ObjectCopier objects, TimeProvider clock)
         // The newest chain comes first, because it is the one that a disaster needs.
         foreach (var chain in (await _source.ListAsync(null, cancellationToken)).OrderByDescending(chain => chain.Id))
         {
-            var copied = there.FirstOrDefault(copy => (copy.Source, copy.Id) == (chain.Source, chain.Id))?.Numbers ?? [];
+            var copied =
+                there.FirstOrDefault(copy => (copy.Source, copy.Id) == (chain.Source, chain.Id))?.Numbers ?? [];
             // The target's own prune has removed those before its first.
             var missing = chain
                 .Numbers.Except(copied)

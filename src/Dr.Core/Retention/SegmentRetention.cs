@@ -120,7 +120,7 @@ public sealed class SegmentRetention(
             return new ChainDecision(chain, null, 0);
         }
 
-        var (point, offset) = bases.FirstOrDefault(base => base.Point.CompletedAt <= oldest, bases[^1]);
+        var (point, offset) = bases.FirstOrDefault(candidate => candidate.Point.CompletedAt <= oldest, bases[^1]);
         var needed = await segments.SeekAsync(
             chain,
             header => header.To.Offset > offset || header.Until >= point.StartedAt,

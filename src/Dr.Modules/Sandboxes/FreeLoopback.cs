@@ -29,7 +29,11 @@ public sealed record FreeLoopback(IReadOnlyList<string> Addresses, int Port)
             var net = $"127.{64 + (chance[0] % 128)}.{chance[1]}";
             var port = FirstPort + (BinaryPrimitives.ReadUInt16LittleEndian(chance[2..]) % 10_000);
             var found = new FreeLoopback([.. Enumerable.Range(1, count).Select(number => $"{net}.{number}")], port);
-            if (found.Addresses.All(address => Enumerable.Range(port, Ports).All(candidate => IsFree(address, candidate))))
+            if (
+                found.Addresses.All(address =>
+                    Enumerable.Range(port, Ports).All(candidate => IsFree(address, candidate))
+                )
+            )
             {
                 return found;
             }

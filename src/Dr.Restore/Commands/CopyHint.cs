@@ -92,7 +92,9 @@ internal static class CopyHint
 
         // A run takes its cluster from the inventory. Only an id identifies a point among several clusters.
         var clusters = configuration
-            .Clusters.Where(cluster => named is null ? configuration.Clusters.Count == 1 || isId : $"{cluster.Name}" == named)
+            .Clusters.Where(cluster =>
+                named is null ? configuration.Clusters.Count == 1 || isId : $"{cluster.Name}" == named
+            )
             .ToList();
         var hints = new List<string?>();
         foreach (var one in clusters)

@@ -14,11 +14,8 @@ using Dr.Stores;
 namespace Dr.Service.Backups;
 
 /// <summary>The scheduled <c>dr-service backup</c>. Creates one point per due time, however many instances start it.</summary>
-internal sealed class BackupJob(
-    DrConfiguration configuration,
-    ProgramEnvironment environment,
-    ClusterCatalogs catalogs
-) : IClusterJob
+internal sealed class BackupJob(DrConfiguration configuration, ProgramEnvironment environment, ClusterCatalogs catalogs)
+    : IClusterJob
 {
     private readonly BandwidthLimiter? _limiter = BackupComposition.LimiterOf(configuration, environment);
 

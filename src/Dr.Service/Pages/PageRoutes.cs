@@ -62,7 +62,8 @@ internal sealed class PageRoutes(
     }
 
     private IResult Failure(HttpContext context, ClusterName cluster, int number) =>
-        status.Find(cluster) is { } seen && seen.Failures.FirstOrDefault(failure => failure.Number == number) is { } failure
+        status.Find(cluster) is { } seen
+        && seen.Failures.FirstOrDefault(failure => failure.Number == number) is { } failure
             ? frame.Show(context, "Failed backup", FailurePage.Of(seen, failure))
             : Results.NotFound();
 

@@ -95,7 +95,9 @@ internal static class PointFigures
     private static PointFigure Stored(Manifest manifest, string source) =>
         new(source, "stored size")
         {
-            Number = manifest.Artifacts.Where(artifact => artifact.Name.Source == source).Sum(artifact => artifact.StoredSize),
+            Number = manifest
+                .Artifacts.Where(artifact => artifact.Name.Source == source)
+                .Sum(artifact => artifact.StoredSize),
             IsSize = true,
         };
 

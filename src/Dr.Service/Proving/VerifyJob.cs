@@ -15,11 +15,8 @@ using Dr.Verification;
 namespace Dr.Service.Proving;
 
 /// <summary>Reads and decrypts every object of the newest point, and of enough older points to reread all within their interval.</summary>
-internal sealed class VerifyJob(
-    DrConfiguration configuration,
-    ProgramEnvironment environment,
-    ClusterCatalogs catalogs
-) : IClusterJob
+internal sealed class VerifyJob(DrConfiguration configuration, ProgramEnvironment environment, ClusterCatalogs catalogs)
+    : IClusterJob
 {
     // During a store outage each point waits for minutes, and with a full disk every point fails.
     private const int MaxFailedAttempts = 5;

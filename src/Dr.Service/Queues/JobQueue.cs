@@ -43,7 +43,7 @@ internal sealed class JobQueue(
     // until that date, or until no newer job waits before it.
     private const string Astray = "Astray";
 
-    // Longer than any job runs: see WorkRun.
+    // Longer than any job runs: see JobRun.
     private static readonly TimeSpan s_surelyDead = TimeSpan.FromHours(13);
 
     private readonly JobQueue? _spare = spare is null ? null : new(new BackgroundJobClient(spare), spare, clock);

@@ -49,6 +49,5 @@ internal sealed record ClusterTimes(
             : new JobItem(name, kind, times?.Started(fired) ?? fired);
     }
 
-    private static (JobKind, CronTimes)? Timed(JobKind kind, CronTimes? times) =>
-        times is null ? null : (kind, times);
+    private static (JobKind, CronTimes)? Timed(JobKind kind, CronTimes? times) => times is null ? null : (kind, times);
 }

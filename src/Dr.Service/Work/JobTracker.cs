@@ -51,11 +51,16 @@ internal sealed class JobTracker(IEnumerable<IJobObserver> observers)
     // An export may repeat the same findings for a thousand objects every night, and weeks of outcomes are kept.
     private JobResult Interned(JobItem item, JobResult result)
     {
-        var before = _ended.LastOrDefault(outcome => outcome.Item.Cluster == item.Cluster && outcome.Item.Kind == item.Kind);
+        var before = _ended.LastOrDefault(outcome =>
+            outcome.Item.Cluster == item.Cluster && outcome.Item.Kind == item.Kind
+        );
         var known = before?.Result.Findings.ToHashSet() ?? [];
         return result with
         {
-            Findings = [.. result.Findings.Select(finding => known.TryGetValue(finding, out var same) ? same : finding)],
+            Findings =
+            [
+                .. result.Findings.Select(finding => known.TryGetValue(finding, out var same) ? same : finding),
+            ],
         };
     }
 

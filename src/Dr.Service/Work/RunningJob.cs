@@ -4,8 +4,7 @@ using Dr.Runs;
 namespace Dr.Service.Work;
 
 /// <summary>A job running in this process, and its progress.</summary>
-internal sealed class RunningJob(JobItem item, DateTimeOffset startedAt, Action<RunEvent> report)
-    : IProgress<RunEvent>
+internal sealed class RunningJob(JobItem item, DateTimeOffset startedAt, Action<RunEvent> report) : IProgress<RunEvent>
 {
     /// <summary>A job that reports no progress for this long may be stuck.</summary>
     /// <remarks>

@@ -44,7 +44,9 @@ public sealed class CertificateRenewal(
     {
         var names = certificate
             .Extensions.OfType<X509SubjectAlternativeNameExtension>()
-            .SelectMany(all => all.EnumerateDnsNames().Concat(all.EnumerateIPAddresses().Select(address => $"{address}")))
+            .SelectMany(all =>
+                all.EnumerateDnsNames().Concat(all.EnumerateIPAddresses().Select(address => $"{address}"))
+            )
             .ToHashSet();
         return names.Any(name => addresses.TryGetValue(name, out var now) && !names.Contains(now));
     }

@@ -42,7 +42,10 @@ internal sealed class ClusterHealth(
 
     /// <summary>Whether everything that is not ready is a workload for which waiting will not help.</summary>
     public bool IsStuck =>
-        Nodes.Concat(ControlPlanePods).Concat(Workloads).All(readiness => readiness.Problem is null || readiness.IsStuck);
+        Nodes
+            .Concat(ControlPlanePods)
+            .Concat(Workloads)
+            .All(readiness => readiness.Problem is null || readiness.IsStuck);
 
     public IEnumerable<Finding> Findings =>
         [

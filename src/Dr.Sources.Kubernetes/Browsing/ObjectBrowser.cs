@@ -26,7 +26,11 @@ internal sealed class ObjectBrowser(
     public static ObjectBrowser Of(RestoreSource.FromPoint source, string scratch) =>
         new(
             new ObjectNames([.. ObjectsFacts.Of(source.Point.Manifest)!.Types.Select(type => type.ToResource())]),
-            [.. source.Findings.Where(finding => finding.Code == ObjectsFacts.UnlistedCode).Select(finding => finding.Subject)],
+            [
+                .. source
+                    .Findings.Where(finding => finding.Code == ObjectsFacts.UnlistedCode)
+                    .Select(finding => finding.Subject),
+            ],
             (tar, stop) => source.CopyAsync(ObjectsFacts.Archive, tar, stop),
             scratch
         );

@@ -59,7 +59,11 @@ internal static class DefinitionVersions
             }
         }
 
-        foreach (var column in versions.SelectMany(version => version.ListAt("additionalPrinterColumns")).OfType<JsonObject>())
+        foreach (
+            var column in versions
+                .SelectMany(version => version.ListAt("additionalPrinterColumns"))
+                .OfType<JsonObject>()
+        )
         {
             if (column.Remove("JSONPath", out var path))
             {

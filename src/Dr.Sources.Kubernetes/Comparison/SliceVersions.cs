@@ -32,7 +32,9 @@ internal static class SliceVersions
             }
 
             // why: v1 shows the rest of old slices as deprecatedTopology, and drops it from new ones
-            unreported.AddRange(topology.Select(ignored => $"/endpoints/{i}/topology: v1 has no field for {ignored.Key}"));
+            unreported.AddRange(
+                topology.Select(ignored => $"/endpoints/{i}/topology: v1 has no field for {ignored.Key}")
+            );
         }
 
         return unreported;

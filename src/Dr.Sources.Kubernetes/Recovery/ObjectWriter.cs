@@ -82,7 +82,11 @@ internal sealed class ObjectWriter(ApiClient client)
         if (await client.FindAsync(name, cancellationToken) is { } found)
         {
             // 1.20 gives a stateful set a new version even for a no-op apply, and a resumed run finds thousands of objects already written.
-            if (ObjectComparison.Between(name.Type, content, found).All(difference => difference.Kind == DifferenceKind.Unknown))
+            if (
+                ObjectComparison
+                    .Between(name.Type, content, found)
+                    .All(difference => difference.Kind == DifferenceKind.Unknown)
+            )
             {
                 return new ApiAnswer(Bytes(found));
             }

@@ -50,7 +50,9 @@ internal sealed class LoadBalancerProof(
             await Task.WhenAll(echoes.Values.Select(echo => CloseAsync(echo, findings)));
         }
 
-        findings.AddRange(client.Refusals.Select(refusal => LoadBalancerFindings.Certificate(refusal.Key, refusal.Value)));
+        findings.AddRange(
+            client.Refusals.Select(refusal => LoadBalancerFindings.Certificate(refusal.Key, refusal.Value))
+        );
         var proven = routes.Count(route =>
             IsOpen(route, open) && !findings.Exists(finding => Concerns(finding, route))
         );

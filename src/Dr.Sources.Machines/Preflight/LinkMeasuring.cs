@@ -97,7 +97,9 @@ internal sealed class LinkMeasuring(Inventory inventory, string run)
             .ToList();
         var calls = targets
             .SelectMany(target =>
-                target.Ports.Where(needed => target.Host.IsServed(needed.Port)).Select(needed => Call(from, target.Host, needed))
+                target
+                    .Ports.Where(needed => target.Host.IsServed(needed.Port))
+                    .Select(needed => Call(from, target.Host, needed))
             )
             .ToList();
         LinkAnswers? answers = null;

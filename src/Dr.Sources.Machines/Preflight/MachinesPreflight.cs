@@ -46,7 +46,8 @@ internal sealed class MachinesPreflight(HostSet hosts, RestoreSetup setup, KeyFa
     private Machine Machine(Inventory inventory, HostEntry entry)
     {
         var machine = hosts[entry.Name].Machine;
-        var isOwn = inventory.Hosts.Count > 1 && inventory.Hosts.Count(host => hosts[host.Name].Machine == machine) == 1;
+        var isOwn =
+            inventory.Hosts.Count > 1 && inventory.Hosts.Count(host => hosts[host.Name].Machine == machine) == 1;
         return new Machine(hosts[entry.Name], entry, inventory, isOwn);
     }
 

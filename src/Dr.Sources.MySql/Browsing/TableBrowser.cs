@@ -56,7 +56,11 @@ internal sealed class TableBrowser(PointScripts scripts) : IPartBrowser
         }
 
         Write(SessionHeader.Settings("utf8mb4"));
-        Write(string.Concat(script.Indexes.Append(script.ForeignKeys).OfType<string>().Select(statement => $"{statement};\n")));
+        Write(
+            string.Concat(
+                script.Indexes.Append(script.ForeignKeys).OfType<string>().Select(statement => $"{statement};\n")
+            )
+        );
         Write(string.Concat(script.Triggers));
         // k3s and RKE2 keep every object in this table, Secrets included.
         return new WrittenItem(IsSecret: table.Name == "kine");

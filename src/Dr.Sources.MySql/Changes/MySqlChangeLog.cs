@@ -68,13 +68,19 @@ internal sealed class MySqlChangeLog : IChangeLog
                 record.Kind switch
                 {
                     BinlogRecords.Format => string.Concat(
-                        script.OfFormat(record).Prepend("COMMIT").Append("START TRANSACTION").Select(statement => $"{statement};\n")
+                        script
+                            .OfFormat(record)
+                            .Prepend("COMMIT")
+                            .Append("START TRANSACTION")
+                            .Select(statement => $"{statement};\n")
                     ),
                     BinlogRecords.Definition => string.Concat(
                         script
                             .OfDefinition(record)
                             .Statements.Select(statement =>
-                                statement.StartsWith("USE ", StringComparison.Ordinal) ? $"{statement};\n" : CodeText.Delimited(one)
+                                statement.StartsWith("USE ", StringComparison.Ordinal)
+                                    ? $"{statement};\n"
+                                    : CodeText.Delimited(statement)
                             )
                     ),
                     _ => string.Concat(script.OfChange(record).Select(statement => $"{statement};\n")),

@@ -57,7 +57,9 @@ internal sealed class VolumeSource(VolumeOptions options, SourceContext context)
         var writer = new ResticWriter(_storage.Store, files, _storage.BandwidthLimiter);
         var results = new ConcurrentBag<CopyResult>();
         await Parallel.ForEachAsync(
-            (await health.WithStoredSnapshotsAsync(survey.Wanted, stored, cancellationToken)).GroupBy(item => item.Node),
+            (await health.WithStoredSnapshotsAsync(survey.Wanted, stored, cancellationToken)).GroupBy(item =>
+                item.Node
+            ),
             new ParallelOptions { MaxDegreeOfParallelism = NodesAtOnce, CancellationToken = cancellationToken },
             async (volumes, stop) => (await CopyAsync(survey, restic, writer, volumes, stop)).ForEach(results.Add)
         );

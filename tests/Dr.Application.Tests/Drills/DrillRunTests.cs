@@ -36,7 +36,9 @@ public sealed class DrillRunTests : IDisposable
     public async Task Damage_found_before_a_drill_aborted_is_in_its_evidence()
     {
         await _fixture.Points.PointAsync(new BytesSource("files", ("files/one", [1, 2, 3])));
-        var file = Assert.Single(Directory.GetFiles(_fixture.PathOf("store"), "one.zst.age", SearchOption.AllDirectories));
+        var file = Assert.Single(
+            Directory.GetFiles(_fixture.PathOf("store"), "one.zst.age", SearchOption.AllDirectories)
+        );
         var bytes = await File.ReadAllBytesAsync(file, Cancellation);
         bytes[^1] ^= 1;
         await File.WriteAllBytesAsync(file, bytes, Cancellation);

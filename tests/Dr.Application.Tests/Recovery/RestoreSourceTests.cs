@@ -15,9 +15,16 @@ public sealed class RestoreSourceTests
         var (faults, never) = (new FaultScript(), new TaskCompletionSource());
         faults.On(StoreVerb.List, about: fixture.Layout.DrillsPrefix).HoldUntil(never.Task);
         var point = await fixture.PointAsync(new BytesSource("etcd", ("etcd/snapshot.db", [1, 2, 3])));
-        var source = new RestoreSource.FromPoint(point, new PointReader(fixture.Store, fixture.Layout, [fixture.Identity]))
+        var source = new RestoreSource.FromPoint(
+            point,
+            new PointReader(fixture.Store, fixture.Layout, [fixture.Identity])
+        )
         {
-            Catalog = new Catalog(new FaultyObjectStore(fixture.Store, faults), fixture.Layout, [fixture.SigningKey.Public]),
+            Catalog = new Catalog(
+                new FaultyObjectStore(fixture.Store, faults),
+                fixture.Layout,
+                [fixture.SigningKey.Public]
+            ),
         };
 
         var drills = source.ReadDrillsAsync(fixture.Clock, TestContext.Current.CancellationToken);

@@ -40,14 +40,20 @@ internal static class DailyPoints
             Findings = findings ?? [],
             OpenedBy = openedBy,
         };
-        return new ProofLog(fixture.Layout, []).AppendAsync(fixture.Store, proof, fixture.SigningKey, CancellationToken.None);
+        return new ProofLog(fixture.Layout, []).AppendAsync(
+            fixture.Store,
+            proof,
+            fixture.SigningKey,
+            CancellationToken.None
+        );
     }
 
     /// <summary>Changes its manifest so that it no longer matches the signature.</summary>
     public static void Damage(this PointFixture fixture, RecoveryPoint point) =>
         ((InMemoryObjectStore)fixture.Store).Overwrite(fixture.Layout.Manifest(point.Id), [1, 2, 3]);
 
-    public static Task<CatalogListing> ListAsync(this PointFixture fixture) => fixture.Catalog.ListAsync(CancellationToken.None);
+    public static Task<CatalogListing> ListAsync(this PointFixture fixture) =>
+        fixture.Catalog.ListAsync(CancellationToken.None);
 
     /// <summary>A catalog whose store fails some reads.</summary>
     public static Catalog CatalogWith(this PointFixture fixture, FaultScript faults) =>

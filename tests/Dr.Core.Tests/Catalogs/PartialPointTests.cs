@@ -25,7 +25,9 @@ public sealed class PartialPointTests : IDisposable
     {
         var failure = new InvalidOperationException("first line\n  shop/private-name");
 
-        var report = await _fixture.Backup(new FailingSource("objects", failure), Etcd).RunAsync(CancellationToken.None);
+        var report = await _fixture
+            .Backup(new FailingSource("objects", failure), Etcd)
+            .RunAsync(CancellationToken.None);
 
         var point = Assert.Single((await _fixture.ListAsync()).Points).Point;
         Assert.Equal(["etcd"], point.Sources);
@@ -50,7 +52,10 @@ public sealed class PartialPointTests : IDisposable
     [Fact]
     public async Task A_failed_store_makes_no_point()
     {
-        var backup = _fixture.Backup(Etcd, new FailingSource("mysql", new StoreException(StoreErrorKind.Full, "full", "")));
+        var backup = _fixture.Backup(
+            Etcd,
+            new FailingSource("mysql", new StoreException(StoreErrorKind.Full, "full", ""))
+        );
 
         await Assert.ThrowsAsync<StoreException>(() => backup.RunAsync(CancellationToken.None));
 
@@ -120,7 +125,10 @@ public sealed class PartialPointTests : IDisposable
 
         var plan = RetentionPlanner.Plan(_fixture.Layout.Cluster, new RetentionPolicy(), facts, now);
 
-        Assert.Equal(["newest proven copy of mysql"], plan.Decisions.Single(decision => decision.Id == points[1490].Id).Reasons);
+        Assert.Equal(
+            ["newest proven copy of mysql"],
+            plan.Decisions.Single(decision => decision.Id == points[1490].Id).Reasons
+        );
     }
 
     [Fact]
@@ -139,7 +147,9 @@ public sealed class PartialPointTests : IDisposable
     {
         _fixture.Retried = ["mysql"];
 
-        await Assert.ThrowsAsync<SourceUnavailableException>(() => _fixture.PointAsync(Etcd, new FailingSource("mysql")));
+        await Assert.ThrowsAsync<SourceUnavailableException>(() =>
+            _fixture.PointAsync(Etcd, new FailingSource("mysql"))
+        );
 
         Assert.Empty((await _fixture.ListAsync()).Points);
         Assert.Equal(["etcd"], (await _fixture.PointAsync(new FailingSource("etcd"), MySql)).Missing);

@@ -92,7 +92,10 @@ public sealed class PointNameTests : IDisposable
     {
         await HourlyAsync();
         var newest = await HourlyAsync();
-        var keys = await _fixture.Store.ListAsync("", CancellationToken.None).Select(entry => $"{entry.Key}").ToListAsync();
+        var keys = await _fixture
+            .Store.ListAsync("", CancellationToken.None)
+            .Select(entry => $"{entry.Key}")
+            .ToListAsync();
         var key = keys.Single(key => key.Contains($"{newest.Id}") && key.EndsWith(document, StringComparison.Ordinal));
         var faults = new FaultScript();
         faults.On(StoreVerb.Open, about: key).Fail(StoreErrorKind.Denied);

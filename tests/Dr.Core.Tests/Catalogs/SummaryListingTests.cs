@@ -20,7 +20,12 @@ public sealed class SummaryListingTests : IDisposable
         var faults = new FaultScript();
         faults.On(StoreVerb.Open, about: $"proofs/{old.Id}").Fail(StoreErrorKind.Denied);
 
-        var listing = await SummaryListing.ReadAsync(_fixture.CatalogWith(faults), _fixture.Store, [], CancellationToken.None);
+        var listing = await SummaryListing.ReadAsync(
+            _fixture.CatalogWith(faults),
+            _fixture.Store,
+            [],
+            CancellationToken.None
+        );
 
         Assert.Equal((2, "point.unread"), (listing.Points.Count, Assert.Single(listing.Findings).Code));
         Assert.NotEqual(old.Id, Assert.Single(listing.Cacheable).Summary.Id);

@@ -52,7 +52,9 @@ public sealed class PointCopierTests : IDisposable
             var fault = script.On(StoreVerb.Put, write);
             (arrives ? (Action)fault.LoseAnswer : () => fault.Fail())();
 
-            await Assert.ThrowsAsync<StoreException>(() => fixture.CopyAsync(new FaultyObjectStore(fixture.Target, script)));
+            await Assert.ThrowsAsync<StoreException>(() =>
+                fixture.CopyAsync(new FaultyObjectStore(fixture.Target, script))
+            );
 
             var listing = await fixture.Copied.ListAsync(Cancellation);
             Assert.Empty(listing.Findings);
@@ -61,7 +63,10 @@ public sealed class PointCopierTests : IDisposable
                 listing.Points.Count == 0 || (await fixture.Copied.ReadHoldsAsync(Cancellation)).Contains(point.Id)
             );
             await fixture.CopyAsync();
-            Assert.Equal(await CopyFixture.ContentsAsync(fixture.Source), await CopyFixture.ContentsAsync(fixture.Target));
+            Assert.Equal(
+                await CopyFixture.ContentsAsync(fixture.Source),
+                await CopyFixture.ContentsAsync(fixture.Target)
+            );
         }
     }
 
@@ -72,7 +77,9 @@ public sealed class PointCopierTests : IDisposable
     {
         var (intact, damaged) = (await _fixture.PointAsync(), await _fixture.PointAsync());
         var key = Artifact(_fixture.Points.Layout, damaged);
-        await (isMissing ? _fixture.Source.DeleteAsync(key, Cancellation) : CopyFixture.FlipAsync(_fixture.Source, key));
+        await (
+            isMissing ? _fixture.Source.DeleteAsync(key, Cancellation) : CopyFixture.FlipAsync(_fixture.Source, key)
+        );
 
         var finding = Assert.Single((await _fixture.CopyAsync()).Findings);
 
@@ -100,7 +107,10 @@ public sealed class PointCopierTests : IDisposable
 
         await _fixture.CopyAsync();
 
-        Assert.Equal(await CopyFixture.ContentsAsync(_fixture.Source), await CopyFixture.ContentsAsync(_fixture.Target));
+        Assert.Equal(
+            await CopyFixture.ContentsAsync(_fixture.Source),
+            await CopyFixture.ContentsAsync(_fixture.Target)
+        );
     }
 
     [Fact]
@@ -191,7 +201,10 @@ public sealed class PointCopierTests : IDisposable
 
         await CopyFixture.FlipAsync(_fixture.Source, stored[1]);
         await _fixture.CopyAsync();
-        Assert.Equal(await CopyFixture.ContentsAsync(_fixture.Source), await CopyFixture.ContentsAsync(_fixture.Target));
+        Assert.Equal(
+            await CopyFixture.ContentsAsync(_fixture.Source),
+            await CopyFixture.ContentsAsync(_fixture.Target)
+        );
     }
 
     public void Dispose() => _fixture.Dispose();

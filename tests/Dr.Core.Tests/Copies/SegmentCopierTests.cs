@@ -28,7 +28,10 @@ public sealed class SegmentCopierTests : IDisposable
         Assert.Equal(3, (await _copier.AppendAsync(_last!, Cancellation))!.Segments);
 
         Assert.Equal(TimeSpan.Zero, Lag());
-        Assert.Equal(await CopyFixture.ContentsAsync(_fixture.Source), await CopyFixture.ContentsAsync(_fixture.Target));
+        Assert.Equal(
+            await CopyFixture.ContentsAsync(_fixture.Source),
+            await CopyFixture.ContentsAsync(_fixture.Target)
+        );
     }
 
     [Fact]

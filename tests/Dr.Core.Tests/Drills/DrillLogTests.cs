@@ -16,7 +16,11 @@ public sealed class DrillLogTests : IDisposable
         var (older, newer) = (await HoldAsync(), await HoldAsync());
         var script = new FaultScript();
         script.On(StoreVerb.Open, about: $"{_fixture.Layout.Drill(newer)}").Fail(StoreErrorKind.Unavailable);
-        var catalog = new Catalog(new FaultyObjectStore(_fixture.Store, script), _fixture.Layout, [_fixture.SigningKey.Public]);
+        var catalog = new Catalog(
+            new FaultyObjectStore(_fixture.Store, script),
+            _fixture.Layout,
+            [_fixture.SigningKey.Public]
+        );
 
         var first = await catalog.ReadDrillsAsync(CancellationToken.None);
         var second = await catalog.ReadDrillsAsync(CancellationToken.None);

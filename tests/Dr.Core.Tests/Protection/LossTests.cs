@@ -87,7 +87,13 @@ public sealed class LossTests : IDisposable
         Assert.Equal(finding, await CheckAsync(copy));
         Assert.EndsWith($": {first.Id}", finding!.Message, StringComparison.Ordinal);
 
-        await StoreMarkers.AddAsync(_fixture.Store, _fixture.Layout, StoreMarkers.Accepted, $"{third.Id}", Cancellation);
+        await StoreMarkers.AddAsync(
+            _fixture.Store,
+            _fixture.Layout,
+            StoreMarkers.Accepted,
+            $"{third.Id}",
+            Cancellation
+        );
         Assert.Null(await CheckAsync(copy));
 
         await DeleteAsync(second);
@@ -117,7 +123,10 @@ public sealed class LossTests : IDisposable
         await CheckAsync();
 
         Assert.Null(
-            await new KnownPoints(_state.Path, _fixture.Store, _fixture.Layout, _fixture.Clock).CheckAsync([], Cancellation)
+            await new KnownPoints(_state.Path, _fixture.Store, _fixture.Layout, _fixture.Clock).CheckAsync(
+                [],
+                Cancellation
+            )
         );
     }
 

@@ -39,7 +39,11 @@ public sealed class HeldPointTests : IDisposable
         var points = await _fixture.NightsAsync(3);
         await _fixture.Holds().HoldAsync(points[0].Id, "the auditor asked", "kim", Cancellation);
         var later = _fixture.Clock.GetUtcNow().AddMinutes(1);
-        await _fixture.Store.PutAsync(_fixture.Layout.Hold(points[0].Id, later, "released").ToString(), [1], Cancellation);
+        await _fixture.Store.PutAsync(
+            _fixture.Layout.Hold(points[0].Id, later, "released").ToString(),
+            [1],
+            Cancellation
+        );
         await _fixture.Store.PutAsync(_fixture.Layout.Hold(points[1].Id, later, "held").ToString(), [1], Cancellation);
 
         Assert.Empty((await _fixture.PruneAsync()).Removed);

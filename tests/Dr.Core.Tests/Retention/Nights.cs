@@ -45,7 +45,9 @@ internal static class Nights
     public static async Task<IReadOnlyList<RecoveryPointId>> IdsAsync(this PointFixture fixture)
     {
         var ids = new SortedSet<RecoveryPointId>();
-        foreach (var prefix in new[] { fixture.Layout.PointsPrefix, fixture.Layout.ProofsPrefix, fixture.Layout.HoldsPrefix })
+        foreach (
+            var prefix in new[] { fixture.Layout.PointsPrefix, fixture.Layout.ProofsPrefix, fixture.Layout.HoldsPrefix }
+        )
         {
             var keys = await fixture.Store.KeysAsync(prefix, Cancellation);
             ids.UnionWith(keys.Select(key => StoreLayout.PointOf(prefix, ObjectKey.Parse(key))!.Value));

@@ -90,7 +90,9 @@ public sealed class PruneInDoubtTests : IDisposable
     {
         var (faults, gate) = (new FaultScript(), new TaskCompletionSource());
         faults.On(StoreVerb.List, about: "proofs/").HoldUntil(gate.Task);
-        var plan = _fixture.Pruner(Nights.NewestAlone, new FaultyObjectStore(_fixture.Store, faults)).PlanAsync(Cancellation);
+        var plan = _fixture
+            .Pruner(Nights.NewestAlone, new FaultyObjectStore(_fixture.Store, faults))
+            .PlanAsync(Cancellation);
         faults.AssertAllExercised();
 
         _fixture.Clock.AdjustTime(_fixture.Clock.GetUtcNow().AddHours(-1));

@@ -102,7 +102,9 @@ public sealed class VerifierTests : IAsyncLifetime
 
         await MoveAsync(other.Id, _point.Id, StoreLayout.ManifestName);
         await MoveAsync(other.Id, _point.Id, StoreLayout.ManifestName + StoreLayout.SignatureSuffix);
-        await Assert.ThrowsAsync<IntegrityException>(() => _fixture.Catalog.OpenAsync(_point.Id, CancellationToken.None));
+        await Assert.ThrowsAsync<IntegrityException>(() =>
+            _fixture.Catalog.OpenAsync(_point.Id, CancellationToken.None)
+        );
     }
 
     [Fact]
@@ -121,7 +123,12 @@ public sealed class VerifierTests : IAsyncLifetime
     {
         var script = new FaultScript();
         script.On(StoreVerb.Open).Fail();
-        var verifier = new Verifier(new FaultyObjectStore(_store, script), _fixture.Layout, [_fixture.Identity], _fixture.Silent);
+        var verifier = new Verifier(
+            new FaultyObjectStore(_store, script),
+            _fixture.Layout,
+            [_fixture.Identity],
+            _fixture.Silent
+        );
 
         await Assert.ThrowsAsync<StoreException>(() =>
             verifier.VerifyAsync(_point, VerificationDepth.Stored, CancellationToken.None)

@@ -88,7 +88,9 @@ public sealed class AlertDispatcherTests : IDisposable
         await _fixture.PassAsync(AlertFixture.Hour);
         Assert.Equal(["+work.database-away", "-work.database-away"], _fixture.Chat.Received);
 
-        _fixture.Dispatcher.Found(new Alert(Severity.Warning, "work.configuration-refused", "", "dr.yaml has a mistake"));
+        _fixture.Dispatcher.Found(
+            new Alert(Severity.Warning, "work.configuration-refused", "", "dr.yaml has a mistake")
+        );
         await _fixture.PassAsync(AlertFixture.Hour);
         Assert.Equal(["+work.configuration-refused"], _fixture.Chat.Received.Skip(2));
 
@@ -121,7 +123,10 @@ public sealed class AlertDispatcherTests : IDisposable
         await _fixture.DrillAsync();
         await _fixture.PassAsync(AlertFixture.Hour);
 
-        Assert.Equal(["-drill.failed", "-work.drill-failed"], _fixture.Chat.Received.Skip(2).Order(StringComparer.Ordinal));
+        Assert.Equal(
+            ["-drill.failed", "-work.drill-failed"],
+            _fixture.Chat.Received.Skip(2).Order(StringComparer.Ordinal)
+        );
     }
 
     [Fact]

@@ -85,7 +85,10 @@ public sealed class AlertStateTests : IDisposable
             """;
         using var folder = TestFolder.Create("earlier-alerts");
         await File.WriteAllTextAsync(folder.File("alerts.json"), Earlier);
-        var (book, now) = (new AlertTracker(AlertFixture.Hour), new DateTimeOffset(2026, 12, 18, 9, 0, 0, TimeSpan.Zero));
+        var (book, now) = (
+            new AlertTracker(AlertFixture.Hour),
+            new DateTimeOffset(2026, 12, 18, 9, 0, 0, TimeSpan.Zero)
+        );
 
         var memory = await new FileAlertStateStore(folder.File("alerts.json"), NullLogger.Instance).ChangeAsync(
             Task.FromResult,

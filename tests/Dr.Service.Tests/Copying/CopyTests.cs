@@ -51,7 +51,10 @@ public sealed class CopyTests : IDisposable
                 (await Near().ListAsync(stop)).Points is [{ State: PointState.Proven } only] && only.Point.Id == newest,
             Cancellation
         );
-        await service.UntilAsync("the other has failed", _ => service.Get<CopyTracker>().All.Last().Failure is not null);
+        await service.UntilAsync(
+            "the other has failed",
+            _ => service.Get<CopyTracker>().All.Last().Failure is not null
+        );
 
         Assert.All(service.Ended, job => Assert.True(job.IsGood));
         Assert.Equal(2, (await _fixture.ListAsync()).Count);
@@ -65,7 +68,10 @@ public sealed class CopyTests : IDisposable
         Assert.True(statuses[1].Lag > TimeSpan.Zero);
         Assert.Empty(statuses.SelectMany(status => status.Findings(DateTimeOffset.UtcNow)));
         var later = DateTimeOffset.UtcNow.AddMinutes(16);
-        Assert.Equal(["copy.failed"], statuses.SelectMany(status => status.Findings(later)).Select(finding => finding.Code));
+        Assert.Equal(
+            ["copy.failed"],
+            statuses.SelectMany(status => status.Findings(later)).Select(finding => finding.Code)
+        );
         Assert.Equal(
             "copy.lag",
             Assert.Single((statuses[0] with { Lag = TimeSpan.FromHours(2) }).Findings(later)).Code
@@ -109,9 +115,11 @@ public sealed class CopyTests : IDisposable
             "alerts: {patience: 0s, channels: [{name: chat, slack: {urlFile: chat}}]}\nsigning:"
         );
         await _fixture.BackupAsync(TimeProvider.System, Cancellation);
-        var artifact = Directory.GetFiles(_fixture.Programs.PathOf("store"), "snapshot.db*", SearchOption.AllDirectories)[
-            0
-        ];
+        var artifact = Directory.GetFiles(
+            _fixture.Programs.PathOf("store"),
+            "snapshot.db*",
+            SearchOption.AllDirectories
+        )[0];
         var bytes = await File.ReadAllBytesAsync(artifact, Cancellation);
         File.Delete(artifact);
         await File.WriteAllBytesAsync(artifact, [.. bytes[..^1], (byte)(bytes[^1] ^ 1)], Cancellation);

@@ -91,7 +91,10 @@ public sealed class ApiTests : IAsyncLifetime
         );
         Assert.Equal(HttpStatusCode.Accepted, accepted.StatusCode);
         Assert.Equal(["Backup of production"], _fixture.Schedule.Orders);
-        Assert.Contains(_fixture.Log, line => line.Contains("the login token asked for backup", StringComparison.Ordinal));
+        Assert.Contains(
+            _fixture.Log,
+            line => line.Contains("the login token asked for backup", StringComparison.Ordinal)
+        );
     }
 
     [Fact]

@@ -56,7 +56,10 @@ public sealed partial class LoginTests : IAsyncLifetime
 
         Assert.Equal((HttpStatusCode.BadRequest, HttpStatusCode.Forbidden), (bare.StatusCode, foreign.StatusCode));
         Assert.Empty(_fixture.Schedule.Orders);
-        Assert.Contains(_fixture.Log, line => line.Contains("did not come from this service", StringComparison.Ordinal));
+        Assert.Contains(
+            _fixture.Log,
+            line => line.Contains("did not come from this service", StringComparison.Ordinal)
+        );
         Assert.Contains(
             _fixture.Log,
             line => line.Contains("the request came from another site", StringComparison.Ordinal)
@@ -165,7 +168,9 @@ public sealed partial class LoginTests : IAsyncLifetime
     [Fact]
     public async Task A_point_is_held_and_released_with_a_reason()
     {
-        var point = await _fixture.Programs.Points.PointAsync(new BytesSource("etcd", ("etcd/snapshot.db", new byte[10])));
+        var point = await _fixture.Programs.Points.PointAsync(
+            new BytesSource("etcd", ("etcd/snapshot.db", new byte[10]))
+        );
         await _fixture.StartAsync();
         using var visitor = _fixture.Visitor();
         (await LogInAsync(visitor, PageFixture.Token)).Dispose();

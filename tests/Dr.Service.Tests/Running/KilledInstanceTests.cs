@@ -63,7 +63,10 @@ public sealed class KilledInstanceTests : IDisposable
         }
 
         await _fixture.UntilAtWorkAsync(works);
-        await InstanceFixture.UntilAsync("the first holds the lease", async () => await HolderAsync("living") == first.Id);
+        await InstanceFixture.UntilAsync(
+            "the first holds the lease",
+            async () => await HolderAsync("living") == first.Id
+        );
         await using var second = _fixture.Start("second.yaml");
         await InstanceFixture.UntilAsync("the second is up", () => _fixture.AnswersAsync(2));
         await first.EndAsync(Signals.Kill);
@@ -96,7 +99,10 @@ public sealed class KilledInstanceTests : IDisposable
         );
         using var silent = new TcpListener(IPAddress.Loopback, 0);
         silent.Start();
-        _fixture.Programs.Reconfigure("[http://127.0.0.1:1]", $"[http://{silent.LocalEndpoint}]\n      callTimeout: 10m");
+        _fixture.Programs.Reconfigure(
+            "[http://127.0.0.1:1]",
+            $"[http://{silent.LocalEndpoint}]\n      callTimeout: 10m"
+        );
         var hour = DateTimeOffset.UtcNow.AddHours(-2).Hour;
         _fixture.Programs.Reconfigure(
             "state: state",
@@ -140,7 +146,10 @@ public sealed class KilledInstanceTests : IDisposable
         var stuck = new StuckObjects(_fixture.Programs);
         await stuck.AddArtifactAsync(point, "etcd/snapshot.db");
         var programs = EtcdVersion.V35.Folder;
-        _fixture.Programs.Reconfigure("    recipients:", $"    proof: {{binaries: {{etcd: {programs}}}}}\n    recipients:");
+        _fixture.Programs.Reconfigure(
+            "    recipients:",
+            $"    proof: {{binaries: {{etcd: {programs}}}}}\n    recipients:"
+        );
         _fixture.Programs.Reconfigure(
             "state: state",
             $"state: state\nservice: {{listen: '{_fixture.AddressOf(1)}'}}\n"
@@ -234,7 +243,13 @@ public sealed class KilledInstanceTests : IDisposable
     private async Task<RecoveryPoint> BackupAsync(string cluster)
     {
         _fixture.Programs.Clock = TimeProvider.System;
-        var run = await _fixture.Programs.RunAsync(ServiceProgram.RunAsync, "backup", cluster, "--config", "first.yaml");
+        var run = await _fixture.Programs.RunAsync(
+            ServiceProgram.RunAsync,
+            "backup",
+            cluster,
+            "--config",
+            "first.yaml"
+        );
         Assert.True(run.ExitCode == 0, run.ToString());
         return (await ListAsync(cluster))[0].Point;
     }

@@ -81,8 +81,7 @@ public sealed class NightTests : IDisposable
         await next.UntilAsync("it does what it is told", service => service.Ended.Count > 0);
         Assert.Equal(0, Drills(next));
 
-        static int Drills(RunningService service) =>
-            service.Ended.Count(outcome => outcome.Item.Kind == JobKind.Drill);
+        static int Drills(RunningService service) => service.Ended.Count(outcome => outcome.Item.Kind == JobKind.Drill);
     }
 
     [Fact]

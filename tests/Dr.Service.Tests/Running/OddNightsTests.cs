@@ -98,7 +98,12 @@ public sealed class OddNightsTests : IAsyncDisposable
 
     /// <summary>When each job of that kind was due, oldest first.</summary>
     private List<DateTimeOffset> Done(JobKind kind) =>
-        [.. Get<JobTracker>().Ended.Where(outcome => outcome.Item.Kind == kind).Select(outcome => outcome.Item.DueAt).Reverse()];
+        [
+            .. Get<JobTracker>()
+                .Ended.Where(outcome => outcome.Item.Kind == kind)
+                .Select(outcome => outcome.Item.DueAt)
+                .Reverse(),
+        ];
 
     private T Get<T>()
         where T : notnull => _lab.Host.Services.GetRequiredService<T>();

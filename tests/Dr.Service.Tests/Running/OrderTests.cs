@@ -70,7 +70,8 @@ public sealed class OrderTests : IDisposable
         }
 
         async Task<IEnumerable<string>> HoldsAsync() =>
-            (await _fixture.Points.Catalog.ReadHoldsAsync(CancellationToken.None))[point.Id].Select(hold => hold.Because);
+            (await _fixture.Points.Catalog.ReadHoldsAsync(CancellationToken.None))[point.Id]
+                .Select(hold => hold.Because);
 
         Task<JobPause?> PauseAsync() =>
             service.Get<IJobSchedule>().FindPauseAsync(point.Cluster, CancellationToken.None);

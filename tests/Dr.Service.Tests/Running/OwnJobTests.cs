@@ -38,7 +38,10 @@ public sealed class OwnJobTests : IDisposable
         service.Get<JobQueue>().RunNow(name, JobKind.Check);
         service.Get<JobQueue>().RunNow(name, JobKind.Drill);
         await service.UntilAsync("the drill was held", running => running.Ended.Any(Is(JobKind.Drill)));
-        await service.UntilAsync("its evidence was read", running => running.Get<ProtectionTracker>().DrillsOf(name).Count > 0);
+        await service.UntilAsync(
+            "its evidence was read",
+            running => running.Get<ProtectionTracker>().DrillsOf(name).Count > 0
+        );
 
         Assert.Equal(
             Enum.GetValues<JobKind>().Order(),
@@ -79,7 +82,10 @@ public sealed class OwnJobTests : IDisposable
         await using var service = await RunningService.StartWholeAsync(_fixture);
 
         service.Get<JobQueue>().RunNow(name, JobKind.Drill);
-        await service.UntilAsync("its report was read", running => running.Get<ProtectionTracker>().DrillsOf(name).Count > 0);
+        await service.UntilAsync(
+            "its report was read",
+            running => running.Get<ProtectionTracker>().DrillsOf(name).Count > 0
+        );
 
         var report = service.Get<ProtectionTracker>().DrillsOf(name)[0];
         Assert.Equal(DrillOutcome.Passed, report.Outcome);
@@ -164,5 +170,6 @@ public sealed class OwnJobTests : IDisposable
 
     private static Func<JobOutcome, bool> Is(JobKind kind) => outcome => outcome.Item.Kind == kind;
 
-    private Task<ProgramRun> RunAsync(params string[] arguments) => _fixture.RunAsync(ServiceProgram.RunAsync, arguments);
+    private Task<ProgramRun> RunAsync(params string[] arguments) =>
+        _fixture.RunAsync(ServiceProgram.RunAsync, arguments);
 }

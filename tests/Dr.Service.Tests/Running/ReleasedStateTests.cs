@@ -93,7 +93,10 @@ public sealed class ReleasedStateTests : IDisposable
 
     private async Task CopyStateAsync(string release) =>
         (
-            await StockTools.RunAsync("cp", ["-rT", Path.Combine(Release.Site(release), "state"), _fixture.PathOf("state")])
+            await StockTools.RunAsync(
+                "cp",
+                ["-rT", Path.Combine(Release.Site(release), "state"), _fixture.PathOf("state")]
+            )
         ).Succeeded();
 
     /// <summary>Every stored value is still there after it was read and written again.</summary>

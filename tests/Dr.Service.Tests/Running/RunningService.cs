@@ -26,7 +26,12 @@ internal sealed class RunningService : IAsyncDisposable
     /// <param name="schedule">Without its braces.</param>
     /// <param name="clusters">Their names.</param>
     /// <param name="atOnce">The maximum number of concurrent jobs.</param>
-    public static void Configure(ProgramFixture fixture, string schedule, IReadOnlyList<ClusterName> clusters, int atOnce = 1)
+    public static void Configure(
+        ProgramFixture fixture,
+        string schedule,
+        IReadOnlyList<ClusterName> clusters,
+        int atOnce = 1
+    )
     {
         var text = fixture.Configuration;
         fixture.Write(

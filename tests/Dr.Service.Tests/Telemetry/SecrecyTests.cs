@@ -105,7 +105,10 @@ public sealed class SecrecyTests
         await using (var service = await RunningService.StartWholeAsync(lab, log))
         {
             service.Get<JobQueue>().RunNow(lab.Points.Layout.Cluster, JobKind.Check);
-            await service.UntilAsync("it was checked", running => running.Ended.Any(done => done.Item.Kind == JobKind.Check));
+            await service.UntilAsync(
+                "it was checked",
+                running => running.Ended.Any(done => done.Item.Kind == JobKind.Check)
+            );
             foreach (var path in new[] { "/", "/clusters/production", "/work", "/metrics", "/api/v1/clusters" })
             {
                 pages += await service.ReadPageAsync(path);

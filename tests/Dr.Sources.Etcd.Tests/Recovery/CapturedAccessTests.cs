@@ -67,7 +67,11 @@ public sealed class CapturedAccessTests
         using var points = new PointFixture();
         await using var cluster = await EtcdCluster.StartAsync(new() { Members = 1, Tls = true }, Cancellation);
         var source = await CaptureAsync(points, CaptureScenario.ConnectionTo(cluster));
-        await using var fixture = new RestoreFixture(EtcdVersion.V35, "extraArguments: [--election-timeout=20000]", size: 1);
+        await using var fixture = new RestoreFixture(
+            EtcdVersion.V35,
+            "extraArguments: [--election-timeout=20000]",
+            size: 1
+        );
 
         var (facts, plan) = (EtcdSourceFacts.Of(source.Point.Manifest), await fixture.PlanAsync(source, Cancellation));
         Secure(fixture, "/password");
@@ -84,7 +88,10 @@ public sealed class CapturedAccessTests
 
     private static TestCertificates Secure(RestoreFixture fixture, string passwordFile)
     {
-        var files = TestCertificates.Create(Directory.CreateDirectory(fixture.File("tls")).FullName, [fixture.Address(1)]);
+        var files = TestCertificates.Create(
+            Directory.CreateDirectory(fixture.File("tls")).FullName,
+            [fixture.Address(1)]
+        );
         fixture.Configure(
             $"tls: {{ca: {files.AuthorityFile}, certificate: {files.ServerCertificateFile}, key: {files.ServerKeyFile}}}\n"
                 + $"clientTls: {{ca: {files.AuthorityFile}}}\nuser: root\npasswordFile: {passwordFile}"

@@ -15,7 +15,9 @@ namespace Dr.Sources.Etcd.Tests.Recovery;
 
 /// <summary>Restores onto the machines of the old cluster.</summary>
 [Collection(RestoreCollection.Name)]
-public sealed class InPlaceTests(EtcdSourceFixture source, LivingFixture shared) : IClassFixture<LivingFixture>, IAsyncLifetime
+public sealed class InPlaceTests(EtcdSourceFixture source, LivingFixture shared)
+    : IClassFixture<LivingFixture>,
+        IAsyncLifetime
 {
     private static readonly ByteString s_later = ByteString.CopyFromUtf8("/registry/later");
     private RestoreFixture _fixture = null!;
@@ -117,7 +119,9 @@ public sealed class InPlaceTests(EtcdSourceFixture source, LivingFixture shared)
         await Assert.ThrowsAsync<LeaseHeldException>(() => _fixture.RunAsync(File35, Cancellation));
         File.Delete(claim);
 
-        var refused = await Assert.ThrowsAsync<DrException>(() => _fixture.ResumeAsync(_fixture.LastRun, File35, Cancellation));
+        var refused = await Assert.ThrowsAsync<DrException>(() =>
+            _fixture.ResumeAsync(_fixture.LastRun, File35, Cancellation)
+        );
 
         Assert.Contains("never claimed its hosts", refused.Message, StringComparison.Ordinal);
         Assert.Equal(1, await CountAsync(4, s_later));

@@ -254,7 +254,10 @@ public sealed class RefusalTests(EtcdSourceFixture source)
     {
         await using var fixture = new RestoreFixture(EtcdVersion.V35);
         Directory.CreateDirectory(Path.GetDirectoryName(fixture.DataDirectory(1))!);
-        Directory.CreateSymbolicLink(fixture.DataDirectory(1), Directory.CreateDirectory(fixture.File("disk")).FullName);
+        Directory.CreateSymbolicLink(
+            fixture.DataDirectory(1),
+            Directory.CreateDirectory(fixture.File("disk")).FullName
+        );
 
         var report = await fixture.Restore.PreflightAsync(fixture.Inventory, null, [], Cancellation);
 

@@ -88,7 +88,9 @@ public sealed class RehearsalTests(EtcdSourceFixture source, SharedApiServer ser
         _fixture.OnEvent = _ => { };
         using var real = new System.Net.Sockets.TcpListener(System.Net.IPAddress.Parse(_fixture.Address(200)), 2379);
         real.Start();
-        var opened = await Assert.ThrowsAsync<DrException>(() => _fixture.ResumeAsync(_fixture.LastRun, File35, Cancellation));
+        var opened = await Assert.ThrowsAsync<DrException>(() =>
+            _fixture.ResumeAsync(_fixture.LastRun, File35, Cancellation)
+        );
         real.Stop();
         var report = await _fixture.ResumeAsync(_fixture.LastRun, File35, Cancellation);
 

@@ -81,7 +81,9 @@ public sealed class ReplacementTests(LivingFixture shared) : IClassFixture<Livin
         await _fixture.StopAsync(Dead);
         Directory.Delete(_fixture.HostFolder(Dead), recursive: true);
 
-        var refused = await Assert.ThrowsAsync<DrException>(() => _fixture.ResumeAsync(_fixture.LastRun, Living, Cancellation));
+        var refused = await Assert.ThrowsAsync<DrException>(() =>
+            _fixture.ResumeAsync(_fixture.LastRun, Living, Cancellation)
+        );
         foreach (var claim in _fixture.Inventory.Hosts.Select(HostSteps.ClaimFile).Where(File.Exists))
         {
             File.Delete(claim);

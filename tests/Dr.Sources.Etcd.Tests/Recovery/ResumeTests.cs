@@ -90,7 +90,10 @@ public sealed class ResumeTests(EtcdSourceFixture source)
 
         Assert.Contains("etcd/restore@etcd-4", error.Message, StringComparison.Ordinal);
         Assert.Contains("disk full", error.Message, StringComparison.Ordinal);
-        Assert.Contains(fixture.Events, happened => happened is { Step: "etcd/restore@etcd-4", Kind: RunEventKind.Ended });
+        Assert.Contains(
+            fixture.Events,
+            happened => happened is { Step: "etcd/restore@etcd-4", Kind: RunEventKind.Ended }
+        );
         Assert.DoesNotContain(fixture.Events, happened => happened.Step == EtcdSteps.Stage);
         EtcdRestoreTests.AssertWhole(report);
     }
@@ -106,13 +109,17 @@ public sealed class ResumeTests(EtcdSourceFixture source)
 
         var services = new LocalHost("test", TimeProvider.System).Services;
         await services.StartAsync(fixture.Service(3) with { Arguments = ["/bin/sleep", "1000"] }, Cancellation);
-        var stranger = await Assert.ThrowsAsync<DrException>(() => fixture.ResumeAsync(fixture.LastRun, File35, Cancellation));
+        var stranger = await Assert.ThrowsAsync<DrException>(() =>
+            fixture.ResumeAsync(fixture.LastRun, File35, Cancellation)
+        );
         var left = await fixture.StateAsync(3);
         await fixture.StopAsync(3);
 
         using var old = new System.Net.Sockets.TcpListener(System.Net.IPAddress.Parse(fixture.Address(200)), 2379);
         old.Start();
-        var awake = await Assert.ThrowsAsync<DrException>(() => fixture.ResumeAsync(fixture.LastRun, File35, Cancellation));
+        var awake = await Assert.ThrowsAsync<DrException>(() =>
+            fixture.ResumeAsync(fixture.LastRun, File35, Cancellation)
+        );
         var running = await Task.WhenAll(Enumerable.Range(0, 5).Select(fixture.StateAsync));
         old.Stop();
         var report = await fixture.ResumeAsync(fixture.LastRun, File35, Cancellation);
@@ -142,7 +149,9 @@ public sealed class ResumeTests(EtcdSourceFixture source)
         fixture.OnEvent = _ => { };
 
         await old.StartMemberAsync(0, cancellationToken: Cancellation);
-        var awake = await Assert.ThrowsAsync<DrException>(() => fixture.ResumeAsync(fixture.LastRun, File35, Cancellation));
+        var awake = await Assert.ThrowsAsync<DrException>(() =>
+            fixture.ResumeAsync(fixture.LastRun, File35, Cancellation)
+        );
         var running = await Task.WhenAll(Enumerable.Range(0, 5).Select(fixture.StateAsync));
         await old.StopMemberAsync(0, Cancellation);
         var report = await fixture.ResumeAsync(fixture.LastRun, File35, Cancellation);
@@ -181,7 +190,9 @@ public sealed class ResumeTests(EtcdSourceFixture source)
         await StopUnprovenAsync(fixture);
         await fixture.LoseAsync(0, 1, 2, 3, 4);
 
-        var refused = await Assert.ThrowsAsync<DrException>(() => fixture.ResumeAsync(fixture.LastRun, File35, Cancellation));
+        var refused = await Assert.ThrowsAsync<DrException>(() =>
+            fixture.ResumeAsync(fixture.LastRun, File35, Cancellation)
+        );
         var served = fixture.Restore.Find(fixture.LastRun).RequiredEtcd;
         var seen = await new SeenRevision(fixture.Setup).FindAsync(fixture.Inventory, served.Source, Cancellation);
 

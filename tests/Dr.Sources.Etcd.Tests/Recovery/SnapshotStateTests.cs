@@ -94,7 +94,11 @@ public sealed class SnapshotStateTests
     {
         await using var fixture = new RestoreFixture(EtcdVersion.V35);
         var one = new EtcdClusterOptions { Members = 1 };
-        var file = await CaptureAsync(fixture, one, cluster => cluster.Gateway.PutAsync("/registry/a", "b", Cancellation));
+        var file = await CaptureAsync(
+            fixture,
+            one,
+            cluster => cluster.Gateway.PutAsync("/registry/a", "b", Cancellation)
+        );
         var other = await CaptureAsync(
             fixture,
             one,

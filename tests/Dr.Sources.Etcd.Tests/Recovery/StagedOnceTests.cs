@@ -43,10 +43,16 @@ public sealed class StagedOnceTests : IDisposable
     {
         using var fixture = new PointFixture();
         var point = await fixture.PointAsync(new BytesSource("etcd", ("etcd/snapshot.db", "all keys"u8.ToArray())));
-        var source = new RestoreSource.FromPoint(point, new PointReader(fixture.Store, fixture.Layout, [fixture.Identity]));
+        var source = new RestoreSource.FromPoint(
+            point,
+            new PointReader(fixture.Store, fixture.Layout, [fixture.Identity])
+        );
         var first = await StageAsync(source);
 
-        await fixture.Store.DeleteAsync(fixture.Layout.InPoint(point.Id, point.Manifest.Artifacts[0].Key), Cancellation);
+        await fixture.Store.DeleteAsync(
+            fixture.Layout.InPoint(point.Id, point.Manifest.Artifacts[0].Key),
+            Cancellation
+        );
         var second = await StageAsync(source);
         await File.WriteAllTextAsync(_folder.File("snapshot.db"), "half of", Cancellation);
 

@@ -104,7 +104,9 @@ public sealed class TakeoverTests(EtcdSourceFixture source) : IAsyncDisposable
         var run = await StoppedAsync();
         await ClaimAsync("another-machine", since: 1);
 
-        var refused = await Assert.ThrowsAsync<LeaseHeldException>(() => _fixture.ResumeAsync(run, File35, Cancellation));
+        var refused = await Assert.ThrowsAsync<LeaseHeldException>(() =>
+            _fixture.ResumeAsync(run, File35, Cancellation)
+        );
 
         Assert.Contains($"has taken {run} over", refused.Message, StringComparison.Ordinal);
     }

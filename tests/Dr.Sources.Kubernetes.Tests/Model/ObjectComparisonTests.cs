@@ -204,7 +204,9 @@ public sealed class ObjectComparisonTests
         """{"webhooks": [{"name": "a", "matchPolicy": "Equivalent", "objectSelector": {}}]}"""
     )]
     public void Server_defaults_are_not_differences(string type, string wanted, string found) =>
-        Assert.Empty(ObjectComparison.Between(TypeOf(type), Json(wanted), Json(found)).Select(difference => $"{difference}"));
+        Assert.Empty(
+            ObjectComparison.Between(TypeOf(type), Json(wanted), Json(found)).Select(difference => $"{difference}")
+        );
 
     [Theory]
     [InlineData("""{"spec": {}}""", """{"spec": {"hostNetwork": true}}""", "/spec/hostNetwork was not captured")]

@@ -96,7 +96,9 @@ public sealed class OddArchiveTests(SharedApiServer shared) : IDisposable
 
         await File.WriteAllBytesAsync(_fixture.Archive, how == "changed" ? bytes : bytes[..2048], Cancellation);
 
-        var refused = await Assert.ThrowsAnyAsync<DrException>(() => _fixture.RunAsync(ObjectsFixture.Inventory(server)));
+        var refused = await Assert.ThrowsAnyAsync<DrException>(() =>
+            _fixture.RunAsync(ObjectsFixture.Inventory(server))
+        );
 
         Assert.Contains(expected, refused.Message, StringComparison.Ordinal);
         Assert.NotEqual(0, (await server.KubectlAsync(["get", "namespace", "odd-4"], Cancellation)).ExitCode);

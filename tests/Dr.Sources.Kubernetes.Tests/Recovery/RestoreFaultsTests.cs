@@ -118,7 +118,9 @@ public sealed class RestoreFaultsTests(SharedApiServer shared) : IDisposable
             Cancellation
         );
 
-        var report = await _fixture.RunAsync(ObjectsFixture.Inventory(server, objects => objects with { Existing = mode }));
+        var report = await _fixture.RunAsync(
+            ObjectsFixture.Inventory(server, objects => objects with { Existing = mode })
+        );
 
         const string Fields = "jsonpath={.webhooks[0].clientConfig.caBundle} {.webhooks[0].timeoutSeconds}";
         var found = await server.KubectlAsync(["get", type.Plural, name, "-o", Fields], Cancellation);

@@ -39,7 +39,8 @@ public sealed class HostGradingTests
         GradeResult expected
     )
     {
-        var graded = Evaluate(Fit("a") with { SyncP99 = measured }).Single(result => result.Grade.Figure == "fdatasyncP99");
+        var graded = Evaluate(Fit("a") with { SyncP99 = measured })
+            .Single(result => result.Grade.Figure == "fdatasyncP99");
 
         Assert.Equal(expected, graded.Grade.Result);
         Assert.Equal(
@@ -56,7 +57,10 @@ public sealed class HostGradingTests
     [Fact]
     public void A_finding_has_the_measured_value_the_required_value_and_a_hint()
     {
-        var finding = Evaluate(Fit("a") with { SyncP99 = 48.21 }).Select(result => result.Finding).OfType<Finding>().Single();
+        var finding = Evaluate(Fit("a") with { SyncP99 = 48.21 })
+            .Select(result => result.Finding)
+            .OfType<Finding>()
+            .Single();
 
         Assert.Equal(("host.disk-slow", "a"), (finding.Code, finding.Subject));
         Assert.Equal(

@@ -170,7 +170,10 @@ public sealed class SoftwareGradingTests
 
         var applied = Acceptance.Apply(findings, ["host.disk-slow@a", "etcd.data-present"]);
 
-        Assert.Equal([Severity.Warning, Severity.Critical, Severity.Critical], applied.Select(finding => finding.Severity));
+        Assert.Equal(
+            [Severity.Warning, Severity.Critical, Severity.Critical],
+            applied.Select(finding => finding.Severity)
+        );
         Assert.Equal("slow (accepted)", applied[0].Message);
     }
 

@@ -253,7 +253,10 @@ public sealed class ContentsRulesTests
             Survey = new ServerSurvey
             {
                 Flavour = ServerFlavour.Parse("8.4.3", ""),
-                Variables = variables.ToDictionary(variable => variable.Split('=')[0], variable => variable.Split('=')[1]),
+                Variables = variables.ToDictionary(
+                    variable => variable.Split('=')[0],
+                    variable => variable.Split('=')[1]
+                ),
                 Grants = Grants.Parse([]),
                 Replication = [],
             },

@@ -66,7 +66,10 @@ public sealed class EventRestoreTests(SharedMariaDb mariaDb, SharedMySql mySql) 
         );
         var source = await _fixture.CaptureAsync(_server, 1 << 20, _schema);
 
-        await IsReportedAsync("abroad", await _fixture.RewriteAsync(source, "'+01:00'", "'Europe/Berlin'", Cancellation));
+        await IsReportedAsync(
+            "abroad",
+            await _fixture.RewriteAsync(source, "'+01:00'", "'Europe/Berlin'", Cancellation)
+        );
     }
 
     [Fact, Slow]

@@ -167,7 +167,9 @@ public sealed class InterruptedLoadTests(SharedMariaDb mariaDb, SharedSamples sa
         var first = await StoppedAsync();
 
         // why: planned before the first run started, as a concurrent user would do
-        var second = await Assert.ThrowsAnyAsync<DrException>(() => _fixture.Restore.RunAsync(plan, _source, Cancellation));
+        var second = await Assert.ThrowsAnyAsync<DrException>(() =>
+            _fixture.Restore.RunAsync(plan, _source, Cancellation)
+        );
         Assert.Contains(_target, second.Message, StringComparison.Ordinal);
         var typedAgain = await Assert.ThrowsAsync<LeaseHeldException>(() =>
             _fixture.Restore.PlanAsync(Inventory, _source, [], Cancellation)

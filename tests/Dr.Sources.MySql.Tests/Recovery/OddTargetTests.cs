@@ -93,7 +93,9 @@ public sealed class OddTargetTests(SharedMariaDb mariaDb, SharedMySql mySql, Sha
         var reported = Assert.Single(report.Findings, finding => finding.Severity == Severity.Critical);
         Assert.Equal("mysql.table-name-case", reported.Code);
         Assert.NotEmpty(reported.Hint!);
-        await Assert.ThrowsAsync<DrException>(() => _fixture.RunAsync(_fixture.Inventory(target), source, Cancellation));
+        await Assert.ThrowsAsync<DrException>(() =>
+            _fixture.RunAsync(_fixture.Inventory(target), source, Cancellation)
+        );
         var made = $"SELECT COUNT(*) FROM information_schema.SCHEMATA WHERE SCHEMA_NAME = '{schema}'";
         Assert.Equal("0", await target.ScalarAsync(made, cancellationToken: Cancellation));
     }

@@ -76,7 +76,9 @@ public sealed class RestartedServerTests(SharedMariaDb mariaDb, SharedSamples sa
         // and once more, after all rows were in
         _fixture.Clock = TimeProvider.System;
         At(MySqlSteps.Indexes, RunEventKind.Started, () => _target.KillAsync(Cancellation));
-        await Assert.ThrowsAnyAsync<DrException>(() => _fixture.Restore.ResumeAsync(_fixture.LastRun, _source, Cancellation));
+        await Assert.ThrowsAnyAsync<DrException>(() =>
+            _fixture.Restore.ResumeAsync(_fixture.LastRun, _source, Cancellation)
+        );
         Assert.Equal(1, _befallen);
         await _target.StartAgainAsync(Cancellation);
         await ResumeAsync();

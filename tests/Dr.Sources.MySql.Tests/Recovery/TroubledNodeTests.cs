@@ -62,7 +62,9 @@ public sealed class TroubledNodeTests(SharedGalera shared) : IAsyncLifetime
         await ShellAsync("dd if=/dev/zero of=/dev/shm/ballast bs=1M count=58");
         try
         {
-            var error = await Assert.ThrowsAnyAsync<DrException>(() => _fixture.RunAsync(Inventory, source, Cancellation));
+            var error = await Assert.ThrowsAnyAsync<DrException>(() =>
+                _fixture.RunAsync(Inventory, source, Cancellation)
+            );
             await ShellAsync("rm /dev/shm/ballast");
             var report = await _fixture.Restore.ResumeAsync(_fixture.LastRun, source, Cancellation);
 
@@ -94,7 +96,9 @@ public sealed class TroubledNodeTests(SharedGalera shared) : IAsyncLifetime
         try
         {
             var preflight = await _fixture.Restore.PreflightAsync(Inventory, source, [], Cancellation);
-            var error = await Assert.ThrowsAnyAsync<DrException>(() => _fixture.RunAsync(Inventory, source, Cancellation));
+            var error = await Assert.ThrowsAnyAsync<DrException>(() =>
+                _fixture.RunAsync(Inventory, source, Cancellation)
+            );
             const string advice = "SET GLOBAL wsrep_trx_fragment_size = ";
             await Node.ExecuteAsync($"{advice}1048576", null, Cancellation);
             var report = await _fixture.Restore.ResumeAsync(_fixture.LastRun, source, Cancellation);

@@ -13,7 +13,8 @@ public sealed class Dataset
     /// <summary>
     /// Edge values of every type, and every kind of key, reference, view, routine, trigger and event that both flavours support.
     /// </summary>
-    public static Dataset EdgeCases { get; } = new("edge-cases.sql", "edge-cases-keys.sql", Newer, "edge-cases-code.sql");
+    public static Dataset EdgeCases { get; } =
+        new("edge-cases.sql", "edge-cases-keys.sql", Newer, "edge-cases-code.sql");
 
     /// <summary>Tables only: no views, routines, triggers or events.</summary>
     public static Dataset EdgeCaseTables { get; } = new("edge-cases.sql", "edge-cases-keys.sql", Newer);

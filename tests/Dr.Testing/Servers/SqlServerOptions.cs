@@ -22,5 +22,5 @@ public sealed record SqlServerOptions
     public int? DiskMiB { get; init; }
 
     public override string ToString() =>
-        $"{(Tls ? "TLS, " : "")}{(BinaryLog ? "binary log" : "no binary log")}{string.Concat(Variables.Select(variable => $", {one.Key}={one.Value}"))}";
+        $"{(Tls ? "TLS, " : "")}{(BinaryLog ? "binary log" : "no binary log")}{string.Concat(Variables.Select(variable => $", {variable.Key}={variable.Value}"))}";
 }

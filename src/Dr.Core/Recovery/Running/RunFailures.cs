@@ -90,7 +90,10 @@ internal sealed class RunFailures(RestorePlan plan)
         }
 
         // This run did not change what another run holds.
-        var undo = string.Join("; ", _all.Where(failure => !IsHeld(failure.Error)).Select(failure => failure.Step.Undo).Distinct());
+        var undo = string.Join(
+            "; ",
+            _all.Where(failure => !IsHeld(failure.Error)).Select(failure => failure.Step.Undo).Distinct()
+        );
         return $"run `dr-restore resume {plan.Run}` to continue"
             + (undo.Length == 0 ? "" : $"; to undo what failed: {undo}");
     }

@@ -62,7 +62,8 @@ internal sealed class IndexAction(TargetServer server, PointScripts scripts, Tim
         var indexes = statements[false]
             .Select(definition => definition with { Text = FlavourTranslation.Of(definition.Text, from, to) })
             .ToList();
-        var foreignKeys = statements[true].Select(definition => definition with { Text = References.Rename(definition.Text, names) });
+        var foreignKeys = statements[true]
+            .Select(definition => definition with { Text = References.Rename(definition.Text, names) });
         return new Work(
             new DefinitionRun(context, server, schema, journal, artifact, script.Settings, clock),
             LargestFirst(indexes, facts),

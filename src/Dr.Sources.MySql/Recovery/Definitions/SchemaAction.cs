@@ -34,11 +34,19 @@ internal sealed class SchemaAction(TargetServer server, PointScripts scripts, Ti
             await empty.MakeAsync(schema, options, cancellationToken);
             var script = await scripts.DefinitionsAsync(facts.Structure, cancellationToken);
             var translate = await TableTranslation.OfAsync(session, scripts.Flavour, facts, cancellationToken);
-            var statements = script.Statements.Select(statement => statement with { Text = translate(statement.Text) }).ToList();
-            findings.AddRange(script.Statements.SelectMany(statement => PlaceClause.Findings(statement.Text, schema.Target)));
-            findings.AddRange(statements.SelectMany(statement => SkippedClauses.Findings(statement.Text, schema.Target, to)));
+            var statements = script
+                .Statements.Select(statement => statement with { Text = translate(statement.Text) })
+                .ToList();
+            findings.AddRange(
+                script.Statements.SelectMany(statement => PlaceClause.Findings(statement.Text, schema.Target))
+            );
+            findings.AddRange(
+                statements.SelectMany(statement => SkippedClauses.Findings(statement.Text, schema.Target, to))
+            );
             // A table's default may use a sequence. Tables do not depend on each other, because foreign keys come last.
-            var tables = statements.ToLookup(statement => statement.Text.StartsWith("CREATE TABLE ", StringComparison.Ordinal));
+            var tables = statements.ToLookup(statement =>
+                statement.Text.StartsWith("CREATE TABLE ", StringComparison.Ordinal)
+            );
             var work = new Work(schema.Target, script.Settings, facts.Structure);
             var connections = context.Plan.Inventory.RequiredMySql.Connections;
             await MakeAsync(work, tables[false], 1, cancellationToken);

@@ -101,7 +101,9 @@ internal sealed class ArtifactLoad(PlannedLoad load, PointScripts scripts, LoadP
     {
         var facts = await scripts.SchemaAsync(load.Schema.Name, cancellationToken);
         var script = await scripts.DefinitionsAsync(facts.Structure, cancellationToken);
-        var made = script.Statements.Select(statement => TableText.Of(statement.Text)).First(text => text?.Name == table);
+        var made = script
+            .Statements.Select(statement => TableText.Of(statement.Text))
+            .First(text => text?.Name == table);
         var making = $"recreate {Sql.Name(table)} for {_name}";
         await session.ExecuteAsync($"TRUNCATE TABLE {Sql.Name(table)}", making, cancellationToken);
         if (TableDefinition.Counter().Match(made!.Tail) is { Success: true } counter)

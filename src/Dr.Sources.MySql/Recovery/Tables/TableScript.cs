@@ -38,7 +38,9 @@ internal sealed partial record TableScript(
             ? (await scripts.DefinitionsAsync(name, cancellationToken)).Statements
             : [];
         var own = later
-            .Where(statement => statement.Text.StartsWith($"{DefinitionStatement.Of(table)}\n", StringComparison.Ordinal))
+            .Where(statement =>
+                statement.Text.StartsWith($"{DefinitionStatement.Of(table)}\n", StringComparison.Ordinal)
+            )
             .ToList();
         return new TableScript(
             structure.Statements.First(statement => TableText.Of(statement.Text)?.Name == table).Text,
