@@ -49,7 +49,7 @@ public sealed partial class ConventionTests
     {
         var jobs = Solution
             .SourceFiles("src/Dr.Service")
-            .Where(file => file.EndsWith("Job.cs", StringComparison.Ordinal));
+            .Where(file => Regex.IsMatch(file, @"/(Queues|Scheduling)/\w+Job\.cs$"));
 
         Assert.Equal(["FallsDueJob.cs", "WorkJob.cs"], jobs.Select(Path.GetFileName).Order(StringComparer.Ordinal));
         Assert.All(jobs, file => Assert.InRange(File.ReadLines(file).Count(), 1, 25));

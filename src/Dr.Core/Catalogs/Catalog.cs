@@ -37,7 +37,7 @@ public sealed class Catalog(
     public void Adopt(Catalog other)
     {
         // The nightly job rereads all points. Without sharing, a fleet would be in memory twice until the old objects are collected.
-        other._points.Share(_points, IsEquivalent);
+        other._points.Share(_points, PointReading.IsEquivalent);
         _points = other._points;
     }
 
@@ -64,7 +64,7 @@ public sealed class Catalog(
         foreach (var batch in committed.Chunk(AtOnce))
         {
             found.AddRange(await Task.WhenAll(batch.Select(InspectAsync)));
-            RefusalsOf(found).ThrowIfAway();
+            PointReading.RefusalsOf(found).ThrowIfAway();
         }
 
         // One unreadable object affects only its point, but a store that returns no point at all must not look empty.
@@ -138,7 +138,7 @@ public sealed class Catalog(
             }
 
             found.Add(next);
-            RefusalsOf(found).ThrowIfAway();
+            PointReading.RefusalsOf(found).ThrowIfAway();
         }
 
         return [.. found.Select(reading => reading.Entry).OfType<CatalogEntry>().Select(entry => entry.Point)];
@@ -268,12 +268,6 @@ public sealed class Catalog(
             : lost > 0 ? reading with { Entry = entry with { OwnState = PointState.Suspect, LostSize = lost } }
             : reading;
     }
-
-    private static bool IsEquivalent(PointReading one, PointReading other) =>
-        one.Entry is { } before && other.Entry is { } now && before.HasSameDocuments(now);
-
-    private static IEnumerable<StoreException> RefusalsOf(IEnumerable<PointReading> readings) =>
-        readings.Select(reading => reading.Refusal ?? reading.Entry?.Refusal).OfType<StoreException>();
 
     private static Finding InDoubt(RecoveryPointId id, StoreException refusal) =>
         new(

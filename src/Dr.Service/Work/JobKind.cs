@@ -57,5 +57,5 @@ internal static class JobKindNames
             .FirstOrDefault();
 
     public static JobKind Parse(string name) =>
-        Find(name) ?? throw new ArgumentException($"there is no job kind '{name}'", nameof(name));
+        Find(name) ?? throw new ArgumentException($"'{name}' is not a valid job kind", nameof(name));
 }
