@@ -36,7 +36,7 @@ timed() {
 }
 
 clear_all() {
-  rm -rf store/prod
+  rm -rf store/prod state
   on 1 'rm -rf /srv/repository /root/.cache/restic'
   on 2 'rm -rf /srv/repository'
 }
