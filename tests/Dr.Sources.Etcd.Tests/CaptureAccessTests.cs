@@ -173,10 +173,18 @@ public sealed class CaptureAccessTests(SecuredMembers members) : IClassFixture<S
         var other = TestCertificates.Create(_folder.SubFolder("stranger"), ["127.0.0.1"]);
         var tls = new EtcdTlsOptions(members.Tls.Certificates!.AuthorityFile, other.CertificateFile, other.KeyFile);
 
-        var e = await FailAsync(CaptureScenario.ConnectionTo(members.Tls) with { Tls = tls });
+        // About one connection in a hundred breaks before the member's alert is read.
+        await Parallel.ForAsync(
+            0,
+            50,
+            async (_, _) =>
+            {
+                var e = await FailAsync(CaptureScenario.ConnectionTo(members.Tls) with { Tls = tls });
 
-        Assert.Contains("TLS failed", e.Message, StringComparison.Ordinal);
-        Assert.Contains("client certificate", e.Hint, StringComparison.Ordinal);
+                Assert.Contains("TLS failed", e.Message, StringComparison.Ordinal);
+                Assert.Contains("client certificate", e.Hint, StringComparison.Ordinal);
+            }
+        );
     }
 
     [Fact]

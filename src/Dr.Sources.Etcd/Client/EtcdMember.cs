@@ -10,6 +10,8 @@ namespace Dr.Sources.Etcd.Client;
 /// </summary>
 internal sealed class EtcdMember : IDisposable
 {
+    private const int MaxHandshakes = 6;
+
     private readonly EtcdTransport _transport;
     private readonly GrpcChannel _channel;
     private readonly EtcdToken _token;
@@ -72,8 +74,30 @@ internal sealed class EtcdMember : IDisposable
             cancellationToken
         );
 
-    public Task<StatusResponse> GetStatusAsync(CancellationToken cancellationToken) =>
-        _calls.AskOpenlyAsync("read the status", _maintenance.StatusAsync, new StatusRequest(), cancellationToken);
+    public async Task<StatusResponse> GetStatusAsync(CancellationToken cancellationToken)
+    {
+        for (var attempt = 1; ; attempt++)
+        {
+            var handshakes = _transport.Handshakes;
+            try
+            {
+                return await _calls.AskOpenlyAsync(
+                    "read the status",
+                    _maintenance.StatusAsync,
+                    new StatusRequest(),
+                    cancellationToken
+                );
+            }
+            catch (EtcdException exception)
+                when (exception.Kind == EtcdErrorKind.Unreachable
+                    && _transport.Handshakes > handshakes
+                    && attempt < MaxHandshakes
+                )
+            {
+                // A member that rejects the client certificate closes the connection, and its TLS alert is sometimes lost.
+            }
+        }
+    }
 
     /// <summary>The cluster's alarms. Needs quorum.</summary>
     public Task<AlarmResponse> ListAlarmsAsync(CancellationToken cancellationToken) =>

@@ -42,6 +42,9 @@ internal sealed class EtcdTransport : IDisposable
     /// <summary>Why the member's certificate was refused; null when it was not.</summary>
     public string? TlsRefusal => _trust?.Refusal;
 
+    /// <inheritdoc cref="TlsTrust.Handshakes"/>
+    public int Handshakes => _trust?.Handshakes ?? 0;
+
     /// <summary>Runs a request on this connection and maps its failures to Dr's errors.</summary>
     /// <exception cref="EtcdException">The member rejected the request or did not respond.</exception>
     public async Task<T> GuardAsync<T>(string question, Func<Task<T>> ask, CancellationToken cancellationToken)

@@ -14,6 +14,7 @@ internal sealed class TlsTrust : IDisposable
     private readonly X509Certificate2? _client;
     private readonly X509Certificate2Collection _clientChain = [];
     private readonly TimeProvider _clock;
+    private int _handshakes;
 
     /// <exception cref="DrException">A file is missing, is not PEM, or our own certificate has expired.</exception>
     public TlsTrust(EtcdTlsOptions options, TimeProvider clock)
@@ -42,6 +43,9 @@ internal sealed class TlsTrust : IDisposable
 
     /// <summary>Why either side did not trust the last connection; null if unknown.</summary>
     public string? Refusal { get; private set; }
+
+    /// <summary>How often the member has shown its certificate.</summary>
+    public int Handshakes => Volatile.Read(ref _handshakes);
 
     public SslClientAuthenticationOptions ForConnection() =>
         new()
@@ -74,6 +78,7 @@ internal sealed class TlsTrust : IDisposable
 
     private bool Evaluate(X509Certificate? certificate, X509Chain? chain, SslPolicyErrors errors)
     {
+        Interlocked.Increment(ref _handshakes);
         Refusal =
             errors == SslPolicyErrors.None
                 ? Refusal
