@@ -6,6 +6,7 @@
 #        bench/run.sh objects [--quick] [--rounds N] [--parts export,load,stages]
 #        bench/run.sh service [--quick] [--rounds N] [--parts year,fleet,page]
 #        bench/run.sh browse [--quick] [--rounds N]
+#        bench/run.sh undo [--quick] [--rounds N]
 #        bench/run.sh list [--quick] [--rounds N]
 #        bench/run.sh continuous [--quick]
 #   --quick  64 MiB, or 2,000 objects, and two rounds: checks that the benchmark works, but gives no useful timings
@@ -17,8 +18,8 @@ source "$(dirname "${BASH_SOURCE[0]}")/../eng/lib.sh"
 
 BENCHMARK="${1:-}"
 case "$BENCHMARK" in
-  etcd | mysql | objects | cluster | service | browse | list | continuous) shift ;;
-  *) fail "there is no benchmark called '$BENCHMARK'" "use: bench/run.sh etcd|mysql|objects|cluster|service|browse|list|continuous [--quick]" ;;
+  etcd | mysql | objects | cluster | service | browse | undo | list | continuous) shift ;;
+  *) fail "there is no benchmark called '$BENCHMARK'" "use: bench/run.sh etcd|mysql|objects|cluster|service|browse|undo|list|continuous [--quick]" ;;
 esac
 # Checked here, because the lab would report it only after the build and the boot of its machines.
 [ "$BENCHMARK" != cluster ] || [ -e /sys/fs/cgroup/cpu/cpu.cfs_quota_us ] ||
@@ -47,7 +48,7 @@ end_recorded() {
 case "$BENCHMARK" in
   etcd | cluster | service | continuous) "$DR_ROOT/eng/etcd.sh" 3.5.16 ;;
   mysql) "$DR_ROOT/eng/mariadb.sh" ;;
-  objects | browse)
+  objects | browse | undo)
     "$DR_ROOT/eng/etcd.sh" 3.5.16
     "$DR_ROOT/eng/kubernetes.sh" 1.20.3
     ;;

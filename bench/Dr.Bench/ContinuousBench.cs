@@ -42,18 +42,7 @@ internal sealed class ContinuousBench(BenchSettings settings, TimeProvider clock
         using var member = server.Connect(clock);
         await BenchEnvironment.OutputAsync(settings.Service, [.. _site.Backup.Line.Skip(1)], cancellationToken);
         var point = _site.StoredBytes();
-        using var service = Process.Start(
-            "/bin/sh",
-            [
-                "-c",
-                "log=$0; exec \"$@\" >>\"$log\" 2>&1",
-                _site.Log,
-                settings.Service,
-                "run",
-                "--config",
-                _site.Configuration,
-            ]
-        );
+        using var service = _site.StartService();
         var events = settings.IsQuick ? 100_000 : 1_000_000;
         long[] revisions;
         try

@@ -13,6 +13,7 @@ try
     {
         "etcd" => await EtcdBench.RunAsync(settings, TimeProvider.System, stop.Token),
         "browse" => await BrowseBench.RunAsync(settings, TimeProvider.System, stop.Token),
+        "undo" => await new UndoBench(settings, TimeProvider.System).RunAsync(stop.Token),
         "continuous" => await new ContinuousBench(settings, TimeProvider.System).RunAsync(stop.Token),
         "cluster" => await ClusterBench.RunAsync(settings, TimeProvider.System, stop.Token),
         "objects" => await ObjectsBench.RunAsync(settings, TimeProvider.System, stop.Token),

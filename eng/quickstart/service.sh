@@ -37,19 +37,18 @@ await_covered() { # TIME: waits until the service has stored the changes of etcd
 }
 
 undo_a_change() {
-  local moment
   etcdctl put /quickstart/ready yes >/dev/null
   # The restore has ended the old cluster's history, so the service first takes a new point.
   await_covered now
-  say "\$ etcdctl put /quickstart/motto 'written after the last point'"
-  etcdctl put /quickstart/motto 'written after the last point'
-  sleep 1
-  moment="$(date -u +%FT%T.%3NZ)"
-  say "\$ etcdctl del /quickstart/motto"
-  etcdctl del /quickstart/motto
-  await_covered "$moment"
-  run "$PROGRAMS/dr-restore" get latest etcd:/quickstart/motto --at "$moment"
-  echo
+  say "\$ kubectl -n shop create configmap motto --from-literal=text='written after the last point'"
+  kubectl_quickstart -n shop create configmap motto --from-literal=text='written after the last point'
+  say "\$ kubectl -n shop delete configmap motto"
+  kubectl_quickstart -n shop delete configmap motto
+  await_covered "$(date -u +%FT%T.%3NZ)"
+  run "$PROGRAMS/dr-restore" history cm/motto -n shop
+  KUBECONFIG="$STAGE/kubernetes/admin.kubeconfig" run "$PROGRAMS/dr-restore" restore cm/motto -n shop --before-deletion --yes --quiet
+  say "\$ kubectl -n shop get configmap motto"
+  kubectl_quickstart -n shop get configmap motto -o 'jsonpath={.data.text}{"\n"}'
 }
 
 ask_page() { # PATH: prints the response; prints nothing if the service does not answer

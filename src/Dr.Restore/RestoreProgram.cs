@@ -36,6 +36,8 @@ internal static class RestoreProgram
             new LsCommand(environment),
             new GetCommand(environment),
             new DiffCommand(environment),
+            new HistoryCommand(environment),
+            new RestoreCommand(environment),
             new VerifyCommand(environment),
             new FetchCommand(environment),
             new InventoryCommand(environment),

@@ -6,6 +6,7 @@ using Dr.Modules.Restores;
 using Dr.Modules.Sources;
 using Dr.Modules.Topology;
 using Dr.Recovery;
+using Dr.Runs;
 using Dr.Sources.Kubernetes.Browsing;
 using Dr.Sources.Kubernetes.Capture;
 using Dr.Sources.Kubernetes.Comparison;
@@ -42,6 +43,7 @@ public sealed class KubernetesModule : ISourceModule
                     "the etcd snapshot contains every object and the Secrets; --only objects is the alternative"
                 ),
                 Excludes = [new(RestoreParts.Services, NeedsApiServer), new(RestoreParts.LoadBalancer, NeedsApiServer)],
+                ChangesIn = RestoreParts.Etcd,
                 ProofPrograms = ProofPrograms,
                 UsesOneServer = true,
                 Sizes =
@@ -69,6 +71,12 @@ public sealed class KubernetesModule : ISourceModule
         };
 
     public IReadOnlyList<IRestorePart> Parts(RestoreSetup setup) => [new ObjectsRestore(setup)];
+
+    public Task<RestoreSource.FromPoint> ApplyChangesAsync(
+        RestoreSource.FromPoint source,
+        IProgress<RunEvent> progress,
+        CancellationToken cancellationToken
+    ) => ReplayedObjects.CaptureAsync(source, keepsValues: false, progress, TimeProvider.System, cancellationToken);
 
     public IPartBrowser Browse(RestoreSource.FromPoint source, string scratch) => ObjectBrowser.Of(source, scratch);
 

@@ -1,11 +1,14 @@
+using Dr.Errors;
 using Dr.Infrastructure.Wording;
 using Dr.Infrastructure.Yaml;
 using Dr.Manifests;
 using Dr.Modules.Browsing;
 using Dr.Modules.Restores;
+using Dr.Modules.Sandboxes;
 using Dr.Modules.Sources;
 using Dr.Modules.Topology;
 using Dr.Recovery;
+using Dr.Runs;
 using Dr.Sources.MySql.Browsing;
 using Dr.Sources.MySql.Capture;
 using Dr.Sources.MySql.Changes;
@@ -20,6 +23,16 @@ namespace Dr.Sources.MySql;
 public sealed class MySqlModule : ISourceModule
 {
     public string Name => RestoreParts.MySql;
+
+    /// <summary>Why this machine cannot replay changes in a sandbox; null if it can.</summary>
+    public static DrException? FindSandboxObstacle(ProofOptions options, ServerPrograms programs) =>
+        DatabasePrograms.Find(options, programs) is null
+            ? new(
+                ErrorCode.Usage,
+                "single tables at a moment need a MariaDB or MySQL server on this machine, and there is none",
+                $"{DatabasePrograms.Hint}; or name a point without a moment"
+            )
+            : null;
 
     public IReadOnlyList<PartDefinition> Definitions =>
         [
@@ -75,6 +88,12 @@ public sealed class MySqlModule : ISourceModule
         context.Skipped.Add(Name, "there is no MariaDB or MySQL server on this machine", DatabasePrograms.Hint);
         return inventory;
     }
+
+    public Task<RestoreSource.FromPoint> ApplyChangesAsync(
+        RestoreSource.FromPoint source,
+        IProgress<RunEvent> progress,
+        CancellationToken cancellationToken
+    ) => ReplayedTables.CaptureAsync(source, progress, TimeProvider.System, cancellationToken);
 
     public IPartBrowser Browse(RestoreSource.FromPoint source, string scratch) =>
         new TableBrowser(new PointScripts(source));

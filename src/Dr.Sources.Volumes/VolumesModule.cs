@@ -1,6 +1,7 @@
 using Dr.Catalogs;
 using Dr.Errors;
 using Dr.Findings;
+using Dr.Infrastructure.KubernetesApi;
 using Dr.Infrastructure.Wording;
 using Dr.Infrastructure.Yaml;
 using Dr.Manifests;
@@ -58,6 +59,22 @@ public sealed class VolumesModule : ISourceModule
     /// <remarks>An inventory without the section is left as it is, and is refused later.</remarks>
     public Inventory Narrow(Inventory inventory, IReadOnlyList<string> selection) =>
         inventory.Volumes is { } volumes ? inventory with { Volumes = volumes with { Select = selection } } : inventory;
+
+    /// <summary>The section for restoring the files of the claims that a plan restores, with the login of dr.yaml.</summary>
+    public static VolumesInventory ForClaims(
+        IReadOnlyList<IConfiguredSource> sources,
+        KubectlContext target,
+        bool overwrite
+    ) =>
+        new()
+        {
+            Kubeconfig = target.Kubeconfig,
+            Context = target.Context,
+            Login = (
+                sources.OfType<VolumeOptions>().FirstOrDefault() ?? new VolumeOptions(VolumeTools.Standard)
+            ).LoginWith(sources),
+            KeepsFiles = !overwrite,
+        };
 
     public ISharedData SharedData(SourceStorage storage) => new SnapshotPruning(_tools, storage);
 

@@ -1,6 +1,7 @@
 using System.Reflection;
 using Dr.Application.Browsing;
 using Dr.Application.Fetching;
+using Dr.Application.History;
 using Dr.Application.Proving;
 using Dr.Application.Setup;
 using Dr.Capture;
@@ -32,6 +33,7 @@ internal static class JsonResults
         ("drill", typeof(DrillView)),
         ("fetch", typeof(FetchReport)),
         ("get", typeof(ItemView)),
+        ("history", typeof(HistoryReport)),
         ("hold", typeof(Hold)),
         ("init", Nested<InitCommand>("Written")),
         ("init --discover", typeof(SetupReport)),

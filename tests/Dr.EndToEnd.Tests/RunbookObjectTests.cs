@@ -45,7 +45,6 @@ public sealed class RunbookObjectTests(SharedObjects objects)
         var workstation = new Workstation(stage.Stage);
         workstation.PutKubectl();
         File.Copy(server.Kubeconfig, stage.Stage.File("admin.conf"));
-        workstation.Write("same-cluster.yaml", $"cluster: {Stage.Cluster}", "objects: {kubeconfig: admin.conf}");
 
         await PageRun.FollowAsync("namespace-deleted", workstation, Cancellation);
 

@@ -76,6 +76,10 @@ public sealed class RunbookUndoTests
         await database.ExecuteAsync("DROP TABLE host", schema, Cancellation);
         (await server.KubectlAsync(["delete", "namespace", "shop", "--wait=false"], Cancellation)).Succeeded();
         await WriteUntilStoredAsync();
+        (stage.Environment["WHAT"], stage.Environment["MOMENT"]) = ($"mysql:{schema}.host", RestoreMoment.Text(moment));
+        await PageRun.FollowPartAsync("undo-a-change", "Restore single items", workstation, Cancellation);
+        Assert.Equal("7", await database.ScalarAsync("SELECT id FROM host", schema, Cancellation));
+        await database.ExecuteAsync("DROP TABLE host", schema, Cancellation);
         await service.KillAsync(Cancellation);
         await server.KillAsync(Cancellation);
         await server.Etcd.DestroyAsync(Cancellation);
@@ -90,9 +94,8 @@ public sealed class RunbookUndoTests
                 StringComparison.Ordinal
             )
         );
-        stage.Environment["MOMENT"] = RestoreMoment.Text(moment);
 
-        await PageRun.FollowAsync("undo-a-change", workstation, Cancellation);
+        await PageRun.FollowAsync("undo-a-change", workstation, Cancellation, "Restore single items");
 
         var before = written.Count(write => write.Started < moment);
         var rows = (await database.RowsAsync("SELECT id FROM journal ORDER BY id", schema, Cancellation))

@@ -16,6 +16,9 @@ internal sealed partial class Restore(Site site, string arguments, Item[] items)
     /// <summary>Reads an item from a target beside the source; null for a restore in place.</summary>
     public Func<Item, string>? ReadBeside { get; init; }
 
+    /// <summary>Whether the command is <c>restore</c>, and not <c>run</c>.</summary>
+    public bool IsTargeted { get; init; }
+
     public string? Before { get; init; }
 
     public string? After { get; init; }
@@ -42,7 +45,7 @@ internal sealed partial class Restore(Site site, string arguments, Item[] items)
             at = $"{(at == "new" ? site.Moments[^1] : site.Pick(site.Moments)):yyyy-MM-dd'T'HH:mm:ss.fff'Z'}";
         }
 
-        Run(store, point, arguments.Contains("--table", StringComparison.Ordinal) ? null : at);
+        Run(store, point, at);
         return true;
     }
 
@@ -51,7 +54,7 @@ internal sealed partial class Restore(Site site, string arguments, Item[] items)
         var (from, before) = (DateTimeOffset.UtcNow, store.Points());
         RunIfSet(Before);
         var result = Complete(
-            $"dr-restore run {point} {arguments}{(at is null ? "" : $" --at {at}")} --store {store.Name} --yes --json",
+            $"dr-restore {(IsTargeted ? "restore --from" : "run")} {point} {arguments}{(at is null ? "" : $" --at {at}")} --store {store.Name} --yes --json",
             store
         );
         var contents = result.IsCompleted && ReadBeside is not null ? items.Select(ReadBeside).ToList() : null;
@@ -168,10 +171,15 @@ internal sealed partial class Restore(Site site, string arguments, Item[] items)
     private static Period Around(DateTimeOffset moment, TimeSpan tolerance) =>
         new(moment - tolerance, moment + tolerance);
 
-    // 11 is another run, which the history does not wait for.
+    // 11 is another run, which the history does not wait for. A namespace may have been empty in the point.
     private void CheckNotProven(CommandResult result, Store store, string point, List<Point> points)
     {
-        if (result.WasKilled || result.ExitCode == 11 || result.Command.Contains(" resume ", StringComparison.Ordinal))
+        if (
+            result.WasKilled
+            || result.ExitCode == 11
+            || result.Error.Contains("matches no object", StringComparison.Ordinal)
+            || result.Command.Contains(" resume ", StringComparison.Ordinal)
+        )
         {
             return;
         }

@@ -11,6 +11,19 @@ internal static class Restores
         new("restore the database beside", 5, site => DatabaseBeside(site).RunAtRandom(), "mysql"),
         new("restore a volume", 5, site => Volume(site, site.Pick(site.Volumes)).RunAtRandom(), "volumes"),
         new("restore a namespace", 5, site => Namespace(site, site.Pick(site.Namespaces)).RunAtRandom(), "objects"),
+        new(
+            "restore a namespace by name",
+            5,
+            site => NamespaceByName(site, site.Pick(site.Namespaces)).RunAtRandom(),
+            "objects"
+        ),
+        new("undo a deletion", 4, site => UndoDeletion(site, site.Pick(site.Namespaces)), "objects"),
+        new(
+            "restore a table by name",
+            2,
+            site => TableByName(site, site.Tables[site.Random.Next(2)]).RunAtRandom(),
+            "mysql"
+        ),
         new("restore a table", 1, site => Table(site, site.Tables[site.Random.Next(2)]).RunAtRandom(), "mysql"),
         // These two are gaps in the stored changes, which raise an alert.
         new("restore etcd in place", 1, site => site.AllowsFaults && EtcdInPlace(site).RunAtRandom(), "etcd"),
@@ -54,6 +67,41 @@ internal static class Restores
             Servers = ["etcd", "api"],
             Before = $"delete_objects {space.Name}",
         };
+
+    private static Restore NamespaceByName(Site site, Item space) =>
+        new(site, $"configmaps -n {space.Name}", [space])
+        {
+            IsTargeted = true,
+            Servers = ["etcd", "api"],
+            Before = $"delete_objects {space.Name}",
+        };
+
+    private static Restore TableByName(Site site, Item table) =>
+        new(site, $"mysql:{table.Name} --overwrite", [table]) { IsTargeted = true, Servers = ["mariadb"] };
+
+    // Exit code 0 promises the content that the deletion removed. The first change separates it from earlier deletions.
+    private static bool UndoDeletion(Site site, Item space)
+    {
+        if (
+            !site.IsUp(site.Primary.Name)
+            || !site.Change($"put_object {space.Name} first v{site.Random.Next(100_000)}", [space])
+        )
+        {
+            return false;
+        }
+
+        var (content, from) = (space.Read(), DateTimeOffset.UtcNow);
+        site.Shell.Run($"delete_objects {space.Name}");
+        var result = site.Dr($"dr-restore restore configmaps -n {space.Name} --before-deletion --yes");
+        Site.Record([space], new Period(from, DateTimeOffset.UtcNow), isAtomic: false);
+        site.CheckUnchanged();
+        HistoryException.Require(
+            1,
+            result.ExitCode != 0 || space.Read() == content,
+            $"{space.Name} had {content} before its deletion, and has {space.Read()}"
+        );
+        return true;
+    }
 
     private static Restore Table(Site site, Item table) =>
         new(site, $"--inventory database.yaml --table {table.Name}", [table]) { Servers = ["mariadb"] };

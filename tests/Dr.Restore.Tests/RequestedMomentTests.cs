@@ -1,4 +1,3 @@
-using Dr.Segments;
 using Dr.Testing.CommandLine;
 using Dr.Testing.Servers;
 
@@ -7,15 +6,6 @@ namespace Dr.Restore.Tests;
 public sealed class RequestedMomentTests(SharedMariaDb shared)
 {
     private static CancellationToken Cancellation => TestContext.Current.CancellationToken;
-
-    [Theory]
-    [InlineData("2026-03-04T15:32:00+0100")]
-    [InlineData("2026-03-04 15:32:00 +01")]
-    [InlineData("2026-03-04 14:32:00 UTC")]
-    [InlineData("2026-03-04T14:32Z")]
-    [InlineData("2026-03-04T14:32:00,000000000+00:00")]
-    public void A_time_is_read_as_common_tools_print_it(string text) =>
-        Assert.Equal("2026-03-04T14:32:00.000Z", $"{RestoreMoment.TryParse(text)}");
 
     [Fact]
     public async Task A_restore_names_the_changes_that_it_leaves_out_and_a_gap_before_now()

@@ -135,4 +135,11 @@ internal sealed class BenchEnvironment(
             ? output.Trim()
             : throw new BenchException($"{program} {string.Join(' ', arguments)} exited with {process.ExitCode}");
     }
+
+    /// <summary>Starts <c>dr-service run</c>, with its output in the log.</summary>
+    public Process StartService() =>
+        Process.Start(
+            "/bin/sh",
+            ["-c", "log=$0; exec \"$@\" >>\"$log\" 2>&1", Log, settings.Service, "run", "--config", Configuration]
+        );
 }

@@ -1,10 +1,14 @@
 using Dr.Application.Configuration;
 using Dr.Errors;
+using Dr.Findings;
 using Dr.Infrastructure.FileSystem;
 using Dr.Infrastructure.Wording;
 using Dr.Modules.Browsing;
 using Dr.Modules.Restores;
 using Dr.Modules.Sources;
+using Dr.Runs;
+using Dr.Sources.Kubernetes.Model;
+using Dr.Sources.Kubernetes.Recovery;
 
 namespace Dr.Application.Browsing;
 
@@ -12,7 +16,26 @@ namespace Dr.Application.Browsing;
 /// <param name="scratch">A private folder for temporary files; nothing is left in it.</param>
 public sealed class PointBrowser(RestoreSource.FromPoint source, IReadOnlyList<ISourceModule> modules, string scratch)
 {
+    private readonly Dictionary<string, RestoreSource.FromPoint> _replayed = [];
+
     public RestoreSource.FromPoint Source => source;
+
+    /// <summary>Why items at a moment may differ from those that the source had.</summary>
+    public IEnumerable<Finding> Doubts =>
+        _replayed
+            .Values.Where(point => point.Base is not null)
+            .SelectMany(point =>
+                point.SandboxFindings.Concat(
+                    RecordedObjects
+                        .GapsOf(point)
+                        .Select(gap => new Finding(
+                            Severity.Warning,
+                            ObjectsFacts.UnlistedCode,
+                            gap,
+                            "cannot be listed at a moment"
+                        ))
+                )
+            );
 
     /// <summary>The parts of the point that have items.</summary>
     public IReadOnlyList<string> Parts { get; } =
@@ -22,7 +45,23 @@ public sealed class PointBrowser(RestoreSource.FromPoint source, IReadOnlyList<I
             .Where(part => modules.Any(module => module.Name == part && CanBrowse(module, source, scratch))),
     ];
 
-    private string Where => $"point {source.Point.Id}";
+    private string Where => $"point {source.Origin}";
+
+    /// <summary>Makes these parts readable as of the source's moment.</summary>
+    /// <exception cref="DrException">A sandbox is needed, and has failed.</exception>
+    public async Task<PointBrowser> ApplyChangesAsync(
+        IEnumerable<string> parts,
+        IProgress<RunEvent> progress,
+        CancellationToken cancellationToken
+    )
+    {
+        foreach (var module in modules.IntersectBy(parts.Intersect(Parts), module => module.Name))
+        {
+            _replayed[module.Name] = await module.ApplyChangesAsync(source, progress, cancellationToken);
+        }
+
+        return this;
+    }
 
     /// <summary>Whether the identities open a part. Key material has recipients of its own.</summary>
     public bool CanOpen(string part) =>
@@ -33,7 +72,7 @@ public sealed class PointBrowser(RestoreSource.FromPoint source, IReadOnlyList<I
     /// <exception cref="DrException">The point has no such part (<see cref="ErrorCode.Usage"/>).</exception>
     public IPartBrowser Open(string part) =>
         Parts.Contains(part)
-            ? modules.First(module => module.Name == part).Browse(source, scratch)!
+            ? modules.First(module => module.Name == part).Browse(_replayed.GetValueOrDefault(part, source), scratch)!
             : throw new DrException(
                 ErrorCode.Usage,
                 $"{Where} has no part '{part}'",

@@ -132,7 +132,7 @@ public sealed class PointDiff(PointBrowser before, ItemPath? path, bool withPatc
         }
     }
 
-    private static string? Patch(string? before, string? after, string name) =>
+    internal static string? Patch(string? before, string? after, string name) =>
         before is null && after is null
             ? null
             : UnidiffRenderer.GenerateUnidiff(

@@ -32,6 +32,7 @@ public static class ConfiguredWords
         [
             PointSelector.Latest,
             PointSelector.LatestProven,
+            PointSelector.Previous,
             .. configuration.Store.File is null
                 ? []
                 : configuration.Clusters.SelectMany(Ids(configuration, environment)),

@@ -7,10 +7,12 @@ namespace Dr.Application.Configuration;
 /// <param name="Keep">How far back a moment can be restored.</param>
 public sealed record ContinuousOptions(TimeSpan Every, TimeSpan Keep)
 {
+    public static ContinuousOptions Default { get; } = new(TimeSpan.FromSeconds(10), TimeSpan.FromDays(7));
+
     internal static ContinuousOptions Bind(YamlSection section) =>
         new(
-            section.Optional("every", Interval, TimeSpan.FromSeconds(10)),
-            section.Optional("keep", YamlValues.Duration, TimeSpan.FromDays(7))
+            section.Optional("every", Interval, Default.Every),
+            section.Optional("keep", YamlValues.Duration, Default.Keep)
         );
 
     private static TimeSpan Interval(string text) =>

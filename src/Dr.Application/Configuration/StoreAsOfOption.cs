@@ -1,13 +1,14 @@
 using System.CommandLine;
 using Dr.Errors;
 using Dr.Infrastructure.CommandLine;
-using Dr.Segments;
 
 namespace Dr.Application.Configuration;
 
 /// <summary>The option <c>--store-as-of</c>.</summary>
 public sealed class StoreAsOfOption : Option<string>
 {
+    private DateTimeOffset? _time;
+
     public StoreAsOfOption()
         : base("--store-as-of")
     {
@@ -38,13 +39,7 @@ public sealed class StoreAsOfOption : Option<string>
             return configuration;
         }
 
-        var time =
-            RestoreMoment.TryParse(text)?.Time
-            ?? throw new DrException(
-                ErrorCode.Usage,
-                $"{Name}: '{text}' is not a valid date and time, or has no time zone",
-                "write it as 2026-12-24T14:32:00Z or 2026-12-24T15:32:00+01:00"
-            );
+        var time = _time ??= invocation.ReadTime(text, Name);
         var s3 =
             configuration.Store.S3
             ?? throw new DrException(

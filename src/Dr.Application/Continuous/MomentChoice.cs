@@ -21,8 +21,11 @@ public sealed class MomentChoice(
     TimeProvider clock
 )
 {
+    /// <summary>Says why this machine cannot read a part from the changes of another. If it is null, no part is read that way.</summary>
+    public Func<string, DrException?>? FindMissingProgram { get; init; }
+
     /// <param name="text">The point as the user wrote it. <c>latest</c> and <c>latest-proven</c> mean the newest before the moment.</param>
-    /// <param name="moment">An offset is a revision of etcd.</param>
+    /// <param name="moment">An offset is a revision of etcd, unless it names its source.</param>
     /// <param name="needed">The parts that must reach the moment, if they were ever followed.</param>
     /// <exception cref="DrException">The moment is not covered (<see cref="ErrorCode.NoSuchPoint"/>).</exception>
     /// <exception cref="IntegrityException">A segment before the moment is missing or damaged.</exception>
@@ -35,56 +38,91 @@ public sealed class MomentChoice(
     {
         var listing = await points.ListAsync(cancellationToken);
         var chains = (await points.Segments.ListAsync(null, cancellationToken)).ToLookup(chain => chain.Source);
+        var carried = needed
+            .Where(part =>
+                CarrierOf(part) != part && chains.Contains(CarrierOf(part)) && FindMissingProgram is not null
+            )
+            .ToDictionary(part => part, part => FindMissingProgram!(part));
+        needed = [.. needed.Union(carried.Where(part => part.Value is null).Select(part => CarrierOf(part.Key)))];
         var chosen =
             (chains.Count > 0 ? Base(text, moment, listing, needed) : null)
             ?? throw await NotCoveredAsync(moment, null, listing, cancellationToken);
-        var point = chosen.Point;
+        var (point, exact) = (chosen.Point, moment.Offset is null ? null : moment.Source ?? RestoreParts.Etcd);
+        var wanted = exact is null ? needed : [.. needed.Prepend(exact).Distinct()];
         var replays = new Dictionary<string, ChangeReplay>(StringComparer.Ordinal);
-        var replayed = new Dictionary<string, DateTimeOffset?>(StringComparer.Ordinal);
-        var wanted = moment.Offset is null ? needed : [.. needed.Prepend(RestoreParts.Etcd).Distinct()];
         foreach (
-            var part in wanted.Where(part =>
-                moment.Offset is not null || (point.Sources.Contains(part) && chains.Contains(part))
-            )
+            var part in wanted.Where(part => part == exact || (point.Sources.Contains(part) && chains.Contains(part)))
         )
         {
-            var replay = await PlanAsync(part, [.. chains[part]], point, moment, cancellationToken);
-            if (replay is null && moment != new RestoreMoment())
+            if (
+                await PlanAsync(
+                    part,
+                    [.. chains[part]],
+                    point,
+                    part == exact ? new(Offset: moment.Offset) : moment,
+                    cancellationToken
+                ) is
+                { } replay
+            )
+            {
+                // The other sources reach the time at which that offset was received.
+                moment = part == exact ? new RestoreMoment(moment.Time ?? replay.Reached) : moment;
+                replays[part] = part == exact ? replay with { Reached = moment.Time!.Value } : replay;
+            }
+            else if (moment != new RestoreMoment())
             {
                 throw await NotCoveredAsync(moment, part, listing, cancellationToken);
             }
+        }
 
-            replayed[part] = replay is null
-                ? null
-                : modules.First(module => module.Name == part).Changes!.CompleteUntil(replay);
-            // Without changes after it, the point itself is the end of what is covered.
-            if (replay is not null && (moment != new RestoreMoment() || replay.End > replay.Start))
-            {
-                replays[part] = replay;
-            }
-
-            // The other sources reach the time at which that revision was received.
-            moment = moment.Offset is null ? moment : new RestoreMoment(replay!.Reached);
+        foreach (
+            var part in carried.Keys.Where(part =>
+                carried[part] is null && point.Sources.Contains(part) && replays.ContainsKey(CarrierOf(part))
+            )
+        )
+        {
+            replays[part] = replays[CarrierOf(part)];
         }
 
         var at = moment.Time ?? replays.Values.Select(replay => replay.Reached).Append(point.CompletedAt).Max();
         var ends = moment.Time is null
             ? await points.Segments.NewestAsync(chains.SelectMany(source => source), cancellationToken)
             : [];
-        return Source(point, replays, at) with
+        // Without changes after it, the point itself is the end of what is covered.
+        var changed = replays.Where(pair =>
+            moment.Time is not null || pair.Value.End > pair.Value.Start || carried.ContainsKey(pair.Key)
+        );
+        return Source(point, changed.ToDictionary(), at) with
         {
             Choice = chosen.Note,
             IsExactMoment = moment.Time is not null,
-            Moments = point.Sources.Intersect(wanted).ToDictionary(source => source, MomentOf),
+            Moments = point
+                .Sources.Intersect(wanted)
+                .ToDictionary(
+                    source => source,
+                    source =>
+                        MomentOf(source) is var reached
+                        && reached.Shortfall is not null
+                        && carried.GetValueOrDefault(source) is { } missing
+                            ? reached with
+                            {
+                                Shortfall = $"its changes cannot be read, because {missing.Message}; {missing.Hint}",
+                            }
+                            : reached
+                ),
         };
 
-        SourceMoment MomentOf(string source) =>
-            moment.Time is { } time
-                ? SourceMoment.ForTime(point, replayed.GetValueOrDefault(source), time)
+        SourceMoment MomentOf(string source)
+        {
+            var replayed = replays.TryGetValue(source, out var replay)
+                ? ChangesOf(source).CompleteUntil(replay)
+                : (DateTimeOffset?)null;
+            return moment.Time is { } time
+                ? SourceMoment.ForTime(point, replayed, time)
                 : SourceMoment.ForNow(
-                    source,
+                    replayed is null ? source : CarrierOf(source),
                     point,
-                    replayed.GetValueOrDefault(source),
+                    replayed,
                     ends,
                     listing
                         .Points.FirstOrDefault(entry =>
@@ -92,6 +130,7 @@ public sealed class MomentChoice(
                         )
                         ?.Point
                 );
+        }
     }
 
     /// <inheritdoc cref="RestoreSource.FromPoint.NewerChanges"/>
@@ -116,8 +155,8 @@ public sealed class MomentChoice(
         {
             replays[part] =
                 await PlanAsync(
-                    part,
-                    await points.Segments.ListAsync(part, cancellationToken),
+                    CarrierOf(part),
+                    await points.Segments.ListAsync(CarrierOf(part), cancellationToken),
                     point,
                     new RestoreMoment(Offset: offset),
                     cancellationToken
@@ -147,6 +186,24 @@ public sealed class MomentChoice(
             ? Source(earlier, new Dictionary<string, ChangeReplay> { [part] = replay }, later.StartedAt)
             : null;
 
+    /// <summary>All stored changes of one source that continue a point; null if there are none.</summary>
+    public async Task<ChangeReplay?> AfterAsync(
+        string part,
+        RecoveryPoint point,
+        CancellationToken cancellationToken
+    ) =>
+        await PlanAsync(
+            part,
+            await points.Segments.ListAsync(part, cancellationToken),
+            point,
+            new RestoreMoment(),
+            cancellationToken
+        );
+
+    private string CarrierOf(string part) => new PartCatalog(modules)[part].ChangesIn ?? part;
+
+    private IChangeLog ChangesOf(string part) => modules.First(module => module.Name == CarrierOf(part)).Changes!;
+
     private RestoreSource.FromPoint Source(
         RecoveryPoint point,
         Dictionary<string, ChangeReplay> replays,
@@ -175,7 +232,8 @@ public sealed class MomentChoice(
     private ChosenPoint? Base(string text, RestoreMoment moment, CatalogListing listing, IReadOnlyList<string> needed)
     {
         bool IsLater(RecoveryPoint point) =>
-            point.CompletedAt > moment.Time || PositionOf(RestoreParts.Etcd, point)?.Offset > moment.Offset;
+            point.CompletedAt > moment.Time
+            || PositionOf(moment.Source ?? RestoreParts.Etcd, point)?.Offset > moment.Offset;
 
         if (text is not (PointSelector.Latest or PointSelector.LatestProven))
         {
@@ -218,7 +276,7 @@ public sealed class MomentChoice(
             .ToList();
         return new DrException(
             ErrorCode.NoSuchPoint,
-            $"cannot restore {part ?? "the cluster"} to {(moment.Offset is { } revision ? $"revision {revision}" : moment)}: that moment is not covered"
+            $"cannot restore {part ?? "the cluster"} to {(moment is { Time: null, Offset: { } revision } ? $"revision {revision}" : moment)}: that moment is not covered"
                 + (before?.Gap is { } gap ? $", because {gap}" : ""),
             nearest.Count == 0
                 ? "restore a point without --at; changes are stored only while `dr-service run` runs with clusters[].continuous in dr.yaml"

@@ -41,9 +41,9 @@ public sealed class PointProof : IDisposable
     public static string FolderOf(DrConfiguration configuration, ClusterOptions cluster) =>
         Path.Combine(cluster.Proof.Directory ?? StandardFolder(configuration), $"{cluster.Name}{Ending}");
 
-    /// <summary>The folder of the sandbox in which a restore reads Secrets. A proof may run at the same time.</summary>
-    public static string SecretsFolderOf(DrConfiguration configuration, ClusterOptions cluster) =>
-        $"{FolderOf(configuration, cluster)[..^Ending.Length]}.secrets{Ending}";
+    /// <summary>The folder of a sandbox in which a command reads a point. A proof and other commands may run at the same time.</summary>
+    public static string ReadingFolderOf(DrConfiguration configuration, ClusterOptions cluster, int slot) =>
+        $"{FolderOf(configuration, cluster)[..^Ending.Length]}.{slot}{Ending}";
 
     /// <summary>The folders in which killed proofs may have left files, including those of clusters that are no longer in dr.yaml.</summary>
     public static IEnumerable<string> FoldersOf(DrConfiguration configuration)

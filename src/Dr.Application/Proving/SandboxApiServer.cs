@@ -21,6 +21,9 @@ internal sealed class SandboxApiServer(Sandbox sandbox, string program, Inventor
     /// <summary>The path of the cluster's file for encryption at rest; null to read only unencrypted objects.</summary>
     public string? EncryptionConfiguration { get; init; }
 
+    /// <summary>Without the cache, the server starts faster and reads each object from etcd.</summary>
+    public bool HasWatchCache { get; init; } = true;
+
     /// <returns>A client that may read everything.</returns>
     /// <exception cref="DrException">It does not answer.</exception>
     public async Task<ApiClient> StartAsync(CancellationToken cancellationToken)
@@ -69,6 +72,7 @@ internal sealed class SandboxApiServer(Sandbox sandbox, string program, Inventor
             $"--etcd-certfile={Etcd.ClientTls.Certificate}",
             $"--etcd-keyfile={Etcd.ClientTls.Key}",
             "--etcd-compaction-interval=0",
+            $"--watch-cache={(HasWatchCache ? "true" : "false")}",
             $"--bind-address={Address}",
             $"--secure-port={Port}",
             // The server refuses to advertise a loopback address. This one is reserved for documentation.

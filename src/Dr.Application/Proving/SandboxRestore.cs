@@ -21,6 +21,9 @@ internal sealed class SandboxRestore(Sandbox sandbox, ProgramEnvironment environ
     // Unlike the cluster's own server, a new one has no named time zones, one location for all tables, and no keys.
     private static readonly string[] s_ofTheSandbox = ["mysql.event-missing", ClauseSkipped];
 
+    /// <summary>Whether the report keeps the findings that the sandbox itself causes, because its data is used further.</summary>
+    public bool KeepsAllFindings { get; init; }
+
     /// <returns>The report without the findings that the sandbox itself causes.</returns>
     /// <exception cref="Dr.Errors.DrException">A step failed.</exception>
     public async Task<(RestorePlan Plan, RestoreReport Report)> RunAsync(
@@ -38,7 +41,7 @@ internal sealed class SandboxRestore(Sandbox sandbox, ProgramEnvironment environ
         var restore = new ClusterRestore(setup, SourceModules.Of(environment));
         var plan = await restore.PlanAsync(inventory, source, [], cancellationToken);
         var report = await restore.RunAsync(plan, source, cancellationToken);
-        var evaluated = OfThePoint(report.OutcomeFindings);
+        var evaluated = KeepsAllFindings ? report.OutcomeFindings : OfThePoint(report.OutcomeFindings);
         return (plan, report with { Findings = evaluated, OutcomeFindings = evaluated });
     }
 

@@ -86,17 +86,18 @@ public sealed class ClusterRestore(RestoreSetup setup, IReadOnlyList<ISourceModu
             setup.InPlace
         );
         var plan = Begin(source.Origin, await AuthorizeAsync(inventory, source, names, cancellationToken));
-        foreach (var part in Parts(names))
+        var parts = await OpenAsync(names, plan.Inventory, source, cancellationToken);
+        foreach (var (part, opened) in parts)
         {
-            plan = await AddAsync(part, plan, source, names, cancellationToken);
+            plan = await AddAsync(part, plan, opened, names, cancellationToken);
         }
 
-        plan = RequestedItems.Add(plan, source, Catalog, Parts(names), requested);
+        plan = RequestedItems.Add(plan, source, Catalog, parts, requested);
         plan = plan.With(
             [
                 .. MomentDecisions.Of(source, names, Modules),
                 .. Parts(names).SelectMany(part => part.Decide(plan)),
-                .. left,
+                .. setup.IsTargeted ? [] : left,
                 .. OfAnother(source, inventory),
                 .. Decision.OfCapture(source.Findings),
             ],
@@ -211,15 +212,16 @@ public sealed class ClusterRestore(RestoreSetup setup, IReadOnlyList<ISourceModu
     )
     {
         plan = plan with { Inventory = await AuthorizeAsync(plan.Inventory, source, plan.Parts, cancellationToken) };
-        var parts = Parts(plan.Parts).ToList();
-        plan = plan.Items.Count == 0 ? RequestedItems.Add(plan, source, Catalog, parts, []) : plan;
+        var opened = await OpenAsync(plan.Parts, plan.Inventory, source, cancellationToken);
+        var parts = opened.ConvertAll(pair => pair.Part);
+        plan = plan.Items.Count == 0 ? RequestedItems.Add(plan, source, Catalog, opened, []) : plan;
         var hosts = HostSet.Of(plan.Inventory, setup.Clock);
         List<IStepAction> actions =
         [
             new ClaimAction(hosts, setup.Clock),
             new HostReleaseAction(hosts),
             new RehearsalPreflightAction(hosts, source),
-            .. parts.SelectMany(part => part.Actions(plan, source)),
+            .. opened.SelectMany(pair => pair.Part.Actions(plan, pair.Source)),
         ];
         var entries = await new RunExecution(plan, folder, setup).ExecuteAsync(actions, cancellationToken);
         var report = parts.Aggregate(
@@ -231,6 +233,22 @@ public sealed class ClusterRestore(RestoreSetup setup, IReadOnlyList<ISourceModu
         );
         folder.Write(report);
         return report;
+    }
+
+    private async Task<List<(IRestorePart Part, RestoreSource Source)>> OpenAsync(
+        IReadOnlyList<string> names,
+        Inventory inventory,
+        RestoreSource source,
+        CancellationToken cancellationToken
+    )
+    {
+        var opened = new List<(IRestorePart, RestoreSource)>();
+        foreach (var part in Parts(names))
+        {
+            opened.Add((part, await part.OpenAsync(inventory, source, cancellationToken)));
+        }
+
+        return opened;
     }
 
     private async Task<Inventory> AuthorizeAsync(

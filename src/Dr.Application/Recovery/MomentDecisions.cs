@@ -1,3 +1,4 @@
+using Dr.Application.Configuration;
 using Dr.Modules.Restores;
 using Dr.Modules.Sources;
 using Dr.Recovery;
@@ -18,13 +19,21 @@ public static class MomentDecisions
             ? from module in modules
             where parts.Contains(module.Name)
             select point.Replays.TryGetValue(module.Name, out var replay)
-                ? module.Changes!.Describe(replay)
+                ? modules
+                    .First(carrier => carrier.Name == (new PartCatalog(modules)[module.Name].ChangesIn ?? module.Name))
+                    .Changes!.Describe(replay)
+                    is var decision
+                && module.Changes is null
+                    ? decision with
+                    {
+                        What = $"moment of {module.Name}",
+                        Why = "they are read from the replayed etcd, in a sandbox on this machine",
+                    }
+                    : decision
                 : new Decision(
                     $"moment of {module.Name}",
                     $"that of point {point.Point.Id}, {RestoreMoment.Text(point.Point.StartedAt)}",
-                    module.Changes is null
-                        ? "its changes are not followed; a restored etcd has the objects as of the moment"
-                        : "no later changes of it are stored"
+                    point.Moments.GetValueOrDefault(module.Name)?.Shortfall ?? "no later changes of it are stored"
                 )
             : [];
 }

@@ -10,18 +10,20 @@ namespace Dr.Application.Recovery;
 /// <summary>Resolves the request of a restore into the items of its plan. Pure.</summary>
 internal static class RequestedItems
 {
-    /// <param name="parts">Those of the plan.</param>
+    /// <param name="parts">Those of the plan, each with the source that it reads.</param>
     /// <param name="requested">The parts that the inventory and the options ask for, whether or not the source holds them.</param>
     /// <exception cref="DrException">Nothing that was asked for can be reached.</exception>
     public static RestorePlan Add(
         RestorePlan plan,
         RestoreSource source,
         PartCatalog catalog,
-        IEnumerable<IRestorePart> parts,
+        IReadOnlyList<(IRestorePart Part, RestoreSource Source)> parts,
         IEnumerable<string> requested
     )
     {
-        var items = parts.SelectMany(part => part.Items(plan, source)).ToList();
+        var items = parts
+            .SelectMany(pair => pair.Part.Items(plan, pair.Source).Select(item => InDoubt(item, pair.Source)))
+            .ToList();
         if (source is not RestoreSource.FromPoint point)
         {
             return plan with { Items = items };
@@ -37,8 +39,25 @@ internal static class RequestedItems
                 ),
         ];
         RefuseUnreachable(items, point);
-        return plan with { Items = items, Notices = [.. plan.Notices, .. NewerChanges(plan, point)] };
+        return plan with
+        {
+            Items = items,
+            Notices =
+            [
+                .. plan.Notices,
+                .. parts.SelectMany(pair => DoubtsOf(pair.Source)),
+                .. NewerChanges(plan, point),
+            ],
+        };
     }
+
+    private static IReadOnlyList<Finding> DoubtsOf(RestoreSource source) =>
+        (source as RestoreSource.FromPoint)?.SandboxFindings ?? [];
+
+    private static RestoreItem InDoubt(RestoreItem item, RestoreSource source) =>
+        DoubtsOf(source).FirstOrDefault(finding => finding.IsDegrading) is { } doubt
+            ? item.AtBest(ItemState.NotChecked, doubt.Message)
+            : item;
 
     private static RestoreItem AtMoment(RestoreItem item, RestoreSource.FromPoint source)
     {

@@ -3,15 +3,16 @@ using Dr.Proofs;
 
 namespace Dr.Catalogs;
 
-/// <summary>What a user writes for a point: an id, a unique prefix or suffix of one, a date, <c>latest</c> or <c>latest-proven</c>.</summary>
+/// <summary>What a user writes for a point: an id, a unique prefix or suffix of one, a date, <c>latest</c>, <c>latest-proven</c> or <c>previous</c>.</summary>
 public static class PointSelector
 {
     public const string Latest = "latest";
     public const string LatestProven = "latest-proven";
+    public const string Previous = "previous";
 
     /// <summary>The help text of an argument that takes a point.</summary>
     public const string Help =
-        "an id or its unique prefix or suffix, a UTC date (2026-12-24), latest, or latest-proven";
+        "an id or its unique prefix or suffix, a UTC date (2026-12-24), latest, latest-proven, or previous (the one before the latest)";
 
     /// <summary>Finds the point that the text means.</summary>
     /// <remarks><c>latest</c> passes over manifests that cannot be trusted; the listing's findings say so and belong in the report.</remarks>
@@ -26,6 +27,7 @@ public static class PointSelector
         {
             Latest => listing.Points.FirstOrDefault(),
             LatestProven => listing.Points.FirstOrDefault(entry => entry.State == PointState.Proven),
+            Previous => PreviousId(listing) is { } id ? ById(id, listing) : null,
             _ when RecoveryPointId.TryParse(text, out var id) => ById(id, listing),
             _ when PointDay.Of(text) is { } day => ByDay(text, day, listing),
             _ => ById(new PointNames(listing.Ids).Match(text), listing),
@@ -67,8 +69,8 @@ public static class PointSelector
     /// <param name="others">Further ids that a prefix or suffix may match.</param>
     /// <inheritdoc cref="Select" path="/exception"/>
     public static RecoveryPointId Identify(string text, CatalogListing listing, IEnumerable<RecoveryPointId> others) =>
-        PointDay.Of(text) is { } day
-            ? ByDay(text, day, listing).Point.Id
+        text == Previous || PointDay.Of(text) is not null
+            ? Select(text, listing).Point.Id
             : new PointNames(listing.Ids.Concat(others)).Match(text);
 
     /// <summary>The same for a restore: <c>latest</c> or a date never means a point that is known to be bad, nor silently an older one.</summary>
@@ -84,6 +86,14 @@ public static class PointSelector
             throw new IntegrityException(
                 $"the newest point{(day is null ? "" : $" of {text}")} is damaged: {why}",
                 "restore `latest-proven`, or an id from `dr-restore list`; a point named by id is used even if its checks failed"
+            );
+        }
+
+        if (text == Previous && chosen.State == PointState.Suspect)
+        {
+            throw new IntegrityException(
+                $"the previous point is damaged: {chosen.Point.Id} did not pass its last check: {chosen.WhySuspect()}",
+                "restore an id from `dr-restore list`; a point named by id is used even if its checks failed"
             );
         }
 
@@ -113,6 +123,10 @@ public static class PointSelector
                 "name another point by its id; run `dr-restore list` to see the available points"
             );
     }
+
+    // Points that cannot be read count too, or it would silently mean an older one.
+    private static RecoveryPointId? PreviousId(CatalogListing listing) =>
+        listing.Ids.Union(listing.Refused).OrderDescending().Select(id => (RecoveryPointId?)id).ElementAtOrDefault(1);
 
     private static bool IsUnread(CatalogEntry entry) => entry.Refusal is not null;
 

@@ -15,6 +15,9 @@ public sealed record ChangeReplay(
     /// <summary>Plain bytes of the segments.</summary>
     public long PlainSize { get; init; }
 
+    /// <summary>The ranges of offsets that Dr read after a disconnection, so that their times are not exact.</summary>
+    public IReadOnlyList<(long From, long To)> ReadLate { get; init; } = [];
+
     /// <summary>If Dr was not connected at the moment: when it last was. Otherwise null.</summary>
     public DateTimeOffset? DisconnectedSince { get; init; }
 }

@@ -1,3 +1,5 @@
+using System.Text.Json.Serialization;
+
 namespace Dr.Segments;
 
 /// <summary>The time in which one source can be restored to any moment.</summary>
@@ -10,6 +12,10 @@ public sealed record CoveredWindow(
     string? Gap
 )
 {
+    /// <inheritdoc cref="SegmentChain.Stored"/>
+    [JsonIgnore]
+    public IReadOnlyList<(DateTimeOffset Time, long Size)> Stored { get; init; } = [];
+
     /// <summary>Reads only the ends of each chain. A proof or a restore finds damage between them.</summary>
     /// <param name="points">When each usable point was completed.</param>
     /// <returns>Oldest first for each source.</returns>
@@ -29,7 +35,9 @@ public sealed record CoveredWindow(
             );
             if (last is not null && bases.Min(point => (DateTimeOffset?)point.Time) is { } from && from <= last.Until)
             {
-                windows.Add(new CoveredWindow(chain.Source, chain.Id, from, last.Until, last.Gap));
+                windows.Add(
+                    new CoveredWindow(chain.Source, chain.Id, from, last.Until, last.Gap) { Stored = chain.Stored }
+                );
             }
         }
 

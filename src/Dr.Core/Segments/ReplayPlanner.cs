@@ -61,6 +61,10 @@ public sealed class ReplayPlanner(
         )
         {
             PlainSize = needed.Sum(header => header.PlainSize),
+            ReadLate =
+            [
+                .. needed.Where(header => header.Resumed).Select(header => (header.From.Offset, header.To.Offset)),
+            ],
             DisconnectedSince =
                 moment.Time < last.Until && last.Resumed ? new[] { last.Since, point.StartedAt }.Max() : null,
         };

@@ -3,4 +3,8 @@ namespace Dr.Segments;
 /// <summary>The segments of one source that follow each other without a gap, as the store lists them.</summary>
 /// <param name="Id">The point at which it begins.</param>
 /// <param name="Numbers">Ascending, and never empty. The first ones may have been pruned.</param>
-public sealed record SegmentChain(string Source, RecoveryPointId Id, IReadOnlyList<long> Numbers);
+public sealed record SegmentChain(string Source, RecoveryPointId Id, IReadOnlyList<long> Numbers)
+{
+    /// <summary>When the store received each segment, and its size. Empty if the chain does not come from a listing.</summary>
+    public IReadOnlyList<(DateTimeOffset Time, long Size)> Stored { get; init; } = [];
+}

@@ -1,9 +1,7 @@
 using System.Runtime.CompilerServices;
 using System.Security.Cryptography;
-using System.Text;
 using Dr.Capture;
 using Dr.Errors;
-using Dr.Json;
 using Dr.Pipelines;
 using Dr.Pipelines.Age;
 using Dr.Signing;
@@ -25,7 +23,8 @@ public sealed class SegmentReader(IObjectReader reader, StoreLayout layout, IRea
     /// <summary>The chains of one source or of all, oldest first for each.</summary>
     public async Task<IReadOnlyList<SegmentChain>> ListAsync(string? source, CancellationToken cancellationToken)
     {
-        var chains = new Dictionary<(string Source, RecoveryPointId Id), List<long>>();
+        var chains =
+            new Dictionary<(string Source, RecoveryPointId Id), List<(long Number, DateTimeOffset Time, long Size)>>();
         await foreach (
             var entry in reader.ListAsync(
                 layout.SegmentsPrefix + (source is null ? "" : $"{source}/"),
@@ -35,11 +34,23 @@ public sealed class SegmentReader(IObjectReader reader, StoreLayout layout, IRea
         {
             if (layout.SegmentOf(entry.Key) is var (name, id, number))
             {
-                (chains.TryGetValue((name, id), out var numbers) ? numbers : chains[(name, id)] = []).Add(number);
+                (chains.TryGetValue((name, id), out var numbers) ? numbers : chains[(name, id)] = []).Add(
+                    (number, entry.ModifiedAt, entry.Size)
+                );
             }
         }
 
-        return [.. chains.Select(chain => new SegmentChain(chain.Key.Source, chain.Key.Id, chain.Value))];
+        return
+        [
+            .. chains.Select(chain => new SegmentChain(
+                chain.Key.Source,
+                chain.Key.Id,
+                chain.Value.ConvertAll(segment => segment.Number)
+            )
+            {
+                Stored = chain.Value.ConvertAll(segment => (segment.Time, segment.Size)),
+            }),
+        ];
     }
 
     /// <exception cref="IntegrityException">The segment is missing, changed, or belongs elsewhere.</exception>
@@ -49,12 +60,12 @@ public sealed class SegmentReader(IObjectReader reader, StoreLayout layout, IRea
         var head = new byte[MaxHeaderBytes];
         await using var stored = await OpenAsync(key, 0, MaxHeaderBytes, cancellationToken);
         var length = await stored.ReadAtLeastAsync(head, MaxHeaderBytes, throwOnEndOfStream: false, cancellationToken);
-        var header = Parse(head.AsSpan(0, length), key);
+        var header = SignedHeader.Parse(head.AsSpan(0, length), key, trusted);
         return
             (header.Cluster, header.Source, header.Chain, header.Number)
             == (layout.Cluster, chain.Source, chain.Id, number)
             ? header
-            : throw Damaged(
+            : throw SignedHeader.Damaged(
                 key,
                 $"holds segment {header.Number} of chain {header.Chain} of {header.Cluster}/{header.Source}"
             );
@@ -79,9 +90,11 @@ public sealed class SegmentReader(IObjectReader reader, StoreLayout layout, IRea
         var head = new byte[header.DataOffset];
         var length = await tapped.ReadAtLeastAsync(head, head.Length, throwOnEndOfStream: false, cancellationToken);
         var data = Digest.FromHash(await SHA256.HashDataAsync(tapped, cancellationToken));
-        return Parse(head.AsSpan(0, length), key) == header && data == (header.StoredDigest ?? Digest.Of([]))
+        return
+            SignedHeader.Parse(head.AsSpan(0, length), key, trusted) == header
+            && data == (header.StoredDigest ?? Digest.Of([]))
             ? (header, whole.Current())
-            : throw Damaged(key, "has other data than its header records");
+            : throw SignedHeader.Damaged(key, "has other data than its header records");
     }
 
     /// <summary>By source, the last intact segment of its newest chain.</summary>
@@ -169,7 +182,7 @@ public sealed class SegmentReader(IObjectReader reader, StoreLayout layout, IRea
             yield return previous =
                 header.Previous == previous.OwnDigest
                     ? header
-                    : throw Damaged(
+                    : throw SignedHeader.Damaged(
                         layout.Segment(chain.Source, chain.Id, header.Number),
                         "does not follow the segment before it"
                     );
@@ -263,37 +276,7 @@ public sealed class SegmentReader(IObjectReader reader, StoreLayout layout, IRea
         }
         catch (StoreException exception) when (exception.Kind == StoreErrorKind.NotFound)
         {
-            throw Damaged(key, "is missing");
+            throw SignedHeader.Damaged(key, "is missing");
         }
     }
-
-    private SegmentHeader Parse(ReadOnlySpan<byte> head, ObjectKey key)
-    {
-        var end = head.IndexOf((byte)'\n');
-        var signatureLength = end < 0 ? -1 : head[(end + 1)..].IndexOf((byte)'\n');
-        var signature = new byte[64];
-        if (
-            signatureLength < 0
-            || !Convert.TryFromBase64String(
-                Encoding.ASCII.GetString(head.Slice(end + 1, signatureLength)),
-                signature,
-                out _
-            )
-        )
-        {
-            throw Damaged(key, "has no header with a signature");
-        }
-
-        var line = head[..end].ToArray();
-        return trusted.Any(key => key.Verifies(line, signature))
-            ? DocumentFormat.Parse<SegmentHeader>(line, SegmentHeader.FormatName, $"the segment {key}") with
-            {
-                OwnDigest = Digest.Of(line),
-                DataOffset = end + signatureLength + 2,
-            }
-            : throw Damaged(key, "was changed, or was signed by a key that is not trusted");
-    }
-
-    private static IntegrityException Damaged(ObjectKey key, string why) =>
-        new($"the segment {key} {why}", "restore a moment before it, or one after the next recovery point");
 }

@@ -18,9 +18,16 @@ public abstract class DrCommand : Command
             async (parsed, cancellationToken) =>
             {
                 var invocation = new Invocation(parsed, _environment);
-                return ExitCodes.Of(
-                    await Wrapper(invocation, () => RunAsync(invocation, cancellationToken), cancellationToken)
-                );
+                try
+                {
+                    return ExitCodes.Of(
+                        await Wrapper(invocation, () => RunAsync(invocation, cancellationToken), cancellationToken)
+                    );
+                }
+                finally
+                {
+                    await invocation.DisposeOwnedAsync();
+                }
             }
         );
     }

@@ -4,6 +4,7 @@ using Dr.Errors;
 using Dr.Infrastructure.CommandLine.Progress;
 using Dr.Json;
 using Dr.Runs;
+using Dr.Segments;
 using Spectre.Console;
 
 namespace Dr.Infrastructure.CommandLine;
@@ -12,6 +13,8 @@ namespace Dr.Infrastructure.CommandLine;
 public sealed class Invocation(ParseResult parsed, ProgramEnvironment environment)
 {
     private static readonly TimeSpan s_timeout = TimeSpan.FromSeconds(10);
+
+    private readonly Stack<IAsyncDisposable> _owned = [];
 
     public ProgramEnvironment ProgramEnvironment => Quiet ? environment : environment with { OnStoreRetry = NoteRetry };
 
@@ -41,6 +44,38 @@ public sealed class Invocation(ParseResult parsed, ProgramEnvironment environmen
     /// <summary>The option's path, resolved against the working directory; null if it is not given.</summary>
     public string? PathOf(Option<string> option) =>
         parsed.GetValue(option) is { } path ? environment.PathOf(path) : null;
+
+    /// <summary>Reads a time that the user typed, and says on stderr what it understood.</summary>
+    /// <inheritdoc cref="TypedTime.Parse" path="/exception"/>
+    public DateTimeOffset ReadTime(string text, string option)
+    {
+        var time = TypedTime.Parse(text, option, Clock);
+        if (TypedTime.Explain(text, time, Clock) is { } explained)
+        {
+            Note($"{option} {explained}");
+        }
+
+        return time;
+    }
+
+    /// <summary>Disposes of a resource when the command ends.</summary>
+    public T Own<T>(T resource)
+        where T : IAsyncDisposable
+    {
+        _owned.Push(resource);
+        return resource;
+    }
+
+    internal async Task DisposeOwnedAsync()
+    {
+        while (_owned.TryPop(out var resource))
+        {
+            await resource.DisposeAsync();
+        }
+    }
+
+    /// <summary>Prints a line on stderr, also with <c>--quiet</c>.</summary>
+    public void Note(string text) => environment.Error.WriteLine(TerminalText.Escape(text));
 
     /// <summary>Runs the work and shows its progress on stderr.</summary>
     public async Task<T> WithProgressAsync<T>(Func<IProgress<RunEvent>, Task<T>> work)

@@ -66,6 +66,7 @@ internal static class AggregatedDiscovery
         )
         {
             Verbs = [.. (entry["verbs"] as JsonArray ?? []).Select(verb => (string)verb!)],
+            ShortNames = [.. entry.ListAt("shortNames").Select(name => $"{name}")],
         };
 
     private static string ApiVersion(string group, string version) =>

@@ -186,7 +186,7 @@ internal sealed class KubeconfigLogin
     private static StringTokenProvider Basic(string name, string password) =>
         new(Convert.ToBase64String(Encoding.UTF8.GetBytes($"{name}:{password}")), "Basic");
 
-    private static async Task<(K8SConfiguration, KubeconfigExtras)> LoadAsync(
+    internal static async Task<(K8SConfiguration, KubeconfigExtras)> LoadAsync(
         string file,
         CancellationToken cancellationToken
     )

@@ -50,6 +50,7 @@ internal static class PlainDiscovery
         new(group, version, (string)entry["kind"]!, (string)entry["name"]!, (bool?)entry["namespaced"] ?? false)
         {
             Verbs = [.. Array(entry, "verbs").Select(verb => (string)verb!)],
+            ShortNames = [.. entry.ListAt("shortNames").Select(name => $"{name}")],
         };
 
     private static JsonArray Array(JsonObject node, string name) => node[name] as JsonArray ?? [];

@@ -11,6 +11,9 @@ public sealed record ResourceType(string Group, string Version, string Kind, str
     /// <summary>What discovery says can be done with it: <c>get</c>, <c>list</c>, <c>create</c> …</summary>
     public IReadOnlyList<string> Verbs { get; init; } = [];
 
+    /// <summary>The abbreviations that kubectl accepts: <c>deploy</c>.</summary>
+    public IReadOnlyList<string> ShortNames { get; init; } = [];
+
     /// <summary><c>deployments.apps</c>; for the core group the plural alone: <c>pods</c>.</summary>
     public string Name => Group.Length == 0 ? Plural : $"{Plural}.{Group}";
 

@@ -47,19 +47,28 @@ public static class Spelling
     /// <summary>The edit distance of the left text to each prefix of the right one.</summary>
     private static int[] Distances(string left, string right)
     {
-        var row = Enumerable.Range(0, right.Length + 1).ToArray();
+        int[] older = [],
+            previous = [.. Enumerable.Range(0, right.Length + 1)];
         for (var l = 1; l <= left.Length; l++)
         {
-            var diagonal = row[0];
+            var row = new int[right.Length + 1];
             row[0] = l;
             for (var r = 1; r <= right.Length; r++)
             {
-                var change = diagonal + (left[l - 1] == right[r - 1] ? 0 : 1);
-                diagonal = row[r];
-                row[r] = Math.Min(change, Math.Min(row[r], row[r - 1]) + 1);
+                row[r] = Math.Min(
+                    previous[r - 1] + (left[l - 1] == right[r - 1] ? 0 : 1),
+                    Math.Min(previous[r], row[r - 1]) + 1
+                );
+                // Two swapped letters count as one mistake.
+                if (l > 1 && r > 1 && left[l - 1] == right[r - 2] && left[l - 2] == right[r - 1])
+                {
+                    row[r] = Math.Min(row[r], older[r - 2] + 1);
+                }
             }
+
+            (older, previous) = (previous, row);
         }
 
-        return row;
+        return previous;
     }
 }

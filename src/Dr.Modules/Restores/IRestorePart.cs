@@ -17,6 +17,10 @@ public interface IRestorePart
     Task<Inventory> AuthorizeAsync(Inventory inventory, RestoreSource? source, CancellationToken cancellationToken) =>
         Task.FromResult(inventory);
 
+    /// <summary>The source that <see cref="PlanAsync"/> and <see cref="Actions"/> get. It may be a temporary point.</summary>
+    Task<RestoreSource> OpenAsync(Inventory inventory, RestoreSource source, CancellationToken cancellationToken) =>
+        Task.FromResult(source);
+
     /// <summary>Measures this part's targets and grades them against the source, if one is given. Changes nothing.</summary>
     Task<PreflightReport> PreflightAsync(
         Inventory inventory,

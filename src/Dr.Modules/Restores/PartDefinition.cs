@@ -32,6 +32,9 @@ public sealed record PartDefinition(string Name)
     /// <summary>A part that restores the same data. That one is the default, and both together are refused.</summary>
     public PartRule? AlternativeTo { get; init; }
 
+    /// <summary>The part whose stored changes include those of this one. A sandbox then reads this part at a moment.</summary>
+    public string? ChangesIn { get; init; }
+
     /// <summary>The part that this one repairs while it runs. Such a part uses the other's section, and cannot be selected.</summary>
     public string? Repairs { get; init; }
 

@@ -31,6 +31,9 @@ public sealed record RestoreSetup(
     /// <summary>Whether the old cluster runs on the same machines and may be stopped, see <see cref="RestorePlan.InPlace"/>.</summary>
     public bool InPlace { get; init; }
 
+    /// <summary>The user has named single items, so the plan need not explain why other parts are left out.</summary>
+    public bool IsTargeted { get; init; }
+
     /// <summary>Set by the application, from the module that provides it.</summary>
     public IHostMeasurer? HostMeasurer { get; init; }
 }

@@ -42,7 +42,7 @@ public abstract record RestoreSource
     public virtual KeyFacts? Keys => null;
 
     /// <summary>When its capture started; null for a file.</summary>
-    public DateTimeOffset? CapturedAt => (this as FromPoint)?.Point.StartedAt;
+    public DateTimeOffset? CapturedAt => this is FromPoint point ? (point.Base ?? point).Point.StartedAt : null;
 
     /// <summary>What its capture found.</summary>
     public virtual IReadOnlyList<Finding> Findings => [];
@@ -63,7 +63,8 @@ public abstract record RestoreSource
         private readonly Manifest _manifest = Point.Manifest;
 
         public override RestoreOrigin Origin =>
-            new(Point.Id)
+            Base?.Origin
+            ?? new(Point.Id)
             {
                 At = At,
                 Offsets = At is null
@@ -109,8 +110,14 @@ public abstract record RestoreSource
         /// <summary>Its cluster's catalog; null if only the point itself is needed.</summary>
         public Catalog? Catalog { get; init; }
 
-        /// <summary>Reads the Secrets in its etcd snapshot; null if the program cannot.</summary>
-        public ISnapshotSecrets? Secrets { get; init; }
+        /// <summary>Null if the program starts no servers for it.</summary>
+        public IPointSandbox? Sandbox { get; init; }
+
+        /// <summary>For a temporary point: the stored point and the changes that it was made from.</summary>
+        public FromPoint? Base { get; init; }
+
+        /// <summary>For a temporary point: why it may differ from the source at that moment.</summary>
+        public IReadOnlyList<Finding> SandboxFindings { get; init; } = [];
 
         /// <summary>Writes the plain bytes of an artifact. They are verified only when this returns.</summary>
         /// <exception cref="IntegrityException">The bytes are not those that were captured.</exception>

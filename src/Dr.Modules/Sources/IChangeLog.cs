@@ -1,4 +1,5 @@
 using Dr.Manifests;
+using Dr.Modules.Browsing;
 using Dr.Modules.Restores;
 using Dr.Recovery;
 using Dr.Segments;
@@ -22,6 +23,10 @@ public interface IChangeLog
 
     /// <summary>The time up to which a replay has every change.</summary>
     DateTimeOffset CompleteUntil(ChangeReplay replay) => replay.Reached;
+
+    /// <summary>What a replay does to the items that the module's browser lists.</summary>
+    IAsyncEnumerable<LoggedChange> ListAsync(ChangeReplay replay, CancellationToken cancellationToken) =>
+        AsyncEnumerable.Empty<LoggedChange>();
 
     /// <summary>Writes <see cref="Output"/> for the source's replay.</summary>
     /// <param name="output">Empty, seekable and readable.</param>

@@ -1,4 +1,5 @@
 using Dr.Catalogs;
+using Dr.Errors;
 using Dr.Findings;
 using Dr.Infrastructure.Yaml;
 using Dr.Manifests;
@@ -6,6 +7,7 @@ using Dr.Modules.Browsing;
 using Dr.Modules.Restores;
 using Dr.Recovery;
 using Dr.Retention;
+using Dr.Runs;
 
 namespace Dr.Modules.Sources;
 
@@ -57,6 +59,14 @@ public interface ISourceModule
     /// <summary>Starts empty servers in the sandbox of a proof, and adds them to the inventory. Called only if the point holds the source.</summary>
     Task<Inventory> PrepareProofAsync(ProofContext context, Inventory inventory, CancellationToken cancellationToken) =>
         Task.FromResult(inventory);
+
+    /// <summary>A point from which single items of this source can be read as of the replayed moment. It may be a temporary one.</summary>
+    /// <exception cref="DrException">The sandbox that it needs has failed.</exception>
+    Task<RestoreSource.FromPoint> ApplyChangesAsync(
+        RestoreSource.FromPoint source,
+        IProgress<RunEvent> progress,
+        CancellationToken cancellationToken
+    ) => Task.FromResult(source);
 
     /// <summary>Reads single items of this source from a point that holds it; null if the source has none.</summary>
     /// <param name="scratch">A private folder for temporary files.</param>

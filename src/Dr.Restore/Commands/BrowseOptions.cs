@@ -1,6 +1,7 @@
 using System.CommandLine;
 using Dr.Application.Browsing;
 using Dr.Application.Configuration;
+using Dr.Errors;
 using Dr.Infrastructure.CommandLine;
 using Dr.Modules.Topology;
 
@@ -11,11 +12,13 @@ internal sealed class BrowseOptions
 {
     private readonly Option<string> _cluster;
 
+    private readonly Option<string> _namespace = RestoreArguments.Namespace();
     private readonly MomentOptions _moment;
 
     public BrowseOptions(Command command, ProgramEnvironment environment)
     {
         command.Options.Add(_cluster = RestoreArguments.Cluster(environment));
+        command.Options.Add(_namespace);
         _moment = new MomentOptions(command);
     }
 
@@ -42,6 +45,23 @@ internal sealed class BrowseOptions
     // Scratch files have no name. A folder for them would belong to whichever user ran Dr first.
     public static string ScratchOf(Invocation invocation) => invocation.ReadConfiguration().State;
 
+    /// <summary>Warns of what makes the items differ from those of the requested moment.</summary>
+    /// <returns>The exit code of a command that reads these parts.</returns>
+    public static ErrorCode? Report(Invocation invocation, PointBrowser browser, IEnumerable<string> parts)
+    {
+        var doubts = browser.Doubts.ToList();
+        doubts.ForEach(doubt => invocation.Warn($"{doubt.Subject} {doubt.Message}"));
+        return MomentOptions.ReportOlder(invocation, browser.Source, parts)
+            ?? (doubts.Count > 0 ? ErrorCode.Degraded : null);
+    }
+
+    /// <returns>Null for everything.</returns>
+    public ItemPath? PathOf(Invocation invocation, string? text)
+    {
+        var path = text is null ? null : ItemPath.Parse(text, SourceModules.SourceNames(invocation.ProgramEnvironment));
+        return invocation.Value(_namespace) is { } space ? (path ?? new(RestoreParts.Objects, "")).In(space) : path;
+    }
+
     public ClusterOptions ClusterOf(Invocation invocation) =>
         invocation.ReadConfiguration().Cluster(invocation.Value(_cluster));
 
@@ -56,20 +76,30 @@ internal sealed class BrowseOptions
     )
     {
         var modules = SourceModules.Of(invocation.ProgramEnvironment);
-        // Tables are replayed only by a server, so a listing of everything has those of the point.
-        IReadOnlyList<string> parts = path is null ? [RestoreParts.Etcd, RestoreParts.Objects] : [path.Part];
+        var sandbox = Points.SandboxOf(invocation, invocation.Value(_cluster));
+        // Tables are replayed only by a server. Without one, a listing of everything has those of the point.
+        var hasServer = sandbox.FindMissingProgram(RestoreParts.MySql) is null;
+        IReadOnlyList<string> parts = path is not null
+            ? [path.Part]
+            : [RestoreParts.Etcd, RestoreParts.Objects, .. hasServer ? [RestoreParts.MySql] : Array.Empty<string>()];
         var source = await _moment.OpenAsync(
             invocation,
             Points.Of(invocation, invocation.Value(_cluster)),
             text,
             atMoment ? parts : null,
+            sandbox,
             cancellationToken
         );
-        if (path is null && source.At is not null && source.Holds.Contains(RestoreParts.MySql))
+        if (path is null && !hasServer && source.At is not null && source.Holds.Contains(RestoreParts.MySql))
         {
             invocation.Warn($"the tables are those of point {source.Point.Id}, not of the moment");
         }
 
-        return new PointBrowser(source, modules, ScratchOf(invocation));
+        var browser = new PointBrowser(source, modules, ScratchOf(invocation));
+        return source.At is null
+            ? browser
+            : await invocation.WithProgressAsync(progress =>
+                browser.ApplyChangesAsync(parts, progress, cancellationToken)
+            );
     }
 }

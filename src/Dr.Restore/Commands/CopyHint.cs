@@ -47,7 +47,7 @@ internal static class CopyHint
     {
         if (
             invocation.Command is ListCommand or ResumeCommand
-            || PointOf(invocation) is not ("latest" or "latest-proven")
+            || PointOf(invocation) is not (PointSelector.Latest or PointSelector.LatestProven or PointSelector.Previous)
             || TryRead(invocation) is not { } configuration
         )
         {
@@ -155,13 +155,13 @@ internal static class CopyHint
 
     /// <returns>Null if the command reads a file or the members of a cluster instead of a point.</returns>
     private static string? PointOf(Invocation invocation) =>
-        invocation.Command is ListCommand or ResumeCommand
-            ? PointSelector.Latest
-            : invocation
-                .Command.Arguments.OfType<Argument<string>>()
-                .Where(argument => argument.Name is "POINT" or "A")
-                .Select(invocation.Value)
-                .FirstOrDefault();
+        invocation.Command is RestoreCommand restore ? restore.PointOf(invocation)
+        : invocation.Command is ListCommand or ResumeCommand or HistoryCommand ? PointSelector.Latest
+        : invocation
+            .Command.Arguments.OfType<Argument<string>>()
+            .Where(argument => argument.Name is "POINT" or "A")
+            .Select(invocation.Value)
+            .FirstOrDefault();
 
     private static DrConfiguration? TryRead(Invocation invocation)
     {

@@ -45,10 +45,7 @@ internal sealed class DiffCommand : DrCommand
 
     protected override async Task<ErrorCode?> RunAsync(Invocation invocation, CancellationToken cancellationToken)
     {
-        var (path, after) = (
-            invocation.Value(_item) is { } text ? ItemPath.Parse(text) : null,
-            invocation.Required(_after)
-        );
+        var (path, after) = (_browse.PathOf(invocation, invocation.Value(_item)), invocation.Required(_after));
         if (after == PointDiff.Live && _browse.HasMoment(invocation))
         {
             throw new DrException(
@@ -91,7 +88,7 @@ internal sealed class DiffCommand : DrCommand
             report.Changes.SelectMany(Lines).Append(Summary(report)),
             cancellationToken
         );
-        var older = later is null ? null : MomentOptions.ReportOlder(invocation, later.Source, report.Compared);
+        var older = later is null ? null : BrowseOptions.Report(invocation, later, report.Compared);
         return report.NotCompared.Count > 0 ? ErrorCode.Degraded : older;
     }
 

@@ -48,6 +48,7 @@ internal sealed class FetchCommand : DrCommand
             points,
             invocation.Required(_point),
             SourceModules.SourceNames(invocation.ProgramEnvironment),
+            sandbox: null,
             cancellationToken
         );
         var computed = modules

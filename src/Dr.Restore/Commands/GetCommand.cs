@@ -1,5 +1,4 @@
 using System.CommandLine;
-using Dr.Application.Browsing;
 using Dr.Errors;
 using Dr.Infrastructure.CommandLine;
 using Dr.Restore.Views;
@@ -21,7 +20,12 @@ internal sealed class GetCommand : DrCommand
     {
         Arguments.Add(_point = RestoreArguments.Point(environment));
         Arguments.Add(
-            _item = BrowseOptions.Item(environment, "PART:NAME", "the item, as `ls` names it", ArgumentArity.ExactlyOne)
+            _item = BrowseOptions.Item(
+                environment,
+                "PART:NAME",
+                "the item, as `ls` or kubectl names it",
+                ArgumentArity.ExactlyOne
+            )
         );
         Options.Add(_showSecrets);
         _browse = new BrowseOptions(this, environment);
@@ -36,7 +40,7 @@ internal sealed class GetCommand : DrCommand
 
     protected override async Task<ErrorCode?> RunAsync(Invocation invocation, CancellationToken cancellationToken)
     {
-        var path = ItemPath.Parse(invocation.Required(_item));
+        var path = _browse.PathOf(invocation, invocation.Required(_item))!;
         var browser = await _browse.OpenAsync(
             invocation,
             invocation.Required(_point),
@@ -59,6 +63,6 @@ internal sealed class GetCommand : DrCommand
             );
         }
 
-        return MomentOptions.ReportOlder(invocation, browser.Source, [path.Part]);
+        return BrowseOptions.Report(invocation, browser, [path.Part]);
     }
 }

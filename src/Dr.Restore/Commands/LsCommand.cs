@@ -29,14 +29,14 @@ internal sealed class LsCommand : DrCommand
 
     public override IReadOnlyList<Example> Examples =>
         [
-            new("dr-restore ls latest objects:Deployment/shop", "list the Deployments of one namespace"),
+            new("dr-restore ls latest deploy -n shop", "list the Deployments of one namespace"),
             new("dr-restore ls latest etcd:/registry/configmaps/", "list keys by prefix"),
             new("dr-restore ls 2026-12-24 mysql", "list the tables with their row counts"),
         ];
 
     protected override async Task<ErrorCode?> RunAsync(Invocation invocation, CancellationToken cancellationToken)
     {
-        var path = invocation.Value(_item) is { } text ? ItemPath.Parse(text) : null;
+        var path = _browse.PathOf(invocation, invocation.Value(_item));
         var browser = await _browse.OpenAsync(
             invocation,
             invocation.Required(_point),
@@ -53,7 +53,7 @@ internal sealed class LsCommand : DrCommand
         }
 
         await invocation.WriteLinesAsync(listing, Lines(listing), cancellationToken);
-        return MomentOptions.ReportOlder(invocation, browser.Source, path is null ? browser.Source.Holds : [path.Part]);
+        return BrowseOptions.Report(invocation, browser, path is null ? browser.Source.Holds : [path.Part]);
     }
 
     // The name is last, because it may be long and may contain spaces.

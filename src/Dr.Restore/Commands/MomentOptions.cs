@@ -1,6 +1,7 @@
 using System.CommandLine;
 using Dr.Application.Configuration;
 using Dr.Application.Continuous;
+using Dr.Application.Proving;
 using Dr.Application.Recovery;
 using Dr.Errors;
 using Dr.Infrastructure.CommandLine;
@@ -15,8 +16,7 @@ internal sealed class MomentOptions
 {
     private readonly Option<string> _at = new("--at")
     {
-        Description =
-            "replay changes up to this time: RFC 3339 such as 2026-12-24T14:32:00Z, or now for all that are stored",
+        Description = $"replay changes up to this time: {TypedTime.Examples}; or now for all that are stored",
         HelpName = "TIME",
     };
 
@@ -26,6 +26,9 @@ internal sealed class MomentOptions
         HelpName = "N",
     };
 
+    // A relative time is resolved once.
+    private DateTimeOffset? _time;
+
     public MomentOptions(Command command)
     {
         _at.CompletionSources.Add(RestoreMoment.Now);
@@ -33,13 +36,17 @@ internal sealed class MomentOptions
         command.Options.Add(_revision);
     }
 
-    public static MomentChoice ChoiceOf(Invocation invocation, ConfiguredPoints points) =>
+    /// <param name="sandbox">Null if the command reads no objects at a moment.</param>
+    public static MomentChoice ChoiceOf(Invocation invocation, ConfiguredPoints points, PointSandbox? sandbox) =>
         new(
             points,
             SourceModules.Of(invocation.ProgramEnvironment),
             BrowseOptions.ScratchOf(invocation),
             invocation.Clock
-        );
+        )
+        {
+            FindMissingProgram = sandbox is null ? null : sandbox.FindMissingProgram,
+        };
 
     /// <summary>Warns of each of these parts that does not reach the requested moment.</summary>
     /// <returns>The exit code of a command that reads them.</returns>
@@ -71,12 +78,8 @@ internal sealed class MomentOptions
                 "--at-revision must be 1 or more",
                 "a Kubernetes resourceVersion is such a revision"
             ),
-            ({ } text, null) => RestoreMoment.TryParse(text)
-                ?? throw new DrException(
-                    ErrorCode.Usage,
-                    $"--at: '{text}' is not a valid date and time, or has no time zone",
-                    "write it as 2026-12-24T14:32:00Z or 2026-12-24T15:32:00+01:00, or use `now`"
-                ),
+            (RestoreMoment.Now, null) => new RestoreMoment(),
+            ({ } text, null) => new RestoreMoment(_time ??= invocation.ReadTime(text, _at.Name)),
             _ => throw new DrException(
                 ErrorCode.Usage,
                 "--at and --at-revision cannot be used together",
@@ -91,13 +94,14 @@ internal sealed class MomentOptions
         ConfiguredPoints points,
         string text,
         IReadOnlyList<string>? parts,
+        PointSandbox? sandbox,
         CancellationToken cancellationToken
     )
     {
         var reader = points.Opening();
         var source =
             parts is not null && Read(invocation) is { } moment
-                ? await ChoiceOf(invocation, points).ChooseAsync(text, moment, parts, cancellationToken)
+                ? await ChoiceOf(invocation, points, sandbox).ChooseAsync(text, moment, parts, cancellationToken)
                 : new RestoreSource.FromPoint(
                     await invocation.WaitForAsync(points.Reader.Description, points.OpenAsync(text, cancellationToken)),
                     reader
@@ -123,6 +127,6 @@ internal sealed class MomentOptions
             invocation.ProgramEnvironment.Error.WriteLine($"{decision.What}: {decision.Value}; {decision.Why}");
         }
 
-        return source;
+        return sandbox?.Attach(source) ?? source;
     }
 }

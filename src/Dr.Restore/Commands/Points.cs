@@ -1,5 +1,9 @@
 using Dr.Application.Configuration;
+using Dr.Application.History;
+using Dr.Application.Proving;
 using Dr.Infrastructure.CommandLine;
+using Dr.Sources.Kubeadm.Model;
+using Dr.Sources.Kubeadm.Planning;
 
 namespace Dr.Restore.Commands;
 
@@ -12,4 +16,27 @@ internal static class Points
         var configuration = invocation.ReadConfiguration();
         return new ConfiguredPoints(configuration, configuration.Cluster(cluster), invocation.ProgramEnvironment);
     }
+
+    /// <summary>A sandbox for one point of the cluster. It is removed when the command ends.</summary>
+    /// <inheritdoc cref="Of" path="/param"/>
+    public static PointSandbox SandboxOf(Invocation invocation, string? cluster)
+    {
+        var configuration = invocation.ReadConfiguration();
+        return invocation.Own(
+            new PointSandbox(configuration, configuration.Cluster(cluster), invocation.ProgramEnvironment)
+        );
+    }
+
+    public static async Task<StoredHistory> HistoryOfAsync(
+        Invocation invocation,
+        ConfiguredPoints points,
+        CancellationToken cancellationToken
+    ) =>
+        new(
+            points,
+            await invocation.WaitForAsync(points.Reader.Description, points.ListAsync(cancellationToken)),
+            SourceModules.Of(invocation.ProgramEnvironment),
+            invocation.ReadConfiguration().State,
+            invocation.Clock
+        );
 }

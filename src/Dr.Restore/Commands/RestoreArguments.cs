@@ -35,6 +35,13 @@ internal static class RestoreArguments
             CustomParser = result => Parts(result, SourceModules.PartsOf(environment).Names),
         };
 
+    public static Option<string> Namespace() =>
+        new("--namespace", "-n")
+        {
+            Description = "the namespace of objects that are named as in kubectl, such as deploy/web",
+            HelpName = "NAME",
+        };
+
     /// <summary>Consent to stop what runs on the machines.</summary>
     public static Option<bool> InPlace() =>
         new("--in-place")

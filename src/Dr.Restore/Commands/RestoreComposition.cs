@@ -1,7 +1,6 @@
 using Dr.Application.Configuration;
 using Dr.Application.Continuous;
 using Dr.Application.InputFiles;
-using Dr.Application.Proving;
 using Dr.Application.Recovery;
 using Dr.Errors;
 using Dr.Infrastructure.CommandLine;
@@ -33,7 +32,8 @@ internal sealed class RestoreComposition(Invocation invocation) : IDisposable
         IProgress<RunEvent> progress,
         IReadOnlyList<string>? accepted = null,
         bool inPlace = false,
-        bool isRehearsal = false
+        bool isRehearsal = false,
+        bool isTargeted = false
     ) =>
         new(
             new RestoreSetup(
@@ -46,6 +46,7 @@ internal sealed class RestoreComposition(Invocation invocation) : IDisposable
                 Accepted = accepted ?? [],
                 InPlace = inPlace,
                 IsRehearsal = isRehearsal,
+                IsTargeted = isTargeted,
             },
             SourceModules.Of(invocation.ProgramEnvironment)
         );
@@ -126,11 +127,12 @@ internal sealed class RestoreComposition(Invocation invocation) : IDisposable
     {
         var configuration = invocation.ReadConfiguration();
         var isTarget = configuration.Clusters.Any(known => known.Name == target);
-        var points = Points.Of(invocation, cluster ?? (isTarget ? target.ToString() : null));
+        var name = cluster ?? (isTarget ? target.ToString() : null);
+        var (points, sandbox) = (Points.Of(invocation, name), Points.SandboxOf(invocation, name));
         try
         {
             var source = await (
-                atMoment?.Invoke(MomentOptions.ChoiceOf(invocation, points), points)
+                atMoment?.Invoke(MomentOptions.ChoiceOf(invocation, points, sandbox), points)
                 ?? OpenAsync(points, text, needed, cancellationToken)
             );
             if (source.Choice is { } choice)
@@ -138,16 +140,7 @@ internal sealed class RestoreComposition(Invocation invocation) : IDisposable
                 invocation.Warn(choice);
             }
 
-            var options = configuration.Cluster($"{source.Point.Cluster}");
-            return source with
-            {
-                Catalog = points.Catalog,
-                Secrets = new SandboxSecrets(
-                    options.Proof,
-                    PointProof.SecretsFolderOf(configuration, options),
-                    invocation.ProgramEnvironment
-                ),
-            };
+            return sandbox.Attach(source with { Catalog = points.Catalog });
         }
         catch (DrException exception)
             when (exception.Code == ErrorCode.NoSuchPoint && cluster is null && configuration.Clusters.Count > 1)
@@ -180,7 +173,7 @@ internal sealed class RestoreComposition(Invocation invocation) : IDisposable
             return source with
             {
                 NewerChanges = await MomentOptions
-                    .ChoiceOf(invocation, points)
+                    .ChoiceOf(invocation, points, null)
                     .FindNewerChangesAsync(chosen.Point, cancellationToken),
             };
         }

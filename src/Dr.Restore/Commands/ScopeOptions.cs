@@ -1,5 +1,4 @@
 using System.CommandLine;
-using System.CommandLine.Parsing;
 using Dr.Application.Configuration;
 using Dr.Errors;
 using Dr.Infrastructure.CommandLine;
@@ -14,6 +13,8 @@ namespace Dr.Restore.Commands;
 /// <summary>The options that choose how much of a point <c>plan</c> and <c>run</c> restore.</summary>
 internal sealed class ScopeOptions
 {
+    private const string TablePrefix = $"{RestoreParts.MySql}:";
+
     private readonly Option<IReadOnlyList<string>> _only;
 
     private readonly Option<IReadOnlyList<string>> _select = new("--select")
@@ -23,8 +24,10 @@ internal sealed class ScopeOptions
             + "comma-separated terms must all match, and each further --select adds more objects; only objects are then restored, or with --only volumes the data of the selected claims",
         HelpName = "WHAT",
         DefaultValueFactory = _ => [],
-        CustomParser = Selections,
+        CustomParser = result => [.. result.Tokens.Select(token => token.Value)],
     };
+
+    private readonly Option<string> _namespace = RestoreArguments.Namespace();
 
     private readonly Option<bool> _withSecrets = new("--with-secrets")
     {
@@ -37,13 +40,21 @@ internal sealed class ScopeOptions
         Description = "restore this table and leave the rest of its schema alone; repeatable",
         HelpName = "SCHEMA.TABLE",
         DefaultValueFactory = _ => [],
-        CustomParser = result => [.. result.Tokens.Select(token => token.Value)],
+        CustomParser = result =>
+            [
+                .. result.Tokens.Select(token =>
+                    token.Value.StartsWith(TablePrefix, StringComparison.Ordinal)
+                        ? token.Value[TablePrefix.Length..]
+                        : token.Value
+                ),
+            ],
     };
 
     public ScopeOptions(Command command, ProgramEnvironment environment)
     {
         command.Options.Add(_only = RestoreArguments.Only(environment));
         command.Options.Add(_select);
+        command.Options.Add(_namespace);
         command.Options.Add(_withSecrets);
         command.Options.Add(_table);
     }
@@ -55,7 +66,7 @@ internal sealed class ScopeOptions
     {
         var (only, select, tables) = (
             invocation.Value(_only) ?? [],
-            invocation.Value(_select) ?? [],
+            Selections(invocation),
             invocation.Value(_table) ?? []
         );
         var implied = new List<string>();
@@ -132,21 +143,18 @@ internal sealed class ScopeOptions
             $"describe the target under '{part}:' in the inventory"
         );
 
-    private static IReadOnlyList<string> Selections(ArgumentResult result)
-    {
-        var entries = result.Tokens.Select(token => token.Value).ToList();
-        foreach (var entry in entries)
+    private IReadOnlyList<string> Selections(Invocation invocation) =>
+        (invocation.Value(_select) ?? [], invocation.Value(_namespace)) switch
         {
-            try
-            {
-                ObjectSelection.Check(entry);
-            }
-            catch (FormatException exception)
-            {
-                result.AddError($"--select: {exception.Message}");
-            }
-        }
-
-        return entries;
-    }
+            ([], { } space) => [ItemArguments.Checked($"namespace/{space}", _select.Name)],
+            var (entries, space) =>
+            [
+                .. entries.Select(entry =>
+                    ItemArguments.Checked(
+                        space is null ? entry : KubectlNames.Complete(entry, space, null, []),
+                        _select.Name
+                    )
+                ),
+            ],
+        };
 }

@@ -39,7 +39,7 @@ internal static class PlanText
             ("from", $"{ItemsText.Origin(plan.Origin, plan.Items)}{captured}"),
             .. plan.Etcd is { } held ? [Held(held.Source)] : Array.Empty<(string, string)>(),
             .. plan.MySql is { } database ? [Held(database.Source)] : Array.Empty<(string, string)>(),
-            .. plan.Objects is { } objects ? Held(objects) : [],
+            .. plan.Objects is { } objects ? Held(objects, plan.Inventory.RequiredObjects) : [],
             .. plan.MySql is { Tables: not null, Target: var server }
                 ? [("into", $"{server.Server} at {server.Address}")]
                 : Array.Empty<(string, string)>(),
@@ -83,13 +83,16 @@ internal static class PlanText
             $"{source.Server ?? "a dump"}, {HumanText.Count(source.Schemas.Count, "schema")}, scripts of {HumanText.Size(source.PlainSize)}"
         );
 
-    private static IEnumerable<(string, string)> Held(ObjectsRestorePlan objects) =>
+    private static IEnumerable<(string, string)> Held(ObjectsRestorePlan objects, ObjectsInventory inventory) =>
         [
             (
                 "holds",
                 $"{objects.Source.Objects} objects of Kubernetes {objects.Source.Server ?? "of an unknown version"}"
             ),
-            ("into", $"Kubernetes {objects.Target.Version} at {objects.Target.Server}"),
+            (
+                "into",
+                $"Kubernetes {objects.Target.Version} at {objects.Target.Server}{(inventory.Context is { } context ? $", context {context}" : "")}"
+            ),
         ];
 
     private static void WriteMembers(IAnsiConsole console, EtcdInventory inventory, EtcdRestorePlan etcd)

@@ -12,7 +12,10 @@ internal static class FollowLines
             ? Html.None
             : $"""
                 <section><h2>Continuous protection</h2>
-                <dl class="pairs">{sources.Select(source => Line(source, now))}</dl></section>
+                <dl class="pairs">{sources.Select(source => Line(source, now))}</dl>
+                <p>To see what changed, and when: <code>dr-restore history --cluster {sources[
+                    0
+                ].Cluster}</code></p></section>
                 """;
 
     private static Html Line(FollowStatus source, DateTimeOffset now)
@@ -26,7 +29,7 @@ internal static class FollowLines
             {ended.Select(window =>
                 (Html)
                     $"<br>Earlier: {HumanText.Time(window.From)} to {HumanText.Time(window.Until)}, when {window.Gap}."
-            )}</dd></div>
+            )}{ChangeChart.Of(source.Windows)}</dd></div>
             """;
     }
 }

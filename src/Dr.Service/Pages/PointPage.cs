@@ -2,6 +2,7 @@ using Dr.Catalogs;
 using Dr.Infrastructure.WebMarkup;
 using Dr.Infrastructure.Wording;
 using Dr.Manifests;
+using Dr.Modules.Topology;
 using Dr.Proofs;
 using Dr.Service.Pruning;
 using Dr.Service.Status;
@@ -28,7 +29,8 @@ internal static class PointPage
                     ? Html.None
                     : $"<p>Held by {held.Who} since {PageLabels.Exactly(held.Since)}: {held.Because}</p>"
             )}
-            <p>To restore it: <code>dr-restore plan {manifest.Id} --inventory FILE</code></p>
+            <p>To restore all of it: <code>dr-restore run {manifest.Id} --cluster {cluster.Name} --inventory FILE</code></p>
+            {PartCommands(entry.Point)}
             {FindingList.Of(manifest.Findings)}
             {actions}
             <section><h2>Contents</h2>{PointContents.InFull(entry.Point, cluster.Before(manifest.Id)?.Point)}</section>
@@ -36,6 +38,16 @@ internal static class PointPage
             <section><h2>Artifacts</h2>{Artifacts(manifest)}</section>
             """;
     }
+
+    private static IEnumerable<Html> PartCommands(RecoveryPoint point) =>
+        from part in new[]
+        {
+            (Source: RestoreParts.Objects, Noun: "namespace", Item: "namespace/NAME"),
+            (Source: RestoreParts.MySql, Noun: "table", Item: "mysql:SCHEMA.TABLE"),
+        }
+        where point.Sources.Contains(part.Source)
+        select (Html)
+            $"<p>To restore one {part.Noun}: <code>dr-restore restore {part.Item} --cluster {point.Cluster} --from {point.Id}</code></p>";
 
     private static Html Proofs(CatalogEntry entry, DateTimeOffset now) =>
         entry.Proofs.Count == 0

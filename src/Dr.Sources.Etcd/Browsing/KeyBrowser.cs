@@ -2,7 +2,6 @@ using Dr.Infrastructure.FileSystem;
 using Dr.Modules.Browsing;
 using Dr.Modules.Restores;
 using Dr.Sources.Etcd.Changes;
-using Dr.Sources.Etcd.Snapshots;
 
 namespace Dr.Sources.Etcd.Browsing;
 
@@ -10,8 +9,6 @@ namespace Dr.Sources.Etcd.Browsing;
 internal sealed class KeyBrowser(RestoreSource.FromPoint source, string scratch) : IPartBrowser
 {
     private AnonymousFile? _snapshot;
-
-    private delegate void KeyVisitor(string name, ReadOnlySpan<byte> value);
 
     public async Task<List<PointItem>> ListAsync(string prefix, bool withSizes, CancellationToken cancellationToken)
     {
@@ -44,7 +41,7 @@ internal sealed class KeyBrowser(RestoreSource.FromPoint source, string scratch)
 
     public void Dispose() => _snapshot?.Dispose();
 
-    private async Task VisitAsync(string prefix, KeyVisitor visitor, CancellationToken cancellationToken)
+    private async Task VisitAsync(string prefix, KeyHistory.KeyVisitor visitor, CancellationToken cancellationToken)
     {
         if (_snapshot is null)
         {
@@ -52,19 +49,14 @@ internal sealed class KeyBrowser(RestoreSource.FromPoint source, string scratch)
             await SnapshotReplay.WriteAsync(source, _snapshot.Content, scratch, cancellationToken);
         }
 
-        using var file = KeyBucket.Open(_snapshot.Path);
-        var live = LiveRecords.Mark(file, long.MaxValue, ignoreEmptyKey: true, cancellationToken);
-        long ordinal = 0;
-        file.ForEachRecord(
-            (_, _, record) =>
+        KeyHistory.Visit(
+            _snapshot.Path,
+            long.MaxValue,
+            (name, value) =>
             {
-                if (
-                    live.Contains(ordinal++)
-                    && KeyText.Of(KeyValueRecord.Key(record)) is var name
-                    && name.StartsWith(prefix, StringComparison.Ordinal)
-                )
+                if (name.StartsWith(prefix, StringComparison.Ordinal))
                 {
-                    visitor(name, KeyValueRecord.Value(record));
+                    visitor(name, value);
                 }
             },
             cancellationToken

@@ -3,7 +3,10 @@ using Dr.Modules.Sandboxes;
 using Dr.Modules.Topology;
 using Dr.Randomness;
 using Dr.Recovery;
+using Dr.Sources.Etcd.Client;
+using Dr.Sources.Etcd.Client.Wire;
 using Dr.Sources.Etcd.Planning;
+using Google.Protobuf;
 
 namespace Dr.Sources.Etcd.Recovery;
 
@@ -72,4 +75,24 @@ public static class SandboxMembers
             new Uri($"https://{host.Address}:{port + 1}"),
             Path.Combine(host.Directory, "etcd", "data")
         );
+
+    /// <summary>Writes a key to the first member of a sandbox.</summary>
+    public static async Task PutAsync(
+        EtcdInventory sandbox,
+        string key,
+        byte[] value,
+        TimeProvider clock,
+        CancellationToken cancellationToken
+    )
+    {
+        using var member = new EtcdMember(
+            sandbox.Members[0].ClientUrl,
+            EtcdConnections.Options(sandbox, TimeSpan.FromSeconds(30)),
+            clock
+        );
+        await member.PutAsync(
+            new PutRequest { Key = ByteString.CopyFromUtf8(key), Value = ByteString.CopyFrom(value) },
+            cancellationToken
+        );
+    }
 }

@@ -1,7 +1,7 @@
 namespace Dr.Sources.Etcd.Snapshots;
 
 /// <summary>Walks the fields of one protobuf message without a schema and without copying.</summary>
-internal ref struct ProtobufScan(ReadOnlySpan<byte> message)
+public ref struct ProtobufScan(ReadOnlySpan<byte> message)
 {
     private readonly int _length = message.Length;
     private ReadOnlySpan<byte> _rest = message;

@@ -4,6 +4,7 @@ using Dr.Manifests;
 using Dr.Modules.Browsing;
 using Dr.Sources.Kubernetes.Archive;
 using Dr.Sources.Kubernetes.Capture;
+using Dr.Sources.Kubernetes.Comparison;
 using Dr.Sources.Kubernetes.Leaks;
 using Dr.Sources.Kubernetes.Model;
 using Dr.Sources.Kubernetes.Trees;

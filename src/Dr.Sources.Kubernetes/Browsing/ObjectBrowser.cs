@@ -3,6 +3,7 @@ using Dr.Infrastructure.FileSystem;
 using Dr.Infrastructure.KubernetesApi.Yaml;
 using Dr.Modules.Browsing;
 using Dr.Modules.Restores;
+using Dr.Sources.Kubernetes.Comparison;
 using Dr.Sources.Kubernetes.Leaks;
 using Dr.Sources.Kubernetes.Model;
 using Dr.Sources.Kubernetes.Recovery;
@@ -26,11 +27,7 @@ internal sealed class ObjectBrowser(
     public static ObjectBrowser Of(RestoreSource.FromPoint source, string scratch) =>
         new(
             new ObjectNames([.. ObjectsFacts.Of(source.Point.Manifest)!.Types.Select(type => type.ToResource())]),
-            [
-                .. source
-                    .Findings.Where(finding => finding.Code == ObjectsFacts.UnlistedCode)
-                    .Select(finding => finding.Subject),
-            ],
+            RecordedObjects.GapsOf(source),
             (tar, stop) => source.CopyAsync(ObjectsFacts.Archive, tar, stop),
             scratch
         );

@@ -4,7 +4,7 @@ using Dr.Infrastructure.KubernetesApi;
 namespace Dr.Sources.Kubernetes.Capture;
 
 /// <summary>The namespace whose uid identifies a cluster. Kubernetes has no uid for the cluster itself.</summary>
-internal static class KubeSystem
+public static class KubeSystem
 {
     private const string Name = "kube-system";
 

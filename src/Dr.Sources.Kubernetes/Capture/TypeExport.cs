@@ -64,7 +64,10 @@ public sealed class TypeExport(ResourceType type, ScratchStream scratch) : IDisp
             Spool.Count,
             LeftOut.ByCode(type),
             End!.ResourceVersion
-        );
+        )
+        {
+            ShortNames = type is { IsKubernetes: false, ShortNames.Count: > 0 } ? type.ShortNames : null,
+        };
 
     public void Dispose() => Spool.Dispose();
 

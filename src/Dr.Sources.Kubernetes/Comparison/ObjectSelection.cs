@@ -12,7 +12,7 @@ namespace Dr.Sources.Kubernetes.Comparison;
 public sealed class ObjectSelection
 {
     private readonly HashSet<string> _namespaces;
-    private readonly IReadOnlyList<(string Text, IReadOnlyList<Condition> Conditions)> _entries;
+    private readonly IReadOnlyList<(string Text, IReadOnlyList<Term> Terms)> _entries;
 
     /// <param name="namespaces">Nothing outside of these is selected; empty: no limit.</param>
     /// <param name="entries">As users write them; empty: everything.</param>
@@ -20,10 +20,23 @@ public sealed class ObjectSelection
     public ObjectSelection(IReadOnlyList<string> namespaces, IReadOnlyList<string> entries)
     {
         _namespaces = namespaces.ToHashSet(StringComparer.Ordinal);
-        _entries = [.. entries.Select(entry => (entry, (IReadOnlyList<Condition>)[.. entry.Split(',').Select(Parse)]))];
+        _entries = [.. entries.Select(entry => (entry, (IReadOnlyList<Term>)[.. entry.Split(',').Select(Parse)]))];
     }
 
-    private delegate bool Condition(ObjectName name, JsonObject content);
+    /// <summary>The namespaces outside of which nothing is selected; null if there is no such limit.</summary>
+    public IReadOnlySet<string>? Namespaces =>
+        _entries
+            .Select(entry => entry.Terms.Select(term => term.Namespace).FirstOrDefault(space => space is not null))
+            .ToList()
+            is [_, ..] spaces
+        && !spaces.Contains(null)
+            ? spaces.OfType<string>().ToHashSet(StringComparer.Ordinal)
+        : _namespaces.Count > 0 ? _namespaces
+        : null;
+
+    /// <summary>Whether each entry names one object or one namespace.</summary>
+    public bool IsByName =>
+        _entries.Count > 0 && _entries.All(entry => entry.Terms is [{ Name: not null } or { Namespace: not null }]);
 
     /// <exception cref="FormatException">The entry is invalid. The message is for the user.</exception>
     public static string Check(string entry)
@@ -32,9 +45,23 @@ public sealed class ObjectSelection
         return entry;
     }
 
-    public bool Covers(ObjectName name, JsonObject content) =>
+    /// <param name="content">Null to assume that its labels match.</param>
+    public bool Covers(ObjectName name, JsonObject? content) =>
         (_namespaces.Count == 0 || SpaceOf(name) is { } space && _namespaces.Contains(space))
         && (_entries.Count == 0 || EntriesMatching(name, content).Any());
+
+    /// <summary>Whether any object of that type could be covered.</summary>
+    public bool MayCover(ResourceType type) =>
+        _entries.Count == 0
+        || _entries.Any(entry => entry.Terms.All(term => term.Kind is null || KubectlNames.Is(type, term.Kind)));
+
+    /// <summary>Whether an entry names this object itself. The contents of a namespace are covered, but not named.</summary>
+    public bool Names(ObjectName name) =>
+        _entries.Any(entry =>
+            entry.Terms is [{ Label: null } term]
+            && term.Matches(name, null)
+            && (term.Name is not null || (term.Kind is null && name.Namespace is null))
+        );
 
     /// <summary>The entries and namespaces, as written, that select an object which is covered.</summary>
     public IEnumerable<string> SelectorsOf(ObjectName name, JsonObject content) =>
@@ -47,59 +74,57 @@ public sealed class ObjectSelection
     /// <summary>Whether an entry is limited to one of these types.</summary>
     internal static bool NamesTypeAmong(string entry, IReadOnlyList<ResourceType> types) =>
         entry
-            .Split(',', StringSplitOptions.TrimEntries)
-            .Where(term => !term.StartsWith("namespace/", StringComparison.Ordinal))
-            .Select(term => term.StartsWith("kind=", StringComparison.Ordinal) ? term[5..] : term.Split('/')[0])
-            .Any(kind => types.Any(type => Is(type, kind)));
+            .Split(',')
+            .Select(Parse)
+            .Any(term => term.Kind is { } kind && types.Any(type => KubectlNames.Is(type, kind)));
 
-    private IEnumerable<string> EntriesMatching(ObjectName name, JsonObject content) =>
+    private IEnumerable<string> EntriesMatching(ObjectName name, JsonObject? content) =>
         from entry in _entries
-        where entry.Conditions.All(condition => condition(name, content))
+        where entry.Terms.All(term => term.Matches(name, content))
         select entry.Text;
 
-    private static Condition Parse(string text)
+    private static Term Parse(string text)
     {
-        var word = text.Trim();
+        var word = KubectlNames.Normalize(text);
         return word.Split('/') switch
         {
-            _ when word.StartsWith("kind=", StringComparison.Ordinal) => Kind(word[5..]),
-            _ when word.StartsWith("label=", StringComparison.Ordinal) => Label(word[6..]),
-            ["namespace", { Length: > 0 } space] => (name, _) => SpaceOf(name) == space,
-            [{ Length: > 0 } kind, { Length: > 0 } name] => One(kind, null, name),
-            [{ Length: > 0 } kind, { Length: > 0 } space, { Length: > 0 } name] => One(kind, space, name),
+            ["kind="] => throw new FormatException("kind= names no kind; write for example kind=Deployment"),
+            _ when word.StartsWith("kind=", StringComparison.Ordinal) => new Term(Kind: word[5..]),
+            _ when word.StartsWith("label=", StringComparison.Ordinal) => word[6..].Split('=', 2)
+                is [{ Length: > 0 }, ..] label
+                ? new Term(Label: label)
+                : throw new FormatException("label= names no label; write for example label=app=web"),
+            ["namespace" or "ns", { Length: > 0 } space] => new Term(Namespace: space),
+            [{ Length: > 0 } kind, { Length: > 0 } name] => new Term(kind, null, name),
+            [{ Length: > 0 } kind, { Length: > 0 } space, { Length: > 0 } name] => new Term(kind, space, name),
             _ => throw new FormatException(
                 $"'{text}' selects nothing; write namespace/NAME, kind=KIND, label=KEY=VALUE or KIND/NAMESPACE/NAME"
             ),
         };
     }
 
-    private static Condition Kind(string kind) =>
-        kind.Length > 0
-            ? (name, _) => Is(name.Type, kind)
-            : throw new FormatException("kind= names no kind; write for example kind=Deployment");
-
-    private static Condition Label(string label)
-    {
-        var parts = label.Split('=', 2);
-        if (parts[0].Length == 0)
-        {
-            throw new FormatException("label= names no label; write for example label=app=web");
-        }
-
-        return (_, content) =>
-            content.Label(parts[0]) is { } value && (parts.Length == 1 || value == parts[1].TrimStart('='));
-    }
-
-    private static Condition One(string kind, string? space, string name) =>
-        (found, _) => found.Namespace == space && found.Name == name && Is(found.Type, kind);
-
-    /// <summary>Whether a word names the type: its kind or plural in any case, with or without its group.</summary>
-    internal static bool Is(ResourceType type, string kind) =>
-        kind.Equals(type.Kind, StringComparison.OrdinalIgnoreCase)
-        || kind.Equals(type.Plural, StringComparison.OrdinalIgnoreCase)
-        || kind.Equals(type.Name, StringComparison.OrdinalIgnoreCase)
-        || kind.Equals($"{type.Kind}.{type.Group}", StringComparison.OrdinalIgnoreCase);
-
     // Selecting a namespace also selects the Namespace object.
     private static string? SpaceOf(ObjectName name) => name.Type.Name == "namespaces" ? name.Name : name.Namespace;
+
+    /// <param name="Label">Its key, and its value if one is required.</param>
+    private sealed record Term(
+        string? Kind = null,
+        string? Namespace = null,
+        string? Name = null,
+        string[]? Label = null
+    )
+    {
+        public bool Matches(ObjectName name, JsonObject? content) =>
+            (
+                Name is null
+                    ? Namespace is null || SpaceOf(name) == Namespace
+                    : name.Name == Name && name.Namespace == Namespace
+            )
+            && (Kind is null || KubectlNames.Is(name.Type, Kind))
+            && (
+                Label is null
+                || content is null
+                || (content.Label(Label[0]) is { } value && (Label.Length == 1 || value == Label[1].TrimStart('=')))
+            );
+    }
 }

@@ -20,6 +20,13 @@ public sealed record ObjectTypeFacts(
     string ResourceVersion
 )
 {
+    /// <summary>The abbreviations of a custom type; null if it has none, or if the release did not record them.</summary>
+    public IReadOnlyList<string>? ShortNames { get; init; }
+
     /// <summary>The type as the captured cluster's API discovery reported it.</summary>
-    public ResourceType ToResource() => new SourceType(Type, ApiVersion, Kind, IsNamespaced, Exported).ToResource();
+    public ResourceType ToResource() =>
+        new SourceType(Type, ApiVersion, Kind, IsNamespaced, Exported).ToResource() with
+        {
+            ShortNames = ShortNames ?? [],
+        };
 }

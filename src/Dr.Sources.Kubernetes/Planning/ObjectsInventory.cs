@@ -25,6 +25,13 @@ public sealed record ObjectsInventory
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool WithSecrets { get; init; }
 
+    /// <summary>Set by <c>restore</c>: only selected objects may change, and each claim gets its volume back if that is possible.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool IsTargeted { get; init; }
+
+    /// <summary>Maps a captured namespace to the name under which it is restored; null if all keep their names.</summary>
+    public IReadOnlyDictionary<string, string>? NamespaceMapping { get; init; }
+
     public ExistingMode Existing { get; init; }
 
     public ReplicaMode Replicas { get; init; }

@@ -1,4 +1,6 @@
 using System.Globalization;
+using Dr.Infrastructure.Wording;
+using Dr.Modules.Restores;
 using Dr.Recovery;
 
 namespace Dr.Sources.Kubernetes.Planning;
@@ -6,19 +8,75 @@ namespace Dr.Sources.Kubernetes.Planning;
 /// <summary>Plans the restore of objects. Pure: no clock, disk or network.</summary>
 public static class ObjectsPlanner
 {
-    public static RestorePlan Add(RestorePlan plan, ObjectsSourceFacts source, ObjectsTargetFacts target)
+    private const int MaxNamed = 12;
+
+    public static RestorePlan Add(
+        RestorePlan plan,
+        ObjectsSourceFacts source,
+        ObjectsTargetFacts target,
+        SelectionPlan? selection = null
+    )
     {
         var inventory = plan.Inventory.RequiredObjects;
-        var objects = new ObjectsRestorePlan(source, target);
-        return plan.With([.. Decisions(inventory, source)], ObjectsSteps.For(inventory, objects)) with
+        var objects = new ObjectsRestorePlan(source, target) { Selection = selection };
+        Decision[] decisions =
+        [
+            Selected(inventory, source, selection),
+            .. (inventory.NamespaceMapping ?? new Dictionary<string, string>()).Select(pair => new Decision(
+                $"namespace {pair.Key}",
+                $"restored as {pair.Value}",
+                "the original is not changed"
+            )),
+            .. inventory.IsTargeted ? Targeted(inventory, selection!) : Decisions(inventory),
+            .. plan.Claims?.Select(Bound) ?? [],
+        ];
+        return plan.With(decisions, ObjectsSteps.For(inventory, objects, plan.Claims is not null)) with
         {
             Objects = objects,
         };
     }
 
-    private static IEnumerable<Decision> Decisions(ObjectsInventory inventory, ObjectsSourceFacts source) =>
+    private static IEnumerable<Decision> Targeted(ObjectsInventory inventory, SelectionPlan selection)
+    {
+        var missing = selection.Missing!;
+        var existing = selection.Objects + selection.Secrets - missing.Count;
+        yield return new(
+            "to create",
+            HumanText.Count(missing.Count, "object"),
+            string.Join(", ", missing.Take(MaxNamed).DefaultIfEmpty("none is missing"))
+                + (missing.Count > MaxNamed ? $", and {missing.Count - MaxNamed} more; --json lists all" : "")
+        );
+        if (existing > 0)
+        {
+            yield return inventory.Existing == ExistingMode.Keep
+                ? new(
+                    "to leave as they are",
+                    HumanText.Count(existing, "object"),
+                    "they exist; --overwrite replaces those that differ"
+                )
+                : new(
+                    "to REPLACE if they differ",
+                    HumanText.Count(existing, "object"),
+                    "objects that were created later are not deleted"
+                );
+        }
+    }
+
+    private static Decision Bound(PlannedClaim claim) =>
+        new(
+            $"claim {claim.Name}",
+            claim.Volume is null ? "gets a NEW volume" : $"uses the PersistentVolume {claim.Volume}",
+            claim.Binding switch
+            {
+                ClaimBinding.Exists => "the claim exists",
+                ClaimBinding.Reattach => "that volume has outlived its claim",
+                ClaimBinding.Create => "the restore creates it",
+                _ => "its old volume is gone, or belongs to another claim",
+            }
+        );
+
+    private static IEnumerable<Decision> Decisions(ObjectsInventory inventory) =>
         [
-            Selected(inventory, source),
             Existing(inventory.Existing),
             inventory.Volumes == VolumeMode.Skip
                 ? new(
@@ -54,11 +112,11 @@ public static class ObjectsPlanner
             .. StorageClasses(inventory),
         ];
 
-    private static Decision Selected(ObjectsInventory inventory, ObjectsSourceFacts source)
+    private static Decision Selected(ObjectsInventory inventory, ObjectsSourceFacts source, SelectionPlan? selection)
     {
         var all = string.Create(
             CultureInfo.InvariantCulture,
-            $"{source.Objects} objects of {source.Types.Count} types, captured from Kubernetes {source.Server ?? "of an unknown version"}"
+            $"{source.Objects} objects, captured from Kubernetes {source.Server ?? "of an unknown version"}"
         );
         return inventory.Namespaces.Count + inventory.Select.Count == 0
             ? new("objects", "all", all)
@@ -66,7 +124,7 @@ public static class ObjectsPlanner
                 "objects",
                 string.Join(" or ", inventory.Select.DefaultIfEmpty("every object"))
                     + (inventory.Namespaces.Count > 0 ? $", of {string.Join(", ", inventory.Namespaces)} only" : ""),
-                $"of {all}; with their namespaces and custom resource definitions"
+                $"{selection?.Objects}{(selection?.Secrets > 0 ? $" objects and {HumanText.Count(selection.Secrets, "Secret")}" : "")} selected of {all}; with their namespaces and custom resource definitions".TrimStart()
             );
     }
 

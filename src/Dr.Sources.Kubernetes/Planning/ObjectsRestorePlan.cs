@@ -4,7 +4,45 @@ namespace Dr.Sources.Kubernetes.Planning;
 
 /// <summary>The plan for restoring a cluster's objects, decided once.</summary>
 /// <param name="Target">The cluster as it was when the plan was made.</param>
-public sealed record ObjectsRestorePlan(ObjectsSourceFacts Source, ObjectsTargetFacts Target);
+public sealed record ObjectsRestorePlan(ObjectsSourceFacts Source, ObjectsTargetFacts Target)
+{
+    /// <summary>Null if all objects are restored as they are.</summary>
+    public SelectionPlan? Selection { get; init; }
+}
+
+/// <summary>What a selection covers, and what of it must be changed for the target. Objects have their names in the target.</summary>
+/// <param name="Objects">How many are selected, without Secrets.</param>
+public sealed record SelectionPlan(int Objects)
+{
+    /// <summary>How many Secrets are selected.</summary>
+    public int Secrets { get; init; }
+
+    public IReadOnlyList<string> SecretNamespaces { get; init; } = [];
+
+    /// <summary>Why the selected Secrets are not restored; null if they are.</summary>
+    public string? SecretsObstacle { get; init; }
+
+    /// <summary>The entries that select nothing.</summary>
+    public IReadOnlyList<string> Unmatched { get; init; } = [];
+
+    /// <summary>The objects that the target lacks; null if it was not asked.</summary>
+    public IReadOnlyList<string>? Missing { get; init; }
+
+    /// <summary>Namespaces and definitions that are not selected, and that the target has.</summary>
+    public IReadOnlyList<string> PresentDependencies { get; init; } = [];
+
+    /// <summary>Copies that would take traffic from their originals, and are left out.</summary>
+    public IReadOnlyList<string> Colliding { get; init; } = [];
+
+    /// <summary>Services that get another cluster IP.</summary>
+    public IReadOnlyList<string> NewClusterIPs { get; init; } = [];
+
+    /// <summary>Services that get other node ports.</summary>
+    public IReadOnlyList<string> NewNodePorts { get; init; } = [];
+
+    /// <summary>Copies of Services whose external addresses stay with their originals.</summary>
+    public IReadOnlyList<string> NoExternalAddress { get; init; } = [];
+}
 
 /// <summary>What is known about the captured objects before any is read.</summary>
 /// <param name="Server">The version of the captured API server; null if a file does not record it.</param>

@@ -20,7 +20,12 @@ public static class ObjectsSteps
 
     private const string ReadOnly = "nothing: it only reads";
 
-    internal static IReadOnlyList<RestoreStep> For(ObjectsInventory inventory, ObjectsRestorePlan plan)
+    /// <param name="hasClaims">The files of claims must be in place before the claims and their pods are written.</param>
+    internal static IReadOnlyList<RestoreStep> For(
+        ObjectsInventory inventory,
+        ObjectsRestorePlan plan,
+        bool hasClaims = false
+    )
     {
         var undo = $"delete the objects with field manager {FieldManager} (kubectl get -o yaml --show-managed-fields)";
         List<RestoreStep> looking =
@@ -57,7 +62,9 @@ public static class ObjectsSteps
                     [secrets is [] ? Rehearse : Secrets],
                     undo
                 ).AfterBarriers(PlanBarrier.Claimed),
-                new(Load, "write the objects in dependency order", [Types], undo),
+                new RestoreStep(Load, "write the objects in dependency order", [Types], undo).AfterBarriers(
+                    hasClaims ? [PlanBarrier.StateRestored] : []
+                ),
                 new(Verify, "read every object back and compare it", [Load], ReadOnly),
                 new RestoreStep(
                     Release,

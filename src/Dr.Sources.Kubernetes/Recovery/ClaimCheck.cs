@@ -2,6 +2,7 @@ using System.Text.Json.Nodes;
 using Dr.Findings;
 using Dr.Infrastructure.KubernetesApi;
 using Dr.Modules.Restores;
+using Dr.Sources.Kubernetes.Model;
 using Dr.Sources.Kubernetes.Planning;
 
 namespace Dr.Sources.Kubernetes.Recovery;
@@ -11,8 +12,6 @@ public sealed class ClaimCheck(ApiClient client, ObjectsInventory inventory, Res
 {
     public const string EmptyCode = "objects.claim-empty";
     public const string UnboundCode = "objects.claim-unbound";
-
-    private static readonly ResourceType s_volumes = new("", "v1", "PersistentVolume", "persistentvolumes", false);
 
     public async Task<IReadOnlyList<Finding>> RunAsync(StagedObjects staged, CancellationToken cancellationToken)
     {
@@ -59,7 +58,7 @@ public sealed class ClaimCheck(ApiClient client, ObjectsInventory inventory, Res
         }
         try
         {
-            return await client.FindAsync(new ObjectName(s_volumes, null, volume), cancellationToken) switch
+            return await client.FindAsync(new ObjectName(CoreTypes.Volumes, null, volume), cancellationToken) switch
             {
                 null => Unbound(
                     "does not exist",

@@ -1,4 +1,5 @@
 using Dr.Findings;
+using Dr.Modules.Restores;
 using Dr.Recovery.Running;
 using Dr.Sources.Kubernetes.Planning;
 using Dr.Sources.Kubernetes.Selection;
@@ -21,6 +22,7 @@ internal sealed class LoadAction(TargetCluster target) : IStepAction
         using var staged = StagedObjects.Open(context.Folder);
         using var progress = new LoadProgress(context.Folder);
         var load = new ObjectLoad(client, types, staged, target.Inventory);
+        await ClaimPlanner.ReattachAsync(client, context.Plan.Claims ?? [], cancellationToken);
         foreach (var wave in staged.Waves)
         {
             await progress.OnceAsync(

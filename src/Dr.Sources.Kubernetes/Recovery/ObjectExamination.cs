@@ -140,7 +140,9 @@ internal sealed class ObjectExamination(
                     "objects.kept-differs",
                     $"{one.Name}",
                     $"already existed and was left alone; it is not what was captured: {Words(verdict)}",
-                    "set objects.existing to update or replace to restore the captured state"
+                    inventory.IsTargeted
+                        ? "add --overwrite to replace it"
+                        : "set objects.existing to update or replace to restore the captured state"
                 )
             );
         }

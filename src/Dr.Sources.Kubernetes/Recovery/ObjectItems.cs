@@ -11,6 +11,7 @@ namespace Dr.Sources.Kubernetes.Recovery;
 internal static class ObjectItems
 {
     private const string Part = RestoreParts.Objects;
+    private const string Secrets = "Secrets";
 
     // The subject of each of these findings was asked for, or is needed by something that was.
     private static readonly string[] s_notRestored =
@@ -33,16 +34,72 @@ internal static class ObjectItems
         return
         [
             new(Part, Part) { Moment = source.CapturedAt, IsDryRun = inventory.Rehearse == RehearsalMode.Only },
-            .. source
-                .Findings.Where(finding => selectsOtherTypes && finding.Code == ObjectsFacts.UnlistedCode)
-                .Select(finding =>
-                    new RestoreItem(Part, finding.Subject).AtBest(
-                        ItemState.NotRestored,
-                        "the backup could not list this type"
+            .. RecordedObjects
+                .GapsOf(source)
+                .Where(_ => selectsOtherTypes)
+                .Select(gap =>
+                    NotRestored(
+                        gap,
+                        source is RestoreSource.FromPoint { Base: not null }
+                            ? "this type cannot be listed at a moment; restore it from a point"
+                            : "the backup could not list this type"
+                    )
+                ),
+            .. plan.RequiredObjects.Selection is { } selection ? Selected(plan, selection, source) : [],
+            .. plan.Claims?.Where(claim => !claim.HasFiles).SelectMany(WithoutFiles) ?? [],
+        ];
+    }
+
+    private static IEnumerable<RestoreItem> Selected(RestorePlan plan, SelectionPlan selection, RestoreSource source) =>
+        [
+            .. selection.Secrets > 0
+                ?
+                [
+                    new RestoreItem(Part, Secrets)
+                    {
+                        Moment = source.CapturedAt,
+                        IsDryRun = plan.Inventory.RequiredObjects.Rehearse == RehearsalMode.Only,
+                    },
+                ]
+                : Array.Empty<RestoreItem>(),
+            .. selection.SecretsObstacle is { } obstacle
+                ? [NotRestored(Secrets, obstacle)]
+                : Array.Empty<RestoreItem>(),
+            .. plan
+                .Notices.Where(notice =>
+                    notice is { IsDegrading: true, Code: Collisions.Code or "objects.selector-unmatched" }
+                )
+                .DistinctBy(notice => notice.Subject)
+                .Select(notice =>
+                    new RestoreItem(Part, notice.Subject).AtBest(
+                        selection.Colliding.Concat(selection.Unmatched).Contains(notice.Subject)
+                            ? ItemState.NotRestored
+                            : ItemState.NotChecked,
+                        notice.Message
                     )
                 ),
         ];
+
+    private static IEnumerable<RestoreItem> WithoutFiles(PlannedClaim claim)
+    {
+        var item = new RestoreItem(Part, $"{CoreTypes.Claims.Kind}/{claim.Name}");
+        return claim.Binding switch
+        {
+            ClaimBinding.Exists => [],
+            ClaimBinding.Reattach => [item.AtBest(ItemState.NotChecked, "it has the files that its volume has kept")],
+            ClaimBinding.Create =>
+            [
+                item.AtBest(
+                    ItemState.NotChecked,
+                    "no files are restored into its volume, which is empty unless its disk has survived"
+                ),
+            ],
+            _ => [item.AtBest(ItemState.NotRestored, "no files are restored into its new, empty volume")],
+        };
     }
+
+    private static RestoreItem NotRestored(string name, string reason) =>
+        new RestoreItem(Part, name).AtBest(ItemState.NotRestored, reason);
 
     public static IEnumerable<RestoreItem> Rows(RestorePlan plan, RestoreReport report)
     {
@@ -54,8 +111,24 @@ internal static class ObjectItems
                         objects is { Missing: 0, Different: 0, Parked: 0 },
                         $"{objects.Missing} missing, {objects.Different} different, {objects.Parked} parked"
                     )
-                    .Require(objects.Objects > 0 || objects.Secrets > 0, "the selection matches nothing")
+                    .Require(
+                        objects.Objects > 0 || objects.Secrets > 0 || plan.RequiredObjects.Selection?.Secrets > 0,
+                        "the selection matches nothing"
+                    )
                 : all.Require(plan.Inventory.RequiredObjects.Rehearse == RehearsalMode.Only, "they were not read back"),
+            // What the plan has found about single objects is part of their rows already.
+            .. plan
+                .Items.Where(item => item.Part == Part && item.Name != Part)
+                .Select(item =>
+                    new RestoreItem(Part, item.Name).Require(
+                        item.Name != Secrets
+                            || !report.OutcomeFindings.Any(finding =>
+                                finding
+                                    is { IsDegrading: true, Code: "objects.secret-skipped" or "objects.secret-refused" }
+                            ),
+                        "some are left as they were, or were refused"
+                    )
+                ),
             .. report
                 .OutcomeFindings.Where(finding => s_notRestored.Contains(finding.Code))
                 .Select(finding =>

@@ -3,6 +3,8 @@ using Dr.Modules.Restores;
 using Dr.Modules.Topology;
 using Dr.Recovery;
 using Dr.Recovery.Running;
+using Dr.Sources.Kubernetes.Capture;
+using Dr.Sources.Kubernetes.Comparison;
 using Dr.Sources.Kubernetes.Planning;
 
 namespace Dr.Sources.Kubernetes.Recovery;
@@ -11,6 +13,21 @@ namespace Dr.Sources.Kubernetes.Recovery;
 internal sealed class ObjectsRestore(RestoreSetup setup) : IRestorePart
 {
     public string Name => RestoreParts.Objects;
+
+    public async Task<RestoreSource> OpenAsync(
+        Inventory inventory,
+        RestoreSource source,
+        CancellationToken cancellationToken
+    ) =>
+        source is RestoreSource.FromPoint point
+            ? await ReplayedObjects.CaptureAsync(
+                point,
+                inventory.RequiredObjects is { WithSecrets: true } or { IsTargeted: true },
+                setup.Progress,
+                setup.Clock,
+                cancellationToken
+            )
+            : source;
 
     public Task<PreflightReport> PreflightAsync(
         Inventory inventory,
@@ -29,14 +46,16 @@ internal sealed class ObjectsRestore(RestoreSetup setup) : IRestorePart
     )
     {
         var facts = RecordedObjects.Facts(source);
-        if (plan.Inventory.RequiredObjects.WithSecrets)
+        if (plan.Inventory.RequiredObjects is { WithSecrets: true, IsTargeted: false })
         {
-            SecretsAction.Require(source);
+            SnapshotSecrets.Require(source);
         }
 
         using var client = await Target(plan.Inventory).ConnectAsync(cancellationToken);
         var target = new ObjectsTargetFacts(ClusterErrorMap.Name(client.Server), client.Capabilities.Text);
-        return ObjectsPlanner.Add(plan, facts, target);
+        return plan.Inventory.RequiredObjects is { Select: [], Namespaces: [], NamespaceMapping: null }
+            ? ObjectsPlanner.Add(plan, facts, target)
+            : await new SelectionSurvey(source, client, setup).PlanAsync(plan, facts, target, cancellationToken);
     }
 
     public IReadOnlyList<IStepAction> Actions(RestorePlan plan, RestoreSource source)

@@ -26,6 +26,12 @@ internal static class ObjectsSection
             Context = section.OptionalText("context"),
             Namespaces = section.Values("namespaces", YamlValues.Text),
             Select = section.Values("select", ObjectSelection.Check),
+            NamespaceMapping = section.Section("namespaceMapping") is { } spaces
+                ? spaces.Keys.ToDictionary(
+                    captured => captured,
+                    captured => spaces.Required(captured, NamespaceMapping.CheckName) ?? ""
+                )
+                : null,
             Existing = Word(section, "existing", ExistingMode.Keep),
             Replicas = Word(section, "replicas", ReplicaMode.Keep),
             CronJobs = Word(section, "cronJobs", CronJobMode.Suspend),

@@ -33,12 +33,31 @@ public static class RecordedObjects
         return path;
     }
 
+    /// <summary>Those of the stored point, also if the source is a temporary one; null for a file.</summary>
+    public static ObjectsFacts? StoredFacts(RestoreSource source) =>
+        source is RestoreSource.FromPoint point ? ObjectsFacts.Of((point.Base ?? point).Point.Manifest) : null;
+
+    /// <summary>The types, and APIs as <c>group/version</c>, that could not be listed.</summary>
+    public static IReadOnlyList<string> GapsOf(RestoreSource source) =>
+        [
+            .. source
+                .Findings.Where(finding => finding.Code == ObjectsFacts.UnlistedCode)
+                .Select(finding => finding.Subject)
+                // No aggregated API runs in a sandbox. Most of them store nothing.
+                .Where(gap =>
+                    source is not RestoreSource.FromPoint { Base: not null }
+                    || !gap.Contains('/', StringComparison.Ordinal)
+                    || StoredFacts(source)!.Types.Any(type => type.ApiVersion == gap && type.Exported > 0)
+                ),
+        ];
+
     /// <summary>The path of a point's tar while it is unpacked.</summary>
     public static string TarIn(string folder) => Path.Combine(folder, "staged.tar");
 
     private static ObjectsSourceFacts OfPoint(RestoreSource.FromPoint source)
     {
         var facts = ObjectsFacts.Of(source.Point.Manifest) ?? throw Holds(source);
+        var stored = StoredFacts(source)!;
         return new ObjectsSourceFacts(
             facts.Objects,
             [
@@ -52,8 +71,8 @@ public static class RecordedObjects
                         type.Exported
                     )),
             ],
-            facts.ServerVersion,
-            facts.StartedAt
+            stored.ServerVersion,
+            stored.StartedAt
         );
     }
 

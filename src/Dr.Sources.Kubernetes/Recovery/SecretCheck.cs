@@ -1,5 +1,6 @@
 using Dr.Findings;
 using Dr.Infrastructure.KubernetesApi;
+using Dr.Sources.Kubernetes.Model;
 using Dr.Sources.Kubernetes.Secrets;
 
 namespace Dr.Sources.Kubernetes.Recovery;
@@ -7,14 +8,14 @@ namespace Dr.Sources.Kubernetes.Recovery;
 /// <summary>Reports missing Secrets and the objects that need them. Requests only metadata, never values.</summary>
 internal sealed class SecretCheck(ApiClient client)
 {
+    public const string ListOfMetadataAlone = "application/json;as=PartialObjectMetadataList;g=meta.k8s.io;v=v1";
+
     private const string MetadataAlone = "application/json;as=PartialObjectMetadata;g=meta.k8s.io;v=v1";
-    private const string ListOfMetadataAlone = "application/json;as=PartialObjectMetadataList;g=meta.k8s.io;v=v1";
 
     // A list costs the server about as much as this many single requests.
     private const int FewSecrets = 20;
     private const int MaxConsumers = 5;
     private const int AtOnce = 16;
-    private static readonly ResourceType s_secrets = new("", "v1", "Secret", "secrets", true);
 
     public async Task<IReadOnlyList<Finding>> RunAsync(
         IReadOnlyList<SecretNeed> needs,
@@ -42,7 +43,7 @@ internal sealed class SecretCheck(ApiClient client)
     {
         try
         {
-            var list = new ObjectList(client, s_secrets, accept: ListOfMetadataAlone);
+            var list = new ObjectList(client, CoreTypes.Secrets, accept: ListOfMetadataAlone);
             var names = await list.SelectAsync(
                 secret => ((string?)secret["metadata"]?["namespace"] ?? "", (string?)secret["metadata"]?["name"] ?? ""),
                 cancellationToken
@@ -72,7 +73,7 @@ internal sealed class SecretCheck(ApiClient client)
             return known.Contains((need.Namespace, need.Name));
         }
 
-        var path = ApiPath.Of(new ObjectName(s_secrets, need.Namespace, need.Name));
+        var path = ApiPath.Of(new ObjectName(CoreTypes.Secrets, need.Namespace, need.Name));
         var request = ApiRequest.Get("ask for the metadata of a Secret", path) with
         {
             Accept = MetadataAlone,

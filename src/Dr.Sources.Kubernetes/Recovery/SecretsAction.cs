@@ -1,6 +1,5 @@
 using System.Text.Json;
 using System.Text.Json.Nodes;
-using Dr.Errors;
 using Dr.Findings;
 using Dr.Infrastructure.KubernetesApi;
 using Dr.Infrastructure.Wording;
@@ -8,6 +7,7 @@ using Dr.Modules.Restores;
 using Dr.Recovery.Running;
 using Dr.Runs;
 using Dr.Sources.Kubernetes.Comparison;
+using Dr.Sources.Kubernetes.Model;
 using Dr.Sources.Kubernetes.Planning;
 
 namespace Dr.Sources.Kubernetes.Recovery;
@@ -20,67 +20,43 @@ internal sealed class SecretsAction(TargetCluster target, RestoreSource source) 
 {
     // A token is bound to the uid of its service account, and the cluster deletes it if that differs.
     private const string TokenType = "kubernetes.io/service-account-token";
+    private const string HelmType = "helm.sh/release.v1";
 
-    private static readonly ResourceType s_secrets = new("", "v1", "Secret", "secrets", true);
+    private readonly ObjectSelection _selection = new(target.Inventory.Namespaces, target.Inventory.Select);
+    private readonly NamespaceMapping _mapping = new(target.Inventory.NamespaceMapping);
 
     public string Name => ObjectsSteps.Secrets;
 
     public bool RerunOnResume => false;
 
-    /// <exception cref="DrException">The source has no Secrets, or this machine cannot read them.</exception>
-    public static RestoreSource.FromPoint Require(RestoreSource source)
-    {
-        if (source is not RestoreSource.FromPoint { Secrets: { } secrets } point)
-        {
-            throw new DrException(
-                ErrorCode.Usage,
-                $"cannot restore Secrets from {source.Origin}: an export has none",
-                "give a POINT that holds etcd"
-            );
-        }
-
-        secrets.EnsurePossible(point);
-        return point;
-    }
-
     public async Task<StepOutcome> ExecuteAsync(StepContext context, CancellationToken cancellationToken)
     {
-        var point = Require(source);
-        var found = await point.Secrets!.ReadAsync(
-            point,
-            Wanted(context),
-            new InnerProgress(context),
-            cancellationToken
-        );
         using var client = await target.ConnectAsync(cancellationToken);
+        var found = await ReadAsync(context, client.Clock, cancellationToken);
         await WriteNamespacesAsync(client, context.Folder, cancellationToken);
         var (written, findings) = (0, new List<Finding>());
-        foreach (var secret in found)
+        foreach (var (captured, secret) in found)
         {
-            var name = ObjectName.Of(s_secrets, secret);
-            var finding =
-                secret.TextAt("type") == TokenType
-                    ? Skipped(
-                        name,
-                        "is a service account token, which is not valid for the recreated account",
-                        "create a new token if one is needed"
-                    )
-                    : await WriteAsync(client, name, secret, cancellationToken);
+            var (isSelected, name) = (_selection.Covers(captured, secret), _mapping.Apply(captured, secret));
+            var finding = secret.TextAt("type") switch
+            {
+                TokenType => Skipped(
+                    name,
+                    "is a service account token, which is not valid for the recreated account",
+                    "create a new token if one is needed"
+                ) with
+                {
+                    Severity = _selection.Names(captured) ? Severity.Warning : Severity.Notice,
+                },
+                HelmType when name != captured => Skipped(
+                    name,
+                    "records a Helm release, through which Helm would change the original's objects",
+                    ""
+                ),
+                _ => await WriteAsync(client, name, secret, isSelected, cancellationToken),
+            };
             written += finding is null or { Code: "objects.secret-unowned" } ? 1 : 0;
             findings.AddRange(finding is null ? [] : [finding]);
-        }
-
-        if (found.Count == 0 && target.Inventory.Select.FirstOrDefault(NamesSecrets) is { } selector)
-        {
-            findings.Add(
-                new Finding(
-                    Severity.Warning,
-                    "objects.selector-unmatched",
-                    selector,
-                    "this selector matches no Secret",
-                    "`dr-restore ls POINT etcd:/registry/secrets/` lists them"
-                )
-            );
         }
 
         return StepOutcome.With(
@@ -90,24 +66,33 @@ internal sealed class SecretsAction(TargetCluster target, RestoreSource source) 
         );
     }
 
-    /// <summary>Whether a selector asks for Secrets by their kind, so that it matches nothing in the export.</summary>
-    public static bool NamesSecrets(string selector) =>
-        selector
-            .Split(',')
-            .Any(term =>
-                ObjectSelection.Is(s_secrets, term.Trim().Replace("kind=", "", StringComparison.Ordinal).Split('/')[0])
-            );
-
-    private Func<JsonObject, bool> Wanted(StepContext context)
+    private async Task<List<(ObjectName Name, JsonObject Content)>> ReadAsync(
+        StepContext context,
+        TimeProvider clock,
+        CancellationToken cancellationToken
+    )
     {
-        var selection = new ObjectSelection(target.Inventory.Namespaces, target.Inventory.Select);
         var needed = context
             .Facts<StageFacts>(ObjectsSteps.Stage)
             .Secrets.Select(need => (need.Namespace, need.Name))
             .ToHashSet();
-        return secret =>
-            ObjectName.Of(s_secrets, secret) is var name
-            && (selection.Covers(name, secret) || needed.Contains((name.Namespace, name.Name)));
+        var spaces = _selection.Namespaces?.Union(needed.Select(need => need.Namespace).OfType<string>());
+        return
+        [
+            .. from secret in await SnapshotSecrets.ListAsync(
+                source,
+                spaces,
+                ApiRequest.Json,
+                new InnerProgress(context),
+                clock,
+                cancellationToken
+            )
+            let name = ObjectName.Of(CoreTypes.Secrets, secret)
+            where
+                !_mapping.IsDisplaced(name)
+                && (_selection.Covers(name, secret) || needed.Contains((_mapping.Of(name.Namespace), name.Name)))
+            select (name, secret),
+        ];
     }
 
     // The load writes them again, which changes nothing, and reports those that the server rejects.
@@ -132,6 +117,7 @@ internal sealed class SecretsAction(TargetCluster target, RestoreSource source) 
         ApiClient client,
         ObjectName name,
         JsonObject served,
+        bool isSelected,
         CancellationToken cancellationToken
     )
     {
@@ -141,7 +127,7 @@ internal sealed class SecretsAction(TargetCluster target, RestoreSource source) 
             if (await client.FindAsync(name, cancellationToken) is not { } existing)
             {
                 await client.CreateAsync(
-                    s_secrets,
+                    CoreTypes.Secrets,
                     name.Namespace,
                     JsonSerializer.SerializeToUtf8Bytes(secret),
                     ApiWrite.Plain,
@@ -155,13 +141,16 @@ internal sealed class SecretsAction(TargetCluster target, RestoreSource source) 
                 return null;
             }
 
-            if (target.Inventory.Existing == ExistingMode.Keep)
+            if (target.Inventory.Existing == ExistingMode.Keep || (target.Inventory.IsTargeted && !isSelected))
             {
-                return Skipped(
+                var kept = Skipped(
                     name,
                     "exists with other data, and was left unchanged",
-                    "set objects.existing: replace in the inventory to replace its data"
+                    target.Inventory.IsTargeted
+                        ? "to replace its data, name it and add --overwrite"
+                        : "set objects.existing: replace in the inventory to replace its data"
                 );
+                return isSelected ? kept with { Severity = Severity.Warning } : kept;
             }
 
             existing["data"] = secret["data"]?.DeepClone();
@@ -185,7 +174,7 @@ internal sealed class SecretsAction(TargetCluster target, RestoreSource source) 
     private static JsonObject Portable(JsonObject served)
     {
         var secret = served.DeepClone().AsObject();
-        (secret["apiVersion"], secret["kind"]) = (s_secrets.ApiVersion, s_secrets.Kind);
+        (secret["apiVersion"], secret["kind"]) = (CoreTypes.Secrets.ApiVersion, CoreTypes.Secrets.Kind);
         var metadata = secret["metadata"]!.AsObject();
         foreach (
             var key in metadata

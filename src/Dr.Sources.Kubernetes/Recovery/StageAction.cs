@@ -8,9 +8,6 @@ namespace Dr.Sources.Kubernetes.Recovery;
 /// <summary>Fetches the objects, verifies their digests, applies the selection and records which already exist in the target.</summary>
 internal sealed class StageAction(TargetCluster target, RestoreSource source) : IStepAction
 {
-    private const string SpellingHint =
-        "check the spelling of the selector; `dr-restore show POINT` lists what the point holds";
-
     public string Name => ObjectsSteps.Stage;
 
     public bool RerunOnResume => false;
@@ -22,7 +19,10 @@ internal sealed class StageAction(TargetCluster target, RestoreSource source) : 
         var folder = context.Folder;
         var tar = await RecordedObjects.TarAsync(source, folder, cancellationToken);
         File.Delete(StagedObjects.ExistingIn(folder));
-        var writer = new StagedObjectsWriter(target.Inventory);
+        var writer = new StagedObjectsWriter(target.Inventory)
+        {
+            Changes = new(target.Inventory, context.Plan.RequiredObjects.Selection, context.Plan.Claims),
+        };
         await writer.WriteAsync(tar, folder, cancellationToken);
         File.Delete(RecordedObjects.TarIn(folder));
 
@@ -38,7 +38,7 @@ internal sealed class StageAction(TargetCluster target, RestoreSource source) : 
             text,
             facts,
             [
-                .. facts.Objects == 0 && !target.Inventory.Select.Any(IsOfSecrets) ? [Nothing()] : Unmatched(writer),
+                .. facts.Objects == 0 && !target.Inventory.WithSecrets ? new[] { Nothing() } : [],
                 .. FindingList.Shorten(writer.Cautions),
                 .. Finalizers(writer),
                 .. quotas,
@@ -53,20 +53,7 @@ internal sealed class StageAction(TargetCluster target, RestoreSource source) : 
             "objects.nothing-selected",
             string.Join(" or ", target.Inventory.Select.Concat(target.Inventory.Namespaces)),
             "no object of the point is restored",
-            SpellingHint
-        );
-
-    private bool IsOfSecrets(string selector) => target.Inventory.WithSecrets && SecretsAction.NamesSecrets(selector);
-
-    private IEnumerable<Finding> Unmatched(StagedObjectsWriter writer) =>
-        from selector in writer.Unmatched
-        where !IsOfSecrets(selector)
-        select new Finding(
-            Severity.Warning,
-            "objects.selector-unmatched",
-            selector,
-            "this selector matches no object that can be restored; the other selectors do",
-            SpellingHint
+            "`dr-restore ls POINT objects` lists what the point holds"
         );
 
     private static IEnumerable<Finding> Finalizers(StagedObjectsWriter writer) =>

@@ -6,7 +6,6 @@ using Dr.Infrastructure.KubernetesApi;
 using Dr.Json;
 using Dr.Sources.Kubernetes.Archive;
 using Dr.Sources.Kubernetes.Comparison;
-using Dr.Sources.Kubernetes.Model;
 using Dr.Sources.Kubernetes.Order;
 using Dr.Sources.Kubernetes.Planning;
 using Dr.Sources.Kubernetes.Secrets;
@@ -22,10 +21,8 @@ internal sealed class StagedObjectsWriter(ObjectsInventory inventory)
     private readonly HashSet<ObjectNeed> _alongside = [];
     private readonly SortedDictionary<string, (int Count, string First)> _finalizers = new(StringComparer.Ordinal);
     private readonly SecretInventory _secrets = new();
-    private readonly HashSet<string> _unmatched = [.. inventory.Select, .. inventory.Namespaces];
 
-    /// <summary>Selectors and namespaces that selected no object.</summary>
-    public IEnumerable<string> Unmatched => _unmatched.Order(StringComparer.Ordinal);
+    public PlannedChanges Changes { get; init; } = new(inventory);
 
     /// <summary>See <see cref="RestoreCautions"/>.</summary>
     public List<Finding> Cautions { get; } = [];
@@ -46,15 +43,17 @@ internal sealed class StagedObjectsWriter(ObjectsInventory inventory)
     {
         var archive = new ObjectArchive(tar);
         archive.Extract(ArchiveEntries.Status, StagedObjects.StatusIn(folder));
+        RenameStatuses(StagedObjects.StatusIn(folder));
+        _alongside.UnionWith(Changes.Needs);
         var noted = Path.Combine(folder, "staged.needs");
         await using (var plain = LocalFiles.Create(StagedObjects.FileIn(folder)))
         await using (var output = new BufferedStream(plain, 1 << 18))
         await using (var notes = StagedLines.Create(noted))
         {
-            foreach (var (entry, name, content) in archive.ReadObjects())
+            foreach (var stored in archive.ReadStored(_ => true))
             {
                 cancellationToken.ThrowIfCancellationRequested();
-                Put(entry, name, content, output, notes);
+                Put(stored, output, notes);
             }
         }
 
@@ -76,15 +75,42 @@ internal sealed class StagedObjectsWriter(ObjectsInventory inventory)
 
     private void LeaveOut(LeftOutRule why) => _leftOut[why.Code] = _leftOut.GetValueOrDefault(why.Code) + 1;
 
-    private void Put(IndexEntry entry, ObjectName name, JsonObject content, BufferedStream output, Stream notes)
+    private void RenameStatuses(string file)
     {
-        var why = RestoreRules.Why(name, entry.Finished, inventory);
-        if (RestoreCautions.Of(name, content, inventory) is { } caution && _selection.Covers(name, content))
+        if (inventory.NamespaceMapping is null)
+        {
+            return;
+        }
+
+        var statuses = StagedLines.Read<ObjectStatus>(file).ToList();
+        using var output = StagedLines.Create(file);
+        statuses.ForEach(status =>
+            StagedLines.Write(output, status with { Namespace = Changes.Mapping.Of(status.Namespace) })
+        );
+    }
+
+    private void Put(StoredObject stored, BufferedStream output, Stream notes)
+    {
+        var (entry, name, isTemplate) = (stored.Entry, stored.Name, Changes.IsTemplate(stored.Name));
+        var why = isTemplate ? null : RestoreRules.Why(name, entry.Finished, inventory);
+        if (
+            Changes.IsOmitted(name)
+            || !(isTemplate || ObjectSelection.BringsAlong(name) || _selection.Covers(name, null))
+        )
+        {
+            LeaveOut(why ?? RestoreRules.NotSelected);
+            return;
+        }
+
+        var content = stored.Parse();
+        var isCovered = isTemplate || _selection.Covers(name, content);
+        name = Changes.Apply(name, content);
+        if (isCovered && RestoreCautions.Of(name, content, inventory) is { } caution)
         {
             Cautions.Add(caution);
         }
 
-        var isSelected = why is null && _selection.Covers(name, content);
+        var isSelected = why is null && isCovered;
         if (why is not null || (!isSelected && !ObjectSelection.BringsAlong(name)))
         {
             LeaveOut(why ?? RestoreRules.NotSelected);
@@ -94,7 +120,6 @@ internal sealed class StagedObjectsWriter(ObjectsInventory inventory)
         var needs = RestoreNode.Of(name, content, entry.Owners).Needs;
         if (isSelected)
         {
-            _unmatched.ExceptWith(_selection.SelectorsOf(name, content));
             _secrets.Add(SecretReferences.In(name, content));
             _alongside.UnionWith(needs.Where(need => need.Kind is "Namespace" or "CustomResourceDefinition"));
             Note(name, content);

@@ -56,8 +56,22 @@ internal sealed class LoggedStatement
     public bool IsUncommitted => _query.Session.IsUncommittedAlter;
 
     /// <summary>The first object that it changes.</summary>
-    public string Subject =>
-        Targets().Select(ObjectAt).Select(target => $"{target.Schema}.{target.Name}").FirstOrDefault(_query.Schema);
+    public string Subject => Subjects[0];
+
+    /// <summary>The objects that it changes, as <c>schema.name</c>; at least one.</summary>
+    public IReadOnlyList<string> Subjects =>
+        [
+            .. Targets()
+                .Select(ObjectAt)
+                .Select(target => $"{target.Schema}.{target.Name}")
+                .DefaultIfEmpty(_query.Schema),
+        ];
+
+    /// <summary>Its first word in upper case; null unless it is about tables.</summary>
+    public string? TableVerb =>
+        !At(_kindAt).Is("TABLE", "TABLES", "TRUNCATE") ? null
+        : At(0).Is("ALTER") && Subjects.Count == 2 && _tokens.Exists(token => token.Is("RENAME")) ? "RENAME"
+        : At(0).Name.ToUpperInvariant();
 
     public bool UsesSystemTimeZone => At(_kindAt).Is("TABLE") && _query.Session.TimeZone == "SYSTEM";
 

@@ -12,7 +12,6 @@ internal sealed class TableBrowser(PointScripts scripts) : IPartBrowser
 {
     public async Task<List<PointItem>> ListAsync(string prefix, bool withSizes, CancellationToken cancellationToken)
     {
-        scripts.RefuseReplay();
         var items = new List<PointItem>();
         foreach (var schema in (await scripts.ContentsAsync(cancellationToken)).Schemas)
         {
@@ -40,7 +39,6 @@ internal sealed class TableBrowser(PointScripts scripts) : IPartBrowser
     // There is neither USE nor DROP TABLE: the user chooses the schema, and an existing table is never replaced by accident.
     public async Task<WrittenItem?> WriteAsync(string name, Stream output, CancellationToken cancellationToken)
     {
-        scripts.RefuseReplay();
         if ((await scripts.ContentsAsync(cancellationToken)).FindTable(name) is not var (schema, table))
         {
             return null;

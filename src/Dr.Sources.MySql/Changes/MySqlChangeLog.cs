@@ -1,4 +1,5 @@
 using Dr.Manifests;
+using Dr.Modules.Browsing;
 using Dr.Modules.Restores;
 using Dr.Modules.Sources;
 using Dr.Modules.Topology;
@@ -45,6 +46,9 @@ internal sealed class MySqlChangeLog : IChangeLog
                 : "whole transactions; Dr was not connected then, so their times are whole seconds of the server's clock"
         );
     }
+
+    public IAsyncEnumerable<LoggedChange> ListAsync(ChangeReplay replay, CancellationToken cancellationToken) =>
+        TableChanges.ListAsync(replay, cancellationToken);
 
     public async Task WriteAsync(
         RestoreSource.FromPoint source,

@@ -1,3 +1,5 @@
+using Dr.Sources.MySql.Client;
+
 namespace Dr.Sources.MySql.Planning;
 
 /// <summary>The target database server. Holds references to secrets, never the secrets.</summary>
@@ -42,6 +44,20 @@ public sealed record MySqlInventory
     /// <summary>For messages.</summary>
     public string Address => Socket ?? $"{Host}:{Port}";
 
+    /// <summary>The server of dr.yaml, with its account.</summary>
+    public static MySqlInventory Of(MySqlConnectionOptions connection) =>
+        new()
+        {
+            Host = connection.Host,
+            Port = connection.Port,
+            Socket = connection.Socket,
+            User = connection.User,
+            PasswordFile = connection.Password?.ToString(),
+            Tls = connection.Tls is { } tls
+                ? new MySqlTlsFiles(tls.CaFile, tls.CertificateFile, tls.KeyFile, tls.VerifyName)
+                : null,
+        };
+
     /// <summary>The name under which a captured schema is restored.</summary>
     public string NameOf(string captured) => Schemas.GetValueOrDefault(captured, captured);
 }
@@ -60,4 +76,7 @@ public enum OverwriteMode
 
     /// <summary>A schema that exists is dropped, with all that it holds.</summary>
     Replace,
+
+    /// <summary>Of single tables, only the missing ones are restored. Set from the command line.</summary>
+    Keep,
 }

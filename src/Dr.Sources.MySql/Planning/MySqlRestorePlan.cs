@@ -14,6 +14,9 @@ public sealed record MySqlRestorePlan(
     /// <summary>Null unless single tables are restored.</summary>
     public IReadOnlyList<TablePlan>? Tables { get; init; }
 
+    /// <summary>The selected tables that exist in the target, and are left as they are.</summary>
+    public IReadOnlyList<string>? KeptTables { get; init; }
+
     /// <summary>Plain bytes of the changes that are replayed after the load; null if there is no replay.</summary>
     public long? ChangesSize { get; init; }
 }

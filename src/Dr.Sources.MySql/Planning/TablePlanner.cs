@@ -19,12 +19,19 @@ public static class TablePlanner
     )
     {
         var inventory = plan.Inventory.RequiredMySql;
+        var kept =
+            inventory.Overwrite == OverwriteMode.Keep && tables.Any(table => !table.Exists)
+                ? tables.Where(table => table.Exists).ToList()
+                : [];
+        tables = [.. tables.Except(kept)];
         if (inventory.Overwrite != OverwriteMode.Replace && tables.FirstOrDefault(table => table.Exists) is { } taken)
         {
             throw new DrException(
                 ErrorCode.Failed,
                 $"will not restore {taken} on {target.Address}: the table exists",
-                $"set mysql.overwrite: replace in the inventory to replace it, or restore it beside it with mysql.schemas: {{{taken.Schema}: {taken.Schema}_restored}}"
+                inventory.Overwrite == OverwriteMode.Keep
+                    ? $"add --overwrite to replace it, or restore it into another schema with `--as {taken.Schema}_restored`"
+                    : $"set mysql.overwrite: replace in the inventory to replace it, or restore it beside it with mysql.schemas: {{{taken.Schema}: {taken.Schema}_restored}}"
             );
         }
 
@@ -69,7 +76,11 @@ public static class TablePlanner
             steps
         ) with
         {
-            MySql = new MySqlRestorePlan(source, target, schemas) { Tables = tables },
+            MySql = new MySqlRestorePlan(source, target, schemas)
+            {
+                Tables = tables,
+                KeptTables = kept.Count == 0 ? null : [.. kept.Select(table => $"{table}")],
+            },
         };
     }
 
@@ -78,7 +89,7 @@ public static class TablePlanner
             $"table {table.Schema}.{table.Name}",
             $"restored as {table}",
             table.Exists
-                ? "mysql.overwrite is replace: the existing table is DROPPED once the restored rows are verified"
+                ? "the existing table is DROPPED once the restored rows are verified"
                 : "there is no table of that name on the server"
         );
 }

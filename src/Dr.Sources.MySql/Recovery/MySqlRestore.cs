@@ -18,6 +18,15 @@ internal sealed class MySqlRestore(RestoreSetup setup) : IRestorePart
 {
     public string Name => RestoreParts.MySql;
 
+    public async Task<RestoreSource> OpenAsync(
+        Inventory inventory,
+        RestoreSource source,
+        CancellationToken cancellationToken
+    ) =>
+        inventory.RequiredMySql.Tables is not null && source is RestoreSource.FromPoint point
+            ? await ReplayedTables.CaptureAsync(point, setup.Progress, setup.Clock, cancellationToken)
+            : source;
+
     public async Task<PreflightReport> PreflightAsync(
         Inventory inventory,
         RestoreSource? source,
@@ -98,7 +107,17 @@ internal sealed class MySqlRestore(RestoreSetup setup) : IRestorePart
         (
             plan.RequiredMySql.Tables?.Select(table => $"{table}")
             ?? plan.RequiredMySql.Schemas.Select(schema => schema.Target)
-        ).Select(name => new RestoreItem(Name, name) { Moment = source.CapturedAt });
+        )
+            .Select(name => new RestoreItem(Name, name) { Moment = source.CapturedAt })
+            .Concat(
+                plan.RequiredMySql.KeptTables?.Select(name =>
+                    new RestoreItem(Name, name).AtBest(
+                        ItemState.NotRestored,
+                        "it exists, and is left as it is; --overwrite replaces it"
+                    )
+                )
+                    ?? []
+            );
 
     public IEnumerable<RestoreItem> Rows(RestorePlan plan, RestoreReport report) =>
         from item in plan.Items
@@ -109,7 +128,8 @@ internal sealed class MySqlRestore(RestoreSetup setup) : IRestorePart
                 "some restored tables differ from the captured ones"
             )
             .Require(
-                mysql.Replayed is not null
+                plan.RequiredMySql.Tables is not null
+                    || mysql.Replayed is not null
                     || RestoreSource.FromPoint.OffsetsOf(plan.Origin).All(end => end.Source != Name),
                 "the changes after the point were not replayed"
             )

@@ -18,19 +18,6 @@ internal sealed class PointScripts(RestoreSource.FromPoint source)
     /// <summary>The changes after the point; null if none are replayed.</summary>
     public ChangeReplay? Replay => source.Replays.GetValueOrDefault(MySqlFacts.SourceName);
 
-    /// <exception cref="DrException">Changes are to be replayed, which needs whole schemas on a server (<see cref="ErrorCode.Usage"/>).</exception>
-    public void RefuseReplay()
-    {
-        if (Replay is { } replay && replay.End > replay.Start)
-        {
-            throw new DrException(
-                ErrorCode.Usage,
-                "single tables cannot be read at a moment: the changes are replayed on whole schemas, by a server",
-                "restore the schema under another name with `run --at TIME --only mysql` and mysql.schemas in the inventory, and copy the table from there"
-            );
-        }
-    }
-
     /// <summary>The server that was captured.</summary>
     public ServerFlavour Flavour => ServerFlavour.Parse(Facts.ServerVersion, Facts.Flavour);
 

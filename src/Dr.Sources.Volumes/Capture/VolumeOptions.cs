@@ -48,6 +48,16 @@ internal sealed record VolumeOptions(VolumeTools Tools) : IConfiguredSource
 
     public IReadOnlyList<ResourceType> ListedTypes => Connection is null ? ClusterStorage.Types : [];
 
+    /// <param name="others">The cluster's sources, whose login is the default.</param>
+    public NodeLogin LoginWith(IEnumerable<IConfiguredSource> others) =>
+        new(
+            Ssh
+                ?? others.Select(source => source.NodeLogin).FirstOrDefault(login => login is not null)
+                ?? new SshAccess(""),
+            Addresses,
+            Directory
+        );
+
     public ISource CreateSource(SourceContext context) => new VolumeSource(this, context);
 
     public Task CheckAsync(SourceContext context, CheckList list, CancellationToken cancellationToken) =>

@@ -4,7 +4,6 @@ using Dr.Infrastructure.Hosts;
 using Dr.Infrastructure.KubernetesApi;
 using Dr.Manifests;
 using Dr.Modules.Sources;
-using Dr.Recovery;
 using Dr.Sources.Volumes.Cluster;
 using Dr.Sources.Volumes.Format;
 
@@ -14,16 +13,13 @@ namespace Dr.Sources.Volumes.Capture;
 internal sealed class VolumeSurvey
 {
     private readonly VolumeOptions _options;
-    private readonly SshAccess _login;
+    private readonly NodeLogin _login;
     private readonly IReadOnlyList<string> _accepted;
 
     private VolumeSurvey(VolumeOptions options, SourceContext context, ClusterStorage cluster, VolumesFacts earlier)
     {
         (_options, Cluster) = (options, cluster);
-        _login =
-            options.Ssh
-            ?? context.Configured.Select(source => source.NodeLogin).FirstOrDefault(login => login is not null)
-            ?? new SshAccess("");
+        _login = options.LoginWith(context.Configured);
         (Earlier, _accepted) = (earlier, context.Accepted);
         foreach (var volume in cluster.Volumes)
         {
@@ -60,7 +56,7 @@ internal sealed class VolumeSurvey
         var survey = new VolumeSurvey(
             options,
             context,
-            await ClusterStorage.ReadAsync(api, cancellationToken),
+            await ClusterStorage.ReadAsync(api, needsNodes: false, cancellationToken),
             await ReadEarlierAsync(context, cancellationToken)
         );
         for (var index = 0; index < survey.Wanted.Count; index++)
@@ -87,24 +83,10 @@ internal sealed class VolumeSurvey
                 );
         }
 
-        var address = _options.Addresses.GetValueOrDefault(node) ?? Cluster.AddressOf(node);
-        try
-        {
-            return await LogInAsync(node, address, cancellationToken);
-        }
-        catch (HostException refusal)
-            when (!refusal.IsUnreachable && address != node && !_options.Addresses.ContainsKey(node))
-        {
-            // why the name too: the user's SSH configuration and known hosts may have only that
-            var byName = LogInAsync(node, node, cancellationToken);
-            await ((Task)byName).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-            if (byName.IsFaulted)
-            {
-                throw;
-            }
-
-            return await byName;
-        }
+        return _options.Tools.Connect(
+            node,
+            await _login.FindAsync(node, Cluster, _options.Tools.Connect, cancellationToken)
+        );
     }
 
     // The source may have failed for longer than the recent points reach.
@@ -181,13 +163,6 @@ internal sealed class VolumeSurvey
             "applies to no volume that is backed up",
             "correct its selector in dr.yaml, or remove it"
         );
-
-    private async Task<IHost> LogInAsync(string node, string address, CancellationToken cancellationToken)
-    {
-        var host = _options.Tools.Connect(node, _login with { Address = address });
-        await host.RequireAsync("log in", new HostCommand(["true"]), cancellationToken);
-        return host;
-    }
 
     private void Add(ClusterVolume volume)
     {

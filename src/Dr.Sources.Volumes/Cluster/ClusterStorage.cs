@@ -26,11 +26,16 @@ public sealed record ClusterStorage(
     /// <summary>What an account must be allowed to list.</summary>
     public static IReadOnlyList<ResourceType> Types => [VolumeType, ClaimType, NodeType, s_pods];
 
+    /// <param name="needsNodes">Whether nodes and pods are read even if the cluster has no volume.</param>
     /// <exception cref="ClusterException">The API server cannot be reached, or refuses.</exception>
-    public static async Task<ClusterStorage> ReadAsync(ApiClient api, CancellationToken cancellationToken)
+    public static async Task<ClusterStorage> ReadAsync(
+        ApiClient api,
+        bool needsNodes,
+        CancellationToken cancellationToken
+    )
     {
         var volumes = await new ObjectList(api, VolumeType).SelectAsync(volume => volume, cancellationToken);
-        if (volumes.Count == 0)
+        if (volumes.Count == 0 && !needsNodes)
         {
             return new ClusterStorage([], new Dictionary<string, JsonObject>(), []);
         }

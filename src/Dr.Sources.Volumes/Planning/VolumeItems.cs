@@ -1,3 +1,4 @@
+using Dr.Findings;
 using Dr.Modules.Restores;
 using Dr.Recovery;
 using Dr.Sources.Volumes.Format;
@@ -13,32 +14,49 @@ internal static class VolumeItems
     {
         if (plan.Volumes is not { } volumes)
         {
-            return [new(Part, Part)];
+            return plan.Claims is null ? [new(Part, Part)] : [];
         }
         var captured = VolumesFacts.Of(source.Point.Manifest).Snapshots.Select(snapshot => snapshot.Name);
         var absent = source
             .Findings.Where(finding => finding.Code is "volumes.not-captured" or "volumes.not-protected")
             .ExceptBy(captured, finding => finding.Subject)
-            .Where(finding => VolumesPlanner.IsRequested(plan.Inventory.RequiredVolumes, finding.Subject, null));
+            .Where(finding =>
+                plan.Claims is null && VolumesPlanner.IsRequested(plan.Inventory.RequiredVolumes, finding.Subject, null)
+            );
         return
         [
             .. volumes.Targets.Select(target => ItemOf(target.Snapshot)),
             .. volumes.Homeless.Select(snapshot =>
                 NotRestored(snapshot.Name, $"no host of the inventory replaces its node {snapshot.Node}")
             ),
-            .. volumes.Skipped.Concat(absent).Select(finding => NotRestored(finding.Subject, finding.Message)),
+            .. volumes.Skipped.Concat(absent).Select(finding => Missed(plan, finding)),
         ];
     }
 
     public static IEnumerable<RestoreItem> Rows(RestorePlan plan, RestoreReport report) =>
-        plan.Volumes?.Targets.Select(target =>
-            new RestoreItem(Part, target.Snapshot.Name).Require(
-                report.Volumes?.RestoredVolumes.Contains(target.Volume) == true,
-                report.OutcomeFindings.LastOrDefault(finding => finding.Subject == target.Snapshot.Name)?.Message
-                    ?? "its files are not in place"
-            )
-        )
-        ?? [new RestoreItem(Part, Part).Require(report.Volumes is not null, "the repository is damaged")];
+        plan.Volumes is not { } volumes
+            ? plan.Claims is null
+                ? [new RestoreItem(Part, Part).Require(report.Volumes is not null, "the repository is damaged")]
+                : []
+            : volumes
+                .Targets.Select(target =>
+                    report.Volumes?.RestoredVolumes.Contains(target.Volume) == true
+                        ? new RestoreItem(Part, target.Snapshot.Name)
+                    : report.OutcomeFindings.LastOrDefault(finding => finding.Subject == target.Snapshot.Name)
+                        is { } finding
+                        ? Missed(plan, finding)
+                    : NotRestored(target.Snapshot.Name, "its files are not in place")
+                )
+                .Concat(volumes.Skipped.Select(finding => Missed(plan, finding)));
+
+    // The user asked for missing files only, and Dr cannot verify those that a volume has kept.
+    private static RestoreItem Missed(RestorePlan plan, Finding finding) =>
+        new RestoreItem(Part, finding.Subject).AtBest(
+            finding.Code == ClaimTargets.KeptCode && plan.RequiredVolumes.KeepsFiles
+                ? ItemState.NotChecked
+                : ItemState.NotRestored,
+            finding.Message
+        );
 
     private static RestoreItem ItemOf(VolumeSnapshot snapshot) =>
         new RestoreItem(Part, snapshot.Name) { Moment = snapshot.CapturedAt }

@@ -1,5 +1,7 @@
+using System.Text.Json.Serialization;
 using Dr.Infrastructure.Yaml;
 using Dr.Recovery;
+using Dr.Sources.Volumes.Cluster;
 
 namespace Dr.Sources.Volumes.Planning;
 
@@ -11,6 +13,16 @@ public sealed record VolumesInventory
 
     /// <summary>Null to use the administrator's kubeconfig of a kubeadm control plane.</summary>
     public string? Kubeconfig { get; init; }
+
+    /// <summary>Of the kubeconfig; null for its current one.</summary>
+    public string? Context { get; init; }
+
+    /// <summary>Set by <c>restore</c>, whose inventory has no hosts: the plan adds the nodes that it needs.</summary>
+    public NodeLogin? Login { get; init; }
+
+    /// <summary>Whether a directory that holds data is left as it is.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool KeepsFiles { get; init; }
 
     /// <summary>The entries of <c>--select</c>; empty for all volumes.</summary>
     public IReadOnlyList<string> Select { get; init; } = [];

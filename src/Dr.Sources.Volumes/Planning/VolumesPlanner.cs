@@ -1,6 +1,7 @@
 using Dr.Errors;
 using Dr.Findings;
 using Dr.Infrastructure.Wording;
+using Dr.Modules.Topology;
 using Dr.Recovery;
 using Dr.Sources.Volumes.Cluster;
 using Dr.Sources.Volumes.Format;
@@ -135,7 +136,7 @@ internal static class VolumesPlanner
 
     /// <summary>In a rebuild, a node that survived has newer data than the point, and its pod may still be running.</summary>
     public static bool KeepsExisting(this VolumesRestorePlan volumes, VolumeTarget target) =>
-        volumes.IsRebuild && !target.Moves;
+        volumes.KeepsFiles || (volumes.IsRebuild && !target.Moves);
 
     // A released volume often stays in the cluster after a new one has taken its directory.
     private static List<VolumeSnapshot> WithoutSuperseded(IReadOnlyList<VolumeSnapshot> snapshots) =>
@@ -178,7 +179,7 @@ internal static class VolumesPlanner
     }
 
     // Volumes of different nodes often have the same path, and one would replace the other. So would one inside another.
-    private static VolumesRestorePlan Checked(VolumesRestorePlan plan)
+    public static VolumesRestorePlan Checked(VolumesRestorePlan plan)
     {
         var clashes =
             from one in plan.Targets
@@ -194,7 +195,7 @@ internal static class VolumesPlanner
             : plan;
     }
 
-    private static string? HostOf(Inventory inventory, string node) =>
+    public static string? HostOf(Inventory inventory, string node) =>
         inventory
             .Hosts.FirstOrDefault(host => host.Name == inventory.RequiredVolumes.Nodes.GetValueOrDefault(node, node))
             ?.Name;
@@ -202,13 +203,21 @@ internal static class VolumesPlanner
     private static bool Matches(string entry, string claim, string? volume) =>
         entry
             .Split(',', StringSplitOptions.TrimEntries)
+            .Select(term =>
+                term.Split(':', 2) switch
+                {
+                    [VolumesFacts.Source, var name] => $"pvc/{name}",
+                    [RestoreParts.Objects, var name] => name,
+                    _ => term,
+                }
+            )
             .All(term =>
                 (term.Split('/')[0].ToUpperInvariant(), term.Split('/')[1..]) switch
                 {
                     ("PERSISTENTVOLUMECLAIM" or "PERSISTENTVOLUMECLAIMS" or "PVC", [var space, var name]) => claim
                         == $"{space}/{name}",
                     ("PERSISTENTVOLUME" or "PERSISTENTVOLUMES" or "PV", [var name]) => volume == name,
-                    ("NAMESPACE", [var space]) => claim.Split('/')[0] == space,
+                    ("NAMESPACE" or "NAMESPACES" or "NS", [var space]) => claim.Split('/')[0] == space,
                     _ => false,
                 }
             );

@@ -16,6 +16,13 @@ public sealed record VolumesRestorePlan(
     /// <summary>Volumes that were asked for and cannot be restored. The subject of each finding is the volume.</summary>
     public IReadOnlyList<Finding> Skipped { get; init; } = [];
 
+    /// <summary>What is doubtful about volumes that are restored.</summary>
+    public IReadOnlyList<Finding> Warnings { get; init; } = [];
+
+    /// <summary>Whether a directory that holds data is left as it is, also in a running cluster.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool KeepsFiles { get; init; }
+
     /// <summary>How many released volumes are left out because another volume has their directory.</summary>
     public int Superseded { get; init; }
 }
@@ -26,6 +33,9 @@ public sealed record VolumesRestorePlan(
 /// <param name="Host">The node that it belongs to afterwards.</param>
 public sealed record VolumeTarget(VolumeSnapshot Snapshot, string Volume, string Path, string Node, string Host)
 {
+    /// <summary>The claim in the target, if the run restores that too; otherwise null.</summary>
+    public string? Claim { get; init; }
+
     [JsonIgnore]
     public bool Moves => Node != Host;
 }

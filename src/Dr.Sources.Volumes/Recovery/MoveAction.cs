@@ -61,7 +61,7 @@ internal sealed class MoveAction(string name, TargetApi api, TimeProvider clock)
             : StepOutcome.With(
                 text,
                 observation,
-                [.. findings, .. volumes.Homeless.Select(Homeless), .. volumes.Skipped]
+                [.. findings, .. volumes.Homeless.Select(Homeless), .. volumes.Skipped, .. volumes.Warnings]
             );
     }
 

@@ -27,7 +27,11 @@ internal sealed class PlaceAction(HostSet hosts, TargetCheck check) : IStepActio
         {
             if (states[target.Volume] == VolumeScripts.Kept)
             {
-                findings.Add(Kept(target));
+                findings.Add(
+                    plan.RequiredVolumes.KeepsFiles
+                        ? ClaimTargets.Kept(target.Snapshot.Name, $"{target.Path} on {target.Host} holds data")
+                        : Kept(target)
+                );
                 continue;
             }
 
@@ -54,7 +58,7 @@ internal sealed class PlaceAction(HostSet hosts, TargetCheck check) : IStepActio
     private static Finding Kept(VolumeTarget target) =>
         new(
             Severity.Warning,
-            "volumes.kept",
+            ClaimTargets.KeptCode,
             target.Snapshot.Name,
             $"was not restored: {target.Path} on {target.Host} holds data, which may be newer than the point",
             $"to replace it, stop its pod and restore it with `--only volumes --select PersistentVolume/{target.Volume}`"

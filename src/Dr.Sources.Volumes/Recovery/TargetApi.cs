@@ -29,7 +29,7 @@ internal sealed class TargetApi(Inventory inventory, HostSet hosts, TimeProvider
         if (inventory.RequiredVolumes.Kubeconfig is { } kubeconfig)
         {
             return await ApiClient.ConnectAsync(
-                new ClusterConnectionOptions { Kubeconfig = kubeconfig },
+                new ClusterConnectionOptions { Kubeconfig = kubeconfig, Context = inventory.RequiredVolumes.Context },
                 clock,
                 cancellationToken
             );
@@ -60,7 +60,7 @@ internal sealed class TargetApi(Inventory inventory, HostSet hosts, TimeProvider
     public async Task<ClusterStorage> ReadClusterAsync(CancellationToken cancellationToken)
     {
         using var client = await ConnectAsync(cancellationToken);
-        return await ClusterStorage.ReadAsync(client, cancellationToken);
+        return await ClusterStorage.ReadAsync(client, needsNodes: true, cancellationToken);
     }
 
     private async Task<ApiClient> ConnectAsync(HostEntry entry, CancellationToken cancellationToken)

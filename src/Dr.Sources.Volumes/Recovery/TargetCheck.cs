@@ -32,10 +32,13 @@ internal sealed class TargetCheck(HostSet hosts, TargetApi api, IReadOnlyList<Vo
         var node = await NodeDirectories.ReadAsync(hosts[host], users.Select(user => user.Path), cancellationToken);
         foreach (var target in targets)
         {
-            VolumesPlanner.RefuseUsed(target.Snapshot.Name, cluster?.Pods ?? []);
+            var name = target.Claim ?? target.Snapshot.Name;
+            // A pod that waits for a claim which is yet to be restored does not use it.
+            var isBound = target.Claim is null || cluster!.Volumes.Any(volume => volume.Claim == name);
+            VolumesPlanner.RefuseUsed(name, isBound ? cluster?.Pods ?? [] : []);
             if (
                 cluster?.Volumes.FirstOrDefault(volume => volume.Volume == target.Volume)?.Claim is { } claim
-                && claim != target.Snapshot.Name
+                && claim != name
             )
             {
                 throw Refusal(target, $"now belongs to the claim {claim}", OverlapHint);

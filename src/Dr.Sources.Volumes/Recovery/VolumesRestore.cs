@@ -61,19 +61,32 @@ internal sealed class VolumesRestore(VolumeTools tools, RestoreSetup setup) : IR
             );
         }
 
-        var snapshots = VolumesPlanner.Choose(
-            inventory.RequiredVolumes,
-            VolumesFacts.Of(point.Point.Manifest).Snapshots
-        );
-        var hosts = HostSet.Of(inventory, setup.Clock);
-        var api = new TargetApi(inventory, hosts, setup.Clock);
-        var volumes =
-            plan.Parts.Contains(RestoreParts.Etcd) || snapshots.Count == 0
-                ? VolumesPlanner.ForRebuild(inventory, snapshots)
-                : VolumesPlanner.ForRunning(inventory, snapshots, await api.ReadClusterAsync(cancellationToken));
+        var captured = VolumesFacts.Of(point.Point.Manifest).Snapshots;
+        VolumesRestorePlan? volumes;
+        if (plan.Claims is null)
+        {
+            var snapshots = VolumesPlanner.Choose(inventory.RequiredVolumes, captured);
+            volumes =
+                plan.Parts.Contains(RestoreParts.Etcd) || snapshots.Count == 0
+                    ? VolumesPlanner.ForRebuild(inventory, snapshots)
+                    : VolumesPlanner.ForRunning(
+                        inventory,
+                        snapshots,
+                        await ApiOf(inventory).ReadClusterAsync(cancellationToken)
+                    );
+        }
+        else
+        {
+            (plan, volumes) = await new ClaimFiles(tools, ApiOf(inventory)).PlanAsync(plan, point, cancellationToken);
+            if (volumes is null)
+            {
+                return plan;
+            }
+        }
+
         volumes = await CheckTargetsAsync(
             volumes,
-            new TargetCheck(hosts, api, VolumesFacts.Of(point.Point.Manifest).Snapshots),
+            new TargetCheck(HostSet.Of(plan.Inventory, setup.Clock), ApiOf(plan.Inventory), captured),
             cancellationToken
         );
         if (volumes.Targets.Count > 0)
@@ -95,7 +108,7 @@ internal sealed class VolumesRestore(VolumeTools tools, RestoreSetup setup) : IR
     public IReadOnlyList<IStepAction> Actions(RestorePlan plan, RestoreSource source)
     {
         var (hosts, point) = (HostSet.Of(plan.Inventory, setup.Clock), (RestoreSource.FromPoint)source);
-        var api = new TargetApi(plan.Inventory, hosts, setup.Clock);
+        var api = ApiOf(plan.Inventory);
         var check = new TargetCheck(hosts, api, VolumesFacts.Of(point.Point.Manifest).Snapshots);
         return
         [
@@ -120,6 +133,8 @@ internal sealed class VolumesRestore(VolumeTools tools, RestoreSetup setup) : IR
 
     public IEnumerable<RestoreItem> Rows(RestorePlan plan, RestoreReport report) => VolumeItems.Rows(plan, report);
 
+    private TargetApi ApiOf(Inventory inventory) => new(inventory, HostSet.Of(inventory, setup.Clock), setup.Clock);
+
     /// <summary>The plan without the volumes of nodes that are down. In a rebuild, the preflight deals with such a node.</summary>
     private static async Task<VolumesRestorePlan> CheckTargetsAsync(
         VolumesRestorePlan volumes,
@@ -137,7 +152,10 @@ internal sealed class VolumesRestore(VolumeTools tools, RestoreSetup setup) : IR
             {
                 await check.RunAsync(volumes, [.. targets], cancellationToken);
             }
-            catch (HostException exception) when (volumes.IsRebuild || volumes.Targets.Except(targets).Any())
+            catch (HostException exception)
+                when (volumes.IsRebuild
+                    || (volumes.Targets.Except(targets).Any() && targets.All(target => target.Claim is null))
+                )
             {
                 volumes = volumes.IsRebuild
                     ? volumes

@@ -22,13 +22,16 @@ internal sealed class KubeadmSite : IAsyncDisposable
 
     public string Folder => _folder.Path;
 
+    /// <summary>Whether Dr finds a kube-apiserver for its sandboxes.</summary>
+    public bool HasApiServer { get; init; }
+
     /// <summary>Both programs, ssh and kubectl are on this PATH, and run inside the lab's network.</summary>
     public Dictionary<string, string> Environment =>
         new()
         {
             ["DR_LAB"] = _name,
             ["PATH"] =
-                $"{File("bin")}:{EtcdVersion.V35.Folder}:{Path.GetDirectoryName(StockTools.Restic)}:{System.Environment.GetEnvironmentVariable("PATH")}",
+                $"{File("bin")}:{EtcdVersion.V35.Folder}:{(HasApiServer ? $"{Path.GetDirectoryName(KubernetesVersion.V134.Binary("kube-apiserver"))}:" : "")}{Path.GetDirectoryName(StockTools.Restic)}:{System.Environment.GetEnvironmentVariable("PATH")}",
             ["XDG_STATE_HOME"] = File("state"),
             ["XDG_RUNTIME_DIR"] = $"{Lab.Labs}/{_name}/ssh",
         };
@@ -69,6 +72,38 @@ internal sealed class KubeadmSite : IAsyncDisposable
         ).AssertExitCode(0);
         (await RunAsync("dr-service backup prod")).AssertExitCode(0);
     }
+
+    /// <summary>Starts the service with nothing scheduled, and waits until it stores changes.</summary>
+    public async Task<RunningProgram> FollowAsync()
+    {
+        var configuration = await System.IO.File.ReadAllTextAsync(File("dr.yaml"), Cancellation);
+        await System.IO.File.WriteAllTextAsync(
+            File("dr.yaml"),
+            configuration.Replace("every: 10s", "every: 1s", StringComparison.Ordinal)
+                + "\nschedule: {proof: never, prune: never, check: never, drill: never}\n",
+            Cancellation
+        );
+        var service = RunningProgram.Start(Call("dr-service run"));
+        await Waiting.UntilAsync(
+            "changes are stored",
+            Waiting.WaitTimeout,
+            _ => Task.FromResult(Directory.EnumerateFiles(File("backups"), "*.seg", SearchOption.AllDirectories).Any()),
+            Cancellation
+        );
+        return service;
+    }
+
+    /// <param name="manifest">A file beside the lab's script.</param>
+    public Task ApplyAsync(string manifest) =>
+        LabAsync(
+            "exec",
+            StockTools.Kubectl,
+            $"--kubeconfig={File("admin.conf")}",
+            $"--cache-dir={File("kubectl-cache")}",
+            "apply",
+            "-f",
+            Path.Combine(Path.GetDirectoryName(Lab.KubeadmScript)!, manifest)
+        );
 
     /// <summary>Wipes all machines, and boots empty ones. The endpoint points at the first.</summary>
     public async Task LoseAsync(params int[] empty)

@@ -35,7 +35,6 @@ internal sealed class TableRestore(MySqlInventory inventory, RestoreSource.FromP
     /// <exception cref="DrException">The point has no table of one of the names (<see cref="ErrorCode.Usage"/>).</exception>
     public async Task<MySqlSourceFacts> FactsAsync(CancellationToken cancellationToken)
     {
-        _scripts.RefuseReplay();
         var whole = await RecordedDatabase.FactsAsync(source, cancellationToken);
         var sizes = await _scripts.SizesAsync(cancellationToken);
         var schemas =
@@ -50,7 +49,7 @@ internal sealed class TableRestore(MySqlInventory inventory, RestoreSource.FromP
                 tables.Count(),
                 tables.Sum(table => table.Content.Rows)
             );
-        return whole with { Schemas = [.. schemas] };
+        return whole with { Schemas = [.. schemas], CapturedAt = source.Base?.CapturedAt ?? whole.CapturedAt };
     }
 
     public async Task<RestorePlan> PlanAsync(
@@ -127,7 +126,7 @@ internal sealed class TableRestore(MySqlInventory inventory, RestoreSource.FromP
         var names = contents.Schemas.SelectMany(schema => schema.Tables.Select(table => $"{schema.Name}.{table.Name}"));
         return new DrException(
             ErrorCode.Usage,
-            $"there is no table {name} in point {source.Point.Id}",
+            $"there is no table {name} in point {source.Origin}",
             $"the nearest names are {string.Join(", ", Spelling.NearestNames(name, names))}; `dr-restore ls POINT mysql` lists all"
         );
     }

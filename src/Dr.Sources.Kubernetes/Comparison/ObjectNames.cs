@@ -1,16 +1,18 @@
 using Dr.Infrastructure.KubernetesApi;
 using Dr.Modules.Browsing;
-using Dr.Sources.Kubernetes.Comparison;
 using Dr.Sources.Kubernetes.Model;
 
-namespace Dr.Sources.Kubernetes.Browsing;
+namespace Dr.Sources.Kubernetes.Comparison;
 
 /// <summary>
 /// Names objects as <c>Kind/namespace/name</c> or <c>Kind/name</c>. A kind that several groups have is written <c>Kind.group</c>, except
 /// in the core group. Pure.
 /// </summary>
-internal sealed class ObjectNames(IReadOnlyList<ResourceType> types)
+public sealed class ObjectNames(IReadOnlyList<ResourceType> types)
 {
+    /// <summary>In place of the kind in a prefix.</summary>
+    public const string AnyKind = "*";
+
     private readonly Dictionary<string, string> _kinds = types.ToDictionary(
         type => type.Name,
         type =>
@@ -22,6 +24,9 @@ internal sealed class ObjectNames(IReadOnlyList<ResourceType> types)
 
     public string Of(IndexEntry entry) => $"{_kinds.GetValueOrDefault(entry.Type, entry.Kind)}/{PathOf(entry)}";
 
+    public string Of(ObjectName name) =>
+        $"{_kinds.GetValueOrDefault(name.Type.Name, name.Type.Kind)}/{(name.Namespace is null ? "" : $"{name.Namespace}/")}{name.Name}";
+
     /// <summary>See <see cref="PointItem.Key"/>.</summary>
     public static string KeyOf(IndexEntry entry) => $"{entry.Type}/{PathOf(entry)}";
 
@@ -32,13 +37,17 @@ internal sealed class ObjectNames(IReadOnlyList<ResourceType> types)
         var exact = _kinds.Where(pair => pair.Value == kind).Select(pair => pair.Key).ToHashSet(StringComparer.Ordinal);
         return exact.Count > 0
             ? exact
-            : [.. types.Where(type => prefix.Length == 0 || ObjectSelection.Is(type, kind)).Select(type => type.Name)];
+            : [.. types.Where(type => kind is "" or AnyKind || KubectlNames.Is(type, kind)).Select(type => type.Name)];
     }
 
     public Func<IndexEntry, bool> Below(string prefix)
     {
         var (wanted, path) = (TypesOf(prefix), PathOf(prefix));
-        return entry => wanted.Contains(entry.Type) && PointItem.IsBelow(PathOf(entry), path, '/');
+        var isOfNamespace = prefix.Split('/')[0] == AnyKind;
+        return entry =>
+            wanted.Contains(entry.Type)
+            && (!isOfNamespace || entry.Namespace is not null || entry.Type == "namespaces")
+            && PointItem.IsBelow(PathOf(entry), path, '/');
     }
 
     /// <summary>Matches nothing if the kind is ambiguous.</summary>

@@ -1,0 +1,114 @@
+using Dr.Application.Browsing;
+using Dr.Errors;
+using Dr.Infrastructure.Wording;
+using Dr.Modules.Browsing;
+using Dr.Modules.Topology;
+using Dr.Sources.Kubernetes.Comparison;
+
+namespace Dr.Application.History;
+
+/// <summary>Finds where the last deletion of an item began.</summary>
+/// <param name="since">How far back to search.</param>
+internal sealed class DeletionSearch(StoredHistory history, DateTimeOffset since)
+{
+    // One command deletes its objects in quick succession.
+    private static readonly TimeSpan s_pause = TimeSpan.FromSeconds(10);
+
+    /// <summary>What the user should know about the deletions that were found.</summary>
+    public List<string> Notes { get; } = [];
+
+    /// <param name="isRequested">If false, the search ends if the item exists.</param>
+    /// <param name="isCurrent">Whether the stored changes reach the present. If not, the deletion may be later than they are.</param>
+    /// <returns>Null if the item exists, and the store has no deletion that can be meant.</returns>
+    /// <exception cref="DrException">The item is unknown, or several deletions can be meant (<see cref="ErrorCode.Usage"/>).</exception>
+    public async Task<HistoryChange?> FindAsync(
+        ItemPath item,
+        bool isRequested,
+        bool isCurrent,
+        CancellationToken cancellationToken
+    )
+    {
+        var isByName = item.Part != RestoreParts.Objects || new ObjectSelection([], [item.Name]).IsByName;
+        var (changes, exists) = (new List<HistoryChange>(), (bool?)null);
+        await foreach (var (_, found) in history.ReadAsync(item, since, withPatches: false, cancellationToken))
+        {
+            exists ??= !isByName || found.Present.Values.Contains(true);
+            if (exists.Value && !isRequested)
+            {
+                return null;
+            }
+
+            changes.InsertRange(
+                0,
+                found.Changes.Where(change => !change.IsRoutine && (change.IsNamed || !change.IsOwned))
+            );
+            var whole = changes.FindLastIndex(change => change is { IsNamed: true, Change: ChangeType.Deleted });
+            // After the deletion of the whole, only what follows its new creation is another deletion.
+            var created =
+                whole < 0
+                    ? 0
+                    : changes.FindIndex(whole, change => change is { IsNamed: true, Change: ChangeType.Created });
+            var partial = exists.Value && created >= 0 ? StartOfLastDeletion(changes[created..]) : null;
+            if (whole >= 0 && (isCurrent || !exists.Value))
+            {
+                return partial is null ? Checked(item, changes, whole) : throw Ambiguous(item, changes[whole], partial);
+            }
+
+            if (partial is not null || (exists.Value && !isCurrent))
+            {
+                return partial;
+            }
+        }
+
+        return exists is true ? null : throw await history.UnknownAsync(item, since, cancellationToken);
+    }
+
+    /// <summary>Pure. The result is never before a change that is not a deletion, so that no such change is lost.</summary>
+    internal static HistoryChange? StartOfLastDeletion(List<HistoryChange> changes)
+    {
+        var at = changes.FindLastIndex(change => change.Change == ChangeType.Deleted);
+        while (
+            at > 0 && changes[at - 1].Change == ChangeType.Deleted && changes[at].Time - changes[at - 1].Time <= s_pause
+        )
+        {
+            at--;
+        }
+
+        return at < 0 ? null : changes[at];
+    }
+
+    private static string Before(HistoryChange change) => change.Interval.Before(change, null);
+
+    private static DrException Ambiguous(ItemPath item, HistoryChange whole, HistoryChange partial) =>
+        new(
+            ErrorCode.Usage,
+            $"{item} has two deletions: it was deleted at {HumanText.Time(whole.Time)} and created again, and contents of it were deleted at {HumanText.Time(partial.Time)}",
+            $"instead of --before-deletion, use `{Before(whole)}` for the first, or `{Before(partial)}` for the second"
+        );
+
+    private HistoryChange Checked(ItemPath item, List<HistoryChange> changes, int index)
+    {
+        var deletion = changes[index];
+        if (deletion is { IsEncrypted: true, IsCompared: false } && deletion.Name == $"Namespace/{deletion.Namespace}")
+        {
+            throw new DrException(
+                ErrorCode.Usage,
+                $"cannot determine when the deletion of {item} began: the cluster encrypts Namespace objects",
+                $"find the moment with `dr-restore history {item}`, and give it with --at"
+            );
+        }
+
+        if (
+            !deletion.IsCompared
+            && StartOfLastDeletion(changes[..index]) is { } earlier
+            && deletion.Time - earlier.Time < TimeSpan.FromMinutes(5)
+        )
+        {
+            Notes.Add(
+                $"{earlier.Part}:{earlier.Name} was deleted shortly before, and is not part of that state; `{Before(earlier)}` includes it"
+            );
+        }
+
+        return deletion;
+    }
+}

@@ -1,0 +1,172 @@
+using Dr.Application.Browsing;
+using Dr.Application.Configuration;
+using Dr.Application.Continuous;
+using Dr.Catalogs;
+using Dr.Errors;
+using Dr.Infrastructure.Wording;
+using Dr.Modules.Restores;
+using Dr.Segments;
+using Dr.Sources.Kubeadm.Model;
+using Dr.Sources.Kubeadm.Planning;
+using Dr.Sources.Volumes.Format;
+
+namespace Dr.Application.History;
+
+/// <summary>Chooses the state for a restore that names no point and no time: the newest that has the items, or the one before their deletion.</summary>
+/// <param name="note">Takes lines for the user.</param>
+public sealed class StateChoice(
+    ConfiguredPoints points,
+    MomentChoice moments,
+    ContinuousOptions continuous,
+    TimeProvider clock,
+    Action<string> note
+)
+{
+    private const string Unstored = "the changes between that time and the deletion are not stored";
+
+    private readonly Dictionary<string, bool> _isCurrent = [];
+
+    /// <summary>Waits until the store has every change up to now, because a deletion is usually only seconds old.</summary>
+    /// <param name="source">A source whose changes may be followed.</param>
+    public async Task CatchUpAsync(string source, CancellationToken cancellationToken)
+    {
+        var (now, started, timeout) = (
+            clock.GetUtcNow(),
+            clock.GetTimestamp(),
+            (3 * continuous.Every) + TimeSpan.FromSeconds(15)
+        );
+        var chain = (await points.Segments.ListAsync(source, cancellationToken)).LastOrDefault();
+        var last = chain is null
+            ? null
+            : await points.Segments.FirstIntactAsync(chain, chain.Numbers.Reverse(), cancellationToken);
+        if (last is not { Gap: null } || now - last.WrittenAt > timeout)
+        {
+            return;
+        }
+
+        note($"waiting until the newest changes of {source} are stored");
+        // The clock of the service's machine may differ. Its second confirmation from now began after now in any case.
+        var confirmed = 0;
+        while (last.Gap is null && clock.GetElapsedTime(started) < timeout && !_isCurrent.ContainsKey(source))
+        {
+            if (await points.Segments.FirstIntactAsync(chain!, [last.Number + 1], cancellationToken) is not { } next)
+            {
+                await Task.Delay(TimeSpan.FromMilliseconds(250), clock, cancellationToken);
+                continue;
+            }
+
+            confirmed += next.Until > last.Until ? 1 : 0;
+            last = next;
+            if (confirmed >= 2 || (confirmed == 1 && last.Until >= now))
+            {
+                _isCurrent[source] = true;
+            }
+        }
+    }
+
+    /// <param name="needed">The parts that the restore reads.</param>
+    /// <exception cref="DrException">An item is unknown, or its deletion cannot be determined.</exception>
+    public async Task<RestoreSource.FromPoint> ChooseAsync(
+        StoredHistory history,
+        IReadOnlyList<ItemPath> items,
+        bool beforeDeletion,
+        IReadOnlyList<string> needed,
+        CancellationToken cancellationToken
+    )
+    {
+        var since = clock.GetUtcNow() - continuous.Keep;
+        var (search, deletions) = (new DeletionSearch(history, since), new List<HistoryChange>());
+        foreach (var item in items)
+        {
+            var isCurrent = _isCurrent.ContainsKey(history.SourceOf(item.Part));
+            if (await search.FindAsync(item, beforeDeletion, isCurrent, cancellationToken) is { } found)
+            {
+                deletions.Add(found);
+            }
+            else if (beforeDeletion && isCurrent)
+            {
+                throw new DrException(
+                    ErrorCode.Usage,
+                    $"nothing of {item} was deleted since {HumanText.Time(since)}",
+                    $"`dr-restore history {item}` shows its changes; to undo one, use --at and --overwrite"
+                );
+            }
+        }
+
+        if (deletions.MinBy(change => change.Time) is not { } deletion)
+        {
+            var newest = await NewestAsync(PointSelector.Latest, needed, cancellationToken);
+            return beforeDeletion ? WithShortfall(newest, needed, Unstored) : newest;
+        }
+
+        note(
+            $"{deletion.Part}:{deletion.Name} was deleted{(deletion.IsOfRows ? " from" : "")} {(deletion.IsCompared ? "before" : "at")} {RestoreMoment.Text(deletion.Time)}; using the last state before that"
+        );
+        search.Notes.ForEach(note);
+        var start = $"{deletion.Interval.Start.Point.Id}";
+        if (deletion.IsCompared)
+        {
+            return WithShortfall(
+                await NewestAsync(start, needed, cancellationToken),
+                needed,
+                beforeDeletion ? Unstored : null
+            );
+        }
+
+        var moment = new RestoreMoment(deletion.Time.AddMicroseconds(-1), deletion.After)
+        {
+            Source = deletion.Interval.Part,
+        };
+        try
+        {
+            // A point that was still being taken at the deletion may lack the files.
+            return await moments.ChooseAsync(PointSelector.Latest, moment, needed, cancellationToken);
+        }
+        catch (DrException exception)
+            when (exception.Code == ErrorCode.NoSuchPoint && deletion.Interval.Start.Point.CompletedAt > moment.Time)
+        {
+            return await moments.ChooseAsync(
+                start,
+                moment with
+                {
+                    Time = deletion.Interval.Start.Point.CompletedAt,
+                },
+                needed,
+                cancellationToken
+            );
+        }
+    }
+
+    private static RestoreSource.FromPoint WithShortfall(
+        RestoreSource.FromPoint source,
+        IReadOnlyList<string> needed,
+        string? shortfall
+    ) =>
+        source with
+        {
+            Moments = needed.ToDictionary(
+                part => part,
+                part => new SourceMoment(
+                    source.Moments.GetValueOrDefault(part)?.Reached ?? source.Point.StartedAt,
+                    shortfall
+                )
+            ),
+        };
+
+    private async Task<RestoreSource.FromPoint> NewestAsync(
+        string point,
+        IReadOnlyList<string> needed,
+        CancellationToken cancellationToken
+    )
+    {
+        if ((await points.Segments.ListAsync(null, cancellationToken)).Count == 0)
+        {
+            var chosen = await points.OpenForRestoreAsync(point, needed, cancellationToken);
+            return new(chosen.Point, points.Opening()) { Choice = chosen.Note };
+        }
+
+        // Files have no stored changes, so those of the point are their newest state.
+        var source = await moments.ChooseAsync(point, new RestoreMoment(), needed, cancellationToken);
+        return source with { Moments = source.Moments.Where(part => part.Key != VolumesFacts.Source).ToDictionary() };
+    }
+}

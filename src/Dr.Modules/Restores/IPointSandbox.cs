@@ -1,0 +1,37 @@
+using Dr.Capture;
+using Dr.Errors;
+using Dr.Findings;
+using Dr.Recovery;
+using Dr.Runs;
+
+namespace Dr.Modules.Restores;
+
+/// <summary>Servers on this machine that hold one point with its replayed changes. The application implements it, because it needs
+/// several sources. They run until the command ends.</summary>
+public interface IPointSandbox
+{
+    /// <summary>Why this machine cannot serve that part of the point; null if it can.</summary>
+    DrException? FindObstacle(string part);
+
+    /// <summary>Starts the servers of a part, unless they run already.</summary>
+    /// <exception cref="DrException">They cannot be started, or the data is damaged.</exception>
+    Task<ServedPart> StartAsync(string part, IProgress<RunEvent> progress, CancellationToken cancellationToken);
+
+    /// <summary>Captures a part from its servers into a temporary point, unless that exists already.</summary>
+    /// <param name="capture">Creates the source from the servers and a scratch folder.</param>
+    /// <inheritdoc cref="StartAsync" path="/exception"/>
+    Task<RestoreSource.FromPoint> CaptureAsync(
+        string part,
+        Func<ServedPart, string, ISource> capture,
+        IProgress<RunEvent> progress,
+        CancellationToken cancellationToken
+    );
+}
+
+/// <param name="Inventory">Describes the servers.</param>
+/// <param name="Findings">Why their data may differ from that of the source.</param>
+public sealed record ServedPart(Inventory Inventory, IReadOnlyList<Finding> Findings)
+{
+    /// <summary>Why they cannot read Kubernetes Secrets; null if they can.</summary>
+    public DrException? SecretsObstacle { get; init; }
+}

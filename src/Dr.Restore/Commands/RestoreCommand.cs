@@ -1,0 +1,251 @@
+using System.CommandLine;
+using Dr.Application.Browsing;
+using Dr.Application.Configuration;
+using Dr.Application.History;
+using Dr.Application.Recovery;
+using Dr.Catalogs;
+using Dr.Errors;
+using Dr.Infrastructure.CommandLine;
+using Dr.Infrastructure.KubernetesApi;
+using Dr.Modules.Restores;
+using Dr.Modules.Topology;
+using Dr.Restore.Views;
+using Dr.Segments;
+using Dr.Sources.Kubernetes.Model;
+using Dr.Sources.Volumes.Format;
+
+namespace Dr.Restore.Commands;
+
+internal sealed class RestoreCommand : DrCommand
+{
+    private readonly ItemArguments _what;
+    private readonly MomentOptions _moment;
+    private readonly Consent _consent;
+    private readonly Option<string> _cluster;
+
+    private readonly Option<string> _from = new("--from")
+    {
+        Description = $"the state of a point: {PointSelector.Help}; default: the newest stored state of WHAT",
+        HelpName = "POINT",
+    };
+
+    private readonly Option<bool> _beforeDeletion = new("--before-deletion")
+    {
+        Description = "the last state before WHAT, or its contents, began to be deleted",
+    };
+
+    private readonly Option<bool> _overwrite = new("--overwrite")
+    {
+        Description = "also replace objects, tables and files that exist",
+    };
+
+    private readonly Option<string> _as = new("--as")
+    {
+        Description = "restore into this namespace or schema, and leave the original alone",
+        HelpName = "NAME",
+    };
+
+    private readonly Option<bool> _noFiles = new("--no-files")
+    {
+        Description = "restore claims without the files of their volumes",
+    };
+
+    private readonly Option<string> _kubeconfig = new("--kubeconfig")
+    {
+        Description = "the target cluster's kubeconfig; default: as for kubectl",
+        HelpName = "FILE",
+    };
+
+    private readonly Option<string> _context = new("--context")
+    {
+        Description = "the context in it; default: the current one",
+        HelpName = "NAME",
+    };
+
+    private readonly Option<string> _user = new("--db-user")
+    {
+        Description = "the database account that writes tables; default: the one in dr.yaml",
+        HelpName = "NAME",
+    };
+
+    private readonly Option<string> _password = new("--db-password-file")
+    {
+        Description = "the file with the password of --db-user",
+        HelpName = "FILE",
+    };
+
+    private readonly Option<bool> _dryRun = new("--dry-run") { Description = "print the plan, and change nothing" };
+
+    public RestoreCommand(ProgramEnvironment environment)
+        : base(environment, "restore", "Restore a namespace, objects or tables into the running cluster or database.")
+    {
+        _what = new ItemArguments(
+            this,
+            environment,
+            "namespace/NAME, KIND/NAME, KIND/NAMESPACE/NAME, kind=KIND, label=KEY=VALUE or mysql:SCHEMA.TABLE",
+            ArgumentArity.OneOrMore
+        );
+        Options.Add(_from);
+        _moment = new MomentOptions(this);
+        Array.ForEach<Option>(
+            [_beforeDeletion, _overwrite, _as, _noFiles, _kubeconfig, _context, _user, _password, _dryRun],
+            Options.Add
+        );
+        _consent = new Consent(this);
+        Options.Add(_cluster = RestoreArguments.Cluster(environment));
+        _from.CompleteFromConfiguration(environment, ConfiguredWords.Points);
+    }
+
+    public override IReadOnlyList<Example> Examples =>
+        [
+            new(
+                "dr-restore restore namespace/shop --before-deletion",
+                "bring back a deleted namespace with its Secrets and files"
+            ),
+            new(
+                "dr-restore restore deploy/web -n shop --at 10m --overwrite",
+                "put a Deployment back as it was ten minutes ago"
+            ),
+            new("dr-restore restore namespace/shop --as shop-copy", "restore a copy beside the original"),
+            new("dr-restore restore mysql:cattle.host --at 14:32", "bring back a dropped table"),
+        ];
+
+    /// <summary>The point that the command line names, or that its state is based on.</summary>
+    public string PointOf(Invocation invocation) => invocation.Value(_from) ?? PointSelector.Latest;
+
+    protected override async Task<ErrorCode?> RunAsync(Invocation invocation, CancellationToken cancellationToken)
+    {
+        var (items, moment) = (_what.Read(invocation), _moment.Read(invocation));
+        RefuseConflicts(invocation, moment);
+        if (!invocation.Value(_dryRun))
+        {
+            _consent.EnsurePossible(invocation);
+        }
+
+        var cluster = invocation.ReadConfiguration().Cluster(invocation.Value(_cluster));
+        var request = await ReadRequestAsync(invocation, items, cancellationToken);
+        var inventory = request.ToInventory(cluster);
+        using var composition = new RestoreComposition(invocation);
+        var source = await composition.SourceAsync(
+            PointOf(invocation),
+            null,
+            $"{cluster.Name}",
+            cluster.Name,
+            request.Parts,
+            moment is not null
+                    ? (choice, _) => choice.ChooseAsync(PointOf(invocation), moment, request.Parts, cancellationToken)
+                : invocation.Value(_from) is not null ? null
+                : (choice, points) =>
+                    ChooseStateAsync(
+                        invocation,
+                        new StateChoice(
+                            points,
+                            choice,
+                            cluster.Continuous ?? ContinuousOptions.Default,
+                            invocation.Clock,
+                            invocation.Note
+                        ),
+                        points,
+                        request,
+                        cancellationToken
+                    ),
+            cancellationToken
+        );
+        // Without volumes in the point, the plan names the claims that get no files.
+        var only = request
+            .Parts.Where(part => source.Holds.Contains(part) || request.Items.Any(item => item.Part == part))
+            .ToList();
+        var plan = await invocation.WithProgressAsync(progress =>
+            composition.Restoring(progress, isTargeted: true).PlanAsync(inventory, source, only, cancellationToken)
+        );
+        if (invocation.Value(_dryRun))
+        {
+            invocation.Write(plan, console => PlanText.Write(console, plan));
+            return null;
+        }
+
+        await _consent.AskAsync(invocation, plan, cancellationToken);
+        return await composition.RestoreAsync(restoring => restoring.RunAsync(plan, source, cancellationToken));
+    }
+
+    private void RefuseConflicts(Invocation invocation, RestoreMoment? moment)
+    {
+        if (invocation.Value(_beforeDeletion) && (moment is not null || invocation.Value(_from) is not null))
+        {
+            throw new DrException(
+                ErrorCode.Usage,
+                "--before-deletion cannot be used with --from, --at or --at-revision",
+                "remove one of them"
+            );
+        }
+
+        if (invocation.Value(_password) is not null && invocation.Value(_user) is null)
+        {
+            throw new DrException(ErrorCode.Usage, "--db-password-file needs --db-user", "name the account too");
+        }
+    }
+
+    private async Task<TargetedRequest> ReadRequestAsync(
+        Invocation invocation,
+        IReadOnlyList<ItemPath> items,
+        CancellationToken cancellationToken
+    )
+    {
+        // The files of a volume are restored with its claim.
+        items =
+        [
+            .. items.Select(item =>
+                item is { Part: VolumesFacts.Source, Name.Length: > 0 }
+                    ? new(RestoreParts.Objects, $"{CoreTypes.Claims.Kind}/{item.Name}")
+                    : item
+            ),
+        ];
+        var target = items.Any(item => item.Part == RestoreParts.Objects)
+            ? await KubectlContext.FindAsync(
+                invocation.PathOf(_kubeconfig),
+                invocation.Value(_context),
+                invocation.ProgramEnvironment,
+                cancellationToken
+            )
+            : null;
+        if (target is not null)
+        {
+            invocation.Note($"target: the context {target.Context} of {target.Kubeconfig}");
+            using var points = Points.Of(invocation, invocation.Value(_cluster));
+            var types = (await Points.HistoryOfAsync(invocation, points, cancellationToken)).Types;
+            items = [.. items.Select(item => _what.Complete(invocation, item, target.Namespace, types))];
+        }
+
+        return new TargetedRequest(items)
+        {
+            Target = target,
+            As = invocation.Value(_as),
+            Overwrite = invocation.Value(_overwrite),
+            WithFiles = !invocation.Value(_noFiles),
+            DatabaseAccount = invocation.Value(_user) is { } user ? (user, invocation.PathOf(_password)) : null,
+        };
+    }
+
+    private async Task<RestoreSource.FromPoint> ChooseStateAsync(
+        Invocation invocation,
+        StateChoice state,
+        ConfiguredPoints points,
+        TargetedRequest request,
+        CancellationToken cancellationToken
+    )
+    {
+        var history = await Points.HistoryOfAsync(invocation, points, cancellationToken);
+        foreach (var source in request.Items.Select(item => history.SourceOf(item.Part)).Distinct())
+        {
+            await state.CatchUpAsync(source, cancellationToken);
+        }
+
+        return await state.ChooseAsync(
+            history,
+            request.Items,
+            invocation.Value(_beforeDeletion),
+            request.Parts,
+            cancellationToken
+        );
+    }
+}

@@ -1,0 +1,84 @@
+using System.Runtime.CompilerServices;
+using Dr.Infrastructure.FileSystem;
+using Dr.Modules.Restores;
+using Dr.Modules.Topology;
+using Dr.Segments;
+using Dr.Sources.Etcd.Capture;
+using Dr.Sources.Etcd.Changes;
+using Dr.Sources.Etcd.Client.Wire;
+using Dr.Sources.Etcd.Snapshots;
+
+namespace Dr.Sources.Etcd.Browsing;
+
+/// <summary>The keys of a point and their later changes, with their values.</summary>
+public static class KeyHistory
+{
+    /// <param name="name">As <c>ls</c> prints it.</param>
+    public delegate void KeyVisitor(string name, ReadOnlySpan<byte> value);
+
+    /// <summary>Visits the keys that existed at the point's recorded revision, at which its changes start.</summary>
+    public static async Task ReadKeysAsync(
+        RestoreSource.FromPoint source,
+        string scratch,
+        KeyVisitor visitor,
+        CancellationToken cancellationToken
+    )
+    {
+        using var snapshot = AnonymousFile.Create(scratch, $"snapshot-{Environment.ProcessId}");
+        await source.CopyAsync(SnapshotArtifact.TheName, snapshot.Content, cancellationToken);
+        Visit(snapshot.Path, EtcdSourceFacts.Of(source.Point.Manifest).Revision, visitor, cancellationToken);
+    }
+
+    public static async IAsyncEnumerable<KeyChange> ReadChangesAsync(
+        ChangeReplay replay,
+        [EnumeratorCancellation] CancellationToken cancellationToken
+    )
+    {
+        await foreach (
+            var record in replay.ReadAsync(cancellationToken).Where(record => record.Kind == EtcdRecords.Transaction)
+        )
+        {
+            foreach (var change in WatchResponse.Parser.ParseFrom(record.Body.Span).Events)
+            {
+                yield return new KeyChange(
+                    KeyText.Of(change.Kv.Key.Span),
+                    change.Kv.Value.Memory,
+                    change.Type == Event.Types.EventType.Delete,
+                    record.Time,
+                    record.After
+                );
+            }
+        }
+    }
+
+    internal static void Visit(string snapshot, long revision, KeyVisitor visitor, CancellationToken cancellationToken)
+    {
+        using var file = KeyBucket.Open(snapshot);
+        var live = LiveRecords.Mark(
+            file,
+            Math.Max(revision, file.Compaction().Newest),
+            ignoreEmptyKey: true,
+            cancellationToken
+        );
+        long ordinal = 0;
+        file.ForEachRecord(
+            (_, _, record) =>
+            {
+                if (live.Contains(ordinal++))
+                {
+                    visitor(KeyText.Of(KeyValueRecord.Key(record)), KeyValueRecord.Value(record));
+                }
+            },
+            cancellationToken
+        );
+    }
+}
+
+/// <param name="After">The revision before it.</param>
+public readonly record struct KeyChange(
+    string Key,
+    ReadOnlyMemory<byte> Value,
+    bool IsDeletion,
+    DateTimeOffset Time,
+    long After
+);

@@ -1,0 +1,118 @@
+using System.Text.Json.Nodes;
+using Dr.Infrastructure.KubernetesApi;
+using Dr.Modules.Restores;
+using Dr.Modules.Topology;
+using Dr.Sources.Kubernetes.Leaks;
+using Dr.Sources.Kubernetes.Model;
+using Dr.Sources.Kubernetes.Order;
+using Dr.Sources.Kubernetes.Planning;
+
+namespace Dr.Sources.Kubernetes.Comparison;
+
+/// <summary>Applies what a plan has decided about single objects: names, addresses and volumes. Pure.</summary>
+public sealed class PlannedChanges(
+    ObjectsInventory inventory,
+    SelectionPlan? selection = null,
+    IReadOnlyList<PlannedClaim>? claims = null
+)
+{
+    public const string ExternalName = "external-dns.alpha.kubernetes.io/hostname";
+
+    private readonly SelectionPlan _selection = selection ?? new(0);
+    private readonly Dictionary<string, PlannedClaim> _claims = (claims ?? []).ToDictionary(claim => claim.Name);
+    private readonly ILookup<string?, PlannedClaim> _templates = (claims ?? []).ToLookup(claim => claim.Template);
+
+    public NamespaceMapping Mapping { get; } = new(inventory.NamespaceMapping);
+
+    /// <summary>The Namespace objects that selected Secrets need.</summary>
+    public IEnumerable<ObjectNeed> Needs =>
+        _selection.SecretNamespaces.Select(space => ObjectNeed.For(new ObjectName(CoreTypes.Namespaces, null, space)));
+
+    /// <summary>Whether a claim's volume is created from this PersistentVolume.</summary>
+    public bool IsTemplate(ObjectName captured) =>
+        captured.Type == CoreTypes.Volumes && _templates.Contains(captured.Name);
+
+    public bool IsOmitted(ObjectName captured) =>
+        Mapping.IsDisplaced(captured)
+        || _selection.Colliding.Concat(_selection.PresentDependencies).Contains($"{Mapping.Of(captured)}");
+
+    /// <param name="content">Is modified.</param>
+    /// <returns>Its name in the target.</returns>
+    public ObjectName Apply(ObjectName captured, JsonObject content)
+    {
+        if (IsTemplate(captured))
+        {
+            var claim = _templates[captured.Name].First();
+            Reserve(content, claim);
+            return captured with { Name = claim.Volume! };
+        }
+
+        var name = Mapping.Apply(captured, content);
+        if (name.Type == CoreTypes.Claims && _claims.TryGetValue($"{name.Namespace}/{name.Name}", out var planned))
+        {
+            Bind(content, planned);
+        }
+        else if (name.Type == CoreTypes.Services)
+        {
+            ClearAddresses($"{name}", content);
+        }
+
+        return name;
+    }
+
+    /// <summary>Turns a captured PersistentVolume into the one that a claim gets. A copy has a directory beside the original's.</summary>
+    public static void Reserve(JsonObject volume, PlannedClaim claim)
+    {
+        var (spec, space, name) = (volume.ObjectAt("spec")!, claim.Name.Split('/')[0], claim.Name.Split('/')[1]);
+        volume["metadata"]!["name"] = claim.Volume;
+        spec["claimRef"] = new JsonObject
+        {
+            ["apiVersion"] = "v1",
+            ["kind"] = CoreTypes.Claims.Kind,
+            ["name"] = name,
+            ["namespace"] = space,
+        };
+        if (claim.Name != claim.Captured && DirectoryOf(volume) is { } directory)
+        {
+            directory["path"] = $"{directory.TextAt("path")!.TrimEnd('/')}-{space}";
+            volume.ObjectAt("metadata")!.RemoveWithin("annotations", LeakScanner.LastApplied);
+        }
+    }
+
+    /// <summary>The source of a volume that is a directory on a node; null for any other.</summary>
+    public static JsonObject? DirectoryOf(JsonObject volume) =>
+        volume.TextAt("spec", "volumeMode") == "Block"
+        || volume.TextAt("spec", "hostPath", "type") is not (null or "" or "Directory" or "DirectoryOrCreate")
+            ? null
+            : volume.ObjectAt("spec", "hostPath") ?? volume.ObjectAt("spec", "local");
+
+    private static void Bind(JsonObject content, PlannedClaim claim)
+    {
+        var spec = content.ObjectAt("spec")!;
+        spec.Remove("volumeName");
+        if (claim.Volume is not null)
+        {
+            spec["volumeName"] = claim.Volume;
+        }
+    }
+
+    private void ClearAddresses(string name, JsonObject service)
+    {
+        var spec = service.ObjectAt("spec")!;
+        AddressRule Rule(IReadOnlyList<string> cleared) =>
+            cleared.Contains(name) ? AddressRule.Cleared : AddressRule.Keep;
+        new ServiceChanges(
+            new ObjectsInventory
+            {
+                ClusterIPs = Rule(_selection.NewClusterIPs),
+                NodePorts = Rule(_selection.NewNodePorts),
+                LoadBalancers = Rule(_selection.NoExternalAddress),
+            }
+        ).Apply(spec);
+        if (_selection.NoExternalAddress.Contains(name))
+        {
+            spec.Remove("externalIPs");
+            service.ObjectAt("metadata")!.RemoveWithin("annotations", ExternalName);
+        }
+    }
+}

@@ -1,0 +1,147 @@
+using System.Text.Json.Nodes;
+using Dr.Errors;
+using Dr.Infrastructure.KubernetesApi;
+using Dr.Modules.Restores;
+using Dr.Sources.Kubernetes.Comparison;
+using Dr.Sources.Kubernetes.Model;
+using Dr.Sources.Kubernetes.Planning;
+
+namespace Dr.Sources.Kubernetes.Recovery;
+
+/// <summary>Decides which volume each restored claim gets in a running cluster, and frees the volumes that have survived.</summary>
+/// <param name="captured">The PersistentVolumes of the point, by name.</param>
+internal sealed class ClaimPlanner(
+    ApiClient client,
+    ObjectsInventory inventory,
+    IReadOnlyDictionary<string, JsonObject> captured,
+    bool isSameCluster
+)
+{
+    /// <returns>Null if the claim was not bound.</returns>
+    /// <exception cref="DrException">The claim or its volume is still being deleted.</exception>
+    public async Task<PlannedClaim?> PlanAsync(SelectedObject claim, CancellationToken cancellationToken)
+    {
+        if (claim.Content.TextAt("spec", "volumeName") is not { } original)
+        {
+            return null;
+        }
+
+        var planned = new PlannedClaim(PathOf(claim.Captured), PathOf(claim.Name), ClaimBinding.Provision, null);
+        if (await client.FindAsync(claim.Name, cancellationToken) is { } live)
+        {
+            SelectionSurvey.RefuseTerminating(claim.Name, live);
+            var bound = live.TextAt("spec", "volumeName");
+            return planned with
+            {
+                Binding = ClaimBinding.Exists,
+                Volume = bound,
+                Content = bound is null ? null : await FindVolumeAsync(client, bound, cancellationToken),
+            };
+        }
+
+        if (inventory.Volumes == VolumeMode.Skip)
+        {
+            return planned;
+        }
+
+        var name = claim.IsCopy ? $"{original}-{claim.Name.Namespace}" : original;
+        if (await FindVolumeAsync(client, name, cancellationToken) is { } survivor)
+        {
+            return IsFreeFor(survivor, planned)
+                ? planned with
+                {
+                    Binding = ClaimBinding.Reattach,
+                    Volume = name,
+                    Content = survivor,
+                }
+                : planned;
+        }
+
+        // A disk outlives its PersistentVolume only if it is retained, and must not be attached to a copy or in another cluster.
+        if (
+            captured.GetValueOrDefault(original) is not { } template
+            || (
+                PlannedChanges.DirectoryOf(template) is null
+                && (
+                    claim.IsCopy
+                    || !isSameCluster
+                    || template.TextAt("spec", "persistentVolumeReclaimPolicy") != "Retain"
+                )
+            )
+        )
+        {
+            return planned;
+        }
+
+        planned = planned with
+        {
+            Binding = ClaimBinding.Create,
+            Volume = name,
+            Template = original,
+            Content = template.DeepClone().AsObject(),
+        };
+        PlannedChanges.Reserve(planned.Content, planned);
+        return planned;
+    }
+
+    /// <summary>Makes each surviving volume available to its claim alone. A released volume still has the uid of the deleted claim.</summary>
+    public static async Task ReattachAsync(
+        ApiClient client,
+        IEnumerable<PlannedClaim> claims,
+        CancellationToken cancellationToken
+    )
+    {
+        foreach (var claim in claims.Where(claim => claim.Binding == ClaimBinding.Reattach))
+        {
+            var name = new ObjectName(CoreTypes.Claims, claim.Name.Split('/')[0], claim.Name.Split('/')[1]);
+            if (
+                await client.FindAsync(name, cancellationToken) is null
+                && await FindVolumeAsync(client, claim.Volume!, cancellationToken) is { } volume
+                && IsFreeFor(volume, claim)
+            )
+            {
+                var reference = new JsonObject
+                {
+                    ["namespace"] = name.Namespace,
+                    ["name"] = name.Name,
+                    ["uid"] = null,
+                    ["resourceVersion"] = null,
+                };
+                await new ObjectWriter(client).MergeAsync(
+                    new ObjectName(CoreTypes.Volumes, null, claim.Volume!),
+                    new JsonObject { ["spec"] = new JsonObject { ["claimRef"] = reference } },
+                    cancellationToken
+                );
+            }
+        }
+    }
+
+    private static bool IsFreeFor(JsonObject volume, PlannedClaim claim)
+    {
+        var (name, owner) = (ObjectName.Of(CoreTypes.Volumes, volume), volume.At("spec", "claimRef"));
+        if (owner is not null && $"{owner.TextAt("namespace")}/{owner.TextAt("name")}" != claim.Name)
+        {
+            return false;
+        }
+
+        SelectionSurvey.RefuseTerminating(name, volume);
+        return
+            owner.TextAt("uid") is null
+            || volume.TextAt("spec", "persistentVolumeReclaimPolicy") == "Retain"
+            || volume.TextAt("status", "phase") == "Failed"
+            ? true
+            : throw new DrException(
+                ErrorCode.Failed,
+                $"cannot restore the claim {claim.Name} yet: the cluster is about to delete the data of its PersistentVolume {name.Name}",
+                "wait until that volume is gone; or, to keep its data, set its spec.persistentVolumeReclaimPolicy to Retain now"
+            );
+    }
+
+    private static Task<JsonObject?> FindVolumeAsync(
+        ApiClient client,
+        string name,
+        CancellationToken cancellationToken
+    ) => client.FindAsync(new ObjectName(CoreTypes.Volumes, null, name), cancellationToken);
+
+    private static string PathOf(ObjectName claim) => $"{claim.Namespace}/{claim.Name}";
+}

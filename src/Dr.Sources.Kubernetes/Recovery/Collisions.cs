@@ -1,0 +1,182 @@
+using System.Text.Json.Nodes;
+using Dr.Findings;
+using Dr.Infrastructure.KubernetesApi;
+using Dr.Sources.Kubernetes.Comparison;
+using Dr.Sources.Kubernetes.Model;
+using Dr.Sources.Kubernetes.Planning;
+
+namespace Dr.Sources.Kubernetes.Recovery;
+
+/// <summary>Finds the addresses and routes of restored objects that other objects of a running cluster have.</summary>
+internal sealed class Collisions(ApiClient client, TypeMatch types, ObjectsInventory inventory, bool isSameCluster)
+{
+    public const string Code = "objects.collision";
+
+    // Of Kubernetes, the Gateway API, OpenShift, Traefik, Istio and Contour.
+    private static readonly HashSet<string> s_routes =
+    [
+        "Ingress",
+        "HTTPRoute",
+        "GRPCRoute",
+        "TLSRoute",
+        "TCPRoute",
+        "UDPRoute",
+        "Route",
+        "IngressRoute",
+        "IngressRouteTCP",
+        "VirtualService",
+        "HTTPProxy",
+    ];
+
+    public List<Finding> Findings { get; } = [];
+
+    public async Task<SelectionPlan> AddAsync(
+        SelectionPlan plan,
+        IReadOnlyList<SelectedObject> objects,
+        CancellationToken cancellationToken
+    )
+    {
+        var services = objects
+            .Where(item => item.Name.Type == CoreTypes.Services && (item.IsCopy || inventory.IsTargeted))
+            .ToList();
+        var live =
+            services.Count == 0
+                ? []
+                : await new ObjectList(client, CoreTypes.Services).SelectAsync(Allocation.Of, cancellationToken);
+        plan = services.Aggregate(plan, (planned, service) => AddService(planned, service, live));
+        foreach (var copy in objects.Where(item => item.IsCopy && isSameCluster))
+        {
+            if (
+                s_routes.Contains(copy.Name.Type.Kind)
+                && types.For(copy.Captured) is { } original
+                && await client.FindAsync(original, cancellationToken) is not null
+            )
+            {
+                plan = plan with { Colliding = [.. plan.Colliding, $"{copy.Name}"] };
+                Add(
+                    Severity.Warning,
+                    copy,
+                    $"is not written: it would take the traffic of {HostsOf(copy.Content!)} from the original",
+                    "create it with other host names if the copy needs it"
+                );
+            }
+            else if (copy.Name.Type != CoreTypes.Secrets && copy.Name.Namespace is not null && NamesOriginal(copy))
+            {
+                Add(
+                    Severity.Warning,
+                    copy,
+                    $"has an address that ends with .{copy.Captured.Namespace}.svc, so the copy will connect to the original's Services",
+                    "do not start the copy as it is if it may change the original's data"
+                );
+            }
+        }
+
+        return plan;
+    }
+
+    private static bool NamesOriginal(SelectedObject copy) =>
+        copy.Content!.Where(member => member.Key != "metadata")
+            .Any(member =>
+                member.Value?.ToJsonString().Contains($".{copy.Captured.Namespace}.svc", StringComparison.Ordinal)
+                == true
+            );
+
+    private static string HostsOf(JsonObject route) =>
+        string.Join(
+            ", ",
+            route
+                .ListAt("spec", "rules")
+                .Select(rule => rule.At("host"))
+                .Concat(route.ListAt("spec", "hostnames"))
+                .Concat(route.ListAt("spec", "hosts"))
+                .Append(route.At("spec", "host"))
+                .Select(host => host.AsText())
+                .OfType<string>()
+                .Distinct()
+                .DefaultIfEmpty("its hosts")
+        );
+
+    private SelectionPlan AddService(SelectionPlan plan, SelectedObject service, IReadOnlyList<Allocation> live)
+    {
+        var (wanted, name, isBeside) = (
+            Allocation.Of(service.Content!),
+            $"{service.Name}",
+            service.IsCopy && isSameCluster
+        );
+        var others = live.Where(other => other.Name != service.Name).ToList();
+        if (
+            wanted.ClusterIP is { } address
+            && inventory.ClusterIPs.For(address) == address
+            && (
+                live.FirstOrDefault(own => own.Name == service.Name) is { } own
+                    ? own.ClusterIP != address
+                    : isBeside || !isSameCluster || others.Exists(other => other.ClusterIP == address)
+            )
+        )
+        {
+            plan = plan with { NewClusterIPs = [.. plan.NewClusterIPs, name] };
+            if (!service.IsCopy)
+            {
+                Add(Severity.Notice, service, $"does not get its cluster IP {address} back", "");
+            }
+        }
+
+        var taken = wanted
+            .NodePorts.Where(port =>
+                inventory.NodePorts.For(port) == port
+                && (isBeside || others.Exists(other => other.NodePorts.Contains(port)))
+            )
+            .ToList();
+        if (taken.Count > 0)
+        {
+            plan = plan with { NewNodePorts = [.. plan.NewNodePorts, name] };
+            Add(
+                isBeside ? Severity.Notice : Severity.Warning,
+                service,
+                $"gets new node ports, because {string.Join(", ", taken)} belongs to {(isBeside ? "the original" : "another Service")}",
+                $"`kubectl -n {service.Name.Namespace} get service {service.Name.Name}` shows them"
+            );
+        }
+
+        if (
+            isBeside
+            && (
+                service.Content.At("spec", "loadBalancerIP")
+                ?? service.Content.At("spec", "externalIPs")
+                ?? service.Content.At("metadata", "annotations", PlannedChanges.ExternalName)
+            )
+                is not null
+        )
+        {
+            plan = plan with { NoExternalAddress = [.. plan.NoExternalAddress, name] };
+            Add(
+                Severity.Notice,
+                service,
+                "is written without its external addresses, which belong to the original",
+                ""
+            );
+        }
+
+        return plan;
+    }
+
+    private void Add(Severity severity, SelectedObject item, string message, string hint) =>
+        Findings.Add(new Finding(severity, Code, $"{item.Name}", message, hint));
+
+    private sealed record Allocation(ObjectName Name, string? ClusterIP, IReadOnlyList<string> NodePorts)
+    {
+        public static Allocation Of(JsonObject service) =>
+            new(
+                ObjectName.Of(CoreTypes.Services, service),
+                service.TextAt("spec", "clusterIP") is { Length: > 0 } address and not "None" ? address : null,
+                [
+                    .. service
+                        .ListAt("spec", "ports")
+                        .Select(port => port.At("nodePort"))
+                        .Append(service.At("spec", "healthCheckNodePort"))
+                        .OfType<JsonNode>()
+                        .Select(port => $"{port}"),
+                ]
+            );
+    }
+}

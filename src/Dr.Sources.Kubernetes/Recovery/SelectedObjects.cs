@@ -1,0 +1,125 @@
+using System.Text.Json.Nodes;
+using Dr.Errors;
+using Dr.Infrastructure.KubernetesApi;
+using Dr.Infrastructure.Wording;
+using Dr.Modules.Restores;
+using Dr.Sources.Kubernetes.Comparison;
+using Dr.Sources.Kubernetes.Model;
+using Dr.Sources.Kubernetes.Planning;
+using Dr.Sources.Kubernetes.Secrets;
+using Dr.Sources.Kubernetes.Selection;
+
+namespace Dr.Sources.Kubernetes.Recovery;
+
+/// <summary>The objects and Secrets that a selection covers, read while the plan is made.</summary>
+internal sealed class SelectedObjects(ObjectsInventory inventory)
+{
+    private readonly ObjectSelection _selection = new(inventory.Namespaces, inventory.Select);
+    private readonly NamespaceMapping _mapping = new(inventory.NamespaceMapping);
+    private readonly HashSet<string> _unmatched = [.. inventory.Select, .. inventory.Namespaces];
+    private readonly List<ObjectName> _others = [];
+    private (ObjectName Name, LeftOutRule Rule)? _leftOut;
+
+    public List<SelectedObject> All { get; } = [];
+
+    /// <summary>The captured PersistentVolumes, by name.</summary>
+    public Dictionary<string, JsonObject> Volumes { get; } = new(StringComparer.Ordinal);
+
+    public IReadOnlyList<string> Unmatched => [.. _unmatched.Order(StringComparer.Ordinal)];
+
+    public bool RefersToSecrets { get; private set; }
+
+    public void Read(ObjectArchive archive, CancellationToken cancellationToken)
+    {
+        var needsVolumes = _selection.MayCover(CoreTypes.Claims);
+        foreach (var stored in archive.ReadStored(_ => true))
+        {
+            cancellationToken.ThrowIfCancellationRequested();
+            if (needsVolumes && stored.Name.Type == CoreTypes.Volumes)
+            {
+                Volumes[stored.Name.Name] = stored.Parse();
+            }
+
+            if (
+                !_selection.Covers(stored.Name, null)
+                || stored.Parse() is var content && !_selection.Covers(stored.Name, content)
+            )
+            {
+                _others.Add(stored.Name);
+            }
+            else if (RestoreRules.Why(stored.Name, stored.Entry.Finished, inventory) is { } rule)
+            {
+                _leftOut ??= (stored.Name, rule);
+            }
+            else
+            {
+                RefersToSecrets |= SecretReferences.In(stored.Name, content).Any();
+                Add(stored.Name, content);
+            }
+        }
+    }
+
+    public void AddSecret(JsonObject secret)
+    {
+        var name = ObjectName.Of(CoreTypes.Secrets, secret);
+        if (_selection.Covers(name, secret))
+        {
+            Add(name, secret);
+        }
+        else
+        {
+            _others.Add(name);
+        }
+    }
+
+    /// <summary>The error for a selection that matches nothing.</summary>
+    public DrException Nothing(RestoreSource source, ObjectNames names)
+    {
+        var entry = Unmatched[0];
+        var isNamespace =
+            inventory.Namespaces.Contains(entry)
+            || (
+                _selection.Namespaces is { } spaces
+                && !_others.Exists(name => spaces.Contains(name.Namespace ?? ""))
+                && entry.StartsWith("namespace/", StringComparison.Ordinal)
+            );
+        var nearest = Spelling.NearestNames(
+            entry,
+            isNamespace
+                ? _others.Where(name => name.Type == CoreTypes.Namespaces).Select(name => $"namespace/{name.Name}")
+                : _others.Select(names.Of)
+        );
+        return new DrException(
+            ErrorCode.Usage,
+            $"{string.Join(" or ", Unmatched)} matches no object that can be restored from {source.Origin}",
+            _leftOut is var (left, rule) ? $"{names.Of(left)} is left out: {rule.Sentence}"
+                : !inventory.WithSecrets && !isNamespace && ObjectSelection.NamesTypeAmong(entry, [CoreTypes.Secrets])
+                    ? "the export has no Secrets: add --with-secrets to read them from the etcd snapshot"
+                : $"the nearest names are {string.Join(", ", nearest)}; `dr-restore history` shows what was deleted, and when"
+        );
+    }
+
+    private void Add(ObjectName name, JsonObject content)
+    {
+        if (_mapping.IsDisplaced(name))
+        {
+            throw new DrException(
+                ErrorCode.Usage,
+                $"cannot restore {name}: another namespace is restored under the name of its namespace",
+                "select only the namespace that is renamed, or choose a name that the point does not have"
+            );
+        }
+
+        _unmatched.ExceptWith(_selection.SelectorsOf(name, content));
+        var mapped = _mapping.Of(name);
+        var isNeeded = mapped != name || name.Type == CoreTypes.Claims || name.Type == CoreTypes.Services;
+        All.Add(new SelectedObject(name, mapped, isNeeded ? content : null));
+    }
+}
+
+/// <param name="Name">In the target.</param>
+/// <param name="Content">As captured. Null unless it is a claim, a Service or a copy.</param>
+internal sealed record SelectedObject(ObjectName Captured, ObjectName Name, JsonObject? Content)
+{
+    public bool IsCopy => Captured != Name;
+}

@@ -1,0 +1,86 @@
+using Dr.Errors;
+using Dr.Findings;
+using Dr.Modules.Restores;
+using Dr.Sources.Volumes.Cluster;
+using Dr.Sources.Volumes.Format;
+
+namespace Dr.Sources.Volumes.Planning;
+
+/// <summary>Chooses where the files of the claims go that the same run restores. Pure.</summary>
+internal static class ClaimTargets
+{
+    public const string KeptCode = "volumes.kept";
+
+    /// <returns>A target's host is the name of its node, which the inventory may not have yet.</returns>
+    public static VolumesRestorePlan Plan(
+        VolumesInventory inventory,
+        IEnumerable<(PlannedClaim Claim, VolumeSnapshot Snapshot)> claims,
+        ClusterStorage cluster
+    )
+    {
+        var (targets, skipped) = (new List<VolumeTarget>(), new List<Finding>());
+        foreach (var (claim, snapshot) in claims)
+        {
+            try
+            {
+                var volume = claim.Content is null ? null : new ClusterVolume(claim.Content);
+                var isUsed =
+                    claim.Binding == ClaimBinding.Exists && cluster.Pods.Any(pod => pod.Claims.Contains(claim.Name));
+                // With another volume than the captured one or its copy, the claim was created again without its files.
+                if (
+                    isUsed
+                    && inventory.KeepsFiles
+                    && claim.Volume?.StartsWith(snapshot.Volume, StringComparison.Ordinal) == true
+                )
+                {
+                    skipped.Add(Kept(snapshot.Name, "a pod uses it"));
+                    continue;
+                }
+
+                VolumesPlanner.RefuseUsed(claim.Name, isUsed ? cluster.Pods : []);
+                targets.Add(TargetOf(claim, snapshot, volume, cluster));
+            }
+            catch (DrException exception)
+            {
+                skipped.Add(VolumesPlanner.Skip(snapshot, exception));
+            }
+        }
+
+        return VolumesPlanner.Checked(new(false, targets, []) { Skipped = skipped, KeepsFiles = inventory.KeepsFiles });
+    }
+
+    public static Finding Kept(string name, string why) =>
+        new(
+            Severity.Warning,
+            KeptCode,
+            name,
+            $"has kept its own files, because {why}",
+            "to replace them with those of the point, stop its pods and restore the claim with --overwrite"
+        );
+
+    private static VolumeTarget TargetOf(
+        PlannedClaim claim,
+        VolumeSnapshot snapshot,
+        ClusterVolume? volume,
+        ClusterStorage cluster
+    )
+    {
+        if (volume?.Path is null)
+        {
+            throw new DrException(
+                ErrorCode.Failed,
+                $"cannot restore the files of {claim.Name}: {(volume is null ? "it has no volume yet" : $"the type of its volume is {volume.Type}")}",
+                "once it is bound to a hostPath or local volume, stop its pods and restore the claim again with --overwrite"
+            );
+        }
+
+        var node = cluster.NodeOf(volume, snapshot.Node) ?? snapshot.Node;
+        return cluster.Nodes.ContainsKey(node)
+            ? new VolumeTarget(snapshot, volume.Volume, volume.Path, node, node) { Claim = claim.Name }
+            : throw new DrException(
+                ErrorCode.Failed,
+                $"cannot restore the files of {claim.Name}: its node {node} is not in the cluster",
+                "move the volume to another node with `dr-restore run POINT --inventory FILE --only volumes` and volumes.nodes in the inventory"
+            );
+    }
+}

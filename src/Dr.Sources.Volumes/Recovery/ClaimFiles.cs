@@ -1,0 +1,104 @@
+using Dr.Errors;
+using Dr.Findings;
+using Dr.Infrastructure.Hosts;
+using Dr.Modules.Restores;
+using Dr.Recovery;
+using Dr.Sources.Volumes.Cluster;
+using Dr.Sources.Volumes.Format;
+using Dr.Sources.Volumes.Planning;
+using Dr.Sources.Volumes.Restic;
+
+namespace Dr.Sources.Volumes.Recovery;
+
+/// <summary>Plans the files of the claims that the same run restores, and adds their nodes to the inventory.</summary>
+internal sealed class ClaimFiles(VolumeTools tools, TargetApi api)
+{
+    /// <returns>No plan for volumes if the point has no files of these claims.</returns>
+    /// <exception cref="DrException">A node cannot be reached. Its pods would start without their files.</exception>
+    public async Task<(RestorePlan, VolumesRestorePlan?)> PlanAsync(
+        RestorePlan plan,
+        RestoreSource.FromPoint source,
+        CancellationToken cancellationToken
+    )
+    {
+        var (inventory, claims) = (plan.Inventory.RequiredVolumes, plan.Claims!);
+        var found = claims
+            .Where(claim => !inventory.Exclude.Contains(claim.Captured))
+            .Join(
+                VolumesFacts.Of(source.Point.Manifest).Snapshots,
+                claim => claim.Captured,
+                snapshot => snapshot.Name,
+                (claim, snapshot) => (Claim: claim, Snapshot: snapshot)
+            )
+            .ToList();
+        if (found.Count == 0)
+        {
+            return (plan, null);
+        }
+
+        var cluster = await api.ReadClusterAsync(cancellationToken);
+        var volumes = ClaimTargets.Plan(inventory, found, cluster);
+        var hosts = plan.Inventory.Hosts.ToList();
+        foreach (
+            var node in volumes.Targets.Select(target => target.Node).Except(hosts.Select(host => host.Name)).ToList()
+        )
+        {
+            hosts.Add(await HostOfAsync(node, inventory, cluster, cancellationToken));
+        }
+
+        var unpinned = found.Where(pair =>
+            pair.Claim is { Binding: ClaimBinding.Create, Content: { } content }
+            && new ClusterVolume(content) is { Path: not null, HasAffinity: false }
+            && cluster.Nodes.Count > 1
+        );
+        plan = plan with
+        {
+            Inventory = plan.Inventory with { Hosts = hosts },
+            Claims = [.. claims.Select(claim => claim with { HasFiles = found.Exists(pair => pair.Claim == claim) })],
+        };
+        return (plan, volumes with { Warnings = [.. unpinned.Select(pair => Unpinned(pair.Snapshot))] });
+    }
+
+    private async Task<HostEntry> HostOfAsync(
+        string node,
+        VolumesInventory inventory,
+        ClusterStorage cluster,
+        CancellationToken cancellationToken
+    )
+    {
+        var login =
+            inventory.Login
+            ?? throw new DrException(
+                ErrorCode.Usage,
+                $"cannot restore files onto {node}: it is not a host of the inventory",
+                $"add {node} under hosts"
+            );
+        try
+        {
+            // The claim of the host checks this address, in case dr.yaml leads to a node of another cluster.
+            return new HostEntry(node, cluster.AddressOf(node), HostEntry.OverSsh, login.Directory)
+            {
+                Roles = [],
+                Ssh = await login.FindAsync(node, cluster, tools.Connect, cancellationToken),
+            };
+        }
+        catch (HostException exception)
+        {
+            throw new DrException(
+                exception.Code,
+                exception.Message,
+                $"{exception.Hint}; or add --no-files to restore the claims without their files",
+                exception
+            );
+        }
+    }
+
+    private static Finding Unpinned(VolumeSnapshot snapshot) =>
+        new(
+            Severity.Warning,
+            "volumes.not-pinned",
+            snapshot.Name,
+            $"has no node affinity, so a pod finds the restored files only on {snapshot.Node}",
+            "check on which node its pod runs, unless all nodes share that directory"
+        );
+}
