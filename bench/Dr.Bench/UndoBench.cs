@@ -4,8 +4,6 @@ using Dr.Bench.Objects;
 using Dr.Bench.Results;
 using Dr.Segments;
 using Dr.Sources.Etcd.Client.Wire;
-using Dr.Testing.Servers;
-using Dr.Testing.Stores;
 using Google.Protobuf;
 
 namespace Dr.Bench;

@@ -100,14 +100,14 @@ internal sealed class RestoreCommand : DrCommand
         [
             new(
                 "dr-restore restore namespace/shop --before-deletion",
-                "bring back a deleted namespace with its Secrets and files"
+                "restore a deleted namespace with its Secrets and files"
             ),
             new(
                 "dr-restore restore deploy/web -n shop --at 10m --overwrite",
                 "put a Deployment back as it was ten minutes ago"
             ),
             new("dr-restore restore namespace/shop --as shop-copy", "restore a copy beside the original"),
-            new("dr-restore restore mysql:cattle.host --at 14:32", "bring back a dropped table"),
+            new("dr-restore restore mysql:cattle.host --at 14:32", "restore a dropped table"),
         ];
 
     /// <summary>The point that the command line names, or that its state is based on.</summary>
