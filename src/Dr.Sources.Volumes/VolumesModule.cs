@@ -21,7 +21,7 @@ using Dr.Sources.Volumes.Retention;
 
 namespace Dr.Sources.Volumes;
 
-/// <summary>The files on hostPath and local PersistentVolumes, copied by stock restic into one repository for each cluster.</summary>
+/// <summary>The files on PersistentVolumes, copied by stock restic into one repository for each cluster.</summary>
 public sealed class VolumesModule : ISourceModule
 {
     private readonly VolumeTools _tools;
@@ -41,6 +41,12 @@ public sealed class VolumesModule : ISourceModule
                 Sizes =
                 [
                     new(Name, plan => plan.Volumes?.Targets.Sum(target => target.Snapshot.Bytes), VolumesSteps.Stage),
+                    new(
+                        "mounted volumes",
+                        plan =>
+                            plan.Volumes is { Fills: [_, ..] fills } ? fills.Sum(fill => fill.Snapshot.Bytes) : null,
+                        VolumesSteps.Fill
+                    ),
                 ],
             },
         ];
@@ -74,6 +80,7 @@ public sealed class VolumesModule : ISourceModule
                 sources.OfType<VolumeOptions>().FirstOrDefault() ?? new VolumeOptions(VolumeTools.Standard)
             ).LoginWith(sources),
             KeepsFiles = !overwrite,
+            HelperImage = sources.OfType<VolumeOptions>().FirstOrDefault()?.HelperImage,
         };
 
     public ISharedData SharedData(SourceStorage storage) => new SnapshotPruning(_tools, storage);

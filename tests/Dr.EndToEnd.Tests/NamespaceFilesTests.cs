@@ -5,6 +5,7 @@ using Dr.Testing.Servers;
 namespace Dr.EndToEnd.Tests;
 
 /// <summary>A namespace with a StatefulSet, a Secret and files, on a kubeadm cluster. Its pod serves what it found when it started.</summary>
+[Collection(KubeadmLane.Name)]
 public sealed class NamespaceFilesTests : IAsyncDisposable
 {
     private readonly KubeadmSite _site = new() { HasApiServer = true };

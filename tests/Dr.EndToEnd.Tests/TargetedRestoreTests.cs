@@ -85,7 +85,7 @@ public sealed class TargetedRestoreTests : IAsyncLifetime
                 "-n shop get basket/full service/web -o jsonpath={.items[0].spec.items},{.items[1].spec.ports[0].nodePort}"
             )
         );
-        Assert.Contains("ConfigMap/shop/obsolete was deleted shortly before", restored.Error, StringComparison.Ordinal);
+        Assert.Matches("ConfigMap/shop/obsolete .* is NOT undone", restored.Error);
 
         var history = (await RunAsync("history ns/shop --patch --json")).AssertExitCode(0);
         var changes = Changes(history);
@@ -174,6 +174,44 @@ public sealed class TargetedRestoreTests : IAsyncLifetime
         Assert.Equal("obsolete= settings=red", await SettingsAsync("other"));
         (await RunAsync("restore namespace/shop --as Shop --yes")).AssertError(2, "not a valid namespace");
         (await RunAsync("restore namespace/shop --as shop --yes")).AssertError(2, "differs");
+    }
+
+    [Fact, Slow]
+    public async Task A_copy_gets_no_directory_that_others_use()
+    {
+        static string Pod(string name, bool isReadOnly) =>
+            $$"""
+                {apiVersion: apps/v1, kind: Deployment, metadata: {name: {{name}}, namespace: shop}, spec: {replicas: 0, selector: {matchLabels: {a: b} },
+                  template: {metadata: {labels: {a: b} }, spec: {volumes: [{name: host, hostPath: {path: /srv} }],
+                    containers: [{name: main, image: none, volumeMounts: [{name: host, mountPath: /srv, readOnly: {{isReadOnly}} }]}]} } } }
+                """;
+        static string Volume(string name) =>
+            $$"""
+                {apiVersion: v1, kind: PersistentVolume, metadata: {name: {{name}} },
+                  spec: {capacity: {storage: 1Gi}, accessModes: [ReadWriteOnce], hostPath: {path: /srv/{{name}} } } }
+                """;
+        const string Claim = """
+            {apiVersion: v1, kind: PersistentVolumeClaim, metadata: {name: data, namespace: shop},
+              spec: {accessModes: [ReadWriteOnce], volumeName: data, resources: {requests: {storage: 1Gi}}}}
+            """;
+        await _server.ApplyAsync(
+            string.Join(
+                "\n---\n",
+                "",
+                Pod("reader", true),
+                Pod("writer", false),
+                Volume("data"),
+                Volume("data-taken/blog").Replace("name: data-taken/", "name: ", StringComparison.Ordinal),
+                Claim
+            ),
+            Cancellation
+        );
+        (await Stage.BackUpAsync(Cancellation)).AssertExitCode(0);
+
+        (await RunAsync("restore namespace/shop --as taken --yes")).AssertError(1, "PersistentVolume blog");
+        (await RunAsync("restore namespace/shop --as copy --yes")).AssertExitCode(3);
+
+        Assert.Equal("reader", await KubectlAsync("-n copy get deployments -o jsonpath={.items[*].metadata.name}"));
     }
 
     [Fact, Slow]

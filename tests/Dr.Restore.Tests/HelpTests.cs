@@ -14,6 +14,8 @@ public sealed class HelpTests : IDisposable
             "ls",
             "get",
             "diff",
+            "history",
+            "restore",
             "verify",
             "fetch",
             "inventory",

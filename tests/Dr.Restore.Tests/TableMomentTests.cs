@@ -74,4 +74,28 @@ public sealed class TableMomentTests
             )
         );
     }
+
+    [Fact, Slow]
+    public async Task The_table_that_a_restore_replaces_is_no_deletion_to_undo()
+    {
+        await using var database = await FollowedDatabase.StartAsync(FollowedDatabase.MariaDb);
+        await database.ExecuteAsync("INSERT INTO host VALUES (2); TRUNCATE host");
+
+        for (var round = 0; round < 2; round++)
+        {
+            await database.Follower.RestoreAsync(
+                0,
+                "restore",
+                "mysql:cattle.host",
+                "--before-deletion",
+                "--overwrite",
+                "--yes"
+            );
+
+            Assert.Equal("2", await database.ScalarAsync("SELECT COUNT(*) FROM host"));
+        }
+
+        var schema = await database.Follower.RestoreAsync(2, "restore", "mysql:cattle", "--yes");
+        Assert.Contains("not a whole schema", schema.Error, StringComparison.Ordinal);
+    }
 }

@@ -56,7 +56,7 @@ internal sealed class DeletionSearch(StoredHistory history, DateTimeOffset since
 
             if (partial is not null || (exists.Value && !isCurrent))
             {
-                return partial;
+                return partial is null ? null : Checked(item, changes, changes.IndexOf(partial));
             }
         }
 
@@ -89,7 +89,10 @@ internal sealed class DeletionSearch(StoredHistory history, DateTimeOffset since
     private HistoryChange Checked(ItemPath item, List<HistoryChange> changes, int index)
     {
         var deletion = changes[index];
-        if (deletion is { IsEncrypted: true, IsCompared: false } && deletion.Name == $"Namespace/{deletion.Namespace}")
+        if (
+            deletion is { IsEncrypted: true, IsCompared: false, IsNamed: true }
+            && deletion.Name == $"Namespace/{deletion.Namespace}"
+        )
         {
             throw new DrException(
                 ErrorCode.Usage,
@@ -105,7 +108,7 @@ internal sealed class DeletionSearch(StoredHistory history, DateTimeOffset since
         )
         {
             Notes.Add(
-                $"{earlier.Part}:{earlier.Name} was deleted shortly before, and is not part of that state; `{Before(earlier)}` includes it"
+                $"an earlier deletion, of {(earlier.IsOfRows ? "rows of " : "")}{earlier.Part}:{earlier.Name} at {HumanText.Time(earlier.Time)}, is NOT undone; `{Before(earlier)}` undoes it too"
             );
         }
 

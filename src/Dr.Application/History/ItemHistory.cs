@@ -26,6 +26,7 @@ internal sealed class ItemHistory(ISourceModule module, string query, string scr
             earlier.Values.ToDictionary(item => item.Name, item => item.IsNamed),
             new List<HistoryChange>()
         );
+        var dropped = new Dictionary<string, int>();
         await foreach (
             var logged in interval.Replay is null
                 ? AsyncEnumerable.Empty<LoggedChange>()
@@ -35,6 +36,19 @@ internal sealed class ItemHistory(ISourceModule module, string query, string scr
             if (!PointItem.IsBelow(logged.Name, query, '.'))
             {
                 continue;
+            }
+
+            // A restore drops the table that it replaces. That is no deletion to undo.
+            if (
+                logged is { IsDuringRestore: true, Type: ChangeType.Created }
+                && dropped.Remove(logged.Name, out var index)
+            )
+            {
+                changes[index] = changes[index] with { Change = ChangeType.Changed };
+            }
+            else if (logged is { IsDuringRestore: true, Type: ChangeType.Deleted } && present.ContainsKey(logged.Name))
+            {
+                dropped[logged.Name] = changes.Count;
             }
 
             changes.Add(

@@ -28,6 +28,9 @@ public sealed record TargetedRequest(IReadOnlyList<ItemPath> Items)
 
     public bool Overwrite { get; init; }
 
+    /// <summary>By storage class: the one that restored claims get instead.</summary>
+    public IReadOnlyDictionary<string, string> StorageClasses { get; init; } = new Dictionary<string, string>();
+
     public bool WithFiles { get; init; } = true;
 
     /// <summary>An account to use instead of the one in dr.yaml, which may be allowed to read only.</summary>
@@ -61,6 +64,15 @@ public sealed record TargetedRequest(IReadOnlyList<ItemPath> Items)
             );
         }
 
+        if (NamesOf(RestoreParts.MySql).Find(name => name.Split('.', 2) is [_] or [_, "*"]) is { } schema)
+        {
+            throw new DrException(
+                ErrorCode.Usage,
+                $"cannot restore mysql:{schema}: `restore` takes single tables, not a whole schema",
+                "name each table as mysql:SCHEMA.TABLE, or restore the database with `dr-restore run POINT --inventory FILE --only mysql`"
+            );
+        }
+
         var inventory = new Inventory(cluster.Name, []);
         if (Selection is { } selection)
         {
@@ -77,6 +89,7 @@ public sealed record TargetedRequest(IReadOnlyList<ItemPath> Items)
                     Existing = Overwrite ? ExistingMode.Replace : ExistingMode.Keep,
                     CronJobs = As is null ? CronJobMode.Keep : CronJobMode.Suspend,
                     Volumes = VolumeMode.Keep,
+                    StorageClasses = StorageClasses,
                 },
                 Volumes = Parts.Contains(VolumesFacts.Source)
                     ? VolumesModule.ForClaims(cluster.Sources, Target, Overwrite)
@@ -90,6 +103,28 @@ public sealed record TargetedRequest(IReadOnlyList<ItemPath> Items)
                 MySql = Database(cluster, tables),
             }
             : inventory;
+    }
+
+    /// <exception cref="DrException">An entry is not <c>OLD=NEW</c>, or repeats a class (<see cref="ErrorCode.Usage"/>).</exception>
+    public static Dictionary<string, string> ParseStorageClasses(IEnumerable<string> entries)
+    {
+        var classes = new Dictionary<string, string>();
+        foreach (var entry in entries)
+        {
+            if (
+                entry.Split('=', StringSplitOptions.TrimEntries) is not [{ Length: > 0 } old, { Length: > 0 } name]
+                || !classes.TryAdd(old, name)
+            )
+            {
+                throw new DrException(
+                    ErrorCode.Usage,
+                    $"--storage-class: '{entry}' is not OLD=NEW, or repeats OLD",
+                    "write for example --storage-class local-path=longhorn"
+                );
+            }
+        }
+
+        return classes;
     }
 
     private List<string> NamesOf(string part) => [.. Items.Where(item => item.Part == part).Select(item => item.Name)];

@@ -37,8 +37,9 @@ internal sealed record ConfigurationText(
                 objects:
                   kubeconfig: {Kubeconfig}
 
-                # The files on hostPath and local PersistentVolumes, copied by restic over SSH: docs/operations/volumes.md
+                # The files on PersistentVolumes, copied by restic over SSH: docs/operations/volumes.md
                 volumes:
+                  types: all
                   ssh: {YamlQuoting.Ssh(Ssh)}
 
                 # `dr-service run` stores every change, so that any moment can be restored: docs/operations/continuous.md

@@ -1,5 +1,6 @@
 using Dr.Infrastructure.Wording;
 using Dr.Manifests;
+using Dr.Modules.Restores;
 using Dr.Modules.Topology;
 using Dr.Recovery;
 using Dr.Sources.Kubeadm.Model;
@@ -140,10 +141,29 @@ internal static class InventoryText
                     ", ",
                     renamed.Select(machine => $"{Text(machine.Replaces!)}: {Text(machine.Name)}")
                 )}}}
-
+                {{StorageClasses(point)}}
 
                 """
             : "";
+
+    private static string StorageClasses(RecoveryPoint point) =>
+        MountedClasses(point) is [_, ..] classes
+            ? $"""
+                  # Put each of these storage classes into one of the two lists:
+                {string.Join('\n', classes.Select(description => $"  #   {description}"))}
+                  refill: []      # the storage is lost: new volumes get the files of the point
+                  reattach: []    # the storage has survived, and is left as it is
+
+                """
+            : "";
+
+    private static List<string> MountedClasses(RecoveryPoint point) =>
+        [
+            .. from snapshot in VolumesFacts.Of(point.Manifest).Snapshots
+            where snapshot.MountedType is not null && !snapshot.IsUnbound()
+            group snapshot by snapshot.StorageClass ?? PlannedClaim.NoClass into same
+            select $"{same.Key}: {HumanText.Count(same.Count(), "volume")}, {HumanText.Size(same.Sum(snapshot => snapshot.Bytes))}, {same.First().MountedType}",
+        ];
 
     internal static string Host(NewMachine machine, string roles) =>
         $"  - {{name: {Text(machine.Name)}, address: {Text(machine.Address)}, roles: [{roles}]"
@@ -198,7 +218,17 @@ internal static class InventoryText
             yield return $"The point lacks the own settings and files of {string.Join(", ", names)}. New machines get the cluster's defaults instead.";
         }
 
-        foreach (var volumes in VolumesFacts.Of(point.Manifest).Snapshots.GroupBy(snapshot => snapshot.Node))
+        foreach (var description in MountedClasses(point))
+        {
+            yield return $"Decide before the restore: list this storage class under `volumes.refill` if it is lost, or `volumes.reattach` if it has survived. {description}.";
+        }
+
+        foreach (
+            var volumes in VolumesFacts
+                .Of(point.Manifest)
+                .Snapshots.Where(snapshot => snapshot.MountedType is null)
+                .GroupBy(snapshot => snapshot.Node)
+        )
         {
             var subject =
                 $"The volumes of {volumes.Key} ({volumes.Count()}, {HumanText.Size(volumes.Sum(snapshot => snapshot.Bytes))})";

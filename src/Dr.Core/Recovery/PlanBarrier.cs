@@ -40,6 +40,12 @@ public sealed record PlanBarrier(string Name, string? Host = null)
     /// <summary>The API of the restored cluster answers.</summary>
     public static PlanBarrier ApiReady { get; } = new("API ready");
 
+    /// <summary>No pod can start on a volume whose storage is lost, so nodes may join.</summary>
+    public static PlanBarrier LostVolumesBlocked { get; } = new("lost volumes blocked");
+
+    /// <summary>The selected objects exist in a running cluster.</summary>
+    public static PlanBarrier ObjectsWritten { get; } = new("objects written");
+
     /// <summary>The workloads of lost nodes may be scheduled on other nodes.</summary>
     public static PlanBarrier ReadyToReschedule { get; } = new("ready to reschedule");
 

@@ -11,6 +11,9 @@ public sealed record LoggedChange(string Name, ChangeType Type, DateTimeOffset T
     /// <summary>Null unless rows were changed and could be counted.</summary>
     public long? Rows { get; init; }
 
+    /// <summary>A restore had prepared replacements for items, and had not yet put them all in place.</summary>
+    public bool IsDuringRestore { get; init; }
+
     /// <summary>The text of a DDL statement.</summary>
     public string? Statement { get; init; }
 }

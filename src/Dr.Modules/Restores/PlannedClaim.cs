@@ -1,5 +1,6 @@
 using System.Text.Json.Nodes;
 using System.Text.Json.Serialization;
+using Dr.Infrastructure.KubernetesApi;
 using Dr.Recovery;
 
 namespace Dr.Modules.Restores;
@@ -10,15 +11,45 @@ namespace Dr.Modules.Restores;
 /// <param name="Volume">Null if the cluster is to provision one.</param>
 public sealed record PlannedClaim(string Captured, string Name, ClaimBinding Binding, string? Volume)
 {
+    /// <summary>Stands for the storage class of a volume that has none, wherever users name classes.</summary>
+    public const string NoClass = "(none)";
+
     /// <summary>The PersistentVolume in the point from which <see cref="Volume"/> is created.</summary>
     public string? Template { get; init; }
 
     /// <summary>Whether the plan has an item for its files.</summary>
     public bool HasFiles { get; init; }
 
+    /// <summary>The <c>spec</c> of a claim that asks for the same kind of volume. Known only while the plan is made.</summary>
+    [JsonIgnore]
+    public JsonObject? Request { get; init; }
+
     /// <summary>The PersistentVolume as the target will have it. Known only while the plan is made.</summary>
     [JsonIgnore]
     public JsonObject? Content { get; init; }
+
+    /// <summary>What a claim asks for, without its binding and its data source.</summary>
+    /// <param name="storageClasses">By storage class: the one to use instead.</param>
+    public static JsonObject RequestOf(JsonObject claim, IReadOnlyDictionary<string, string> storageClasses)
+    {
+        var name = ClassOf(claim);
+        var wanted = storageClasses.GetValueOrDefault(name.Length > 0 ? name : NoClass, name);
+        var request = new JsonObject(
+            claim
+                .ObjectAt("spec")!
+                .Where(member =>
+                    member.Key is "accessModes" or "resources" or "volumeMode"
+                    || (member.Key == "selector" && wanted == name)
+                )
+                .Select(member => KeyValuePair.Create(member.Key, member.Value?.DeepClone()))
+        );
+        request["storageClassName"] = wanted;
+        return request;
+    }
+
+    /// <summary>Empty if the claim has none.</summary>
+    public static string ClassOf(JsonObject claim) =>
+        claim.Annotation("volume.beta.kubernetes.io/storage-class") ?? claim.TextAt("spec", "storageClassName") ?? "";
 }
 
 public enum ClaimBinding

@@ -50,6 +50,12 @@ internal sealed class RestoreCommand : DrCommand
         Description = "restore claims without the files of their volumes",
     };
 
+    private readonly Option<string[]> _storageClasses = new("--storage-class")
+    {
+        Description = "give the claims of a storage class new volumes of another; can be repeated",
+        HelpName = "OLD=NEW",
+    };
+
     private readonly Option<string> _kubeconfig = new("--kubeconfig")
     {
         Description = "the target cluster's kubeconfig; default: as for kubectl",
@@ -88,7 +94,18 @@ internal sealed class RestoreCommand : DrCommand
         Options.Add(_from);
         _moment = new MomentOptions(this);
         Array.ForEach<Option>(
-            [_beforeDeletion, _overwrite, _as, _noFiles, _kubeconfig, _context, _user, _password, _dryRun],
+            [
+                _beforeDeletion,
+                _overwrite,
+                _as,
+                _noFiles,
+                _storageClasses,
+                _kubeconfig,
+                _context,
+                _user,
+                _password,
+                _dryRun,
+            ],
             Options.Add
         );
         _consent = new Consent(this);
@@ -222,6 +239,7 @@ internal sealed class RestoreCommand : DrCommand
             As = invocation.Value(_as),
             Overwrite = invocation.Value(_overwrite),
             WithFiles = !invocation.Value(_noFiles),
+            StorageClasses = TargetedRequest.ParseStorageClasses(invocation.Value(_storageClasses) ?? []),
             DatabaseAccount = invocation.Value(_user) is { } user ? (user, invocation.PathOf(_password)) : null,
         };
     }

@@ -160,6 +160,7 @@ public static class KubeadmSteps
         {
             yield return RestoreStep
                 .On(host.Name, Join, "join the node", [Reconfigure], $"`kubectl delete node {host.Name}`")
+                .AfterBarriers(PlanBarrier.LostVolumesBlocked)
                 .BeforeBarriers(PlanBarrier.NodesReplaced);
         }
 

@@ -1,4 +1,5 @@
 using Dr.Errors;
+using Dr.Infrastructure.KubernetesApi;
 using Dr.Modules.Restores;
 using Dr.Recovery;
 using Dr.Recovery.Running;

@@ -8,7 +8,8 @@ namespace Dr.Sources.Kubernetes.Comparison;
 /// <summary>Adapts an object to the target cluster as the inventory specifies. Pure, and idempotent unless a mapping has a cycle.</summary>
 public sealed class ObjectChanges(ObjectsInventory inventory)
 {
-    private static readonly string[] s_provisioner =
+    /// <summary>With these on an unbound claim, a provisioner creates a volume at once, even if one is reserved for the claim.</summary>
+    public static readonly string[] ProvisionerAnnotations =
     [
         "volume.beta.kubernetes.io/storage-provisioner",
         "volume.kubernetes.io/storage-provisioner",
@@ -104,9 +105,9 @@ public sealed class ObjectChanges(ObjectsInventory inventory)
     private ObjectChange Claim(JsonObject content, JsonObject spec)
     {
         var change = Class(spec) | ClassAnnotation(content);
-        if (inventory.Volumes == VolumeMode.Skip && spec.Remove("volumeName"))
+        if (inventory.Volumes != VolumeMode.Keep && spec.Remove("volumeName"))
         {
-            content.ObjectAt("metadata")?.RemoveWithin("annotations", s_provisioner);
+            content.ObjectAt("metadata")?.RemoveWithin("annotations", ProvisionerAnnotations);
             change |= ObjectChange.Unbound;
         }
 

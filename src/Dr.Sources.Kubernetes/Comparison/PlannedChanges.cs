@@ -94,6 +94,10 @@ public sealed class PlannedChanges(
         {
             spec["volumeName"] = claim.Volume;
         }
+        else
+        {
+            content.ObjectAt("metadata")!.RemoveWithin("annotations", ObjectChanges.ProvisionerAnnotations);
+        }
     }
 
     private void ClearAddresses(string name, JsonObject service)

@@ -38,7 +38,7 @@ public static class RestoreCautions
 
     // why: a claim that keeps its volume is not provisioned again
     private static JsonObject? DataSourceOf(JsonObject claim, ObjectsInventory inventory) =>
-        inventory.Volumes != VolumeMode.Skip && claim.TextAt("spec", "volumeName") is not null
+        inventory.Volumes == VolumeMode.Keep && claim.TextAt("spec", "volumeName") is not null
             ? null
             : claim.ObjectAt("spec", "dataSourceRef") ?? claim.ObjectAt("spec", "dataSource");
 }

@@ -66,7 +66,7 @@ public static class RestoreRules
         IsServersOwn(name) ? ServersOwn
         : isFinished && inventory.Jobs == JobMode.SkipFinished ? Finished
         : s_orders.Contains(name.Type.Name) && inventory.Jobs == JobMode.SkipFinished ? Order
-        : name.Type.Name == "persistentvolumes" && inventory.Volumes == VolumeMode.Skip ? LostVolume
+        : name.Type.Name == "persistentvolumes" && inventory.Volumes != VolumeMode.Keep ? LostVolume
         : IsVolumeSnapshot(name.Type) ? VolumeSnapshot
         : null;
 

@@ -115,6 +115,9 @@ public enum VolumeMode
 
     /// <summary>The disks still exist: volumes and claims are restored with their bindings.</summary>
     Keep,
+
+    /// <summary>Like <see cref="Skip"/>, but the new volumes get the files of the point before the claims are written.</summary>
+    Fill,
 }
 
 /// <summary>When to write admission webhooks and aggregated APIs, which can block every later request.</summary>

@@ -71,7 +71,7 @@ public static class ObjectsPlanner
                 ClaimBinding.Exists => "the claim exists",
                 ClaimBinding.Reattach => "that volume has outlived its claim",
                 ClaimBinding.Create => "the restore creates it",
-                _ => "its old volume is gone, or belongs to another claim",
+                _ => "its old volume is gone, belongs to another claim, or is not to be used",
             }
         );
 
@@ -84,7 +84,9 @@ public static class ObjectsPlanner
                     "persistent volumes skipped, claims ask for NEW, EMPTY ones",
                     "their disks are assumed lost; objects.volumes: keep restores them with their bindings"
                 )
-                : new("volumes", "bound as they were", "objects.volumes is keep: the disks must be there"),
+            : inventory.Volumes == VolumeMode.Fill
+                ? new("volumes", "new ones, with the files of the point", "objects.volumes is fill")
+            : new("volumes", "bound as they were", "objects.volumes is keep: the disks must be there"),
             Held(inventory),
             new(
                 "addresses",

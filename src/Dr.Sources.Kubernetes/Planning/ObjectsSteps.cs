@@ -37,7 +37,12 @@ public static class ObjectsSteps
                 [Preflight],
                 "remove the run's folder"
             ).AfterBarriers(PlanBarrier.Isolated),
-            new(Rehearse, $"try with dryRun=All: {Words(inventory.Rehearse)}", [Stage], ReadOnly),
+            new RestoreStep(
+                Rehearse,
+                $"try with dryRun=All: {Words(inventory.Rehearse)}",
+                [Stage],
+                ReadOnly
+            ).BeforeBarriers(hasClaims ? [PlanBarrier.Staged] : []),
         ];
         RestoreStep[] secrets = inventory.WithSecrets
             ?
@@ -62,9 +67,9 @@ public static class ObjectsSteps
                     [secrets is [] ? Rehearse : Secrets],
                     undo
                 ).AfterBarriers(PlanBarrier.Claimed),
-                new RestoreStep(Load, "write the objects in dependency order", [Types], undo).AfterBarriers(
-                    hasClaims ? [PlanBarrier.StateRestored] : []
-                ),
+                new RestoreStep(Load, "write the objects in dependency order", [Types], undo)
+                    .AfterBarriers(hasClaims ? [PlanBarrier.StateRestored] : [])
+                    .BeforeBarriers(PlanBarrier.ObjectsWritten),
                 new(Verify, "read every object back and compare it", [Load], ReadOnly),
                 new RestoreStep(
                     Release,

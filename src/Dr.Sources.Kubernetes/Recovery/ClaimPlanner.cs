@@ -26,7 +26,10 @@ internal sealed class ClaimPlanner(
             return null;
         }
 
-        var planned = new PlannedClaim(PathOf(claim.Captured), PathOf(claim.Name), ClaimBinding.Provision, null);
+        var planned = new PlannedClaim(PathOf(claim.Captured), PathOf(claim.Name), ClaimBinding.Provision, null)
+        {
+            Request = PlannedClaim.RequestOf(claim.Content!, inventory.StorageClasses),
+        };
         if (await client.FindAsync(claim.Name, cancellationToken) is { } live)
         {
             SelectionSurvey.RefuseTerminating(claim.Name, live);
@@ -39,7 +42,10 @@ internal sealed class ClaimPlanner(
             };
         }
 
-        if (inventory.Volumes == VolumeMode.Skip)
+        if (
+            inventory.Volumes != VolumeMode.Keep
+            || planned.Request.TextAt("storageClassName") != PlannedClaim.ClassOf(claim.Content!)
+        )
         {
             return planned;
         }
@@ -81,6 +87,11 @@ internal sealed class ClaimPlanner(
             Content = template.DeepClone().AsObject(),
         };
         PlannedChanges.Reserve(planned.Content, planned);
+        if (claim.IsCopy)
+        {
+            await RefuseTakenAsync(planned, claim.Name.Namespace!, cancellationToken);
+        }
+
         return planned;
     }
 
@@ -113,6 +124,35 @@ internal sealed class ClaimPlanner(
                     cancellationToken
                 );
             }
+        }
+    }
+
+    private async Task RefuseTakenAsync(PlannedClaim claim, string space, CancellationToken cancellationToken)
+    {
+        static string? DirectoryOf(JsonObject volume) =>
+            PlannedChanges.DirectoryOf(volume).TextAt("path") is { } path ? $"{path.TrimEnd('/')}/" : null;
+
+        var wanted = DirectoryOf(claim.Content!)!;
+        var owners = await client.ListAsync(
+            CoreTypes.Volumes,
+            volume =>
+                volume.TextAt("spec", "claimRef", "namespace") != space
+                && DirectoryOf(volume) is { } other and not "/"
+                && (
+                    other.StartsWith(wanted, StringComparison.Ordinal)
+                    || wanted.StartsWith(other, StringComparison.Ordinal)
+                )
+                    ? volume.TextAt("metadata", "name")
+                    : null,
+            cancellationToken
+        );
+        if (owners.OfType<string>().FirstOrDefault() is { } owner)
+        {
+            throw new DrException(
+                ErrorCode.Failed,
+                $"will not restore the claim {claim.Name}: its directory {wanted.TrimEnd('/')} would overlap that of the PersistentVolume {owner}",
+                "choose another name for the copy, or give it new volumes with --storage-class"
+            );
         }
     }
 

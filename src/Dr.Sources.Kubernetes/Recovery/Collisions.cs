@@ -4,6 +4,7 @@ using Dr.Infrastructure.KubernetesApi;
 using Dr.Sources.Kubernetes.Comparison;
 using Dr.Sources.Kubernetes.Model;
 using Dr.Sources.Kubernetes.Planning;
+using Dr.Sources.Kubernetes.Trees;
 
 namespace Dr.Sources.Kubernetes.Recovery;
 
@@ -26,6 +27,21 @@ internal sealed class Collisions(ApiClient client, TypeMatch types, ObjectsInven
         "IngressRouteTCP",
         "VirtualService",
         "HTTPProxy",
+    ];
+
+    // Pods of another namespace get other data through these.
+    private static readonly string[] s_ownVolumes =
+    [
+        "name",
+        "configMap",
+        "secret",
+        "emptyDir",
+        "projected",
+        "downwardAPI",
+        "persistentVolumeClaim",
+        "ephemeral",
+        "csi",
+        "image",
     ];
 
     public List<Finding> Findings { get; } = [];
@@ -60,6 +76,16 @@ internal sealed class Collisions(ApiClient client, TypeMatch types, ObjectsInven
                     "create it with other host names if the copy needs it"
                 );
             }
+            else if (copy.Name.Type != CoreTypes.Secrets && SharedVolumeOf(copy.Content!) is { } volume)
+            {
+                plan = plan with { Colliding = [.. plan.Colliding, $"{copy.Name}"] };
+                Add(
+                    Severity.Warning,
+                    copy,
+                    $"is not written: its pods could change the original's files through the volume {volume}",
+                    "create it with another path, or with a read-only mount, if the copy needs it"
+                );
+            }
             else if (copy.Name.Type != CoreTypes.Secrets && copy.Name.Namespace is not null && NamesOriginal(copy))
             {
                 Add(
@@ -73,6 +99,19 @@ internal sealed class Collisions(ApiClient client, TypeMatch types, ObjectsInven
 
         return plan;
     }
+
+    /// <summary>A volume without a claim, such as a host path or an NFS export, that a container mounts writable.</summary>
+    private static string? SharedVolumeOf(JsonObject content) =>
+        (
+            from pod in PodSpecs.In(content)
+            from volume in pod.Spec.ListAt("volumes")
+            from source in volume!.AsObject()
+            where !s_ownVolumes.Contains(source.Key) && !source.Value.IsTrueAt("readOnly")
+            from container in pod.Spec.ListAt("containers").Concat(pod.Spec.ListAt("initContainers"))
+            from mount in container.ListAt("volumeMounts")
+            where mount.TextAt("name") == volume.TextAt("name") && !mount.IsTrueAt("readOnly")
+            select $"{volume.TextAt("name")} ({source.Key})"
+        ).FirstOrDefault();
 
     private static bool NamesOriginal(SelectedObject copy) =>
         copy.Content!.Where(member => member.Key != "metadata")

@@ -53,7 +53,9 @@ internal sealed class ObjectsRestore(RestoreSetup setup) : IRestorePart
 
         using var client = await Target(plan.Inventory).ConnectAsync(cancellationToken);
         var target = new ObjectsTargetFacts(ClusterErrorMap.Name(client.Server), client.Capabilities.Text);
-        return plan.Inventory.RequiredObjects is { Select: [], Namespaces: [], NamespaceMapping: null }
+        return
+            plan.Inventory.RequiredObjects
+                is { Select: [], Namespaces: [], NamespaceMapping: null, Volumes: not VolumeMode.Fill }
             ? ObjectsPlanner.Add(plan, facts, target)
             : await new SelectionSurvey(source, client, setup).PlanAsync(plan, facts, target, cancellationToken);
     }

@@ -69,7 +69,7 @@ internal sealed class SelectionSurvey(RestoreSource source, ApiClient client, Re
             Unmatched = selected.Unmatched,
         };
         _notices.AddRange(selected.Unmatched.Select(Unmatched));
-        if (inventory.IsTargeted || inventory.NamespaceMapping is not null)
+        if (inventory is { IsTargeted: true } or { NamespaceMapping: not null } or { Volumes: VolumeMode.Fill })
         {
             (selection, var claims) = await CompareAsync(inventory, selected, selection, cancellationToken);
             plan = plan with { Claims = claims };

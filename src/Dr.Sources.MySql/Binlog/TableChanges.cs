@@ -1,18 +1,23 @@
 using System.Runtime.CompilerServices;
 using Dr.Modules.Browsing;
 using Dr.Segments;
+using Dr.Sources.MySql.Planning;
 
 namespace Dr.Sources.MySql.Binlog;
 
 /// <summary>Lists what each stored transaction did to each table.</summary>
 internal static class TableChanges
 {
+    /// <summary>Of the tables that a restore loads, before it drops the old ones and renames these.</summary>
+    public const string StagingPrefix = "dr_restore_";
+
     public static async IAsyncEnumerable<LoggedChange> ListAsync(
         ChangeReplay replay,
         [EnumeratorCancellation] CancellationToken cancellationToken
     )
     {
         var (hasChecksums, transaction) = (false, new List<LoggedChange>());
+        var staged = new HashSet<string>();
         await foreach (var record in replay.ReadAsync(cancellationToken))
         {
             using var bytes = new MemoryStream(record.Body.ToArray());
@@ -29,10 +34,10 @@ internal static class TableChanges
                     transaction.Clear();
                     break;
                 case BinlogRecords.Definition:
-                    transaction.AddRange(OfDefinition(record, QueryEvent.Of(events[0])));
+                    transaction.AddRange(Marked([.. OfDefinition(record, QueryEvent.Of(events[0]))], staged));
                     break;
                 case BinlogRecords.Rows:
-                    transaction.AddRange(OfRows(record, events));
+                    transaction.AddRange(Marked([.. OfRows(record, events)], staged));
                     break;
             }
         }
@@ -41,6 +46,26 @@ internal static class TableChanges
         {
             yield return change;
         }
+    }
+
+    /// <param name="staged">The staging tables that exist. Is updated.</param>
+    private static List<LoggedChange> Marked(List<LoggedChange> changes, HashSet<string> staged)
+    {
+        var marked =
+            staged.Count == 0
+                ? changes
+                : changes.ConvertAll(change => change with { IsDuringRestore = !change.IsOfContent });
+        foreach (
+            var change in changes.Where(change =>
+                change.Name.Contains($".{StagingPrefix}", StringComparison.Ordinal)
+                && !change.Name.EndsWith(MySqlSteps.JournalTable, StringComparison.Ordinal)
+            )
+        )
+        {
+            _ = change.Type == ChangeType.Deleted ? staged.Remove(change.Name) : staged.Add(change.Name);
+        }
+
+        return marked;
     }
 
     private static IEnumerable<LoggedChange> Summed(List<LoggedChange> transaction) =>

@@ -14,7 +14,7 @@ internal sealed record CopyResult(WantedVolume Wanted, VolumeSnapshot? Fresh, Dr
     /// <summary>How the command after the copy failed; null if it did not.</summary>
     public string? AfterFailure { get; init; }
 
-    /// <summary>The volume's directory or node does not exist.</summary>
+    /// <summary>The volume's directory, mount or node does not exist.</summary>
     public bool IsAbsent { get; init; }
 
     /// <summary>A restore has started to exchange the entries of this mount point, and has not finished.</summary>

@@ -1,7 +1,10 @@
+using Dr.Errors;
+using Dr.Findings;
 using Dr.Infrastructure.Hosts;
 using Dr.Infrastructure.Wording;
 using Dr.Modules.Checks;
 using Dr.Modules.Sources;
+using Dr.Sources.Volumes.Cluster;
 using Dr.Sources.Volumes.Gateway;
 using Dr.Sources.Volumes.Restic;
 
@@ -30,7 +33,7 @@ internal sealed class VolumeCheck(VolumeOptions options, SourceContext context, 
 
         foreach (
             var volumes in survey
-                .Wanted.Where(item => item.Node is not null || item.Volume.Claim is not null)
+                .Wanted.Where(item => item.Node is not null || item.Volume is { Claim: not null, Path: not null })
                 .GroupBy(item => item.Node)
         )
         {
@@ -46,6 +49,11 @@ internal sealed class VolumeCheck(VolumeOptions options, SourceContext context, 
         {
             survey = await VolumeSurvey.ReadAsync(options, context, cancellationToken);
             list.Find(survey.Findings);
+            list.Find([
+                .. survey
+                    .Wanted.Where(item => item is { Node: null, Volume: { Claim: not null, Path: null } })
+                    .Select(item => NotCopied(item, MountedCopy.NoPod())),
+            ]);
             return $"{survey.Wanted.Count} to copy, {survey.NotProtected} not protected, {survey.LeftOut.Count} left out";
         }
 
@@ -69,6 +77,15 @@ internal sealed class VolumeCheck(VolumeOptions options, SourceContext context, 
         }
     }
 
+    private static Finding NotCopied(WantedVolume wanted, DrException problem) =>
+        new(
+            Severity.Warning,
+            "volumes.not-captured",
+            wanted.Volume.Name,
+            $"cannot be copied: {problem.Message}",
+            problem.Hint
+        );
+
     private async Task<string> CheckNodeAsync(
         VolumeSurvey survey,
         LocalRestic restic,
@@ -88,7 +105,19 @@ internal sealed class VolumeCheck(VolumeOptions options, SourceContext context, 
             wanted.Hook?.ContainerIn([.. survey.Cluster.PodsOf(wanted.Volume).Where(pod => pod.Node == wanted.Node)]);
         }
 
-        var paths = volumes.Where(item => item.Volume.Claim is not null).Select(item => item.Volume.Path!);
+        var mounts = await KubeletMounts.ReadAsync(node.Host, options.KubeletDirectory, cancellationToken);
+        list.Find([
+            .. from item in volumes
+            where item.Volume.Path is null && mounts.Find(item.Volume.Volume, null) is null
+            select NotCopied(
+                item,
+                MountedCopy.NoMount(survey.Cluster.PodsOf(item.Volume).First(pod => pod.Node == item.Node))
+            ),
+        ]);
+        var paths = volumes
+            .Where(item => item.Volume.Claim is not null)
+            .Select(item => item.Volume.Path)
+            .OfType<string>();
         var result = await node.RunAsync(
             GatewayRights.Read,
             Script,

@@ -20,11 +20,29 @@ internal sealed class VolumeCopy(
 {
     private const int NoDirectory = 90;
     private const int BeforeFailed = 91;
+    private const int NotMounted = 92;
+    private const int NotReadable = 93;
     private const string AfterFailed = "after failed: ";
+
+    private const string OfDirectory = """
+        path=$(readlink -e -- "$1") && [ -d "$path" ] && [ "$path" != / ] || exit 90
+        target=$path; intact() { true; }
+
+        """;
+
+    // The open directory keeps the kubelet from unmounting the volume unnoticed. The snapshot has only the mount point's own name, which is
+    // the same for every pod, so restic recognizes unchanged files. Unlike `.`, it includes the owner and mode of the volume's root.
+    private const string OfMount = """
+        path=$1 target=${1##*/}
+        intact() { mountpoint -q "$path" && [ "$path" -ef /dev/fd/4 ]; }
+        mountpoint -q "$path" || exit 92
+        command exec 4<"$path" || exit 93
+        cd "${path%/*}" && intact || exit 92
+
+        """;
 
     // The hooks run from the node, so that the second one also runs if Dr is killed or loses the connection. Dr has quoted their words.
     private const string Script = """
-        path=$(readlink -e -- "$1") && [ -d "$path" ] && [ "$path" != / ] || exit 90
         container=$2 seconds=$3 before=$4 after=$5; shift 5
         hook() {
           [ -n "$1" ] || return 0
@@ -42,32 +60,48 @@ internal sealed class VolumeCopy(
           why=$(printf 'exit code %s %s' $? "$(tail -n 1 "$work/hook")")
           return 1
         }
-        printf '%s' "$path" | base64 -w 0; echo
+        printf '%s' "/${target#/}" | base64 -w 0; echo
         for stage in "$path"/.dr-restore-*; do
           if [ -e "$stage/cleared" ] || { [ -e "$stage/staged" ] && [ -e "$path/.dr-before-${stage##*/.dr-restore-}" ]; }; then echo 'half restored'; fi
         done
-        if hook "$before"; then stock backup --json "$@" -- "$path"; status=$?; else printf '%s\n' "$why" >&2; status=91; fi
+        if hook "$before"; then stock backup --json "$@" -- "$target"; status=$?; else printf '%s\n' "$why" >&2; status=91; fi
+        intact || status=92
+        exec 4<&-
         hook "$after" || printf 'after failed: %s\n' "$why"
         exit $status
         """;
 
     private static readonly TimeSpan s_cleanup = TimeSpan.FromSeconds(10);
 
+    public IHost Host => restic.Host;
+
+    /// <param name="mount">For a volume that is no directory of the node: a pod that uses it, and where it is mounted for that pod.</param>
     /// <exception cref="HostException">The node cannot be reached, or the time is over.</exception>
     /// <exception cref="SourceUnavailableException">The hook cannot run.</exception>
-    public async Task<CopyResult> RunAsync(WantedVolume wanted, CancellationToken cancellationToken)
+    public async Task<CopyResult> RunAsync(
+        WantedVolume wanted,
+        (ClusterPod Pod, string Point)? mount,
+        CancellationToken cancellationToken
+    )
     {
         var (volume, startedAt) = (wanted.Volume, clock.GetUtcNow());
-        var container = wanted.Hook?.ContainerIn([.. cluster.PodsOf(volume).Where(pod => pod.Node == wanted.Node)]);
+        var container = wanted.Hook?.ContainerIn(
+            mount is { Pod: var user } ? [user] : [.. cluster.PodsOf(volume).Where(pod => pod.Node == wanted.Node)]
+        );
         var hook = container is null ? null : wanted.Hook;
-        var parent = wanted.Earlier is { } earlier && earlier.Node == wanted.Node ? earlier.Snapshot : null;
-        var directories = await NodeDirectories.ReadAsync(restic.Host, [volume.Path!], cancellationToken);
+        var parent =
+            wanted.Earlier is { } earlier && (mount is not null || earlier.Node == wanted.Node)
+                ? earlier.Snapshot
+                : null;
+        var directories = mount is null
+            ? await NodeDirectories.ReadAsync(restic.Host, [volume.Path!], cancellationToken)
+            : null;
         var timeLimit = hook?.Timeout ?? TimeSpan.Zero;
         var result = await restic.RunAsync(
             rights,
-            Script,
+            (mount is null ? OfDirectory : OfMount) + Script,
             [
-                volume.Path!,
+                mount?.Point ?? volume.Path!,
                 container ?? "",
                 $"{(long)timeLimit.TotalSeconds}",
                 Words(hook?.Before),
@@ -97,7 +131,9 @@ internal sealed class VolumeCopy(
                     Uid = volume.Uid,
                     Node = wanted.Node!,
                     IsPinned = cluster.IsPinned(volume),
-                    Path = volume.Path!,
+                    Path = volume.Path ?? "",
+                    MountedType = volume.MountedType,
+                    StorageClass = volume.StorageClass,
                     SnapshotPath = Encoding.UTF8.GetString(Convert.FromBase64String(lines[0])),
                     Snapshot = id,
                     CapturedAt = startedAt,
@@ -105,8 +141,8 @@ internal sealed class VolumeCopy(
                     Bytes = (long?)summary["total_bytes_processed"] ?? 0,
                     AddedBytes = (long?)summary["data_added_packed"] ?? 0,
                     IsIncomplete = !ResticOutput.IsComplete(result) || wanted.UnsharedNodes.Count > 0,
-                    Mounts = directories.MountsOf(volume.Path!),
-                    DirectoryId = directories.Directories[volume.Path!].Id,
+                    Mounts = directories?.MountsOf(volume.Path!),
+                    DirectoryId = directories?.Directories[volume.Path!].Id,
                 }
                 : null;
         return new CopyResult(wanted, snapshot, snapshot is { IsIncomplete: false } ? null : Problem(wanted, result))
@@ -115,7 +151,7 @@ internal sealed class VolumeCopy(
                 .FirstOrDefault(line => line.StartsWith(AfterFailed, StringComparison.Ordinal))
                 ?[AfterFailed.Length..],
             IsHalfRestored = lines.Contains("half restored"),
-            IsAbsent = result.ExitCode == NoDirectory,
+            IsAbsent = result.ExitCode is NoDirectory or NotMounted,
         };
     }
 
@@ -133,6 +169,17 @@ internal sealed class VolumeCopy(
             NoDirectory => new(
                 $"{wanted.Volume.Path} on {wanted.Node} is missing, is not a directory, or is the root directory",
                 "check the node's disk and that Dr logs in as root or with sudo, or list the volume under volumes.exclude in dr.yaml"
+            ),
+            NotMounted => new(
+                $"it was unmounted on {wanted.Node} during the copy",
+                "run the backup again when its pod is running"
+            ),
+            NotReadable
+            or ResticOutput.SomeFilesUnread
+                when wanted.Volume.MountedType is not null
+                    && result.Error.Contains("permission denied", StringComparison.OrdinalIgnoreCase) => new(
+                $"root on {wanted.Node} may not read some of its files\n{ResticOutput.Reason(result)}",
+                "if it is an NFS export with root_squash, export it to the nodes with no_root_squash; otherwise check that Dr logs in as root or with sudo"
             ),
             BeforeFailed => new(
                 $"the command before the copy failed\n{result.LastLine}",

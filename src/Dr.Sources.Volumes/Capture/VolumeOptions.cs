@@ -28,6 +28,15 @@ internal sealed record VolumeOptions(VolumeTools Tools) : IConfiguredSource
     /// <summary>For the copy of one volume. The point is committed only after the last copy has ended.</summary>
     public TimeSpan CopyTimeout { get; init; } = TimeSpan.FromHours(6);
 
+    /// <summary>Whether volumes are also copied where a kubelet has mounted them, such as CSI and NFS volumes.</summary>
+    public bool CopiesAllTypes { get; init; }
+
+    /// <summary>Null to find it in each node's mount table.</summary>
+    public string? KubeletDirectory { get; init; }
+
+    /// <summary>Of the pod that mounts a volume for a restore; null for the nodes' pause image.</summary>
+    public string? HelperImage { get; init; }
+
     /// <summary>Empty for all volumes.</summary>
     public IReadOnlyList<VolumeSelector> Include { get; init; } = [];
 
@@ -56,6 +65,14 @@ internal sealed record VolumeOptions(VolumeTools Tools) : IConfiguredSource
                 ?? new SshAccess(""),
             Addresses,
             Directory
+        );
+
+    /// <exception cref="ClusterException">The API server cannot be reached, or refuses.</exception>
+    public Task<ApiClient> ConnectAsync(SourceContext context, CancellationToken cancellationToken) =>
+        ApiClient.ConnectAsync(
+            Connection ?? context.Configured.Select(source => source.Api).First(api => api is not null)!,
+            context.Clock,
+            cancellationToken
         );
 
     public ISource CreateSource(SourceContext context) => new VolumeSource(this, context);
@@ -95,6 +112,9 @@ internal sealed record VolumeOptions(VolumeTools Tools) : IConfiguredSource
             Addresses = addresses.Keys.ToDictionary(node => node, addresses.RequiredText),
             Directory = section.Optional("directory", YamlValues.AbsolutePath, standard.Directory),
             CopyTimeout = section.Optional("timeout", Timeout, standard.CopyTimeout),
+            CopiesAllTypes = section.Optional("types", YamlValues.OneOf("local", "all"), "local") == "all",
+            KubeletDirectory = section.Optional<string?>("kubeletDirectory", YamlValues.AbsolutePath, null),
+            HelperImage = section.OptionalText("helperImage"),
             Include = section.List("include", VolumeSelector.Bind),
             Exclude = section.List("exclude", VolumeSelector.Bind),
             Acknowledged = section.List("acknowledgeUnprotected", VolumeSelector.Bind),

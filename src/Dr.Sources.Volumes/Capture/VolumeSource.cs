@@ -3,6 +3,7 @@ using Dr.Capture;
 using Dr.Errors;
 using Dr.Findings;
 using Dr.Infrastructure.Hosts;
+using Dr.Infrastructure.KubernetesApi;
 using Dr.Infrastructure.Wording;
 using Dr.Modules.Sources;
 using Dr.Runs;
@@ -12,7 +13,7 @@ using Dr.Sources.Volumes.Restic;
 
 namespace Dr.Sources.Volumes.Capture;
 
-/// <summary>Copies a cluster's node-local volumes into its restic repository. A volume that fails never costs another.</summary>
+/// <summary>Copies a cluster's volumes into its restic repository. A volume that fails never costs another.</summary>
 internal sealed class VolumeSource(VolumeOptions options, SourceContext context) : ISource
 {
     // Each node uploads up to five packs at a time, and an S3 store buffers their parts.
@@ -56,12 +57,13 @@ internal sealed class VolumeSource(VolumeOptions options, SourceContext context)
         await new ResticSetup(options.Tools, _storage, restic).RunAsync(stored.Keys, survey.Earlier, cancellationToken);
         var writer = new ResticWriter(_storage.Store, files, _storage.BandwidthLimiter);
         var results = new ConcurrentBag<CopyResult>();
+        var nodes = new NodeCopies(options, context, survey, restic, GatewayRights.Append(writer), cancellationToken);
         await Parallel.ForEachAsync(
             (await health.WithStoredSnapshotsAsync(survey.Wanted, stored, cancellationToken)).GroupBy(item =>
                 item.Node
             ),
             new ParallelOptions { MaxDegreeOfParallelism = NodesAtOnce, CancellationToken = cancellationToken },
-            async (volumes, stop) => (await CopyAsync(survey, restic, writer, volumes, stop)).ForEach(results.Add)
+            async (volumes, stop) => (await CopyAsync(survey, nodes, volumes, stop)).ForEach(results.Add)
         );
         await RefuseRemovedAsync(files, stored.Concat(writer.Written), results, cancellationToken);
         var captured = results.OrderBy(result => result.Wanted.Volume.Name, StringComparer.Ordinal).ToList();
@@ -117,13 +119,12 @@ internal sealed class VolumeSource(VolumeOptions options, SourceContext context)
 
     private async Task<List<CopyResult>> CopyAsync(
         VolumeSurvey survey,
-        LocalRestic restic,
-        ResticWriter writer,
+        NodeCopies nodes,
         IGrouping<string?, WantedVolume> volumes,
         CancellationToken cancellationToken
     )
     {
-        var (results, preparing) = (new List<CopyResult>(), (Task<VolumeCopy>?)null);
+        var results = new List<CopyResult>();
         foreach (var wanted in volumes)
         {
             var step = $"volumes/{wanted.Volume.Name}";
@@ -132,10 +133,18 @@ internal sealed class VolumeSource(VolumeOptions options, SourceContext context)
             );
             try
             {
-                // A node that is down is tried once, not once for each volume.
-                results.Add(await (await (preparing ??= PrepareAsync())).RunAsync(wanted, cancellationToken));
+                results.Add(
+                    wanted.Volume.Path is null
+                        ? await new MountedCopy(options, context, nodes.OnAsync).RunAsync(
+                            wanted,
+                            [.. survey.Cluster.PodsOf(wanted.Volume)],
+                            cancellationToken
+                        )
+                        : await (await nodes.OnAsync(wanted.Node)).RunAsync(wanted, null, cancellationToken)
+                );
             }
-            catch (DrException exception) when (exception is HostException or SourceUnavailableException)
+            catch (DrException exception)
+                when (exception is HostException or SourceUnavailableException or ClusterException)
             {
                 results.Add(
                     new CopyResult(wanted, null, exception)
@@ -149,7 +158,7 @@ internal sealed class VolumeSource(VolumeOptions options, SourceContext context)
                 results[^1] switch
                 {
                     { IsUnused: true } => new RunEvent(step, RunEventKind.Ended, "not used yet"),
-                    { IsRemoved: true } => new RunEvent(step, RunEventKind.Ended, "released and removed"),
+                    { IsRemoved: true } => new RunEvent(step, RunEventKind.Ended, "released"),
                     { Problem: null, Fresh: { } fresh } => new RunEvent(
                         step,
                         RunEventKind.Ended,
@@ -165,23 +174,5 @@ internal sealed class VolumeSource(VolumeOptions options, SourceContext context)
         }
 
         return results;
-
-        async Task<VolumeCopy> PrepareAsync()
-        {
-            var node = new NodeRestic(
-                await survey.ConnectAsync(volumes.Key, cancellationToken),
-                options.Directory,
-                restic,
-                context.Random
-            );
-            await node.InstallAsync(cancellationToken);
-            return new VolumeCopy(
-                node,
-                GatewayRights.Append(writer),
-                survey.Cluster,
-                options.CopyTimeout,
-                context.Clock
-            );
-        }
     }
 }

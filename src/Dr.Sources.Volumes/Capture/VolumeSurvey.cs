@@ -49,9 +49,7 @@ internal sealed class VolumeSurvey
         CancellationToken cancellationToken
     )
     {
-        var connection =
-            options.Connection ?? context.Configured.Select(source => source.Api).First(api => api is not null)!;
-        using var api = await ApiClient.ConnectAsync(connection, context.Clock, cancellationToken);
+        using var api = await options.ConnectAsync(context, cancellationToken);
         await api.RequireEtcdAsync(cancellationToken);
         var survey = new VolumeSurvey(
             options,
@@ -104,18 +102,18 @@ internal sealed class VolumeSurvey
     /// <summary>If pods on several nodes use a volume, takes a node that answers, and checks that the others have the same directory.</summary>
     private async Task<WantedVolume> ChooseNodeAsync(WantedVolume wanted, CancellationToken cancellationToken)
     {
-        var (nodes, path) = (Cluster.NodesUsing(wanted.Volume), wanted.Volume.Path!);
+        var (nodes, path) = (Cluster.NodesUsing(wanted.Volume), wanted.Volume.Path);
         var found = new List<(string Node, string Id)>();
-        foreach (var node in nodes.Where(_ => nodes.Count > 1).OrderBy(node => node != wanted.Node))
+        foreach (var node in nodes.Where(_ => nodes.Count > 1 && path is not null).OrderBy(node => node != wanted.Node))
         {
             try
             {
                 var directories = await NodeDirectories.ReadAsync(
                     await ConnectAsync(node, cancellationToken),
-                    [path],
+                    [path!],
                     cancellationToken
                 );
-                found.Add((node, directories.Directories[path].Id));
+                found.Add((node, directories.Directories[path!].Id));
             }
             catch (DrException exception) when (exception is HostException or SourceUnavailableException)
             {
@@ -144,7 +142,9 @@ internal sealed class VolumeSurvey
                 {
                     Volume = volume.Volume,
                     Uid = volume.Uid,
-                    Path = volume.Path!,
+                    Path = volume.Path ?? "",
+                    MountedType = volume.MountedType,
+                    StorageClass = volume.StorageClass,
                     Node = Cluster.NodeOf(volume, null) ?? snapshot.Node,
                     IsPinned = Cluster.IsPinned(volume),
                     Mounts =
@@ -168,17 +168,24 @@ internal sealed class VolumeSurvey
     {
         bool IsIn(IReadOnlyList<VolumeSelector> selectors) => selectors.Any(selector => selector.Matches(volume));
 
+        var isMounted = _options.CopiesAllTypes && volume.MountedType is not null && !IsIn(_options.Acknowledged);
         if ((_options.Include.Count > 0 && !IsIn(_options.Include)) || IsIn(_options.Exclude))
         {
             LeftOut.Add(new($"volumes/{volume.Name}", "dr.yaml excludes it"));
         }
-        else if (volume.Path is not null)
+        else if (isMounted && Cluster.Pods.Any(pod => pod.EphemeralClaims.Contains(volume.Name)))
+        {
+            LeftOut.Add(new($"volumes/{volume.Name}", "it is ephemeral, and ends with its pod"));
+        }
+        else if (volume.Path is not null || isMounted)
         {
             var earlier = EarlierOf(volume);
             Wanted.Add(
                 new WantedVolume(
                     volume,
-                    Cluster.NodeOf(volume, earlier?.Node),
+                    isMounted
+                        ? MountedCopy.InOrder(Cluster.PodsOf(volume), earlier).FirstOrDefault()?.Node
+                        : Cluster.NodeOf(volume, earlier?.Node),
                     earlier,
                     _options.Hooks.FirstOrDefault(hook => hook.Selector.Matches(volume))
                 )
@@ -202,8 +209,10 @@ internal sealed class VolumeSurvey
                     Severity.Warning,
                     "volumes.not-protected",
                     volume.Name,
-                    $"the data of the PersistentVolume {volume.Volume} is not protected: its type is {volume.Type}, and Dr copies only hostPath and local directories",
-                    "back it up with another tool, then list it under volumes.acknowledgeUnprotected in dr.yaml"
+                    $"the data of the PersistentVolume {volume.Volume} is not protected: its type is {volume.Type}",
+                    volume.MountedType is null
+                        ? "Dr copies only file systems: back it up with another tool, then list it under volumes.acknowledgeUnprotected in dr.yaml"
+                        : "set volumes.types to all in dr.yaml; or back it up with another tool, and list it under volumes.acknowledgeUnprotected"
                 )
             );
         }

@@ -42,7 +42,9 @@ internal sealed class VolumesCapture(
             .Where(result => result.IsUnused || result.IsRemoved)
             .Select(result => new LeftOut(
                 $"volumes/{result.Wanted.Volume.Name}",
-                result.IsUnused ? "no claim has used it yet" : "it is released, and its directory or node is gone"
+                result.IsUnused ? "no claim has used it yet"
+                    : result.Wanted.Volume.MountedType is not null ? "it is released, so no pod can mount it"
+                    : "it is released, and its directory or node is gone"
             ));
         return Task.FromResult(
             new SourceReport(

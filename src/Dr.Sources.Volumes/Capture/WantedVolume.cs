@@ -22,7 +22,10 @@ internal sealed record WantedVolume(ClusterVolume Volume, string? Node, VolumeSn
         IsAccepted || Earlier is null ? null
         : isHalfRestored
             ? "is half restored: resume the run that its directory .dr-restore-RUN names, or remove that directory"
-        : Earlier.Files > 0 && fresh.Node != Earlier.Node && fresh.DirectoryId != Earlier.DirectoryId
+        : Earlier.Files > 0
+        && (fresh.MountedType ?? Earlier.MountedType) is null
+        && fresh.Node != Earlier.Node
+        && fresh.DirectoryId != Earlier.DirectoryId
             ? $"moved from {Earlier.Node} to another directory on {fresh.Node}"
         : fresh.Node == Earlier.Node && Earlier.Mounts?.Except(fresh.Mounts ?? []).FirstOrDefault() is { } mount
             ? $"has lost a disk: {mount} on {fresh.Node} is no longer a mount point"

@@ -17,6 +17,17 @@ public sealed record ClusterPod(
     /// <summary>The paths that it mounts from its node without a claim.</summary>
     public IReadOnlyList<string> HostPaths { get; init; } = [];
 
+    public string Uid { get; init; } = "";
+
+    /// <summary>The kubelet has mounted its volumes, and started its containers.</summary>
+    public bool IsRunning { get; init; }
+
+    /// <summary>It is being deleted.</summary>
+    public bool IsEnding { get; init; }
+
+    /// <summary>Its generic ephemeral volumes, each as <c>NAMESPACE/CLAIM</c>.</summary>
+    public IReadOnlyList<string> EphemeralClaims { get; init; } = [];
+
     /// <summary>Null for any other pod.</summary>
     public static ClusterPod? Of(JsonObject pod)
     {
@@ -48,6 +59,15 @@ public sealed record ClusterPod(
             )
             {
                 HostPaths = paths,
+                Uid = pod.TextAt("metadata", "uid") ?? "",
+                IsRunning = pod.TextAt("status", "phase") == "Running",
+                IsEnding = pod.At("metadata", "deletionTimestamp") is not null,
+                EphemeralClaims =
+                [
+                    .. pod.ListAt("spec", "volumes")
+                        .Where(volume => volume.At("ephemeral") is not null)
+                        .Select(volume => $"{name}-{volume.TextAt("name")}"),
+                ],
             };
     }
 }

@@ -21,10 +21,13 @@ public sealed record ClusterStorage(
     );
     public static readonly ResourceType NodeType = new("", "v1", "Node", "nodes", false);
 
-    private static readonly ResourceType s_pods = new("", "v1", "Pod", "pods", true);
+    public static readonly ResourceType PodType = new("", "v1", "Pod", "pods", true);
 
     /// <summary>What an account must be allowed to list.</summary>
-    public static IReadOnlyList<ResourceType> Types => [VolumeType, ClaimType, NodeType, s_pods];
+    public static IReadOnlyList<ResourceType> Types => [VolumeType, ClaimType, NodeType, PodType];
+
+    /// <summary>All claims, also those without a volume, each as <c>NAMESPACE/CLAIM</c>.</summary>
+    public IReadOnlyList<string> Claims { get; init; } = [];
 
     /// <param name="needsNodes">Whether nodes and pods are read even if the cluster has no volume.</param>
     /// <exception cref="ClusterException">The API server cannot be reached, or refuses.</exception>
@@ -48,13 +51,47 @@ public sealed record ClusterStorage(
             [.. volumes.Select(volume => Bind(volume, claims[volume.TextAt("metadata", "name")]))],
             nodes.ToDictionary(node => node.TextAt("metadata", "name")!),
             await ReadPodsAsync(api, cancellationToken)
-        );
+        )
+        {
+            Claims =
+            [
+                .. claims
+                    .SelectMany(same => same)
+                    .Select(claim => $"{claim.TextAt("metadata", "namespace")}/{claim.TextAt("metadata", "name")}"),
+            ],
+        };
     }
 
     public static async Task<IReadOnlyList<ClusterPod>> ReadPodsAsync(
         ApiClient api,
         CancellationToken cancellationToken
-    ) => [.. (await new ObjectList(api, s_pods).SelectAsync(ClusterPod.Of, cancellationToken)).OfType<ClusterPod>()];
+    ) => [.. (await new ObjectList(api, PodType).SelectAsync(ClusterPod.Of, cancellationToken)).OfType<ClusterPod>()];
+
+    /// <summary>The pods that use a claim now.</summary>
+    /// <param name="only">The one pod to ask for, as <c>NAMESPACE/NAME</c>; null for all.</param>
+    public static async Task<List<ClusterPod>> ReadUsersAsync(
+        ApiClient api,
+        string claim,
+        string? only,
+        CancellationToken cancellationToken
+    )
+    {
+        // why a list for one pod: the account of a backup may only list
+        var path = ApiPath.With(
+            ApiPath.Of(PodType, claim.Split('/')[0]),
+            ("fieldSelector", only is null ? null : $"metadata.name={only.Split('/')[1]}")
+        );
+        var list = await api.GetJsonAsync($"list the pods of {claim}", path, cancellationToken);
+        return
+        [
+            .. list.ListAt("items")
+                .Select(pod => ClusterPod.Of(pod!.AsObject()))
+                .OfType<ClusterPod>()
+                .Where(pod => pod.Claims.Contains(claim)),
+        ];
+    }
+
+    public static bool IsReady(JsonObject? node) => node.Condition("Ready").TextAt("status") == "True";
 
     public IEnumerable<ClusterPod> PodsOf(ClusterVolume volume) => Pods.Where(pod => pod.Claims.Contains(volume.Name));
 

@@ -47,6 +47,11 @@ public sealed record ClusterVolume(JsonObject Content)
             ? $"hostPath {kind}"
         : Content.ObjectAt("spec")!.Select(member => member.Key).Except(s_settings).FirstOrDefault("unknown");
 
+    /// <summary>Its type, if its files can be reached only while a pod has mounted it; otherwise null.</summary>
+    public string? MountedType => Type.Split(' ')[0] is "hostPath" or "local" or "block" ? null : Type;
+
+    public string? StorageClass => Content.TextAt("spec", "storageClassName") is { Length: > 0 } name ? name : null;
+
     public bool HasAffinity => Terms.Count > 0;
 
     private IList<JsonNode?> Terms => Content.ListAt("spec", "nodeAffinity", "required", "nodeSelectorTerms");

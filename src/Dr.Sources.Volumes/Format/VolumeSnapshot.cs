@@ -19,10 +19,10 @@ public sealed record VolumeSnapshot
     /// <summary>Whether its node affinity allows no other node.</summary>
     public required bool IsPinned { get; init; }
 
-    /// <summary>As the PersistentVolume names it.</summary>
+    /// <summary>As the PersistentVolume names it; empty if it has a <see cref="MountedType"/>.</summary>
     public required string Path { get; init; }
 
-    /// <summary>The directory in the snapshot: the path with its symbolic links resolved.</summary>
+    /// <summary>The directory in the snapshot: the path with its symbolic links resolved, or the name of the mount point.</summary>
     public required string SnapshotPath { get; init; }
 
     /// <summary>restic's id, which is the SHA-256 of the snapshot file.</summary>
@@ -48,6 +48,12 @@ public sealed record VolumeSnapshot
 
     /// <summary>Some files could not be read.</summary>
     public bool IsIncomplete { get; init; }
+
+    /// <summary>The type of a volume that was read where the kubelet had mounted it; null for a directory of a node.</summary>
+    public string? MountedType { get; init; }
+
+    /// <summary>Null if it has none, or if it was not recorded.</summary>
+    public string? StorageClass { get; init; }
 
     public bool IsUnbound() => Name.Split('/')[0] == Unbound;
 }

@@ -18,7 +18,7 @@ internal static class ClaimTargets
         ClusterStorage cluster
     )
     {
-        var (targets, skipped) = (new List<VolumeTarget>(), new List<Finding>());
+        var (targets, fills, skipped) = (new List<VolumeTarget>(), new List<VolumeFill>(), new List<Finding>());
         foreach (var (claim, snapshot) in claims)
         {
             try
@@ -38,7 +38,27 @@ internal static class ClaimTargets
                 }
 
                 VolumesPlanner.RefuseUsed(claim.Name, isUsed ? cluster.Pods : []);
-                targets.Add(TargetOf(claim, snapshot, volume, cluster));
+                if (volume is { MountedType: null })
+                {
+                    targets.Add(TargetOf(claim, snapshot, volume, cluster));
+                }
+                else if (claim.Binding == ClaimBinding.Provision)
+                {
+                    fills.Add(new(snapshot, claim.Name, FillMode.NewClaim) { Request = claim.Request });
+                }
+                else if (claim.Binding == ClaimBinding.Exists)
+                {
+                    fills.Add(
+                        new(snapshot, claim.Name, FillMode.ExistingClaim)
+                        {
+                            Replaces = volume is not null && !inventory.KeepsFiles,
+                        }
+                    );
+                }
+                else
+                {
+                    skipped.Add(Kept(snapshot.Name, "its storage has outlived the claim"));
+                }
             }
             catch (DrException exception)
             {
@@ -46,7 +66,14 @@ internal static class ClaimTargets
             }
         }
 
-        return VolumesPlanner.Checked(new(false, targets, []) { Skipped = skipped, KeepsFiles = inventory.KeepsFiles });
+        return VolumesPlanner.Checked(
+            new(false, targets, [])
+            {
+                Fills = fills,
+                Skipped = skipped,
+                KeepsFiles = inventory.KeepsFiles,
+            }
+        );
     }
 
     public static Finding Kept(string name, string why) =>
@@ -61,16 +88,16 @@ internal static class ClaimTargets
     private static VolumeTarget TargetOf(
         PlannedClaim claim,
         VolumeSnapshot snapshot,
-        ClusterVolume? volume,
+        ClusterVolume volume,
         ClusterStorage cluster
     )
     {
-        if (volume?.Path is null)
+        if (volume.Path is null)
         {
             throw new DrException(
                 ErrorCode.Failed,
-                $"cannot restore the files of {claim.Name}: {(volume is null ? "it has no volume yet" : $"the type of its volume is {volume.Type}")}",
-                "once it is bound to a hostPath or local volume, stop its pods and restore the claim again with --overwrite"
+                $"cannot restore the files of {claim.Name}: the type of its volume is {volume.Type}",
+                "once it is bound to a volume with a file system, stop its pods and restore the claim again with --overwrite"
             );
         }
 

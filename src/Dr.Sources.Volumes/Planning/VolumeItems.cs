@@ -25,7 +25,7 @@ internal static class VolumeItems
             );
         return
         [
-            .. volumes.Targets.Select(target => ItemOf(target.Snapshot)),
+            .. volumes.Destinations().Select(target => ItemOf(target.Snapshot)),
             .. volumes.Homeless.Select(snapshot =>
                 NotRestored(snapshot.Name, $"no host of the inventory replaces its node {snapshot.Node}")
             ),
@@ -39,7 +39,8 @@ internal static class VolumeItems
                 ? [new RestoreItem(Part, Part).Require(report.Volumes is not null, "the repository is damaged")]
                 : []
             : volumes
-                .Targets.Select(target =>
+                .Destinations()
+                .Select(target =>
                     report.Volumes?.RestoredVolumes.Contains(target.Volume) == true
                         ? new RestoreItem(Part, target.Snapshot.Name)
                     : report.OutcomeFindings.LastOrDefault(finding => finding.Subject == target.Snapshot.Name)
@@ -49,10 +50,19 @@ internal static class VolumeItems
                 )
                 .Concat(volumes.Skipped.Select(finding => Missed(plan, finding)));
 
+    private static IEnumerable<(VolumeSnapshot Snapshot, string Volume)> Destinations(
+        this VolumesRestorePlan volumes
+    ) =>
+        [
+            .. volumes.Targets.Select(target => (target.Snapshot, target.Volume)),
+            .. volumes.Fills.Select(fill => (fill.Snapshot, fill.Snapshot.Volume)),
+        ];
+
     // The user asked for missing files only, and Dr cannot verify those that a volume has kept.
     private static RestoreItem Missed(RestorePlan plan, Finding finding) =>
         new RestoreItem(Part, finding.Subject).AtBest(
-            finding.Code == ClaimTargets.KeptCode && plan.RequiredVolumes.KeepsFiles
+            finding.Code == FillPlanner.ReattachedCode
+            || (finding.Code == ClaimTargets.KeptCode && plan.RequiredVolumes.KeepsFiles)
                 ? ItemState.NotChecked
                 : ItemState.NotRestored,
             finding.Message

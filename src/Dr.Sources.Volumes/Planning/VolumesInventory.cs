@@ -30,18 +30,48 @@ public sealed record VolumesInventory
     /// <summary>Volumes that are not restored, each as <c>NAMESPACE/CLAIM</c>.</summary>
     public IReadOnlyList<string> Exclude { get; init; } = [];
 
+    /// <summary>In a rebuild: the storage classes whose volumes are lost. Their claims get new volumes, with the files of the point.</summary>
+    public IReadOnlyList<string> Refill { get; init; } = [];
+
+    /// <summary>In a rebuild: the storage classes whose volumes have survived, and are left as they are.</summary>
+    public IReadOnlyList<string> Reattach { get; init; } = [];
+
+    /// <summary>By storage class in <see cref="Refill"/>: the one that provides the new volumes.</summary>
+    public IReadOnlyDictionary<string, string> StorageClasses { get; init; } = new Dictionary<string, string>();
+
+    /// <summary>Of the pod that mounts a volume; null for the nodes' pause image.</summary>
+    public string? HelperImage { get; init; }
+
+    /// <summary>How long that pod may take to start, which includes waiting for the driver; null for the default.</summary>
+    public TimeSpan? MountTimeout { get; init; }
+
     /// <summary>Set by a proof: the repository is checked, and a sample is restored into the run's folder.</summary>
     public bool? IsSample { get; init; }
 
     internal static VolumesInventory Bind(YamlSection section, IReadOnlyList<HostEntry> hosts)
     {
-        var nodes = section.SectionOrEmpty("nodes");
+        var (nodes, classes) = (section.SectionOrEmpty("nodes"), section.SectionOrEmpty("storageClasses"));
         var inventory = new VolumesInventory
         {
             Nodes = nodes.Keys.ToDictionary(node => node, nodes.RequiredText),
             Kubeconfig = section.OptionalPath("kubeconfig"),
             Exclude = section.Values("exclude", YamlValues.Text),
+            Refill = section.Values("refill", YamlValues.Text),
+            Reattach = section.Values("reattach", YamlValues.Text),
+            StorageClasses = classes.Keys.ToDictionary(name => name, classes.RequiredText),
+            HelperImage = section.OptionalText("helperImage"),
+            MountTimeout = section.Optional<TimeSpan?>("mountTimeout", text => YamlValues.Duration(text), null),
         };
+        foreach (var name in inventory.Refill.Intersect(inventory.Reattach))
+        {
+            section.Problem("reattach", $"names {name}, which 'refill' names too");
+        }
+
+        foreach (var name in inventory.StorageClasses.Keys.Except(inventory.Refill))
+        {
+            classes.Problem(name, "is not listed under 'refill'");
+        }
+
         foreach (var (node, host) in inventory.Nodes.Where(pair => hosts.All(host => host.Name != pair.Value)))
         {
             nodes.Problem(node, $"names {host}, which is not a host of this inventory");

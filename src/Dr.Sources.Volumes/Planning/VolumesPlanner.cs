@@ -31,9 +31,10 @@ internal static class VolumesPlanner
     /// <summary>The restored etcd has the PersistentVolumes as they were captured.</summary>
     public static VolumesRestorePlan ForRebuild(Inventory inventory, IReadOnlyList<VolumeSnapshot> snapshots)
     {
-        var current = WithoutSuperseded(snapshots);
+        var byKind = snapshots.ToLookup(snapshot => FillPlanner.AppliesTo(inventory.RequiredVolumes, snapshot));
+        var current = WithoutSuperseded([.. byKind[false]]);
         var byHost = current.ToLookup(snapshot => HostOf(inventory, snapshot.Node) is not null);
-        return Checked(
+        var directories = Checked(
             new(
                 true,
                 [
@@ -49,9 +50,10 @@ internal static class VolumesPlanner
                 [.. byHost[false]]
             )
             {
-                Superseded = snapshots.Count - current.Count,
+                Superseded = byKind[false].Count() - current.Count,
             }
         );
+        return FillPlanner.AddToRebuild(directories, inventory.RequiredVolumes, [.. byKind[true]]);
     }
 
     /// <summary>The data goes to the volume that the claim is bound to now.</summary>
@@ -63,9 +65,17 @@ internal static class VolumesPlanner
     )
     {
         var (targets, failures) = (new List<VolumeTarget>(), new List<(VolumeSnapshot Snapshot, DrException Error)>());
+        var fills = new List<VolumeFill>();
         foreach (var snapshot in WithoutSuperseded(snapshots))
         {
             RefuseUsed(snapshot.Name, cluster.Pods);
+            var bound = cluster.Volumes.FirstOrDefault(volume => volume.Name == snapshot.Name);
+            if (cluster.Claims.Contains(snapshot.Name) && bound is null or { MountedType: not null })
+            {
+                fills.Add(new(snapshot, snapshot.Name, FillMode.ExistingClaim) { Replaces = bound is not null });
+                continue;
+            }
+
             try
             {
                 targets.Add(TargetIn(cluster, inventory, snapshot));
@@ -75,11 +85,12 @@ internal static class VolumesPlanner
                 failures.Add((snapshot, exception));
             }
         }
-        return targets.Count == 0
+        return targets.Count + fills.Count == 0
             ? throw failures[0].Error
             : Checked(
                 new(false, targets, [])
                 {
+                    Fills = fills,
                     Skipped = [.. failures.Select(failure => Skip(failure.Snapshot, failure.Error))],
                 }
             );
@@ -119,6 +130,16 @@ internal static class VolumesPlanner
                             : $"data in that directory is kept as {target.Path}.before-{plan.Run}"
                     )
             ))
+            .Concat(volumes.Fills.Select(fill => FillPlanner.DecisionOf(plan, fill)))
+            .Concat(
+                volumes
+                    .Skipped.Where(finding => finding.Code == FillPlanner.ReattachedCode)
+                    .Select(finding => new Decision(
+                        $"volume {finding.Subject}",
+                        "reattached, NOT restored",
+                        "volumes.reattach in the inventory names its storage class"
+                    ))
+            )
             .Concat(
                 volumes.Homeless.Select(snapshot => new Decision(
                     $"volume {snapshot.Name}",
@@ -142,7 +163,9 @@ internal static class VolumesPlanner
     private static List<VolumeSnapshot> WithoutSuperseded(IReadOnlyList<VolumeSnapshot> snapshots) =>
         [
             .. snapshots
-                .GroupBy(snapshot => (snapshot.Node, snapshot.Path.TrimEnd('/')))
+                .GroupBy(snapshot =>
+                    (snapshot.Node, snapshot.MountedType is null ? snapshot.Path.TrimEnd('/') : snapshot.Volume)
+                )
                 .SelectMany(same => same.Where(snapshot => !snapshot.IsUnbound()).DefaultIfEmpty(same.First())),
         ];
 
@@ -156,8 +179,8 @@ internal static class VolumesPlanner
         {
             throw new DrException(
                 ErrorCode.Failed,
-                $"cannot restore the volume {snapshot.Name}: {(volume is null ? "the cluster has no such bound claim" : $"its type is now {volume.Type}")}",
-                "create the claim on a hostPath or local volume; if it stays Pending, start its pod once, then scale the workload to 0 replicas"
+                $"cannot restore the volume {snapshot.Name}: {(volume is null ? "the cluster has no such claim" : $"its type is now {volume.Type}")}",
+                $"create the claim with a file system, or restore it with its files: `dr-restore restore pvc/{snapshot.Name}`"
             );
         }
 

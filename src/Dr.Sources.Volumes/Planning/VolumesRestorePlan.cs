@@ -13,6 +13,9 @@ public sealed record VolumesRestorePlan(
     IReadOnlyList<VolumeSnapshot> Homeless
 )
 {
+    /// <summary>The volumes that are restored through a pod that mounts them.</summary>
+    public IReadOnlyList<VolumeFill> Fills { get; init; } = [];
+
     /// <summary>Volumes that were asked for and cannot be restored. The subject of each finding is the volume.</summary>
     public IReadOnlyList<Finding> Skipped { get; init; } = [];
 

@@ -8,6 +8,8 @@ internal static class VolumesSteps
     public const string Stage = "volumes/stage";
     public const string Place = "volumes/place";
     public const string Pin = "volumes/pin";
+    public const string Block = "volumes/block";
+    public const string Fill = "volumes/fill";
     public const string Finish = "volumes/finish";
     public const string Prove = "volumes/prove";
 
@@ -59,13 +61,43 @@ internal static class VolumesSteps
             after.Add(Pin);
         }
 
+        foreach (var step in volumes.Fills.Count > 0 ? Filling(volumes.IsRebuild) : [])
+        {
+            after.Add(step.Id);
+            yield return step;
+        }
+
         yield return new RestoreStep(
             Finish,
-            "point the node affinity of moved volumes at their new nodes",
+            volumes.Targets.Count == 0 && volumes.Fills.Count > 0
+                ? "check that the claims have the filled volumes"
+                : "point the node affinity of moved volumes at their new nodes",
             after,
             MoveBack
         )
             .AfterBarriers(PlanBarrier.StateRestored, PlanBarrier.ApiReady, PlanBarrier.NodesReplaced)
+            .AfterBarriers(
+                volumes.Fills.Any(fill => fill.Mode == FillMode.NewClaim) ? [PlanBarrier.ObjectsWritten] : []
+            )
             .BeforeBarriers(PlanBarrier.WorkloadsCanStart, PlanBarrier.Finished);
+    }
+
+    private static IEnumerable<RestoreStep> Filling(bool isRebuild)
+    {
+        var fill = new RestoreStep(
+            Fill,
+            "restore and verify files through helper pods",
+            isRebuild ? [Block] : [],
+            "delete the pods and claims dr-fill-* that are left"
+        );
+        return isRebuild
+            ?
+            [
+                new RestoreStep(Block, "keep pods from starting on lost storage", [], MoveBack)
+                    .AfterBarriers(PlanBarrier.StateRestored, PlanBarrier.ApiReady)
+                    .BeforeBarriers(PlanBarrier.LostVolumesBlocked, PlanBarrier.ReadyToReschedule),
+                fill.AfterBarriers(PlanBarrier.NodesReplaced),
+            ]
+            : [fill.AfterBarriers(PlanBarrier.Claimed, PlanBarrier.Staged).BeforeBarriers(PlanBarrier.StateRestored)];
     }
 }

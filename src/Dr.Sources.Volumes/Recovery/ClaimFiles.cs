@@ -1,6 +1,7 @@
 using Dr.Errors;
 using Dr.Findings;
 using Dr.Infrastructure.Hosts;
+using Dr.Infrastructure.KubernetesApi;
 using Dr.Modules.Restores;
 using Dr.Recovery;
 using Dr.Sources.Volumes.Cluster;
@@ -38,6 +39,17 @@ internal sealed class ClaimFiles(VolumeTools tools, TargetApi api)
 
         var cluster = await api.ReadClusterAsync(cancellationToken);
         var volumes = ClaimTargets.Plan(inventory, found, cluster);
+        if (volumes.Fills.Where(fill => fill.Mode == FillMode.NewClaim).ToList() is [_, ..] fills)
+        {
+            using var client = await api.ConnectAsync(cancellationToken);
+            var classes = await client.ListAsync(
+                new ResourceType("storage.k8s.io", "v1", "StorageClass", "storageclasses", false),
+                item => item,
+                cancellationToken
+            );
+            fills.ForEach(fill => FillPlanner.RequireProvisioner(fill, classes, cluster));
+        }
+
         var hosts = plan.Inventory.Hosts.ToList();
         foreach (
             var node in volumes.Targets.Select(target => target.Node).Except(hosts.Select(host => host.Name)).ToList()
@@ -93,12 +105,12 @@ internal sealed class ClaimFiles(VolumeTools tools, TargetApi api)
         }
     }
 
-    private static Finding Unpinned(VolumeSnapshot snapshot) =>
+    public static Finding Unpinned(VolumeSnapshot snapshot) =>
         new(
             Severity.Warning,
             "volumes.not-pinned",
             snapshot.Name,
-            $"has no node affinity, so a pod finds the restored files only on {snapshot.Node}",
+            $"has no node affinity, so a pod finds the restored files only on one node, probably {snapshot.Node}",
             "check on which node its pod runs, unless all nodes share that directory"
         );
 }

@@ -9,7 +9,7 @@ namespace Dr.Sources.Volumes.Recovery;
 
 /// <summary>Points moved volumes at their new nodes, and reports what was restored.</summary>
 /// <param name="name"><see cref="VolumesSteps.Pin"/> takes only the volumes without an affinity, and <see cref="VolumesSteps.Finish"/> all.</param>
-internal sealed class MoveAction(string name, TargetApi api, TimeProvider clock) : IStepAction
+internal sealed class MoveAction(string name, TargetApi api) : IStepAction
 {
     public string Name => name;
 
@@ -35,7 +35,7 @@ internal sealed class MoveAction(string name, TargetApi api, TimeProvider clock)
         {
             var obstacle = client is null
                 ? "this run cannot reach the API server"
-                : await new AffinityChange(client, context.Folder, clock).RunAsync(
+                : await new AffinityChange(client, context.Folder).RunAsync(
                     target,
                     volumes.IsRebuild && target.Snapshot.IsPinned,
                     cancellationToken
@@ -48,21 +48,34 @@ internal sealed class MoveAction(string name, TargetApi api, TimeProvider clock)
         }
 
         var text = $"{HumanText.Count(moving.Count - findings.Count, "volume")} moved";
+        if (name == VolumesSteps.Pin)
+        {
+            return StepOutcome.Of(text);
+        }
+
+        var filled = await FillCheck.RunAsync(api, context, findings, cancellationToken);
+        List<VolumeSnapshot> snapshots =
+        [
+            .. restored.Select(target => target.Snapshot),
+            .. filled.Select(pair => pair.Snapshot),
+        ];
         var observation = new VolumesObservation(
-            [.. restored.Select(target => target.Volume)],
-            restored.Sum(target => target.Snapshot.Files),
-            restored.Sum(target => target.Snapshot.Bytes)
+            [.. restored.Select(target => target.Volume), .. filled.Select(pair => pair.Snapshot.Volume)],
+            snapshots.Sum(snapshot => snapshot.Files),
+            snapshots.Sum(snapshot => snapshot.Bytes)
         )
         {
-            OldData = [.. placed.SelectMany(result => result.OldData)],
+            OldData =
+            [
+                .. placed.SelectMany(result => result.OldData),
+                .. filled.SelectMany(pair => pair.Filled.OldData),
+            ],
         };
-        return name == VolumesSteps.Pin
-            ? StepOutcome.Of(text)
-            : StepOutcome.With(
-                text,
-                observation,
-                [.. findings, .. volumes.Homeless.Select(Homeless), .. volumes.Skipped, .. volumes.Warnings]
-            );
+        return StepOutcome.With(
+            volumes.Fills.Count == 0 ? text : $"{text}, {filled.Count} filled and bound",
+            observation,
+            [.. findings, .. volumes.Homeless.Select(Homeless), .. volumes.Skipped, .. volumes.Warnings]
+        );
     }
 
     private static Finding NotMoved(VolumeTarget target, string why) =>

@@ -35,14 +35,12 @@ internal sealed class PlaceAction(HostSet hosts, TargetCheck check) : IStepActio
                 continue;
             }
 
-            var output = await hosts[host]
-                .RequireAsync(
-                    $"put the files of {target.Snapshot.Name} into {target.Path}",
-                    VolumeScripts.Placing(plan, target),
-                    cancellationToken
-                );
+            var replaced = await new NodeVolume(plan.Run, target, plan.Inventory.Host(host).Directory).PlaceAsync(
+                hosts[host],
+                cancellationToken
+            );
             placed.Add(target.Volume);
-            old.AddRange(output.Split('\n', StringSplitOptions.RemoveEmptyEntries).Select(path => $"{host}:{path}"));
+            old.AddRange(replaced.Select(path => $"{host}:{path}"));
             findings.AddRange(
                 target.Snapshot is { IsStale: false, IsIncomplete: false } ? [] : [Partial(target.Snapshot)]
             );
@@ -64,7 +62,7 @@ internal sealed class PlaceAction(HostSet hosts, TargetCheck check) : IStepActio
             $"to replace it, stop its pod and restore it with `--only volumes --select PersistentVolume/{target.Volume}`"
         );
 
-    private static Finding Partial(VolumeSnapshot snapshot) =>
+    public static Finding Partial(VolumeSnapshot snapshot) =>
         new(
             Severity.Warning,
             "volumes.partial",

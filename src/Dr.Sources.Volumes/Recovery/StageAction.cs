@@ -14,13 +14,6 @@ namespace Dr.Sources.Volumes.Recovery;
 internal sealed class StageAction(VolumeTools tools, HostSet hosts, RestoreSource.FromPoint source, TargetCheck check)
     : IStepAction
 {
-    private const int MaxAttempts = 3;
-
-    private static readonly TimeSpan s_timeout = TimeSpan.FromDays(7);
-
-    // To remove what was restored so far.
-    private static readonly TimeSpan s_grace = TimeSpan.FromMinutes(1);
-
     public string Name => VolumesSteps.Stage;
 
     public bool RerunOnResume => true;
@@ -47,7 +40,11 @@ internal sealed class StageAction(VolumeTools tools, HostSet hosts, RestoreSourc
             {
                 await installing;
                 context.Report($"{target.Snapshot.Name}, {HumanText.Size(target.Snapshot.Bytes)}");
-                states[target.Volume] = await StageWithRetriesAsync(node, plan, target, cancellationToken);
+                states[target.Volume] = await new NodeVolume(plan.Run, target, entry.Directory).StageAsync(
+                    node,
+                    plan.RequiredVolumes.KeepsExisting(target),
+                    cancellationToken
+                );
             }
             // The rest of the cluster is restored if the pod cannot start without its data: its volume is not moved, or its node is down.
             catch (HostException exception)
@@ -78,57 +75,6 @@ internal sealed class StageAction(VolumeTools tools, HostSet hosts, RestoreSourc
             staged,
             findings
         );
-    }
-
-    // A restore may have no write access to the store, so it cannot keep a prune from repacking the data.
-    private async Task<string> StageWithRetriesAsync(
-        NodeRestic node,
-        RestorePlan plan,
-        VolumeTarget target,
-        CancellationToken cancellationToken
-    )
-    {
-        var files = new ResticFiles(source.Reader.Store, source.Reader.Layout);
-        for (var attempt = 1; ; attempt++)
-        {
-            var indexes = await files.ListAsync(ResticFile.Index, cancellationToken);
-            try
-            {
-                return await StageAsync(node, plan, target, cancellationToken);
-            }
-            catch (HostException) when (attempt < MaxAttempts)
-            {
-                if (!await files.WasPrunedAsync(indexes.Keys, cancellationToken))
-                {
-                    throw;
-                }
-            }
-        }
-    }
-
-    private static async Task<string> StageAsync(
-        NodeRestic node,
-        RestorePlan plan,
-        VolumeTarget target,
-        CancellationToken cancellationToken
-    )
-    {
-        // The parent is restored, because a snapshot's root has no owner or mode. The snapshot holds nothing else there.
-        var from = $"{target.Snapshot.Snapshot}:{Path.GetDirectoryName(target.Snapshot.SnapshotPath)}";
-        var result = await node.RunAsync(
-            GatewayRights.Read,
-            VolumeScripts.Stage,
-            [.. VolumeScripts.Parameters(plan, target), from, plan.RequiredVolumes.KeepsExisting(target) ? "keep" : ""],
-            s_timeout,
-            s_grace,
-            cancellationToken
-        );
-        return result.Succeeded
-            ? result.Output.Trim()
-            : throw new HostException(
-                $"cannot restore the volume {target.Snapshot.Name} on {target.Host}: {ResticOutput.Reason(result)}",
-                $"check the free space beside {target.Path}; if the repository is damaged, start a new run with another point, or with the volume under volumes.exclude in the inventory"
-            );
     }
 }
 

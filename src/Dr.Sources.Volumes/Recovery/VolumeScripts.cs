@@ -13,10 +13,11 @@ internal static class VolumeScripts
 
     // The files are staged on the volume's own file system, so that putting them in place is a rename.
     private const string Places = """
-        path=$(readlink -m -- "$1") run=$2 marker=$3 name=$4; shift 4
+        path=$(readlink -m -- "$1") run=$2 marker=$3 name=$4 kubelet=$5; shift 5
         [ "$path" != / ] || { echo 'the volume is the root directory' >&2; exit 1; }
         if mountpoint -q "$path"; then mounted=yes stage="$path/.dr-restore-$run" old="$path/.dr-before-$run"
         else mounted= stage="${path%/*}/.dr-restore-$run-${path##*/}" old="$path.before-$run"; fi
+        [ -z "$kubelet" ] || [ -n "$mounted" ] || { echo 'the volume is no longer mounted' >&2; exit 1; }
         new="$stage/files/$name"
         entries() { from=$1; shift; find "$from" -mindepth 1 -maxdepth 1 ! -name '.dr-restore-*' ! -name '.dr-before-*' "$@"; }
         used() { [ -e "$path" ] && { [ ! -d "$path" ] || [ -n "$(entries "$path" ! -name lost+found -print -quit)" ]; }; }
@@ -63,16 +64,4 @@ internal static class VolumeScripts
             rm -rf "$stage"
             [ ! -e "$old" ] || printf '%s\n' "$old"
             """;
-
-    /// <summary>The first parameters of both scripts.</summary>
-    public static IReadOnlyList<string> Parameters(RestorePlan plan, VolumeTarget target) =>
-        [
-            target.Path,
-            $"{plan.Run}",
-            $"{plan.Inventory.Host(target.Host).Directory}/restored-volumes/{plan.Run}/{target.Volume}",
-            Path.GetFileName(target.Snapshot.SnapshotPath),
-        ];
-
-    public static HostCommand Placing(RestorePlan plan, VolumeTarget target) =>
-        HostCommand.Syncing(Place, Parameters(plan, target));
 }

@@ -89,7 +89,16 @@ internal sealed class VolumesRestore(VolumeTools tools, RestoreSetup setup) : IR
             new TargetCheck(HostSet.Of(plan.Inventory, setup.Clock), ApiOf(plan.Inventory), captured),
             cancellationToken
         );
-        if (volumes.Targets.Count > 0)
+        if (volumes.Fills.Count > 0 && !ApiOf(inventory).IsKnown)
+        {
+            throw new DrException(
+                ErrorCode.Usage,
+                "cannot refill volumes: the inventory does not say how to reach the API server",
+                "set volumes.kubeconfig in the inventory to an administrator's kubeconfig"
+            );
+        }
+
+        if (volumes.Targets.Count + volumes.Fills.Count > 0)
         {
             await tools.RequireAsync(cancellationToken);
         }
@@ -114,8 +123,10 @@ internal sealed class VolumesRestore(VolumeTools tools, RestoreSetup setup) : IR
         [
             new StageAction(tools, hosts, point, check),
             new PlaceAction(hosts, check),
-            new MoveAction(VolumesSteps.Pin, api, setup.Clock),
-            new MoveAction(VolumesSteps.Finish, api, setup.Clock),
+            new BlockAction(hosts, api),
+            new FillAction(tools, point, api),
+            new MoveAction(VolumesSteps.Pin, api),
+            new MoveAction(VolumesSteps.Finish, api),
             new ProveAction(tools, point, setup.Clock),
         ];
     }

@@ -48,6 +48,10 @@ internal sealed class NodeRestic(IHost host, string folder, LocalRestic local, I
 
     public IHost Host => host;
 
+    public string Folder => folder;
+
+    public ResticFiles Files => local.Files;
+
     /// <summary>Sends this machine's restic, unless the node has the same one.</summary>
     /// <exception cref="HostException">The node cannot be reached, or cannot run it.</exception>
     public async Task InstallAsync(CancellationToken cancellationToken)

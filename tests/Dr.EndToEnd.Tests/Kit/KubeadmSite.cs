@@ -93,6 +93,22 @@ internal sealed class KubeadmSite : IAsyncDisposable
         return service;
     }
 
+    /// <summary>Starts the CSI driver of the tests, which keeps its volumes in the folder <c>storage</c>.</summary>
+    public RunningProgram StartDriver() =>
+        RunningProgram.Start(
+            new ProgramCall(
+                Path.Combine(
+                    AppContext.BaseDirectory.Replace("Dr.EndToEnd.Tests", "Dr.CsiDriver", StringComparison.Ordinal),
+                    "csi.sh"
+                ),
+                Folder,
+                [Lab.KubeadmScript, File("storage")]
+            )
+            {
+                Environment = new Dictionary<string, string> { ["DR_LAB"] = _name },
+            }
+        );
+
     /// <param name="manifest">A file beside the lab's script.</param>
     public Task ApplyAsync(string manifest) =>
         LabAsync(

@@ -3,6 +3,7 @@ using Dr.Infrastructure.Wording;
 using Dr.Modules.Restores;
 using Dr.Recovery;
 using Dr.Recovery.Running;
+using Dr.Sources.MySql.Binlog;
 using Dr.Sources.MySql.Client;
 using Dr.Sources.MySql.Format;
 using Dr.Sources.MySql.Planning;
@@ -64,7 +65,7 @@ internal sealed class TableRestore(MySqlInventory inventory, RestoreSource.FromP
         foreach (var (schema, table) in await SelectAsync(cancellationToken))
         {
             var into = inventory.NameOf(schema.Name);
-            var staging = $"dr_restore_{$"{plan.Run}"[^6..]}_{tables.Count + 1}";
+            var staging = $"{TableChanges.StagingPrefix}{$"{plan.Run}"[^6..]}_{tables.Count + 1}";
             tables.Add(
                 new TablePlan(
                     schema.Name,

@@ -1,0 +1,169 @@
+using Dr.Errors;
+using Dr.Infrastructure.Hosts;
+using Dr.Infrastructure.KubernetesApi;
+using Dr.Modules.Sources;
+using Dr.Sources.Volumes.Cluster;
+using Dr.Sources.Volumes.Format;
+
+namespace Dr.Sources.Volumes.Capture;
+
+/// <summary>Copies a volume once, through the mount of one of its pods. If that pod ends or its node is down, it takes another.</summary>
+internal sealed class MountedCopy(VolumeOptions options, SourceContext context, Func<string?, Task<VolumeCopy>> nodes)
+{
+    private const int MaxPods = 3;
+
+    private static readonly TimeSpan s_interval = TimeSpan.FromSeconds(2);
+
+    // For a controller to replace a pod.
+    private static readonly TimeSpan s_replacement = TimeSpan.FromSeconds(45);
+
+    /// <summary>The pods that may have the volume mounted, the best first.</summary>
+    public static IEnumerable<ClusterPod> InOrder(IEnumerable<ClusterPod> pods, VolumeSnapshot? earlier) =>
+        pods.Where(pod => pod is { Node: not null, IsEnding: false })
+            .OrderBy(pod => !pod.IsRunning)
+            .ThenBy(pod => pod.Node != earlier?.Node);
+
+    public static SourceUnavailableException NoPod() =>
+        new(
+            "no pod has it mounted",
+            "keep a pod running that mounts it, or list it under volumes.acknowledgeUnprotected in dr.yaml"
+        );
+
+    public static SourceUnavailableException NoMount(ClusterPod pod) =>
+        new(
+            $"it is not mounted on {pod.Node} for the pod {pod.Name}",
+            "read the events of that pod; if it runs, check volumes.addresses and volumes.kubeletDirectory in dr.yaml"
+        );
+
+    /// <param name="surveyed">Its pods when the backup began, which may be hours ago.</param>
+    /// <exception cref="DrException">The time is over, the hook cannot run, or the API server does not answer.</exception>
+    public async Task<CopyResult> RunAsync(
+        WantedVolume wanted,
+        IReadOnlyList<ClusterPod> surveyed,
+        CancellationToken cancellationToken
+    )
+    {
+        var result = new CopyResult(wanted, null, NoPod()) { IsAbsent = true };
+        if (wanted.Volume.Claim is not { } claim)
+        {
+            return result;
+        }
+
+        using var api = await options.ConnectAsync(context, cancellationToken);
+        var (tried, clock) = (new List<ClusterPod>(), context.Clock);
+        var waitUntil = clock.GetUtcNow() + (surveyed.Any(pod => pod.IsRunning) ? s_replacement : TimeSpan.Zero);
+        while (tried.Count < MaxPods)
+        {
+            var isWaiting = clock.GetUtcNow() < waitUntil;
+            var pod = InOrder(await ClusterStorage.ReadUsersAsync(api, claim, null, cancellationToken), wanted.Earlier)
+                .Where(pod => (pod.IsRunning || !isWaiting) && !tried.Exists(other => other.Uid == pod.Uid))
+                .OrderBy(pod => tried.Exists(other => other.Node == pod.Node))
+                .FirstOrDefault();
+            if (pod is null)
+            {
+                if (!isWaiting)
+                {
+                    break;
+                }
+
+                await Task.Delay(s_interval, clock, cancellationToken);
+                continue;
+            }
+
+            tried.Add(pod);
+            result = await CopyAsync(api, wanted with { Node = pod.Node }, pod, cancellationToken);
+            if (!result.IsAbsent)
+            {
+                break;
+            }
+
+            waitUntil =
+                clock.GetUtcNow()
+                + (await HasEndedAsync(api, claim, pod, cancellationToken) ? s_replacement : TimeSpan.Zero);
+        }
+
+        return result;
+    }
+
+    private static async Task<bool> HasEndedAsync(
+        ApiClient api,
+        string claim,
+        ClusterPod pod,
+        CancellationToken cancellationToken
+    )
+    {
+        try
+        {
+            return !(await ClusterStorage.ReadUsersAsync(api, claim, pod.Name, cancellationToken)).Exists(found =>
+                found.Uid == pod.Uid && !found.IsEnding
+            );
+        }
+        catch (ClusterException)
+        {
+            // A copy does not need the API server, and without it no pod is deleted.
+            return false;
+        }
+    }
+
+    private async Task<CopyResult> CopyAsync(
+        ApiClient api,
+        WantedVolume wanted,
+        ClusterPod pod,
+        CancellationToken cancellationToken
+    )
+    {
+        CopyResult Absent(DrException problem) => new(wanted, null, problem) { IsAbsent = true };
+
+        VolumeCopy node;
+        string? point;
+        try
+        {
+            node = await nodes(pod.Node);
+            point = (await KubeletMounts.ReadAsync(node.Host, options.KubeletDirectory, cancellationToken)).Find(
+                wanted.Volume.Volume,
+                pod.Uid
+            );
+        }
+        catch (DrException exception) when (exception is HostException or SourceUnavailableException)
+        {
+            return Absent(exception);
+        }
+
+        if (point is null)
+        {
+            return Absent(NoMount(pod));
+        }
+
+        using var stop = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
+        var watching = StopWithPodAsync(api, wanted.Volume.Name, pod, stop);
+        try
+        {
+            return await node.RunAsync(wanted, (pod, point), stop.Token);
+        }
+        catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
+        {
+            return Absent(
+                new SourceUnavailableException(
+                    $"its pod {pod.Name} ended during the copy",
+                    "run the backup again when its pod is running"
+                )
+            );
+        }
+        finally
+        {
+            await stop.CancelAsync();
+            await watching.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        }
+    }
+
+    // The copy blocks the unmount, and with it the deletion of the pod and the start of its successor.
+    private async Task StopWithPodAsync(ApiClient api, string claim, ClusterPod pod, CancellationTokenSource stop)
+    {
+        do
+        {
+            await Task.Delay(s_interval, context.Clock, stop.Token);
+        } while (!await HasEndedAsync(api, claim, pod, stop.Token));
+
+        await stop.CancelAsync();
+    }
+}

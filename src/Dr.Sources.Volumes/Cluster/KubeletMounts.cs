@@ -1,0 +1,44 @@
+using System.Text.RegularExpressions;
+using Dr.Infrastructure.Hosts;
+
+namespace Dr.Sources.Volumes.Cluster;
+
+/// <summary>The volumes that a node's kubelet has mounted for pods. They are read from the mount table, so an unmounted directory is never one.</summary>
+internal sealed partial class KubeletMounts
+{
+    private readonly List<Match> _mounts;
+
+    private KubeletMounts(List<Match> mounts) => _mounts = mounts;
+
+    /// <param name="directory">The kubelet's <c>--root-dir</c>; null for any.</param>
+    /// <exception cref="HostException">The node cannot be reached.</exception>
+    public static async Task<KubeletMounts> ReadAsync(
+        IHost host,
+        string? directory,
+        CancellationToken cancellationToken
+    )
+    {
+        var node = await NodeDirectories.ReadAsync(host, [directory ?? "/"], cancellationToken);
+        return new([
+            .. node
+                .Mounts.Where(mount =>
+                    NodeDirectories.IsWithin(mount.Point, node.Directories[directory ?? "/"].Resolved)
+                )
+                .Select(mount => MountPoint().Match(mount.Point))
+                .Where(match => match.Success),
+        ]);
+    }
+
+    /// <param name="volume">The name of the PersistentVolume.</param>
+    /// <param name="podUid">Null for any pod.</param>
+    /// <returns>Null if it is not mounted.</returns>
+    public string? Find(string volume, string? podUid) =>
+        _mounts
+            .Find(match =>
+                match.Groups["volume"].Value == volume && (podUid is null || match.Groups["pod"].Value == podUid)
+            )
+            ?.Value;
+
+    [GeneratedRegex("^.*/pods/(?<pod>[^/]+)/volumes/[^/]+/(?<volume>[^/]+)(/mount)?$")]
+    private static partial Regex MountPoint();
+}

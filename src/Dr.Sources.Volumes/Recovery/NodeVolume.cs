@@ -1,0 +1,88 @@
+using Dr.Infrastructure.Hosts;
+using Dr.Infrastructure.KubernetesApi;
+using Dr.Recovery;
+using Dr.Sources.Volumes.Gateway;
+using Dr.Sources.Volumes.Planning;
+using Dr.Sources.Volumes.Restic;
+
+namespace Dr.Sources.Volumes.Recovery;
+
+/// <summary>Runs the <see cref="VolumeScripts"/> for one volume on its node.</summary>
+/// <param name="directory">Dr's own, on the node.</param>
+/// <param name="isKubeletMount">The path must be a mount point.</param>
+internal sealed class NodeVolume(RunId run, VolumeTarget target, string directory, bool isKubeletMount = false)
+{
+    private const int MaxAttempts = 3;
+
+    private static readonly TimeSpan s_timeout = TimeSpan.FromDays(7);
+
+    // To remove what was restored so far.
+    private static readonly TimeSpan s_grace = TimeSpan.FromMinutes(1);
+
+    private string[] Parameters =>
+        [
+            target.Path,
+            $"{run}",
+            $"{directory}/restored-volumes/{run}/{target.Volume}",
+            Path.GetFileName(target.Snapshot.SnapshotPath),
+            isKubeletMount ? "yes" : "",
+        ];
+
+    /// <param name="keep">Whether a volume that holds data is left as it is.</param>
+    /// <returns>A constant of <see cref="VolumeScripts"/>.</returns>
+    /// <exception cref="HostException">The files cannot be restored.</exception>
+    public async Task<string> StageAsync(NodeRestic node, bool keep, CancellationToken cancellationToken)
+    {
+        // A restore may have no write access to the store, so it cannot keep a prune from repacking the data.
+        for (var attempt = 1; ; attempt++)
+        {
+            var indexes = await node.Files.ListAsync(ResticFile.Index, cancellationToken);
+            try
+            {
+                return await StageOnceAsync(node, keep, cancellationToken);
+            }
+            catch (HostException) when (attempt < MaxAttempts)
+            {
+                if (!await node.Files.WasPrunedAsync(indexes.Keys, cancellationToken))
+                {
+                    throw;
+                }
+            }
+        }
+    }
+
+    /// <returns>The directories that have the old data.</returns>
+    public async Task<string[]> PlaceAsync(IHost host, CancellationToken cancellationToken) =>
+        (
+            await host.RequireAsync(
+                $"put the files of {target.Snapshot.Name} into {target.Path}",
+                HostCommand.Syncing(VolumeScripts.Place, Parameters),
+                cancellationToken
+            )
+        ).Split('\n', StringSplitOptions.RemoveEmptyEntries);
+
+    private async Task<string> StageOnceAsync(NodeRestic node, bool keep, CancellationToken cancellationToken)
+    {
+        // The parent is restored, because a snapshot's root has no owner or mode. The snapshot holds nothing else there.
+        var from = $"{target.Snapshot.Snapshot}:{Path.GetDirectoryName(target.Snapshot.SnapshotPath)}";
+        var result = await node.RunAsync(
+            GatewayRights.Read,
+            VolumeScripts.Stage,
+            [.. Parameters, from, keep ? "keep" : ""],
+            s_timeout,
+            s_grace,
+            cancellationToken
+        );
+        return result.Succeeded
+            ? result.Output.Trim()
+            : throw new HostException(
+                $"cannot restore the volume {target.Snapshot.Name} on {target.Host}: {ResticOutput.Reason(result)}",
+                (
+                    isKubeletMount
+                        ? "check the free space in the volume, and that root may write to it (NFS: no_root_squash)"
+                        : $"check the free space beside {target.Path}"
+                )
+                    + "; if the repository is damaged, start a new run with another point, or with the volume under volumes.exclude in the inventory"
+            );
+    }
+}

@@ -1,0 +1,141 @@
+using System.Text.Json.Nodes;
+using Dr.Infrastructure.Hosts;
+using Dr.Infrastructure.KubernetesApi;
+using Dr.Json;
+using Dr.Sources.Volumes.Cluster;
+
+namespace Dr.Sources.Volumes.Recovery;
+
+/// <summary>Deletes and creates PersistentVolume objects under a claim that stays, without touching their storage.</summary>
+/// <param name="folder">Keeps each original object, from which an interrupted change continues.</param>
+internal sealed class VolumeObjects(ApiClient api, string folder)
+{
+    private static readonly ResourceType s_attachments = new(
+        "storage.k8s.io",
+        "v1",
+        "VolumeAttachment",
+        "volumeattachments",
+        false
+    );
+
+    // The volume controller looks at every claim each 15 seconds.
+    private static readonly TimeSpan s_binding = TimeSpan.FromMinutes(1);
+    private static readonly TimeSpan s_interval = TimeSpan.FromMilliseconds(500);
+
+    public static ObjectName NameOf(string volume) => new(ClusterStorage.VolumeType, null, volume);
+
+    /// <param name="claim"><c>NAMESPACE/CLAIM</c>.</param>
+    public static ObjectName ClaimOf(string claim) =>
+        new(ClusterStorage.ClaimType, claim.Split('/')[0], claim.Split('/')[1]);
+
+    /// <summary>Reads until the value is as wanted, or the time is over.</summary>
+    public async Task<T> PollAsync<T>(
+        Func<Task<T>> read,
+        Func<T, bool> isDone,
+        TimeSpan timeout,
+        CancellationToken cancellationToken
+    )
+    {
+        for (var started = api.Clock.GetTimestamp(); ; await Task.Delay(s_interval, api.Clock, cancellationToken))
+        {
+            if (await read() is var value && (isDone(value) || api.Clock.GetElapsedTime(started) >= timeout))
+            {
+                return value;
+            }
+        }
+    }
+
+    public Task SaveAsync(JsonObject volume, CancellationToken cancellationToken) =>
+        new LocalHost("this machine", api.Clock).PutAsync(
+            FileOf(volume.TextAt("metadata", "name")!),
+            new MemoryStream(DrJson.ToBytes(volume)),
+            cancellationToken
+        );
+
+    /// <returns>Null if it was not saved.</returns>
+    public async Task<JsonObject?> ReadSavedAsync(string volume, CancellationToken cancellationToken) =>
+        File.Exists(FileOf(volume))
+            ? JsonNode.Parse(await File.ReadAllBytesAsync(FileOf(volume), cancellationToken))!.AsObject()
+            : null;
+
+    /// <summary>A provisioner deletes storage only for a released volume, so a volume that is bound or retained keeps its data.</summary>
+    public async Task DeleteAsync(ObjectName name, CancellationToken cancellationToken)
+    {
+        await api.DeleteAsync(name, cancellationToken);
+        try
+        {
+            await api.MergeAsync(
+                name,
+                "{\"metadata\":{\"finalizers\":null}}"u8.ToArray(),
+                ApiWrite.Plain,
+                cancellationToken
+            );
+        }
+        catch (ClusterException exception) when (exception.Kind == ClusterErrorKind.NotFound)
+        {
+            // why: it had no finalizer, or a controller has removed it
+        }
+    }
+
+    /// <param name="volume">As a server has returned it. Is modified.</param>
+    public Task CreateAsync(JsonObject volume, CancellationToken cancellationToken)
+    {
+        volume.Remove("status");
+        volume.RemoveWithin(
+            "metadata",
+            "uid",
+            "resourceVersion",
+            "creationTimestamp",
+            "managedFields",
+            "deletionTimestamp",
+            "deletionGracePeriodSeconds"
+        );
+        return api.CreateAsync(
+            ClusterStorage.VolumeType,
+            null,
+            DrJson.ToBytes(volume),
+            ApiWrite.Plain,
+            cancellationToken
+        );
+    }
+
+    public async Task<List<ObjectName>> ListAttachmentsAsync(string volume, CancellationToken cancellationToken) =>
+        [
+            .. (
+                await api.ListAsync(
+                    s_attachments,
+                    item =>
+                        item.TextAt("spec", "source", "persistentVolumeName") == volume
+                            ? ObjectName.Of(s_attachments, item)
+                            : null,
+                    cancellationToken
+                )
+            ).OfType<ObjectName>(),
+        ];
+
+    /// <summary>A claim is Lost while its volume is gone. A change to it makes the controller bind it again at once.</summary>
+    /// <param name="annotation">Says what has changed.</param>
+    public async Task RebindAsync(
+        ObjectName claim,
+        string volume,
+        (string Key, string Value) annotation,
+        CancellationToken cancellationToken
+    )
+    {
+        if ((await api.FindAsync(claim, cancellationToken)).TextAt("spec", "volumeName") == volume)
+        {
+            var annotations = new Dictionary<string, string> { [annotation.Key] = annotation.Value };
+            await api.PatchAsync(claim, new { Metadata = new { Annotations = annotations } }, cancellationToken);
+            await AwaitAsync(claim, found => found.TextAt("status", "phase") != "Lost", cancellationToken);
+        }
+    }
+
+    /// <summary>Waits for the volume controller.</summary>
+    public Task<JsonObject?> AwaitAsync(
+        ObjectName name,
+        Func<JsonObject?, bool> isDone,
+        CancellationToken cancellationToken
+    ) => PollAsync(() => api.FindAsync(name, cancellationToken), isDone, s_binding, cancellationToken);
+
+    private string FileOf(string volume) => Path.Combine(folder, $"volume-{volume}.json");
+}

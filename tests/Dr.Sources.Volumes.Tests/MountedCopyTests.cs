@@ -1,0 +1,104 @@
+using Dr.Infrastructure.KubernetesApi;
+using Dr.Testing.Servers;
+
+namespace Dr.Sources.Volumes.Tests;
+
+/// <summary>The test mounts the volumes where a kubelet would. <c>MountedVolumeTests</c> has real kubelets.</summary>
+public sealed class MountedCopyTests(SharedApiServer servers) : IAsyncLifetime
+{
+    private VolumeFixture _fixture = null!;
+
+    private string Volume => $"volumes:{_fixture.Space}/data";
+
+    public async ValueTask InitializeAsync()
+    {
+        _fixture = await VolumeFixture.StartAsync(servers);
+        _fixture.Configure("types: all");
+        await _fixture.AddAsync("data", "abc", "csi: {driver: disk.example.org, volumeHandle: one}");
+    }
+
+    [Fact]
+    public async Task A_volume_is_read_only_through_a_mount_and_not_again_after_its_pod_has_moved()
+    {
+        await StartPodAsync("first", "a");
+        await _fixture.BackUpAsync();
+        await _fixture.ShellAsync("umount kubelet/pods/*/volumes/*/*/mount");
+
+        var unmounted = await _fixture.RunAsync(3, "dr-service backup production --json");
+        Assert.Equal([$"volumes.not-captured {_fixture.Space}/data"], VolumeFixture.Codes(unmounted.Json));
+        Assert.Contains("is not mounted", unmounted.Out, StringComparison.Ordinal);
+
+        await _fixture.DeleteAsync("pod/first");
+        Assert.Contains(
+            "no pod has it mounted",
+            (await _fixture.RunAsync(3, "dr-service backup production --json")).Out,
+            StringComparison.Ordinal
+        );
+        Assert.Contains(
+            "no pod has it mounted",
+            (await _fixture.RunAsync(3, "dr-service check --json")).Out,
+            StringComparison.Ordinal
+        );
+
+        await StartPodAsync("second", "b");
+        await _fixture.BackUpAsync();
+        Assert.Equal("1", await _fixture.ShellAsync($"ls {_fixture.Stored}/snapshots | wc -l"));
+        Assert.Contains(
+            "random",
+            (await _fixture.RunAsync(0, $"dr-restore ls latest {Volume}")).Out,
+            StringComparison.Ordinal
+        );
+    }
+
+    [Fact, Slow]
+    public async Task A_shared_volume_is_copied_from_a_node_that_answers_and_can_be_restored_into_a_local_one()
+    {
+        await _fixture.ShellAsync("chown 7:8 data; chmod 750 data");
+        var captured = await _fixture.DigestAsync("data");
+        await StartPodAsync("first", "a");
+        await StartPodAsync("second", "b");
+        _fixture.Down.Add($"{_fixture.Space}-a");
+        await _fixture.BackUpAsync();
+        await _fixture.RunAsync(0, "dr-service prove production");
+
+        await _fixture.ShellAsync("umount kubelet/pods/*/volumes/*/*/mount; rm -r data");
+        foreach (var name in (string[])["pod/first", "pod/second", "pvc/data", $"pv/{_fixture.Space}-data"])
+        {
+            await _fixture.DeleteAsync(name);
+        }
+
+        await _fixture.AddAsync("data", "c");
+        await _fixture.RestoreAsync(0, "data");
+        Assert.Equal(captured, await _fixture.DigestAsync("data"));
+    }
+
+    [Fact, Slow]
+    public async Task A_block_volume_and_a_mount_outside_the_configured_directory_are_reported()
+    {
+        await _fixture.AddAsync("local");
+        await _fixture.AddAsync("raw", source: "volumeMode: Block, csi: {driver: disk.example.org, volumeHandle: two}");
+        await StartPodAsync("first", "a");
+        _fixture.Configure($"kubeletDirectory: {_fixture.PathOf("other")}");
+
+        var run = await _fixture.RunAsync(3, "dr-service backup production --json");
+
+        Assert.Equal(
+            [$"volumes.not-captured {_fixture.Space}/data", $"volumes.not-protected {_fixture.Space}/raw"],
+            VolumeFixture.Codes(run.Json)
+        );
+    }
+
+    public async ValueTask DisposeAsync()
+    {
+        await _fixture.ShellAsync("umount --quiet kubelet/pods/*/volumes/*/*/mount || true");
+        _fixture.Dispose();
+    }
+
+    private async Task StartPodAsync(string pod, string node)
+    {
+        await _fixture.UseAsync("data", node, pod);
+        var uid = await _fixture.KubectlAsync($"-n {_fixture.Space} get pod {pod} -o jsonpath={{.metadata.uid}}");
+        var point = $"kubelet/pods/{uid}/volumes/kubernetes.io~csi/{_fixture.Space}-data/mount";
+        await _fixture.ShellAsync($"mkdir -p {point}; mount --bind data {point}");
+    }
+}
