@@ -34,7 +34,7 @@ start_node_services() {
     [ -z "${services[$number]:-}" ] || [ ! -S "$socket" ] || continue
     [ -z "${services[$number]:-}" ] || kill -KILL "${services[$number]}"
     rm -f "$socket" "${folder%/*}/lab.sock"
-    "$(dirname "$0")/Dr.CsiDriver" "${folder%/*}" "node$number" "$0" "$LAB" "$STORAGE" "$number" &
+    setpriv --pdeathsig KILL "$(dirname "$0")/Dr.CsiDriver" "${folder%/*}" "node$number" "$0" "$LAB" "$STORAGE" "$number" &
     services[$number]=$!
     for _ in $(seq 100); do [ -S "$socket" ] || sleep 0.1; done
   done
@@ -76,7 +76,6 @@ if [ $# -gt 2 ]; then
 fi
 
 declare -A services=()
-trap 'kill "${services[@]}" 2>/dev/null' EXIT
 while [ -d "$STATE" ]; do
   start_node_services
   reconcile

@@ -1,4 +1,5 @@
 using Dr.Infrastructure.KubernetesApi;
+using Dr.Testing;
 using Dr.Testing.Servers;
 
 namespace Dr.Sources.Volumes.Tests;

@@ -43,6 +43,7 @@ internal static class FillPlanner
         return plan with
         {
             Fills = [.. byLoss[true].Select(snapshot => new VolumeFill(snapshot, snapshot.Name, FillMode.LostStorage))],
+            Reattached = [.. byLoss[false].Select(snapshot => snapshot.Volume)],
             Skipped =
             [
                 .. plan.Skipped,

@@ -8,6 +8,9 @@ public sealed record VolumesObservation(IReadOnlyList<string> RestoredVolumes, l
     /// <summary>Directories with the data that was replaced, each as <c>HOST:PATH</c>.</summary>
     public IReadOnlyList<string> OldData { get; init; } = [];
 
+    /// <summary>Names of PersistentVolumes whose storage has survived; null if there are none.</summary>
+    public IReadOnlyList<string>? ReattachedVolumes { get; init; }
+
     /// <summary>In a proof: the part of the repository's data that was read, such as <c>3/30</c>.</summary>
     public string? CheckedPart { get; init; }
 }

@@ -16,6 +16,9 @@ public sealed record VolumesRestorePlan(
     /// <summary>The volumes that are restored through a pod that mounts them.</summary>
     public IReadOnlyList<VolumeFill> Fills { get; init; } = [];
 
+    /// <summary>In a rebuild: the names of the PersistentVolumes whose storage has survived, according to the inventory.</summary>
+    public IReadOnlyList<string> Reattached { get; init; } = [];
+
     /// <summary>Volumes that were asked for and cannot be restored. The subject of each finding is the volume.</summary>
     public IReadOnlyList<Finding> Skipped { get; init; } = [];
 

@@ -65,6 +65,7 @@ internal sealed class MoveAction(string name, TargetApi api) : IStepAction
             snapshots.Sum(snapshot => snapshot.Bytes)
         )
         {
+            ReattachedVolumes = volumes.Reattached is [] ? null : volumes.Reattached,
             OldData =
             [
                 .. placed.SelectMany(result => result.OldData),
