@@ -1,7 +1,6 @@
 using System.Text.Json.Nodes;
 using Dr.EndToEnd.Tests.Kit;
 using Dr.Testing;
-using Dr.Testing.Servers;
 
 namespace Dr.EndToEnd.Tests;
 
@@ -35,7 +34,7 @@ public sealed class MountedVolumeTests : IAsyncDisposable
         await _site.KubectlAsync("delete", "namespace", "media");
 
         Assert.Equal(
-            ["media/photos reached", "media/archive not-checked"],
+            ["media/photos reached", "media/archive notChecked"],
             await RowsAsync(3, "restore namespace/media --from latest")
         );
         Assert.Equal((photos, newer), await DigestsAsync("media"));
@@ -48,7 +47,7 @@ public sealed class MountedVolumeTests : IAsyncDisposable
         Assert.Equal((photos, newer), await DigestsAsync("media"));
 
         await _site.KubectlAsync("-n", "media", "delete", "deployment", "gallery", "--cascade=foreground");
-        Assert.Equal(["media/archive not-restored"], await RowsAsync(3, "restore pvc/media/archive --from latest"));
+        Assert.Equal(["media/archive notRestored"], await RowsAsync(3, "restore pvc/media/archive --from latest"));
         Assert.Equal(
             ["media/archive reached"],
             await RowsAsync(0, "restore pvc/media/archive deploy/gallery -n media --from latest --overwrite")
@@ -141,14 +140,11 @@ public sealed class MountedVolumeTests : IAsyncDisposable
             await program.KillAsync(Cancellation);
         }
 
-        Assert.Equal(
-            "Lost",
-            await _site.KubectlAsync("-n", "media", "get", "pvc", "photos", "-o", "jsonpath={.status.phase}")
-        );
+        Assert.DoesNotContain("media/photos", await _site.KubectlAsync("get", "pv"), StringComparison.Ordinal);
         using var driver = _site.StartDriver();
         var report = (await _site.RunAsync($"dr-restore resume {_site.NewestRun} --json")).AssertExitCode(3).Json;
 
-        Assert.Equal(["default/data-db-0 reached", "media/photos reached", "media/archive not-checked"], Rows(report));
+        Assert.Equal(["default/data-db-0 reached", "media/photos reached", "media/archive notChecked"], Rows(report));
         Assert.Equal(["volumes.reattached media/archive"], KubeadmSite.Problems(report));
         Assert.Equal((photos, newer), await DigestsAsync("media", machine: 2));
     }

@@ -1,6 +1,5 @@
 using Dr.EndToEnd.Tests.Kit;
 using Dr.Testing;
-using Dr.Testing.Servers;
 
 namespace Dr.EndToEnd.Tests;
 
@@ -25,7 +24,7 @@ public sealed class NamespaceFilesTests : IAsyncDisposable
         await _site.KubectlAsync("delete", "namespace", "shop");
 
         // The volume is retained, and has newer files than the point.
-        Assert.Equal("not-checked", await RestoreAsync(3, "--before-deletion"));
+        Assert.Equal("notChecked", await RestoreAsync(3, "--before-deletion"));
         Assert.Equal("late new v2", await PageAsync("shop"));
 
         await _site.KubectlAsync("delete", "namespace", "shop");
@@ -39,7 +38,7 @@ public sealed class NamespaceFilesTests : IAsyncDisposable
 
         Assert.Equal("reached", await RestoreAsync(0, "--as shop-copy"));
         Assert.Equal("captured new v2", await PageAsync("shop-copy"));
-        Assert.Equal("not-restored", await RestoreAsync(3, "--overwrite"));
+        Assert.Equal("notRestored", await RestoreAsync(3, "--overwrite"));
         Assert.Equal("original", await _site.KubectlAsync("-n", "shop", "exec", "db-0", "--", "cat", "/data/file"));
     }
 

@@ -246,7 +246,7 @@ public sealed class TargetedRestoreTests : IAsyncLifetime
         var partial = (await RunAsync("restore namespace/shop --yes --json")).AssertExitCode(3);
 
         Assert.Equal(
-            ["objects reached", "Secrets not-restored"],
+            ["objects reached", "Secrets notRestored"],
             partial.Json["rows"]!.AsArray().Select(row => $"{row!["name"]} {row["state"]}")
         );
         Assert.Equal("obsolete= settings=red", await SettingsAsync("shop"));

@@ -24,6 +24,8 @@ internal static class Faults
                 )
         ),
         new("hide a volume", 1, HideVolume, "volumes"),
+        new("end a pod", 1, site => site.IsUp(Site.PodServers) && site.Change("end_pods true", []), "volumes"),
+        new("move a pod during a backup", 3, MoveDuringBackup, "volumes"),
         new("damage a file", 3, site => Damage(site, site.Pick("points", "points", "segments", "proofs"))),
         new("damage volume data", 3, site => Damage(site, "volumes/data"), "volumes"),
         new("lose and refill the primary store", 1, Refill),
@@ -89,7 +91,7 @@ internal static class Faults
     // As if its disk were not mounted: the directory is there, and empty.
     private static bool HideVolume(Site site)
     {
-        var volume = site.Pick(site.Volumes);
+        var volume = site.Pick(site.Volumes[..2]);
         var (folder, hidden) = ($"volumes/{volume.Name}", $"disks/{volume.Name}");
         return Start(
             site,
@@ -97,6 +99,20 @@ internal static class Faults
             () => site.Change($"mv {folder} {hidden}; mkdir {folder}", [volume], isAtomic: false),
             () => site.Change($"rm -rf {folder}; mv {hidden} {folder}", [volume], isAtomic: false)
         );
+    }
+
+    private static bool MoveDuringBackup(Site site)
+    {
+        if (!site.IsUp(Site.PodServers))
+        {
+            return false;
+        }
+
+        var command = $"sleep {site.Random.NextDouble() * 5:F1}; move_pod {site.Pick(1, 2)}";
+        var move = Task.Run(() => site.Shell.Run(command));
+        site.Dr("dr-service backup site");
+        move.Wait();
+        return true;
     }
 
     private static bool Damage(Site site, string part)

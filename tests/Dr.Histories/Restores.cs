@@ -50,15 +50,21 @@ internal static class Restores
             After = "sql 'DROP DATABASE IF EXISTS beside'",
         };
 
-    public static Restore Volume(Site site, Item volume) =>
-        new(
-            site,
-            $"--inventory volumes.yaml --only volumes --select PersistentVolumeClaim/shop/{volume.Name}",
-            [volume]
-        )
-        {
-            Servers = ["etcd", "api", $"node{Array.IndexOf(site.Volumes, volume) + 1}"],
-        };
+    public static Restore Volume(Site site, Item volume)
+    {
+        var arguments = $"--inventory volumes.yaml --only volumes --select PersistentVolumeClaim/shop/{volume.Name}";
+        return volume != site.Volumes[^1]
+            ? new(site, arguments, [volume])
+            {
+                Servers = ["etcd", "api", $"node{Array.IndexOf(site.Volumes, volume) + 1}"],
+            }
+            : new(site, arguments, [volume])
+            {
+                Servers = Site.PodServers,
+                Before = $"start_kubelet {site.Pick(1, 2)}",
+                After = $"stop_kubelet {site.Pick(1, 2)}",
+            };
+    }
 
     // A restore deletes no objects, so they are deleted first.
     public static Restore Namespace(Site site, Item space) =>

@@ -3,6 +3,8 @@ namespace Dr.Histories;
 /// <summary>What a history knows about its site: the record of the data, the stores, and the faults that have not ended.</summary>
 internal sealed class Site(Shell shell, Chat chat)
 {
+    public static string[] PodServers => ["etcd", "api", "node1", "node2"];
+
     public Shell Shell => shell;
 
     public Chat Chat => chat;
@@ -17,7 +19,8 @@ internal sealed class Site(Shell shell, Chat chat)
     /// <summary>The last one is not protected.</summary>
     public Item[] Tables { get; } = [Table("cattle", "host"), Table("cattle", "event"), Table("other", "note")];
 
-    public Item[] Volumes { get; } = [Volume("data"), Volume("logs")];
+    /// <summary>The first two are directories of node1 and node2. The last one is mounted for a pod that moves between them.</summary>
+    public Item[] Volumes { get; } = [Volume("data"), Volume("logs"), Volume("media")];
 
     public IEnumerable<Item> Items => [Keys, .. Namespaces, .. Tables, .. Volumes];
 

@@ -32,6 +32,12 @@ internal static class Writes
             "volumes"
         ),
         new(
+            "move a pod",
+            4,
+            site => site.IsUp(Site.PodServers) && site.Change($"move_pod {site.Pick(1, 2)}", []),
+            "volumes"
+        ),
+        new(
             "put row",
             8,
             site => Sql(site, table => $"REPLACE {table} (id, value) VALUES ({site.Random.Next(4)}, '{Value(site)}')"),

@@ -75,6 +75,7 @@ start_node() {
     env LD_LIBRARY_PATH="$DR_CACHE/sshd" "$DR_CACHE/sshd/sshd" -D -e -f /dev/null -h /mnt/host.key \
     -o "ListenAddress 127.0.1.$1" -o "AuthorizedKeysFile /mnt/home/.ssh/id_ed25519.pub" -o "PidFile none" -o "StrictModes no"
   await ssh "127.0.1.$1" true
+  for uid in $(find kubelet/pods -name "on-node$1" -printf '%P\n' | cut -d / -f 1); do mount_for "$1" "$uid"; done
 }
 
 start_service() {
@@ -110,6 +111,62 @@ delete_objects() { api "/api/v1/namespaces/$1/configmaps${2:+?fieldSelector=meta
 put_file() {
   head -c 50000 <(openssl enc -aes-128-ctr -pbkdf2 -nosalt -pass "pass:$3" -in /dev/zero 2>/dev/null) >volumes/new
   mv volumes/new "volumes/$1/$2"
+}
+
+# The volume media is a CSI volume. These functions do what a scheduler and the kubelets would do for its pods.
+
+PODS=/api/v1/namespaces/shop/pods
+on_node() { nsenter --mount --target "$(<"node$1.pid")" "${@:2}"; }
+mount_point() { echo "/mnt/kubelet/pods/$1/volumes/kubernetes.io~csi/media/mount"; }
+mount_for() { on_node "$1" mount --bind /mnt/volumes/media "$(mount_point "$2")"; }
+
+# run_pod NAME NODE
+run_pod() {
+  local uid
+  uid="$(api "$PODS/$1" | jq -r .metadata.uid)"
+  create "$PODS/$1/binding" "{apiVersion: v1, kind: Binding, metadata: {name: $1}, target: {name: node$2}}"
+  mkdir -p "$(mount_point "$uid")"
+  touch "kubelet/pods/$uid/on-node$2"
+  mount_for "$2" "$uid"
+  api "$PODS/$1/status" -X PATCH -H 'Content-Type: application/merge-patch+json' --data-binary '{"status": {"phase": "Running"}}' >/dev/null
+}
+
+# end_pods FILTER: those that jq selects. An unmount fails while a backup reads the volume.
+end_pods() {
+  local name uid node
+  api "$PODS" | jq -r ".items[] | select($1) | [.metadata.name, .metadata.uid, .spec.nodeName] | @tsv" | while read -r name uid node; do
+    api "$PODS/$name?gracePeriodSeconds=0" -X DELETE >/dev/null
+    [ ! -e "kubelet/pods/$uid/on-$node" ] || await on_node "${node#node}" umount "$(mount_point "$uid")"
+    rm -f "kubelet/pods/$uid/on-$node"
+  done
+}
+
+# move_pod NODE: a rolling update.
+move_pod() {
+  local name=web-$RANDOM$RANDOM
+  create "$PODS" "{apiVersion: v1, kind: Pod, metadata: {name: $name},
+    spec: {containers: [{name: main, image: none}], volumes: [{name: media, persistentVolumeClaim: {claimName: media}}]}}"
+  run_pod "$name" "$1"
+  end_pods ".metadata.name != \"$name\""
+}
+
+# start_kubelet NODE: runs the helper pods of a restore.
+start_kubelet() {
+  end_pods true
+  (
+    until [ -e kubelet/stop ]; do
+      for name in $(api "$PODS" | jq -r '.items[] | select(.spec.nodeName == null).metadata.name'); do run_pod "$name" "$1" || true; done
+      end_pods .metadata.deletionTimestamp || true
+      sleep 0.3
+    done
+    rm kubelet/stop
+  ) >>logs/kubelet.log 2>&1 </dev/null &
+}
+
+stop_kubelet() {
+  touch kubelet/stop
+  await test ! -e kubelet/stop
+  move_pod "$1"
 }
 
 # Faults
@@ -168,7 +225,7 @@ stop_restored() {
 
 create_machine() {
   ip link set lo up
-  mkdir -p logs tmp home/.ssh hosts/source/etcd volumes/{data,logs} disks/{primary,offsite} primary offsite /run/sshd
+  mkdir -p logs tmp home/.ssh hosts/source/etcd volumes/{data,logs,media} kubelet/pods disks/{primary,offsite} primary offsite /run/sshd
   printf '%s\n' 'root:*:0:0::/mnt/home:/bin/bash' 'sshd:*:100:65534::/run/sshd:/bin/false' >passwd
   mount --bind passwd /etc/passwd
   echo 'root:*:20000::::::' >shadow
@@ -206,6 +263,19 @@ create_cluster() {
   done
   create_volume data 1
   create_volume logs 2
+  create_mounted_volume
+}
+
+create_mounted_volume() {
+  put_file media first media
+  create /api/v1/namespaces/shop/serviceaccounts '{apiVersion: v1, kind: ServiceAccount, metadata: {name: default}}'
+  create /api/v1/namespaces/shop/persistentvolumeclaims '{apiVersion: v1, kind: PersistentVolumeClaim, metadata: {name: media},
+    spec: {accessModes: [ReadWriteMany], volumeName: media, resources: {requests: {storage: 1Gi}}}}'
+  api /api/v1/namespaces/shop/persistentvolumeclaims/media/status -X PATCH -H 'Content-Type: application/merge-patch+json' \
+    --data-binary '{"status": {"phase": "Bound"}}' >/dev/null
+  create /api/v1/persistentvolumes '{apiVersion: v1, kind: PersistentVolume, metadata: {name: media}, spec: {capacity: {storage: 1Gi},
+    accessModes: [ReadWriteMany], csi: {driver: disk.example.org, volumeHandle: media}, claimRef: {namespace: shop, name: media}}}'
+  move_pod 1
 }
 
 # create_volume NAME NODE
@@ -231,7 +301,7 @@ clusters:
     etcd: {endpoints: [http://127.0.0.1:2379]}
     objects: {kubeconfig: admin.conf}
     mysql: {host: 127.0.0.1, user: dr, passwordFile: password, schemas: [cattle]}
-    volumes: {directory: /mnt/hosts/node}
+    volumes: {types: all, directory: /mnt/hosts/node}
     keys: {escrow: [{what: the keys of the API server, where: nowhere, proven: $(date -u +%F)}]}
     continuous: {every: 1s}
     retention: {atLeast: 2, daily: 0, weekly: 0, monthly: 0, yearly: 0}
@@ -249,7 +319,7 @@ YAML
   echo "{cluster: site, hosts: [{name: source, address: 127.0.0.1, directory: hosts/source}]}" >etcd.yaml
   echo "{cluster: site, hosts: [{name: beside, address: 127.0.0.2, directory: hosts/beside}], etcd: {oldEndpoints: []}}" >etcd-beside.yaml
   echo "{cluster: site, objects: {kubeconfig: admin.conf}}" >objects.yaml
-  echo "{cluster: site, defaults: {kind: ssh}, volumes: {kubeconfig: admin.conf}, hosts: [
+  echo "{cluster: site, defaults: {kind: ssh}, volumes: {kubeconfig: admin.conf, helperImage: none}, hosts: [
     {name: node1, address: 127.0.1.1, roles: [worker], directory: /mnt/hosts/node},
     {name: node2, address: 127.0.1.2, roles: [worker], directory: /mnt/hosts/node}]}" >volumes.yaml
 }

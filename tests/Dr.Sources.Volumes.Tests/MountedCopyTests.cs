@@ -1,4 +1,3 @@
-using Dr.Infrastructure.KubernetesApi;
 using Dr.Testing;
 using Dr.Testing.Servers;
 

@@ -9,7 +9,6 @@ using Dr.Sources.Etcd.Browsing;
 using Dr.Sources.Kubernetes.Browsing;
 using Dr.Sources.Kubernetes.Comparison;
 using Dr.Sources.Kubernetes.Model;
-using Dr.Sources.Machines.Planning;
 
 namespace Dr.Application.History;
 

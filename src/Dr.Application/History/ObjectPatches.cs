@@ -8,7 +8,6 @@ using Dr.Runs;
 using Dr.Sources.Etcd.Recovery;
 using Dr.Sources.Kubernetes.Browsing;
 using Dr.Sources.Kubernetes.Planning;
-using Dr.Sources.Machines.Planning;
 
 namespace Dr.Application.History;
 

@@ -6,7 +6,6 @@ using System.Text.Json.Nodes;
 using Dr.Infrastructure.KubernetesApi;
 using Dr.Json;
 using Dr.Modules.Browsing;
-using Dr.Pipelines;
 using Dr.Sources.Etcd.Snapshots;
 
 namespace Dr.Application.History;

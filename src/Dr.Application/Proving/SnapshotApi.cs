@@ -17,7 +17,6 @@ using Dr.Sources.Kubernetes.Capture;
 using Dr.Sources.Kubernetes.Model;
 using Dr.Sources.Kubernetes.Planning;
 using Dr.Sources.Kubernetes.Selection;
-using Dr.Sources.Machines.Planning;
 
 namespace Dr.Application.Proving;
 

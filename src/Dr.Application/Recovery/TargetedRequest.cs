@@ -2,7 +2,6 @@ using Dr.Application.Browsing;
 using Dr.Application.Configuration;
 using Dr.Errors;
 using Dr.Infrastructure.KubernetesApi;
-using Dr.Modules.Restores;
 using Dr.Modules.Topology;
 using Dr.Recovery;
 using Dr.Sources.Kubernetes.Comparison;

@@ -1,7 +1,6 @@
 using System.Text.Json.Nodes;
 using Dr.Infrastructure.KeyMaterial;
 using Dr.Infrastructure.KubernetesApi;
-using Dr.Json;
 
 namespace Dr.Sources.Kubeadm.Model;
 

@@ -6,7 +6,6 @@ using System.Text.Json.Nodes;
 using Dr.Infrastructure.Hosts;
 using Dr.Infrastructure.KubernetesApi;
 using Dr.Json;
-using Dr.Sources.Kubeadm.Model;
 
 namespace Dr.Sources.Kubeadm.Recovery;
 

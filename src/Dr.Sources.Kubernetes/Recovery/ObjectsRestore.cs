@@ -4,7 +4,6 @@ using Dr.Modules.Topology;
 using Dr.Recovery;
 using Dr.Recovery.Running;
 using Dr.Sources.Kubernetes.Capture;
-using Dr.Sources.Kubernetes.Comparison;
 using Dr.Sources.Kubernetes.Planning;
 
 namespace Dr.Sources.Kubernetes.Recovery;

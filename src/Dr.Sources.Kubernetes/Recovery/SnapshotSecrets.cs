@@ -2,7 +2,6 @@ using System.Text.Json.Nodes;
 using Dr.Errors;
 using Dr.Infrastructure.KubernetesApi;
 using Dr.Modules.Restores;
-using Dr.Modules.Sandboxes;
 using Dr.Modules.Topology;
 using Dr.Runs;
 using Dr.Sources.Kubernetes.Model;

@@ -1,5 +1,4 @@
 using Dr.Infrastructure.Hosts;
-using Dr.Infrastructure.KubernetesApi;
 using Dr.Recovery;
 using Dr.Sources.Volumes.Gateway;
 using Dr.Sources.Volumes.Planning;

@@ -2,9 +2,7 @@ using Dr.Findings;
 using Dr.Infrastructure.Hosts;
 using Dr.Infrastructure.Wording;
 using Dr.Modules.Restores;
-using Dr.Recovery;
 using Dr.Recovery.Running;
-using Dr.Sources.Volumes.Gateway;
 using Dr.Sources.Volumes.Planning;
 using Dr.Sources.Volumes.Restic;
 

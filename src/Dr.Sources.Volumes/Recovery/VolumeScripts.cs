@@ -1,4 +1,3 @@
-using Dr.Infrastructure.Hosts;
 using Dr.Recovery;
 using Dr.Sources.Volumes.Planning;
 

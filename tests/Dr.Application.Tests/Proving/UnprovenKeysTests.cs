@@ -6,7 +6,6 @@ using Dr.Pipelines.Age;
 using Dr.Proofs;
 using Dr.Protection;
 using Dr.Randomness;
-using Dr.Sources.Kubeadm.Model;
 using Dr.Testing.Points;
 using Dr.Verification;
 

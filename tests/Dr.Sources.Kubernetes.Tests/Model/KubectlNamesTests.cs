@@ -1,6 +1,5 @@
 using System.Text.Json.Nodes;
 using Dr.Infrastructure.KubernetesApi;
-using Dr.Modules.Restores;
 using Dr.Sources.Kubernetes.Comparison;
 using Dr.Sources.Kubernetes.Model;
 
