@@ -24,7 +24,7 @@ internal sealed partial class FillNodes(
     private const string ImageScript = """
         PATH=$PATH:/var/lib/rancher/rke2/bin
         [ ! -S /run/k3s/containerd/containerd.sock ] || export CONTAINERD_ADDRESS=/run/k3s/containerd/containerd.sock
-        ctr -n k8s.io images ls -q || docker images --format '{{.Repository}}:{{.Tag}}' || crictl images | awk '{ print $1 ":" $2 }'
+        ctr -n k8s.io images ls -q || docker images --format '{{.Repository}}:{{.Tag}}' || crictl images | sed -E 's/ +/:/; s/ .*//'
         """;
 
     private readonly ConcurrentDictionary<string, Lazy<Task<NodeRestic>>> _nodes = new();
