@@ -50,6 +50,10 @@ public sealed partial class HostScriptTests
         "crictl in VolumeCopy",
         "ctr in VolumeCopy",
         "docker in VolumeCopy",
+        // any one names the pause image; otherwise the error asks for volumes.helperImage
+        "crictl in FillNodes",
+        "ctr in FillNodes",
+        "docker in FillNodes",
         "nc in LinkProbe",
         "nc in SourceReach",
         // only a faster alternative to sha256sum
