@@ -56,6 +56,7 @@ mirror() {
 }
 
 # private_apt FOLDER COMMAND...: runs apt with separate state. The machine's proxy and timeout settings still apply.
+# APT_ARCHITECTURE selects the packages of another CPU.
 private_apt() {
   local folder="$1"
   shift
@@ -63,6 +64,7 @@ private_apt() {
     -o Dir::State="$folder/state" -o Dir::State::status="$folder/status" -o Dir::Cache="$folder/cache" \
     -o Dir::Etc::sourcelist="$folder/sources.list" -o Dir::Etc::sourceparts=/dev/null \
     -o Dir::Etc::preferences=/dev/null -o Dir::Etc::preferencesparts=/dev/null \
+    ${APT_ARCHITECTURE:+-o "APT::Architecture=$APT_ARCHITECTURE" -o "APT::Architectures=$APT_ARCHITECTURE"} \
     -o APT::Sandbox::User="$(id -un)" -o Acquire::Languages=none -o Acquire::Retries=3 "$@"
 }
 

@@ -1,23 +1,23 @@
 #!/usr/bin/env bash
 # Builds the packages of a release in artifacts/release/. Takes a few minutes; skipped if the sources and the commit are unchanged.
-#   dr/, dr-linux-x64.tar.gz   both programs for machines without .NET, and all pages and files that their hints refer to
+#   dr/, dr-linux-x64.tar.gz   both programs for machines without .NET, restic, and all pages and files that their hints refer to
 #   dr-linux-x64.deb           the same as a Debian package; left out if this machine has no dpkg-deb
 #   dr-*.nupkg                 both programs as .NET tools
 #   SHA256SUMS                 the checksums of these files
-# Usage: eng/release.sh
+# Usage: eng/release.sh [--arm64]    --arm64 also builds the archive and the Debian package for that CPU, in artifacts/release-arm64/
 
 # shellcheck source=eng/lib.sh
 source "$(dirname "${BASH_SOURCE[0]}")/lib.sh"
 cd "$DR_ROOT"
-FOLDER="$DR_ROOT/artifacts/release"
-SUMS="$FOLDER/SHA256SUMS"
+[[ "$*" =~ ^(--arm64)?$ ]] || fail "'$*' is not an option" "use: eng/release.sh [--arm64]"
+NATIVE="$DR_ROOT/artifacts/release"
 BUILD=(-c Release -p:RunAnalyzers=false -p:DebugType=none -p:GenerateDocumentationFile=false
   --artifacts-path "$DR_ROOT/artifacts/single-file/build" -nologo -v q)
 HINT="read the errors above; the .NET 10 SDK is needed: dotnet --version"
 
 is_fresh() {
   [ -f "$SUMS" ] && [ "$(cat "$FOLDER/.revision")" = "$(revision)" ] &&
-    [ -z "$(find src CHANGELOG.md docs runbooks deploy eng/{release,deb,man-page}.sh Directory.*.props Directory.*.targets \
+    [ -z "$(find src CHANGELOG.md docs runbooks deploy eng/{release,deb,man-page,restic}.sh Directory.*.props Directory.*.targets \
       -type f -newer "$SUMS" -print -quit)" ]
 }
 
@@ -26,10 +26,24 @@ is_fresh() {
 publish_both() {
   local project
   for project in Dr.Restore Dr.Service; do
-    dotnet publish "src/$project" -r linux-x64 --self-contained "${BUILD[@]}" -o "$FOLDER/new/$project" || return
+    dotnet publish "src/$project" -r "$RUNTIME" --self-contained "${BUILD[@]}" -o "$FOLDER/new/$project" || return
     mkdir -p "$FOLDER/new/dr"
     cp -R "$FOLDER/new/$project/." "$FOLDER/new/dr"
   done
+}
+
+# A node may have another CPU than Dr's machine, so every package has both.
+add_restic() {
+  local target="$FOLDER/new/dr/restic"
+  install -D -m 644 deploy/restic/LICENSE "$target/LICENSE"
+  eng/restic.sh
+  install "$DR_CACHE/restic/bin/restic" "$target/restic-x86_64"
+  if command -v apt-get >/dev/null || [ "$RUNTIME" = linux-arm64 ]; then
+    eng/restic.sh --arm64
+    install "$DR_CACHE/restic-arm64/restic" "$target/restic-aarch64"
+  else
+    say "warning: restic for arm64 nodes is left out, because this machine has no apt-get"
+  fi
 }
 
 pack_tools() {
@@ -45,35 +59,43 @@ pack_archive() {
   # docs/operations/install.md and links on installed machines use these paths.
   ln -s deploy/systemd "$FOLDER/new/dr/systemd"
   # The service does not run as root, so the mode must not depend on this machine's umask.
-  tar -C "$FOLDER/new" --owner=0 --group=0 --mode=go+rX,go-w -czf "$FOLDER/new/dr-linux-x64.tar.gz" dr
+  tar -C "$FOLDER/new" --owner=0 --group=0 --mode=go+rX,go-w -czf "$FOLDER/new/dr-$RUNTIME.tar.gz" dr
 }
 
 pack_deb() {
   if command -v dpkg-deb >/dev/null; then
-    step "building the Debian package" "read the errors above" eng/deb.sh "$FOLDER/new/dr" "$FOLDER/new/dr-linux-x64.deb"
+    step "building the Debian package" "read the errors above" eng/deb.sh "$FOLDER/new/dr" "$FOLDER/new/dr-$RUNTIME.deb" "$@"
   else
     say "warning: the Debian package is left out, because this machine has no dpkg-deb"
   fi
 }
 
+# release RUNTIME FOLDER
 release() {
+  RUNTIME="$1" FOLDER="$2" SUMS="$2/SHA256SUMS"
   is_fresh && return
   rm -rf "$FOLDER"
   mkdir -p "$FOLDER/new"
   revision >"$FOLDER/.revision"
   step "publishing both programs" "$HINT" publish_both
-  step "packing the .NET tools" "$HINT" pack_tools
+  add_restic
   pack_archive
-  pack_deb
+  if [ "$RUNTIME" = linux-x64 ]; then
+    step "packing the .NET tools" "$HINT" pack_tools
+    pack_deb
+  else
+    pack_deb arm64 "$NATIVE/dr"
+  fi
   (cd "$FOLDER/new" && sha256sum dr-* >SHA256SUMS)
   # A source that changed during the build must count as newer than the result.
   touch -r "$FOLDER/.revision" "$FOLDER/new/SHA256SUMS"
   # The folder is the build context of deploy/container, which needs only the archive.
-  printf '*\n!dr-linux-x64.tar.gz\n' >"$FOLDER/.dockerignore"
+  printf '*\n!dr-%s.tar.gz\n' "$RUNTIME" >"$FOLDER/.dockerignore"
   # The checksums come last, because they mark the release as complete.
   mv "$FOLDER"/new/{dr,dr-*,SHA256SUMS} "$FOLDER"
   rm -rf "$FOLDER/new"
 }
 
 # Uses the same lock as eng/single-file.sh, because they share build output.
-locked single-file release
+locked single-file release linux-x64 "$NATIVE"
+[ $# -eq 0 ] || locked single-file release linux-arm64 "$NATIVE-arm64"

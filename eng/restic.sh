@@ -1,11 +1,13 @@
 #!/usr/bin/env bash
 # Fetches stock restic into $DR_CACHE/restic/bin/, without root and without changing this machine's packages.
-# Usage: eng/restic.sh
+# Usage: eng/restic.sh [--arm64]    --arm64 also fetches Debian's build for that CPU, into $DR_CACHE/restic-arm64/
 
 # shellcheck source=eng/lib.sh
 source "$(dirname "${BASH_SOURCE[0]}")/lib.sh"
 # shellcheck source=eng/conda.sh
 source "$DR_ROOT/eng/conda.sh"
+# shellcheck source=eng/apt-sources.sh
+source "$DR_ROOT/eng/apt-sources.sh"
 
 VERSION=0.18
 
@@ -25,4 +27,16 @@ install_restic() {
   say "restic $VERSION: $target"
 }
 
+# conda-forge has no build for arm64. Debian's needs the C library.
+install_arm64() {
+  local target="$DR_CACHE/restic-arm64"
+  [ -x "$target/restic" ] && return
+  rm -rf "$target" "$target.new"
+  APT_ARCHITECTURE=arm64 fetch_packages "restic for arm64" "$target.new" trixie restic
+  mkdir "$target"
+  mv "$target.new/root/usr/bin/restic" "$target/"
+  rm -rf "$target.new"
+}
+
 locked restic install_restic
+[ "${1:-}" != --arm64 ] || locked restic install_arm64

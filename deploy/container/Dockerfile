@@ -2,13 +2,13 @@
 FROM debian:trixie-slim
 # ssh connects to machines to capture their keys and to restore them.
 # tini reaps the exited servers of proofs. Without it, zombies would prevent new processes from starting after a few months.
-# The MariaDB server package needs the client to initialize a database.
+# The MariaDB server package needs the client to initialize a database. Continuous protection needs its mariadb-binlog.
 # policy-rc.d stops the etcd package from starting etcd.
 RUN printf '#!/bin/sh\nexit 101\n' >/usr/sbin/policy-rc.d \
  && chmod 755 /usr/sbin/policy-rc.d \
  && apt-get update \
  && DEBIAN_FRONTEND=noninteractive apt-get install -y --no-install-recommends \
-      ca-certificates libssl3t64 openssh-client tini tzdata etcd-server mariadb-server-core mariadb-client-core \
+      ca-certificates libssl3t64 openssh-client tini tzdata etcd-server mariadb-server-core mariadb-client \
  && rm -rf /var/lib/apt/lists/* /var/cache/apt/archives/* \
  && useradd --uid 10001 --create-home --home-dir /var/lib/dr --shell /usr/sbin/nologin dr
 ADD dr-linux-x64.tar.gz /opt/

@@ -1,5 +1,6 @@
 using System.CommandLine;
 using Dr.Application.Configuration;
+using Dr.Application.Status;
 using Dr.Infrastructure.CommandLine;
 using Dr.Restore.Commands;
 
@@ -25,12 +26,17 @@ internal static class RestoreProgram
         CommandLineProgram.Root(Name, Description, Commands(environment), environment, Store(environment));
 
     private static Option[] Store(ProgramEnvironment environment) =>
-        [new StoreOption(environment) { Recursive = true }, new StoreAsOfOption { Recursive = true }];
+        [
+            new StoreOption(environment) { Recursive = true },
+            new StoreAsOfOption { Recursive = true },
+            .. RescueOptions.Create(),
+        ];
 
     private static DrCommand[] Commands(ProgramEnvironment environment)
     {
         DrCommand[] commands =
         [
+            new StatusCommand(environment, Name),
             new ListCommand(environment),
             new ShowCommand(environment),
             new LsCommand(environment),
@@ -48,7 +54,7 @@ internal static class RestoreProgram
             new ResumeCommand(environment),
             new DrillCommand(environment),
         ];
-        Array.ForEach(commands, command => command.Wrapper = CopyHint.RunAsync);
+        Array.ForEach(commands, command => command.Wrapper = RescueSupport.RunAsync);
         return commands;
     }
 }

@@ -1,4 +1,5 @@
 using System.CommandLine;
+using Dr.Application.Status;
 using Dr.Infrastructure.CommandLine;
 using Dr.Service.Commands;
 using Dr.Service.Work;
@@ -21,6 +22,7 @@ internal static class ServiceProgram
         [
             new InitCommand(environment),
             new RunCommand(environment),
+            new StatusCommand(environment, ServiceIdentity.Name),
             new BackupCommand(environment),
             new CopyCommand(environment),
             new PruneCommand(environment),
@@ -28,6 +30,8 @@ internal static class ServiceProgram
             new ReleaseCommand(environment),
             new ProveCommand(environment),
             new CheckCommand(environment),
+            new ToolsCommand(environment),
+            new KitCommand(environment),
             new RbacCommand(environment),
             new KeygenCommand(environment),
         ];

@@ -1,4 +1,5 @@
 using Dr.Findings;
+using Dr.Infrastructure.Wording;
 using Dr.Infrastructure.Yaml;
 using Dr.Manifests;
 using Dr.Modules.Browsing;
@@ -118,7 +119,12 @@ public sealed class KubernetesModule : ISourceModule
                 "left out",
                 objects.LeftOut.Count == 0
                     ? "nothing"
-                    : string.Join(", ", objects.LeftOut.Select(rule => $"{rule.Value} {rule.Key}"))
+                    : string.Join(
+                        ", ",
+                        objects.LeftOut.Select(rule =>
+                            $"{HumanText.Count(rule.Value, "object")} {RestoreRules.Describe(rule.Key)}"
+                        )
+                    )
             ),
         ];
 

@@ -34,6 +34,13 @@ public sealed class MySqlModule : ISourceModule
             )
             : null;
 
+    /// <summary>The database server for proofs; null if none is installed.</summary>
+    public static (string? Path, string Hint) FindServer(ProofOptions options, ServerPrograms programs) =>
+        (DatabasePrograms.Find(options, programs)?.Server, DatabasePrograms.Hint);
+
+    /// <summary>The program that reads the binary log of either flavour; null if none is installed.</summary>
+    public static string? FindLogReader(SourceContext context) => BinlogDownload.Find(context, isMariaDb: true);
+
     public IReadOnlyList<PartDefinition> Definitions =>
         [
             new(Name)

@@ -54,6 +54,8 @@ public sealed partial class HostScriptTests
         "crictl in FillNodes",
         "ctr in FillNodes",
         "docker in FillNodes",
+        // only for `tools fetch`, whose error names it
+        "gzip in ProgramDownload",
         "nc in LinkProbe",
         "nc in SourceReach",
         // only a faster alternative to sha256sum

@@ -9,6 +9,7 @@ public sealed class HelpTests : IDisposable
 
     public static TheoryData<string> Commands =>
         [
+            "status",
             "list",
             "show",
             "ls",

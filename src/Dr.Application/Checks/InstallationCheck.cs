@@ -1,5 +1,6 @@
 using Dr.Application.Configuration;
 using Dr.Application.Continuous;
+using Dr.Application.Tools;
 using Dr.Catalogs;
 using Dr.Copies;
 using Dr.Errors;
@@ -12,7 +13,9 @@ using Dr.Leases;
 using Dr.Manifests;
 using Dr.Modules.Checks;
 using Dr.Pipelines.Age;
+using Dr.Proofs;
 using Dr.Runs;
+using Dr.Sources.Machines.Planning;
 using Dr.Stores;
 
 namespace Dr.Application.Checks;
@@ -87,6 +90,33 @@ public sealed class InstallationCheck(
         }
 
         _list.Find(_list.Tokens.Evaluate());
+        // Otherwise another machine proves the points.
+        if (configuration.Identities.Count > 0 && cluster.Schedule is { ProofAfterBackup: true } or { Proof: not null })
+        {
+            var failure = isUsable
+                ? await StoredTools.UpdateAsync(configuration, cluster, environment, cancellationToken)
+                : null;
+            _list.Find(
+                failure is null or KeyException
+                    ? []
+                    :
+                    [
+                        new Finding(
+                            Severity.Warning,
+                            ToolsFetch.NotStoredCode,
+                            name,
+                            $"the programs in the store cannot be used: {failure.Message}",
+                            "run `dr-service tools fetch`"
+                        ),
+                    ]
+            );
+            _list.Find(
+                RequiredPrograms.Evaluate(
+                    await new RequiredPrograms(configuration, cluster, environment).FindAsync(cancellationToken),
+                    _list.Versions
+                )
+            );
+        }
 
         async Task<string> CheckFeedAsync(FollowedSource source)
         {

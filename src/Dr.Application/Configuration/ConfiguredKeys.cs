@@ -38,21 +38,23 @@ public sealed class ConfiguredKeys(DrConfiguration configuration, Func<string, s
 
     /// <exception cref="KeyException">None is configured, or one cannot be read.</exception>
     public IReadOnlyList<TrustedKey> ReadTrusted() =>
-        configuration.Signing.Trusted.Count > 0
-            ? [.. configuration.Signing.Trusted.Select(ReadTrusted)]
-            : throw new KeyException(
-                $"{configuration.File} names no trusted key, so no recovery point can be trusted",
-                "add the public signing key (the .pub.pem file of `dr-service keygen`) under signing.trusted"
-            );
+        configuration.Kit is { } kit ? kit.ReadTrusted()
+        : configuration.Signing.Trusted.Count > 0 ? [.. configuration.Signing.Trusted.Select(ReadTrusted)]
+        : throw new KeyException(
+            $"{configuration.File} names no trusted key, so no recovery point can be trusted",
+            "add the public signing key (the .pub.pem file of `dr-service keygen`) under signing.trusted"
+        );
 
     /// <exception cref="KeyException">None is configured, or one cannot be read.</exception>
     public IReadOnlyList<Identity> ReadIdentities() =>
-        configuration.Identities.Count > 0
-            ? [.. configuration.Identities.SelectMany(ReadIdentity)]
-            : throw new KeyException(
-                $"{configuration.File} names no identity, so no recovery point can be opened",
-                "add the identity file (identity.age of `dr-service keygen`, or from escrow) under identities, or put back a file that optionalIdentities lists"
-            );
+        configuration.Kit is { } kit ? kit.ReadIdentities()
+        : configuration.Identities.Count > 0 ? [.. configuration.Identities.SelectMany(ReadIdentity)]
+        : throw new KeyException(
+            configuration.AbsentIdentities is [_, ..] absent
+                ? $"no recovery point can be opened: there is no identity at {string.Join(" or ", absent)}"
+                : $"{configuration.File} names no identity, so no recovery point can be opened",
+            "add the identity file (identity.age of `dr-service keygen`, or from escrow) under identities, put back a file that optionalIdentities lists, or give dr-restore the rescue kit with --kit FILE"
+        );
 
     /// <exception cref="KeyException">None is configured, or the file of them cannot be read.</exception>
     public static IReadOnlyList<Recipient> ReadRecipients(ClusterOptions cluster)

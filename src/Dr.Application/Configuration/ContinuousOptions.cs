@@ -9,6 +9,9 @@ public sealed record ContinuousOptions(TimeSpan Every, TimeSpan Keep)
 {
     public static ContinuousOptions Default { get; } = new(TimeSpan.FromSeconds(10), TimeSpan.FromDays(7));
 
+    /// <summary>Longer than a restart of the service, a change of leader, or a takeover by another instance.</summary>
+    public TimeSpan ToleratedLag => TimeSpan.FromMinutes(2) + (3 * Every);
+
     internal static ContinuousOptions Bind(YamlSection section) =>
         new(
             section.Optional("every", Interval, Default.Every),

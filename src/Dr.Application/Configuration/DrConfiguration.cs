@@ -41,6 +41,12 @@ public sealed record DrConfiguration
     /// <summary>Identity files. Empty if this machine never opens a point.</summary>
     public required IReadOnlyList<SecretReference> Identities { get; init; }
 
+    /// <summary>The files under <c>optionalIdentities</c> that do not exist.</summary>
+    public IReadOnlyList<string> AbsentIdentities { get; init; } = [];
+
+    /// <summary>Null unless it was read from a rescue kit, which then has all keys.</summary>
+    public RescueKit? Kit { get; init; }
+
     /// <summary>The folder for journals and reports of runs.</summary>
     public required string State { get; init; }
 
@@ -145,6 +151,21 @@ public sealed record DrConfiguration
         };
     }
 
+    internal DrConfiguration WithState(string state) =>
+        this with
+        {
+            State = state,
+            Clusters =
+            [
+                .. Clusters.Select(cluster =>
+                    cluster with
+                    {
+                        Proof = cluster.Proof with { Fetched = Path.Combine(state, "tools", $"{cluster.Name}") },
+                    }
+                ),
+            ],
+        };
+
     private static DrConfiguration Bind(
         YamlSection root,
         string path,
@@ -164,11 +185,15 @@ public sealed record DrConfiguration
                 .. root.Values("identities", root.Secret),
                 .. root.Values("optionalIdentities", root.PathOf).Where(Path.Exists).Select(root.Secret),
             ],
+            AbsentIdentities = [.. root.Values("optionalIdentities", root.PathOf).Where(file => !Path.Exists(file))],
             State = root.OptionalPath("state") ?? StateFolder.Default(variable),
             Service = ServiceOptions.Bind(root.SectionOrEmpty("service")),
             Alerts = AlertOptions.Bind(root.SectionOrEmpty("alerts")),
         };
-        configuration = configuration with { Copies = CopyOptions.BindAll(root, configuration.Store) };
+        configuration = configuration.WithState(configuration.State) with
+        {
+            Copies = CopyOptions.BindAll(root, configuration.Store),
+        };
         if (!root.Has("clusters"))
         {
             root.Problem("clusters", "is missing: the list of what is protected");

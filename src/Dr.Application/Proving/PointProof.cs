@@ -1,4 +1,5 @@
 using Dr.Application.Configuration;
+using Dr.Application.Tools;
 using Dr.Errors;
 using Dr.Infrastructure.CommandLine;
 using Dr.Modules.Restores;
@@ -73,6 +74,17 @@ public sealed class PointProof : IDisposable
     )
     {
         var opened = await _points.OpenAsync(point, cancellationToken);
+        if (await StoredTools.UpdateAsync(_configuration, _cluster, _environment, cancellationToken) is { } failure)
+        {
+            progress.Report(
+                new RunEvent(
+                    "proof/tools",
+                    RunEventKind.Progressed,
+                    $"the programs in the store are not used: {failure.Message}"
+                )
+            );
+        }
+
         var trial = await SandboxTrial
             .Of(_cluster, _configuration, _environment, progress)
             .RunAsync(new RestoreSource.FromPoint(opened, _points.Opening()), cancellationToken);

@@ -1,6 +1,6 @@
 using Dr.Application.Configuration;
 using Dr.Recovery;
-using static Dr.Application.Setup.YamlQuoting;
+using static Dr.Application.Configuration.YamlQuoting;
 
 namespace Dr.Application.Setup;
 
@@ -58,7 +58,7 @@ internal sealed record ConfigurationText(
               key: keys/signing.key
               trusted: [keys/signing.pub.pem]
 
-            # Each is used if its file exists. Move {RecoveryIdentity} to the safe, and put it back for a restore.
+            # Each is used if its file exists. {RecoveryIdentity} belongs only in the rescue kit, in the safe.
             optionalIdentities: [{ProverIdentity}, {RecoveryIdentity}]
 
             # `dr-service run` takes a backup every night: docs/operations/schedule.md

@@ -1,5 +1,6 @@
 using System.Text;
 using Dr.Application.Configuration;
+using Dr.Application.Tools;
 using Dr.Errors;
 using Dr.Infrastructure.CommandLine;
 using Dr.Infrastructure.Files;
@@ -8,6 +9,9 @@ using Dr.Infrastructure.KubernetesApi;
 using Dr.Modules.Sandboxes;
 using Dr.Pipelines.Age;
 using Dr.Recovery;
+using Dr.Runs;
+using Dr.Sources.Kubeadm.Model;
+using Dr.Sources.Kubeadm.Planning;
 using Dr.Sources.Volumes.Restic;
 
 namespace Dr.Application.Setup;
@@ -26,6 +30,7 @@ public sealed class DiscoverySetup(
 
     private static readonly string[] s_files =
     [
+        RescueKit.Name,
         ConfigurationText.RecoveryIdentity,
         ConfigurationText.ProverIdentity,
         ConfigurationText.Kubeconfig,
@@ -36,25 +41,30 @@ public sealed class DiscoverySetup(
         $"keys/{NewKeyFiles.PublicKeyName}",
     ];
 
-    /// <summary>The objects that are created in the cluster.</summary>
-    public static IReadOnlyList<string> Changes => ExportAccount.Changes;
+    /// <summary>Whether the packaged service is set up too. The recovery identity is then only in the rescue kit.</summary>
+    public bool ForService { get; init; }
+
+    /// <summary>What is created in the cluster.</summary>
+    public IReadOnlyList<string> Changes =>
+        ForService ? [.. ExportAccount.Changes, PackagedService.Change] : ExportAccount.Changes;
 
     /// <param name="confirm">Called before anything is changed; it throws to stop.</param>
     public async Task<SetupReport> RunAsync(
         string kubeconfig,
         Func<DiscoveredCluster, Task> confirm,
+        IProgress<RunEvent> progress,
         CancellationToken cancellationToken
     )
     {
+        var service = ForService ? new PackagedService(file, store, ssh, environment) : null;
+        await (service?.CheckAsync(cancellationToken) ?? Task.CompletedTask);
         RefuseExisting();
         using var api = await ApiClient.ConnectAsync(
             new ClusterConnectionOptions { Kubeconfig = kubeconfig },
             environment.Clock,
             cancellationToken
         );
-        var cluster = WithLocalGaps(
-            await new ClusterDiscovery(api, ssh, environment.Random).RunAsync(cancellationToken)
-        );
+        var cluster = await new ClusterDiscovery(api, ssh, environment.Random).RunAsync(cancellationToken);
         using var recovery = Identity.New(environment.Random);
         using var prover = Identity.New(environment.Random);
         var text =
@@ -66,13 +76,82 @@ public sealed class DiscoverySetup(
         var account = await ExportAccount.CreateAsync(api, cancellationToken);
         OnDisk(() => WriteKeys(cluster, recovery, prover, account));
         NewFile.Write(file, text);
+        var configuration = DrConfiguration.Read(file, environment.Variable);
+        new RescueKitWriter(configuration, environment).Write(PathOf(RescueKit.Name), [recovery]);
+        var (programs, gaps) = await FetchToolsAsync(configuration, cluster, progress, cancellationToken);
+        gaps.AddRange(
+            service is null
+                ? []
+                : await service.InstallAsync(
+                    name,
+                    await ListMachinesAsync(api, cluster, cancellationToken),
+                    cancellationToken
+                )
+        );
         return new SetupReport(
             file,
             name,
-            cluster,
+            cluster with
+            {
+                NotDiscovered = [.. cluster.NotDiscovered, .. gaps],
+            },
             Changes,
-            PathOf(ConfigurationText.RecoveryIdentity),
-            [file, PathOf($"keys/{NewKeyFiles.PublicKeyName}")]
+            PathOf(ForService ? RescueKit.Name : ConfigurationText.RecoveryIdentity),
+            ForService ? [] : [file, PathOf($"keys/{NewKeyFiles.PublicKeyName}")]
+        )
+        {
+            Kit = PathOf(RescueKit.Name),
+            Programs = programs,
+        };
+    }
+
+    private static async Task<List<IReadOnlyList<string>>> ListMachinesAsync(
+        ApiClient api,
+        DiscoveredCluster cluster,
+        CancellationToken cancellationToken
+    ) =>
+        [
+            .. (await api.ListAsync(CoreApi.Nodes, ClusterNode.Of, cancellationToken)).Select(node =>
+                new[] { node.Address, node.Name }.OfType<string>().ToList()
+            ),
+            .. cluster.EtcdEndpoints.Where(_ => cluster.HasEtcdLogin).Select(url => new[] { new Uri(url).IdnHost }),
+        ];
+
+    private async Task<(IReadOnlyList<RequiredProgram>, List<string> Gaps)> FetchToolsAsync(
+        DrConfiguration configuration,
+        DiscoveredCluster cluster,
+        IProgress<RunEvent> progress,
+        CancellationToken cancellationToken
+    )
+    {
+        var gaps = new List<string>();
+        try
+        {
+            var findings =
+                cluster.ControlPlanes.Count == 0
+                    ? []
+                    : await new ToolsFetch(configuration, configuration.Clusters[0], environment).RunAsync(
+                        progress,
+                        cancellationToken
+                    );
+            gaps.AddRange(findings.Select(finding => $"{finding.Subject}: {finding.Message}; {finding.Hint}."));
+        }
+        catch (DrException exception) when (exception.Code != ErrorCode.Cancelled)
+        {
+            gaps.Add($"The programs for proofs: {exception.Message}; {exception.Hint}.");
+        }
+
+        var programs = await new RequiredPrograms(configuration, configuration.Clusters[0], environment).FindAsync(
+            cancellationToken
+        );
+        return (
+            programs,
+            [
+                .. gaps,
+                .. programs
+                    .Where(program => program.Path is null)
+                    .Select(program => $"{program.Name} on this machine, for {program.Purpose}: {program.Hint}."),
+            ]
         );
     }
 
@@ -93,27 +172,6 @@ public sealed class DiscoverySetup(
         }
     }
 
-    private DiscoveredCluster WithLocalGaps(DiscoveredCluster cluster)
-    {
-        var (programs, gaps) = (new ServerPrograms(environment.Variable("PATH")), cluster.NotDiscovered.ToList());
-        if (cluster.Etcd is not null && programs.Find(null, "etcd") is null)
-        {
-            gaps.Add(
-                "etcd on this machine. Backups work without it, but proofs need it: install etcd and etcdutl here, or set `proof.binaries.etcd`."
-            );
-        }
-
-        if (programs.Find(null, "restic") is null)
-        {
-            gaps.Add($"restic on this machine. Volumes are not backed up without it: {VolumeTools.InstallHint}.");
-        }
-
-        return cluster with
-        {
-            NotDiscovered = gaps,
-        };
-    }
-
     private void MakeFolders()
     {
         Directory.CreateDirectory(Path.GetDirectoryName(file)!);
@@ -127,7 +185,11 @@ public sealed class DiscoverySetup(
     private void WriteKeys(DiscoveredCluster cluster, Identity recovery, Identity prover, string account)
     {
         new NewKeyFiles(PathOf("keys"), environment.Clock, environment.Random).Write(KeyKinds.Signing);
-        WriteSecret(ConfigurationText.RecoveryIdentity, NewKeyFiles.TextOf(recovery, environment.Clock));
+        if (!ForService)
+        {
+            WriteSecret(ConfigurationText.RecoveryIdentity, NewKeyFiles.TextOf(recovery, environment.Clock));
+        }
+
         WriteSecret(ConfigurationText.ProverIdentity, NewKeyFiles.TextOf(prover, environment.Clock));
         WriteSecret(ConfigurationText.Kubeconfig, account);
         if (cluster.EtcdCredentials is { } etcd)
@@ -167,7 +229,7 @@ public sealed class DiscoverySetup(
 
 /// <summary>The result of <c>init --discover</c>. It holds no secret.</summary>
 /// <param name="Created">Objects in the cluster.</param>
-/// <param name="MoveToSafe">The identity that must leave this machine.</param>
+/// <param name="MoveToSafe">The file with the identity that must leave this machine.</param>
 /// <param name="CopyToSafe">Other files that a restore needs.</param>
 public sealed record SetupReport(
     string File,
@@ -176,4 +238,10 @@ public sealed record SetupReport(
     IReadOnlyList<string> Created,
     string MoveToSafe,
     IReadOnlyList<string> CopyToSafe
-);
+)
+{
+    /// <summary>The rescue kit, which has all of these files.</summary>
+    public required string Kit { get; init; }
+
+    public IReadOnlyList<RequiredProgram> Programs { get; init; } = [];
+}

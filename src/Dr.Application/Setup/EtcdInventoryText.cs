@@ -1,9 +1,10 @@
+using Dr.Application.Configuration;
 using Dr.Manifests;
 using Dr.Modules.Topology;
 using Dr.Recovery;
 using Dr.Sources.Etcd.Services;
 using Dr.Sources.Kubeadm.Model;
-using static Dr.Application.Setup.YamlQuoting;
+using static Dr.Application.Configuration.YamlQuoting;
 
 namespace Dr.Application.Setup;
 

@@ -1,4 +1,5 @@
 using System.Text;
+using Dr.Application.Configuration;
 using Dr.Errors;
 using Dr.Infrastructure.KubernetesApi;
 using Dr.Json;

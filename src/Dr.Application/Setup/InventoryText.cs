@@ -1,3 +1,4 @@
+using Dr.Application.Configuration;
 using Dr.Infrastructure.Wording;
 using Dr.Manifests;
 using Dr.Modules.Restores;
@@ -5,7 +6,7 @@ using Dr.Modules.Topology;
 using Dr.Recovery;
 using Dr.Sources.Kubeadm.Model;
 using Dr.Sources.Volumes.Format;
-using static Dr.Application.Setup.YamlQuoting;
+using static Dr.Application.Configuration.YamlQuoting;
 
 namespace Dr.Application.Setup;
 

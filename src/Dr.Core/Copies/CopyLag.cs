@@ -5,6 +5,9 @@ namespace Dr.Copies;
 /// <summary>How far a copy is behind the primary store. Pure.</summary>
 public static class CopyLag
 {
+    /// <summary>Longer than the upload of a large point, and than a short outage of a remote site.</summary>
+    public static TimeSpan Tolerated { get; } = TimeSpan.FromHours(1);
+
     /// <summary>
     /// The longest of: how long a point that is newer than the copy's newest has been waiting, and how much earlier the changes of a source
     /// end in the copy.

@@ -27,6 +27,9 @@ public sealed record StoreLayout(string Prefix, ClusterName Cluster)
 
     public string SegmentsPrefix => $"{Root}segments/";
 
+    /// <summary>The programs that were copied from the cluster.</summary>
+    public string ToolsPrefix => $"{Root}tools/";
+
     /// <summary>Where a source keeps what several points share.</summary>
     public string SharedPrefix(string source) => $"{Root}{source}/";
 
@@ -49,6 +52,10 @@ public sealed record StoreLayout(string Prefix, ClusterName Cluster)
 
     /// <summary>The HTML report of a drill.</summary>
     public ObjectKey DrillPage(DateTimeOffset time) => ObjectKey.Parse($"{DrillsPrefix}{Text(time)}-drill.html");
+
+    public ObjectKey ToolSet(DateTimeOffset time) => ObjectKey.Parse($"{ToolsPrefix}{Text(time)}-tools.json");
+
+    public ObjectKey Tool(string sha256) => ObjectKey.Parse($"{ToolsPrefix}{sha256}.gz");
 
     public ObjectKey Lease(long number) => ObjectKey.Parse($"{LeasesPrefix}{number:D12}.json");
 

@@ -77,6 +77,10 @@ public sealed class Invocation(ParseResult parsed, ProgramEnvironment environmen
     /// <summary>Prints a line on stderr, also with <c>--quiet</c>.</summary>
     public void Note(string text) => environment.Error.WriteLine(TerminalText.Escape(text));
 
+    /// <summary>Progress as plain lines, for a command that also asks a question.</summary>
+    public IProgress<RunEvent> LineProgress =>
+        new LineProgress(Quiet ? TextWriter.Null : environment.Error, environment.Clock);
+
     /// <summary>Runs the work and shows its progress on stderr.</summary>
     public async Task<T> WithProgressAsync<T>(Func<IProgress<RunEvent>, Task<T>> work)
     {

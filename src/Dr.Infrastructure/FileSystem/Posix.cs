@@ -22,8 +22,7 @@ internal static partial class Posix
 
     private const int CurrentDirectory = -100;
     private const uint RenameNoReplace = 1;
-    private const int OpenDirectory = 0x10000 | 0x80000; // O_RDONLY | O_DIRECTORY | O_CLOEXEC
-    private const int OpenFile = 0x20000 | 0x80000; // O_RDONLY | O_NOFOLLOW | O_CLOEXEC
+    private const int CloseOnExec = 0x80000;
     private const int ReadSequentially = 2;
     private const int Forget = 4;
     private const uint OwnerOnly = 0x1C0; // 0700
@@ -33,6 +32,14 @@ internal static partial class Posix
     private const uint OwnerFacts = 0x8 | 0x10; // STATX_UID | STATX_GID
     private const int UserOffset = 20; // of stx_uid
     private const int GroupOffset = 24; // of stx_gid
+
+    // O_DIRECTORY and O_NOFOLLOW. On arm64, the values of x64 mean O_DIRECT and O_LARGEFILE (asm/fcntl.h).
+    private static readonly (int Directory, int NoFollow) s_flags = RuntimeInformation.ProcessArchitecture
+        is Architecture.Arm64
+            or Architecture.Arm
+            or Architecture.Ppc64le
+        ? (0x4000, 0x8000)
+        : (0x10000, 0x20000);
 
     public static int RenameNew(string from, string to) =>
         Outcome(RenameAt2(CurrentDirectory, from, CurrentDirectory, to, RenameNoReplace));
@@ -44,7 +51,7 @@ internal static partial class Posix
     /// <summary>Opens a file for a sequential read from disk. .NET would take a lock, which conflicts with a writer's lock.</summary>
     public static (SafeFileHandle File, int Errno) OpenForReading(string path)
     {
-        var file = OpenNative(path, OpenFile, 0);
+        var file = OpenNative(path, s_flags.NoFollow | CloseOnExec, 0);
         if (file.IsInvalid)
         {
             var errno = Marshal.GetLastPInvokeError();
@@ -60,7 +67,7 @@ internal static partial class Posix
 
     public static int SyncDirectory(string path)
     {
-        using var directory = OpenNative(path, OpenDirectory, 0);
+        using var directory = OpenNative(path, s_flags.Directory | CloseOnExec, 0);
         return directory.IsInvalid ? Marshal.GetLastPInvokeError() : Outcome(Sync(directory));
     }
 

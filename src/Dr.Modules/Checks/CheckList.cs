@@ -13,6 +13,9 @@ public sealed class CheckList(IProgress<RunEvent> progress)
     /// <summary>Collects what several sources know of the server token of RKE2 and k3s.</summary>
     public ServerTokenCheck Tokens { get; } = new();
 
+    /// <summary>By source: the version of its server.</summary>
+    public Dictionary<string, string> Versions { get; } = [];
+
     public CheckReport Report => new(_items, _findings);
 
     /// <returns>Whether it passed.</returns>

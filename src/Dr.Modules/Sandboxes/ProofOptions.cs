@@ -21,8 +21,17 @@ public sealed record ProofOptions
     /// <summary>The folders of stock programs, by <see cref="PartDefinition.ProofPrograms"/>.</summary>
     public IReadOnlyDictionary<string, string> Binaries { get; init; } = new Dictionary<string, string>();
 
+    /// <summary>Where the programs that were copied from the cluster are kept, in one folder for each key of <see cref="Binaries"/>.</summary>
+    public string? Fetched { get; init; }
+
     /// <summary>Null to search the PATH, and where packages put servers.</summary>
-    public string? FolderOf(string programs) => Binaries.GetValueOrDefault(programs);
+    public string? FolderOf(string programs) =>
+        Binaries.GetValueOrDefault(programs)
+        ?? (
+            Fetched is not null && Path.Combine(Fetched, programs) is var folder && System.IO.Directory.Exists(folder)
+                ? folder
+                : null
+        );
 
     public static ProofOptions Bind(YamlSection section, IEnumerable<PartDefinition> parts)
     {

@@ -1,3 +1,5 @@
+using System.Runtime.InteropServices;
+
 namespace Dr.Modules.Sandboxes;
 
 /// <summary>Finds programs of this machine.</summary>
@@ -6,6 +8,15 @@ public sealed class ServerPrograms(string? path)
 {
     // why: where packages put servers; the PATH of a service or of a plain user often lacks them
     private static readonly string[] s_more = ["/usr/local/bin", "/usr/local/sbin", "/usr/bin", "/usr/sbin"];
+
+    /// <summary>The CPU of this machine, as <c>uname -m</c> names it.</summary>
+    public static string Machine =>
+        RuntimeInformation.OSArchitecture switch
+        {
+            Architecture.X64 => "x86_64",
+            Architecture.Arm64 => "aarch64",
+            var other => $"{other}".ToLowerInvariant(),
+        };
 
     /// <param name="folder">The only folder to search; null to search all.</param>
     public string? Find(string? folder, string name) =>

@@ -47,7 +47,7 @@ public sealed class SkippedParts
                 isData ? Severity.Warning : Severity.Notice,
                 TrialReport.NotCoveredCode,
                 part,
-                $"{part} was not tried: {why}" + (isData ? "; so the point is not proven" : ""),
+                $"the proof did not try {part}: {why}" + (isData ? "; so the point is not proven" : ""),
                 hint
             )
         );

@@ -74,7 +74,7 @@ internal static class CopyHint
         }
     }
 
-    private static string? ClusterOf(Invocation invocation) =>
+    public static string? ClusterOf(Invocation invocation) =>
         invocation.Options.OfType<Option<string>>().FirstOrDefault(option => option.Name == "--cluster") is { } option
             ? invocation.Value(option)
             : null;
@@ -163,7 +163,7 @@ internal static class CopyHint
             .Select(invocation.Value)
             .FirstOrDefault();
 
-    private static DrConfiguration? TryRead(Invocation invocation)
+    public static DrConfiguration? TryRead(Invocation invocation)
     {
         try
         {

@@ -1,5 +1,6 @@
 using System.CommandLine;
 using Dr.Application.Configuration;
+using Dr.Application.Status;
 using Dr.Errors;
 using Dr.Findings;
 using Dr.Infrastructure.CommandLine;
@@ -75,6 +76,20 @@ internal sealed class ListCommand : DrCommand
             view = view with { Findings = [hidden, .. view.Findings] };
         }
 
+        if (
+            view.Points.Count == 0
+            && await StoredClusters.DescribeAsync(
+                configuration,
+                $"{cluster.Name}",
+                invocation.ProgramEnvironment,
+                cancellationToken
+            )
+                is { } others
+        )
+        {
+            invocation.Note($"hint: {others}");
+        }
+
         invocation.Write(
             view,
             console => Show(console, view, points.Layout.PointsPrefix, invocation.Clock.GetUtcNow())
@@ -139,7 +154,7 @@ internal sealed class ListCommand : DrCommand
         if (view.Copies.Count > 0)
         {
             console.Heading("Copies");
-            console.Facts([.. view.Copies.Select(copy => (copy.Name, Describe(copy)))]);
+            console.Facts([.. view.Copies.Select(copy => (copy.Name, copy.Describe()))]);
         }
 
         if (view.Unfinished.Count > 0)
@@ -150,11 +165,6 @@ internal sealed class ListCommand : DrCommand
 
         console.Findings(view.Findings);
     }
-
-    private static string Describe(ListedCopy copy) =>
-        copy.LagSeconds is not { } lag ? $"cannot be read: {copy.Problem}"
-        : copy.Problem is not null ? $"{(copy.Archived ? "ARCHIVED" : "INCOMPLETE")}: {copy.Problem}"
-        : $"{(lag == 0 ? "up to date" : $"lag {HumanText.Duration(TimeSpan.FromSeconds(lag))}")}; {(copy.Newest is { } id ? $"newest point {id}" : "no points")}";
 
     private static string[] Cells(ListedPoint point, DateTimeOffset now) =>
         [

@@ -1,3 +1,4 @@
+using Dr.Application.Status;
 using Dr.Catalogs;
 using Dr.Findings;
 using Dr.Infrastructure.KeyMaterial;
@@ -35,17 +36,6 @@ internal sealed record ListView(
             ]
         );
 }
-
-/// <param name="Newest">Its newest point.</param>
-/// <param name="Archived">Its newest point must be retrieved from an archive before it can be read.</param>
-/// <param name="Problem">What it has lost; or why it cannot be read, in which case the lag is unknown.</param>
-internal sealed record ListedCopy(
-    string Name,
-    RecoveryPointId? Newest,
-    double? LagSeconds,
-    string? Problem,
-    bool Archived = false
-);
 
 internal sealed record ListedPoint(
     RecoveryPointId Id,

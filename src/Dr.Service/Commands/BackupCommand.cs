@@ -6,6 +6,7 @@ using Dr.Errors;
 using Dr.Infrastructure.CommandLine;
 using Dr.Infrastructure.Wording;
 using Dr.Manifests;
+using Dr.Modules.Topology;
 using Dr.Service.Backups;
 using Dr.Sources.Kubernetes.Selection;
 using Dr.Stores;
@@ -48,7 +49,7 @@ internal sealed class BackupCommand : DrCommand
     protected override async Task<ErrorCode?> RunAsync(Invocation invocation, CancellationToken cancellationToken)
     {
         var configuration = invocation.ReadConfiguration();
-        var cluster = configuration.Cluster(invocation.Required(_cluster));
+        var cluster = invocation.ClusterOf(configuration, _cluster);
         var accepted = (invocation.Value(_accept) ?? []).ToLookup(item => item.Split(':')[0] == KnownPoints.AcceptName);
         var stores = accepted[true]
             .Select(item => configuration.Using(item.Split(':', 2).ElementAtOrDefault(1)))
@@ -109,14 +110,26 @@ internal sealed class BackupCommand : DrCommand
             ("manifest", $"{report.ManifestDigest}")
         );
         console.Findings(report.Findings);
-        if (report.LeftOut.Count > 0)
+        // The others are the same every night, and need no action.
+        if (
+            report
+                .LeftOut.Where(left =>
+                    !LeftOutTally.IsRoutine(left)
+                    && !left.What.StartsWith($"{RestoreParts.Etcd}/", StringComparison.Ordinal)
+                )
+                .ToList()
+            is [_, ..] notable
+        )
         {
             console.Heading("Left out");
-            console.Facts([.. LeftOutTally.Shorten(report.LeftOut).Select(left => (left.What, left.Why))]);
+            console.Facts([.. notable.Select(left => (left.What, left.Why))]);
         }
 
         console.WriteLine();
-        console.WriteLine("Next, on a machine that has an identity:");
-        console.WriteLine($"  dr-restore verify {report.Id} --cluster {report.Cluster} --depth opened");
+        console.WriteLine("Next:");
+        console.Facts(
+            ($"  dr-service prove {report.Cluster}", "tests a restore, on a machine that has an identity"),
+            ($"  dr-restore show {report.Id} --cluster {report.Cluster}", "lists what the point holds and leaves out")
+        );
     }
 }

@@ -50,7 +50,7 @@ internal sealed class CopyCommand : DrCommand
     protected override async Task<ErrorCode?> RunAsync(Invocation invocation, CancellationToken cancellationToken)
     {
         var configuration = invocation.ReadConfiguration();
-        var cluster = configuration.Cluster(invocation.Required(_cluster)).Name;
+        var cluster = invocation.ClusterOf(configuration, _cluster).Name;
         var from = configuration.Using(invocation.Value(_from));
         var targets = Targets(from, invocation.Value(_to));
         from = _asOf.Apply(from, invocation);

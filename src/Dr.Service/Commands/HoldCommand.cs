@@ -33,10 +33,10 @@ internal sealed class HoldCommand : DrCommand
     protected override async Task<ErrorCode?> RunAsync(Invocation invocation, CancellationToken cancellationToken)
     {
         var configuration = invocation.ReadConfiguration();
-        var cluster = configuration.Cluster(invocation.Required(_cluster));
+        var (cluster, point) = invocation.ClusterAndPointOf(configuration, _cluster, _point, null);
         using var composition = new PruneComposition(configuration, cluster, invocation.ProgramEnvironment);
         var hold = await composition.HoldAsync(
-            invocation.Required(_point),
+            point,
             invocation.Value(_because)!,
             ServiceArguments.Who(invocation.ProgramEnvironment),
             cancellationToken

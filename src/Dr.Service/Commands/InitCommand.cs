@@ -36,13 +36,20 @@ internal sealed class InitCommand : DrCommand
                 "dr-service init --discover --kubeconfig admin.conf --name prod --store-directory /backups",
                 "configure Dr for a running cluster, with one confirmation"
             ),
+            new(
+                "dr-service init --discover --service --kubeconfig admin.conf --store-directory /mnt/recovery-points",
+                "also set up the packaged service"
+            ),
             new("dr-service init", "write a template into the current directory"),
             new("dr-service init --to /etc/dr/dr.yaml", "write it to the default location of both programs"),
         ];
 
     protected override async Task<ErrorCode?> RunAsync(Invocation invocation, CancellationToken cancellationToken)
     {
-        var named = invocation.PathOf(_to)!;
+        var named =
+            _discovery.IsForService(invocation) && !invocation.IsGiven(_to)
+                ? ConfigurationFile.SystemWide
+                : invocation.PathOf(_to)!;
         // keygen takes a directory after --to, so accept one here too.
         var file = Directory.Exists(named) ? Path.Combine(named, ConfigurationFile.Name) : named;
         if (_discovery.IsWanted(invocation))

@@ -1,4 +1,5 @@
 using System.CommandLine;
+using Dr.Application.Configuration;
 using Dr.Application.Setup;
 using Dr.Errors;
 using Dr.Infrastructure.CommandLine;
@@ -31,11 +32,16 @@ internal sealed class InitDiscovery
         "store the points in this bucket: s3://BUCKET/PREFIX"
     );
     private readonly Option<string> _endpoint = Text("--store-endpoint", "URL", "the S3 server, unless it is Amazon's");
+    private readonly Option<bool> _service = new("--service")
+    {
+        Description =
+            $"also set up the packaged service: {ConfigurationFile.SystemWide}, its secrets, its store and its SSH key",
+    };
     private readonly SshOptions _ssh = new();
     private readonly Option<bool> _yes = new("--yes") { Description = "do not ask before the cluster is changed" };
 
     public IReadOnlyList<Option> Options =>
-        [_discover, _kubeconfig, _name, _directory, _s3, _endpoint, .. _ssh.All, _yes];
+        [_discover, _service, _kubeconfig, _name, _directory, _s3, _endpoint, .. _ssh.All, _yes];
 
     /// <exception cref="DrException">One of the options is given without <c>--discover</c> (<see cref="ErrorCode.Usage"/>).</exception>
     public bool IsWanted(Invocation invocation) =>
@@ -50,6 +56,8 @@ internal sealed class InitDiscovery
                 : false
         );
 
+    public bool IsForService(Invocation invocation) => invocation.Value(_service);
+
     public async Task RunAsync(Invocation invocation, string file, CancellationToken cancellationToken)
     {
         var name = ClusterName.Parse(invocation.Value(_name) ?? "production");
@@ -60,25 +68,24 @@ internal sealed class InitDiscovery
             invocation.EnsureCanConfirm();
         }
 
-        var report = await new DiscoverySetup(
-            file,
-            name,
-            store,
-            _ssh.Read(invocation),
-            invocation.ProgramEnvironment
-        ).RunAsync(
+        var setup = new DiscoverySetup(file, name, store, _ssh.Read(invocation), invocation.ProgramEnvironment)
+        {
+            ForService = IsForService(invocation),
+        };
+        var report = await setup.RunAsync(
             invocation.PathOf(_kubeconfig) ?? DefaultKubeconfig(invocation.ProgramEnvironment),
             cluster =>
                 isConfirmed
                     ? Task.CompletedTask
                     : invocation.ConfirmAsync(
-                        console => Describe(console, cluster, "Will be created in the cluster"),
+                        console => Describe(console, cluster, "Will be created in the cluster", setup.Changes),
                         $"{name}",
                         cancellationToken
                     ),
+            invocation.LineProgress,
             cancellationToken
         );
-        invocation.Write(report, console => Show(console, report));
+        invocation.Write(report, console => Show(console, report, setup.ForService));
     }
 
     private static string DefaultKubeconfig(ProgramEnvironment environment) =>
@@ -87,25 +94,46 @@ internal sealed class InitDiscovery
                 ?? Path.Combine(environment.Variable("HOME") ?? "", ".kube/config")
         );
 
-    private static void Show(IAnsiConsole console, SetupReport report)
+    private static void Show(IAnsiConsole console, SetupReport report, bool isService)
     {
-        Describe(console, report.Discovered, "Created in the cluster");
+        Describe(console, report.Discovered, "Created in the cluster", report.Created);
+        List(
+            console,
+            "Copied from the cluster, for proofs",
+            [
+                .. report
+                    .Programs.Where(program => program.Origin is not null)
+                    .Select(program => $"{program.Name} {program.Version}, sha256 {program.Sha256}"),
+            ]
+        );
         List(
             console,
             "Put into the safe now",
             [
-                $"move {report.MoveToSafe}: without it the cluster cannot be rebuilt",
-                .. report.CopyToSafe.Select(file => $"copy {file}"),
+                $"{report.Kit}. {KitCommand.Advice}",
+                .. isService ? [] : new[] { $"Then delete {report.MoveToSafe}, which the kit includes." },
             ]
         );
         List(
             console,
             $"Wrote {report.File}. Next",
-            [$"dr-service check --config {report.File}", $"dr-service backup {report.Cluster} --config {report.File}"]
+            isService
+                ? ["systemctl enable --now dr-service    # takes the first backup, and proves it", "dr-restore status"]
+                :
+                [
+                    .. ((string[])["check", "backup", "prove"]).Select(command =>
+                        $"dr-service {command} --config {report.File}"
+                    ),
+                ]
         );
     }
 
-    private static void Describe(IAnsiConsole console, DiscoveredCluster cluster, string changes)
+    private static void Describe(
+        IAnsiConsole console,
+        DiscoveredCluster cluster,
+        string heading,
+        IReadOnlyList<string> changes
+    )
     {
         console.Facts(
             ("distribution", $"{cluster.Distribution}, Kubernetes {cluster.KubernetesVersion}"),
@@ -122,7 +150,7 @@ internal sealed class InitDiscovery
             )
         );
         List(console, "Not discovered", cluster.NotDiscovered);
-        List(console, changes, DiscoverySetup.Changes);
+        List(console, heading, changes);
     }
 
     private static void List(IAnsiConsole console, string heading, IReadOnlyList<string> lines)

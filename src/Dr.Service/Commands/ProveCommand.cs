@@ -16,9 +16,9 @@ internal sealed class ProveCommand : DrCommand
     private readonly Argument<string> _cluster;
     private readonly Argument<string> _point = new("POINT")
     {
-        Description = PointSelector.Help,
+        Description = $"{PointSelector.Help}; default: {PointSelector.Latest}",
         HelpName = "POINT",
-        DefaultValueFactory = _ => PointSelector.Latest,
+        Arity = ArgumentArity.ZeroOrOne,
     };
 
     public ProveCommand(ProgramEnvironment environment)
@@ -43,11 +43,9 @@ internal sealed class ProveCommand : DrCommand
     protected override async Task<ErrorCode?> RunAsync(Invocation invocation, CancellationToken cancellationToken)
     {
         var configuration = invocation.ReadConfiguration().WithBoundedReading(invocation.ProgramEnvironment.Clock);
-        var cluster = configuration.Cluster(invocation.Required(_cluster));
+        var (cluster, point) = invocation.ClusterAndPointOf(configuration, _cluster, _point, PointSelector.Latest);
         using var proof = new PointProof(configuration, cluster, ServiceIdentity.Name, invocation.ProgramEnvironment);
-        var report = await invocation.WithProgressAsync(progress =>
-            proof.RunAsync(invocation.Required(_point), progress, cancellationToken)
-        );
+        var report = await invocation.WithProgressAsync(progress => proof.RunAsync(point, progress, cancellationToken));
         invocation.Write(report, console => Show(console, report));
         return report.Outcome;
     }

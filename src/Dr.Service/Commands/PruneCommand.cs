@@ -39,7 +39,7 @@ internal sealed class PruneCommand : DrCommand
     protected override async Task<ErrorCode?> RunAsync(Invocation invocation, CancellationToken cancellationToken)
     {
         var configuration = invocation.ReadConfiguration();
-        var cluster = configuration.Cluster(invocation.Required(_cluster));
+        var cluster = invocation.ClusterOf(configuration, _cluster);
         using var composition = new PruneComposition(configuration, cluster, invocation.ProgramEnvironment);
         return invocation.Value(_dryRun)
             ? await ShowAsync(invocation, composition, cancellationToken)

@@ -15,6 +15,7 @@ internal sealed class ReleaseCommand : DrCommand
     {
         Description = "an id or its unique prefix or suffix, or a UTC date (2026-12-24)",
         HelpName = "POINT",
+        Arity = ArgumentArity.ZeroOrOne,
     };
     private readonly Option<string> _because = ServiceArguments.Because(required: false);
 
@@ -38,9 +39,9 @@ internal sealed class ReleaseCommand : DrCommand
     protected override async Task<ErrorCode?> RunAsync(Invocation invocation, CancellationToken cancellationToken)
     {
         var configuration = invocation.ReadConfiguration();
-        var cluster = configuration.Cluster(invocation.Required(_cluster));
+        var (cluster, point) = invocation.ClusterAndPointOf(configuration, _cluster, _point, null);
         using var composition = new PruneComposition(configuration, cluster, invocation.ProgramEnvironment);
-        var id = await composition.IdentifyAsync(invocation.Required(_point), cancellationToken);
+        var id = await composition.IdentifyAsync(point, cancellationToken);
         var ended = await composition.ReleaseAsync(
             id,
             invocation.Value(_because) ?? "no reason was given",

@@ -14,8 +14,6 @@ internal sealed record CopyStatus(ClusterName Cluster, string Name, DateTimeOffs
     public const string LagCode = "copy.lag";
     public const string PruneCode = "copy.not-pruned";
 
-    // Longer than the upload of a large point, and than a short outage of a remote site.
-    private static readonly TimeSpan s_toleratedLag = TimeSpan.FromHours(1);
     private static readonly TimeSpan s_toleratedFailure = TimeSpan.FromMinutes(15);
 
     public static IReadOnlyList<string> Codes { get; } =
@@ -62,10 +60,10 @@ internal sealed record CopyStatus(ClusterName Cluster, string Name, DateTimeOffs
             var message = $"copying to '{Name}' has failed since {HumanText.Time(failure.Since)}: {failure.Message}";
             yield return new Finding(Severity.Warning, CopyReport.FailedCode, Name, message, hint);
         }
-        else if (Lag > s_toleratedLag && now - Started > s_toleratedFailure)
+        else if (Lag > CopyLag.Tolerated && now - Started > s_toleratedFailure)
         {
             var message =
-                $"the copy '{Name}' is more than {HumanText.Duration(s_toleratedLag)} behind the primary store";
+                $"the copy '{Name}' is more than {HumanText.Duration(CopyLag.Tolerated)} behind the primary store";
             yield return new Finding(Severity.Warning, LagCode, Name, message, hint);
         }
 

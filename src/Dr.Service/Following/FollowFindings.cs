@@ -10,9 +10,6 @@ internal static class FollowFindings
     public const string LagCode = "continuous.lag";
     public const string GapCode = "continuous.gap";
 
-    // Longer than a restart of the service, a change of leader, or a takeover by another instance.
-    private static readonly TimeSpan s_tolerated = TimeSpan.FromMinutes(2);
-
     // A new point may close the gap before the next notification, and a gap must not pass unnoticed.
     private static readonly TimeSpan s_remembered = TimeSpan.FromHours(1);
 
@@ -29,7 +26,7 @@ internal static class FollowFindings
             );
         }
 
-        if (status.Lag(now) > s_tolerated + (3 * options.Every) && !(status is { IsBlocked: true, Newest: null }))
+        if (status.Lag(now) > options.ToleratedLag && !(status is { IsBlocked: true, Newest: null }))
         {
             yield return new Finding(
                 Severity.Warning,

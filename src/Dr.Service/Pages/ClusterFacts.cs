@@ -1,4 +1,6 @@
+using Dr.Application.Status;
 using Dr.Infrastructure.WebMarkup;
+using Dr.Infrastructure.Wording;
 using Dr.Service.Status;
 
 namespace Dr.Service.Pages;
@@ -14,7 +16,31 @@ internal static class ClusterFacts
             <div><dt>Newest point</dt>{Newest(cluster)}</div>
             {Next(cluster)}
             </dl>
+            {Loss(cluster)}
             """;
+
+    private static Html Loss(ClusterStatus cluster) =>
+        cluster.Restorable is not [_, ..] sources
+            ? Html.None
+            : $"""
+                <p class="small">Lost if the site is lost now: {string.Join(
+                    "; ",
+                    sources.GroupBy(source => source.Describe(cluster.At)).Select(same =>
+                        $"of {string.Join(", ", same.Select(source => source.Source))}, {same.Key}"
+                    )
+                )}.
+                {(
+                    RestorableSource.NotProtectedIn(cluster.Protection!) is [_, ..] names
+                        ? $"Not protected: {string.Join(", ", names.Take(5))}{(names.Count > 5 ? " and more" : "")}."
+                        : ""
+                )}
+                {string.Join(
+                    ' ',
+                    cluster.Copies.Select(copy =>
+                        $"Copy {copy.Name}: {(copy.Failure is not null ? "failing" : copy.NewestPoint is null ? "no point yet" : copy.Lag > TimeSpan.Zero ? $"{HumanText.Duration(copy.Lag)} behind" : "up to date")}."
+                    )
+                )}</p>
+                """;
 
     private static Html Proven(ClusterStatus cluster)
     {

@@ -17,19 +17,27 @@ internal static class ClusterPage
 
     public static Html Of(ClusterStatus cluster, IReadOnlyList<KeptPoint> kept, bool all, Html actions)
     {
-        var points = cluster.Points;
+        var (points, findings) = (cluster.Points, cluster.Protection?.Findings ?? []);
+        // A partial point is also a degraded one.
+        findings =
+        [
+            .. findings.Where(finding =>
+                finding.Code != "protection.degraded" || findings.All(other => other.Code != "protection.partial")
+            ),
+        ];
+        var causes = new ShownCauses(findings.Select(finding => finding.Message));
         return $"""
             <header class="head"><h1>{cluster.Name}</h1>{HealthMark.Of(cluster.Health)}</header>
             {(cluster.WhyUnknown is { } why ? $"""<p class="why">Its points cannot be read: {why}</p>""" : Html.None)}
             {JobLines.Paused(cluster.Pause)}
             {ClusterFacts.Of(cluster)}
             {NightStrip.Of(cluster.Nights)}{NightStrip.Legend()}
-            {FindingList.Of(cluster.Protection?.Findings ?? [])}
-            {FollowLines.Of(cluster.Followed, cluster.At)}
+            {FindingList.Of(findings)}
+            {FollowLines.Of(cluster.Followed, cluster.At, causes)}
             {CopyLines.Of(cluster.Copies)}
             {JobLines.Running(cluster.Running, cluster.At)}
             {actions}
-            {FailureLines.Section(cluster, all)}
+            {FailureLines.Section(cluster, all, causes)}
             <section><h2>Recovery points</h2>
             <div class="trends">{Sizes(points)}{Durations(points)}</div>
             {Points(points, all ? points.Count : Few, kept, cluster.At)}

@@ -22,14 +22,13 @@ internal static class FailureLines
                 """
             : Html.None;
 
-    public static Html Section(ClusterStatus cluster, bool all) =>
+    public static Html Section(ClusterStatus cluster, bool all, ShownCauses causes) =>
         cluster.Failures.Count == 0
             ? Html.None
             : $"""
                 <section><h2>Failed backups</h2>
                 <ul class="findings">{cluster.Failures.Take(all ? int.MaxValue : Few).Select(failure =>
-                    Item(cluster, failure)
-                )}</ul>
+                    Item(cluster, failure, causes)).ToList()}</ul>
                 {(all ? Html.None : More(cluster))}</section>
                 """;
 
@@ -38,14 +37,14 @@ internal static class FailureLines
             ? Html.None
             : $"""<p><a href="/clusters/{cluster.Name}?all=true">All {cluster.Failures.Count} failed backups</a></p>""";
 
-    private static Html Item(ClusterStatus cluster, FailedBackup failure)
+    private static Html Item(ClusterStatus cluster, FailedBackup failure, ShownCauses causes)
     {
         var isCurrent = failure == cluster.CurrentFailure;
         var attempts = failure.Attempts > 1 ? $" · {failure.Attempts} attempts" : "";
         return $"""
             <li class="{(isCurrent ? "critical" : "")}"><p><b>{PageLabels.Exactly(
                 failure.StartedAt
-            )} UTC:</b> {failure.Cause}</p>
+            )} UTC:</b> {causes.Once(failure.Cause)}</p>
             {(isCurrent ? NextStep.Of(failure.Hint) : Html.None)}
             <p class="small">{PageLabels.When(failure.EndedAt, cluster.At)}{attempts} · {Link(
                 cluster,

@@ -1,3 +1,5 @@
+using Dr.Application.Configuration;
+using Dr.Application.Status;
 using Dr.Catalogs;
 using Dr.Drills;
 using Dr.Findings;
@@ -34,6 +36,24 @@ internal sealed record ClusterStatus
 
     public IReadOnlyList<CopyStatus> Copies { get; init; } = [];
 
+    /// <summary>The findings about <see cref="Followed"/> and <see cref="Copies"/>.</summary>
+    public IReadOnlyList<Finding> Warnings { get; init; } = [];
+
+    public IReadOnlyList<RestorableSource> Restorable =>
+        Protection is null
+            ? []
+            : RestorableSource.Of(
+                Protection,
+                [],
+                [
+                    .. Followed.SelectMany(source => source.Windows).Select(window => (window.Source, window.Until)),
+                    .. Followed
+                        .Where(source => source.CoveredFrom is not null)
+                        .Select(source => (source.Source, source.Since)),
+                ],
+                new PartCatalog(SourceModules.BuiltIn)
+            );
+
     /// <summary>The failed backups of this instance, newest first.</summary>
     public IReadOnlyList<FailedBackup> Failures { get; init; } = [];
 
@@ -63,7 +83,9 @@ internal sealed record ClusterStatus
                 Severity.Critical => Health.Unprotected,
                 Severity.Warning => Health.Attention,
                 // On the first day nothing is late, but nothing is proven either. A forgotten pause stops all backups.
-                _ => NewestProven is null || Pause is not null ? Health.Attention : Health.Protected,
+                _ => NewestProven is null || Pause is not null || Warnings.Any(finding => finding.IsDegrading)
+                    ? Health.Attention
+                    : Health.Protected,
             };
 
     public CatalogEntry? Find(RecoveryPointId point) => Points.FirstOrDefault(entry => entry.Point.Id == point);

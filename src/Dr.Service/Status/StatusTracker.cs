@@ -67,6 +67,15 @@ internal sealed class StatusTracker(
             Nights = NightsOf(cluster.Name, seen, Nights.DateOf(now)),
             Followed = followed.Of(cluster.Name),
             Copies = copies.Of(cluster.Name),
+            Warnings =
+            [
+                .. followed
+                    .Of(cluster.Name)
+                    .SelectMany(source =>
+                        FollowFindings.Of(source, cluster.Continuous ?? ContinuousOptions.Default, now)
+                    ),
+                .. copies.Of(cluster.Name).SelectMany(copy => copy.Findings(now)),
+            ],
             Failures = failures.Of(cluster.Name),
             Running = [.. work.Running.Where(running => running.Item.Cluster == cluster.Name)],
             Drills = protection.DrillsOf(cluster.Name),

@@ -23,6 +23,7 @@ internal sealed class EtcdCheck(SourceContext context, CheckList list)
             list.Add(Describe(member));
         }
 
+        list.Versions[etcd.Name] = survey.AnsweringVoters.Max(member => member.Status!.Version) ?? "";
         var (verdict, unhashed) = await new HashComparison(connections, etcd.Capture, context.Clock).RunAsync(
             survey,
             cancellationToken

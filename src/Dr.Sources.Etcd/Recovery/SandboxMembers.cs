@@ -14,7 +14,7 @@ namespace Dr.Sources.Etcd.Recovery;
 public static class SandboxMembers
 {
     public const string Hint =
-        "install etcd with etcdutl on this machine (it need not run), or name its folder under clusters[].proof.binaries.etcd in dr.yaml";
+        "run `dr-service tools fetch`; or install etcd with etcdutl on this machine (it need not run), or name its folder under clusters[].proof.binaries.etcd in dr.yaml";
 
     /// <summary>The hint for a point with v2 keys, if the installed etcd is too new to serve them.</summary>
     public const string V2Hint =

@@ -72,6 +72,7 @@ public sealed record ObjectOptions(ClusterConnectionOptions Connection, ObjectCa
         var rules = ReadRules();
         var inspection = await ListPermissions.RunAsync(Connection, context.Clock, cancellationToken);
         list.Find(inspection.Findings);
+        list.Versions[Name] = inspection.Version;
         if (Capture.Leaks == LeakPolicy.Block)
         {
             using var client = await ApiClient.ConnectAsync(Connection, context.Clock, cancellationToken);

@@ -70,6 +70,16 @@ public static class RestoreRules
         : IsVolumeSnapshot(name.Type) ? VolumeSnapshot
         : null;
 
+    /// <summary>Words that follow a number of objects.</summary>
+    public static string Describe(string code) =>
+        code == NotSelected.Code ? "not selected"
+        : code == ServersOwn.Code ? "that the API server creates"
+        : code == Finished.Code ? "that had finished"
+        : code == Order.Code ? "that would start an operation"
+        : code == LostVolume.Code ? "of lost volumes"
+        : code == VolumeSnapshot.Code ? "of volume snapshots"
+        : $"({code})";
+
     /// <summary>Whether every cluster creates this object itself. It is updated to the captured state even if existing objects are kept.</summary>
     public static bool IsEveryClusters(ObjectName name) =>
         name.Type.Name switch

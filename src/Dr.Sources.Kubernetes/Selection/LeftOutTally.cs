@@ -52,6 +52,9 @@ public sealed partial class LeftOutTally
     public static IReadOnlyList<LeftOut> Shorten(IReadOnlyList<LeftOut> leftOut) =>
         [.. leftOut.GroupBy(left => (IsOfObjects: Line().IsMatch(left.What), left.Why)).SelectMany(Shorten)];
 
+    /// <summary>Whether a built-in rule has left these objects out.</summary>
+    public static bool IsRoutine(LeftOut left) => Line().IsMatch(left.What);
+
     private static IEnumerable<LeftOut> Shorten(IGrouping<(bool IsOfObjects, string Why), LeftOut> same)
     {
         var lines = same.ToList();

@@ -3,6 +3,7 @@ using Dr.Errors;
 using Dr.Infrastructure.Hosts;
 using Dr.Infrastructure.Wording;
 using Dr.Modules.Restores;
+using Dr.Modules.Sandboxes;
 using Dr.Sources.Volumes.Gateway;
 
 namespace Dr.Sources.Volumes.Restic;
@@ -18,6 +19,10 @@ internal sealed class LocalRestic(VolumeTools tools, string program, ResticFiles
     public string Password => password;
 
     public string Program => program;
+
+    /// <inheritdoc cref="VolumeTools.ProgramFor"/>
+    public string? ProgramFor(string machine) =>
+        machine == ServerPrograms.Machine ? program : tools.ProgramFor(machine);
 
     /// <summary>Opens the repository of a point that has snapshots.</summary>
     /// <exception cref="DrException">restic is missing, or the password cannot be opened.</exception>

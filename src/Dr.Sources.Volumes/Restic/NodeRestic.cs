@@ -41,6 +41,7 @@ internal sealed class NodeRestic(IHost host, string folder, LocalRestic local, I
     // A power cut leaves temporary files, which are encrypted.
     private const string SurveyScript = """
         for work in "$1"/restic.[0-9]*; do [ -d "/proc/${work##*.}" ] || rm -rf "$work"; done
+        uname -m
         [ ! -x "$1/restic" ] || sha256sum <"$1/restic"
         """;
 
@@ -52,18 +53,29 @@ internal sealed class NodeRestic(IHost host, string folder, LocalRestic local, I
 
     public ResticFiles Files => local.Files;
 
-    /// <summary>Sends this machine's restic, unless the node has the same one.</summary>
+    /// <summary>Sends restic for the node's CPU, unless the node has the same one.</summary>
     /// <exception cref="HostException">The node cannot be reached, or cannot run it.</exception>
     public async Task InstallAsync(CancellationToken cancellationToken)
     {
-        var survey = host.RequireAsync(
+        var survey = await host.RequireAsync(
             $"look for restic in {folder}",
             HostCommand.Shell(SurveyScript, folder),
             cancellationToken
         );
-        await using var program = File.OpenRead(local.Program);
+        var machine = survey.Split('\n')[0];
+        var path =
+            (
+                machine.All(letter => char.IsAsciiLetterOrDigit(letter) || letter == '_')
+                    ? local.ProgramFor(machine)
+                    : null
+            )
+            ?? throw new HostException(
+                $"cannot run restic on {host.Name}: this machine has none for its CPU, {machine}",
+                $"put a static restic for that CPU on the PATH of this machine, named restic-{machine}"
+            );
+        await using var program = File.OpenRead(path);
         var digest = Convert.ToHexStringLower(await SHA256.HashDataAsync(program, CancellationToken.None));
-        if ((await survey).StartsWith(digest, StringComparison.Ordinal))
+        if (survey.Contains(digest, StringComparison.Ordinal))
         {
             return;
         }
@@ -78,7 +90,7 @@ internal sealed class NodeRestic(IHost host, string folder, LocalRestic local, I
             await new HostFiles(host).RemoveAsync($"{folder}/restic", cancellationToken);
             throw new HostException(
                 $"cannot run {folder}/restic on {host.Name}: {result.LastLine}",
-                $"check that {local.Program} is a static binary for the node's CPU, and that {folder} is not mounted noexec"
+                $"check that {path} is static or the node has its C library, and that {folder} is not mounted noexec"
             );
         }
     }

@@ -11,7 +11,7 @@ namespace Dr.Sources.Volumes.Restic;
 public sealed record VolumeTools(string? Path, TimeProvider Clock, IRandomSource Random)
 {
     public const string InstallHint =
-        "install restic 0.18 or later on this machine, as a static binary on the PATH: the release from restic.net, or the conda-forge package restic";
+        "use Dr's package or archive, which include restic; or install restic 0.18 or later as a static binary on the PATH: the release from restic.net, or the conda-forge package restic";
 
     private static readonly Version s_oldest = new(0, 18);
 
@@ -22,7 +22,17 @@ public sealed record VolumeTools(string? Path, TimeProvider Clock, IRandomSource
     public Func<string, SshAccess, IHost> Connect { get; init; } = (name, access) => new SshHost(name, access, Clock);
 
     /// <summary>Null if restic is not installed.</summary>
-    public string? Program => new ServerPrograms(Path).Find(null, "restic");
+    public string? Program => ProgramFor(ServerPrograms.Machine);
+
+    /// <summary>Dr's own comes first, because a distribution's may be too old.</summary>
+    /// <param name="machine">As <c>uname -m</c> prints it.</param>
+    /// <returns>Null if there is no restic for that CPU.</returns>
+    public string? ProgramFor(string machine)
+    {
+        var programs = new ServerPrograms(Path);
+        return programs.Find(System.IO.Path.Combine(AppContext.BaseDirectory, "restic"), $"restic-{machine}")
+            ?? programs.Find(null, machine == ServerPrograms.Machine ? "restic" : $"restic-{machine}");
+    }
 
     /// <summary>The path and the version of a usable restic.</summary>
     /// <exception cref="DrException">It is missing or too old.</exception>

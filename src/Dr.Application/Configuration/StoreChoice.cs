@@ -1,9 +1,9 @@
 using Dr.Errors;
-using static Dr.Application.Setup.YamlQuoting;
+using static Dr.Application.Configuration.YamlQuoting;
 
-namespace Dr.Application.Setup;
+namespace Dr.Application.Configuration;
 
-/// <summary>The store that the options of <c>init --discover</c> name.</summary>
+/// <summary>The store that the options of a command name.</summary>
 /// <param name="Directory">Null for a bucket.</param>
 /// <param name="Yaml">The content of the <c>store:</c> section.</param>
 public sealed record StoreChoice(string? Directory, string Yaml)
@@ -20,7 +20,7 @@ public sealed record StoreChoice(string? Directory, string Yaml)
         {
             throw new DrException(
                 ErrorCode.Usage,
-                "--discover needs exactly one store",
+                "the command needs exactly one store",
                 "give --store-directory DIR, or --store-s3 s3://BUCKET/PREFIX, with --store-endpoint URL unless the bucket is at Amazon"
             );
         }

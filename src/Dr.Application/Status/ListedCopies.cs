@@ -1,13 +1,14 @@
 using Dr.Application.Configuration;
 using Dr.Copies;
 using Dr.Infrastructure.CommandLine;
-using Dr.Restore.Views;
+using Dr.Infrastructure.KubernetesApi;
+using Dr.Infrastructure.Wording;
 using Dr.Segments;
 
-namespace Dr.Restore.Commands;
+namespace Dr.Application.Status;
 
-/// <summary>Determines how far each copy is behind the primary store, for <c>list</c>.</summary>
-internal static class ListedCopies
+/// <summary>Determines how far each copy is behind the primary store.</summary>
+public static class ListedCopies
 {
     /// <param name="usable">When each usable point of the primary was completed.</param>
     /// <returns>Empty if a copy is being listed, because the primary may be gone.</returns>
@@ -55,4 +56,21 @@ internal static class ListedCopies
             return listed ?? new ListedCopy(copy.Name, null, null, problem);
         }
     }
+}
+
+/// <param name="Newest">Its newest point.</param>
+/// <param name="Archived">Its newest point must be retrieved from an archive before it can be read.</param>
+/// <param name="Problem">What it has lost; or why it cannot be read, in which case the lag is unknown.</param>
+public sealed record ListedCopy(
+    string Name,
+    RecoveryPointId? Newest,
+    double? LagSeconds,
+    string? Problem,
+    bool Archived = false
+)
+{
+    public string Describe() =>
+        LagSeconds is not { } lag ? $"cannot be read: {Problem}"
+        : Problem is not null ? $"{(Archived ? "ARCHIVED" : "INCOMPLETE")}: {Problem}"
+        : $"{(lag == 0 ? "up to date" : $"lag {HumanText.Duration(TimeSpan.FromSeconds(lag))}")}; {(Newest is { } id ? $"newest point {id}" : "no points")}";
 }

@@ -2,7 +2,7 @@ using System.Text.Json;
 using Dr.Json;
 using Dr.Recovery;
 
-namespace Dr.Application.Setup;
+namespace Dr.Application.Configuration;
 
 /// <summary>Writes values into generated YAML so that they are read back unchanged.</summary>
 internal static class YamlQuoting

@@ -1,0 +1,76 @@
+using System.CommandLine;
+using Dr.Application.Configuration;
+using Dr.Application.Setup;
+using Dr.Errors;
+using Dr.Infrastructure.CommandLine;
+using Dr.Infrastructure.Files;
+using Dr.Pipelines.Age;
+using Spectre.Console;
+
+namespace Dr.Service.Commands;
+
+internal sealed class KitCommand : DrCommand
+{
+    public const string Advice =
+        "It opens every backup. Move it off this machine, to two safe places away from the site.";
+
+    private readonly Option<string> _to = new("--to")
+    {
+        Description = $"the file to write; default: {RescueKit.Name} beside dr.yaml",
+        HelpName = "FILE",
+    };
+
+    private readonly Option<string[]> _from = new("--from")
+    {
+        Description =
+            "an earlier kit (*.tar) or an identity file, for identities that are not on this machine; can be repeated",
+        HelpName = "FILE",
+    };
+
+    public KitCommand(ProgramEnvironment environment)
+        : base(
+            environment,
+            "kit",
+            "Write the rescue kit: one file with the configuration and the keys that a restore needs."
+        )
+    {
+        Options.Add(_to);
+        Options.Add(_from);
+    }
+
+    public override IReadOnlyList<Example> Examples =>
+        [
+            new("dr-service kit", "write it while the recovery identity is on this machine"),
+            new(
+                "dr-service kit --to /media/safe/rescue-kit.tar",
+                "update the kit from the safe, keeping its identities"
+            ),
+        ];
+
+    protected override Task<ErrorCode?> RunAsync(Invocation invocation, CancellationToken cancellationToken)
+    {
+        var (configuration, environment) = (invocation.ReadConfiguration(), invocation.ProgramEnvironment);
+        var named = invocation.PathOf(_to) ?? Path.GetDirectoryName(configuration.File)!;
+        var file = Directory.Exists(named) ? Path.Combine(named, RescueKit.Name) : named;
+
+        // The file that is replaced may have the only copy of an identity. Reading it also refuses any file that is not a kit.
+        List<Identity> identities =
+        [
+            .. File.Exists(file) ? RescueKit.Read(file).ReadIdentities() : [],
+            .. (invocation.Value(_from) ?? []).Select(environment.PathOf).SelectMany(ReadIdentities),
+            .. configuration.Identities.Count > 0
+                ? new ConfiguredKeys(configuration, environment.Variable).ReadIdentities()
+                : [],
+        ];
+        new RescueKitWriter(configuration, environment).Write(file, identities);
+        invocation.Write(new Written(file), console => console.WriteLine($"Wrote {file}. {Advice}"));
+        return Task.FromResult<ErrorCode?>(null);
+    }
+
+    private static IReadOnlyList<Identity> ReadIdentities(string file) =>
+        file.EndsWith(".tar", StringComparison.OrdinalIgnoreCase)
+            ? RescueKit.Read(file).ReadIdentities()
+            : Identity.ParseFile(KeyFile.ReadText("the identity", file, "correct the path"), file);
+
+    private sealed record Written(string File);
+}
