@@ -56,6 +56,9 @@ public sealed partial class HostScriptTests
         "docker in FillNodes",
         // only for `tools fetch`, whose error names it
         "gzip in ProgramDownload",
+        // only on Dr's own machine, after discovery has logged in with ssh
+        "ssh in PackagedService",
+        "ssh-keygen in PackagedService",
         "nc in LinkProbe",
         "nc in SourceReach",
         // only a faster alternative to sha256sum
