@@ -47,7 +47,7 @@ public sealed class MountedVolumeTests : IAsyncDisposable
         Assert.Equal((photos, newer), await DigestsAsync("media"));
 
         await _site.KubectlAsync("-n", "media", "delete", "deployment", "gallery", "--cascade=foreground");
-        Assert.Equal(["media/archive notRestored"], await RowsAsync(3, "restore pvc/media/archive --from latest"));
+        Assert.Equal(["media/archive notChecked"], await RowsAsync(3, "restore pvc/media/archive --from latest"));
         Assert.Equal(
             ["media/archive reached"],
             await RowsAsync(0, "restore pvc/media/archive deploy/gallery -n media --from latest --overwrite")

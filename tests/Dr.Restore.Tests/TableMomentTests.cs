@@ -70,7 +70,7 @@ public sealed class TableMomentTests
         Assert.Equal(
             "1,2 3",
             await database.ScalarAsync(
-                "SELECT CONCAT(GROUP_CONCAT(id ORDER BY id), ' ', (SELECT COUNT(*) FROM host)) FROM beside.host"
+                "SELECT CAST(CONCAT(GROUP_CONCAT(id ORDER BY id), ' ', (SELECT COUNT(*) FROM host)) AS CHAR) FROM beside.host"
             )
         );
     }
@@ -79,6 +79,7 @@ public sealed class TableMomentTests
     public async Task The_table_that_a_restore_replaces_is_no_deletion_to_undo()
     {
         await using var database = await FollowedDatabase.StartAsync(FollowedDatabase.MariaDb);
+        await database.Follower.CaughtUpAsync();
         await database.ExecuteAsync("INSERT INTO host VALUES (2); TRUNCATE host");
 
         for (var round = 0; round < 2; round++)

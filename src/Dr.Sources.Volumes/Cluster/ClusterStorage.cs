@@ -26,8 +26,8 @@ public sealed record ClusterStorage(
     /// <summary>What an account must be allowed to list.</summary>
     public static IReadOnlyList<ResourceType> Types => [VolumeType, ClaimType, NodeType, PodType];
 
-    /// <summary>All claims, also those without a volume, each as <c>NAMESPACE/CLAIM</c>.</summary>
-    public IReadOnlyList<string> Claims { get; init; } = [];
+    /// <summary>The claims that have not asked for a volume by name, and have not got one, each as <c>NAMESPACE/CLAIM</c>.</summary>
+    public IReadOnlyList<string> PendingClaims { get; init; } = [];
 
     /// <param name="needsNodes">Whether nodes and pods are read even if the cluster has no volume.</param>
     /// <exception cref="ClusterException">The API server cannot be reached, or refuses.</exception>
@@ -53,10 +53,9 @@ public sealed record ClusterStorage(
             await ReadPodsAsync(api, cancellationToken)
         )
         {
-            Claims =
+            PendingClaims =
             [
-                .. claims
-                    .SelectMany(same => same)
+                .. claims[null]
                     .Select(claim => $"{claim.TextAt("metadata", "namespace")}/{claim.TextAt("metadata", "name")}"),
             ],
         };

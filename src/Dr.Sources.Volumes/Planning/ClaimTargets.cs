@@ -46,6 +46,14 @@ internal static class ClaimTargets
                 {
                     fills.Add(new(snapshot, claim.Name, FillMode.NewClaim) { Request = claim.Request });
                 }
+                else if (claim is { Binding: ClaimBinding.Exists, Volume: not null } && volume is null)
+                {
+                    throw new DrException(
+                        ErrorCode.Failed,
+                        $"cannot restore the files of {claim.Name}: its PersistentVolume {claim.Volume} does not exist",
+                        "delete the claim, and restore it again"
+                    );
+                }
                 else if (claim.Binding == ClaimBinding.Exists)
                 {
                     fills.Add(

@@ -70,7 +70,7 @@ internal static class VolumesPlanner
         {
             RefuseUsed(snapshot.Name, cluster.Pods);
             var bound = cluster.Volumes.FirstOrDefault(volume => volume.Name == snapshot.Name);
-            if (cluster.Claims.Contains(snapshot.Name) && bound is null or { MountedType: not null })
+            if (cluster.PendingClaims.Contains(snapshot.Name) || (bound is { Claim: not null, MountedType: not null }))
             {
                 fills.Add(new(snapshot, snapshot.Name, FillMode.ExistingClaim) { Replaces = bound is not null });
                 continue;

@@ -54,8 +54,8 @@ internal sealed class FillAction(VolumeTools tools, RestoreSource.FromPoint sour
                             : await new ClaimFill(client, context, fill).RunAsync(nodes, stop)
                     );
                 }
-                // Its claim has no volume, so the rest of the cluster can start.
-                catch (DrException exception) when (volumes.IsRebuild)
+                // The run continues unless it would write the workloads. In a rebuild, they wait for a claim that has no volume.
+                catch (DrException exception) when (plan.Claims is null)
                 {
                     if (
                         exception.InnerException is TimeoutException
