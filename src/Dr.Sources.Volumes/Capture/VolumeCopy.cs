@@ -120,9 +120,13 @@ internal sealed class VolumeCopy(
         );
         var lines = result.Output.Split('\n');
         var summary = lines.Select(ResticOutput.Parse).LastOrDefault(line => line.TextAt("message_type") == "summary");
+        var files = (long?)summary?["total_files_processed"] ?? 0;
+
+        // A volume of which no file could be read was not copied. Its snapshot would make it look empty.
         var snapshot =
             result.ExitCode is 0 or ResticOutput.SomeFilesUnread
             && summary is not null
+            && (files > 0 || ResticOutput.IsComplete(result))
             && (summary.TextAt("snapshot_id") ?? parent) is { } id
                 ? new VolumeSnapshot
                 {
@@ -137,7 +141,7 @@ internal sealed class VolumeCopy(
                     SnapshotPath = Encoding.UTF8.GetString(Convert.FromBase64String(lines[0])),
                     Snapshot = id,
                     CapturedAt = startedAt,
-                    Files = (long?)summary["total_files_processed"] ?? 0,
+                    Files = files,
                     Bytes = (long?)summary["total_bytes_processed"] ?? 0,
                     AddedBytes = (long?)summary["data_added_packed"] ?? 0,
                     IsIncomplete = !ResticOutput.IsComplete(result) || wanted.UnsharedNodes.Count > 0,
