@@ -103,6 +103,7 @@ prepare_tools() {
     eng/etcd.sh
     eng/kubernetes.sh
     eng/s3.sh
+    eng/nodes.sh
   fi
 }
 

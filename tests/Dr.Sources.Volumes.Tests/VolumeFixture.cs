@@ -12,8 +12,8 @@ using Dr.Testing.Servers;
 namespace Dr.Sources.Volumes.Tests;
 
 /// <summary>
-/// Both programs with a real API server and stock restic. The nodes are this machine; the kubeadm tests cover SSH. Each lab has a
-/// namespace and nodes of its own.
+/// Both programs with a real API server and stock restic. The nodes are this machine, unless an <see cref="SshNode"/> joins. Each lab
+/// has a namespace and nodes of its own.
 /// </summary>
 internal sealed class VolumeFixture : IDisposable
 {
@@ -29,8 +29,8 @@ internal sealed class VolumeFixture : IDisposable
             Connect = (name, access) =>
             {
                 BeforeCopy();
-                return Down.Contains(name)
-                    ? new SshHost(name, access, TimeProvider.System)
+                return Down.Contains(name) || HostKeys.ContainsKey(name)
+                    ? new SshHost(name, access with { HostKey = HostKeys.GetValueOrDefault(name) }, TimeProvider.System)
                     : new LocalHost(name, TimeProvider.System);
             },
         };
@@ -73,6 +73,9 @@ internal sealed class VolumeFixture : IDisposable
 
     /// <summary>Nodes on which nothing listens for SSH.</summary>
     public HashSet<string> Down { get; } = [];
+
+    /// <summary>By node: the key of its sshd. Dr logs in to these nodes.</summary>
+    public Dictionary<string, string> HostKeys { get; } = [];
 
     /// <summary>Called when a backup has opened the repository, and logs in to a node.</summary>
     public Action BeforeCopy { get; set; } = () => { };

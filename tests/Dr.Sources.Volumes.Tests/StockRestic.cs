@@ -1,0 +1,19 @@
+namespace Dr.Sources.Volumes.Tests;
+
+/// <summary>Reads a lab's repository without Dr.</summary>
+internal static class StockRestic
+{
+    /// <summary>Restores the only volume of a point with the commands of docs/operations/volumes.md.</summary>
+    /// <param name="store">The folder that has the objects of the store.</param>
+    /// <returns>The folder with its files.</returns>
+    public static Task<string> RestoreAsync(VolumeFixture lab, string point, string store = "store") =>
+        lab.ShellAsync(
+            $$"""
+            point={{store}}/dr/production/points/{{point}}
+            field() { jq -r ".sources.volumes.snapshots[0].$1" $point/manifest.json; }
+            restic --repo {{store}}/dr/production/volumes --password-file <(age -d -i identity.age $point/volumes/password.zst.age | zstd -d) \
+                --no-lock --no-cache restore "$(field snapshot)" --target stock-{{point}} --verify >&2
+            echo "stock-{{point}}$(field snapshotPath)"
+            """
+        );
+}
