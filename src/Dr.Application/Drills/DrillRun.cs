@@ -183,6 +183,10 @@ public sealed class DrillRun : IDisposable
     private static Finding BrokeOff(RecoveryPoint point, DrException exception) =>
         new(Severity.Warning, "drill.failed", $"{point.Id}", exception.Message, exception.Hint);
 
+    // Without this, the evidence of a partial point would look like that of a complete one.
+    private static LeftOut Gap(string source) =>
+        new(source, "the point is partial, and lacks some or all of this data");
+
     private async Task<VerificationReport> OpenAsync(
         RecoveryPoint point,
         StepTimes times,
@@ -232,7 +236,7 @@ public sealed class DrillRun : IDisposable
             Steps = steps,
             Sizes = seen.Sizes,
             Covered = seen.Covered,
-            NotCovered = seen.NotCovered,
+            NotCovered = [.. seen.NotCovered.UnionBy(point.Gaps.Select(Gap), part => part.What)],
             Versions = DrillVersions.Of(point.Manifest, seen),
             Findings = [.. seen.Findings.Select(finding => finding.Unsealed ?? finding), .. Origin()],
             Before = DrillComparison.Of(steps, past.FirstOrDefault(drill => drill.Place == trial.Place)),
