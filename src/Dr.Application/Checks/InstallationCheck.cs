@@ -13,9 +13,7 @@ using Dr.Leases;
 using Dr.Manifests;
 using Dr.Modules.Checks;
 using Dr.Pipelines.Age;
-using Dr.Proofs;
 using Dr.Runs;
-using Dr.Sources.Machines.Planning;
 using Dr.Stores;
 
 namespace Dr.Application.Checks;

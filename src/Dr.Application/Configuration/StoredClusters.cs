@@ -1,5 +1,4 @@
 using Dr.Infrastructure.CommandLine;
-using Dr.Infrastructure.KubernetesApi;
 using Dr.Stores;
 
 namespace Dr.Application.Configuration;

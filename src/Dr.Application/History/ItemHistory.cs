@@ -4,7 +4,6 @@ using Dr.Modules.Browsing;
 using Dr.Modules.Restores;
 using Dr.Modules.Sources;
 using Dr.Modules.Topology;
-using Dr.Sources.Kubeadm.Planning;
 using Dr.Sources.Kubernetes.Comparison;
 using Dr.Sources.Kubernetes.Model;
 

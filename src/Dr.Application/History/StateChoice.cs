@@ -6,7 +6,6 @@ using Dr.Errors;
 using Dr.Infrastructure.Wording;
 using Dr.Modules.Restores;
 using Dr.Segments;
-using Dr.Sources.Kubeadm.Planning;
 using Dr.Sources.Volumes.Format;
 
 namespace Dr.Application.History;

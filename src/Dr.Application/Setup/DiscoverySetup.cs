@@ -6,13 +6,10 @@ using Dr.Infrastructure.CommandLine;
 using Dr.Infrastructure.Files;
 using Dr.Infrastructure.Hosts;
 using Dr.Infrastructure.KubernetesApi;
-using Dr.Modules.Sandboxes;
 using Dr.Pipelines.Age;
 using Dr.Recovery;
 using Dr.Runs;
 using Dr.Sources.Kubeadm.Model;
-using Dr.Sources.Kubeadm.Planning;
-using Dr.Sources.Volumes.Restic;
 
 namespace Dr.Application.Setup;
 

@@ -1,4 +1,3 @@
-using Dr.Application.Configuration;
 using Dr.Manifests;
 using Dr.Modules.Topology;
 using Dr.Recovery;

@@ -1,4 +1,3 @@
-using Dr.Application.Configuration;
 using Dr.Infrastructure.Wording;
 using Dr.Manifests;
 using Dr.Modules.Restores;

@@ -3,7 +3,6 @@ using Dr.Copies;
 using Dr.Errors;
 using Dr.Findings;
 using Dr.Infrastructure.CommandLine;
-using Dr.Infrastructure.KubernetesApi;
 using Dr.Infrastructure.Wording;
 using Dr.Protection;
 using Dr.Segments;

@@ -1,7 +1,6 @@
 using Dr.Application.Configuration;
 using Dr.Copies;
 using Dr.Infrastructure.CommandLine;
-using Dr.Infrastructure.KubernetesApi;
 using Dr.Infrastructure.Wording;
 using Dr.Segments;
 

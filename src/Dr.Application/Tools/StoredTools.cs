@@ -1,7 +1,6 @@
 using Dr.Application.Configuration;
 using Dr.Errors;
 using Dr.Infrastructure.CommandLine;
-using Dr.Infrastructure.KubernetesApi;
 using Dr.Json;
 using Dr.Modules.Sandboxes;
 using Dr.Signing;

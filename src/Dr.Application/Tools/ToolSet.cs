@@ -3,7 +3,6 @@ using Dr.Errors;
 using Dr.Json;
 using Dr.Sources.Etcd;
 using Dr.Sources.Kubernetes;
-using Dr.Sources.Machines.Preflight;
 
 namespace Dr.Application.Tools;
 

@@ -10,7 +10,6 @@ using Dr.Recovery;
 using Dr.Runs;
 using Dr.Sources.Etcd.Capture;
 using Dr.Sources.Kubeadm.Capture;
-using Dr.Sources.Kubeadm.Planning;
 using Dr.Sources.Kubernetes.Capture;
 using Dr.Stores;
 

@@ -5,7 +5,6 @@ using Dr.Infrastructure.CommandLine;
 using Dr.Infrastructure.KubernetesApi;
 using Dr.Restore.Views;
 using Dr.Segments;
-using Dr.Sources.Kubeadm.Planning;
 
 namespace Dr.Restore.Commands;
 

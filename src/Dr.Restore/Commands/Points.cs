@@ -2,7 +2,6 @@ using Dr.Application.Configuration;
 using Dr.Application.History;
 using Dr.Application.Proving;
 using Dr.Infrastructure.CommandLine;
-using Dr.Sources.Kubeadm.Planning;
 
 namespace Dr.Restore.Commands;
 

@@ -1,6 +1,3 @@
-using Dr.Recovery;
-using Dr.Sources.Volumes.Planning;
-
 namespace Dr.Sources.Volumes.Recovery;
 
 /// <summary>The scripts that restore one volume on its node. They keep their state on the node, so each can be killed and repeated.</summary>

@@ -9,9 +9,7 @@ using Dr.Infrastructure.CommandLine;
 using Dr.Modules.Sandboxes;
 using Dr.Signing;
 using Dr.Stores;
-using Dr.Testing;
 using Dr.Testing.Servers;
-using Dr.Testing.Stores;
 
 namespace Dr.Application.Tests.Tools;
 
