@@ -259,7 +259,7 @@ public sealed class BackupTests : IDisposable
     }
 
     [Theory]
-    [InlineData("backup")]
+    [InlineData("backup", "production", "more")]
     [InlineData("backup", "prodction")]
     [InlineData("restore")]
     public async Task An_invalid_command_line_runs_nothing(params string[] arguments)

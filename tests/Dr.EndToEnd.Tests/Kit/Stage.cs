@@ -127,7 +127,17 @@ internal sealed class Stage : IAsyncDisposable
     }
 
     private ProgramCall Call(string program, string[] arguments) =>
-        new(program, Folder, arguments) { Environment = Environment, Prefix = Prefix };
+        new(program, Folder, arguments)
+        {
+            Environment = arguments is ["check", ..]
+                ? new Dictionary<string, string>(Environment)
+                {
+                    ["PATH"] =
+                        $"{Environment.GetValueOrDefault("PATH") ?? System.Environment.GetEnvironmentVariable("PATH")}:{StockTools.ProofPath}",
+                }
+                : Environment,
+            Prefix = Prefix,
+        };
 
     private static void CopyFolder(string from, string to)
     {

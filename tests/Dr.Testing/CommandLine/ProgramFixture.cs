@@ -107,7 +107,9 @@ public sealed class ProgramFixture : IDisposable
             Width = Width,
             Directory = Folder,
             Overrides = Modules ?? [],
-            Variable = name => Variables.GetValueOrDefault(name),
+            Variable = name =>
+                Variables.GetValueOrDefault(name)
+                ?? (name == "PATH" && arguments is ["check", ..] ? StockTools.ProofPath : null),
             Clock = Clock ?? Points.Clock,
             Random = new SystemRandomSource(),
         };

@@ -32,6 +32,10 @@ public static class StockTools
     /// <summary>The offline tool of etcd 3.5. Version 3.4 uses <c>etcdctl snapshot</c> instead.</summary>
     public static string Etcdutl(EtcdVersion version) => version.Binary("etcdutl");
 
+    /// <summary>A PATH with the servers of a proof, without which <c>dr-service check</c> warns.</summary>
+    public static string ProofPath =>
+        $"{EtcdVersion.V35.Folder}:{Path.GetDirectoryName(KubernetesVersion.V134.Binary("kube-apiserver"))}:{Path.GetDirectoryName(MariaDb("mariadbd"))}";
+
     /// <summary>One of MariaDB's programs, or <c>mydumper</c> or <c>myloader</c>.</summary>
     public static string MariaDb(string name) =>
         TestCache.Require(Path.Combine("mariadb", "10.11", "bin", name), "eng/mariadb.sh");

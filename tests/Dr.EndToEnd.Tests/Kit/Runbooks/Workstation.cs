@@ -29,7 +29,7 @@ internal sealed class Workstation
     public IReadOnlyDictionary<string, string> Environment =>
         new Dictionary<string, string>(_stage.Environment)
         {
-            ["PATH"] = $"{Programs}:{System.Environment.GetEnvironmentVariable("PATH")}",
+            ["PATH"] = $"{Programs}:{System.Environment.GetEnvironmentVariable("PATH")}:{StockTools.ProofPath}",
             ["ETCDCTL_API"] = "3",
             // why: this machine's proxy is unreachable from the servers' network
             ["NO_PROXY"] = "*",
