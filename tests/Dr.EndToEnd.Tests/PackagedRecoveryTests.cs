@@ -25,7 +25,7 @@ public sealed class PackagedRecoveryTests : IAsyncDisposable
         await PrepareAsync(7);
 
         await OnAsync(7, Install);
-        await OnAsync(7, "ssh 10.78.0.11 cat /etc/kubernetes/admin.conf >admin.conf");
+        await OnAsync(7, "scp 10.78.0.11:/etc/kubernetes/admin.conf .");
         await OnAsync(
             7,
             "dr-service init --discover --service --kubeconfig admin.conf --store-directory /srv/points --yes"
@@ -82,7 +82,7 @@ public sealed class PackagedRecoveryTests : IAsyncDisposable
         await _site.KubectlAsync("delete", "secret", "--all");
         await OnAsync(
             8,
-            "ssh 10.78.0.12 cat /etc/kubernetes/admin.conf >admin.conf; echo 10.78.0.12 cp.lab >>/etc/hosts"
+            "scp 10.78.0.12:/etc/kubernetes/admin.conf .; echo 10.78.0.12 cp.lab >>/etc/hosts"
         );
         await OnAsync(8, $"dr-restore restore secrets -n default --from latest {Rescue} --kubeconfig admin.conf --yes");
         Assert.NotEmpty(await _site.KubectlAsync("get", "secrets", "-o", "name"));
@@ -95,7 +95,7 @@ public sealed class PackagedRecoveryTests : IAsyncDisposable
         await _site.CreateAsync("1", "--no-endpoint");
         await _site.LabAsync("up", "7");
         await PrepareAsync(7);
-        await OnAsync(7, $"{Install}; ssh 10.78.0.11 cat /etc/kubernetes/admin.conf >admin.conf");
+        await OnAsync(7, $"{Install}; scp 10.78.0.11:/etc/kubernetes/admin.conf .");
         var page = await File.ReadAllTextAsync(
             Path.Combine(Lab.Root, "docs/getting-started.md"),
             TestContext.Current.CancellationToken
