@@ -76,7 +76,7 @@ public sealed class TableMomentTests
     }
 
     [Fact, Slow]
-    public async Task The_table_that_a_restore_replaces_is_no_deletion_to_undo()
+    public async Task The_table_that_a_restore_replaces_is_not_a_deletion_to_undo()
     {
         await using var database = await FollowedDatabase.StartAsync(FollowedDatabase.MariaDb);
         await database.Follower.CaughtUpAsync();

@@ -36,7 +36,7 @@ internal sealed class ItemHistory(ISourceModule module, string query, string scr
                 continue;
             }
 
-            // A restore drops the table that it replaces. That is no deletion to undo.
+            // A restore drops the table that it replaces. That is not a deletion to undo.
             if (
                 logged is { IsDuringRestore: true, Type: ChangeType.Created }
                 && dropped.Remove(logged.Name, out var index)

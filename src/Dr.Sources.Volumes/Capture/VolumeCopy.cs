@@ -75,7 +75,7 @@ internal sealed class VolumeCopy(
 
     public IHost Host => restic.Host;
 
-    /// <param name="mount">For a volume that is no directory of the node: a pod that uses it, and where it is mounted for that pod.</param>
+    /// <param name="mount">For a volume that is not a directory of the node: a pod that uses it, and where it is mounted for that pod.</param>
     /// <exception cref="HostException">The node cannot be reached, or the time is over.</exception>
     /// <exception cref="SourceUnavailableException">The hook cannot run.</exception>
     public async Task<CopyResult> RunAsync(
