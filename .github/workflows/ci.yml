@@ -94,7 +94,10 @@ jobs:
       - uses: actions/setup-dotnet@v4
         with:
           global-json-file: global.json
-      - run: eng/release.sh
+      - uses: mamba-org/setup-micromamba@v2
+        with:
+          init-shell: none
+      - run: eng/release.sh --arm64
       - name: Check that the programs have the version of the tag
         run: test "v$(artifacts/release/dr/dr-service --version | cut -d+ -f1)" = "$GITHUB_REF_NAME"
       - uses: actions/upload-artifact@v4
@@ -103,4 +106,6 @@ jobs:
           path: |
             artifacts/release/dr-*
             artifacts/release/SHA256SUMS
+            artifacts/release-arm64/dr-*
+            artifacts/release-arm64/SHA256SUMS
           if-no-files-found: error
