@@ -38,11 +38,11 @@ add_restic() {
   install -D -m 644 deploy/restic/LICENSE "$target/LICENSE"
   eng/restic.sh
   install "$DR_CACHE/restic/bin/restic" "$target/restic-x86_64"
-  if command -v apt-get >/dev/null || [ "$RUNTIME" = linux-arm64 ]; then
+  if grep -qsx ID=debian /etc/os-release || [ "$RUNTIME" = linux-arm64 ]; then
     eng/restic.sh --arm64
     install "$DR_CACHE/restic-arm64/restic" "$target/restic-aarch64"
   else
-    say "warning: restic for arm64 nodes is left out, because this machine has no apt-get"
+    say "warning: restic for arm64 nodes is left out, because this machine is not a Debian system"
   fi
 }
 

@@ -85,7 +85,14 @@ jobs:
     needs: test
     runs-on: ubuntu-24.04
     timeout-minutes: 30
+    # restic for arm64 is Debian's.
+    container: debian:12
     steps:
+      - name: Install what the actions and the .NET SDK need
+        run: |
+          apt-get update -q
+          apt-get install -y -q --no-install-recommends bzip2 ca-certificates curl git libicu72 procps tzdata zstd
+          git config --system --add safe.directory "$GITHUB_WORKSPACE"
       - uses: actions/checkout@v4
         with:
           # MinVer needs the history and the tags.
