@@ -127,7 +127,8 @@ internal sealed class PackagedService(string file, StoreChoice store, SshAccess 
             "give the service its files",
             $$"""
             chmod 755 "${1%/*}" "${2%/*}" && chmod 644 "$2" && chmod 600 "$3"/config && chown -R {{User}}: "${3%/*}" || exit
-            [ -z "$4" ] || { chown {{User}}: "$4" && { [ ! -e "$4/$5" ] || chown -R {{User}}: "$4/$5"; }; } || exit
+            [ -z "$4" ] || chown {{User}}: "$4" || exit
+            for written in "$4/$5" "$4/~incoming"; do [ -z "$4" ] || [ ! -e "$written" ] || chown -R {{User}}: "$written" || exit; done
             systemctl daemon-reload
             """,
             [file, DropIn, SshFolder, store.Directory ?? "", $"{cluster}"],

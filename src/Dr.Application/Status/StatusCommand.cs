@@ -73,7 +73,11 @@ public sealed class StatusCommand : DrCommand
 
     private static void Show(IAnsiConsole console, ClusterSummary summary, DateTimeOffset now)
     {
-        static string Time(double seconds) => HumanText.Duration(TimeSpan.FromSeconds(seconds));
+        static string Time(double seconds) =>
+            HumanText
+                .Duration(TimeSpan.FromSeconds(seconds))
+                .Replace(" 00 min", "", StringComparison.Ordinal)
+                .Replace(" 00 s", "", StringComparison.Ordinal);
 
         var state = summary.State switch
         {
