@@ -85,7 +85,14 @@ jobs:
     needs: test
     runs-on: ubuntu-24.04
     timeout-minutes: 30
+    # restic for arm64 is Debian's.
+    container: debian:12
     steps:
+      - name: Install what the actions and the .NET SDK need
+        run: |
+          apt-get update -q
+          apt-get install -y -q --no-install-recommends bzip2 ca-certificates curl git libicu72 procps tzdata zstd
+          git config --system --add safe.directory "$GITHUB_WORKSPACE"
       - uses: actions/checkout@v4
         with:
           # MinVer needs the history and the tags.
@@ -94,7 +101,10 @@ jobs:
       - uses: actions/setup-dotnet@v4
         with:
           global-json-file: global.json
-      - run: eng/release.sh
+      - uses: mamba-org/setup-micromamba@v2
+        with:
+          init-shell: none
+      - run: eng/release.sh --arm64
       - name: Check that the programs have the version of the tag
         run: test "v$(artifacts/release/dr/dr-service --version | cut -d+ -f1)" = "$GITHUB_REF_NAME"
       - uses: actions/upload-artifact@v4
@@ -103,4 +113,6 @@ jobs:
           path: |
             artifacts/release/dr-*
             artifacts/release/SHA256SUMS
+            artifacts/release-arm64/dr-*
+            artifacts/release-arm64/SHA256SUMS
           if-no-files-found: error
