@@ -304,4 +304,26 @@ public sealed class ContinuousEtcdTests
 
         public bool IsCertainlyDead(LeaseHolder holder) => false;
     }
+
+    [Fact, Slow]
+    public async Task While_the_source_is_down_a_retry_sends_no_request_to_the_store()
+    {
+        await using var etcd = await StartAsync(1);
+        await using var lab = Lab(etcd);
+        var store = new CountingObjectStore(lab.Lab.Points.Store);
+        lab.MountPoint = store;
+        await lab.BackUpAsync();
+        lab.Follow();
+        await lab.CaughtUpAsync();
+
+        await etcd.StopMemberAsync(0, Cancellation);
+        await lab.UntilAsync("it has retried", () => lab.Failures.Count >= 3);
+        store.TakeCount();
+        await lab.UntilAsync("it has retried more", () => lab.Failures.Count >= 9);
+
+        // Once a minute it reads the end of the chain, with three requests.
+        Assert.InRange(store.TakeCount(), 0, 3);
+        await etcd.StartMemberAsync(0, cancellationToken: Cancellation);
+        await lab.CaughtUpAsync();
+    }
 }

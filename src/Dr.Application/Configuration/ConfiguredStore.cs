@@ -57,6 +57,12 @@ public static class ConfiguredStore
         public IAsyncEnumerable<ObjectEntry> ListAsync(string prefix, CancellationToken cancellationToken) =>
             store.ListAsync(prefix, cancellationToken);
 
+        public IAsyncEnumerable<ObjectEntry> ListAfterAsync(
+            string prefix,
+            string after,
+            CancellationToken cancellationToken
+        ) => store.ListAfterAsync(prefix, after, cancellationToken);
+
         public void Dispose() => (store as IDisposable)?.Dispose();
     }
 }

@@ -27,7 +27,12 @@ public sealed class SourceFollower(
     // Short, because changes that happen meanwhile get a late time.
     private static readonly TimeSpan s_firstPause = TimeSpan.FromMilliseconds(250);
 
+    // While only the source fails, the end of the chain is not read again for each retry. Writing after a stale end fails.
+    private static readonly TimeSpan s_endTrusted = TimeSpan.FromMinutes(1);
+
     private TimeSpan _pause = s_firstPause;
+    private IReadOnlyList<SegmentChain> _chains = [];
+    private (SegmentHeader Header, long ReadAt)? _end;
 
     private TimeSpan Every => source.Options.Every;
 
@@ -43,10 +48,12 @@ public sealed class SourceFollower(
             catch (StoreException exception) when (exception.Kind == StoreErrorKind.AlreadyExists)
             {
                 // Another instance was faster, or the response to an earlier write was lost.
+                _end = null;
             }
             // This is the top of a background task, which no failure may end.
             catch (Exception exception) when (!cancellationToken.IsCancellationRequested)
             {
+                _end = exception is StoreException ? null : _end;
                 observer.Failed(exception);
             }
 
@@ -57,8 +64,7 @@ public sealed class SourceFollower(
 
     private async Task FollowAsync(CancellationToken cancellationToken)
     {
-        var chain = (await store.Reader.ListAsync(source.Name, cancellationToken)).LastOrDefault();
-        var last = chain is null ? null : await AwaitTurnAsync(chain, cancellationToken);
+        var last = await FindEndAsync(cancellationToken);
         if (await source.Feed.CheckAsync(cancellationToken) is { } obstacle)
         {
             observer.Blocked(obstacle);
@@ -68,7 +74,7 @@ public sealed class SourceFollower(
 
         var next = last is { Gap: null }
             ? SegmentWriter.After(last)
-            : await BeginChainAsync(chain, last, cancellationToken);
+            : await BeginChainAsync(_chains is [.., var chain] ? chain : null, last, cancellationToken);
         if (next is null)
         {
             observer.NeedsPoint();
@@ -87,9 +93,22 @@ public sealed class SourceFollower(
         }
     }
 
+    private async Task<SegmentHeader?> FindEndAsync(CancellationToken cancellationToken)
+    {
+        if (_end is ({ Gap: null } known, var readAt) && clock.GetElapsedTime(readAt) < s_endTrusted)
+        {
+            return known;
+        }
+
+        _chains = await store.Reader.Listing.UpdateAsync(source.Name, _chains, cancellationToken);
+        var last = _chains is [.., var chain] ? await AwaitTurnAsync(chain, cancellationToken) : null;
+        _end = last is null ? null : (last, clock.GetTimestamp());
+        return last;
+    }
+
     private void Stored(SegmentHeader header)
     {
-        _pause = s_firstPause;
+        (_pause, _end) = (s_firstPause, null);
         observer.Seen(header, isOwn: true);
     }
 

@@ -66,15 +66,28 @@ public sealed class SegmentRetention(
                     .ToList();
                 // Locks expire in the order of the segments, so one query is usually enough.
                 var hasLocked = keys.Count > 0 && await IsLockedAsync(keys[^1]);
-                foreach (var key in keys)
+                foreach (var batch in keys.Chunk(hasLocked ? int.MaxValue : IBatchDeletion.MaxKeys))
                 {
-                    if (hasLocked && await IsLockedAsync(key))
+                    if (
+                        !hasLocked
+                        && store is IBatchDeletion batches
+                        && await batches.TryDeleteAsync(batch, cancellationToken)
+                    )
                     {
-                        break;
+                        removed += batch.Length;
+                        continue;
                     }
 
-                    await store.DeleteAsync(key, cancellationToken);
-                    removed++;
+                    foreach (var key in batch)
+                    {
+                        if (hasLocked && await IsLockedAsync(key))
+                        {
+                            break;
+                        }
+
+                        await store.DeleteAsync(key, cancellationToken);
+                        removed++;
+                    }
                 }
             }
             catch (StoreException exception)

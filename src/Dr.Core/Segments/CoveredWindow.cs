@@ -23,10 +23,18 @@ public sealed record CoveredWindow(
         SegmentReader segments,
         IReadOnlyList<(RecoveryPointId Id, DateTimeOffset Time)> points,
         CancellationToken cancellationToken
+    ) => await ReadAsync(segments, await segments.ListAsync(null, cancellationToken), points, cancellationToken);
+
+    /// <summary>The same for chains that are already listed.</summary>
+    public static async Task<IReadOnlyList<CoveredWindow>> ReadAsync(
+        SegmentReader segments,
+        IEnumerable<SegmentChain> chains,
+        IReadOnlyList<(RecoveryPointId Id, DateTimeOffset Time)> points,
+        CancellationToken cancellationToken
     )
     {
         var windows = new List<CoveredWindow>();
-        foreach (var chain in await segments.ListAsync(null, cancellationToken))
+        foreach (var chain in chains)
         {
             var first = await segments.FirstIntactAsync(chain, chain.Numbers, cancellationToken);
             var last = await segments.FirstIntactAsync(chain, chain.Numbers.Reverse(), cancellationToken);

@@ -16,42 +16,15 @@ public sealed class SegmentReader(IObjectReader reader, StoreLayout layout, IRea
     private const int MaxHeaderBytes = 16 << 10;
 
     // A day has 8,640 segments, and each request to a remote store takes tens of milliseconds.
-    private const int AtOnce = 16;
+    private const int AtOnce = 32;
 
     public ClusterName Cluster => layout.Cluster;
 
-    /// <summary>The chains of one source or of all, oldest first for each.</summary>
-    public async Task<IReadOnlyList<SegmentChain>> ListAsync(string? source, CancellationToken cancellationToken)
-    {
-        var chains =
-            new Dictionary<(string Source, RecoveryPointId Id), List<(long Number, DateTimeOffset Time, long Size)>>();
-        await foreach (
-            var entry in reader.ListAsync(
-                layout.SegmentsPrefix + (source is null ? "" : $"{source}/"),
-                cancellationToken
-            )
-        )
-        {
-            if (layout.SegmentOf(entry.Key) is var (name, id, number))
-            {
-                (chains.TryGetValue((name, id), out var numbers) ? numbers : chains[(name, id)] = []).Add(
-                    (number, entry.ModifiedAt, entry.Size)
-                );
-            }
-        }
+    public SegmentListing Listing { get; } = new(reader, layout);
 
-        return
-        [
-            .. chains.Select(chain => new SegmentChain(
-                chain.Key.Source,
-                chain.Key.Id,
-                chain.Value.ConvertAll(segment => segment.Number)
-            )
-            {
-                Stored = chain.Value.ConvertAll(segment => (segment.Time, segment.Size)),
-            }),
-        ];
-    }
+    /// <inheritdoc cref="SegmentListing.ListAsync"/>
+    public Task<IReadOnlyList<SegmentChain>> ListAsync(string? source, CancellationToken cancellationToken) =>
+        Listing.ListAsync(source, cancellationToken);
 
     /// <exception cref="IntegrityException">The segment is missing, changed, or belongs elsewhere.</exception>
     public async Task<SegmentHeader> ReadAsync(SegmentChain chain, long number, CancellationToken cancellationToken)

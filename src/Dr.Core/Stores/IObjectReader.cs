@@ -21,4 +21,8 @@ public interface IObjectReader
     /// <param name="prefix">Compared as text; empty lists everything.</param>
     /// <param name="cancellationToken">May be cancelled between any two entries.</param>
     IAsyncEnumerable<ObjectEntry> ListAsync(string prefix, CancellationToken cancellationToken);
+
+    /// <summary>The part of <see cref="ListAsync"/> whose keys are greater than a text. A store that charges for listings skips the rest.</summary>
+    IAsyncEnumerable<ObjectEntry> ListAfterAsync(string prefix, string after, CancellationToken cancellationToken) =>
+        ListAsync(prefix, cancellationToken).Where(entry => string.CompareOrdinal($"{entry.Key}", after) > 0);
 }

@@ -10,6 +10,7 @@ internal sealed class S3Listing(S3Requests requests)
 {
     public async IAsyncEnumerable<ObjectEntry> EntriesAsync(
         string prefix,
+        string? after,
         [EnumeratorCancellation] CancellationToken cancellationToken
     )
     {
@@ -18,7 +19,7 @@ internal sealed class S3Listing(S3Requests requests)
         string? token = null;
         do
         {
-            var page = await PageAsync(prefix, token, cancellationToken);
+            var page = await PageAsync(prefix, after, token, cancellationToken);
             foreach (var item in page.S3Objects ?? [])
             {
                 Refuse(!all.TryAdd(item.Key, item), prefix, $"'{item.Key}' came twice");
@@ -32,7 +33,7 @@ internal sealed class S3Listing(S3Requests requests)
         foreach (var item in all.Values)
         {
             cancellationToken.ThrowIfCancellationRequested();
-            if (ObjectKey.TryParse(item.Key, out var key))
+            if (string.CompareOrdinal(item.Key, after) > 0 && ObjectKey.TryParse(item.Key, out var key))
             {
                 yield return new ObjectEntry(key, item.Size ?? 0, Utc(item.LastModified))
                 {
@@ -42,12 +43,18 @@ internal sealed class S3Listing(S3Requests requests)
         }
     }
 
-    private Task<ListObjectsV2Response> PageAsync(string prefix, string? token, CancellationToken cancellationToken)
+    private Task<ListObjectsV2Response> PageAsync(
+        string prefix,
+        string? after,
+        string? token,
+        CancellationToken cancellationToken
+    )
     {
         var request = new ListObjectsV2Request
         {
             BucketName = requests.Bucket,
             Prefix = prefix,
+            StartAfter = token is null ? after : null,
             ContinuationToken = token,
         };
         return requests.SendAsync(

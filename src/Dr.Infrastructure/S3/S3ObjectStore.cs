@@ -16,7 +16,13 @@ namespace Dr.Infrastructure.S3;
 /// On a server without conditional completion (<see cref="S3ConditionalPuts"/>) two large puts of one key at once may both
 /// be accepted; the overwritten put fails if that can be detected.
 /// </remarks>
-public sealed class S3ObjectStore : IObjectStore, IUnfinishedPuts, IGuardedObjects, ILockingStore, IDisposable
+public sealed class S3ObjectStore
+    : IObjectStore,
+        IUnfinishedPuts,
+        IGuardedObjects,
+        ILockingStore,
+        IBatchDeletion,
+        IDisposable
 {
     private static readonly TimeSpan UndoTime = TimeSpan.FromSeconds(20);
     private readonly S3StoreOptions _options;
@@ -123,7 +129,20 @@ public sealed class S3ObjectStore : IObjectStore, IUnfinishedPuts, IGuardedObjec
         : null;
 
     public IAsyncEnumerable<ObjectEntry> ListAsync(string prefix, CancellationToken cancellationToken) =>
-        _asOf?.ListAsync(prefix, cancellationToken) ?? new S3Listing(_requests).EntriesAsync(prefix, cancellationToken);
+        _asOf?.ListAsync(prefix, cancellationToken)
+        ?? new S3Listing(_requests).EntriesAsync(prefix, null, cancellationToken);
+
+    public IAsyncEnumerable<ObjectEntry> ListAfterAsync(
+        string prefix,
+        string after,
+        CancellationToken cancellationToken
+    ) =>
+        _asOf?.ListAsync(prefix, cancellationToken).Where(entry => string.CompareOrdinal($"{entry.Key}", after) > 0)
+        ?? new S3Listing(_requests).EntriesAsync(prefix, after, cancellationToken);
+
+    // With Object Lock, each object's version must be looked up and deleted.
+    public async Task<bool> TryDeleteAsync(IReadOnlyList<ObjectKey> keys, CancellationToken cancellationToken) =>
+        _asOf is null && _locking is null && await S3BatchDeletion.TryAsync(_requests, keys, cancellationToken);
 
     public Task<int> SweepUnfinishedPutsAsync(string prefix, TimeSpan olderThan, CancellationToken cancellationToken) =>
         new S3UnfinishedUploads(_requests).AbortAsync(prefix, _clock.GetUtcNow() - olderThan, cancellationToken);

@@ -30,10 +30,13 @@ internal sealed class FollowService(
 ) : BackgroundService
 {
     private static readonly TimeSpan s_alertEvery = TimeSpan.FromSeconds(5);
-    private static readonly TimeSpan s_pollEvery = TimeSpan.FromMinutes(5);
+
+    // Only the start of a window waits for this. The follower reports its end, and a new chain.
+    private static readonly TimeSpan s_pollEvery = TimeSpan.FromMinutes(15);
     private static readonly TimeSpan s_retryAfter = TimeSpan.FromSeconds(30);
 
     private readonly ConcurrentDictionary<ClusterName, DateTimeOffset> _polled = new();
+    private readonly ConcurrentDictionary<(ClusterName, string Source), IReadOnlyList<SegmentChain>> _chains = new();
 
     private TimeProvider Clock => environment.Clock;
 
@@ -139,18 +142,20 @@ internal sealed class FollowService(
         _polled[cluster] = Clock.GetUtcNow();
         try
         {
-            var windows = await CoveredWindow.ReadAsync(
+            var (segments, points) = (
                 catalogs.SegmentsOf(cluster),
-                (await catalogs.Of(cluster).ListAsync(cancellationToken)).UsableSince(),
-                cancellationToken
+                (await catalogs.Of(cluster).ListAsync(cancellationToken)).UsableSince()
             );
             foreach (var source in tracker.Of(cluster).Select(status => status.Source))
             {
-                tracker.Change(
-                    cluster,
+                var chains = await segments.Listing.UpdateAsync(
                     source,
-                    status => status with { Windows = [.. windows.Where(window => window.Source == source)] }
+                    _chains.GetValueOrDefault((cluster, source), []),
+                    cancellationToken
                 );
+                _chains[(cluster, source)] = chains;
+                var windows = await CoveredWindow.ReadAsync(segments, chains, points, cancellationToken);
+                tracker.Change(cluster, source, status => status with { Windows = windows });
             }
         }
         catch (DrException)

@@ -34,6 +34,23 @@ public abstract class ObjectReaderConformance
     }
 
     [Fact]
+    public async Task A_listing_can_start_after_any_text()
+    {
+        var store = await StoreAsync();
+        foreach (var name in (string[])["a/1/x", "a/1/y", "a/2/x", "b/1"])
+        {
+            await PutAsync(store, name, []);
+        }
+
+        var prefix = $"{Key("a")}/";
+        foreach (var (after, expected) in new[] { ("1/x", "1/y 2/x"), ("1/", "1/x 1/y 2/x"), ("2/x", "") })
+        {
+            var listed = await store.ListAfterAsync(prefix, prefix + after, Cancellation).ToListAsync(Cancellation);
+            Assert.Equal(expected, string.Join(' ', listed.Select(entry => $"{entry.Key}"[prefix.Length..])));
+        }
+    }
+
+    [Fact]
     public async Task More_than_a_thousand_objects_are_listed_once_each()
     {
         var store = await StoreAsync();

@@ -146,6 +146,22 @@ public abstract class ObjectStoreConformance : ObjectReaderConformance
         Assert.Equal(["stays"], await ListAsync(store, ""));
     }
 
+    [Fact]
+    public async Task A_batch_that_is_reported_as_deleted_is_gone_and_no_other_object()
+    {
+        var store = await StoreAsync();
+        foreach (var name in (string[])["a", "b", "c"])
+        {
+            await PutAsync(store, name, []);
+        }
+
+        var isDeleted =
+            store is IBatchDeletion batches
+            && await batches.TryDeleteAsync([Key("a"), Key("b"), Key("missing")], Cancellation);
+
+        Assert.Equal(isDeleted ? ["c"] : ["a", "b", "c"], await ListAsync(store, ""));
+    }
+
     private async Task OfConcurrentPutsOneWinsAsync(StoreCapabilities needed, int writers, int size)
     {
         var store = await StoreAsync();
