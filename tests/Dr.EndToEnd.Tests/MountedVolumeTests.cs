@@ -39,6 +39,12 @@ public sealed class MountedVolumeTests : IAsyncDisposable
         );
         Assert.Equal((photos, newer), await DigestsAsync("media"));
 
+        // A killed run leaves volumes that are reserved for the copy's claims.
+        await _site.KillAfterAsync(
+            "dr-restore restore namespace/media --from latest --as copy --kubeconfig admin.conf --yes",
+            "volumes/fill"
+        );
+        await _site.KubectlAsync("delete", "namespace", "copy", "--ignore-not-found");
         Assert.Equal(
             ["media/archive reached", "media/photos reached"],
             (await RowsAsync(0, "restore namespace/media --from latest --as copy")).Order()

@@ -82,6 +82,19 @@ public sealed class RescueKitTests(SharedPoint point)
     }
 
     [Fact, Slow]
+    public async Task A_kit_with_only_new_identities_is_reported_as_incomplete()
+    {
+        await using var stage = (await point.GetAsync()).Stage.Copy();
+        await LastNight.ProveAsync(stage, Cancellation);
+        var recipient = stage.MakeKeys("other");
+        stage.Configure(settings => settings with { Identity = "other/identity.age", Recipients = [recipient] });
+
+        (await stage.Service("kit").RunAsync(Cancellation)).AssertExitCode(3);
+
+        Assert.Equal("unprotected", await StateAsync(stage.Restore("status", "--kit", "rescue-kit.tar", "--json"), 3));
+    }
+
+    [Fact, Slow]
     public async Task With_one_cluster_its_name_is_optional()
     {
         var lost = await point.GetAsync();

@@ -88,6 +88,36 @@ public sealed class MountedCopyTests(SharedApiServer servers) : IAsyncLifetime
         );
     }
 
+    [Fact, Slow]
+    public async Task A_claim_keeps_its_snapshot_without_a_volume_and_on_a_new_one_with_little_data()
+    {
+        await StartPodAsync("first", "a");
+        await _fixture.BackUpAsync();
+        await _fixture.ShellAsync("umount kubelet/pods/*/volumes/*/*/mount");
+        await _fixture.DeleteAsync("pod/first");
+        await _fixture.DeleteAsync($"pv/{_fixture.Space}-data");
+        await AssertKeptAsync("volumes.not-captured");
+
+        await _fixture.AddAsync("data", "abc", "csi: {driver: disk.example.org, volumeHandle: two}");
+        await _fixture.ShellAsync("rm data/random; echo initialized >data/new");
+        await StartPodAsync("second", "a");
+        await AssertKeptAsync("volumes.abnormal");
+        await AssertKeptAsync("volumes.abnormal");
+
+        async Task AssertKeptAsync(string code)
+        {
+            Assert.Equal(
+                [$"{code} {_fixture.Space}/data"],
+                VolumeFixture.Codes((await _fixture.RunAsync(3, "dr-service backup production --json")).Json)
+            );
+            Assert.Contains(
+                "random",
+                (await _fixture.RunAsync(0, $"dr-restore ls latest {Volume}")).Out,
+                StringComparison.Ordinal
+            );
+        }
+    }
+
     public async ValueTask DisposeAsync()
     {
         await _fixture.ShellAsync("umount --quiet kubelet/pods/*/volumes/*/*/mount || true");

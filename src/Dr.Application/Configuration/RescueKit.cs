@@ -1,7 +1,10 @@
 using System.Formats.Tar;
 using System.Text;
 using Dr.Errors;
+using Dr.Findings;
 using Dr.Infrastructure.Files;
+using Dr.Infrastructure.Wording;
+using Dr.Manifests;
 using Dr.Pipelines.Age;
 using Dr.Signing;
 
@@ -69,6 +72,35 @@ public sealed class RescueKit
                 is { } missing
             ? throw new DrException(ErrorCode.Usage, $"{file} is not a complete rescue kit: it has no {missing}", Hint)
             : kit;
+    }
+
+    /// <returns>Null if the identities open all these points, with their keys.</returns>
+    public static Finding? CheckOpens(
+        string file,
+        IReadOnlyList<Identity> identities,
+        IEnumerable<RecoveryPoint> points,
+        Severity severity
+    )
+    {
+        var held = identities.Select(identity => $"{identity.Recipient}").ToHashSet();
+        return
+            points
+                .Where(point =>
+                    point
+                        .Manifest.Artifacts.Select(artifact => artifact.Recipients)
+                        .Append(point.Manifest.Contents.Recipients)
+                        .Any(recipients => !recipients.Any(recipient => held.Contains($"{recipient}")))
+                )
+                .ToList()
+                is [var newest, ..] closed
+            ? new Finding(
+                severity,
+                "kit.incomplete",
+                file,
+                $"cannot open {HumanText.Count(closed.Count, "point")} of {newest.Cluster}, the newest of which is {newest.Id}",
+                "find the kit or the identity of that time, and add it with `dr-service kit --from FILE`"
+            )
+            : null;
     }
 
     public IReadOnlyList<Identity> ReadIdentities() =>

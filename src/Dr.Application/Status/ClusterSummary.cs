@@ -78,6 +78,16 @@ public sealed record ClusterSummary(ClusterName Cluster, ProtectionState State, 
                 .. protection.Findings.Where(finding => finding.IsDegrading),
                 .. Lagging(cluster, sources, protection.At, invocation.ProgramEnvironment),
                 .. copies.SelectMany(Behind),
+                .. configuration.Kit is { } kit
+                && RescueKit.CheckOpens(
+                    kit.File,
+                    kit.ReadIdentities(),
+                    listing.Points.Take(1).Select(entry => entry.Point),
+                    Severity.Critical
+                )
+                    is { } closed
+                    ? [closed]
+                    : Array.Empty<Finding>(),
             ];
             return summary with
             {
@@ -148,7 +158,9 @@ public sealed record ClusterSummary(ClusterName Cluster, ProtectionState State, 
         );
 
     private static IEnumerable<Finding> Behind(ListedCopy copy) =>
-        copy.Problem is not null || copy.LagSeconds > CopyLag.Tolerated.TotalSeconds
+        copy.Problem is not null
+        || copy is { Newest: null, LagSeconds: > 0 }
+        || copy.LagSeconds > CopyLag.Tolerated.TotalSeconds
             ?
             [
                 new Finding(

@@ -23,10 +23,10 @@ public static class StoredTools
         try
         {
             using var points = new ConfiguredPoints(configuration, cluster, environment);
-            var newest = await points
+            var stored = await points
                 .Reader.ListAsync(points.Layout.ToolsPrefix, cancellationToken)
-                .Where(entry => $"{entry.Key}".EndsWith(".json", StringComparison.Ordinal))
-                .LastOrDefaultAsync(cancellationToken);
+                .ToListAsync(cancellationToken);
+            var newest = stored.FindLast(entry => $"{entry.Key}".EndsWith(".json", StringComparison.Ordinal));
             if (newest is null)
             {
                 return null;
@@ -36,6 +36,22 @@ public static class StoredTools
                 await SignedDocuments.ReadAsync(points.Reader, newest.Key, points.Trusted, cancellationToken),
                 $"{newest.Key}"
             );
+            // This machine may have a good copy, and would then never read those that a rescue machine needs.
+            if (
+                set.Programs.FirstOrDefault(tool =>
+                    !stored.Exists(entry =>
+                        entry.Key == points.Layout.Tool(set.FetchedAt, tool.Name) && entry.Size == tool.StoredSize
+                    )
+                ) is
+                { } lost
+            )
+            {
+                return new IntegrityException(
+                    $"{points.Layout.Tool(set.FetchedAt, lost.Name)} is missing or truncated",
+                    "run `dr-service tools fetch`"
+                );
+            }
+
             var folder = new ToolFolder(cluster.Proof);
             if (
                 set.Cluster == cluster.Name
@@ -45,7 +61,13 @@ public static class StoredTools
             {
                 await folder.InstallAsync(
                     set,
-                    tool => points.Reader.OpenAsync(points.Layout.Tool(tool.Sha256), 0, null, cancellationToken),
+                    tool =>
+                        points.Reader.OpenAsync(
+                            points.Layout.Tool(set.FetchedAt, tool.Name),
+                            0,
+                            null,
+                            cancellationToken
+                        ),
                     cancellationToken
                 );
             }
@@ -68,12 +90,17 @@ public static class StoredTools
         CancellationToken cancellationToken
     )
     {
+        set = set with
+        {
+            Programs = [.. set.Programs.Select(tool => tool with { StoredSize = packed[tool.Name].Length })],
+        };
         foreach (var tool in set.Programs)
         {
-            if (await store.FindAsync(layout.Tool(tool.Sha256), cancellationToken) is null)
-            {
-                await store.PutAsync(layout.Tool(tool.Sha256), new MemoryStream(packed[tool.Name]), cancellationToken);
-            }
+            await store.PutAsync(
+                layout.Tool(set.FetchedAt, tool.Name),
+                new MemoryStream(packed[tool.Name]),
+                cancellationToken
+            );
         }
 
         await SignedDocuments.CommitAsync(

@@ -46,6 +46,9 @@ public sealed record Tool(string Name, string? Version, string Origin, string Sh
     public const string Etcdctl = "etcdctl";
     public const string ApiServer = "kube-apiserver";
 
+    /// <summary>Of its compressed object in the store.</summary>
+    public long StoredSize { get; init; }
+
     /// <summary>Its key under <c>proof.binaries</c>; null for a program that Dr does not fetch.</summary>
     public static string? FolderOf(string name) =>
         name switch

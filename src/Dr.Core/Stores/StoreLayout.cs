@@ -55,7 +55,7 @@ public sealed record StoreLayout(string Prefix, ClusterName Cluster)
 
     public ObjectKey ToolSet(DateTimeOffset time) => ObjectKey.Parse($"{ToolsPrefix}{Text(time)}-tools.json");
 
-    public ObjectKey Tool(string sha256) => ObjectKey.Parse($"{ToolsPrefix}{sha256}.gz");
+    public ObjectKey Tool(DateTimeOffset time, string name) => ObjectKey.Parse($"{ToolsPrefix}{Text(time)}-{name}.gz");
 
     public ObjectKey Lease(long number) => ObjectKey.Parse($"{LeasesPrefix}{number:D12}.json");
 

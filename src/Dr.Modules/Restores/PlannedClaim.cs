@@ -11,11 +11,17 @@ namespace Dr.Modules.Restores;
 /// <param name="Volume">Null if the cluster is to provision one.</param>
 public sealed record PlannedClaim(string Captured, string Name, ClaimBinding Binding, string? Volume)
 {
+    /// <summary>The annotation of a volume that a run has filled and reserved, and that no claim has used yet.</summary>
+    public const string ReservedBy = "dr-restore/reserved-by";
+
     /// <summary>Stands for the storage class of a volume that has none, wherever users name classes.</summary>
     public const string NoClass = "(none)";
 
     /// <summary>The PersistentVolume in the point from which <see cref="Volume"/> is created.</summary>
     public string? Template { get; init; }
+
+    /// <summary>It had no volume in the point.</summary>
+    public bool WasUnbound { get; init; }
 
     /// <summary>Whether the plan has an item for its files.</summary>
     public bool HasFiles { get; init; }

@@ -1,7 +1,9 @@
 using System.CommandLine;
 using Dr.Application.Configuration;
 using Dr.Application.Setup;
+using Dr.Catalogs;
 using Dr.Errors;
+using Dr.Findings;
 using Dr.Infrastructure.CommandLine;
 using Dr.Infrastructure.Files;
 using Dr.Pipelines.Age;
@@ -47,7 +49,7 @@ internal sealed class KitCommand : DrCommand
             ),
         ];
 
-    protected override Task<ErrorCode?> RunAsync(Invocation invocation, CancellationToken cancellationToken)
+    protected override async Task<ErrorCode?> RunAsync(Invocation invocation, CancellationToken cancellationToken)
     {
         var (configuration, environment) = (invocation.ReadConfiguration(), invocation.ProgramEnvironment);
         var named = invocation.PathOf(_to) ?? Path.GetDirectoryName(configuration.File)!;
@@ -63,8 +65,47 @@ internal sealed class KitCommand : DrCommand
                 : [],
         ];
         new RescueKitWriter(configuration, environment).Write(file, identities);
-        invocation.Write(new Written(file), console => console.WriteLine($"Wrote {file}. {Advice}"));
-        return Task.FromResult<ErrorCode?>(null);
+        var findings = new List<Finding>();
+        foreach (var cluster in configuration.Clusters)
+        {
+            var (listing, problem) = await CopyQuery.AskAsync<CatalogListing>(
+                configuration,
+                cluster,
+                environment,
+                async (points, stop) => await points.ListAsync(stop),
+                cancellationToken
+            );
+            if (problem is not null)
+            {
+                invocation.Warn($"cannot check that the kit opens the stored points of {cluster.Name}: {problem}");
+            }
+            else if (
+                RescueKit.CheckOpens(
+                    file,
+                    identities,
+                    listing!.Points.Select(entry => entry.Point),
+                    Severity.Warning
+                ) is
+                { } closed
+            )
+            {
+                findings.Add(closed);
+            }
+        }
+
+        invocation.Write(
+            new Written(file, findings),
+            console =>
+            {
+                console.WriteLine(
+                    findings.Count == 0
+                        ? $"Wrote {file}. {Advice}"
+                        : $"Wrote {file}, but it does not open every backup."
+                );
+                console.Findings(findings);
+            }
+        );
+        return findings.Count == 0 ? null : ErrorCode.Degraded;
     }
 
     private static IReadOnlyList<Identity> ReadIdentities(string file) =>
@@ -72,5 +113,5 @@ internal sealed class KitCommand : DrCommand
             ? RescueKit.Read(file).ReadIdentities()
             : Identity.ParseFile(KeyFile.ReadText("the identity", file, "correct the path"), file);
 
-    private sealed record Written(string File);
+    private sealed record Written(string File, IReadOnlyList<Finding> Findings);
 }

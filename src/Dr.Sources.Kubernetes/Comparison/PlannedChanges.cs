@@ -65,6 +65,7 @@ public sealed class PlannedChanges(
     {
         var (spec, space, name) = (volume.ObjectAt("spec")!, claim.Name.Split('/')[0], claim.Name.Split('/')[1]);
         volume["metadata"]!["name"] = claim.Volume;
+        volume.ObjectAt("metadata")!.RemoveWithin("annotations", PlannedClaim.ReservedBy);
         spec["claimRef"] = new JsonObject
         {
             ["apiVersion"] = "v1",

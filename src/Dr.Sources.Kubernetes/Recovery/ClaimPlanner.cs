@@ -17,18 +17,14 @@ internal sealed class ClaimPlanner(
     bool isSameCluster
 )
 {
-    /// <returns>Null if the claim was not bound.</returns>
     /// <exception cref="DrException">The claim or its volume is still being deleted.</exception>
-    public async Task<PlannedClaim?> PlanAsync(SelectedObject claim, CancellationToken cancellationToken)
+    public async Task<PlannedClaim> PlanAsync(SelectedObject claim, CancellationToken cancellationToken)
     {
-        if (claim.Content.TextAt("spec", "volumeName") is not { } original)
-        {
-            return null;
-        }
-
+        var original = claim.Content.TextAt("spec", "volumeName");
         var planned = new PlannedClaim(PathOf(claim.Captured), PathOf(claim.Name), ClaimBinding.Provision, null)
         {
             Request = PlannedClaim.RequestOf(claim.Content!, inventory.StorageClasses),
+            WasUnbound = original is null,
         };
         if (await client.FindAsync(claim.Name, cancellationToken) is { } live)
         {
@@ -43,7 +39,8 @@ internal sealed class ClaimPlanner(
         }
 
         if (
-            inventory.Volumes != VolumeMode.Keep
+            original is null
+            || inventory.Volumes != VolumeMode.Keep
             || planned.Request.TextAt("storageClassName") != PlannedClaim.ClassOf(claim.Content!)
         )
         {
@@ -120,7 +117,14 @@ internal sealed class ClaimPlanner(
                 };
                 await new ObjectWriter(client).MergeAsync(
                     new ObjectName(CoreTypes.Volumes, null, claim.Volume!),
-                    new JsonObject { ["spec"] = new JsonObject { ["claimRef"] = reference } },
+                    new JsonObject
+                    {
+                        ["metadata"] = new JsonObject
+                        {
+                            ["annotations"] = new JsonObject { [PlannedClaim.ReservedBy] = null },
+                        },
+                        ["spec"] = new JsonObject { ["claimRef"] = reference },
+                    },
                     cancellationToken
                 );
             }

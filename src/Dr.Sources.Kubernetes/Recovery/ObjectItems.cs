@@ -46,7 +46,9 @@ internal static class ObjectItems
                     )
                 ),
             .. plan.RequiredObjects.Selection is { } selection ? Selected(plan, selection, source) : [],
-            .. plan.Claims?.Where(claim => !claim.HasFiles).SelectMany(WithoutFiles) ?? [],
+            .. plan.Claims?.Where(claim => claim is { HasFiles: false, WasUnbound: false })
+                .SelectMany(claim => WithoutFiles(plan, claim))
+                ?? [],
         ];
     }
 
@@ -80,11 +82,20 @@ internal static class ObjectItems
                 ),
         ];
 
-    private static IEnumerable<RestoreItem> WithoutFiles(PlannedClaim claim)
+    private static IEnumerable<RestoreItem> WithoutFiles(RestorePlan plan, PlannedClaim claim)
     {
         var item = new RestoreItem(Part, $"{CoreTypes.Claims.Kind}/{claim.Name}");
         return claim.Binding switch
         {
+            ClaimBinding.Exists when claim.Volume is null =>
+            [
+                item.AtBest(ItemState.NotRestored, "it has no volume, and no files are restored for it"),
+            ],
+            ClaimBinding.Exists
+                when plan.Inventory.RequiredObjects.Existing != ExistingMode.Keep && plan.Parts.Contains("volumes") =>
+            [
+                item.AtBest(ItemState.NotChecked, "the point has none of its files, so it keeps its own"),
+            ],
             ClaimBinding.Exists => [],
             ClaimBinding.Reattach => [item.AtBest(ItemState.NotChecked, "it has the files that its volume has kept")],
             ClaimBinding.Create =>

@@ -189,7 +189,7 @@ internal sealed class SelectionSurvey(RestoreSource source, ApiClient client, Re
         _notices.AddRange(collisions.Findings);
         var (planner, claims) = (
             new ClaimPlanner(client, inventory, selected.Volumes, isSameCluster),
-            new List<PlannedClaim?>()
+            new List<PlannedClaim>()
         );
         foreach (var claim in selected.All.Where(item => item.Name.Type == CoreTypes.Claims))
         {
@@ -202,7 +202,7 @@ internal sealed class SelectionSurvey(RestoreSource source, ApiClient client, Re
                 Objects = selection.Objects - selection.Colliding.Count,
                 Missing = selection.Missing?.Except(selection.Colliding).ToList(),
             },
-            [.. claims.OfType<PlannedClaim>()]
+            claims
         );
     }
 

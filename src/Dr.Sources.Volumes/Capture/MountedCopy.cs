@@ -29,6 +29,12 @@ internal sealed class MountedCopy(VolumeOptions options, SourceContext context, 
             "keep a pod running that mounts it, or list it under volumes.acknowledgeUnprotected in dr.yaml"
         );
 
+    public static SourceUnavailableException Gone(string claim) =>
+        new(
+            "its claim no longer has a volume",
+            $"restore it with `dr-restore restore pvc/{claim} --overwrite`; if its files are not needed, run a backup with `--accept volumes:{claim}`"
+        );
+
     public static SourceUnavailableException NoMount(ClusterPod pod) =>
         new(
             $"it is not mounted on {pod.Node} for the pod {pod.Name}",
@@ -44,6 +50,11 @@ internal sealed class MountedCopy(VolumeOptions options, SourceContext context, 
     )
     {
         var result = new CopyResult(wanted, null, NoPod()) { IsAbsent = true };
+        if (wanted.IsGone)
+        {
+            return result with { Problem = Gone(wanted.Volume.Name) };
+        }
+
         if (wanted.Volume.Claim is not { } claim)
         {
             return result;

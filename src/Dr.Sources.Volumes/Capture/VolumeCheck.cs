@@ -52,7 +52,9 @@ internal sealed class VolumeCheck(VolumeOptions options, SourceContext context, 
             list.Find([
                 .. survey
                     .Wanted.Where(item => item is { Node: null, Volume: { Claim: not null, Path: null } })
-                    .Select(item => NotCopied(item, MountedCopy.NoPod())),
+                    .Select(item =>
+                        NotCopied(item, item.IsGone ? MountedCopy.Gone(item.Volume.Name) : MountedCopy.NoPod())
+                    ),
             ]);
             return $"{survey.Wanted.Count} to copy, {survey.NotProtected} not protected, {survey.LeftOut.Count} left out";
         }

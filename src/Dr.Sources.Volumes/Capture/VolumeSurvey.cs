@@ -26,6 +26,25 @@ internal sealed class VolumeSurvey
             Add(volume);
         }
 
+        // A claim that has lost its volume keeps its last snapshot, so that no prune removes its files.
+        foreach (
+            var snapshot in earlier.Snapshots.IntersectBy(
+                [.. cluster.PendingClaims, .. cluster.LostClaims],
+                snapshot => snapshot.Name
+            )
+        )
+        {
+            var gone = ClusterVolume.Gone(snapshot.Name, snapshot.Volume, snapshot.Uid, snapshot.StorageClass);
+            if (
+                !options.Exclude.Concat(options.Acknowledged).Any(selector => selector.Matches(gone))
+                && !_accepted.Contains($"{options.Name}:{snapshot.Name}")
+                && cluster.Volumes.All(volume => volume.Uid != snapshot.Uid && volume.Name != snapshot.Name)
+            )
+            {
+                Wanted.Add(new WantedVolume(gone, null, snapshot, null) { IsGone = true });
+            }
+        }
+
         Findings.AddRange(options.Hooks.Where(hook => !Wanted.Exists(item => item.Hook == hook)).Select(Unused));
     }
 
@@ -51,11 +70,12 @@ internal sealed class VolumeSurvey
     {
         using var api = await options.ConnectAsync(context, cancellationToken);
         await api.RequireEtcdAsync(cancellationToken);
+        var earlier = await ReadEarlierAsync(context, cancellationToken);
         var survey = new VolumeSurvey(
             options,
             context,
-            await ClusterStorage.ReadAsync(api, needsNodes: false, cancellationToken),
-            await ReadEarlierAsync(context, cancellationToken)
+            await ClusterStorage.ReadAsync(api, needsNodes: earlier.Volumes > 0, cancellationToken),
+            earlier
         );
         for (var index = 0; index < survey.Wanted.Count; index++)
         {
@@ -142,6 +162,7 @@ internal sealed class VolumeSurvey
                 {
                     Volume = volume.Volume,
                     Uid = volume.Uid,
+                    IsOfReplacedVolume = true,
                     Path = volume.Path ?? "",
                     MountedType = volume.MountedType,
                     StorageClass = volume.StorageClass,
@@ -172,6 +193,15 @@ internal sealed class VolumeSurvey
         if ((_options.Include.Count > 0 && !IsIn(_options.Include)) || IsIn(_options.Exclude))
         {
             LeftOut.Add(new($"volumes/{volume.Name}", "dr.yaml excludes it"));
+        }
+        else if (
+            volume.Name.StartsWith(
+                $"{ClusterStorage.TemporarySpace}/{ClusterStorage.HelperPrefix}",
+                StringComparison.Ordinal
+            )
+        )
+        {
+            LeftOut.Add(new($"volumes/{volume.Name}", "a restore is filling it, or was killed and has left it"));
         }
         else if (isMounted && Cluster.Pods.Any(pod => pod.EphemeralClaims.Contains(volume.Name)))
         {

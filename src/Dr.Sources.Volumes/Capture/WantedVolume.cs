@@ -11,6 +11,9 @@ internal sealed record WantedVolume(ClusterVolume Volume, string? Node, VolumeSn
 {
     public bool MayBeEmpty { get; init; }
 
+    /// <summary>Only its claim exists.</summary>
+    public bool IsGone { get; init; }
+
     /// <summary>The user has declared its present state to be good.</summary>
     public bool IsAccepted { get; init; }
 
@@ -31,5 +34,7 @@ internal sealed record WantedVolume(ClusterVolume Volume, string? Node, VolumeSn
             ? $"has lost a disk: {mount} on {fresh.Node} is no longer a mount point"
         : Earlier.Files > 0 && fresh.Files == 0 && !MayBeEmpty
             ? $"is empty, and had {HumanText.Count(Earlier.Files, "file")}"
+        : Earlier.IsOfReplacedVolume && fresh.Bytes < Earlier.Bytes / 2 && !MayBeEmpty
+            ? $"is now another PersistentVolume, with {HumanText.Size(fresh.Bytes)} instead of {HumanText.Size(Earlier.Bytes)}"
         : null;
 }

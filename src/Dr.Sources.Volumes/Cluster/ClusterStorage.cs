@@ -11,6 +11,12 @@ public sealed record ClusterStorage(
     IReadOnlyList<ClusterPod> Pods
 )
 {
+    /// <summary>Begins the names of a restore's helper pods and temporary claims.</summary>
+    public const string HelperPrefix = "dr-fill-";
+
+    /// <summary>Of temporary claims. Admission policies and quotas usually spare it, and it exists before a claim's own namespace is restored.</summary>
+    public const string TemporarySpace = "kube-system";
+
     public static readonly ResourceType VolumeType = new("", "v1", "PersistentVolume", "persistentvolumes", false);
     public static readonly ResourceType ClaimType = new(
         "",
@@ -28,6 +34,9 @@ public sealed record ClusterStorage(
 
     /// <summary>The claims that have not asked for a volume by name, and have not got one, each as <c>NAMESPACE/CLAIM</c>.</summary>
     public IReadOnlyList<string> PendingClaims { get; init; } = [];
+
+    /// <summary>The claims whose PersistentVolume is gone, in the same form.</summary>
+    public IReadOnlyList<string> LostClaims { get; init; } = [];
 
     /// <param name="needsNodes">Whether nodes and pods are read even if the cluster has no volume.</param>
     /// <exception cref="ClusterException">The API server cannot be reached, or refuses.</exception>
@@ -53,6 +62,14 @@ public sealed record ClusterStorage(
             await ReadPodsAsync(api, cancellationToken)
         )
         {
+            LostClaims =
+            [
+                .. claims
+                    .Where(same => same.Key is not null)
+                    .ExceptBy(volumes.Select(volume => volume.TextAt("metadata", "name")), same => same.Key)
+                    .SelectMany(same => same)
+                    .Select(claim => $"{claim.TextAt("metadata", "namespace")}/{claim.TextAt("metadata", "name")}"),
+            ],
             PendingClaims =
             [
                 .. claims[null]

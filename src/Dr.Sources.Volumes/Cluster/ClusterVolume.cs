@@ -71,6 +71,19 @@ public sealed record ClusterVolume(JsonObject Content)
             ? only
             : null;
 
+    /// <summary>Stands for a volume that no longer exists, while its claim does.</summary>
+    public static ClusterVolume Gone(string claim, string volume, string uid, string? storageClass) =>
+        new(
+            new JsonObject
+            {
+                ["metadata"] = new JsonObject { ["name"] = volume, ["uid"] = uid },
+                ["spec"] = new JsonObject { ["storageClassName"] = storageClass },
+            }
+        )
+        {
+            Claim = claim,
+        };
+
     /// <summary>Whether its node affinity allows that node.</summary>
     public bool Allows(JsonObject node) =>
         !HasAffinity

@@ -1,3 +1,5 @@
+using System.Text.Json.Serialization;
+
 namespace Dr.Sources.Volumes.Format;
 
 /// <summary>The restic snapshot of one PersistentVolume.</summary>
@@ -54,6 +56,10 @@ public sealed record VolumeSnapshot
 
     /// <summary>Null if it has none, or if it was not recorded.</summary>
     public string? StorageClass { get; init; }
+
+    /// <summary>It was taken of an earlier PersistentVolume of the same claim.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool IsOfReplacedVolume { get; init; }
 
     public bool IsUnbound() => Name.Split('/')[0] == Unbound;
 }

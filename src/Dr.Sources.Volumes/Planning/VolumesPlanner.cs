@@ -113,7 +113,9 @@ internal static class VolumesPlanner
             throw new DrException(
                 ErrorCode.Failed,
                 $"will not restore the volume {claim}: it is used by the pod {string.Join(", ", users)}",
-                "scale the workload to 0 replicas and wait until its pods are gone; a pod on a lost node needs `kubectl delete pod --force`"
+                users.TrueForAll(pod => pod.Contains($"/{ClusterStorage.HelperPrefix}", StringComparison.Ordinal))
+                    ? "another restore is running, or was killed: resume that run, or delete its helper pod"
+                    : "scale the workload to 0 replicas and wait until its pods are gone; a pod on a lost node needs `kubectl delete pod --force`"
             );
         }
     }

@@ -16,9 +16,6 @@ namespace Dr.Sources.Volumes.Recovery;
 /// <summary>Restores the files of one claim through a helper pod. It can be killed at any moment, and repeated.</summary>
 internal sealed class ClaimFill
 {
-    // Admission policies and quotas usually spare it, and it exists before the claim's own namespace is restored.
-    private const string TemporarySpace = "kube-system";
-
     private static readonly TimeSpan s_mountTimeout = TimeSpan.FromMinutes(10);
     private static readonly TimeSpan s_cleanup = TimeSpan.FromSeconds(10);
 
@@ -33,9 +30,9 @@ internal sealed class ClaimFill
     public ClaimFill(ApiClient api, StepContext context, VolumeFill fill)
     {
         var name =
-            $"dr-fill-{Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes($"{context.Plan.Run} {fill.Claim}")))[..12]}";
+            $"{ClusterStorage.HelperPrefix}{Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes($"{context.Plan.Run} {fill.Claim}")))[..12]}";
         (_api, _context, _fill, _objects) = (api, context, fill, new VolumeObjects(api, context.Folder));
-        _mounted = VolumeObjects.ClaimOf(IsTemporary ? $"{TemporarySpace}/{name}" : fill.Claim);
+        _mounted = VolumeObjects.ClaimOf(IsTemporary ? $"{ClusterStorage.TemporarySpace}/{name}" : fill.Claim);
         _pod = new HelperPod(
             api,
             _objects,
@@ -76,7 +73,15 @@ internal sealed class ClaimFill
         var handover = new VolumeHandover(_api, _objects, _mounted, VolumeObjects.ClaimOf(_fill.Claim));
         return _fill.Mode switch
         {
-            FillMode.NewClaim => filled with { Volume = await handover.ReserveAsync(filled.Volume, cancellationToken) },
+            FillMode.NewClaim => filled with
+            {
+                Volume = await handover.ReserveAsync(
+                    filled.Volume,
+                    filled.IsKept,
+                    _context.Plan.Run,
+                    cancellationToken
+                ),
+            },
             FillMode.LostStorage => filled with
             {
                 Volume = await handover.ReplaceAsync(filled.Volume, _context.Plan.Run, cancellationToken),

@@ -1,6 +1,7 @@
 using System.Text.Json.Nodes;
 using Dr.Findings;
 using Dr.Infrastructure.KubernetesApi;
+using Dr.Modules.Restores;
 using Dr.Recovery.Running;
 using Dr.Sources.Volumes.Format;
 using Dr.Sources.Volumes.Planning;
@@ -37,6 +38,22 @@ internal static class FillCheck
                 found => found is null || IsBound(found),
                 cancellationToken
             );
+            if (
+                IsBound(claim)
+                && claim.TextAt("spec", "volumeName") is { } bound
+                && fills.Any(fill => fill.Mode == FillMode.NewClaim)
+            )
+            {
+                var unmarked = new JsonObject
+                {
+                    ["metadata"] = new JsonObject
+                    {
+                        ["annotations"] = new JsonObject { [PlannedClaim.ReservedBy] = null },
+                    },
+                };
+                await client.PatchAsync(VolumeObjects.NameOf(bound), unmarked, cancellationToken);
+            }
+
             if (!IsBound(claim) || claim.TextAt("spec", "volumeName") != filled.Volume)
             {
                 findings.Add(NotBound(snapshot, filled));

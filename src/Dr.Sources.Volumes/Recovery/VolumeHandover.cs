@@ -1,7 +1,9 @@
 using System.Text.Json.Nodes;
 using Dr.Errors;
 using Dr.Infrastructure.KubernetesApi;
+using Dr.Modules.Restores;
 using Dr.Recovery;
+using Dr.Sources.Volumes.Cluster;
 
 namespace Dr.Sources.Volumes.Recovery;
 
@@ -11,9 +13,11 @@ internal sealed class VolumeHandover(ApiClient api, VolumeObjects objects, Objec
     private static readonly TimeSpan s_detachment = TimeSpan.FromMinutes(10);
 
     /// <summary>For a claim that is yet to be created. The volume controller prefers a reserved volume to provisioning another.</summary>
+    /// <param name="isKept">It has files of its own, so no later run may release it.</param>
     /// <returns>The name of the volume.</returns>
-    public async Task<string> ReserveAsync(string volume, CancellationToken cancellationToken)
+    public async Task<string> ReserveAsync(string volume, bool isKept, RunId run, CancellationToken cancellationToken)
     {
+        await ReleaseAbandonedAsync(volume, cancellationToken);
         var name = VolumeObjects.NameOf(volume);
         if (IsTemporary(await api.FindAsync(name, cancellationToken)))
         {
@@ -26,7 +30,14 @@ internal sealed class VolumeHandover(ApiClient api, VolumeObjects objects, Objec
             };
             await api.PatchAsync(
                 name,
-                new JsonObject { ["spec"] = new JsonObject { ["claimRef"] = reference } },
+                new JsonObject
+                {
+                    ["metadata"] = new JsonObject
+                    {
+                        ["annotations"] = new JsonObject { [PlannedClaim.ReservedBy] = isKept ? null : $"{run}" },
+                    },
+                    ["spec"] = new JsonObject { ["claimRef"] = reference },
+                },
                 cancellationToken
             );
             // Until the controller has seen the change, it would provision another volume for the claim.
@@ -105,6 +116,36 @@ internal sealed class VolumeHandover(ApiClient api, VolumeObjects objects, Objec
 
         await objects.RebindAsync(claim, lostName!, ("dr-restore/refilled", $"{run}"), cancellationToken);
         return lostName!;
+    }
+
+    // A killed run may have reserved a volume that no claim has used. The claim could take that instead, with the files of another point.
+    private async Task ReleaseAbandonedAsync(string own, CancellationToken cancellationToken)
+    {
+        foreach (var volume in await api.ListAsync(ClusterStorage.VolumeType, volume => volume, cancellationToken))
+        {
+            if (
+                volume.TextAt("metadata", "name") is { } name
+                && name != own
+                && volume.Annotation(PlannedClaim.ReservedBy) is not null
+                && volume.At("spec", "claimRef") is { } owner
+                && (owner.TextAt("namespace"), owner.TextAt("name"), owner.TextAt("uid"))
+                    == (claim.Namespace, claim.Name, null)
+            )
+            {
+                // A reference to a claim that does not exist releases it, and its reclaim policy applies.
+                var gone = new
+                {
+                    temporary.Namespace,
+                    Name = $"{temporary.Name}-abandoned",
+                    Uid = volume.TextAt("metadata", "uid"),
+                };
+                await api.PatchAsync(
+                    VolumeObjects.NameOf(name),
+                    new { Spec = new { ClaimRef = gone } },
+                    cancellationToken
+                );
+            }
+        }
     }
 
     private bool IsTemporary(JsonObject? volume) =>

@@ -72,6 +72,12 @@ public sealed class ToolTests
             await File.ReadAllTextAsync(Path.Combine(cluster.Proof.FolderOf("etcd")!, "etcd"), cancellation)
         );
 
+        Assert.Null(await StoreAsync("fourth", "fourth", trusted));
+        File.Delete(Directory.GetFiles(folder.File("store/a/tools"), "*.gz").Max()!);
+        Assert.IsType<IntegrityException>(
+            await StoredTools.UpdateAsync(configuration, cluster, environment, cancellation)
+        );
+
         async Task<DrException?> StoreAsync(string signed, string stored, SigningKey key)
         {
             var packed = new MemoryStream();

@@ -1,4 +1,3 @@
-using Dr.Infrastructure.KubernetesApi;
 using Dr.Retention;
 using Dr.Segments;
 using Dr.Stores;

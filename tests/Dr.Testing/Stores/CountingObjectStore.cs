@@ -1,4 +1,3 @@
-using Dr.Infrastructure.KubernetesApi;
 using Dr.Stores;
 
 namespace Dr.Testing.Stores;
