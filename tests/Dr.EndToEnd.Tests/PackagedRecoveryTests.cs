@@ -80,10 +80,7 @@ public sealed class PackagedRecoveryTests : IAsyncDisposable
 
         // This needs etcd and kube-apiserver, which only the store has.
         await _site.KubectlAsync("delete", "secret", "--all");
-        await OnAsync(
-            8,
-            "scp 10.78.0.12:/etc/kubernetes/admin.conf .; echo 10.78.0.12 cp.lab >>/etc/hosts"
-        );
+        await OnAsync(8, "scp 10.78.0.12:/etc/kubernetes/admin.conf .; echo 10.78.0.12 cp.lab >>/etc/hosts");
         await OnAsync(8, $"dr-restore restore secrets -n default --from latest {Rescue} --kubeconfig admin.conf --yes");
         Assert.NotEmpty(await _site.KubectlAsync("get", "secrets", "-o", "name"));
     }
