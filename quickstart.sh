@@ -251,4 +251,4 @@ offer_page
 end_service
 chapter "done in $((SECONDS - started)) s"
 say "the report: .quickstart/report.json"
-say "your own cluster: docs/operations/install.md"
+say "your own cluster: docs/guides/install.md"

@@ -56,7 +56,7 @@ pack_tools() {
 pack_archive() {
   # The network may be down during a disaster, when these pages are needed.
   cp -R CHANGELOG.md LICENSE docs runbooks deploy "$FOLDER/new/dr"
-  # docs/operations/install.md and links on installed machines use these paths.
+  # docs/guides/install.md and links on installed machines use these paths.
   ln -s deploy/systemd "$FOLDER/new/dr/systemd"
   # The service does not run as root, so the mode must not depend on this machine's umask.
   tar -C "$FOLDER/new" --owner=0 --group=0 --mode=go+rX,go-w -czf "$FOLDER/new/dr-$RUNTIME.tar.gz" dr

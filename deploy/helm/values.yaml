@@ -8,7 +8,7 @@ image:
   pullPolicy: ""
 imagePullSecrets: []
 
-# The content of dr.yaml: docs/operations/configuration.md. Add `clusters` and `store`. keys/NAME is the key NAME of the Secret.
+# The content of dr.yaml: docs/reference/configuration.md. Add `clusters` and `store`. keys/NAME is the key NAME of the Secret.
 config:
   signing:
     key: keys/signing.key

@@ -1,4 +1,4 @@
-# Alerting rules for the metrics of dr-service (docs/operations/metrics.md). `runbook` is a page below runbooks/.
+# Alerting rules for the metrics of dr-service (docs/reference/metrics.md). `runbook` is a page below runbooks/.
 groups:
   - name: dr
     rules:

@@ -67,7 +67,7 @@ public sealed partial class MessageTests
             orderby line.EventId
             select $"{line.EventId} {Word(line.Level)} {line.EventName}";
         var documented = Row()
-            .Matches(File.ReadAllText(Path.Combine(Solution.Root, "docs/operations/logs.md")))
+            .Matches(File.ReadAllText(Path.Combine(Solution.Root, "docs/reference/logs.md")))
             .Select(row => $"{row.Groups[1].Value} {row.Groups[2].Value} {row.Groups[3].Value}");
 
         Assert.Equal(logged, documented);

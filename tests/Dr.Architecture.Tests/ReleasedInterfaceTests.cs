@@ -81,7 +81,7 @@ public sealed class ReleasedInterfaceTests
             "metrics",
             Regex
                 .Matches(
-                    File.ReadAllText(Path.Combine(Solution.Root, "docs/operations/metrics.md")),
+                    File.ReadAllText(Path.Combine(Solution.Root, "docs/reference/metrics.md")),
                     @"(?m)^\| `(dr_[a-z_]+)[^`]*` \| (\w+) \|"
                 )
                 .Select(row => $"{row.Groups[1]} {row.Groups[2]}")

@@ -5,7 +5,7 @@ using Dr.Testing.Servers;
 
 namespace Dr.EndToEnd.Tests;
 
-/// <summary>Runs the commands of docs/operations/install.md as written.</summary>
+/// <summary>Runs the commands of docs/guides/install.md as written.</summary>
 [Collection(Lanes.Machines)]
 [Slow]
 public sealed class InstallTests(SharedLab labs)

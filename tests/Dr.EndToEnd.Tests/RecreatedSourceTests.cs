@@ -9,7 +9,7 @@ using Dr.Testing.Servers;
 namespace Dr.EndToEnd.Tests;
 
 /// <summary>
-/// The machine that runs a restore is lost midway, and the run had claimed no host. The commands in docs/operations/restore.md are run as
+/// The machine that runs a restore is lost midway, and the run had claimed no host. The commands in docs/reference/restore.md are run as
 /// written on another machine, which has the same keys and store but no journal of the run.
 /// </summary>
 [Slow]

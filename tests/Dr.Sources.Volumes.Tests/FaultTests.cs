@@ -63,7 +63,7 @@ public sealed class FaultTests(SharedApiServer servers)
         Assert.Empty(Directory.GetFiles(fixture.Programs.Folder, "claim.json", SearchOption.AllDirectories));
     }
 
-    // The commands of "Repair the repository" in docs/operations/volumes.md.
+    // The commands of "Repair the repository" in docs/reference/volumes.md.
     [Fact]
     [Slow]
     public async Task After_a_repair_the_next_backup_stores_the_lost_data_again_and_the_old_point_is_proven()

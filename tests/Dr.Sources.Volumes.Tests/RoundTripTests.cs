@@ -119,7 +119,7 @@ public sealed class RoundTripTests(SharedApiServer servers)
     private static string Password(string point) =>
         $"age -d -i identity.age store/dr/production/points/{point}/volumes/password.zst.age | zstd -d";
 
-    // The commands of docs/operations/volumes.md.
+    // The commands of docs/reference/volumes.md.
     private static async Task<string> RestoreWithStockToolsAsync(VolumeFixture fixture, string point)
     {
         var manifest = $"store/dr/production/points/{point}/manifest.json";

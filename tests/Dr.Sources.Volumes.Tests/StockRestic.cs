@@ -3,7 +3,7 @@ namespace Dr.Sources.Volumes.Tests;
 /// <summary>Reads a lab's repository without Dr.</summary>
 internal static class StockRestic
 {
-    /// <summary>Restores the only volume of a point with the commands of docs/operations/volumes.md.</summary>
+    /// <summary>Restores the only volume of a point with the commands of docs/reference/volumes.md.</summary>
     /// <param name="store">The folder that has the objects of the store.</param>
     /// <returns>The folder with its files.</returns>
     public static Task<string> RestoreAsync(VolumeFixture lab, string point, string store = "store") =>

@@ -1,4 +1,4 @@
-# The output of `dr-service init`, adapted for a pod. Replace every <…> placeholder. Reference: docs/operations/configuration.md
+# The output of `dr-service init`, adapted for a pod. Replace every <…> placeholder. Reference: docs/reference/configuration.md
 clusters:
   - name: production
     etcd:
@@ -13,7 +13,7 @@ clusters:
     recipients:
       - <the recipient that `dr-service keygen --to keys` prints, age1 and 58 letters more>
       # also add the recipient of keys/prover.age, or this service cannot open or prove any point
-    keys:                          # key material that is not in etcd. The pod can also collect it over SSH: docs/operations/keys.md
+    keys:                          # key material that is not in etcd. The pod can also collect it over SSH: docs/reference/keys.md
       escrow:
         - what: the files in /etc/kubernetes, with the EncryptionConfiguration
           where: <the place where a copy of them is kept, such as a safe>

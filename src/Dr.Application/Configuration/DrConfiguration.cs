@@ -12,11 +12,11 @@ using Dr.Sources.Kubernetes.Capture;
 namespace Dr.Application.Configuration;
 
 /// <summary>
-/// The content of dr.yaml (docs/operations/configuration.md). Holds only the paths of secrets, and reads none of the files it names.
+/// The content of dr.yaml (docs/reference/configuration.md). Holds only the paths of secrets, and reads none of the files it names.
 /// </summary>
 public sealed record DrConfiguration
 {
-    private const string Page = "docs/operations/configuration.md";
+    private const string Page = "docs/reference/configuration.md";
 
     /// <summary>The file that it was read from.</summary>
     public required string File { get; init; }
@@ -136,7 +136,7 @@ public sealed record DrConfiguration
                 ErrorCode.Usage,
                 $"{File} has no store '{store}'",
                 Copies.Count == 0
-                    ? "add it under `copies`; see docs/operations/copies.md"
+                    ? "add it under `copies`; see docs/guides/copies.md"
                     : $"it has {string.Join(", ", Copies.Select(copy => copy.Name).Prepend(CopyOptions.Primary))}"
             );
         return original with

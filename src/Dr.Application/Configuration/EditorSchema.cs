@@ -4,7 +4,7 @@ using Dr.Infrastructure.Files;
 namespace Dr.Application.Configuration;
 
 /// <summary>
-/// The JSON Schema from which editors complete a YAML file (docs/operations/editors.md). It is written beside that file, so that it
+/// The JSON Schema from which editors complete a YAML file (docs/reference/editors.md). It is written beside that file, so that it
 /// needs no network and matches the program's version.
 /// </summary>
 /// <param name="Name">The name of the schema file, and of the program's embedded resource.</param>

@@ -8,10 +8,10 @@ using Dr.Sources.Etcd.Planning;
 
 namespace Dr.Application.Configuration;
 
-/// <summary>Reads an inventory, as docs/operations/inventory.md describes it.</summary>
+/// <summary>Reads an inventory, as docs/reference/inventory.md describes it.</summary>
 public static class InventoryFile
 {
-    private const string Page = "docs/operations/inventory.md";
+    private const string Page = "docs/reference/inventory.md";
 
     /// <param name="modules">Null: the built-in ones.</param>
     /// <exception cref="ConfigurationException">The file has errors; all are reported together.</exception>

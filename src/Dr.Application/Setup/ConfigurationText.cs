@@ -27,7 +27,7 @@ internal sealed record ConfigurationText(
         $"""
             {EditorSchema.Configuration.Line}
             # What Dr protects, and where it stores it. dr-service and dr-restore both read this file.
-            # Paths are relative to this file. All keys: docs/operations/configuration.md
+            # Paths are relative to this file. All keys: docs/reference/configuration.md
             {string.Concat(Cluster.NotDiscovered.Select(gap => $"# Not discovered: {gap.ReplaceLineEndings(" ")}\n"))}
             clusters:
               - name: {Text($"{Name}")}    # part of every key in the store: do not change it
@@ -37,12 +37,12 @@ internal sealed record ConfigurationText(
                 objects:
                   kubeconfig: {Kubeconfig}
 
-                # The files on PersistentVolumes, copied by restic over SSH: docs/operations/volumes.md
+                # The files on PersistentVolumes, copied by restic over SSH: docs/reference/volumes.md
                 volumes:
                   types: all
                   ssh: {YamlQuoting.Ssh(Ssh)}
 
-                # `dr-service run` stores every change, so that any moment can be restored: docs/operations/continuous.md
+                # `dr-service run` stores every change, so that any moment can be restored: docs/reference/continuous.md
                 continuous: {"{every: 10s, keep: 7d}"}
 
                 # Who can open the recovery points.
@@ -61,8 +61,8 @@ internal sealed record ConfigurationText(
             # Each is used if its file exists. {RecoveryIdentity} belongs only in the rescue kit, in the safe.
             optionalIdentities: [{ProverIdentity}, {RecoveryIdentity}]
 
-            # `dr-service run` takes a backup every night: docs/operations/schedule.md
-            # Add `alerts` so that a failed night is reported: docs/operations/alerts.md
+            # `dr-service run` takes a backup every night: docs/reference/schedule.md
+            # Add `alerts` so that a failed night is reported: docs/guides/alerts.md
 
             """;
 

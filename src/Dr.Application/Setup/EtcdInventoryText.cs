@@ -15,7 +15,7 @@ internal static class EtcdInventoryText
         var section = Section(point, machines, null);
         string[] lines =
         [
-            InventoryText.Header(point, "docs/operations/inventory.md", ssh),
+            InventoryText.Header(point, "docs/reference/inventory.md", ssh),
             "hosts:",
             .. machines.Select(machine => InventoryText.Host(machine, RoleNames.Etcd)),
             section.Text,

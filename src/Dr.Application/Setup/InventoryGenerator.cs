@@ -31,7 +31,7 @@ public sealed class InventoryGenerator(SshAccess ssh, TimeProvider clock)
             throw new DrException(
                 ErrorCode.Usage,
                 $"point {point.Id} holds no kubeadm control plane",
-                "name the machines of its etcd members with --etcd, or write the inventory by hand: docs/operations/inventory.md"
+                "name the machines of its etcd members with --etcd, or write the inventory by hand: docs/reference/inventory.md"
             );
         }
 

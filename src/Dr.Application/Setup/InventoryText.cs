@@ -28,7 +28,7 @@ internal static class InventoryText
         var endpoint = EndpointFor(cluster, machines);
         var renamed = machines.Where(machine => machine.Replaces is not null && machine.Replaces != machine.Name);
         var text = $$"""
-            {{Header(point, "docs/operations/kubeadm.md and docs/operations/inventory.md", ssh)}}
+            {{Header(point, "docs/reference/kubeadm.md and docs/reference/inventory.md", ssh)}}
             # The name of a host becomes the name of its node.
             hosts:
             {{string.Join('\n', machines.Concat(others).Select(machine => Host(machine, Roles(machine))))}}
@@ -136,7 +136,7 @@ internal static class InventoryText
         point.Sources.Concat(point.Missing).Contains(VolumesFacts.Source)
             ? $$"""
                 volumes:
-                  # Lost node: the new node that gets its volumes. docs/operations/volumes.md
+                  # Lost node: the new node that gets its volumes. docs/reference/volumes.md
                   nodes: {{{string.Join(
                     ", ",
                     renamed.Select(machine => $"{Text(machine.Replaces!)}: {Text(machine.Name)}")

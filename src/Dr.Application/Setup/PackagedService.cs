@@ -41,7 +41,7 @@ internal sealed class PackagedService(string file, StoreChoice store, SshAccess 
             ).Succeeded
                 ? (
                     $"this machine lacks its unit or the user {User}",
-                    "install Dr's package first; see docs/operations/install.md"
+                    "install Dr's package first; see docs/guides/install.md"
                 )
             : store.Directory is { } points
             && (

@@ -66,7 +66,7 @@ public static class ArchivedObjects
                 Code,
                 $"{id}",
                 $"{id} is archived{(older.Count > 0 ? $", with {older.Count} older" : "")}: objects such as {key} cannot be read until they are retrieved, which can take hours",
-                "retrieve them with `aws s3api restore-object` (docs/operations/buckets.md), and exclude Dr's prefix from the bucket's lifecycle rule"
+                "retrieve them with `aws s3api restore-object` (docs/guides/buckets.md), and exclude Dr's prefix from the bucket's lifecycle rule"
             );
         }
     }

@@ -95,7 +95,7 @@ public sealed record CopyReport
         return Differs(
             $"{id}",
             $"{id} failed a check in {target}: {copy.WhySuspect()}",
-            $"find out what changed it; if it was repaired, run {string.Join(" and ", checks.Distinct())}; otherwise replace it as docs/operations/copies.md explains"
+            $"find out what changed it; if it was repaired, run {string.Join(" and ", checks.Distinct())}; otherwise replace it as docs/guides/copies.md explains"
         );
     }
 

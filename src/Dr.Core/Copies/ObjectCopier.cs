@@ -111,7 +111,7 @@ public sealed record ObjectCopier(
     internal IntegrityException Differs(ObjectKey copy) =>
         new(
             $"{copy} in {Target.Description} differs from the original in {Source.Description}",
-            "find out what changed it; docs/operations/copies.md explains how to replace it"
+            "find out what changed it; docs/guides/copies.md explains how to replace it"
         )
         {
             IsStoreFault = true,

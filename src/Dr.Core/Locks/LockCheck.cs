@@ -77,7 +77,7 @@ public sealed class LockCheck(
             PointLocks.Code,
             $"{point.Id}",
             $"{point.Id} should be locked until {until:u}, but needs {key}, which is {(end is null ? "not locked" : $"locked only until {end:u}")}",
-            "take a new backup, which locks what it needs; see docs/operations/buckets.md"
+            "take a new backup, which locks what it needs; see docs/guides/buckets.md"
         );
 
     private async Task<List<ObjectKey>> KeysAsync(

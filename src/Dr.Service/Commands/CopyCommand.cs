@@ -87,7 +87,7 @@ internal sealed class CopyCommand : DrCommand
             [] => throw new DrException(
                 ErrorCode.Usage,
                 $"{from.File} has no copies",
-                "add a store under `copies`; see docs/operations/copies.md"
+                "add a store under `copies`; see docs/guides/copies.md"
             ),
             [var only] when only.StoreName == from.StoreName => throw new DrException(
                 ErrorCode.Usage,

@@ -4,7 +4,7 @@
 # 2. Run `dr-service check` and follow its hints until it prints "A backup can be made."
 #
 # To enable a block, remove the # from each of its lines. Relative paths start at the directory of this file.
-# All keys: docs/operations/configuration.md
+# All keys: docs/reference/configuration.md
 
 clusters:
   - name: production    # part of every key in the store, so do not change it later
@@ -24,7 +24,7 @@ clusters:
       - <the recipient that `dr-service keygen --to keys` prints, age1 and 58 letters more>
 
     # Key material that is not in etcd: the cluster's CAs, the service account signing key and the Secret encryption keys.
-    # If it is kept elsewhere, record the location under `escrow`: docs/operations/keys.md
+    # If it is kept elsewhere, record the location under `escrow`: docs/reference/keys.md
     #keys:
     #  recipients:
     #    - <age1 recipient of a separate identity, from `dr-service keygen --identity-only --to safe`>
@@ -41,13 +41,13 @@ clusters:
     #objects:
     #  kubeconfig: keys/kubeconfig
 
-    # Rancher's database. Required privileges: docs/operations/mysql.md
+    # Rancher's database. Required privileges: docs/reference/mysql.md
     #mysql:
     #  host: db1.example.org
     #  user: dr
     #  passwordFile: keys/mysql.password
 
-    # Which points are kept: docs/operations/retention.md
+    # Which points are kept: docs/guides/retention.md
     #retention: {daily: 14, weekly: 8, monthly: 12, yearly: 3}
 
     # Dr alerts if the newest proven point is older than rpo, or a restore would take longer than rto.
@@ -72,21 +72,21 @@ signing:
   key: keys/signing.key
   trusted: [keys/signing.pub.pem]
 
-# When `dr-service run` runs its jobs: docs/operations/schedule.md
+# When `dr-service run` runs its jobs: docs/reference/schedule.md
 #schedule:
 #  backup: "0 2 * * *"
 #  timeZone: Europe/Berlin
 
-# Where alerts are sent: docs/operations/alerts.md
+# Where alerts are sent: docs/guides/alerts.md
 #alerts:
 #  channels:
 #    - name: on-call
 #      slack: {urlFile: keys/chat.url}
 
-# The web interface at http://127.0.0.1:8420 is read-only until a login is configured: docs/operations/page.md
+# The web interface at http://127.0.0.1:8420 is read-only until a login is configured: docs/reference/web-interface.md
 #service:
 #  login: {tokenFile: keys/page.token}
 
-# The identities that decrypt points: the prover's own on the machine that proves them nightly (docs/operations/proving.md),
+# The identities that decrypt points: the prover's own on the machine that proves them nightly (docs/guides/test-restores.md),
 # and the one from the safe on the machine that restores. Configure none on other machines.
 #identities: [keys/prover.age]

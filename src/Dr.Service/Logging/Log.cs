@@ -3,7 +3,7 @@ using Microsoft.Extensions.Logging;
 
 namespace Dr.Service.Logging;
 
-/// <summary>All log messages of the service. docs/operations/logs.md describes each.</summary>
+/// <summary>All log messages of the service. docs/reference/logs.md describes each.</summary>
 internal static partial class Log
 {
     [LoggerMessage(

@@ -13,7 +13,7 @@ using Dr.Service.Work;
 namespace Dr.Service.Telemetry;
 
 /// <summary>The service's gauges. Ages are computed at scrape time, so they keep growing while the store is unreadable.</summary>
-/// <remarks>Names, types and meanings are a public interface: docs/operations/metrics.md.</remarks>
+/// <remarks>Names, types and meanings are a public interface: docs/reference/metrics.md.</remarks>
 internal sealed class ServiceMetrics
 {
     public const string MeterName = "Dr";

@@ -110,6 +110,6 @@ internal sealed class ExportTally
             "objects.apart",
             "kustomize",
             $"{count} objects have content that kustomize cannot preserve; they are in the deployment's folder apart",
-            "apply them with kubectl apply -f; see docs/operations/objects.md for the causes"
+            "apply them with kubectl apply -f; see docs/reference/objects.md for the causes"
         );
 }

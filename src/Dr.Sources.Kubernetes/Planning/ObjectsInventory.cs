@@ -135,7 +135,7 @@ public enum StatusMode
 {
     None,
 
-    /// <summary>The status that the point contains, see docs/operations/objects.md.</summary>
+    /// <summary>The status that the point contains, see docs/reference/objects.md.</summary>
     Custom,
 }
 

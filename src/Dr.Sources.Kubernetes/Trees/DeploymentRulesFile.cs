@@ -7,7 +7,7 @@ namespace Dr.Sources.Kubernetes.Trees;
 /// <summary>Reads the file that says what is deployment-specific.</summary>
 public static class DeploymentRulesFile
 {
-    private const string Page = "docs/operations/objects.md";
+    private const string Page = "docs/reference/objects.md";
     private const string BuiltInName = "deployment-rules.yaml";
     private static readonly Lazy<string> s_builtInText = new(ReadBuiltIn);
     private static readonly Lazy<DeploymentRules> s_builtIn = new(() => Parse(s_builtInText.Value, BuiltInName));

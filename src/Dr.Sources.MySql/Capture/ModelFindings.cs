@@ -139,7 +139,7 @@ internal static class ModelFindings
             Sql.Name(schema.Name, rows.Key.Table),
             $"{rows.Sum()} documents in {Sql.Name(rows.Key.Column)} contain values that no statement can recreate: they are restored as "
                 + "strings or as different numbers, and a restore will report that the rows differ",
-            "docs/operations/mysql.md lists these values; store them as strings, or in a column outside the documents"
+            "docs/reference/mysql.md lists these values; store them as strings, or in a column outside the documents"
         );
 
     private static Finding HalfChanged(MySqlSchemaFacts schema) =>

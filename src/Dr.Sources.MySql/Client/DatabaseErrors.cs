@@ -100,7 +100,7 @@ internal static class DatabaseErrors
             or MySqlErrorCode.ColumnAccessDenied
             or MySqlErrorCode.SpecifiedAccessDeniedError
             or MySqlErrorCode.PrecedureAccessDenied =>
-                "grant the missing privilege; docs/operations/mysql.md lists what is needed",
+                "grant the missing privilege; docs/reference/mysql.md lists what is needed",
             MySqlErrorCode.UnknownDatabase => "check the names under mysql.schemas against the server's SHOW DATABASES",
             MySqlErrorCode.LockWaitTimeout =>
                 "find the statement that holds the lock with SHOW PROCESSLIST, and try again",

@@ -133,7 +133,7 @@ internal sealed class ObjectReader(MySqlSession session, string schema)
         new(
             ErrorCode.Failed,
             $"cannot read the {kind.ToLowerInvariant()} `{name}`: the server does not show its text to this account",
-            "grant the privilege to read routines; docs/operations/mysql.md has the statement"
+            "grant the privilege to read routines; docs/reference/mysql.md has the statement"
         );
 
     private static StoredObject Stored(SqlRow row, string kind, string name, string? sql) =>

@@ -60,7 +60,7 @@ internal sealed class LocalRestic(VolumeTools tools, string program, ResticFiles
         new(
             ErrorCode.Failed,
             $"cannot {attempt} in {files.Description}: {ResticOutput.Reason(result)}",
-            "if a prune was running, try again; otherwise follow \"Repair the repository\" in docs/operations/volumes.md"
+            "if a prune was running, try again; otherwise follow \"Repair the repository\" in docs/reference/volumes.md"
         );
 
     private async Task<HostResult> RunAsync(

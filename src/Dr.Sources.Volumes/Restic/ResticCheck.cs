@@ -8,7 +8,7 @@ namespace Dr.Sources.Volumes.Restic;
 /// <summary>Runs <c>restic check</c>, and reports damage to the repository.</summary>
 internal static class ResticCheck
 {
-    public const string RepairHint = "follow \"Repair the repository\" in docs/operations/volumes.md";
+    public const string RepairHint = "follow \"Repair the repository\" in docs/reference/volumes.md";
 
     // restic's exit code for errors that it found. It has others if it crashes, or is killed for lack of memory.
     private const int FoundErrors = 1;

@@ -16,7 +16,7 @@ public sealed partial class DrConfigurationTests : IDisposable
     private const string EtcdTls = "      tls:\n        ca: /etc/dr/etcd/ca.pem\n";
     private readonly TestFolder _folder = TestFolder.Create("configuration");
 
-    private static string Page => File.ReadAllText(Path.Combine(Root, "docs/operations/configuration.md"));
+    private static string Page => File.ReadAllText(Path.Combine(Root, "docs/reference/configuration.md"));
 
     private static string Example => ExamplePattern().Match(Page).Groups[1].Value;
 

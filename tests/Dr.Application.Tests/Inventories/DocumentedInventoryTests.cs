@@ -8,7 +8,7 @@ using Dr.Sources.MySql.Planning;
 
 namespace Dr.Application.Tests.Inventories;
 
-/// <summary>The inventory in docs/operations/inventory.md is valid, with every key that it names.</summary>
+/// <summary>The inventory in docs/reference/inventory.md is valid, with every key that it names.</summary>
 public sealed partial class DocumentedInventoryTests
 {
     [Fact]
@@ -83,7 +83,7 @@ public sealed partial class DocumentedInventoryTests
             .First(example => example.Contains(word, StringComparison.Ordinal));
 
     private static string Page([CallerFilePath] string file = "") =>
-        Path.GetFullPath(Path.Combine(Path.GetDirectoryName(file)!, "../../../docs/operations/inventory.md"));
+        Path.GetFullPath(Path.Combine(Path.GetDirectoryName(file)!, "../../../docs/reference/inventory.md"));
 
     [GeneratedRegex("```yaml\n(.*?)```", RegexOptions.Singleline)]
     private static partial Regex Yaml();

@@ -71,7 +71,7 @@ public sealed class DebianPackageTests(SharedLab labs)
     private static async Task ConfigureAsync(BareMachine machine)
     {
         var steps = RunbookPage
-            .Read(Path.Combine(Lab.Root, "docs/operations/install.md"))
+            .Read(Path.Combine(Lab.Root, "docs/guides/install.md"))
             .Steps.Where(step => step.Section[..2] is "2." or "3." && !step.Script.Contains("dr-service backup"));
         foreach (var step in steps)
         {

@@ -11,13 +11,13 @@ using Microsoft.Extensions.Time.Testing;
 
 namespace Dr.Service.Tests.Telemetry;
 
-/// <summary>The commands in docs/operations/logs.md.</summary>
+/// <summary>The commands in docs/reference/logs.md.</summary>
 public sealed class LogPageTests
 {
     [Fact]
     public async Task The_documented_filter_finds_its_event_among_other_events_and_systemd_lines()
     {
-        var page = await File.ReadAllTextAsync(Path.Combine(MetricsPage.Root, "docs/operations/logs.md"));
+        var page = await File.ReadAllTextAsync(Path.Combine(MetricsPage.Root, "docs/reference/logs.md"));
         var (failed, command) = (Block(page, "json"), Block(page, "sh"));
         var journal = $"""
             Starting dr-service.service - Dr: backup and disaster recovery of a Kubernetes cluster...

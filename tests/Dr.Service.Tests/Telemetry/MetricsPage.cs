@@ -2,7 +2,7 @@ using System.Text.RegularExpressions;
 
 namespace Dr.Service.Tests.Telemetry;
 
-/// <summary>The tables of docs/operations/metrics.md.</summary>
+/// <summary>The tables of docs/reference/metrics.md.</summary>
 internal static partial class MetricsPage
 {
     public static string Root { get; } = FindRoot();
@@ -11,7 +11,7 @@ internal static partial class MetricsPage
     public static IReadOnlyList<(string Name, string Type)> Rows =>
         [
             .. Row()
-                .Matches(File.ReadAllText(Path.Combine(Root, "docs/operations/metrics.md")))
+                .Matches(File.ReadAllText(Path.Combine(Root, "docs/reference/metrics.md")))
                 .Select(row => (row.Groups[1].Value, row.Groups[2].Value))
                 .OrderBy(row => row.Item1, StringComparer.Ordinal),
         ];

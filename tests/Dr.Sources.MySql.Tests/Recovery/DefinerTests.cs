@@ -5,7 +5,7 @@ using Dr.Testing.Servers;
 
 namespace Dr.Sources.MySql.Tests.Recovery;
 
-/// <summary>Code with a missing definer, restored by an account that has only the privileges in docs/operations/inventory.md.</summary>
+/// <summary>Code with a missing definer, restored by an account that has only the privileges in docs/reference/inventory.md.</summary>
 [Collection(nameof(DatabaseCollection))]
 [Slow]
 public sealed class DefinerTests : IDisposable

@@ -216,7 +216,7 @@ public sealed class OddTargetTests(SharedMariaDb mariaDb, SharedMySql mySql, Sha
             },
         };
         await using var target = await MySqlServer.StartAsync(options, Cancellation);
-        // why not root: the privileges in docs/operations/inventory.md do not allow reading the server's log
+        // why not root: the privileges in docs/reference/inventory.md do not allow reading the server's log
         string[] rights = [$"ALL ON {schema}.*", "SET_ANY_DEFINER, ALLOW_NONEXISTENT_DEFINER, SHOW_ROUTINE ON *.*"];
         var account = await target.CreateUserAsync("restorer", rights, Cancellation);
         _fixture.Clock = new HastyClock();

@@ -26,7 +26,7 @@ public sealed class OtherFlavourTests(SharedMariaDb mariaDb, SharedMySql mySql) 
         Assert.True(report.MySql is { Tables: > 50, Views: > 3, Routines: > 5, Triggers: > 4, Events: > 2 });
     }
 
-    // MariaDB has no negative zero; see docs/operations/mysql.md.
+    // MariaDB has no negative zero; see docs/reference/mysql.md.
     [Fact]
     public async Task MySQL_edge_cases_are_restored_on_MariaDB_unchanged_except_for_negative_zero()
     {
