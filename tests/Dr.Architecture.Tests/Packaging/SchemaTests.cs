@@ -106,7 +106,7 @@ public sealed class SchemaTests
 
     private static string PathOf(string schema) => Path.Combine(Solution.Root, "docs/reference/schema", schema);
 
-    private static string Page(string name) => File.ReadAllText(Path.Combine(Solution.Root, "docs/operations", name));
+    private static string Page(string name) => File.ReadAllText(Path.Combine(Solution.Root, "docs/reference", name));
 
     private static void Parse(string schema, string text) =>
         _ =
