@@ -9,13 +9,13 @@ using Dr.Testing.Servers;
 namespace Dr.EndToEnd.Tests;
 
 /// <summary>
-/// The machine that runs a restore is lost midway, and the run had claimed no host. The commands in docs/reference/restore.md are run as
-/// written on another machine, which has the same keys and store but no journal of the run.
+/// The machine that runs a restore is lost midway, and the run had claimed no host. The commands in docs/guides/resume-restore.md
+/// are run as written on another machine, which has the same keys and store but no journal of the run.
 /// </summary>
 [Slow]
 public sealed class RecreatedSourceTests
 {
-    private const string Page = "../docs/operations/restore";
+    private const string Page = "../docs/guides/resume-restore";
 
     private static CancellationToken Cancellation => TestContext.Current.CancellationToken;
 
@@ -34,7 +34,7 @@ public sealed class RecreatedSourceTests
         await using var other = lost.Copy();
         other.Aim(server);
         var workstation = new Workstation(other.Stage);
-        File.Copy(other.Stage.Machines.Inventory, other.Stage.File("new-database.yaml"));
+        File.Copy(other.Stage.Machines.Inventory, other.Stage.File("inventory.yaml"));
         workstation.PutMariaDb(server, "new-database.cnf");
 
         await PageRun.FollowPartAsync(Page, "Start a database restore again", workstation, Cancellation);
@@ -51,18 +51,19 @@ public sealed class RecreatedSourceTests
         await using var lost = ObjectStage.Create(source);
         (await lost.Stage.BackUpAsync(Cancellation)).AssertExitCode(0);
         await using var target = await ApiServer.StartAsync(cancellationToken: Cancellation);
-        File.WriteAllLines(lost.Stage.File("new-cluster.yaml"), Inventory(target, "keep"));
-        string[] run = ["run", "latest", "--inventory", "new-cluster.yaml", "--only", "objects", "--yes"];
+        File.WriteAllLines(lost.Stage.File("inventory.yaml"), Inventory(target, "keep"));
+        string[] run = ["run", "latest", "--inventory", "inventory.yaml", "--only", "objects", "--yes"];
         await KillAsync(
             lost.Stage.Restore(run),
             line => line.Point == "note objects/load" && line.Text.StartsWith($"{RestoreStage.CustomResources}:")
         );
         await using var other = lost.Stage.Copy();
         var workstation = new Workstation(other);
-        workstation.Write("new-cluster.yaml", Inventory(target, "keep"));
-        workstation.Write("accepted.yaml", Inventory(target, "update"));
+        workstation.Write("inventory.yaml", Inventory(target, "keep"));
 
         await PageRun.FollowPartAsync(Page, "Start an object restore again", workstation, Cancellation);
+        workstation.Write("inventory.yaml", Inventory(target, "update"));
+        await PageRun.FollowPartAsync(Page, "Finish the kept objects", workstation, Cancellation);
 
         var runs = Directory.GetDirectories(other.File("state/runs")).Order(StringComparer.Ordinal).ToList();
         Assert.Contains("lacks Deployment web", $"{Report(runs[0])["findings"]}", StringComparison.Ordinal);
