@@ -108,6 +108,7 @@ build() {
 configure() {
   mkdir -p "$STAGE" && mkdir -m 0700 "$STAGE/store"
   run "$PROGRAMS/dr-service" keygen --to "$STAGE/keys" >"$STAGE/keygen.txt"
+  mv "$STAGE/keys/identity.age" "$STAGE/keys/recovery.age"
   sed -n 's/^recipient *\(age1[a-z0-9]*\).*/recipient \1/p' "$STAGE/keygen.txt"
   (umask 077 && od -An -N16 -tx1 /dev/urandom | tr -d ' \n' >"$STAGE/keys/mysql.password")
   cat >"$STAGE/dr.yaml" <<YAML
@@ -134,7 +135,7 @@ store:
 signing:
   key: keys/signing.key
   trusted: [keys/signing.pub.pem]
-identities: [keys/identity.age]
+identities: [keys/recovery.age]
 state: state
 YAML
   rm "$STAGE/keygen.txt"

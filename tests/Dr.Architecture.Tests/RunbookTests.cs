@@ -19,8 +19,16 @@ public sealed partial class RunbookTests
         "Roll back",
     ];
 
-    // why: these are not runbooks, but a decision tree, a card, a checklist and a page on alerts
-    private static readonly string[] s_otherwise = ["README", "rescue-card", "after-the-restore", "alerts"];
+    // why: these are not runbooks, but a decision tree, the conventions, a card, two checklists and a page on alerts
+    private static readonly string[] s_otherwise =
+    [
+        "README",
+        "conventions",
+        "rescue-card",
+        "before-the-restore",
+        "after-the-restore",
+        "alerts",
+    ];
 
     // why: no test can run RKE2 or k3s, and the page says so
     private const string NotExecuted = "rke2-or-k3s-lost";

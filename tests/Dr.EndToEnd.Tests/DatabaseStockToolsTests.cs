@@ -146,7 +146,7 @@ public sealed class DatabaseStockToolsTests(SharedMariaDb mariaDb, TargetMariaDb
         var client = $"{StockTools.MariaDb("mariadb")} --no-defaults --user=root --socket='{target.Socket}'";
         var load = HandRestore
             .Commands[5]
-            .Replace("identity.txt", $"'{stage.Identity}'", StringComparison.Ordinal)
+            .Replace("recovery.age", $"'{stage.Identity}'", StringComparison.Ordinal)
             .Replace("| mariadb;", $"| {client};", StringComparison.Ordinal);
         Assert.Contains(client, load, StringComparison.Ordinal);
         await HandRestore.RunAsync(load, Path.GetDirectoryName(mysql)!, Cancellation);

@@ -25,7 +25,7 @@ public sealed class RunbookDatabaseTests
         await using var target = await MariaDbServer.StartAsync(Dataset.Roomy, Cancellation);
         stage.Aim(target);
         var workstation = new Workstation(stage.Stage);
-        File.Copy(stage.Stage.Machines.Inventory, stage.Stage.File("new-database.yaml"));
+        File.Copy(stage.Stage.Machines.Inventory, stage.Stage.File("inventory.yaml"));
         workstation.PutMariaDb(target, "new-database.cnf");
 
         await PageRun.FollowAsync("rancher-database-lost", workstation, Cancellation);

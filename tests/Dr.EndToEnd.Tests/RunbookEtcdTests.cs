@@ -103,7 +103,7 @@ public sealed class RunbookEtcdTests(SharedLab labs)
     /// <summary>The environment for the runbooks, with the inventory under the name that they use.</summary>
     private static Workstation At(Stage stage, RealMachines machines, Keyspace keyspace)
     {
-        File.Copy(machines.Inventory, stage.File("cluster.yaml"));
+        File.Copy(machines.Inventory, stage.File("inventory.yaml"));
         stage.Environment["ENDPOINTS"] = string.Join(',', keyspace.Endpoints);
         foreach (var (name, value) in keyspace.Access)
         {

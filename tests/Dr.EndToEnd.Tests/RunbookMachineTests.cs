@@ -55,7 +55,7 @@ public sealed class RunbookMachineTests(SharedLab labs, SharedSource sources, Sh
         await members.BurnAsync(Cancellation);
         var workstation = new Workstation(stage);
         workstation.MoveInto(lab);
-        File.Copy(plane.Inventory, stage.File("new-site.yaml"));
+        File.Copy(plane.Inventory, stage.File("inventory.yaml"));
         stage.Environment["MASTER"] = Lab.Address("node2");
 
         using (var watch = new ArgumentWatch(pause: 20))
@@ -191,7 +191,7 @@ public sealed class RunbookMachineTests(SharedLab labs, SharedSource sources, Sh
         workstation.Put("dr-restore", "false");
         workstation.Put("dr-service", "false");
         workstation.Write("members.txt", [.. Lab.Nodes.Select(node => $"{node} {Lab.Address(node)}")]);
-        File.Copy(stage.Identity, stage.File("identity.txt"));
+        File.Copy(stage.Identity, stage.File("recovery.age"));
         File.Copy(stage.TrustedKey, stage.File("trusted.pem"));
         // why: etcd packages ship a unit of that name, and systemd refuses to create a second one
         await Task.WhenAll(Lab.Nodes.Select(node => machines.ShellAsync(node, PackagesUnit, Cancellation)));
@@ -228,7 +228,7 @@ public sealed class RunbookMachineTests(SharedLab labs, SharedSource sources, Sh
         stage.Environment["RANCHER"] = rancher.NewAddress;
         var workstation = new Workstation(stage);
         workstation.MoveInto(lab);
-        workstation.Write("rancher.yaml", rancher.Inventory);
+        workstation.Write("inventory.yaml", rancher.Inventory);
 
         await PageRun.FollowAsync("rancher-server-lost", workstation, Cancellation);
 
@@ -250,9 +250,10 @@ public sealed class RunbookMachineTests(SharedLab labs, SharedSource sources, Sh
         stage.Environment["MEMBERS"] = string.Join(',', Lab.Nodes.Select(node => $"http://{Lab.Address(node)}:2379"));
         var workstation = new Workstation(stage);
         workstation.MoveInto(lab);
+        Directory.CreateDirectory(stage.File("rehearsal"));
         // why: a drill passes only if all data of the point is restored, including the database
         workstation.Write(
-            "rehearsal.yaml",
+            "rehearsal/inventory.yaml",
             [.. await File.ReadAllLinesAsync(machines.Inventory, Cancellation), .. servers.Rehearsal]
         );
 

@@ -67,7 +67,7 @@ public sealed class RunbookObjectTests(SharedObjects objects)
         var workstation = new Workstation(stage.Stage);
         workstation.PutKubectl();
         workstation.Put("dr-restore", "false");
-        File.Copy(stage.Stage.Identity, stage.Stage.File("identity.txt"));
+        File.Copy(stage.Stage.Identity, stage.Stage.File("recovery.age"));
         Directory.Move(Path.Combine(stage.Stage.Store, Stage.Cluster, "points", id), stage.Stage.File("point"));
         stage.Stage.Environment["CLUSTER"] = Stage.Cluster;
         stage.Stage.Environment["KUBECONFIG"] = target.Kubeconfig;

@@ -38,10 +38,10 @@ public sealed class RunbookStoreTests(SharedSource source, SharedPoint point)
         await using var stage = await BackedUpAsync();
         await File.WriteAllLinesAsync(stage.File("recipients.txt"), stage.Settings.Recipients, Cancellation);
         Directory.CreateDirectory(stage.File("escrow"));
-        File.Move(stage.Identity, stage.File("escrow/identity.age"));
+        File.Move(stage.Identity, stage.File("escrow/recovery.age"));
         stage.Configure(settings => settings with { RecipientsFile = "recipients.txt" });
-        Write(stage, "dr-escrow.yaml", settings => settings with { Identity = "escrow/identity.age" });
-        Write(stage, "dr-new-identity.yaml", settings => settings with { Identity = "new-keys/identity.age" });
+        Write(stage, "dr-escrow.yaml", settings => settings with { Identity = "escrow/recovery.age" });
+        Write(stage, "dr-new-identity.yaml", settings => settings with { Identity = "new-keys/recovery.age" });
 
         await PageRun.FollowAsync("identity-lost", new Workstation(stage), Cancellation);
     }

@@ -87,7 +87,7 @@ public sealed class RunbookUndoTests
         stage.Machines.Database = [.. DatabaseStage.Access(database, database.Root), "overwrite: replace"];
         stage.Machines.Write();
         workstation.Write(
-            "cluster.yaml",
+            "inventory.yaml",
             (await File.ReadAllTextAsync(stage.Machines.Inventory, Cancellation)).Replace(
                 "directory: ",
                 "directory: machines/",

@@ -68,7 +68,7 @@ public sealed class SingleFileTests(SharedLab labs, SharedPoint point)
         File.Copy(key, stage.File("id"));
         var inventory = await File.ReadAllTextAsync(machines.Inventory, Cancellation);
         await File.WriteAllTextAsync(
-            stage.File("new-site.yaml"),
+            stage.File("inventory.yaml"),
             inventory.Replace(key, $"{Folder}/id", StringComparison.Ordinal),
             Cancellation
         );
@@ -77,7 +77,7 @@ public sealed class SingleFileTests(SharedLab labs, SharedPoint point)
             await host.PutAsync($"{Folder}/dr-restore", program, Cancellation);
         }
 
-        string[] pack = ["-C", stage.Folder, "-c", "dr.yaml", "new-site.yaml", "id", "keys", "store"];
+        string[] pack = ["-C", stage.Folder, "-c", "dr.yaml", "inventory.yaml", "id", "keys", "store"];
         var tar = (await StockTools.RunAsync("tar", pack, cancellationToken: Cancellation)).Succeeded();
         await host.PutAsync($"{Folder}/all.tar", new MemoryStream(tar.OutputBytes), Cancellation);
         await ShellAsync(host, "chmod 755 dr-restore; tar -xf all.tar");

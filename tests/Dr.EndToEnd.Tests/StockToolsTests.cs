@@ -18,7 +18,7 @@ public sealed class StockToolsTests(SharedPoint point)
         using var subnet = LoopbackSubnet.Claim();
         var folder = Path.Combine(stage.Store, Stage.Cluster, "points", lost.Point);
         File.Copy(stage.TrustedKey, Path.Combine(folder, "trusted.pem"));
-        File.Copy(stage.Identity, Path.Combine(folder, "identity.txt"));
+        File.Copy(stage.Identity, Path.Combine(folder, "recovery.age"));
         Assert.Equal(6, HandRestore.Commands.Count);
 
         var verified = await HandRestore.RunAsync(HandRestore.Commands[0], folder, Cancellation);

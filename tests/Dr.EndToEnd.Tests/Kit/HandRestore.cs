@@ -9,7 +9,7 @@ internal static class HandRestore
     /// <summary>Without the download, which the caller has done; comments are left out.</summary>
     public static IReadOnlyList<string> Commands { get; } = Read();
 
-    /// <summary>Runs one command in a folder with the point, <c>trusted.pem</c> and <c>identity.txt</c>, and returns its output.</summary>
+    /// <summary>Runs one command in a folder with the point, <c>trusted.pem</c> and <c>recovery.age</c>, and returns its output.</summary>
     public static async Task<string> RunAsync(string command, string folder, CancellationToken cancellationToken)
     {
         var path = $"{Machines.Version.Folder}:{System.Environment.GetEnvironmentVariable("PATH")}";
