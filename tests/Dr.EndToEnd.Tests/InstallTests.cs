@@ -5,7 +5,7 @@ using Dr.Testing.Servers;
 
 namespace Dr.EndToEnd.Tests;
 
-/// <summary>Runs the commands of docs/guides/install.md as written.</summary>
+/// <summary>Runs the commands of the guides that install and upgrade Dr, as written.</summary>
 [Collection(Lanes.Machines)]
 [Slow]
 public sealed class InstallTests(SharedLab labs)
@@ -23,19 +23,20 @@ public sealed class InstallTests(SharedLab labs)
         await using var database = await PostgresServer.StartAsync(lab, Cancellation);
         await using var machine = new BareMachine(lab);
         await machine.PrepareAsync(In("artifacts", "release", "dr-linux-x64.tar.gz"), Cancellation);
-        var file = In("docs", "operations", "install.md");
-        var page = RunbookPage.Read(file);
-        Assert.Contains(page.Steps, step => step.Section == "Downgrade");
-        foreach (var statement in Statements(await File.ReadAllTextAsync(file, Cancellation)))
+        string[] guides = ["install", "second-instance", "upgrade"];
+        var pages = guides.Select(name => RunbookPage.Read(Guide(name))).ToList();
+        Assert.All(pages, page => Assert.NotEmpty(page.Steps));
+        Assert.Contains(pages[^1].Steps, step => step.Section == "Downgrade");
+        foreach (var statement in Statements(await File.ReadAllTextAsync(Guide("second-instance"), Cancellation)))
         {
             await database.AskAsync(statement, Cancellation);
         }
 
-        foreach (var step in page.Steps)
+        foreach (var (name, step) in pages.SelectMany(page => page.Steps.Select(step => (page.Name, step))))
         {
             var typed = await machine.TypeAsync(step, Cancellation);
 
-            var seen = $"install.md:{step.Line}: exit code {typed.ExitCode}\n$ {step.Script}\n{typed.Output}";
+            var seen = $"{name}.md:{step.Line}: exit code {typed.ExitCode}\n$ {step.Script}\n{typed.Output}";
             Assert.True(typed.ExitCode == step.ExitCode, seen);
             var missing = ExpectedOutput.FirstMissing(step.Expected, typed.Output);
             Assert.True(missing is null, $"nowhere in the output: {missing}\n{seen}");
@@ -59,6 +60,8 @@ public sealed class InstallTests(SharedLab labs)
         page.Split("```sql\n")[1]
             .Split("```")[0]
             .Split(';', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries);
+
+    private static string Guide(string name) => In("docs", "guides", $"{name}.md");
 
     private static string In(params string[] path) => Path.Combine([Lab.Root, .. path]);
 }

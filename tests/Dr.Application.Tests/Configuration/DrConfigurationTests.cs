@@ -37,7 +37,7 @@ public sealed partial class DrConfigurationTests : IDisposable
         Assert.Equal("dr", configuration.Store.Prefix);
         Assert.Equal(_folder.File("keys/signing.key"), $"{configuration.Signing.Key}");
         Assert.Equal([_folder.File("keys/signing.pub.pem")], configuration.Signing.Trusted);
-        Assert.Equal(_folder.File("keys/identity.age"), $"{Assert.Single(configuration.Identities)}");
+        Assert.Equal(_folder.File("keys/recovery.age"), $"{Assert.Single(configuration.Identities)}");
         Assert.Equal("/var/lib/dr", configuration.State);
     }
 

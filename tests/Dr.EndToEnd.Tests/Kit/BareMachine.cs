@@ -10,8 +10,8 @@ namespace Dr.EndToEnd.Tests.Kit;
 /// </summary>
 internal sealed class BareMachine(Lab lab) : IAsyncDisposable
 {
-    /// <summary>The page's heading above the commands for the second machine.</summary>
-    private const string OnTheSecond = "On the second machine";
+    /// <summary>The heading in second-instance.md above the commands for the second machine.</summary>
+    private const string OnTheSecond = "3. Set up the second machine";
 
     private const string Folder = "/root/install";
     private const string Store = "/mnt/recovery-points";
@@ -69,7 +69,7 @@ internal sealed class BareMachine(Lab lab) : IAsyncDisposable
     /// <summary>Runs one block of a page as root, on the machine that it is for.</summary>
     public Task<HostResult> TypeAsync(RunbookStep step, CancellationToken cancellationToken)
     {
-        var isForSecond = step.Part == OnTheSecond;
+        var isForSecond = step.Section == OnTheSecond;
         if (isForSecond)
         {
             File.Move(_packed, _carried);
