@@ -57,7 +57,7 @@ public sealed class RunbookStoreTests(SharedSource source, SharedPoint point)
     public async Task The_minimal_dr_yaml_in_the_runbook_index_is_enough_to_open_a_point()
     {
         await using var stage = (await point.GetAsync()).Stage.Copy();
-        File.Move(stage.Identity, stage.File("identity.age"));
+        File.Move(stage.Identity, stage.File("recovery.age"));
         File.Move(stage.TrustedKey, stage.File("signing.pub.pem"));
         var tree = await File.ReadAllTextAsync(Path.Combine(Workstation.Pages, "README.md"), Cancellation);
         var lines = tree.Split("```yaml\n")[1].Split("```")[0];
