@@ -55,6 +55,7 @@ internal static class RestoreProgram
             new DrillCommand(environment),
         ];
         Array.ForEach(commands, command => command.Wrapper = RescueSupport.RunAsync);
-        return commands;
+        // why: the wrapper reads dr.yaml and the store, and explain must work without them
+        return [.. commands, new ExplainCommand(environment)];
     }
 }

@@ -60,28 +60,6 @@ public sealed partial class DocumentTests
         Assert.Empty(unnamed);
     }
 
-    [Theory]
-    [InlineData("etcd")]
-    [InlineData("mysql")]
-    [InlineData("objects")]
-    [InlineData("volumes")]
-    public void The_documented_finding_codes_of_sources_match_the_code(string source)
-    {
-        var page = File.ReadAllText(Path.Combine(Solution.Root, $"docs/operations/{source}.md"));
-        var explained = Regex.Matches(page, $@"^\| `({source}\.[a-z0-9-]+)` \|", RegexOptions.Multiline);
-        var used = Solution
-            .SourceFiles("src")
-            .SelectMany(file => Regex.Matches(File.ReadAllText(file), $@"""({source}\.[a-z0-9-]+)"""))
-            .Select(match => match.Groups[1].Value)
-            // this code marks an omission in the manifest, not a finding
-            .Except(["mysql.accounts"]);
-
-        Assert.Equal(
-            used.Distinct().Order(StringComparer.Ordinal),
-            explained.Select(match => match.Groups[1].Value).Order(StringComparer.Ordinal)
-        );
-    }
-
     private static IEnumerable<string> Anchors(string page) =>
         File.ReadLines(page)
             .Where(line => line.StartsWith('#'))

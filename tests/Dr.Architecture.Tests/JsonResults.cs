@@ -31,6 +31,7 @@ internal static class JsonResults
         ("copy", Nested<CopyCommand>("CopyView")),
         ("diff", typeof(DiffReport)),
         ("drill", typeof(DrillView)),
+        ("explain", typeof(ExplanationView)),
         ("fetch", typeof(FetchReport)),
         ("get", typeof(ItemView)),
         ("history", typeof(HistoryReport)),

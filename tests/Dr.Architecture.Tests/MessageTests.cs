@@ -2,6 +2,7 @@ using System.Reflection;
 using System.Text.RegularExpressions;
 using Dr.Application.Runbooks;
 using Dr.Service.Logging;
+using Dr.Service.Work;
 using Microsoft.Extensions.Logging;
 
 namespace Dr.Architecture.Tests;
@@ -10,6 +11,12 @@ namespace Dr.Architecture.Tests;
 public sealed partial class MessageTests
 {
     private static readonly string s_runbooks = Path.Combine(Solution.Root, "runbooks");
+
+    // A file name, and the mark of an omission in a manifest. The lists in tests/released have them as codes.
+    private static readonly string[] s_notFindings = ["kubeadm.yaml", "mysql.accounts"];
+
+    // Prefixes whose codes never appear next to a severity.
+    private static readonly string[] s_otherFamilies = ["kit", "preflight", "rehearsal", "schedule", "tools"];
 
     [Fact]
     public void Every_finding_code_links_to_an_existing_page_and_section()
@@ -21,13 +28,24 @@ public sealed partial class MessageTests
     }
 
     [Fact]
-    public void Every_finding_code_is_explained_in_docs_operations()
+    public void The_index_has_a_meaning_and_an_action_for_every_finding_code_and_no_other()
     {
-        var pages = string.Concat(
-            Directory.EnumerateFiles(Path.Combine(Solution.Root, "docs/operations"), "*.md").Select(File.ReadAllText)
-        );
+        var indexed = FindingIndex.Entries.Select(entry => entry.Code).ToList();
+        var emitted = Codes().Except(s_notFindings).ToList();
 
-        Assert.Empty(Codes().Where(code => !pages.Contains($"`{code}`", StringComparison.Ordinal)));
+        Assert.Empty(emitted.Except(indexed).Select(code => $"add {code} to {FindingIndex.Page}"));
+        Assert.Empty(indexed.Except(emitted).Select(code => $"no source has {code}"));
+        Assert.Empty(FindingIndex.Entries.Where(entry => entry.Meaning.Length == 0 || entry.Action.Length == 0));
+        Assert.Equal(
+            emitted
+                .OrderBy(code => code.Split('.')[0], StringComparer.Ordinal)
+                .ThenBy(code => code, StringComparer.Ordinal),
+            indexed
+        );
+        Assert.Equal(
+            FindingIndex.Entries.Select(entry => entry.Prefix).Distinct(),
+            Heading().Matches(FindingIndex.Markdown).Select(Anchor)
+        );
     }
 
     [Fact]
@@ -77,17 +95,27 @@ public sealed partial class MessageTests
     internal static List<string> Codes()
     {
         var sources = string.Concat(Solution.SourceFiles("src").Select(File.ReadAllText));
-        var families = Family().Matches(sources).Select(match => match.Groups[1].Value).ToHashSet();
+        var families = Family()
+            .Matches(sources)
+            .Select(match => match.Groups[1].Value)
+            .Concat(s_otherFamilies)
+            .ToHashSet();
         var codes = Code()
             .Matches(sources)
             .Where(match => families.Contains(match.Groups[2].Value))
             .Select(match => match.Groups[1].Value)
-            .Distinct()
+            .Union(JobCodes())
             .ToList();
 
         Assert.True(codes.Count > 200, "the sources were not read");
         return codes;
     }
+
+    // JobAlerts builds these from the kind of the job.
+    private static IEnumerable<string> JobCodes() =>
+        from kind in Enum.GetValues<JobKind>()
+        from how in (string[])["degraded", "failed", "silent"]
+        select $"work.{kind.Word()}-{how}";
 
     private static bool Exists(string page)
     {

@@ -26,6 +26,7 @@ public sealed class HelpTests : IDisposable
             "replace",
             "resume",
             "drill",
+            "explain",
             "completion",
         ];
 

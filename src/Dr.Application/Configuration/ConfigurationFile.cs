@@ -16,7 +16,7 @@ public static class ConfigurationFile
         store: {file: {directory: /mnt/recovery-points}}
         #store: {prefix: dr, s3: {bucket: recovery-points, region: eu-central-1}}
         signing: {trusted: [signing.pub.pem]}      # of the machine that made the points
-        identities: [identity.age]                 # that of the keys too, where they have another one
+        identities: [recovery.age]                 # that of the keys too, where they have another one
         """;
 
     /// <param name="named">The path from the command line, if any.</param>

@@ -53,7 +53,7 @@ public sealed class ConfiguredKeys(DrConfiguration configuration, Func<string, s
             configuration.AbsentIdentities is [_, ..] absent
                 ? $"no recovery point can be opened: there is no identity at {string.Join(" or ", absent)}"
                 : $"{configuration.File} names no identity, so no recovery point can be opened",
-            "add the identity file (identity.age of `dr-service keygen`, or from escrow) under identities, put back a file that optionalIdentities lists, or give dr-restore the rescue kit with --kit FILE"
+            "add the identity file (recovery.age, from the safe or from escrow) under identities, put back a file that optionalIdentities lists, or give dr-restore the rescue kit with --kit FILE"
         );
 
     /// <exception cref="KeyException">None is configured, or the file of them cannot be read.</exception>

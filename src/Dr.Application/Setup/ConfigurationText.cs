@@ -37,12 +37,12 @@ internal sealed record ConfigurationText(
                 objects:
                   kubeconfig: {Kubeconfig}
 
-                # The files on PersistentVolumes, copied by restic over SSH: docs/reference/volumes.md
+                # The files on PersistentVolumes, copied by restic over SSH: docs/guides/back-up-volumes.md
                 volumes:
                   types: all
                   ssh: {YamlQuoting.Ssh(Ssh)}
 
-                # `dr-service run` stores every change, so that any moment can be restored: docs/reference/continuous.md
+                # `dr-service run` stores every change, so that any moment can be restored: docs/guides/continuous-protection.md
                 continuous: {"{every: 10s, keep: 7d}"}
 
                 # Who can open the recovery points.
@@ -61,7 +61,7 @@ internal sealed record ConfigurationText(
             # Each is used if its file exists. {RecoveryIdentity} belongs only in the rescue kit, in the safe.
             optionalIdentities: [{ProverIdentity}, {RecoveryIdentity}]
 
-            # `dr-service run` takes a backup every night: docs/reference/schedule.md
+            # `dr-service run` takes a backup every night: docs/guides/retention.md
             # Add `alerts` so that a failed night is reported: docs/guides/alerts.md
 
             """;

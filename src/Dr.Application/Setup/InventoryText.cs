@@ -28,7 +28,7 @@ internal static class InventoryText
         var endpoint = EndpointFor(cluster, machines);
         var renamed = machines.Where(machine => machine.Replaces is not null && machine.Replaces != machine.Name);
         var text = $$"""
-            {{Header(point, "docs/reference/kubeadm.md and docs/reference/inventory.md", ssh)}}
+            {{Header(point, "docs/guides/rebuild-kubeadm.md and docs/reference/inventory.md", ssh)}}
             # The name of a host becomes the name of its node.
             hosts:
             {{string.Join('\n', machines.Concat(others).Select(machine => Host(machine, Roles(machine))))}}

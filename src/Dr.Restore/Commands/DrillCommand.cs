@@ -43,7 +43,10 @@ internal sealed class DrillCommand : DrCommand
     public override IReadOnlyList<Example> Examples =>
         [
             new("dr-restore drill", "restore the newest point into a temporary sandbox on this machine"),
-            new("dr-restore drill latest --inventory rehearsal.yaml", "use machines that cannot reach production"),
+            new(
+                "dr-restore drill latest --inventory rehearsal/inventory.yaml",
+                "use machines that cannot reach production"
+            ),
         ];
 
     protected override async Task<ErrorCode?> RunAsync(Invocation invocation, CancellationToken cancellationToken)

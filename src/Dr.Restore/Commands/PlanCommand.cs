@@ -42,13 +42,13 @@ internal sealed class PlanCommand : DrCommand
 
     public override IReadOnlyList<Example> Examples =>
         [
-            new("dr-restore plan latest --inventory hosts.yaml", "show what would be destroyed and created"),
+            new("dr-restore plan latest --inventory inventory.yaml", "show what would be destroyed and created"),
             new(
-                "dr-restore plan --from-file snapshot.db --inventory hosts.yaml",
+                "dr-restore plan --from-file snapshot.db --inventory inventory.yaml",
                 "plan a restore from an etcdctl snapshot or a mariadb-dump file"
             ),
-            new("dr-restore plan --replace node3 --inventory hosts.yaml", "show what `replace node3` would do"),
-            new("dr-restore plan latest --inventory hosts.yaml --diagram > plan.mmd", "write a diagram for a wiki"),
+            new("dr-restore plan --replace node3 --inventory inventory.yaml", "show what `replace node3` would do"),
+            new("dr-restore plan latest --inventory inventory.yaml --diagram > plan.mmd", "write a diagram for a wiki"),
         ];
 
     protected override async Task<ErrorCode?> RunAsync(Invocation invocation, CancellationToken cancellationToken)

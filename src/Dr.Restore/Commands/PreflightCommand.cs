@@ -40,9 +40,12 @@ internal sealed class PreflightCommand : DrCommand
 
     public override IReadOnlyList<Example> Examples =>
         [
-            new("dr-restore preflight --inventory hosts.yaml", "check that the machines are fit for a restore"),
-            new("dr-restore preflight --inventory hosts.yaml --point latest", "check them against the newest point"),
-            new("dr-restore preflight --inventory hosts.yaml --only mysql", "check only Rancher's database server"),
+            new("dr-restore preflight --inventory inventory.yaml", "check that the machines are fit for a restore"),
+            new(
+                "dr-restore preflight --inventory inventory.yaml --point latest",
+                "check them against the newest point"
+            ),
+            new("dr-restore preflight --inventory inventory.yaml --only mysql", "check only Rancher's database server"),
         ];
 
     protected override async Task<ErrorCode?> RunAsync(Invocation invocation, CancellationToken cancellationToken)

@@ -32,9 +32,9 @@ internal sealed class ReplaceCommand : DrCommand
 
     public override IReadOnlyList<Example> Examples =>
         [
-            new("dr-restore replace node3 --inventory hosts.yaml", "use a new machine; asks for confirmation once"),
+            new("dr-restore replace node3 --inventory inventory.yaml", "use a new machine; asks for confirmation once"),
             new(
-                "dr-restore replace node3 --inventory hosts.yaml --in-place",
+                "dr-restore replace node3 --inventory inventory.yaml --in-place",
                 "reuse its machine; the old member is stopped and its data is moved aside"
             ),
         ];

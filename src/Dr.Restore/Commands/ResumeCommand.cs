@@ -35,7 +35,7 @@ internal sealed class ResumeCommand : DrCommand
         [
             new("dr-restore resume run-20261122T031000Z-7f3a9c", "resume after fixing the cause of a failure"),
             new(
-                "dr-restore resume run-20261122T031000Z-7f3a9c --inventory hosts.yaml",
+                "dr-restore resume run-20261122T031000Z-7f3a9c --inventory inventory.yaml",
                 "resume a run that was started on a machine that is now lost"
             ),
         ];

@@ -29,40 +29,40 @@ internal sealed class RunCommand : DrCommand
 
     public override IReadOnlyList<Example> Examples =>
         [
-            new("dr-restore run latest --inventory hosts.yaml", "restore the newest point; asks once"),
-            new("dr-restore run latest --inventory hosts.yaml --yes --json", "the same from a script"),
+            new("dr-restore run latest --inventory inventory.yaml", "restore the newest point; asks once"),
+            new("dr-restore run latest --inventory inventory.yaml --yes --json", "the same from a script"),
             new(
-                "dr-restore run latest --inventory hosts.yaml --at now",
+                "dr-restore run latest --inventory inventory.yaml --at now",
                 "restore the newest point and all changes since"
             ),
-            new("dr-restore run latest --inventory hosts.yaml --only mysql", "restore only the Rancher database"),
+            new("dr-restore run latest --inventory inventory.yaml --only mysql", "restore only the Rancher database"),
             new(
-                "dr-restore run latest --inventory hosts.yaml --select namespace/shop",
+                "dr-restore run latest --inventory inventory.yaml --select namespace/shop",
                 "restore the objects of one namespace; also kind=ConfigMap, label=app=web, Deployment/shop/web"
             ),
             new(
-                "dr-restore run latest --inventory hosts.yaml --select namespace/shop --with-secrets",
+                "dr-restore run latest --inventory inventory.yaml --select namespace/shop --with-secrets",
                 "the same with its Secrets"
             ),
             new(
-                "dr-restore run latest --inventory hosts.yaml --only volumes --select PersistentVolumeClaim/shop/data",
+                "dr-restore run latest --inventory inventory.yaml --only volumes --select PersistentVolumeClaim/shop/data",
                 "restore the files of one volume; the old ones are kept beside it"
             ),
-            new("dr-restore run latest --inventory hosts.yaml --table cattle.host", "restore one table"),
+            new("dr-restore run latest --inventory inventory.yaml --table cattle.host", "restore one table"),
             new(
-                "dr-restore run latest --inventory hosts.yaml --accept host.disk-slow@node3",
+                "dr-restore run latest --inventory inventory.yaml --accept host.disk-slow@node3",
                 "continue with a disk that fails the preflight; the report records this"
             ),
             new(
-                "dr-restore run latest --inventory hosts.yaml --only etcd --in-place",
+                "dr-restore run latest --inventory inventory.yaml --only etcd --in-place",
                 "roll the keyspace back on the same machines; the old data is moved aside"
             ),
             new(
-                "dr-restore run --from-survivors --inventory hosts.yaml --in-place",
+                "dr-restore run --from-survivors --inventory inventory.yaml --in-place",
                 "after etcd has lost quorum, rebuild all members from the best surviving one"
             ),
-            new("dr-restore run --from-file snapshot.db --inventory hosts.yaml", "restore an etcdctl snapshot"),
-            new("dr-restore run --from-file cattle.sql --inventory hosts.yaml", "restore a mariadb-dump file"),
+            new("dr-restore run --from-file snapshot.db --inventory inventory.yaml", "restore an etcdctl snapshot"),
+            new("dr-restore run --from-file cattle.sql --inventory inventory.yaml", "restore a mariadb-dump file"),
         ];
 
     protected override async Task<ErrorCode?> RunAsync(Invocation invocation, CancellationToken cancellationToken)

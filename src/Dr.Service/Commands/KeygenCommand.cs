@@ -85,7 +85,9 @@ internal sealed class KeygenCommand : DrCommand
                 console.WriteLine("For the nightly proof keep it here, as keys/prover.age beside dr.yaml. Otherwise:");
             }
 
-            console.WriteLine("Escrow the identity now: without it no recovery point can be decrypted.");
+            console.WriteLine(
+                "Escrow the identity now, as recovery.age: without it no recovery point can be decrypted."
+            );
             console.WriteLine("  1. print it or copy it to two offline media, kept in separate places");
             console.WriteLine($"  2. compare both copies: sha256sum {identity.IdentityFile}");
             console.WriteLine("  3. put it on the machine that restores (dr.yaml: identities), then remove it here:");

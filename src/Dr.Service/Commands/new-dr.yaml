@@ -24,7 +24,7 @@ clusters:
       - <the recipient that `dr-service keygen --to keys` prints, age1 and 58 letters more>
 
     # Key material that is not in etcd: the cluster's CAs, the service account signing key and the Secret encryption keys.
-    # If it is kept elsewhere, record the location under `escrow`: docs/reference/keys.md
+    # If it is kept elsewhere, record the location under `escrow`: docs/guides/back-up-keys.md
     #keys:
     #  recipients:
     #    - <age1 recipient of a separate identity, from `dr-service keygen --identity-only --to safe`>
@@ -83,7 +83,7 @@ signing:
 #    - name: on-call
 #      slack: {urlFile: keys/chat.url}
 
-# The web interface at http://127.0.0.1:8420 is read-only until a login is configured: docs/reference/web-interface.md
+# The web interface at http://127.0.0.1:8420 is read-only until a login is configured: docs/guides/web-interface.md
 #service:
 #  login: {tokenFile: keys/page.token}
 

@@ -4,7 +4,7 @@ using Dr.Service.Pages.Runbooks;
 
 namespace Dr.Service.Pages;
 
-/// <summary>A list of findings, most severe first, each with its next step and runbook.</summary>
+/// <summary>A list of findings, most severe first, each with its next step and links to its entry and runbook.</summary>
 internal static class FindingList
 {
     public static Html Of(IReadOnlyList<Finding> findings) =>
@@ -30,9 +30,10 @@ internal static class FindingList
             <li class="{finding.Severity.Word()}">
             <p><b>{finding.Severity.ToString()}:</b> {finding.Message}</p>
             {NextStep.Of(finding.Hint)}
-            <p class="small">{finding.Subject} · <a href="{RunbookPages.Address(
-                finding.Code
-            )}">{finding.Code}<span class="unseen">: its runbook</span></a></p>
+            <p class="small">{finding.Subject} · {FindingPages.Link(finding.Code)} · {Runbook(finding.Code)}</p>
             </li>
             """;
+
+    private static Html Runbook(string code) =>
+        $"""<a href="{RunbookPages.Address(code)}">runbook<span class="unseen"> for {code}</span></a>""";
 }

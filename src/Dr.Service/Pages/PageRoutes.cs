@@ -29,6 +29,8 @@ internal sealed class PageRoutes(
         routes.MapGet("/clusters/{cluster}/failures/{number}", Failure);
         routes.MapGet("/work", Work);
         routes.MapGet("/runbooks/{name}", Runbook);
+        routes.MapGet(RunbookPages.Findings, Findings);
+        routes.MapGet(RunbookPages.Findings + "/{code}", Finding);
     }
 
     private IResult Overview(HttpContext context) =>
@@ -72,6 +74,11 @@ internal sealed class PageRoutes(
 
     private IResult Runbook(HttpContext context, string name) =>
         RunbookPages.Find(name) is { } page ? frame.Show(context, "Runbooks", page) : Results.NotFound();
+
+    private IResult Findings(HttpContext context) => frame.Show(context, "Finding codes", FindingPages.Index);
+
+    private IResult Finding(HttpContext context, string code) =>
+        FindingPages.Find(code) is { } page ? frame.Show(context, code, page) : Results.NotFound();
 
     private async Task<Html> ActionsAsync(HttpContext context, ClusterName cluster)
     {

@@ -59,7 +59,10 @@ public sealed class BrowserTests(Chromium chromium) : IClassFixture<Chromium>, I
         foreach (var scheme in new[] { ColorScheme.Light, ColorScheme.Dark })
         {
             var page = await OpenAsync(scheme);
-            await EvaluateAsync(page, ["/", .. withForms, "/work", "/runbooks/README.md", "/login"]);
+            await EvaluateAsync(
+                page,
+                ["/", .. withForms, "/work", "/runbooks/README.md", "/findings/etcd.alarm", "/login"]
+            );
             await LogInAsync(page);
             await EvaluateAsync(page, withForms);
         }

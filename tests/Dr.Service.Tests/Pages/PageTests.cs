@@ -167,6 +167,8 @@ public sealed partial class PageTests : IAsyncLifetime
 
         Assert.Contains($"/clusters/production/points/{point.Id}", seen);
         Assert.Contains("/runbooks/one-member-lost.md", seen);
+        Assert.Contains("/findings/etcd.member-down", seen);
+        Assert.Contains("/findings", seen);
         Assert.True(seen.Count > 15, string.Join('\n', seen));
     }
 

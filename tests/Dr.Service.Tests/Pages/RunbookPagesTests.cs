@@ -1,4 +1,5 @@
 using System.Text.RegularExpressions;
+using Dr.Application.Runbooks;
 using Dr.Service.Pages.Runbooks;
 using Dr.Testing.Servers;
 
@@ -17,7 +18,10 @@ public sealed partial class RunbookPagesTests
     [InlineData("[a](#b)", """<a href="#b">a</a>""")]
     [InlineData("[a](javascript:alert)", """<a href="/runbooks/javascript:alert">a</a>""")]
     [InlineData("see [`a` b](../docs/c.md).", "<p>see <code>a</code> b (<code>docs/c.md</code>).</p>")]
-    public void Links_lead_only_to_runbooks(string markdown, string expected) => AssertRendered(markdown, expected);
+    [InlineData("[a](runbooks/drill.md)", """<a href="/runbooks/drill.md">a</a>""")]
+    [InlineData("[a](../docs/reference/findings.md#etcd)", """<a href="/findings#etcd">a</a>""")]
+    public void Links_lead_only_to_runbooks_and_finding_codes(string markdown, string expected) =>
+        AssertRendered(markdown, expected);
 
     [Theory]
     [InlineData("## 2. Stop `etcd`, then wait", """<h2 id="2-stop-etcd-then-wait">""")]
@@ -29,12 +33,18 @@ public sealed partial class RunbookPagesTests
         AssertRendered(markdown, expected);
 
     [Fact]
-    public void Every_link_of_every_runbook_leads_to_an_existing_page_and_anchor()
+    public void Every_link_of_every_runbook_and_finding_entry_leads_to_an_existing_page_and_anchor()
     {
         var pages = Directory
             .GetFiles(Path.Combine(Lab.Root, "runbooks"), "*.md")
             .Select(file => Path.GetFileName(file))
             .ToDictionary(name => name, name => RunbookPages.Find(name)!.ToString());
+        pages[RunbookPages.Findings] = FindingPages.Index.ToString();
+        foreach (var entry in FindingIndex.Entries)
+        {
+            pages[entry.Code] = FindingPages.Find(entry.Code)!.ToString();
+        }
+
         var links = (
             from page in pages
             from link in Link().Matches(page.Value)

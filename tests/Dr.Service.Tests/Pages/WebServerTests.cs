@@ -33,6 +33,7 @@ public sealed class WebServerTests : IAsyncLifetime
     [Theory]
     [InlineData("/clusters/..%2f..%2fetc%2fpasswd", 400)]
     [InlineData("/runbooks/..%2fpage.css", 404)]
+    [InlineData("/findings/etcd.unheard-of", 404)]
     [InlineData("/assets/../../dr.yaml", 404)]
     [InlineData("/clusters/production/points/%0aforged", 400)]
     [InlineData("/clusters/production/drills/..%2fpoints", 400)]

@@ -12,6 +12,9 @@ namespace Dr.Service.Pages.Runbooks;
 /// <summary>The runbooks embedded at build time, available without the source tree or internet access.</summary>
 internal static class RunbookPages
 {
+    /// <summary>The address of the index of finding codes.</summary>
+    public const string Findings = "/findings";
+
     private const string Prefix = "runbooks/";
 
     private static readonly MarkdownPipeline s_pipeline = CreatePipeline();
@@ -33,7 +36,7 @@ internal static class RunbookPages
     /// <returns>Null if there is no such page.</returns>
     public static Html? Find(string name) => Assets.Read(Prefix + name) is { } text ? Render(text) : null;
 
-    /// <summary>Raw HTML is escaped, and every link stays below <c>/runbooks/</c>.</summary>
+    /// <summary>Raw HTML is escaped, and every link stays below <c>/runbooks/</c> or leads to the finding codes.</summary>
     public static Html Render(string markdown)
     {
         var document = Markdown.Parse(markdown, s_pipeline);
@@ -73,9 +76,22 @@ internal static class RunbookPages
             return;
         }
 
-        // Only the runbooks are served, so a link to any other page shows its path in the source tree.
+        var path = target.TrimStart('.', '/');
+        if (path.StartsWith(Prefix, StringComparison.Ordinal))
+        {
+            link.Url = $"/{path}";
+            return;
+        }
+
+        if (path.Split('#')[0] == FindingIndex.Page)
+        {
+            link.Url = Findings + path[FindingIndex.Page.Length..];
+            return;
+        }
+
+        // No other page is served, so a link to one shows its path in the source tree.
         link.AppendChild(new LiteralInline(" ("));
-        link.AppendChild(new CodeInline(target.TrimStart('.', '/')));
+        link.AppendChild(new CodeInline(path));
         link.AppendChild(new LiteralInline(")"));
         link.MoveChildrenAfter(link);
         link.Remove();
