@@ -136,7 +136,7 @@ internal static class InventoryText
         point.Sources.Concat(point.Missing).Contains(VolumesFacts.Source)
             ? $$"""
                 volumes:
-                  # Lost node: the new node that gets its volumes. docs/reference/volumes.md
+                  # Lost node: the new node that gets its volumes. docs/guides/restore-volumes.md
                   nodes: {{{string.Join(
                     ", ",
                     renamed.Select(machine => $"{Text(machine.Replaces!)}: {Text(machine.Name)}")

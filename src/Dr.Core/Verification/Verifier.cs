@@ -130,7 +130,7 @@ public sealed class Verifier(
             NotOpenedCode,
             entry.Name.ToString(),
             $"{entry.Name} is stored as recorded and was not opened: it is sealed to recipients of its own",
-            "once a quarter, fetch an offline identity of the keys and open the point with it, on a machine other than the service's: docs/reference/keys.md"
+            "once a quarter, fetch an offline identity of the keys and open the point with it, on a machine other than the service's: docs/guides/back-up-keys.md"
         );
 
     private static Finding Damaged(ArtifactEntry entry, IntegrityException exception) =>

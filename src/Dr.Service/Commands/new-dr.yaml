@@ -24,7 +24,7 @@ clusters:
       - <the recipient that `dr-service keygen --to keys` prints, age1 and 58 letters more>
 
     # Key material that is not in etcd: the cluster's CAs, the service account signing key and the Secret encryption keys.
-    # If it is kept elsewhere, record the location under `escrow`: docs/guides/back-up-keys.md
+    # If it is kept elsewhere, record the location under `escrow`: docs/reference/keys.md
     #keys:
     #  recipients:
     #    - <age1 recipient of a separate identity, from `dr-service keygen --identity-only --to safe`>
