@@ -55,6 +55,8 @@ dr service init --discover --kubeconfig admin.conf --name prod --store-directory
 dr service backup prod
 dr restore fetch latest --to point
 dr restore inventory latest --control-planes 10.78.0.11,10.78.0.12,10.78.0.13,10.78.0.14,10.78.0.15
+# The inventory keeps the cluster's worker, which the script does not restore.
+sed -i '/roles: \[worker\]/d' inventory.yaml
 
 declare -A took
 printf '| round | Dr | script | ratio |\n| --- | --- | --- | --- |\n'

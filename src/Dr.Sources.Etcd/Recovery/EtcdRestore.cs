@@ -125,7 +125,7 @@ internal sealed class EtcdRestore(RestoreSetup setup) : IRestorePart
             stage,
             new InspectAction(),
             new RestoreAction(hosts, stage),
-            new StartAction(hosts),
+            new StartAction(hosts, setup.Clock),
             new QuorumAction(hosts, setup),
             new VerifyAction(hosts, setup),
             new V2KeysAction(hosts, setup, source),

@@ -162,6 +162,27 @@ public sealed class MemberSettingsTests
             )
         );
 
+    [Theory]
+    [InlineData("", 0)]
+    [InlineData("--experimental-initial-corrupt-check=false", 0)]
+    [InlineData("--experimental-initial-corrupt-check", 1)]
+    public void Members_that_check_their_peers_at_startup_start_one_after_another(string flags, int interval)
+    {
+        var launch = Launch("10.0.0.1", Tls, Unit($"{Site} {flags}"));
+        var etcd = launch.Plan.Inventory.RequiredEtcd with
+        {
+            Members =
+            [
+                .. "abc".Select(host => launch.Member with { Host = $"{host}", Installed = launch.Unit!.Service }),
+            ],
+        };
+
+        Assert.Equal(
+            [0, interval, 2 * interval],
+            etcd.Members.Select(member => StartAction.DelayOf(etcd, member).TotalSeconds)
+        );
+    }
+
     private static MemberComparison Compare(MemberLaunch launch) =>
         SettingsCheck.Compare(launch.Plan, launch.Member, launch.Plan.MemberSetups![0], launch.Predict());
 
