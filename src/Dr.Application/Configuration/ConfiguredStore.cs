@@ -63,6 +63,9 @@ public static class ConfiguredStore
             CancellationToken cancellationToken
         ) => store.ListAfterAsync(prefix, after, cancellationToken);
 
+        public Task<ObjectPage> ListPageAsync(string prefix, string after, CancellationToken cancellationToken) =>
+            store.ListPageAsync(prefix, after, cancellationToken);
+
         public void Dispose() => (store as IDisposable)?.Dispose();
     }
 }

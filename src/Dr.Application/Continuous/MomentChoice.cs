@@ -24,6 +24,9 @@ public sealed class MomentChoice(
     /// <summary>Says why this machine cannot read a part from the changes of another. If it is null, no part is read that way.</summary>
     public Func<string, DrException?>? FindMissingProgram { get; init; }
 
+    /// <inheritdoc cref="ReplayPlanner.DefersVerification"/>
+    public bool DefersVerification { get; init; }
+
     /// <param name="text">The point as the user wrote it. <c>latest</c> and <c>latest-proven</c> mean the newest before the moment.</param>
     /// <param name="moment">An offset is a revision of etcd, unless it names its source.</param>
     /// <param name="needed">The parts that must reach the moment, if they were ever followed.</param>
@@ -221,12 +224,10 @@ public sealed class MomentChoice(
         CancellationToken cancellationToken
     ) =>
         PositionOf(part, point) is { } start
-            ? await new ReplayPlanner(
-                points.Segments,
-                points.ReadIdentities(),
-                () => new ScratchStream(scratch),
-                clock
-            ).PlanAsync(chains, point, start, moment, cancellationToken)
+            ? await new ReplayPlanner(points.Segments, points.ReadIdentities(), () => new ScratchStream(scratch), clock)
+            {
+                DefersVerification = DefersVerification,
+            }.PlanAsync(chains, point, start, moment, cancellationToken)
             : null;
 
     private ChosenPoint? Base(string text, RestoreMoment moment, CatalogListing listing, IReadOnlyList<string> needed)

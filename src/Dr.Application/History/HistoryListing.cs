@@ -35,7 +35,13 @@ public sealed class HistoryListing(StoredHistory history)
         foreach (var each in query is null ? Everything() : [query])
         {
             await foreach (
-                var (interval, found) in history.ReadAsync(each, since, Patches is not null, cancellationToken)
+                var (interval, found) in history.ReadAsync(
+                    each,
+                    since,
+                    Patches is not null,
+                    cancellationToken,
+                    needsPresent: !isKnown
+                )
             )
             {
                 until.TryAdd(each?.Part ?? interval.Part, interval.Until);

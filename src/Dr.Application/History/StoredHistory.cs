@@ -25,7 +25,7 @@ public sealed class StoredHistory(
     TimeProvider clock
 )
 {
-    private readonly MomentChoice _choice = new(points, modules, scratch, clock);
+    private readonly MomentChoice _choice = new(points, modules, scratch, clock) { DefersVerification = true };
 
     /// <summary>The types of the newest point that has objects.</summary>
     public IReadOnlyList<ResourceType> Types =>
@@ -47,12 +47,14 @@ public sealed class StoredHistory(
 
     /// <summary>Reads the intervals of a part that end after a time, newest first.</summary>
     /// <param name="query">Null for all objects, and all other keys of etcd.</param>
+    /// <param name="needsPresent">If false, <see cref="IntervalChanges.Present"/> and the changes before that time may be incomplete.</param>
     /// <exception cref="DrException">No usable point holds the part (<see cref="ErrorCode.NoSuchPoint"/>).</exception>
     internal async IAsyncEnumerable<(HistoryInterval Interval, IntervalChanges Found)> ReadAsync(
         ItemPath? query,
         DateTimeOffset since,
         bool withPatches,
-        [EnumeratorCancellation] CancellationToken cancellationToken
+        [EnumeratorCancellation] CancellationToken cancellationToken,
+        bool needsPresent = true
     )
     {
         var part = SourceOf(query?.Part ?? RestoreParts.Objects);
@@ -69,6 +71,15 @@ public sealed class StoredHistory(
         foreach (var point in stored.TakeWhile(_ => later is null || later.CompletedAt > since))
         {
             var interval = await IntervalAsync(part, point, later, cancellationToken);
+            // A change of a key is known only from its previous value. The binary log describes each change itself.
+            if (!needsPresent && part != RestoreParts.Etcd && interval is { Replay: { } replay, End: null })
+            {
+                interval = interval with
+                {
+                    Replay = replay with { ReadAsync = stop => replay.ReadRecentAsync(since, stop) },
+                };
+            }
+
             yield return (
                 interval,
                 await (

@@ -96,6 +96,7 @@ public sealed class ClusterRestore(RestoreSetup setup, IReadOnlyList<ISourceModu
         plan = plan.With(
             [
                 .. MomentDecisions.Of(source, names, Modules),
+                .. MomentDecisions.Unverified(source),
                 .. Parts(names).SelectMany(part => part.Decide(plan)),
                 .. setup.IsTargeted ? [] : left,
                 .. OfAnother(source, inventory),

@@ -9,6 +9,21 @@ namespace Dr.Application.Recovery;
 /// <summary>Which moment each part of a point reaches. Pure.</summary>
 public static class MomentDecisions
 {
+    /// <summary>Says which segments a preview has not verified.</summary>
+    public static IEnumerable<Decision> Unverified(RestoreSource source) =>
+        (source as RestoreSource.FromPoint)?.Replays.Values.Distinct().Sum(replay => replay.UnreadSegments)
+            is > 0
+                and var count
+            ?
+            [
+                new Decision(
+                    "segments",
+                    $"{count} exist, but were not verified",
+                    "a plan reads a sample of a long chain; a run verifies the whole chain before it changes anything"
+                ),
+            ]
+            : [];
+
     /// <summary>Empty unless a moment was asked for.</summary>
     public static IEnumerable<Decision> Of(
         RestoreSource source,

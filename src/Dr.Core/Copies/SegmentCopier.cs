@@ -15,13 +15,26 @@ public sealed class SegmentCopier(ObjectCopier objects, TimeProvider clock)
 
     /// <summary>Lists both stores, and copies every segment that is missing and has not expired.</summary>
     /// <exception cref="Stores.StoreException">One of the stores failed.</exception>
-    public async Task<CopyReport> RunAsync(CancellationToken cancellationToken)
+    public Task<CopyReport> RunAsync(CancellationToken cancellationToken) =>
+        RunAsync(new([], clock), new([], clock), cancellationToken);
+
+    /// <summary>The same, starting from the listings of an earlier run.</summary>
+    /// <exception cref="Stores.StoreException">One of the stores failed.</exception>
+    public async Task<CopyReport> RunAsync(
+        ListedSegments source,
+        ListedSegments target,
+        CancellationToken cancellationToken
+    )
     {
-        var there = await _target.ListAsync(null, cancellationToken);
+        var there = await target.UpdateAsync(_target.Listing, cancellationToken);
         _newest = await _target.NewestAsync(there, cancellationToken);
         var report = new CopyReport();
         // The newest chain comes first, because it is the one that a disaster needs.
-        foreach (var chain in (await _source.ListAsync(null, cancellationToken)).OrderByDescending(chain => chain.Id))
+        foreach (
+            var chain in (await source.UpdateAsync(_source.Listing, cancellationToken)).OrderByDescending(chain =>
+                chain.Id
+            )
+        )
         {
             var copied =
                 there.FirstOrDefault(copy => (copy.Source, copy.Id) == (chain.Source, chain.Id))?.Numbers ?? [];

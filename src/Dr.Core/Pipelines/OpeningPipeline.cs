@@ -51,11 +51,50 @@ public sealed class OpeningPipeline(IReadOnlyList<IStage> stages)
         }
         catch (IntegrityException exception)
         {
-            throw new IntegrityException($"{what} is damaged: {exception.Message}", exception.Hint, exception);
+            throw Damaged(what, exception);
         }
 
         expected.Check(what, storedTap, size, plainTap);
     }
+
+    /// <summary>The same on the caller's thread, for stored bytes that are already on this machine.</summary>
+    /// <remarks>
+    /// For many small objects at once. Each call of <see cref="OpenAsync"/> blocks a thread while it waits for bytes, and allocates pipes.
+    /// </remarks>
+    /// <exception cref="IntegrityException">A stage found damage, or size or digest are not those expected.</exception>
+    public void Open(string what, Stream stored, ExpectedDigests expected, Stream plain)
+    {
+        using var storedTap = new DigestTap();
+        using var plainTap = new DigestTap();
+        var size = new SizeTap();
+        try
+        {
+            var opened = OpenStages(Tapped(stored, expected.StoredDigest is null ? null : storedTap));
+            opened[^1].CopyTo(new TapStream(Tapped(plain, expected.PlainDigest is null ? null : plainTap), size));
+            if (opened.Exists(stream => stream.ReadByte() >= 0))
+            {
+                throw TrailingBytes();
+            }
+
+            // Returns the decompressor's buffers to their pool.
+            opened[^1].Dispose();
+        }
+        catch (IntegrityException exception)
+        {
+            throw Damaged(what, exception);
+        }
+
+        expected.Check(what, storedTap, size, plainTap);
+    }
+
+    private static IntegrityException Damaged(string what, IntegrityException exception) =>
+        new($"{what} is damaged: {exception.Message}", exception.Hint, exception);
+
+    private static IntegrityException TrailingBytes() =>
+        new(
+            "unexpected bytes follow the end of the data",
+            "verify the point with `dr-restore verify POINT`, and restore from another point"
+        );
 
     private static async Task ReadStoredAsync(
         Stream stored,
@@ -66,7 +105,7 @@ public sealed class OpeningPipeline(IReadOnlyList<IStage> stages)
 
     private static Stream Tapped(Stream stream, ITap? tap) => tap is null ? stream : new TapStream(stream, tap);
 
-    private async Task OpenStagesAsync(Stream source, Stream sink, CancellationToken cancellationToken)
+    private List<Stream> OpenStages(Stream source)
     {
         var opened = new List<Stream> { source };
         foreach (var stage in stages.Reverse())
@@ -74,6 +113,12 @@ public sealed class OpeningPipeline(IReadOnlyList<IStage> stages)
             opened.Add(stage.Open(opened[^1]));
         }
 
+        return opened;
+    }
+
+    private async Task OpenStagesAsync(Stream source, Stream sink, CancellationToken cancellationToken)
+    {
+        var opened = OpenStages(source);
         await opened[^1].CopyToAsync(sink, CopyBuffer, cancellationToken);
 
         // A stage may finish before its upstream ends. Trailing bytes were not written by Dr, or hide a truncation.
@@ -82,10 +127,7 @@ public sealed class OpeningPipeline(IReadOnlyList<IStage> stages)
         {
             if (await stream.ReadAsync(rest, cancellationToken) != 0)
             {
-                throw new IntegrityException(
-                    "unexpected bytes follow the end of the data",
-                    "verify the point with `dr-restore verify POINT`, and restore from another point"
-                );
+                throw TrailingBytes();
             }
         }
     }

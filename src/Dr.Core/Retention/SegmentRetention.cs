@@ -60,8 +60,8 @@ public sealed class SegmentRetention(
         {
             try
             {
-                var keys = chain
-                    .Numbers.TakeWhile(number => number < firstKept)
+                var expired = await segments.Listing.ListRangeAsync(chain, 1, firstKept - 1, cancellationToken);
+                var keys = (expired?.Numbers ?? [])
                     .Select(number => layout.Segment(chain.Source, chain.Id, number))
                     .ToList();
                 // Locks expire in the order of the segments, so one query is usually enough.

@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using Dr.Errors;
 using Dr.Manifests;
 using Dr.Pipelines.Age;
@@ -13,6 +14,11 @@ public sealed class ReplayPlanner(
     TimeProvider clock
 )
 {
+    private readonly RecordReader _records = new(segments, identities, scratch);
+
+    /// <summary>Whether only a sample of a long path is verified at once, and the rest when the records are read.</summary>
+    public bool DefersVerification { get; init; }
+
     /// <param name="chains">Those of the source, oldest first.</param>
     /// <param name="start">The source's position in the point.</param>
     /// <returns>Null if no chain leads from the point to the moment.</returns>
@@ -33,45 +39,70 @@ public sealed class ReplayPlanner(
             return null;
         }
 
-        var path = await ReadPathAsync(chain, first, moment, cancellationToken);
-        var last = path[^1];
+        var path =
+            (
+                DefersVerification
+                    ? await SegmentPath.SampleAsync(segments, chain, first, moment, cancellationToken)
+                    : null
+            ) ?? await SegmentPath.ReadAsync(segments, chain, first, moment, cancellationToken);
+        var last = path.Headers[^1];
         var (end, reached) = moment switch
         {
-            { Time: { } time } => (await OffsetAtAsync(path, time, cancellationToken), time),
+            { Time: { } time } => (await OffsetAtAsync(path.Headers, time, cancellationToken), time),
             { Offset: { } offset } => (offset, await TimeOfAsync(last, offset, cancellationToken) ?? point.CompletedAt),
             _ => (last.To.Offset, last.Until),
         };
         // A cluster that was restored reuses offsets, so the chain must have been followed after the point was taken.
         var isSameHistory = chain.Id == point.Id || last.Until >= point.StartedAt || last.LastChange >= point.StartedAt;
-        if (!isSameHistory || (moment != new RestoreMoment() && !Reaches(last, moment)))
+        if (!isSameHistory || (moment != new RestoreMoment() && !last.Reaches(moment)))
         {
             return null;
         }
 
-        end = Math.Max(end, start.Offset);
-        var needed = path.Where(header => header.From.Offset < end || header.To.Offset == end).ToList();
-        return new ChangeReplay(
+        return Replay(
+            path,
             start.Offset,
-            end,
-            reached > point.CompletedAt ? reached : point.CompletedAt,
-            stop =>
-                segments
-                    .ReadRecordsAsync(needed, identities, scratch, stop)
-                    .Where(record => record.After >= start.Offset && record.After < end)
-        )
+            Math.Max(end, start.Offset),
+            reached > point.CompletedAt ? reached : point.CompletedAt
+        ) with
         {
-            PlainSize = needed.Sum(header => header.PlainSize),
-            ReadLate =
-            [
-                .. needed.Where(header => header.Resumed).Select(header => (header.From.Offset, header.To.Offset)),
-            ],
             DisconnectedSince =
                 moment.Time < last.Until && last.Resumed ? new[] { last.Since, point.StartedAt }.Max() : null,
         };
     }
 
-    private static bool Reaches(SegmentHeader header, RestoreMoment moment) =>
-        header.Until >= moment.Time || header.To.Offset >= moment.Offset;
+    private ChangeReplay Replay(SegmentPath path, long start, long end, DateTimeOffset reached)
+    {
+        var needed = path.Headers.Where(header => header.From.Offset < end || header.To.Offset == end).ToList();
+        var late = new ConcurrentDictionary<long, (long From, long To)>();
+        needed.ForEach(Verified);
+        return new ChangeReplay(start, end, reached, stop => Read(DateTimeOffset.MinValue, stop))
+        {
+            ReadRecentAsync = Read,
+            PlainSize = (long)(needed.Sum(header => header.PlainSize) * path.Scale),
+            UnreadSegments = path.Unread,
+            ReadLate = late.Select(segment => segment.Value),
+        };
+
+        IAsyncEnumerable<ChangeRecord> Read(DateTimeOffset since, CancellationToken cancellationToken)
+        {
+            // No record is later than the writing of its segment.
+            var first = path.Headers.TakeWhile(header => header.WrittenAt < since).LastOrDefault(path.Headers[0]);
+            var records =
+                path.Unread == 0
+                    ? _records.ReadAsync(needed.Where(header => header.Number >= first.Number), cancellationToken)
+                    : _records.ReadChainAsync(first, path.Headers[^1], Verified, cancellationToken);
+            return records.Where(record => record.After >= start && record.After < end);
+        }
+
+        void Verified(SegmentHeader header)
+        {
+            if (header.Resumed)
+            {
+                late[header.Number] = (header.From.Offset, header.To.Offset);
+            }
+        }
+    }
 
     private async Task<SegmentHeader?> FirstAsync(
         SegmentChain chain,
@@ -103,50 +134,14 @@ public sealed class ReplayPlanner(
         return first.From.Log == start.Log && first.From.Offset <= start.Offset ? first : null;
     }
 
-    private async Task<List<SegmentHeader>> ReadPathAsync(
-        SegmentChain chain,
-        SegmentHeader first,
-        RestoreMoment moment,
-        CancellationToken cancellationToken
-    )
-    {
-        var path = new List<SegmentHeader>();
-        try
-        {
-            await foreach (var header in segments.ReadOnAsync(chain, first, cancellationToken))
-            {
-                path.Add(header);
-                if (Reaches(header, moment))
-                {
-                    break;
-                }
-            }
-
-            return path;
-        }
-        catch (IntegrityException exception)
-        {
-            throw new IntegrityException(
-                exception.Message,
-                $"restore a moment up to {RestoreMoment.Text(path[^1].Until)}, or one after the next recovery point",
-                exception
-            );
-        }
-    }
-
     private async Task<long> OffsetAtAsync(
-        List<SegmentHeader> path,
+        IReadOnlyList<SegmentHeader> path,
         DateTimeOffset time,
         CancellationToken cancellationToken
     )
     {
-        var later = await segments
-            .ReadRecordsAsync(
-                path.Where(header => header.LastChange > time).Take(1),
-                identities,
-                scratch,
-                cancellationToken
-            )
+        var later = await _records
+            .ReadAsync(path.Where(header => header.LastChange > time).Take(1), cancellationToken)
             .FirstOrDefaultAsync(record => record.IsChange && record.Time > time, cancellationToken);
         return later?.After ?? path[^1].To.Offset;
     }
@@ -157,8 +152,8 @@ public sealed class ReplayPlanner(
         CancellationToken cancellationToken
     ) =>
         (
-            await segments
-                .ReadRecordsAsync([header], identities, scratch, cancellationToken)
+            await _records
+                .ReadAsync([header], cancellationToken)
                 .LastOrDefaultAsync(record => record.IsChange && record.After < offset, cancellationToken)
         )?.Time;
 }

@@ -5,6 +5,9 @@ namespace Dr.Segments;
 /// <param name="Numbers">Ascending, and never empty. The first ones may have been pruned.</param>
 public sealed record SegmentChain(string Source, RecoveryPointId Id, IReadOnlyList<long> Numbers)
 {
-    /// <summary>When the store received each segment, and its size. Empty if the chain does not come from a listing.</summary>
+    /// <summary>When the store received each segment, and its size. Empty unless every segment was listed.</summary>
     public IReadOnlyList<(DateTimeOffset Time, long Size)> Stored { get; init; } = [];
+
+    /// <summary>Whether segments between its ends were not listed, so that some of <see cref="Numbers"/> may be missing.</summary>
+    public bool IsOutline => Stored.Count < Numbers.Count;
 }

@@ -63,4 +63,7 @@ public sealed record SegmentHeader
     /// <summary>Where the sealed data begins in the object.</summary>
     [JsonIgnore]
     public long DataOffset { get; init; }
+
+    /// <summary>Whether the chain up to here covers a time or an offset. Always false for "now".</summary>
+    public bool Reaches(RestoreMoment moment) => Until >= moment.Time || To.Offset >= moment.Offset;
 }

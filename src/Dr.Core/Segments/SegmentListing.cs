@@ -5,11 +5,89 @@ namespace Dr.Segments;
 /// <summary>Lists the chains of one cluster. A listing of a week takes 60 requests for each source.</summary>
 public sealed class SegmentListing(IObjectReader reader, StoreLayout layout)
 {
+    // The keys that one request lists. They share all digits but the last three.
+    private const int PageSize = 1000;
+    private const int PageDigits = 3;
+    private const int PagesAtOnce = 8;
+
+    // The long stride crosses a day with one request. The short one ends within a page of the last segment.
+    private static readonly int[] s_strides = [8 * PageSize, PageSize];
+
     /// <summary>The chains of one source or of all, oldest first for each.</summary>
     public Task<IReadOnlyList<SegmentChain>> ListAsync(string? source, CancellationToken cancellationToken) =>
         GroupAsync(reader.ListAsync(PrefixOf(source), cancellationToken), cancellationToken);
 
-    /// <summary>The same for one source, at a cost that follows what was added since an earlier result.</summary>
+    /// <summary>The same, but skips the middle of long chains (<see cref="SegmentChain.IsOutline"/>). Both ends are exact.</summary>
+    public async Task<IReadOnlyList<SegmentChain>> OutlineAsync(string? source, CancellationToken cancellationToken)
+    {
+        var (entries, skipped, after) = (new List<ObjectEntry>(), new List<SegmentChain>(), "");
+        while (true)
+        {
+            var page = await reader.ListPageAsync(PrefixOf(source), after, cancellationToken);
+            entries.AddRange(page.Entries);
+            if (page.IsLast)
+            {
+                var chains = await GroupAsync(entries.ToAsyncEnumerable(), cancellationToken);
+                return [.. chains.Select(chain => skipped.Aggregate(chain, Including))];
+            }
+
+            after = $"{page.Entries[^1].Key}";
+            if (
+                layout.SegmentOf(page.Entries[^1].Key) is var (name, id, number)
+                && await SkipAsync(name, id, number, cancellationToken) is var reached
+                && reached > number
+            )
+            {
+                skipped.Add(new(name, id, [.. Enumerable.Sequence(number + 1, reached, 1)]));
+                after = $"{layout.Segment(name, id, reached)}";
+            }
+        }
+
+        static SegmentChain Including(SegmentChain chain, SegmentChain part) =>
+            (chain.Source, chain.Id) == (part.Source, part.Id)
+                ? new(chain.Source, chain.Id, [.. chain.Numbers.Concat(part.Numbers).Order()])
+                : chain;
+    }
+
+    /// <summary>The segments of a chain that exist from one number to another; null if there are none.</summary>
+    public async Task<SegmentChain?> ListRangeAsync(
+        SegmentChain chain,
+        long first,
+        long last,
+        CancellationToken cancellationToken
+    )
+    {
+        if (chain.IsOutline)
+        {
+            var prefixes = chain
+                .Numbers.Where(number => number >= first && number <= last)
+                .DistinctBy(number => number / PageSize)
+                .Select(number => $"{layout.Segment(chain.Source, chain.Id, number)}")
+                .Select(key => key[..(key.LastIndexOf('.') - PageDigits)]);
+            var pages = ReadAhead.InOrderAsync(
+                prefixes,
+                prefix => reader.ListAsync(prefix, cancellationToken).ToListAsync(cancellationToken).AsTask(),
+                PagesAtOnce
+            );
+            if (await GroupAsync(pages.SelectMany(page => page), cancellationToken) is not [var listed])
+            {
+                return null;
+            }
+
+            chain = listed;
+        }
+
+        var range = chain.Numbers.Count(number => number < first)..chain.Numbers.Count(number => number <= last);
+        return chain.Numbers.Take(range).Any()
+            ? chain with
+            {
+                Numbers = [.. chain.Numbers.Take(range)],
+                Stored = [.. chain.Stored.Take(range)],
+            }
+            : null;
+    }
+
+    /// <summary>The same as <see cref="ListAsync"/> for one source, at a cost that follows what was added since an earlier result.</summary>
     /// <remarks>It lists everything again after a prune, or if the last segment is gone. It does not notice losses inside a chain.</remarks>
     public async Task<IReadOnlyList<SegmentChain>> UpdateAsync(
         string source,
@@ -45,6 +123,27 @@ public sealed class SegmentListing(IObjectReader reader, StoreLayout layout)
     }
 
     private string PrefixOf(string? source) => layout.SegmentsPrefix + (source is null ? "" : $"{source}/");
+
+    /// <returns>A segment that exists, from which a listing continues.</returns>
+    private async Task<long> SkipAsync(
+        string source,
+        RecoveryPointId chain,
+        long number,
+        CancellationToken cancellationToken
+    )
+    {
+        foreach (var stride in s_strides)
+        {
+            while (
+                await reader.FindAsync(layout.Segment(source, chain, number + stride), cancellationToken) is not null
+            )
+            {
+                number += stride;
+            }
+        }
+
+        return number;
+    }
 
     private async ValueTask<bool> IsTrimmedAsync(SegmentChain chain, CancellationToken cancellationToken) =>
         await reader.FindAsync(layout.Segment(chain.Source, chain.Id, chain.Numbers[0]), cancellationToken) is null;

@@ -1,9 +1,7 @@
 using System.Runtime.CompilerServices;
 using System.Security.Cryptography;
-using Dr.Capture;
 using Dr.Errors;
 using Dr.Pipelines;
-using Dr.Pipelines.Age;
 using Dr.Signing;
 using Dr.Stores;
 
@@ -16,28 +14,39 @@ public sealed class SegmentReader(IObjectReader reader, StoreLayout layout, IRea
     private const int MaxHeaderBytes = 16 << 10;
 
     // A day has 8,640 segments, and each request to a remote store takes tens of milliseconds.
-    private const int AtOnce = 32;
+    internal const int AtOnce = 64;
 
     public ClusterName Cluster => layout.Cluster;
 
     public SegmentListing Listing { get; } = new(reader, layout);
 
-    /// <inheritdoc cref="SegmentListing.ListAsync"/>
+    /// <inheritdoc cref="SegmentListing.OutlineAsync"/>
     public Task<IReadOnlyList<SegmentChain>> ListAsync(string? source, CancellationToken cancellationToken) =>
-        Listing.ListAsync(source, cancellationToken);
+        Listing.OutlineAsync(source, cancellationToken);
 
     /// <exception cref="IntegrityException">The segment is missing, changed, or belongs elsewhere.</exception>
-    public async Task<SegmentHeader> ReadAsync(SegmentChain chain, long number, CancellationToken cancellationToken)
+    public async Task<SegmentHeader> ReadAsync(SegmentChain chain, long number, CancellationToken cancellationToken) =>
+        (await ReadStartAsync(chain, number, MaxHeaderBytes, cancellationToken)).Header;
+
+    /// <summary>Reads the header and what follows it with one request.</summary>
+    /// <returns>The header, and the sealed data if the object is shorter than <paramref name="maxBytes"/>.</returns>
+    /// <inheritdoc cref="ReadAsync" path="/exception"/>
+    internal async Task<(SegmentHeader Header, Stream? Sealed)> ReadStartAsync(
+        SegmentChain chain,
+        long number,
+        int maxBytes,
+        CancellationToken cancellationToken
+    )
     {
-        var key = layout.Segment(chain.Source, chain.Id, number);
-        var head = new byte[MaxHeaderBytes];
-        await using var stored = await OpenAsync(key, 0, MaxHeaderBytes, cancellationToken);
-        var length = await stored.ReadAtLeastAsync(head, MaxHeaderBytes, throwOnEndOfStream: false, cancellationToken);
-        var header = SignedHeader.Parse(head.AsSpan(0, length), key, trusted);
+        var (key, start) = (layout.Segment(chain.Source, chain.Id, number), new MemoryStream());
+        await using var stored = await OpenAsync(key, 0, maxBytes, cancellationToken);
+        await stored.CopyToAsync(start, MaxHeaderBytes, cancellationToken);
+        var header = SignedHeader.Parse(start.GetBuffer().AsSpan(0, (int)start.Length), key, trusted);
+        start.Position = header.DataOffset;
         return
             (header.Cluster, header.Source, header.Chain, header.Number)
             == (layout.Cluster, chain.Source, chain.Id, number)
-            ? header
+            ? (header, start.Length < maxBytes ? start : null)
             : throw SignedHeader.Damaged(
                 key,
                 $"holds segment {header.Number} of chain {header.Chain} of {header.Cluster}/{header.Source}"
@@ -121,7 +130,16 @@ public sealed class SegmentReader(IObjectReader reader, StoreLayout layout, IRea
         while (low < high)
         {
             var middle = (low + high) / 2;
-            var header = await FirstIntactAsync(chain, chain.Numbers.Take(middle..high), cancellationToken);
+            var candidates = chain.Numbers.Take(middle..(chain.IsOutline ? middle + 1 : high));
+            var header = await FirstIntactAsync(chain, candidates, cancellationToken);
+            if (header is null && chain.IsOutline)
+            {
+                // Thousands of segments may be missing here, and a listing crosses them faster.
+                return await Listing.ListRangeAsync(chain, 1, long.MaxValue, cancellationToken) is { } listed
+                    ? await SeekAsync(listed, isReached, cancellationToken)
+                    : null;
+            }
+
             if (header is null || isReached(header))
             {
                 (high, found) = (middle, header ?? found);
@@ -152,96 +170,19 @@ public sealed class SegmentReader(IObjectReader reader, StoreLayout layout, IRea
             var header in ReadAhead.InOrderAsync(numbers, number => ReadAsync(chain, number, cancellationToken), AtOnce)
         )
         {
-            yield return previous =
-                header.Previous == previous.OwnDigest
-                    ? header
-                    : throw SignedHeader.Damaged(
-                        layout.Segment(chain.Source, chain.Id, header.Number),
-                        "does not follow the segment before it"
-                    );
+            yield return previous = Following(previous, header);
         }
     }
 
-    /// <summary>The records of segments. Each segment is verified before any of its records is returned.</summary>
-    /// <param name="scratch">Creates an empty temporary stream.</param>
-    /// <exception cref="IntegrityException">The data of a segment is damaged.</exception>
-    public async IAsyncEnumerable<ChangeRecord> ReadRecordsAsync(
-        IEnumerable<SegmentHeader> segments,
-        IReadOnlyList<Identity> identities,
-        Func<Stream> scratch,
-        [EnumeratorCancellation] CancellationToken cancellationToken
-    )
-    {
-        var withData = segments.Where(header => header.StoredDigest is not null);
-        await foreach (
-            var data in ReadAhead.InOrderAsync(
-                withData,
-                header => OpenDataAsync(header, identities, scratch(), cancellationToken),
-                AtOnce / 2
-            )
-        )
-        {
-            await using (data)
-            {
-                foreach (var record in ChangeRecord.ReadAll(data))
-                {
-                    yield return record;
-                }
-            }
-        }
-    }
+    /// <exception cref="IntegrityException">The header does not follow the previous one.</exception>
+    internal SegmentHeader Following(SegmentHeader previous, SegmentHeader header) =>
+        header.Previous == previous.OwnDigest
+            ? header
+            : throw SignedHeader.Damaged(KeyOf(header), "does not follow the segment before it");
 
-    private async Task<Stream> OpenDataAsync(
-        SegmentHeader header,
-        IReadOnlyList<Identity> identities,
-        Stream plain,
-        CancellationToken cancellationToken
-    )
-    {
-        var key = layout.Segment(header.Source, header.Chain, header.Number);
-        try
-        {
-            await using var stored = await OpenAsync(key, header.DataOffset, null, cancellationToken);
-            var expected = new ExpectedDigests(header.StoredDigest, header.PlainSize, null);
-            await Sealing
-                .With(identities)
-                .OpenAsync(
-                    $"{key}",
-                    stored,
-                    expected,
-                    (bytes, stop) => bytes.CopyToAsync(plain, stop),
-                    cancellationToken
-                );
-            plain.Position = 0;
-            return plain;
-        }
-        catch (Exception exception)
-        {
-            await plain.DisposeAsync();
-            // A damaged age header looks like one for another recipient.
-            if (
-                exception is IntegrityException
-                || (exception is KeyException && !await HasDigestAsync(key, header, cancellationToken))
-            )
-            {
-                throw new IntegrityException(
-                    $"the segment {key} is damaged: {exception.Message}",
-                    $"restore a moment up to {RestoreMoment.Text(header.Since)}, or one after the next recovery point",
-                    exception
-                );
-            }
+    internal ObjectKey KeyOf(SegmentHeader header) => layout.Segment(header.Source, header.Chain, header.Number);
 
-            throw;
-        }
-    }
-
-    private async Task<bool> HasDigestAsync(ObjectKey key, SegmentHeader header, CancellationToken cancellationToken)
-    {
-        await using var stored = await OpenAsync(key, header.DataOffset, null, cancellationToken);
-        return Digest.FromHash(await SHA256.HashDataAsync(stored, cancellationToken)) == header.StoredDigest;
-    }
-
-    private async Task<Stream> OpenAsync(ObjectKey key, long offset, long? count, CancellationToken cancellationToken)
+    internal async Task<Stream> OpenAsync(ObjectKey key, long offset, long? count, CancellationToken cancellationToken)
     {
         try
         {

@@ -25,4 +25,8 @@ public interface IObjectReader
     /// <summary>The part of <see cref="ListAsync"/> whose keys are greater than a text. A store that charges for listings skips the rest.</summary>
     IAsyncEnumerable<ObjectEntry> ListAfterAsync(string prefix, string after, CancellationToken cancellationToken) =>
         ListAsync(prefix, cancellationToken).Where(entry => string.CompareOrdinal($"{entry.Key}", after) > 0);
+
+    /// <summary>The start of <see cref="ListAfterAsync"/> that one request returns. A store without pages returns everything.</summary>
+    async Task<ObjectPage> ListPageAsync(string prefix, string after, CancellationToken cancellationToken) =>
+        new(await ListAfterAsync(prefix, after, cancellationToken).ToListAsync(cancellationToken), IsLast: true);
 }

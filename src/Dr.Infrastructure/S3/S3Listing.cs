@@ -30,10 +30,32 @@ internal sealed class S3Listing(S3Requests requests)
             token = more ? page.NextContinuationToken : null;
         } while (token is not null);
 
-        foreach (var item in all.Values)
+        foreach (var entry in EntriesOf(all.Values).Where(entry => string.CompareOrdinal($"{entry.Key}", after) > 0))
         {
             cancellationToken.ThrowIfCancellationRequested();
-            if (string.CompareOrdinal(item.Key, after) > 0 && ObjectKey.TryParse(item.Key, out var key))
+            yield return entry;
+        }
+    }
+
+    /// <returns>Null if the response is not in S3's order, or has no key from which the next page could start.</returns>
+    public async Task<ObjectPage?> FindPageAsync(string prefix, string after, CancellationToken cancellationToken)
+    {
+        var page = await PageAsync(prefix, after, null, cancellationToken);
+        var (items, isLast) = (page.S3Objects ?? [], page.IsTruncated != true);
+        var isOrdered = items
+            .Select(item => item.Key)
+            .Prepend(after)
+            .Zip(items, (previous, item) => string.CompareOrdinal(previous, item.Key) < 0)
+            .All(isAscending => isAscending);
+        var entries = EntriesOf(items).ToList();
+        return isOrdered && (isLast || entries.Count > 0) ? new ObjectPage(entries, isLast) : null;
+    }
+
+    private static IEnumerable<ObjectEntry> EntriesOf(IEnumerable<S3Object> items)
+    {
+        foreach (var item in items)
+        {
+            if (ObjectKey.TryParse(item.Key, out var key))
             {
                 yield return new ObjectEntry(key, item.Size ?? 0, Utc(item.LastModified))
                 {
@@ -54,7 +76,7 @@ internal sealed class S3Listing(S3Requests requests)
         {
             BucketName = requests.Bucket,
             Prefix = prefix,
-            StartAfter = token is null ? after : null,
+            StartAfter = token is null && after is not "" ? after : null,
             ContinuationToken = token,
         };
         return requests.SendAsync(

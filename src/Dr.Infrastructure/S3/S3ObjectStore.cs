@@ -140,6 +140,10 @@ public sealed class S3ObjectStore
         _asOf?.ListAsync(prefix, cancellationToken).Where(entry => string.CompareOrdinal($"{entry.Key}", after) > 0)
         ?? new S3Listing(_requests).EntriesAsync(prefix, after, cancellationToken);
 
+    public async Task<ObjectPage> ListPageAsync(string prefix, string after, CancellationToken cancellationToken) =>
+        (_asOf is null ? await new S3Listing(_requests).FindPageAsync(prefix, after, cancellationToken) : null)
+        ?? new(await ListAfterAsync(prefix, after, cancellationToken).ToListAsync(cancellationToken), IsLast: true);
+
     // With Object Lock, each object's version must be looked up and deleted.
     public async Task<bool> TryDeleteAsync(IReadOnlyList<ObjectKey> keys, CancellationToken cancellationToken) =>
         _asOf is null && _locking is null && await S3BatchDeletion.TryAsync(_requests, keys, cancellationToken);

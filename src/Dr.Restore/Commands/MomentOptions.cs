@@ -37,7 +37,13 @@ internal sealed class MomentOptions
     }
 
     /// <param name="sandbox">Null if the command reads no objects at a moment.</param>
-    public static MomentChoice ChoiceOf(Invocation invocation, ConfiguredPoints points, PointSandbox? sandbox) =>
+    /// <param name="isPreview">Whether the changes are only described, and not restored.</param>
+    public static MomentChoice ChoiceOf(
+        Invocation invocation,
+        ConfiguredPoints points,
+        PointSandbox? sandbox,
+        bool isPreview = false
+    ) =>
         new(
             points,
             SourceModules.Of(invocation.ProgramEnvironment),
@@ -46,6 +52,7 @@ internal sealed class MomentOptions
         )
         {
             FindMissingProgram = sandbox is null ? null : sandbox.FindMissingProgram,
+            DefersVerification = isPreview,
         };
 
     /// <summary>Warns of each of these parts that does not reach the requested moment.</summary>

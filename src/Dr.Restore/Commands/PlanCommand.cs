@@ -57,7 +57,7 @@ internal sealed class PlanCommand : DrCommand
             invocation,
             InventoryFile.Read(invocation.PathOf(_inventory)!, SourceModules.Of(invocation.ProgramEnvironment))
         );
-        using var composition = new RestoreComposition(invocation);
+        using var composition = new RestoreComposition(invocation) { IsPreview = true };
         var source = invocation.Value(_replace) is { Count: > 0 } members
             ? _origin.Replacing(invocation, members)
             : await _origin.ReadAsync(

@@ -25,6 +25,9 @@ internal sealed class RestoreComposition(Invocation invocation) : IDisposable
 
     private readonly InputFile _input = new(() => Path.Combine(StateFolderPath(invocation), "unpacked"));
 
+    /// <summary>Whether a plan is only shown, and never run.</summary>
+    public bool IsPreview { get; init; }
+
     /// <param name="accepted">Preflight findings that must not block the restore.</param>
     /// <param name="inPlace">Whether the old cluster on these machines may be stopped.</param>
     /// <param name="isRehearsal">Whether the real cluster is still running.</param>
@@ -132,7 +135,7 @@ internal sealed class RestoreComposition(Invocation invocation) : IDisposable
         try
         {
             var source = await (
-                atMoment?.Invoke(MomentOptions.ChoiceOf(invocation, points, sandbox), points)
+                atMoment?.Invoke(MomentOptions.ChoiceOf(invocation, points, sandbox, IsPreview), points)
                 ?? OpenAsync(points, text, needed, cancellationToken)
             );
             if (source.Choice is { } choice)

@@ -33,7 +33,7 @@ internal sealed class CopyLoops(
     private static readonly TimeSpan s_listEvery = TimeSpan.FromMinutes(15);
     private static readonly TimeSpan s_retryAfter = TimeSpan.FromMinutes(1);
 
-    // Listing a week of segments takes about 120 requests in each store.
+    // Picks up segments that this process did not see, and a replaced key file.
     private static readonly TimeSpan s_listSegmentsEvery = TimeSpan.FromHours(1);
     private static readonly TimeSpan s_appendEvery = TimeSpan.FromSeconds(1);
 
@@ -41,6 +41,8 @@ internal sealed class CopyLoops(
         new BoundedChannelOptions(1) { FullMode = BoundedChannelFullMode.DropWrite }
     );
     private readonly UnattendedPrune _prune = new(copy.StoreState);
+    private readonly ListedSegments _originals = NewListing(cluster, environment);
+    private readonly ListedSegments _copied = NewListing(cluster, environment);
     private JobItem? _pruneDue;
 
     public ClusterName Cluster => cluster.Name;
@@ -74,6 +76,9 @@ internal sealed class CopyLoops(
                     cancellationToken
                 )
         );
+
+    private static ListedSegments NewListing(ClusterOptions cluster, ProgramEnvironment environment) =>
+        new([.. cluster.Sources.Select(source => source.Name)], environment.Clock);
 
     private async Task RepeatAsync(
         Func<CopyComposition, CancellationToken, Task> loop,
@@ -194,7 +199,7 @@ internal sealed class CopyLoops(
     private async Task CopySegmentsAsync(CopyComposition composition, CancellationToken cancellationToken)
     {
         var (copier, startedAt) = (composition.Segments, Clock.GetTimestamp());
-        Show(await copier.RunAsync(cancellationToken));
+        Show(await copier.RunAsync(_originals, _copied, cancellationToken));
         using var timer = new PeriodicTimer(s_appendEvery, Clock);
         // Each of the primary's newest segments is tried once, also if it is damaged or has expired.
         var tried = new Dictionary<string, Digest>(StringComparer.Ordinal);
@@ -210,7 +215,10 @@ internal sealed class CopyLoops(
             {
                 tried[last.Source] = last.OwnDigest;
                 var report = await copier.AppendAsync(last, cancellationToken);
-                Show(report ?? await copier.RunAsync(cancellationToken), isComplete: report is null);
+                Show(
+                    report ?? await copier.RunAsync(_originals, _copied, cancellationToken),
+                    isComplete: report is null
+                );
             }
         }
 

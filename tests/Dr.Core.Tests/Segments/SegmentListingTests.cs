@@ -52,6 +52,46 @@ public sealed class SegmentListingTests
         }
     }
 
+    [Theory]
+    [InlineData(1, 1_000, 3)]
+    [InlineData(1, 9_000, 6)]
+    [InlineData(500_001, 560_480, 18)]
+    public async Task An_outline_has_the_same_chains_as_a_listing_for_a_few_requests(int first, int last, int requests)
+    {
+        var listing = new SegmentListing(_store, s_layout);
+        await PutAsync(s_older, first, last);
+        await PutAsync(s_newer, 1, 5);
+        _store.TakeCount();
+
+        var outline = await new SegmentReader(_store, s_layout, []).ListAsync(null, Cancellation);
+
+        Assert.InRange(_store.TakeCount(), 1, requests + 1);
+        Assert.Equal(
+            (await listing.ListAsync(null, Cancellation)).Select(chain => chain.Numbers),
+            outline.Select(chain => chain.Numbers)
+        );
+    }
+
+    [Fact]
+    public async Task An_outline_finds_the_end_behind_missing_segments_and_a_prune_counts_only_those_that_exist()
+    {
+        await PutAsync(s_older, 1, 1_500);
+        await PutAsync(s_older, 1_601, 9_500);
+        await PutAsync(s_older, 30_001, 30_002);
+        var reader = new SegmentReader(_store, s_layout, []);
+
+        var chain = Assert.Single(await reader.ListAsync(null, Cancellation));
+        var (removed, _) = await new SegmentRetention(s_layout, reader, (_, _) => null).RemoveAsync(
+            _store,
+            [new ChainDecision(chain, null, 2_001)],
+            DateTimeOffset.MinValue,
+            Cancellation
+        );
+
+        Assert.Equal((1, 30_002, 1_900), (chain.Numbers[0], chain.Numbers[^1], removed));
+        Assert.Equal(2_001, Assert.Single(await reader.ListAsync(null, Cancellation)).Numbers[0]);
+    }
+
     private async Task PutAsync(RecoveryPointId chain, int first, int last)
     {
         for (var number = first; number <= last; number++)

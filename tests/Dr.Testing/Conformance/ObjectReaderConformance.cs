@@ -58,6 +58,19 @@ public abstract class ObjectReaderConformance
         await Parallel.ForEachAsync(names, Cancellation, async (name, _) => await PutAsync(store, name, []));
 
         Assert.Equal(names, await ListAsync(store, "many/"));
+        var prefix = $"{Key("many")}/";
+        var paged = new List<ObjectEntry>();
+        for (var isLast = false; !isLast; )
+        {
+            (var entries, isLast) = await store.ListPageAsync(
+                prefix,
+                paged is [.., var last] ? $"{last.Key}" : "",
+                Cancellation
+            );
+            paged.AddRange(entries);
+        }
+
+        Assert.Equal(names.Select(name => Key(name)), paged.Select(entry => entry.Key));
     }
 
     [Fact]

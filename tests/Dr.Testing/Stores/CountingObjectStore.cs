@@ -53,6 +53,12 @@ public sealed class CountingObjectStore(IObjectStore inner) : IObjectStore, IBat
                 }
             );
 
+    public async Task<ObjectPage> ListPageAsync(string prefix, string after, CancellationToken cancellationToken)
+    {
+        var entries = await Counted().ListAfterAsync(prefix, after, cancellationToken).ToListAsync(cancellationToken);
+        return new([.. entries.Take(PageSize)], IsLast: entries.Count <= PageSize);
+    }
+
     private IObjectStore Counted()
     {
         Interlocked.Increment(ref _requests);

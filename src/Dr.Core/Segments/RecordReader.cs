@@ -1,0 +1,130 @@
+using System.Runtime.CompilerServices;
+using System.Security.Cryptography;
+using Dr.Capture;
+using Dr.Errors;
+using Dr.Pipelines;
+using Dr.Pipelines.Age;
+
+namespace Dr.Segments;
+
+/// <summary>Reads the records of segments. Each segment is verified before any of its records is returned.</summary>
+/// <param name="scratch">Creates an empty temporary stream.</param>
+internal sealed class RecordReader(SegmentReader segments, IReadOnlyList<Identity> identities, Func<Stream> scratch)
+{
+    // A segment up to this size takes one request, and a larger one two.
+    private const int SingleRequestBytes = 256 << 10;
+
+    /// <summary>The records of segments whose headers are verified.</summary>
+    /// <exception cref="IntegrityException">The data of a segment is damaged.</exception>
+    public IAsyncEnumerable<ChangeRecord> ReadAsync(
+        IEnumerable<SegmentHeader> headers,
+        CancellationToken cancellationToken
+    ) =>
+        ReadAhead
+            .InOrderAsync(
+                headers.Where(header => header.StoredDigest is not null),
+                header => OpenAsync(header, null, cancellationToken),
+                SegmentReader.AtOnce / 2
+            )
+            .SelectMany(segment => segment.ReadOnce());
+
+    /// <summary>The records of all segments from one to another. Verifies the chain between them on the way.</summary>
+    /// <param name="verified">Called for each header, before its records are returned.</param>
+    /// <exception cref="IntegrityException">A segment is missing or damaged, or does not follow its predecessor.</exception>
+    public async IAsyncEnumerable<ChangeRecord> ReadChainAsync(
+        SegmentHeader first,
+        SegmentHeader last,
+        Action<SegmentHeader> verified,
+        [EnumeratorCancellation] CancellationToken cancellationToken
+    )
+    {
+        var (chain, previous) = (new SegmentChain(first.Source, first.Chain, [first.Number]), (SegmentHeader?)null);
+        var numbers = Enumerable.Sequence(first.Number, last.Number, 1);
+        await foreach (var segment in ReadAhead.InOrderAsync(numbers, ReadSegmentAsync, 2 * SegmentReader.AtOnce))
+        {
+            using (segment)
+            {
+                verified(previous = previous is null ? segment.Header : segments.Following(previous, segment.Header));
+                foreach (var record in segment.ReadOnce())
+                {
+                    yield return record;
+                }
+            }
+        }
+
+        async Task<OpenSegment> ReadSegmentAsync(long number)
+        {
+            var (header, stored) = await segments.ReadStartAsync(chain, number, SingleRequestBytes, cancellationToken);
+            return new[] { first, last }.Any(end => end.Number == number && end.OwnDigest != header.OwnDigest)
+                    ? throw SignedHeader.Damaged(segments.KeyOf(header), "was replaced while it was being read")
+                : header.StoredDigest is null ? new OpenSegment(header, Stream.Null)
+                : await OpenAsync(header, stored, cancellationToken);
+        }
+    }
+
+    /// <param name="fetched">The sealed data; null to read it from the store.</param>
+    private async Task<OpenSegment> OpenAsync(
+        SegmentHeader header,
+        Stream? fetched,
+        CancellationToken cancellationToken
+    )
+    {
+        var (key, plain) = (segments.KeyOf(header), scratch());
+        try
+        {
+            await using var stored = fetched ?? scratch();
+            if (fetched is null)
+            {
+                await using var remote = await segments.OpenAsync(key, header.DataOffset, null, cancellationToken);
+                await remote.CopyToAsync(stored, cancellationToken);
+                stored.Position = 0;
+            }
+
+            var expected = new ExpectedDigests(header.StoredDigest, header.PlainSize, null);
+            Sealing.With(identities).Open($"{key}", stored, expected, plain);
+            plain.Position = 0;
+            return new OpenSegment(header, plain);
+        }
+        catch (Exception exception)
+        {
+            await plain.DisposeAsync();
+            // A damaged age header looks like one for another recipient.
+            if (
+                exception is IntegrityException
+                || (exception is KeyException && !await HasDigestAsync(key, header, cancellationToken))
+            )
+            {
+                throw new IntegrityException(
+                    $"the segment {key} is damaged: {exception.Message}",
+                    $"restore a moment up to {RestoreMoment.Text(header.Since)}, or one after the next recovery point",
+                    exception
+                );
+            }
+
+            throw;
+        }
+    }
+
+    private async Task<bool> HasDigestAsync(ObjectKey key, SegmentHeader header, CancellationToken cancellationToken)
+    {
+        await using var stored = await segments.OpenAsync(key, header.DataOffset, null, cancellationToken);
+        return Digest.FromHash(await SHA256.HashDataAsync(stored, cancellationToken)) == header.StoredDigest;
+    }
+
+    private sealed record OpenSegment(SegmentHeader Header, Stream Plain) : IDisposable
+    {
+        /// <summary>Disposes the data at the end.</summary>
+        public IEnumerable<ChangeRecord> ReadOnce()
+        {
+            using (Plain)
+            {
+                foreach (var record in ChangeRecord.ReadAll(Plain))
+                {
+                    yield return record;
+                }
+            }
+        }
+
+        public void Dispose() => Plain.Dispose();
+    }
+}
