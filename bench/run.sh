@@ -8,7 +8,7 @@
 #        bench/run.sh browse [--quick] [--rounds N]
 #        bench/run.sh undo [--quick] [--rounds N]
 #        bench/run.sh list [--quick] [--rounds N]
-#        bench/run.sh continuous [--quick]
+#        bench/run.sh continuous [--quick] [--rounds N] [--parts replay,week]        root: week mounts a tmpfs
 #   --quick  64 MiB, or 2,000 objects, and two rounds: checks that the benchmark works, but gives no useful timings
 #   --parts  only these parts
 # Takes about half an hour at full size and needs 12 GiB of disk. Nothing else should run meanwhile.
@@ -41,12 +41,18 @@ end_recorded() {
       kill -KILL "$pid" 2>/dev/null || true
     fi
   done < <(find "$WORK" \( -path "$WORK/keyspace-*" -o -path "$WORK/cattle-*" -o -path "$WORK/objects-*" \) -prune -o \( -name '*.pid' -o -name '*.process' \) -print 2>/dev/null)
+  ! mountpoint -q "$WORK/memory" || umount --lazy "$WORK/memory"
   rm -rf "$WORK"/{plain.db,live-*,target,store,dumps,scratch,stages,building,keys,state} "$WORK"/*.pid
 }
 
 "$DR_ROOT/eng/packages.sh" tests
 case "$BENCHMARK" in
-  etcd | cluster | service | continuous) "$DR_ROOT/eng/etcd.sh" 3.5.16 ;;
+  etcd | cluster | service) "$DR_ROOT/eng/etcd.sh" 3.5.16 ;;
+  continuous)
+    "$DR_ROOT/eng/etcd.sh" 3.5.16
+    "$DR_ROOT/eng/mariadb.sh"
+    "$DR_ROOT/eng/s3.sh" minio
+    ;;
   mysql) "$DR_ROOT/eng/mariadb.sh" ;;
   objects | browse | undo)
     "$DR_ROOT/eng/etcd.sh" 3.5.16
@@ -58,7 +64,10 @@ end_recorded
 trap end_recorded EXIT
 "$DR_ROOT/eng/release.sh"
 step "building the benchmark" "fix the errors above" dotnet build "$DR_ROOT/bench/Dr.Bench" -c Release -nologo -v q
-export DR_LAB=dr-bench
+export DR_LAB=dr-bench AWS_EC2_METADATA_DISABLED=true
+if [ "$BENCHMARK" = continuous ]; then
+  step "mounting a tmpfs for the stores" "run this benchmark as root" mount --mkdir -t tmpfs -o size=8g tmpfs "$WORK/memory"
+fi
 if [ "$BENCHMARK" = cluster ]; then
   # A lab left by a killed run may still have data on its machines.
   trap 'end_recorded; "$DR_ROOT/deploy/lab/lab" down' EXIT
@@ -69,7 +78,7 @@ if [ "$BENCHMARK" = cluster ]; then
 fi
 say "benchmark of $(git -C "$DR_ROOT" describe --always --dirty 2>/dev/null || echo this tree)"
 "$DR_ROOT/artifacts/bin/Dr.Bench/release/Dr.Bench" "$BENCHMARK" --etcd "$DR_CACHE/etcd/3.5.16" \
-  --mariadb "$DR_CACHE/mariadb/10.11/bin" --cattle "$DR_ROOT/eng/quickstart" \
+  --mariadb "$DR_CACHE/mariadb/10.11/bin" --s3 "$DR_CACHE/s3/bin" --cattle "$DR_ROOT/eng/quickstart" \
   --kube-apiserver "$KUBERNETES/kube-apiserver" --kubectl "$(command -v kubectl || echo "$KUBERNETES/kubectl")" \
   --service "$PUBLISHED/dr-service" --restore "$PUBLISHED/dr-restore" --lab "$DR_LAB" \
   --site "$DR_ROOT/tests/released/e1ff0385/site" \

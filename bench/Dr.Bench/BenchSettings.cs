@@ -9,6 +9,9 @@ internal sealed record BenchSettings
     /// <summary>Folder with the stock <c>mariadbd</c>, its client, <c>mariadb-dump</c>, <c>mydumper</c> and <c>myloader</c>.</summary>
     public string MariaDbPrograms { get; init; } = "";
 
+    /// <summary>Folder with the stock <c>minio</c> and <c>mc</c>.</summary>
+    public string S3Programs { get; init; } = "";
+
     /// <summary>Folder with the SQL of the database that is dumped: <c>cattle.sql</c>, <c>cattle-rows.sql</c>.</summary>
     public string Cattle { get; init; } = "";
 
@@ -79,6 +82,8 @@ internal sealed record BenchSettings
             "year",
             "fleet",
             "page",
+            "replay",
+            "week",
         ]);
 
     public bool IsQuick { get; init; }
@@ -100,6 +105,7 @@ internal sealed record BenchSettings
         {
             EtcdPrograms = given.GetValueOrDefault("--etcd", ""),
             MariaDbPrograms = given.GetValueOrDefault("--mariadb", ""),
+            S3Programs = given.GetValueOrDefault("--s3", ""),
             Cattle = given.GetValueOrDefault("--cattle", ""),
             KubeApiServer = given.GetValueOrDefault("--kube-apiserver", ""),
             Kubectl = given.GetValueOrDefault("--kubectl", ""),

@@ -86,7 +86,7 @@ internal static class ListBench
         CancellationToken cancellationToken
     )
     {
-        using var model = await PointModel.ReadAsync(configuration, cancellationToken);
+        using var model = await PointModel.ReadAsync(configuration, configuration.Store.File!.Root, cancellationToken);
         BenchEnvironment.Empty(configuration.Store.File!.Root);
         var layout = new StoreLayout(configuration.Store.Prefix, configuration.Clusters[0].Name);
         for (var age = 1; age <= count; age++)

@@ -14,7 +14,14 @@ try
         "etcd" => await EtcdBench.RunAsync(settings, TimeProvider.System, stop.Token),
         "browse" => await BrowseBench.RunAsync(settings, TimeProvider.System, stop.Token),
         "undo" => await new UndoBench(settings, TimeProvider.System).RunAsync(stop.Token),
-        "continuous" => await new ContinuousBench(settings, TimeProvider.System).RunAsync(stop.Token),
+        "continuous" => string.Concat(
+            settings.Parts.Contains("replay")
+                ? await new ContinuousBench(settings, TimeProvider.System).RunAsync(stop.Token)
+                : "",
+            settings.Parts.Contains("week")
+                ? $"\n{await new WeekBench(settings, TimeProvider.System).RunAsync(stop.Token)}"
+                : ""
+        ),
         "cluster" => await ClusterBench.RunAsync(settings, TimeProvider.System, stop.Token),
         "objects" => await ObjectsBench.RunAsync(settings, TimeProvider.System, stop.Token),
         "service" => await ServiceBench.RunAsync(settings, TimeProvider.System, stop.Token),

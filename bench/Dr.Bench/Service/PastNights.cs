@@ -32,7 +32,7 @@ internal sealed class PastNights(BenchSettings settings, BenchEnvironment enviro
             cancellationToken
         );
         var configuration = DrConfiguration.Read(environment.Configuration, _ => null);
-        using var model = await PointModel.ReadAsync(configuration, cancellationToken);
+        using var model = await PointModel.ReadAsync(configuration, environment.Store, cancellationToken);
         environment.Clear();
         var now = clock.GetUtcNow();
         foreach (var cluster in configuration.Clusters)

@@ -26,19 +26,25 @@ internal sealed class PointModel : IDisposable
 
     private PointModel(
         DrConfiguration configuration,
+        string store,
         Manifest manifest,
         Contents contents,
         Dictionary<string, byte[]> artifacts
     )
     {
-        _store = configuration.Store.File!.Root;
+        _store = store;
         (_manifest, _contents, _artifacts) = (manifest, contents, artifacts);
         _recipients = ConfiguredKeys.ReadRecipients(configuration.Clusters[0]);
         _signingKey = new ConfiguredKeys(configuration, _ => null).ReadSigningKey();
     }
 
     /// <summary>Reads the newest point of the first cluster. The point can be deleted afterwards.</summary>
-    public static async Task<PointModel> ReadAsync(DrConfiguration configuration, CancellationToken cancellationToken)
+    /// <param name="store">The directory store that gets the copies.</param>
+    public static async Task<PointModel> ReadAsync(
+        DrConfiguration configuration,
+        string store,
+        CancellationToken cancellationToken
+    )
     {
         using var points = new ConfiguredPoints(
             configuration,
@@ -55,14 +61,14 @@ internal sealed class PointModel : IDisposable
             artifacts[entry.Key] = await File.ReadAllBytesAsync(path, cancellationToken);
         }
 
-        return new PointModel(configuration, manifest, contents, artifacts);
+        return new PointModel(configuration, store, manifest, contents, artifacts);
     }
 
     /// <param name="layout">The layout of the target cluster.</param>
     /// <param name="at">The capture time of the copy.</param>
     /// <param name="checks">The checks to record as passed.</param>
     /// <param name="cancellationToken">Cancelling may leave a partial copy.</param>
-    public async Task CopyAsync(
+    public async Task<RecoveryPointId> CopyAsync(
         StoreLayout layout,
         DateTimeOffset at,
         IEnumerable<(ProofLevel Level, DateTimeOffset At)> checks,
@@ -104,6 +110,8 @@ internal sealed class PointModel : IDisposable
             };
             await WriteSignedAsync(layout.Proof(id, time, level.Word()), DrJson.ToBytes(proof), cancellationToken);
         }
+
+        return id;
     }
 
     public void Dispose() => _signingKey.Dispose();
