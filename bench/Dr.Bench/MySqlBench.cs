@@ -17,7 +17,7 @@ internal static class MySqlBench
     {
         Directory.CreateDirectory(settings.Work);
         var machine = Machine.Describe(settings.Work, clock);
-        var environment = new BenchEnvironment(settings, Source(settings), Tools(settings), clock);
+        var environment = new BenchEnvironment(settings, Source, Tools(settings), clock);
         await environment.PrepareAsync(cancellationToken);
         var dump = new DumpComparison(settings, environment);
         var load = new LoadComparison(settings, environment);
@@ -32,6 +32,7 @@ internal static class MySqlBench
             Versions = await Versions.ReadAsync(settings, [.. Programs.Select(InFolder)], cancellationToken),
             Rounds = settings.Rounds,
             MiB = size.MiB,
+            BufferPoolMiB = CattleServer.BufferPoolMiB(settings),
             LargestShare = size.LargestShare,
             Dumps = settings.Parts.Contains("dump") ? await dump.RunAsync(server, cancellationToken) : [],
             Loads = settings.Parts.Contains("load") ? await load.RunAsync(server, cancellationToken) : [],
@@ -50,11 +51,11 @@ internal static class MySqlBench
 
     private static IReadOnlyList<string> Programs => ["mariadbd", "mydumper"];
 
-    private static string Source(BenchSettings settings) =>
-        $"    mysql:\n      socket: {CattleServer.SocketOf(settings)}\n      user: root\n      schemas: [{PreparedCattle.Schema}]";
+    private static string Source =>
+        $"    mysql:\n      host: {CattleServer.Address}\n      user: root\n      schemas: [{PreparedCattle.Schema}]";
 
     private static Dictionary<string, string> Tools(BenchSettings settings) =>
-        new() { ["MARIADB"] = settings.MariaDbPrograms, ["SOCKET"] = CattleServer.SocketOf(settings) };
+        new() { ["MARIADB"] = settings.MariaDbPrograms, ["HOST"] = CattleServer.Address };
 
     private static async Task<(double MiB, double LargestShare)> SizeAsync(
         CattleServer server,

@@ -5,22 +5,23 @@ using Dr.Bench.Comparisons;
 namespace Dr.Bench.MySql;
 
 /// <summary>A stock MariaDB with default durability, stopped on dispose. Its PID is written to a file in case this process is killed.</summary>
+/// <remarks>Contenders connect over TCP, as they do to a real server. Only the benchmark's own statements use the socket.</remarks>
 internal sealed class CattleServer : IAsyncDisposable
 {
+    public const string Address = "127.0.0.26";
     private static readonly TimeSpan s_timeout = TimeSpan.FromMinutes(2);
     private readonly BenchSettings _settings;
     private readonly Process _process;
     private readonly string _pidFile;
+    private readonly string _socket;
 
     private CattleServer(BenchSettings settings, Process process, string socket, string pidFile)
     {
         _settings = settings;
         _process = process;
         _pidFile = pidFile;
-        Socket = socket;
+        _socket = socket;
     }
-
-    public string Socket { get; }
 
     public int Pid => _process.Id;
 
@@ -35,14 +36,15 @@ internal sealed class CattleServer : IAsyncDisposable
     )
     {
         var log = Path.Join(settings.Work, "mariadb.log");
-        var socket = SocketOf(settings);
+        var socket = Path.Join(settings.Work, "mariadb.sock");
         string[] arguments =
         [
             $"--datadir={data}",
             .. Flags,
             $"--socket={socket}",
             $"--pid-file={data}.server",
-            "--skip-networking",
+            $"--bind-address={Address}",
+            $"--innodb-buffer-pool-size={BufferPoolMiB(settings)}M",
             .. more,
         ];
         var start = new ProcessStartInfo(
@@ -76,19 +78,19 @@ internal sealed class CattleServer : IAsyncDisposable
         [
             .. Environment.IsPrivilegedProcess ? (string[])["--user=root"] : [],
             "--innodb-log-file-size=512M",
-            "--innodb-buffer-pool-size=2G",
             "--max-allowed-packet=64M",
             "--character-set-server=utf8mb3",
         ];
 
-    public static string SocketOf(BenchSettings settings) => Path.Join(settings.Work, "mariadb.sock");
+    /// <summary>The size of the rows, and less than rows and indexes together, because a real server rarely holds a whole database in memory.</summary>
+    public static int BufferPoolMiB(BenchSettings settings) => settings.LargeMiB;
 
     /// <summary>What the stock client prints for a statement.</summary>
     /// <exception cref="BenchException">It failed.</exception>
     public Task<string> AskAsync(string sql, CancellationToken cancellationToken) =>
         BenchEnvironment.OutputAsync(
             Path.Join(_settings.MariaDbPrograms, "mariadb"),
-            ["--no-defaults", "--user=root", $"--socket={Socket}", "--batch", "--skip-column-names", "--execute", sql],
+            ["--no-defaults", "--user=root", $"--socket={_socket}", "--batch", "--skip-column-names", "--execute", sql],
             cancellationToken
         );
 
@@ -119,7 +121,7 @@ internal sealed class CattleServer : IAsyncDisposable
             try
             {
                 // The client prints an error to the terminal if the server is not listening yet.
-                if (File.Exists(Socket))
+                if (File.Exists(_socket))
                 {
                     await AskAsync("SELECT 1", cancellationToken);
                     return;

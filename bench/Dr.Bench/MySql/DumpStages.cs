@@ -13,7 +13,7 @@ internal sealed class DumpStages(BenchSettings settings, TimeProvider clock)
 
     public async Task<IReadOnlyList<StageCost>> RunAsync(CattleServer server, CancellationToken cancellationToken)
     {
-        var options = new MySqlConnectionOptions { Socket = server.Socket, User = "root" };
+        var options = new MySqlConnectionOptions { Host = CattleServer.Address, User = "root" };
         await using var session = await new MySqlDialer(options, _ => null).OpenAsync(cancellationToken);
         var columns = await TableColumns.ReadAsync(session, PreparedCattle.Schema, cancellationToken);
         var tables = columns.Select(table => new RowQuery(PreparedCattle.Schema, table.Key, [.. table])).ToList();

@@ -45,7 +45,7 @@ internal sealed class LoadComparison(BenchSettings settings, BenchEnvironment be
 
     public async Task<IReadOnlyList<Measurement>> RunAsync(CattleServer server, CancellationToken cancellationToken)
     {
-        await PrepareAsync(server, cancellationToken);
+        await PrepareAsync(cancellationToken);
         var expected = await CountAsync(server, PreparedCattle.Schema, cancellationToken);
         var all = new List<Measurement>();
         for (var round = 0; round <= settings.Rounds; round++)
@@ -66,7 +66,7 @@ internal sealed class LoadComparison(BenchSettings settings, BenchEnvironment be
     }
 
     /// <summary>Creates the dumps to load: one of each kind.</summary>
-    private async Task PrepareAsync(CattleServer server, CancellationToken cancellationToken)
+    private async Task PrepareAsync(CancellationToken cancellationToken)
     {
         BenchEnvironment.Empty(Dumps);
         benchEnvironment.Clear();
@@ -90,7 +90,7 @@ internal sealed class LoadComparison(BenchSettings settings, BenchEnvironment be
         );
         await File.WriteAllTextAsync(
             Inventory,
-            $"cluster: bench\nmysql:\n  socket: {server.Socket}\n  user: root\n  schemas: {{ {PreparedCattle.Schema}: {Target} }}\n",
+            $"cluster: bench\nmysql:\n  host: {CattleServer.Address}\n  user: root\n  schemas: {{ {PreparedCattle.Schema}: {Target} }}\n",
             cancellationToken
         );
     }

@@ -21,6 +21,9 @@ internal sealed record MySqlFigures
     /// <summary>Size of the data pages as the server reports it, without secondary indexes.</summary>
     public required double MiB { get; init; }
 
+    /// <summary>Size of the server's InnoDB buffer pool.</summary>
+    public required int BufferPoolMiB { get; init; }
+
     /// <summary>The largest table's share of that size.</summary>
     public required double LargestShare { get; init; }
 

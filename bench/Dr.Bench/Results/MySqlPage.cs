@@ -29,7 +29,7 @@ internal static class MySqlPage
             ResultsText.Table(figures.Dumps, contenders, "server cpu s")
         );
         page.Section(
-            "Restore: from the stored dump to a usable database schema",
+            $"Restore: from the stored dump to a usable schema, over TCP, with a buffer pool of {figures.BufferPoolMiB} MiB",
             ResultsText.Table(figures.Loads, contenders, "server cpu s")
         );
         page.Section("Restore time by step", Steps(figures.Steps));
