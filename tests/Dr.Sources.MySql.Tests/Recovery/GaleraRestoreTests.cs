@@ -1,4 +1,5 @@
 using Dr.Findings;
+using Dr.Runs;
 using Dr.Sources.MySql.Planning;
 using Dr.Testing;
 using Dr.Testing.Datasets;
@@ -72,6 +73,26 @@ public sealed class GaleraRestoreTests(SharedGalera shared) : IDisposable
         const string next = "SELECT NEXT VALUE FOR counter";
         Assert.Equal("100", await node.ScalarAsync(next, back, Cancellation));
         Assert.Equal("107", await node.ScalarAsync(next, back, Cancellation));
+    }
+
+    [Fact]
+    public async Task A_cluster_builds_no_index_during_the_load()
+    {
+        var node = (await shared.GetAsync()).Nodes[0];
+        var (schema, back) = (await node.CreateSchemaAsync("", Cancellation), node.UnusedSchema());
+        const string big =
+            "CREATE TABLE big (id INT PRIMARY KEY, text_ VARCHAR(200), KEY by_text (text_)); INSERT INTO big SELECT seq, REPEAT('x', 200) FROM seq_1_to_20000";
+        await node.ExecuteAsync($"{big}; {EarlyIndexTests.Analyze}", schema, Cancellation);
+        var source = await _fixture.CaptureAsync(node, 1 << 20, schema);
+
+        await _fixture.StopAsync(
+            MySqlSteps.Indexes,
+            RunEventKind.Started,
+            stop => _fixture.RunAsync(node, schema, back, source, stop),
+            Cancellation
+        );
+
+        Assert.Equal("0", await node.ScalarAsync(EarlyIndexTests.CountIndexes, back, Cancellation));
     }
 
     public void Dispose() => _fixture.Dispose();

@@ -30,12 +30,11 @@ internal sealed class DefinitionRun(
         CancellationToken cancellationToken
     )
     {
-        var left = statements.Where(statement => !done.Contains(Line(statement)));
         var met = new ConcurrentQueue<DefinitionStatement>();
         await using var sessions = new ConnectionPool(server);
         var connections = context.Plan.Inventory.RequiredMySql.Connections;
         await Parallel.ForEachAsync(
-            left,
+            Left(statements, done),
             new ParallelOptions { MaxDegreeOfParallelism = connections, CancellationToken = cancellationToken },
             async (statement, stop) =>
             {
@@ -60,11 +59,15 @@ internal sealed class DefinitionRun(
         }
     }
 
-    private async Task RunAsync(
-        MySqlSession session,
-        DefinitionStatement statement,
-        CancellationToken cancellationToken
-    )
+    /// <summary>The statements that are not in the journal.</summary>
+    public IEnumerable<DefinitionStatement> Left(
+        IEnumerable<DefinitionStatement> statements,
+        IReadOnlySet<string> done
+    ) => statements.Where(statement => !done.Contains(Line(statement)));
+
+    /// <summary>Runs one statement on a session that uses the schema, and records it.</summary>
+    /// <exception cref="DatabaseException">The server refused it.</exception>
+    public async Task RunAsync(MySqlSession session, DefinitionStatement statement, CancellationToken cancellationToken)
     {
         foreach (var setting in settings)
         {
@@ -78,9 +81,9 @@ internal sealed class DefinitionRun(
                 cancellationToken
             );
         }
-        catch (DatabaseException exception) when (context.Attempt > 1 && IsThere(exception))
+        catch (DatabaseException exception) when (IsThere(exception))
         {
-            // DDL is not transactional: a killed run executed it but did not record it.
+            // DDL is not transactional: a killed run or a lost connection executed it but did not record it.
         }
 
         await journal.AddAsync(session, Line(statement), 0, cancellationToken);
@@ -88,9 +91,13 @@ internal sealed class DefinitionRun(
 
     private string Line(DefinitionStatement statement) => $"{artifact}#{statement.Line}";
 
-    private static bool IsThere(DatabaseException exception) =>
+    // The load step also builds indexes, so one may exist in the first attempt of the index step.
+    private bool IsThere(DatabaseException exception) =>
         exception.Number is MySqlErrorCode.DuplicateKeyName
-        || (int)exception.Number is DuplicateForeignKey
+        || (context.Attempt > 1 && IsDuplicateForeignKey(exception));
+
+    private static bool IsDuplicateForeignKey(DatabaseException exception) =>
+        (int)exception.Number is DuplicateForeignKey
         // MariaDB's error for a duplicate foreign key name.
         || exception.Message.Contains("errno: 121", StringComparison.Ordinal);
 }

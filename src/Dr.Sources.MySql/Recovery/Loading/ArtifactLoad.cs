@@ -14,8 +14,6 @@ internal sealed class ArtifactLoad(PlannedLoad load, PointScripts scripts, LoadP
 {
     private readonly ArtifactName _name = load.Facts.Name;
 
-    public string Schema => load.Schema.Target;
-
     /// <exception cref="DatabaseException">The load failed. It is rolled back, or the next attempt deletes the non-transactional rows.</exception>
     /// <exception cref="IntegrityException">The artifact is damaged. Non-transactional tables may keep some rows, without a journal entry.</exception>
     public async Task RunAsync(MySqlSession session, CancellationToken cancellationToken)

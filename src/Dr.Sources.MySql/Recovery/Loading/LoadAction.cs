@@ -3,10 +3,11 @@ using Dr.Infrastructure.Wording;
 using Dr.Recovery.Running;
 using Dr.Sources.MySql.Format;
 using Dr.Sources.MySql.Planning;
+using Dr.Sources.MySql.Recovery.Definitions;
 
 namespace Dr.Sources.MySql.Recovery.Loading;
 
-/// <summary>Loads artifacts in parallel, each exactly once regardless of interruptions.</summary>
+/// <summary>Loads artifacts in parallel, each exactly once regardless of interruptions, and indexes the tables that are complete.</summary>
 internal sealed class LoadAction(TargetServer server, PointScripts scripts, TimeProvider clock) : IStepAction
 {
     public string Name => MySqlSteps.Load;
@@ -58,13 +59,32 @@ internal sealed class LoadAction(TargetServer server, PointScripts scripts, Time
             missed = absence.Count;
             await using var sessions = new ConnectionPool(server);
             var retrying = new RetryingLoad(sessions, absence, new LockWait(context.Report, clock), clock);
+            var indexes = new EarlyIndexes(await IndexScriptsAsync(context, cancellationToken), left);
             await Parallel.ForEachAsync(
                 left,
                 parallel,
-                async (load, stop) => await retrying.RunAsync(new ArtifactLoad(load, scripts, progress), stop)
+                async (load, stop) =>
+                {
+                    var artifact = new ArtifactLoad(load, scripts, progress);
+                    await retrying.RunAsync(load.Schema.Target, session => artifact.RunAsync(session, stop), stop);
+                    await indexes.BuildAfterAsync(load, retrying, stop);
+                }
             );
             left = missed == absence.Count ? [] : Left(await LoadsAsync(context, cancellationToken));
         } while (left.Count > 0);
+    }
+
+    // Galera blocks all commits while DDL runs, so an index build would only stall the load.
+    private async Task<IReadOnlyList<IndexScript>> IndexScriptsAsync(
+        StepContext context,
+        CancellationToken cancellationToken
+    )
+    {
+        await using var session = await server.OpenAsync(cancellationToken);
+        var variables = await session.VariablesAsync(["wsrep_on"], cancellationToken);
+        return variables.GetValueOrDefault("wsrep_on") == "ON"
+            ? []
+            : await IndexScript.ReadAllAsync(context, server, scripts, clock, cancellationToken);
     }
 
     private async Task<IReadOnlyList<PlannedLoad>> LoadsAsync(StepContext context, CancellationToken cancellationToken)
@@ -88,8 +108,9 @@ internal sealed class LoadAction(TargetServer server, PointScripts scripts, Time
         return InTurn(all, await scripts.SizesAsync(cancellationToken));
     }
 
-    // Connections that fill the same table block each other when it grows, so its parts are spread over the whole load. Unsplit tables
-    // come first, largest first, so that none is left loading alone at the end.
+    // Connections that fill the same table block each other when it grows, so the parts of the tables are interleaved. The nth largest
+    // table advances at 1/n of the pace of the largest: that one is complete first, and the others load while its indexes are built.
+    // Unsplit tables come first, so that none is left loading alone at the end.
     private static List<PlannedLoad> InTurn(
         IEnumerable<PlannedLoad> loads,
         IReadOnlyDictionary<ArtifactName, long> sizes
@@ -97,7 +118,11 @@ internal sealed class LoadAction(TargetServer server, PointScripts scripts, Time
         [
             .. loads
                 .GroupBy(load => (load.Schema, load.Facts.Parts[0].Table))
-                .SelectMany(table => table.Select((load, index) => (Load: load, Moment: (double)index / table.Count())))
+                .OrderByDescending(table => table.Sum(load => sizes[load.Facts.Name]))
+                .SelectMany(
+                    (table, rank) =>
+                        table.Select((load, index) => (Load: load, Moment: (rank + 1.0) * index / table.Count()))
+                )
                 .OrderBy(item => item.Moment)
                 .ThenByDescending(item => sizes[item.Load.Facts.Name])
                 .Select(item => item.Load),

@@ -3,7 +3,7 @@ using MySqlConnector;
 
 namespace Dr.Sources.MySql.Recovery.Loading;
 
-/// <summary>Loads an artifact and retries transient failures. Partial rows are rolled back, or deleted by the next attempt.</summary>
+/// <summary>Loads an artifact or builds an index, and retries transient failures. Partial rows are rolled back, or deleted by the next attempt.</summary>
 internal sealed class RetryingLoad(
     ConnectionPool sessions,
     ServerRestartWait absence,
@@ -15,13 +15,13 @@ internal sealed class RetryingLoad(
     private static readonly TimeSpan s_pause = TimeSpan.FromMilliseconds(500);
 
     /// <exception cref="DatabaseException">The server returned an error, stayed unreachable, or kept the rows locked.</exception>
-    public async Task RunAsync(ArtifactLoad load, CancellationToken cancellationToken)
+    public async Task RunAsync(string schema, Func<MySqlSession, Task> work, CancellationToken cancellationToken)
     {
         for (var attempt = 1; ; attempt++)
         {
             try
             {
-                await locks.RunAsync(() => LoadAsync(load, cancellationToken), cancellationToken);
+                await locks.RunAsync(() => sessions.UseAsync(schema, work, cancellationToken), cancellationToken);
                 return;
             }
             catch (DatabaseException exception) when (attempt < Attempts && ServerRestartWait.IsAway(exception))
@@ -35,9 +35,6 @@ internal sealed class RetryingLoad(
             }
         }
     }
-
-    private Task LoadAsync(ArtifactLoad load, CancellationToken cancellationToken) =>
-        sessions.UseAsync(load.Schema, session => load.RunAsync(session, cancellationToken), cancellationToken);
 
     // Duplicate keys too: an earlier process's commit on a full disk completes once space is freed, and is then in the journal.
     private static bool Passes(DatabaseException exception) =>
