@@ -17,6 +17,9 @@ internal sealed class SchemaExamination(TargetServer server, SchemaModel model, 
     private const long SmallTable = 1 << 20;
     private const int SmallTablesAtOnce = 50;
     private readonly Dictionary<string, TableModel> _tables = model.Tables.ToDictionary(table => table.Name);
+    private readonly ILookup<string, MySqlPartFacts> _parts = (facts?.Data ?? [])
+        .SelectMany(data => data.Parts)
+        .ToLookup(part => part.Table);
     private readonly ConcurrentDictionary<string, TableDigest> _contents = new(StringComparer.Ordinal);
     private readonly ConcurrentBag<Finding> _findings = [];
     private long _orphans;
@@ -35,8 +38,11 @@ internal sealed class SchemaExamination(TargetServer server, SchemaModel model, 
             MaxDegreeOfParallelism = connections,
             CancellationToken = cancellationToken,
         };
-        // One server thread checks each table, so the largest would run alone at the end if it started last.
-        IEnumerable<Inspect> work = [.. Checks(), .. ForeignKeys(), .. Contents()];
+        // All reads of a table are adjacent, so they share its pages even if the schema does not fit in the buffer pool.
+        var work = Groups()
+            .SelectMany(tables =>
+                (Inspect[])[Checking(tables), .. tables.SelectMany(Contents), .. tables.SelectMany(ForeignKeys)]
+            );
         await Parallel.ForEachAsync(
             work,
             parallel,
@@ -57,13 +63,11 @@ internal sealed class SchemaExamination(TargetServer server, SchemaModel model, 
 
     private bool Has(string table) => _tables.ContainsKey(table);
 
-    private IEnumerable<Inspect> Contents() =>
+    private IEnumerable<Inspect> Contents(TableModel table) =>
         facts is null
-            ? model.Tables.Select(table => Counting(table))
-            : facts
-                .Data.SelectMany(data => data.Parts)
-                .Where(part => Has(part.Table))
-                .Select(part => Digesting(part, facts.Tables.Single(table => table.Name == part.Table)));
+            ? [Counting(table)]
+            : _parts[table.Name]
+                .Select(part => Digesting(part, facts.Tables.Single(captured => captured.Name == part.Table)));
 
     private Inspect Digesting(MySqlPartFacts part, MySqlTableFacts table) =>
         async (session, stop) =>
@@ -84,8 +88,7 @@ internal sealed class SchemaExamination(TargetServer server, SchemaModel model, 
     private void Add(string table, TableDigest content) =>
         _contents.AddOrUpdate(table, content, (_, sum) => sum + content);
 
-    private IEnumerable<Inspect> ForeignKeys() =>
-        from table in LargestFirst()
+    private IEnumerable<Inspect> ForeignKeys(TableModel table) =>
         from key in table.ForeignKeys
         select (Inspect)(
             async (session, stop) =>
@@ -98,16 +101,16 @@ internal sealed class SchemaExamination(TargetServer server, SchemaModel model, 
             }
         );
 
-    private IEnumerable<Inspect> Checks()
+    // One server thread checks each table, so the largest would run alone at the end if it started last.
+    private IEnumerable<TableModel[]> Groups()
     {
-        var bySize = LargestFirst().ToLookup(table => table.DataLength > SmallTable);
-        return bySize[true]
-            .Chunk(1)
-            .Concat(bySize[false].Chunk(SmallTablesAtOnce))
-            .Select(tables => (Inspect)((session, stop) => CheckAsync(tables, session, stop)));
+        var bySize = model
+            .Tables.OrderByDescending(table => table.DataLength)
+            .ToLookup(table => table.DataLength > SmallTable);
+        return bySize[true].Chunk(1).Concat(bySize[false].Chunk(SmallTablesAtOnce));
     }
 
-    private IEnumerable<TableModel> LargestFirst() => model.Tables.OrderByDescending(table => table.DataLength);
+    private Inspect Checking(TableModel[] tables) => (session, stop) => CheckAsync(tables, session, stop);
 
     private async Task CheckAsync(
         IReadOnlyList<TableModel> tables,
