@@ -10,8 +10,9 @@ internal sealed class InsertWire(MySqlConnection connection)
     // Smaller statements run faster as text than they can be prepared.
     private const int Worthwhile = 256 * 1024;
 
-    // A table's INSERTs are about equally long, so three batches of this share leave few rows over in any of them.
-    private const double Share = 0.95 / 3;
+    // A table's INSERTs are about equally long, so ten batches of this share leave few rows over in any of them. With three batches,
+    // the server needs 10% more CPU time for a restore. More than ten only add round trips.
+    private const double Share = 0.98 / 10;
     private PreparedInsert? _prepared;
     private bool _isRefused;
 

@@ -1,3 +1,4 @@
+using System.Buffers;
 using System.Buffers.Binary;
 using System.Net.Security;
 using System.Runtime.CompilerServices;
@@ -19,6 +20,9 @@ internal static class StatementWire
     private const int HeaderSize = 4;
     private const int LargestPacket = 0xFFFFFF;
     private const int MaxAnswerLength = 64 * 1024;
+
+    // Enough for a typical batch of a prepared INSERT. With its header, it fits in a pooled buffer of 128 KiB.
+    private const int FirstWrite = 120 * 1024;
     private const byte Query = 3;
     private const byte Ok = 0;
     private const byte Refused = 0xFF;
@@ -168,15 +172,35 @@ internal static class StatementWire
         var size = Math.Min(command.Length + sql.Length, LargestPacket);
         var piece = size - command.Length;
         byte sequence = 0;
-        await stream.WriteAsync((byte[])[.. Header(size, sequence), .. command], cancellationToken);
-        await stream.WriteAsync(sql[..piece], cancellationToken);
+        await WriteAsync(stream, [.. Header(size, sequence), .. command], sql[..piece], cancellationToken);
         // A maximum-size packet is always followed by another one, which may be empty.
         while (size == LargestPacket)
         {
             sql = sql[piece..];
             piece = size = Math.Min(sql.Length, LargestPacket);
-            await stream.WriteAsync(Header(size, ++sequence), cancellationToken);
-            await stream.WriteAsync(sql[..piece], cancellationToken);
+            await WriteAsync(stream, Header(size, ++sequence), sql[..piece], cancellationToken);
+        }
+    }
+
+    // A header that is written alone wakes the server, which then has to wait for the body.
+    private static async Task WriteAsync(
+        Stream stream,
+        byte[] header,
+        ReadOnlyMemory<byte> body,
+        CancellationToken cancellationToken
+    )
+    {
+        var first = body[..Math.Min(body.Length, FirstWrite)];
+        using (var joined = MemoryPool<byte>.Shared.Rent(header.Length + first.Length))
+        {
+            header.CopyTo(joined.Memory);
+            first.CopyTo(joined.Memory[header.Length..]);
+            await stream.WriteAsync(joined.Memory[..(header.Length + first.Length)], cancellationToken);
+        }
+
+        if (body.Length > first.Length)
+        {
+            await stream.WriteAsync(body[first.Length..], cancellationToken);
         }
     }
 
