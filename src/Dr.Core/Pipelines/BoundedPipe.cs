@@ -13,6 +13,7 @@ internal static class BoundedPipe
     private const int Capacity = 4 * 1024 * 1024;
 
     /// <summary>For sealing: sources wait for servers anyway, several artifacts are made at once, and a store that sends in parts holds some itself.</summary>
+    /// <remarks>Also for the plain bytes of an opened artifact: the pipe of its stored bytes already absorbs the store's delays.</remarks>
     public const int SmallCapacity = 1024 * 1024;
     private const int Segment = 256 * 1024;
 

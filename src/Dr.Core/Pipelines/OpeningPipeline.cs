@@ -44,7 +44,8 @@ public sealed class OpeningPipeline(IReadOnlyList<IStage> stages)
                                 consume,
                                 inner
                             ),
-                        stop
+                        stop,
+                        BoundedPipe.SmallCapacity
                     ),
                 cancellationToken
             );
