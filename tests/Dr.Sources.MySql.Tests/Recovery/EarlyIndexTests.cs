@@ -23,7 +23,6 @@ public sealed class EarlyIndexTests(SharedMariaDb mariaDb, SharedSamples samples
     private readonly DatabaseFixture _fixture = new();
     private readonly CancellationTokenSource _stop = CancellationTokenSource.CreateLinkedTokenSource(Cancellation);
     private SqlServer _server = null!;
-    private SqlAccount _account = null!;
     private MySqlConnection _blocker = null!;
     private RestoreSource _source = null!;
     private string _schema = "";
@@ -32,14 +31,15 @@ public sealed class EarlyIndexTests(SharedMariaDb mariaDb, SharedSamples samples
 
     private static CancellationToken Cancellation => TestContext.Current.CancellationToken;
 
-    private Inventory Inventory => _fixture.Inventory(_server, $"schemas: {{{_schema}: {_target}}}", _account);
+    private Inventory Inventory => _fixture.Inventory(_server, $"schemas: {{{_schema}: {_target}}}");
+
+    private string IndexBuild => $"db = '{_target}' AND info LIKE 'ALTER TABLE `big`%ADD KEY%'";
 
     public async ValueTask InitializeAsync()
     {
         _server = await mariaDb.GetAsync();
         (_schema, _source) = await samples.GetAsync(_server, more: Analyze);
         _target = _server.UnusedSchema();
-        _account = await _server.CreateUserAsync($"restorer_{_target}", ["ALL PRIVILEGES ON *.*"], Cancellation);
         _blocker = await _server.OpenAsync(cancellationToken: Cancellation);
     }
 
@@ -88,7 +88,7 @@ public sealed class EarlyIndexTests(SharedMariaDb mariaDb, SharedSamples samples
     public async Task A_run_stopped_during_an_index_build_is_resumed()
     {
         var running = RunBlockedAsync(BlockIndexBuild);
-        await AwaitIndexBuildAsync();
+        await DumpFixture.AwaitSessionAsync(_server, IndexBuild);
 
         await StopAsync(running);
 
@@ -100,7 +100,7 @@ public sealed class EarlyIndexTests(SharedMariaDb mariaDb, SharedSamples samples
     public async Task An_index_build_whose_connection_is_killed_is_repeated_by_the_load()
     {
         var running = RunBlockedAsync(BlockIndexBuild);
-        await AwaitIndexBuildAsync();
+        await DumpFixture.AwaitSessionAsync(_server, IndexBuild);
         string? indexes = null;
         _fixture.OnEvent = happened =>
         {
@@ -110,7 +110,8 @@ public sealed class EarlyIndexTests(SharedMariaDb mariaDb, SharedSamples samples
             }
         };
 
-        await _server.KillConnectionsAsync(_account.User, Cancellation);
+        var id = await _server.ScalarAsync($"SELECT id FROM {_server.Sessions} WHERE {IndexBuild}", null, Cancellation);
+        await _server.ExecuteAsync($"KILL {id}", null, Cancellation);
         await _blocker.CloseAsync();
 
         await AssertWholeAsync(await running);
@@ -160,9 +161,6 @@ public sealed class EarlyIndexTests(SharedMariaDb mariaDb, SharedSamples samples
         _fixture.OnEvent = _ => { };
         await _blocker.CloseAsync();
     }
-
-    private Task AwaitIndexBuildAsync() =>
-        DumpFixture.AwaitSessionAsync(_server, $"db = '{_target}' AND info LIKE 'ALTER TABLE `big`%ADD KEY%'");
 
     // The journal names a statement by its script and line.
     private Task AwaitRecordedIndexAsync() =>
