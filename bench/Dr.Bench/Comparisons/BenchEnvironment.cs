@@ -92,6 +92,8 @@ internal sealed class BenchEnvironment(
     public void Clear()
     {
         Empty(Store);
+        // Otherwise the next backup reports that the earlier points have vanished.
+        Empty(Path.Join(settings.Work, "state"));
         ClearScratch();
     }
 

@@ -57,8 +57,6 @@ internal sealed class DumpComparison(BenchSettings settings, BenchEnvironment en
     )
     {
         environment.Clear();
-        // Otherwise the backup reports that the points of earlier rounds have vanished.
-        BenchEnvironment.Empty(Path.Join(settings.Work, "state"));
         var measured = await environment.Measured.RunAsync(
             contender,
             environment.Environment,

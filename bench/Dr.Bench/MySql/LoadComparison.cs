@@ -70,8 +70,6 @@ internal sealed class LoadComparison(BenchSettings settings, BenchEnvironment be
     {
         BenchEnvironment.Empty(Dumps);
         benchEnvironment.Clear();
-        // Otherwise the backup reports that the points of the dump comparison have vanished.
-        BenchEnvironment.Empty(Path.Join(settings.Work, "state"));
         var environment = benchEnvironment.Environment;
         environment["STORE"] = Dumps;
         foreach (var name in new[] { DumpComparison.Pipeline, DumpComparison.Plain })
