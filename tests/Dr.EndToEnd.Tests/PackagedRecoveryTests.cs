@@ -98,12 +98,28 @@ public sealed class PackagedRecoveryTests : IAsyncDisposable
             TestContext.Current.CancellationToken
         );
 
-        var output = await OnAsync(
-            7,
-            $"set -e\n{page.Split("## Take a first backup")[1].Split("```")[1].Replace("--discover", "--discover --yes", StringComparison.Ordinal)}"
-        );
+        var volume = await _site.VolumeAsync(1);
 
-        Assert.Contains("production: protected", output, StringComparison.Ordinal);
+        Assert.Contains("production: protected", await RunAsync("Take a first backup"), StringComparison.Ordinal);
+        await _site.LabAsync("wipe", "1");
+        await _site.LabAsync("up", "2", "3");
+        Assert.Contains("restored and verified", await RunAsync("Restore it"), StringComparison.Ordinal);
+
+        Assert.Equal(volume, await _site.VolumeAsync(2));
+
+        // The lab has other addresses, and no terminal to answer a question.
+        Task<string> RunAsync(string heading) =>
+            OnAsync(
+                7,
+                "set -e\n"
+                    + page.Split($"## {heading}")[1]
+                        .Split("```")[1]
+                        .Split('\n', 2)[1]
+                        .Replace("--discover", "--discover --yes", StringComparison.Ordinal)
+                        .Replace("run latest-proven", "run latest-proven --yes", StringComparison.Ordinal)
+                        .Replace("10.0.1.11", "10.78.0.12", StringComparison.Ordinal)
+                        .Replace("10.0.1.21", "10.78.0.13", StringComparison.Ordinal)
+            );
     }
 
     public ValueTask DisposeAsync() => _site.DisposeAsync();

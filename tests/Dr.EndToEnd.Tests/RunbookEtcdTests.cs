@@ -224,7 +224,7 @@ public sealed class RunbookEtcdTests(SharedLab labs)
         Assert.True(left.AsSpan().SequenceEqual(survivor), "the only copy of the data was changed");
     }
 
-    /// <summary>Rolls back to the old data manually, as docs/reference/restore.md describes.</summary>
+    /// <summary>Rolls back to the old data manually, as docs/guides/restore-etcd.md describes.</summary>
     private static async Task GoBackAsync(RealMachines machines, Keyspace keyspace, string run)
     {
         await TypeAsync(machines, "systemctl stop etcd");
