@@ -7,10 +7,13 @@ namespace Dr.Copies;
 public sealed class ListedSegments(IReadOnlyList<string> sources, TimeProvider clock)
 {
     // Only a full listing shows a loss inside a chain.
-    private static readonly TimeSpan s_listAllEvery = TimeSpan.FromDays(1);
+    private static readonly TimeSpan s_listAllEvery = TimeSpan.FromHours(6);
 
     private IReadOnlyList<SegmentChain>? _chains;
     private long _listedAt;
+
+    /// <summary>Makes the next run list everything.</summary>
+    public void Forget() => _chains = null;
 
     internal async Task<IReadOnlyList<SegmentChain>> UpdateAsync(
         SegmentListing listing,

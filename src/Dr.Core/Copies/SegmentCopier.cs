@@ -45,7 +45,18 @@ public sealed class SegmentCopier(ObjectCopier objects, TimeProvider clock)
                 .ToList();
             if (missing.Count > 0 && !await IsExpiredAsync(chain, cancellationToken))
             {
-                report = report.Add(await CopyAsync(chain, missing, cancellationToken));
+                var added = await CopyAsync(chain, missing, cancellationToken);
+                report = report.Add(added);
+                // An update of the listing sees only what follows the last key of a source.
+                if (
+                    added.Segments > 0
+                    && there.Any(copy =>
+                        copy.Source == chain.Source && (copy.Id, copy.Numbers[^1]).CompareTo((chain.Id, missing[0])) > 0
+                    )
+                )
+                {
+                    target.Forget();
+                }
             }
         }
 

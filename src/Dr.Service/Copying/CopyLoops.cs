@@ -199,7 +199,17 @@ internal sealed class CopyLoops(
     private async Task CopySegmentsAsync(CopyComposition composition, CancellationToken cancellationToken)
     {
         var (copier, startedAt) = (composition.Segments, Clock.GetTimestamp());
+        var hasFailed = tracker
+            .Of(Cluster)
+            .Any(status => status.Name == copy.StoreName && status.Segments.Failure is not null);
         Show(await copier.RunAsync(_originals, _copied, cancellationToken));
+        if (hasFailed)
+        {
+            // The copy may have returned without some of its segments. It is listed in full now, and not for each retry.
+            _copied.Forget();
+            Show(await copier.RunAsync(_originals, _copied, cancellationToken));
+        }
+
         using var timer = new PeriodicTimer(s_appendEvery, Clock);
         // Each of the primary's newest segments is tried once, also if it is damaged or has expired.
         var tried = new Dictionary<string, Digest>(StringComparer.Ordinal);

@@ -84,7 +84,7 @@ public sealed class SegmentCopierTests : IDisposable
     }
 
     [Fact]
-    public async Task A_repeated_run_lists_what_was_added_and_finds_a_loss_inside_the_copy_within_a_day()
+    public async Task A_repeated_run_lists_what_was_added_and_finds_a_loss_inside_the_copy_within_hours()
     {
         var (target, clock) = (new CountingObjectStore(_fixture.Target), _fixture.Points.Clock);
         var (originals, copied) = (new ListedSegments(["etcd"], clock), new ListedSegments(["etcd"], clock));
@@ -98,9 +98,14 @@ public sealed class SegmentCopierTests : IDisposable
         Assert.Equal((0, 3), (await CopyAsync(), target.TakeCount()));
 
         await _fixture.Target.DeleteAsync(_writer.Key(2_000, _fixture.To), Cancellation);
-        clock.Advance(TimeSpan.FromDays(1));
+        clock.Advance(TimeSpan.FromHours(6));
         await _writer.AppendAsync(1);
         Assert.Equal(2, await CopyAsync());
+        Assert.Equal(0, await CopyAsync());
+
+        await _fixture.Target.DeleteAsync(_writer.Key(3_000, _fixture.To), Cancellation);
+        copied.Forget();
+        Assert.Equal(1, await CopyAsync());
 
         async Task<long> CopyAsync() =>
             (
