@@ -19,7 +19,7 @@ public static class MomentDecisions
                 new Decision(
                     "segments",
                     $"{count} exist, but were not verified",
-                    "a plan reads a sample of a long chain; a run verifies the whole chain before it changes anything"
+                    "a plan reads a sample of a long chain; a run verifies every header before it starts, and the data when it replays it"
                 ),
             ]
             : [];
