@@ -83,15 +83,17 @@ public sealed class OddNightsTests : IAsyncDisposable
         await Get<ProtectionTracker>().RefreshAsync(Cluster, CancellationToken.None);
     }
 
-    private async Task AwaitTriggersAsync(DateTimeOffset next)
+    private Task AwaitTriggersAsync(DateTimeOffset next) => AwaitTriggersAsync($"at {next:u}", time => time == next);
+
+    private async Task AwaitTriggersAsync(string when, Func<DateTimeOffset?, bool> isExpected)
     {
         var scheduler = await Get<ISchedulerFactory>().GetScheduler(CancellationToken.None);
         foreach (var kind in new[] { JobKind.Backup, JobKind.Check })
         {
             var key = new TriggerKey($"{kind}", $"{Cluster.Name}");
             await UntilAsync(
-                $"the next {kind} is at {next:u}",
-                async () => (await scheduler.GetTrigger(key, CancellationToken.None))?.NextFireTimeUtc == next
+                $"the next {kind} is {when}",
+                async () => isExpected((await scheduler.GetTrigger(key, CancellationToken.None))?.NextFireTimeUtc)
             );
         }
     }
@@ -116,6 +118,7 @@ public sealed class OddNightsTests : IAsyncDisposable
         );
         // why: trigger and reconciler may both have queued the backup. The second one queries the store, and would mistake the next
         // clock jump for a hanging store
+        await AwaitTriggersAsync($"after {due:u}", time => time > due);
         await Get<ProtectionTracker>().RefreshAsync(Cluster, CancellationToken.None);
         var queue = Get<JobStorage>().GetMonitoringApi();
         await UntilAsync(
