@@ -103,6 +103,7 @@ public sealed class PackagedRecoveryTests : IAsyncDisposable
         Assert.Contains("production: protected", await RunAsync("Take a first backup"), StringComparison.Ordinal);
         await _site.LabAsync("wipe", "1");
         await _site.LabAsync("up", "2", "3");
+        await PrepareAsync(7);
         Assert.Contains("restored and verified", await RunAsync("Restore it"), StringComparison.Ordinal);
 
         Assert.Equal(volume, await _site.VolumeAsync(2));
