@@ -1,5 +1,6 @@
 using Dr.EndToEnd.Tests.Kit;
 using Dr.Testing;
+using Dr.Testing.Servers;
 
 namespace Dr.EndToEnd.Tests;
 
@@ -61,9 +62,16 @@ public sealed class KubeadmLayoutTests : IAsyncDisposable
         await _site.LabAsync("ssh", "8", "mv /usr/sbin/iptables /root");
         (await _site.RunAsync(Run)).AssertError(1, "rehearsal.not-isolated");
         await _site.LabAsync("ssh", "8", "mv /root/iptables /usr/sbin");
+        // The first packet that conntrack sees of this session is one that the machine sends.
+        var session = _site.LabAsync(
+            "ssh",
+            "7",
+            "sleep 1; iptables -t mangle -A PREROUTING -m conntrack --ctstate INVALID; echo; until systemctl -q is-active dr-rehearsal; do sleep 1; done; echo open"
+        );
 
         (await _site.RunAsync(Run)).AssertExitCode(0);
 
+        Assert.Equal("open", await session.WaitAsync(Waiting.WaitTimeout, TestContext.Current.CancellationToken));
         Assert.Equal(
             "v1.29.4 v1.29.4",
             await _site.KubectlAsync("get", "nodes", "-o", "jsonpath={.items[*].status.nodeInfo.kubeletVersion}")

@@ -9,12 +9,15 @@ internal static class RehearsalFirewall
 {
     // POSTROUTING sees the packets of pods and of the host, after Services were translated. The mangle table is not flushed by kube-proxy
     // or ufw. Replies pass, so SSH and kubectl still work. Traffic that a network plugin tunnels passes again in its outer packet.
+    // If conntrack starts during a connection, it takes the sender of the next packet for the client. So replies from the listening
+    // ports pass without it, or an open SSH session, such as Dr's own, could be cut.
     // The chain is filled in one transaction, so that repeating the script opens no gap.
     private const string InstallScript = """
         set -e; umask 022
         cat >/etc/dr-rehearsal.sh <<'END'
         set -e
         action=$1; shift
+        listening=$(cat /proc/net/tcp /proc/net/tcp6 2>/dev/null | awk '$4 == "0A" { sub(/.*:/, "", $2); print $2 }' | sort -u)
         for tool in iptables ip6tables; do
           [ $tool = iptables ] || [ -e /proc/net/if_inet6 ] || continue
           if [ "$action" = stop ]; then
@@ -23,6 +26,7 @@ internal static class RehearsalFirewall
           fi
           {
             printf '%s\n' '*mangle' ':DR-REHEARSAL - [0:0]' '-A DR-REHEARSAL -m conntrack --ctstate ESTABLISHED,RELATED --ctdir REPLY -j RETURN'
+            for port in $listening; do echo "-A DR-REHEARSAL -p tcp --sport $((0x$port)) ! --syn -j RETURN"; done
             [ $tool = iptables ] || echo '-A DR-REHEARSAL -p ipv6-icmp -j RETURN'
             for link in lo cni+ cali+ tunl+ vxlan+ flannel+ cilium+ lxc+ kube-+ weave antrea+; do echo "-A DR-REHEARSAL -o $link -j RETURN"; done
             for address; do
