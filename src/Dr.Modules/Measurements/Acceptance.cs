@@ -36,6 +36,9 @@ public static class Acceptance
     /// <summary>Codes that may be accepted.</summary>
     public static IReadOnlyList<string> Codes { get; } = [.. Figures.All.Select(figure => figure.Code), .. s_more];
 
+    /// <summary>Whether accepting the code in error lets a rehearsal change production.</summary>
+    public static bool ProtectsProduction(string code) => code is SourceReachable or TargetIsSource or NotIsolated;
+
     /// <summary>Downgrades accepted findings to warnings, and marks them as accepted.</summary>
     /// <param name="accepted"><c>CODE</c>, or <c>CODE@SUBJECT</c> for one host.</param>
     public static IReadOnlyList<Finding> Apply(IReadOnlyList<Finding> findings, IReadOnlyList<string> accepted) =>

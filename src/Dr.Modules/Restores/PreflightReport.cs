@@ -60,9 +60,12 @@ public sealed record PreflightReport(IReadOnlyList<Finding> Findings) : Sectione
     private static IEnumerable<string> Hints(IReadOnlyList<Finding> refusals)
     {
         var acceptable = refusals.Select(finding => finding.Code).Where(Acceptance.Codes.Contains).Distinct().ToList();
+        var condition = acceptable.Exists(Acceptance.ProtectsProduction)
+            ? ", only if you know that the rehearsal cannot reach production,"
+            : "";
         var accept =
             acceptable.Count > 0 && refusals.All(finding => acceptable.Contains(finding.Code))
-                ? $"or continue anyway with `--accept {string.Join(',', acceptable)}`"
+                ? $"or{condition} continue with `--accept {string.Join(',', acceptable)}`"
                 : "";
         return refusals.Select(finding => finding.Hint).Append(accept).Where(hint => hint.Length > 0).Distinct();
     }

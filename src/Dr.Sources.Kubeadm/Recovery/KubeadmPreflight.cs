@@ -93,7 +93,7 @@ internal sealed class KubeadmPreflight(HostSet hosts, Inventory inventory, Kubea
                 "kubeadm.node-in-use",
                 host,
                 $"{host.Name} is already a node of a cluster",
-                "add `--in-place` to reuse a control plane of this cluster, or run `kubeadm reset` there"
+                "check the address, and add `--in-place` to reuse a control plane of this cluster; only if no cluster needs the machine, run `kubeadm reset` there, which deletes its etcd data and keys"
             );
         }
     }
@@ -205,7 +205,7 @@ internal sealed class KubeadmPreflight(HostSet hosts, Inventory inventory, Kubea
                 "kubeadm.node-in-use",
                 host,
                 $"{host.Name} is already a node, and a rehearsal would take it out of its cluster",
-                "remove it from the inventory, or run `kubeadm reset` there"
+                "remove it from the inventory; only if no cluster needs the machine, run `kubeadm reset` there"
             );
         }
     }

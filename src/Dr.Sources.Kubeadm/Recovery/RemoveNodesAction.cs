@@ -167,7 +167,7 @@ internal sealed class RemoveNodesAction(KubeadmSession session) : IStepAction
             "if that machine is running or starts again, so do its containers: "
                 + (
                     node.IsControlPlane
-                        ? ""
+                        ? "copy its etcd data, which may be newer than the point, and then "
                         : "set the new endpoint in its /etc/kubernetes/kubelet.conf and restart the kubelet, or "
                 )
                 + "run `kubeadm reset` there"

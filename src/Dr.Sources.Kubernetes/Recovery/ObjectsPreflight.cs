@@ -47,7 +47,7 @@ internal sealed class ObjectsPreflight(TargetCluster target)
                 "objects.no-rehearsal",
                 server,
                 $"Kubernetes {capabilities.Text} does not support dryRun=All, so a rehearsal would write",
-                "set objects.rehearse: none"
+                "to write the objects without a dry run, set objects.rehearse: none; do not set it if you only want a test"
             );
         }
 

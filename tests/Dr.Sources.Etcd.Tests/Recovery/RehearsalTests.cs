@@ -56,7 +56,11 @@ public sealed class RehearsalTests(EtcdSourceFixture source, SharedApiServer ser
         var report = await _fixture.RunAsync(restore, Cancellation);
 
         Assert.Contains("not isolated from the real cluster", refused.Message, StringComparison.Ordinal);
-        Assert.Contains($"--accept {Acceptance.SourceReachable}", refused.Hint, StringComparison.Ordinal);
+        Assert.Contains(
+            $"cannot reach production, continue with `--accept {Acceptance.SourceReachable}",
+            refused.Hint,
+            StringComparison.Ordinal
+        );
         Assert.Contains("would write into it", harmful.Message, StringComparison.Ordinal);
         Assert.Contains(
             $"--accept {Acceptance.SourceReachable},{Acceptance.TargetIsSource}",
