@@ -61,6 +61,8 @@ public sealed class ExplainTests : IDisposable
     [InlineData("(`host.disk-slow`).")]
     [InlineData("\"host.disk-slow\",")]
     [InlineData("host.disk-slow@node3")]
+    [InlineData("host.disk\u2011slow")]
+    [InlineData("host.disk-\n  slow")]
     [InlineData("warning   host.disk-slow node3.example: the disk is slow")]
     public async Task A_code_is_accepted_as_it_is_pasted(string pasted) =>
         Assert.Equal(["host.disk-slow"], Codes(await ExplainAsync(pasted, "--json")));

@@ -81,6 +81,17 @@ public sealed class ProcessTests : IDisposable
     }
 
     [Theory]
+    [InlineData("explain etcd.alarm --json >&-", 1)]
+    [InlineData("explain xyzzy 2>&-", 2)]
+    public async Task A_closed_output_does_not_abort_the_process(string arguments, int exitCode)
+    {
+        using var process = Start("/bin/sh", "-c", $"exec \"$0\" {arguments}", s_program);
+        await process.WaitForExitAsync();
+
+        Assert.Equal(exitCode, process.ExitCode);
+    }
+
+    [Theory]
     [InlineData("dr-restore ver", "verify")]
     [InlineData("dr-restore verify --de", "--depth")]
     [InlineData("dr-restore verify latest --depth op", "opened")]

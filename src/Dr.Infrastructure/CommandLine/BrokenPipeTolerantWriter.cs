@@ -23,7 +23,8 @@ internal sealed class BrokenPipeTolerantWriter(TextWriter writer) : TextWriter
         {
             write();
         }
-        catch (IOException)
+        // .NET reports a closed file descriptor as denied access.
+        catch (Exception exception) when (exception is IOException or UnauthorizedAccessException)
         {
             // There is nowhere left to report this.
         }

@@ -40,7 +40,8 @@ internal sealed partial class ExplainCommand : DrCommand
     {
         var typed = invocation.Required(_code);
         // A pasted code may have quotes, brackets, an @HOST or the rest of its line around it.
-        var words = Word().Matches(typed.ToLowerInvariant()).Select(match => match.Value).ToList();
+        var text = Hyphen().Replace(typed.ToLowerInvariant(), "-");
+        var words = Word().Matches(text).Select(match => match.Value).ToList();
         if (words.Select(FindingIndex.Find).OfType<FindingEntry>().FirstOrDefault() is { } found)
         {
             var view = ExplanationView.Of([found]);
@@ -87,4 +88,8 @@ internal sealed partial class ExplainCommand : DrCommand
 
     [GeneratedRegex(@"\w+([.-]\w+)*")]
     private static partial Regex Word();
+
+    // Chats and documents replace hyphens with other dashes, and break lines after them.
+    [GeneratedRegex(@"\p{Pd}(\r?\n\s*)?")]
+    private static partial Regex Hyphen();
 }
