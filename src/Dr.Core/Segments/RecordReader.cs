@@ -70,6 +70,7 @@ internal sealed class RecordReader(SegmentReader segments, IReadOnlyList<Identit
     )
     {
         var (key, plain) = (segments.KeyOf(header), scratch());
+        var what = $"the segment {key}";
         try
         {
             await using var stored = fetched ?? scratch();
@@ -81,7 +82,7 @@ internal sealed class RecordReader(SegmentReader segments, IReadOnlyList<Identit
             }
 
             var expected = new ExpectedDigests(header.StoredDigest, header.PlainSize, null);
-            Sealing.With(identities).Open($"{key}", stored, expected, plain);
+            Sealing.With(identities).Open(what, stored, expected, plain);
             plain.Position = 0;
             return new OpenSegment(header, plain);
         }
@@ -95,7 +96,7 @@ internal sealed class RecordReader(SegmentReader segments, IReadOnlyList<Identit
             )
             {
                 throw new IntegrityException(
-                    $"the segment {key} is damaged: {exception.Message}",
+                    exception is IntegrityException ? exception.Message : $"{what} is damaged: {exception.Message}",
                     $"restore a moment up to {RestoreMoment.Text(header.Since)}, or one after the next recovery point",
                     exception
                 );
