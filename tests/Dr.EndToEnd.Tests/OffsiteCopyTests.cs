@@ -1,3 +1,4 @@
+using System.Text.RegularExpressions;
 using Dr.EndToEnd.Tests.Kit;
 using Dr.Infrastructure.S3;
 using Dr.Retention;
@@ -8,7 +9,7 @@ using Dr.Testing.Stores;
 
 namespace Dr.EndToEnd.Tests;
 
-/// <summary>The primary store is a directory, and its copy is a bucket.</summary>
+/// <summary>The primary store is a directory, and its copy is a bucket unless the test needs to unmount it.</summary>
 public sealed class OffsiteCopyTests(SharedMinio minio, SharedSource shared)
 {
     private static CancellationToken Cancellation => TestContext.Current.CancellationToken;
@@ -74,6 +75,73 @@ public sealed class OffsiteCopyTests(SharedMinio minio, SharedSource shared)
         }
     }
 
+    [Fact]
+    [Slow]
+    public async Task A_copy_that_returns_from_an_outage_without_a_segment_gets_it_again()
+    {
+        await using var source = await EtcdCluster.StartAsync(new EtcdClusterOptions { Members = 1 }, Cancellation);
+        await using var stage = Stage.Create(source.Endpoints);
+        using var subnet = LoopbackSubnet.Claim();
+        using var http = new HttpClient { BaseAddress = new Uri($"http://{subnet.Address(1)}:8420") };
+        var (copy, unmounted) = (Directory.CreateDirectory(stage.File("offsite")).FullName, stage.File("unmounted"));
+        stage.Configure(settings =>
+            settings with
+            {
+                Continuous = ["every: 1s"],
+                Rest = $$"""
+                    service: {listen: "http://{{http.BaseAddress.Authority}}"}
+                    schedule: {proof: never, prune: never, check: never, drill: never}
+                    copies: [{name: offsite, file: {directory: "{{copy}}"} }]
+                    """,
+            }
+        );
+        (await stage.BackUpAsync(Cancellation)).AssertExitCode(0);
+        using (var first = RunningProgram.Start(stage.Service("run")))
+        {
+            while (Segments().Count < 3)
+            {
+                await source.Gateway.PutAsync("/k", "-", Cancellation);
+                await CopiedAsync(stage);
+            }
+
+            await first.KillAsync(Cancellation);
+        }
+
+        // A new service lists the copy with those segments in it.
+        using var service = RunningProgram.Start(stage.Service("run"));
+        await CopiedAsync(stage);
+        var lost = Segments()[1];
+        var bytes = await File.ReadAllBytesAsync(lost, Cancellation);
+        File.Delete(lost);
+        Directory.Move(copy, unmounted);
+        await UntilFailingIsAsync(1);
+        Directory.Move(unmounted, copy);
+        await UntilFailingIsAsync(0);
+
+        await Waiting.UntilAsync(
+            "the segment is back",
+            Waiting.WaitTimeout,
+            _ => Task.FromResult(File.Exists(lost)),
+            Cancellation
+        );
+        Assert.Equal(bytes, await File.ReadAllBytesAsync(lost, Cancellation));
+
+        List<string> Segments() =>
+            [.. Directory.GetFiles(copy, "*.seg", SearchOption.AllDirectories).Order(StringComparer.Ordinal)];
+
+        Task UntilFailingIsAsync(int value) =>
+            Waiting.UntilAsync(
+                $"dr_copy_failing is {value}",
+                Waiting.WaitTimeout,
+                async stop =>
+                    Regex.IsMatch(
+                        await http.GetStringAsync(new Uri("/metrics", UriKind.Relative), stop),
+                        $@"dr_copy_failing\{{.*\}} {value}\b"
+                    ),
+                Cancellation
+            );
+    }
+
     private async Task<S3StoreOptions> AddCopyAsync(Stage stage, params string[] continuous)
     {
         var bucket = await S3TestStores.BucketAsync(await minio.GetAsync(), objectLock: true, Cancellation);
@@ -104,7 +172,7 @@ public sealed class OffsiteCopyTests(SharedMinio minio, SharedSource shared)
         using var copy = stage.Points("offsite");
         using var store = S3TestStores.Open(bucket);
         var expired = new ChainDecision(
-            Assert.Single(await copy.Segments.ListAsync(null, Cancellation)),
+            Assert.Single(await copy.Segments.OutlineAsync(null, Cancellation)),
             null,
             long.MaxValue
         );

@@ -122,7 +122,7 @@ public sealed class RunbookUndoTests
     {
         using var points = stage.Points();
         var newest = await points.Segments.NewestAsync(
-            await points.Segments.ListAsync(null, Cancellation),
+            await points.Segments.OutlineAsync(null, Cancellation),
             Cancellation
         );
         return newest.Count == 2 && newest.Values.All(segment => segment.Until > time);

@@ -42,7 +42,7 @@ internal sealed class WeekOfSegments(
         }
 
         await Parallel.ForEachAsync(
-            await points.Segments.ListAsync(null, cancellationToken),
+            await points.Segments.OutlineAsync(null, cancellationToken),
             cancellationToken,
             async (chain, stop) =>
             {

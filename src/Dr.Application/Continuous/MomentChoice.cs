@@ -40,7 +40,7 @@ public sealed class MomentChoice(
     )
     {
         var listing = await points.ListAsync(cancellationToken);
-        var chains = (await points.Segments.ListAsync(null, cancellationToken)).ToLookup(chain => chain.Source);
+        var chains = (await points.Segments.OutlineAsync(null, cancellationToken)).ToLookup(chain => chain.Source);
         var carried = needed
             .Where(part =>
                 CarrierOf(part) != part && chains.Contains(CarrierOf(part)) && FindMissingProgram is not null
@@ -141,7 +141,12 @@ public sealed class MomentChoice(
         RecoveryPoint point,
         CancellationToken cancellationToken
     ) =>
-        (await points.Segments.NewestAsync(await points.Segments.ListAsync(null, cancellationToken), cancellationToken))
+        (
+            await points.Segments.NewestAsync(
+                await points.Segments.OutlineAsync(null, cancellationToken),
+                cancellationToken
+            )
+        )
             .Values.Where(end => end.Until > point.CompletedAt)
             .ToDictionary(end => end.Source, end => end.Until);
 
@@ -159,7 +164,7 @@ public sealed class MomentChoice(
             replays[part] =
                 await PlanAsync(
                     CarrierOf(part),
-                    await points.Segments.ListAsync(CarrierOf(part), cancellationToken),
+                    await points.Segments.OutlineAsync(CarrierOf(part), cancellationToken),
                     point,
                     new RestoreMoment(Offset: offset),
                     cancellationToken
@@ -183,7 +188,7 @@ public sealed class MomentChoice(
     ) =>
         (PositionOf(part, earlier), PositionOf(part, later)) is ({ } from, { } to)
         && from.Log == to.Log
-        && await points.Segments.ListAsync(part, cancellationToken) is var chains
+        && await points.Segments.OutlineAsync(part, cancellationToken) is var chains
         && !chains.Any(chain => chain.Id > earlier.Id && chain.Id <= later.Id)
         && await PlanAsync(part, chains, earlier, new RestoreMoment(Offset: to.Offset), cancellationToken) is { } replay
             ? Source(earlier, new Dictionary<string, ChangeReplay> { [part] = replay }, later.StartedAt)
@@ -197,7 +202,7 @@ public sealed class MomentChoice(
     ) =>
         await PlanAsync(
             part,
-            await points.Segments.ListAsync(part, cancellationToken),
+            await points.Segments.OutlineAsync(part, cancellationToken),
             point,
             new RestoreMoment(),
             cancellationToken

@@ -33,7 +33,7 @@ public sealed class StateChoice(
             clock.GetTimestamp(),
             (3 * continuous.Every) + TimeSpan.FromSeconds(15)
         );
-        var chain = (await points.Segments.ListAsync(source, cancellationToken)).LastOrDefault();
+        var chain = (await points.Segments.OutlineAsync(source, cancellationToken)).LastOrDefault();
         var last = chain is null
             ? null
             : await points.Segments.FirstIntactAsync(chain, chain.Numbers.Reverse(), cancellationToken);
@@ -157,7 +157,7 @@ public sealed class StateChoice(
         CancellationToken cancellationToken
     )
     {
-        if ((await points.Segments.ListAsync(null, cancellationToken)).Count == 0)
+        if ((await points.Segments.OutlineAsync(null, cancellationToken)).Count == 0)
         {
             var chosen = await points.OpenForRestoreAsync(point, needed, cancellationToken);
             return new(chosen.Point, points.Opening()) { Choice = chosen.Note };

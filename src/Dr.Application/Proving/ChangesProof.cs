@@ -28,7 +28,7 @@ internal sealed class ChangesProof(
     /// <returns>Null if no source of the cluster has segments.</returns>
     public async Task<ChangesReport?> RunAsync(RecoveryPoint point, CancellationToken cancellationToken)
     {
-        var followed = (await points.Segments.ListAsync(null, cancellationToken))
+        var followed = (await points.Segments.OutlineAsync(null, cancellationToken))
             .Select(chain => chain.Source)
             .Distinct()
             .Where(point.HasUsable)
@@ -175,7 +175,7 @@ internal sealed class ChangesProof(
     )
     {
         var position = module.Changes!.PositionOf(point.Manifest);
-        var chains = await points.Segments.ListAsync(module.Name, cancellationToken);
+        var chains = await points.Segments.OutlineAsync(module.Name, cancellationToken);
         var ends = await points.Segments.NewestAsync(chains.Where(chain => chain.Id <= point.Id), cancellationToken);
         return ends.Values.Any(end => end.To.Offset > position?.Offset && end.WrittenAt < point.StartedAt);
     }

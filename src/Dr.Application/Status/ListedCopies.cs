@@ -36,7 +36,10 @@ public static class ListedCopies
                     var loss = copied.FirstOrDefault(entry => !entry.IsComplete) is { } damaged
                         ? $"it lacks data of {damaged.Point.Id}; see `dr-restore list --store {copy.Name}`"
                         : null;
-                    var segments = await points.Segments.NewestAsync(await points.Segments.ListAsync(null, stop), stop);
+                    var segments = await points.Segments.NewestAsync(
+                        await points.Segments.OutlineAsync(null, stop),
+                        stop
+                    );
                     var lag = CopyLag.Of(
                         usable,
                         newest,

@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using Dr.Catalogs;
 using Dr.Findings;
 using Dr.Manifests;
@@ -27,7 +28,7 @@ public sealed class SegmentRetention(
     {
         var decisions = new List<ChainDecision>();
         CatalogListing? listing = null;
-        foreach (var chain in await segments.ListAsync(null, cancellationToken))
+        foreach (var chain in await segments.OutlineAsync(null, cancellationToken))
         {
             if (await segments.FirstIntactAsync(chain, chain.Numbers.Reverse(), cancellationToken) is not { } last)
             {
@@ -64,30 +65,9 @@ public sealed class SegmentRetention(
                 var keys = (expired?.Numbers ?? [])
                     .Select(number => layout.Segment(chain.Source, chain.Id, number))
                     .ToList();
-                // Locks expire in the order of the segments, so one query is usually enough.
-                var hasLocked = keys.Count > 0 && await IsLockedAsync(keys[^1]);
-                foreach (var batch in keys.Chunk(hasLocked ? int.MaxValue : IBatchDeletion.MaxKeys))
+                await foreach (var count in DeleteAsync(store, keys, now, cancellationToken))
                 {
-                    if (
-                        !hasLocked
-                        && store is IBatchDeletion batches
-                        && await batches.TryDeleteAsync(batch, cancellationToken)
-                    )
-                    {
-                        removed += batch.Length;
-                        continue;
-                    }
-
-                    foreach (var key in batch)
-                    {
-                        if (hasLocked && await IsLockedAsync(key))
-                        {
-                            break;
-                        }
-
-                        await store.DeleteAsync(key, cancellationToken);
-                        removed++;
-                    }
+                    removed += count;
                 }
             }
             catch (StoreException exception)
@@ -105,6 +85,38 @@ public sealed class SegmentRetention(
         }
 
         return (removed, findings);
+    }
+
+    /// <summary>Deletes the keys in order, up to the first one that is locked.</summary>
+    /// <returns>How many each request deleted.</returns>
+    private static async IAsyncEnumerable<int> DeleteAsync(
+        IObjectStore store,
+        List<ObjectKey> keys,
+        DateTimeOffset now,
+        [EnumeratorCancellation] CancellationToken cancellationToken
+    )
+    {
+        // Locks expire in the order of the segments, so one query is usually enough.
+        var hasLocked = keys.Count > 0 && await IsLockedAsync(keys[^1]);
+        foreach (var batch in keys.Chunk(IBatchDeletion.MaxKeys))
+        {
+            if (!hasLocked && store is IBatchDeletion batches && await batches.TryDeleteAsync(batch, cancellationToken))
+            {
+                yield return batch.Length;
+                continue;
+            }
+
+            foreach (var key in batch)
+            {
+                if (hasLocked && await IsLockedAsync(key))
+                {
+                    yield break;
+                }
+
+                await store.DeleteAsync(key, cancellationToken);
+                yield return 1;
+            }
+        }
 
         async Task<bool> IsLockedAsync(ObjectKey key) =>
             store is IGuardedObjects guarded

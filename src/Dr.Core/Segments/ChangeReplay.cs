@@ -13,8 +13,11 @@ public sealed record ChangeReplay(
 )
 {
     /// <summary>Like <see cref="ReadAsync"/>, but may leave out transactions before a time.</summary>
-    public Func<DateTimeOffset, CancellationToken, IAsyncEnumerable<ChangeRecord>> ReadRecentAsync { get; init; } =
-        (_, cancellationToken) => ReadAsync(cancellationToken);
+    public required Func<
+        DateTimeOffset,
+        CancellationToken,
+        IAsyncEnumerable<ChangeRecord>
+    > ReadRecentAsync { get; init; }
 
     /// <summary>Plain bytes of the segments; an estimate if there are <see cref="UnreadSegments"/>.</summary>
     public long PlainSize { get; init; }

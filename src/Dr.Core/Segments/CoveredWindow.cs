@@ -23,7 +23,7 @@ public sealed record CoveredWindow(
         SegmentReader segments,
         IReadOnlyList<(RecoveryPointId Id, DateTimeOffset Time)> points,
         CancellationToken cancellationToken
-    ) => await ReadAsync(segments, await segments.ListAsync(null, cancellationToken), points, cancellationToken);
+    ) => await ReadAsync(segments, await segments.OutlineAsync(null, cancellationToken), points, cancellationToken);
 
     /// <summary>The same for chains that are already listed.</summary>
     public static async Task<IReadOnlyList<CoveredWindow>> ReadAsync(

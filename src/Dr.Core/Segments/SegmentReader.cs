@@ -21,7 +21,7 @@ public sealed class SegmentReader(IObjectReader reader, StoreLayout layout, IRea
     public SegmentListing Listing { get; } = new(reader, layout);
 
     /// <inheritdoc cref="SegmentListing.OutlineAsync"/>
-    public Task<IReadOnlyList<SegmentChain>> ListAsync(string? source, CancellationToken cancellationToken) =>
+    public Task<IReadOnlyList<SegmentChain>> OutlineAsync(string? source, CancellationToken cancellationToken) =>
         Listing.OutlineAsync(source, cancellationToken);
 
     /// <exception cref="IntegrityException">The segment is missing, changed, or belongs elsewhere.</exception>

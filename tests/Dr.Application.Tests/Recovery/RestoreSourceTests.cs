@@ -1,6 +1,9 @@
+using Dr.Application.Recovery;
 using Dr.Catalogs;
 using Dr.Modules.Restores;
 using Dr.Opening;
+using Dr.Recovery;
+using Dr.Segments;
 using Dr.Testing.Points;
 using Dr.Testing.Stores;
 
@@ -32,5 +35,36 @@ public sealed class RestoreSourceTests
 
         Assert.Empty(await drills);
         faults.AssertAllExercised();
+    }
+
+    [Fact]
+    public async Task A_plan_counts_unverified_segments_once_for_parts_that_share_a_replay()
+    {
+        using var fixture = new PointFixture();
+        var point = await fixture.PointAsync(new BytesSource("etcd", ("etcd/snapshot.db", [1, 2, 3])));
+        var source = new RestoreSource.FromPoint(
+            point,
+            new PointReader(fixture.Store, fixture.Layout, [fixture.Identity])
+        );
+        var verified = new ChangeReplay(1, 2, point.CompletedAt, _ => AsyncEnumerable.Empty<ChangeRecord>())
+        {
+            ReadRecentAsync = (_, _) => AsyncEnumerable.Empty<ChangeRecord>(),
+        };
+
+        Assert.Empty(Decisions(0, 0));
+        Assert.StartsWith("730 ", Assert.Single(Decisions(700, 30)).Value, StringComparison.Ordinal);
+
+        IEnumerable<Decision> Decisions(long etcd, long mysql) =>
+            MomentDecisions.Unverified(
+                source with
+                {
+                    Replays = new Dictionary<string, ChangeReplay>
+                    {
+                        ["etcd"] = verified with { UnreadSegments = etcd },
+                        ["objects"] = verified with { UnreadSegments = etcd },
+                        ["mysql"] = verified with { UnreadSegments = mysql },
+                    },
+                }
+            );
     }
 }

@@ -77,7 +77,7 @@ public sealed class SegmentCopierTests : IDisposable
         await using var third = await _fixture.Source.OpenAsync(_writer.Key(3), 0, null, Cancellation);
         await _fixture.Target.PutAsync(_writer.Key(3, _fixture.To), third, Cancellation);
         var reader = new SegmentReader(_fixture.Target, _fixture.To, [_fixture.Points.SigningKey.Public]);
-        var chain = Assert.Single(await reader.ListAsync(null, Cancellation));
+        var chain = Assert.Single(await reader.OutlineAsync(null, Cancellation));
         await Assert.ThrowsAsync<IntegrityException>(async () =>
             await reader.ReadOnAsync(chain, first, Cancellation).ToListAsync(Cancellation)
         );

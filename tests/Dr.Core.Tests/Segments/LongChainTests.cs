@@ -127,7 +127,13 @@ public sealed class LongChainTests : IAsyncLifetime
         var preview = await PlanAsync(new(), isPreview: true);
         await CopyFixture.FlipAsync(_fixture.Source, _writer.Key(Unsampled));
 
-        await Assert.ThrowsAsync<IntegrityException>(() => OffsetsAsync(preview));
+        var damage = await Assert.ThrowsAsync<IntegrityException>(() => OffsetsAsync(preview));
+        Assert.StartsWith(
+            $"the segment {_writer.Key(Unsampled)} is damaged: ",
+            damage.Message,
+            StringComparison.Ordinal
+        );
+        Assert.Equal(2, damage.Message.Split($"{_writer.Key(Unsampled)}").Length);
     }
 
     [Fact]
@@ -157,7 +163,7 @@ public sealed class LongChainTests : IAsyncLifetime
         {
             DefersVerification = isPreview,
         };
-        var chains = await reader.ListAsync(null, Cancellation);
+        var chains = await reader.OutlineAsync(null, Cancellation);
         Assert.True(chains[0].IsOutline);
         return (await planner.PlanAsync(chains, _point, SegmentChainWriter.Start, moment, Cancellation))!;
     }

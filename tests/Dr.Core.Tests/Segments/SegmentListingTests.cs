@@ -63,7 +63,7 @@ public sealed class SegmentListingTests
         await PutAsync(s_newer, 1, 5);
         _store.TakeCount();
 
-        var outline = await new SegmentReader(_store, s_layout, []).ListAsync(null, Cancellation);
+        var outline = await new SegmentReader(_store, s_layout, []).OutlineAsync(null, Cancellation);
 
         Assert.InRange(_store.TakeCount(), 1, requests + 1);
         Assert.Equal(
@@ -80,7 +80,7 @@ public sealed class SegmentListingTests
         await PutAsync(s_older, 30_001, 30_002);
         var reader = new SegmentReader(_store, s_layout, []);
 
-        var chain = Assert.Single(await reader.ListAsync(null, Cancellation));
+        var chain = Assert.Single(await reader.OutlineAsync(null, Cancellation));
         var (removed, _) = await new SegmentRetention(s_layout, reader, (_, _) => null).RemoveAsync(
             _store,
             [new ChainDecision(chain, null, 2_001)],
@@ -89,7 +89,7 @@ public sealed class SegmentListingTests
         );
 
         Assert.Equal((1, 30_002, 1_900), (chain.Numbers[0], chain.Numbers[^1], removed));
-        Assert.Equal(2_001, Assert.Single(await reader.ListAsync(null, Cancellation)).Numbers[0]);
+        Assert.Equal(2_001, Assert.Single(await reader.OutlineAsync(null, Cancellation)).Numbers[0]);
     }
 
     private async Task PutAsync(RecoveryPointId chain, int first, int last)
