@@ -62,5 +62,8 @@ public sealed class KilledBackupTests(SharedSource source)
         {
             Directory.Delete(folder, recursive: true);
         }
+
+        // Otherwise the next backup reports that those points vanished.
+        File.Delete(stage.File($"state/points/{Stage.Cluster}.json"));
     }
 }
