@@ -37,12 +37,6 @@ internal sealed class PromoteAction(HostSet hosts, RestoreSetup setup) : IStepAc
     {
         var (plan, id) = (context.Plan, AddedMember.Of(context).Number);
         using var running = RunningMembers.Of(plan, setup.Clock);
-        var listed = (await running.ListAsync(cancellationToken)).FirstOrDefault(member => member.ID == id);
-        if (listed is { IsLearner: false })
-        {
-            return StepOutcome.Of("already promoted");
-        }
-
         var within =
             setup.ReadyWithinFor(plan) + TimeSpan.FromSeconds(plan.RequiredMember.DbSize / SlowestBytesPerSecond);
         var startedAt = setup.Clock.GetTimestamp();
@@ -50,8 +44,16 @@ internal sealed class PromoteAction(HostSet hosts, RestoreSetup setup) : IStepAc
         {
             try
             {
-                await running.ChangeAsync(leader => leader.PromoteAsync(id, cancellationToken), cancellationToken);
-                return StepOutcome.Of($"caught up after {setup.Clock.GetElapsedTime(startedAt).TotalSeconds:0.0} s");
+                var isPromotedNow = await running.ChangeAsync(
+                    members => members.Any(member => member.ID == id && !member.IsLearner),
+                    leader => leader.PromoteAsync(id, cancellationToken),
+                    cancellationToken
+                );
+                return StepOutcome.Of(
+                    isPromotedNow
+                        ? $"caught up after {setup.Clock.GetElapsedTime(startedAt).TotalSeconds:0.0} s"
+                        : "already promoted"
+                );
             }
             catch (EtcdException exception) when (exception.Kind is EtcdErrorKind.LearnerBehind)
             {

@@ -2,6 +2,7 @@ using System.Globalization;
 using Dr.Modules.Topology;
 using Dr.Recovery;
 using Dr.Recovery.Running;
+using Dr.Sources.Etcd.Client.Wire;
 using Dr.Sources.Etcd.Planning;
 
 namespace Dr.Sources.Etcd.Replacement;
@@ -23,13 +24,12 @@ internal sealed class RemoveAction(TimeProvider clock) : IStepAction
 
         var id = ulong.Parse(member.OldId, NumberStyles.HexNumber, CultureInfo.InvariantCulture);
         using var running = RunningMembers.Of(context.Plan, clock);
-        if ((await running.ListAsync(cancellationToken)).All(listed => listed.ID != id))
-        {
-            return StepOutcome.Of($"{member.OldId} was removed already");
-        }
-
-        await running.ChangeAsync(leader => leader.RemoveMemberAsync(id, cancellationToken), cancellationToken);
-        return StepOutcome.Of($"{member.OldId} is removed");
+        var isRemovedNow = await running.ChangeAsync(
+            members => members.All(listed => listed.ID != id),
+            leader => leader.RemoveMemberAsync(id, cancellationToken),
+            cancellationToken
+        );
+        return StepOutcome.Of(isRemovedNow ? $"{member.OldId} is removed" : $"{member.OldId} was removed already");
     }
 }
 
@@ -45,16 +45,13 @@ internal sealed class AddAction(TimeProvider clock) : IStepAction
         var entry = context.Plan.Inventory.RequiredEtcd.MemberOn(context.Step.Host!);
         var url = EtcdPlanner.Text(entry.PeerUrl);
         using var running = RunningMembers.Of(context.Plan, clock);
-        var listed = await running.ListAsync(cancellationToken);
-        var added =
-            listed.FirstOrDefault(member => member.PeerURLs.Contains(url))
-            ?? (
-                await running.ChangeAsync(
-                    leader => leader.AddLearnerAsync(entry.PeerUrl, cancellationToken),
-                    cancellationToken
-                )
-            ).Member;
-        return StepOutcome.With($"{added.ID:x16} at {url}", new AddedMember($"{added.ID:x16}"), []);
+        Member? added = null;
+        await running.ChangeAsync(
+            members => (added = members.FirstOrDefault(member => member.PeerURLs.Contains(url))) is not null,
+            async leader => added = (await leader.AddLearnerAsync(entry.PeerUrl, cancellationToken)).Member,
+            cancellationToken
+        );
+        return StepOutcome.With($"{added!.ID:x16} at {url}", new AddedMember($"{added.ID:x16}"), []);
     }
 }
 

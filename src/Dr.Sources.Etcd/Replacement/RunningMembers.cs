@@ -108,15 +108,32 @@ internal sealed class RunningMembers : IDisposable
         CancellationToken cancellationToken
     ) => new HashComparison(_connections, new EtcdCaptureOptions(), _clock).RunAsync(survey, cancellationToken);
 
-    /// <summary>Sends a membership change to the leader, and retries while it reports too few connected members.</summary>
-    public async Task<T> ChangeAsync<T>(Func<EtcdMember, Task<T>> change, CancellationToken cancellationToken)
+    /// <summary>Sends a membership change to the leader, and retries while it times out or reports too few connected members.</summary>
+    /// <param name="isDone">Checked before each attempt, because a change that timed out may have been applied.</param>
+    /// <returns>False if no change was needed.</returns>
+    public async Task<bool> ChangeAsync(
+        Func<IReadOnlyList<Member>, bool> isDone,
+        Func<EtcdMember, Task> change,
+        CancellationToken cancellationToken
+    )
     {
+        var isSent = false;
         try
         {
             return await Retry.RunAsync(
-                async () => await change(await LeaderAsync(cancellationToken)),
+                async () =>
+                {
+                    var leader = await LeaderAsync(cancellationToken);
+                    if (!isDone((await leader.ListMembersAsync(cancellationToken)).Members))
+                    {
+                        isSent = true;
+                        await change(leader);
+                    }
+
+                    return isSent;
+                },
                 failed =>
-                    failed.Error is EtcdException { Kind: EtcdErrorKind.NoQuorum }
+                    failed.Error is EtcdException { Kind: EtcdErrorKind.NoQuorum or EtcdErrorKind.TimedOut }
                     && failed.Elapsed < s_settling + _electionDelay
                         ? s_pause
                         : null,

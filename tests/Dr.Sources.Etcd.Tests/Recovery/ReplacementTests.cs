@@ -3,6 +3,7 @@ using Dr.Modules.Restores;
 using Dr.Modules.Topology;
 using Dr.Recovery;
 using Dr.Runs;
+using Dr.Sources.Etcd.Client;
 using Dr.Sources.Etcd.Client.Wire;
 using Dr.Sources.Etcd.Planning;
 using Dr.Sources.Etcd.Replacement;
@@ -69,6 +70,36 @@ public sealed class ReplacementTests(LivingFixture shared) : IClassFixture<Livin
         var report = await _fixture.ResumeAsync(run, Living, Cancellation);
 
         await AssertWholeAsync(report);
+    }
+
+    [Fact, Slow]
+    public async Task A_membership_change_that_timed_out_is_repeated_only_if_it_was_not_applied()
+    {
+        await _fixture.LoseAsync(Dead);
+        await WriteAsync();
+        var name = _fixture.Inventory.RequiredEtcd.Members[Dead].Name;
+        using var running = new RunningMembers(_fixture.Inventory, [name], TimeProvider.System);
+        var id = (await running.ListAsync(Cancellation)).Single(member => member.Name == name).ID;
+        var timeouts = 0;
+
+        // The first request is lost, and then the answer to the second.
+        var isChanged = await running.ChangeAsync(
+            members => members.All(member => member.ID != id),
+            async leader =>
+            {
+                if (timeouts > 0)
+                {
+                    await leader.RemoveMemberAsync(id, Cancellation);
+                }
+
+                timeouts++;
+                throw new EtcdException(EtcdErrorKind.TimedOut, "no answer in time", "");
+            },
+            Cancellation
+        );
+
+        Assert.Equal((true, 2), (isChanged, timeouts));
+        await AssertWholeAsync(await _fixture.RunAsync(Living, Cancellation));
     }
 
     /// <summary>The member had acknowledged writes, and would vote again without any record of them.</summary>
@@ -144,7 +175,12 @@ public sealed class ReplacementTests(LivingFixture shared) : IClassFixture<Livin
         var typo = new RestoreSource.FromMembers("etcd-33");
         using var living = new RunningMembers(_fixture.Inventory, [], TimeProvider.System);
         var peer = new Uri($"http://{_fixture.Address(33)}:2380");
-        var learner = await living.ChangeAsync(leader => leader.AddLearnerAsync(peer, Cancellation), Cancellation);
+        await living.ChangeAsync(
+            members => members.Any(member => member.IsLearner),
+            leader => leader.AddLearnerAsync(peer, Cancellation),
+            Cancellation
+        );
+        var learner = (await living.ListAsync(Cancellation)).Single(member => member.IsLearner);
 
         var refused = await Assert.ThrowsAsync<DrException>(() => _fixture.RunAsync(typo, Cancellation));
         var second = await Assert.ThrowsAsync<DrException>(() => _fixture.PlanAsync(Living, Cancellation));
@@ -153,7 +189,7 @@ public sealed class ReplacementTests(LivingFixture shared) : IClassFixture<Livin
 
         Assert.Equal(ErrorCode.Usage, refused.Code);
         Assert.Contains("etcd-3", refused.Hint, StringComparison.Ordinal);
-        Assert.Contains($"etcdctl member remove {learner.Member.ID:x16}", second.Hint, StringComparison.Ordinal);
+        Assert.Contains($"etcdctl member remove {learner.ID:x16}", second.Hint, StringComparison.Ordinal);
         Assert.Contains("dr-restore run latest-proven", noMemberLeft.Hint, StringComparison.Ordinal);
     }
 
