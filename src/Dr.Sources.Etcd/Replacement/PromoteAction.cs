@@ -44,16 +44,12 @@ internal sealed class PromoteAction(HostSet hosts, RestoreSetup setup) : IStepAc
         {
             try
             {
-                var isPromotedNow = await running.ChangeAsync(
+                await running.ChangeAsync(
                     members => members.Any(member => member.ID == id && !member.IsLearner),
                     leader => leader.PromoteAsync(id, cancellationToken),
                     cancellationToken
                 );
-                return StepOutcome.Of(
-                    isPromotedNow
-                        ? $"caught up after {setup.Clock.GetElapsedTime(startedAt).TotalSeconds:0.0} s"
-                        : "already promoted"
-                );
+                return StepOutcome.Of($"caught up after {setup.Clock.GetElapsedTime(startedAt).TotalSeconds:0.0} s");
             }
             catch (EtcdException exception) when (exception.Kind is EtcdErrorKind.LearnerBehind)
             {

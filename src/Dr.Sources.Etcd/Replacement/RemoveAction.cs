@@ -2,7 +2,6 @@ using System.Globalization;
 using Dr.Modules.Topology;
 using Dr.Recovery;
 using Dr.Recovery.Running;
-using Dr.Sources.Etcd.Client.Wire;
 using Dr.Sources.Etcd.Planning;
 
 namespace Dr.Sources.Etcd.Replacement;
@@ -24,12 +23,12 @@ internal sealed class RemoveAction(TimeProvider clock) : IStepAction
 
         var id = ulong.Parse(member.OldId, NumberStyles.HexNumber, CultureInfo.InvariantCulture);
         using var running = RunningMembers.Of(context.Plan, clock);
-        var isRemovedNow = await running.ChangeAsync(
+        await running.ChangeAsync(
             members => members.All(listed => listed.ID != id),
             leader => leader.RemoveMemberAsync(id, cancellationToken),
             cancellationToken
         );
-        return StepOutcome.Of(isRemovedNow ? $"{member.OldId} is removed" : $"{member.OldId} was removed already");
+        return StepOutcome.Of($"{member.OldId} is removed");
     }
 }
 
@@ -45,13 +44,13 @@ internal sealed class AddAction(TimeProvider clock) : IStepAction
         var entry = context.Plan.Inventory.RequiredEtcd.MemberOn(context.Step.Host!);
         var url = EtcdPlanner.Text(entry.PeerUrl);
         using var running = RunningMembers.Of(context.Plan, clock);
-        Member? added = null;
-        await running.ChangeAsync(
-            members => (added = members.FirstOrDefault(member => member.PeerURLs.Contains(url))) is not null,
-            async leader => added = (await leader.AddLearnerAsync(entry.PeerUrl, cancellationToken)).Member,
+        var listed = await running.ChangeAsync(
+            members => members.Any(member => member.PeerURLs.Contains(url)),
+            leader => leader.AddLearnerAsync(entry.PeerUrl, cancellationToken),
             cancellationToken
         );
-        return StepOutcome.With($"{added!.ID:x16} at {url}", new AddedMember($"{added.ID:x16}"), []);
+        var added = listed.First(member => member.PeerURLs.Contains(url));
+        return StepOutcome.With($"{added.ID:x16} at {url}", new AddedMember($"{added.ID:x16}"), []);
     }
 }
 

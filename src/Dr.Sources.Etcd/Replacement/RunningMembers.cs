@@ -110,14 +110,13 @@ internal sealed class RunningMembers : IDisposable
 
     /// <summary>Sends a membership change to the leader, and retries while it times out or reports too few connected members.</summary>
     /// <param name="isDone">Checked before each attempt, because a change that timed out may have been applied.</param>
-    /// <returns>False if no change was needed.</returns>
-    public async Task<bool> ChangeAsync(
+    /// <returns>The members after the change.</returns>
+    public async Task<IReadOnlyList<Member>> ChangeAsync(
         Func<IReadOnlyList<Member>, bool> isDone,
         Func<EtcdMember, Task> change,
         CancellationToken cancellationToken
     )
     {
-        var isSent = false;
         try
         {
             return await Retry.RunAsync(
@@ -126,11 +125,10 @@ internal sealed class RunningMembers : IDisposable
                     var leader = await LeaderAsync(cancellationToken);
                     if (!isDone((await leader.ListMembersAsync(cancellationToken)).Members))
                     {
-                        isSent = true;
                         await change(leader);
                     }
 
-                    return isSent;
+                    return (await leader.ListMembersAsync(cancellationToken)).Members;
                 },
                 failed =>
                     failed.Error is EtcdException { Kind: EtcdErrorKind.NoQuorum or EtcdErrorKind.TimedOut }

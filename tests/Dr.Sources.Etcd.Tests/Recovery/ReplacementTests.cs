@@ -83,7 +83,7 @@ public sealed class ReplacementTests(LivingFixture shared) : IClassFixture<Livin
         var timeouts = 0;
 
         // The first request is lost, and then the answer to the second.
-        var isChanged = await running.ChangeAsync(
+        await running.ChangeAsync(
             members => members.All(member => member.ID != id),
             async leader =>
             {
@@ -98,7 +98,7 @@ public sealed class ReplacementTests(LivingFixture shared) : IClassFixture<Livin
             Cancellation
         );
 
-        Assert.Equal((true, 2), (isChanged, timeouts));
+        Assert.Equal(2, timeouts);
         await AssertWholeAsync(await _fixture.RunAsync(Living, Cancellation));
     }
 
@@ -175,12 +175,12 @@ public sealed class ReplacementTests(LivingFixture shared) : IClassFixture<Livin
         var typo = new RestoreSource.FromMembers("etcd-33");
         using var living = new RunningMembers(_fixture.Inventory, [], TimeProvider.System);
         var peer = new Uri($"http://{_fixture.Address(33)}:2380");
-        await living.ChangeAsync(
+        var listed = await living.ChangeAsync(
             members => members.Any(member => member.IsLearner),
             leader => leader.AddLearnerAsync(peer, Cancellation),
             Cancellation
         );
-        var learner = (await living.ListAsync(Cancellation)).Single(member => member.IsLearner);
+        var learner = listed.Single(member => member.IsLearner);
 
         var refused = await Assert.ThrowsAsync<DrException>(() => _fixture.RunAsync(typo, Cancellation));
         var second = await Assert.ThrowsAsync<DrException>(() => _fixture.PlanAsync(Living, Cancellation));
