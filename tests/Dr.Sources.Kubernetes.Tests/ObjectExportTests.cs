@@ -27,7 +27,8 @@ public sealed class ObjectExportTests(SharedApiServer shared, BareServer bare)
     {
         var server = bare.Server;
         await using var held = await HeldList.CreateAsync(server);
-        var export = _fixture.ExportAsync(held.Through(server.Kubeconfig));
+        // why: the compaction would also expire any other list that is between two pages
+        var export = _fixture.ExportAsync(held.Through(server.Kubeconfig), new ObjectCaptureOptions { Lists = 1 });
 
         await held.StandStillAsync();
         await DeleteAsync(server, $"/api/v1/namespaces/{held.Space}/configmaps/map-0000");
