@@ -141,6 +141,30 @@ public sealed class TargetedRestoreTests : IAsyncLifetime
     }
 
     [Fact, Slow]
+    public async Task A_stored_deletion_is_not_reported_as_the_last_one_when_the_service_is_stopped()
+    {
+        const string Undo = "restore configmaps -n shop --before-deletion --yes";
+        using (await FollowAsync())
+        {
+            await KubectlAsync("-n shop delete configmap obsolete");
+            await KubectlAsync("-n shop delete secret login");
+            await KubectlAsync("-n shop create configmap obsolete --from-literal=colour=green");
+            // Returns when the changes up to now are stored.
+            (await RunAsync($"{Undo} --dry-run")).AssertExitCode(0);
+        }
+
+        await KubectlAsync("-n shop delete configmap settings obsolete");
+
+        // The stored deletion was undone, so the newest stored state is used.
+        (await RunAsync(Undo)).AssertExitCode(3);
+        Assert.Equal("obsolete=green settings=red", await SettingsAsync("shop"));
+
+        var stillMissing = (await RunAsync("restore secrets -n shop --before-deletion --yes")).AssertExitCode(3);
+        Assert.Contains("there may be a later deletion", stillMissing.Output, StringComparison.Ordinal);
+        Assert.Equal("old", await PasswordAsync("shop"));
+    }
+
+    [Fact, Slow]
     public async Task A_copy_takes_nothing_from_its_original()
     {
         const string Versions =

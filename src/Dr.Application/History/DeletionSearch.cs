@@ -56,7 +56,9 @@ internal sealed class DeletionSearch(StoredHistory history, DateTimeOffset since
 
             if (partial is not null || (exists.Value && !isCurrent))
             {
-                return partial is null ? null : Checked(item, changes, changes.IndexOf(partial));
+                return partial is null || (!isCurrent && IsUndone(partial, changes))
+                    ? null
+                    : Checked(item, changes, changes.IndexOf(partial));
             }
         }
 
@@ -76,6 +78,13 @@ internal sealed class DeletionSearch(StoredHistory history, DateTimeOffset since
 
         return at < 0 ? null : changes[at];
     }
+
+    // A table's changes do not identify rows, so deleted rows never count as restored.
+    private static bool IsUndone(HistoryChange deletion, List<HistoryChange> changes) =>
+        !deletion.IsOfRows
+        && changes[changes.IndexOf(deletion)..]
+            .GroupBy(change => change.Name)
+            .All(ofItem => ofItem.Last().Change != ChangeType.Deleted);
 
     private static string Before(HistoryChange change) => change.Interval.Before(change, null);
 

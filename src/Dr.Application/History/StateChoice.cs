@@ -21,6 +21,7 @@ public sealed class StateChoice(
 )
 {
     private const string Unstored = "the changes between that time and the deletion are not stored";
+    private const string Outdated = "the stored changes do not reach the present, so there may be a later deletion";
 
     private readonly Dictionary<string, bool> _isCurrent = [];
 
@@ -101,16 +102,38 @@ public sealed class StateChoice(
             $"{deletion.Part}:{deletion.Name} was deleted{(deletion.IsOfRows ? " from" : "")} {(deletion.IsCompared ? "before" : "at")} {RestoreMoment.Text(deletion.Time)}; using the last state before that"
         );
         search.Notes.ForEach(note);
-        var start = $"{deletion.Interval.Start.Point.Id}";
         if (deletion.IsCompared)
         {
             return WithShortfall(
-                await NewestAsync(start, needed, cancellationToken),
+                await NewestAsync($"{deletion.Interval.Start.Point.Id}", needed, cancellationToken),
                 needed,
                 beforeDeletion ? Unstored : null
             );
         }
 
+        var before = await BeforeAsync(deletion, needed, cancellationToken);
+        if (!beforeDeletion || items.All(item => _isCurrent.ContainsKey(history.SourceOf(item.Part))))
+        {
+            return before;
+        }
+
+        note(Outdated);
+        return before with
+        {
+            Moments = before.Moments.ToDictionary(
+                part => part.Key,
+                part => part.Value with { Shortfall = part.Value.Shortfall ?? Outdated }
+            ),
+        };
+    }
+
+    private async Task<RestoreSource.FromPoint> BeforeAsync(
+        HistoryChange deletion,
+        IReadOnlyList<string> needed,
+        CancellationToken cancellationToken
+    )
+    {
+        var start = deletion.Interval.Start.Point;
         var moment = new RestoreMoment(deletion.Time.AddMicroseconds(-1), deletion.After)
         {
             Source = deletion.Interval.Part,
@@ -120,14 +143,13 @@ public sealed class StateChoice(
             // A point that was still being taken at the deletion may lack the files.
             return await moments.ChooseAsync(PointSelector.Latest, moment, needed, cancellationToken);
         }
-        catch (DrException exception)
-            when (exception.Code == ErrorCode.NoSuchPoint && deletion.Interval.Start.Point.CompletedAt > moment.Time)
+        catch (DrException exception) when (exception.Code == ErrorCode.NoSuchPoint && start.CompletedAt > moment.Time)
         {
             return await moments.ChooseAsync(
-                start,
+                $"{start.Id}",
                 moment with
                 {
-                    Time = deletion.Interval.Start.Point.CompletedAt,
+                    Time = start.CompletedAt,
                 },
                 needed,
                 cancellationToken
