@@ -107,6 +107,9 @@ internal sealed class LabWorker : IAsyncDisposable
             $"--pod-infra-container-image={Pause}",
             "--healthz-bind-address=0.0.0.0",
             "--fail-swap-on=false",
+            // why: the worker sees the host's disk, and by default evicts pods and removes images when that is 85 % full
+            "--eviction-hard=memory.available<100Mi",
+            "--image-gc-high-threshold=100",
             // why: the cgroups of pods would outlive the machine
             "--cgroups-per-qos=false",
             "--enforce-node-allocatable=",
