@@ -9,6 +9,9 @@ namespace Dr.EndToEnd.Tests;
 [Collection(Lanes.Databases)]
 public sealed class DatabaseStockToolsTests(SharedMariaDb mariaDb, TargetMariaDb targets) : IClassFixture<TargetMariaDb>
 {
+    // why: a dump takes seconds; a hung one must fail its test and not block the shard
+    private static readonly TimeSpan MyDumperTimeout = TimeSpan.FromMinutes(2);
+
     private static CancellationToken Cancellation => TestContext.Current.CancellationToken;
 
     [Fact]
@@ -195,12 +198,18 @@ public sealed class DatabaseStockToolsTests(SharedMariaDb mariaDb, TargetMariaDb
             // why: it uses table names as file names and does not escape backticks; only mariadb-dump compares such tables
             "--regex",
             "^[^/`]+$",
+            // why: mydumper 0.10.1 waits forever to unlock if a worker finishes the last non-InnoDB table before the main thread
+            // marks them all as queued. Nothing writes to the schema, so the dump needs no locks
+            "--no-locks",
             "--threads",
             "2",
             "--outputdir",
             folder,
         ];
-        (await StockTools.RunAsync(StockTools.MariaDb("mydumper"), words, cancellationToken: Cancellation)).Succeeded();
+        using var timeout = CancellationTokenSource.CreateLinkedTokenSource(Cancellation);
+        timeout.CancelAfter(MyDumperTimeout);
+        var dump = await StockTools.RunAsync(StockTools.MariaDb("mydumper"), words, cancellationToken: timeout.Token);
+        dump.Succeeded();
         return Directory
             .GetFiles(folder, "*.sql")
             .ToDictionary(file => Path.GetFileName(file)!, File.ReadAllText, StringComparer.Ordinal);
