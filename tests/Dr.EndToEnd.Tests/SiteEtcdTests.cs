@@ -64,8 +64,10 @@ public sealed class SiteEtcdTests(SharedLab labs)
         await using var stage = await InstallAsync(machines, members, site);
         var keyspace = members.Keyspace;
         var keys = await keyspace.KeysAsync(Cancellation);
+        var staleRevision = await keyspace.RevisionAsync(Cancellation);
         await CaptureWithoutTwoMembersAsync(machines, stage, keyspace);
         await Task.WhenAll(site.LoseDiskAsync("node3"), site.LoseMachineAsync("node4"), site.LoseMachineAsync("node5"));
+        await Task.WhenAll(Lab.Nodes.Skip(2).Select(site.DropPeerConnectionsAsync));
         await Task.WhenAll(Lab.Nodes.Take(2).Select(node => machines.Lab.DoAsync("heal", node, Cancellation)));
         await machines.ShellAsync("node2", "systemctl restart --no-block etcd", Cancellation);
         // The account cannot read the key on one of the new machines.
@@ -85,6 +87,8 @@ public sealed class SiteEtcdTests(SharedLab labs)
         var refused = await machines.CallAsync(stage, Cancellation, "run", "--from-survivors", "--in-place", "--yes");
         await machines.ShellAsync("node3", "sed -i '$d' /etc/fstab", Cancellation);
         refused.AssertError(1, "/var/lib/etcd is not mounted on node3");
+        var survivor = keyspace with { Endpoints = [keyspace.Endpoints[0]] };
+        Assert.Equal(staleRevision, await survivor.RevisionAsync(Cancellation));
 
         var report = (await machines.CallAsync(stage, Cancellation, "run", "--from-survivors", "--in-place", "--yes"))
             .AssertExitCode(3)

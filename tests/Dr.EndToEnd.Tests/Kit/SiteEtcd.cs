@@ -34,6 +34,17 @@ internal sealed class SiteEtcd(RealMachines machines) : IAsyncDisposable
         );
     }
 
+    /// <summary>
+    /// Discards the Raft messages that a killed member left in its sockets. Its kernel still runs, and would deliver them to a peer
+    /// that reconnects. Needs a kernel with <c>CONFIG_INET_DIAG_DESTROY</c>.
+    /// </summary>
+    public async Task DropPeerConnectionsAsync(string node)
+    {
+        var network = $"--net=/proc/{machines.Lab.FirstProcess(node)}/ns/net";
+        string[] arguments = [network, "ss", "--kill", "--tcp", "--numeric", "sport = :2380 or dport = :2380"];
+        (await StockTools.RunAsync("nsenter", arguments, cancellationToken: Cancellation)).Succeeded();
+    }
+
     /// <summary>Cuts the power of all machines, boots them, and waits for all members.</summary>
     public async Task PowerCycleAsync(Keyspace keyspace)
     {
