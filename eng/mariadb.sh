@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # Fetches stock MariaDB 10.11 and the dump tools that Dr is compared with into $DR_CACHE/mariadb/10.11/, without root and without
 # changing this machine's packages; nothing is started. bin/ holds mariadbd, mariadb, mariadb-dump, mariadb-admin,
-# mariadb-binlog, mariadb-install-db, mydumper and myloader.
+# mariadb-backup, mariadb-binlog, mariadb-install-db, mydumper and myloader.
 # Usage: eng/mariadb.sh    Skips the download if they are cached.
 
 # shellcheck source=eng/lib.sh
@@ -12,7 +12,7 @@ source "$DR_ROOT/eng/apt-sources.sh"
 TARGET="$DR_CACHE/mariadb/10.11"
 # the programs, and the libraries that a machine may lack or have in another version
 PACKAGES=(
-  mariadb-server-core mariadb-client-core mariadb-client mydumper
+  mariadb-server-core mariadb-client-core mariadb-client mariadb-backup mydumper
   libmariadb3 libaio1 liburing2 libnuma1 libpcre2-8-0 libpcre3 libssl3 libncurses6 libtinfo6 libedit2 libbsd0 libmd0 libcrypt1
   libsystemd0 libglib2.0-0 libstdc++6 libgcc-s1 zlib1g libzstd1 liblz4-1 liblzma5 libgcrypt20 libgpg-error0 libcap2 libsnappy1v5
 )
@@ -40,7 +40,7 @@ programs() {
   LIBRARIES="$(cd "$1/root/usr/lib" && echo ./*-linux-gnu)"
   LIBRARIES="${LIBRARIES#./}"
   mkdir -p "$1/bin"
-  for name in mariadb mariadb-admin mariadb-binlog mariadb-dump mydumper myloader; do
+  for name in mariadb mariadb-admin mariadb-backup mariadb-binlog mariadb-dump mydumper myloader; do
     program "$1/bin/$name" "usr/bin/$name" ""
   done
   program "$1/bin/mariadb-install-db" usr/bin/mariadb-install-db "--no-defaults --basedir=\"\$root/usr\" "
@@ -49,11 +49,8 @@ programs() {
 }
 
 install_mariadb() {
-  if [ -x "$TARGET/bin/mariadbd" ]; then
-    # A cache from an earlier release has outdated wrappers.
-    [ -x "$TARGET/bin/mariadb-binlog" ] || programs "$TARGET"
-    return
-  fi
+  # A cache from an earlier release lacks this program.
+  [ ! -x "$TARGET/bin/mariadb-backup" ] || return 0
   say "mariadb 10.11: fetching the packages of bookworm"
   local work
   work="$(mktemp -d)"

@@ -6,11 +6,13 @@ using Dr.Infrastructure.Wording;
 using Dr.Infrastructure.Yaml;
 using Dr.Manifests;
 using Dr.Modules.Browsing;
+using Dr.Modules.Checks;
 using Dr.Modules.Restores;
 using Dr.Modules.Sources;
 using Dr.Modules.Topology;
 using Dr.Recovery;
 using Dr.Retention;
+using Dr.Runs;
 using Dr.Sources.Volumes.Browsing;
 using Dr.Sources.Volumes.Capture;
 using Dr.Sources.Volumes.Format;
@@ -82,6 +84,23 @@ public sealed class VolumesModule : ISourceModule
             KeepsFiles = !overwrite,
             HelperImage = sources.OfType<VolumeOptions>().FirstOrDefault()?.HelperImage,
         };
+
+    /// <summary>One line for each database on the volumes of dr.yaml: where it is, and how it will be copied. Needs no store.</summary>
+    /// <exception cref="DrException">The API server cannot be reached, or refuses.</exception>
+    public static async Task<IReadOnlyList<string>> ListDatabasesAsync(
+        SourceContext context,
+        CancellationToken cancellationToken
+    )
+    {
+        var list = new CheckList(new Progress<RunEvent>());
+        foreach (var options in context.Configured.OfType<VolumeOptions>())
+        {
+            var survey = await VolumeSurvey.ReadAsync(options, context, cancellationToken);
+            await new DatabaseCheck(options, survey, list).RunAsync(cancellationToken);
+        }
+
+        return [.. list.Report.Items.Select(item => $"{item.Subject}: {item.Text}")];
+    }
 
     public ISharedData SharedData(SourceStorage storage) => new SnapshotPruning(_tools, storage);
 
@@ -158,7 +177,17 @@ public sealed class VolumesModule : ISourceModule
 
     public IEnumerable<ReportLines> Describe(RestoreReport report) =>
         report.Volumes is { } volumes
-            ? [new(Name, [("volumes", Summary(volumes)), .. volumes.OldData.Select(place => ("old data", place))])]
+            ?
+            [
+                new(
+                    Name,
+                    [
+                        ("volumes", Summary(volumes)),
+                        .. (volumes.Consistency ?? []).Select(volume => (volume.Name, volume.Description)),
+                        .. volumes.OldData.Select(place => ("old data", place)),
+                    ]
+                ),
+            ]
             : [];
 
     private static string Summary(VolumesObservation volumes) =>

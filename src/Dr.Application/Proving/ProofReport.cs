@@ -1,6 +1,7 @@
 using System.Text.Json.Serialization;
 using Dr.Errors;
 using Dr.Findings;
+using Dr.Manifests;
 using Dr.Proofs;
 
 namespace Dr.Application.Proving;
@@ -22,5 +23,8 @@ public sealed record ProofReport(RecoveryPointId Id, ClusterName Cluster, TrialR
     [JsonIgnore]
     public IReadOnlyList<Finding> Findings => [.. Trial.Findings, .. Changes?.Findings ?? []];
 
-    private ProofOutcome Result => ProofOutcome.Of(Rows, Trial.Passed is false, Changes?.Outcome);
+    private ProofOutcome Result =>
+        ProofOutcome
+            .Of(Rows, Trial.Passed is false, Changes?.Outcome)
+            .With([.. Trial.Findings.Where(PointGaps.IsInconsistency).Select(finding => finding.Subject)]);
 }

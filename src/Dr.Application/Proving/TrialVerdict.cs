@@ -94,7 +94,9 @@ public static class TrialVerdict
             [
                 .. report.Findings.Union(findings),
                 .. hollow,
-                .. manifest.Findings.Where(finding => PointGaps.AbnormalSource(finding) is not null),
+                .. manifest.Findings.Where(finding =>
+                    PointGaps.AbnormalSource(finding) is not null || PointGaps.IsInconsistency(finding)
+                ),
             ],
         };
     }

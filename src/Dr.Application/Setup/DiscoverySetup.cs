@@ -10,6 +10,7 @@ using Dr.Pipelines.Age;
 using Dr.Recovery;
 using Dr.Runs;
 using Dr.Sources.Kubeadm.Model;
+using Dr.Sources.Volumes;
 
 namespace Dr.Application.Setup;
 
@@ -76,6 +77,7 @@ public sealed class DiscoverySetup(
         var configuration = DrConfiguration.Read(file, environment.Variable);
         new RescueKitWriter(configuration, environment).Write(PathOf(RescueKit.Name), [recovery]);
         var (programs, gaps) = await FetchToolsAsync(configuration, cluster, progress, cancellationToken);
+        var databases = await ListDatabasesAsync(configuration, gaps, progress, cancellationToken);
         gaps.AddRange(
             service is null
                 ? []
@@ -99,6 +101,7 @@ public sealed class DiscoverySetup(
         {
             Kit = PathOf(RescueKit.Name),
             Programs = programs,
+            Databases = databases,
         };
     }
 
@@ -150,6 +153,25 @@ public sealed class DiscoverySetup(
                     .Select(program => $"{program.Name} on this machine, for {program.Purpose}: {program.Hint}."),
             ]
         );
+    }
+
+    private async Task<IReadOnlyList<string>> ListDatabasesAsync(
+        DrConfiguration configuration,
+        List<string> gaps,
+        IProgress<RunEvent> progress,
+        CancellationToken cancellationToken
+    )
+    {
+        try
+        {
+            var context = configuration.ContextOf(configuration.Clusters[0], [], environment, progress);
+            return await VolumesModule.ListDatabasesAsync(context, cancellationToken);
+        }
+        catch (DrException exception) when (exception.Code != ErrorCode.Cancelled)
+        {
+            gaps.Add($"The databases on volumes: {exception.Message}; `dr-service check` lists them.");
+            return [];
+        }
     }
 
     private void RefuseExisting()
@@ -241,4 +263,7 @@ public sealed record SetupReport(
     public required string Kit { get; init; }
 
     public IReadOnlyList<RequiredProgram> Programs { get; init; } = [];
+
+    /// <summary>The databases on volumes and how they will be copied, one line each.</summary>
+    public IReadOnlyList<string> Databases { get; init; } = [];
 }

@@ -4,6 +4,7 @@ using Dr.Errors;
 using Dr.Findings;
 using Dr.Infrastructure.CommandLine;
 using Dr.Infrastructure.Wording;
+using Dr.Manifests;
 using Dr.Protection;
 using Dr.Segments;
 using Dr.Stores;
@@ -76,6 +77,7 @@ public sealed record ClusterSummary(ClusterName Cluster, ProtectionState State, 
             List<Finding> findings =
             [
                 .. protection.Findings.Where(finding => finding.IsDegrading),
+                .. protection.Newest?.Point.Manifest.Findings.Where(PointGaps.IsInconsistency) ?? [],
                 .. Lagging(cluster, sources, protection.At, invocation.ProgramEnvironment),
                 .. copies.SelectMany(Behind),
                 .. configuration.Kit is { } kit

@@ -23,6 +23,9 @@ public static class PointGaps
     public static string? HalfRestoredSource(Finding finding) =>
         finding.Code.Split('.') is [var source, "restore-unfinished"] ? source : null;
 
+    /// <summary>Whether a finding reports data that was captured in a state that never existed. The rest of its source is good.</summary>
+    public static bool IsInconsistency(Finding finding) => finding.Code.Split('.') is [_, "inconsistent"];
+
     /// <inheritdoc cref="Describe"/>
     public static string? DescribeGaps(this RecoveryPoint point) => Describe(point.Gaps, point.Missing);
 }

@@ -31,6 +31,7 @@ public sealed class RecoveryPoint
             : Missing;
         Unusable = Missing.Union(manifest.Findings.Select(PointGaps.HalfRestoredSource).OfType<string>()).ToArray();
         Shrunk = manifest.LastGood?.Where(state => state.IsLost).ToArray() ?? [];
+        Keeps = manifest.Sources.SelectMany(source => SourceFacts.KeptPoints(source.Value)).ToArray();
         IsAbnormal = manifest.Findings.Any(finding => PointGaps.AbnormalSource(finding) is not null);
         var fileSizes = manifest.Sources.Select(source => SourceFacts.FilesSize(source.Value)).OfType<long>().ToList();
         (HasSharedData, FilesSize) = (fileSizes.Count > 0, fileSizes.Sum());
@@ -86,6 +87,9 @@ public sealed class RecoveryPoint
 
     /// <summary>The last good state of each source that has lost its content.</summary>
     public IReadOnlyList<LastGoodState> Shrunk { get; }
+
+    /// <inheritdoc cref="SourceFacts.KeptPoints"/>
+    public IReadOnlyList<PointReference> Keeps { get; }
 
     /// <summary>Of the manifest's bytes; proofs name it.</summary>
     public Digest ManifestDigest { get; }

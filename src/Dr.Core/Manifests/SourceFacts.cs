@@ -19,6 +19,12 @@ public static class SourceFacts
             ? size
             : null;
 
+    /// <summary>A source lists under <c>keeps</c> the earlier points that have a better state of some of its data.</summary>
+    public static IEnumerable<PointReference> KeptPoints(JsonNode? facts) =>
+        from kept in ((facts as JsonObject)?["keeps"] as JsonArray ?? []).OfType<JsonObject>()
+        where RecoveryPointId.TryParse($"{kept["point"]}", out _)
+        select new PointReference(RecoveryPointId.Parse($"{kept["point"]}"), $"{kept["reason"]}");
+
     /// <summary>Null if the source is absent.</summary>
     /// <exception cref="IntegrityException">It is there and cannot be read.</exception>
     public static T? Read<T>(JsonObject? sources, string name, string what)

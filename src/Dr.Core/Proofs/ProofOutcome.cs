@@ -31,6 +31,17 @@ public sealed record ProofOutcome(bool? Passed, ErrorCode? Code, string Headline
             };
     }
 
+    /// <summary>Data that was captured in an inconsistent state is a warning. The point stays proven, so that the rest can be restored from it.</summary>
+    /// <param name="inconsistent">The names of that data.</param>
+    public ProofOutcome With(IReadOnlyList<string> inconsistent) =>
+        inconsistent.Count == 0
+            ? this
+            : this with
+            {
+                Code = Code ?? ErrorCode.Degraded,
+                Headline = $"{Headline}; {string.Join(", ", inconsistent)} may NOT be usable",
+            };
+
     private static string Describe(ProofRow row) =>
         row.State switch
         {

@@ -34,6 +34,9 @@ public sealed record PointFacts(
     /// <inheritdoc cref="RecoveryPoint.Shrunk"/>
     public IReadOnlyList<LastGoodState> Shrunk { get; init; } = [];
 
+    /// <inheritdoc cref="RecoveryPoint.Keeps"/>
+    public IReadOnlyList<PointReference> Keeps { get; init; } = [];
+
     public bool LacksSharedData { get; init; }
 
     /// <inheritdoc cref="Catalogs.CatalogEntry.MayBeIntact"/>

@@ -65,6 +65,7 @@ internal sealed class RetentionReader(IObjectReader reader, Catalog catalog)
             Sources = entry.Point.Sources,
             Missing = entry.Point.Missing,
             Shrunk = entry.Point.Shrunk,
+            Keeps = entry.Point.Keeps,
             LacksSharedData = entry.MissingShared.Count > 0,
             MayBeIntact = entry.MayBeIntact,
             Incomplete =

@@ -14,7 +14,7 @@ internal static class RetentionRules
         var past = points.Where(point => point.StartedAt <= now).ToList();
         var copies = NewestCopies(points, point => point.Missing, "copy").ToList();
         var completeCopies = NewestCopies(points, point => point.Missing.Concat(point.Incomplete), "complete copy");
-        return NewestProven(points)
+        var verdicts = NewestProven(points)
             .Concat(copies)
             .Concat(
                 (points.MaxBy(point => point.Id)?.Shrunk ?? []).Select(state => new Verdict(
@@ -38,6 +38,11 @@ internal static class RetentionRules
             .Concat(points.Except(past).Select(Ahead))
             .Concat(Count(policy, past.Where(point => point.State != PointState.Suspect)))
             .Concat(Count(policy, past.Where(point => point.State == PointState.Suspect)).Select(Suspect))
+            .ToList();
+        var kept = verdicts.Where(verdict => verdict.Stays).Select(verdict => verdict.Id).ToHashSet();
+        var named = points.Where(point => kept.Contains(point.Id)).SelectMany(point => point.Keeps).Distinct();
+        return verdicts
+            .Concat(named.Select(other => new Verdict(other.Point, true, other.Reason)))
             .ToLookup(verdict => verdict.Id);
     }
 

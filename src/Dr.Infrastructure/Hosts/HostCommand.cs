@@ -11,6 +11,10 @@ public sealed record HostCommand(IReadOnlyList<string> Arguments)
     /// <summary>What the command reads; empty by default.</summary>
     public string Input { get; init; } = "";
 
+    /// <summary>For a conversation with the command: what it reads instead of <see cref="Input"/>, and what takes its output as it comes.</summary>
+    /// <remarks>On an SSH host, lines from the login may precede that output.</remarks>
+    public (Stream Input, Stream Output)? Pipes { get; init; }
+
     /// <value>70 seconds, so that a dead host is not reported as slow: ssh drops a silent connection after 50, then reconnects for 10.</value>
     public TimeSpan Timeout { get; init; } = TimeSpan.FromSeconds(70);
 
@@ -41,7 +45,8 @@ public sealed record HostCommand(IReadOnlyList<string> Arguments)
     internal ChildProcess AsChild(IReadOnlyList<string> arguments, TimeProvider clock) =>
         new(arguments, clock)
         {
-            Input = new MemoryStream(Encoding.UTF8.GetBytes(Input)),
+            Input = Pipes?.Input ?? new MemoryStream(Encoding.UTF8.GetBytes(Input)),
+            Output = Pipes?.Output,
             OutputLimit = OutputLimit,
             Timeout = Timeout,
             Grace = Grace,

@@ -7,6 +7,7 @@ using Dr.Infrastructure.Wording;
 using Dr.Manifests;
 using Dr.Restore.Views;
 using Dr.Sources.Kubernetes.Selection;
+using Dr.Sources.Volumes.Format;
 using Spectre.Console;
 
 namespace Dr.Restore.Commands;
@@ -64,6 +65,7 @@ internal sealed class ShowCommand : DrCommand
         );
         ShowObjects(console, view);
         ShowSources(console, view);
+        ShowVolumes(console, view);
         ShowContainers(console, view);
         ShowProofs(console, view);
         if (view.Holds.Count > 0)
@@ -109,6 +111,15 @@ internal sealed class ShowCommand : DrCommand
                 console.Heading(name);
                 console.Facts([.. plain.Select(fact => (fact.Key, $"{fact.Value}"))]);
             }
+        }
+    }
+
+    private static void ShowVolumes(IAnsiConsole console, PointView view)
+    {
+        if (VolumesFacts.Of(view.Manifest).Snapshots is [_, ..] snapshots)
+        {
+            console.Heading("Consistency of the volumes");
+            console.Facts([.. snapshots.Select(snapshot => (snapshot.Name, snapshot.DescribeConsistency()))]);
         }
     }
 

@@ -97,6 +97,7 @@ internal sealed class InitDiscovery
     private static void Show(IAnsiConsole console, SetupReport report, bool isService)
     {
         Describe(console, report.Discovered, "Created in the cluster", report.Created);
+        List(console, "Databases on volumes", report.Databases);
         List(
             console,
             "Copied from the cluster, for proofs",

@@ -2,6 +2,8 @@ using Dr.Errors;
 using Dr.Findings;
 using Dr.Infrastructure.KubernetesApi;
 using Dr.Infrastructure.Wording;
+using Dr.Sources.Volumes.Cluster;
+using Dr.Sources.Volumes.Databases;
 using Dr.Sources.Volumes.Format;
 
 namespace Dr.Sources.Volumes.Capture;
@@ -11,6 +13,29 @@ namespace Dr.Sources.Volumes.Capture;
 /// <param name="Problem">Why the snapshot is missing or incomplete.</param>
 internal sealed record CopyResult(WantedVolume Wanted, VolumeSnapshot? Fresh, DrException? Problem)
 {
+    public string Name => Wanted.Volume.Name;
+
+    /// <summary>For a volume that is not a directory of the node: a pod that uses it, and where it is mounted for that pod.</summary>
+    public (ClusterPod Pod, string Point)? Mount { get; init; }
+
+    public FileScan Scan { get; init; } = FileScan.None;
+
+    public bool HasHook { get; init; }
+
+    public bool IsPaused { get; init; }
+
+    public DrException? PauseFailure { get; init; }
+
+    /// <summary>The SQLite databases that must be copied again, under their locks.</summary>
+    public IReadOnlyList<FoundDatabase> BusySqlite => [.. Scan.Databases.Where(IsBusySqlite)];
+
+    /// <summary>By path: why one of those was not.</summary>
+    public IReadOnlyDictionary<string, DrException> SqliteFailures { get; init; } =
+        new Dictionary<string, DrException>();
+
+    /// <summary>The <see cref="VolumeSnapshot.Inconsistency"/> of the new snapshot, with its details and its remedy.</summary>
+    public DrException? Inconsistency { get; init; }
+
     /// <summary>How the command after the copy failed; null if it did not.</summary>
     public string? AfterFailure { get; init; }
 
@@ -48,9 +73,15 @@ internal sealed record CopyResult(WantedVolume Wanted, VolumeSnapshot? Fresh, Dr
 
     private string? Anomaly => Fresh is null ? null : Wanted.AnomalyOf(Fresh, IsHalfRestored);
 
+    public bool IsBusySqlite(FoundDatabase found) =>
+        found.Engine == SnapshotDatabase.Sqlite
+        && Fresh is not null
+        && Wanted.CopiesDatabases
+        && Scan.HasChanged(found.Engine, found.Path);
+
     public IEnumerable<Finding> Findings(ClusterName cluster)
     {
-        var name = Wanted.Volume.Name;
+        var name = Name;
         if (Anomaly is { } anomaly)
         {
             yield return new Finding(
@@ -70,6 +101,20 @@ internal sealed record CopyResult(WantedVolume Wanted, VolumeSnapshot? Fresh, Dr
                 : "is not in this point";
             yield return FirstLineUnsealed(
                 new(Severity.Warning, "volumes.not-captured", name, $"{state}: {Problem.Message}", Problem.Hint)
+            );
+        }
+
+        if (
+            Snapshot is { Inconsistency: { } inconsistency } snapshot
+            && (!Wanted.IgnoresDatabases || PauseFailure is not null)
+        )
+        {
+            var cause = snapshot.IsStale ? null : Inconsistency;
+            yield return FirstLineUnsealed(
+                snapshot.Inconsistent(
+                    cause?.Message ?? inconsistency,
+                    cause?.Hint ?? "run the backup again when it can be copied"
+                )
             );
         }
 

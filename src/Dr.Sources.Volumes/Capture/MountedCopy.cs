@@ -69,6 +69,8 @@ internal sealed class MountedCopy(VolumeOptions options, SourceContext context, 
             var pod = InOrder(await ClusterStorage.ReadUsersAsync(api, claim, null, cancellationToken), wanted.Earlier)
                 .Where(pod => (pod.IsRunning || !isWaiting) && !tried.Exists(other => other.Uid == pod.Uid))
                 .OrderBy(pod => tried.Exists(other => other.Node == pod.Node))
+                .ThenBy(pod => !pod.IsRunning)
+                .ThenBy(pod => pod.Node != wanted.Node)
                 .FirstOrDefault();
             if (pod is null)
             {

@@ -1,26 +1,71 @@
 using System.Collections.Concurrent;
 using Dr.Errors;
 using Dr.Modules.Sources;
+using Dr.Sources.Volumes.Cluster;
+using Dr.Sources.Volumes.Databases;
+using Dr.Sources.Volumes.Editing;
+using Dr.Sources.Volumes.Format;
 using Dr.Sources.Volumes.Gateway;
 using Dr.Sources.Volumes.Restic;
 
 namespace Dr.Sources.Volumes.Capture;
 
-/// <summary>Prepares each node for copies when it is first needed. A node that is down is tried once, not once for each volume.</summary>
+/// <summary>Copies volumes file by file. A node is prepared when it is first needed, so one that is down is not tried for each volume.</summary>
 internal sealed class NodeCopies(
     VolumeOptions options,
     SourceContext context,
     VolumeSurvey survey,
     LocalRestic restic,
-    GatewayRights rights,
+    ResticWriter writer,
     CancellationToken cancellationToken
 )
 {
     private readonly ConcurrentDictionary<string, Lazy<Task<VolumeCopy>>> _nodes = new();
+    private readonly Lazy<Task<ResticCipher>> _cipher = new(() =>
+        ResticDocuments.ReadKeyAsync(restic, context.Random, cancellationToken)
+    );
 
     /// <exception cref="DrException">The node is unknown, cannot be reached, or cannot run restic.</exception>
     public Task<VolumeCopy> OnAsync(string? node) =>
         _nodes.GetOrAdd(node ?? "", _ => new(() => PrepareAsync(node))).Value;
+
+    /// <exception cref="DrException">The store failed. Other failures are results.</exception>
+    public async Task<CopyResult> CopyAsync(WantedVolume wanted)
+    {
+        try
+        {
+            return wanted.Volume.Path is null
+                ? await new MountedCopy(options, context, OnAsync).RunAsync(
+                    wanted,
+                    [.. survey.Cluster.PodsOf(wanted.Volume)],
+                    cancellationToken
+                )
+                : await (await OnAsync(wanted.Node)).RunAsync(wanted, null, cancellationToken);
+        }
+        catch (DrException exception) when (GroupCopy.IsExpected(exception))
+        {
+            return new CopyResult(wanted, null, exception)
+            {
+                IsAbsent = wanted.Node is not null && !survey.Cluster.Nodes.ContainsKey(wanted.Node),
+            };
+        }
+    }
+
+    public async Task<SnapshotEditor> EditAsync(VolumeSnapshot snapshot) =>
+        new(new ResticDocuments(restic.Files, writer, await _cipher.Value), snapshot, context.Clock);
+
+    /// <summary>The pods that use these claims now. Their containers may have restarted since the backup began.</summary>
+    public async Task<List<ClusterPod>> ReadPodsAsync(IEnumerable<string> claims)
+    {
+        using var api = await options.ConnectAsync(context, cancellationToken);
+        var pods = new List<ClusterPod>();
+        foreach (var claim in claims)
+        {
+            pods.AddRange(await ClusterStorage.ReadUsersAsync(api, claim, null, cancellationToken));
+        }
+
+        return pods;
+    }
 
     private async Task<VolumeCopy> PrepareAsync(string? name)
     {
@@ -31,6 +76,9 @@ internal sealed class NodeCopies(
             context.Random
         );
         await node.InstallAsync(cancellationToken);
-        return new VolumeCopy(node, rights, survey.Cluster, options.CopyTimeout, context.Clock);
+        return new VolumeCopy(
+            new SessionHost(node, GatewayRights.Append(writer), options.CopyTimeout, context.Clock),
+            survey.Cluster
+        );
     }
 }

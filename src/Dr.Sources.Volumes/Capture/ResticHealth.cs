@@ -58,13 +58,21 @@ internal sealed class ResticHealth(LocalRestic restic, SourceStorage storage)
         var points = volumes.Exists(volume => IsLost(volume.Earlier))
             ? await storage.Catalog().ReadRecentAsync(DateTimeOffset.MinValue, cancellationToken)
             : [];
-        var left = points
-            .SelectMany(point => VolumesFacts.Of(point.Manifest).Snapshots)
-            .Where(snapshot => !IsLost(snapshot))
-            .ToLookup(snapshot => snapshot.Uid);
-        return volumes.Select(volume =>
-            IsLost(volume.Earlier) ? volume with { Earlier = left[volume.Volume.Uid].FirstOrDefault() } : volume
-        );
+        var left = (
+            from point in points
+            from snapshot in VolumesFacts.Of(point.Manifest).Snapshots
+            where !IsLost(snapshot)
+            select (Point: point.Id, Snapshot: snapshot)
+        ).ToLookup(pair => pair.Snapshot.Uid);
+        return from volume in volumes
+            let newest = left[volume.Volume.Uid].FirstOrDefault()
+            select IsLost(volume.Earlier)
+                ? volume with
+                {
+                    Earlier = newest.Snapshot,
+                    EarlierPoint = newest.Point,
+                }
+                : volume;
     }
 
     /// <summary>Records the packs of the new indexes. New snapshots may share any older pack, so all must exist.</summary>

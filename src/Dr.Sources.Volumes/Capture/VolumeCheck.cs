@@ -45,6 +45,8 @@ internal sealed class VolumeCheck(VolumeOptions options, SourceContext context, 
             );
         }
 
+        await new DatabaseCheck(options, survey, list).RunAsync(cancellationToken);
+
         async Task<string> SurveyAsync()
         {
             survey = await VolumeSurvey.ReadAsync(options, context, cancellationToken);

@@ -3,20 +3,14 @@ using Dr.Errors;
 using Dr.Infrastructure.Hosts;
 using Dr.Infrastructure.KubernetesApi;
 using Dr.Sources.Volumes.Cluster;
+using Dr.Sources.Volumes.Databases;
 using Dr.Sources.Volumes.Format;
-using Dr.Sources.Volumes.Gateway;
 using Dr.Sources.Volumes.Restic;
 
 namespace Dr.Sources.Volumes.Capture;
 
 /// <summary>Copies the volumes of one node, one at a time.</summary>
-internal sealed class VolumeCopy(
-    NodeRestic restic,
-    GatewayRights rights,
-    ClusterStorage cluster,
-    TimeSpan timeout,
-    TimeProvider clock
-)
+internal sealed class VolumeCopy(SessionHost node, ClusterStorage cluster)
 {
     private const int NoDirectory = 90;
     private const int BeforeFailed = 91;
@@ -42,6 +36,7 @@ internal sealed class VolumeCopy(
         """;
 
     // The hooks run from the node, so that the second one also runs if Dr is killed or loses the connection. Dr has quoted their words.
+    // An option that starts with a slash is a pattern to exclude, relative to the volume.
     private const string Script = """
         container=$2 seconds=$3 before=$4 after=$5; shift 5
         hook() {
@@ -64,7 +59,13 @@ internal sealed class VolumeCopy(
         for stage in "$path"/.dr-restore-*; do
           if [ -e "$stage/cleared" ] || { [ -e "$stage/staged" ] && [ -e "$path/.dr-before-${stage##*/.dr-restore-}" ]; }; then echo 'half restored'; fi
         done
+        root=$(printf '%s' "$path" | sed 's/[][\\*?]/\\&/g')
+        for option; do shift; [ "${option#/}" = "$option" ] || option="--exclude=$root$option"; set -- "$@" "$option"; done
+        if [ -n "$container" ]; then list | databases; else list >"$work/before" || rm -f "$work/before"; fi
         if hook "$before"; then stock backup --json "$@" -- "$target"; status=$?; else printf '%s\n' "$why" >&2; status=91; fi
+        if [ -z "$container" ] && { [ $status = 0 ] || [ $status = 3 ]; }; then
+          if list >"$work/after"; then databases <"$work/after"; changes "$work/before" "$work/after"; else list | databases; fi 2>/dev/null
+        fi
         intact || status=92
         exec 4<&-
         hook "$after" || printf 'after failed: %s\n' "$why"
@@ -73,33 +74,61 @@ internal sealed class VolumeCopy(
 
     private static readonly TimeSpan s_cleanup = TimeSpan.FromSeconds(10);
 
-    public IHost Host => restic.Host;
+    public IHost Host => node.Host;
+
+    public SessionHost Node => node;
+
+    /// <summary>Copies a volume again, and reads only the files that changed since that copy.</summary>
+    public async Task<CopyResult> RepeatAsync(CopyResult first, CancellationToken cancellationToken)
+    {
+        var last = await RunAsync(first.Wanted, first.Mount, first.Fresh!.Snapshot, cancellationToken);
+        return last with
+        {
+            Fresh = last.Fresh is { } fresh
+                ? fresh with
+                {
+                    AddedBytes = fresh.AddedBytes + first.Fresh.AddedBytes,
+                }
+                : null,
+        };
+    }
 
     /// <param name="mount">For a volume that is not a directory of the node: a pod that uses it, and where it is mounted for that pod.</param>
     /// <exception cref="HostException">The node cannot be reached, or the time is over.</exception>
     /// <exception cref="SourceUnavailableException">The hook cannot run.</exception>
-    public async Task<CopyResult> RunAsync(
+    public Task<CopyResult> RunAsync(
         WantedVolume wanted,
         (ClusterPod Pod, string Point)? mount,
         CancellationToken cancellationToken
+    ) =>
+        RunAsync(
+            wanted,
+            mount,
+            wanted.Earlier is { } earlier && (mount is not null || earlier.Node == wanted.Node)
+                ? earlier.Snapshot
+                : null,
+            cancellationToken
+        );
+
+    private async Task<CopyResult> RunAsync(
+        WantedVolume wanted,
+        (ClusterPod Pod, string Point)? mount,
+        string? parent,
+        CancellationToken cancellationToken
     )
     {
-        var (volume, startedAt) = (wanted.Volume, clock.GetUtcNow());
+        var (volume, startedAt) = (wanted.Volume, node.Clock.GetUtcNow());
         var container = wanted.Hook?.ContainerIn(
             mount is { Pod: var user } ? [user] : [.. cluster.PodsOf(volume).Where(pod => pod.Node == wanted.Node)]
         );
         var hook = container is null ? null : wanted.Hook;
-        var parent =
-            wanted.Earlier is { } earlier && (mount is not null || earlier.Node == wanted.Node)
-                ? earlier.Snapshot
-                : null;
         var directories = mount is null
-            ? await NodeDirectories.ReadAsync(restic.Host, [volume.Path!], cancellationToken)
+            ? await NodeDirectories.ReadAsync(Host, [volume.Path!], cancellationToken)
             : null;
         var timeLimit = hook?.Timeout ?? TimeSpan.Zero;
-        var result = await restic.RunAsync(
-            rights,
-            (mount is null ? OfDirectory : OfMount) + Script,
+        var result = await node.Restic.RunAsync(
+            node.Rights,
+            (mount is null ? OfDirectory : OfMount) + FileScan.Functions + Script,
             [
                 mount?.Point ?? volume.Path!,
                 container ?? "",
@@ -107,19 +136,21 @@ internal sealed class VolumeCopy(
                 Words(hook?.Before),
                 Words(hook?.After),
                 $"--host={wanted.Node}",
-                $"--tag={volume.Name}",
+                $"--tag={(wanted.Excluded.Count == 0 ? volume.Name : StoredPart.Tag)}",
                 "--no-scan",
                 // A restore onto a mount point keeps the old data inside it.
                 "--exclude=.dr-before-*",
                 "--exclude=.dr-restore-*",
+                $"--exclude={NodeSession.ScratchPrefix}*",
+                .. wanted.Excluded,
                 .. parent is null ? (string[])["--force"] : [$"--parent={parent}", "--skip-if-unchanged"],
             ],
-            timeout,
+            node.Timeout,
             (2 * timeLimit) + s_cleanup,
             cancellationToken
         );
         var lines = result.Output.Split('\n');
-        var summary = lines.Select(ResticOutput.Parse).LastOrDefault(line => line.TextAt("message_type") == "summary");
+        var summary = ResticOutput.Summary(result);
         var files = (long?)summary?["total_files_processed"] ?? 0;
 
         // A volume of which no file could be read was not copied. Its snapshot would make it look empty.
@@ -154,6 +185,9 @@ internal sealed class VolumeCopy(
             AfterFailure = lines
                 .FirstOrDefault(line => line.StartsWith(AfterFailed, StringComparison.Ordinal))
                 ?[AfterFailed.Length..],
+            Mount = mount,
+            HasHook = hook is not null,
+            Scan = FileScan.Parse(lines),
             IsHalfRestored = lines.Contains("half restored"),
             IsAbsent = result.ExitCode is NoDirectory or NotMounted,
         };

@@ -51,6 +51,12 @@ internal sealed record VolumeOptions(VolumeTools Tools) : IConfiguredSource
     /// <summary>The first that matches a volume applies.</summary>
     public IReadOnlyList<VolumeHook> Hooks { get; init; } = [];
 
+    /// <summary>The first that matches a volume applies.</summary>
+    public IReadOnlyList<VolumePause> Pauses { get; init; } = [];
+
+    /// <summary>Volumes whose databases are copied file by file, without a warning.</summary>
+    public IReadOnlyList<VolumeSelector> IgnoreDatabases { get; init; } = [];
+
     public string Name => VolumesFacts.Source;
 
     public string? LoginFile => Connection?.Kubeconfig;
@@ -120,6 +126,8 @@ internal sealed record VolumeOptions(VolumeTools Tools) : IConfiguredSource
             Acknowledged = section.List("acknowledgeUnprotected", VolumeSelector.Bind),
             MayBeEmpty = section.List("mayBeEmpty", VolumeSelector.Bind),
             Hooks = section.List("hooks", VolumeHook.Bind),
+            Pauses = section.List("pause", VolumePause.Bind),
+            IgnoreDatabases = section.List("ignoreDatabases", VolumeSelector.Bind),
         };
     }
 }

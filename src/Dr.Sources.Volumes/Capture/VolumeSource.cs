@@ -2,8 +2,6 @@ using System.Collections.Concurrent;
 using Dr.Capture;
 using Dr.Errors;
 using Dr.Findings;
-using Dr.Infrastructure.Hosts;
-using Dr.Infrastructure.KubernetesApi;
 using Dr.Infrastructure.Wording;
 using Dr.Modules.Sources;
 using Dr.Runs;
@@ -56,14 +54,11 @@ internal sealed class VolumeSource(VolumeOptions options, SourceContext context)
             loss is not null && !stored.ContainsKey(ResticFile.Configuration) ? context.Clock.GetUtcNow() : null;
         await new ResticSetup(options.Tools, _storage, restic).RunAsync(stored.Keys, survey.Earlier, cancellationToken);
         var writer = new ResticWriter(_storage.Store, files, _storage.BandwidthLimiter);
-        var results = new ConcurrentBag<CopyResult>();
-        var nodes = new NodeCopies(options, context, survey, restic, GatewayRights.Append(writer), cancellationToken);
-        await Parallel.ForEachAsync(
-            (await health.WithStoredSnapshotsAsync(survey.Wanted, stored, cancellationToken)).GroupBy(item =>
-                item.Node
-            ),
-            new ParallelOptions { MaxDegreeOfParallelism = NodesAtOnce, CancellationToken = cancellationToken },
-            async (volumes, stop) => (await CopyAsync(survey, nodes, volumes, stop)).ForEach(results.Add)
+        var results = await CopyAsync(
+            new NodeCopies(options, context, survey, restic, writer, cancellationToken),
+            new ServerFinder(options, survey),
+            [.. await health.WithStoredSnapshotsAsync(survey.Wanted, stored, cancellationToken)],
+            cancellationToken
         );
         await RefuseRemovedAsync(files, stored.Concat(writer.Written), results, cancellationToken);
         var captured = results.OrderBy(result => result.Wanted.Volume.Name, StringComparer.Ordinal).ToList();
@@ -118,61 +113,54 @@ internal sealed class VolumeSource(VolumeOptions options, SourceContext context)
     }
 
     private async Task<List<CopyResult>> CopyAsync(
-        VolumeSurvey survey,
         NodeCopies nodes,
-        IGrouping<string?, WantedVolume> volumes,
+        ServerFinder finder,
+        IReadOnlyList<WantedVolume> volumes,
         CancellationToken cancellationToken
     )
     {
-        var results = new List<CopyResult>();
-        foreach (var wanted in volumes)
-        {
-            var step = $"volumes/{wanted.Volume.Name}";
-            context.Progress.Report(
-                new RunEvent(step, RunEventKind.Started, $"copy {wanted.Volume.Name} from {wanted.Node ?? "its node"}")
-            );
-            try
+        var servers = await finder.FindAsync(volumes, cancellationToken);
+        var served = servers.Select(server => server.Data.Volume.Name).ToHashSet();
+        var results = new ConcurrentBag<CopyResult>();
+        await Parallel.ForEachAsync(
+            finder.Group(volumes, servers).GroupBy(group => group[0].Node),
+            new ParallelOptions { MaxDegreeOfParallelism = NodesAtOnce, CancellationToken = cancellationToken },
+            async (groups, stop) =>
             {
-                results.Add(
-                    wanted.Volume.Path is null
-                        ? await new MountedCopy(options, context, nodes.OnAsync).RunAsync(
-                            wanted,
-                            [.. survey.Cluster.PodsOf(wanted.Volume)],
-                            cancellationToken
-                        )
-                        : await (await nodes.OnAsync(wanted.Node)).RunAsync(wanted, null, cancellationToken)
-                );
-            }
-            catch (DrException exception)
-                when (exception is HostException or SourceUnavailableException or ClusterException)
-            {
-                results.Add(
-                    new CopyResult(wanted, null, exception)
-                    {
-                        IsAbsent = wanted.Node is not null && !survey.Cluster.Nodes.ContainsKey(wanted.Node),
-                    }
-                );
-            }
-
-            context.Progress.Report(
-                results[^1] switch
+                foreach (var group in groups)
                 {
-                    { IsUnused: true } => new RunEvent(step, RunEventKind.Ended, "not used yet"),
-                    { IsRemoved: true } => new RunEvent(step, RunEventKind.Ended, "released"),
-                    { Problem: null, Fresh: { } fresh } => new RunEvent(
-                        step,
-                        RunEventKind.Ended,
-                        $"{HumanText.Count(fresh.Files, "file")}, {HumanText.Size(fresh.Bytes)}, {HumanText.Size(fresh.AddedBytes)} added"
-                    ),
-                    var failed => new RunEvent(
-                        step,
-                        RunEventKind.Failed,
-                        failed.Problem!.Message.Replace("\n", ": ", StringComparison.Ordinal)
-                    ),
+                    group.ForEach(wanted => context.Progress.Report(Started(wanted)));
+                    var hasServers = group.Exists(wanted => served.Contains(wanted.Volume.Name));
+                    foreach (var result in await new GroupCopy(nodes, finder, group).RunAsync(hasServers, stop))
+                    {
+                        results.Add(result);
+                        context.Progress.Report(Ended(result));
+                    }
                 }
-            );
-        }
+            }
+        );
+        return [.. results];
+    }
 
-        return results;
+    private static RunEvent Started(WantedVolume wanted) =>
+        new(
+            $"volumes/{wanted.Volume.Name}",
+            RunEventKind.Started,
+            $"copy {wanted.Volume.Name} from {wanted.Node ?? "its node"}"
+        );
+
+    private static RunEvent Ended(CopyResult result)
+    {
+        var (kind, text) = result switch
+        {
+            { IsUnused: true } => (RunEventKind.Ended, "not used yet"),
+            { IsRemoved: true } => (RunEventKind.Ended, "released"),
+            { Problem: null, Fresh: { } fresh } => (
+                RunEventKind.Ended,
+                $"{HumanText.Count(fresh.Files, "file")}, {HumanText.Size(fresh.Bytes)}, {HumanText.Size(fresh.AddedBytes)} added; {fresh.DescribeConsistency()}"
+            ),
+            _ => (RunEventKind.Failed, result.Problem!.Message.Replace("\n", ": ", StringComparison.Ordinal)),
+        };
+        return new RunEvent($"volumes/{result.Name}", kind, text);
     }
 }

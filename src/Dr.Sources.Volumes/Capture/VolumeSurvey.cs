@@ -1,9 +1,11 @@
+using System.Collections.Concurrent;
 using Dr.Errors;
 using Dr.Findings;
 using Dr.Infrastructure.Hosts;
 using Dr.Infrastructure.KubernetesApi;
 using Dr.Manifests;
 using Dr.Modules.Sources;
+using Dr.Recovery;
 using Dr.Sources.Volumes.Cluster;
 using Dr.Sources.Volumes.Format;
 
@@ -15,12 +17,15 @@ internal sealed class VolumeSurvey
     private readonly VolumeOptions _options;
     private readonly NodeLogin _login;
     private readonly IReadOnlyList<string> _accepted;
+    private readonly RecoveryPointId? _lastPoint;
+    private readonly ConcurrentDictionary<string, SshAccess> _logins = new();
 
-    private VolumeSurvey(VolumeOptions options, SourceContext context, ClusterStorage cluster, VolumesFacts earlier)
+    private VolumeSurvey(VolumeOptions options, SourceContext context, ClusterStorage cluster, RecoveryPoint? last)
     {
+        var earlier = last is null ? new([], 0) : VolumesFacts.Of(last.Manifest);
         (_options, Cluster) = (options, cluster);
         _login = options.LoginWith(context.Configured);
-        (Earlier, _accepted) = (earlier, context.Accepted);
+        (Earlier, _accepted, _lastPoint) = (earlier, context.Accepted, last?.Id);
         foreach (var volume in cluster.Volumes)
         {
             Add(volume);
@@ -70,12 +75,13 @@ internal sealed class VolumeSurvey
     {
         using var api = await options.ConnectAsync(context, cancellationToken);
         await api.RequireEtcdAsync(cancellationToken);
-        var earlier = await ReadEarlierAsync(context, cancellationToken);
+        var last = await FindLastAsync(context, cancellationToken);
+        var hadVolumes = last is not null && VolumesFacts.Of(last.Manifest).Volumes > 0;
         var survey = new VolumeSurvey(
             options,
             context,
-            await ClusterStorage.ReadAsync(api, needsNodes: earlier.Volumes > 0, cancellationToken),
-            earlier
+            await ClusterStorage.ReadAsync(api, needsNodes: hadVolumes, cancellationToken),
+            last
         );
         for (var index = 0; index < survey.Wanted.Count; index++)
         {
@@ -101,14 +107,16 @@ internal sealed class VolumeSurvey
                 );
         }
 
-        return _options.Tools.Connect(
-            node,
-            await _login.FindAsync(node, Cluster, _options.Tools.Connect, cancellationToken)
-        );
+        if (!_logins.TryGetValue(node, out var login))
+        {
+            login = _logins[node] = await _login.FindAsync(node, Cluster, _options.Tools.Connect, cancellationToken);
+        }
+
+        return _options.Tools.Connect(node, login);
     }
 
     // The source may have failed for longer than the recent points reach.
-    private static async Task<VolumesFacts> ReadEarlierAsync(SourceContext context, CancellationToken cancellationToken)
+    private static async Task<RecoveryPoint?> FindLastAsync(SourceContext context, CancellationToken cancellationToken)
     {
         var point = context.NewestWith(VolumesFacts.Source);
         if (point is null && context is { Recent.Count: > 0, Storage: { } storage })
@@ -116,7 +124,7 @@ internal sealed class VolumeSurvey
             var all = await storage.Catalog().ReadRecentAsync(DateTimeOffset.MinValue, cancellationToken);
             point = all.FirstOrDefault(older => older.Sources.Contains(VolumesFacts.Source));
         }
-        return point is null ? new([], 0) : VolumesFacts.Of(point.Manifest);
+        return point;
     }
 
     /// <summary>If pods on several nodes use a volume, takes a node that answers, and checks that the others have the same directory.</summary>
@@ -220,6 +228,9 @@ internal sealed class VolumeSurvey
                     _options.Hooks.FirstOrDefault(hook => hook.Selector.Matches(volume))
                 )
                 {
+                    Pause = _options.Pauses.FirstOrDefault(pause => pause.Selector.Matches(volume)),
+                    IgnoresDatabases = IsIn(_options.IgnoreDatabases),
+                    EarlierPoint = _lastPoint,
                     MayBeEmpty = IsIn(_options.MayBeEmpty),
                     IsAccepted = _accepted.Contains($"{_options.Name}:{volume.Name}"),
                 }

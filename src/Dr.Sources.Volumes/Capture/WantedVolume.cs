@@ -11,6 +11,26 @@ internal sealed record WantedVolume(ClusterVolume Volume, string? Node, VolumeSn
 {
     public bool MayBeEmpty { get; init; }
 
+    /// <summary>Null unless its pods are frozen for a last pass.</summary>
+    public VolumePause? Pause { get; init; }
+
+    /// <summary>Its databases are copied file by file, without a warning.</summary>
+    public bool IgnoresDatabases { get; init; }
+
+    public bool CopiesDatabases => Hook is null && !IgnoresDatabases;
+
+    /// <summary>Patterns of restic, relative to the volume, for the files that a database's own copy replaces.</summary>
+    public IReadOnlyList<string> Excluded { get; init; } = [];
+
+    /// <summary>The point that names <see cref="Earlier"/>; null if that is not known.</summary>
+    public RecoveryPointId? EarlierPoint { get; init; }
+
+    /// <summary>The newest earlier point with a snapshot of it that is known to be good.</summary>
+    public RecoveryPointId? LastConsistentPoint =>
+        Earlier is { Consistency: not Consistency.Unknown, Inconsistency: null, IsIncomplete: false }
+            ? EarlierPoint
+            : Earlier?.LastConsistentPoint;
+
     /// <summary>Only its claim exists.</summary>
     public bool IsGone { get; init; }
 

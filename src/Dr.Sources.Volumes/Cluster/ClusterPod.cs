@@ -1,5 +1,6 @@
 using System.Text.Json.Nodes;
 using Dr.Infrastructure.KubernetesApi;
+using k8s.Models;
 
 namespace Dr.Sources.Volumes.Cluster;
 
@@ -28,6 +29,12 @@ public sealed record ClusterPod(
     /// <summary>Its generic ephemeral volumes, each as <c>NAMESPACE/CLAIM</c>.</summary>
     public IReadOnlyList<string> EphemeralClaims { get; init; } = [];
 
+    /// <summary>Of all its running containers, sidecars too, each as <c>RUNTIME://ID</c>.</summary>
+    public IReadOnlyList<string> ContainerIds { get; init; } = [];
+
+    /// <summary>The smallest limit on its temporary files, in bytes. Above it, the kubelet evicts the pod. Null if there is none.</summary>
+    public long? EphemeralLimit { get; init; }
+
     /// <summary>Null for any other pod.</summary>
     public static ClusterPod? Of(JsonObject pod)
     {
@@ -42,6 +49,7 @@ public sealed record ClusterPod(
             select claim
         ).ToList();
         var running = pod.ListAt("status", "containerStatuses")
+            .Concat(pod.ListAt("status", "initContainerStatuses"))
             .Where(status => status.At("state", "running") is not null)
             .ToDictionary(status => status.TextAt("name")!, status => status.TextAt("containerID"));
         var containers = pod.ListAt("spec", "containers").Select(container => container.TextAt("name")!);
@@ -59,6 +67,8 @@ public sealed record ClusterPod(
             )
             {
                 HostPaths = paths,
+                ContainerIds = [.. running.Values.OfType<string>()],
+                EphemeralLimit = EphemeralLimitOf(pod),
                 Uid = pod.TextAt("metadata", "uid") ?? "",
                 IsRunning = pod.TextAt("status", "phase") == "Running",
                 IsEnding = pod.At("metadata", "deletionTimestamp") is not null,
@@ -70,6 +80,13 @@ public sealed record ClusterPod(
                 ],
             };
     }
+
+    private static long? EphemeralLimitOf(JsonObject pod) =>
+        pod.ListAt("spec", "containers")
+            .Select(container => container.TextAt("resources", "limits", "ephemeral-storage"))
+            .Concat(pod.ListAt("spec", "volumes").Select(volume => volume.TextAt("emptyDir", "sizeLimit")))
+            .OfType<string>()
+            .Min(limit => (long?)new ResourceQuantity(limit).ToDouble());
 }
 
 /// <param name="Id"><c>RUNTIME://ID</c>; null unless it is running.</param>

@@ -39,6 +39,15 @@ internal sealed partial class KubeletMounts
             )
             ?.Value;
 
+    /// <summary>The directory of each volume that is a directory of the node, or is mounted there.</summary>
+    public List<(ClusterVolume Volume, string Directory)> Locate(IEnumerable<ClusterVolume> volumes) =>
+        [
+            .. from volume in volumes
+            let directory = volume.Path ?? Find(volume.Volume, null)
+            where directory is not null
+            select (volume, directory),
+        ];
+
     [GeneratedRegex("^.*/pods/(?<pod>[^/]+)/volumes/[^/]+/(?<volume>[^/]+)(/mount)?$")]
     private static partial Regex MountPoint();
 }

@@ -49,13 +49,15 @@ internal sealed partial record NodeDirectories(
                         pair.Second[1]
                     )
                 ),
-            [
-                .. lines
-                    .Skip(wanted.Count)
-                    .Select(line => line.Split(' '))
-                    .Select(fields => new NodeMount(Unescape(fields[2]), fields[0] + Unescape(fields[1]).TrimEnd('/'))),
-            ]
+            [.. lines.Skip(wanted.Count).Select(ParseMount)]
         );
+    }
+
+    /// <param name="line">Fields 3 to 5 of a line of <c>mountinfo</c>.</param>
+    public static NodeMount ParseMount(string line)
+    {
+        var fields = line.Split(' ');
+        return new NodeMount(Unescape(fields[2]), fields[0] + Unescape(fields[1]).TrimEnd('/'));
     }
 
     /// <summary>Whether a path is that directory or is inside it.</summary>
@@ -74,10 +76,24 @@ internal sealed partial record NodeDirectories(
         ];
 
     /// <summary>The device of a directory and its path there, which all bind mounts of it share.</summary>
-    public string LocationOf(string path)
+    public string LocationOf(string path) => LocationIn(Mounts, Directories[path].Resolved);
+
+    /// <summary>The path of a location relative to a directory, also below a mount inside it; null if it is elsewhere.</summary>
+    public string? PathWithin(string directory, string location)
     {
-        var resolved = Directories[path].Resolved;
-        var mount = Mounts
+        var root = Directories[directory].Resolved;
+        return (
+            from point in Mounts.Select(mount => mount.Point).Where(point => IsWithin(point, root)).Prepend(root)
+            let start = LocationIn(Mounts, point)
+            where IsWithin(location, start)
+            select (point[root.Length..] + location[start.Length..]).Trim('/')
+        ).FirstOrDefault();
+    }
+
+    /// <summary>As <see cref="LocationOf"/>, for a path without links in any mount namespace.</summary>
+    public static string LocationIn(IEnumerable<NodeMount> mounts, string resolved)
+    {
+        var mount = mounts
             .Where(mount => IsWithin(resolved, mount.Point))
             .OrderBy(mount => mount.Point.Length)
             .LastOrDefault();

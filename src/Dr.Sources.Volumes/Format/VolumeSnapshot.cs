@@ -1,4 +1,5 @@
 using System.Text.Json.Serialization;
+using Dr.Findings;
 
 namespace Dr.Sources.Volumes.Format;
 
@@ -61,5 +62,49 @@ public sealed record VolumeSnapshot
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool IsOfReplacedVolume { get; init; }
 
+    public Consistency Consistency { get; init; }
+
+    /// <summary>Null if it has none, or if they were not recorded.</summary>
+    public IReadOnlyList<SnapshotDatabase>? Databases { get; init; }
+
+    /// <summary>Why its application may not start from it: a database changed during a plain copy, or a pause failed. Otherwise null.</summary>
+    public string? Inconsistency { get; init; }
+
+    /// <summary>If it is inconsistent or incomplete: the newest point that has a good snapshot of the volume; null if none is known.</summary>
+    public RecoveryPointId? LastConsistentPoint { get; init; }
+
+    /// <summary>The warning about its <see cref="Inconsistency"/>.</summary>
+    public Finding Inconsistent(string message, string remedy) =>
+        new(
+            Severity.Warning,
+            "volumes.inconsistent",
+            Name,
+            message,
+            LastConsistentPoint is { } point ? $"{remedy}; the point {point} has its last consistent snapshot" : remedy
+        );
+
+    /// <summary>Its consistency and that of its databases, for people.</summary>
+    public string DescribeConsistency() =>
+        Words(Consistency)
+        + string.Concat(
+            (Databases ?? [])
+                .GroupBy(database => (database.Engine, database.Consistency))
+                .Select(same =>
+                    $"; {same.First()}{(same.Count() > 1 ? $" and {same.Count() - 1} more" : "")}"
+                    + (same.Key.Consistency == Consistency ? "" : $" ({Words(same.Key.Consistency)})")
+                )
+        );
+
     public bool IsUnbound() => Name.Split('/')[0] == Unbound;
+
+    private static string Words(Consistency consistency) =>
+        consistency switch
+        {
+            Consistency.Unchanged => "unchanged during the copy",
+            Consistency.Database => "consistent by the database",
+            Consistency.Hook => "consistent by a hook",
+            Consistency.Paused => "paused for the copy",
+            Consistency.Changed => "changed while it was copied",
+            _ => "unknown consistency",
+        };
 }

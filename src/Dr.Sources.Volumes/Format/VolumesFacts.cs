@@ -18,6 +18,19 @@ public sealed record VolumesFacts(IReadOnlyList<VolumeSnapshot> Snapshots, int N
     /// <summary>When a backup replaced a lost repository with an empty one; null if none has.</summary>
     public DateTimeOffset? ReplacedAt { get; init; }
 
+    /// <summary>The points that retention keeps with this one, see <see cref="SourceFacts.KeptPoints"/>; null if there are none.</summary>
+    public IReadOnlyList<PointReference>? Keeps =>
+        Snapshots
+            .Where(snapshot => snapshot.LastConsistentPoint is not null)
+            .Select(snapshot => new PointReference(
+                snapshot.LastConsistentPoint!.Value,
+                $"last consistent snapshot of {snapshot.Name}"
+            ))
+            .ToList()
+            is [_, ..] points
+            ? points
+            : null;
+
     public int Volumes => Snapshots.Count;
 
     public long Files => Snapshots.Sum(snapshot => snapshot.Files);

@@ -77,7 +77,8 @@ internal static class VolumeItems
             .AtBest(
                 snapshot.IsIncomplete ? ItemState.NotChecked : ItemState.Reached,
                 "the backup could not read all its files"
-            );
+            )
+            .AtBest(snapshot.Inconsistency is null ? ItemState.Reached : ItemState.NotChecked, snapshot.Inconsistency);
 
     private static RestoreItem NotRestored(string name, string reason) =>
         new(Part, name, ItemState.NotRestored) { Reason = reason };

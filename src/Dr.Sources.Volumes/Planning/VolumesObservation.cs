@@ -1,3 +1,5 @@
+using Dr.Sources.Volumes.Format;
+
 namespace Dr.Sources.Volumes.Planning;
 
 /// <summary>What a run restored of the volumes.</summary>
@@ -11,6 +13,12 @@ public sealed record VolumesObservation(IReadOnlyList<string> RestoredVolumes, l
     /// <summary>Names of PersistentVolumes whose storage has survived; null if there are none.</summary>
     public IReadOnlyList<string>? ReattachedVolumes { get; init; }
 
+    /// <summary>How consistent each restored snapshot is. Null in a proof.</summary>
+    public IReadOnlyList<RestoredConsistency>? Consistency { get; init; }
+
     /// <summary>In a proof: the part of the repository's data that was read, such as <c>3/30</c>.</summary>
     public string? CheckedPart { get; init; }
 }
+
+/// <inheritdoc cref="VolumeSnapshot.DescribeConsistency"/>
+public sealed record RestoredConsistency(string Name, Consistency Consistency, string Description);

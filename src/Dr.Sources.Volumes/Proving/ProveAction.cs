@@ -1,4 +1,3 @@
-using System.Text.RegularExpressions;
 using Dr.Errors;
 using Dr.Findings;
 using Dr.Infrastructure.Hosts;
@@ -13,8 +12,7 @@ using Dr.Sources.Volumes.Restic;
 namespace Dr.Sources.Volumes.Proving;
 
 /// <summary>Checks the structure of the repository, reads a part of its data, and restores a sample of the point's files.</summary>
-internal sealed partial class ProveAction(VolumeTools tools, RestoreSource.FromPoint source, TimeProvider clock)
-    : IStepAction
+internal sealed class ProveAction(VolumeTools tools, RestoreSource.FromPoint source, TimeProvider clock) : IStepAction
 {
     public string Name => VolumesSteps.Prove;
 
@@ -123,7 +121,7 @@ internal sealed partial class ProveAction(VolumeTools tools, RestoreSource.FromP
                     "--target",
                     folder,
                     "--exclude-xattr=*",
-                    .. sample.Select(file => $"--include=/{PatternCharacter().Replace(file.Path, "\\$0")}"),
+                    .. sample.Select(file => $"--include=/{ResticPattern.Literal(file.Path)}"),
                 ],
                 null,
                 cancellationToken
@@ -160,7 +158,4 @@ internal sealed partial class ProveAction(VolumeTools tools, RestoreSource.FromP
             new HostCommand(["chmod", "-R", "u+rwX", "--", folder]),
             CancellationToken.None
         );
-
-    [GeneratedRegex(@"[\\\[\]*?]")]
-    private static partial Regex PatternCharacter();
 }

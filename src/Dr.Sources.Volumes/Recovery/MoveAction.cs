@@ -65,6 +65,14 @@ internal sealed class MoveAction(string name, TargetApi api) : IStepAction
             snapshots.Sum(snapshot => snapshot.Bytes)
         )
         {
+            Consistency =
+            [
+                .. snapshots.Select(snapshot => new RestoredConsistency(
+                    snapshot.Name,
+                    snapshot.Consistency,
+                    snapshot.DescribeConsistency()
+                )),
+            ],
             ReattachedVolumes = volumes.Reattached is [] ? null : volumes.Reattached,
             OldData =
             [
@@ -75,7 +83,13 @@ internal sealed class MoveAction(string name, TargetApi api) : IStepAction
         return StepOutcome.With(
             volumes.Fills.Count == 0 ? text : $"{text}, {filled.Count} filled and bound",
             observation,
-            [.. findings, .. volumes.Homeless.Select(Homeless), .. volumes.Skipped, .. volumes.Warnings]
+            [
+                .. findings,
+                .. volumes.Homeless.Select(Homeless),
+                .. volumes.Skipped,
+                .. volumes.Warnings,
+                .. snapshots.Where(snapshot => snapshot.Inconsistency is not null).Select(Inconsistent),
+            ]
         );
     }
 
@@ -86,6 +100,12 @@ internal sealed class MoveAction(string name, TargetApi api) : IStepAction
             target.Snapshot.Name,
             $"its files are in {target.Path} on {target.Host}, but the PersistentVolume {target.Volume} does not point there: {why}",
             $"to use these files, stop its pod and restore it with `--only volumes --select PersistentVolume/{target.Volume}`"
+        );
+
+    private static Finding Inconsistent(VolumeSnapshot snapshot) =>
+        snapshot.Inconsistent(
+            snapshot.Inconsistency!,
+            "check the data with the application's own tools before you use it, or restore the claim from another point"
         );
 
     private static Finding Homeless(VolumeSnapshot snapshot) =>

@@ -15,6 +15,9 @@ internal sealed class NodeRestic(IHost host, string folder, LocalRestic local, I
     private const int Ports = 10000;
     private const int PortAttempts = 3;
 
+    // A backup prints the names of databases and of changed files.
+    private const int OutputLimit = 64 << 20;
+
     // The secrets arrive on stdin, which then stays open. It ends if Dr dies, which kills restic and lets the script finish.
     private const string Prelude = """
         folder=$1 url=$2 user=$3; shift 3
@@ -97,6 +100,7 @@ internal sealed class NodeRestic(IHost host, string folder, LocalRestic local, I
 
     /// <summary>Runs a script in which <c>stock ARGUMENT…</c> calls restic, and <c>$work</c> is a private folder.</summary>
     /// <param name="grace">How long the script needs to finish after restic was killed.</param>
+    /// <param name="lines">What the script can read from descriptor 3 before it calls restic.</param>
     /// <exception cref="HostException">The node cannot be reached, or the time is over.</exception>
     /// <exception cref="Errors.DrException">The store failed.</exception>
     public async Task<HostResult> RunAsync(
@@ -105,7 +109,8 @@ internal sealed class NodeRestic(IHost host, string folder, LocalRestic local, I
         IReadOnlyList<string> parameters,
         TimeSpan timeout,
         TimeSpan grace,
-        CancellationToken cancellationToken
+        CancellationToken cancellationToken,
+        params IReadOnlyList<string> lines
     )
     {
         await using var gateway = new ResticGateway(local.Files, rights, random);
@@ -117,7 +122,8 @@ internal sealed class NodeRestic(IHost host, string folder, LocalRestic local, I
                 [folder, ResticGateway.UrlOf(port), ResticGateway.User, .. parameters]
             ) with
             {
-                Input = $"{local.Password}\n{gateway.Token}\n",
+                Input = $"{string.Join('\n', [local.Password, gateway.Token, .. lines])}\n",
+                OutputLimit = OutputLimit,
                 Forward = (port, gateway.Port),
                 Timeout = timeout,
                 Grace = grace,

@@ -26,6 +26,10 @@ internal static class ResticOutput
         }
     }
 
+    /// <summary>The summary of a backup; null if it made no snapshot.</summary>
+    public static JsonObject? Summary(HostResult result) =>
+        result.Output.Split('\n').Select(Parse).LastOrDefault(line => line.TextAt("message_type") == "summary");
+
     /// <summary>Whether a backup has all files. restic also exits with an error if it stored files again that a repair had removed.</summary>
     public static bool IsComplete(HostResult result) =>
         result.Succeeded

@@ -1,0 +1,89 @@
+using Dr.Errors;
+using Dr.Infrastructure.Hosts;
+using Dr.Sources.Volumes.Databases;
+
+namespace Dr.Sources.Volumes.Capture;
+
+/// <summary>Finds the database servers on volumes, and which volumes must therefore be copied together.</summary>
+internal sealed class ServerFinder(VolumeOptions options, VolumeSurvey survey)
+{
+    private const int NodesAtOnce = 8;
+
+    /// <summary>A node that does not answer has none. The copy of its volumes reports that.</summary>
+    public async Task<List<DatabaseServer>> FindAsync(
+        IEnumerable<WantedVolume> volumes,
+        CancellationToken cancellationToken
+    )
+    {
+        var byNode =
+            from wanted in volumes
+            where wanted.Node is not null
+            from node in wanted.Volume.Path is null ? survey.Cluster.NodesUsing(wanted.Volume) : [wanted.Node!]
+            group wanted by node;
+        var servers = new List<DatabaseServer>();
+        foreach (var nodes in byNode.Chunk(NodesAtOnce))
+        {
+            var found = await Task.WhenAll(nodes.Select(node => FindOnAsync(node.Key, [.. node], cancellationToken)));
+            servers.AddRange(found.SelectMany(onNode => onNode));
+        }
+
+        return servers;
+    }
+
+    /// <summary>The volumes of one server, of a primary and its replicas, and of a pod that is paused form a group. Pure.</summary>
+    public List<List<WantedVolume>> Group(IReadOnlyList<WantedVolume> volumes, IReadOnlyList<DatabaseServer> servers)
+    {
+        var links = servers
+            .GroupBy(server => server.Family ?? server.Key)
+            .Select(family => family.SelectMany(server => server.Volumes))
+            .Concat(
+                from wanted in volumes
+                where wanted.Pause is not null
+                from pod in survey.Cluster.PodsOf(wanted.Volume)
+                group wanted.Volume.Name by pod.Name
+            );
+        var groups = volumes.Select(wanted => new List<WantedVolume> { wanted }).ToList();
+        foreach (var names in links.Select(link => link.ToHashSet()))
+        {
+            var linked = groups.FindAll(group => group.Exists(wanted => names.Contains(wanted.Volume.Name)));
+            linked[0].AddRange(linked.Skip(1).SelectMany(group => group));
+            groups.RemoveAll(linked[1..].Contains);
+        }
+
+        return groups;
+    }
+
+    private async Task<IEnumerable<DatabaseServer>> FindOnAsync(
+        string node,
+        List<WantedVolume> volumes,
+        CancellationToken cancellationToken
+    )
+    {
+        try
+        {
+            var servers = await ServerSurvey.RunAsync(
+                await survey.ConnectAsync(node, cancellationToken),
+                survey.Cluster,
+                volumes.Select(wanted => wanted.Volume),
+                options.KubeletDirectory,
+                cancellationToken
+            );
+            return servers.Select(server =>
+                volumes.Find(wanted => server.Volumes.Contains(wanted.Volume.Name) && !wanted.CopiesDatabases)
+                    is { } other
+                    ? server with
+                    {
+                        Problem = new SourceUnavailableException(
+                            $"its volume {other.Volume.Name} is listed under {other.Hook?.Key ?? "volumes.ignoreDatabases"}",
+                            "list all volumes of the database there in dr.yaml, or none"
+                        ),
+                    }
+                    : server
+            );
+        }
+        catch (DrException exception) when (exception is HostException or SourceUnavailableException)
+        {
+            return [];
+        }
+    }
+}

@@ -1,0 +1,124 @@
+using Dr.Infrastructure.Hosts;
+using Dr.Sources.Volumes.Cluster;
+using Dr.Sources.Volumes.Format;
+
+namespace Dr.Sources.Volumes.Databases;
+
+/// <summary>The databases that the files of a volume show, and whether they changed between two listings.</summary>
+internal sealed record FileScan(IReadOnlyList<FoundDatabase> Databases, IReadOnlyList<string> Changed, bool IsUnchanged)
+{
+    /// <summary>
+    /// Defines <c>list</c>, which prints one line for each entry of <c>$path</c>; <c>databases</c>, which reads such a listing;
+    /// and <c>changes BEFORE AFTER</c>. A line break in a name is printed as the byte 1.
+    /// </summary>
+    /// <remarks>SQLite and bbolt files have any name. Their size is a multiple of 512, so only the first bytes of such files are read.</remarks>
+    public const string Functions = """
+        list() {
+          find "$path/" \( -name '.dr-before-*' -o -name '.dr-restore-*' -o -name '.dr-copy-*' \) -prune -o -printf '%y %s %C@ %i %P\0' 2>/dev/null |
+            tr '\n\0' '\001\n'
+        }
+        probe='
+          magic() { head -q -c 20 -- "$@" 2>/dev/null | od -An -v -tx1 -w20 | tr -d " " | sed -n "s/^53514c69746520666f726d6174203300.*/SQLite/p; s/^0\{16\}0400.\{12\}edda0ced$/bbolt/p"; }
+          [ -n "$(magic "$@")" ] || exit 0
+          for file; do
+            engine=$(magic "$file")
+            [ -z "$engine" ] || printf "found %s %s %s\0" $engine $(($(stat -c %s -- "$file" "$file-wal" 2>/dev/null | tr "\n" +) 0)) "${file#./}"
+          done | tr "\n\0" "\001\n"'
+        databases() (
+          cd "$path" || exit 1
+          probe=$probe awk -v read="tr '\\\\n\\\\001' '\\\\0\\\\n' | xargs -0 -r -n 100 sh -c \"\$probe\" sh" '
+            $1 == "f" {
+              name = substr($0, length($1 $2 $3 $4) + 5)
+              if (name ~ /(^|\/)(global\/pg_control|ibdata1|aria_log_control|WiredTiger\.turtle|MANIFEST-[0-9]+|[^\/]*\.aof)$/) marks[name]
+              else if ($2 > 0 && $2 % 512 == 0) print "./" name | read
+            }
+            END { close(read); for (name in marks) print "found - 0 " name }'
+        )
+        changes() {
+          if cmp -s "$@"; then echo unchanged; return; fi
+          LC_ALL=C sort -T "$work" "$@" | LC_ALL=C uniq -u | cut -d ' ' -f 5- | LC_ALL=C sort -u -T "$work" | head -n 50000 | sed 's/^/changed /'
+        }
+
+        """;
+
+    // As in the script. Beyond that, or if a listing failed, every file counts as changed.
+    private const int MaxChanges = 50000;
+
+    private const string Script = Functions + "path=$1; list | databases";
+
+    public static FileScan None { get; } = new([], [], IsUnchanged: false);
+
+    public static FileScan Parse(IEnumerable<string> lines)
+    {
+        var words = lines.Select(line => line.Replace('\u0001', '\n')).ToLookup(line => line.Split(' ', 2)[0]);
+        var found = words["found"]
+            .Select(line => line.Split(' ', 4))
+            .Where(fields => fields.Length == 4)
+            .Select(fields => Recognize(fields[1], long.Parse(fields[2], provider: null), fields[3]))
+            .Distinct()
+            .ToList();
+        bool Has(string engine, string path) => found.Contains(new FoundDatabase(engine, path, 0));
+
+        return new FileScan(
+            [
+                .. found
+                    .Where(database =>
+                        database.Engine != SnapshotDatabase.MySql || !Has(SnapshotDatabase.MariaDb, database.Path)
+                    )
+                    .OrderBy(database => database.Path, StringComparer.Ordinal),
+            ],
+            [.. words["changed"].Select(line => line["changed ".Length..])],
+            words.Contains("unchanged")
+        );
+    }
+
+    /// <summary>Lists a directory once.</summary>
+    /// <exception cref="HostException">The node cannot be reached, or the time is over.</exception>
+    public static async Task<FileScan> RunAsync(IHost host, string directory, CancellationToken cancellationToken)
+    {
+        var command = HostCommand.Shell(Script, directory) with { OutputLimit = 64 << 20 };
+        return Parse((await host.RunAsync(command, cancellationToken)).Output.Split('\n'));
+    }
+
+    public bool HasChanged(string engine, string path) =>
+        (Changed.Count is 0 or MaxChanges && !IsUnchanged)
+        || Changed.Any(file =>
+            engine switch
+            {
+                SnapshotDatabase.Sqlite => SqliteCopy.IsFileOf(path, file),
+                SnapshotDatabase.Redis => IsWithin(file, path) && file.Contains(".aof", StringComparison.Ordinal),
+                _ => IsWithin(file, path),
+            }
+        );
+
+    /// <summary>For paths relative to a volume.</summary>
+    public static bool IsWithin(string path, string directory) => NodeDirectories.IsWithin($"/{path}", $"/{directory}");
+
+    private static FoundDatabase Recognize(string engine, long size, string file)
+    {
+        var directory = Path.GetDirectoryName(file) ?? "";
+        return engine != "-"
+            ? new(engine, file, size)
+            : Path.GetFileName(file) switch
+            {
+                "pg_control" => new(SnapshotDatabase.PostgreSql, Path.GetDirectoryName(directory) ?? "", 0),
+                "ibdata1" => new(SnapshotDatabase.MySql, directory, 0),
+                "aria_log_control" => new(SnapshotDatabase.MariaDb, directory, 0),
+                "WiredTiger.turtle" => new(SnapshotDatabase.MongoDb, directory, 0),
+                [.., '.', 'a', 'o', 'f'] => new(SnapshotDatabase.Redis, directory, 0),
+                _ => new(SnapshotDatabase.RocksDb, directory, 0),
+            };
+    }
+}
+
+/// <param name="Path">Its file or directory, relative to the volume.</param>
+/// <param name="Size">Of a database in one file, with its WAL; otherwise 0.</param>
+internal sealed record FoundDatabase(string Engine, string Path, long Size)
+{
+    /// <summary>Whether these are the files of a running server. MariaDB may have RocksDB inside, and may have MySQL's name.</summary>
+    public bool BelongsTo(SnapshotDatabase server) =>
+        Engine == SnapshotDatabase.RocksDb
+            ? FileScan.IsWithin(Path, server.Path)
+            : Path == server.Path
+                && (Engine == server.Engine || Engine is SnapshotDatabase.MySql or SnapshotDatabase.MariaDb);
+}

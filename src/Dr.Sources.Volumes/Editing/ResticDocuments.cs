@@ -1,0 +1,185 @@
+using System.Buffers.Binary;
+using System.Security.Cryptography;
+using System.Text.Json;
+using System.Text.Json.Nodes;
+using Dr.Errors;
+using Dr.Randomness;
+using Dr.Sources.Volumes.Gateway;
+using Dr.Sources.Volumes.Restic;
+using ZstdSharp;
+
+namespace Dr.Sources.Volumes.Editing;
+
+/// <summary>Reads and writes a repository's snapshots and trees, in the format of restic's <c>doc/design.rst</c>.</summary>
+internal sealed class ResticDocuments(ResticFiles files, ResticWriter writer, ResticCipher cipher)
+{
+    public const string DataBlob = "data";
+    public const string TreeBlob = "tree";
+
+    // The first byte of a compressed snapshot or index.
+    private const byte Compressed = 2;
+
+    private readonly HashSet<ResticFile> _indexes = [];
+    private readonly Dictionary<string, StoredTree> _trees = [];
+
+    /// <exception cref="DrException">The store failed, or restic cannot open the repository.</exception>
+    public static async Task<ResticCipher> ReadKeyAsync(
+        LocalRestic restic,
+        IRandomSource random,
+        CancellationToken cancellationToken
+    )
+    {
+        var result = await restic.ReadAsync(["cat", "masterkey"], null, cancellationToken);
+        return result.Succeeded
+            ? new ResticCipher(JsonNode.Parse(result.Output)!, random)
+            : throw restic.Failure("read the master key", result);
+    }
+
+    public static string IdOf(byte[] content) => Convert.ToHexStringLower(SHA256.HashData(content));
+
+    public async Task<JsonNode> ReadSnapshotAsync(string id, CancellationToken cancellationToken) =>
+        JsonNode.Parse(await ReadFileAsync(new(ResticFile.Snapshots, id), cancellationToken))!;
+
+    /// <summary>The entries of a directory.</summary>
+    public async Task<List<JsonObject>> ReadTreeAsync(string id, CancellationToken cancellationToken)
+    {
+        var tree = await FindTreeAsync(id, cancellationToken);
+        var content = await OpenAsync(tree.Pack, tree.Offset, tree.Length, cancellationToken);
+        var nodes = JsonNode.Parse(tree.IsCompressed ? Decompress(content) : content)!["nodes"]?.AsArray() ?? [];
+        return [.. nodes.Select(node => node!.DeepClone().AsObject())];
+    }
+
+    /// <returns>Its id.</returns>
+    public Task<string> WriteSnapshotAsync(JsonNode snapshot, CancellationToken cancellationToken) =>
+        PutAsync(ResticFile.Snapshots, cipher.Seal(JsonSerializer.SerializeToUtf8Bytes(snapshot)), cancellationToken);
+
+    /// <summary>Stores one pack for each type of blob, and then their index.</summary>
+    /// <returns>The size of the packs.</returns>
+    public async Task<long> WriteBlobsAsync(
+        IEnumerable<(string Type, byte[] Content)> blobs,
+        CancellationToken cancellationToken
+    )
+    {
+        var (packs, size) = (new JsonArray(), 0L);
+        foreach (var same in blobs.GroupBy(blob => blob.Type, blob => blob.Content))
+        {
+            var (content, entries) = Pack(same.Key, same.DistinctBy(IdOf));
+            var id = await PutAsync(ResticFile.Data, content, cancellationToken);
+            packs.Add(new JsonObject { ["id"] = id, ["blobs"] = entries });
+            size += content.Length;
+        }
+
+        var index = JsonSerializer.SerializeToUtf8Bytes(new JsonObject { ["packs"] = packs });
+        await PutAsync(ResticFile.Index, cipher.Seal(index), cancellationToken);
+        return size;
+    }
+
+    private (byte[] Content, JsonArray Entries) Pack(string type, IEnumerable<byte[]> blobs)
+    {
+        var (content, header, entries) = (new List<byte>(), new List<byte>(), new JsonArray());
+        foreach (var blob in blobs)
+        {
+            var stored = cipher.Seal(blob);
+            header.AddRange([type == TreeBlob ? (byte)1 : (byte)0, .. LengthOf(stored), .. SHA256.HashData(blob)]);
+            entries.Add(
+                new JsonObject
+                {
+                    ["id"] = IdOf(blob),
+                    ["type"] = type,
+                    ["offset"] = content.Count,
+                    ["length"] = stored.Length,
+                }
+            );
+            content.AddRange(stored);
+        }
+
+        var trailer = cipher.Seal([.. header]);
+        return ([.. content, .. trailer, .. LengthOf(trailer)], entries);
+    }
+
+    // Most trees that are edited were written by this backup, so its indexes are read first.
+    private async Task<StoredTree> FindTreeAsync(string id, CancellationToken cancellationToken) =>
+        await SearchAsync(id, writer.Written.Keys.Where(file => file.Type == ResticFile.Index), cancellationToken)
+        ?? await SearchAsync(id, (await files.ListAsync(ResticFile.Index, cancellationToken)).Keys, cancellationToken)
+        ?? throw Damaged($"no index has the tree {id}");
+
+    private async Task<StoredTree?> SearchAsync(
+        string id,
+        IEnumerable<ResticFile> indexes,
+        CancellationToken cancellationToken
+    )
+    {
+        foreach (var index in indexes.TakeWhile(_ => !_trees.ContainsKey(id)).Where(_indexes.Add))
+        {
+            using var document = JsonDocument.Parse(await ReadFileAsync(index, cancellationToken));
+            if (document.RootElement.GetProperty("packs") is { ValueKind: JsonValueKind.Array } packs)
+            {
+                foreach (var pack in packs.EnumerateArray())
+                {
+                    AddTrees(pack);
+                }
+            }
+        }
+
+        return _trees.GetValueOrDefault(id);
+    }
+
+    private void AddTrees(JsonElement pack)
+    {
+        var file = new ResticFile(ResticFile.Data, $"{pack.GetProperty("id")}");
+        foreach (var blob in pack.GetProperty("blobs").EnumerateArray())
+        {
+            if (blob.GetProperty("type").ValueEquals(TreeBlob))
+            {
+                _trees[$"{blob.GetProperty("id")}"] = new StoredTree(
+                    file,
+                    blob.GetProperty("offset").GetInt64(),
+                    blob.GetProperty("length").GetInt64(),
+                    blob.TryGetProperty("uncompressed_length", out _)
+                );
+            }
+        }
+    }
+
+    private async Task<byte[]> ReadFileAsync(ResticFile file, CancellationToken cancellationToken)
+    {
+        var content = await OpenAsync(file, 0, null, cancellationToken);
+        return content[0] == Compressed ? Decompress(content[1..]) : content;
+    }
+
+    private async Task<byte[]> OpenAsync(ResticFile file, long offset, long? count, CancellationToken cancellationToken)
+    {
+        await using var stored = await files.OpenAsync(file, offset, count, cancellationToken);
+        using var content = new MemoryStream();
+        await stored.CopyToAsync(content, cancellationToken);
+        return cipher.Open(content.ToArray()) ?? throw Damaged($"{file} is damaged");
+    }
+
+    private async Task<string> PutAsync(string type, byte[] content, CancellationToken cancellationToken)
+    {
+        var file = new ResticFile(type, IdOf(content));
+        await writer.RequireSameRepositoryAsync(cancellationToken);
+        await writer.PutAsync(file, new MemoryStream(content), cancellationToken);
+        return file.Id;
+    }
+
+    private static byte[] Decompress(byte[] content)
+    {
+        using var frames = new DecompressionStream(new MemoryStream(content));
+        using var plain = new MemoryStream();
+        frames.CopyTo(plain);
+        return plain.ToArray();
+    }
+
+    private static byte[] LengthOf(byte[] content)
+    {
+        var length = new byte[sizeof(int)];
+        BinaryPrimitives.WriteInt32LittleEndian(length, content.Length);
+        return length;
+    }
+
+    private SourceUnavailableException Damaged(string problem) =>
+        new($"cannot read {files.Description}: {problem}", ResticCheck.RepairHint);
+
+    private sealed record StoredTree(ResticFile Pack, long Offset, long Length, bool IsCompressed);
+}

@@ -1,0 +1,65 @@
+using System.Text.Json.Nodes;
+using Dr.Sources.Volumes.Format;
+using Dr.Sources.Volumes.Restic;
+
+namespace Dr.Sources.Volumes.Editing;
+
+/// <summary>
+/// Makes one snapshot of a volume from several runs of restic. A database needs that: its log must be read after its other files,
+/// and some of the files that it starts from are never on the volume.
+/// </summary>
+internal sealed class SnapshotEditor(ResticDocuments documents, VolumeSnapshot snapshot, TimeProvider clock)
+{
+    private (JsonNode Document, SnapshotDirectory Root)? _original;
+    private long _addedBytes;
+
+    /// <param name="path">Relative to the volume.</param>
+    public async Task<SnapshotDirectory> OpenAsync(string path, CancellationToken cancellationToken)
+    {
+        _original ??= await ReadAsync(snapshot.Snapshot, cancellationToken);
+        return await _original.Value.Root.OpenAsync($"{snapshot.SnapshotPath}/{path}", cancellationToken);
+    }
+
+    /// <summary>The files that a further run of restic has stored for this volume.</summary>
+    public async Task<SnapshotDirectory> OpenAsync(StoredPart part, CancellationToken cancellationToken)
+    {
+        _addedBytes += part.AddedBytes;
+        return (await ReadAsync(part.Snapshot, cancellationToken)).Root;
+    }
+
+    /// <summary>Stores the result as a new snapshot, if a directory was opened. The next prune removes the others.</summary>
+    public async Task<VolumeSnapshot> SaveAsync(CancellationToken cancellationToken)
+    {
+        if (_original is not var (original, root))
+        {
+            return snapshot;
+        }
+
+        var blobs = new List<(string, byte[])>();
+        var document = new JsonObject
+        {
+            ["time"] = clock.GetUtcNow(),
+            ["tree"] = root.Serialize(blobs),
+            ["paths"] = original["paths"]?.DeepClone(),
+            ["hostname"] = snapshot.Node,
+            ["tags"] = new JsonArray(snapshot.Name),
+        };
+        var added = await documents.WriteBlobsAsync(blobs, cancellationToken);
+        return snapshot with
+        {
+            Snapshot = await documents.WriteSnapshotAsync(document, cancellationToken),
+            Files = snapshot.Files + root.Growth.Files,
+            Bytes = snapshot.Bytes + root.Growth.Bytes,
+            AddedBytes = snapshot.AddedBytes + _addedBytes + added,
+        };
+    }
+
+    private async Task<(JsonNode Document, SnapshotDirectory Root)> ReadAsync(
+        string id,
+        CancellationToken cancellationToken
+    )
+    {
+        var document = await documents.ReadSnapshotAsync(id, cancellationToken);
+        return (document, await SnapshotDirectory.ReadAsync(documents, $"{document["tree"]}", cancellationToken));
+    }
+}

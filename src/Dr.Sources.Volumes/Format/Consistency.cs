@@ -1,0 +1,23 @@
+namespace Dr.Sources.Volumes.Format;
+
+/// <summary>Why a snapshot, or a database in it, is a state that really existed.</summary>
+public enum Consistency
+{
+    /// <summary>The release that took it did not record that.</summary>
+    Unknown,
+
+    /// <summary>No file changed during the copy.</summary>
+    Unchanged,
+
+    /// <summary>Its databases were copied by their own mechanism. Other files may have changed.</summary>
+    Database,
+
+    /// <summary>The commands of a hook ran around the copy.</summary>
+    Hook,
+
+    /// <summary>Its pods were frozen for the last pass.</summary>
+    Paused,
+
+    /// <summary>It is not: files changed while they were copied one by one.</summary>
+    Changed,
+}
