@@ -104,6 +104,7 @@ prepare_tools() {
     eng/kubernetes.sh
     eng/s3.sh
     eng/nodes.sh
+    eng/mysql.sh 8.4.2
   fi
 }
 

@@ -36,6 +36,9 @@ internal sealed class SshNode : IAsyncDisposable
     /// <summary>This machine, on which only a user with sudo may log in.</summary>
     public static Task<SshNode> WithSudoAsync() => StartAsync("sudo", "deploy");
 
+    /// <summary>The same, with the processes of this machine's containers.</summary>
+    public static Task<SshNode> WithContainersAsync() => StartAsync("host", "deploy");
+
     public string PathOf(string name) => _folder.File(name);
 
     /// <summary>Makes this the node SPACE-a of a lab, in its dr.yaml and its inventory.</summary>

@@ -1,0 +1,147 @@
+using Dr.Testing;
+using Dr.Testing.Servers;
+using static Dr.Sources.Volumes.Tests.Databases.Applications;
+
+namespace Dr.Sources.Volumes.Tests.Databases;
+
+/// <summary>Databases without a server that Dr can ask, and the pause for other applications.</summary>
+public sealed class FileDatabaseTests(SharedApiServer servers) : IAsyncLifetime
+{
+    // Appends to one file and then to the other. At every moment, the first has as many lines as the second, or one more.
+    private const string Writer = "while :; do echo x >>/srv/data/z.aof; echo x >>/srv/data/a.aof; done";
+
+    private VolumeFixture _lab = null!;
+    private Workload _app = null!;
+
+    public async ValueTask InitializeAsync()
+    {
+        _lab = await VolumeFixture.StartAsync(servers);
+        await _lab.AddAsync("data");
+        _app = await StartIdleAsync(_lab);
+    }
+
+    [Fact]
+    public async Task Busy_SQLite_databases_come_back_whole_in_both_journal_modes()
+    {
+        const string Odd = "sub dir/ü \"[1]*\".db";
+        await _app.RunAsync(
+            """cd /srv/data; mkdir 'sub dir'; touch 'sub dir/#' "sub dir/$(printf '\377\n\\')" "sub dir/$(printf '\t')" """
+        );
+        await LoadSqliteAsync(_app, "wal");
+        await LoadSqliteAsync(_app, Odd, "PRAGMA journal_mode=DELETE");
+        await _app.RunAsync(
+            """python3 -c 'import sqlite3; sqlite3.connect("/srv/data/idle.db").execute("CREATE TABLE t (x)")'"""
+        );
+
+        var check = await _lab.RunAsync(0, "dr-service check --json");
+        await _lab.BackUpAsync();
+
+        Assert.Contains("SQLite is copied", check.Out, StringComparison.Ordinal);
+        Assert.Equal(
+            ["data database", "SQLite idle.db unchanged", $"SQLite {Odd} database", "SQLite wal database"],
+            await ConsistencyAsync(_lab)
+        );
+        await _lab.RunAsync(0, "dr-service prove production");
+        await _app.LoseAndRestoreAsync("data");
+        await AssertSqliteWorksAsync(_app, "wal");
+        await AssertSqliteWorksAsync(_app, Odd);
+        Assert.Equal(
+            "4",
+            await _app.RunAsync("find '/srv/data/sub dir' -type f ! -name '*-journal' -printf x | wc -c")
+        );
+        Assert.Equal("restic", await _lab.ShellAsync("ls -A node"));
+    }
+
+    [Fact, Slow]
+    public async Task A_SQLite_database_that_keeps_its_lock_is_a_warning()
+    {
+        await LoadSqliteAsync(_app, "app.db", "PRAGMA locking_mode=EXCLUSIVE");
+
+        var backup = await _lab.RunAsync(3, "dr-service backup production --json");
+
+        Assert.Equal([$"volumes.inconsistent {_lab.Space}/data"], VolumeFixture.Codes(backup.Json));
+        Assert.Equal(["data changed", "SQLite app.db changed"], await ConsistencyAsync(_lab));
+    }
+
+    [Fact, Slow]
+    public async Task Other_engines_are_a_warning_only_if_they_change_and_are_not_ignored()
+    {
+        await _app.RunAsync(
+            """
+            cd /srv/data; mkdir mongo rocks; touch mongo/WiredTiger.turtle rocks/MANIFEST-000005
+            printf '\0\0\0\0\0\0\0\0\4\0\0\0\0\0\0\0\355\332\14\355' >bolt; truncate -s 32K bolt
+            """
+        );
+        string[] idle = ["bbolt bolt unchanged", "MongoDB mongo unchanged", "RocksDB rocks unchanged"];
+        await _lab.BackUpAsync();
+        Assert.Equal(idle.Prepend("data unchanged"), await ConsistencyAsync(_lab));
+
+        await _app.SpawnAsync("while :; do date +%N >/srv/data/log; done");
+        await _app.UntilAsync("test -e /srv/data/log");
+        await _lab.BackUpAsync();
+        Assert.Equal(idle.Prepend("data changed"), await ConsistencyAsync(_lab));
+
+        await StartWriterAsync();
+        await _lab.RunAsync(3, "dr-service backup production");
+        _lab.Configure("ignoreDatabases: [{claim: data}]");
+        await _lab.BackUpAsync();
+        Assert.Equal(idle.Prepend("Redis  changed").Prepend("data changed"), await ConsistencyAsync(_lab));
+    }
+
+    [Fact, Slow]
+    public async Task A_pause_gives_the_files_of_one_moment_and_freezes_no_other_container()
+    {
+        await _lab.UseAsync("data");
+        await _app.JoinAsync();
+        await StartWriterAsync();
+        await _lab.AddAsync("other");
+        await using var other = await Workload.StartAsync(
+            _lab,
+            ["other"],
+            "while :; do date +%N >/srv/other/now; done"
+        );
+        _lab.Configure("pause: [{claim: data, timeout: 2m}]");
+
+        var restored = await StockRestic.RestoreAsync(_lab, await _lab.BackUpAsync());
+
+        Assert.Equal(["data paused", "Redis  paused", "other changed"], await ConsistencyAsync(_lab));
+        Assert.Matches("^[01]$", await _lab.ShellAsync($"cd {restored}; echo $(($(wc -l <z.aof) - $(wc -l <a.aof)))"));
+        await _app.RunAsync("true");
+    }
+
+    [Fact, Slow]
+    public async Task A_pause_that_is_too_short_is_a_warning_and_a_hook_takes_precedence()
+    {
+        await _lab.UseAsync("data");
+        await _app.JoinAsync();
+        await _app.SpawnAsync(
+            "while :; do head -c 3M /dev/urandom >/srv/data/new; mv /srv/data/new /srv/data/noise; done"
+        );
+        await _app.UntilAsync("test -e /srv/data/noise");
+        _lab.Programs.Reconfigure("store:", "store:\n  bandwidth: 1MiB");
+        _lab.Configure("pause: [{claim: data, timeout: 1s}]");
+
+        var backup = await _lab.RunAsync(3, "dr-service backup production --json");
+
+        Assert.Equal([$"volumes.inconsistent {_lab.Space}/data"], VolumeFixture.Codes(backup.Json));
+        Assert.Equal(["data changed"], await ConsistencyAsync(_lab));
+        _lab.Configure("hooks: [{claim: data, before: ['true']}]");
+        await _lab.BackUpAsync();
+        Assert.Equal(["data hook"], await ConsistencyAsync(_lab));
+    }
+
+    public async ValueTask DisposeAsync()
+    {
+        await _app.DisposeAsync();
+
+        // .NET cannot delete a file whose name is not valid UTF-8.
+        await _lab.ShellAsync("rm -rf data");
+        _lab.Dispose();
+    }
+
+    private async Task StartWriterAsync()
+    {
+        await _app.SpawnAsync(Writer);
+        await _app.UntilAsync("test -e /srv/data/a.aof");
+    }
+}

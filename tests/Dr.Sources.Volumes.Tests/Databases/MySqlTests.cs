@@ -1,0 +1,93 @@
+using Dr.Testing;
+using Dr.Testing.Servers;
+using static Dr.Sources.Volumes.Tests.Databases.Applications;
+
+namespace Dr.Sources.Volumes.Tests.Databases;
+
+[Slow]
+public sealed class MySqlTests(SharedApiServer servers) : IAsyncLifetime
+{
+    private VolumeFixture _lab = null!;
+
+    public async ValueTask InitializeAsync()
+    {
+        _lab = await VolumeFixture.StartAsync(servers);
+        await _lab.AddAsync("data");
+    }
+
+    [Fact]
+    public async Task A_busy_MariaDB_comes_back_whole_with_the_other_files_of_its_directory()
+    {
+        await using var server = await StartMariaDbAsync(_lab);
+        await server.RunAsync("echo kept >/srv/data/db/.my-healthcheck.cnf");
+
+        await _lab.BackUpAsync();
+
+        Assert.Equal(["data database", "MariaDB db database"], await ConsistencyAsync(_lab));
+        Assert.Equal("", await server.RunAsync("find /tmp /srv -name '.dr-*'"));
+        await _lab.RunAsync(0, "dr-service prove production");
+        await server.LoseAndRestoreAsync("data");
+        await AssertAccountsAddUpAsync(server, MariaDbClient);
+        Assert.Equal("42", await server.RunAsync($"{MariaDbClient} -e 'SELECT answer FROM shop.note'"));
+        Assert.Equal("kept", await server.RunAsync("cat /srv/data/db/.my-healthcheck.cnf"));
+    }
+
+    [Fact]
+    public async Task If_the_temporary_directory_is_memory_the_backup_is_written_beside_the_data()
+    {
+        await using var server = await StartMariaDbAsync(_lab, "--tmpfs=/tmp");
+
+        await _lab.BackUpAsync();
+
+        Assert.Equal("", await server.RunAsync("find /tmp /srv -name '.dr-*'"));
+        await server.LoseAndRestoreAsync("data");
+        await AssertAccountsAddUpAsync(server, MariaDbClient);
+    }
+
+    [Fact]
+    public async Task No_program_of_a_container_runs_as_root()
+    {
+        await using var server = await Workload.StartAsync(
+            _lab,
+            ["data"],
+            """
+            mariadb-install-db --datadir=/srv/data/db --user=root --auth-root-authentication-method=normal
+            exec mariadbd --datadir=/srv/data/db --user=root --socket=/tmp/socket --skip-networking
+            """,
+            "--user=0:0"
+        );
+        await server.UntilAsync("mariadb -S /tmp/socket -e 'SELECT 1'");
+
+        var check = await _lab.RunAsync(3, "dr-service check --json");
+
+        Assert.Contains("runs as root", check.Out, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task A_busy_MySQL_comes_back_whole_and_is_not_cloned_with_a_table_that_the_clone_would_empty()
+    {
+        await using var server = await StartMySqlAsync(_lab);
+
+        await _lab.BackUpAsync();
+
+        Assert.Equal(["data database", "MySQL db database"], await ConsistencyAsync(_lab));
+        Assert.Equal(
+            "",
+            await server.RunAsync($"{MySqlClient} -e 'SELECT name FROM mysql.plugin'; find /tmp -name '.dr-*'")
+        );
+        await server.RunAsync($"{MySqlClient} -e 'CREATE TABLE shop.note ENGINE=MyISAM SELECT 42 AS answer'");
+        Assert.Contains(
+            "another engine",
+            (await _lab.RunAsync(3, "dr-service check --json")).Out,
+            StringComparison.Ordinal
+        );
+        await server.LoseAndRestoreAsync("data");
+        await AssertAccountsAddUpAsync(server, MySqlClient);
+    }
+
+    public ValueTask DisposeAsync()
+    {
+        _lab.Dispose();
+        return ValueTask.CompletedTask;
+    }
+}
