@@ -32,12 +32,41 @@ internal sealed class JobRun(
 
     private readonly CancellationTokenSource _end = new();
     private readonly ConcurrentDictionary<JobItem, Task<JobResult>> _placeless = new();
+    private readonly ConcurrentDictionary<(ClusterName, JobKind), bool> _claimed = new();
     private readonly Lock _leaving = new();
 
     /// <returns>Null if there was nothing to do.</returns>
     /// <exception cref="LeaseHeldException">Another run is doing the job, or this one continues without its slot.</exception>
     /// <exception cref="Exception">The job failed or the process is stopping. The job must be retried.</exception>
     public async Task<JobResult?> RunAsync(JobItem item, CancellationToken cancellationToken)
+    {
+        // Claimed before the store is read. Otherwise a duplicate could read it before this job ends, and start afterwards.
+        var key = (item.Cluster, item.Kind);
+        if (!_claimed.TryAdd(key, true))
+        {
+            throw new LeaseHeldException($"the {item} is already running here", "wait for it to finish");
+        }
+
+        try
+        {
+            return await RunUnlessDoneAsync(item, cancellationToken);
+        }
+        finally
+        {
+            _claimed.TryRemove(key, out _);
+        }
+    }
+
+    /// <summary>Cancels the jobs that run without a slot and lets them stop cleanly. Nothing else waits for them.</summary>
+    public async ValueTask DisposeAsync()
+    {
+        // Not awaited directly, because a hung job may also block the cancellation.
+        var ended = Task.WhenAll(_placeless.Values.Append<Task>(_end.CancelAsync()));
+        await Task.WhenAny(ended, Task.Delay(s_timeout, clock, CancellationToken.None));
+        _end.Dispose();
+    }
+
+    private async Task<JobResult?> RunUnlessDoneAsync(JobItem item, CancellationToken cancellationToken)
     {
         // Ignores the due time, so that a manual request does not start a second copy.
         if (_placeless.Any(other => other.Key with { DueAt = item.DueAt } == item && !other.Value.IsCompleted))
@@ -63,15 +92,6 @@ internal sealed class JobRun(
         var work = ReportAsync(cluster, running, late, cancellationToken);
         await AwaitSilenceAsync(work, running);
         return await work;
-    }
-
-    /// <summary>Cancels the jobs that run without a slot and lets them stop cleanly. Nothing else waits for them.</summary>
-    public async ValueTask DisposeAsync()
-    {
-        // Not awaited directly, because a hung job may also block the cancellation.
-        var ended = Task.WhenAll(_placeless.Values.Append<Task>(_end.CancelAsync()));
-        await Task.WhenAny(ended, Task.Delay(s_timeout, clock, CancellationToken.None));
-        _end.Dispose();
     }
 
     private async Task<JobResult> ReportAsync(

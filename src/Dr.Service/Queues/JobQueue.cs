@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using System.Data.Common;
 using System.Globalization;
 using System.Transactions;
@@ -47,6 +48,10 @@ internal sealed class JobQueue(
     private static readonly TimeSpan s_surelyDead = TimeSpan.FromHours(13);
 
     private readonly JobQueue? _spare = spare is null ? null : new(new BackgroundJobClient(spare), spare, clock);
+
+    // A trigger and a store poll may find the same job due at once, and the storage cannot check and add in one step.
+    // One lock per key, because a query to an unavailable database may take a minute.
+    private readonly ConcurrentDictionary<string, Lock> _locks = new();
 
     public static string QueueOf(JobKind kind) =>
         kind switch
@@ -226,8 +231,11 @@ internal sealed class JobQueue(
 
         try
         {
-            using var connection = storage.GetConnection();
-            return ask(connection);
+            lock (_locks.GetOrAdd(KeyOf(item), _ => new Lock()))
+            {
+                using var connection = storage.GetConnection();
+                return ask(connection);
+            }
         }
         // The library throws the last two if the database fails during a write.
         catch (Exception exception)
