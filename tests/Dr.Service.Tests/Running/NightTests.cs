@@ -1,12 +1,16 @@
+using Dr.Application.Configuration;
 using Dr.Proofs;
 using Dr.Service.Alerts;
 using Dr.Service.Queues;
 using Dr.Service.Tests.Pages;
+using Dr.Service.Watching;
 using Dr.Service.Work;
 using Dr.Testing.Servers;
 using Dr.Testing.Stores;
 using Hangfire;
 using Hangfire.Storage;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.DependencyInjection.Extensions;
 using Microsoft.Extensions.Time.Testing;
 
 namespace Dr.Service.Tests.Running;
@@ -107,11 +111,36 @@ public sealed class NightTests : IDisposable
         _fixture.Works[2] = new ScriptedWork(JobKind.Prove, (_, _) => Task.CompletedTask);
         await using var service = await RunningService.StartAsync(_fixture.Programs, _fixture.Works);
         await service.UntilAsync("the night is over", service => service.Ended.Count >= _fixture.Works.Length);
+        await service.UntilRecordedAsync();
         var proof = Assert.Single(service.Ended, outcome => outcome.Item.Kind == JobKind.Prove).Item;
         var queue = service.Get<JobQueue>();
 
         Assert.False(queue.Add(proof));
         Assert.True(queue.Add(proof with { DueAt = proof.DueAt.AddSeconds(1) }));
+    }
+
+    [Fact]
+    public async Task A_job_refused_until_the_queue_records_the_end_of_the_last_one_runs_after_the_next_poll()
+    {
+        var end = new HeldEnd();
+        await using var service = await RunningService.StartAsync(
+            _fixture.Programs,
+            services =>
+                services.RemoveAll<IClusterJob>().AddSingleton(_fixture.Works[0]).AddSingleton<IJobObserver>(end)
+        );
+        await service.UntilAsync("the backup has ended", service => service.Ended.Count > 0);
+        var lost = _fixture.Points.Layout.Manifest(Assert.Single(await _fixture.ListAsync()));
+        await _fixture.Points.Store.DeleteAsync(lost, CancellationToken.None);
+
+        var isAdded = service.Get<JobQueue>().Add(service.Ended[0].Item);
+        end.Released.SetResult();
+        await service.UntilRecordedAsync();
+        var cluster = service.Get<DrConfiguration>().Clusters[0];
+        await service.Get<ProtectionTracker>().RefreshAsync(cluster, CancellationToken.None);
+        await service.UntilAsync("the second backup has ended", service => service.Ended.Count > 1);
+
+        Assert.False(isAdded);
+        Assert.Single(await _fixture.ListAsync());
     }
 
     [Fact]
@@ -174,4 +203,12 @@ public sealed class NightTests : IDisposable
     }
 
     public void Dispose() => _fixture.Dispose();
+
+    /// <summary>Holds a job after its end is reported, before the queue records it.</summary>
+    private sealed class HeldEnd : IJobObserver
+    {
+        public TaskCompletionSource Released { get; } = new();
+
+        public void Ended(JobOutcome outcome) => Released.Task.Wait(Waiting.WaitTimeout);
+    }
 }

@@ -93,6 +93,7 @@ public sealed class QueueTests : IDisposable
             _ => service.Ended.Count(outcome => outcome.Result.Code is null) == 2
         );
 
+        await service.UntilRecordedAsync();
         Assert.Equal([ErrorCode.Failed, null], CodesOf(failing));
         Assert.Equal([null], CodesOf(held));
         Assert.Equal([ErrorCode.KeyMissing], CodesOf(keyless));

@@ -5,6 +5,7 @@ using Dr.Service.Hosting;
 using Dr.Service.Work;
 using Dr.Testing.CommandLine;
 using Dr.Testing.Servers;
+using Hangfire;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.DependencyInjection.Extensions;
@@ -19,6 +20,7 @@ internal sealed class RunningService : IAsyncDisposable
     private RunningService(WebApplication host) => _host = host;
 
     /// <summary>The finished jobs, oldest first.</summary>
+    /// <remarks>The queue records an end later, and refuses that kind of job until then: see <see cref="UntilRecordedAsync"/>.</remarks>
     public IReadOnlyList<JobOutcome> Ended => [.. Get<JobTracker>().Ended.Reverse()];
 
     /// <summary>Writes a dr.yaml with many clusters and nothing to back up.</summary>
@@ -65,7 +67,8 @@ internal sealed class RunningService : IAsyncDisposable
     public static Task<RunningService> StartWholeAsync(ProgramFixture fixture, TextWriter? log = null) =>
         StartAsync(fixture, _ => { }, log);
 
-    private static async Task<RunningService> StartAsync(
+    /// <summary>Starts the service with changed dependencies.</summary>
+    public static async Task<RunningService> StartAsync(
         ProgramFixture fixture,
         Action<IServiceCollection> change,
         TextWriter? log = null
@@ -108,6 +111,10 @@ internal sealed class RunningService : IAsyncDisposable
 
     public Task UntilAsync(string what, Func<RunningService, bool> condition) =>
         Waiting.UntilAsync(what, Waiting.WaitTimeout, _ => Task.FromResult(condition(this)), CancellationToken.None);
+
+    /// <summary>Waits until the queue has recorded the end of every job that has started.</summary>
+    public Task UntilRecordedAsync() =>
+        UntilAsync("the queue shows no running job", _ => Get<JobStorage>().GetMonitoringApi().ProcessingCount() == 0);
 
     public async ValueTask DisposeAsync()
     {
