@@ -1,5 +1,9 @@
 using System.Globalization;
 using Dr.Application.Configuration;
+using Dr.Errors;
+using Dr.Runs;
+using Dr.Schedules;
+using Dr.Service.Queues;
 using Dr.Service.Tests.Telemetry;
 using Dr.Service.Watching;
 using Dr.Service.Work;
@@ -14,7 +18,14 @@ namespace Dr.Service.Tests.Running;
 /// <remarks>The store also makes a backup due, which would hide a trigger that does not fire. Only its trigger starts a check.</remarks>
 public sealed class OddNightsTests : IAsyncDisposable
 {
-    private readonly HostLab _lab = new("odd-nights");
+    private readonly HostLab _lab = new("odd-nights")
+    {
+        // why: Hangfire stamps jobs with the system clock. By the test's clock, every running job would be that of a dead instance
+        Change = services =>
+            services.AddSingleton(provider =>
+                ActivatorUtilities.CreateInstance<JobQueue>(provider, TimeProvider.System)
+            ),
+    };
 
     private ClusterOptions Cluster => Get<DrConfiguration>().Clusters[0];
 
@@ -68,11 +79,7 @@ public sealed class OddNightsTests : IAsyncDisposable
         await _lab.PointAsync();
         await _lab.StartAsync(
             $"schedule: {{backup: 30 2 * * *, check: 30 2 * * *, drill: never, {policy}}}\n",
-            works:
-            [
-                new ScriptedWork(JobKind.Backup, (_, _) => _lab.PointAsync()),
-                new ScriptedWork(JobKind.Check, (_, _) => Task.CompletedTask),
-            ]
+            works: [new GuardedBackup(_lab), new ScriptedWork(JobKind.Check, (_, _) => Task.CompletedTask)]
         );
     }
 
@@ -114,12 +121,15 @@ public sealed class OddNightsTests : IAsyncDisposable
     {
         await UntilAsync(
             $"backup and check of {due:u} were done",
-            () => Task.FromResult(Done(JobKind.Backup).Intersect(Done(JobKind.Check)).Contains(due))
+            async () =>
+            {
+                // why: a late duplicate of the last backup may have blocked this one, and the five minutes to the next poll never pass
+                await Get<ProtectionTracker>().RefreshAsync(Cluster, CancellationToken.None);
+                return Done(JobKind.Backup).Intersect(Done(JobKind.Check)).Contains(due);
+            }
         );
-        // why: trigger and reconciler may both have queued the backup. The second one queries the store, and would mistake the next
-        // clock jump for a hanging store
+        // why: the next clock jump must not make a trigger miss its time, or find this check still in the queue
         await AwaitTriggersAsync($"after {due:u}", time => time > due);
-        await Get<ProtectionTracker>().RefreshAsync(Cluster, CancellationToken.None);
         var queue = Get<JobStorage>().GetMonitoringApi();
         await UntilAsync(
             "the queue is empty",
@@ -142,4 +152,28 @@ public sealed class OddNightsTests : IAsyncDisposable
         );
 
     private static DateTimeOffset Time(string text) => DateTimeOffset.Parse(text, CultureInfo.InvariantCulture);
+
+    /// <summary>Makes one point per due time, as the real backup job does.</summary>
+    /// <remarks>A trigger may queue a backup that is done. If the clock jumps during its store poll, the poll times out and it starts.</remarks>
+    private sealed class GuardedBackup(HostLab lab) : IClusterJob
+    {
+        public JobKind Kind => JobKind.Backup;
+
+        public async Task<JobResult> DoAsync(
+            ClusterOptions cluster,
+            DateTimeOffset dueAt,
+            IProgress<RunEvent> progress,
+            CancellationToken cancellationToken
+        )
+        {
+            var points = lab.Programs.Points;
+            if ((await points.Catalog.ListAsync(cancellationToken)).HasPointSince(dueAt, points.Clock.GetUtcNow()))
+            {
+                throw new LeaseHeldException($"another run has just backed up {cluster.Name}", "no action is needed");
+            }
+
+            await lab.PointAsync();
+            return new JobResult(null, "done");
+        }
+    }
 }

@@ -25,6 +25,9 @@ internal sealed class HostLab : IAsyncDisposable
 
     public WebApplication Host { get; private set; } = null!;
 
+    /// <summary>Replaces dependencies of the service.</summary>
+    public Action<IServiceCollection>? Change { get; init; }
+
     public string Log
     {
         get
@@ -57,6 +60,7 @@ internal sealed class HostLab : IAsyncDisposable
             {
                 services.RemoveAll<IClusterJob>();
                 Array.ForEach(works, work => services.AddSingleton(work));
+                Change?.Invoke(services);
             }
         );
         await Host.StartAsync();
