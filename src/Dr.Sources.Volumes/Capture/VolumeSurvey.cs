@@ -50,7 +50,10 @@ internal sealed class VolumeSurvey
             }
         }
 
-        Findings.AddRange(options.Hooks.Where(hook => !Wanted.Exists(item => item.Hook == hook)).Select(Unused));
+        var keys = options.Hooks.Select(hook => hook.Key).Concat(options.Pauses.Select(pause => pause.Key));
+        Findings.AddRange(
+            keys.Where(key => !Wanted.Exists(item => item.Hook?.Key == key || item.Pause?.Key == key)).Select(Unused)
+        );
     }
 
     public ClusterStorage Cluster { get; }
@@ -184,11 +187,11 @@ internal sealed class VolumeSurvey
             )
             .FirstOrDefault();
 
-    private static Finding Unused(VolumeHook hook) =>
+    private static Finding Unused(string key) =>
         new(
             Severity.Warning,
             "volumes.hook-unused",
-            hook.Key,
+            key,
             "applies to no volume that is backed up",
             "correct its selector in dr.yaml, or remove it"
         );

@@ -56,7 +56,7 @@ internal sealed class MySqlCopy(MySqlLogin login, StoredPart part, string folder
         """;
 
     private const string Hold = """
-        echo @end; read -r _ <&3 && echo @end; read -r _ <&3; true
+        rm -f "$scratch/log"; echo @end; read -r _ <&3 && echo @end; read -r _ <&3; true
         """;
 
     private const string SizeScript = """
@@ -115,7 +115,7 @@ internal sealed class MySqlCopy(MySqlLogin login, StoredPart part, string folder
         {
             var scratch = SshCommandLine.Quote($"{directory.TrimEnd('/')}/{session.Scratch}");
             var answer = await session.RequestAsync($"{login.Variables} scratch={scratch}", cancellationToken);
-            var part = await node.StoreAsync(session, [$"{session.Scratch}/data"], cancellationToken);
+            var part = await node.StoreAsync(session, [session.Scratch], cancellationToken);
 
             // The node removes the backup when the session ends, and restic ignores files that disappear.
             await session.RequestAsync("release", cancellationToken);

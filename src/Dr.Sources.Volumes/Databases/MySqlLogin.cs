@@ -11,7 +11,7 @@ internal sealed record MySqlLogin(DatabaseServer Server, string Variables, strin
 {
     /// <summary>Defines <c>sql STATEMENTS</c>, and <c>$backup</c> as MariaDB's backup program.</summary>
     public const string Client = """
-        client=$(command -v mariadb || command -v mysql) || { echo 'the image has neither mariadb nor mysql' >&2; exit 1; }
+        client=$(command -v "$client" || command -v mysql || command -v mariadb) || { echo 'the image has neither mariadb nor mysql' >&2; exit 1; }
         backup=$(command -v mariadb-backup || command -v mariabackup)
         sql() { "$client" --no-defaults --socket="$socket" --user="$user" --connect-timeout=10 --batch --skip-column-names --execute="$1"; }
 
@@ -48,6 +48,7 @@ internal sealed record MySqlLogin(DatabaseServer Server, string Variables, strin
             {
                 var variables = process.Variables(
                     environment,
+                    ("client", process.Engine == SnapshotDatabase.MariaDb ? "mariadb" : "mysql"),
                     ("socket", socket),
                     ("user", account.User),
                     ("MYSQL_PWD", account.Password)

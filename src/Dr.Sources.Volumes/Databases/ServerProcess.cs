@@ -35,10 +35,11 @@ internal sealed record ServerProcess(IHost Host, int Id, string Started, string 
     // An entry point may unset variables, so the container's own configuration is read too. Health checks get that one.
     private const string EnvironmentScript = """
         base64 -w 0 <"/proc/$1/environ" || exit 1; echo
-        id=$(grep -oE '[0-9a-f]{64}' "/proc/$1/cgroup" | tail -n 1)
-        [ -z "$id" ] || for file in /run/containerd/*.task/*/"$id" /run/k3s/containerd/*.task/*/"$id" \
-          /run/docker/containerd/daemon/*.task/*/"$id" /run/containers/storage/overlay-containers/"$id"/userdata; do
-          [ ! -f "$file/config.json" ] || { base64 -w 0 <"$file/config.json"; break; }
+        for id in $(grep -oE '[0-9a-f]{64}' "/proc/$1/cgroup"); do
+          for bundle in /run/containerd/*.task/*/"$id" /run/k3s/containerd/*.task/*/"$id" \
+            /run/docker/containerd/daemon/*.task/*/"$id" /run/containers/storage/overlay-containers/"$id"/userdata; do
+            [ ! -f "$bundle/config.json" ] || exec base64 -w 0 <"$bundle/config.json"
+          done
         done
         """;
 

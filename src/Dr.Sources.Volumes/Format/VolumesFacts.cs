@@ -39,8 +39,17 @@ public sealed record VolumesFacts(IReadOnlyList<VolumeSnapshot> Snapshots, int N
 
     public IReadOnlyList<VolumeSnapshot> AllSnapshots() => [.. Snapshots, .. Unaccepted ?? []];
 
+    /// <summary>The other claims that have files of this one's databases. A database works only if all are restored together.</summary>
+    public IEnumerable<string> CompanionsOf(VolumeSnapshot snapshot) =>
+        Snapshots
+            .Where(other => other.Name != snapshot.Name && HomesOf(other).Intersect(HomesOf(snapshot)).Any())
+            .Select(other => other.Name);
+
     /// <summary>Without snapshots if the point lacks the source.</summary>
     /// <exception cref="Errors.IntegrityException">The facts cannot be read.</exception>
     public static VolumesFacts Of(Manifest manifest) =>
         SourceFacts.Read<VolumesFacts>(manifest.Sources, Source, $"the manifest of {manifest.Id}") ?? new([], 0);
+
+    private static IEnumerable<string> HomesOf(VolumeSnapshot snapshot) =>
+        (snapshot.Databases ?? []).Select(database => database.PartOf ?? snapshot.Name);
 }

@@ -16,7 +16,9 @@ internal static class VolumeItems
         {
             return plan.Claims is null ? [new(Part, Part)] : [];
         }
-        var captured = VolumesFacts.Of(source.Point.Manifest).Snapshots.Select(snapshot => snapshot.Name);
+        var facts = VolumesFacts.Of(source.Point.Manifest);
+        var captured = facts.Snapshots.Select(snapshot => snapshot.Name);
+        var restored = volumes.Destinations().Select(target => target.Snapshot.Name).ToList();
         var absent = source
             .Findings.Where(finding => finding.Code is "volumes.not-captured" or "volumes.not-protected")
             .ExceptBy(captured, finding => finding.Subject)
@@ -25,7 +27,9 @@ internal static class VolumeItems
             );
         return
         [
-            .. volumes.Destinations().Select(target => ItemOf(target.Snapshot)),
+            .. volumes
+                .Destinations()
+                .Select(target => ItemOf(target.Snapshot, [.. facts.CompanionsOf(target.Snapshot).Except(restored)])),
             .. volumes.Homeless.Select(snapshot =>
                 NotRestored(snapshot.Name, $"no host of the inventory replaces its node {snapshot.Node}")
             ),
@@ -68,7 +72,8 @@ internal static class VolumeItems
             finding.Message
         );
 
-    private static RestoreItem ItemOf(VolumeSnapshot snapshot) =>
+    /// <param name="left">The claims that share a database with it, and are not restored.</param>
+    private static RestoreItem ItemOf(VolumeSnapshot snapshot, IReadOnlyList<string> left) =>
         new RestoreItem(Part, snapshot.Name) { Moment = snapshot.CapturedAt }
             .AtBest(
                 snapshot.IsStale ? ItemState.Older : ItemState.Reached,
@@ -78,7 +83,11 @@ internal static class VolumeItems
                 snapshot.IsIncomplete ? ItemState.NotChecked : ItemState.Reached,
                 "the backup could not read all its files"
             )
-            .AtBest(snapshot.Inconsistency is null ? ItemState.Reached : ItemState.NotChecked, snapshot.Inconsistency);
+            .AtBest(snapshot.Inconsistency is null ? ItemState.Reached : ItemState.NotChecked, snapshot.Inconsistency)
+            .AtBest(
+                left.Count == 0 ? ItemState.Reached : ItemState.NotChecked,
+                $"its database also has files on {string.Join(", ", left)}, and works only if they are restored from this point too"
+            );
 
     private static RestoreItem NotRestored(string name, string reason) =>
         new(Part, name, ItemState.NotRestored) { Reason = reason };

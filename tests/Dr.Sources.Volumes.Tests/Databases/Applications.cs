@@ -114,7 +114,7 @@ internal static class Applications
               --innodb-flush-log-at-trx-commit=2 --sync-binlog=0
             """,
             $"--env=MYSQL_ROOT_PASSWORD={Password}",
-            $"--volume={TestCache.Require("mysql/8.4.2", "eng/mysql.sh 8.4.2")}:/opt/mysql:ro"
+            $"--volume={TestCache.Require("mysql/8.4.2/bin/mysqld", "eng/mysql.sh 8.4.2")[..^"/bin/mysqld".Length]}:/opt/mysql:ro"
         );
         await LoadAsync(server, "/opt/mysql/bin/mysql", MySqlClient, "SET cte_max_recursion_depth = 50000");
         return server;

@@ -21,6 +21,12 @@ public sealed class LostBackupTests(SharedApiServer servers) : IAsyncLifetime
         await _lab.AddAsync("data");
         _node = await SshNode.WithContainersAsync();
         _node.Join(_lab);
+        await _node.ShellAsync("true");
+        _lab.Programs.Write(
+            "ssh",
+            $"#!/bin/sh\nexec /usr/bin/ssh -oHostKeyAlias=node -oUserKnownHostsFile={_node.PathOf("known_hosts")} \"$@\"\n"
+        );
+        await _lab.ShellAsync("chmod +x ssh");
 
         // The backup is slow enough to be caught at each step.
         _lab.Programs.Reconfigure("store:", "store:\n  bandwidth: 2MiB");
@@ -131,7 +137,10 @@ public sealed class LostBackupTests(SharedApiServer servers) : IAsyncLifetime
             {
                 RedirectStandardOutput = true,
                 RedirectStandardError = true,
-                Environment = { ["PATH"] = $"{Path.GetDirectoryName(StockTools.Restic)}:/usr/bin" },
+                Environment =
+                {
+                    ["PATH"] = $"{_lab.Programs.Folder}:{Path.GetDirectoryName(StockTools.Restic)}:/usr/bin",
+                },
             }
         )!;
         var log = _backup.StandardError.ReadToEndAsync(VolumeFixture.Cancellation);

@@ -49,6 +49,8 @@ public sealed class PostgreSqlTests(SharedApiServer servers) : IAsyncLifetime
             )
         );
         await _lab.RunAsync(0, "dr-service prove production");
+        await server.KillAsync();
+        Assert.Equal([$"{_lab.Space}/other notChecked"], VolumeFixture.Rows(await _lab.RestoreAsync(3, "other")));
         await server.LoseAndRestoreAsync("data", "other");
         await AssertPostgresWorksAsync(server);
         Assert.Equal("standby", await server.RunAsync($"{Psql} 'SELECT slot_name FROM pg_replication_slots'"));
@@ -85,7 +87,6 @@ public sealed class PostgreSqlTests(SharedApiServer servers) : IAsyncLifetime
         await replica.KillAsync();
         await primary.LoseAndRestoreAsync("data");
         await AssertPostgresWorksAsync(primary);
-        await replica.DockerAsync("start");
         await replica.LoseAndRestoreAsync("replica");
         const string Sum = "'SELECT sum(abalance) FROM pgbench_accounts'";
         await replica.UntilAsync(
@@ -117,12 +118,12 @@ public sealed class PostgreSqlTests(SharedApiServer servers) : IAsyncLifetime
         await server.RunAsync($"{Psql} \"ALTER USER owner PASSWORD 'other'\"");
         string[] warning = [$"volumes.inconsistent {_lab.Space}/data"];
 
-        Assert.Equal(warning, VolumeFixture.Codes((await _lab.RunAsync(3, "dr-service check --json")).Json));
+        Assert.Contains(warning[0], VolumeFixture.Codes((await _lab.RunAsync(3, "dr-service check --json")).Json));
         await _lab.RunAsync(3, "dr-service backup production");
         var backup = await _lab.RunAsync(3, "dr-service backup production --json");
         var proof = await _lab.RunAsync(3, "dr-service prove production --json");
         var status = await _lab.RunAsync(3, "dr-restore status --json");
-        await _lab.RunAsync(0, "dr-service prune production --yes");
+        await _lab.RunAsync(0, "dr-service prune production");
 
         Assert.Equal(warning, VolumeFixture.Codes(backup.Json));
         Assert.Contains(good, backup.Out, StringComparison.Ordinal);

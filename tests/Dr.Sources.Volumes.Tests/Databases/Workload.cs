@@ -70,20 +70,12 @@ internal sealed class Workload(VolumeFixture lab, NamedContainer container) : IA
     public async Task LoseAndRestoreAsync(params IEnumerable<string> claims)
     {
         await KillAsync();
-        foreach (var claim in claims)
-        {
-            await lab.ShellAsync($"find {claim} -mindepth 1 -delete");
-            await lab.RestoreAsync(0, claim);
-        }
-
+        await lab.ShellAsync($"find {string.Join(' ', claims)} -mindepth 1 -delete");
+        await lab.RestoreAsync(0, string.Join($" --select PersistentVolumeClaim/{lab.Space}/", claims));
         await DockerAsync("start");
     }
 
-    public async Task KillAsync()
-    {
-        await DockerAsync("kill");
-        await DockerAsync("wait");
-    }
+    public Task KillAsync() => lab.ShellAsync($"docker kill {container.Name} || true; docker wait {container.Name}");
 
     public Task<string> DockerAsync(string command) => lab.ShellAsync($"docker {command} {container.Name}");
 
