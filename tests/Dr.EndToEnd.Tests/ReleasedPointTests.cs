@@ -6,38 +6,26 @@ using Dr.Testing.Servers;
 namespace Dr.EndToEnd.Tests;
 
 /// <summary>The store that the released commit wrote (<c>tests/released/README.md</c>).</summary>
-public sealed class ReleasedPointTests(SharedMariaDb mariaDb, SharedSource source)
+public sealed class ReleasedPointTests(SharedMariaDb mariaDb, SharedSource source) : IAsyncDisposable
 {
+    private readonly ReleasedStage _released = new(Release.First);
+
     private static CancellationToken Cancellation => TestContext.Current.CancellationToken;
 
     [Theory]
     [InlineData("list")]
     [InlineData("show", "latest")]
-    public async Task Every_value_that_the_release_printed_is_still_printed(params string[] command)
-    {
-        await using var stage = Released();
-
-        var printed = (await stage.Restore([.. command, "--json"]).RunAsync(Cancellation)).AssertExitCode(0).Json;
-
-        var released = Printed(command[0]);
-        released.Remove("store");
-        Assert.Empty(JsonFields.Values(released).Except(JsonFields.Values(printed)));
-    }
+    public Task Every_value_that_the_release_printed_is_still_printed(params string[] command) =>
+        _released.AssertStillPrintedAsync(command);
 
     [Fact]
     public async Task Its_hold_and_its_drill_report_are_read()
     {
-        await using var stage = Released();
-        using var points = stage.Points();
+        using var points = _released.Stage.Points();
+        var point = (string)_released.Printed("list")["points"]![0]!["id"]!;
 
         var drills = await points.Catalog.ReadDrillsAsync(Cancellation);
-        var ended = (
-            await stage
-                .Service("release", "lab", (string)Printed("list")["points"]![0]!["id"]!, "--json")
-                .RunAsync(Cancellation)
-        )
-            .AssertExitCode(0)
-            .Json;
+        var ended = (await _released.ServiceAsync("release", "lab", point, "--json")).Json;
 
         Assert.Single(drills);
         Assert.Equal("written by the release", (string?)Assert.Single(ended["ended"]!.AsArray())!["because"]);
@@ -46,26 +34,17 @@ public sealed class ReleasedPointTests(SharedMariaDb mariaDb, SharedSource sourc
     [Fact]
     public async Task The_point_is_verified_fetched_and_restored()
     {
-        await using var stage = Released();
+        var stage = _released.Stage;
         var server = await mariaDb.GetAsync();
         var schema = server.UnusedSchema();
         stage.Machines.Database = [.. DatabaseStage.Access(server, server.Root), $"schemas: {{cattle: {schema}}}"];
         stage.Machines.Write();
 
-        (await stage.Restore("verify", "latest", "--depth", "opened").RunAsync(Cancellation)).AssertExitCode(0);
-        (await stage.Restore("fetch", "latest", "--to", "fetched").RunAsync(Cancellation)).AssertExitCode(0);
+        await _released.RestoreAsync("verify", "latest", "--depth", "opened");
+        await _released.AssertSameFetchAsync();
         string[] run = ["run", "latest", "--inventory", stage.Machines.Inventory, "--only", "etcd,mysql", "--yes"];
-        (await stage.Restore([.. run, "--cluster", "lab"]).RunAsync(Cancellation)).AssertExitCode(0);
+        await _released.RestoreAsync([.. run, "--cluster", "lab"]);
 
-        string[] compare = ["--check", Path.Combine(Release.Site(Release.First), "fetched.sha256")];
-        (
-            await StockTools.RunAsync(
-                "sha256sum",
-                compare,
-                folder: stage.File("fetched"),
-                cancellationToken: Cancellation
-            )
-        ).Succeeded();
         Assert.Equal(
             "admin,Zürich",
             await server.ScalarAsync("SELECT GROUP_CONCAT(name ORDER BY name) FROM names", schema, Cancellation)
@@ -88,30 +67,11 @@ public sealed class ReleasedPointTests(SharedMariaDb mariaDb, SharedSource sourc
 
         var shown = (await stage.Restore("show", "latest", "--json").RunAsync(Cancellation)).AssertExitCode(0).Json;
 
-        Assert.Empty(Fields(Printed("show")).Except(Fields(shown)));
+        Assert.Empty(Fields(_released.Printed("show")).Except(Fields(shown)));
 
         static IEnumerable<string> Fields(JsonNode show) =>
             JsonFields.Values(show["manifest"]!["sources"]!["etcd"]!).Select(line => line.Split(" = ")[0]);
     }
 
-    private static JsonObject Printed(string command) =>
-        JsonNode.Parse(File.ReadAllText(Path.Combine(Release.Site(Release.First), $"{command}.json")))!.AsObject();
-
-    private static Stage Released()
-    {
-        var stage = Stage.OfFrozen(Release.Site(Release.First));
-        // why another key: the private half of the released one was discarded, and releasing a hold is signed
-        stage.MakeKeys("own");
-        File.WriteAllText(
-            stage.File("dr.yaml"),
-            """
-            clusters: [{name: lab}]
-            store: {file: {directory: store}}
-            signing: {key: own/signing.key, trusted: [keys/signing.pub.pem, own/signing.pub.pem]}
-            identities: [keys/identity.age]
-            state: state
-            """
-        );
-        return stage;
-    }
+    public ValueTask DisposeAsync() => _released.DisposeAsync();
 }

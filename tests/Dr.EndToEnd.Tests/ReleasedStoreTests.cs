@@ -1,4 +1,3 @@
-using System.Text.Json.Nodes;
 using Dr.EndToEnd.Tests.Kit;
 using Dr.Testing.Compatibility;
 using Dr.Testing.Servers;
@@ -8,65 +7,50 @@ namespace Dr.EndToEnd.Tests;
 /// <summary>The segments, volume repository, kubeadm point and copy that a release wrote (<c>tests/released/README.md</c>).</summary>
 public sealed class ReleasedStoreTests(SharedMariaDb mariaDb) : IAsyncLifetime
 {
-    private static readonly string s_site = Release.Site(Release.Second);
-    private readonly Stage _stage = Stage.OfFrozen(s_site);
+    private readonly ReleasedStage _released = new(
+        Release.Second,
+        """
+        clusters: [{name: lab}]
+        copies: [{name: offsite, file: {directory: offsite}}]
+        """
+    );
 
     private static CancellationToken Cancellation => TestContext.Current.CancellationToken;
 
-    private static string Moment => File.ReadAllText(Path.Combine(s_site, "moment")).Trim();
+    private Stage Stage => _released.Stage;
 
-    public async ValueTask InitializeAsync()
-    {
-        await RunToolAsync("cp", "-r", Path.Combine(s_site, "offsite"), ".");
-        _stage.Environment["PATH"] =
-            $"{Path.GetDirectoryName(StockTools.Restic)}:{Environment.GetEnvironmentVariable("PATH")}";
-        File.WriteAllText(
-            _stage.File("dr.yaml"),
-            """
-            clusters: [{name: lab}]
-            store: {file: {directory: store}}
-            copies: [{name: offsite, file: {directory: offsite}}]
-            signing: {trusted: [keys/signing.pub.pem]}
-            identities: [keys/identity.age]
-            state: state
-            """
-        );
-    }
+    private string Moment => File.ReadAllText(_released.Original("moment")).Trim();
 
-    public ValueTask DisposeAsync() => _stage.DisposeAsync();
+    public async ValueTask InitializeAsync() =>
+        await _released.RunToolAsync("cp", "-r", _released.Original("offsite"), ".");
+
+    public ValueTask DisposeAsync() => _released.DisposeAsync();
 
     [Theory]
     [InlineData("list")]
     [InlineData("show", "latest")]
-    public async Task Every_value_that_the_release_printed_is_still_printed(params string[] command)
-    {
-        var printed = (await RestoreAsync([.. command, "--json"])).Json;
-
-        var released = JsonNode.Parse(File.ReadAllText(Path.Combine(s_site, $"{command[0]}.json")))!.AsObject();
-        released.Remove("store");
-        Assert.Empty(JsonFields.Values(released).Except(JsonFields.Values(printed)));
-    }
+    public Task Every_value_that_the_release_printed_is_still_printed(params string[] command) =>
+        _released.AssertStillPrintedAsync(command);
 
     [Theory]
     [InlineData("offsite")]
     [InlineData("store", "--store", "offsite")]
     public async Task Each_store_alone_has_the_artifacts_the_volume_and_the_changes(string lost, params string[] store)
     {
-        Directory.Delete(_stage.File(lost), recursive: true);
+        Directory.Delete(Stage.File(lost), recursive: true);
         var server = await mariaDb.GetAsync();
         var schema = server.UnusedSchema();
-        _stage.Machines.HasHosts = false;
-        _stage.Machines.Database = [.. DatabaseStage.Access(server, server.Root), $"schemas: {{cattle: {schema}}}"];
-        _stage.Machines.Write();
+        Stage.Machines.HasHosts = false;
+        Stage.Machines.Database = [.. DatabaseStage.Access(server, server.Root), $"schemas: {{cattle: {schema}}}"];
+        Stage.Machines.Write();
 
-        await RestoreAsync(["fetch", "latest", "--to", "fetched", .. store]);
-        var file = await RestoreAsync(["get", "latest", "volumes:default/data-db-0/files/numbers", .. store]);
-        var key = await RestoreAsync(["get", "latest", "etcd:/app/colour", "--at", Moment, .. store]);
-        string[] run = ["run", "latest", "--cluster", "lab", "--inventory", _stage.Machines.Inventory, "--yes"];
-        await RestoreAsync([.. run, "--only", "mysql", "--at", Moment, .. store]);
+        await _released.AssertSameFetchAsync(store);
+        var file = await _released.RestoreAsync(["get", "latest", "volumes:default/data-db-0/files/numbers", .. store]);
+        var key = await _released.RestoreAsync(["get", "latest", "etcd:/app/colour", "--at", Moment, .. store]);
+        string[] run = ["run", "latest", "--cluster", "lab", "--inventory", Stage.Machines.Inventory, "--yes"];
+        await _released.RestoreAsync([.. run, "--only", "mysql", "--at", Moment, .. store]);
 
-        await RunToolAsync("env", "-C", "fetched", "sha256sum", "--check", Path.Combine(s_site, "fetched.sha256"));
-        Assert.Equal(await RunToolAsync("seq", "20000"), file.Output);
+        Assert.Equal(await _released.RunToolAsync("seq", "20000"), file.Output);
         Assert.Equal("moment", key.Output);
         Assert.Equal(
             "point7,moment7",
@@ -77,7 +61,7 @@ public sealed class ReleasedStoreTests(SharedMariaDb mariaDb) : IAsyncLifetime
     [Fact]
     public async Task An_inventory_is_written_from_the_kubeadm_point()
     {
-        var written = await RestoreAsync([
+        var written = await _released.RestoreAsync([
             "inventory",
             "latest",
             "--control-planes",
@@ -88,14 +72,6 @@ public sealed class ReleasedStoreTests(SharedMariaDb mariaDb) : IAsyncLifetime
         ]);
 
         Assert.Equal("cp.lab:6443", (string?)written.Json["endpoint"]);
-        Assert.Contains("node1: new", File.ReadAllText(_stage.File("new.yaml")), StringComparison.Ordinal);
+        Assert.Contains("node1: new", File.ReadAllText(Stage.File("new.yaml")), StringComparison.Ordinal);
     }
-
-    private async Task<ProgramResult> RestoreAsync(string[] arguments) =>
-        (await _stage.Restore(arguments).RunAsync(Cancellation)).AssertExitCode(0);
-
-    private async Task<string> RunToolAsync(string program, params string[] arguments) =>
-        (await StockTools.RunAsync(program, arguments, folder: _stage.Folder, cancellationToken: Cancellation))
-            .Succeeded()
-            .Output;
 }
