@@ -4,6 +4,7 @@ using Dr.Application.Fetching;
 using Dr.Application.History;
 using Dr.Application.Proving;
 using Dr.Application.Setup;
+using Dr.Application.Status;
 using Dr.Capture;
 using Dr.Catalogs;
 using Dr.Infrastructure.KeyMaterial;
@@ -40,6 +41,7 @@ internal static class JsonResults
         ("init --discover", typeof(SetupReport)),
         ("inventory", Nested<InventoryCommand>("Written")),
         ("keygen", typeof(NewKeys)),
+        ("kit", Nested<KitCommand>("Written")),
         ("list", typeof(ListView)),
         ("ls", typeof(ItemListing)),
         ("plan", typeof(RestorePlan)),
@@ -49,8 +51,12 @@ internal static class JsonResults
         ("prune --dry-run", typeof(PrunePlan)),
         ("rbac", Nested<RbacCommand>("Printed")),
         ("release", Nested<ReleaseCommand>("Released")),
+        ("restore", typeof(RestoreReport)),
+        ("restore --dry-run", typeof(RestorePlan)),
         ("run", typeof(RestoreReport)),
         ("show", typeof(PointView)),
+        ("status", Nested<StatusCommand>("StatusReport")),
+        ("tools", Nested<ToolsCommand>("ToolsReport")),
         ("verify", typeof(VerificationView)),
         ("sources.keys", typeof(KeyFacts)),
         ("sources.kubeadm", typeof(KubeadmFacts)),

@@ -44,6 +44,7 @@ public sealed class ReleasedStateTests : IDisposable
     [Theory]
     [InlineData(Release.First)]
     [InlineData(Release.Second)]
+    [InlineData(Release.Third)]
     public async Task The_alert_memory_is_read_whole(string release)
     {
         await CopyStateAsync(release);
@@ -61,6 +62,7 @@ public sealed class ReleasedStateTests : IDisposable
     [Theory]
     [InlineData(Release.First)]
     [InlineData(Release.Second)]
+    [InlineData(Release.Third)]
     public async Task The_plans_and_journals_of_runs_are_read_whole(string release)
     {
         await CopyStateAsync(release);
@@ -80,6 +82,7 @@ public sealed class ReleasedStateTests : IDisposable
     [Theory]
     [InlineData(Release.First)]
     [InlineData(Release.Second)]
+    [InlineData(Release.Third)]
     public async Task The_reports_of_finished_runs_are_read_whole(string release)
     {
         await CopyStateAsync(release);

@@ -11,6 +11,9 @@ public static class Release
     /// <summary>The release that added segments, volumes, kubeadm and copies.</summary>
     public const string Second = "d63d2245";
 
+    /// <summary>The release that added CSI volumes, stored programs and the rescue kit.</summary>
+    public const string Third = "22afa44f";
+
     private static readonly string s_folder = Path.Combine(Lab.Root, "tests", "released");
     private static readonly Lock s_recording = new();
 
