@@ -93,11 +93,12 @@ internal static class Faults
     {
         var volume = site.Pick(site.Volumes[..2]);
         var (folder, hidden) = ($"volumes/{volume.Name}", $"disks/{volume.Name}");
+        var (stop, start) = ($"stop_ledger {volume.Name}", $"start_ledger {volume.Name}");
         return Start(
             site,
             folder,
-            () => site.Change($"mv {folder} {hidden}; mkdir {folder}", [volume], isAtomic: false),
-            () => site.Change($"rm -rf {folder}; mv {hidden} {folder}", [volume], isAtomic: false)
+            () => site.Change($"{stop}; mv {folder} {hidden}; mkdir {folder}", [volume], isAtomic: false),
+            () => site.Change($"{stop}; rm -rf {folder}; mv {hidden} {folder}; {start}", [volume], isAtomic: false)
         );
     }
 

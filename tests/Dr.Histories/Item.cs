@@ -23,9 +23,11 @@ internal sealed class Item(string name, string source, string read, params strin
     public void Record(Period command, bool isAtomic) => _changes.Add(new Change(command, Read(), isAtomic));
 
     /// <summary>Whether it had this content at some time in the period.</summary>
-    public bool Had(string content, Period period) =>
-        ContentsIn(period).Contains(content)
-        || _changes.Exists(change => !change.IsAtomic && change.Command.Overlaps(period));
+    public bool Had(string content, Period period) => ContentsIn(period).Contains(content) || IsUndefinedIn(period);
+
+    /// <summary>Whether it may have had any content at some time in the period.</summary>
+    public bool IsUndefinedIn(Period period) =>
+        _changes.Exists(change => !change.IsAtomic && change.Command.Overlaps(period));
 
     public IEnumerable<string> ContentsIn(Period period) =>
         _changes

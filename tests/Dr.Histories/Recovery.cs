@@ -19,6 +19,8 @@ internal static partial class Recovery
             Jobs.StopService(site, "TERM");
         }
 
+        site.Shell.Run("await_ledgers");
+
         // A controller would have replaced a pod that has ended, or that a restore of etcd has brought back.
         site.Shell.Run("move_pod 1");
         foreach (var job in new[] { "backup site", "prove site", "prune site", "copy site" })

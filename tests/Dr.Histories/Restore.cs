@@ -19,6 +19,9 @@ internal sealed partial class Restore(Site site, string arguments, Item[] items)
     /// <summary>Whether the command is <c>restore</c>, and not <c>run</c>.</summary>
     public bool IsTargeted { get; init; }
 
+    /// <summary>A command that prints what a database's own engine finds wrong in the target. It runs before <see cref="After"/>.</summary>
+    public string? EngineCheck { get; init; }
+
     public string? Before { get; init; }
 
     public string? After { get; init; }
@@ -58,6 +61,7 @@ internal sealed partial class Restore(Site site, string arguments, Item[] items)
             store
         );
         var contents = result.IsCompleted && ReadBeside is not null ? items.Select(ReadBeside).ToList() : null;
+        var damage = result.IsCompleted && EngineCheck is not null ? site.Shell.Try(EngineCheck).Require().Output : "";
         RunIfSet(After);
         if (ReadBeside is null)
         {
@@ -72,7 +76,7 @@ internal sealed partial class Restore(Site site, string arguments, Item[] items)
             CheckPoint(result, point, at, id, before, store);
             foreach (var (item, content) in items.Zip(contents ?? items.Select(item => item.Read())))
             {
-                CheckContent(result, item, content, at, used);
+                CheckContent(result, item, content, damage, at, used);
             }
         }
         else if (at is null && point != "latest")
@@ -128,7 +132,7 @@ internal sealed partial class Restore(Site site, string arguments, Item[] items)
         }
     }
 
-    private void CheckContent(CommandResult result, Item item, string content, string? at, Point? point)
+    private void CheckContent(CommandResult result, Item item, string content, string damage, string? at, Point? point)
     {
         var rows = (result.Json!["rows"]?.AsArray() ?? [])
             .Where(row =>
@@ -156,6 +160,11 @@ internal sealed partial class Restore(Site site, string arguments, Item[] items)
             1,
             period is null || item.Had(content, period),
             $"exit {result.ExitCode}, but {item.Source} {item.Name} was not like this from {period}:\n  restored: {content}\n  recorded: {string.Join("\n  recorded: ", item.ContentsIn(period ?? result.Period))}"
+        );
+        HistoryException.Require(
+            1,
+            damage == "" || (period is not null && item.IsUndefinedIn(period)),
+            $"exit {result.ExitCode}, but the database on {item.Name} is damaged: {damage}"
         );
     }
 

@@ -53,17 +53,15 @@ internal static class Restores
     public static Restore Volume(Site site, Item volume)
     {
         var arguments = $"--inventory volumes.yaml --only volumes --select PersistentVolumeClaim/shop/{volume.Name}";
-        return volume != site.Volumes[^1]
-            ? new(site, arguments, [volume])
-            {
-                Servers = ["etcd", "api", $"node{Array.IndexOf(site.Volumes, volume) + 1}"],
-            }
-            : new(site, arguments, [volume])
-            {
-                Servers = Site.PodServers,
-                Before = $"start_kubelet {site.Pick(1, 2)}",
-                After = $"stop_kubelet {site.Pick(1, 2)}",
-            };
+        var (stop, start) = ($"stop_ledger {volume.Name}", $"start_ledger {volume.Name}");
+        var isMounted = volume == site.Volumes[^1];
+        return new(site, arguments, [volume])
+        {
+            Servers = isMounted ? Site.PodServers : ["etcd", "api", $"node{Array.IndexOf(site.Volumes, volume) + 1}"],
+            Before = isMounted ? $"{stop}; start_kubelet {site.Pick(1, 2)}" : stop,
+            EngineCheck = $"check_ledger {volume.Name}",
+            After = isMounted ? $"stop_kubelet {site.Pick(1, 2)}; {start}" : start,
+        };
     }
 
     // A restore deletes no objects, so they are deleted first.

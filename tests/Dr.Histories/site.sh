@@ -9,6 +9,8 @@ export HOME=/mnt/home TMPDIR=/mnt/tmp KUBECONFIG=/mnt/admin.conf DR_CONFIG=/mnt/
 # Short-lived .NET processes spend much of their CPU time compiling.
 export DOTNET_EnableWriteXorExecute=0 DOTNET_TC_CallCounting=0 DOTNET_ThreadPool_UnfairSemaphoreSpinLimit=0 DOTNET_EnableDiagnostics=0
 export PATH=$DR_PROGRAMS:$DR_CACHE/etcd/3.5.16:$DR_CACHE/kubernetes/1.34.3/bin:$DR_CACHE/mariadb/10.11/bin:$DR_CACHE/restic/bin:/usr/sbin:/usr/bin
+# shellcheck source=tests/Dr.Histories/ledger.sh
+source "$(dirname "${BASH_SOURCE[0]}")/ledger.sh"
 
 # Servers
 
@@ -91,7 +93,12 @@ sql() { mariadb --no-defaults --socket=/mnt/mariadb.sock -u root -N -B -e "$1"; 
 
 read_keys() { etcdctl --endpoints "$1:2379" get --prefix /app/ | paste -s -d ' '; }
 read_objects() { api "/api/v1/namespaces/$1/configmaps" | jq -c '[.items[] | {(.metadata.name): .data.value}] | add'; }
-read_files() { (cd "volumes/$1" && find . -path './.dr-*' -prune -o -type f -exec cksum {} + | sort -k 3 | paste -s -d ' '); }
+
+# read_files VOLUME: all but the database, which check_ledger reads.
+read_files() {
+  (cd "volumes/$1" && find . -ignore_readdir_race \( -path './.dr-*' -o -name 'ledger.db*' \) -prune -o -type f -exec cksum {} + |
+    sort -k 3 | paste -s -d ' ')
+}
 
 # read_table SCHEMA TABLE: its columns and rows.
 read_table() {
@@ -264,6 +271,8 @@ create_cluster() {
   create_volume data 1
   create_volume logs 2
   create_mounted_volume
+  start_ledger data
+  start_ledger media
 }
 
 create_mounted_volume() {
