@@ -194,6 +194,17 @@ internal sealed class KubeadmSite : IAsyncDisposable
         }
     }
 
+    /// <summary>Adds the end of a pod's log to the output of the test, or the reason why there is none.</summary>
+    public async Task PrintLogAsync(string space, string pod)
+    {
+        var log = await Lab.CommandAsync(
+            _name,
+            ["kubectl", "-n", space, "logs", "--tail=40", pod],
+            CancellationToken.None
+        );
+        TestContext.Current.TestOutputHelper?.WriteLine($"{space}/{pod}:\n{log.Output}{log.Error}");
+    }
+
     /// <summary>The findings of the restored cluster that make a run degraded, each as <c>CODE SUBJECT</c>.</summary>
     public static string[] Problems(JsonNode report) =>
         [
