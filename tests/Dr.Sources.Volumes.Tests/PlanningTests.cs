@@ -121,6 +121,7 @@ public sealed class PlanningTests
 
     [Theory]
     [InlineData("parts of /srv/a not found in the repository index; storing the file again", true)]
+    [InlineData("incomplete metadata for /srv/a: xattr.list /srv/a: no such file or directory", true)]
     [InlineData("read /srv/a: input/output error", false)]
     public void A_snapshot_is_incomplete_if_restic_could_not_read_a_file(string error, bool isComplete)
     {

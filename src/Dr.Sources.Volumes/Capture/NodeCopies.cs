@@ -21,9 +21,6 @@ internal sealed class NodeCopies(
 )
 {
     private readonly ConcurrentDictionary<string, Lazy<Task<VolumeCopy>>> _nodes = new();
-    private readonly Lazy<Task<ResticCipher>> _cipher = new(() =>
-        ResticDocuments.ReadKeyAsync(restic, context.Random, cancellationToken)
-    );
 
     /// <exception cref="DrException">The node is unknown, cannot be reached, or cannot run restic.</exception>
     public Task<VolumeCopy> OnAsync(string? node) =>
@@ -52,7 +49,7 @@ internal sealed class NodeCopies(
     }
 
     public async Task<SnapshotEditor> EditAsync(VolumeSnapshot snapshot) =>
-        new(new ResticDocuments(restic.Files, writer, await _cipher.Value), snapshot, context.Clock);
+        new(new ResticDocuments(await restic.ReaderAsync(cancellationToken), writer), snapshot, context.Clock);
 
     /// <summary>The pods that use these claims now. Their containers may have restarted since the backup began.</summary>
     public async Task<List<ClusterPod>> ReadPodsAsync(IEnumerable<string> claims)

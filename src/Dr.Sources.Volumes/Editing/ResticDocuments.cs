@@ -2,56 +2,36 @@ using System.Buffers.Binary;
 using System.Security.Cryptography;
 using System.Text.Json;
 using System.Text.Json.Nodes;
-using Dr.Errors;
-using Dr.Randomness;
 using Dr.Sources.Volumes.Gateway;
 using Dr.Sources.Volumes.Restic;
-using ZstdSharp;
 
 namespace Dr.Sources.Volumes.Editing;
 
 /// <summary>Reads and writes a repository's snapshots and trees, in the format of restic's <c>doc/design.rst</c>.</summary>
-internal sealed class ResticDocuments(ResticFiles files, ResticWriter writer, ResticCipher cipher)
+internal sealed class ResticDocuments(ResticReader reader, ResticWriter writer)
 {
     public const string DataBlob = "data";
     public const string TreeBlob = "tree";
 
-    // The first byte of a compressed snapshot or index.
-    private const byte Compressed = 2;
-
     private readonly HashSet<ResticFile> _indexes = [];
-    private readonly Dictionary<string, StoredTree> _trees = [];
-
-    /// <exception cref="DrException">The store failed, or restic cannot open the repository.</exception>
-    public static async Task<ResticCipher> ReadKeyAsync(
-        LocalRestic restic,
-        IRandomSource random,
-        CancellationToken cancellationToken
-    )
-    {
-        var result = await restic.ReadAsync(["cat", "masterkey"], null, cancellationToken);
-        return result.Succeeded
-            ? new ResticCipher(JsonNode.Parse(result.Output)!, random)
-            : throw restic.Failure("read the master key", result);
-    }
+    private readonly Dictionary<string, StoredBlob> _trees = [];
 
     public static string IdOf(byte[] content) => Convert.ToHexStringLower(SHA256.HashData(content));
 
     public async Task<JsonNode> ReadSnapshotAsync(string id, CancellationToken cancellationToken) =>
-        JsonNode.Parse(await ReadFileAsync(new(ResticFile.Snapshots, id), cancellationToken))!;
+        JsonNode.Parse(await reader.ReadAsync(new ResticFile(ResticFile.Snapshots, id), cancellationToken))!;
 
     /// <summary>The entries of a directory.</summary>
     public async Task<List<JsonObject>> ReadTreeAsync(string id, CancellationToken cancellationToken)
     {
-        var tree = await FindTreeAsync(id, cancellationToken);
-        var content = await OpenAsync(tree.Pack, tree.Offset, tree.Length, cancellationToken);
-        var nodes = JsonNode.Parse(tree.IsCompressed ? Decompress(content) : content)!["nodes"]?.AsArray() ?? [];
+        var content = await reader.ReadAsync(await FindTreeAsync(id, cancellationToken), cancellationToken);
+        var nodes = JsonNode.Parse(content)!["nodes"]?.AsArray() ?? [];
         return [.. nodes.Select(node => node!.DeepClone().AsObject())];
     }
 
     /// <returns>Its id.</returns>
     public Task<string> WriteSnapshotAsync(JsonNode snapshot, CancellationToken cancellationToken) =>
-        PutAsync(ResticFile.Snapshots, cipher.Seal(JsonSerializer.SerializeToUtf8Bytes(snapshot)), cancellationToken);
+        PutAsync(ResticFile.Snapshots, reader.Cipher.Seal(JsonSerializer.SerializeToUtf8Bytes(snapshot)), cancellationToken);
 
     /// <summary>Stores one pack for each type of blob, and then their index.</summary>
     /// <returns>The size of the packs.</returns>
@@ -70,7 +50,7 @@ internal sealed class ResticDocuments(ResticFiles files, ResticWriter writer, Re
         }
 
         var index = JsonSerializer.SerializeToUtf8Bytes(new JsonObject { ["packs"] = packs });
-        await PutAsync(ResticFile.Index, cipher.Seal(index), cancellationToken);
+        await PutAsync(ResticFile.Index, reader.Cipher.Seal(index), cancellationToken);
         return size;
     }
 
@@ -79,7 +59,7 @@ internal sealed class ResticDocuments(ResticFiles files, ResticWriter writer, Re
         var (content, header, entries) = (new List<byte>(), new List<byte>(), new JsonArray());
         foreach (var blob in blobs)
         {
-            var stored = cipher.Seal(blob);
+            var stored = reader.Cipher.Seal(blob);
             header.AddRange([type == TreeBlob ? (byte)1 : (byte)0, .. LengthOf(stored), .. SHA256.HashData(blob)]);
             entries.Add(
                 new JsonObject
@@ -93,17 +73,17 @@ internal sealed class ResticDocuments(ResticFiles files, ResticWriter writer, Re
             content.AddRange(stored);
         }
 
-        var trailer = cipher.Seal([.. header]);
+        var trailer = reader.Cipher.Seal([.. header]);
         return ([.. content, .. trailer, .. LengthOf(trailer)], entries);
     }
 
     // Most trees that are edited were written by this backup, so its indexes are read first.
-    private async Task<StoredTree> FindTreeAsync(string id, CancellationToken cancellationToken) =>
+    private async Task<StoredBlob> FindTreeAsync(string id, CancellationToken cancellationToken) =>
         await SearchAsync(id, writer.Written.Keys.Where(file => file.Type == ResticFile.Index), cancellationToken)
-        ?? await SearchAsync(id, (await files.ListAsync(ResticFile.Index, cancellationToken)).Keys, cancellationToken)
-        ?? throw Damaged($"no index has the tree {id}");
+        ?? await SearchAsync(id, (await reader.Files.ListAsync(ResticFile.Index, cancellationToken)).Keys, cancellationToken)
+        ?? throw reader.Damaged($"no index has the tree {id}");
 
-    private async Task<StoredTree?> SearchAsync(
+    private async Task<StoredBlob?> SearchAsync(
         string id,
         IEnumerable<ResticFile> indexes,
         CancellationToken cancellationToken
@@ -111,7 +91,7 @@ internal sealed class ResticDocuments(ResticFiles files, ResticWriter writer, Re
     {
         foreach (var index in indexes.TakeWhile(_ => !_trees.ContainsKey(id)).Where(_indexes.Add))
         {
-            using var document = JsonDocument.Parse(await ReadFileAsync(index, cancellationToken));
+            using var document = JsonDocument.Parse(await reader.ReadAsync(index, cancellationToken));
             if (document.RootElement.GetProperty("packs") is { ValueKind: JsonValueKind.Array } packs)
             {
                 foreach (var pack in packs.EnumerateArray())
@@ -131,7 +111,7 @@ internal sealed class ResticDocuments(ResticFiles files, ResticWriter writer, Re
         {
             if (blob.GetProperty("type").ValueEquals(TreeBlob))
             {
-                _trees[$"{blob.GetProperty("id")}"] = new StoredTree(
+                _trees[$"{blob.GetProperty("id")}"] = new StoredBlob(
                     file,
                     blob.GetProperty("offset").GetInt64(),
                     blob.GetProperty("length").GetInt64(),
@@ -139,20 +119,6 @@ internal sealed class ResticDocuments(ResticFiles files, ResticWriter writer, Re
                 );
             }
         }
-    }
-
-    private async Task<byte[]> ReadFileAsync(ResticFile file, CancellationToken cancellationToken)
-    {
-        var content = await OpenAsync(file, 0, null, cancellationToken);
-        return content[0] == Compressed ? Decompress(content[1..]) : content;
-    }
-
-    private async Task<byte[]> OpenAsync(ResticFile file, long offset, long? count, CancellationToken cancellationToken)
-    {
-        await using var stored = await files.OpenAsync(file, offset, count, cancellationToken);
-        using var content = new MemoryStream();
-        await stored.CopyToAsync(content, cancellationToken);
-        return cipher.Open(content.ToArray()) ?? throw Damaged($"{file} is damaged");
     }
 
     private async Task<string> PutAsync(string type, byte[] content, CancellationToken cancellationToken)
@@ -163,23 +129,10 @@ internal sealed class ResticDocuments(ResticFiles files, ResticWriter writer, Re
         return file.Id;
     }
 
-    private static byte[] Decompress(byte[] content)
-    {
-        using var frames = new DecompressionStream(new MemoryStream(content));
-        using var plain = new MemoryStream();
-        frames.CopyTo(plain);
-        return plain.ToArray();
-    }
-
     private static byte[] LengthOf(byte[] content)
     {
         var length = new byte[sizeof(int)];
         BinaryPrimitives.WriteInt32LittleEndian(length, content.Length);
         return length;
     }
-
-    private SourceUnavailableException Damaged(string problem) =>
-        new($"cannot read {files.Description}: {problem}", ResticCheck.RepairHint);
-
-    private sealed record StoredTree(ResticFile Pack, long Offset, long Length, bool IsCompressed);
 }

@@ -14,6 +14,8 @@ internal sealed class LocalRestic(VolumeTools tools, string program, ResticFiles
     // Callers have deadlines of their own, and restic gives up on a request after 15 minutes.
     private static readonly TimeSpan s_timeout = TimeSpan.FromDays(2);
 
+    private ResticReader? _reader;
+
     public ResticFiles Files => files;
 
     public string Password => password;
@@ -37,6 +39,10 @@ internal sealed class LocalRestic(VolumeTools tools, string program, ResticFiles
             new ResticFiles(source.Reader.Store, source.Reader.Layout),
             await ResticPassword.OpenAsync(source, cancellationToken)
         );
+
+    /// <inheritdoc cref="ResticReader.OpenAsync"/>
+    public async Task<ResticReader> ReaderAsync(CancellationToken cancellationToken) =>
+        _reader ??= await ResticReader.OpenAsync(this, tools.Random, cancellationToken);
 
     /// <summary>Runs a command that only reads.</summary>
     /// <param name="output">Takes standard output; null to return it.</param>

@@ -34,12 +34,8 @@ internal sealed class PackListing(LocalRestic restic, IObjectStore store)
     /// <summary>By pack: where its last blob ends.</summary>
     public async Task<Dictionary<string, long>> ReadIndexAsync(ResticFile index, CancellationToken cancellationToken)
     {
-        using var json = new MemoryStream();
-        if (await restic.ReadAsync(["cat", "index", index.Id], json, cancellationToken) is { Succeeded: false } result)
-        {
-            throw restic.Failure($"read {index}", result);
-        }
-        using var document = JsonDocument.Parse(json.GetBuffer().AsMemory(0, (int)json.Length));
+        var reader = await restic.ReaderAsync(cancellationToken);
+        using var document = JsonDocument.Parse(await reader.ReadAsync(index, cancellationToken));
         return document.RootElement.GetProperty("packs") is not { ValueKind: JsonValueKind.Array } packs
             ? []
             : (

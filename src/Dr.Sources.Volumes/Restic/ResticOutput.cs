@@ -30,21 +30,17 @@ internal static class ResticOutput
     public static JsonObject? Summary(HostResult result) =>
         result.Output.Split('\n').Select(Parse).LastOrDefault(line => line.TextAt("message_type") == "summary");
 
-    /// <summary>Whether a backup has all files. restic also exits with an error if it stored files again that a repair had removed.</summary>
+    /// <summary>
+    /// Whether a backup has all files. restic also exits with an error if it stored files again that a repair had removed, or if an
+    /// entry was deleted just as it was read.
+    /// </summary>
     public static bool IsComplete(HostResult result) =>
         result.Succeeded
         || (
             result.Error.Split('\n', StringSplitOptions.RemoveEmptyEntries).Select(Parse).ToArray()
                 is [_, .., var last] lines
             && last.TextAt("message_type") == "exit_error"
-            && lines[..^1]
-                .All(line =>
-                    line.TextAt("error", "message")
-                        ?.EndsWith(
-                            " not found in the repository index; storing the file again",
-                            StringComparison.Ordinal
-                        ) == true
-                )
+            && lines[..^1].All(line => IsHarmless(line.TextAt("error", "message") ?? ""))
         );
 
     /// <summary>The first and the last error. They may name files.</summary>
@@ -59,4 +55,8 @@ internal static class ResticOutput
             .ToList();
         return lines.Count == 0 ? $"exit code {result.ExitCode}" : string.Join("; ", lines.Take(1).Union([lines[^1]]));
     }
+
+    private static bool IsHarmless(string error) =>
+        error.EndsWith(" not found in the repository index; storing the file again", StringComparison.Ordinal)
+        || error.EndsWith(": no such file or directory", StringComparison.Ordinal);
 }

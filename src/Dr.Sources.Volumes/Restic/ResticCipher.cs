@@ -6,7 +6,7 @@ using Org.BouncyCastle.Crypto.Macs;
 using Org.BouncyCastle.Crypto.Modes;
 using Org.BouncyCastle.Crypto.Parameters;
 
-namespace Dr.Sources.Volumes.Editing;
+namespace Dr.Sources.Volumes.Restic;
 
 /// <summary>restic's encryption: a nonce, the text under AES-256-CTR, and its Poly1305-AES tag. Safe for concurrent use.</summary>
 /// <param name="masterKey">As <c>restic cat masterkey</c> prints it.</param>

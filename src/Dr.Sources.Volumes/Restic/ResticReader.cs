@@ -1,0 +1,64 @@
+using System.Text.Json.Nodes;
+using Dr.Errors;
+using Dr.Randomness;
+using Dr.Sources.Volumes.Gateway;
+using ZstdSharp;
+
+namespace Dr.Sources.Volumes.Restic;
+
+/// <summary>Decrypts a repository's indexes, snapshots and trees. A restic process for each would take half a second to derive the key.</summary>
+internal sealed class ResticReader(ResticFiles files, ResticCipher cipher)
+{
+    // The first byte of a compressed snapshot or index.
+    private const byte Compressed = 2;
+
+    public ResticFiles Files => files;
+
+    public ResticCipher Cipher => cipher;
+
+    /// <exception cref="DrException">The store failed, or restic cannot open the repository.</exception>
+    public static async Task<ResticReader> OpenAsync(LocalRestic restic, IRandomSource random, CancellationToken cancellationToken)
+    {
+        var result = await restic.ReadAsync(["cat", "masterkey"], null, cancellationToken);
+        return result.Succeeded
+            ? new ResticReader(restic.Files, new ResticCipher(JsonNode.Parse(result.Output)!, random))
+            : throw restic.Failure("read the master key", result);
+    }
+
+    /// <summary>The JSON of an index or a snapshot.</summary>
+    /// <exception cref="DrException">The store failed, or the file is damaged.</exception>
+    public async Task<byte[]> ReadAsync(ResticFile file, CancellationToken cancellationToken)
+    {
+        var content = await DecryptAsync(file, 0, null, cancellationToken);
+        return content[0] == Compressed ? Decompress(content[1..]) : content;
+    }
+
+    /// <exception cref="DrException">The store failed, or the blob is damaged.</exception>
+    public async Task<byte[]> ReadAsync(StoredBlob blob, CancellationToken cancellationToken)
+    {
+        var content = await DecryptAsync(blob.Pack, blob.Offset, blob.Length, cancellationToken);
+        return blob.IsCompressed ? Decompress(content) : content;
+    }
+
+    public DrException Damaged(string problem) =>
+        new(ErrorCode.Failed, $"cannot read {files.Description}: {problem}", ResticCheck.RepairHint);
+
+    private async Task<byte[]> DecryptAsync(ResticFile file, long offset, long? count, CancellationToken cancellationToken)
+    {
+        await using var stored = await files.OpenAsync(file, offset, count, cancellationToken);
+        using var content = new MemoryStream();
+        await stored.CopyToAsync(content, cancellationToken);
+        return cipher.Open(content.ToArray()) ?? throw Damaged($"{file} is damaged");
+    }
+
+    private static byte[] Decompress(byte[] content)
+    {
+        using var frames = new DecompressionStream(new MemoryStream(content));
+        using var plain = new MemoryStream();
+        frames.CopyTo(plain);
+        return plain.ToArray();
+    }
+}
+
+/// <summary>Where an index says that a blob is.</summary>
+internal sealed record StoredBlob(ResticFile Pack, long Offset, long Length, bool IsCompressed);
