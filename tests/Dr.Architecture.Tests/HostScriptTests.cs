@@ -6,15 +6,17 @@ namespace Dr.Architecture.Tests;
 public sealed partial class HostScriptTests
 {
     private const string OfShell =
-        "break case cd command continue do done echo elif else esac eval exec exit export fi for if in kill printf read return set shift then trap umask unset until wait while";
+        "break case cd command continue do done echo elif else esac eval exec exit export fi for if in kill printf pwd read return set shift then trap umask unset until wait while";
 
     private const string OfKubeadmShell = "phase quiet";
 
     private const string OfNodeRestic = "stock";
 
-    // why: every distribution with systemd has them, as coreutils, diffutils, findutils, grep, sed, tar, util-linux, and with its C library
+    private const string OfMySqlLogin = "sql";
+
+    // why: every distribution with systemd has them, as awk, coreutils, diffutils, findutils, grep, sed, tar, util-linux, and with its C library
     private const string OfEveryHost =
-        "base64 cat chmod chown chroot cmp cp cut date dd df dirname find findmnt flock getconf getent grep head id install journalctl ln ls mkdir mountpoint mv readlink rm rmdir sed seq setsid sha256sum sleep sort stat sync systemctl systemd-escape tail tar timeout tr true uname wc";
+        "awk base64 cat chmod chown chroot cmp cp cut date dd df dirname env find findmnt flock getconf getent grep head id install journalctl ln ls mkdir mkfifo mountpoint mv od readlink rm rmdir sed seq setsid sha256sum sleep sort stat sync systemctl systemd-escape tail tar timeout tr true uname uniq wc xargs";
 
     /// <summary>
     /// Programs that a host may lack, and their callers. Each entry needs a fallback, or a report that the program is missing.
@@ -50,6 +52,9 @@ public sealed partial class HostScriptTests
         "crictl in VolumeCopy",
         "ctr in VolumeCopy",
         "docker in VolumeCopy",
+        // either one takes SQLite's locks; if both are missing, a finding says so
+        "perl in SqliteCopy",
+        "python3 in SqliteCopy",
         // any one names the pause image; otherwise the error asks for volumes.helperImage
         "crictl in FillNodes",
         "ctr in FillNodes",
@@ -133,6 +138,7 @@ public sealed partial class HostScriptTests
             .. OfEveryHost.Split(' '),
             .. OfKubeadmShell.Split(' '),
             OfNodeRestic,
+            OfMySqlLogin,
             .. Function().Matches(source).Select(match => match.Groups[1].Value),
         ];
         return Scripts(source)
@@ -146,6 +152,7 @@ public sealed partial class HostScriptTests
         source.Contains("HostCommand", StringComparison.Ordinal)
         || source.Contains("KubeadmShell", StringComparison.Ordinal)
         || source.Contains("NodeRestic", StringComparison.Ordinal)
+        || source.Contains("Restic.RunAsync", StringComparison.Ordinal)
             ? Script()
                 .Matches(source)
                 .Select(match => Noise().Replace(match.Groups[1].Value + match.Groups[2].Value, "_"))

@@ -1,6 +1,5 @@
 using System.Text.Json.Nodes;
 using Dr.Infrastructure.KubernetesApi;
-using k8s.Models;
 
 namespace Dr.Sources.Volumes.Cluster;
 
@@ -86,7 +85,7 @@ public sealed record ClusterPod(
             .Select(container => container.TextAt("resources", "limits", "ephemeral-storage"))
             .Concat(pod.ListAt("spec", "volumes").Select(volume => volume.TextAt("emptyDir", "sizeLimit")))
             .OfType<string>()
-            .Min(limit => (long?)new ResourceQuantity(limit).ToDouble());
+            .Min(limit => (long?)Quantity.Bytes(limit));
 }
 
 /// <param name="Id"><c>RUNTIME://ID</c>; null unless it is running.</param>

@@ -12,34 +12,40 @@ internal sealed record FileScan(IReadOnlyList<FoundDatabase> Databases, IReadOnl
     /// and <c>changes BEFORE AFTER</c>. A line break in a name is printed as the byte 1.
     /// </summary>
     /// <remarks>SQLite and bbolt files have any name. Their size is a multiple of 512, so only the first bytes of such files are read.</remarks>
-    public const string Functions = """
-        list() {
-          find "$path/" \( -name '.dr-before-*' -o -name '.dr-restore-*' -o -name '.dr-copy-*' \) -prune -o -printf '%y %s %C@ %i %P\0' 2>/dev/null |
-            tr '\n\0' '\001\n'
-        }
-        probe='
-          magic() { head -q -c 20 -- "$@" 2>/dev/null | od -An -v -tx1 -w20 | tr -d " " | sed -n "s/^53514c69746520666f726d6174203300.*/SQLite/p; s/^0\{16\}0400.\{12\}edda0ced$/bbolt/p"; }
-          [ -n "$(magic "$@")" ] || exit 0
-          for file; do
-            engine=$(magic "$file")
-            [ -z "$engine" ] || printf "found %s %s %s\0" $engine $(($(stat -c %s -- "$file" "$file-wal" 2>/dev/null | tr "\n" +) 0)) "${file#./}"
-          done | tr "\n\0" "\001\n"'
-        databases() (
-          cd "$path" || exit 1
-          probe=$probe awk -v read="tr '\\\\n\\\\001' '\\\\0\\\\n' | xargs -0 -r -n 100 sh -c \"\$probe\" sh" '
-            $1 == "f" {
-              name = substr($0, length($1 $2 $3 $4) + 5)
-              if (name ~ /(^|\/)(global\/pg_control|ibdata1|aria_log_control|WiredTiger\.turtle|MANIFEST-[0-9]+|[^\/]*\.aof)$/) marks[name]
-              else if ($2 > 0 && $2 % 512 == 0) print "./" name | read
+    public const string Functions =
+        $"marks='{Marks}'\n"
+        + """
+            list() {
+              find "$path/" \( -name '.dr-before-*' -o -name '.dr-restore-*' -o -name '.dr-copy-*' \) -prune -o -printf '%y %s %C@ %i %P\0' 2>/dev/null |
+                tr '\n\0' '\001\n'
             }
-            END { close(read); for (name in marks) print "found - 0 " name }'
-        )
-        changes() {
-          if cmp -s "$@"; then echo unchanged; return; fi
-          LC_ALL=C sort -T "$work" "$@" | LC_ALL=C uniq -u | cut -d ' ' -f 5- | LC_ALL=C sort -u -T "$work" | head -n 50000 | sed 's/^/changed /'
-        }
+            probe='
+              magic() { head -q -c 20 -- "$@" 2>/dev/null | od -An -v -tx1 -w20 | tr -d " " | sed -n "s/^53514c69746520666f726d6174203300.*/SQLite/p; s/^0\{16\}0400.\{12\}edda0ced$/bbolt/p"; }
+              [ -n "$(magic "$@")" ] || exit 0
+              for file; do
+                engine=$(magic "$file")
+                [ -z "$engine" ] || printf "found %s %s %s\0" $engine $(($(stat -c %s -- "$file" "$file-wal" 2>/dev/null | tr "\n" +) 0)) "${file#./}"
+              done | tr "\n\0" "\001\n"'
+            databases() (
+              cd "$path" || exit 1
+              probe=$probe awk -v marks="$marks" -v read="tr '\\\\n\\\\001' '\\\\0\\\\n' | xargs -0 -r -n 100 sh -c \"\$probe\" sh" '
+                $1 == "f" {
+                  name=substr($0, length($1 $2 $3 $4) + 5)
+                  if (name~marks) marked[++count]=name
+                  else if ($2 > 0 && $2 % 512 == 0) print "./" name | read
+                }
+                END { close(read); for (i=1; i<=count; i++) print "found - 0 " marked[i] }'
+            )
+            changes() {
+              if cmp -s "$@"; then echo unchanged; return; fi
+              LC_ALL=C sort -T "$work" "$@" | LC_ALL=C uniq -u | cut -d ' ' -f 5- | LC_ALL=C sort -u -T "$work" | head -n 50000 | sed 's/^/changed /'
+            }
 
-        """;
+            """;
+
+    // The names that the other engines are recognized by.
+    private const string Marks =
+        "(^|/)(global/pg_control|ibdata1|aria_log_control|WiredTiger[.]turtle|MANIFEST-[0-9]+|[^/]*[.]aof)$";
 
     // As in the script. Beyond that, or if a listing failed, every file counts as changed.
     private const int MaxChanges = 50000;

@@ -17,10 +17,10 @@ internal sealed class MySqlCopy(MySqlLogin login, StoredPart part, string folder
         step() {
           "$@" 3<&- >"$scratch/log" 2>&1 &
           child=$!
-          { read -r _ <&3; kill -KILL $child; interrupt; } >/dev/null 2>&1 &
+          { read -r _ <&3; trap '' TERM; kill -KILL $child; interrupt; } >/dev/null 2>&1 &
           watcher=$!
           wait $child; code=$?
-          [ $code -gt 128 ] || kill $watcher 2>/dev/null
+          kill $watcher 2>/dev/null
           wait
           [ $code = 0 ] || { grep -i error "$scratch/log" >&2 || tail -n 1 "$scratch/log" >&2; }
           return $code
@@ -61,23 +61,24 @@ internal sealed class MySqlCopy(MySqlLogin login, StoredPart part, string folder
 
     private const string SizeScript = """
         find "/proc/$1/cwd/" -type f ! -name '*.[0-9][0-9][0-9][0-9][0-9][0-9]' ! -name galera.cache -printf '%s\n' 2>/dev/null |
-          awk '{ sum += $1 } END { printf "%.0f\n", sum }'
+          awk '{ sum+=$1 } END { printf "%.0f\n", sum }'
         """;
 
-    // What the backup has itself, and the logs and positions that would not match it.
+    private const string Number = ".[0-9][0-9][0-9][0-9][0-9][0-9]";
+
+    // What the backup has itself, and the logs and positions that would not match it. A user's own files must not match.
     private static readonly string[] s_ofBoth =
     [
-        "ibdata*",
-        "ib_logfile*",
-        "ibtmp*",
-        "undo*[0-9]",
+        "ibdata[0-9]",
+        "ib_logfile[0-9]",
+        "ibtmp[0-9]",
+        "undo[0-9][0-9][0-9]",
+        "undo_[0-9][0-9][0-9]",
         "*.ibu",
-        "**/*.ibd",
-        "*.[0-9][0-9][0-9][0-9][0-9][0-9]",
-        "*.[0-9][0-9][0-9][0-9][0-9][0-9].idx",
-        "*.index",
-        "*.state",
-        "*.pid",
+        "*.ibd",
+        "*/*.ibd",
+        $"*relay-bin*{Number}",
+        "*relay-bin*.index",
         "relay-log*.info",
         "tc.log",
         "galera.cache",
@@ -87,10 +88,10 @@ internal sealed class MySqlCopy(MySqlLogin login, StoredPart part, string folder
 
     private static readonly string[] s_ofMariaDb =
     [
-        "aria_log*",
+        "aria_log.[0-9]*",
         "ddl_recovery*.log",
         "#rocksdb",
-        .. "frm par opt isl TRG TRN MAD MAI MYD MYI MRG CSV CSM ARZ ARM".Split(' ').Select(type => $"*/*.{type}"),
+        .. "frm par opt isl TRG TRN MAD MAI MYD MYI".Split(' ').Select(type => $"*/*.{type}"),
     ];
 
     public DatabaseServer Server => login.Server;
@@ -100,7 +101,9 @@ internal sealed class MySqlCopy(MySqlLogin login, StoredPart part, string folder
         s_ofBoth
             .Concat(login.IsMariaDb ? s_ofMariaDb : s_ofMySql)
             .Concat(usesGtid ? [] : ["master.info"])
-            .Select(Server.Data.Matching);
+            .Select(Server.Data.Matching)
+            .Concat(login.Logs.SelectMany(log => Beside(log, Number, $"{Number}.idx", ".state")))
+            .Concat(login.LogIndexes.SelectMany(index => Beside(index, "")));
 
     /// <summary>Makes the backup, stores it, and removes it from the container.</summary>
     public static async Task<MySqlCopy> StartAsync(
@@ -134,6 +137,16 @@ internal sealed class MySqlCopy(MySqlLogin login, StoredPart part, string folder
     }
 
     public ValueTask DisposeAsync() => ValueTask.CompletedTask;
+
+    // A log may be beside the data directory. One on another volume is left as it is.
+    private IEnumerable<(string Volume, string Pattern)> Beside(string path, params IEnumerable<string> suffixes)
+    {
+        const string Root = "/volume";
+        var full = Path.GetFullPath(Path.Combine(Root, Server.Data.Path, path));
+        return from suffix in suffixes
+            where full.StartsWith($"{Root}/", StringComparison.Ordinal)
+            select (Server.Data.Volume.Name, ResticPattern.Literal(full[Root.Length..]) + suffix);
+    }
 
     /// <summary>Starts the session in the server's temporary directory, or else beside its data directory on the volume.</summary>
     private static async Task<(NodeSession Session, string Directory)> OpenAsync(

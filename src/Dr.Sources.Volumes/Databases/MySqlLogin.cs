@@ -5,8 +5,8 @@ namespace Dr.Sources.Volumes.Databases;
 
 /// <summary>A way into a MySQL or MariaDB server as its administrator, with the client of its container.</summary>
 /// <param name="Variables">See <see cref="ServerProcess.Variables"/>.</param>
-/// <param name="TemporaryDirectory">As the server sees it.</param>
-internal sealed record MySqlLogin(DatabaseServer Server, string Variables, string Version, string TemporaryDirectory)
+/// <param name="Settings">By name: some of its variables, and what the probe found.</param>
+internal sealed record MySqlLogin(DatabaseServer Server, string Variables, ILookup<string, string> Settings)
     : IServerLogin
 {
     /// <summary>Defines <c>sql STATEMENTS</c>, and <c>$backup</c> as MariaDB's backup program.</summary>
@@ -17,12 +17,44 @@ internal sealed record MySqlLogin(DatabaseServer Server, string Variables, strin
 
         """;
 
-    // Only an administrator may read the table of accounts. MySQL's clone leaves tables of other engines empty.
+    // Only an administrator may read the table of accounts. MariaDB marks a table in another directory with a file .isl, or with links.
     private const string Probe = """
-        sql "SELECT @@version, @@tmpdir, (SELECT COUNT(*) > 0 FROM mysql.user) /*!80017 , (SELECT COUNT(*) FROM information_schema.tables
-          WHERE engine <> 'InnoDB' AND table_schema NOT IN ('mysql', 'performance_schema', 'information_schema')) */" || exit
-        echo "$backup"
+        sql "SELECT 'accounts', COUNT(*) FROM mysql.user; SHOW VARIABLES WHERE Variable_name IN ('version', 'tmpdir', 'datadir',
+            'innodb_data_home_dir', 'innodb_data_file_path', 'innodb_log_group_home_dir', 'innodb_undo_directory', 'aria_log_dir_path',
+            'log_bin_basename', 'log_bin_index', 'relay_log_basename', 'relay_log_index');
+          SELECT 'clone', 0 /*!80017 + 1 */" || exit
+        [ -z "$backup" ] || printf 'backup\tfound\n'
+        for file in */*.isl; do [ ! -e "$file" ] || printf 'elsewhere\ttable\n'; done
+        for file in */ */*.M[AY][DI] */*.ibd; do [ ! -L "${file%/}" ] || printf 'elsewhere\tlink\n'; done
+        case $(sql 'SELECT @@version') in (*MariaDB* | 5.*) exit 0 ;; esac
+        sql "SELECT DISTINCT 'engine', engine FROM information_schema.tables
+            WHERE engine <> 'InnoDB' AND table_schema NOT IN ('mysql', 'performance_schema', 'information_schema');
+          SELECT 'elsewhere', 'tablespace' FROM information_schema.files WHERE engine = 'InnoDB' AND file_name NOT LIKE './%' AND file_type <> 'TEMPORARY' AND LOCATE(@@datadir, file_name) <> 1"
         """;
+
+    private static readonly string[] s_directories =
+    [
+        "innodb_data_home_dir",
+        "innodb_log_group_home_dir",
+        "innodb_undo_directory",
+        "aria_log_dir_path",
+    ];
+
+    /// <summary>As the server sees it.</summary>
+    public string TemporaryDirectory => Setting("tmpdir").Split(':')[0];
+
+    /// <summary>The paths, relative to the data directory, that begin the names of its binary logs and relay logs.</summary>
+    public IEnumerable<string> Logs => Relative("log_bin_basename", "relay_log_basename");
+
+    public IEnumerable<string> LogIndexes => Relative("log_bin_index", "relay_log_index");
+
+    private string Version => Setting("version");
+
+    // The backup puts all files into one directory, on which a server with such settings would not start.
+    private bool HasFilesElsewhere =>
+        Settings.Contains("elsewhere")
+        || Relative(s_directories).Any(path => path != ".")
+        || Setting("innodb_data_file_path").Contains('/');
 
     public bool IsMariaDb => Version.Contains(SnapshotDatabase.MariaDb, StringComparison.Ordinal);
 
@@ -54,11 +86,10 @@ internal sealed record MySqlLogin(DatabaseServer Server, string Variables, strin
                     ("MYSQL_PWD", account.Password)
                 );
                 var result = await process.RunAsync(Client + Probe, variables, cancellationToken);
-                if (result.Succeeded && result.Output.Split('\n') is [var row, var backup, ..])
+                if (result.Succeeded)
                 {
-                    var values = row.Split('\t');
-                    var login = new MySqlLogin(server, variables, values[0], values[1].Split(':')[0]);
-                    return login.Checked(backup.Length > 0, values.ElementAtOrDefault(3));
+                    var rows = result.Output.Split('\n').Select(line => line.Split('\t', 2));
+                    return new MySqlLogin(server, variables, rows.ToLookup(row => row[0], row => row[^1])).Checked();
                 }
 
                 refusal ??= result.LastLine;
@@ -77,12 +108,19 @@ internal sealed record MySqlLogin(DatabaseServer Server, string Variables, strin
     /// <summary>Without the variables, which hold the password.</summary>
     public override string ToString() => Method;
 
-    /// <param name="otherTables">How many tables are not InnoDB's; null if the server is too old to clone.</param>
-    private MySqlLogin Checked(bool hasBackup, string? otherTables) =>
+    private string Setting(string name) => Settings[name].FirstOrDefault("");
+
+    private IEnumerable<string> Relative(params IEnumerable<string> names) =>
+        from path in names.Select(Setting)
+        where path.Length > 0
+        select Path.GetRelativePath(Setting("datadir"), Path.Combine(Setting("datadir"), path)).TrimEnd('/');
+
+    private MySqlLogin Checked() =>
         (
-            IsMariaDb ? (hasBackup ? null : "its image has no mariadb-backup")
-            : otherTables is null ? $"MySQL {Version} has no clone plugin, which came with 8.0.17"
-            : otherTables != "0" ? "it has tables of another engine than InnoDB, which a clone leaves empty"
+            HasFilesElsewhere ? "it has logs, tables or tablespaces in a directory of their own"
+            : IsMariaDb ? (Settings.Contains("backup") ? null : "its image has no mariadb-backup")
+            : Setting("clone") != "1" ? $"MySQL {Version} has no clone plugin, which came with 8.0.17"
+            : Settings.Contains("engine") ? "it has tables of another engine than InnoDB, which a clone leaves empty"
             : null
         )
             is { } problem

@@ -111,7 +111,7 @@ internal sealed class ServerSurvey
         };
     }
 
-    // A physical backup of InnoDB puts all files into one directory, on which a server with such settings would not start.
+    // Such a server can only be paused, and then all its volumes must be.
     private async Task<DatabaseServer> WithOpenFilesAsync(DatabaseServer server, CancellationToken cancellationToken)
     {
         var process = server.Process;

@@ -19,7 +19,9 @@ public sealed class MySqlTests(SharedApiServer servers) : IAsyncLifetime
     public async Task A_busy_MariaDB_comes_back_whole_with_the_other_files_of_its_directory()
     {
         await using var server = await StartMariaDbAsync(_lab);
-        await server.RunAsync("echo kept >/srv/data/db/.my-healthcheck.cnf");
+        await server.RunAsync(
+            "cd /srv/data/db; mkdir exports; echo kept | tee .my-healthcheck.cnf dump.sql.261229 search.index exports/report.CSV"
+        );
 
         await _lab.BackUpAsync();
 
@@ -29,7 +31,13 @@ public sealed class MySqlTests(SharedApiServer servers) : IAsyncLifetime
         await server.LoseAndRestoreAsync("data");
         await AssertAccountsAddUpAsync(server, MariaDbClient);
         Assert.Equal("42", await server.RunAsync($"{MariaDbClient} -e 'SELECT answer FROM shop.note'"));
-        Assert.Equal("kept", await server.RunAsync("cat /srv/data/db/.my-healthcheck.cnf"));
+        Assert.Equal(
+            "kept",
+            await server.RunAsync(
+                "cd /srv/data/db; sort -u .my-healthcheck.cnf dump.sql.261229 search.index exports/report.CSV"
+            )
+        );
+        Assert.Equal("binlog.000001", await server.RunAsync($"{MariaDbClient} -e 'SHOW BINARY LOGS' | cut -f 1"));
     }
 
     [Fact]
@@ -42,6 +50,34 @@ public sealed class MySqlTests(SharedApiServer servers) : IAsyncLifetime
         Assert.Equal("", await server.RunAsync("find /tmp /srv -name '.dr-*'"));
         await server.LoseAndRestoreAsync("data");
         await AssertAccountsAddUpAsync(server, MariaDbClient);
+    }
+
+    [Theory]
+    [InlineData("--innodb-log-group-home-dir=./redo", "")]
+    [InlineData("", "DATA DIRECTORY = '/srv/data/far'")]
+    public async Task A_server_that_would_not_start_from_one_directory_is_a_warning(string setting, string option)
+    {
+        await using var server = await Workload.StartAsync(
+            _lab,
+            ["data"],
+            $"""
+            mkdir -p /srv/data/db/redo; mariadb-install-db --datadir=/srv/data/db --auth-root-authentication-method=normal {setting}
+            exec mariadbd --datadir=/srv/data/db --socket=/tmp/socket --skip-networking --innodb-open-files=10 {setting}
+            """
+        );
+        await server.UntilAsync($"{MariaDbClient} -e 'SELECT 1'");
+
+        // The other tables make InnoDB close the file of the first.
+        await server.RunAsync(
+            $"""
+            {MariaDbClient} -e "CREATE DATABASE shop; CREATE TABLE shop.far (id INT) {option}; FLUSH TABLES shop.far FOR EXPORT; UNLOCK TABLES;
+              $(seq -f 'CREATE TABLE shop.t%g (id INT);' 30)"
+            """
+        );
+
+        var check = await _lab.RunAsync(3, "dr-service check --json");
+
+        Assert.Contains($"volumes.inconsistent {_lab.Space}/data", VolumeFixture.Codes(check.Json));
     }
 
     [Fact]
