@@ -100,8 +100,14 @@ public sealed class ReleasedRescueTests : IAsyncLifetime
         );
 
         string[] run = ["run", "latest", "--inventory", "inventory.yaml", "--only", "volumes", "--yes"];
-        await _released.RestoreAsync([.. run, "--select", "PersistentVolumeClaim/media/photos"]);
+        var restore = await _released.RestoreAsync([
+            .. run,
+            "--select",
+            "PersistentVolumeClaim/media/photos",
+            "--json",
+        ]);
 
+        Assert.Equal("unknown", $"{restore.Json["volumes"]!["consistency"]![0]!["consistency"]}");
         const string Digest =
             "cd photos && stat -c '%u:%g %a' . && tar --sort=name --numeric-owner -c files | sha256sum";
         Assert.Equal(

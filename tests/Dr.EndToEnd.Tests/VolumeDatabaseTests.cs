@@ -82,9 +82,10 @@ public sealed class VolumeDatabaseTests : IAsyncDisposable
     // The databases get no configuration.
     private async Task ConfigureAsync()
     {
-        await SucceedAsync(
+        var setup = await SucceedAsync(
             $"dr-service init --discover --kubeconfig admin.conf --name prod --store-directory {_site.File("backups")} --to dr.yaml --yes"
         );
+        Assert.Contains("bank/data-postgres-0:/pgdata: PostgreSQL", setup.Output, StringComparison.Ordinal);
         await EditAsync("dr.yaml", "types: all", "types: all\n      pause: [{namespace: ledger}]");
     }
 

@@ -9,7 +9,7 @@ namespace Dr.Sources.Volumes.Capture;
 /// <summary>Copies volumes that belong together, each database by its own mechanism. Where that fails, a plain copy is kept.</summary>
 internal sealed class GroupCopy(NodeCopies nodes, ServerFinder finder, IReadOnlyList<WantedVolume> volumes)
 {
-    // A server that restarts during its copy is tried again, but not for ever.
+    // A copy that a restart, a promotion or a new tablespace has spoiled is tried once more.
     private const int MaxRounds = 2;
 
     private readonly Dictionary<string, CopyResult> _results = [];
@@ -22,7 +22,7 @@ internal sealed class GroupCopy(NodeCopies nodes, ServerFinder finder, IReadOnly
         for (var round = 1; _results.Count < volumes.Count; round++)
         {
             _servers = hasServers ? await finder.FindAsync(volumes, cancellationToken) : [];
-            await CopyAsync(round <= MaxRounds, cancellationToken);
+            await CopyAsync(round, cancellationToken);
         }
 
         foreach (var onNode in _results.Values.Where(IsToPause).GroupBy(result => result.Fresh!.Node).ToList())
@@ -43,7 +43,7 @@ internal sealed class GroupCopy(NodeCopies nodes, ServerFinder finder, IReadOnly
         exception is HostException or SourceUnavailableException or ClusterException;
 
     /// <summary>If the copy of a server fails, its volumes are left without a result, because restic has skipped some of their files.</summary>
-    private async Task CopyAsync(bool mayUseServers, CancellationToken cancellationToken)
+    private async Task CopyAsync(int round, CancellationToken cancellationToken)
     {
         var copies = new List<IServerCopy>();
         try
@@ -52,7 +52,7 @@ internal sealed class GroupCopy(NodeCopies nodes, ServerFinder finder, IReadOnly
             {
                 await TryAsync(
                     server,
-                    async () => copies.Add(await StartAsync(server, mayUseServers, cancellationToken))
+                    async () => copies.Add(await StartAsync(server, round <= MaxRounds, cancellationToken))
                 );
             }
 
@@ -70,6 +70,13 @@ internal sealed class GroupCopy(NodeCopies nodes, ServerFinder finder, IReadOnly
             foreach (var name in used.Where(name => _failures.Count > failures && _results[name].Fresh is not null))
             {
                 _results.Remove(name);
+            }
+
+            foreach (
+                var copy in copies.Where(copy => round < MaxRounds && !copy.Server.Volumes.Any(_results.ContainsKey))
+            )
+            {
+                _failures.Remove(copy.Server.Key);
             }
         }
         finally
@@ -226,14 +233,22 @@ internal sealed class GroupCopy(NodeCopies nodes, ServerFinder finder, IReadOnly
         {
             var (node, editor) = (await nodes.OnAsync(result.Fresh!.Node), await nodes.EditAsync(result.Fresh));
             var directory = result.Mount?.Point ?? result.Fresh.SnapshotPath;
-            var failures = await SqliteCopy.RunAsync(
+            var (failures, absent) = await SqliteCopy.RunAsync(
                 node.Node,
                 directory,
                 result.BusySqlite,
                 editor,
                 cancellationToken
             );
-            return result with { Fresh = await editor.SaveAsync(cancellationToken), SqliteFailures = failures };
+            return result with
+            {
+                Fresh = await editor.SaveAsync(cancellationToken),
+                Scan = result.Scan with
+                {
+                    Databases = [.. result.Scan.Databases.Where(found => !absent.Contains(found.Path))],
+                },
+                SqliteFailures = failures,
+            };
         }
         catch (DrException exception) when (IsExpected(exception))
         {

@@ -9,11 +9,14 @@ namespace Dr.Sources.Volumes.Databases;
 /// A physical backup of MariaDB or MySQL, which takes the place of the server's files in the snapshot. The engine's own tool writes it
 /// into a temporary directory in the container, because only that tool follows the redo log, and rereads torn pages.
 /// </summary>
-internal sealed class MySqlCopy(MySqlLogin login, StoredPart part, string folder, bool usesGtid) : IServerCopy
+/// <param name="answer">What the script printed.</param>
+internal sealed class MySqlCopy(MySqlLogin login, StoredPart part, string folder, IReadOnlyList<string> answer)
+    : IServerCopy
 {
     // A step is killed when the input ends. The shell waits for it, because the container's first process would not.
     private const string Steps = """
         exec 3<&0 </dev/null; umask 007; mkdir -m 700 "$scratch" || exit 1
+        printf 'had %s\n' * .*
         step() {
           "$@" 3<&- >"$scratch/log" 2>&1 &
           child=$!
@@ -29,16 +32,23 @@ internal sealed class MySqlCopy(MySqlLogin login, StoredPart part, string folder
         """;
 
     // A small redo log under load is overwritten within the default interval of a second. A failed attempt is repeated for that reason.
+    // The tool takes every directory for a database, and fails on one that it cannot read. It cannot skip a name with a dot.
     private const string OfMariaDb = """
         interrupt() { true; }
+        skipped=lost+found
+        for entry in * .[!.]*; do
+          [ -d "$entry" ] && [ ! -r "$entry" ] || continue
+          [ "${entry#*.}" = "$entry" ] || { echo "the server may not read $entry in its data directory; remove it" >&2; exit 1; }
+          skipped="$skipped $entry"
+        done
         for attempt in 1 2 3; do
           rm -rf "$scratch/data"
           step "$backup" --no-defaults --backup --socket="$socket" --user="$user" --datadir="$(pwd -P)" --log-copy-interval=20 \
-            --target-dir="$scratch/data" && break
+            --databases-exclude="$skipped" --target-dir="$scratch/data" && break
           [ $code -le 128 ] && [ $attempt != 3 ] || exit 1
         done
         step "$backup" --defaults-file="$scratch/data/backup-my.cnf" --prepare --target-dir="$scratch/data" || exit 1
-        rm -f "$scratch"/data/xtrabackup_* "$scratch"/data/mariadb_backup_* "$scratch/data/backup-my.cnf"
+        rm -rf "$scratch"/data/.dr-* "$scratch"/data/xtrabackup_* "$scratch"/data/mariadb_backup_* "$scratch/data/backup-my.cnf"
         ! grep -qs '^using_gtid=[12]' master.info || echo gtid
 
         """;
@@ -100,10 +110,10 @@ internal sealed class MySqlCopy(MySqlLogin login, StoredPart part, string folder
     public IEnumerable<(string Volume, string Pattern)> Excluded =>
         s_ofBoth
             .Concat(login.IsMariaDb ? s_ofMariaDb : s_ofMySql)
-            .Concat(usesGtid ? [] : ["master.info"])
+            .Concat(answer.Contains("gtid") ? [] : ["master.info"])
             .Select(Server.Data.Matching)
-            .Concat(login.Logs.SelectMany(log => Beside(log, Number, $"{Number}.idx", ".state")))
-            .Concat(login.LogIndexes.SelectMany(index => Beside(index, "")));
+            .Concat(login.Logs.SelectMany(log => Named(log, Number, $"{Number}.idx", ".state")))
+            .Concat(login.LogIndexes.SelectMany(index => Named(index, "")));
 
     /// <summary>Makes the backup, stores it, and removes it from the container.</summary>
     public static async Task<MySqlCopy> StartAsync(
@@ -122,7 +132,7 @@ internal sealed class MySqlCopy(MySqlLogin login, StoredPart part, string folder
 
             // The node removes the backup when the session ends, and restic ignores files that disappear.
             await session.RequestAsync("release", cancellationToken);
-            return new MySqlCopy(login, part, $"{session.Scratch}/data", answer.Contains("gtid"));
+            return new MySqlCopy(login, part, $"{session.Scratch}/data", answer);
         }
     }
 
@@ -133,20 +143,27 @@ internal sealed class MySqlCopy(MySqlLogin login, StoredPart part, string folder
     {
         var editor = editors[Server.Data.Volume.Name];
         var backup = await (await editor.OpenAsync(part, cancellationToken)).OpenAsync(folder, cancellationToken);
-        await (await editor.OpenAsync(Server.Data.Path, cancellationToken)).MergeAsync(backup, cancellationToken);
+        var data = await editor.OpenAsync(Server.Data.Path, cancellationToken);
+
+        // A database that was created after the backup has left an empty directory, which would block its name.
+        foreach (var key in data.Keys.Where(key => !answer.Select(TreeName.KeyOf).Contains($"had {key}")))
+        {
+            if (await data.ChildAsync(key, cancellationToken) is { Keys: [] })
+            {
+                await data.RemoveKeyAsync(key, cancellationToken);
+            }
+        }
+
+        await data.MergeAsync(backup, cancellationToken);
     }
 
     public ValueTask DisposeAsync() => ValueTask.CompletedTask;
 
-    // A log may be beside the data directory. One on another volume is left as it is.
-    private IEnumerable<(string Volume, string Pattern)> Beside(string path, params IEnumerable<string> suffixes)
-    {
-        const string Root = "/volume";
-        var full = Path.GetFullPath(Path.Combine(Root, Server.Data.Path, path));
-        return from suffix in suffixes
-            where full.StartsWith($"{Root}/", StringComparison.Ordinal)
-            select (Server.Data.Volume.Name, ResticPattern.Literal(full[Root.Length..]) + suffix);
-    }
+    // The logs may have a directory or a volume of their own.
+    private IEnumerable<(string Volume, string Pattern)> Named(string name, params IEnumerable<string> suffixes) =>
+        from place in Server.Parts.Values
+        from suffix in suffixes
+        select place.Matching(ResticPattern.Literal(name) + suffix);
 
     /// <summary>Starts the session in the server's temporary directory, or else beside its data directory on the volume.</summary>
     private static async Task<(NodeSession Session, string Directory)> OpenAsync(

@@ -6,7 +6,12 @@ namespace Dr.Sources.Volumes.Databases;
 /// <summary>What a MySQL or MariaDB server has open, with the paths that it sees.</summary>
 /// <param name="Sockets">The Unix sockets on which it listens.</param>
 /// <param name="Directories">Those of its open InnoDB files.</param>
-internal sealed partial record MySqlFiles(IReadOnlyList<string> Sockets, IReadOnlyList<string> Directories)
+/// <param name="LogDirectories">Those of the indexes of its binary logs and relay logs.</param>
+internal sealed partial record MySqlFiles(
+    IReadOnlyList<string> Sockets,
+    IReadOnlyList<string> Directories,
+    IReadOnlyList<string> LogDirectories
+)
 {
     // 00010000 marks a socket that listens.
     private const string Script = """
@@ -28,9 +33,13 @@ internal sealed partial record MySqlFiles(IReadOnlyList<string> Sockets, IReadOn
                 orderby line.Contains("mysqlx", StringComparison.Ordinal)
                 select socket.Groups["path"].Value,
             ],
-            [.. lines.Where(line => InnoDbFile().IsMatch(line)).Select(line => Path.GetDirectoryName(line)!).Distinct()]
+            DirectoriesOf(lines.Where(line => InnoDbFile().IsMatch(line))),
+            DirectoriesOf(lines.Where(line => line is ['/', ..] && line.EndsWith("index", StringComparison.Ordinal)))
         );
     }
+
+    private static List<string> DirectoriesOf(IEnumerable<string> files) =>
+        [.. files.Select(file => Path.GetDirectoryName(file)!).Distinct()];
 
     [GeneratedRegex(@"^[0-9a-f]+: (\w+ +){5}(?<inode>\d+) (?<path>[^@].*)$")]
     private static partial Regex Socket();

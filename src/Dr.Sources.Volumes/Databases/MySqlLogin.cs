@@ -43,10 +43,12 @@ internal sealed record MySqlLogin(DatabaseServer Server, string Variables, ILook
     /// <summary>As the server sees it.</summary>
     public string TemporaryDirectory => Setting("tmpdir").Split(':')[0];
 
-    /// <summary>The paths, relative to the data directory, that begin the names of its binary logs and relay logs.</summary>
-    public IEnumerable<string> Logs => Relative("log_bin_basename", "relay_log_basename");
+    /// <summary>What begins the names of its binary logs and relay logs.</summary>
+    public IEnumerable<string> Logs =>
+        Relative("log_bin_basename", "relay_log_basename").Select(path => Path.GetFileName(path));
 
-    public IEnumerable<string> LogIndexes => Relative("log_bin_index", "relay_log_index");
+    public IEnumerable<string> LogIndexes =>
+        Relative("log_bin_index", "relay_log_index").Select(path => Path.GetFileName(path));
 
     private string Version => Setting("version");
 

@@ -1,3 +1,4 @@
+using Dr.Errors;
 using Dr.Sources.Volumes.Editing;
 
 namespace Dr.Sources.Volumes.Databases;
@@ -133,6 +134,18 @@ internal sealed class PostgreSqlCopy(PostgreSqlLogin login, SessionHost node, No
     )
     {
         var (range, label, control) = _stopped!.Value;
+        if (
+            (await QueryAsync("SELECT 'pg_tblspc/' || pg_ls_dir('pg_tblspc')", cancellationToken))
+                .Except(Server.Parts.Keys)
+                .Any()
+        )
+        {
+            throw new SourceUnavailableException(
+                "a tablespace was created during the copy, or cannot be read",
+                "run the backup again"
+            );
+        }
+
         var names = range.Select(await QueryAsync("SELECT name FROM pg_ls_waldir()", cancellationToken));
         var part = await node.StoreAsync(session, names, cancellationToken);
 

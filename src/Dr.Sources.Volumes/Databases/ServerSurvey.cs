@@ -111,11 +111,12 @@ internal sealed class ServerSurvey
         };
     }
 
-    // Such a server can only be paused, and then all its volumes must be.
+    // A server with InnoDB files elsewhere can only be paused, and then all its volumes must be.
     private async Task<DatabaseServer> WithOpenFilesAsync(DatabaseServer server, CancellationToken cancellationToken)
     {
         var process = server.Process;
-        var outside = (await MySqlFiles.ReadAsync(process, cancellationToken))
+        var files = await MySqlFiles.ReadAsync(process, cancellationToken);
+        var outside = files
             .Directories.Where(directory =>
                 !NodeDirectories.IsWithin(directory, process.Directory)
                 || PlaceOf(process, directory)?.Volume != server.Data.Volume
@@ -125,7 +126,7 @@ internal sealed class ServerSurvey
         {
             Parts = server
                 .Parts.Concat(
-                    from directory in outside
+                    from directory in outside.Union(files.LogDirectories)
                     let place = PlaceOf(process, directory)
                     where place is not null
                     select KeyValuePair.Create(directory, place)

@@ -56,9 +56,9 @@ internal static class SqliteCopy
 
     /// <summary>Replaces the databases in a snapshot.</summary>
     /// <param name="directory">The volume on the node, without links.</param>
-    /// <returns>By path: why a database was not replaced.</returns>
+    /// <returns>By path: why a database was not replaced. And the paths that the snapshot does not have.</returns>
     /// <exception cref="DrException">None was replaced.</exception>
-    public static async Task<Dictionary<string, DrException>> RunAsync(
+    public static async Task<(Dictionary<string, DrException> Failures, List<string> Absent)> RunAsync(
         SessionHost node,
         string directory,
         IReadOnlyList<FoundDatabase> databases,
@@ -89,9 +89,21 @@ internal static class SqliteCopy
         await session.RequestAsync("none", cancellationToken);
         var root = await editor.OpenAsync(part, cancellationToken);
         var copies = await root.OpenAsync(session.Scratch, cancellationToken);
+        var (volume, absent) = (await editor.OpenAsync("", cancellationToken), new List<string>());
         foreach (var (path, number, _) in results.Where(result => result.Code is Copied or Deleted))
         {
-            var folder = await editor.OpenAsync(Path.GetDirectoryName(path)!, cancellationToken);
+            // A directory that was created after restic had passed its parent is left to the next backup.
+            var folder = await volume.FindAsync(Path.GetDirectoryName(path)!, cancellationToken);
+            if (folder is null || !copies.Has(number))
+            {
+                absent.Add(path);
+            }
+
+            if (folder is null)
+            {
+                continue;
+            }
+
             foreach (
                 var (name, copy) in s_suffixes.Select(suffix => (Path.GetFileName(path) + suffix, number + suffix))
             )
@@ -104,9 +116,10 @@ internal static class SqliteCopy
             }
         }
 
-        return results
+        var failures = results
             .Where(result => result.Code is not (Copied or Deleted))
             .ToDictionary(result => result.Path, result => Problem(result.Code, node.Host.Name));
+        return (failures, absent);
     }
 
     private static DrException Problem(string code, string node) =>

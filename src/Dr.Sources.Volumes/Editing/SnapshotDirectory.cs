@@ -40,21 +40,31 @@ internal sealed class SnapshotDirectory
 
     /// <param name="path">Relative to this directory; empty for itself.</param>
     /// <exception cref="SourceUnavailableException">It is missing, or is not a directory.</exception>
-    public async Task<SnapshotDirectory> OpenAsync(string path, CancellationToken cancellationToken)
+    public async Task<SnapshotDirectory> OpenAsync(string path, CancellationToken cancellationToken) =>
+        await FindAsync(path, cancellationToken)
+        ?? throw new SourceUnavailableException(
+            $"one of its directories is not in the snapshot\n{path}",
+            "run the backup again; if it is a link to another place, move it onto the volume"
+        );
+
+    /// <returns>Null if it is missing, or is not a directory.</returns>
+    public async Task<SnapshotDirectory?> FindAsync(string path, CancellationToken cancellationToken)
     {
         var directory = this;
         foreach (var name in path.Split('/', StringSplitOptions.RemoveEmptyEntries))
         {
-            directory =
-                await directory.ChildAsync(TreeName.KeyOf(name), cancellationToken)
-                ?? throw new SourceUnavailableException(
-                    $"one of its directories is not in the snapshot\n{path}",
-                    "run the backup again; if it is a link to another place, move it onto the volume"
-                );
+            directory = directory is null ? null : await directory.ChildAsync(TreeName.KeyOf(name), cancellationToken);
         }
 
         return directory;
     }
+
+    /// <returns>Null if the entry is not a directory.</returns>
+    public async Task<SnapshotDirectory?> ChildAsync(string key, CancellationToken cancellationToken) =>
+        _opened.TryGetValue(key, out var child) ? child
+        : _nodes.GetValueOrDefault(key)?["subtree"] is { } tree
+            ? _opened[key] = await ReadAsync(_documents, $"{tree}", cancellationToken)
+        : null;
 
     public Task RemoveAsync(string name, CancellationToken cancellationToken) =>
         RemoveKeyAsync(TreeName.KeyOf(name), cancellationToken);
@@ -141,12 +151,6 @@ internal sealed class SnapshotDirectory
         _nodes[key] = node;
         _growth = Sum(_growth, await SizeAsync(key, cancellationToken));
     }
-
-    private async Task<SnapshotDirectory?> ChildAsync(string key, CancellationToken cancellationToken) =>
-        _opened.TryGetValue(key, out var child) ? child
-        : _nodes.GetValueOrDefault(key)?["subtree"] is { } tree
-            ? _opened[key] = await ReadAsync(_documents, $"{tree}", cancellationToken)
-        : null;
 
     private async Task<(long Files, long Bytes)> SizeAsync(string key, CancellationToken cancellationToken)
     {

@@ -34,6 +34,7 @@ internal static class VolumeScripts
             """;
 
     /// <summary>Prints where the old data is, if there was any.</summary>
+    /// <remarks>Inside a volume, that directory is readable, because mariadb-backup fails on one that is not. Its entries keep their modes.</remarks>
     public const string Place =
         Places
         + """
@@ -44,7 +45,7 @@ internal static class VolumeScripts
                 if [ ! -e "$stage/cleared" ]; then
                   [ ! -e "$new/lost+found" ] || rmdir "$path/lost+found" 2>/dev/null || true
                   if used || { [ -e "$new/lost+found" ] && [ -e "$path/lost+found" ]; }; then
-                    mkdir -p "$old"; entries "$path" -exec mv -t "$old" -- {} +
+                    (umask 022; mkdir -p "$old"); entries "$path" -exec mv -t "$old" -- {} +
                   fi
                   true >"$stage/cleared"
                 fi

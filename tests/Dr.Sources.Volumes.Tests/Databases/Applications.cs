@@ -91,8 +91,9 @@ internal static class Applications
             lab,
             ["data"],
             """
+            mkdir -p /srv/data/logs
             [ -d /srv/data/db ] || mariadb-install-db --datadir=/srv/data/db --auth-root-authentication-method=normal --skip-test-db
-            exec mariadbd --datadir=/srv/data/db --socket=/tmp/socket --skip-networking --log-bin=binlog --innodb-buffer-pool-size=16M \
+            exec mariadbd --datadir=/srv/data/db --socket=/tmp/socket --skip-networking --log-bin=/srv/data/logs/binlog --innodb-buffer-pool-size=16M \
               --innodb-log-file-size=16M --innodb-flush-log-at-trx-commit=2
             """,
             [$"--env=MARIADB_ROOT_PASSWORD={Password}", .. options]

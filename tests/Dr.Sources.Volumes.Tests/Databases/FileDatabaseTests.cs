@@ -53,6 +53,23 @@ public sealed class FileDatabaseTests(SharedApiServer servers) : IAsyncLifetime
     }
 
     [Fact, Slow]
+    public async Task New_SQLite_databases_in_new_directories_do_not_cost_the_others()
+    {
+        await LoadSqliteAsync(_app, "app.db");
+        await _app.RunAsync(
+            """python3 -c 'import sqlite3; sqlite3.connect("/tmp/new.db").execute("CREATE TABLE t (x)")'"""
+        );
+        await _app.SpawnAsync(
+            "for n in $(seq 9999); do mkdir /srv/data/$n; cp /tmp/new.db /srv/data/$n/; sleep 0.2; done"
+        );
+
+        await _lab.BackUpAsync();
+
+        await _app.LoseAndRestoreAsync("data");
+        await AssertSqliteWorksAsync(_app, "app.db");
+    }
+
+    [Fact, Slow]
     public async Task A_SQLite_database_that_keeps_its_lock_is_a_warning()
     {
         await LoadSqliteAsync(_app, "app.db", "PRAGMA locking_mode=EXCLUSIVE");

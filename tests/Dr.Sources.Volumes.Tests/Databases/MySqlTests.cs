@@ -23,10 +23,12 @@ public sealed class MySqlTests(SharedApiServer servers) : IAsyncLifetime
             "cd /srv/data/db; mkdir exports; echo kept | tee .my-healthcheck.cnf dump.sql.261229 search.index exports/report.CSV"
         );
 
+        await _lab.ShellAsync("mkdir -m 700 data/db/lost+found");
+
         await _lab.BackUpAsync();
 
-        Assert.Equal(["data database", "MariaDB db database"], await ConsistencyAsync(_lab));
-        Assert.Equal("", await server.RunAsync("find /tmp /srv -name '.dr-*'"));
+        Assert.Equal(["data database", "MariaDB db database", "MariaDB logs database"], await ConsistencyAsync(_lab));
+        Assert.Equal("", await server.RunAsync("find /tmp /srv/data -maxdepth 1 -name '.dr-*'"));
         await _lab.RunAsync(0, "dr-service prove production");
         await server.LoseAndRestoreAsync("data");
         await AssertAccountsAddUpAsync(server, MariaDbClient);
@@ -50,6 +52,30 @@ public sealed class MySqlTests(SharedApiServer servers) : IAsyncLifetime
         Assert.Equal("", await server.RunAsync("find /tmp /srv -name '.dr-*'"));
         await server.LoseAndRestoreAsync("data");
         await AssertAccountsAddUpAsync(server, MariaDbClient);
+    }
+
+    [Fact]
+    public async Task A_server_at_the_root_of_a_disk_is_backed_up_again_after_a_restore_over_its_files()
+    {
+        await using var disk = await Mount.TmpfsAsync(_lab.PathOf("data"), "1g", VolumeFixture.Cancellation);
+        await using var server = await Workload.StartAsync(
+            _lab,
+            ["data"],
+            """
+            [ -d /srv/data/mysql ] || mariadb-install-db --datadir=/srv/data --auth-root-authentication-method=normal
+            exec mariadbd --datadir=/srv/data --socket=/tmp/socket --skip-networking
+            """
+        );
+        await server.UntilAsync($"{MariaDbClient} -e 'SELECT 1'");
+        await _lab.BackUpAsync();
+        await server.KillAsync();
+        await _lab.RestoreAsync(0, "data");
+        await server.DockerAsync("start");
+        await server.UntilAsync($"{MariaDbClient} -e 'SELECT 1'; ls -d /srv/data/.dr-before-*");
+
+        await _lab.BackUpAsync();
+
+        Assert.Equal(["data database", "MariaDB  database"], await ConsistencyAsync(_lab));
     }
 
     [Theory]
@@ -103,6 +129,7 @@ public sealed class MySqlTests(SharedApiServer servers) : IAsyncLifetime
     public async Task A_busy_MySQL_comes_back_whole_and_is_not_cloned_with_a_table_that_the_clone_would_empty()
     {
         await using var server = await StartMySqlAsync(_lab);
+        await server.SpawnAsync($"for n in $(seq 9999); do {MySqlClient} -e \"CREATE DATABASE d$n\"; sleep 0.5; done");
 
         await _lab.BackUpAsync();
 
@@ -119,6 +146,7 @@ public sealed class MySqlTests(SharedApiServer servers) : IAsyncLifetime
         );
         await server.LoseAndRestoreAsync("data");
         await AssertAccountsAddUpAsync(server, MySqlClient);
+        await server.RunAsync($"cd /srv/data/db; for name in d*/; do {MySqlClient} -e \"USE ${{name%/}}\"; done");
     }
 
     public ValueTask DisposeAsync()

@@ -95,6 +95,25 @@ public sealed class PostgreSqlTests(SharedApiServer servers) : IAsyncLifetime
     }
 
     [Fact, Slow]
+    public async Task A_tablespace_that_is_created_during_the_copy_is_in_the_second_attempt()
+    {
+        await using var server = await StartPostgresAsync(_lab, ["data"]);
+        await LoadPostgresAsync(server);
+        await _lab.ShellAsync("head -c 150M /dev/urandom >data/z");
+        _lab.Programs.Reconfigure("store:", "store:\n  bandwidth: 10MiB");
+
+        // restic has listed the volume's root when it stores its first pack.
+        var backup = _lab.BackUpAsync();
+        await _lab.ShellAsync($"timeout 200 sh -c 'until ls {_lab.Stored}/data/*/*; do sleep 0.05; done'");
+        await server.RunAsync($"mkdir /srv/data/late; {Psql} \"CREATE TABLESPACE late LOCATION '/srv/data/late'\"");
+        await backup;
+
+        Assert.Contains("PostgreSQL late database", await ConsistencyAsync(_lab));
+        await server.LoseAndRestoreAsync("data");
+        await AssertPostgresWorksAsync(server);
+    }
+
+    [Fact, Slow]
     public async Task A_superuser_that_no_variable_names_logs_in_through_the_socket()
     {
         await using var server = await Workload.StartAsync(
@@ -146,8 +165,11 @@ public sealed class PostgreSqlTests(SharedApiServer servers) : IAsyncLifetime
         await using var disk = await Mount.TmpfsAsync(_lab.PathOf("wal"), "96m", VolumeFixture.Cancellation);
         await using var server = await StartPostgresAsync(_lab, ["data", "wal"], "--waldir=/srv/wal/wal");
 
-        // Fills the log only while a slot keeps it. The limit on bandwidth makes the copy last until then.
-        await _lab.ShellAsync("head -c 30M /dev/urandom >data/large");
+        // Fills the log only while a slot keeps it. The limit on bandwidth makes each attempt last until then.
+        await server.SpawnAsync(
+            "while :; do head -c 30M /dev/urandom >/tmp/new; cp /tmp/new /srv/data/new; mv /srv/data/new /srv/data/large; sleep 2; done"
+        );
+        await server.UntilAsync("test -e /srv/data/large");
         _lab.Programs.Reconfigure("store:", "store:\n  bandwidth: 2MiB");
         await server.SpawnAsync(
             $"""while :; do {Psql} "SELECT pg_logical_emit_message(false, 'x', repeat('x', 2000000)) FROM pg_replication_slots"; sleep 0.1; done"""
