@@ -142,7 +142,8 @@ compare_postgres() {
   done
 }
 
-# Without load, and after a vacuum, which would otherwise change pages all over the table.
+# change_one_percent WHEN: without load, and after a vacuum, which would otherwise change pages all over the table.
+# After the load, PostgreSQL puts the new row versions into the gaps that the load has left on other pages.
 change_one_percent() {
   local first
   postgres_sql 'VACUUM; CHECKPOINT'
@@ -152,9 +153,9 @@ change_one_percent() {
   postgres_sql "UPDATE pgbench_accounts SET abalance = abalance + 1 WHERE aid - $((SCALE * 50000)) BETWEEN 1 AND $((SCALE * 1000))"
   with_dr
   require_consistent
-  awk -v first="$first" -v second="$(stored)" 'BEGIN {
-    printf "\nAfter 1 %% of adjacent rows changed, the next backup stored %.1f MiB: %.2f %% of the first, which stored %.1f MiB.\n\n",
-      (second - first) / 2 ^ 20, 100 * (second - first) / first, first / 2 ^ 20
+  awk -v when="$1" -v first="$first" -v second="$(stored)" 'BEGIN {
+    printf "\nAfter 1 %% of adjacent rows changed %s, the next backup stored %.1f MiB: %.2f %% of the first, which stored %.1f MiB.\n\n",
+      when, (second - first) / 2 ^ 20, 100 * (second - first) / first, first / 2 ^ 20
   }'
 }
 
@@ -181,8 +182,9 @@ in_lab pgbench -i -q -s "$SCALE"
 say "PostgreSQL has $(postgres_sql "SELECT pg_database_size('postgres') / 1048576") MiB"
 # This also puts restic on the node.
 with_dr
+change_one_percent "on the new table"
 compare_postgres
-change_one_percent
+change_one_percent "after the load"
 dr service prove prod
 "$LAB" kubectl delete pod postgres >&2
 
