@@ -128,24 +128,23 @@ internal sealed class GroupCopy(NodeCopies nodes, ServerFinder finder, IReadOnly
 
         var (failures, editors) = (_failures.Count, new Dictionary<string, SnapshotEditor>());
         var postgres = copies.OfType<PostgreSqlCopy>().OrderBy(copy => !copy.IsReplica).ToList();
-        var steps =
-            (IEnumerable<(IServerCopy Copy, Func<Task> Run)>)
-                [
-                    .. copies.Select(copy => (copy, (Func<Task>)(() => OpenAsync(copy.Server, editors)))),
-                    .. postgres.Select(copy => (copy, (Func<Task>)(() => copy.StopAsync(cancellationToken)))),
-                    .. postgres.Select(copy =>
-                        (copy, (Func<Task>)(() => copy.AlignAsync(postgres, cancellationToken)))
-                    ),
-                    .. copies.Select(copy => (copy, (Func<Task>)(() => copy.FinishAsync(editors, cancellationToken)))),
-                ];
-        foreach (var (copy, run) in steps.TakeWhile(_ => _failures.Count == failures))
-        {
-            await TryAsync(copy.Server, run);
-        }
-
+        await EachAsync(copies, copy => OpenAsync(copy.Server, editors));
+        await EachAsync(postgres, copy => copy.StopAsync(cancellationToken));
+        await EachAsync(postgres, copy => copy.AlignAsync(postgres, cancellationToken));
+        await EachAsync(copies, copy => copy.FinishAsync(editors, cancellationToken));
         foreach (var (name, editor) in editors.Where(_ => _failures.Count == failures))
         {
             _results[name] = _results[name] with { Fresh = await editor.SaveAsync(cancellationToken) };
+        }
+
+        // After one failure, the whole group is copied again.
+        async Task EachAsync<T>(List<T> some, Func<T, Task> step)
+            where T : IServerCopy
+        {
+            foreach (var copy in some.TakeWhile(_ => _failures.Count == failures))
+            {
+                await TryAsync(copy.Server, () => step(copy));
+            }
         }
     }
 

@@ -31,7 +31,11 @@ internal sealed class ResticDocuments(ResticReader reader, ResticWriter writer)
 
     /// <returns>Its id.</returns>
     public Task<string> WriteSnapshotAsync(JsonNode snapshot, CancellationToken cancellationToken) =>
-        PutAsync(ResticFile.Snapshots, reader.Cipher.Seal(JsonSerializer.SerializeToUtf8Bytes(snapshot)), cancellationToken);
+        PutAsync(
+            ResticFile.Snapshots,
+            reader.Cipher.Seal(JsonSerializer.SerializeToUtf8Bytes(snapshot)),
+            cancellationToken
+        );
 
     /// <summary>Stores one pack for each type of blob, and then their index.</summary>
     /// <returns>The size of the packs.</returns>
@@ -80,7 +84,11 @@ internal sealed class ResticDocuments(ResticReader reader, ResticWriter writer)
     // Most trees that are edited were written by this backup, so its indexes are read first.
     private async Task<StoredBlob> FindTreeAsync(string id, CancellationToken cancellationToken) =>
         await SearchAsync(id, writer.Written.Keys.Where(file => file.Type == ResticFile.Index), cancellationToken)
-        ?? await SearchAsync(id, (await reader.Files.ListAsync(ResticFile.Index, cancellationToken)).Keys, cancellationToken)
+        ?? await SearchAsync(
+            id,
+            (await reader.Files.ListAsync(ResticFile.Index, cancellationToken)).Keys,
+            cancellationToken
+        )
         ?? throw reader.Damaged($"no index has the tree {id}");
 
     private async Task<StoredBlob?> SearchAsync(

@@ -17,7 +17,11 @@ internal sealed class ResticReader(ResticFiles files, ResticCipher cipher)
     public ResticCipher Cipher => cipher;
 
     /// <exception cref="DrException">The store failed, or restic cannot open the repository.</exception>
-    public static async Task<ResticReader> OpenAsync(LocalRestic restic, IRandomSource random, CancellationToken cancellationToken)
+    public static async Task<ResticReader> OpenAsync(
+        LocalRestic restic,
+        IRandomSource random,
+        CancellationToken cancellationToken
+    )
     {
         var result = await restic.ReadAsync(["cat", "masterkey"], null, cancellationToken);
         return result.Succeeded
@@ -43,7 +47,12 @@ internal sealed class ResticReader(ResticFiles files, ResticCipher cipher)
     public DrException Damaged(string problem) =>
         new(ErrorCode.Failed, $"cannot read {files.Description}: {problem}", ResticCheck.RepairHint);
 
-    private async Task<byte[]> DecryptAsync(ResticFile file, long offset, long? count, CancellationToken cancellationToken)
+    private async Task<byte[]> DecryptAsync(
+        ResticFile file,
+        long offset,
+        long? count,
+        CancellationToken cancellationToken
+    )
     {
         await using var stored = await files.OpenAsync(file, offset, count, cancellationToken);
         using var content = new MemoryStream();
