@@ -14,6 +14,8 @@ public sealed partial class HostScriptTests
 
     private const string OfMySqlLogin = "sql";
 
+    private const string OfFileScan = "changes databases list";
+
     // why: every distribution with systemd has them, as awk, coreutils, diffutils, findutils, grep, sed, tar, util-linux, and with its C library
     private const string OfEveryHost =
         "awk base64 cat chmod chown chroot cmp cp cut date dd df dirname env find findmnt flock getconf getent grep head id install journalctl ln ls mkdir mkfifo mountpoint mv od readlink rm rmdir sed seq setsid sha256sum sleep sort stat sync systemctl systemd-escape tail tar timeout tr true uname uniq wc xargs";
@@ -139,6 +141,7 @@ public sealed partial class HostScriptTests
             .. OfKubeadmShell.Split(' '),
             OfNodeRestic,
             OfMySqlLogin,
+            .. OfFileScan.Split(' '),
             .. Function().Matches(source).Select(match => match.Groups[1].Value),
         ];
         return Scripts(source)

@@ -40,7 +40,7 @@ load_image() {
   case "$name" in
     postgres) contents=(postgres postgresql-15 patroni) ;;
     mariadb) contents=(mysql mariadb-server mariadb-backup) ;;
-    *) fail "there is no image '$name' in the lab" "use postgres or mariadb" ;;
+    *) fail "'$name' is not a valid image of the lab" "use postgres or mariadb" ;;
   esac
   file="$DR_CACHE/lab/$name-$({ echo "$BASE_ROOT" && cat "$HERE"/{servers,build}.sh; } | sha256sum | cut -c1-12).tar"
   locked lab make_server_image "$file" "$name" "${contents[@]}"

@@ -38,7 +38,7 @@ internal sealed class MySqlCopy(MySqlLogin login, StoredPart part, string folder
         skipped=lost+found
         for entry in * .[!.]*; do
           [ -d "$entry" ] && [ ! -r "$entry" ] || continue
-          [ "${entry#*.}" = "$entry" ] || { echo "the server may not read $entry in its data directory; remove it" >&2; exit 1; }
+          [ "${entry#*.}" = "$entry" ] || { echo "the server may not read $entry in its data directory, so it must be removed" >&2; exit 1; }
           skipped="$skipped $entry"
         done
         for attempt in 1 2 3; do
