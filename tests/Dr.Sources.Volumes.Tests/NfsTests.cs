@@ -44,7 +44,8 @@ public sealed class NfsTests(SharedApiServer servers) : IAsyncLifetime
         mount = await StartPodAsync("second", "open");
         await _lab.BackUpAsync();
 
-        Assert.Equal(0, await BytesReadAsync(mount));
+        // Only the header of the one file whose size a database could have.
+        Assert.Equal(20, await BytesReadAsync(mount));
 
         await _node.ShellAsync($"echo c >{mount}/sub/deep/b");
         var third = await _lab.BackUpAsync();
