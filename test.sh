@@ -105,6 +105,7 @@ prepare_tools() {
     eng/s3.sh
     eng/nodes.sh
     eng/mysql.sh 8.4.2
+    eng/postgresql.sh
   fi
 }
 

@@ -1,5 +1,7 @@
 using Dr.Infrastructure.CommandLine;
+using Dr.Infrastructure.Confinement;
 using Dr.Restore;
 
 CoreDumps.Forbid();
-return await RestoreProgram.RunAsync(args, ProgramEnvironment.OfProcess());
+return ConfinedLauncher.Intercept(args, Console.Error)
+    ?? await RestoreProgram.RunAsync(args, ProgramEnvironment.OfProcess());

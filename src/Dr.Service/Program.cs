@@ -1,6 +1,8 @@
 using Dr.Infrastructure.CommandLine;
+using Dr.Infrastructure.Confinement;
 using Dr.Service;
 
 CoreDumps.Forbid();
 NativeHeap.Share();
-return await ServiceProgram.RunAsync(args, ProgramEnvironment.OfProcess());
+return ConfinedLauncher.Intercept(args, Console.Error)
+    ?? await ServiceProgram.RunAsync(args, ProgramEnvironment.OfProcess());

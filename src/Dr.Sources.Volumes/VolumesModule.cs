@@ -10,13 +10,16 @@ using Dr.Modules.Checks;
 using Dr.Modules.Restores;
 using Dr.Modules.Sources;
 using Dr.Modules.Topology;
+using Dr.Proofs;
 using Dr.Recovery;
 using Dr.Retention;
 using Dr.Runs;
 using Dr.Sources.Volumes.Browsing;
 using Dr.Sources.Volumes.Capture;
+using Dr.Sources.Volumes.Engines;
 using Dr.Sources.Volumes.Format;
 using Dr.Sources.Volumes.Planning;
+using Dr.Sources.Volumes.Proving;
 using Dr.Sources.Volumes.Recovery;
 using Dr.Sources.Volumes.Restic;
 using Dr.Sources.Volumes.Retention;
@@ -96,11 +99,24 @@ public sealed class VolumesModule : ISourceModule
         foreach (var options in context.Configured.OfType<VolumeOptions>())
         {
             var survey = await VolumeSurvey.ReadAsync(options, context, cancellationToken);
-            await new DatabaseCheck(options, survey, list).RunAsync(cancellationToken);
+            await new DatabaseCheck(options, survey, context, list).RunAsync(cancellationToken);
         }
 
         return [.. list.Report.Items.Select(item => $"{item.Subject}: {item.Text}")];
     }
+
+    /// <summary>The servers that the databases of a point need for their proof.</summary>
+    public static async Task<IReadOnlyList<RequiredServer>> FindServersAsync(
+        Manifest manifest,
+        SourceContext context,
+        CancellationToken cancellationToken
+    ) =>
+        await new EnginePrograms(context.Programs, new(context.Variable("PATH")), context.Clock).FindAllAsync(
+            from stored in StoredDatabase.Of(VolumesFacts.Of(manifest))
+            where !stored.Snapshot.IgnoresDatabases
+            select (stored.Name, stored.Database.Engine, stored.Database.Version),
+            cancellationToken
+        );
 
     public ISharedData SharedData(SourceStorage storage) => new SnapshotPruning(_tools, storage);
 
@@ -156,6 +172,16 @@ public sealed class VolumesModule : ISourceModule
             return inventory;
         }
     }
+
+    public IEnumerable<ProofRow> DatabasesIn(Manifest manifest) =>
+        StoredDatabase.Of(VolumesFacts.Of(manifest)).Select(database => database.Row);
+
+    public async Task<ProvenItems?> ProveDatabasesAsync(
+        ProofContext context,
+        RestoreSource.FromPoint source,
+        IProgress<RunEvent> progress,
+        CancellationToken cancellationToken
+    ) => await new DatabaseProof(_tools, context, source, progress).RunAsync(cancellationToken);
 
     public IPartBrowser Browse(RestoreSource.FromPoint source, string scratch) =>
         new VolumeBrowser(_tools, source, scratch);

@@ -1,4 +1,5 @@
 using System.Text;
+using Dr.Application.Status;
 using Dr.Drills;
 using Dr.Findings;
 using Dr.Infrastructure.WebMarkup;
@@ -34,6 +35,7 @@ public static class DrillPage
             {Figures(drill)}
             {Section("What was proven", Covered(drill))}
             {Section("What was not tried", NotCovered(drill))}
+            {Section("Databases", Databases(drill))}
             {Section("Findings", Findings(drill))}
             {Section("Time of each step", drill.Steps.Count == 0 ? null : StepChart.Draw(drill.Steps))}
             {Section("Compared with earlier drills", History(drill, past))}
@@ -114,6 +116,16 @@ public static class DrillPage
         drill.NotCovered.Count == 0
             ? null
             : Table(["Part", "Why"], drill.NotCovered.Select(part => Cells(part.What, part.Why)));
+
+    private static Html? Databases(DrillReport drill) =>
+        drill.Databases is { } databases
+            ? Table(
+                ["Database", "Engine", "Copy", "Check"],
+                databases.Select(database =>
+                    Cells(database.Name, database.DescribeEngine(), database.Copy, database.DescribeChecks())
+                )
+            )
+            : null;
 
     private static Html? Findings(DrillReport drill) =>
         drill.Findings.Count == 0

@@ -1,5 +1,6 @@
 using Dr.Application.Configuration;
 using Dr.Application.Proving;
+using Dr.Application.Status;
 using Dr.Catalogs;
 using Dr.Drills;
 using Dr.Errors;
@@ -82,7 +83,10 @@ public sealed class DrillRun : IDisposable
         );
         var (startedAt, times) = (_clock.GetUtcNow(), new StepTimes(progress, _clock));
         var seen = await TryAsync(source, trial, times, cancellationToken);
-        var report = Report(source.Point, trial, times, seen, startedAt, past);
+        var report = Report(source.Point, trial, times, seen, startedAt, past) with
+        {
+            Databases = await ListDatabasesAsync(source.Point, seen, cancellationToken),
+        };
         var page = DrillPage.Render(report, past);
         var key = await new DrillLog(_points.Layout, _points.Trusted).AppendAsync(
             _recorder.Store,
@@ -133,6 +137,20 @@ public sealed class DrillRun : IDisposable
                 $"run `dr-service copy {_cluster.Name} --from {_configuration.StoreName}` once the primary store works"
             );
         }
+    }
+
+    private async Task<IReadOnlyList<DatabaseStatus>?> ListDatabasesAsync(
+        RecoveryPoint point,
+        TrialReport seen,
+        CancellationToken cancellationToken
+    )
+    {
+        var modules = SourceModules.Of(_environment);
+        return
+            seen.Rows.Any(row => row.Database is not null)
+            || modules.Any(module => module.DatabasesIn(point.Manifest).Any())
+            ? DatabaseList.Of(await _points.ListAsync(cancellationToken), modules, point.Manifest, seen)
+            : null;
     }
 
     private IEnumerable<Finding> Origin() =>
@@ -227,16 +245,27 @@ public sealed class DrillRun : IDisposable
             Place = trial.Place,
             Machines = trial.Machines,
             Outcome =
-                seen.Passed == true ? DrillOutcome.Passed
-                : seen.Passed == false || seen.Restore is null ? DrillOutcome.Failed
+                seen is { Passed: true, Outcome: null } ? DrillOutcome.Passed
+                : seen.Passed == false
+                || seen.Restore is null
+                || seen.Rows.Any(row => row is { PartOf: not null, State: SourceProofState.Failed })
+                    ? DrillOutcome.Failed
                 : DrillOutcome.Incomplete,
             Seconds = times.Seconds,
             RestoreSeconds = seen.Restore?.Seconds,
             WantedSeconds = _cluster.Objective.RecoveryTime.TotalSeconds,
             Steps = steps,
             Sizes = seen.Sizes,
-            Covered = seen.Covered,
-            NotCovered = [.. seen.NotCovered.UnionBy(point.Gaps.Select(Gap), part => part.What)],
+            Covered =
+            [
+                .. seen.Covered,
+                .. seen.ItemsIn(SourceProofState.Compared).Select(row => new CoveredPart(row.Source, row.Describe())),
+            ],
+            NotCovered =
+            [
+                .. seen.NotCovered.UnionBy(point.Gaps.Select(Gap), part => part.What),
+                .. seen.ItemsIn(SourceProofState.OnlyRead).Select(row => new LeftOut(row.Source, row.Describe())),
+            ],
             Versions = DrillVersions.Of(point.Manifest, seen),
             Findings = [.. seen.Findings.Select(finding => finding.Unsealed ?? finding), .. Origin()],
             Before = DrillComparison.Of(steps, past.FirstOrDefault(drill => drill.Place == trial.Place)),

@@ -87,7 +87,10 @@ public sealed class PointProof : IDisposable
 
         var trial = await SandboxTrial
             .Of(_cluster, _configuration, _environment, progress)
-            .RunAsync(new RestoreSource.FromPoint(opened, _points.Opening()), cancellationToken);
+            .RunAsync(
+                new RestoreSource.FromPoint(opened, _points.Opening()) { Catalog = _points.Catalog },
+                cancellationToken
+            );
         var proof = await _recorder.RecordAsync(opened, trial, cancellationToken);
         var changes = new ChangesProof(
             _points,

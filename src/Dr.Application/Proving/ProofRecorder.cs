@@ -48,7 +48,13 @@ public sealed class ProofRecorder : IDisposable
     )
     {
         var level = report.Depth == VerificationDepth.Opened ? ProofLevel.Opened : ProofLevel.Stored;
-        return RecordAsync(point, level, report.Passed, report.Findings, seconds, report.OpenedBy, cancellationToken);
+        return AppendAsync(
+            Create(point, level, report.Passed, report.Findings, seconds) with
+            {
+                OpenedBy = report.OpenedBy,
+            },
+            cancellationToken
+        );
     }
 
     /// <summary>An inconclusive trial is not recorded: a proof either passes or fails.</summary>
@@ -58,13 +64,11 @@ public sealed class ProofRecorder : IDisposable
         CancellationToken cancellationToken
     ) =>
         trial.Passed is { } passed
-            ? await RecordAsync(
-                point,
-                ProofLevel.Proven,
-                passed,
-                [.. trial.OutcomeFindings()],
-                trial.Restore?.Seconds,
-                null,
+            ? await AppendAsync(
+                Create(point, ProofLevel.Proven, passed, trial.OutcomeFindings(), trial.Restore?.Seconds) with
+                {
+                    Databases = trial.HasDatabaseRows ? [.. trial.Rows.Where(row => row.Database is not null)] : null,
+                },
                 cancellationToken
             )
             : null;
@@ -75,17 +79,14 @@ public sealed class ProofRecorder : IDisposable
         (Store as IDisposable)?.Dispose();
     }
 
-    private async Task<Proof> RecordAsync(
+    private Proof Create(
         RecoveryPoint point,
         ProofLevel level,
         bool passed,
-        IReadOnlyList<Finding> findings,
-        double? seconds,
-        string? openedBy,
-        CancellationToken cancellationToken
-    )
-    {
-        var proof = new Proof
+        IEnumerable<Finding> findings,
+        double? seconds
+    ) =>
+        new()
         {
             Id = point.Id,
             Cluster = Layout.Cluster,
@@ -96,8 +97,10 @@ public sealed class ProofRecorder : IDisposable
             By = By,
             Findings = [.. findings.Select(finding => finding.Unsealed ?? finding)],
             Seconds = seconds is { } took ? Math.Round(took, 3) : null,
-            OpenedBy = openedBy,
         };
+
+    private async Task<Proof> AppendAsync(Proof proof, CancellationToken cancellationToken)
+    {
         await new ProofLog(Layout, [SigningKey.Public]).AppendAsync(Store, proof, SigningKey, cancellationToken);
         return proof;
     }

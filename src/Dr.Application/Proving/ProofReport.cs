@@ -1,7 +1,6 @@
 using System.Text.Json.Serialization;
 using Dr.Errors;
 using Dr.Findings;
-using Dr.Manifests;
 using Dr.Proofs;
 
 namespace Dr.Application.Proving;
@@ -23,8 +22,5 @@ public sealed record ProofReport(RecoveryPointId Id, ClusterName Cluster, TrialR
     [JsonIgnore]
     public IReadOnlyList<Finding> Findings => [.. Trial.Findings, .. Changes?.Findings ?? []];
 
-    private ProofOutcome Result =>
-        ProofOutcome
-            .Of(Rows, Trial.Passed is false, Changes?.Outcome)
-            .With([.. Trial.Findings.Where(PointGaps.IsInconsistency).Select(finding => finding.Subject)]);
+    private ProofOutcome Result => ProofOutcome.Of(Rows, Trial.Passed is false, Changes?.Outcome);
 }

@@ -2,9 +2,12 @@ using Dr.Application.Configuration;
 using Dr.Errors;
 using Dr.Infrastructure.CommandLine;
 using Dr.Manifests;
+using Dr.Modules.Restores;
 using Dr.Modules.Sandboxes;
 using Dr.Modules.Sources;
+using Dr.Proofs;
 using Dr.Recovery;
+using Dr.Runs;
 using Dr.Sources.Etcd;
 using Dr.Sources.Kubernetes;
 
@@ -33,7 +36,7 @@ internal sealed class SandboxServers(Sandbox sandbox, ProofOptions options, Prog
     )
     {
         var inventory = new Inventory(manifest.Cluster, []);
-        var context = new ProofContext(manifest, sandbox, options, _programs, skipped, environment.Random);
+        var context = ContextOf(manifest, skipped);
         foreach (var module in SourceModules.Of(environment).Where(module => skipped.IsTried(module.Name)))
         {
             inventory = await module.PrepareProofAsync(context, inventory, cancellationToken);
@@ -41,4 +44,33 @@ internal sealed class SandboxServers(Sandbox sandbox, ProofOptions options, Prog
 
         return inventory;
     }
+
+    /// <summary>Adds the rows of the databases inside the sources. They come last, so that their checks do not count as restore time.</summary>
+    public async Task<TrialReport> ProveDatabasesAsync(
+        TrialReport trial,
+        RestoreSource.FromPoint source,
+        SkippedParts skipped,
+        IProgress<RunEvent> progress,
+        CancellationToken cancellationToken
+    )
+    {
+        var context = ContextOf(source.Point.Manifest, skipped);
+        foreach (var module in SourceModules.Of(environment).Where(module => skipped.IsTried(module.Name)))
+        {
+            if (await module.ProveDatabasesAsync(context, source, progress, cancellationToken) is var (rows, findings))
+            {
+                trial = trial with
+                {
+                    Rows = [.. trial.Rows, .. rows],
+                    Findings = [.. trial.Findings, .. findings],
+                    HasDatabaseRows = true,
+                };
+            }
+        }
+
+        return trial;
+    }
+
+    private ProofContext ContextOf(Manifest manifest, SkippedParts skipped) =>
+        new(manifest, sandbox, options, _programs, skipped, environment.Random);
 }

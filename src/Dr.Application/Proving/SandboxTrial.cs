@@ -138,6 +138,11 @@ public sealed class SandboxTrial(
                     await objects.AskAsync(source, inventory, SnapshotHistory.None, cancellationToken),
                     SourceModules.Of(environment)
                 );
+        if (trial.Passed is not false)
+        {
+            trial = await servers.ProveDatabasesAsync(trial, source, skipped, progress, cancellationToken);
+        }
+
         return trial.Passed is false && SandboxFreeSpace.IsFull(folder)
             ? throw SandboxFreeSpace.RanFull(folder)
             : trial with

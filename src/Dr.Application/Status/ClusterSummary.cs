@@ -5,6 +5,7 @@ using Dr.Findings;
 using Dr.Infrastructure.CommandLine;
 using Dr.Infrastructure.Wording;
 using Dr.Manifests;
+using Dr.Proofs;
 using Dr.Protection;
 using Dr.Segments;
 using Dr.Stores;
@@ -28,6 +29,8 @@ public sealed record ClusterSummary(ClusterName Cluster, ProtectionState State, 
     public bool IsRehearsed { get; init; }
 
     public IReadOnlyList<ListedCopy> Copies { get; init; } = [];
+
+    public IReadOnlyList<DatabaseStatus> Databases { get; init; } = [];
 
     public IReadOnlyList<string> NotProtected { get; init; } = [];
 
@@ -106,6 +109,7 @@ public sealed record ClusterSummary(ClusterName Cluster, ProtectionState State, 
                 RestoreSeconds = protection.PredictedRecovery?.TotalSeconds,
                 IsRehearsed = RecoveryPrediction.IsRehearsed(drills),
                 Copies = copies,
+                Databases = DatabaseList.Of(listing, SourceModules.Of(invocation.ProgramEnvironment)),
                 NotProtected = RestorableSource.NotProtectedIn(protection),
                 Findings = findings,
             };

@@ -13,6 +13,7 @@ public sealed class StatusCommand : DrCommand
 #pragma warning restore CA1010
 {
     private const int MaxNamed = 5;
+    private const int MaxDatabases = 20;
 
     private readonly string _program;
     private readonly Argument<string?> _named = new("CLUSTER")
@@ -121,6 +122,18 @@ public sealed class StatusCommand : DrCommand
                         + (names.Count > MaxNamed ? $", and {names.Count - MaxNamed} more" : "")
                 )
             );
+        }
+
+        facts.AddRange(
+            summary
+                .Databases.Take(MaxDatabases)
+                .Select(database =>
+                    (database.Name, $"{database.DescribeEngine()}, {database.Copy}; {database.DescribeChecks()}")
+                )
+        );
+        if (summary.Databases.Count > MaxDatabases)
+        {
+            facts.Add(("more databases", $"{summary.Databases.Count - MaxDatabases}; --json lists all"));
         }
 
         console.Facts(facts);

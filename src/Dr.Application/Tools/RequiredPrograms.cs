@@ -1,5 +1,6 @@
 using System.Text.RegularExpressions;
 using Dr.Application.Configuration;
+using Dr.Errors;
 using Dr.Findings;
 using Dr.Infrastructure.CommandLine;
 using Dr.Infrastructure.Hosts;
@@ -7,6 +8,7 @@ using Dr.Modules.Sandboxes;
 using Dr.Modules.Topology;
 using Dr.Runs;
 using Dr.Sources.MySql;
+using Dr.Sources.Volumes;
 using Dr.Sources.Volumes.Format;
 using Dr.Sources.Volumes.Restic;
 
@@ -111,6 +113,33 @@ public sealed partial class RequiredPrograms(
                 IsRequired = isRequired,
             };
         }
+    }
+
+    /// <summary>The servers that check the databases on the volumes of the newest point. <c>check</c> asks the cluster instead.</summary>
+    /// <exception cref="DrException">The store or the trusted keys cannot be read.</exception>
+    public async Task<IReadOnlyList<RequiredProgram>> FindDatabaseServersAsync(CancellationToken cancellationToken)
+    {
+        if (!Has(VolumesFacts.Source))
+        {
+            return [];
+        }
+
+        using var points = new ConfiguredPoints(configuration, cluster, environment);
+        var newest = (await points.ListAsync(cancellationToken)).Points.FirstOrDefault(entry =>
+            entry.Point.Sources.Contains(VolumesFacts.Source)
+        );
+        var context = configuration.ContextOf(cluster, [], environment, new Progress<RunEvent>());
+        return
+        [
+            .. (
+                newest is null
+                    ? []
+                    : await VolumesModule.FindServersAsync(newest.Point.Manifest, context, cancellationToken)
+            ).Select(server => new RequiredProgram(server.Name, server.Purpose, server.Path, server.Hint)
+            {
+                IsRequired = false,
+            }),
+        ];
     }
 
     private static Version? MinorOf(string? version) =>

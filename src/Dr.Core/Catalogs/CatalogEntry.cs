@@ -37,6 +37,10 @@ public sealed record CatalogEntry(RecoveryPoint Point, PointState OwnState, IRea
     /// <summary>Proofs that are damaged or missing. They are not among <see cref="Proofs"/>.</summary>
     public IReadOnlyList<DamagedProof> DamagedProofs { get; init; } = [];
 
+    /// <summary>The proofs that checked its databases. None if it is suspect, because it then cannot be restored.</summary>
+    internal IEnumerable<Proof> DatabaseProofs =>
+        Proofs.Where(proof => proof.Databases is not null && (OwnState != PointState.Suspect));
+
     /// <summary>A damaged proof that counts as a failed check until the check is repeated; null if there is none.</summary>
     internal DamagedProof? OpenDamage => DamagedProofs.FirstOrDefault(proof => proof.IsOpen(Proofs));
 
@@ -65,7 +69,7 @@ public sealed record CatalogEntry(RecoveryPoint Point, PointState OwnState, IRea
             MissingShared = [.. MissingShared.Where(missing => sources.Contains(missing.Subject))],
         };
 
-    // Findings are compared separately because lists use reference equality.
+    // Lists are compared separately because they use reference equality.
     internal bool HasSameDocuments(CatalogEntry other) =>
         Point.ManifestDigest == other.Point.ManifestDigest
         && DamagedProofs.SequenceEqual(other.DamagedProofs)
@@ -73,8 +77,9 @@ public sealed record CatalogEntry(RecoveryPoint Point, PointState OwnState, IRea
         && Proofs
             .Zip(other.Proofs)
             .All(pair =>
-                pair.First == (pair.Second with { Findings = pair.First.Findings })
+                pair.First == (pair.Second with { Findings = pair.First.Findings, Databases = pair.First.Databases })
                 && pair.First.Findings.SequenceEqual(pair.Second.Findings)
+                && (pair.First.Databases ?? []).SequenceEqual(pair.Second.Databases ?? [])
             );
 
     /// <summary>Why it is suspect, in a few words.</summary>

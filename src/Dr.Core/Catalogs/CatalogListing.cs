@@ -13,6 +13,9 @@ public sealed record CatalogListing(
     IReadOnlyList<Finding> Findings
 )
 {
+    /// <summary>What the proofs of these points have found about their databases.</summary>
+    public DatabaseHistory DatabaseHistory() => new(Points.SelectMany(entry => entry.DatabaseProofs));
+
     /// <summary>Points whose manifest the store did not return, newest first. They may be intact.</summary>
     public IReadOnlyList<RecoveryPointId> Refused { get; init; } = [];
 

@@ -61,6 +61,9 @@ public sealed record DrillReport
 
     public required IReadOnlyList<LeftOut> NotCovered { get; init; }
 
+    /// <summary>The databases of the point, with their checks up to this drill. Null if it has none.</summary>
+    public IReadOnlyList<DatabaseStatus>? Databases { get; init; }
+
     /// <summary>By name: what ran where the cluster was captured, and what it was restored with.</summary>
     public required IReadOnlyDictionary<string, string> Versions { get; init; }
 

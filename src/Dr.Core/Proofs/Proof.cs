@@ -36,6 +36,9 @@ public sealed record Proof
     /// <summary>The recipient whose identity opened the point. Null if it was not opened, or if the release did not record it.</summary>
     public string? OpenedBy { get; init; }
 
+    /// <summary>One row for each database of the point. Null if the check did not look for databases.</summary>
+    public IReadOnlyList<ProofRow>? Databases { get; init; }
+
     /// <exception cref="Errors.DrException">See <see cref="DocumentFormat.Parse{T}"/>.</exception>
     public static Proof Parse(ReadOnlySpan<byte> bytes, string what) =>
         DocumentFormat.Parse<Proof>(bytes, FormatName, what);

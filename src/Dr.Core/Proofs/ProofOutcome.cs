@@ -7,21 +7,29 @@ namespace Dr.Proofs;
 /// <param name="Code">Null for exit code 0.</param>
 public sealed record ProofOutcome(bool? Passed, ErrorCode? Code, string Headline)
 {
+    private const int MaxNamed = 5;
+
     /// <param name="isDamaged">Some data differs from what was captured.</param>
     /// <param name="changes">The result for the changes before the point. It does not affect the point's state.</param>
     public static ProofOutcome Of(IReadOnlyList<ProofRow> rows, bool isDamaged, ErrorCode? changes = null)
     {
         var obstacle = rows.FirstOrDefault(row =>
-            row.State is SourceProofState.Failed or SourceProofState.Abnormal
-            || row is { IsData: true, State: SourceProofState.Empty or SourceProofState.NotTried }
+            row
+                is { PartOf: null, State: SourceProofState.Failed or SourceProofState.Abnormal }
+                    or { IsData: true, State: SourceProofState.Empty or SourceProofState.NotTried }
         );
-        var onlyRead = rows.Where(row => row.State == SourceProofState.OnlyRead).Select(row => $"; {Describe(row)}");
+        var (unusable, onlyRead) = (
+            Clauses(rows.Where(row => row.IsUnusableItem())),
+            Clauses(rows.Where(row => row.State == SourceProofState.OnlyRead))
+        );
         ProofOutcome outcome =
             isDamaged ? new(false, ErrorCode.Damaged, "DAMAGED: the restored data differs from the backup")
-            : obstacle is not null ? new(null, ErrorCode.Degraded, $"NOT PROVEN: {Describe(obstacle)}")
+            : obstacle is not null ? new(null, ErrorCode.Degraded, $"NOT PROVEN: {Describe(obstacle)}{unusable}")
             : !rows.Any(row => row is { IsData: true, State: SourceProofState.Compared })
                 ? new(null, ErrorCode.Degraded, "NOT PROVEN: no data was restored")
-            : new(true, null, $"PROVEN: the restored data matches the backup{string.Concat(onlyRead)}");
+            // The point stays proven, so that the rest can be restored from it.
+            : unusable.Length > 0 ? new(true, ErrorCode.Degraded, $"PROVEN ONLY IN PART: {unusable[2..]}{onlyRead}")
+            : new(true, null, $"PROVEN: the restored data matches the backup{onlyRead}");
         return changes is null
             ? outcome
             : outcome with
@@ -31,20 +39,15 @@ public sealed record ProofOutcome(bool? Passed, ErrorCode? Code, string Headline
             };
     }
 
-    /// <summary>Data that was captured in an inconsistent state is a warning. The point stays proven, so that the rest can be restored from it.</summary>
-    /// <param name="inconsistent">The names of that data.</param>
-    public ProofOutcome With(IReadOnlyList<string> inconsistent) =>
-        inconsistent.Count == 0
-            ? this
-            : this with
-            {
-                Code = Code ?? ErrorCode.Degraded,
-                Headline = $"{Headline}; {string.Join(", ", inconsistent)} may NOT be usable",
-            };
+    private static string Clauses(IEnumerable<ProofRow> rows) =>
+        string.Concat(rows.Take(MaxNamed).Select(row => $"; {Describe(row)}"))
+        + (rows.Count() - MaxNamed is > 0 and var more ? $", and {more} more" : "");
 
     private static string Describe(ProofRow row) =>
         row.State switch
         {
+            SourceProofState.Failed when row.PartOf is not null => $"{row.Source} is DAMAGED",
+            SourceProofState.Abnormal when row.PartOf is not null => $"{row.Source} may NOT be usable",
             SourceProofState.OnlyRead => $"{row.Source} only read",
             SourceProofState.Empty => $"{row.Source} empty",
             SourceProofState.NotTried => $"{row.Source} not tried",

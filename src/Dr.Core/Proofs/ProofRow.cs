@@ -1,8 +1,38 @@
 namespace Dr.Proofs;
 
-/// <summary>What a proof did with one source of a point.</summary>
+/// <summary>What a proof did with one source of a point, or with one item of a source.</summary>
 /// <param name="IsData">It holds the cluster's data, so the outcome depends on it. Keys and the export beside an etcd snapshot do not.</param>
-public sealed record ProofRow(string Source, SourceProofState State, bool IsData, string Text);
+public sealed record ProofRow(string Source, SourceProofState State, bool IsData, string Text)
+{
+    /// <summary>For one item of a source: that source. <see cref="Source"/> is then the item's name, and the point is proven without it.</summary>
+    public string? PartOf { get; init; }
+
+    /// <summary>Null unless the item is a database.</summary>
+    public DatabaseFacts? Database { get; init; }
+
+    /// <summary>Whether it is an item that an application cannot use, or may not be able to.</summary>
+    public bool IsUnusableItem() =>
+        this is { PartOf: not null, State: SourceProofState.Failed or SourceProofState.Abnormal };
+}
+
+/// <summary>A database that its own engine is to check.</summary>
+/// <param name="Copy">How the backup copied it, in a few words.</param>
+public sealed record DatabaseFacts(string Engine, string Copy)
+{
+    /// <summary>Of the server that wrote it; null if that is unknown.</summary>
+    public string? Version { get; init; }
+
+    /// <summary>Null if its files were not listed.</summary>
+    public long? Bytes { get; init; }
+
+    /// <summary>Null if it was not opened.</summary>
+    public long? Tables { get; init; }
+
+    /// <summary>Whether it had its turn in this proof, with any result.</summary>
+    public bool HadTurn { get; init; }
+
+    public override string ToString() => $"{Engine} {Version}".TrimEnd();
+}
 
 public enum SourceProofState
 {

@@ -15,9 +15,13 @@ public sealed record TrialReport
     /// <summary>True if all data of the point was tested and matches the capture, false if it differs, null if that is unknown.</summary>
     public required bool? Passed { get; init; }
 
-    /// <summary>One for each source. Empty if the restore stopped because it found damage.</summary>
+    /// <summary>One for each source, and one for each of its databases. Empty if the restore stopped because it found damage.</summary>
     [JsonIgnore]
     public IReadOnlyList<ProofRow> Rows { get; init; } = [];
+
+    /// <summary>Whether <see cref="Rows"/> has all databases of the point.</summary>
+    [JsonIgnore]
+    public bool HasDatabaseRows { get; init; }
 
     /// <summary>Null if the restore stopped because it found damage.</summary>
     public RestoreReport? Restore { get; init; }
@@ -39,6 +43,9 @@ public sealed record TrialReport
     /// <summary>Those of the findings that are about the point, and not about the machines that it was restored onto.</summary>
     public IEnumerable<Finding> OutcomeFindings() =>
         Restore is null ? Findings : Findings.Except(Restore.Findings.Except(Restore.OutcomeFindings));
+
+    public IEnumerable<ProofRow> ItemsIn(SourceProofState state) =>
+        Rows.Where(row => row.PartOf is not null && row.State == state);
 
     /// <summary>Null if the point is proven.</summary>
     public ErrorCode? Outcome => ProofOutcome.Of(Rows, Passed is false).Code;

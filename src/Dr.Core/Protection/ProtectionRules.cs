@@ -22,6 +22,7 @@ internal static class ProtectionRules
                 .. OlderPoints(seen),
                 .. ArchivedObjects.Findings(seen.Listing.Points.Select(entry => (entry.Point.Id, entry.Archived))),
                 .. LastProof(seen),
+                .. seen.Listing.DatabaseHistory().Damage,
                 .. Unchecked(seen),
                 .. OfflineIdentities.Evaluate(seen),
             ];
@@ -135,7 +136,7 @@ internal static class ProtectionRules
     private static IEnumerable<Finding> LastProof(ClusterProtection seen) =>
         seen.NewestProven?.Proofs.Where(proof => proof is { Level: ProofLevel.Proven, Passed: true })
             .MaxBy(proof => proof.At)
-            ?.Findings.Where(finding => finding.IsDegrading)
+            ?.Findings.Where(finding => finding.IsDegrading && finding.Code != DatabaseHistory.DamagedCode)
         ?? [];
 
     private static IEnumerable<Finding> Unchecked(ClusterProtection seen)

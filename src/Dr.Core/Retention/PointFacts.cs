@@ -37,6 +37,9 @@ public sealed record PointFacts(
     /// <inheritdoc cref="RecoveryPoint.Keeps"/>
     public IReadOnlyList<PointReference> Keeps { get; init; } = [];
 
+    /// <inheritdoc cref="Catalogs.CatalogEntry.DatabaseProofs"/>
+    public IReadOnlyList<Proof> DatabaseProofs { get; init; } = [];
+
     public bool LacksSharedData { get; init; }
 
     /// <inheritdoc cref="Catalogs.CatalogEntry.MayBeIntact"/>

@@ -35,6 +35,7 @@ internal static class RetentionRules
             .Concat(completeCopies.ExceptBy(copies.Select(verdict => verdict.Id), verdict => verdict.Id))
             .Concat(Newest(points, point => point.HasSecondOpener, "newest that a second identity opened"))
             .Concat(Newest(points, point => point.HasOpenedKeys, "newest whose keys were opened"))
+            .Concat(Databases(points))
             .Concat(points.Except(past).Select(Ahead))
             .Concat(Count(policy, past.Where(point => point.State != PointState.Suspect)))
             .Concat(Count(policy, past.Where(point => point.State == PointState.Suspect)).Select(Suspect))
@@ -63,6 +64,22 @@ internal static class RetentionRules
             yield return new Verdict(whole.Id, true, "newest proven that is not degraded");
         }
     }
+
+    // A failure is reported for as long as its proof exists, and the next check may be many nights away.
+    private static IEnumerable<Verdict> Databases(IEnumerable<PointFacts> points) =>
+        from database in new DatabaseHistory(points.SelectMany(point => point.DatabaseProofs)).Current
+        from kept in new[]
+        {
+            (Check: database.LastPassed, Result: "passed"),
+            (Check: database.Failure, Result: "failed"),
+        }
+        where kept.Check is not null
+        group database.Name by (kept.Check.Point, kept.Result) into names
+        select new Verdict(
+            names.Key.Point,
+            true,
+            $"last in which {names.First()}{(names.Count() > 1 ? $" and {names.Count() - 1} more" : "")} {names.Key.Result} the check"
+        );
 
     // why: partial points must not push out the last copy of a source that keeps failing
     private static IEnumerable<Verdict> NewestCopies(

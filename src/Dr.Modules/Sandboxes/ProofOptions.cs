@@ -21,6 +21,9 @@ public sealed record ProofOptions
     /// <summary>The folders of stock programs, by <see cref="PartDefinition.ProofPrograms"/>.</summary>
     public IReadOnlyDictionary<string, string> Binaries { get; init; } = new Dictionary<string, string>();
 
+    /// <summary>Further folders in which to look for the servers that check the databases on volumes.</summary>
+    public IReadOnlyList<string> DatabaseServers { get; init; } = [];
+
     /// <summary>Where the programs that were copied from the cluster are kept, in one folder for each key of <see cref="Binaries"/>.</summary>
     public string? Fetched { get; init; }
 
@@ -45,6 +48,7 @@ public sealed record ProofOptions
             Deadline = section.Optional("deadline", YamlValues.Duration, defaults.Deadline),
             RereadEvery = section.Optional("rereadEvery", AtLeastADay, defaults.RereadEvery),
             ExcludedParts = wanted.Count > 0 ? [.. names.Except(wanted)] : [],
+            DatabaseServers = section.Values("databaseServers", section.PathOf),
             Binaries = optional
                 .Select(part => (Key: part.ProofPrograms!, Folder: binaries.OptionalPath(part.ProofPrograms!)))
                 .Where(entry => entry.Folder is not null)

@@ -18,9 +18,11 @@ public sealed class ServerPrograms(string? path)
             var other => $"{other}".ToLowerInvariant(),
         };
 
+    public IEnumerable<string> Folders => (path ?? "").Split(':', StringSplitOptions.RemoveEmptyEntries).Concat(s_more);
+
     /// <param name="folder">The only folder to search; null to search all.</param>
     public string? Find(string? folder, string name) =>
-        (folder is null ? (path ?? "").Split(':', StringSplitOptions.RemoveEmptyEntries).Concat(s_more) : [folder])
+        (folder is null ? Folders : [folder])
             .Select(directory => Path.Combine(directory, name))
             .FirstOrDefault(File.Exists);
 }

@@ -5,6 +5,7 @@ using Dr.Infrastructure.Yaml;
 using Dr.Manifests;
 using Dr.Modules.Browsing;
 using Dr.Modules.Restores;
+using Dr.Proofs;
 using Dr.Recovery;
 using Dr.Retention;
 using Dr.Runs;
@@ -60,6 +61,18 @@ public interface ISourceModule
     Task<Inventory> PrepareProofAsync(ProofContext context, Inventory inventory, CancellationToken cancellationToken) =>
         Task.FromResult(inventory);
 
+    /// <summary>The databases inside its data that the point knows, each as a row that is not tried yet. Pure.</summary>
+    IEnumerable<ProofRow> DatabasesIn(Manifest manifest) => [];
+
+    /// <summary>Lets their engines check them, after the point was restored in the sandbox; null if the source never has any.</summary>
+    /// <exception cref="DrException">The store failed, or its data is damaged.</exception>
+    Task<ProvenItems?> ProveDatabasesAsync(
+        ProofContext context,
+        RestoreSource.FromPoint source,
+        IProgress<RunEvent> progress,
+        CancellationToken cancellationToken
+    ) => Task.FromResult<ProvenItems?>(null);
+
     /// <summary>A point from which single items of this source can be read as of the replayed moment. It may be a temporary one.</summary>
     /// <exception cref="DrException">The sandbox that it needs has failed.</exception>
     Task<RestoreSource.FromPoint> ApplyChangesAsync(
@@ -78,6 +91,8 @@ public interface ISourceModule
     /// <summary>Its sections of a report, as lines for people.</summary>
     IEnumerable<ReportLines> Describe(RestoreReport report);
 }
+
+public sealed record ProvenItems(IReadOnlyList<ProofRow> Rows, IReadOnlyList<Finding> Findings);
 
 /// <param name="Lines">Each a label and a value.</param>
 public sealed record ReportLines(string Part, IEnumerable<(string Name, string Value)> Lines);

@@ -1,6 +1,7 @@
 using System.CommandLine;
 using Dr.Application.Configuration;
 using Dr.Application.Proving;
+using Dr.Application.Status;
 using Dr.Catalogs;
 using Dr.Errors;
 using Dr.Infrastructure.CommandLine;
@@ -60,6 +61,7 @@ internal sealed class ProveCommand : DrCommand
                 ? [("restore took", HumanText.Duration(TimeSpan.FromSeconds(restore.Seconds)))]
                 : Array.Empty<(string, string)>(),
             .. trial.Covered.Select(part => (part.Part, part.Text)),
+            .. trial.Rows.Where(row => row.Database is not null).Select(row => (row.Source, row.Describe())),
             .. trial.NotCovered.Select(part => (part.What, $"not tried: {part.Why}")),
             .. (report.Changes?.Covered ?? []).Select(part => ($"changes of {part.Part}", part.Text)),
             ("outcome", report.Headline),

@@ -57,11 +57,18 @@ internal sealed class ToolsCommand : DrCommand
             invocation.Warn($"cannot take the programs from the store: {failure.Message}");
         }
 
-        var report = new ToolsReport(
-            cluster.Name,
-            await new RequiredPrograms(configuration, cluster, environment).FindAsync(cancellationToken),
-            findings
-        );
+        var required = new RequiredPrograms(configuration, cluster, environment);
+        var programs = await required.FindAsync(cancellationToken);
+        try
+        {
+            programs = [.. programs, .. await required.FindDatabaseServersAsync(cancellationToken)];
+        }
+        catch (DrException exception) when (exception.Code != ErrorCode.Cancelled)
+        {
+            invocation.Warn($"cannot tell which servers the databases on volumes need: {exception.Message}");
+        }
+
+        var report = new ToolsReport(cluster.Name, programs, findings);
         invocation.Write(report, console => Show(console, report));
         return findings.Count > 0 || report.Programs.Any(program => program is { Path: null, IsRequired: true })
             ? ErrorCode.Degraded

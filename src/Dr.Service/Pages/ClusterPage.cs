@@ -35,6 +35,7 @@ internal static class ClusterPage
             {FindingList.Of(findings)}
             {FollowLines.Of(cluster.Followed, cluster.At, causes)}
             {CopyLines.Of(cluster.Copies)}
+            {DatabaseTable.Of(cluster.Databases)}
             {JobLines.Running(cluster.Running, cluster.At)}
             {actions}
             {FailureLines.Section(cluster, all, causes)}

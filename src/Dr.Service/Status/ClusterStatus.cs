@@ -54,6 +54,9 @@ internal sealed record ClusterStatus
                 new PartCatalog(SourceModules.BuiltIn)
             );
 
+    public IReadOnlyList<DatabaseStatus> Databases =>
+        Protection is null ? [] : DatabaseList.Of(Protection.Listing, SourceModules.BuiltIn);
+
     /// <summary>The failed backups of this instance, newest first.</summary>
     public IReadOnlyList<FailedBackup> Failures { get; init; } = [];
 

@@ -36,7 +36,7 @@ internal sealed class VolumeBrowser(VolumeTools tools, RestoreSource.FromPoint s
         }
 
         var restic = await LocalRestic.OpenAsync(tools, source, cancellationToken);
-        var files = await SnapshotListing.ReadAsync(restic, snapshot, path, scratch, cancellationToken);
+        var files = await SnapshotListing.ReadAsync(restic, snapshot, [path], scratch, cancellationToken);
         return
         [
             .. files.Select(file => Item($"{snapshot.Name}/{file.Path}", file.Size, $"{file.Size} {file.Metadata}")),
@@ -53,7 +53,7 @@ internal sealed class VolumeBrowser(VolumeTools tools, RestoreSource.FromPoint s
         // restic would write a directory as a tar archive.
         var restic = await LocalRestic.OpenAsync(tools, source, cancellationToken);
         if (
-            !(await SnapshotListing.ReadAsync(restic, snapshot, path, scratch, cancellationToken)).Exists(file =>
+            !(await SnapshotListing.ReadAsync(restic, snapshot, [path], scratch, cancellationToken)).Exists(file =>
                 file.Path == path
             )
         )

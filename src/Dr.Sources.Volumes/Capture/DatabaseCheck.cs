@@ -1,17 +1,22 @@
 using Dr.Errors;
 using Dr.Findings;
 using Dr.Modules.Checks;
+using Dr.Modules.Sources;
 using Dr.Sources.Volumes.Cluster;
 using Dr.Sources.Volumes.Databases;
+using Dr.Sources.Volumes.Engines;
 using Dr.Sources.Volumes.Format;
 
 namespace Dr.Sources.Volumes.Capture;
 
-/// <summary>Lists the databases on the volumes, and how a backup will copy each. It logs in to the servers, and changes nothing.</summary>
-internal sealed class DatabaseCheck(VolumeOptions options, VolumeSurvey survey, CheckList list)
+/// <summary>Lists the databases on the volumes, how a backup will copy each, and which server its proof needs. It logs in to the servers, and changes nothing.</summary>
+internal sealed class DatabaseCheck(VolumeOptions options, VolumeSurvey survey, SourceContext context, CheckList list)
 {
     // For one engine on one volume.
     private const int MaxListed = 5;
+
+    private readonly EnginePrograms _programs = new(context.Programs, new(context.Variable("PATH")), context.Clock);
+    private readonly List<(WantedVolume Wanted, FoundDatabase Database)> _found = [];
 
     public async Task RunAsync(CancellationToken cancellationToken)
     {
@@ -32,6 +37,32 @@ internal sealed class DatabaseCheck(VolumeOptions options, VolumeSurvey survey, 
                 Add($"{volumes.Key}", $"not all of its volumes were searched: {exception.Message}");
             }
         }
+
+        await CheckProgramsAsync(cancellationToken);
+    }
+
+    private async Task CheckProgramsAsync(CancellationToken cancellationToken)
+    {
+        var names = _found
+            .Where(pair => !pair.Wanted.IgnoresDatabases)
+            .Select(pair =>
+                ($"{pair.Wanted.Volume.Name}:/{pair.Database.Path}", pair.Database.Engine, pair.Database.Version)
+            );
+        foreach (var server in await _programs.FindAllAsync(names, cancellationToken))
+        {
+            if (server.Path is null)
+            {
+                list.Find([
+                    new Finding(
+                        Severity.Notice,
+                        "tools.missing",
+                        server.Name,
+                        $"is not on this machine; it is needed for {server.Purpose}",
+                        server.Hint
+                    ),
+                ]);
+            }
+        }
     }
 
     private async Task CheckAsync(DatabaseServer server, CancellationToken cancellationToken)
@@ -40,10 +71,11 @@ internal sealed class DatabaseCheck(VolumeOptions options, VolumeSurvey survey, 
         try
         {
             var others = server.Volumes.Except([wanted.Volume.Name]).ToList();
+            var login = await server.LogInAsync(cancellationToken);
+            _found.Add((wanted, new(login.Engine, server.Data.Path, 0) { Version = login.Version }));
             Add(
                 $"{wanted.Volume.Name}:/{server.Data.Path}",
-                (await server.LogInAsync(cancellationToken)).Method
-                    + (others.Count == 0 ? "" : $"; it also uses {string.Join(", ", others)}")
+                login.Method + (others.Count == 0 ? "" : $"; it also uses {string.Join(", ", others)}")
             );
         }
         catch (DrException exception) when (GroupCopy.IsExpected(exception))
@@ -65,6 +97,7 @@ internal sealed class DatabaseCheck(VolumeOptions options, VolumeSurvey survey, 
             var wanted = volumes.First(wanted => wanted.Volume == volume);
             var running = servers.SelectMany(server => server.On(volume.Name, Consistency.Unknown)).ToList();
             var scan = await FileScan.RunAsync(host, directory, cancellationToken);
+            _found.AddRange(scan.Databases.Select(found => (wanted, found)));
             foreach (
                 var same in scan
                     .Databases.Where(found => !running.Exists(found.BelongsTo))

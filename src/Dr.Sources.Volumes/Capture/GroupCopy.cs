@@ -100,6 +100,7 @@ internal sealed class GroupCopy(NodeCopies nodes, ServerFinder finder, IReadOnly
         }
 
         var login = await server.LogInAsync(cancellationToken);
+        _servers = _servers.ConvertAll(other => other == server ? server with { Version = login.Version } : other);
         return await login.StartAsync((await nodes.OnAsync(server.Process.Host.Name)).Node, cancellationToken);
     }
 

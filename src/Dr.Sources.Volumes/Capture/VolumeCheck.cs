@@ -45,7 +45,7 @@ internal sealed class VolumeCheck(VolumeOptions options, SourceContext context, 
             );
         }
 
-        await new DatabaseCheck(options, survey, list).RunAsync(cancellationToken);
+        await new DatabaseCheck(options, survey, context, list).RunAsync(cancellationToken);
 
         async Task<string> SurveyAsync()
         {

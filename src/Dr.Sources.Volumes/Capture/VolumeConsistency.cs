@@ -36,6 +36,7 @@ internal static class VolumeConsistency
                     : all.Exists(pair => pair.Database.Consistency == Consistency.Database) ? Consistency.Database
                     : Plain(result, hasChanged: !result.Scan.IsUnchanged),
                 Databases = all.Count == 0 ? null : [.. all.Select(pair => pair.Database)],
+                IgnoresDatabases = result.Wanted.IgnoresDatabases,
                 Inconsistency = problem?.Message.Split('\n')[0],
                 LastConsistentPoint = problem is null && !fresh.IsIncomplete ? null : result.Wanted.LastConsistentPoint,
             },
@@ -65,7 +66,8 @@ internal static class VolumeConsistency
             let plain = isSpread && !result.HasHook && server.Volumes.Except(paused).Any()
                 ? Consistency.Changed
                 : Plain(result, result.Scan.HasChanged(database.Engine, database.Path))
-            select (failure is null ? database : database with { Consistency = plain }, failure);
+            let known = result.Scan.Complete(database)
+            select (failure is null ? known : known with { Consistency = plain }, failure);
     }
 
     private static IEnumerable<(SnapshotDatabase Database, DrException? Why)> OfFiles(
@@ -79,7 +81,7 @@ internal static class VolumeConsistency
             ? Consistency.Database
             : Plain(result, result.Scan.HasChanged(found.Engine, found.Path))
         select (
-            new SnapshotDatabase(found.Engine, found.Path, consistency),
+            new SnapshotDatabase(found.Engine, found.Path, consistency) { Version = found.Version },
             (DrException?)(failure ?? NoMechanism(found.Engine))
         );
 

@@ -16,6 +16,9 @@ internal sealed record DatabaseServer(ServerProcess Process, VolumePlace Data)
     /// <summary>The same for a PostgreSQL primary and its replicas; null for other engines.</summary>
     public string? Family { get; init; }
 
+    /// <summary>As the server reports it; null before a login.</summary>
+    public string? Version { get; init; }
+
     /// <summary>The smallest limit of its pods on temporary files.</summary>
     public long? EphemeralLimit { get; init; }
 
@@ -27,16 +30,25 @@ internal sealed record DatabaseServer(ServerProcess Process, VolumePlace Data)
     /// <summary>Changes when the server restarts.</summary>
     public string Key => $"{Process.Host.Name} {Process.Id} {Process.Started}";
 
-    /// <summary>Its outermost directories on one volume.</summary>
+    /// <summary>Its data directory and its outermost other directories, as far as they are on one volume.</summary>
     public IEnumerable<SnapshotDatabase> On(string volume, Consistency consistency)
     {
         var paths = Parts.Values.Where(place => place.Volume.Name == volume).Select(place => place.Path).Distinct();
         return from path in paths
-            where !paths.Any(outer => outer != path && FileScan.IsWithin(path, outer))
-            select new SnapshotDatabase(Process.Engine, path, consistency)
-            {
-                PartOf = volume == Data.Volume.Name && path == Data.Path ? null : Data.Volume.Name,
-            };
+            where
+                (volume, path) == (Data.Volume.Name, Data.Path)
+                || !paths.Any(outer => outer != path && FileScan.IsWithin(path, outer))
+            let database = new SnapshotDatabase(Process.Engine, path, consistency)
+            select volume == Data.Volume.Name && path == Data.Path
+                ? database with
+                {
+                    Version = Version,
+                    Parts = PartsElsewhere() is [_, ..] parts ? parts : null,
+                }
+                : database with
+                {
+                    PartOf = Data.Volume.Name,
+                };
     }
 
     /// <summary>Logs in, and checks what the copy needs. Changes nothing.</summary>
@@ -45,6 +57,17 @@ internal sealed record DatabaseServer(ServerProcess Process, VolumePlace Data)
         Problem is not null ? throw Problem
         : Process.Engine == SnapshotDatabase.PostgreSql ? await PostgreSqlLogin.FindAsync(this, cancellationToken)
         : await MySqlLogin.FindAsync(this, cancellationToken);
+
+    private List<DatabasePart> PartsElsewhere() =>
+        [
+            .. from part in Parts
+            let name = Path.IsPathRooted(part.Key) ? Path.GetRelativePath(Data.Seen, part.Key) : part.Key
+            let parent = Parts.ContainsKey(name.Split('/')[0]) && name.Contains('/') ? name.Split('/')[0] : "."
+            let usual = Path.Join(Parts[parent].Path, Path.GetRelativePath(parent, name))
+            where name != "." && (part.Value.Volume != Parts[parent].Volume || part.Value.Path != usual)
+            orderby part.Key.Length
+            select new DatabasePart(part.Key, part.Value.Volume.Name, part.Value.Path),
+        ];
 }
 
 /// <param name="Path">Relative to the volume; empty for its root.</param>
@@ -60,6 +83,11 @@ internal interface IServerLogin
 {
     /// <summary>For example <c>PostgreSQL 17.2 is copied in backup mode, with its WAL</c>.</summary>
     string Method { get; }
+
+    /// <inheritdoc cref="SnapshotDatabase.Version"/>
+    string Version { get; }
+
+    string Engine { get; }
 
     /// <exception cref="DrException">The copy cannot start. Nothing is left behind.</exception>
     Task<IServerCopy> StartAsync(SessionHost node, CancellationToken cancellationToken);

@@ -1,3 +1,4 @@
+using System.Text.RegularExpressions;
 using Dr.Infrastructure.Hosts;
 using Dr.Sources.Volumes.Cluster;
 using Dr.Sources.Volumes.Format;
@@ -5,7 +6,11 @@ using Dr.Sources.Volumes.Format;
 namespace Dr.Sources.Volumes.Databases;
 
 /// <summary>The databases that the files of a volume show, and whether they changed between two listings.</summary>
-internal sealed record FileScan(IReadOnlyList<FoundDatabase> Databases, IReadOnlyList<string> Changed, bool IsUnchanged)
+internal sealed partial record FileScan(
+    IReadOnlyList<FoundDatabase> Databases,
+    IReadOnlyList<string> Changed,
+    bool IsUnchanged
+)
 {
     /// <summary>
     /// Defines <c>list</c>, which prints one line for each entry of <c>$path</c>; <c>databases</c>, which reads such a listing;
@@ -26,15 +31,28 @@ internal sealed record FileScan(IReadOnlyList<FoundDatabase> Databases, IReadOnl
                 engine=$(magic "$file")
                 [ -z "$engine" ] || printf "found %s %s %s\0" $engine $(($(stat -c %s -- "$file" "$file-wal" 2>/dev/null | tr "\n" +) 0)) "${file#./}"
               done | tr "\n\0" "\001\n"'
+            marked='
+              texts() { for text; do [ ! -f "$text" ] || [ -L "$text" ] || { timeout 5 head -c 48 -- "$text"; echo; }; done 2>/dev/null; }
+              for file; do
+                folder=${file%/*}
+                case $file in
+                  (*/pg_control) version=$(texts "$folder/../PG_VERSION" | grep -axE "[0-9.]+") ;;
+                  (*/ibdata1 | */aria_log_control) version=$(texts "$folder/ib_logfile0" "$folder/#innodb_redo/"*[0-9] "$folder/"*_upgrade_info |
+                    grep -aoE "[0-9]+[.][0-9]+[.][0-9]+" | sort -V) ;;
+                  (*) version= ;;
+                esac
+                printf "found -%s 0 %s\0" "$(echo "$version" | tail -n 1)" "${file#./}"
+              done | tr "\n\0" "\001\n"'
             databases() (
               cd "$path" || exit 1
-              probe=$probe awk -v marks="$marks" -v read="tr '\\\\n\\\\001' '\\\\0\\\\n' | xargs -0 -r -n 100 sh -c \"\$probe\" sh" '
+              each() { printf %s "tr '\\\\n\\\\001' '\\\\0\\\\n' | xargs -0 -r -n 100 sh -c \"\$$1\" sh"; }
+              probe=$probe marked=$marked awk -v marks="$marks" -v read="$(each probe)" -v describe="$(each marked)" '
                 $1 == "f" {
                   name=substr($0, length($1 $2 $3 $4) + 5)
                   if (name~marks) marked[++count]=name
                   else if ($2 > 0 && $2 % 512 == 0) print "./" name | read
                 }
-                END { close(read); for (i=1; i<=count; i++) print "found - 0 " marked[i] }'
+                END { close(read); for (i=1; i<=count; i++) print "./" marked[i] | describe; close(describe) }'
             )
             changes() {
               if cmp -s "$@"; then echo unchanged; return; fi
@@ -60,23 +78,24 @@ internal sealed record FileScan(IReadOnlyList<FoundDatabase> Databases, IReadOnl
         var found = words["found"]
             .Select(line => line.Split(' ', 4))
             .Where(fields => fields.Length == 4)
-            .Select(fields => Recognize(fields[1], long.Parse(fields[2], provider: null), fields[3]))
-            .Distinct()
-            .ToList();
-        bool Has(string engine, string path) => found.Contains(new FoundDatabase(engine, path, 0));
-
+            .Select(fields => Recognize(fields[1], long.Parse(fields[2], provider: null), fields[3]));
         return new FileScan(
-            [
-                .. found
-                    .Where(database =>
-                        database.Engine != SnapshotDatabase.MySql || !Has(SnapshotDatabase.MariaDb, database.Path)
-                    )
-                    .OrderBy(database => database.Path, StringComparer.Ordinal),
-            ],
+            Merge(found),
             [.. words["changed"].Select(line => line["changed ".Length..])],
             words.Contains("unchanged")
         );
     }
+
+    /// <summary>The databases that the names and sizes of files suggest. Only its content can confirm an SQLite database.</summary>
+    public static List<FoundDatabase> OfNames(IEnumerable<(string Path, long Size)> files) =>
+        Merge(
+            from file in files
+            let isSqlite = file.Size > 0
+                && file.Size % 512 == 0
+                && Path.GetExtension(file.Path) is ".db" or ".db3" or ".sqlite" or ".sqlite3"
+            where isSqlite || Marked().IsMatch(file.Path)
+            select Recognize(isSqlite ? SnapshotDatabase.Sqlite : "-", file.Size, file.Path)
+        );
 
     /// <summary>Lists a directory once.</summary>
     /// <exception cref="HostException">The node cannot be reached, or the time is over.</exception>
@@ -85,6 +104,17 @@ internal sealed record FileScan(IReadOnlyList<FoundDatabase> Databases, IReadOnl
         var command = HostCommand.Shell(Script, directory) with { OutputLimit = 64 << 20 };
         return Parse((await host.RunAsync(command, cancellationToken)).Output.Split('\n'));
     }
+
+    /// <summary>Adds what its files show to the database of a running server. MariaDB's server may have MySQL's name.</summary>
+    public SnapshotDatabase Complete(SnapshotDatabase running) =>
+        Databases.FirstOrDefault(found => found.Engine != SnapshotDatabase.RocksDb && found.BelongsTo(running))
+            is { } files
+            ? running with
+            {
+                Engine = files.Engine,
+                Version = running.Version ?? files.Version,
+            }
+            : running;
 
     public bool HasChanged(string engine, string path) =>
         (Changed.Count is 0 or MaxChanges && !IsUnchanged)
@@ -100,27 +130,50 @@ internal sealed record FileScan(IReadOnlyList<FoundDatabase> Databases, IReadOnl
     /// <summary>For paths relative to a volume.</summary>
     public static bool IsWithin(string path, string directory) => NodeDirectories.IsWithin($"/{path}", $"/{directory}");
 
+    private static List<FoundDatabase> Merge(IEnumerable<FoundDatabase> marks)
+    {
+        var found = marks.ToHashSet();
+        return
+        [
+            .. found
+                .Where(database =>
+                    database.Engine != SnapshotDatabase.MySql
+                    || !found.Contains(database with { Engine = SnapshotDatabase.MariaDb })
+                )
+                .OrderBy(database => database.Path, StringComparer.Ordinal),
+        ];
+    }
+
+    /// <param name="engine">For a file that is known by its name: <c>-</c>, and the version of its server.</param>
     private static FoundDatabase Recognize(string engine, long size, string file)
     {
         var directory = Path.GetDirectoryName(file) ?? "";
-        return engine != "-"
-            ? new(engine, file, size)
-            : Path.GetFileName(file) switch
-            {
-                "pg_control" => new(SnapshotDatabase.PostgreSql, Path.GetDirectoryName(directory) ?? "", 0),
-                "ibdata1" => new(SnapshotDatabase.MySql, directory, 0),
-                "aria_log_control" => new(SnapshotDatabase.MariaDb, directory, 0),
-                "WiredTiger.turtle" => new(SnapshotDatabase.MongoDb, directory, 0),
-                [.., '.', 'a', 'o', 'f'] => new(SnapshotDatabase.Redis, directory, 0),
-                _ => new(SnapshotDatabase.RocksDb, directory, 0),
-            };
+        FoundDatabase found =
+            engine[0] != '-'
+                ? new(engine, file, size)
+                : Path.GetFileName(file) switch
+                {
+                    "pg_control" => new(SnapshotDatabase.PostgreSql, Path.GetDirectoryName(directory) ?? "", 0),
+                    "ibdata1" => new(SnapshotDatabase.MySql, directory, 0),
+                    "aria_log_control" => new(SnapshotDatabase.MariaDb, directory, 0),
+                    "WiredTiger.turtle" => new(SnapshotDatabase.MongoDb, directory, 0),
+                    [.., '.', 'a', 'o', 'f'] => new(SnapshotDatabase.Redis, directory, 0),
+                    _ => new(SnapshotDatabase.RocksDb, directory, 0),
+                };
+        return engine is ['-', _, ..] ? found with { Version = engine[1..] } : found;
     }
+
+    [GeneratedRegex(Marks)]
+    private static partial Regex Marked();
 }
 
 /// <param name="Path">Its file or directory, relative to the volume.</param>
 /// <param name="Size">Of a database in one file, with its WAL; otherwise 0.</param>
 internal sealed record FoundDatabase(string Engine, string Path, long Size)
 {
+    /// <inheritdoc cref="SnapshotDatabase.Version"/>
+    public string? Version { get; init; }
+
     /// <summary>Whether these are the files of a running server. MariaDB may have RocksDB inside, and may have MySQL's name.</summary>
     public bool BelongsTo(SnapshotDatabase server) =>
         Engine == SnapshotDatabase.RocksDb

@@ -50,7 +50,7 @@ internal sealed record MySqlLogin(DatabaseServer Server, string Variables, ILook
     public IEnumerable<string> LogIndexes =>
         Relative("log_bin_index", "relay_log_index").Select(path => Path.GetFileName(path));
 
-    private string Version => Setting("version");
+    public string Version => Setting("version").Split('-')[0];
 
     // The backup puts all files into one directory, on which a server with such settings would not start.
     private bool HasFilesElsewhere =>
@@ -58,12 +58,14 @@ internal sealed record MySqlLogin(DatabaseServer Server, string Variables, ILook
         || Relative(s_directories).Any(path => path != ".")
         || Setting("innodb_data_file_path").Contains('/');
 
-    public bool IsMariaDb => Version.Contains(SnapshotDatabase.MariaDb, StringComparison.Ordinal);
+    public bool IsMariaDb => Setting("version").Contains(SnapshotDatabase.MariaDb, StringComparison.Ordinal);
+
+    public string Engine => IsMariaDb ? SnapshotDatabase.MariaDb : SnapshotDatabase.MySql;
 
     public string Method =>
         IsMariaDb
-            ? $"MariaDB {Version.Split('-')[0]} is copied with mariadb-backup"
-            : $"MySQL {Version.Split('-')[0]} is copied with its clone plugin";
+            ? $"MariaDB {Version} is copied with mariadb-backup"
+            : $"MySQL {Version} is copied with its clone plugin";
 
     /// <exception cref="DrException">No login works, or the server cannot be copied while it runs.</exception>
     public static async Task<MySqlLogin> FindAsync(DatabaseServer server, CancellationToken cancellationToken)

@@ -2,6 +2,7 @@ using System.Text;
 using System.Text.RegularExpressions;
 using Dr.Errors;
 using Dr.Infrastructure.Hosts;
+using Dr.Sources.Volumes.Format;
 
 namespace Dr.Sources.Volumes.Databases;
 
@@ -35,6 +36,10 @@ internal sealed partial class PostgreSqlLogin(DatabaseServer server, string vari
     public string Variables => variables;
 
     public int MajorVersion => version / 1_00_00;
+
+    public string Version => $"{MajorVersion}";
+
+    public string Engine => SnapshotDatabase.PostgreSql;
 
     public string Method => $"PostgreSQL {MajorVersion} is copied in backup mode, with its WAL";
 

@@ -52,7 +52,11 @@ internal static class SqliteCopy
 
     /// <summary>Whether a file belongs to a database.</summary>
     public static bool IsFileOf(string database, string file) =>
-        file.StartsWith(database, StringComparison.Ordinal) && file[database.Length..] is "" or "-wal" or "-journal";
+        file.StartsWith(database, StringComparison.Ordinal) && FilesOf(database).Contains(file);
+
+    /// <summary>Without the index of its WAL, which SQLite rebuilds.</summary>
+    public static IEnumerable<string> FilesOf(string database) =>
+        s_suffixes.SkipLast(1).Select(suffix => database + suffix);
 
     /// <summary>Replaces the databases in a snapshot.</summary>
     /// <param name="directory">The volume on the node, without links.</param>

@@ -67,6 +67,10 @@ public sealed record VolumeSnapshot
     /// <summary>Null if it has none, or if they were not recorded.</summary>
     public IReadOnlyList<SnapshotDatabase>? Databases { get; init; }
 
+    /// <summary>It is listed under <c>volumes.ignoreDatabases</c>.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool IgnoresDatabases { get; init; }
+
     /// <summary>Why its application may not start from it: a database changed during a plain copy, or a pause failed. Otherwise null.</summary>
     public string? Inconsistency { get; init; }
 
@@ -85,19 +89,19 @@ public sealed record VolumeSnapshot
 
     /// <summary>Its consistency and that of its databases, for people.</summary>
     public string DescribeConsistency() =>
-        Words(Consistency)
+        Describe(Consistency)
         + string.Concat(
             (Databases ?? [])
                 .GroupBy(database => (database.Engine, database.Consistency))
                 .Select(same =>
                     $"; {same.First()}{(same.Count() > 1 ? $" and {same.Count() - 1} more" : "")}"
-                    + (same.Key.Consistency == Consistency ? "" : $" ({Words(same.Key.Consistency)})")
+                    + (same.Key.Consistency == Consistency ? "" : $" ({Describe(same.Key.Consistency)})")
                 )
         );
 
     public bool IsUnbound() => Name.Split('/')[0] == Unbound;
 
-    private static string Words(Consistency consistency) =>
+    public static string Describe(Consistency consistency) =>
         consistency switch
         {
             Consistency.Unchanged => "unchanged during the copy",

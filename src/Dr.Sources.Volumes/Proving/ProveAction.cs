@@ -40,7 +40,7 @@ internal sealed class ProveAction(VolumeTools tools, RestoreSource.FromPoint sou
         foreach (var snapshot in volumes)
         {
             var sample = rotation.Files(
-                await SnapshotListing.ReadAsync(restic, snapshot, "", context.Folder, cancellationToken)
+                await SnapshotListing.ReadAsync(restic, snapshot, [""], context.Folder, cancellationToken)
             );
             await RestoreAsync(restic, snapshot, sample, Path.Combine(context.Folder, "sample"), cancellationToken);
             files.AddRange(sample);
@@ -111,22 +111,18 @@ internal sealed class ProveAction(VolumeTools tools, RestoreSource.FromPoint sou
             return;
         }
 
+        var host = new LocalHost("this machine", clock);
         try
         {
-            // Only root may set every extended attribute.
-            var result = await restic.ReadAsync(
-                [
-                    "restore",
-                    $"{snapshot.Snapshot}:{snapshot.SnapshotPath}",
-                    "--target",
-                    folder,
-                    "--exclude-xattr=*",
-                    .. sample.Select(file => $"--include=/{ResticPattern.Literal(file.Path)}"),
-                ],
-                null,
+            var result = await RestoredFiles.RestoreAsync(
+                restic,
+                snapshot,
+                "",
+                sample.Select(file => file.Path),
+                folder,
                 cancellationToken
             );
-            await OpenUpAsync(folder);
+            await RestoredFiles.OpenUpAsync(host, folder);
             if (
                 !result.Succeeded
                 || !sample.TrueForAll(file =>
@@ -135,27 +131,12 @@ internal sealed class ProveAction(VolumeTools tools, RestoreSource.FromPoint sou
                 )
             )
             {
-                // The check did not read these packs today. A damaged one must not wait for its turn.
-                throw result.Error.Contains("decrypting blob", StringComparison.Ordinal)
-                || result.Error.Contains("ciphertext verification failed", StringComparison.Ordinal)
-                    ? new IntegrityException(
-                        $"the volume {snapshot.Name} does not restore: a pack in {restic.Files.Description} is damaged",
-                        ResticCheck.RepairHint
-                    )
-                    : restic.Failure($"restore a sample of {snapshot.Name}", result);
+                throw restic.Failure($"restore a sample of {snapshot.Name}", result);
             }
         }
         finally
         {
-            await OpenUpAsync(folder);
-            await new HostFiles(new LocalHost("this machine", clock)).RemoveAsync(folder, CancellationToken.None);
+            await RestoredFiles.RemoveAsync(host, folder);
         }
     }
-
-    // A restored directory may deny access even to its owner.
-    private Task<HostResult> OpenUpAsync(string folder) =>
-        new LocalHost("this machine", clock).RunAsync(
-            new HostCommand(["chmod", "-R", "u+rwX", "--", folder]),
-            CancellationToken.None
-        );
 }

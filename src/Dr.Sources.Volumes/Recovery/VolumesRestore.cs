@@ -89,6 +89,7 @@ internal sealed class VolumesRestore(VolumeTools tools, RestoreSetup setup) : IR
             new TargetCheck(HostSet.Of(plan.Inventory, setup.Clock), ApiOf(plan.Inventory), captured),
             cancellationToken
         );
+        volumes = await FailedDatabases.MarkAsync(volumes, point, cancellationToken);
         if (volumes.Fills.Count > 0 && !ApiOf(inventory).IsKnown)
         {
             throw new DrException(

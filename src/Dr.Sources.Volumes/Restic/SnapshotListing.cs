@@ -7,19 +7,25 @@ namespace Dr.Sources.Volumes.Restic;
 /// <summary>Lists the regular files of a snapshot.</summary>
 internal static class SnapshotListing
 {
-    /// <param name="below">A file or a directory, relative to the volume; empty for all files.</param>
+    /// <param name="below">Files or directories, relative to the volume. The empty path stands for all files.</param>
     /// <param name="scratch">A private folder for temporary files.</param>
     public static async Task<List<SnapshotFile>> ReadAsync(
         LocalRestic restic,
         VolumeSnapshot snapshot,
-        string below,
+        IEnumerable<string> below,
         string scratch,
         CancellationToken cancellationToken
     )
     {
         await using var output = new ScratchStream(scratch);
         var result = await restic.ReadAsync(
-            ["ls", "--json", "--recursive", $"{snapshot.Snapshot}:{snapshot.SnapshotPath}", $"/{below}"],
+            [
+                "ls",
+                "--json",
+                "--recursive",
+                $"{snapshot.Snapshot}:{snapshot.SnapshotPath}",
+                .. below.Select(path => $"/{path}"),
+            ],
             output,
             cancellationToken
         );

@@ -64,6 +64,18 @@ internal static class Applications
         return server;
     }
 
+    /// <summary>The options of a container with PostgreSQL 18. Its path is compiled in, and may be in root's home.</summary>
+    public static string[] Postgres18(VolumeFixture lab)
+    {
+        var folder = TestCache.Require("postgresql/18/bin/postgres", "eng/postgresql.sh")[..^"/bin/postgres".Length];
+        return
+        [
+            $"--volume={lab.PathOf("home")}:/root",
+            $"--volume={folder}:{folder}:ro",
+            $"--env=PATH={folder}/bin:/usr/bin",
+        ];
+    }
+
     /// <summary>The WAL is small, so that checkpoints follow each other and recycle it.</summary>
     public static async Task LoadPostgresAsync(Workload server, string options = "")
     {
@@ -173,6 +185,12 @@ internal static class Applications
             SQL
             """
         );
+        await StartTransfersAsync(server, client);
+    }
+
+    public static async Task StartTransfersAsync(Workload server, string client)
+    {
+        await server.UntilAsync($"{client} -e 'SELECT 1'");
         await server.SpawnAsync($"yes '{Transfer}' | {client}");
         await server.UntilAsync($"{client} -e 'SELECT max(balance) > 0 FROM shop.account' | grep -q 1");
     }

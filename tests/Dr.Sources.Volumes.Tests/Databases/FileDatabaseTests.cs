@@ -41,7 +41,11 @@ public sealed class FileDatabaseTests(SharedApiServer servers) : IAsyncLifetime
             ["data database", "SQLite idle.db unchanged", $"SQLite {Odd} database", "SQLite wal database"],
             await ConsistencyAsync(_lab)
         );
-        await _lab.RunAsync(0, "dr-service prove production");
+        (await _lab.ProveAsync(0)).AssertDatabases(
+            "data:/idle.db compared",
+            $"data:/{Odd} compared",
+            "data:/wal compared"
+        );
         await _app.LoseAndRestoreAsync("data");
         await AssertSqliteWorksAsync(_app, "wal");
         await AssertSqliteWorksAsync(_app, Odd);

@@ -48,7 +48,7 @@ public sealed class PostgreSqlTests(SharedApiServer servers) : IAsyncLifetime
                 $"find {restored} -type f -printf '%s\\n' | awk '{{ sum += $1 }} END {{ print NR, sum }}'"
             )
         );
-        await _lab.RunAsync(0, "dr-service prove production");
+        (await _lab.ProveAsync(0)).AssertDatabases("data:/pg compared");
         await server.KillAsync();
         Assert.Equal([$"{_lab.Space}/other notChecked"], VolumeFixture.Rows(await _lab.RestoreAsync(3, "other")));
         await server.LoseAndRestoreAsync("data", "other");
@@ -83,6 +83,10 @@ public sealed class PostgreSqlTests(SharedApiServer servers) : IAsyncLifetime
         await LoadPostgresAsync(primary);
 
         await _lab.BackUpAsync();
+        Assert.Equal(
+            ["compared", "compared"],
+            (await _lab.ProveAsync(0)).DatabaseRows().Select(row => $"{row["state"]}")
+        );
 
         await replica.KillAsync();
         await primary.LoseAndRestoreAsync("data");

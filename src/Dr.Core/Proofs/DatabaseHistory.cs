@@ -1,0 +1,88 @@
+using Dr.Findings;
+
+namespace Dr.Proofs;
+
+/// <summary>What the proofs of a cluster have found about each of its databases. Pure.</summary>
+public sealed class DatabaseHistory
+{
+    /// <summary>The code of the finding for a database that failed its check. Its subject is the database.</summary>
+    public const string DamagedCode = "proof.database-damaged";
+
+    private readonly List<Proof> _proofs;
+    private readonly ILookup<string, (Proof Proof, ProofRow Row)> _rows;
+
+    /// <param name="proofs">In any order. Each has <see cref="Proof.Databases"/>.</param>
+    public DatabaseHistory(IEnumerable<Proof> proofs)
+    {
+        _proofs = [.. proofs.OrderByDescending(proof => proof.Id).ThenByDescending(proof => proof.At)];
+        _rows = _proofs
+            .SelectMany(proof => proof.Databases!, (proof, row) => (proof, row))
+            .ToLookup(pair => pair.row.Source);
+    }
+
+    /// <summary>The databases of the newest point that was checked.</summary>
+    public IEnumerable<DatabaseStatus> Current => (_proofs.FirstOrDefault()?.Databases ?? []).Select(StatusOf);
+
+    /// <summary>The findings of those that have not passed a check since they failed one.</summary>
+    public IEnumerable<Finding> Damage =>
+        from database in Current
+        where database.Failure is not null
+        from finding in ResultsOf(database.Name).First().Proof.Findings
+        where finding.Code == DamagedCode && finding.Subject == database.Name
+        select finding;
+
+    /// <param name="database">A row with <see cref="ProofRow.Database"/>.</param>
+    public DatabaseStatus StatusOf(ProofRow database)
+    {
+        var (name, results) = (database.Source, ResultsOf(database.Source).ToList());
+        return new DatabaseStatus(name, database.Database!.Engine, database.Database.Copy)
+        {
+            Version = database.Database.Version,
+            LastPassed = CheckOf(results.Find(result => result.Row.State == SourceProofState.Compared).Proof),
+            Failure = results is [{ Row.State: SourceProofState.Failed } last, ..] ? CheckOf(last.Proof) : null,
+            Remark = _rows[name].FirstOrDefault().Row is { State: not SourceProofState.Compared } newest
+                ? newest.Text
+                : null,
+        };
+    }
+
+    /// <summary>Null if it never had one.</summary>
+    public DateTimeOffset? LastTurnOf(string name) =>
+        _rows[name].Where(pair => pair.Row.Database!.HadTurn).Max(pair => (DateTimeOffset?)pair.Proof.At);
+
+    /// <summary>The databases whose last check in this point failed.</summary>
+    public IEnumerable<DatabaseStatus> FailedIn(RecoveryPointId point) =>
+        from rows in _rows
+        from result in ResultsOf(rows.Key)
+        where result.Proof.Id == point && result.Row.State == SourceProofState.Failed
+        select StatusOf(result.Row);
+
+    private static DatabaseCheckTime? CheckOf(Proof? proof) => proof is null ? null : new(proof.Id, proof.At);
+
+    // For each point, the last check in which the engine came to a result.
+    private IEnumerable<(Proof Proof, ProofRow Row)> ResultsOf(string name) =>
+        _rows[name]
+            .Where(pair =>
+                pair.Row.State is SourceProofState.Compared or SourceProofState.Failed or SourceProofState.Empty
+            )
+            .DistinctBy(pair => pair.Proof.Id);
+}
+
+/// <inheritdoc cref="DatabaseFacts"/>
+public sealed record DatabaseStatus(string Name, string Engine, string Copy)
+{
+    /// <inheritdoc cref="DatabaseFacts.Version"/>
+    public string? Version { get; init; }
+
+    /// <summary>The newest point in which it passed its check; null if there is none.</summary>
+    public DatabaseCheckTime? LastPassed { get; init; }
+
+    /// <summary>Null unless the newest check with a result failed.</summary>
+    public DatabaseCheckTime? Failure { get; init; }
+
+    /// <summary>What the newest proof says if the database did not pass in it; otherwise null.</summary>
+    public string? Remark { get; init; }
+}
+
+/// <param name="At">When the check ran.</param>
+public sealed record DatabaseCheckTime(RecoveryPointId Point, DateTimeOffset At);

@@ -1,0 +1,54 @@
+using System.ComponentModel;
+using System.Runtime.InteropServices;
+
+namespace Dr.Infrastructure.Confinement;
+
+/// <summary>The system calls of <see cref="ConfinedLauncher"/>.</summary>
+internal static partial class Kernel
+{
+    // Operations of prctl(2).
+    public const int Seccomp = 22;
+    public const int NoNewPrivileges = 38;
+
+    // O_PATH | O_CLOEXEC
+    private const int OnlyPath = 0x280000;
+
+    /// <exception cref="Win32Exception">The call has failed.</exception>
+    public static long Require(string attempt, long result) =>
+        result >= 0 ? result : throw new Win32Exception($"cannot {attempt}: {Marshal.GetLastPInvokeErrorMessage()}");
+
+    public static int OpenPath(string path) => (int)Require($"open {path}", Open(path, OnlyPath));
+
+    [LibraryImport("libc", EntryPoint = "syscall", SetLastError = true)]
+    public static partial long Call(long number, nint first, nint second, nint third, nint fourth);
+
+    [LibraryImport("libc", EntryPoint = "prctl", SetLastError = true)]
+    public static partial int Control(int operation, nint first, nint second, nint third, nint fourth);
+
+    [LibraryImport("libc", EntryPoint = "setsid", SetLastError = true)]
+    public static partial int StartSession();
+
+    [LibraryImport("libc", EntryPoint = "setgroups", SetLastError = true)]
+    public static partial int SetGroups(nint count, nint groups);
+
+    [LibraryImport("libc", EntryPoint = "setgid", SetLastError = true)]
+    public static partial int SetGroup(uint group);
+
+    [LibraryImport("libc", EntryPoint = "setuid", SetLastError = true)]
+    public static partial int SetUser(uint user);
+
+    [LibraryImport("libc", EntryPoint = "umask")]
+    public static partial uint SetFileMask(uint mask);
+
+    [LibraryImport("libc", EntryPoint = "unshare", SetLastError = true)]
+    public static partial int Unshare(int flags);
+
+    [LibraryImport("libc", EntryPoint = "mount", SetLastError = true, StringMarshalling = StringMarshalling.Utf8)]
+    public static partial int Mount(string source, string target, string? type, nuint flags, string? options);
+
+    [LibraryImport("libc", EntryPoint = "execve", SetLastError = true, StringMarshalling = StringMarshalling.Utf8)]
+    public static partial int Execute(string program, string?[] arguments, string?[] variables);
+
+    [LibraryImport("libc", EntryPoint = "open", SetLastError = true, StringMarshalling = StringMarshalling.Utf8)]
+    private static partial int Open(string path, int flags);
+}

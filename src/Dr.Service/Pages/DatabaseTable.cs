@@ -1,0 +1,25 @@
+using Dr.Application.Status;
+using Dr.Infrastructure.WebMarkup;
+using Dr.Proofs;
+
+namespace Dr.Service.Pages;
+
+/// <summary>The databases on a cluster's volumes: how each was copied, and when it last passed its check.</summary>
+internal static class DatabaseTable
+{
+    public static Html Of(IReadOnlyList<DatabaseStatus> databases) =>
+        databases.Count == 0
+            ? Html.None
+            : $"""
+                <section><h2>Databases</h2>
+                <div class="wide" tabindex="0" role="region" aria-label="Databases"><table>
+                <thead><tr><th scope="col">Database</th><th scope="col">Engine</th><th scope="col">Copy</th><th scope="col">Check</th></tr></thead>
+                <tbody>{databases.Select(Row)}</tbody></table></div></section>
+                """;
+
+    private static Html Row(DatabaseStatus database) =>
+        $"""
+            <tr><th scope="row">{database.Name}</th><td>{database.DescribeEngine()}</td><td>{database.Copy}</td>
+            <td>{database.DescribeChecks()}</td></tr>
+            """;
+}

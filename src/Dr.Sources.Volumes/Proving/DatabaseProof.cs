@@ -1,0 +1,131 @@
+using Dr.Errors;
+using Dr.Infrastructure.Wording;
+using Dr.Modules.Restores;
+using Dr.Modules.Sources;
+using Dr.Proofs;
+using Dr.Runs;
+using Dr.Sources.Volumes.Engines;
+using Dr.Sources.Volumes.Format;
+using Dr.Sources.Volumes.Restic;
+
+namespace Dr.Sources.Volumes.Proving;
+
+/// <summary>Checks the databases of a point one after another, within half of the proof's deadline and half of the free space.</summary>
+internal sealed class DatabaseProof(
+    VolumeTools tools,
+    ProofContext context,
+    RestoreSource.FromPoint source,
+    IProgress<RunEvent> progress
+)
+{
+    private const long Large = 1L << 30;
+    private const string MoreTime = "increase clusters[].proof.deadline in dr.yaml; the databases get half of it";
+
+    private readonly TimeProvider _clock = context.Sandbox.Clock;
+    private readonly VolumesFacts _facts = VolumesFacts.Of(context.Manifest);
+
+    /// <summary>Small ones come first, so that they are checked every night. Then the one that has waited longest. Pure.</summary>
+    public static List<StoredDatabase> InTurn(IEnumerable<StoredDatabase> databases, DatabaseHistory history) =>
+        [
+            .. databases
+                .OrderBy(database => database.Bytes >= Large)
+                .ThenBy(database => history.LastTurnOf(database.Name))
+                .ThenBy(database => database.Bytes),
+        ];
+
+    /// <exception cref="DrException">The store failed, or its data is damaged.</exception>
+    public async Task<ProvenItems> RunAsync(CancellationToken cancellationToken)
+    {
+        if (_facts.Volumes == 0)
+        {
+            return new([], []);
+        }
+
+        var history = source.Catalog is { } catalog
+            ? (await catalog.ListAsync(cancellationToken)).DatabaseHistory()
+            : new([]);
+        var restic = await LocalRestic.OpenAsync(tools, source, cancellationToken);
+        var databases = await new DatabaseListing(restic, context.Sandbox.Folder).ReadAsync(
+            _facts,
+            history,
+            cancellationToken
+        );
+        var trial = new DatabaseTrial(
+            restic,
+            _facts,
+            context.Sandbox,
+            new EnginePrograms(context.Options, context.Programs, _clock)
+        );
+        var report = new DatabaseRows(context.Manifest, history);
+        using var budget = new CancellationTokenSource(context.Options.Deadline / 2, _clock);
+        var hasLargeStarted = false;
+        foreach (var database in InTurn(databases, history))
+        {
+            var isGuess = database.Snapshot.Consistency == Consistency.Unknown;
+            if (
+                (
+                    FindLimit(database, budget.IsCancellationRequested)
+                    ?? (isGuess ? null : await trial.FindObstacleAsync(database, cancellationToken))
+                ) is
+                { } obstacle
+            )
+            {
+                report.Add(database, obstacle, hadTurn: false);
+                continue;
+            }
+
+            try
+            {
+                using var stop = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, budget.Token);
+                var (found, verdict) = await progress.StepAsync(
+                    $"proof/database@{database.Name}",
+                    $"restore and check {database.Name}",
+                    () => trial.RunAsync(database, isGuess, stop.Token),
+                    result =>
+                        result.Verdict?.Reason switch
+                        {
+                            null => "not a database",
+                            "" => "passed",
+                            var reason => reason,
+                        }
+                );
+                if (verdict is not null)
+                {
+                    report.Add(found, verdict, hadTurn: true);
+                }
+            }
+            catch (Exception exception)
+                when (exception is OperationCanceledException or DrException
+                    && budget.IsCancellationRequested
+                    && !cancellationToken.IsCancellationRequested
+                )
+            {
+                // If another large one has used up the time, this one is the first next time.
+                var limit = HumanText.Duration(context.Options.Deadline / 2);
+                report.Add(
+                    database,
+                    EngineVerdict.NotChecked($"its check did not end within the {limit} for all databases", MoreTime),
+                    hadTurn: !hasLargeStarted
+                );
+            }
+
+            hasLargeStarted |= database.Bytes >= Large;
+        }
+
+        return report.Items;
+    }
+
+    private EngineVerdict? FindLimit(StoredDatabase database, bool isLate)
+    {
+        var space = new DriveInfo(context.Sandbox.Folder).AvailableFreeSpace / 2;
+        return database.Snapshot.IgnoresDatabases
+                ? EngineVerdict.NotChecked("volumes.ignoreDatabases in dr.yaml lists its volume", "")
+            : database.Bytes > space
+                ? EngineVerdict.NotChecked(
+                    $"it is larger than half of the free space of the sandbox, {HumanText.Size(space)}",
+                    "set clusters[].proof.directory in dr.yaml to a folder on a larger disk"
+                )
+            : isLate ? EngineVerdict.NotChecked("it waits for its turn", MoreTime)
+            : null;
+    }
+}

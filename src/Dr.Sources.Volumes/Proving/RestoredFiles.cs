@@ -1,0 +1,60 @@
+using Dr.Errors;
+using Dr.Infrastructure.Hosts;
+using Dr.Sources.Volumes.Format;
+using Dr.Sources.Volumes.Restic;
+
+namespace Dr.Sources.Volumes.Proving;
+
+/// <summary>Restores files of a snapshot into a folder of a proof, and removes them.</summary>
+internal static class RestoredFiles
+{
+    /// <param name="directory">Relative to the volume.</param>
+    /// <param name="files">Relative to that directory; none for all that is in it.</param>
+    /// <exception cref="DrException">The store failed, or a pack is damaged.</exception>
+    public static async Task<HostResult> RestoreAsync(
+        LocalRestic restic,
+        VolumeSnapshot snapshot,
+        string directory,
+        IEnumerable<string> files,
+        string folder,
+        CancellationToken cancellationToken
+    )
+    {
+        // Only root may set every extended attribute.
+        var result = await restic.ReadAsync(
+            [
+                "restore",
+                $"{snapshot.Snapshot}:{Path.Join(snapshot.SnapshotPath, directory)}",
+                "--target",
+                folder,
+                "--exclude-xattr=*",
+                .. files.Select(file => $"--include=/{ResticPattern.Literal(file)}"),
+            ],
+            null,
+            cancellationToken
+        );
+
+        // The check did not read these packs today. A damaged one must not wait for its turn.
+        return
+            !result.Succeeded
+            && (
+                result.Error.Contains("decrypting blob", StringComparison.Ordinal)
+                || result.Error.Contains("ciphertext verification failed", StringComparison.Ordinal)
+            )
+            ? throw new IntegrityException(
+                $"the volume {snapshot.Name} does not restore: a pack in {restic.Files.Description} is damaged",
+                ResticCheck.RepairHint
+            )
+            : result;
+    }
+
+    /// <summary>A restored directory may deny access even to its owner.</summary>
+    public static Task OpenUpAsync(IHost host, string folder) =>
+        host.RunAsync(new HostCommand(["chmod", "-R", "u+rwX", "--", folder]), CancellationToken.None);
+
+    public static async Task RemoveAsync(IHost host, string folder)
+    {
+        await OpenUpAsync(host, folder);
+        await new HostFiles(host).RemoveAsync(folder, CancellationToken.None);
+    }
+}

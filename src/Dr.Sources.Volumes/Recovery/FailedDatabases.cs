@@ -1,0 +1,51 @@
+using Dr.Modules.Restores;
+using Dr.Proofs;
+using Dr.Sources.Volumes.Format;
+using Dr.Sources.Volumes.Planning;
+using Dr.Stores;
+
+namespace Dr.Sources.Volumes.Recovery;
+
+/// <summary>Marks the snapshots of a plan in which a proof has found a damaged database, so that their restore is not called verified.</summary>
+internal static class FailedDatabases
+{
+    public static async Task<VolumesRestorePlan> MarkAsync(
+        VolumesRestorePlan plan,
+        RestoreSource.FromPoint source,
+        CancellationToken cancellationToken
+    )
+    {
+        var stored = source.Base ?? source;
+        if (stored.Catalog is not { } catalog || plan.Targets.Count + plan.Fills.Count == 0)
+        {
+            return plan;
+        }
+
+        List<DatabaseStatus> failed;
+        try
+        {
+            failed = [.. (await catalog.ListAsync(cancellationToken)).DatabaseHistory().FailedIn(stored.Point.Id)];
+        }
+        catch (StoreException)
+        {
+            // A point that is named by its id can be restored from a store that cannot be listed.
+            return plan;
+        }
+
+        return plan with
+        {
+            Targets = [.. plan.Targets.Select(target => target with { Snapshot = Mark(target.Snapshot, failed) })],
+            Fills = [.. plan.Fills.Select(fill => fill with { Snapshot = Mark(fill.Snapshot, failed) })],
+        };
+    }
+
+    private static VolumeSnapshot Mark(VolumeSnapshot snapshot, List<DatabaseStatus> failed) =>
+        failed.Find(database => database.Name.StartsWith($"{snapshot.Name}:/", StringComparison.Ordinal))
+            is { } database
+            ? snapshot with
+            {
+                Inconsistency = $"the proof of this point found {database.Engine} at {database.Name} damaged",
+                LastConsistentPoint = database.LastPassed?.Point ?? snapshot.LastConsistentPoint,
+            }
+            : snapshot;
+}
