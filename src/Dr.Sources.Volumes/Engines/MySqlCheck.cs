@@ -16,15 +16,30 @@ internal static class MySqlCheck
         """;
 
     // With --binary-mode, the client takes no name for a command of its own. Log tables are appended to while they are copied.
+    // CHECK TABLE only counts the entries of an index, so the values in each plain index are compared with those in the rows.
     private const string Check = """
         client=$1
         sql() { "$client" --no-defaults --socket=socket --user=root --default-character-set=utf8mb4 --binary-mode --batch --skip-column-names "$@"; }
         until [ -S socket ] && sql --execute='DO 1' 2>/dev/null; do sleep 0.1; done
         tables="FROM information_schema.tables WHERE table_type IN ('BASE TABLE', 'SYSTEM VERSIONED') AND table_schema NOT IN ('information_schema', 'performance_schema')"
         quoted() { echo "'\`', REPLACE($1, '\`', '\`\`'), '\`'"; }
-        sql --raw >statements --execute="SELECT CONCAT('CHECK TABLE ', $(quoted table_schema), '.', $(quoted table_name), ';') $tables
-          AND CONCAT(table_schema, '.', table_name) NOT IN ('mysql.general_log', 'mysql.slow_log')" &&
-          sql --execute="SELECT COUNT(*) $tables AND table_schema NOT IN ('mysql', 'sys')" && sql <statements
+        table="$(quoted table_schema), '.', $(quoted table_name)"
+        sql --raw >statements --execute="SET group_concat_max_len = 1000000;
+          SELECT CONCAT('CHECK TABLE ', $table, ';') $tables AND CONCAT(table_schema, '.', table_name) NOT IN ('mysql.general_log', 'mysql.slow_log');
+          SELECT CONCAT('SELECT ', QUOTE(CONCAT(table_schema, '.', table_name)), ', 1, ''status'', IF((SELECT CONCAT_WS(1, ', GROUP_CONCAT(digest ORDER BY name),
+            ') FROM ', $table, ' USE INDEX ()) = CONCAT_WS(1, ', GROUP_CONCAT('(SELECT ', digest, ' FROM ', $table, ' FORCE INDEX (', name, '))' ORDER BY name),
+            '), ''OK'', ''an index differs from the rows'');')
+          FROM (SELECT table_schema, table_name, CONCAT($(quoted index_name)) AS name,
+              CONCAT('SUM(CRC32(CONCAT_WS(1, ', GROUP_CONCAT('CAST(', $(quoted column_name), ' AS BINARY)'), ')))') AS digest
+            FROM information_schema.statistics
+            WHERE index_name <> 'PRIMARY' AND index_type = 'BTREE' /*!80000 AND is_visible = 'YES' */ /*M!100600 AND ignored = 'NO' */
+              AND (table_schema, table_name) IN (SELECT table_schema, table_name $tables AND engine = 'InnoDB' AND table_schema <> 'mysql')
+            GROUP BY CAST(table_schema AS BINARY), CAST(table_name AS BINARY), table_schema, table_name, index_name
+            HAVING COUNT(sub_part) = 0 AND COUNT(column_name) = COUNT(*)) AS indexes
+          WHERE (table_schema, table_name) NOT IN (SELECT table_schema, table_name FROM information_schema.columns WHERE extra LIKE 'VIRTUAL%')
+          GROUP BY CAST(table_schema AS BINARY), CAST(table_name AS BINARY), table_schema, table_name" &&
+          sql --execute="SELECT COUNT(*) $tables AND table_schema NOT IN ('mysql', 'sys')" || exit
+        sql --force <statements; sql --execute='DO 1'
         """;
 
     // What a server says if it needs an option that its files do not show. Without its binary log, it cannot decide on prepared transactions.
@@ -84,9 +99,16 @@ internal static class MySqlCheck
             group (Type: fields[2].ToUpperInvariant(), Text: fields[3]) by fields[0] into table
             where table.Any(row => row is ("ERROR", _) or ("STATUS", not ("OK" or "Table is already up to date")))
             select EngineVerdict.Of(
-                "CHECK TABLE found damage",
+                "a table failed its check",
                 $"{table.Key}: {string.Join("; ", table.Select(row => row.Text))}"
             );
-        return EngineVerdict.Worst(problems) with { Tables = long.TryParse(lines[0], out var tables) ? tables : null };
+        var errors = result
+            .Error.Split('\n')
+            .Where(line => line.StartsWith("ERROR", StringComparison.Ordinal))
+            .Select(line => EngineVerdict.Of("a table cannot be read", line));
+        return EngineVerdict.Worst(problems.Concat(errors)) with
+        {
+            Tables = long.TryParse(lines[0], out var tables) ? tables : null,
+        };
     }
 }

@@ -30,15 +30,14 @@ public sealed class EngineProofTests(SharedApiServer servers) : IAsyncLifetime
     public async Task MariaDB_passes_a_consistent_copy_and_fails_a_torn_one()
     {
         await using var server = await StartMariaDbAsync(_lab);
-        await server.RunAsync($"{MariaDbClient} -e 'CREATE TABLE shop.`odd ``;\\! ü` (x INT)'");
-        await CompareAsync(server, MariaDbClient, "MariaDB", "10.11.", tables: 3);
+        await CompareAsync(server, MariaDbClient, "MariaDB", "10.11.", tables: 5);
     }
 
     [Fact, Slow]
     public async Task MySQL_passes_a_consistent_copy_and_fails_a_torn_one()
     {
         await using var server = await StartMySqlAsync(_lab);
-        await CompareAsync(server, MySqlClient, "MySQL", "8.4.2", tables: 1);
+        await CompareAsync(server, MySqlClient, "MySQL", "8.4.2", tables: 4);
     }
 
     [Fact]
@@ -116,6 +115,15 @@ public sealed class EngineProofTests(SharedApiServer servers) : IAsyncLifetime
 
     private async Task CompareAsync(Workload server, string client, string engine, string version, int tables)
     {
+        await server.RunAsync(
+            $"""
+            {client} --default-character-set=utf8mb4 --binary-mode <<'SQL'
+            USE shop; CREATE TABLE `odd ``';\! ü` (`a,b` VARCHAR(9), f FLOAT, t TEXT, KEY `k``` (`a,b`, f), KEY (t(3)), FULLTEXT (t)) SELECT 'ä' AS `a,b`, 0.1 AS f;
+            CREATE TABLE Account (id INT UNIQUE); CREATE TABLE derived (x INT, y INT AS (x + 1), KEY (y)); CREATE VIEW broken AS SELECT x FROM derived;
+            ALTER TABLE derived ADD z INT, ADD KEY (z); RENAME TABLE derived TO renamed
+            SQL
+            """
+        );
         await server.RunAsync($"{client} -e 'FLUSH TABLES shop.account FOR EXPORT'");
         await TearAsync(
             "db",
