@@ -1,16 +1,18 @@
 #!/usr/bin/env bash
 # Measures the backup of a busy database on a volume in the kubeadm lab.
 # PostgreSQL: the time against `pg_basebackup | zstd | age`, the longest transaction, and what a change of 1 % of the rows adds to the store.
+# With --proof, only its proof, against a script with `restic restore`, `pg_ctl` and `pg_amcheck`.
 # MariaDB: the longest transaction. Each timed backup is a first one, and includes creating the repository.
-# Usage: bench/databases.sh [--size MIB] [ROUNDS]    default 3; needs root. Nothing else should run meanwhile.
+# Usage: bench/databases.sh [--proof] [--size MIB] [ROUNDS]    default 3; needs root. Nothing else should run meanwhile.
 #   --size  of each database; default 2048
 # DR_PROGRAMS names a folder with both programs; without it the release is built.
 
 # shellcheck source=eng/lib.sh
 source "$(dirname "${BASH_SOURCE[0]}")/../eng/lib.sh"
 
-USAGE="use: bench/databases.sh [--size MIB] [ROUNDS]"
-SIZE=2048
+USAGE="use: bench/databases.sh [--proof] [--size MIB] [ROUNDS]"
+SIZE=2048 ONLY_PROOF=
+[ "${1:-}" != --proof ] || { ONLY_PROOF=yes && shift; }
 [ "${1:-}" != --size ] || { SIZE="${2:-}" && shift $(($# > 1 ? 2 : 1)); }
 ROUNDS="${1:-3}"
 [[ "$SIZE" =~ ^[1-9][0-9]*$ ]] || fail "'$SIZE' is not a size in MiB" "$USAGE"
@@ -34,6 +36,7 @@ in_lab() { step "$*" "read the error above" "$LAB" exec "$@"; }
 dr() { in_lab "$PROGRAMS/dr-$1" "${@:2}"; }
 postgres_sql() { "$LAB" exec psql -XAtq -v ON_ERROR_STOP=1 <<<"$1"; }
 mariadb_sql() { "$LAB" kubectl exec -i mariadb -- mariadb -u root -pbench -NB <<<"$1"; }
+seconds_since() { awk -v from="$1" -v to="$EPOCHREALTIME" 'BEGIN { printf "%.1f", to - from }'; }
 stored() { du -sb store/prod | cut -f1; }
 
 with_dr() { dr service backup prod; }
@@ -110,7 +113,7 @@ measure() {
   sleep 3
   started="$EPOCHREALTIME"
   "$2"
-  took[$2]="$(awk -v from="$started" -v to="$EPOCHREALTIME" 'BEGIN { printf "%.1f", to - from }')"
+  took[$2]="$(seconds_since "$started")"
   sleep 3
   "stop_$1_load"
   longest[$2]="$milliseconds"
@@ -159,6 +162,31 @@ change_one_percent() {
   }'
 }
 
+prove_with_dr() {
+  "$PROGRAMS/dr-service" prove prod --json 2>prove.log | jq -e '[.rows[] | select(.database).state] == ["compared"]' >/dev/null ||
+    fail "Dr did not check the database" "read $WORK/prove.log"
+}
+
+prove_with_script() { step "the script" "read the error above" "$DR_ROOT/bench/contenders/prove-postgres.sh" store/prod keys/prover.age; }
+
+# The proof needs no cluster, so the lab is down and takes no CPU. The first round is discarded.
+compare_proofs() {
+  local round turn contender started contenders=(prove_with_dr prove_with_script)
+  "$LAB" down
+  printf '| round | proof by Dr | restic, pg_ctl and pg_amcheck | ratio |\n| --- | --- | --- | --- |\n'
+  for round in $(seq 0 "$ROUNDS"); do
+    for turn in 0 1; do
+      contender="${contenders[(round + turn) % 2]}"
+      sync
+      started="$EPOCHREALTIME"
+      "$contender"
+      took[$contender]="$(seconds_since "$started")"
+    done
+    [ "$round" = 0 ] || printf '| %d | %s s | %s s | %s |\n' "$round" "${took[prove_with_dr]}" "${took[prove_with_script]}" \
+      "$(awk "BEGIN { printf \"%.2f\", ${took[prove_with_dr]} / ${took[prove_with_script]} }")"
+  done
+}
+
 measure_mariadb() {
   local round
   printf '| round | Dr on MariaDB | longest transaction: Dr | no backup |\n| --- | --- | --- | --- |\n'
@@ -182,6 +210,11 @@ in_lab pgbench -i -q -s "$SCALE"
 say "PostgreSQL has $(postgres_sql "SELECT pg_database_size('postgres') / 1048576") MiB"
 # This also puts restic on the node.
 with_dr
+if [ -n "$ONLY_PROOF" ]; then
+  measure postgres with_dr
+  compare_proofs
+  exit
+fi
 change_one_percent "on the new table"
 compare_postgres
 change_one_percent "after the load"

@@ -52,7 +52,7 @@ internal sealed partial record FileScan(
                   if (name~marks) marked[++count]=name
                   else if ($2 > 0 && $2 % 512 == 0) print "./" name | read
                 }
-                END { close(read); for (i=1; i<=count; i++) print "./" marked[i] | describe; close(describe) }'
+                END { close(read); for (i=1; i<=count; i++) print "./" marked[i] | (describe); close(describe) }'
             )
             changes() {
               if cmp -s "$@"; then echo unchanged; return; fi
