@@ -1,4 +1,4 @@
-using Dr.Sources.Kubeadm.Model;
+using Dr.Modules.Workloads;
 using Dr.Sources.Kubeadm.Recovery;
 
 namespace Dr.Sources.Kubeadm.Tests;

@@ -1,3 +1,4 @@
+using System.Globalization;
 using System.Text.Json;
 using System.Text.Json.Nodes;
 
@@ -23,6 +24,9 @@ public static class ObjectJson
         node.At(path) as JsonArray ?? (IList<JsonNode?>)[];
 
     public static string? TextAt(this JsonNode? node, params ReadOnlySpan<string> path) => node.At(path).AsText();
+
+    public static DateTimeOffset? TimeAt(this JsonNode? node, params ReadOnlySpan<string> path) =>
+        node.TextAt(path) is { } text ? DateTimeOffset.Parse(text, CultureInfo.InvariantCulture) : null;
 
     public static bool IsTrueAt(this JsonNode? node, params ReadOnlySpan<string> path) =>
         node.At(path)?.GetValueKind() == JsonValueKind.True;

@@ -1,6 +1,7 @@
 using System.Text.Json.Nodes;
 using Dr.Infrastructure.KeyMaterial;
 using Dr.Infrastructure.KubernetesApi;
+using Dr.Modules.Workloads;
 
 namespace Dr.Sources.Kubeadm.Model;
 
@@ -10,7 +11,7 @@ public static class CoreApi
     public const string KubeSystem = "kube-system";
 
     public static readonly ResourceType Nodes = new("", "v1", "Node", "nodes", false);
-    public static readonly ResourceType Pods = new("", "v1", "Pod", "pods", true);
+    public static readonly ResourceType Pods = PodState.Type;
     public static readonly ResourceType ConfigMaps = new("", "v1", "ConfigMap", "configmaps", true);
     public static readonly ResourceType Secrets = new("", "v1", "Secret", "secrets", true);
     public static readonly ResourceType Volumes = new("", "v1", "PersistentVolume", "persistentvolumes", false);

@@ -1,4 +1,5 @@
 using Dr.Findings;
+using Dr.Modules.Workloads;
 using Dr.Sources.Kubeadm.Model;
 using Dr.Sources.Kubeadm.Planning;
 
@@ -93,27 +94,15 @@ internal sealed class ClusterHealth(
                 : "the pod does not exist"
         );
 
-    private Readiness Evaluate(Workload workload)
-    {
-        var own = _byOwner[workload.Name]
-            .Select(pod => (Pod: pod, Problem: ProblemOf(pod, expected.NewNodes.Contains(pod.Node))))
-            .ToList();
-        var failing = own.FindAll(state => state.Problem is not null);
-        var ready = own.Count - failing.Count;
-        return ready >= workload.Desired
-            ? new Readiness(workload.Name, null)
-            : new Readiness(
-                workload.Name,
-                $"{ready} of {workload.Desired} pods are ready"
-                    + (failing is [var first, ..] ? $"; {first.Pod.Name}: {first.Problem}" : "")
-                    + (
-                        own.Count < workload.Desired && Blocked.TryGetValue(workload.Name, out var reason)
-                            ? $"; {reason}"
-                            : ""
-                    ),
-                failing.Count > 0 && failing.TrueForAll(state => state.Pod.IsStuck)
-            );
-    }
+    private Readiness Evaluate(Workload workload) =>
+        Readiness.Of(
+            workload,
+            [
+                .. _byOwner[workload.Name]
+                    .Select(pod => pod with { Problem = ProblemOf(pod, expected.NewNodes.Contains(pod.Node)) }),
+            ],
+            Blocked.GetValueOrDefault(workload.Name)
+        );
 
     private static IEnumerable<Finding> Report(
         IReadOnlyList<Readiness> all,
@@ -130,9 +119,6 @@ internal sealed class ClusterHealth(
                 hint(readiness.Name)
             ));
 }
-
-/// <param name="Problem">Null if it is ready.</param>
-internal sealed record Readiness(string Name, string? Problem, bool IsStuck = false);
 
 /// <summary>What must be ready at the end of a run.</summary>
 /// <param name="NewNodes">Machines that were empty: a container there counts only if it started after <paramref name="RestartedAfter"/>.</param>

@@ -1,4 +1,3 @@
-using System.Globalization;
 using Dr.Infrastructure.KubernetesApi;
 using Dr.Recovery;
 using Dr.Sources.Kubeadm.Model;
@@ -18,7 +17,7 @@ internal static class Heartbeats
     )
     {
         var leases = await new ObjectList(api, CoreApi.Leases, "kube-node-lease").SelectAsync(
-            lease => (Node: lease.TextAt("metadata", "name")!, Renewed: TimeOf(lease.TextAt("spec", "renewTime"))),
+            lease => (Node: lease.TextAt("metadata", "name")!, Renewed: lease.TimeAt("spec", "renewTime")),
             cancellationToken
         );
         var oldest = api.Clock.GetUtcNow() - Grace;
@@ -27,7 +26,4 @@ internal static class Heartbeats
             .Select(lease => lease.Node)
             .ToHashSet();
     }
-
-    public static DateTimeOffset? TimeOf(string? text) =>
-        text is null ? null : DateTimeOffset.Parse(text, CultureInfo.InvariantCulture);
 }

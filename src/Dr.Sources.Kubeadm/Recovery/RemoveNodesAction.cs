@@ -4,6 +4,7 @@ using Dr.Findings;
 using Dr.Infrastructure.Hosts;
 using Dr.Infrastructure.KubernetesApi;
 using Dr.Json;
+using Dr.Modules.Workloads;
 using Dr.Recovery;
 using Dr.Recovery.Running;
 using Dr.Sources.Kubeadm.Model;

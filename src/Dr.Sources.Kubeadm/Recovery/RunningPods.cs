@@ -1,4 +1,5 @@
 using Dr.Infrastructure.KubernetesApi;
+using Dr.Modules.Workloads;
 using Dr.Sources.Kubeadm.Model;
 
 namespace Dr.Sources.Kubeadm.Recovery;

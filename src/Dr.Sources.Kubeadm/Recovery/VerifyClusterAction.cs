@@ -1,5 +1,6 @@
 using Dr.Findings;
 using Dr.Infrastructure.KubernetesApi;
+using Dr.Modules.Workloads;
 using Dr.Recovery;
 using Dr.Recovery.Running;
 using Dr.Sources.Kubeadm.Model;
@@ -134,7 +135,7 @@ internal sealed class VerifyClusterAction(KubeadmSession session) : IStepAction
             await api.ListWorkloadsAsync(cancellationToken)
         )
         {
-            Blocked = await BlockedWorkloads.ReadAsync(api, expected.RestartedAfter, cancellationToken),
+            Blocked = await BlockedWorkloads.ReadAsync(api, null, expected.RestartedAfter, cancellationToken),
         };
     }
 

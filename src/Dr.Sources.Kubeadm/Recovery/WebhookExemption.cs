@@ -1,6 +1,7 @@
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using Dr.Infrastructure.KubernetesApi;
+using Dr.Modules.Workloads;
 using Dr.Sources.Kubeadm.Model;
 
 namespace Dr.Sources.Kubeadm.Recovery;

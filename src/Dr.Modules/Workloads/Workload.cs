@@ -1,7 +1,7 @@
 using System.Text.Json.Nodes;
 using Dr.Infrastructure.KubernetesApi;
 
-namespace Dr.Sources.Kubeadm.Model;
+namespace Dr.Modules.Workloads;
 
 /// <summary>A Deployment, StatefulSet or DaemonSet.</summary>
 /// <param name="Name">As <c>Kind/namespace/name</c>.</param>
@@ -15,12 +15,23 @@ public sealed record Workload(string Name, long Desired, long Ready)
         new("apps", "v1", "DaemonSet", "daemonsets", true),
     ];
 
+    /// <summary>Why its ready pods are not enough, see <see cref="Rollouts"/>; null if they are, or if any spec counts.</summary>
+    public string? Rollout { get; init; }
+
+    /// <summary>Why a Deployment cannot create its pods, as its status says.</summary>
+    public string? Failure { get; init; }
+
     public static Workload Of(ResourceType type, JsonObject content) =>
         new(
-            $"{type.Kind}/{content.TextAt("metadata", "namespace")}/{content.TextAt("metadata", "name")}",
+            NameOf(ObjectName.Of(type, content)),
             (long?)(content.At("spec", "replicas") ?? content.At("status", "desiredNumberScheduled")) ?? 0,
             (long?)(content.At("status", "readyReplicas") ?? content.At("status", "numberReady")) ?? 0
-        );
+        )
+        {
+            Failure = content.Condition("ReplicaFailure").TextAt("message"),
+        };
+
+    public static string NameOf(ObjectName name) => $"{name.Type.Kind}/{name.Namespace}/{name.Name}";
 
     /// <summary>The <see cref="Name"/> of the workload that a pod belongs to; null if it has no controller.</summary>
     public static string? OwnerOf(JsonObject pod)

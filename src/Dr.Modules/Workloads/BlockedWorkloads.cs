@@ -1,24 +1,25 @@
 using System.Text.Json.Nodes;
 using Dr.Infrastructure.KubernetesApi;
-using Dr.Sources.Kubeadm.Model;
 
-namespace Dr.Sources.Kubeadm.Recovery;
+namespace Dr.Modules.Workloads;
 
 /// <summary>Finds why a controller cannot create its pods, for example because of a webhook or a quota. Only an Event says so for every kind.</summary>
-internal static class BlockedWorkloads
+public static class BlockedWorkloads
 {
     private static readonly ResourceType s_events = new("", "v1", "Event", "events", true);
 
+    /// <param name="space">Null for all namespaces.</param>
     /// <returns>The newest reason since that time, by <see cref="Workload.Name"/>.</returns>
     public static async Task<IReadOnlyDictionary<string, string>> ReadAsync(
         ApiClient api,
+        string? space,
         DateTimeOffset since,
         CancellationToken cancellationToken
     )
     {
         var events = await api.GetJsonAsync(
             "list events",
-            ApiPath.With(ApiPath.Of(s_events, null), ("fieldSelector", "reason=FailedCreate")),
+            ApiPath.With(ApiPath.Of(s_events, space), ("fieldSelector", "reason=FailedCreate")),
             cancellationToken
         );
         return events
@@ -26,7 +27,7 @@ internal static class BlockedWorkloads
             .Select(item =>
                 (
                     Owner: OwnerOf(item.At("involvedObject")),
-                    Time: Heartbeats.TimeOf(item.TextAt("lastTimestamp")),
+                    Time: item.TimeAt("lastTimestamp"),
                     Text: item.TextAt("message") ?? ""
                 )
             )
