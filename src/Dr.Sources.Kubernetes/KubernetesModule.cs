@@ -115,6 +115,7 @@ public sealed class KubernetesModule : ISourceModule
             .. Unless(objects.Held, "held"),
             .. Unless(objects.Secrets ?? 0, "Secrets restored"),
             .. Unless(objects.MissingSecrets, "Secrets missing"),
+            .. objects.Workloads is { IsEmpty: false } workloads ? new[] { ("workloads", $"{workloads}") } : [],
             (
                 "left out",
                 objects.LeftOut.Count == 0

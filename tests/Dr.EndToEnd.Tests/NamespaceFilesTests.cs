@@ -54,6 +54,11 @@ public sealed class NamespaceFilesTests : IAsyncDisposable
             .Json;
         var rows = report["rows"]!.AsArray().ToLookup(row => $"{row!["part"]}", row => $"{row!["state"]}");
         Assert.Equal(["reached", "reached"], rows["objects"]);
+        Assert.EndsWith(
+            "/db",
+            $"{Assert.Single(report["objects"]!["workloads"]!["ready"]!.AsArray())}",
+            StringComparison.Ordinal
+        );
         return Assert.Single(rows["volumes"]);
     }
 

@@ -32,6 +32,9 @@ public sealed record TargetedRequest(IReadOnlyList<ItemPath> Items)
 
     public bool WithFiles { get; init; } = true;
 
+    /// <inheritdoc cref="ObjectsInventory.Wait"/>
+    public TimeSpan Wait { get; init; }
+
     /// <summary>An account to use instead of the one in dr.yaml, which may be allowed to read only.</summary>
     public (string User, string? PasswordFile)? DatabaseAccount { get; init; }
 
@@ -83,6 +86,7 @@ public sealed record TargetedRequest(IReadOnlyList<ItemPath> Items)
                     Context = Target.Context,
                     Select = NamesOf(RestoreParts.Objects),
                     IsTargeted = true,
+                    Wait = Wait,
                     WithSecrets = true,
                     NamespaceMapping = As is null ? null : Mapping("namespace", selection.Namespaces),
                     Existing = Overwrite ? ExistingMode.Replace : ExistingMode.Keep,

@@ -10,10 +10,15 @@ public static class RestoredVolumes
     // A step reports the names in these members of its facts.
     private static readonly string[] s_members = ["restoredVolumes", "reattachedVolumes"];
 
-    public static IReadOnlyList<string> In(StepContext context) =>
+    public static IReadOnlyList<string> In(StepContext context) => Read(context, s_members);
+
+    /// <summary>The planned claims whose files were restored, each as <c>NAMESPACE/CLAIM</c> in the target.</summary>
+    public static IReadOnlyList<string> ClaimsIn(StepContext context) => Read(context, "restoredClaims");
+
+    private static IReadOnlyList<string> Read(StepContext context, params string[] members) =>
         [
             .. context.Ended.Values.SelectMany(outcome =>
-                s_members.SelectMany(member => outcome.Facts?[member]?.Deserialize<string[]>(DrJson.Line) ?? [])
+                members.SelectMany(member => outcome.Facts?[member]?.Deserialize<string[]>(DrJson.Line) ?? [])
             ),
         ];
 }

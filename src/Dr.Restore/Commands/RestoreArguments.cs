@@ -3,6 +3,7 @@ using System.CommandLine.Parsing;
 using Dr.Application.Configuration;
 using Dr.Catalogs;
 using Dr.Infrastructure.CommandLine;
+using Dr.Infrastructure.Yaml;
 using Dr.Modules.Measurements;
 
 namespace Dr.Restore.Commands;
@@ -68,6 +69,15 @@ internal static class RestoreArguments
             CustomParser = Codes,
         };
 
+    public static Option<TimeSpan?> Wait() =>
+        new("--wait")
+        {
+            Description =
+                "how long the restored workloads may take to become ready; 0 does not check them; default: 5m",
+            HelpName = "DURATION",
+            CustomParser = Limit,
+        };
+
     /// <summary>An optional point that defaults to the newest.</summary>
     public static Argument<string> DrilledPoint(ProgramEnvironment environment)
     {
@@ -93,6 +103,19 @@ internal static class RestoreArguments
         };
         cluster.CompleteFromConfiguration(environment, ConfiguredWords.Clusters);
         return cluster;
+    }
+
+    private static TimeSpan? Limit(ArgumentResult result)
+    {
+        try
+        {
+            return result.Tokens[0].Value is var text and not "0" ? YamlValues.Duration(text) : TimeSpan.Zero;
+        }
+        catch (FormatException exception)
+        {
+            result.AddError($"--wait: {exception.Message}");
+            return null;
+        }
     }
 
     private static IReadOnlyList<string> Codes(ArgumentResult result)

@@ -80,6 +80,8 @@ internal sealed class RestoreCommand : DrCommand
         HelpName = "FILE",
     };
 
+    private readonly Option<TimeSpan?> _wait = RestoreArguments.Wait();
+
     private readonly Option<bool> _dryRun = new("--dry-run") { Description = "print the plan, and change nothing" };
 
     public RestoreCommand(ProgramEnvironment environment)
@@ -100,6 +102,7 @@ internal sealed class RestoreCommand : DrCommand
                 _as,
                 _noFiles,
                 _storageClasses,
+                _wait,
                 _kubeconfig,
                 _context,
                 _user,
@@ -238,6 +241,7 @@ internal sealed class RestoreCommand : DrCommand
             Target = target,
             As = invocation.Value(_as),
             Overwrite = invocation.Value(_overwrite),
+            Wait = invocation.Value(_wait) ?? TimeSpan.FromMinutes(5),
             WithFiles = !invocation.Value(_noFiles),
             StorageClasses = TargetedRequest.ParseStorageClasses(invocation.Value(_storageClasses) ?? []),
             DatabaseAccount = invocation.Value(_user) is { } user ? (user, invocation.PathOf(_password)) : null,

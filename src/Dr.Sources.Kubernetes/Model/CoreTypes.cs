@@ -7,6 +7,8 @@ public static class CoreTypes
 {
     public static ResourceType Namespaces { get; } = new("", "v1", "Namespace", "namespaces", false);
 
+    public static ResourceType Nodes { get; } = new("", "v1", "Node", "nodes", false);
+
     public static ResourceType Secrets { get; } = new("", "v1", "Secret", "secrets", true);
 
     public static ResourceType Services { get; } = new("", "v1", "Service", "services", true);

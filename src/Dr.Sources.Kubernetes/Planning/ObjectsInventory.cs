@@ -29,6 +29,9 @@ public sealed record ObjectsInventory
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool IsTargeted { get; init; }
 
+    /// <summary>Set by <c>restore</c>: how long the workloads may take to become ready. Zero reports them as not checked.</summary>
+    public TimeSpan? Wait { get; init; }
+
     /// <summary>Maps a captured namespace to the name under which it is restored; null if all keep their names.</summary>
     public IReadOnlyDictionary<string, string>? NamespaceMapping { get; init; }
 

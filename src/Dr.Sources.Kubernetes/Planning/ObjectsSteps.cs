@@ -1,4 +1,5 @@
 using Dr.Infrastructure.KubernetesApi;
+using Dr.Infrastructure.Wording;
 using Dr.Recovery;
 
 namespace Dr.Sources.Kubernetes.Planning;
@@ -14,11 +15,21 @@ public static class ObjectsSteps
     public const string Load = "objects/load";
     public const string Verify = "objects/verify";
     public const string Release = "objects/release";
+    public const string Workloads = "objects/workloads";
+    public const string Wait = "objects/wait";
 
     /// <summary>The field manager that the server records for restored objects.</summary>
     public const string FieldManager = ApiWrite.FieldManager;
 
     private const string ReadOnly = "nothing: it only reads";
+
+    // It must see the pods before any files are replaced.
+    private static readonly RestoreStep s_workloads = new RestoreStep(
+        Workloads,
+        "list the workloads to wait for",
+        [Rehearse],
+        ReadOnly
+    ).BeforeBarriers(PlanBarrier.Staged);
 
     /// <param name="hasClaims">The files of claims must be in place before the claims and their pods are written.</param>
     internal static IReadOnlyList<RestoreStep> For(
@@ -60,6 +71,7 @@ public static class ObjectsSteps
             :
             [
                 .. looking,
+                .. inventory.Wait is null ? [] : new[] { s_workloads },
                 .. secrets,
                 new RestoreStep(
                     Types,
@@ -74,11 +86,23 @@ public static class ObjectsSteps
                 new RestoreStep(
                     Release,
                     inventory.Release ? "release held objects" : "list held objects",
-                    [Verify],
+                    inventory.Wait is null ? [Verify] : [Verify, Workloads],
                     "scale to 0 and suspend what it names"
                 ).BeforeBarriers(PlanBarrier.Finished),
+                .. inventory.Wait is { } limit ? new[] { Waiting(limit) } : [],
             ];
     }
+
+    // The hosts are released meanwhile, so an interrupted wait blocks no other run.
+    private static RestoreStep Waiting(TimeSpan limit) =>
+        new RestoreStep(
+            Wait,
+            limit == TimeSpan.Zero
+                ? "skip the wait for the workloads"
+                : $"wait up to {HumanText.Duration(limit)} for the workloads to become ready",
+            [Release],
+            ReadOnly
+        ).AfterBarriers(PlanBarrier.Finished);
 
     private static string Words(RehearsalMode mode) =>
         mode switch

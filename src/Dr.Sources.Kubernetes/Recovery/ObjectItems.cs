@@ -145,6 +145,10 @@ internal static class ObjectItems
                 .Select(finding =>
                     new RestoreItem(Part, finding.Subject).AtBest(ItemState.NotRestored, finding.Message)
                 ),
+            .. report.Objects?.Workloads?.NotReady.Select(workload =>
+                NotRestored(workload.Name, $"it is not ready: {workload.Reason}")
+            )
+                ?? [],
         ];
     }
 }

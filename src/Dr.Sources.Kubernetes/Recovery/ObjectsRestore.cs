@@ -72,6 +72,8 @@ internal sealed class ObjectsRestore(RestoreSetup setup) : IRestorePart
             new LoadAction(target),
             new VerifyAction(target, source),
             new ReleaseAction(target),
+            new WorkloadsAction(target),
+            new WaitAction(target, setup.Clock),
         ];
     }
 
@@ -87,6 +89,7 @@ internal sealed class ObjectsRestore(RestoreSetup setup) : IRestorePart
             : seen with
             {
                 Secrets = entries.FactsOf<RestoredSecrets>(ObjectsSteps.Secrets)?.Secrets,
+                Workloads = entries.FactsOf<WorkloadsObservation>(ObjectsSteps.Wait),
             };
         var isReleased = plan.Inventory.RequiredObjects.Release;
         return report with { Objects = isReleased && seen is not null ? seen with { Held = 0 } : seen };

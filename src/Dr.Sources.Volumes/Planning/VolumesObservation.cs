@@ -13,6 +13,9 @@ public sealed record VolumesObservation(IReadOnlyList<string> RestoredVolumes, l
     /// <summary>Names of PersistentVolumes whose storage has survived; null if there are none.</summary>
     public IReadOnlyList<string>? ReattachedVolumes { get; init; }
 
+    /// <summary>The claims of those volumes in the target, if the run restores claims too. The wait for workloads reads this member by its name.</summary>
+    public IReadOnlyList<string>? RestoredClaims { get; init; }
+
     /// <summary>How consistent each restored snapshot is. Null in a proof.</summary>
     public IReadOnlyList<RestoredConsistency>? Consistency { get; init; }
 

@@ -1,5 +1,6 @@
 using Dr.Findings;
 using Dr.Infrastructure.Wording;
+using Dr.Modules.Restores;
 using Dr.Recovery;
 using Dr.Recovery.Running;
 using Dr.Sources.Volumes.Format;
@@ -74,6 +75,13 @@ internal sealed class MoveAction(string name, TargetApi api) : IStepAction
                 )),
             ],
             ReattachedVolumes = volumes.Reattached is [] ? null : volumes.Reattached,
+            RestoredClaims = context.Plan.Claims is null
+                ? null
+                :
+                [
+                    .. restored.Select(target => target.Claim).OfType<string>(),
+                    .. filled.Select(pair => pair.Filled.Claim),
+                ],
             OldData =
             [
                 .. placed.SelectMany(result => result.OldData),
