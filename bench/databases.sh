@@ -167,13 +167,17 @@ prove_with_dr() {
     fail "Dr did not check the database" "read $WORK/prove.log"
 }
 
+database_step() {
+  awk '/ proof\/database@/ { print $1 }' prove.log | date -f - +%s.%N | awk 'NR == 2 { printf "%.1f", $1 - from } { from = $1 }'
+}
+
 prove_with_script() { step "the script" "read the error above" "$DR_ROOT/bench/contenders/prove-postgres.sh" store/prod keys/prover.age; }
 
 # The proof needs no cluster, so the lab is down and takes no CPU. The first round is discarded.
 compare_proofs() {
   local round turn contender started contenders=(prove_with_dr prove_with_script)
   "$LAB" down
-  printf '| round | proof by Dr | restic, pg_ctl and pg_amcheck | ratio |\n| --- | --- | --- | --- |\n'
+  printf '| round | proof by Dr | of that, the database | restic, pg_ctl and pg_amcheck | ratio |\n| --- | --- | --- | --- | --- |\n'
   for round in $(seq 0 "$ROUNDS"); do
     for turn in 0 1; do
       contender="${contenders[(round + turn) % 2]}"
@@ -182,7 +186,7 @@ compare_proofs() {
       "$contender"
       took[$contender]="$(seconds_since "$started")"
     done
-    [ "$round" = 0 ] || printf '| %d | %s s | %s s | %s |\n' "$round" "${took[prove_with_dr]}" "${took[prove_with_script]}" \
+    [ "$round" = 0 ] || printf '| %d | %s s | %s s | %s s | %s |\n' "$round" "${took[prove_with_dr]}" "$(database_step)" "${took[prove_with_script]}" \
       "$(awk "BEGIN { printf \"%.2f\", ${took[prove_with_dr]} / ${took[prove_with_script]} }")"
   done
 }
