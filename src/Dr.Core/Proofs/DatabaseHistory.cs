@@ -23,6 +23,13 @@ public sealed class DatabaseHistory
     /// <summary>The databases of the newest point that was checked.</summary>
     public IEnumerable<DatabaseStatus> Current => (_proofs.FirstOrDefault()?.Databases ?? []).Select(StatusOf);
 
+    /// <summary>Those, and the ones that were removed after they had failed a check since that time.</summary>
+    public IEnumerable<DatabaseStatus> CurrentOrFailedSince(DateTimeOffset since) =>
+        Current.UnionBy(
+            _rows.Select(rows => StatusOf(rows.First().Row)).Where(database => database.Failure?.At >= since),
+            database => database.Name
+        );
+
     /// <summary>The findings of those that have not passed a check since they failed one.</summary>
     public IEnumerable<Finding> Damage =>
         from database in Current

@@ -35,7 +35,7 @@ internal static class RetentionRules
             .Concat(completeCopies.ExceptBy(copies.Select(verdict => verdict.Id), verdict => verdict.Id))
             .Concat(Newest(points, point => point.HasSecondOpener, "newest that a second identity opened"))
             .Concat(Newest(points, point => point.HasOpenedKeys, "newest whose keys were opened"))
-            .Concat(Databases(points))
+            .Concat(Databases(points, now))
             .Concat(points.Except(past).Select(Ahead))
             .Concat(Count(policy, past.Where(point => point.State != PointState.Suspect)))
             .Concat(Count(policy, past.Where(point => point.State == PointState.Suspect)).Select(Suspect))
@@ -66,8 +66,11 @@ internal static class RetentionRules
     }
 
     // A failure is reported for as long as its proof exists, and the next check may be many nights away.
-    private static IEnumerable<Verdict> Databases(IEnumerable<PointFacts> points) =>
-        from database in new DatabaseHistory(points.SelectMany(point => point.DatabaseProofs)).Current
+    // A damaged database is often deleted to get its application running, long before anyone asks for its data.
+    private static IEnumerable<Verdict> Databases(IEnumerable<PointFacts> points, DateTimeOffset now) =>
+        from database in new DatabaseHistory(points.SelectMany(point => point.DatabaseProofs)).CurrentOrFailedSince(
+            now.AddDays(-30)
+        )
         from kept in new[]
         {
             (Check: database.LastPassed, Result: "passed"),

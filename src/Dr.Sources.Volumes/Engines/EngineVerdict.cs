@@ -81,7 +81,7 @@ internal sealed partial record EngineVerdict(
 
     [GeneratedRegex(
         "No space left|[Dd]isk (is )?full|quota exceeded|[Oo]ut of memory|[Cc]annot allocate memory|Too many open files|Permission denied"
-            + "|terminated by signal 9|temporarily unavailable|could not look up effective user|could not create shared memory"
+            + "|terminated by signal 9|lock timeout|temporarily unavailable|could not look up effective user|could not create shared memory"
     )]
     private static partial Regex Resources();
 
@@ -93,7 +93,7 @@ internal sealed partial record EngineVerdict(
     [GeneratedRegex(
         "could not (access file|load library|find function|open extension control)|extension \"amcheck\"|resource manager with ID|not supported by this build"
             + "|Unknown (storage engine|data type)|[Pp]lugin '[^']*' is not loaded|is encrypted|[Ee]ncryption (key|information|plugin)|keyring|master key"
-            + "|no such (function|module|tokenizer)|unknown function"
+            + "|(function .*|(type|relation|operator|text search [a-z]+) [^ ]+) does not exist|no such (function|module|tokenizer)|unknown function"
     )]
     private static partial Regex Extensions();
 

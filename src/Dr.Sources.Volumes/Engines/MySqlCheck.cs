@@ -39,7 +39,7 @@ internal static class MySqlCheck
           WHERE (table_schema, table_name) NOT IN (SELECT table_schema, table_name FROM information_schema.columns WHERE extra LIKE 'VIRTUAL%')
           GROUP BY CAST(table_schema AS BINARY), CAST(table_name AS BINARY), table_schema, table_name" &&
           sql --execute="SELECT COUNT(*) $tables AND table_schema NOT IN ('mysql', 'sys')" || exit
-        sql --force <statements; sql --execute='DO 1'
+        sql --force <statements; sql --execute='DO (SELECT COUNT(*) FROM mysql.user), (SELECT COUNT(*) FROM mysql.db)'; sql --execute='DO 1'
         """;
 
     // What a server says if it needs an option that its files do not show. Without its binary log, it cannot decide on prepared transactions.

@@ -1,6 +1,7 @@
 using System.Text.RegularExpressions;
 using Dr.Infrastructure.Confinement;
 using Dr.Infrastructure.Hosts;
+using Dr.Proofs;
 
 namespace Dr.Sources.Volumes.Engines;
 
@@ -10,13 +11,13 @@ internal static partial class PostgreSqlCheck
     // Single-user mode needs no login, and ignores the settings of roles and databases. Its end is the clean shutdown that pg_checksums needs.
     // The limits of the source come from pg_control, because recovery needs room for its prepared transactions and their locks.
     private const string Recover = """
-        rm -rf data/postgresql.auto.conf data/postmaster.pid data/recovery.conf data/*.signal data/tablespace_map data/pg_replslot/* || exit 125
+        rm -rf data/postgresql.auto.conf data/postmaster.pid data/recovery.conf data/*.signal data/tablespace_map || exit 125
         echo 'local all all trust' >hba.conf; true >ident.conf
         control=$(pg_controldata data) || exit
         setting() { printf '%s\n' "$control" | sed -n "s/^$1: *//p"; }
         printf '%s\n' "data_directory = 'data'" "hba_file = 'hba.conf'" "ident_file = 'ident.conf'" "listen_addresses = ''" "unix_socket_directories = '..'" \
           "max_prepared_transactions = $(setting 'max_prepared_xacts setting')" "max_locks_per_transaction = $(setting 'max_locks_per_xact setting')" \
-          max_replication_slots=1000 max_worker_processes=0 max_logical_replication_workers=0 autovacuum=off fsync=off jit=off restart_after_crash=off \
+          wal_level=logical max_replication_slots=1000 max_worker_processes=0 max_logical_replication_workers=0 autovacuum=off fsync=off jit=off restart_after_crash=off \
           dynamic_shared_memory_type=mmap maintenance_work_mem=256MB log_min_error_statement=panic "log_line_prefix = ''" >dr.conf
         [ "$1" -lt 17 ] || echo event_triggers=off >>dr.conf
         [ "$1" -lt 18 ] || echo max_active_replication_origins=1000 >>dr.conf
@@ -31,17 +32,40 @@ internal static partial class PostgreSqlCheck
 
     private const string Serve = "exec postgres -c config_file=dr.conf";
 
+    // Prepared transactions would keep their locks for ever. An index's function may rely on the search path, which pg_amcheck empties.
+    private const string Prepare = """
+        SET client_min_messages = error;
+        SELECT format('ROLLBACK PREPARED %L', gid) FROM pg_prepared_xacts WHERE database = current_database() \gexec
+        UPDATE pg_event_trigger SET evtenabled = 'D';
+        UPDATE pg_proc SET proconfig = ARRAY[format('search_path=%s, public', pronamespace::regnamespace)]
+          WHERE oid >= 16384 AND provolatile = 'i' AND proconfig IS NULL AND prolang NOT IN (SELECT oid FROM pg_language WHERE lanname IN ('c', 'internal'));
+        DROP EXTENSION IF EXISTS amcheck CASCADE; CREATE EXTENSION amcheck SCHEMA pg_catalog;
+
+        """;
+
+    // pg_amcheck finds rows without an index entry, but not the reverse, as after a truncated file. So each table is also counted through an index.
+    private const string Count = """
+        SELECT 'differs the file of ' || oid::regclass || ' is missing or empty' FROM pg_class
+          WHERE (relkind = 'S' OR relkind = 'i' AND relam < 16384 AND oid IN (SELECT indexrelid FROM pg_index WHERE indisvalid))
+            AND relpersistence = 'p' AND pg_relation_size(oid) = 0;
+        SELECT 'SET enable_seqscan = on; SET enable_indexonlyscan = off; SET enable_indexscan = off; SET enable_bitmapscan = off',
+          format('SELECT set_config(''dr.rows'', count(*)::text, false) FROM ONLY %s', oid::regclass),
+          'SET enable_seqscan = off; SET enable_indexonlyscan = on; SET enable_indexscan = on',
+          format('SELECT %L FROM ONLY %s HAVING count(*) <> current_setting(''dr.rows'')::bigint', 'differs an index of ' || oid::regclass || ' has other rows than the table', oid::regclass)
+          FROM pg_class WHERE relkind = 'r' AND relpersistence = 'p' AND relhasindex AND oid >= 16384 \gexec
+
+        """;
+
     // An index is in doubt if this machine may sort one of its collations differently than the source did.
     private const string Check = """
-        export PGHOST=/proc/self/cwd PGUSER=dr_proof_of_restore PGDATABASE=template0 PGOPTIONS='-c search_path=pg_catalog'
+        export PGHOST=/proc/self/cwd PGUSER=dr_proof_of_restore PGDATABASE=template0 PGOPTIONS='-c search_path=pg_catalog -c lock_timeout=1min'
         until pg_isready -q; do sleep 0.1; done
         sql() { psql -XAtq -v ON_ERROR_STOP=1 -c "$1"; }
         default=false; [ "$1" -lt 15 ] || default='datcollversion = pg_database_collation_actual_version(oid)'
         sql "SELECT oid FROM pg_database WHERE datconnlimit <> -2 AND datname <> 'template0'" >databases || exit
         while read -r oid; do
           name=$(sql "SELECT datname || '.' FROM pg_database WHERE oid = $oid") || exit
-          (export PGDATABASE="${name%.}"; sql "UPDATE pg_event_trigger SET evtenabled = 'D'" && sql "
-            SET client_min_messages = error; DROP EXTENSION IF EXISTS amcheck CASCADE; CREATE EXTENSION amcheck SCHEMA pg_catalog" && sql "
+          (export PGDATABASE="${name%.}"; printf %s "$2" | psql -XAtq -v ON_ERROR_STOP=1 && printf %s "$3" | psql -XAtq && sql "
             SELECT 'tables ' || count(*) FROM pg_class WHERE relkind IN ('r', 'p') AND relpersistence <> 't' AND oid >= 16384
             UNION ALL SELECT 'extension ' || extname FROM pg_extension WHERE extname NOT IN (SELECT name FROM pg_available_extensions)
             UNION ALL SELECT 'doubt ' || concat_ws('.', current_database(), nspname, relname)
@@ -75,7 +99,7 @@ internal static partial class PostgreSqlCheck
 
         var (server, client) = await ConfinedServer.RunAsync(
             stop => folder.RunAsync(Serve, [], stop),
-            stop => folder.RunClientAsync(Check, [version], stop),
+            stop => folder.RunClientAsync(Check, [version, Prepare, Count], stop),
             clock,
             cancellationToken
         );
@@ -115,6 +139,18 @@ internal static partial class PostgreSqlCheck
             problems.Add(EngineVerdict.Of(Damaged, result));
         }
 
+        // Each statement of the count that fails leaves its error, and those that compare with it then have no meaning.
+        var errors = result
+            .Error.Split('\n')
+            .Where(line => line.Contains("ERROR: ", StringComparison.Ordinal))
+            .Select(line => EngineVerdict.Of("a table cannot be read", line))
+            .ToList();
+        problems.AddRange(
+            errors.Count > 0
+                ? errors
+                : facts["differs"]
+                    .Select(text => new EngineVerdict(SourceProofState.Failed, "a table and its indexes differ", text))
+        );
         var extensions = facts["extension"]
             .Distinct()
             .Select(name =>

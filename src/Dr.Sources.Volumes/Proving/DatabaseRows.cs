@@ -35,6 +35,14 @@ internal sealed class DatabaseRows(Manifest manifest, DatabaseHistory history)
 
     public void Add(StoredDatabase database, EngineVerdict verdict, bool hadTurn)
     {
+        if (
+            verdict is { State: SourceProofState.Compared, Tables: 0 }
+            && history.StatusOf(database.Row) is { LastPassed: not null } or { Failure: not null }
+        )
+        {
+            verdict = verdict with { State = SourceProofState.Failed, Reason = "it has lost all its tables" };
+        }
+
         var (state, result) = verdict.State switch
         {
             SourceProofState.Failed => (verdict.State, $"DAMAGED: {verdict.Reason}"),

@@ -14,7 +14,7 @@ namespace Dr.Sources.Volumes.Proving;
 internal sealed class DatabaseTrial(LocalRestic restic, VolumesFacts facts, Sandbox sandbox, EnginePrograms programs)
 {
     // Only files and directories remain, so that nothing leads out of the folder. Then the parts are linked by their names.
-    // It prints the links that were not parts, and "pg_wal" if that directory has no segment.
+    // It prints the links that were not parts, and "pg_wal" if that was only a mount point.
     private const string Prepare = """
         cd "$1" && chmod -R u+rwX,go= . || exit 1
         owner=$2; shift 2; number=0
@@ -24,7 +24,7 @@ internal sealed class DatabaseTrial(LocalRestic restic, VolumesFacts facts, Sand
           number=$((number + 1))
           rm -rf "data/$name" && mkdir -m 700 -p "$(dirname "data/$name")" && ln -s "$PWD/$number" "data/$name" || exit 1
         done
-        [ ! -e data/PG_VERSION ] || ls data/pg_wal/ 2>/dev/null | grep -qx '[0-9A-F]\{24\}' || echo pg_wal
+        [ ! -e data/PG_VERSION ] || [ -d data/pg_wal/archive_status ] || echo pg_wal
         [ ! -e data/ibdata2 ] || echo ibdata2
         [ -z "$owner" ] || chown -hR "$owner:$owner" .
         """;

@@ -86,17 +86,20 @@ public sealed class DamagedDatabaseTests(SharedApiServer servers) : IAsyncLifeti
     }
 
     [Fact]
-    public async Task An_emptied_database_does_not_replace_the_last_one_that_passed()
+    public async Task An_emptied_database_is_damaged_and_its_last_good_point_outlives_its_deletion()
     {
         await _lab.BackUpAsync();
         await _lab.ProveAsync(0);
         await _lab.ShellAsync("true >data/app.db");
         await _lab.BackUpAsync();
 
-        (await _lab.ProveAsync(0)).AssertDatabases("data:/app.db empty");
+        (await _lab.ProveAsync(3)).AssertDatabases("data:/app.db failed");
+        await _lab.ShellAsync("rm data/app.db");
+        await _lab.BackUpAsync();
+        await _lab.ProveAsync(0);
 
         await _lab.RunAsync(0, "dr-service prune production");
-        Assert.Equal("proven proven", await _lab.StatesAsync());
+        Assert.Equal("proven proven proven", await _lab.StatesAsync());
     }
 
     public ValueTask DisposeAsync()

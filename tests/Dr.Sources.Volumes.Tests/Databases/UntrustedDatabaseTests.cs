@@ -115,6 +115,41 @@ public sealed class UntrustedDatabaseTests(SharedApiServer servers) : IAsyncLife
     }
 
     [Fact, Slow]
+    public async Task Damage_that_pg_amcheck_passes_is_found_and_a_healthy_server_is_not_blamed()
+    {
+        var files = await SqlAsync(
+            """
+            CREATE TABLE item (id serial PRIMARY KEY, tags text[]); INSERT INTO item SELECT n FROM generate_series(1, 5000) n; VACUUM item;
+            CREATE INDEX tagged ON item USING gin (tags); CREATE EXTENSION unaccent;
+            CREATE FUNCTION plain(text) RETURNS text LANGUAGE sql IMMUTABLE AS 'SELECT unaccent($1)'; CREATE INDEX ON word (plain(name));
+            SELECT FROM pg_create_physical_replication_slot('standby'); ALTER SYSTEM SET max_prepared_transactions = 1;
+            SELECT pg_relation_filepath(name) FROM unnest('{item,tagged,item_id_seq}'::regclass[]) name
+            """
+        );
+        await _server.DockerAsync("restart");
+        await _server.UntilAsync("pg_isready");
+        await SqlAsync("BEGIN; ALTER TABLE word ADD x int; PREPARE TRANSACTION 'migration'; CHECKPOINT");
+        await _server.KillAsync();
+        var (table, index, sequence) = (files.Split('\n')[^3], files.Split('\n')[^2], files.Split('\n')[^1]);
+        await _lab.ShellAsync(
+            $"""
+            cd data; for copy in index sequence slot table wal; do cp -a pg $copy; done
+            rm index/{index} wal/pg_wal/0*; true >sequence/{sequence}; true >slot/pg_replslot/standby/state; truncate -s 8192 table/{table}
+            """
+        );
+        await _lab.BackUpAsync();
+
+        (await _lab.ProveAsync(3)).AssertDatabases(
+            "data:/index failed",
+            "data:/pg compared",
+            "data:/sequence failed",
+            "data:/slot failed",
+            "data:/table failed",
+            "data:/wal failed"
+        );
+    }
+
+    [Fact, Slow]
     public async Task A_link_out_of_the_volume_is_not_followed()
     {
         await _server.KillAsync();
