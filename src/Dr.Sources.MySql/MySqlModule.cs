@@ -147,5 +147,6 @@ public sealed class MySqlModule : ISourceModule
             .. mysql.Replayed is { } count
                 ? [("then replayed", HumanText.Count(count, "transaction"))]
                 : Array.Empty<(string, string)>(),
+            .. (mysql.Discarded ?? []).Select(lost => ("discarded", $"{lost.Name}: {lost.Text}")),
         ];
 }

@@ -25,6 +25,7 @@ internal static class Restores
             "mysql"
         ),
         new("restore a table", 1, site => Table(site, site.Tables[site.Random.Next(2)]).RunAtRandom(), "mysql"),
+        new("restore tables while a client writes", 3, site => TablesInUse(site).RunAtRandom(), "mysql"),
         // These two are gaps in the stored changes, which raise an alert.
         new("restore etcd in place", 1, site => site.AllowsFaults && EtcdInPlace(site).RunAtRandom(), "etcd"),
         new(
@@ -82,6 +83,21 @@ internal static class Restores
 
     private static Restore TableByName(Site site, Item table) =>
         new(site, $"mysql:{table.Name} --overwrite", [table]) { IsTargeted = true, Servers = ["mariadb"] };
+
+    // The client writes to the second table, which refers to the first.
+    private static Restore TablesInUse(Site site) =>
+        new(
+            site,
+            $"mysql:cattle.host{site.Pick("", " mysql:cattle.payment", " mysql:cattle.payment")} --overwrite",
+            [site.Tables[0]]
+        )
+        {
+            IsTargeted = true,
+            Servers = ["mariadb"],
+            Before = "start_payments",
+            EngineCheck = "check_payments",
+            After = "stop_payments",
+        };
 
     // Exit code 0 promises the content that the deletion removed. The first change separates it from earlier deletions.
     private static bool UndoDeletion(Site site, Item space)

@@ -11,6 +11,8 @@ export DOTNET_EnableWriteXorExecute=0 DOTNET_TC_CallCounting=0 DOTNET_ThreadPool
 export PATH=$DR_PROGRAMS:$DR_CACHE/etcd/3.5.16:$DR_CACHE/kubernetes/1.34.3/bin:$DR_CACHE/mariadb/10.11/bin:$DR_CACHE/restic/bin:/usr/sbin:/usr/bin
 # shellcheck source=tests/Dr.Histories/ledger.sh
 source "$(dirname "${BASH_SOURCE[0]}")/ledger.sh"
+# shellcheck source=tests/Dr.Histories/payments.sh
+source "$(dirname "${BASH_SOURCE[0]}")/payments.sh"
 
 # Servers
 
@@ -254,6 +256,7 @@ create_database() {
   for table in cattle.host cattle.event other.note; do
     sql "CREATE TABLE $table (id INT PRIMARY KEY, value VARCHAR(20)); INSERT INTO $table VALUES (100, 'first')"
   done
+  create_payments
 }
 
 create_cluster() {

@@ -95,8 +95,5 @@ public sealed class TableMomentTests
 
             Assert.Equal("2", await database.ScalarAsync("SELECT COUNT(*) FROM host"));
         }
-
-        var schema = await database.Follower.RestoreAsync(2, "restore", "mysql:cattle", "--yes");
-        Assert.Contains("not a whole schema", schema.Error, StringComparison.Ordinal);
     }
 }

@@ -17,6 +17,9 @@ internal sealed class DeletionSearch(StoredHistory history, DateTimeOffset since
     /// <summary>What the user should know about the deletions that were found.</summary>
     public List<string> Notes { get; } = [];
 
+    /// <summary>The changes of the tables that still exist. <see cref="TableDeletions"/> chooses among them for all together.</summary>
+    public List<HistoryChange> OfTables { get; } = [];
+
     /// <param name="isRequested">If false, the search ends if the item exists.</param>
     /// <param name="isCurrent">Whether the stored changes reach the present. If not, the deletion may be later than they are.</param>
     /// <returns>Null if the item exists, and the store has no deletion that can be meant.</returns>
@@ -28,14 +31,21 @@ internal sealed class DeletionSearch(StoredHistory history, DateTimeOffset since
         CancellationToken cancellationToken
     )
     {
-        var isByName = item.Part != RestoreParts.Objects || new ObjectSelection([], [item.Name]).IsByName;
+        var isTable = item.Part != RestoreParts.Objects;
+        var isByName = isTable || new ObjectSelection([], [item.Name]).IsByName;
         var (changes, exists) = (new List<HistoryChange>(), (bool?)null);
         await foreach (var (_, found) in history.ReadAsync(item, since, withPatches: false, cancellationToken))
         {
-            exists ??= !isByName || found.Present.Values.Contains(true);
+            exists ??= !isByName || found.Present.Values.Any(isNamed => isNamed || isTable);
             if (exists.Value && !isRequested)
             {
                 return null;
+            }
+
+            if (exists.Value && isTable)
+            {
+                OfTables.InsertRange(0, found.Changes.Where(change => isCurrent || change.IsOfRows));
+                continue;
             }
 
             changes.InsertRange(
@@ -48,7 +58,11 @@ internal sealed class DeletionSearch(StoredHistory history, DateTimeOffset since
                 whole < 0
                     ? 0
                     : changes.FindIndex(whole, change => change is { IsNamed: true, Change: ChangeType.Created });
-            var partial = exists.Value && created >= 0 ? StartOfLastDeletion(changes[created..]) : null;
+            // A schema may have lost its tables one by one.
+            var partial =
+                (exists.Value || (isTable && whole < 0)) && created >= 0
+                    ? StartOfLastDeletion(changes[created..])
+                    : null;
             if (whole >= 0 && (isCurrent || !exists.Value))
             {
                 return partial is null ? Checked(item, changes, whole) : throw Ambiguous(item, changes[whole], partial);
@@ -56,7 +70,7 @@ internal sealed class DeletionSearch(StoredHistory history, DateTimeOffset since
 
             if (partial is not null || (exists.Value && !isCurrent))
             {
-                return partial is null || (!isCurrent && IsUndone(partial, changes))
+                return partial is null || (!isCurrent && !isTable && IsUndone(partial, changes))
                     ? null
                     : Checked(item, changes, changes.IndexOf(partial));
             }
@@ -69,9 +83,7 @@ internal sealed class DeletionSearch(StoredHistory history, DateTimeOffset since
     internal static HistoryChange? StartOfLastDeletion(List<HistoryChange> changes)
     {
         var at = changes.FindLastIndex(change => change.Change == ChangeType.Deleted);
-        while (
-            at > 0 && changes[at - 1].Change == ChangeType.Deleted && changes[at].Time - changes[at - 1].Time <= s_pause
-        )
+        while (at > 0 && Continues(changes[at - 1], changes[at]))
         {
             at--;
         }
@@ -79,10 +91,12 @@ internal sealed class DeletionSearch(StoredHistory history, DateTimeOffset since
         return at < 0 ? null : changes[at];
     }
 
-    // A table's changes do not identify rows, so deleted rows never count as restored.
+    internal static bool Continues(HistoryChange earlier, HistoryChange later) =>
+        (earlier.Change, later.Change) is (ChangeType.Deleted, ChangeType.Deleted)
+        && later.Time - earlier.Time <= s_pause;
+
     private static bool IsUndone(HistoryChange deletion, List<HistoryChange> changes) =>
-        !deletion.IsOfRows
-        && changes[changes.IndexOf(deletion)..]
+        changes[changes.IndexOf(deletion)..]
             .GroupBy(change => change.Name)
             .All(ofItem => ofItem.Last().Change != ChangeType.Deleted);
 

@@ -26,6 +26,11 @@ internal sealed record HistoryInterval(
             return Replay is null ? $"--from {Start.Point.Id}" : $"--at {RestoreMoment.Text(Replay.Reached)}";
         }
 
+        if (change.IsLastOfLog)
+        {
+            return $"--from {Start.Point.Id} --at now";
+        }
+
         var time = DateTimeOffset.FromUnixTimeMilliseconds(change.Time.AddMicroseconds(-1).ToUnixTimeMilliseconds());
         var isInexact =
             previous > time

@@ -68,7 +68,12 @@ public sealed class HistoryListing(StoredHistory history)
         var previous = new Dictionary<string, DateTimeOffset?>();
         foreach (var change in changes.OrderBy(change => change.Time))
         {
-            var key = (change.Part, change.IsOfRows ? change.Name : change.Namespace, change.Change, change.IsCompared);
+            var key = (
+                change.Part,
+                change.IsOfRows ? $"{change.Name} {change.Cascade}" : change.Namespace,
+                change.Change,
+                change.IsCompared
+            );
             // The deletion of a namespace starts an entry, so that the moment just before it is listed.
             var isSeparate =
                 change.Statement is not null

@@ -34,6 +34,9 @@ public sealed record HistoryChange(string Part, string Name, ChangeType Change, 
     /// <inheritdoc cref="LoggedChange.Statement"/>
     public string? Statement { get; init; }
 
+    /// <inheritdoc cref="LoggedChange.Cascade"/>
+    public string? Cascade { get; init; }
+
     /// <summary>A unified diff; only for changed objects, and only on request.</summary>
     public string? Patch { get; init; }
 
@@ -41,6 +44,18 @@ public sealed record HistoryChange(string Part, string Name, ChangeType Change, 
 
     /// <summary>The offset that its transaction follows; null if it was found by comparison.</summary>
     internal long? After { get; init; }
+
+    /// <summary>For a deletion in a table: about how many rows it removed; null if that is unknown.</summary>
+    internal long? Size { get; init; }
+
+    /// <summary>A restore has put the table in place.</summary>
+    internal bool IsRestore { get; init; }
+
+    /// <inheritdoc cref="LoggedChange.IsDuringRestore"/>
+    internal bool IsDuringRestore { get; init; }
+
+    /// <summary>It has ended the stored changes, so no time names the state just before it.</summary>
+    internal bool IsLastOfLog { get; init; }
 
     /// <summary>The namespace of an object; otherwise null.</summary>
     internal string? Namespace { get; init; }

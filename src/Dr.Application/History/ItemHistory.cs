@@ -24,50 +24,20 @@ internal sealed class ItemHistory(ISourceModule module, string query, string scr
             earlier.Values.ToDictionary(item => item.Name, item => item.IsNamed),
             new List<HistoryChange>()
         );
-        var dropped = new Dictionary<string, int>();
-        await foreach (
-            var logged in interval.Replay is null
-                ? AsyncEnumerable.Empty<LoggedChange>()
-                : module.Changes!.ListAsync(interval.Replay, cancellationToken)
-        )
+        if (interval.Replay is { } replay)
         {
-            if (!PointItem.IsBelow(logged.Name, query, '.'))
-            {
-                continue;
-            }
-
-            // A restore drops the table that it replaces. That is not a deletion to undo.
-            if (
-                logged is { IsDuringRestore: true, Type: ChangeType.Created }
-                && dropped.Remove(logged.Name, out var index)
-            )
-            {
-                changes[index] = changes[index] with { Change = ChangeType.Changed };
-            }
-            else if (logged is { IsDuringRestore: true, Type: ChangeType.Deleted } && present.ContainsKey(logged.Name))
-            {
-                dropped[logged.Name] = changes.Count;
-            }
-
-            changes.Add(
-                new(module.Name, logged.Name, logged.Type, logged.Time)
-                {
-                    Interval = interval,
-                    After = logged.After,
-                    IsNamed = logged.Name == query && !logged.IsOfContent,
-                    IsOfRows = logged.IsOfContent,
-                    Rows = logged.Rows,
-                    Statement = logged.Statement,
-                }
+            var log = new LoggedItems(
+                interval,
+                query,
+                present,
+                earlier.Values.ToDictionary(item => item.Name, item => item.Stored.Rows)
             );
-            if (logged is { IsOfContent: false, Type: ChangeType.Deleted })
+            await foreach (var logged in module.Changes!.ListAsync(interval.Start, replay, cancellationToken))
             {
-                present.Remove(logged.Name);
+                log.Add(logged);
             }
-            else if (logged is { IsOfContent: false, Type: ChangeType.Created })
-            {
-                present[logged.Name] = logged.Name == query;
-            }
+
+            changes = log.Changes;
         }
 
         if (interval.End is null)
@@ -111,6 +81,8 @@ internal sealed class ItemHistory(ISourceModule module, string query, string scr
             {
                 Interval = interval,
                 IsNamed = pair.Item.IsNamed,
+                // The item returned during a gap in the log.
+                IsRestore = pair.Type == ChangeType.Created && earlier.ContainsKey(pair.Item.Stored.Key),
                 Namespace = pair.Item.Namespace,
                 Patch = PointDiff.Patch(
                     before.GetValueOrDefault(pair.Item.Stored.Key),

@@ -5,6 +5,7 @@ using Dr.Catalogs;
 using Dr.Errors;
 using Dr.Infrastructure.Wording;
 using Dr.Modules.Restores;
+using Dr.Modules.Topology;
 using Dr.Segments;
 using Dr.Sources.Volumes.Format;
 
@@ -82,14 +83,20 @@ public sealed class StateChoice(
             {
                 deletions.Add(found);
             }
-            else if (beforeDeletion && isCurrent)
+            else if (beforeDeletion && isCurrent && item.Part == RestoreParts.Objects)
             {
-                throw new DrException(
-                    ErrorCode.Usage,
-                    $"nothing of {item} was deleted since {HumanText.Time(since)}",
-                    $"`dr-restore history {item}` shows its changes; to undo one, use --at and --overwrite"
-                );
+                throw NothingDeleted(item, since);
             }
+        }
+
+        deletions.AddRange(TableDeletions.Choose(search.OfTables) is { } ofTables ? [ofTables] : []);
+        if (
+            beforeDeletion
+            && deletions.Count == 0
+            && items.FirstOrDefault(item => _isCurrent.ContainsKey(history.SourceOf(item.Part))) is { } untouched
+        )
+        {
+            throw NothingDeleted(untouched, since);
         }
 
         if (deletions.MinBy(change => change.Time) is not { } deletion)
@@ -112,7 +119,11 @@ public sealed class StateChoice(
         }
 
         var before = await BeforeAsync(deletion, needed, cancellationToken);
-        if (!beforeDeletion || items.All(item => _isCurrent.ContainsKey(history.SourceOf(item.Part))))
+        if (
+            !beforeDeletion
+            || deletion.IsLastOfLog
+            || items.All(item => _isCurrent.ContainsKey(history.SourceOf(item.Part)))
+        )
         {
             return before;
         }
@@ -126,6 +137,13 @@ public sealed class StateChoice(
             ),
         };
     }
+
+    private static DrException NothingDeleted(ItemPath item, DateTimeOffset since) =>
+        new(
+            ErrorCode.Usage,
+            $"nothing of {item} was deleted since {HumanText.Time(since)}",
+            $"`dr-restore history {item}` shows its changes; to undo one, use --at and --overwrite"
+        );
 
     private async Task<RestoreSource.FromPoint> BeforeAsync(
         HistoryChange deletion,

@@ -61,17 +61,17 @@ public sealed record TargetedRequest(IReadOnlyList<ItemPath> Items)
         {
             throw new DrException(
                 ErrorCode.Usage,
-                $"cannot restore {other}: `restore` takes namespaces, objects, claims and tables",
+                $"cannot restore {other}: `restore` takes namespaces, objects, claims, schemas and tables",
                 "write namespace/NAME, KIND/NAME or mysql:SCHEMA.TABLE; `dr-restore run` restores whole parts"
             );
         }
 
-        if (NamesOf(RestoreParts.MySql).Find(name => name.Split('.', 2) is [_] or [_, "*"]) is { } schema)
+        if (NamesOf(RestoreParts.MySql).DistinctBy(IsSchema).Count() > 1)
         {
             throw new DrException(
                 ErrorCode.Usage,
-                $"cannot restore mysql:{schema}: `restore` takes single tables, not a whole schema",
-                "name each table as mysql:SCHEMA.TABLE, or restore the database with `dr-restore run POINT --inventory FILE --only mysql`"
+                "cannot restore a whole schema and single tables at once",
+                "use one command for each"
             );
         }
 
@@ -130,6 +130,8 @@ public sealed record TargetedRequest(IReadOnlyList<ItemPath> Items)
         return classes;
     }
 
+    private static bool IsSchema(string name) => !name.Contains('.');
+
     private List<string> NamesOf(string part) => [.. Items.Where(item => item.Part == part).Select(item => item.Name)];
 
     private MySqlInventory Database(ClusterOptions cluster, List<string> tables)
@@ -146,8 +148,13 @@ public sealed record TargetedRequest(IReadOnlyList<ItemPath> Items)
         {
             User = DatabaseAccount?.User ?? server.User,
             PasswordFile = DatabaseAccount is { } account ? account.PasswordFile : server.PasswordFile,
-            Tables = tables,
-            Overwrite = Overwrite ? OverwriteMode.Replace : OverwriteMode.Keep,
+            Tables = IsSchema(tables[0]) ? null : tables,
+            OnlySchemas = IsSchema(tables[0]) ? tables : null,
+            // A schema cannot be replaced in one step.
+            Overwrite =
+                IsSchema(tables[0]) ? OverwriteMode.Refuse
+                : Overwrite ? OverwriteMode.Replace
+                : OverwriteMode.Keep,
             Schemas = As is null
                 ? server.Schemas
                 : Mapping("schema", [.. tables.Select(table => table.Split('.')[0]).Distinct()]),

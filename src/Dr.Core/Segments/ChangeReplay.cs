@@ -29,6 +29,9 @@ public sealed record ChangeReplay(
     /// <remarks>With <see cref="UnreadSegments"/>, it is complete only after the records were read.</remarks>
     public IEnumerable<(long From, long To)> ReadLate { get; init; } = [];
 
+    /// <summary>If the chain ends right after these changes: why, and when Dr noticed it.</summary>
+    public (string Reason, DateTimeOffset At)? Gap { get; init; }
+
     /// <summary>If Dr was not connected at the moment: when it last was. Otherwise null.</summary>
     public DateTimeOffset? DisconnectedSince { get; init; }
 }

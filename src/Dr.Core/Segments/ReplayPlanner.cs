@@ -66,6 +66,7 @@ public sealed class ReplayPlanner(
             reached > point.CompletedAt ? reached : point.CompletedAt
         ) with
         {
+            Gap = last.Gap is { } gap && moment == new RestoreMoment() ? (gap, last.WrittenAt) : null,
             DisconnectedSince =
                 moment.Time < last.Until && last.Resumed ? new[] { last.Since, point.StartedAt }.Max() : null,
         };

@@ -110,6 +110,9 @@ public abstract record RestoreSource
         /// <summary>Its cluster's catalog; null if only the point itself is needed.</summary>
         public Catalog? Catalog { get; init; }
 
+        /// <summary>Finds all stored changes of a source that continue the point, also after the moment; null if none are needed.</summary>
+        public Func<string, CancellationToken, Task<ChangeReplay?>>? ReadAllChangesAsync { get; init; }
+
         /// <summary>Null if the program starts no servers for it.</summary>
         public IPointSandbox? Sandbox { get; init; }
 

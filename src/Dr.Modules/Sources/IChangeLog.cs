@@ -25,8 +25,11 @@ public interface IChangeLog
     DateTimeOffset CompleteUntil(ChangeReplay replay) => replay.Reached;
 
     /// <summary>What a replay does to the items that the module's browser lists.</summary>
-    IAsyncEnumerable<LoggedChange> ListAsync(ChangeReplay replay, CancellationToken cancellationToken) =>
-        AsyncEnumerable.Empty<LoggedChange>();
+    IAsyncEnumerable<LoggedChange> ListAsync(
+        RestoreSource.FromPoint start,
+        ChangeReplay replay,
+        CancellationToken cancellationToken
+    ) => AsyncEnumerable.Empty<LoggedChange>();
 
     /// <summary>Writes <see cref="Output"/> for the source's replay.</summary>
     /// <param name="output">Empty, seekable and readable.</param>

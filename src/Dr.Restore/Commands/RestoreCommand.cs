@@ -90,7 +90,7 @@ internal sealed class RestoreCommand : DrCommand
         _what = new ItemArguments(
             this,
             environment,
-            "namespace/NAME, KIND/NAME, KIND/NAMESPACE/NAME, kind=KIND, label=KEY=VALUE or mysql:SCHEMA.TABLE",
+            "namespace/NAME, KIND/NAME, KIND/NAMESPACE/NAME, kind=KIND, label=KEY=VALUE, mysql:SCHEMA or mysql:SCHEMA.TABLE",
             ArgumentArity.OneOrMore
         );
         Options.Add(_from);
@@ -217,7 +217,8 @@ internal sealed class RestoreCommand : DrCommand
             .. items.Select(item =>
                 item is { Part: VolumesFacts.Source, Name.Length: > 0 }
                     ? new(RestoreParts.Objects, $"{CoreTypes.Claims.Kind}/{item.Name}")
-                    : item
+                : item is { Part: RestoreParts.MySql, Name: [.. var schema, '.', '*'] } ? item with { Name = schema }
+                : item
             ),
         ];
         var target = items.Any(item => item.Part == RestoreParts.Objects)

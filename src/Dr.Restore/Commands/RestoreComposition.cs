@@ -143,7 +143,14 @@ internal sealed class RestoreComposition(Invocation invocation) : IDisposable
                 invocation.Warn(choice);
             }
 
-            return sandbox.Attach(source with { Catalog = points.Catalog });
+            var changes = MomentOptions.ChoiceOf(invocation, points, null, isPreview: true);
+            return sandbox.Attach(
+                source with
+                {
+                    Catalog = points.Catalog,
+                    ReadAllChangesAsync = (part, stop) => changes.AfterAsync(part, source.Point, stop),
+                }
+            );
         }
         catch (DrException exception)
             when (exception.Code == ErrorCode.NoSuchPoint && cluster is null && configuration.Clusters.Count > 1)

@@ -51,6 +51,11 @@ internal static class HistoryText
             return $"{first.Part}:{first.Name}: {(text.Length > MaxStatement ? $"{text[..MaxStatement]}…" : text)}";
         }
 
+        if (first.Cascade is { } parent)
+        {
+            return $"{first.Part}:{first.Name}: rows may have been deleted by cascade from {parent}";
+        }
+
         if (first.IsOfRows)
         {
             var rows = changes.All(change => change.Rows is not null)

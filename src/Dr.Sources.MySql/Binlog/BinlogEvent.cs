@@ -19,6 +19,7 @@ internal sealed record BinlogEvent(byte[] Bytes, bool HasChecksum)
     // A table map and a rows event begin with a table ID of six bytes and two bytes of flags.
     private const int TableIdSize = 6;
     private const int SchemaAt = TableIdSize + 2;
+    private const byte NoForeignKeyChecksFlag = 2;
     private const byte EndsStatementFlag = 1;
 
     public BinlogEventType Type => (BinlogEventType)Bytes[4];
@@ -48,6 +49,8 @@ internal sealed record BinlogEvent(byte[] Bytes, bool HasChecksum)
     public long TableId => BinaryPrimitives.ReadInt64LittleEndian(Body) & ((1L << (8 * TableIdSize)) - 1);
 
     /// <summary>Of a rows event: the server releases the mapped tables after it.</summary>
+    public bool ChecksForeignKeys => (Body[TableIdSize] & NoForeignKeyChecksFlag) == 0;
+
     public bool EndsStatement => (Body[TableIdSize] & EndsStatementFlag) != 0;
 
     /// <summary>Of a table map. Each name is a length, its bytes and a zero.</summary>

@@ -67,10 +67,16 @@ internal sealed class LoggedStatement
                 .DefaultIfEmpty(_query.Schema),
         ];
 
-    /// <summary>Its first word in upper case; null unless it is about tables.</summary>
+    /// <summary>Its first word in upper case, REPLACE for CREATE OR REPLACE, or PARTITION if it removes the rows of one; null unless it is about tables.</summary>
     public string? TableVerb =>
         !At(_kindAt).Is("TABLE", "TABLES", "TRUNCATE") ? null
         : At(0).Is("ALTER") && Subjects.Count == 2 && _tokens.Exists(token => token.Is("RENAME")) ? "RENAME"
+        : At(0).Is("CREATE") && At(2).Is("REPLACE") ? "REPLACE"
+        : At(0).Is("ALTER")
+        && Enumerable
+            .Range(0, _tokens.Count)
+            .Any(at => At(at).Is("DROP", "TRUNCATE", "EXCHANGE", "CONVERT") && At(at + 1).Is("PARTITION"))
+            ? "PARTITION"
         : At(0).Name.ToUpperInvariant();
 
     public bool UsesSystemTimeZone => At(_kindAt).Is("TABLE") && _query.Session.TimeZone == "SYSTEM";

@@ -8,11 +8,10 @@ namespace Dr.Sources.MySql.Binlog;
 /// <summary>Lists what each stored transaction did to each table.</summary>
 internal static class TableChanges
 {
-    /// <summary>Of the tables that a restore loads, before it drops the old ones and renames these.</summary>
-    public const string StagingPrefix = "dr_restore_";
-
+    /// <param name="cascades">Those at the start. Is updated.</param>
     public static async IAsyncEnumerable<LoggedChange> ListAsync(
         ChangeReplay replay,
+        Cascades cascades,
         [EnumeratorCancellation] CancellationToken cancellationToken
     )
     {
@@ -34,10 +33,10 @@ internal static class TableChanges
                     transaction.Clear();
                     break;
                 case BinlogRecords.Definition:
-                    transaction.AddRange(Marked([.. OfDefinition(record, QueryEvent.Of(events[0]))], staged));
+                    transaction.AddRange(Marked([.. OfDefinition(record, QueryEvent.Of(events[0]), cascades)], staged));
                     break;
                 case BinlogRecords.Rows:
-                    transaction.AddRange(Marked([.. OfRows(record, events)], staged));
+                    transaction.AddRange(Marked([.. OfRows(record, events, cascades)], staged));
                     break;
             }
         }
@@ -48,6 +47,7 @@ internal static class TableChanges
         }
     }
 
+    /// <summary>Leaves out the tables that a restore uses itself.</summary>
     /// <param name="staged">The staging tables that exist. Is updated.</param>
     private static List<LoggedChange> Marked(List<LoggedChange> changes, HashSet<string> staged)
     {
@@ -57,7 +57,8 @@ internal static class TableChanges
                 : changes.ConvertAll(change => change with { IsDuringRestore = !change.IsOfContent });
         foreach (
             var change in changes.Where(change =>
-                change.Name.Contains($".{StagingPrefix}", StringComparison.Ordinal)
+                change.Name.Contains($".{TablePlan.StagingPrefix}", StringComparison.Ordinal)
+                && change is { IsOfContent: false, Type: not ChangeType.Changed }
                 && !change.Name.EndsWith(MySqlSteps.JournalTable, StringComparison.Ordinal)
             )
         )
@@ -65,7 +66,10 @@ internal static class TableChanges
             _ = change.Type == ChangeType.Deleted ? staged.Remove(change.Name) : staged.Add(change.Name);
         }
 
-        return marked;
+        return marked.FindAll(change =>
+            !change.Name.Contains($".{TablePlan.StagingPrefix}", StringComparison.Ordinal)
+            && !change.Name.Contains($".{TablePlan.OldPrefix}", StringComparison.Ordinal)
+        );
     }
 
     private static IEnumerable<LoggedChange> Summed(List<LoggedChange> transaction) =>
@@ -73,11 +77,11 @@ internal static class TableChanges
             .GroupBy(change => change with { Rows = null })
             .Select(same => same.Key with { Rows = same.Aggregate((long?)0, (sum, change) => sum + change.Rows) });
 
-    private static IEnumerable<LoggedChange> OfRows(ChangeRecord record, List<BinlogEvent> events) =>
+    private static IEnumerable<LoggedChange> OfRows(ChangeRecord record, List<BinlogEvent> events, Cascades cascades) =>
         from rows in events
         where rows.IsRows
         let map = events.First(other => !other.IsRows && other.TableId == rows.TableId)
-        select new LoggedChange(
+        let own = new LoggedChange(
             $"{map.Table.Schema}.{map.Table.Name}",
             RowCounter.TypeOf(rows),
             record.Time,
@@ -85,31 +89,39 @@ internal static class TableChanges
         )
         {
             IsOfContent = true,
-            Rows = RowCounter.Count(map, rows),
-        };
+        }
+        let children = own.Type == ChangeType.Deleted && rows.ChecksForeignKeys ? cascades.Below(own.Name) : []
+        from change in children
+            .Select(child => own with { Name = child, Cascade = own.Name })
+            .Prepend(own with { Rows = RowCounter.Count(map, rows) })
+        select change;
 
-    private static IEnumerable<LoggedChange> OfDefinition(ChangeRecord record, QueryEvent query)
+    private static IEnumerable<LoggedChange> OfDefinition(ChangeRecord record, QueryEvent query, Cascades cascades)
     {
         var statement = new LoggedStatement(query);
-        var subjects = statement.IsUncommitted ? [] : statement.Subjects;
-        return subjects.Select(
-            (name, index) =>
-                new LoggedChange(
-                    name,
-                    statement.TableVerb switch
-                    {
-                        "CREATE" => ChangeType.Created,
-                        "DROP" or "TRUNCATE" => ChangeType.Deleted,
-                        "RENAME" => index % 2 == 0 ? ChangeType.Deleted : ChangeType.Created,
-                        _ => ChangeType.Changed,
-                    },
-                    record.Time,
-                    record.After
-                )
+        var (verb, subjects) = (statement.TableVerb, statement.IsUncommitted ? [] : statement.Subjects);
+        if (verb is "CREATE" or "REPLACE" or "ALTER" && statement.Subject.Split('.', 2) is [var schema, var table])
+        {
+            cascades.Learn(schema, table, query.Text, query.Quoting);
+        }
+
+        return from subject in subjects.Index()
+            from type in (ChangeType[])(
+                verb switch
                 {
-                    IsOfContent = statement.TableVerb == "TRUNCATE",
-                    Statement = query.Text,
+                    "CREATE" => [ChangeType.Created],
+                    "REPLACE" => [ChangeType.Deleted, ChangeType.Created],
+                    "DROP" or "TRUNCATE" or "PARTITION" => [ChangeType.Deleted],
+                    "RENAME" => [subject.Index % 2 == 0 ? ChangeType.Deleted : ChangeType.Created],
+                    _ => [ChangeType.Changed],
                 }
-        );
+            )
+            select new LoggedChange(subject.Item, type, record.Time, record.After)
+            {
+                IsOfContent = verb is "TRUNCATE" or "PARTITION",
+                IsRenamed = verb == "RENAME",
+                IsOfAllContent = verb == "TRUNCATE",
+                Statement = query.Text,
+            };
     }
 }

@@ -23,6 +23,9 @@ internal sealed class TransactionFilter(BinlogEvent format, IReadOnlySet<string>
     /// <summary>Whether a transaction has started and not ended.</summary>
     public bool IsOpen { get; private set; }
 
+    /// <summary>The reason for the gap that a DROP DATABASE leaves. Stored segments are recognized by it.</summary>
+    public static string Dropped(string schema) => $"the schema {schema} was dropped or restored";
+
     /// <exception cref="GapException">The event changes the schemas in a way that cannot be replayed.</exception>
     public void Take(BinlogEvent next)
     {
@@ -84,7 +87,7 @@ internal sealed class TransactionFilter(BinlogEvent format, IReadOnlySet<string>
             case Effect.Definition:
                 throw new GapException("the binary log has a definition that is not valid UTF-8");
             case Effect.DropsSchema:
-                throw new GapException($"the schema {query.Schema} was dropped or restored");
+                throw new GapException(Dropped(query.Schema));
             case Effect.Mixed:
                 throw new GapException("one statement changed both protected and unprotected schemas");
             case Effect.Unknown:

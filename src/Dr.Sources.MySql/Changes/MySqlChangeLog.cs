@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using Dr.Manifests;
 using Dr.Modules.Browsing;
 using Dr.Modules.Restores;
@@ -7,7 +8,9 @@ using Dr.Recovery;
 using Dr.Segments;
 using Dr.Sources.MySql.Binlog;
 using Dr.Sources.MySql.Capture;
+using Dr.Sources.MySql.Client;
 using Dr.Sources.MySql.Format;
+using Dr.Sources.MySql.Format.Scripts;
 using Dr.Sources.MySql.Planning;
 using Dr.Sources.MySql.Recovery;
 using Dr.Sources.MySql.Recovery.Verifying;
@@ -47,8 +50,48 @@ internal sealed class MySqlChangeLog : IChangeLog
         );
     }
 
-    public IAsyncEnumerable<LoggedChange> ListAsync(ChangeReplay replay, CancellationToken cancellationToken) =>
-        TableChanges.ListAsync(replay, cancellationToken);
+    public async IAsyncEnumerable<LoggedChange> ListAsync(
+        RestoreSource.FromPoint start,
+        ChangeReplay replay,
+        [EnumeratorCancellation] CancellationToken cancellationToken
+    )
+    {
+        var (scripts, cascades) = (new PointScripts(start), new Cascades());
+        foreach (
+            var schema in (await scripts.ContentsAsync(cancellationToken)).Schemas.Where(schema =>
+                schema.Tables.Any(table => table.ForeignKeys.Count > 0)
+            )
+        )
+        {
+            foreach (
+                var statement in (
+                    await scripts.DefinitionsAsync(schema.Indexes!.Value, cancellationToken)
+                ).Statements.Where(statement => statement.MakesForeignKeys)
+            )
+            {
+                cascades.Learn(schema.Name, SqlScan.Names(statement.Text).First(), statement.Text, SqlQuoting.Default);
+            }
+        }
+
+        await foreach (var change in TableChanges.ListAsync(replay, cascades, cancellationToken))
+        {
+            yield return change;
+        }
+
+        // The statement itself ends the chain, and is not stored.
+        if (
+            replay.Gap is var (reason, time)
+            && scripts.Facts.Schemas.FirstOrDefault(schema => reason == TransactionFilter.Dropped(schema))
+                is { } dropped
+        )
+        {
+            yield return new LoggedChange(dropped, ChangeType.Deleted, time, replay.End)
+            {
+                IsOfGroup = true,
+                Statement = $"DROP DATABASE {Sql.Name(dropped)}",
+            };
+        }
+    }
 
     public async Task WriteAsync(
         RestoreSource.FromPoint source,

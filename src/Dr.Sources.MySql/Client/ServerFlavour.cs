@@ -41,6 +41,8 @@ public sealed record ServerFlavour(FlavourName Name, Version Version, string Ver
     /// <summary>Whether utf8mb4 and the other Unicode character sets have newer default collations.</summary>
     public bool HasNewerCollations => Version >= (IsMariaDb ? new Version(11, 2) : new Version(8, 0));
 
+    public bool RenamesIndexes => !IsMariaDb || Version >= new Version(10, 5, 2);
+
     public bool HasSequences => IsMariaDb && Version >= new Version(10, 3);
 
     public bool HasPackages => IsMariaDb && Version >= new Version(10, 3);

@@ -32,6 +32,12 @@ public sealed record MySqlInventory
     /// <summary>The tables to restore, as <c>schema.table</c>; null for whole schemas. Set from the command line.</summary>
     public IReadOnlyList<string>? Tables { get; init; }
 
+    /// <summary>The schemas to restore, which must be missing or empty; null for all. Set by <c>restore</c>.</summary>
+    public IReadOnlyList<string>? OnlySchemas { get; init; }
+
+    /// <summary>Whether single tables or schemas are restored into a server that is in use.</summary>
+    internal bool IsTargeted => (Tables ?? OnlySchemas) is not null;
+
     /// <summary>The number of Rancher servers that will use it; each needs 50 connections.</summary>
     public int RancherNodes { get; init; } = 3;
 

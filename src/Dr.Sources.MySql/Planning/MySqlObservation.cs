@@ -23,4 +23,7 @@ public sealed record MySqlObservation(
 {
     /// <summary>Transactions that were replayed after the point was verified; null if none were asked for.</summary>
     public long? Replayed { get; init; }
+
+    /// <inheritdoc cref="MySqlRestorePlan.Discarded"/>
+    public IReadOnlyList<Discarded>? Discarded { get; init; }
 }

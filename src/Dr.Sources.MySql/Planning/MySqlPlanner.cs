@@ -31,6 +31,18 @@ public static class MySqlPlanner
         return plan.With([.. schemas.Select(Place), .. how], steps) with { MySql = mysql };
     }
 
+    /// <summary>The facts of the schemas that the user has named.</summary>
+    /// <exception cref="DrException">The source lacks one (<see cref="ErrorCode.Usage"/>).</exception>
+    public static MySqlSourceFacts Select(MySqlSourceFacts source, MySqlInventory inventory, RestoreOrigin origin) =>
+        inventory.OnlySchemas is not { } names ? source
+        : names.Except(source.Schemas.Select(schema => schema.Name)).FirstOrDefault() is { } unknown
+            ? throw new DrException(
+                ErrorCode.Usage,
+                $"there is no schema {unknown} in point {origin}",
+                $"it has {string.Join(", ", source.Schemas.Select(schema => schema.Name))}"
+            )
+        : source with { Schemas = [.. source.Schemas.Where(schema => names.Contains(schema.Name))] };
+
     /// <summary>The hint for a target schema that is not empty. Servers cannot rename a schema.</summary>
     /// <param name="schema">The captured name.</param>
     /// <param name="taken">The target name.</param>
@@ -47,7 +59,9 @@ public static class MySqlPlanner
             : throw new DrException(
                 ErrorCode.Failed,
                 $"will not restore into {name} on {target.Address}: it holds {existing} tables and views already",
-                InTheWay(schema.Name, name)
+                inventory.OnlySchemas is null
+                    ? InTheWay(schema.Name, name)
+                    : $"restore single tables as mysql:{schema.Name}.TABLE, or the schema beside it with `--as {name}_restored`"
             );
     }
 

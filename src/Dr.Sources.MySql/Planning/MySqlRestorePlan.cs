@@ -19,7 +19,14 @@ public sealed record MySqlRestorePlan(
 
     /// <summary>Plain bytes of the changes that are replayed after the load; null if there is no replay.</summary>
     public long? ChangesSize { get; init; }
+
+    /// <summary>For each table or schema that is replaced under its own name; null if there is none.</summary>
+    public IReadOnlyList<Discarded>? Discarded { get; init; }
 }
+
+/// <summary>The later changes of a table or schema that a restore discards.</summary>
+/// <param name="Rows">The stored row changes; null if their number is unknown.</param>
+public sealed record Discarded(string Name, long? Rows, string Text);
 
 /// <summary>One schema to restore.</summary>
 /// <param name="Name">As it was captured.</param>

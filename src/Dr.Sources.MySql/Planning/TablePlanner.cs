@@ -52,15 +52,15 @@ public static class TablePlanner
             ).AfterBarriers(PlanBarrier.Isolated, PlanBarrier.Claimed),
             new RestoreStep(
                 Swap,
-                "put the tables in place, with foreign keys and triggers",
+                "put all tables in place at once, with foreign keys and triggers",
                 [Stage],
-                "restore the tables from a newer point"
+                $"DROP TABLE {staged}; if they are in place already, the old rows are in {TablePlan.OldPrefix}*"
             ).AfterBarriers(PlanBarrier.ServicesStopped),
             new RestoreStep(
                 CheckKeys,
-                "find rows that are left without a parent",
+                "verify keys, triggers and views, then drop the old tables",
                 [Swap],
-                "nothing: it only reads"
+                "restore the tables from a newer point"
             ).BeforeBarriers(PlanBarrier.DatabaseRestored, PlanBarrier.Finished),
         ];
         var schemas = tables.Select(table => new SchemaPlan(table.Schema, table.Target)).Distinct().ToList();
@@ -89,7 +89,7 @@ public static class TablePlanner
             $"table {table.Schema}.{table.Name}",
             $"restored as {table}",
             table.Exists
-                ? "the existing table is DROPPED once the restored rows are verified"
+                ? "the existing table is DROPPED once the result is verified"
                 : "there is no table of that name on the server"
         );
 }
@@ -101,5 +101,21 @@ public static class TablePlanner
 /// <param name="Exists">Whether the target had a table of that name when the plan was made.</param>
 public sealed record TablePlan(string Schema, string Name, string Target, string Staging, bool Exists)
 {
+    public const string StagingPrefix = "dr_restore_";
+    public const string OldPrefix = "dr_replaced_";
+
+    /// <summary>The AUTO_INCREMENT counter of the existing table when the plan was made.</summary>
+    public ulong? Counter { get; init; }
+
+    /// <summary>Begins all temporary names of the run.</summary>
+    internal string Prefix => Staging[..(Staging.LastIndexOf('_') + 1)];
+
+    /// <summary>The name of the existing table from the swap until the result is verified.</summary>
+    internal string Old => OldPrefix + Staging[StagingPrefix.Length..];
+
     public override string ToString() => $"{Target}.{Name}";
+
+    /// <summary>What a RENAME TABLE makes of the name of a constraint; null unless the server has named it after the table.</summary>
+    internal string? Renamed(string constraint, string infix, string table) =>
+        constraint.StartsWith(Name + infix, StringComparison.Ordinal) ? table + constraint[Name.Length..] : null;
 }

@@ -1,3 +1,4 @@
+using Dr.Errors;
 using Dr.Modules.Restores;
 using Dr.Modules.Topology;
 using Dr.Recovery;
@@ -23,7 +24,7 @@ internal sealed class MySqlRestore(RestoreSetup setup) : IRestorePart
         RestoreSource source,
         CancellationToken cancellationToken
     ) =>
-        inventory.RequiredMySql.Tables is not null && source is RestoreSource.FromPoint point
+        inventory.RequiredMySql.IsTargeted && source is RestoreSource.FromPoint point
             ? await ReplayedTables.CaptureAsync(point, setup.Progress, setup.Clock, cancellationToken)
             : source;
 
@@ -43,14 +44,46 @@ internal sealed class MySqlRestore(RestoreSetup setup) : IRestorePart
         CancellationToken cancellationToken
     )
     {
+        plan = await AddStepsAsync(plan, source, cancellationToken);
+        var mysql = plan.RequiredMySql;
+        var replaced =
+            mysql.Tables?.Where(table => table.Exists && table.Schema == table.Target).Select(table => $"{table}")
+            ?? mysql
+                .Schemas.Where(schema => schema.Replaced > 0 && schema.Name == schema.Target)
+                .Select(schema => schema.Name);
+        return await DiscardedChanges.CountAsync(source, [.. replaced], cancellationToken) is [_, ..] discarded
+            ? plan.With(
+                [
+                    .. discarded.Select(lost => new Decision(
+                        $"discarded of {lost.Name}",
+                        lost.Text,
+                        "it is replaced, and not merged"
+                    )),
+                ],
+                []
+            ) with
+            {
+                MySql = mysql with { Discarded = discarded },
+            }
+            : plan;
+    }
+
+    private static async Task<RestorePlan> AddStepsAsync(
+        RestorePlan plan,
+        RestoreSource source,
+        CancellationToken cancellationToken
+    )
+    {
         var inventory = plan.Inventory.RequiredMySql;
         var tables = inventory.Tables is null ? null : TableRestore.Of(inventory, source);
         var facts = await (
             tables?.FactsAsync(cancellationToken) ?? RecordedDatabase.FactsAsync(source, cancellationToken)
         );
+        facts = MySqlPlanner.Select(facts, inventory, plan.Origin);
         var names = facts.Schemas.Select(schema => inventory.NameOf(schema.Name)).ToList();
         var server = new TargetServer(inventory);
         var state = await new TargetSurvey(server).RunAsync(names, cancellationToken);
+        RefuseReplica(state, inventory);
         await RefuseClaimedAsync(server, state.Existing.Keys, plan.Run, cancellationToken);
         var target = new MySqlTargetFacts(state.Endpoint, $"{state.Flavour}", state.Existing);
         if (tables is not null)
@@ -89,7 +122,11 @@ internal sealed class MySqlRestore(RestoreSetup setup) : IRestorePart
         var preflight = new PreflightAction(Preflight(plan.Inventory), source);
         IReadOnlyList<IStepAction> actions = source switch
         {
-            _ when inventory.Tables is not null => [preflight, .. TableRestore.Of(inventory, source).Actions()],
+            _ when inventory.Tables is not null =>
+            [
+                preflight,
+                .. TableRestore.Of(inventory, source).Actions(setup.Clock),
+            ],
             RestoreSource.FromPoint point => [preflight, .. Actions(server, new PointScripts(point))],
             RestoreSource.FromDump dump =>
             [
@@ -128,7 +165,7 @@ internal sealed class MySqlRestore(RestoreSetup setup) : IRestorePart
                 "some restored tables differ from the captured ones"
             )
             .Require(
-                plan.RequiredMySql.Tables is not null
+                plan.Inventory.RequiredMySql.IsTargeted
                     || mysql.Replayed is not null
                     || RestoreSource.FromPoint.OffsetsOf(plan.Origin).All(end => end.Source != Name),
                 "the changes after the point were not replayed"
@@ -147,14 +184,36 @@ internal sealed class MySqlRestore(RestoreSetup setup) : IRestorePart
     public RestoreReport Observe(RestoreReport report, RestorePlan plan, IReadOnlyList<JournalEntry> entries) =>
         report with
         {
-            MySql = entries.FactsOf<MySqlObservation>(MySqlSteps.Verify) is { } seen
+            MySql = (
+                entries.FactsOf<MySqlObservation>(MySqlSteps.Verify)
+                ?? entries.FactsOf<MySqlObservation>(TablePlanner.CheckKeys)
+            )
+                is { } seen
                 ? seen with
                 {
+                    Discarded = plan.MySql?.Discarded,
                     Events = entries.FactsOf<MadeEvents>(MySqlSteps.Activate)?.Events ?? 0,
                     Replayed = entries.FactsOf<ReplayedChanges>(MySqlSteps.Changes)?.Transactions,
                 }
-                : entries.FactsOf<MySqlObservation>(TablePlanner.CheckKeys),
+                : null,
         };
+
+    // The primary would keep the old rows, and its next change of a restored row would stop the replication.
+    private static void RefuseReplica(TargetState state, MySqlInventory inventory)
+    {
+        if (inventory.IsTargeted && state.Survey.Replication is [var channel, ..])
+        {
+            var primary =
+                $"host: {channel["Source_Host"] ?? channel["Master_Host"]}, port: {channel["Source_Port"] ?? channel["Master_Port"]}";
+            var tables = string.Concat((inventory.Tables ?? []).Select(table => $" --table {table}"));
+            throw new DrException(
+                ErrorCode.Failed,
+                $"will not restore onto {state.Endpoint}: it is a replica",
+                $"name its primary in an inventory, with `mysql: {{{primary}, user: …, passwordFile: …}}`, and run `dr-restore run POINT --inventory FILE{tables}`; "
+                    + "if this server was promoted, run RESET REPLICA ALL on it first"
+            );
+        }
+    }
 
     private static bool ReplacesWithNothing(MySqlRestorePlan plan, string target) =>
         plan.Schemas.Any(schema =>

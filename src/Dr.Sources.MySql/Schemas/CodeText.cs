@@ -68,16 +68,19 @@ internal static class CodeText
     private static void AddBroken(StringBuilder text, StoredObject view) =>
         text.AppendJoin("", $"broken: {view.Broken}\n{view.Sql}".Split('\n').Select(line => $"-- {line}\n"));
 
-    private static void AddSettings(StringBuilder text, StoredObject item)
+    private static void AddSettings(StringBuilder text, StoredObject item) => text.Append($"{Settings(item)};\n");
+
+    /// <summary>The statement that sets what it was created under.</summary>
+    public static string Settings(StoredObject item)
     {
-        text.Append($"SET SESSION sql_mode = '{item.SqlMode ?? SessionHeader.SqlMode}'");
+        var text = new StringBuilder($"SET SESSION sql_mode = '{item.SqlMode ?? SessionHeader.SqlMode}'");
         if (item.CharacterSet is { } characterSet)
         {
             text.Append($", character_set_client = {ClientCharacterSet(characterSet, item.Sql)}");
             text.Append($", collation_connection = {item.Collation}");
         }
 
-        text.Append(item.TimeZone is { } zone ? $", time_zone = {Sql.Quoted(zone)};\n" : ";\n");
+        return text.Append(item.TimeZone is { } zone ? $", time_zone = {Sql.Quoted(zone)}" : "").ToString();
     }
 
     // The file is UTF-8, so the original character set can be declared only if the bytes are the same in both.

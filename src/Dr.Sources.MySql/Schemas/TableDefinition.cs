@@ -20,7 +20,13 @@ internal sealed partial class TableDefinition
     /// </summary>
     public Digest Digest => DigestOf(Sql);
 
-    /// <summary>The same for a table whose row format a restore had to name.</summary>
+    /// <summary>Its columns, indexes and checks.</summary>
+    public IReadOnlyList<string> Items => _text.Items;
+
+    /// <inheritdoc cref="TableText.Columns"/>
+    public IReadOnlyDictionary<string, string> Columns => field ??= _text.Columns();
+
+    /// <summary>The digest for a table whose row format a restore had to name.</summary>
     public Digest DigestWithoutRowFormat => DigestOf(RowFormat().Replace(Sql, ""));
 
     /// <summary>
@@ -129,7 +135,7 @@ internal sealed partial class TableDefinition
     private static partial Regex RowFormat();
 
     [GeneratedRegex(@" CHARACTER SET \w+(?= COLLATE )")]
-    private static partial Regex ImpliedCharset();
+    public static partial Regex ImpliedCharset();
 
     private enum ItemKind
     {

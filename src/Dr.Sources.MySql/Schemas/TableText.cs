@@ -27,6 +27,10 @@ internal sealed record TableText(string Head, IReadOnlyList<string> Items, strin
 
     public string Name => SqlScan.Names(Head).First();
 
+    /// <summary>By name, in any case: the definition of each column.</summary>
+    public Dictionary<string, string> Columns() =>
+        Items.Where(IsColumn).ToDictionary(item => SqlScan.Names(item).First(), StringComparer.OrdinalIgnoreCase);
+
     public static bool IsColumn(string item) => item.StartsWith('`');
 
     /// <summary>The first word after a column's name, for example <c>varchar</c>.</summary>

@@ -31,6 +31,9 @@ internal sealed class MySqlPreflight(MySqlInventory inventory, DatabaseFreeSpace
             {
                 var scripts = new PointScripts(point);
                 var contents = await scripts.ContentsAsync(cancellationToken);
+                contents = new([
+                    .. contents.Schemas.Where(schema => inventory.OnlySchemas?.Contains(schema.Name) != false),
+                ]);
                 var selected = inventory.Tables is { } tables ? Only(tables, contents) : contents;
                 findings = findings
                     .Concat(ContentsRules.Evaluate(state, selected, await scripts.SizesAsync(cancellationToken)))

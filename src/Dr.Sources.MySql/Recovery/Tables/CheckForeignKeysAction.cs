@@ -9,7 +9,9 @@ using Dr.Sources.MySql.Schemas;
 
 namespace Dr.Sources.MySql.Recovery.Tables;
 
-/// <summary>Reports rows without a parent: in the restored tables, and in the tables of any schema that refer to them.</summary>
+/// <summary>
+/// Reports rows without a parent, in the restored tables and in the tables of any schema that refer to them. If all is well, it drops the old tables.
+/// </summary>
 internal sealed class CheckForeignKeysAction(TargetServer server) : IStepAction
 {
     public string Name => TablePlanner.CheckKeys;
@@ -46,6 +48,13 @@ internal sealed class CheckForeignKeysAction(TargetServer server) : IStepAction
             }
         }
 
+        if (await SwapTablesAction.ReadRelationsAsync(context, cancellationToken) is { } relations)
+        {
+            var old = new OldTables(session, relations);
+            findings.AddRange(await old.VerifyAsync(cancellationToken));
+            findings.AddRange(await old.DropAsync(isVerified: findings.Count == 0, cancellationToken));
+        }
+
         var seen = context.Facts<MySqlObservation>(TablePlanner.Swap) with { ForeignKeys = keys, Orphans = orphans };
         return StepOutcome.With($"{HumanText.Count(keys, "foreign key")}, {orphans} orphans", seen, findings);
     }
@@ -54,13 +63,13 @@ internal sealed class CheckForeignKeysAction(TargetServer server) : IStepAction
         orphans == 0
             ? finding with
             {
-                Hint = $"restore {key.ReferencedTable} too with another --table, or drop the foreign key",
+                Hint = $"restore {key.ReferencedTable} too, or drop the foreign key",
             }
             : finding with
             {
                 Message =
                     $"{orphans} rows have no parent in {key.ReferencedTable} ({key.Name}): the two tables are from different times",
-                Hint = "restore the other table from the same point with --table, or delete these rows",
+                Hint = "restore the other table from the same point, or delete these rows",
             };
 
     private static async Task<IEnumerable<string>> SchemasAsync(

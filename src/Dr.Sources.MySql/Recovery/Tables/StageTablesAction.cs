@@ -21,23 +21,19 @@ internal sealed class StageTablesAction(TargetServer server, PointScripts script
 
     public bool RerunOnResume => false;
 
-    /// <summary>MySQL needs the names of check constraints to be unique in a schema, so they are added after the old table is gone.</summary>
-    public static bool IsAddedLater(string item, ServerFlavour target) =>
-        !target.IsMariaDb && item.StartsWith("CONSTRAINT ", StringComparison.Ordinal);
-
     public async Task<StepOutcome> ExecuteAsync(StepContext context, CancellationToken cancellationToken)
     {
         var (plan, findings) = (context.Plan.RequiredMySql, new List<Finding>());
         var rows = 0L;
-        foreach (var table in plan.Tables!)
+        foreach (var copy in await TableCopy.ReadAsync(scripts, plan.Tables!, cancellationToken))
         {
+            var (table, schema) = (copy.Plan, copy.Schema);
             context.Report($"loading {table}");
-            var schema = await scripts.SchemaAsync(table.Schema, cancellationToken);
             await CreateSchemaAsync(table, schema, cancellationToken);
             await using var session = await server.OpenAsync(table.Target, cancellationToken);
             try
             {
-                findings.AddRange(await LoadAsync(session, table, schema, context.Folder, cancellationToken));
+                findings.AddRange(await LoadAsync(session, copy, context.Folder, cancellationToken));
                 rows += await VerifyAsync(table, schema, cancellationToken);
             }
             catch (IntegrityException)
@@ -47,7 +43,7 @@ internal sealed class StageTablesAction(TargetServer server, PointScripts script
             }
         }
 
-        var count = plan.Tables.Count;
+        var count = plan.Tables!.Count;
         var seen = new MySqlObservation(
             $"{plan.Target.Server} at {plan.Target.Address}",
             [.. plan.Schemas.Select(schema => schema.Target)],
@@ -88,22 +84,26 @@ internal sealed class StageTablesAction(TargetServer server, PointScripts script
 
     private async Task<IEnumerable<Finding>> LoadAsync(
         MySqlSession session,
-        TablePlan table,
-        MySqlSchemaFacts schema,
+        TableCopy copy,
         string folder,
         CancellationToken cancellationToken
     )
     {
-        var script = await TableScript.ReadAsync(scripts, schema, table.Name, cancellationToken);
+        var (table, schema, script) = (copy.Plan, copy.Schema, copy.Script);
         var translate = await TableTranslation.OfAsync(session, scripts.Flavour, schema, cancellationToken);
         var create = TableText.Parse(translate(script.Create));
+        var checks = (session.Flavour.IsMariaDb ? [] : copy.ChecksOf(create)).ToDictionary(
+            check => check.Item,
+            check =>
+                $"CONSTRAINT {Sql.Name(check.Temporary)}{check.Item[$"CONSTRAINT {Sql.Name(check.Name)}".Length..]}"
+        );
         create = create with
         {
             Head = $"CREATE TABLE {Sql.Name(table.Staging)} ",
-            Items = [.. create.Items.Where(item => !IsAddedLater(item, session.Flavour))],
+            Items = [.. create.Items.Select(item => checks.GetValueOrDefault(item, item))],
         };
         await DropAsync(session, table, cancellationToken);
-        await DefineAsync(session, [$"{create}"], table, cancellationToken);
+        await session.DefineAsync([$"{create}"], $"restore {table}", cancellationToken);
         foreach (var data in TableScript.DataOf(schema, table.Name))
         {
             await using var rows = new ScratchStream(folder);
@@ -124,26 +124,12 @@ internal sealed class StageTablesAction(TargetServer server, PointScripts script
                 session.Flavour
             )
         );
-        await DefineAsync(session, indexes, table, cancellationToken);
+        await session.DefineAsync(indexes, $"restore {table}", cancellationToken);
         return
         [
             .. PlaceClause.Findings(script.Create, table.Target),
             .. SkippedClauses.Findings(translate(script.Create), table.Target, session.Flavour),
         ];
-    }
-
-    /// <summary>Runs DDL statements with the settings of the point's scripts.</summary>
-    public static async Task DefineAsync(
-        MySqlSession session,
-        IEnumerable<string> statements,
-        TablePlan table,
-        CancellationToken cancellationToken
-    )
-    {
-        foreach (var statement in statements.Prepend(SessionHeader.Settings("utf8mb4").TrimEnd()))
-        {
-            await session.ExecuteAsync(statement, $"restore {table}", cancellationToken);
-        }
     }
 
     private async Task<long> VerifyAsync(TablePlan table, MySqlSchemaFacts schema, CancellationToken cancellationToken)

@@ -1,159 +1,160 @@
-using System.Globalization;
-using System.Text;
+using System.Text.Json;
 using Dr.Errors;
+using Dr.Findings;
+using Dr.Infrastructure.Hosts;
+using Dr.Json;
 using Dr.Recovery.Running;
 using Dr.Sources.MySql.Client;
 using Dr.Sources.MySql.Planning;
-using Dr.Sources.MySql.Recovery.Definitions;
-using Dr.Sources.MySql.Recovery.Loading;
-using Dr.Sources.MySql.Schemas;
 
 namespace Dr.Sources.MySql.Recovery.Tables;
 
-/// <summary>Replaces each table with its verified copy, then adds its foreign keys and triggers.</summary>
-/// <remarks>
-/// The old table is dropped, not renamed: the foreign keys of other tables would follow a rename. They refer to a name, so they apply to
-/// the copy as soon as it has that name.
-/// </remarks>
-internal sealed class SwapTablesAction(TargetServer server, PointScripts scripts) : IStepAction
+/// <summary>Replaces all tables with their verified copies at once. The old tables stay, under other names.</summary>
+internal sealed class SwapTablesAction(TargetServer server, PointScripts scripts, TimeProvider clock) : IStepAction
 {
-    // MySQL's error for a duplicate name of a check constraint.
-    private const int DuplicateCheck = 3822;
+    private static readonly TimeSpan s_beforeChange = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan s_afterChange = TimeSpan.FromMinutes(10);
 
     public string Name => TablePlanner.Swap;
 
     public bool RerunOnResume => false;
 
+    /// <summary>What the swap of this run has decided; null if it has not begun, or an earlier release ran it.</summary>
+    public static async Task<TableRelations?> ReadRelationsAsync(
+        StepContext context,
+        CancellationToken cancellationToken
+    ) =>
+        File.Exists(FileOf(context))
+            ? JsonSerializer.Deserialize<TableRelations>(
+                await File.ReadAllBytesAsync(FileOf(context), cancellationToken),
+                DrJson.Options
+            )
+            : null;
+
     public async Task<StepOutcome> ExecuteAsync(StepContext context, CancellationToken cancellationToken)
     {
-        // Everything is read from the store before anything is dropped.
-        var tables = new List<(TablePlan Plan, TableScript Script)>();
-        foreach (var table in context.Plan.RequiredMySql.Tables!)
-        {
-            var schema = await scripts.SchemaAsync(table.Schema, cancellationToken);
-            tables.Add((table, await TableScript.ReadAsync(scripts, schema, table.Name, cancellationToken)));
-        }
+        var tables = context.Plan.RequiredMySql.Tables!;
+        var copies = await TableCopy.ReadAsync(scripts, tables, cancellationToken);
+        await using var session = await server.OpenAsync(tables[0].Target, cancellationToken);
+        var (locks, cleanup) = (new BriefLocks(session, context.Report, clock), new SwapCleanup(session, tables));
+        var names = tables.Select(table => (table.Target, table.Name)).ToList();
 
-        foreach (var (table, _) in tables)
-        {
-            await SwapAsync(table, context.Attempt, cancellationToken);
-        }
-
-        foreach (var (table, script) in tables)
-        {
-            await CompleteAsync(table, script, context.Plan.Inventory.RequiredMySql, cancellationToken);
-        }
-
-        var seen = context.Facts<MySqlObservation>(TablePlanner.Stage) with
-        {
-            Triggers = tables.Sum(table => table.Script.Triggers.Count),
-        };
-        return StepOutcome.With(string.Join(", ", tables.Select(table => table.Plan)), seen, []);
-    }
-
-    private async Task SwapAsync(TablePlan table, int attempt, CancellationToken cancellationToken)
-    {
-        await using var session = await server.OpenAsync(table.Target, cancellationToken);
-        var exists = await TableRestore.ExistsAsync(session, table.Target, table.Name, cancellationToken);
-        if (!await TableRestore.ExistsAsync(session, table.Target, table.Staging, cancellationToken))
-        {
-            // An interrupted process may have renamed it already.
-            if (exists && attempt > 1)
-            {
-                return;
-            }
-
-            throw new DrException(
-                ErrorCode.Failed,
-                $"cannot restore {table}: another client dropped its copy {table.Staging}",
-                "start a new run"
-            );
-        }
-
-        var (name, staging) = (Sql.Name(table.Name), Sql.Name(table.Staging));
-        List<string> statements = [];
-        // A table that was created since the plan was made is not dropped, so the rename fails.
-        if (exists && table.Exists)
-        {
-            // A lower counter would give new rows the ids of removed ones, and with them their orphaned children.
-            var counter = await CounterAsync(session, table.Name, cancellationToken);
-            statements.AddRange(
-                counter > await CounterAsync(session, table.Staging, cancellationToken)
-                    ? [$"ALTER TABLE {staging} AUTO_INCREMENT={counter}"]
-                    : []
-            );
-            statements.Add($"DROP TABLE {name}");
-        }
-
-        await StageTablesAction.DefineAsync(
-            session,
-            [.. statements, $"RENAME TABLE {staging} TO {name}"],
-            table,
+        // The session of a killed process holds this until the server has finished its procedure.
+        await session.ValueAsync(
+            $"SELECT GET_LOCK({Sql.Text(tables[0].Prefix)}, 60)",
+            "wait for an earlier attempt",
             cancellationToken
         );
+        await TargetServer.BoundSilenceAsync(session, cancellationToken);
+        var counters = await IsStagedAsync(session, tables, cancellationToken)
+            ? await SwapAsync(context, session, copies, locks, cancellationToken)
+            : [];
+        var relations = await ReadRelationsAsync(context, cancellationToken) ?? throw CopyIsGone(tables[0]);
+        await locks.RunAsync(
+            names.Concat(relations.Keys.Select(key => (key.Schema, key.Table))),
+            s_afterChange,
+            "the restored tables are in place, with temporary names for some keys or triggers",
+            () => cleanup.FinishAsync(relations, copies, scripts.Flavour, cancellationToken),
+            cancellationToken
+        );
+        await DropProcedureAsync(session, tables[0], cancellationToken);
+        var seen = context.Facts<MySqlObservation>(TablePlanner.Stage) with { Triggers = relations.Triggers.Count };
+        return StepOutcome.With(string.Join(", ", tables), seen, [.. relations.Findings, .. counters]);
     }
 
-    private async Task CompleteAsync(
-        TablePlan table,
-        TableScript script,
-        MySqlInventory inventory,
+    private static string FileOf(StepContext context) => Path.Combine(context.Folder, "tables.json");
+
+    private static DrException CopyIsGone(TablePlan table) =>
+        new(
+            ErrorCode.Failed,
+            $"cannot restore {table}: its copy {table.Staging} is gone",
+            "start a new run that replaces the tables"
+        );
+
+    private static Task<bool> IsStagedAsync(
+        MySqlSession session,
+        IReadOnlyList<TablePlan> tables,
+        CancellationToken cancellationToken
+    ) => TableRestore.ExistsAsync(session, tables[0].Target, tables[0].Staging, cancellationToken);
+
+    private static Task DropProcedureAsync(
+        MySqlSession session,
+        TablePlan first,
+        CancellationToken cancellationToken
+    ) =>
+        session.DefineAsync(
+            [$"DROP PROCEDURE IF EXISTS {TableSwap.ProcedureOf(first)}"],
+            "drop the procedure of the swap",
+            cancellationToken
+        );
+
+    private async Task<List<Finding>> SwapAsync(
+        StepContext context,
+        MySqlSession session,
+        List<TableCopy> copies,
+        BriefLocks locks,
         CancellationToken cancellationToken
     )
     {
-        await using var session = await server.OpenAsync(table.Target, cancellationToken);
-        var existing = await new ForeignKeyReader(session).ReadAsync(table.Target, cancellationToken);
-        if (script.ForeignKeys is { } keys && !existing[table.Name].Any())
+        var (tables, inventory) = (context.Plan.RequiredMySql.Tables!, context.Plan.Inventory.RequiredMySql);
+        var names = tables.Select(table => (table.Target, table.Name)).ToList();
+        File.Delete(FileOf(context));
+        await UndoAsync();
+
+        // The schema may have changed since the plan was made.
+        var live = await LiveSchemas.ReadAsync(session, copies, inventory, cancellationToken);
+        foreach (var table in tables)
         {
-            await StageTablesAction.DefineAsync(
-                session,
-                [References.Rename(keys, inventory.Schemas)],
-                table,
-                cancellationToken
-            );
+            _ = live.Find(table.Target, table.Staging) ?? throw CopyIsGone(table);
+            if (!table.Exists && live.Find(table) is not null)
+            {
+                throw TableRelations.Refusal(table, "it was created after the plan was made", "start a new run");
+            }
         }
 
-        var create = TableText.Parse(FlavourTranslation.Of(script.Create, scripts.Flavour, session.Flavour));
-        foreach (var check in create.Items.Where(item => StageTablesAction.IsAddedLater(item, session.Flavour)))
+        var relations = TableRelations.Of(copies, live, inventory, scripts.Flavour == session.Flavour);
+        relations = relations with
+        {
+            Findings =
+            [
+                .. relations.Findings,
+                .. await CascadeCheck.RunAsync(session, relations, live, cancellationToken),
+            ],
+        };
+        var swap = new TableSwap(session, copies, live, relations);
+        await swap.PrepareAsync(cancellationToken);
+        using var saved = new MemoryStream(DrJson.ToBytes(relations));
+        await new LocalHost("this machine", clock).PutAsync(FileOf(context), saved, cancellationToken);
+        await locks.RunAsync(swap.Locked, s_beforeChange, "nothing was replaced", AttemptAsync, cancellationToken);
+        return await swap.CheckCountersAsync(cancellationToken);
+
+        async Task AttemptAsync()
         {
             try
             {
-                await StageTablesAction.DefineAsync(
-                    session,
-                    [$"ALTER TABLE {Sql.Name(table.Name)} ADD {check}"],
-                    table,
-                    cancellationToken
-                );
+                await swap.RunAsync(cancellationToken);
             }
-            catch (DatabaseException exception) when ((int)exception.Number == DuplicateCheck)
+            catch (DatabaseException exception) when (!exception.IsLost)
             {
-                // An interrupted process has already added it.
+                // After the RENAME, the cleanup does the rest.
+                if (await IsStagedAsync(session, tables, CancellationToken.None))
+                {
+                    await UndoAsync();
+                    throw;
+                }
             }
         }
 
-        var present = await session.RowsAsync(
-            $"SELECT TRIGGER_NAME FROM information_schema.TRIGGERS WHERE TRIGGER_SCHEMA = {Sql.Text(table.Target)} AND EVENT_OBJECT_TABLE = {Sql.Text(table.Name)}",
-            $"read the triggers of {table}",
-            cancellationToken
-        );
-        var missing = script.Triggers.Where(trigger => !present.Any(row => row.Values[0] == trigger.Name));
-        using var triggers = new MemoryStream(Encoding.UTF8.GetBytes(string.Concat(missing)));
-        await new ScriptRunner(session).RunAsync(triggers, $"the triggers of {table}", cancellationToken);
-    }
-
-    private static async Task<ulong> CounterAsync(
-        MySqlSession session,
-        string table,
-        CancellationToken cancellationToken
-    )
-    {
-        var shown = await session.FirstAsync(
-            $"SHOW CREATE TABLE {Sql.Name(table)}",
-            $"read the definition of {table}",
-            cancellationToken
-        );
-        var options = TableText.Of(shown!.Values[1]!)?.Tail ?? "";
-        return TableDefinition.Counter().Match(SqlMask.Of(options)) is { Success: true } counter
-            ? ulong.Parse(counter.Value.Split('=')[1], CultureInfo.InvariantCulture)
-            : 0;
+        async Task UndoAsync()
+        {
+            await locks.RunAsync(
+                names,
+                s_afterChange,
+                $"nothing was replaced, but the foreign keys {tables[0].Prefix}* may reject writes",
+                () => new SwapCleanup(session, tables).UndoAsync(CancellationToken.None),
+                CancellationToken.None
+            );
+            await DropProcedureAsync(session, tables[0], CancellationToken.None);
+        }
     }
 }

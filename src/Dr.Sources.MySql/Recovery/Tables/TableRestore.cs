@@ -3,7 +3,6 @@ using Dr.Infrastructure.Wording;
 using Dr.Modules.Restores;
 using Dr.Recovery;
 using Dr.Recovery.Running;
-using Dr.Sources.MySql.Binlog;
 using Dr.Sources.MySql.Client;
 using Dr.Sources.MySql.Format;
 using Dr.Sources.MySql.Planning;
@@ -65,25 +64,46 @@ internal sealed class TableRestore(MySqlInventory inventory, RestoreSource.FromP
         foreach (var (schema, table) in await SelectAsync(cancellationToken))
         {
             var into = inventory.NameOf(schema.Name);
-            var staging = $"{TableChanges.StagingPrefix}{$"{plan.Run}"[^6..]}_{tables.Count + 1}";
+            var staging = $"{TablePlan.StagingPrefix}{$"{plan.Run}"[^6..]}_{tables.Count + 1}";
+            var exists = await ExistsAsync(session, into, table.Name, cancellationToken);
             tables.Add(
-                new TablePlan(
-                    schema.Name,
-                    table.Name,
-                    into,
-                    staging,
-                    await ExistsAsync(session, into, table.Name, cancellationToken)
-                )
+                new TablePlan(schema.Name, table.Name, into, staging, exists)
+                {
+                    Counter = exists
+                        ? await TableCounter.ReadAsync(session, into, table.Name, cancellationToken)
+                        : null,
+                }
             );
         }
 
-        return TablePlanner.Add(plan, facts, target, tables);
+        plan = TablePlanner.Add(plan, facts, target, tables);
+        var copies = await TableCopy.ReadAsync(_scripts, plan.RequiredMySql.Tables!, cancellationToken);
+        var live = await LiveSchemas.ReadAsync(session, copies, inventory, cancellationToken);
+        var relations = TableRelations.Of(copies, live, inventory, _scripts.Flavour == session.Flavour);
+        return plan.With(
+            [
+                .. relations.Findings.Select(finding => new Decision(
+                    finding.Subject,
+                    finding.Message,
+                    finding.Hint.Length > 0 ? finding.Hint : "so that the copy cannot change the original"
+                )),
+                .. from table in relations.Tables
+                let keys = CascadeCheck.KeysOf(table, relations, live)
+                where keys.Count > 0 && table.Exists
+                select new Decision(
+                    $"cascades of {table}",
+                    $"NOT restored: {CascadeCheck.TablesOf(keys)}",
+                    "if rows were deleted from it, these lost rows too; name them to get those back"
+                ),
+            ],
+            []
+        );
     }
 
-    public IEnumerable<IStepAction> Actions() =>
+    public IEnumerable<IStepAction> Actions(TimeProvider clock) =>
         [
             new StageTablesAction(_server, _scripts),
-            new SwapTablesAction(_server, _scripts),
+            new SwapTablesAction(_server, _scripts, clock),
             new CheckForeignKeysAction(_server),
         ];
 

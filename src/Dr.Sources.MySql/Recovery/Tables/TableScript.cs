@@ -1,5 +1,4 @@
 using System.Text;
-using System.Text.RegularExpressions;
 using Dr.Errors;
 using Dr.Sources.MySql.Client;
 using Dr.Sources.MySql.Format;
@@ -13,7 +12,7 @@ namespace Dr.Sources.MySql.Recovery.Tables;
 /// <param name="Create">Without foreign keys, and possibly without secondary indexes.</param>
 /// <param name="Indexes">ALTER TABLE statements.</param>
 /// <param name="ForeignKeys">One ALTER TABLE statement; null if the table has no foreign key.</param>
-internal sealed partial record TableScript(
+internal sealed record TableScript(
     string Create,
     IReadOnlyList<string> Indexes,
     string? ForeignKeys,
@@ -131,9 +130,9 @@ internal sealed partial record TableScript(
                 while (await reader.ReadAsync(stop))
                 {
                     var text = Encoding.UTF8.GetString(reader.Statement.Span);
-                    if (Mode().Match(text) is { Success: true } mode)
+                    if (TriggerScript.QuotingOf(text) is { } quoting)
                     {
-                        (settings, reader.Quoting) = (text, SqlQuoting.Of(mode.Value));
+                        (settings, reader.Quoting) = (text, quoting);
                     }
                     else if (text.StartsWith("CREATE", StringComparison.OrdinalIgnoreCase))
                     {
@@ -151,14 +150,4 @@ internal sealed partial record TableScript(
                 .Select(pair => new TriggerScript(pair.First.Name, pair.Second.Settings, pair.Second.Create)),
         ];
     }
-
-    [GeneratedRegex("(?<=^SET SESSION sql_mode = ')[^']*", RegexOptions.CultureInvariant, 10_000)]
-    private static partial Regex Mode();
-}
-
-/// <param name="Settings">The SET statement that must precede <paramref name="Create"/>.</param>
-internal sealed record TriggerScript(string Name, string Settings, string Create)
-{
-    /// <summary>As a script for the stock client.</summary>
-    public override string ToString() => $"{Settings};\n{CodeText.Delimited(Create)}";
 }

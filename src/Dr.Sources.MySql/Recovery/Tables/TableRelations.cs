@@ -1,0 +1,62 @@
+using Dr.Errors;
+using Dr.Findings;
+using Dr.Sources.MySql.Planning;
+
+namespace Dr.Sources.MySql.Recovery.Tables;
+
+/// <summary>What surrounds the restored tables after the swap. It is decided from the point and the live schemas, before any change.</summary>
+/// <param name="Keys">Their own foreign keys, and those of other tables that refer to them.</param>
+/// <param name="Views">Those that read the tables, each as its schema and its name.</param>
+/// <param name="Findings">What is lost or left out.</param>
+internal sealed record TableRelations(
+    IReadOnlyList<TablePlan> Tables,
+    IReadOnlyList<ForeignKey> Keys,
+    IReadOnlyList<TableTrigger> Triggers,
+    IReadOnlyList<string[]> Views,
+    IReadOnlyList<Finding> Findings
+)
+{
+    public const string DiffersCode = "mysql.definition-differs";
+
+    /// <param name="isSameServer">Whether the target prints definitions as the captured server did.</param>
+    /// <exception cref="DrException">The tables would not work, or would break something that refers to them.</exception>
+    public static TableRelations Of(
+        IReadOnlyList<TableCopy> copies,
+        LiveSchemas live,
+        MySqlInventory inventory,
+        bool isSameServer
+    )
+    {
+        var (keys, code) = (new KeyRelations(copies, live, inventory), new CodeRelations(copies, live));
+        return new TableRelations(
+            [.. copies.Select(copy => copy.Plan)],
+            keys.Decide(),
+            [
+                .. copies.SelectMany(copy =>
+                    code.TriggersOf(copy).Select(trigger => new TableTrigger(copy.Plan, trigger))
+                ),
+            ],
+            code.FindViews(),
+            [
+                .. copies.SelectMany(copy => NewerDefinitions.Of(copy, live, isSameServer)),
+                .. keys.Findings,
+                .. code.Findings,
+            ]
+        );
+    }
+
+    public static DrException Refusal(TablePlan table, string why, string hint) =>
+        new(ErrorCode.Failed, $"will not restore {table}: {why}", hint);
+
+    /// <summary>The name that a key has from the swap until the old table has given up the real one.</summary>
+    public string TemporaryName(ForeignKey key) =>
+        $"{Tables[0].Prefix}key{Keys.TakeWhile(other => other != key).Count()}";
+
+    /// <inheritdoc cref="TemporaryName(ForeignKey)"/>
+    public string TemporaryName(TableTrigger trigger) =>
+        $"{Tables[0].Prefix}trigger{Triggers.TakeWhile(other => other != trigger).Count()}";
+
+    public bool IsRestored(ForeignKey key) => Tables.Any(key.IsOf);
+}
+
+internal sealed record TableTrigger(TablePlan Table, TriggerScript Script);
