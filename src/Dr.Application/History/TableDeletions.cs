@@ -71,7 +71,7 @@ internal static class TableDeletions
             .Select(candidate => $"\n  {candidate.First.Interval.Before(candidate.First, null)}  {candidate}");
         return new DrException(
             ErrorCode.Usage,
-            $"cannot tell which deletion is meant, so nothing was changed. The candidates:{string.Concat(listed)}"
+            $"cannot determine which deletion is meant, so nothing was changed. The candidates:{string.Concat(listed)}"
                 + (
                     candidates.Count > MaxListed
                         ? $"\n  and {candidates.Count - MaxListed} more, which `dr-restore history` lists"

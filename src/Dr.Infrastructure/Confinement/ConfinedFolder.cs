@@ -10,7 +10,7 @@ namespace Dr.Infrastructure.Confinement;
 public sealed class ConfinedFolder(string folder, IReadOnlyList<string> programs, TimeProvider clock)
 {
     /// <summary>The user and the group of the programs if Dr runs as root.</summary>
-    public const int Nobody = 65534;
+    public const int UnprivilegedId = 65534;
 
     // The input is a pipe, which the kernel closes however Dr ends. SIGQUIT lets PostgreSQL remove its shared memory.
     private const string Supervisor = """

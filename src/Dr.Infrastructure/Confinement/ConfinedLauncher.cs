@@ -74,8 +74,8 @@ public static class ConfinedLauncher
         {
             PrivateMounts.Expose([folder, .. programs]);
             Kernel.Require("leave root's groups", Kernel.SetGroups(0, 0));
-            Kernel.Require("change the group", Kernel.SetGroup(ConfinedFolder.Nobody));
-            Kernel.Require("change the user", Kernel.SetUser(ConfinedFolder.Nobody));
+            Kernel.Require("change the group", Kernel.SetGroup(ConfinedFolder.UnprivilegedId));
+            Kernel.Require("change the user", Kernel.SetUser(ConfinedFolder.UnprivilegedId));
         }
 
         Directory.SetCurrentDirectory(folder);

@@ -65,7 +65,7 @@ internal sealed class ToolsCommand : DrCommand
         }
         catch (DrException exception) when (exception.Code != ErrorCode.Cancelled)
         {
-            invocation.Warn($"cannot tell which servers the databases on volumes need: {exception.Message}");
+            invocation.Warn($"cannot determine which servers the databases on volumes need: {exception.Message}");
         }
 
         var report = new ToolsReport(cluster.Name, programs, findings);

@@ -38,7 +38,7 @@ public static class MySqlPlanner
         : names.Except(source.Schemas.Select(schema => schema.Name)).FirstOrDefault() is { } unknown
             ? throw new DrException(
                 ErrorCode.Usage,
-                $"there is no schema {unknown} in point {origin}",
+                $"point {origin} lacks the schema {unknown}",
                 $"it has {string.Join(", ", source.Schemas.Select(schema => schema.Name))}"
             )
         : source with { Schemas = [.. source.Schemas.Where(schema => names.Contains(schema.Name))] };

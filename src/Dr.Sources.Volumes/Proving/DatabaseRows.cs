@@ -47,7 +47,7 @@ internal sealed class DatabaseRows(Manifest manifest, DatabaseHistory history)
         {
             SourceProofState.Failed => (verdict.State, $"DAMAGED: {verdict.Reason}"),
             SourceProofState.Abnormal => (verdict.State, $"NOT USABLE: {verdict.Reason}"),
-            // An engine cannot tell whether rows are missing that no other page refers to.
+            // An engine cannot determine whether rows are missing that no other page refers to.
             _ when database is { Database.Consistency: Consistency.Changed, Snapshot.IgnoresDatabases: false } => (
                 SourceProofState.Abnormal,
                 "NOT PROVEN: it changed while it was copied file by file"

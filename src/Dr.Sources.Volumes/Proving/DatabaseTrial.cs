@@ -145,7 +145,7 @@ internal sealed class DatabaseTrial(LocalRestic restic, VolumesFacts facts, Sand
             }
         }
 
-        var owner = Environment.IsPrivilegedProcess ? $"{ConfinedFolder.Nobody}" : "";
+        var owner = Environment.IsPrivilegedProcess ? $"{ConfinedFolder.UnprivilegedId}" : "";
         var command = HostCommand.Shell(Prepare, [folder, owner, .. parts.Select(part => part.Name)]) with
         {
             Timeout = Timeout.InfiniteTimeSpan,

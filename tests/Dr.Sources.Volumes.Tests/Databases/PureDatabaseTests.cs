@@ -47,6 +47,22 @@ public sealed class PureDatabaseTests
         Assert.Equal(options, identity is var (groups, setuid) ? $"{groups} {setuid}" : null);
     }
 
+    [Fact]
+    public void In_a_point_without_a_list_databases_are_recognized_by_their_names() =>
+        Assert.Equal(
+            ["SQLite app.db", "MariaDB db", "PostgreSQL pg"],
+            FileScan
+                .OfNames([
+                    ("app.db", 4096),
+                    ("notes.db", 7),
+                    ("disk.img", 4096),
+                    ("db/ibdata1", 1),
+                    ("db/aria_log_control", 1),
+                    ("pg/global/pg_control", 1),
+                ])
+                .Select(found => $"{found.Engine} {found.Path}")
+        );
+
     [Theory]
     [InlineData("unchanged", false)]
     [InlineData("changed app.db-shm", false)]

@@ -19,7 +19,7 @@ internal sealed class SwapTablesAction(TargetServer server, PointScripts scripts
 
     public bool RerunOnResume => false;
 
-    /// <summary>What the swap of this run has decided; null if it has not begun, or an earlier release ran it.</summary>
+    /// <summary>What the swap of this run has decided; null if it has not started, or an earlier release ran it.</summary>
     public static async Task<TableRelations?> ReadRelationsAsync(
         StepContext context,
         CancellationToken cancellationToken
