@@ -37,6 +37,8 @@ public sealed class TableDeletionTests
                 )
         );
         Assert.Equal("101", await database.ScalarAsync("SELECT COUNT(*) FROM host"));
+        await database.ExecuteAsync("INSERT INTO host VALUES (5)");
+        await UndoAsync(database, 2, "mysql:cattle.host", "--overwrite");
     }
 
     [Theory, Slow]

@@ -11,6 +11,8 @@ public abstract class TableRestoreTests(Func<Task<SqlServer>> server) : IAsyncLi
 {
     private TableFixture _tables = null!;
 
+    private protected TableFixture Tables => _tables;
+
     private static CancellationToken Cancellation => TestContext.Current.CancellationToken;
 
     public async ValueTask InitializeAsync() => _tables = await TableFixture.StartAsync(await server());
@@ -165,6 +167,7 @@ public abstract class TableRestoreTests(Func<Task<SqlServer>> server) : IAsyncLi
         "ALTER TABLE host DROP FOREIGN KEY host_account; DROP TABLE account",
         "account, which no longer exists"
     )]
+    [InlineData("CREATE TRIGGER dr_restore_0a1b2c_trigger0 AFTER DELETE ON host FOR EACH ROW DO 1", "ends in 0a1b2c")]
     [InlineData("RENAME TABLE host TO host_damaged", "host_damaged")]
     [InlineData(
         "ALTER TABLE host ADD zone INT; CREATE VIEW zones AS SELECT zone FROM host",
@@ -223,6 +226,21 @@ public abstract class TableRestoreTests(Func<Task<SqlServer>> server) : IAsyncLi
         Assert.Equal(before, await _tables.DefinitionsAsync());
         await _tables.ExecuteAsync($"INSERT INTO {other}.label VALUES (1)");
         await Assert.ThrowsAsync<MySqlException>(() => _tables.ExecuteAsync("DELETE FROM host"));
+    }
+
+    [Fact]
+    public async Task A_name_with_special_characters_does_not_crash_the_server()
+    {
+        await _tables.ExecuteAsync(
+            "CREATE TABLE `größe-x y` (id INT PRIMARY KEY, FOREIGN KEY (id) REFERENCES host (id))"
+        );
+        await _tables.BackUpAsync();
+        var before = await _tables.DefinitionsAsync();
+
+        await _tables.ReplaceAsync(0, "größe-x y");
+        await _tables.ReplaceAsync(0, "größe-x y");
+
+        Assert.Equal(before, await _tables.DefinitionsAsync());
     }
 
     [Fact]
@@ -315,7 +333,22 @@ public abstract class TableRestoreTests(Func<Task<SqlServer>> server) : IAsyncLi
 }
 
 public sealed class TableRestoreOnMariaDbTests(SharedMariaDb mariaDb)
-    : TableRestoreTests(async () => await mariaDb.GetAsync());
+    : TableRestoreTests(async () => await mariaDb.GetAsync())
+{
+    [Fact]
+    public async Task The_history_of_a_versioned_table_is_kept()
+    {
+        await Tables.ExecuteAsync(
+            "CREATE TABLE price (value INT) WITH SYSTEM VERSIONING; INSERT INTO price VALUES (1); UPDATE price SET value = 2"
+        );
+        await Tables.BackUpAsync();
+
+        Assert.Contains("mysql.old-table-kept", TableFixture.Codes(await Tables.ReplaceAsync(3, "price")));
+
+        var old = await Tables.AskAsync("SHOW TABLES LIKE 'dr_replaced%'");
+        Assert.Equal("2", await Tables.AskAsync($"SELECT COUNT(*) FROM {old} FOR SYSTEM_TIME ALL"));
+    }
+}
 
 [Slow]
 public sealed class TableRestoreOnMySqlTests(TableRestoreOnMySqlTests.MySql8 mySql)

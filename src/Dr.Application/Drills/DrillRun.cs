@@ -245,7 +245,7 @@ public sealed class DrillRun : IDisposable
             Place = trial.Place,
             Machines = trial.Machines,
             Outcome =
-                seen is { Passed: true, Outcome: null } ? DrillOutcome.Passed
+                seen.Passed == true && !seen.Rows.Any(row => row.IsUnusableItem()) ? DrillOutcome.Passed
                 : seen.Passed == false
                 || seen.Restore is null
                 || seen.Rows.Any(row => row is { PartOf: not null, State: SourceProofState.Failed })

@@ -44,7 +44,10 @@ internal sealed class DeletionSearch(StoredHistory history, DateTimeOffset since
 
             if (exists.Value && isTable)
             {
-                OfTables.InsertRange(0, found.Changes.Where(change => isCurrent || change.IsOfRows));
+                OfTables.InsertRange(
+                    0,
+                    found.Changes.Where(change => isCurrent || change.IsOfRows || change.IsRestore)
+                );
                 continue;
             }
 

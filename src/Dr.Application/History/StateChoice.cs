@@ -119,11 +119,7 @@ public sealed class StateChoice(
         }
 
         var before = await BeforeAsync(deletion, needed, cancellationToken);
-        if (
-            !beforeDeletion
-            || deletion.IsLastOfLog
-            || items.All(item => _isCurrent.ContainsKey(history.SourceOf(item.Part)))
-        )
+        if (!beforeDeletion || items.All(item => _isCurrent.ContainsKey(history.SourceOf(item.Part))))
         {
             return before;
         }

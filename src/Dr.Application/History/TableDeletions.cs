@@ -15,18 +15,15 @@ internal static class TableDeletions
     /// <exception cref="DrException">The choice is not clear (<see cref="ErrorCode.Usage"/>).</exception>
     public static HistoryChange? Choose(IEnumerable<HistoryChange> changes)
     {
-        // What preceded a restore was dealt with, unless nothing was deleted since.
+        // What preceded a restore was dealt with, unless the same command is repeated before any row has changed.
         var ordered = changes.OrderBy(change => change.Time).ToList();
         var restored = ordered
             .Where(change => change.IsRestore)
             .GroupBy(change => change.Name)
             .ToDictionary(table => table.Key, table => table.Last().Time);
-        var candidates = CandidatesIn(
-            ordered.FindAll(change => !(change.Time <= restored.GetValueOrDefault(change.Name)))
-        )
-            is [_, ..] recent
-            ? recent
-            : CandidatesIn(ordered);
+        var recent = ordered.FindAll(change => !(change.Time <= restored.GetValueOrDefault(change.Name)));
+        var isRepeated = !recent.Exists(change => change.Change == ChangeType.Deleted);
+        var candidates = CandidatesIn(isRepeated ? ordered : recent);
         if (candidates.MaxBy(candidate => candidate.Size) is not { } largest)
         {
             return null;
@@ -36,7 +33,12 @@ internal static class TableDeletions
         var standsOut = others.TrueForAll(other =>
             largest.Size >= Factor * other.Size && (other.First.Time < largest.First.Time || other.Size < Factor)
         );
-        return standsOut && !(largest.Size < largest.LaterChanges) ? largest.First : throw Unclear(candidates);
+        return
+            standsOut
+            && !(isRepeated && recent.Exists(change => change.IsOfRows))
+            && !(largest.Size < largest.LaterChanges)
+            ? largest.First
+            : throw Unclear(candidates);
     }
 
     // Deletions in quick succession, with no other change between them, are one candidate.

@@ -1,3 +1,4 @@
+using System.Text;
 using Dr.Errors;
 using Dr.Recovery;
 
@@ -111,7 +112,16 @@ public sealed record TablePlan(string Schema, string Name, string Target, string
     internal string Prefix => Staging[..(Staging.LastIndexOf('_') + 1)];
 
     /// <summary>The name of the existing table from the swap until the result is verified.</summary>
-    internal string Old => OldPrefix + Staging[StagingPrefix.Length..];
+    /// <remarks>
+    /// MariaDB 10.11 overruns a buffer, and may crash, if the new name of a table with foreign keys is longer than its name, but not
+    /// longer than its file name. Only special characters make these two differ.
+    /// </remarks>
+    internal string Old =>
+        (OldPrefix + Staging[StagingPrefix.Length..]) is var old
+        && Encoding.UTF8.GetByteCount(Name) < old.Length
+        && !Name.All(character => char.IsAsciiLetterOrDigit(character) || character == '_')
+            ? old.PadRight(54, '_')
+            : old;
 
     public override string ToString() => $"{Target}.{Name}";
 

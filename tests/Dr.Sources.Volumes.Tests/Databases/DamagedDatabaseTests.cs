@@ -1,4 +1,5 @@
 using System.Text.RegularExpressions;
+using Dr.Testing;
 using Dr.Testing.Servers;
 
 namespace Dr.Sources.Volumes.Tests.Databases;
@@ -19,7 +20,7 @@ public sealed class DamagedDatabaseTests(SharedApiServer servers) : IAsyncLifeti
 
     [Theory]
     [InlineData(8192)]
-    [InlineData(0)]
+    [InlineData(0, Traits = [Tier.Name, Tier.Slow])]
     public async Task The_last_snapshot_that_passed_is_kept_and_the_hint_restores_it(int offset)
     {
         var good = await _lab.BackUpAsync();
@@ -71,7 +72,7 @@ public sealed class DamagedDatabaseTests(SharedApiServer servers) : IAsyncLifeti
         Assert.Equal("", await _lab.ShellAsync("grep -rl secret_plan store || true"));
     }
 
-    [Fact]
+    [Fact, Slow]
     public async Task A_database_that_was_deleted_or_is_ignored_raises_no_alarm()
     {
         await _lab.ShellAsync("cp data/app.db data/cache.db");
@@ -85,7 +86,7 @@ public sealed class DamagedDatabaseTests(SharedApiServer servers) : IAsyncLifeti
         (await _lab.ProveAsync(0)).AssertDatabases("data:/cache.db onlyRead");
     }
 
-    [Fact]
+    [Fact, Slow]
     public async Task An_emptied_database_is_damaged_and_its_last_good_point_outlives_its_deletion()
     {
         await _lab.BackUpAsync();

@@ -26,7 +26,7 @@ public sealed class EngineProofTests(SharedApiServer servers) : IAsyncLifetime
     [Fact, Slow]
     public Task PostgreSQL_18_passes_a_consistent_copy_and_fails_a_torn_one() => CompareAsync("18", Postgres18(_lab));
 
-    [Fact]
+    [Fact, Slow]
     public async Task MariaDB_passes_a_consistent_copy_and_fails_a_torn_one()
     {
         await using var server = await StartMariaDbAsync(_lab);
@@ -61,7 +61,7 @@ public sealed class EngineProofTests(SharedApiServer servers) : IAsyncLifetime
         Assert.Equal(1, (int)proof.DatabaseRows().First()["database"]!["tables"]!);
     }
 
-    [Fact]
+    [Fact, Slow]
     public async Task A_database_that_changed_during_a_plain_copy_never_passes()
     {
         await using var server = await StartPostgresAsync(_lab, ["data"]);

@@ -66,7 +66,12 @@ internal sealed class OldTables(MySqlSession session, TableRelations relations)
         {
             if (
                 await TableRestore.ExistsAsync(session, table.Target, table.Old, cancellationToken)
-                && (isVerified ? await DropAsync(table, cancellationToken) : "the result needs attention") is { } why
+                && (
+                    !isVerified ? "the result needs attention"
+                    : relations.Versioned.Contains(table) ? "it has the history of its rows, which no point holds"
+                    : await DropAsync(table, cancellationToken)
+                )
+                    is { } why
             )
             {
                 findings.Add(

@@ -39,12 +39,21 @@ internal sealed class SwapTablesAction(TargetServer server, PointScripts scripts
         var (locks, cleanup) = (new BriefLocks(session, context.Report, clock), new SwapCleanup(session, tables));
         var names = tables.Select(table => (table.Target, table.Name)).ToList();
 
-        // The session of a killed process holds this until the server has finished its procedure.
-        await session.ValueAsync(
-            $"SELECT GET_LOCK({Sql.Text(tables[0].Prefix)}, 60)",
-            "wait for an earlier attempt",
-            cancellationToken
-        );
+        // One swap at a time. The session of a killed process holds this until the server has finished its procedure.
+        if (
+            await session.ValueAsync(
+                $"SELECT GET_LOCK('{TablePlan.StagingPrefix}swap', 120)",
+                "wait for another swap",
+                cancellationToken
+            ) != "1"
+        )
+        {
+            throw new LeaseHeldException(
+                $"another restore is swapping tables on {session.Endpoint}",
+                "wait for it to finish"
+            );
+        }
+
         await TargetServer.BoundSilenceAsync(session, cancellationToken);
         var counters = await IsStagedAsync(session, tables, cancellationToken)
             ? await SwapAsync(context, session, copies, locks, cancellationToken)

@@ -1,6 +1,7 @@
 using Dr.Errors;
 using Dr.Findings;
 using Dr.Sources.MySql.Planning;
+using Dr.Sources.MySql.Schemas;
 
 namespace Dr.Sources.MySql.Recovery.Tables;
 
@@ -18,6 +19,9 @@ internal sealed record TableRelations(
 {
     public const string DiffersCode = "mysql.definition-differs";
 
+    /// <summary>Those whose old table has earlier versions of its rows, which no point holds.</summary>
+    public IReadOnlyList<TablePlan> Versioned { get; init; } = [];
+
     /// <param name="isSameServer">Whether the target prints definitions as the captured server did.</param>
     /// <exception cref="DrException">The tables would not work, or would break something that refers to them.</exception>
     public static TableRelations Of(
@@ -27,6 +31,7 @@ internal sealed record TableRelations(
         bool isSameServer
     )
     {
+        RefuseUnfinished(copies[0].Plan, live);
         var (keys, code) = (new KeyRelations(copies, live, inventory), new CodeRelations(copies, live));
         return new TableRelations(
             [.. copies.Select(copy => copy.Plan)],
@@ -42,7 +47,10 @@ internal sealed record TableRelations(
                 .. keys.Findings,
                 .. code.Findings,
             ]
-        );
+        )
+        {
+            Versioned = [.. copies.Select(copy => copy.Plan).Where(table => live.Find(table)?.KeepsHistory == true)],
+        };
     }
 
     public static DrException Refusal(TablePlan table, string why, string hint) =>
@@ -57,6 +65,37 @@ internal sealed record TableRelations(
         $"{Tables[0].Prefix}trigger{Triggers.TakeWhile(other => other != trigger).Count()}";
 
     public bool IsRestored(ForeignKey key) => Tables.Any(key.IsOf);
+
+    // Its temporary names would be taken for those of the user. The copies of a run that has not swapped them do no harm.
+    private static void RefuseUnfinished(TablePlan table, LiveSchemas live)
+    {
+        var names =
+            from model in live.Models
+            from name in model
+                .Triggers.Where(trigger => !IsTemporary(trigger.Table!))
+                .Select(trigger => trigger.Name)
+                .Concat(
+                    model
+                        .Tables.Where(other => !IsTemporary(other.Name))
+                        .SelectMany(other =>
+                            other
+                                .ForeignKeys.Select(key => key.Name)
+                                .Concat(other.Definition.Items.Select(item => SqlScan.Names(item).FirstOrDefault("")))
+                        )
+                )
+            where IsTemporary(name)
+            select name;
+        if (names.FirstOrDefault() is { } left)
+        {
+            throw Refusal(
+                table,
+                $"another restore of tables has not finished, and has left the key or trigger {left}",
+                $"wait for the run whose id ends in {left.Split('_')[2]}, or finish it with `dr-restore resume`"
+            );
+        }
+
+        static bool IsTemporary(string name) => name.StartsWith(TablePlan.StagingPrefix, StringComparison.Ordinal);
+    }
 }
 
 internal sealed record TableTrigger(TablePlan Table, TriggerScript Script);
