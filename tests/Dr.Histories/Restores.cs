@@ -25,7 +25,15 @@ internal static class Restores
             "mysql"
         ),
         new("restore a table", 1, site => Table(site, site.Tables[site.Random.Next(2)]).RunAtRandom(), "mysql"),
-        new("restore tables while a client writes", 3, site => TablesInUse(site).RunAtRandom(), "mysql"),
+        new(
+            "restore tables while a client writes",
+            3,
+            site =>
+                site.IsUp("mariadb")
+                && site.Shell.Try("payments_work").ExitCode == 0
+                && TablesInUse(site).RunAtRandom(),
+            "mysql"
+        ),
         // These two are gaps in the stored changes, which raise an alert.
         new("restore etcd in place", 1, site => site.AllowsFaults && EtcdInPlace(site).RunAtRandom(), "etcd"),
         new(

@@ -15,6 +15,9 @@ read_relations() {
     WHERE trigger_schema = 'cattle' AND event_object_table IN ('host', 'payment') ORDER BY 1" | sed 's/ AUTO_INCREMENT=[0-9]*//'
 }
 
+# A restore of the whole database that failed may have left these tables incomplete.
+payments_work() { read_relations | cmp -s relations - && sql 'DO (SELECT 1 FROM cattle.audit LIMIT 1); SELECT id FROM cattle.host' | grep -qx 100; }
+
 # Every second payment refers to a host that does not exist, and must be rejected.
 start_payments() {
   : >logs/payments.log
@@ -22,6 +25,7 @@ start_payments() {
       echo 'INSERT INTO payment (token, host_id) VALUES (UUID_SHORT(), -1); INSERT INTO payment (token, host_id) VALUES (UUID_SHORT(), 100);'
       echo 'SELECT LAST_INSERT_ID() FROM DUAL WHERE ROW_COUNT() = 1;'
     done | mariadb --no-defaults --socket=/mnt/mariadb.sock -u root -N -B --force --unbuffered cattle 2>/dev/null"
+  await test -s logs/payments.log
 }
 
 stop_payments() {

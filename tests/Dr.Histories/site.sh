@@ -98,7 +98,7 @@ read_objects() { api "/api/v1/namespaces/$1/configmaps" | jq -c '[.items[] | {(.
 
 # read_files VOLUME: all but the database, which check_ledger reads.
 read_files() {
-  (cd "volumes/$1" && find . -ignore_readdir_race \( -path './.dr-*' -o -name 'ledger.db*' \) -prune -o -type f -exec cksum {} + |
+  (cd "volumes/$1" && find . -ignore_readdir_race -path './.dr-*' -prune -o ! -name 'ledger.db*' -type f -exec cksum {} + |
     sort -k 3 | paste -s -d ' ')
 }
 
