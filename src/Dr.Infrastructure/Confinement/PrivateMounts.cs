@@ -21,7 +21,10 @@ internal static class PrivateMounts
             return;
         }
 
-        Kernel.Require($"make {hidden[0]} accessible to the user nobody", Kernel.Unshare(MountNamespace));
+        Kernel.Require(
+            $"make {hidden[0]} accessible to user {ConfinedFolder.UnprivilegedId}",
+            Kernel.Unshare(MountNamespace)
+        );
         Kernel.Require("detach the mounts", Kernel.Mount("none", "/", null, Recursive | Private, null));
         _ = Kernel.SetFileMask(Convert.ToUInt32("022", 8));
         foreach (var (folder, descriptor) in hidden.ConvertAll(folder => (folder, Kernel.OpenPath(folder))))
