@@ -10,6 +10,7 @@ public sealed class RecoveryPoint
     private readonly ManifestModel _model;
     private readonly byte[] _packed;
     private readonly WeakReference<Manifest> _manifest;
+    private readonly (string Source, DateTimeOffset? Moment)[] _behind;
 
     /// <param name="signed">The bytes of the manifest as stored.</param>
     public RecoveryPoint(Manifest manifest, ReadOnlySpan<byte> signed)
@@ -32,6 +33,10 @@ public sealed class RecoveryPoint
         Unusable = Missing.Union(manifest.Findings.Select(PointGaps.HalfRestoredSource).OfType<string>()).ToArray();
         Shrunk = manifest.LastGood?.Where(state => state.IsLost).ToArray() ?? [];
         Keeps = manifest.Sources.SelectMany(source => SourceFacts.KeptPoints(source.Value)).ToArray();
+        _behind = manifest
+            .Sources.Select(source => (source.Key, Moment: SourceFacts.Moment(source.Value, manifest.StartedAt)))
+            .Where(source => source.Moment != manifest.StartedAt)
+            .ToArray();
         IsAbnormal = manifest.Findings.Any(finding => PointGaps.AbnormalSource(finding) is not null);
         var fileSizes = manifest.Sources.Select(source => SourceFacts.FilesSize(source.Value)).OfType<long>().ToList();
         (HasSharedData, FilesSize) = (fileSizes.Count > 0, fileSizes.Sum());
@@ -110,4 +115,11 @@ public sealed class RecoveryPoint
     }
 
     public bool HasUsable(string source) => Sources.Contains(source) && !Unusable.Contains(source);
+
+    /// <summary>
+    /// The time up to which the point has every change of the source: <see cref="StartedAt"/>, or earlier if it was captured from a
+    /// replica that was behind. Null if the replica was behind by an unknown time.
+    /// </summary>
+    public DateTimeOffset? MomentOf(string source) =>
+        Array.Find(_behind, entry => entry.Source == source) is (not null, var moment) ? moment : StartedAt;
 }

@@ -25,6 +25,23 @@ public static class SourceFacts
         where RecoveryPointId.TryParse($"{kept["point"]}", out _)
         select new PointReference(RecoveryPointId.Parse($"{kept["point"]}"), $"{kept["reason"]}");
 
+    /// <summary>
+    /// A source whose data is older than the point has the object <c>behind</c>. Its <c>moment</c> is the time up to which the data has
+    /// every change, and is absent if that time is unknown.
+    /// </summary>
+    /// <returns>Never later than <paramref name="startedAt"/>. Null if unknown.</returns>
+    public static DateTimeOffset? Moment(JsonNode? facts, DateTimeOffset startedAt)
+    {
+        if ((facts as JsonObject)?["behind"] is not JsonObject behind)
+        {
+            return startedAt;
+        }
+
+        return behind["moment"] is JsonValue value && value.TryGetValue<DateTimeOffset>(out var moment)
+            ? (moment < startedAt ? moment : startedAt)
+            : null;
+    }
+
     /// <summary>Null if the source is absent.</summary>
     /// <exception cref="IntegrityException">It is there and cannot be read.</exception>
     public static T? Read<T>(JsonObject? sources, string name, string what)
