@@ -148,6 +148,11 @@ internal static class Faults
             }
         );
 
+        if (isNew && part == "segments")
+        {
+            Promises.Check(site, store, file.Contains("/etcd/", StringComparison.Ordinal) ? "etcd" : "mysql");
+        }
+
         // Invariant 3 matters most before any job has noticed the damage.
         if (isNew && site.OneIn(2))
         {

@@ -21,6 +21,7 @@ internal static class History
             .. Jobs.All,
             Jobs.Service,
             .. Restores.All,
+            Promises.Operation,
             .. site.AllowsFaults ? Faults.All : [],
         ];
         var (seeds, names) = (new Random(seed), new List<string>());
@@ -48,6 +49,7 @@ internal static class History
             }
 
             site.Random = new Random(seeds.Next());
+            Promises.Check(site, site.PickStore(), site.Pick("etcd", "mysql"));
             Recovery.Check(site);
             Array.ForEach(site.Stores, store => store.CheckRetention(site.Volumes));
             if (!site.AllowsFaults)

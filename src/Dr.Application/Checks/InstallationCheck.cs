@@ -55,6 +55,7 @@ public sealed class InstallationCheck(
         var name = cluster.Name.ToString();
         var layout = new StoreLayout(configuration.Store.Prefix, cluster.Name);
         _list.Check("recipients", name, () => CheckRecipients(cluster));
+        _list.Find(WrittenKit.Check(configuration, cluster, environment.Variable) is { } outdated ? [outdated] : []);
         var isUsable = await _list.CheckAsync(
             "store",
             store.Description,

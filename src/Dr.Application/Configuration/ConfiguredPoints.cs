@@ -25,6 +25,7 @@ public sealed class ConfiguredPoints : IDisposable
     public ConfiguredPoints(DrConfiguration configuration, ClusterOptions cluster, ProgramEnvironment environment)
     {
         _state = configuration.State;
+        IsContinuous = cluster.Continuous is not null;
         _keys = new ConfiguredKeys(configuration, environment.Variable);
         Layout = new StoreLayout(configuration.Store.Prefix, cluster.Name);
         Reader = ConfiguredStore.OpenReader(configuration.Store, environment);
@@ -38,6 +39,9 @@ public sealed class ConfiguredPoints : IDisposable
     }
 
     public StoreLayout Layout { get; }
+
+    /// <summary>Whether dr.yaml asks for the changes between the points to be stored.</summary>
+    public bool IsContinuous { get; }
 
     public IObjectReader Reader { get; }
 

@@ -15,6 +15,7 @@ public sealed class RescueKit
 {
     public const string Name = "rescue-kit.tar";
     public const string Variable = "DR_KIT";
+    public const string IncompleteCode = "kit.incomplete";
 
     internal const string IdentitiesEntry = "keys/recovery.age";
     internal const string AuthorityEntry = "keys/store-ca.pem";
@@ -78,8 +79,7 @@ public sealed class RescueKit
     public static Finding? CheckOpens(
         string file,
         IReadOnlyList<Identity> identities,
-        IEnumerable<RecoveryPoint> points,
-        Severity severity
+        IEnumerable<RecoveryPoint> points
     )
     {
         var held = identities.Select(identity => $"{identity.Recipient}").ToHashSet();
@@ -94,8 +94,8 @@ public sealed class RescueKit
                 .ToList()
                 is [var newest, ..] closed
             ? new Finding(
-                severity,
-                "kit.incomplete",
+                Severity.Warning,
+                IncompleteCode,
                 file,
                 $"cannot open {HumanText.Count(closed.Count, "point")} of {newest.Cluster}, the newest of which is {newest.Id}",
                 "find the kit or the identity of that time, and add it with `dr-service kit --from FILE`"

@@ -48,7 +48,7 @@ public sealed class MomentChoice(
             .ToDictionary(part => part, part => FindMissingProgram!(part));
         needed = [.. needed.Union(carried.Where(part => part.Value is null).Select(part => CarrierOf(part.Key)))];
         var chosen =
-            (chains.Count > 0 ? Base(text, moment, listing, needed) : null)
+            (chains.Count > 0 || moment == new RestoreMoment() ? Base(text, moment, listing, needed) : null)
             ?? throw await NotCoveredAsync(moment, null, listing, cancellationToken);
         var (point, exact) = (chosen.Point, moment.Offset is null ? null : moment.Source ?? RestoreParts.Etcd);
         var wanted = exact is null ? needed : [.. needed.Prepend(exact).Distinct()];
@@ -122,17 +122,7 @@ public sealed class MomentChoice(
                 : (DateTimeOffset?)null;
             return moment.Time is { } time
                 ? SourceMoment.ForTime(point, replayed, time)
-                : SourceMoment.ForNow(
-                    replayed is null ? source : CarrierOf(source),
-                    point,
-                    replayed,
-                    ends,
-                    listing
-                        .Points.FirstOrDefault(entry =>
-                            entry.OwnState != PointState.Suspect && entry.Point.HasUsable(source)
-                        )
-                        ?.Point
-                );
+                : ForNow(source, point, replayed, ends, listing);
         }
     }
 
@@ -208,6 +198,32 @@ public sealed class MomentChoice(
             cancellationToken
         );
 
+    private SourceMoment ForNow(
+        string source,
+        RecoveryPoint point,
+        DateTimeOffset? replayed,
+        Dictionary<string, SegmentHeader> ends,
+        CatalogListing listing
+    )
+    {
+        var newest = listing.Points.FirstOrDefault(entry =>
+            entry.OwnState != PointState.Suspect && entry.Point.HasUsable(source)
+        );
+        var moment = SourceMoment.ForNow(replayed is null ? source : CarrierOf(source), point, replayed, ends, newest?.Point);
+        var isFollowed = points.IsContinuous && modules.Any(module => module.Name == source && module.Changes is not null);
+        return moment with
+        {
+            Shortfall =
+                moment.Shortfall
+                ?? (
+                    listing.FindUnreadableAfter(point.Id) is { } newer && RecoveryPointId.Parse(newer.Subject).Time > moment.Reached
+                        ? $"the newer point {newer.Subject} cannot be used"
+                    : isFollowed && !ends.ContainsKey(source) ? "dr.yaml has `continuous`, but this store has no changes of it"
+                    : null
+                ),
+        };
+    }
+
     private string CarrierOf(string part) => new PartCatalog(modules)[part].ChangesIn ?? part;
 
     private IChangeLog ChangesOf(string part) => modules.First(module => module.Name == CarrierOf(part)).Changes!;
@@ -261,7 +277,7 @@ public sealed class MomentChoice(
             Findings = [.. listing.Findings.Where(finding => IsEarlier(RecoveryPointId.Parse(finding.Subject)))],
             Refused = [.. listing.Refused.Where(IsEarlier)],
         };
-        var chosen = earlier.Points.Count == 0 ? null : ChosenPoint.Select(text, earlier, needed);
+        var chosen = earlier.Points.Count == 0 && moment != new RestoreMoment() ? null : ChosenPoint.Select(text, earlier, needed);
         return chosen is null || IsLater(chosen.Point) ? null : chosen;
     }
 

@@ -1,5 +1,6 @@
 using Dr.Application.Configuration;
 using Dr.Application.Continuous;
+using Dr.Catalogs;
 using Dr.Errors;
 using Dr.Findings;
 using Dr.Infrastructure.CommandLine;
@@ -23,7 +24,19 @@ internal sealed class ChangesProof(
     IProgress<RunEvent> progress
 )
 {
+    public const string DamagedCode = "continuous.damaged";
+    private const string DiffersCode = "continuous.differs";
+
     private readonly IReadOnlyList<ISourceModule> _modules = SourceModules.Of(environment);
+
+    /// <summary>What the last proof of a later point has found wrong with the changes of a source after that point.</summary>
+    public static Finding? FindRecordedDamage(CatalogListing listing, RecoveryPointId point, string source) =>
+        listing
+            .Points.TakeWhile(entry => entry.Point.Id > point)
+            .SelectMany(entry =>
+                entry.Proofs.Where(proof => proof is { Level: ProofLevel.Proven, Passed: true }).MaxBy(proof => proof.At)?.Findings ?? []
+            )
+            .FirstOrDefault(finding => finding.Code is DamagedCode or DiffersCode && finding.Subject == source);
 
     /// <returns>Null if no source of the cluster has segments.</returns>
     public async Task<ChangesReport?> RunAsync(RecoveryPoint point, CancellationToken cancellationToken)
@@ -125,13 +138,20 @@ internal sealed class ChangesProof(
                 [
                     .. differences.Select(text => new Finding(
                         Severity.Critical,
-                        "continuous.differs",
+                        DiffersCode,
                         module.Name,
                         $"after the changes since {earlier.Id}, {text}",
                         Hint
                     )
                     {
                         IsDamage = true,
+                        Unsealed = new Finding(
+                            Severity.Critical,
+                            DiffersCode,
+                            module.Name,
+                            $"{earlier.Id} with the stored changes of {module.Name} differs from {later.Id}",
+                            Hint
+                        ),
                     }),
                 ];
         }
@@ -141,7 +161,7 @@ internal sealed class ChangesProof(
             [
                 new Finding(
                     Severity.Critical,
-                    "continuous.damaged",
+                    DamagedCode,
                     module.Name,
                     exception.Message,
                     $"{exception.Hint}; find what changes the store, then take a new point with `dr-service backup {later.Cluster}`"

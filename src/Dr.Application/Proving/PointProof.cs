@@ -99,11 +99,14 @@ public sealed class PointProof : IDisposable
             _environment,
             progress
         );
-        return new ProofReport(opened.Id, _cluster.Name, trial, proof)
+        // Replayed changes cannot be compared with a damaged point.
+        var replayed = trial.Passed is false ? null : await changes.RunAsync(opened, cancellationToken);
+        if (proof is not null && replayed?.Outcome == ErrorCode.Damaged)
         {
-            // Replayed changes cannot be compared with a damaged point.
-            Changes = trial.Passed is false ? null : await changes.RunAsync(opened, cancellationToken),
-        };
+            await _recorder.RecordAsync(proof, replayed, cancellationToken);
+        }
+
+        return new ProofReport(opened.Id, _cluster.Name, trial, proof) { Changes = replayed };
     }
 
     public void Dispose()

@@ -73,6 +73,17 @@ public sealed class ProofRecorder : IDisposable
             )
             : null;
 
+    /// <summary>Repeats a proof with the damage of the changes that lead to its point. The point itself is good, so these are warnings.</summary>
+    public Task<Proof> RecordAsync(Proof proof, ChangesReport changes, CancellationToken cancellationToken)
+    {
+        var damage = changes
+            .Findings.Where(finding => finding.IsDamage)
+            .Select(finding => (finding.Unsealed ?? finding) with { Severity = Severity.Warning, IsDamage = false });
+        // The name of a proof has its time in milliseconds.
+        var at = new[] { _clock.GetUtcNow(), proof.At.AddMilliseconds(1) }.Max();
+        return AppendAsync(proof with { At = at, Findings = [.. proof.Findings.Union(damage)] }, cancellationToken);
+    }
+
     public void Dispose()
     {
         SigningKey.Dispose();

@@ -75,8 +75,9 @@ public sealed class DiscoverySetup(
         OnDisk(() => WriteKeys(cluster, recovery, prover, account));
         NewFile.Write(file, text);
         var configuration = DrConfiguration.Read(file, environment.Variable);
-        new RescueKitWriter(configuration, environment).Write(PathOf(RescueKit.Name), [recovery]);
+        var unrecorded = new RescueKitWriter(configuration, environment).Write(PathOf(RescueKit.Name), [recovery]);
         var (programs, gaps) = await FetchToolsAsync(configuration, cluster, progress, cancellationToken);
+        gaps.AddRange(unrecorded is null ? [] : [unrecorded]);
         var databases = await ListDatabasesAsync(configuration, gaps, progress, cancellationToken);
         gaps.AddRange(
             service is null

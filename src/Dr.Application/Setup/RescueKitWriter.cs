@@ -15,10 +15,12 @@ public sealed class RescueKitWriter(DrConfiguration configuration, ProgramEnviro
     private const UnixFileMode OwnerOnly = UnixFileMode.UserRead | UnixFileMode.UserWrite;
 
     /// <summary>Replaces the file atomically.</summary>
+    /// <returns>A warning if the kit was written, but could not be recorded; otherwise null.</returns>
     /// <exception cref="DrException">The identities do not open everything, or the file cannot be written.</exception>
-    public void Write(string file, IReadOnlyList<Identity> identities)
+    public string? Write(string file, IReadOnlyList<Identity> identities)
     {
-        RefuseIncomplete(identities);
+        List<string> held = [.. identities.Select(identity => $"{identity.Recipient}").Distinct()];
+        RefuseIncomplete(held);
         var trusted = new ConfiguredKeys(configuration, environment.Variable).ReadTrusted();
         var partial = $"{file}.new";
         try
@@ -73,6 +75,13 @@ public sealed class RescueKitWriter(DrConfiguration configuration, ProgramEnviro
 
             File.Move(partial, file, overwrite: true);
             LocalFiles.SyncFolder(Path.GetDirectoryName(file)!);
+            return new WrittenKit(
+                environment.Clock.GetUtcNow(),
+                [.. configuration.Clusters.Select(cluster => $"{cluster.Name}")],
+                held,
+                [.. trusted.Select(key => key.Id)],
+                WrittenKit.StoresOf(configuration)
+            ).TrySave(configuration);
         }
         catch (Exception exception) when (exception is IOException or UnauthorizedAccessException)
         {
@@ -85,21 +94,14 @@ public sealed class RescueKitWriter(DrConfiguration configuration, ProgramEnviro
         }
     }
 
-    private void RefuseIncomplete(IReadOnlyList<Identity> identities)
+    private void RefuseIncomplete(IReadOnlyList<string> held)
     {
-        var held = identities.Select(identity => identity.Recipient).ToHashSet();
         foreach (var cluster in configuration.Clusters)
         {
-            var groups = cluster
-                .Sources.Select(source => (What: "keys", Recipients: source.KeyRecipients))
-                .Prepend((What: "points", Recipients: ConfiguredKeys.ReadRecipients(cluster)));
-            if (
-                groups.FirstOrDefault(group => group.Recipients.Count > 0 && !group.Recipients.Any(held.Contains)) is
-                { What: not null } closed
-            )
+            if (WrittenKit.FindClosed(cluster, held).FirstOrDefault() is { What: not null } closed)
             {
                 throw new KeyException(
-                    $"will not write a rescue kit that cannot open the {closed.What} of {cluster.Name}: the identity of {string.Join(" or ", closed.Recipients)} is not here",
+                    $"will not write a rescue kit that cannot open the {closed.What} of {cluster.Name}: the identity of {closed.Recipients} is not here",
                     $"fetch the old kit or that identity from the safe, and name it with --from FILE{(configuration.AbsentIdentities is [var absent, ..] ? $", or put {absent} back" : "")}"
                 );
             }
@@ -131,8 +133,8 @@ public sealed class RescueKitWriter(DrConfiguration configuration, ProgramEnviro
                  dr-restore status
             4. For a kubeadm cluster, describe the new machines, which need kubeadm, the kubelet and containerd.
                  dr-restore inventory latest --control-planes A,B,C --workers D,E --to inventory.yaml
-            5. Read inventory.yaml, and rebuild. With continuous protection, add --at now.
-                 dr-restore run latest --inventory inventory.yaml
+            5. Read inventory.yaml, and rebuild with the newest stored state.
+                 dr-restore run latest --inventory inventory.yaml --at now
 
             For other clusters and smaller losses, read /usr/share/doc/dr/runbooks/README.md.
 

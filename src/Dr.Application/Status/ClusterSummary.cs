@@ -3,7 +3,6 @@ using Dr.Copies;
 using Dr.Errors;
 using Dr.Findings;
 using Dr.Infrastructure.CommandLine;
-using Dr.Infrastructure.Wording;
 using Dr.Manifests;
 using Dr.Proofs;
 using Dr.Protection;
@@ -53,115 +52,56 @@ public sealed record ClusterSummary(ClusterName Cluster, ProtectionState State, 
         using var points = new ConfiguredPoints(configuration, cluster, invocation.ProgramEnvironment);
         try
         {
-            var listing = await invocation.WaitForAsync(points.Reader.Description, points.ListAsync(cancellationToken));
-            var drills = await points.Catalog.ReadDrillsAsync(cancellationToken);
-            var covered = await CoveredWindow.ReadAsync(points.Segments, listing.UsableSince(), cancellationToken);
-            var protection = ClusterProtection.Of(
-                cluster.Name,
-                listing,
-                drills,
-                cluster.Objective,
-                invocation.Clock.GetUtcNow()
+            var (seen, runs, drills) = await invocation.WaitForAsync(
+                points.Reader.Description,
+                StoreReading.ReadAsync(configuration, cluster, points, invocation.ProgramEnvironment, cancellationToken)
             );
-            var sources = RestorableSource.Of(
-                protection,
-                cluster.Sources.Select(source => source.Name),
-                [.. covered.Select(window => (window.Source, window.Until))],
-                SourceModules.PartsOf(invocation.ProgramEnvironment)
-            );
+            var usable = seen.Listing.UsableSince();
             var copies = await ListedCopies.ReadAsync(
                 invocation,
                 configuration,
                 cluster,
-                listing.UsableSince(),
-                covered,
+                usable,
+                CoveredWindow.Of(runs, usable),
                 cancellationToken
             );
-            List<Finding> findings =
-            [
-                .. protection.Findings.Where(finding => finding.IsDegrading),
-                .. protection.Newest?.Point.Manifest.Findings.Where(PointGaps.IsInconsistency) ?? [],
-                .. Lagging(cluster, sources, protection.At, invocation.ProgramEnvironment),
-                .. copies.SelectMany(Behind),
-                .. configuration.Kit is { } kit
-                && RescueKit.CheckOpens(
-                    kit.File,
-                    kit.ReadIdentities(),
-                    listing.Points.Take(1).Select(entry => entry.Point),
-                    Severity.Critical
-                )
-                    is { } closed
-                    ? [closed]
-                    : Array.Empty<Finding>(),
-            ];
+            seen = seen.With(seen.Newest?.Point.Manifest.Findings.Where(PointGaps.IsInconsistency) ?? [])
+                .WithRefillFrom(copies.Where(copy => copy.Newest is not null).MaxBy(copy => copy.Newest)?.Name);
+            var verdict = ClusterVerdict.Of(seen, cluster.Continuous, [.. copies.SelectMany(Behind)], seen.At);
             return summary with
             {
-                State =
-                    findings.Exists(finding => finding.Severity == Severity.Critical) ? ProtectionState.Unprotected
-                    : findings.Count > 0
-                    || protection.NewestProven is null
-                    || sources.Any(source => source.Moment is null)
-                        ? ProtectionState.Attention
-                    : ProtectionState.Protected,
-                Sources = sources,
-                NewestProven = protection.NewestProven?.Point.Id,
-                ProvenAgeSeconds = protection.ProvenAge?.TotalSeconds,
-                RestoreSeconds = protection.PredictedRecovery?.TotalSeconds,
+                State = verdict.State,
+                Sources = verdict.Sources,
+                NewestProven = seen.NewestProven?.Point.Id,
+                ProvenAgeSeconds = seen.ProvenAge?.TotalSeconds,
+                RestoreSeconds = seen.PredictedRecovery?.TotalSeconds,
                 IsRehearsed = RecoveryPrediction.IsRehearsed(drills),
                 Copies = copies,
-                Databases = DatabaseList.Of(listing, SourceModules.Of(invocation.ProgramEnvironment)),
-                NotProtected = RestorableSource.NotProtectedIn(protection),
-                Findings = findings,
+                Databases = DatabaseList.Of(seen.Listing, SourceModules.Of(invocation.ProgramEnvironment)),
+                NotProtected = SourceLosses.NotProtectedIn(seen),
+                Findings = [.. verdict.Findings.Where(finding => finding.IsDegrading)],
             };
         }
         catch (DrException exception) when (exception is StoreException or IntegrityException)
         {
+            var copies = await ListedCopies.ReadAsync(invocation, configuration, cluster, [], [], cancellationToken);
             return summary with
             {
-                Copies = await ListedCopies.ReadAsync(invocation, configuration, cluster, [], [], cancellationToken)
-                    is var copies
-                    ?
-                    [
-                        .. copies.Select(copy =>
-                            copy with
-                            {
-                                LagSeconds = null,
-                                Problem = copy.Problem ?? $"its lag is unknown; run this with --store {copy.Name}",
-                            }
-                        ),
-                    ]
-                    : [],
+                Copies = [.. copies.Select(WithoutLag)],
                 Findings =
                 [
-                    new Finding(
-                        Severity.Critical,
-                        "protection.unknown",
-                        $"{cluster.Name}",
-                        exception.Message,
-                        exception.Hint
-                    ),
+                    new(Severity.Critical, "protection.unknown", $"{cluster.Name}", exception.Message, exception.Hint),
                 ],
             };
         }
     }
 
-    private static IEnumerable<Finding> Lagging(
-        ClusterOptions cluster,
-        IReadOnlyList<RestorableSource> sources,
-        DateTimeOffset now,
-        ProgramEnvironment environment
-    ) =>
-        from source in sources
-        where
-            SourceModules.Of(environment).Any(module => module.Name == source.Source && module.Changes is not null)
-            && now - source.Moment > cluster.Continuous?.ToleratedLag
-        select new Finding(
-            Severity.Warning,
-            "continuous.lag",
-            source.Source,
-            $"no change of {source.Source} has been stored since {HumanText.Time(source.Moment!.Value)}",
-            "check that dr-service is running, then run `dr-service check`"
-        );
+    private static ListedCopy WithoutLag(ListedCopy copy) =>
+        copy with
+        {
+            LagSeconds = null,
+            Problem = copy.Problem ?? $"its lag is unknown; run this with --store {copy.Name}",
+        };
 
     private static IEnumerable<Finding> Behind(ListedCopy copy) =>
         copy.Problem is not null
@@ -178,17 +118,4 @@ public sealed record ClusterSummary(ClusterName Cluster, ProtectionState State, 
                 ),
             ]
             : [];
-}
-
-public enum ProtectionState
-{
-    Protected,
-
-    /// <summary>It can be restored, with a warning; or no point is proven yet.</summary>
-    Attention,
-
-    /// <summary>It has no point, its newest is damaged, or its objective for data loss is missed.</summary>
-    Unprotected,
-
-    Unknown,
 }

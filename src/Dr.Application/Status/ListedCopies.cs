@@ -1,7 +1,9 @@
 using Dr.Application.Configuration;
 using Dr.Copies;
+using Dr.Findings;
 using Dr.Infrastructure.CommandLine;
 using Dr.Infrastructure.Wording;
+using Dr.Protection;
 using Dr.Segments;
 
 namespace Dr.Application.Status;
@@ -24,39 +26,55 @@ public static class ListedCopies
 
         async Task<ListedCopy> ReadOneAsync(CopyOptions copy)
         {
-            var (listed, problem) = await CopyQuery.AskAsync<ListedCopy>(
-                configuration.Using(copy.Name),
+            var (ofCopy, environment) = (configuration.Using(copy.Name), invocation.ProgramEnvironment);
+            var (reading, problem) = await CopyQuery.AskAsync<StoreReading>(
+                ofCopy,
                 cluster,
-                invocation.ProgramEnvironment,
-                async (points, stop) =>
-                {
-                    var now = invocation.Clock.GetUtcNow();
-                    var copied = (await points.ListAsync(stop)).Points;
-                    var newest = copied.FirstOrDefault(entry => entry.IsComplete)?.Point.Id;
-                    var loss = copied.FirstOrDefault(entry => !entry.IsComplete) is { } damaged
-                        ? $"it lacks data of {damaged.Point.Id}; see `dr-restore list --store {copy.Name}`"
-                        : null;
-                    var segments = await points.Segments.NewestAsync(
-                        await points.Segments.OutlineAsync(null, stop),
-                        stop
-                    );
-                    var lag = CopyLag.Of(
-                        usable,
-                        newest,
-                        covered.Select(window => (window.Source, window.Chain, window.Until)),
-                        segments,
-                        now
-                    );
-                    var isArchived = copied is [{ Archived: not null }, ..];
-                    loss ??= isArchived
-                        ? $"its newest point must be retrieved first; see `dr-restore list --store {copy.Name}`"
-                        : null;
-                    return new ListedCopy(copy.Name, newest, Math.Round(lag.TotalSeconds, 3), loss, isArchived);
-                },
+                environment,
+                async (points, stop) => await StoreReading.ReadAsync(ofCopy, cluster, points, environment, stop),
                 cancellationToken
             );
-            return listed ?? new ListedCopy(copy.Name, null, null, problem);
+            return reading is null
+                ? new ListedCopy(copy.Name, null, null, problem)
+                : Compare(copy.Name, reading, usable, covered);
         }
+    }
+
+    private static ListedCopy Compare(
+        string name,
+        StoreReading copy,
+        IReadOnlyList<(RecoveryPointId Id, DateTimeOffset Time)> usable,
+        IReadOnlyList<CoveredWindow> covered
+    )
+    {
+        var (seen, points) = (copy.Protection, copy.Protection.Listing.Points);
+        var newest = points.FirstOrDefault(entry => entry.IsComplete)?.Point.Id;
+        var ends = copy
+            .Runs.Select(run => run.Last)
+            .OfType<SegmentHeader>()
+            .GroupBy(last => last.Source)
+            .ToDictionary(source => source.Key, source => source.Last());
+        var lag = CopyLag.Of(
+            usable,
+            newest,
+            covered.Select(window => (window.Source, window.Chain, window.Until)),
+            ends,
+            seen.At
+        );
+        var isArchived = points is [{ Archived: not null }, ..];
+        var loss =
+            points.FirstOrDefault(entry => !entry.IsComplete) is { } damaged ? $"it lacks data of {damaged.Point.Id}"
+            : isArchived ? "its newest point must be retrieved first"
+            : seen.Listing.Findings.FirstOrDefault(finding => finding.Severity == Severity.Critical) is { } unreadable
+                ? $"its point {unreadable.Subject} cannot be used"
+            : seen.Sources.FirstOrDefault(source => source.IsCutOff && source.ChangesIn == source.Source) is { } cut
+                ? $"a restore cannot reach its newest changes of {cut.Source}"
+            : null;
+        var problem = loss is null ? null : $"{loss}; see `dr-restore status --store {name}`";
+        return new ListedCopy(name, newest, Math.Round(lag.TotalSeconds, 3), problem, isArchived)
+        {
+            Sources = seen.Sources,
+        };
     }
 }
 
@@ -71,6 +89,9 @@ public sealed record ListedCopy(
     bool Archived = false
 )
 {
+    /// <summary>What a restore from it could reach. Empty if it cannot be read.</summary>
+    public IReadOnlyList<RestorableSource> Sources { get; init; } = [];
+
     public string Describe() =>
         LagSeconds is not { } lag ? $"cannot be read: {Problem}"
         : Problem is not null ? $"{(Archived ? "ARCHIVED" : "INCOMPLETE")}: {Problem}"

@@ -27,9 +27,7 @@ public sealed class Catalog(
         reading.Entry is { Refusal: null }
     );
     private readonly ReadOnce<string, ILookup<RecoveryPointId, Hold>> _holds = new(_ => true);
-    private readonly ReadOnce<string, (IReadOnlyList<DrillReport> Drills, StoreException? Refusal)> _drills = new(
-        reading => reading.Refusal is null
-    );
+    private readonly ReadOnce<string, DrillListing> _drills = new(reading => reading.IsComplete);
 
     public StoreLayout Layout => layout;
 
@@ -173,15 +171,16 @@ public sealed class Catalog(
     ) => new HoldLog(layout, trusted).ReadAsync(reader, since, cancellationToken);
 
     /// <summary>The drills of the last year, if one is held each quarter; newest first.</summary>
-    public async Task<IReadOnlyList<DrillReport>> ReadDrillsAsync(CancellationToken cancellationToken)
-    {
-        var (drills, _) = await _drills.ReadAsync(
+    public async Task<IReadOnlyList<DrillReport>> ReadDrillsAsync(CancellationToken cancellationToken) =>
+        (await ListDrillsAsync(cancellationToken)).Drills;
+
+    /// <summary>The same, with the reports that were left out.</summary>
+    public async Task<DrillListing> ListDrillsAsync(CancellationToken cancellationToken) =>
+        await _drills.ReadAsync(
             layout.DrillsPrefix,
             await reader.ListAsync(layout.DrillsPrefix, cancellationToken).ToListAsync(cancellationToken),
             () => new DrillLog(layout, trusted).InspectAsync(reader, 4, cancellationToken)
         );
-        return drills;
-    }
 
     /// <summary>Reads one point's manifest, and verifies its signature and that it matches its key.</summary>
     /// <exception cref="DrException">There is no such point (<see cref="ErrorCode.NoSuchPoint"/>).</exception>

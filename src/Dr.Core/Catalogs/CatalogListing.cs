@@ -39,6 +39,12 @@ public sealed record CatalogListing(
             .Select(entry => entry.Point.Id)
             .Union(Findings.Select(finding => RecoveryPointId.Parse(finding.Subject)));
 
+    /// <summary>The finding about the newest point after that one which cannot be read or trusted; null if there is none.</summary>
+    public Finding? FindUnreadableAfter(RecoveryPointId id) =>
+        Findings
+            .Where(finding => RecoveryPointId.Parse(finding.Subject) > id)
+            .MaxBy(finding => RecoveryPointId.Parse(finding.Subject));
+
     internal static Finding ManifestLost(RecoveryPointId id) =>
         new(
             Severity.Critical,

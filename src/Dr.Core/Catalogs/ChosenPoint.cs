@@ -8,10 +8,7 @@ namespace Dr.Catalogs;
 public sealed record ChosenPoint(RecoveryPoint Point, IReadOnlyList<RecoveryPoint> PassedOver)
 {
     /// <summary>Explains why an older point was chosen; null if none was passed over.</summary>
-    public string? Note =>
-        PassedOver is [var newest, ..]
-            ? $"using {Point.Id}, because the newer point {newest.Id} is {newest.DescribeGaps()}; name its id to restore it anyway"
-            : null;
+    public string? Note { get; private init; }
 
     /// <summary>
     /// As <see cref="PointSelector.SelectForRestore"/>, but <c>latest</c>, <c>latest-proven</c> and a date pass over points that lack a
@@ -36,9 +33,27 @@ public sealed record ChosenPoint(RecoveryPoint Point, IReadOnlyList<RecoveryPoin
         }
 
         var rest = listing with { Points = [.. listing.Points.Except(lacking)] };
-        return new ChosenPoint(
-            PointSelector.SelectForRestore(text, rest).Point,
-            [.. lacking.Select(entry => entry.Point)]
-        );
+        var point = PointSelector.SelectForRestore(text, rest).Point;
+        var newer = text == PointSelector.LatestProven ? listing : listing with { Points = lacking, Findings = [] };
+        return new ChosenPoint(point, [.. lacking.Select(entry => entry.Point)])
+        {
+            Note = Explain(point, newer, needed) is { } why ? $"using {point.Id}, because the newer point {why}" : null,
+        };
+    }
+
+    private static string? Explain(RecoveryPoint chosen, CatalogListing passed, IReadOnlyList<string> needed)
+    {
+        var entry = passed.Points.FirstOrDefault(entry => entry.Point.Id > chosen.Id);
+        if (passed.FindUnreadableAfter(entry?.Point.Id ?? chosen.Id) is { } unreadable)
+        {
+            return $"{unreadable.Subject} cannot be used: {unreadable.Message}";
+        }
+
+        var why =
+            entry is null ? null
+            : entry.Point.Unusable.Intersect(needed).Any() ? $"is {entry.Point.DescribeGaps()}"
+            : entry.State == PointState.Suspect ? $"did not pass its last check: {entry.WhySuspect()}"
+            : "is not proven";
+        return why is null ? null : $"{entry!.Point.Id} {why}; name its id to restore it anyway";
     }
 }

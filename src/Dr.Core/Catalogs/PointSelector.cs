@@ -81,12 +81,9 @@ public static class PointSelector
         var chosen = Select(text, listing);
         var day = PointDay.Of(text);
         var candidates = day?.Filter(listing) ?? listing;
-        if ((text == Latest || day is not null) && WhyBad(chosen, candidates) is { } why)
+        if (text == Latest || day is not null)
         {
-            throw new IntegrityException(
-                $"the newest point{(day is null ? "" : $" of {text}")} is damaged: {why}",
-                "restore `latest-proven`, or an id from `dr-restore list`; a point named by id is used even if its checks failed"
-            );
+            RefuseBad($"the newest point{(day is null ? "" : $" of {text}")}", chosen, candidates);
         }
 
         if (text == Previous && chosen.State == PointState.Suspect)
@@ -119,7 +116,7 @@ public static class PointSelector
         return unreadable is null
             ? chosen ?? throw day.NoPoint(listing)
             : throw new IntegrityException(
-                $"the newest point of {text} may be {unreadable.Subject}, which is damaged: {unreadable.Message}",
+                $"the newest point of {text} may be {unreadable.Subject}, which cannot be used: {unreadable.Message}",
                 "name another point by its id; run `dr-restore list` to see the available points"
             );
     }
@@ -137,15 +134,23 @@ public static class PointSelector
             "run `dr-restore list` to see the cause and fix it, or name a point by its id, which skips this check"
         );
 
-    private static string? WhyBad(CatalogEntry chosen, CatalogListing listing)
+    private static void RefuseBad(string what, CatalogEntry chosen, CatalogListing listing)
     {
-        var unreadable = listing.Findings.FirstOrDefault(finding =>
-            RecoveryPointId.Parse(finding.Subject).CompareTo(chosen.Point.Id) > 0
-        );
-        return unreadable is not null ? $"{unreadable.Subject}: {unreadable.Message}"
-            : chosen.State == PointState.Suspect
-                ? $"{chosen.Point.Id} did not pass its last check: {chosen.WhySuspect()}"
-            : null;
+        if (listing.FindUnreadableAfter(chosen.Point.Id) is { } unreadable)
+        {
+            throw new IntegrityException(
+                $"{what} cannot be used: {unreadable.Subject}: {unreadable.Message}",
+                $"{unreadable.Hint}. For older data, restore `latest-proven` or an id from `dr-restore list`"
+            );
+        }
+
+        if (chosen.State == PointState.Suspect)
+        {
+            throw new IntegrityException(
+                $"{what} is damaged: {chosen.Point.Id} did not pass its last check: {chosen.WhySuspect()}",
+                "restore `latest-proven`, or an id from `dr-restore list`; a point named by id is used even if its checks failed"
+            );
+        }
     }
 
     private static CatalogEntry? ById(RecoveryPointId id, CatalogListing listing)

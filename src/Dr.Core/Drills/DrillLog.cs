@@ -1,4 +1,5 @@
 using Dr.Errors;
+using Dr.Findings;
 using Dr.Json;
 using Dr.Signing;
 using Dr.Stores;
@@ -16,9 +17,9 @@ public sealed class DrillLog(StoreLayout layout, IReadOnlyList<TrustedKey> trust
         CancellationToken cancellationToken
     ) => (await InspectAsync(reader, most, cancellationToken)).Drills;
 
-    /// <inheritdoc cref="ReadAsync"/>
-    /// <returns>The drills, and the store's error if it did not return one of them.</returns>
-    internal async Task<(IReadOnlyList<DrillReport> Drills, StoreException? Refusal)> InspectAsync(
+    /// <summary>The same, with a finding for each report that was ignored.</summary>
+    /// <exception cref="StoreException">The store is unavailable.</exception>
+    internal async Task<DrillListing> InspectAsync(
         IObjectReader reader,
         int most,
         CancellationToken cancellationToken
@@ -28,7 +29,7 @@ public sealed class DrillLog(StoreLayout layout, IReadOnlyList<TrustedKey> trust
         var reports = entries
             .Select(entry => entry.Key)
             .Where(key => key.ToString().EndsWith(StoreLayout.DrillSuffix, StringComparison.Ordinal));
-        var (drills, refusals) = (new List<DrillReport>(), new List<StoreException>());
+        var (drills, refusals, findings) = (new List<DrillReport>(), new List<StoreException>(), new List<Finding>());
         foreach (var key in reports.OrderByDescending(key => key.ToString(), StringComparer.Ordinal))
         {
             if (drills.Count == most)
@@ -38,16 +39,17 @@ public sealed class DrillLog(StoreLayout layout, IReadOnlyList<TrustedKey> trust
 
             try
             {
-                drills.AddRange(await TryReadAsync(reader, key, cancellationToken) is { } drill ? [drill] : []);
+                drills.Add(await ReadAsync(reader, key, cancellationToken));
             }
-            catch (StoreException exception)
+            catch (DrException exception) when (exception is StoreException or IntegrityException)
             {
-                refusals.Add(exception);
+                findings.Add(Unreadable(exception));
+                refusals.AddRange(exception is StoreException refusal ? [refusal] : []);
                 refusals.ThrowIfAway();
             }
         }
 
-        return (drills, refusals.LastOrDefault());
+        return new DrillListing(drills, findings) { IsComplete = refusals.Count == 0 };
     }
 
     /// <summary>Adds a drill and the page that shows it.</summary>
@@ -67,21 +69,23 @@ public sealed class DrillLog(StoreLayout layout, IReadOnlyList<TrustedKey> trust
         return key;
     }
 
-    private async Task<DrillReport?> TryReadAsync(
-        IObjectReader reader,
-        ObjectKey key,
-        CancellationToken cancellationToken
-    )
+    private Finding Unreadable(DrException exception) =>
+        new(
+            Severity.Warning,
+            "drill.unreadable",
+            $"{layout.Cluster}",
+            $"the report of a drill is not used: {exception.Message}",
+            exception is StoreException
+                ? exception.Hint
+                : "check signing.trusted in dr.yaml; if it is right, find what changed the store, then delete the report and repeat the drill"
+        );
+
+    private async Task<DrillReport> ReadAsync(IObjectReader reader, ObjectKey key, CancellationToken cancellationToken)
     {
-        try
-        {
-            var bytes = await SignedDocuments.ReadAsync(reader, key, trusted, cancellationToken);
-            var drill = DrillReport.Parse(bytes, key.ToString());
-            return drill.Cluster == layout.Cluster ? drill : null;
-        }
-        catch (IntegrityException)
-        {
-            return null;
-        }
+        var bytes = await SignedDocuments.ReadAsync(reader, key, trusted, cancellationToken);
+        var drill = DrillReport.Parse(bytes, key.ToString());
+        return drill.Cluster == layout.Cluster
+            ? drill
+            : throw new IntegrityException($"{key} belongs to cluster {drill.Cluster}", "find out who moved it");
     }
 }

@@ -9,6 +9,11 @@ namespace Dr.Protection;
 /// <remarks>It does not account for running jobs or for nights on which nothing was due.</remarks>
 public sealed record ClusterProtection
 {
+    internal const string NoneCode = "protection.none";
+
+    /// <summary>The code of the finding for data that the newest point lacks.</summary>
+    public const string PartialCode = "protection.partial";
+
     private ClusterProtection(ClusterName cluster, CatalogListing listing, Objective objective, DateTimeOffset at) =>
         (Cluster, Listing, Objective, At) = (cluster, listing, objective, at);
 
@@ -57,6 +62,9 @@ public sealed record ClusterProtection
     /// <summary>Worst first.</summary>
     public IReadOnlyList<Finding> Findings { get; private init; } = [];
 
+    /// <summary>What a restore could reach of each source, when the store was read.</summary>
+    public IReadOnlyList<RestorableSource> Sources { get; init; } = [];
+
     /// <summary>The highest severity; null if there are no findings.</summary>
     public Severity? Worst => Findings.Count > 0 ? Findings[0].Severity : null;
 
@@ -87,8 +95,31 @@ public sealed record ClusterProtection
         };
     }
 
-    /// <summary>Adds a critical finding that the listing alone does not show.</summary>
-    public ClusterProtection With(Finding? loss) => loss is null ? this : this with { Findings = [loss, .. Findings] };
+    /// <summary>Adds findings that the listing alone does not show.</summary>
+    public ClusterProtection With(params IEnumerable<Finding?> findings) =>
+        this with
+        {
+            Findings = [.. findings.OfType<Finding>().Concat(Findings).OrderByDescending(finding => finding.Severity)],
+        };
+
+    /// <summary>If the store is empty, advises to refill it instead of taking a backup.</summary>
+    /// <param name="copy">The name of a copy that may have points; null if there is none.</param>
+    public ClusterProtection WithRefillFrom(string? copy) =>
+        this with
+        {
+            Findings =
+            [
+                .. Findings.Select(finding =>
+                    finding.Code == NoneCode && copy is not null
+                        ? finding with
+                        {
+                            Hint =
+                                $"refill the store with `dr-service copy {Cluster} --from {copy}` (runbooks/store-lost.md); take a backup first only if no copy has a point",
+                        }
+                        : finding
+                ),
+            ],
+        };
 
     private DateTimeOffset ProvenCopyOf(string source) =>
         (

@@ -30,7 +30,7 @@ internal static class ProtectionRules
     private static Finding Nothing(ClusterProtection seen) =>
         new(
             Severity.Critical,
-            "protection.none",
+            ClusterProtection.NoneCode,
             seen.Cluster.ToString(),
             $"cluster {seen.Cluster} has no recovery point",
             $"run `dr-service backup {seen.Cluster}` and check its output"
@@ -100,7 +100,7 @@ internal static class ProtectionRules
                 .ToList();
             yield return new Finding(
                 Severity.Warning,
-                "protection.partial",
+                ClusterProtection.PartialCode,
                 seen.Cluster.ToString(),
                 $"the newest point, {newest.Point.Id}, is {gaps}; {string.Join("; ", causes.Select(cause => $"{cause.Subject} {cause.Message}"))}",
                 causes.FirstOrDefault()?.Hint ?? ""

@@ -16,41 +16,41 @@ public sealed record CoveredWindow(
     [JsonIgnore]
     public IReadOnlyList<(DateTimeOffset Time, long Size)> Stored { get; init; } = [];
 
-    /// <summary>Reads only the ends of each chain. A proof or a restore finds damage between them.</summary>
-    /// <param name="points">When each usable point was completed.</param>
-    /// <returns>Oldest first for each source.</returns>
+    /// <summary>Reads an outline of each chain, and the ends of its runs. A proof or a restore finds damage between them.</summary>
+    /// <inheritdoc cref="Of"/>
     public static async Task<IReadOnlyList<CoveredWindow>> ReadAsync(
         SegmentReader segments,
-        IReadOnlyList<(RecoveryPointId Id, DateTimeOffset Time)> points,
-        CancellationToken cancellationToken
-    ) => await ReadAsync(segments, await segments.OutlineAsync(null, cancellationToken), points, cancellationToken);
-
-    /// <summary>The same for chains that are already listed.</summary>
-    public static async Task<IReadOnlyList<CoveredWindow>> ReadAsync(
-        SegmentReader segments,
-        IEnumerable<SegmentChain> chains,
         IReadOnlyList<(RecoveryPointId Id, DateTimeOffset Time)> points,
         CancellationToken cancellationToken
     )
     {
-        var windows = new List<CoveredWindow>();
-        foreach (var chain in chains)
-        {
-            var first = await segments.FirstIntactAsync(chain, chain.Numbers, cancellationToken);
-            var last = await segments.FirstIntactAsync(chain, chain.Numbers.Reverse(), cancellationToken);
-            var bases = points.Where(point =>
-                point.Id >= chain.Id && (first?.Number == 1 || point.Time >= first?.Since)
-            );
-            if (last is not null && bases.Min(point => (DateTimeOffset?)point.Time) is { } from && from <= last.Until)
-            {
-                windows.Add(
-                    new CoveredWindow(chain.Source, chain.Id, from, last.Until, last.Gap) { Stored = chain.Stored }
-                );
-            }
-        }
-
-        return windows;
+        var chains = await segments.OutlineAsync(null, cancellationToken);
+        return Of(await SegmentRun.ReadAsync(segments, chains, null, cancellationToken), points);
     }
+
+    /// <param name="points">When each usable point was completed.</param>
+    /// <returns>Oldest first for each source.</returns>
+    public static IReadOnlyList<CoveredWindow> Of(
+        IEnumerable<SegmentRun> runs,
+        IReadOnlyList<(RecoveryPointId Id, DateTimeOffset Time)> points
+    ) =>
+        [
+            .. from run in runs
+            let start = points
+                .Where(point => point.Id >= run.Chain.Id && (run.First?.Number == 1 || point.Time >= run.First?.Since))
+                .Min(point => (DateTimeOffset?)point.Time)
+            where start <= run.Last?.Until
+            select new CoveredWindow(
+                run.Chain.Source,
+                run.Chain.Id,
+                start.Value,
+                run.Last!.Until,
+                run.Obstacle?.Reason ?? run.Last.Gap
+            )
+            {
+                Stored = run.Chain.Stored,
+            },
+        ];
 
     // The start is rounded up, so that both printed times are inside the window.
     public override string ToString() =>

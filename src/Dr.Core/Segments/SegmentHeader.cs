@@ -56,6 +56,9 @@ public sealed record SegmentHeader
     /// <summary>Of the sealed data; null if there is none.</summary>
     public Digest? StoredDigest { get; init; }
 
+    /// <summary>The recipients that changes were encrypted to, separated by spaces; null if the release did not record them.</summary>
+    public string? SealedTo { get; init; }
+
     /// <summary>Of this line as it is stored.</summary>
     [JsonIgnore]
     public Digest OwnDigest { get; init; }
@@ -63,6 +66,9 @@ public sealed record SegmentHeader
     /// <summary>Where the sealed data begins in the object.</summary>
     [JsonIgnore]
     public long DataOffset { get; init; }
+
+    /// <summary>Whether the identity of one of these recipients opens it. True if that is not recorded.</summary>
+    public bool IsSealedToAny(IEnumerable<string> recipients) => SealedTo?.Split(' ').Intersect(recipients).Any() ?? true;
 
     /// <summary>Whether the chain up to here covers a time or an offset. Always false for "now".</summary>
     public bool Reaches(RestoreMoment moment) => Until >= moment.Time || To.Offset >= moment.Offset;

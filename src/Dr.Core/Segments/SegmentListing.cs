@@ -18,7 +18,15 @@ public sealed class SegmentListing(IObjectReader reader, StoreLayout layout)
         GroupAsync(reader.ListAsync(PrefixOf(source), cancellationToken), cancellationToken);
 
     /// <summary>The same, but skips the middle of long chains (<see cref="SegmentChain.IsOutline"/>). Both ends are exact.</summary>
-    public async Task<IReadOnlyList<SegmentChain>> OutlineAsync(string? source, CancellationToken cancellationToken)
+    public Task<IReadOnlyList<SegmentChain>> OutlineAsync(string? source, CancellationToken cancellationToken) =>
+        OutlineAsync(source, SkipAsync, cancellationToken);
+
+    /// <param name="skip">Takes the last listed segment, and returns one that exists, from which the listing continues.</param>
+    internal async Task<IReadOnlyList<SegmentChain>> OutlineAsync(
+        string? source,
+        Func<string, RecoveryPointId, long, CancellationToken, Task<long>> skip,
+        CancellationToken cancellationToken
+    )
     {
         var (entries, skipped, after) = (new List<ObjectEntry>(), new List<SegmentChain>(), "");
         while (true)
@@ -34,7 +42,7 @@ public sealed class SegmentListing(IObjectReader reader, StoreLayout layout)
             after = $"{page.Entries[^1].Key}";
             if (
                 layout.SegmentOf(page.Entries[^1].Key) is var (name, id, number)
-                && await SkipAsync(name, id, number, cancellationToken) is var reached
+                && await skip(name, id, number, cancellationToken) is var reached
                 && reached > number
             )
             {
@@ -124,7 +132,6 @@ public sealed class SegmentListing(IObjectReader reader, StoreLayout layout)
 
     private string PrefixOf(string? source) => layout.SegmentsPrefix + (source is null ? "" : $"{source}/");
 
-    /// <returns>A segment that exists, from which a listing continues.</returns>
     private async Task<long> SkipAsync(
         string source,
         RecoveryPointId chain,

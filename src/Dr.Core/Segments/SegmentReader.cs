@@ -20,9 +20,16 @@ public sealed class SegmentReader(IObjectReader reader, StoreLayout layout, IRea
 
     public SegmentListing Listing { get; } = new(reader, layout);
 
-    /// <inheritdoc cref="SegmentListing.OutlineAsync"/>
+    /// <inheritdoc cref="SegmentListing.OutlineAsync(string, CancellationToken)"/>
     public Task<IReadOnlyList<SegmentChain>> OutlineAsync(string? source, CancellationToken cancellationToken) =>
         Listing.OutlineAsync(source, cancellationToken);
+
+    /// <summary>The chains of one source. Numbers before that time may be an outline; the later ones are exact.</summary>
+    public Task<IReadOnlyList<SegmentChain>> ListSinceAsync(
+        string source,
+        DateTimeOffset since,
+        CancellationToken cancellationToken
+    ) => new RecentListing(this, since).ListAsync(source, cancellationToken);
 
     /// <exception cref="IntegrityException">The segment is missing, changed, or belongs elsewhere.</exception>
     public async Task<SegmentHeader> ReadAsync(SegmentChain chain, long number, CancellationToken cancellationToken) =>

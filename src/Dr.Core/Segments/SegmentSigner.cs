@@ -30,6 +30,7 @@ public sealed class SegmentSigner(
     /// <exception cref="StoreException">Kind <see cref="StoreErrorKind.AlreadyExists"/> if another process wrote that number first.</exception>
     internal async Task<SegmentHeader> PutAsync(SegmentHeader header, Stream data, CancellationToken cancellationToken)
     {
+        header = header with { SealedTo = string.Join(' ', recipients) };
         await using var sealedData = scratch();
         if (data.Length > 0)
         {

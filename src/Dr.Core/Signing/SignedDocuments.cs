@@ -1,10 +1,12 @@
+using System.Text;
+using System.Text.RegularExpressions;
 using Dr.Errors;
 using Dr.Stores;
 
 namespace Dr.Signing;
 
 /// <summary>Signed documents whose existence is a commit: the signature is written first, the document last.</summary>
-public static class SignedDocuments
+public static partial class SignedDocuments
 {
     // Far larger than any document that Dr writes.
     private const int MaxSize = 64 * 1024 * 1024;
@@ -61,12 +63,25 @@ public static class SignedDocuments
         var signature = await ReadSignatureAsync(reader, key, cancellationToken);
         return trusted.Any(trustedKey => trustedKey.Verifies(content, signature))
             ? new SignedDocument(content, signature)
-            : throw new IntegrityException(
-                $"{key} in {reader.Description} was changed, or was signed by a key that is not trusted: its signature matches none of "
-                    + $"the {trusted.Count} trusted keys ({string.Join(", ", trusted.Select(trustedKey => trustedKey.Id))})",
+            : throw Untrusted($"{key} in {reader.Description}", content, [.. trusted.Select(known => known.Id)]);
+    }
+
+    private static IntegrityException Untrusted(string what, byte[] content, IReadOnlyList<string> trusted) =>
+        ClaimedSigner().Match(Encoding.UTF8.GetString(content)).Groups[1] is { Success: true, Value: var signer }
+        && !trusted.Contains(signer)
+            ? new(
+                $"{what} names the signing key {signer}, which is not trusted here; the trusted keys are {string.Join(", ", trusted)}",
+                "if that key is yours, use a newer rescue kit or add its .pub.pem file to signing.trusted; if not, treat the store as tampered with"
+            )
+            : new(
+                $"{what} was changed, or was signed by a key that is not trusted: its signature matches none of "
+                    + $"the {trusted.Count} trusted keys ({string.Join(", ", trusted)})",
                 "check signing.trusted in dr.yaml; if it is right, treat the store as tampered with and use another point"
             );
-    }
+
+    // The document is not verified, so it is not parsed, and only a well-formed id is quoted.
+    [GeneratedRegex("\"signedBy\": ?\"([0-9a-f]{16})\"")]
+    private static partial Regex ClaimedSigner();
 
     private static async Task<byte[]> ReadSignatureAsync(
         IObjectReader reader,

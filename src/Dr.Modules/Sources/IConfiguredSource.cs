@@ -1,5 +1,6 @@
 using Dr.Capture;
 using Dr.Infrastructure.KubernetesApi;
+using Dr.Manifests;
 using Dr.Modules.Checks;
 using Dr.Pipelines.Age;
 using Dr.Recovery;
@@ -29,6 +30,9 @@ public interface IConfiguredSource
 
     /// <summary>Who may open its key material; empty if it has none.</summary>
     IReadOnlyList<Recipient> KeyRecipients => [];
+
+    /// <summary>The names of the data that is configured and that a point with this source does not hold.</summary>
+    IEnumerable<string> FindUncaptured(Manifest manifest) => [];
 
     /// <summary>Called when the capture of this source begins, so that a wrong setting fails this source only.</summary>
     ISource CreateSource(SourceContext context);

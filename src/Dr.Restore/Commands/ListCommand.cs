@@ -1,6 +1,7 @@
 using System.CommandLine;
 using Dr.Application.Configuration;
 using Dr.Application.Status;
+using Dr.Catalogs;
 using Dr.Errors;
 using Dr.Findings;
 using Dr.Infrastructure.CommandLine;
@@ -43,7 +44,8 @@ internal sealed class ListCommand : DrCommand
                 .Points.Where(point => point.State != PointState.Suspect || point.MissingShared.Count > 0)
                 .Select(point => (point.Id, point.CompletedAt)),
         ];
-        var covered = await CoveredAsync(invocation, points, usable, cancellationToken);
+        var reach = new RestoreReach(configuration, cluster, invocation.ProgramEnvironment);
+        var covered = CoveredWindow.Of(await RunsAsync(invocation, points, reach, listing, cancellationToken), usable);
         var view = ListView.Of(points.Layout.Cluster, points.Reader.Description, listing, holds) with
         {
             Covered = covered,
@@ -100,16 +102,26 @@ internal sealed class ListCommand : DrCommand
     }
 
     // An unreadable segment must not hide the points.
-    private static async Task<IReadOnlyList<CoveredWindow>> CoveredAsync(
+    private static async Task<IReadOnlyList<SegmentRun>> RunsAsync(
         Invocation invocation,
         ConfiguredPoints points,
-        IReadOnlyList<(RecoveryPointId, DateTimeOffset)> usable,
+        RestoreReach reach,
+        SummaryListing listing,
         CancellationToken cancellationToken
     )
     {
+        var starts =
+            from point in listing.Points
+            where point.State != PointState.Suspect
+            from source in point.Sources
+            select (point.Id, Source: source, point.StartedAt);
         try
         {
-            return await CoveredWindow.ReadAsync(points.Segments, usable, cancellationToken);
+            return await reach.ReadChangesAsync(
+                points.Segments,
+                [.. starts.DistinctBy(start => start.Source)],
+                cancellationToken
+            );
         }
         catch (DrException exception)
         {

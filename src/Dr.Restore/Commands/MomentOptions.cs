@@ -16,7 +16,7 @@ internal sealed class MomentOptions
 {
     private readonly Option<string> _at = new("--at")
     {
-        Description = $"replay changes up to this time: {TypedTime.Examples}; or now for all that are stored",
+        Description = $"replay changes up to this time: {TypedTime.Examples}; or now for the newest stored state, with or without changes",
         HelpName = "TIME",
     };
 

@@ -57,7 +57,7 @@ internal sealed record ApiCluster(
             seen?.PredictedRecovery?.TotalSeconds,
             status.IsRehearsed,
             seen?.Objective.RecoveryTime.TotalSeconds,
-            seen?.Findings ?? [],
+            status.Verdict?.Findings ?? [],
             status.Nights,
             [.. status.Running.Select(ApiRunning.Of)],
             [.. status.Next.Select(ApiDue.Of)],

@@ -64,7 +64,11 @@ internal sealed class KitCommand : DrCommand
                 ? new ConfiguredKeys(configuration, environment.Variable).ReadIdentities()
                 : [],
         ];
-        new RescueKitWriter(configuration, environment).Write(file, identities);
+        if (new RescueKitWriter(configuration, environment).Write(file, identities) is { } warning)
+        {
+            invocation.Warn(warning);
+        }
+
         var findings = new List<Finding>();
         foreach (var cluster in configuration.Clusters)
         {
@@ -83,8 +87,7 @@ internal sealed class KitCommand : DrCommand
                 RescueKit.CheckOpens(
                     file,
                     identities,
-                    listing!.Points.Select(entry => entry.Point),
-                    Severity.Warning
+                    listing!.Points.Select(entry => entry.Point)
                 ) is
                 { } closed
             )

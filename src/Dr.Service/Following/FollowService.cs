@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using Dr.Application.Configuration;
 using Dr.Application.Continuous;
+using Dr.Application.Status;
 using Dr.Errors;
 using Dr.Infrastructure.CommandLine;
 using Dr.Infrastructure.FileSystem;
@@ -22,6 +23,7 @@ internal sealed class FollowService(
     DrConfiguration configuration,
     ProgramEnvironment environment,
     ClusterCatalogs catalogs,
+    ProtectionTracker protection,
     FollowTracker tracker,
     AlertDispatcher alerts,
     JobQueue queue,
@@ -128,7 +130,7 @@ internal sealed class FollowService(
         var findings = tracker
             .Of(cluster.Name)
             .SelectMany(status => FollowFindings.Of(status, cluster.Continuous!, Clock.GetUtcNow()));
-        alerts.Replace($"{cluster.Name}", [FollowFindings.LagCode, FollowFindings.GapCode], findings);
+        alerts.Replace($"{cluster.Name}", [ClusterVerdict.LagCode, ClusterVerdict.GapCode], findings);
         return Task.CompletedTask;
     }
 
@@ -148,13 +150,13 @@ internal sealed class FollowService(
             );
             foreach (var source in tracker.Of(cluster).Select(status => status.Source))
             {
-                var chains = await segments.Listing.UpdateAsync(
-                    source,
-                    _chains.GetValueOrDefault((cluster, source), []),
-                    cancellationToken
-                );
+                // An update of the listing does not show a loss inside a chain.
+                var earlier = protection.FindCutOff(cluster, source) is null
+                    ? _chains.GetValueOrDefault((cluster, source), [])
+                    : [];
+                var chains = await segments.Listing.UpdateAsync(source, earlier, cancellationToken);
                 _chains[(cluster, source)] = chains;
-                var windows = await CoveredWindow.ReadAsync(segments, chains, points, cancellationToken);
+                var windows = CoveredWindow.Of(await SegmentRun.ReadAsync(segments, chains, null, cancellationToken), points);
                 tracker.Change(cluster, source, status => status with { Windows = windows });
             }
         }

@@ -1,3 +1,4 @@
+using Dr.Protection;
 using Dr.Segments;
 
 namespace Dr.Service.Following;
@@ -23,7 +24,23 @@ internal sealed record FollowStatus(ClusterName Cluster, string Source, DateTime
 
     /// <summary>The start of the newest window; null if it has ended or is not known yet.</summary>
     public DateTimeOffset? CoveredFrom =>
-        Newest is { Gap: null } newest ? Windows.FirstOrDefault(window => window.Chain == newest.Chain)?.From : null;
+        Newest is { Gap: null } newest
+            ? Windows.LastOrDefault(window => window.Chain == newest.Chain && window.Gap is null)?.From
+            : null;
+
+    /// <summary>The sources of a poll, with the segments that were stored since.</summary>
+    public static IReadOnlyList<RestorableSource> Extend(
+        IEnumerable<RestorableSource> sources,
+        IReadOnlyList<FollowStatus> followed
+    ) =>
+        [
+            .. sources.Select(source =>
+                followed
+                    .Select(status => status.Newest)
+                    .OfType<SegmentHeader>()
+                    .Aggregate(source, (reached, newest) => reached.After(newest))
+            ),
+        ];
 
     public TimeSpan Lag(DateTimeOffset now) => now > Since ? now - Since : TimeSpan.Zero;
 }

@@ -20,7 +20,7 @@ internal static class ClusterFacts
             """;
 
     private static Html Loss(ClusterStatus cluster) =>
-        cluster.Restorable is not [_, ..] sources
+        cluster.Verdict?.Sources is not [_, ..] sources
             ? Html.None
             : $"""
                 <p class="small">Lost if the site is lost now: {string.Join(
@@ -30,7 +30,7 @@ internal static class ClusterFacts
                     )
                 )}.
                 {(
-                    RestorableSource.NotProtectedIn(cluster.Protection!) is [_, ..] names
+                    SourceLosses.NotProtectedIn(cluster.Protection!) is [_, ..] names
                         ? $"Not protected: {string.Join(", ", names.Take(5))}{(names.Count > 5 ? " and more" : "")}."
                         : ""
                 )}

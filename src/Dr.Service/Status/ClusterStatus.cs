@@ -39,19 +39,21 @@ internal sealed record ClusterStatus
     /// <summary>The findings about <see cref="Followed"/> and <see cref="Copies"/>.</summary>
     public IReadOnlyList<Finding> Warnings { get; init; } = [];
 
-    public IReadOnlyList<RestorableSource> Restorable =>
+    /// <summary>Null if changes are not to be stored.</summary>
+    public ContinuousOptions? Continuous { get; init; }
+
+    /// <summary>With the segments that were stored since the last poll; null before the first.</summary>
+    public ClusterVerdict? Verdict =>
         Protection is null
-            ? []
-            : RestorableSource.Of(
-                Protection,
-                [],
-                [
-                    .. Followed.SelectMany(source => source.Windows).Select(window => (window.Source, window.Until)),
-                    .. Followed
-                        .Where(source => source.CoveredFrom is not null)
-                        .Select(source => (source.Source, source.Since)),
-                ],
-                new PartCatalog(SourceModules.BuiltIn)
+            ? null
+            : field ??= ClusterVerdict.Of(
+                Protection with
+                {
+                    Sources = FollowStatus.Extend(Protection.Sources, Followed),
+                },
+                Continuous,
+                Warnings,
+                At
             );
 
     public IReadOnlyList<DatabaseStatus> Databases =>
@@ -79,17 +81,14 @@ internal sealed record ClusterStatus
     public required JobPause? Pause { get; init; }
 
     public Health Health =>
-        Protection is null || WhyUnknown is not null
-            ? Health.Unknown
-            : Protection.Worst switch
-            {
-                Severity.Critical => Health.Unprotected,
-                Severity.Warning => Health.Attention,
-                // On the first day nothing is late, but nothing is proven either. A forgotten pause stops all backups.
-                _ => NewestProven is null || Pause is not null || Warnings.Any(finding => finding.IsDegrading)
-                    ? Health.Attention
-                    : Health.Protected,
-            };
+        (WhyUnknown is null ? Verdict?.State : null) switch
+        {
+            ProtectionState.Unprotected => Health.Unprotected,
+            ProtectionState.Attention => Health.Attention,
+            // A forgotten pause stops all backups.
+            ProtectionState.Protected => Pause is null ? Health.Protected : Health.Attention,
+            _ => Health.Unknown,
+        };
 
     public CatalogEntry? Find(RecoveryPointId point) => Points.FirstOrDefault(entry => entry.Point.Id == point);
 

@@ -65,6 +65,7 @@ internal sealed class StatusTracker(
             Protection = seen,
             WhyUnknown = protection.WhyUnknown(cluster.Name),
             Nights = NightsOf(cluster.Name, seen, Nights.DateOf(now)),
+            Continuous = cluster.Continuous,
             Followed = followed.Of(cluster.Name),
             Copies = copies.Of(cluster.Name),
             Warnings =

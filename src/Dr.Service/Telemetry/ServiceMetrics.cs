@@ -158,7 +158,8 @@ internal sealed class ServiceMetrics
             () =>
                 from status in followed.All
                 where status is not { IsBlocked: true, Newest: null }
-                select new Measurement<double>(status.Lag(_clock.GetUtcNow()).TotalSeconds, TagsOf(status))
+                let reached = status with { Since = _protections.FindCutOff(status.Cluster, status.Source)?.Moment ?? status.Since }
+                select new Measurement<double>(reached.Lag(_clock.GetUtcNow()).TotalSeconds, TagsOf(status))
         );
         Gauge(
             "dr_continuous_window_seconds",

@@ -1,9 +1,11 @@
 using System.Collections.Concurrent;
 using Dr.Application.Configuration;
+using Dr.Application.Status;
 using Dr.Catalogs;
 using Dr.Drills;
 using Dr.Errors;
 using Dr.Infrastructure.CommandLine;
+using Dr.Protection;
 using Dr.Segments;
 using Dr.Signing;
 using Dr.Stores;
@@ -16,7 +18,11 @@ internal sealed class ClusterCatalogs(DrConfiguration configuration, ProgramEnvi
     // Callers poll again soon, and one lost object must not delay every poll for minutes.
     private static readonly TimeSpan s_timeout = TimeSpan.FromSeconds(20);
 
+    // A day of one source takes about 15 requests. Meanwhile the follower reports the end of its chain.
+    private static readonly TimeSpan s_listChangesEvery = TimeSpan.FromMinutes(15);
+
     private readonly ConcurrentDictionary<ClusterName, (string Keys, Catalog Catalog)> _catalogs = new();
+    private readonly ConcurrentDictionary<ClusterName, ListedChanges> _changes = new();
     private readonly ConcurrentDictionary<ClusterName, KnownPoints> _known = new();
     private readonly IObjectReader _reader = ConfiguredStore.OpenReader(Impatient(configuration.Store), environment);
 
@@ -49,6 +55,28 @@ internal sealed class ClusterCatalogs(DrConfiguration configuration, ProgramEnvi
             new ConfiguredKeys(configuration, environment.Variable).ReadTrusted()
         );
 
+    /// <inheritdoc cref="RestoreReach.AddTo"/>
+    public async Task<ClusterProtection> AddReachAsync(
+        ClusterOptions cluster,
+        ClusterProtection seen,
+        CancellationToken cancellationToken
+    )
+    {
+        var reach = new RestoreReach(configuration, cluster, environment);
+        var (starts, listed) = (reach.StartsIn(seen), _changes.GetValueOrDefault(cluster.Name));
+        if (listed is null || seen.At - listed.At >= s_listChangesEvery || !listed.Starts.SequenceEqual(starts))
+        {
+            var runs = cluster.Continuous is null
+                ? []
+                : await reach.ReadChangesAsync(SegmentsOf(cluster.Name), starts, cancellationToken);
+            // The numbers of a week would take megabytes for each cluster.
+            runs = [.. runs.Select(run => run with { Chain = new(run.Chain.Source, run.Chain.Id, [run.Chain.Numbers[0]]) })];
+            _changes[cluster.Name] = listed = new ListedChanges(seen.At, starts, runs);
+        }
+
+        return reach.AddTo(seen, listed.Runs);
+    }
+
     public KnownPoints KnownOf(ClusterName cluster) =>
         _known.GetOrAdd(
             cluster,
@@ -79,4 +107,10 @@ internal sealed class ClusterCatalogs(DrConfiguration configuration, ProgramEnvi
                 S3 = s3 with { Retry = s3.Retry with { MaxTime = s_timeout } },
             }
             : store;
+
+    private sealed record ListedChanges(
+        DateTimeOffset At,
+        IReadOnlyList<(RecoveryPointId Id, string Source, DateTimeOffset Time)> Starts,
+        IReadOnlyList<SegmentRun> Runs
+    );
 }

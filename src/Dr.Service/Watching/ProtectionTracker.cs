@@ -1,8 +1,6 @@
 using System.Collections.Concurrent;
 using Dr.Application.Configuration;
-using Dr.Catalogs;
 using Dr.Drills;
-using Dr.Findings;
 using Dr.Protection;
 using Dr.Service.Work;
 
@@ -30,6 +28,10 @@ internal sealed class ProtectionTracker(
     /// <summary>Null until the store was read for the first time.</summary>
     public ClusterProtection? Find(ClusterName cluster) => _seen.GetValueOrDefault(cluster);
 
+    /// <summary>The source, if a restore cannot reach its newest stored changes; otherwise null.</summary>
+    public RestorableSource? FindCutOff(ClusterName cluster, string source) =>
+        Find(cluster)?.Sources.FirstOrDefault(reached => reached.Source == source && reached.IsCutOff);
+
     /// <summary>The recent drills from any machine, newest first.</summary>
     public IReadOnlyList<DrillReport> DrillsOf(ClusterName cluster) => _drills.GetValueOrDefault(cluster, []);
 
@@ -43,20 +45,10 @@ internal sealed class ProtectionTracker(
         var number = Interlocked.Increment(ref _started);
         try
         {
-            var (listing, vanished, drills) = await _probe.RunAsync(
-                () => ReadAsync(cluster.Name, cancellationToken),
+            var (protection, drills) = await _probe.RunAsync(
+                () => ReadAsync(cluster, cancellationToken),
                 cancellationToken
             );
-            var protection = ClusterProtection
-                .Of(
-                    cluster.Name,
-                    listing,
-                    drills,
-                    cluster.Objective,
-                    clock.GetUtcNow(),
-                    isCheckedHere: configuration.Identities.Count > 0
-                )
-                .With(vanished);
             if (TryShow(cluster.Name, number, () => Keep(protection, drills)))
             {
                 Notify(observer => observer.Seen(protection));
@@ -99,15 +91,27 @@ internal sealed class ProtectionTracker(
         _unknown.TryRemove(protection.Cluster, out _);
     }
 
-    private async Task<(CatalogListing, Finding?, IReadOnlyList<DrillReport>)> ReadAsync(
-        ClusterName cluster,
+    private async Task<(ClusterProtection, IReadOnlyList<DrillReport>)> ReadAsync(
+        ClusterOptions cluster,
         CancellationToken cancellationToken
     )
     {
-        var catalog = catalogs.Of(cluster);
+        var catalog = catalogs.Of(cluster.Name);
         var listing = await catalog.ListAsync(cancellationToken);
-        var vanished = await catalogs.KnownOf(cluster).CheckAsync(listing.Ids, cancellationToken);
-        return (listing, vanished, await catalog.ReadDrillsAsync(cancellationToken));
+        var vanished = await catalogs.KnownOf(cluster.Name).CheckAsync(listing.Ids, cancellationToken);
+        var drills = await catalog.ListDrillsAsync(cancellationToken);
+        var seen = ClusterProtection
+            .Of(
+                cluster.Name,
+                listing,
+                drills.Drills,
+                cluster.Objective,
+                clock.GetUtcNow(),
+                isCheckedHere: configuration.Identities.Count > 0
+            )
+            .With([vanished, .. drills.Findings])
+            .WithRefillFrom(configuration.Copies is [var copy, ..] ? copy.Name : null);
+        return (await catalogs.AddReachAsync(cluster, seen, cancellationToken), drills.Drills);
     }
 
     private void Notify(Action<IProtectionObserver> report)

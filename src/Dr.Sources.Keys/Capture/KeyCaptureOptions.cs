@@ -1,6 +1,7 @@
 using Dr.Capture;
 using Dr.Infrastructure.KeyMaterial;
 using Dr.Infrastructure.Wording;
+using Dr.Manifests;
 using Dr.Modules.Checks;
 using Dr.Modules.Sources;
 using Dr.Pipelines.Age;
@@ -31,6 +32,11 @@ public sealed record KeyCaptureOptions : IConfiguredSource
 
     IEnumerable<(string Name, SshAccess Ssh)> IConfiguredSource.HostLogins =>
         Hosts.Where(host => host.Ssh is not null).Select(host => (host.Name, host.Ssh!));
+
+    public IEnumerable<string> FindUncaptured(Manifest manifest) =>
+        KeyFacts.TryOf(manifest) is { } facts
+            ? Bundles.Select(bundle => bundle.Name).Except(facts.Bundles.Select(bundle => bundle.Name))
+            : [];
 
     public ISource CreateSource(SourceContext context)
     {

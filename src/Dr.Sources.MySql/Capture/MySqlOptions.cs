@@ -3,10 +3,12 @@ using Dr.Catalogs;
 using Dr.Errors;
 using Dr.Infrastructure.Files;
 using Dr.Infrastructure.Yaml;
+using Dr.Manifests;
 using Dr.Modules.Checks;
 using Dr.Modules.Sources;
 using Dr.Modules.Topology;
 using Dr.Sources.MySql.Client;
+using Dr.Sources.MySql.Format;
 
 namespace Dr.Sources.MySql.Capture;
 
@@ -26,6 +28,9 @@ public sealed record MySqlOptions(MySqlConnectionOptions Connection, MySqlCaptur
     public string Name => RestoreParts.MySql;
 
     public string? LoginFile => Connection.Tls?.CertificateFile;
+
+    public IEnumerable<string> FindUncaptured(Manifest manifest) =>
+        MySqlFacts.Of(manifest) is { } facts ? Capture.Schemas.Except(facts.Schemas, StringComparer.OrdinalIgnoreCase) : [];
 
     public ISource CreateSource(SourceContext context)
     {

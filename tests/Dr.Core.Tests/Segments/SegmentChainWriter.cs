@@ -1,3 +1,4 @@
+using Dr.Pipelines.Age;
 using Dr.Segments;
 using Dr.Stores;
 using Dr.Testing.Points;
@@ -15,6 +16,8 @@ internal sealed class SegmentChainWriter(PointFixture points)
     /// <summary>The segment that the next one follows.</summary>
     public SegmentHeader? Last { get; set; }
 
+    public Recipient Recipient { get; set; } = points.Identity.Recipient;
+
     private static CancellationToken Cancellation => TestContext.Current.CancellationToken;
 
     private SegmentSigner Signer =>
@@ -22,7 +25,7 @@ internal sealed class SegmentChainWriter(PointFixture points)
             points.Store,
             points.Layout,
             points.SigningKey,
-            [points.Identity.Recipient],
+            [Recipient],
             points.Random,
             () => new MemoryStream()
         );

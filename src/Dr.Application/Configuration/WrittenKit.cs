@@ -1,0 +1,124 @@
+using System.Text.Json;
+using Dr.Errors;
+using Dr.Findings;
+using Dr.Infrastructure.Wording;
+using Dr.Json;
+
+namespace Dr.Application.Configuration;
+
+/// <summary>What the last rescue kit has, without its secrets. The kit leaves the machine, and this record stays in the state directory.</summary>
+/// <param name="Recipients">Those of its identities.</param>
+/// <param name="Trusted">The ids of its public signing keys.</param>
+/// <param name="Stores">The locations of the store and its copies.</param>
+public sealed record WrittenKit(
+    DateTimeOffset WrittenAt,
+    IReadOnlyList<string> Clusters,
+    IReadOnlyList<string> Recipients,
+    IReadOnlyList<string> Trusted,
+    IReadOnlyList<string> Stores
+)
+{
+    // The kit is usually written by root, and the service has an account of its own.
+    private const UnixFileMode Readable =
+        UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.GroupRead | UnixFileMode.OtherRead;
+
+    /// <summary>The locations of the stores. That of a bucket with a private CA includes the CA, which the kit has too.</summary>
+    /// <exception cref="IOException">A CA cannot be read.</exception>
+    public static IReadOnlyList<string> StoresOf(DrConfiguration configuration) =>
+        [
+            .. from store in configuration.Copies.Select(copy => copy.Store).Prepend(configuration.Using(null).Store)
+            select store.S3?.Ca is { } authority
+                ? $"{store.Location} with the CA {Digest.Of(File.ReadAllBytes(authority))}".Trim()
+                : $"{store.Location}".Trim(),
+        ];
+
+    /// <summary>Null if no kit was written on this machine, or the record cannot be read.</summary>
+    public static WrittenKit? Find(DrConfiguration configuration)
+    {
+        try
+        {
+            return configuration.Kit is null && File.Exists(FileOf(configuration))
+                ? JsonSerializer.Deserialize<WrittenKit>(File.ReadAllBytes(FileOf(configuration)), DrJson.Options)
+                : null;
+        }
+        catch (Exception exception) when (exception is IOException or UnauthorizedAccessException or JsonException)
+        {
+            return null;
+        }
+    }
+
+    /// <returns>Null if the last kit still serves this cluster, or if none is known.</returns>
+    public static Finding? Check(DrConfiguration configuration, ClusterOptions cluster, Func<string, string?> variable)
+    {
+        try
+        {
+            return Find(configuration) is { } kit && kit.FindLacking(configuration, cluster, variable) is [_, ..] lacking
+                ? new Finding(
+                    Severity.Warning,
+                    "kit.outdated",
+                    $"{cluster.Name}",
+                    $"the rescue kit of {HumanText.Time(kit.WrittenAt)} lacks {string.Join("; ", lacking)}",
+                    "fetch the kit from the safe, write it again with `dr-service kit --to FILE`, and replace its copies"
+                )
+                : null;
+        }
+        catch (Exception exception) when (exception is KeyException or IOException or UnauthorizedAccessException)
+        {
+            // Everything else that needs the file reports it.
+            return null;
+        }
+    }
+
+    /// <summary>The data of a cluster that none of these recipients can open.</summary>
+    /// <exception cref="KeyException">The recipients of the cluster cannot be read.</exception>
+    public static IEnumerable<(string What, string Recipients)> FindClosed(
+        ClusterOptions cluster,
+        IReadOnlyList<string> held
+    ) =>
+        cluster
+            .Sources.Select(source => (What: "keys", Recipients: source.KeyRecipients))
+            .Prepend((What: "points", Recipients: ConfiguredKeys.ReadRecipients(cluster)))
+            .Where(group => group.Recipients.Count > 0 && !group.Recipients.Any(one => held.Contains($"{one}")))
+            .Select(group => (group.What, string.Join(" or ", group.Recipients)));
+
+    /// <returns>Why it could not be saved; null if it was.</returns>
+    public string? TrySave(DrConfiguration configuration)
+    {
+        var file = FileOf(configuration);
+        try
+        {
+            Directory.CreateDirectory(
+                configuration.State,
+                UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute
+            );
+            File.WriteAllBytes($"{file}.new", DrJson.ToBytes(this));
+            File.SetUnixFileMode($"{file}.new", Readable);
+            File.Move($"{file}.new", file, overwrite: true);
+            return null;
+        }
+        catch (Exception exception) when (exception is IOException or UnauthorizedAccessException)
+        {
+            return $"cannot record the kit in {file}, so Dr will not notice when it is outdated: {exception.Message}";
+        }
+    }
+
+    private static string FileOf(DrConfiguration configuration) => Path.Combine(configuration.State, "kit.json");
+
+    private List<string> FindLacking(
+        DrConfiguration configuration,
+        ClusterOptions cluster,
+        Func<string, string?> variable
+    ) =>
+        [
+            .. Clusters.Contains($"{cluster.Name}") ? [] : new[] { $"the cluster {cluster.Name}" },
+            .. FindClosed(cluster, Recipients)
+                .Select(closed => $"the identity of {closed.Recipients}, for the {closed.What}")
+                .Distinct(),
+            .. new ConfiguredKeys(configuration, variable)
+                .ReadTrusted()
+                .Select(key => key.Id)
+                .Except(Trusted)
+                .Select(id => $"the signing key {id}"),
+            .. StoresOf(configuration).Except(Stores).Select(store => $"the store {store}"),
+        ];
+}

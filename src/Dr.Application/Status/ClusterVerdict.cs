@@ -1,0 +1,88 @@
+using Dr.Application.Configuration;
+using Dr.Application.Proving;
+using Dr.Findings;
+using Dr.Infrastructure.Wording;
+using Dr.Protection;
+using Dr.Segments;
+
+namespace Dr.Application.Status;
+
+/// <summary>Whether a cluster is protected. Nothing else decides this, for a command, the page or the API. Pure.</summary>
+/// <param name="Findings">Worst first.</param>
+public sealed record ClusterVerdict(
+    ProtectionState State,
+    IReadOnlyList<RestorableSource> Sources,
+    IReadOnlyList<Finding> Findings
+)
+{
+    public const string LagCode = "continuous.lag";
+    public const string GapCode = "continuous.gap";
+
+    /// <param name="seen">The store, with what <see cref="RestoreReach"/> adds.</param>
+    /// <param name="continuous">Null if changes are not to be stored.</param>
+    /// <param name="warnings">About the copies and the service. They never make a cluster unprotected.</param>
+    public static ClusterVerdict Of(
+        ClusterProtection seen,
+        ContinuousOptions? continuous,
+        IReadOnlyList<Finding> warnings,
+        DateTimeOffset now
+    )
+    {
+        var lags =
+            from source in seen.Sources
+            where source.ChangesIn == source.Source && now - source.Moment > continuous?.ToleratedLag
+            select Lag(source.Source, source.Moment!.Value, null);
+        List<Finding> findings = [.. seen.Findings];
+        findings.AddRange(warnings.Where(IsNew).ToList());
+        findings.AddRange(lags.Where(lag => IsNew(lag) && !IsExplained(lag.Subject)).ToList());
+        return new(
+            seen.Worst == Severity.Critical ? ProtectionState.Unprotected
+                : findings.Exists(finding => finding.IsDegrading)
+                || seen.NewestProven is null
+                || seen.Sources.Any(source => source.Moment is null)
+                    ? ProtectionState.Attention
+                : ProtectionState.Protected,
+            seen.Sources,
+            [.. findings.OrderByDescending(finding => finding.Severity)]
+        );
+
+        bool IsNew(Finding finding) =>
+            !findings.Exists(known => (known.Code, known.Subject) == (finding.Code, finding.Subject));
+
+        bool IsExplained(string source) =>
+            findings.Exists(known => known.Subject == source && known.Code == ChangesProof.DamagedCode);
+    }
+
+    /// <param name="last">The segment that ends a chain.</param>
+    public static Finding Gap(SegmentHeader last) =>
+        new(
+            Severity.Warning,
+            GapCode,
+            last.Source,
+            $"{last.Source} cannot be restored to moments between {HumanText.Time(last.Until)} and the next point: {last.Gap}",
+            "Dr takes a new point by itself; `dr-restore list` shows what is covered"
+        );
+
+    /// <param name="cause">Null if it is not known.</param>
+    public static Finding Lag(string source, DateTimeOffset since, string? cause) =>
+        new(
+            Severity.Warning,
+            LagCode,
+            source,
+            $"no change of {source} has been stored since {HumanText.Time(since)}{(cause is null ? "" : $": {cause}")}",
+            "check that dr-service is running, then run `dr-service check`"
+        );
+}
+
+public enum ProtectionState
+{
+    Protected,
+
+    /// <summary>It can be restored, with a warning; or no point is proven yet.</summary>
+    Attention,
+
+    /// <summary>It has no point, its newest is damaged, or its objective for data loss is missed.</summary>
+    Unprotected,
+
+    Unknown,
+}

@@ -1,0 +1,47 @@
+using Dr.Application.Configuration;
+using Dr.Infrastructure.Wording;
+using Dr.Manifests;
+using Dr.Modules.Topology;
+using Dr.Protection;
+using Dr.Sources.Volumes.Format;
+
+namespace Dr.Application.Status;
+
+/// <summary>What the loss of the site would cost, in words. Pure.</summary>
+public static class SourceLosses
+{
+    /// <summary>What the newest point does not protect, by name.</summary>
+    public static IReadOnlyList<string> NotProtectedIn(ClusterProtection protection) =>
+        protection.Newest?.Point is not { } point
+            ? []
+            :
+            [
+                .. point.Missing.Union(protection.Sources.SelectMany(source => source.Lacking)),
+                .. point
+                    .Manifest.Findings.Where(finding =>
+                        PointGaps.IncompleteSource(finding) is not null
+                        || finding.Code.EndsWith(".not-protected", StringComparison.Ordinal)
+                    )
+                    .Select(finding => $"{finding.Code.Split('.')[0]}:{finding.Subject}")
+                    .Distinct(),
+                .. point
+                    .Manifest.LeftOut.Where(left =>
+                        left.What.StartsWith($"{VolumesFacts.Source}/", StringComparison.Ordinal)
+                        && left.Why.Contains(ConfigurationFile.Name, StringComparison.Ordinal)
+                    )
+                    .Select(left =>
+                        $"{VolumesFacts.Source}:{left.What[(VolumesFacts.Source.Length + 1)..]} (by choice)"
+                    ),
+                .. point.Sources.Contains(RestoreParts.Objects)
+                && !point.Sources.Concat(point.Missing).Contains(VolumesFacts.Source)
+                    ? ["the files on volumes"]
+                    : Array.Empty<string>(),
+            ];
+
+    /// <summary>What would be lost of a source now.</summary>
+    public static string Describe(this RestorableSource source, DateTimeOffset now) =>
+        source.Moment is { } moment
+            ? $"the last {HumanText.Duration(now > moment ? now - moment : TimeSpan.Zero)}{(source.FromChanges ? " (continuous)" : "")}{(source.IsComplete ? "" : "; its newest point is incomplete")}"
+        : source.Point is null ? "everything"
+        : "unknown; the age of its data was not recorded";
+}
