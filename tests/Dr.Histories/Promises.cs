@@ -27,7 +27,10 @@ internal static class Promises
         var (point, at) =
             $"{status!["state"]}" == "protected" ? ("latest", "now")
             : !IsCutOff(status, source) ? ($"{promise!["point"]}", "now")
-            : ($"{promise!["point"]}", (bool)promise["fromChanges"]! ? $"{moment.UtcDateTime:yyyy-MM-dd'T'HH:mm:ss.fff'Z'}" : null);
+            : (
+                $"{promise!["point"]}",
+                (bool)promise["fromChanges"]! ? $"{moment.UtcDateTime:yyyy-MM-dd'T'HH:mm:ss.fff'Z'}" : null
+            );
         var result = restore.Run(store, point, at);
         var reached = (result.IsCompleted ? result.Json!["rows"]!.AsArray() : [])
             .Where(row => $"{row!["part"]}" == source && $"{row["state"]}" != "notRestored")
@@ -41,7 +44,8 @@ internal static class Promises
     }
 
     // status reads the listing and the signed documents, and not the encrypted data.
-    private static bool HasUnreadDamage(string file) => File.Exists(file) && Path.GetExtension(file) is ".age" or ".seg";
+    private static bool HasUnreadDamage(string file) =>
+        File.Exists(file) && Path.GetExtension(file) is ".age" or ".seg";
 
     private static bool IsCutOff(JsonNode status, string source) =>
         status["findings"]!

@@ -175,6 +175,14 @@ internal sealed class FollowFixture : IFollowerObserver, IAsyncDisposable
         )!;
     }
 
+    /// <summary>Proves a point and the changes before it, as <c>dr-service prove</c> does.</summary>
+    public async Task RecordProofAsync(RecoveryPoint point)
+    {
+        using var proof = new PointProof(Configuration, Configuration.Clusters[0], "dr-test", ProgramEnvironment);
+        var report = await proof.RunAsync($"{point.Id}", Lab.Points.Silent, Cancellation);
+        Assert.True(report.Proof is { Passed: true }, string.Join('\n', report.Findings));
+    }
+
     public string[] Segments() =>
         [
             .. Directory

@@ -52,7 +52,8 @@ public sealed record WrittenKit(
     {
         try
         {
-            return Find(configuration) is { } kit && kit.FindLacking(configuration, cluster, variable) is [_, ..] lacking
+            return
+                Find(configuration) is { } kit && kit.FindLacking(configuration, cluster, variable) is [_, ..] lacking
                 ? new Finding(
                     Severity.Warning,
                     "kit.outdated",

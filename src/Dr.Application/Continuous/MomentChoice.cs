@@ -209,16 +209,25 @@ public sealed class MomentChoice(
         var newest = listing.Points.FirstOrDefault(entry =>
             entry.OwnState != PointState.Suspect && entry.Point.HasUsable(source)
         );
-        var moment = SourceMoment.ForNow(replayed is null ? source : CarrierOf(source), point, replayed, ends, newest?.Point);
-        var isFollowed = points.IsContinuous && modules.Any(module => module.Name == source && module.Changes is not null);
+        var moment = SourceMoment.ForNow(
+            replayed is null ? source : CarrierOf(source),
+            point,
+            replayed,
+            ends,
+            newest?.Point
+        );
+        var isFollowed =
+            points.IsContinuous && modules.Any(module => module.Name == source && module.Changes is not null);
         return moment with
         {
             Shortfall =
                 moment.Shortfall
                 ?? (
-                    listing.FindUnreadableAfter(point.Id) is { } newer && RecoveryPointId.Parse(newer.Subject).Time > moment.Reached
+                    listing.FindUnreadableAfter(point.Id) is { } newer
+                    && RecoveryPointId.Parse(newer.Subject).Time > moment.Reached
                         ? $"the newer point {newer.Subject} cannot be used"
-                    : isFollowed && !ends.ContainsKey(source) ? "dr.yaml has `continuous`, but this store has no changes of it"
+                    : isFollowed && !ends.ContainsKey(source)
+                        ? "dr.yaml has `continuous`, but this store has no changes of it"
                     : null
                 ),
         };
@@ -277,7 +286,10 @@ public sealed class MomentChoice(
             Findings = [.. listing.Findings.Where(finding => IsEarlier(RecoveryPointId.Parse(finding.Subject)))],
             Refused = [.. listing.Refused.Where(IsEarlier)],
         };
-        var chosen = earlier.Points.Count == 0 && moment != new RestoreMoment() ? null : ChosenPoint.Select(text, earlier, needed);
+        var chosen =
+            earlier.Points.Count == 0 && moment != new RestoreMoment()
+                ? null
+                : ChosenPoint.Select(text, earlier, needed);
         return chosen is null || IsLater(chosen.Point) ? null : chosen;
     }
 

@@ -34,7 +34,11 @@ internal sealed class ChangesProof(
         listing
             .Points.TakeWhile(entry => entry.Point.Id > point)
             .SelectMany(entry =>
-                entry.Proofs.Where(proof => proof is { Level: ProofLevel.Proven, Passed: true }).MaxBy(proof => proof.At)?.Findings ?? []
+                entry
+                    .Proofs.Where(proof => proof is { Level: ProofLevel.Proven, Passed: true })
+                    .MaxBy(proof => proof.At)
+                    ?.Findings
+                ?? []
             )
             .FirstOrDefault(finding => finding.Code is DamagedCode or DiffersCode && finding.Subject == source);
 

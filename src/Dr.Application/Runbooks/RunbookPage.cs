@@ -17,6 +17,7 @@ public static class RunbookPage
         ("continuous.", "alerts.md#continuous-protection"),
         ("copy.", "alerts.md#copies"),
         ("drill.", "drill.md"),
+        ("kit.", "alerts.md#keys-and-certificates"),
         ("point.", "alerts.md#a-point-did-not-pass"),
         ("point.archived", "alerts.md#the-store"),
         ("point.not-locked", "alerts.md#the-store"),

@@ -12,7 +12,11 @@ namespace Dr.Application.Status;
 /// <param name="Kit">The rescue kit that has them; null if they are those of dr.yaml.</param>
 public sealed record AvailableKeys(IReadOnlySet<string>? Recipients, string? Kit)
 {
-    public static AvailableKeys Of(DrConfiguration configuration, ClusterOptions cluster, ProgramEnvironment environment)
+    public static AvailableKeys Of(
+        DrConfiguration configuration,
+        ClusterOptions cluster,
+        ProgramEnvironment environment
+    )
     {
         if (configuration.Kit is { } kit)
         {

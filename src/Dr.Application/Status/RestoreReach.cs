@@ -143,9 +143,14 @@ public sealed class RestoreReach(DrConfiguration configuration, ClusterOptions c
         var reach = ChangesProof.FindRecordedDamage(listing, point.Id, carrier) is { } damage
             ? new ReplayReach(null, new ReplayObstacle(damage.Message))
             : ReplayReach.Of([.. runs.Where(run => run.Chain.Source == carrier)], new ChainStart(point, position));
-        reached = reach.Last?.Until >= point.CompletedAt
-            ? reached with { Moment = reach.Last.Until, FromChanges = true }
-            : reached;
+        reached =
+            reach.Last?.Until >= point.CompletedAt
+                ? reached with
+                {
+                    Moment = reach.Last.Until,
+                    FromChanges = true,
+                }
+                : reached;
         findings.AddRange(carrier == reached.Source && Explain(reached, reach) is { } finding ? [finding] : []);
         return reached with { ChangesIn = carrier, IsCutOff = reach.Obstacle is not null };
     }

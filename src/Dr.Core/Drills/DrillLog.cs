@@ -19,11 +19,7 @@ public sealed class DrillLog(StoreLayout layout, IReadOnlyList<TrustedKey> trust
 
     /// <summary>The same, with a finding for each report that was ignored.</summary>
     /// <exception cref="StoreException">The store is unavailable.</exception>
-    internal async Task<DrillListing> InspectAsync(
-        IObjectReader reader,
-        int most,
-        CancellationToken cancellationToken
-    )
+    internal async Task<DrillListing> InspectAsync(IObjectReader reader, int most, CancellationToken cancellationToken)
     {
         var entries = await reader.ListAsync(layout.DrillsPrefix, cancellationToken).ToListAsync(cancellationToken);
         var reports = entries

@@ -68,7 +68,8 @@ public sealed record SegmentHeader
     public long DataOffset { get; init; }
 
     /// <summary>Whether the identity of one of these recipients opens it. True if that is not recorded.</summary>
-    public bool IsSealedToAny(IEnumerable<string> recipients) => SealedTo?.Split(' ').Intersect(recipients).Any() ?? true;
+    public bool IsSealedToAny(IEnumerable<string> recipients) =>
+        SealedTo?.Split(' ').Intersect(recipients).Any() ?? true;
 
     /// <summary>Whether the chain up to here covers a time or an offset. Always false for "now".</summary>
     public bool Reaches(RestoreMoment moment) => Until >= moment.Time || To.Offset >= moment.Offset;

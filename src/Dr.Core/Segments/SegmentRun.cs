@@ -4,12 +4,7 @@ namespace Dr.Segments;
 /// <param name="Chain">With the numbers of this run only.</param>
 /// <param name="First">Null, like <paramref name="Last"/>, if none can be read.</param>
 /// <param name="Obstacle">Why the next segment cannot be read; null at the end of the chain.</param>
-public sealed record SegmentRun(
-    SegmentChain Chain,
-    SegmentHeader? First,
-    SegmentHeader? Last,
-    ReplayObstacle? Obstacle
-)
+public sealed record SegmentRun(SegmentChain Chain, SegmentHeader? First, SegmentHeader? Last, ReplayObstacle? Obstacle)
 {
     /// <summary>Splits chains where their listing shows a missing segment.</summary>
     /// <param name="recipients">Those whose identities are available; null if they are not known.</param>

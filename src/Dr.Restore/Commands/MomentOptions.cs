@@ -16,7 +16,8 @@ internal sealed class MomentOptions
 {
     private readonly Option<string> _at = new("--at")
     {
-        Description = $"replay changes up to this time: {TypedTime.Examples}; or now for the newest stored state, with or without changes",
+        Description =
+            $"replay changes up to this time: {TypedTime.Examples}; or now for the newest stored state, with or without changes",
         HelpName = "TIME",
     };
 

@@ -83,14 +83,7 @@ internal sealed class KitCommand : DrCommand
             {
                 invocation.Warn($"cannot check that the kit opens the stored points of {cluster.Name}: {problem}");
             }
-            else if (
-                RescueKit.CheckOpens(
-                    file,
-                    identities,
-                    listing!.Points.Select(entry => entry.Point)
-                ) is
-                { } closed
-            )
+            else if (RescueKit.CheckOpens(file, identities, listing!.Points.Select(entry => entry.Point)) is { } closed)
             {
                 findings.Add(closed);
             }

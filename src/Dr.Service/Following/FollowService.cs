@@ -156,7 +156,10 @@ internal sealed class FollowService(
                     : [];
                 var chains = await segments.Listing.UpdateAsync(source, earlier, cancellationToken);
                 _chains[(cluster, source)] = chains;
-                var windows = CoveredWindow.Of(await SegmentRun.ReadAsync(segments, chains, null, cancellationToken), points);
+                var windows = CoveredWindow.Of(
+                    await SegmentRun.ReadAsync(segments, chains, null, cancellationToken),
+                    points
+                );
                 tracker.Change(cluster, source, status => status with { Windows = windows });
             }
         }

@@ -46,8 +46,7 @@ internal static class OverviewPage
     // Only the most severe problem. The cluster's page shows the others.
     private static Html Worst(ClusterStatus cluster) =>
         cluster.WhyUnknown is { } why ? $"""<p class="why">Its points cannot be read: {why}</p>"""
-        : (cluster.Verdict?.Findings ?? []).Where(finding => finding.IsDegrading).ToList()
-            is [var worst, ..] findings
+        : (cluster.Verdict?.Findings ?? []).Where(finding => finding.IsDegrading).ToList() is [var worst, ..] findings
             ? $"""<p class="why">{worst.Message}{More(cluster.Name, findings.Count - 1)}</p>"""
         : Html.None;
 

@@ -158,7 +158,10 @@ internal sealed class ServiceMetrics
             () =>
                 from status in followed.All
                 where status is not { IsBlocked: true, Newest: null }
-                let reached = status with { Since = _protections.FindCutOff(status.Cluster, status.Source)?.Moment ?? status.Since }
+                let reached = status with
+                {
+                    Since = _protections.FindCutOff(status.Cluster, status.Source)?.Moment ?? status.Since,
+                }
                 select new Measurement<double>(reached.Lag(_clock.GetUtcNow()).TotalSeconds, TagsOf(status))
         );
         Gauge(

@@ -70,7 +70,10 @@ internal sealed class ClusterCatalogs(DrConfiguration configuration, ProgramEnvi
                 ? []
                 : await reach.ReadChangesAsync(SegmentsOf(cluster.Name), starts, cancellationToken);
             // The numbers of a week would take megabytes for each cluster.
-            runs = [.. runs.Select(run => run with { Chain = new(run.Chain.Source, run.Chain.Id, [run.Chain.Numbers[0]]) })];
+            runs =
+            [
+                .. runs.Select(run => run with { Chain = new(run.Chain.Source, run.Chain.Id, [run.Chain.Numbers[0]]) }),
+            ];
             _changes[cluster.Name] = listed = new ListedChanges(seen.At, starts, runs);
         }
 

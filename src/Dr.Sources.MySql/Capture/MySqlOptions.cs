@@ -30,7 +30,9 @@ public sealed record MySqlOptions(MySqlConnectionOptions Connection, MySqlCaptur
     public string? LoginFile => Connection.Tls?.CertificateFile;
 
     public IEnumerable<string> FindUncaptured(Manifest manifest) =>
-        MySqlFacts.Of(manifest) is { } facts ? Capture.Schemas.Except(facts.Schemas, StringComparer.OrdinalIgnoreCase) : [];
+        MySqlFacts.Of(manifest) is { } facts
+            ? Capture.Schemas.Except(facts.Schemas, StringComparer.OrdinalIgnoreCase)
+            : [];
 
     public ISource CreateSource(SourceContext context)
     {

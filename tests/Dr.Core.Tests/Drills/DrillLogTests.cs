@@ -22,10 +22,11 @@ public sealed class DrillLogTests : IDisposable
             [_fixture.SigningKey.Public]
         );
 
-        var first = await catalog.ReadDrillsAsync(CancellationToken.None);
+        var (first, findings) = await catalog.ListDrillsAsync(CancellationToken.None);
         var second = await catalog.ReadDrillsAsync(CancellationToken.None);
 
         Assert.Equal([older], first.Select(drill => drill.At));
+        Assert.Equal("drill.unreadable", Assert.Single(findings).Code);
         Assert.Equal([newer, older], second.Select(drill => drill.At));
         script.AssertAllExercised();
     }

@@ -21,14 +21,7 @@ internal sealed class SegmentChainWriter(PointFixture points)
     private static CancellationToken Cancellation => TestContext.Current.CancellationToken;
 
     private SegmentSigner Signer =>
-        new(
-            points.Store,
-            points.Layout,
-            points.SigningKey,
-            [Recipient],
-            points.Random,
-            () => new MemoryStream()
-        );
+        new(points.Store, points.Layout, points.SigningKey, [Recipient], points.Random, () => new MemoryStream());
 
     public ObjectKey Key(long number, StoreLayout? layout = null) =>
         (layout ?? points.Layout).Segment("etcd", s_chain, number);
