@@ -56,7 +56,11 @@ public sealed class KubernetesModule : ISourceModule
                         ObjectsSteps.Rehearse,
                         ObjectsSteps.Load,
                         ObjectsSteps.Verify
-                    ),
+                    )
+                    {
+                        // Objects per second: the default rate limit of Kubernetes' own client.
+                        SlowestRate = 5,
+                    },
                 ],
             },
         ];

@@ -64,7 +64,7 @@ public sealed class StepEstimates(PartCatalog catalog)
     }
 
     private double? Of(RestorePlan plan, RestoreStep step, PastRun run) =>
-        Took(step, run) is { } took ? Scaled(took, Ratio(plan, catalog.SizesOf(run.Plan), step)) : null;
+        Took(step, run) is { } took ? Scaled(took, plan, catalog.SizesOf(run.Plan), step) : null;
 
     /// <summary>
     /// Other machines may have a different transfer speed, so their transfer time is replaced by the one expected here. If it was shorter
@@ -75,13 +75,13 @@ public sealed class StepEstimates(PartCatalog catalog)
         && Took(step, run) is { } took
         && (transfer.Seconds(run.Plan), transfer.Seconds(plan)) is (> 0 and var then, { } now)
         && Math.Min(took, then) is var sent
-            ? Scaled(took - sent, Ratio(plan, catalog.SizesOf(run.Plan), step)) + (now * sent / then)
+            ? Scaled(took - sent, plan, catalog.SizesOf(run.Plan), step) + (now * sent / then)
             : Of(plan, step, run);
 
     /// <summary>The duration of the same step in a drill, on any host; with several hosts, the slowest.</summary>
     private double? Of(RestorePlan plan, RestoreStep step, DrillReport drill) =>
         drill.Steps.Where(done => done.Passed && IsSame(done, step)).Max(done => (double?)done.Seconds) is { } took
-            ? Scaled(took, Ratio(plan, drill.Sizes, step))
+            ? Scaled(took, plan, drill.Sizes, step)
             : null;
 
     /// <summary>
@@ -112,18 +112,13 @@ public sealed class StepEstimates(PartCatalog catalog)
         return known.Count == 0 ? null : known[known.Count / 2];
     }
 
-    private static double Scaled(double seconds, double ratio)
-    {
-        var grows = Math.Max(0, seconds - FixedSeconds);
-        return seconds - grows + (grows * ratio);
-    }
-
-    private double Ratio(RestorePlan plan, IReadOnlyDictionary<string, long> earlier, RestoreStep step) =>
-        catalog[step.Part].Sizes.FirstOrDefault(size => size.Actions.Contains(step.Action)) is { } size
+    private double Scaled(double seconds, RestorePlan plan, IReadOnlyDictionary<string, long> earlier, RestoreStep step) =>
+        seconds > FixedSeconds
+        && catalog[step.Part].Sizes.FirstOrDefault(size => size.Actions.Contains(step.Action)) is { } size
         && size.Of(plan) is { } now
         && earlier.GetValueOrDefault(size.Name) is > 0 and var before
-            ? (double)now / before
-            : 1;
+            ? FixedSeconds + Extrapolation.Seconds(seconds - FixedSeconds, before, now, size.SlowestRate)
+            : seconds;
 
     private static IEnumerable<string> Machines(RestorePlan plan) => plan.Inventory.Hosts.Select(host => host.Address);
 

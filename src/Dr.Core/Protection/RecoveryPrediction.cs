@@ -2,12 +2,13 @@ using Dr.Catalogs;
 using Dr.Drills;
 using Dr.Manifests;
 using Dr.Proofs;
+using Dr.Recovery;
 
 namespace Dr.Protection;
 
 /// <summary>
-/// Predicts the restore time of the newest point: the time of the last proof or the last rehearsal, whichever is longer, scaled by the
-/// point's growth since then. Pure.
+/// Predicts the restore time of the newest point: the time of the last proof or the last rehearsal, whichever is longer, plus the time
+/// for the point's growth since then. Pure.
 /// </summary>
 /// <remarks>
 /// Both times include reading the point from the store. A proof runs all members on one disk without a network, so a slower rehearsal
@@ -32,13 +33,13 @@ public static class RecoveryPrediction
             .SelectMany(entry => entry.Proofs.Select(proof => (entry.Point, Proof: proof)))
             .Where(pair => pair.Proof is { Level: ProofLevel.Proven, Passed: true, Seconds: > 0 })
             .OrderByDescending(pair => pair.Proof.At)
-            .Select(pair => pair.Proof.Seconds * Growth(pair.Point, points[0].Point))
+            .Select(pair => Grown(pair.Proof.Seconds, pair.Point, points[0].Point))
             .FirstOrDefault();
 
     private static double? OfRehearsal(IReadOnlyList<CatalogEntry> points, IReadOnlyList<DrillReport> drills) =>
         drills
             .Where(IsTimedRehearsal)
-            .Select(drill => drill.RestoreSeconds * Growth(Nearest(points, drill.CapturedAt), points[0].Point))
+            .Select(drill => Grown(drill.RestoreSeconds, Nearest(points, drill.CapturedAt), points[0].Point))
             .FirstOrDefault();
 
     private static bool IsTimedRehearsal(DrillReport drill) =>
@@ -48,7 +49,9 @@ public static class RecoveryPrediction
     private static RecoveryPoint Nearest(IReadOnlyList<CatalogEntry> points, DateTimeOffset time) =>
         points.MinBy(entry => (entry.Point.StartedAt - time).Duration())!.Point;
 
-    // Never below one: starting servers takes its time however little they hold.
-    private static double Growth(RecoveryPoint then, RecoveryPoint newest) =>
-        Math.Max(1, (double)newest.StoredSize / Math.Max(1, then.StoredSize));
+    // A point that has shrunk may grow again, so the prediction is never below the measurement.
+    private static double? Grown(double? seconds, RecoveryPoint then, RecoveryPoint newest) =>
+        seconds is { } took && newest.StoredSize > then.StoredSize
+            ? Extrapolation.Seconds(took, then.StoredSize, newest.StoredSize, Extrapolation.SlowestByteRate)
+            : seconds;
 }

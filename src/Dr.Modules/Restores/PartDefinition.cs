@@ -63,7 +63,11 @@ public sealed record PartRule(string Part, string Reason);
 /// <summary>An amount of data, and the actions that take longer the larger it is.</summary>
 /// <param name="Name">Its key in the sizes of a drill report.</param>
 /// <param name="Of">Null if the plan has no such data.</param>
-public sealed record StepSize(string Name, Func<RestorePlan, long?> Of, params IReadOnlyList<string> Actions);
+public sealed record StepSize(string Name, Func<RestorePlan, long?> Of, params IReadOnlyList<string> Actions)
+{
+    /// <summary>In its unit per second; see <see cref="Extrapolation.Seconds"/>.</summary>
+    public double SlowestRate { get; init; } = Extrapolation.SlowestByteRate;
+}
 
 /// <param name="Seconds">How long the transfer alone takes; null if that is not known.</param>
 public sealed record StepTransfer(string Action, Func<RestorePlan, double?> Seconds);

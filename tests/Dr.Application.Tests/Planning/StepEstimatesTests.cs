@@ -51,6 +51,18 @@ public sealed class StepEstimatesTests
         Assert.Equal(10.5, plan.Steps.First(step => step.Action == HostSteps.Claim).EstimatedSeconds);
     }
 
+    [Theory]
+    [InlineData(20 << 10, 2 << 20, 18.4)]
+    [InlineData(2 << 20, 20 << 10, 2.6)]
+    public void The_time_to_start_a_small_cluster_is_not_scaled_with_its_data(long before, long now, double expected)
+    {
+        var plan = s_estimates.Apply(Of(now), [Ended(Of(before), _ => 10.5)], []);
+
+        Assert.Equal(expected, plan.Steps.First(step => step.Action == EtcdSteps.Quorum).EstimatedSeconds!.Value, 0.1);
+
+        static RestorePlan Of(long size) => Plans.Of(Plans.Source with { DbSize = size, SnapshotSize = size });
+    }
+
     [Fact]
     public void A_service_takes_as_long_as_it_did_on_the_slowest_host()
     {
@@ -180,7 +192,7 @@ public sealed class StepEstimatesTests
     [InlineData(MySqlSteps.Changes)]
     public void The_estimate_grows_with_volumes_and_with_replayed_changes(string action)
     {
-        var plan = s_estimates.Apply(Of(bytes: 3000), [Ended(Of(bytes: 1000), _ => 10.5)], []);
+        var plan = s_estimates.Apply(Of(bytes: 3L << 30), [Ended(Of(bytes: 1L << 30), _ => 10.5)], []);
 
         Assert.Equal(30.5, plan.Steps[^1].EstimatedSeconds);
 

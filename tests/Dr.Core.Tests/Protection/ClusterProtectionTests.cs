@@ -92,13 +92,13 @@ public sealed class ClusterProtectionTests : IDisposable
     [Fact]
     public async Task The_time_of_a_restore_is_predicted_from_the_last_proof_and_grows_with_the_point()
     {
-        await ProveAsync(await PointAsync(100_000), passed: true, seconds: 360);
+        await ProveAsync(await PointAsync(100_000), passed: true, seconds: 595);
         _fixture.Clock.Advance(TimeSpan.FromHours(1));
-        await PointAsync(200_000);
+        await PointAsync(2 << 20);
 
         var seen = await SeeAsync();
 
-        Assert.InRange(seen.PredictedRecovery!.Value.TotalSeconds, 600, 720);
+        Assert.InRange(seen.PredictedRecovery!.Value.TotalSeconds, 601, 605);
         Assert.Equal("protection.rto-missed", Assert.Single(seen.Findings).Code);
     }
 
@@ -109,7 +109,7 @@ public sealed class ClusterProtectionTests : IDisposable
         _fixture.Clock.Advance(TimeSpan.FromDays(1));
         await ProveAsync(await PointAsync(200_000), passed: true, seconds: 100);
 
-        Assert.InRange(await PredictAsync(Drill(old, seconds: 200)), 350, 400);
+        Assert.InRange(await PredictAsync(Drill(old, seconds: 200)), 200.1, 201);
         Assert.Equal(100, await PredictAsync(Drill(old, seconds: 40)));
         Assert.Equal(100, await PredictAsync(Drill(old, seconds: 200) with { Place = DrillPlace.Sandbox }));
 
