@@ -113,6 +113,19 @@ public sealed class DatabaseCommandTests(SharedMariaDb mariaDb) : IAsyncLifetime
         Assert.Contains("no place for etcd", run.Error, StringComparison.Ordinal);
     }
 
+    [Theory]
+    [InlineData("run", "latest", "--yes")]
+    [InlineData("preflight")]
+    [InlineData("replace", "node1", "--yes")]
+    [InlineData("drill", "--yes")]
+    public async Task Accepting_a_finding_for_an_unknown_host_is_refused(params string[] command)
+    {
+        var run = await RunAsync([.. command, "--inventory", "hosts.yaml", "--accept", "host.disk-slow@nod1"]);
+
+        Assert.Equal(2, run.ExitCode);
+        Assert.Contains("host.disk-slow@nod1 names no host", run.Error, StringComparison.Ordinal);
+    }
+
     [Fact]
     public async Task A_run_restores_the_database_and_reports_the_result()
     {

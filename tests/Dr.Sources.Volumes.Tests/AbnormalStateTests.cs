@@ -24,6 +24,25 @@ public sealed class AbnormalStateTests(SharedApiServer servers)
         Assert.Equal("orders\n", kept.Out);
     }
 
+    [Theory]
+    [InlineData("volumes:SPACE/dta", "volumes:SPACE/data")]
+    [InlineData("volumes:", "volumes:SPACE/data")]
+    [InlineData("volume", "volumes, store")]
+    [InlineData("mysql", "volumes, store")]
+    [InlineData("etcd:data", "volumes, store")]
+    public async Task Accepting_an_unknown_name_is_refused_before_the_backup(string name, string valid)
+    {
+        using var fixture = await VolumeFixture.StartAsync(servers);
+        await fixture.AddAsync("data");
+
+        var refused = await fixture.RunAsync(2, $"dr-service backup production --accept {InSpace(name)}");
+
+        Assert.Contains(InSpace(valid), refused.Error, StringComparison.Ordinal);
+        Assert.False(Directory.Exists(fixture.Stored));
+
+        string InSpace(string text) => text.Replace("SPACE", fixture.Space, StringComparison.Ordinal);
+    }
+
     [Fact, Slow]
     public async Task An_unmounted_disk_is_noticed_even_if_the_directory_has_files()
     {

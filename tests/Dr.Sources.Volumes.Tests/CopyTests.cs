@@ -57,7 +57,7 @@ public sealed class CopyTests(SharedApiServer servers)
         await fixture.ShellAsync("rm -r store/dr/production/points state data/file*");
 
         var shrunk = await fixture.RunAsync(3, "dr-service backup production --json");
-        await fixture.RunAsync(3, $"dr-service backup production --accept volumes:{fixture.Space}/mistyped");
+        await fixture.RunAsync(3, $"dr-service backup production --accept volumes:{fixture.Space}/data");
         await fixture.RunAsync(0, "dr-service copy production");
         await fixture.RunAsync(0, "dr-service prune production --store far");
 

@@ -23,7 +23,7 @@ internal sealed class RehearsalPreflight(HostSet hosts, RestoreSource? source)
     private static readonly Finding s_unknown = new(
         Severity.Critical,
         Acceptance.SourceReachable,
-        "rehearsal",
+        Acceptance.WholeRehearsal,
         "the addresses of the real cluster are unknown, so Dr cannot check that this rehearsal is isolated from it",
         "list its members in etcd.oldEndpoints of the inventory; a preflight can also read them from `--point`"
     );

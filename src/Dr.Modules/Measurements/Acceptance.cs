@@ -1,4 +1,6 @@
+using Dr.Errors;
 using Dr.Findings;
+using Dr.Recovery;
 
 namespace Dr.Modules.Measurements;
 
@@ -18,12 +20,20 @@ public static class Acceptance
     /// <summary>The workloads of a rehearsal may reach addresses outside its machines.</summary>
     public const string NotIsolated = "rehearsal.not-isolated";
 
+    /// <summary>The subject of a finding about a rehearsal as a whole.</summary>
+    public const string WholeRehearsal = "rehearsal";
+
+    /// <summary>Separates the two hosts in the subject of a finding about a link.</summary>
+    public const string Link = " → ";
+
+    private const string PortBlocked = "network.port-blocked";
+
     private static readonly string[] s_more =
     [
         SourceReachable,
         TargetIsSource,
         NotIsolated,
-        "network.port-blocked",
+        PortBlocked,
         "network.port-closed",
         "network.port-taken",
         "network.no-way",
@@ -40,12 +50,12 @@ public static class Acceptance
     public static bool ProtectsProduction(string code) => code is SourceReachable or TargetIsSource or NotIsolated;
 
     /// <summary>Downgrades accepted findings to warnings, and marks them as accepted.</summary>
-    /// <param name="accepted"><c>CODE</c>, or <c>CODE@SUBJECT</c> for one host.</param>
+    /// <param name="accepted"><c>CODE</c>, or <c>CODE@HOST</c> for one host and its links in both directions.</param>
     public static IReadOnlyList<Finding> Apply(IReadOnlyList<Finding> findings, IReadOnlyList<string> accepted) =>
         [
             .. findings.Select(finding =>
                 finding.Severity == Severity.Critical
-                && (accepted.Contains(finding.Code) || accepted.Contains($"{finding.Code}@{finding.Subject}"))
+                && NamesOf(finding).Any(accepted.Contains)
                 && Codes.Contains(finding.Code)
                     ? finding with
                     {
@@ -55,4 +65,38 @@ public static class Acceptance
                     : finding
             ),
         ];
+
+    /// <summary>Refuses an entry whose host is unknown, because it would accept nothing.</summary>
+    /// <exception cref="DrException">There is such an entry (<see cref="ErrorCode.Usage"/>).</exception>
+    public static void RequireKnownHosts(IReadOnlyList<string> accepted, IReadOnlyList<HostEntry> hosts)
+    {
+        if (accepted.FirstOrDefault(entry => !IsKnown(entry, hosts)) is { } unknown)
+        {
+            var code = unknown.Split('@')[0];
+            throw new DrException(
+                ErrorCode.Usage,
+                $"--accept {unknown} names no host of the inventory; valid hosts: {string.Join(", ", hosts.Select(host => host.Name).DefaultIfEmpty("none"))}",
+                $"correct the name, or write `--accept {code}` for all hosts"
+            );
+        }
+    }
+
+    private static bool IsKnown(string entry, IReadOnlyList<HostEntry> hosts) =>
+        entry.Split('@', 2) switch
+        {
+            // The subject is the address of a server, which may be known only from a kubeconfig.
+            [TargetIsSource, var server] when server.Contains(':', StringComparison.Ordinal) => true,
+            [SourceReachable or NotIsolated, WholeRehearsal] => true,
+            // `replace` reports a blocked peer by its address.
+            [PortBlocked, var address] when hosts.Any(host => host.Address == address) => true,
+            [_, var subject] => subject.Split(Link).All(name => hosts.Any(host => host.Name == name)),
+            _ => true,
+        };
+
+    private static IEnumerable<string> NamesOf(Finding finding) =>
+        finding
+            .Subject.Split(Link)
+            .Append(finding.Subject)
+            .Select(subject => $"{finding.Code}@{subject}")
+            .Append(finding.Code);
 }

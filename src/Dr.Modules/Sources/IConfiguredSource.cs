@@ -37,6 +37,10 @@ public interface IConfiguredSource
     /// <summary>Called when the capture of this source begins, so that a wrong setting fails this source only.</summary>
     ISource CreateSource(SourceContext context);
 
+    /// <summary>The names that <c>backup --accept SOURCE:NAME</c> takes. Changes nothing.</summary>
+    Task<IReadOnlyList<string>> ListAcceptableAsync(SourceContext context, CancellationToken cancellationToken) =>
+        Task.FromResult<IReadOnlyList<string>>([]);
+
     /// <summary>Checks everything that a capture needs, and captures nothing.</summary>
     Task CheckAsync(SourceContext context, CheckList list, CancellationToken cancellationToken);
 }

@@ -3,6 +3,7 @@ using Dr.Application.Configuration;
 using Dr.Application.Drills;
 using Dr.Errors;
 using Dr.Infrastructure.CommandLine;
+using Dr.Modules.Measurements;
 using Dr.Modules.Restores;
 using Dr.Recovery;
 using Dr.Restore.Views;
@@ -55,6 +56,7 @@ internal sealed class DrillCommand : DrCommand
         var inventory = invocation.PathOf(_inventory) is { } file
             ? InventoryFile.Read(file, SourceModules.Of(invocation.ProgramEnvironment))
             : null;
+        Acceptance.RequireKnownHosts(invocation.Value(_accept) ?? [], inventory?.Hosts ?? []);
         var cluster = configuration.Cluster(invocation.Value(_cluster) ?? inventory?.Cluster.ToString());
         using var run = new DrillRun(
             configuration,

@@ -2,6 +2,7 @@ using System.CommandLine;
 using Dr.Application.Configuration;
 using Dr.Errors;
 using Dr.Infrastructure.CommandLine;
+using Dr.Modules.Measurements;
 using Dr.Restore.Views;
 
 namespace Dr.Restore.Commands;
@@ -54,6 +55,7 @@ internal sealed class PreflightCommand : DrCommand
             invocation.PathOf(_inventory)!,
             SourceModules.Of(invocation.ProgramEnvironment)
         );
+        Acceptance.RequireKnownHosts(invocation.Value(_accept) ?? [], inventory.Hosts);
         using var composition = new RestoreComposition(invocation);
         var source = invocation.Value(_point) is { } point
             ? await composition.SourceAsync(

@@ -2,6 +2,7 @@ using System.CommandLine;
 using Dr.Application.Configuration;
 using Dr.Errors;
 using Dr.Infrastructure.CommandLine;
+using Dr.Modules.Measurements;
 using Dr.Modules.Restores;
 
 namespace Dr.Restore.Commands;
@@ -46,6 +47,7 @@ internal sealed class ReplaceCommand : DrCommand
             invocation.PathOf(_inventory)!,
             SourceModules.Of(invocation.ProgramEnvironment)
         );
+        Acceptance.RequireKnownHosts(invocation.Value(_accept) ?? [], inventory.Hosts);
         using var composition = new RestoreComposition(invocation);
         var source = new RestoreSource.FromMembers(invocation.Required(_members));
         var plan = await invocation.WithProgressAsync(progress =>

@@ -2,6 +2,7 @@ using System.CommandLine;
 using Dr.Application.Configuration;
 using Dr.Errors;
 using Dr.Infrastructure.CommandLine;
+using Dr.Modules.Measurements;
 
 namespace Dr.Restore.Commands;
 
@@ -72,6 +73,7 @@ internal sealed class RunCommand : DrCommand
             invocation,
             InventoryFile.Read(invocation.PathOf(_inventory)!, SourceModules.Of(invocation.ProgramEnvironment))
         );
+        Acceptance.RequireKnownHosts(invocation.Value(_accept) ?? [], inventory.Hosts);
         using var composition = new RestoreComposition(invocation);
         var source = await _origin.ReadAsync(
             invocation,

@@ -83,6 +83,8 @@ internal sealed class BackupComposition : IDisposable
                 BandwidthLimiter = _limiter,
             },
         };
+        var compared = recent.Count > 0 ? recent : await ReadRecentOfCopiesAsync(cancellationToken);
+        await AcceptedNames.RequireKnownAsync(_cluster.Sources, context, compared, cancellationToken);
         var run = new BackupRun(
             [.. _cluster.Sources.Select(source => new DeferredSource(source.Name, () => source.CreateSource(context)))],
             _store,
@@ -100,7 +102,7 @@ internal sealed class BackupComposition : IDisposable
         {
             // Accepting one item does not accept a loss in the rest of its source.
             Accepted = [.. Accepted.Where(item => !item.Contains(':', StringComparison.Ordinal)).Distinct()],
-            Compared = recent.Count > 0 ? recent : await ReadRecentOfCopiesAsync(cancellationToken),
+            Compared = compared,
             LockAsync = new PointLocks(_store, _layout, SourceModules.SharedObjects(_environment), clock).LockAsync,
         };
         return await run.RunAsync(cancellationToken);

@@ -55,17 +55,6 @@ internal sealed class BackupCommand : DrCommand
             .Select(item => configuration.Using(item.Split(':', 2).ElementAtOrDefault(1)))
             .ToList();
 
-        // A source that was removed from dr.yaml can be accepted too.
-        var sources = SourceModules.SourceNames(invocation.ProgramEnvironment);
-        if (accepted[false].FirstOrDefault(item => !sources.Contains(item.Split(':')[0])) is { } unknown)
-        {
-            throw new DrException(
-                ErrorCode.Usage,
-                $"--accept {unknown} names no source of cluster {cluster.Name}",
-                "copy the value from the hint of the finding, for example etcd, volumes:shop/data or store"
-            );
-        }
-
         var limiter = BackupComposition.LimiterOf(configuration, invocation.ProgramEnvironment);
         using var composition = new BackupComposition(configuration, cluster, invocation.ProgramEnvironment, limiter)
         {

@@ -68,7 +68,13 @@ internal sealed class MemberPreflightAction(HostSet hosts, MemberPreflight prefl
             inspection.Peers,
             cancellationToken
         );
-        var reach = new PreflightReport(Acceptance.Apply(blocked, plan.Accepted));
+        // These findings name a peer by its address, and the user names its host.
+        var byAddress =
+            from host in plan.Inventory.Hosts
+            from entry in plan.Accepted
+            where entry.EndsWith($"@{host.Name}", StringComparison.Ordinal)
+            select $"{entry[..^host.Name.Length]}{host.Address}";
+        var reach = new PreflightReport(Acceptance.Apply(blocked, [.. plan.Accepted, .. byAddress]));
         reach.RefuseCritical();
         return StepOutcome.Of(
             $"{inspection.Serving} of {inspection.Others} others serve; {string.Join(" and ", replaced.Select(member => member.Host))} fit",

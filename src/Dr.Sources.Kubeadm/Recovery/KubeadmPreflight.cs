@@ -216,7 +216,7 @@ internal sealed class KubeadmPreflight(HostSet hosts, Inventory inventory, Kubea
         where
             workload.Split('/') is ["DaemonSet", _, var name]
             && (name == "cilium" || name.Contains("multus", StringComparison.Ordinal))
-        select IsolateAction.NotIsolated("rehearsal", $"{workload} can send traffic past iptables");
+        select IsolateAction.NotIsolated(Acceptance.WholeRehearsal, $"{workload} can send traffic past iptables");
 
     private IEnumerable<Finding> MissingTool() =>
         inventory.RequiredKubeadm.Etcdutl is { } tool && !File.Exists(tool)

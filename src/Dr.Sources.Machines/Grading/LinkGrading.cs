@@ -21,7 +21,7 @@ public static class LinkGrading
             {
                 yield return Grade.Of(
                     Figures.RoundTrip,
-                    $"{link.From} → {link.To}",
+                    $"{link.From}{Acceptance.Link}{link.To}",
                     link.RoundTrip,
                     asked,
                     HostGrading.Asks(profile, shared)
@@ -56,7 +56,7 @@ public static class LinkGrading
         new(
             Severity.Critical,
             "network.no-way",
-            $"{link.From} → {link.To}",
+            $"{link.From}{Acceptance.Link}{link.To}",
             $"nothing that {link.From} sends reaches {link.To}, on any port: "
                 + (
                     link.Ports[0].Outcome == PortOutcome.Unreachable
