@@ -30,6 +30,7 @@ public sealed class EtcdModule : ISourceModule
             {
                 Order = 20,
                 ProofPrograms = ProofPrograms,
+                IsLoss = (finding, _) => finding.Code == "etcd.v2-refused",
                 Sizes =
                 [
                     new(

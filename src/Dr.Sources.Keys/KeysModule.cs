@@ -25,6 +25,10 @@ public sealed class KeysModule : ISourceModule
                 Order = 10,
                 IsExpectedIn = AreKeysExpected,
                 UsesHosts = true,
+                // The subject is BUNDLE: PATH. A bundle that the inventory names and the point lacks is refused.
+                IsLoss = (finding, inventory) =>
+                    finding.Code is "keys.missing" or "keys.gone" or "keys.link-outside" or "keys.container-unread"
+                    && inventory?.Keys?.Bundles.ContainsKey(finding.Subject.Split(':')[0]) != false,
                 SandboxLimit = (
                     "key material is installed only by a restore onto machines, not in a sandbox",
                     "`dr-restore drill latest --inventory FILE` tries it on rehearsal machines"

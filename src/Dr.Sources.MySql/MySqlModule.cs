@@ -48,6 +48,12 @@ public sealed class MySqlModule : ISourceModule
                 Order = 40,
                 ProofPrograms = MySqlPrograms.Key,
                 UsesOneServer = true,
+                IsLoss = (finding, _) =>
+                    finding.Code
+                        is "mysql.replication-filtered"
+                            or "mysql.replication-stopped"
+                            or "mysql.replication-lag"
+                            or "mysql.restore-unfinished",
                 Sizes =
                 [
                     new(

@@ -33,7 +33,9 @@ public sealed class DegradedCaptureTests
         var planned = (await stage.Restore(plan).RunAsync(Cancellation)).AssertExitCode(0);
         Assert.Contains("as captured", planned.Output, StringComparison.Ordinal);
 
-        (await stage.RunOf().RunAsync(Cancellation)).AssertExitCode(0);
+        var restored = (await stage.RunOf().RunAsync(Cancellation)).AssertExitCode(0);
+
+        Assert.Contains("etcd.no-quorum", restored.Output, StringComparison.Ordinal);
         await RestoredProof.HoldsAsync(new Keyspace(stage.Machines.Endpoints), keys, Cancellation);
     }
 

@@ -46,6 +46,35 @@ public sealed class DrillTests(SharedApiServer servers)
         Assert.Equal("volumes", await EvidenceAsync(lab, $"{drill.Json["key"]}", ".notCovered[].what"));
     }
 
+    [Fact]
+    public async Task The_evidence_says_that_the_source_had_lost_its_data_and_the_proof_does_not_count_that()
+    {
+        using var lab = await VolumeFixture.StartAsync(servers);
+        await lab.AddAsync("data");
+        await lab.ShellAsync("touch data/file{1..100}");
+        var good = await lab.BackUpAsync();
+        await lab.ShellAsync("rm data/file*");
+        await lab.RunAsync(3, "dr-service backup production");
+
+        var drill = await lab.RunAsync(0, "dr-restore drill latest --json");
+        var proof = await lab.RunAsync(0, "dr-service prove production --json");
+
+        Assert.EndsWith(
+            good,
+            await EvidenceAsync(
+                lab,
+                $"{drill.Json["key"]}",
+                """.findings[] | select(.code == "point.shrunk" and .severity == "warning").hint"""
+            ),
+            StringComparison.Ordinal
+        );
+        Assert.False((bool)proof.Json["trial"]!["restore"]!["degraded"]!);
+        Assert.Equal(
+            "",
+            await lab.ShellAsync("grep -rl point.shrunk store/dr/production --include '*proven*' || true")
+        );
+    }
+
     /// <summary>Verifies the signature of the stored evidence, and reads from it.</summary>
     private static Task<string> EvidenceAsync(VolumeFixture lab, string key, string filter) =>
         lab.ShellAsync(

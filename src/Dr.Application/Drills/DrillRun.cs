@@ -1,5 +1,6 @@
 using Dr.Application.Configuration;
 using Dr.Application.Proving;
+using Dr.Application.Recovery;
 using Dr.Application.Status;
 using Dr.Catalogs;
 using Dr.Drills;
@@ -83,7 +84,7 @@ public sealed class DrillRun : IDisposable
         );
         var (startedAt, times) = (_clock.GetUtcNow(), new StepTimes(progress, _clock));
         var seen = await TryAsync(source, trial, times, cancellationToken);
-        var report = Report(source.Point, trial, times, seen, startedAt, past) with
+        var report = Report(source.Point, trial, times, WithPointFindings(seen, source), startedAt, past) with
         {
             Databases = await ListDatabasesAsync(source.Point, seen, cancellationToken),
         };
@@ -151,6 +152,15 @@ public sealed class DrillRun : IDisposable
             || modules.Any(module => module.DatabasesIn(point.Manifest).Any())
             ? DatabaseList.Of(await _points.ListAsync(cancellationToken), modules, point.Manifest, seen)
             : null;
+    }
+
+    // Added after the proof is recorded, because they are evidence and not part of its verdict. A rehearsal's report has them already.
+    private TrialReport WithPointFindings(TrialReport seen, RestoreSource.FromPoint source)
+    {
+        var known = seen.Restore is { CaptureFindings.Count: > 0 }
+            ? []
+            : PointFindings.OfCapture(source, SourceModules.PartsOf(_environment), null, seen.Findings);
+        return seen with { Findings = [.. seen.Findings.Union(known).Union(PointFindings.OfChoice(source))] };
     }
 
     private IEnumerable<Finding> Origin() =>

@@ -42,7 +42,8 @@ internal sealed class SandboxRestore(Sandbox sandbox, ProgramEnvironment environ
         var plan = await restore.PlanAsync(inventory, source, [], cancellationToken);
         var report = await restore.RunAsync(plan, source, cancellationToken);
         var evaluated = KeepsAllFindings ? report.OutcomeFindings : OfThePoint(report.OutcomeFindings);
-        return (plan, report with { Findings = evaluated, OutcomeFindings = evaluated });
+        report = report with { Findings = evaluated, OutcomeFindings = evaluated, CaptureFindings = [] };
+        return (plan, report.WithRows(report.Rows));
     }
 
     /// <summary>Removes the findings that the sandbox itself causes. Pure.</summary>

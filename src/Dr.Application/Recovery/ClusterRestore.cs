@@ -229,6 +229,8 @@ public sealed class ClusterRestore(RestoreSetup setup, IReadOnlyList<ISourceModu
             RestoreReports.Of(plan, entries),
             (seen, part) => part.Observe(seen, plan, entries)
         );
+        var known = PointFindings.OfCapture(source, Catalog, plan, report.Findings);
+        report = report with { Findings = [.. report.Findings, .. known], CaptureFindings = known };
         report = report.WithRows(
             RestoreOutcome.Rows(plan.Items, [.. parts.SelectMany(part => part.Rows(plan, report))])
         );

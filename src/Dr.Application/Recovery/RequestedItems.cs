@@ -47,6 +47,7 @@ internal static class RequestedItems
                 .. plan.Notices,
                 .. parts.SelectMany(pair => DoubtsOf(pair.Source)),
                 .. NewerChanges(plan, point),
+                .. PointFindings.OfChoice(point),
             ],
         };
     }

@@ -112,7 +112,12 @@ public sealed class StepEstimates(PartCatalog catalog)
         return known.Count == 0 ? null : known[known.Count / 2];
     }
 
-    private double Scaled(double seconds, RestorePlan plan, IReadOnlyDictionary<string, long> earlier, RestoreStep step) =>
+    private double Scaled(
+        double seconds,
+        RestorePlan plan,
+        IReadOnlyDictionary<string, long> earlier,
+        RestoreStep step
+    ) =>
         seconds > FixedSeconds
         && catalog[step.Part].Sizes.FirstOrDefault(size => size.Actions.Contains(step.Action)) is { } size
         && size.Of(plan) is { } now

@@ -9,16 +9,23 @@ public sealed record RestoreItem(string Part, string Name, ItemState State = Ite
     /// <summary>The time of its data; null for a file, and for settings and services.</summary>
     public DateTimeOffset? Moment { get; init; }
 
-    /// <summary>Why it is not reached.</summary>
+    /// <summary>Why it is not reached, or why it is kept.</summary>
     public string? Reason { get; init; }
 
     /// <summary>The request was to try it without writing anything.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool IsDryRun { get; init; }
 
+    /// <summary>Its data has survived in the target, and the request was to leave such data as it is. Nothing of the point is written.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool IsKept { get; init; }
+
+    public static RestoreItem Kept(string part, string name, string reason) =>
+        new(part, name) { IsKept = true, Reason = reason };
+
     /// <summary>This item with the worse of two states.</summary>
     public RestoreItem AtBest(ItemState state, string? reason) =>
-        state > State ? this with { State = state, Reason = reason } : this;
+        state > State ? this with { State = state, Reason = reason, IsKept = false } : this;
 
     /// <summary>This item, or a copy that is not restored if the condition is false.</summary>
     public RestoreItem Require(bool condition, string reason) =>
@@ -30,7 +37,7 @@ public sealed record RestoreItem(string Part, string Name, ItemState State = Ite
 /// <summary>From best to worst.</summary>
 public enum ItemState
 {
-    /// <summary>Restored as requested, and checked.</summary>
+    /// <summary>Restored as requested, and checked; or kept as requested.</summary>
     Reached,
 
     /// <summary>Restored and checked, but to an earlier moment.</summary>

@@ -27,7 +27,7 @@ public sealed record RestoreReport : Sectioned
 
     /// <summary>Null if the run succeeded without warnings.</summary>
     [JsonIgnore]
-    public ErrorCode? Outcome => RestoreOutcome.Of(Rows, OutcomeFindings).Code;
+    public ErrorCode? Outcome => RestoreOutcome.Of(Rows, Problems).Code;
 
     /// <summary>In the order of the plan, those that ended.</summary>
     public required IReadOnlyList<StepTime> Steps { get; init; }
@@ -44,13 +44,22 @@ public sealed record RestoreReport : Sectioned
     [JsonIgnore]
     public IReadOnlyList<Finding> OutcomeFindings { get; init; } = [];
 
+    /// <summary>Those of them that the capture of the point had reported. A proof compares with the capture, so it does not count them.</summary>
+    [JsonIgnore]
+    public IReadOnlyList<Finding> CaptureFindings { get; init; } = [];
+
+    /// <summary>The findings that cause exit code 3 or 4.</summary>
+    [JsonIgnore]
+    public IReadOnlyList<Finding> Problems =>
+        [.. OutcomeFindings.Concat(CaptureFindings).Where(finding => finding.IsDegrading || finding.IsDamage)];
+
     /// <summary>Components that hold revisions of the old cluster and must be restarted; empty if they detect the restore themselves.</summary>
     public IReadOnlyList<string> MustBeRestarted { get; init; } = [];
 
     /// <summary>This report with its rows, and the fields that follow from them.</summary>
     public RestoreReport WithRows(IReadOnlyList<RestoreItem> rows)
     {
-        var (code, headline) = RestoreOutcome.Of(rows, OutcomeFindings);
+        var (code, headline) = RestoreOutcome.Of(rows, Problems);
         return this with
         {
             Rows = rows,

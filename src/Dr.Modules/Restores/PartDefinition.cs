@@ -1,3 +1,4 @@
+using Dr.Findings;
 using Dr.Manifests;
 using Dr.Recovery;
 
@@ -46,6 +47,12 @@ public sealed record PartDefinition(string Name)
 
     /// <summary>Why a sandbox cannot restore it, and what can. A point is proven without such a part.</summary>
     public (string Reason, string Hint)? SandboxLimit { get; init; }
+
+    /// <summary>
+    /// Whether a warning of its capture means that the restored data lacks something that no row reports. The inventory is null if all of
+    /// the point is meant.
+    /// </summary>
+    public Func<Finding, Inventory?, bool> IsLoss { get; init; } = (_, _) => false;
 
     /// <summary>The steps whose duration grows with the data. All others take the same time in every restore.</summary>
     public IReadOnlyList<StepSize> Sizes { get; init; } = [];

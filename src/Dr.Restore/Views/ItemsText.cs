@@ -14,15 +14,22 @@ internal static class ItemsText
         console.Heading("Items");
         foreach (var item in items)
         {
-            var state =
-                item.State != ItemState.Reached ? RestoreOutcome.Describe(item.State).ToUpperInvariant()
-                : item.IsDryRun ? "dry run"
-                : success;
-            var moment = item is { Moment: { } time, State: not ItemState.NotRestored }
-                ? $", as of {RestoreMoment.Text(time)}"
-                : "";
-            console.WriteLine($"  {item}: {state}{moment}{(item.Reason is null ? "" : $"; {item.Reason}")}");
+            console.WriteLine($"  {Describe(item, success)}");
         }
+    }
+
+    /// <inheritdoc cref="Write"/>
+    public static string Describe(RestoreItem item, string success)
+    {
+        var state =
+            item.State != ItemState.Reached ? RestoreOutcome.Describe(item.State).ToUpperInvariant()
+            : item.IsKept ? "kept"
+            : item.IsDryRun ? "dry run"
+            : success;
+        var moment = item is { Moment: { } time, State: not ItemState.NotRestored }
+            ? $", as of {RestoreMoment.Text(time)}"
+            : "";
+        return $"{item}: {state}{moment}{(item.Reason is null ? "" : $"; {item.Reason}")}";
     }
 
     /// <summary>Names the requested moment only if no item is older.</summary>

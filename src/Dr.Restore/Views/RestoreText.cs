@@ -41,7 +41,47 @@ internal static class RestoreText
                 console.WriteLine($"  {component}");
             }
         }
+
+        if (report.Outcome is { } code)
+        {
+            console.Heading($"Lost, not checked or left to do (exit code {(int)code})");
+            foreach (var line in Remaining(report))
+            {
+                console.WriteLine($"  {line}");
+            }
+        }
     }
+
+    // One line each, so that the end of a log has the whole list. Further lines of a message are under the findings.
+    private static IEnumerable<string> Remaining(RestoreReport report)
+    {
+        var missed = report.Rows.Where(row => row.State != ItemState.Reached).ToList();
+        var problems = report.Problems.OrderByDescending(finding => finding.Severity).ToList();
+        if (report.Rows.Count == 0)
+        {
+            yield return "nothing was restored";
+        }
+
+        foreach (var row in missed)
+        {
+            var cause = problems.Find(finding => finding.Message == row.Reason && finding.Subject == row.Name);
+            problems.RemoveAll(finding => finding == cause);
+            yield return Line(ItemsText.Describe(row, ""), cause?.Hint ?? "");
+        }
+
+        foreach (var finding in problems)
+        {
+            yield return Line($"{finding.Code} {finding.Subject}: {finding.Message}", finding.Hint);
+        }
+
+        if (report.MustBeRestarted.Count > 0)
+        {
+            yield return $"restart {string.Join(", ", report.MustBeRestarted)}";
+        }
+    }
+
+    private static string Line(string problem, string hint) =>
+        problem.Split('\n')[0] + (hint.Length > 0 ? $"; hint: {hint}" : "");
 
     private static string Took(RestoreReport report)
     {
