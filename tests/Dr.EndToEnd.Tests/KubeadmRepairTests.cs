@@ -46,12 +46,12 @@ public sealed class KubeadmRepairTests : IAsyncDisposable
 
         (await _site.RunAsync("dr-restore run latest --inventory same.yaml --yes")).AssertError(1, "--in-place");
         var report = (await _site.RunAsync("dr-restore run latest --inventory same.yaml --in-place --yes --json"))
-            .AssertExitCode(3)
+            .AssertExitCode(0)
             .Json;
 
         Assert.Equal(
-            ["kubeadm.volume-not-restored data", "volumes.kept default/data-db-0"],
-            KubeadmSite.Problems(report).Order(StringComparer.Ordinal)
+            ["default/data-db-0"],
+            report["rows"]!.AsArray().Where(row => row!["isKept"] is not null).Select(row => $"{row!["name"]}")
         );
         Assert.Equal("", await _site.KubectlAsync("get", "configmap", "later", "--ignore-not-found"));
         Assert.Equal("node1 node2 node3 node6", await _site.NodesAsync());

@@ -34,8 +34,8 @@ public sealed class MountedVolumeTests : IAsyncDisposable
         await _site.KubectlAsync("delete", "namespace", "media");
 
         Assert.Equal(
-            ["media/photos reached", "media/archive notChecked"],
-            await RowsAsync(3, "restore namespace/media --from latest")
+            ["media/photos reached", "media/archive kept"],
+            await RowsAsync(0, "restore namespace/media --from latest")
         );
         Assert.Equal((photos, newer), await DigestsAsync("media"));
 
@@ -53,7 +53,7 @@ public sealed class MountedVolumeTests : IAsyncDisposable
         Assert.Equal((photos, newer), await DigestsAsync("media"));
 
         await _site.KubectlAsync("-n", "media", "delete", "deployment", "gallery", "--cascade=foreground");
-        Assert.Equal(["media/archive notChecked"], await RowsAsync(3, "restore pvc/media/archive --from latest"));
+        Assert.Equal(["media/archive kept"], await RowsAsync(0, "restore pvc/media/archive --from latest"));
         Assert.Equal(
             ["media/archive reached"],
             await RowsAsync(0, "restore pvc/media/archive deploy/gallery -n media --from latest --overwrite")
@@ -148,10 +148,10 @@ public sealed class MountedVolumeTests : IAsyncDisposable
 
         Assert.DoesNotContain("media/photos", await _site.KubectlAsync("get", "pv"), StringComparison.Ordinal);
         using var driver = _site.StartDriver();
-        var report = (await _site.RunAsync($"dr-restore resume {_site.NewestRun} --json")).AssertExitCode(3).Json;
+        var report = (await _site.RunAsync($"dr-restore resume {_site.NewestRun} --json")).AssertExitCode(0).Json;
 
-        Assert.Equal(["default/data-db-0 reached", "media/photos reached", "media/archive notChecked"], Rows(report));
-        Assert.Equal(["volumes.reattached media/archive"], KubeadmSite.Problems(report));
+        Assert.Equal(["default/data-db-0 reached", "media/photos reached", "media/archive kept"], Rows(report));
+        Assert.Empty(KubeadmSite.Problems(report));
         Assert.Equal((photos, newer), await DigestsAsync("media", machine: 2));
     }
 
@@ -162,7 +162,7 @@ public sealed class MountedVolumeTests : IAsyncDisposable
             .. report["rows"]!
                 .AsArray()
                 .Where(row => $"{row!["part"]}" == "volumes")
-                .Select(row => $"{row!["name"]} {row["state"]}"),
+                .Select(row => $"{row!["name"]} {(row["isKept"] is null ? row["state"] : "kept")}"),
         ];
 
     private Task<ProgramResult> RestoreAsync(string line) =>

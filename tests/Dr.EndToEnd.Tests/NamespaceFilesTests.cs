@@ -24,7 +24,7 @@ public sealed class NamespaceFilesTests : IAsyncDisposable
         await _site.KubectlAsync("delete", "namespace", "shop");
 
         // The volume is retained, and has newer files than the point.
-        Assert.Equal("notChecked", await RestoreAsync(3, "--before-deletion"));
+        Assert.Equal("reached", await RestoreAsync(0, "--before-deletion"));
         Assert.Equal("late new v2", await PageAsync("shop"));
 
         await _site.KubectlAsync("delete", "namespace", "shop");

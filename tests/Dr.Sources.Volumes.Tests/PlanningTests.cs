@@ -1,4 +1,7 @@
+using System.Text.Json.Nodes;
 using Dr.Errors;
+using Dr.Findings;
+using Dr.Modules.Restores;
 using Dr.Randomness;
 using Dr.Recovery;
 using Dr.Sources.Volumes.Format;
@@ -31,6 +34,44 @@ public sealed class PlanningTests
             plan.Targets.Select(target => (target.Volume, target.Host, plan.KeepsExisting(target)))
         );
         Assert.Equal("c", Assert.Single(plan.Homeless).Volume);
+    }
+
+    [Fact]
+    public void A_rebuild_keeps_a_volume_whose_storage_the_inventory_declares_as_surviving()
+    {
+        var inventory = s_inventory with { Volumes = new VolumesInventory { Reattach = ["external"] } };
+
+        var plan = VolumesPlanner.ForRebuild(
+            inventory,
+            [Snapshot("a", "old") with { MountedType = "csi", StorageClass = "external" }]
+        );
+
+        Assert.True(VolumeItems.IsSurvival(Assert.Single(plan.Skipped)));
+    }
+
+    [Theory]
+    [InlineData(ClaimBinding.Reattach, true, true, Severity.Notice)]
+    [InlineData(ClaimBinding.Reattach, true, false, Severity.Warning)]
+    [InlineData(ClaimBinding.Reattach, false, true, Severity.Warning)]
+    [InlineData(ClaimBinding.Create, false, true, Severity.Warning)]
+    public void A_mounted_volume_is_kept_only_if_it_has_survived_and_is_not_to_be_overwritten(
+        ClaimBinding binding,
+        bool hasSurvived,
+        bool keepsFiles,
+        Severity expected
+    )
+    {
+        var claim = new PlannedClaim("shop/a", "shop/a", binding, "a")
+        {
+            HasSurvived = hasSurvived,
+            Content = JsonNode
+                .Parse("""{"metadata": {"name": "a"}, "spec": {"csi": {"driver": "disks"}}}""")!
+                .AsObject(),
+        };
+
+        var plan = ClaimTargets.Plan(new() { KeepsFiles = keepsFiles }, [(claim, Snapshot("a", "old"))], null!, []);
+
+        Assert.Equal((ClaimTargets.KeptCode, expected), (Assert.Single(plan.Skipped).Code, plan.Skipped[0].Severity));
     }
 
     [Theory]

@@ -21,10 +21,15 @@ public sealed record RestoreOutcome(ErrorCode? Code, string Headline)
             : findings.Any(finding => finding.IsDegrading) ? new(ErrorCode.Degraded, "DEGRADED: see the findings")
             : rows.FirstOrDefault(row => row.IsDryRun) is { } dryRun
                 ? new(null, $"dry run passed; {dryRun} not written")
+            : rows.Count(row => row.IsKept) is > 0 and var kept
+                ? new(null, $"restored and verified; {kept} kept as found")
             : new(null, "restored and verified");
     }
 
-    /// <summary>One row for each planned item, and for each further item that the run found. No row is better than its plan.</summary>
+    /// <summary>
+    /// One row for each planned item, and for each further item that the run found. No row is better than its plan, unless the run has
+    /// kept surviving data: the plan describes the data of the point.
+    /// </summary>
     public static IReadOnlyList<RestoreItem> Rows(
         IReadOnlyList<RestoreItem> planned,
         IReadOnlyList<RestoreItem> observed
@@ -34,9 +39,12 @@ public sealed record RestoreOutcome(ErrorCode? Code, string Headline)
         return
         [
             .. planned.Select(item =>
-                results[(item.Part, item.Name)].MaxBy(row => row.State) is { } row
-                    ? item.AtBest(row.State, row.Reason)
-                    : item.AtBest(ItemState.NotRestored, "no step reported it as restored")
+                results[(item.Part, item.Name)].MaxBy(row => row.State) switch
+                {
+                    null => item.AtBest(ItemState.NotRestored, "no step reported it as restored"),
+                    { IsKept: true } kept => kept,
+                    var row => item.AtBest(row.State, row.Reason),
+                }
             ),
             .. observed.ExceptBy(planned.Select(item => (item.Part, item.Name)), row => (row.Part, row.Name)),
         ];

@@ -23,6 +23,10 @@ public sealed record PlannedClaim(string Captured, string Name, ClaimBinding Bin
     /// <summary>It had no volume in the point.</summary>
     public bool WasUnbound { get; init; }
 
+    /// <summary>The volume that it is reattached to is known to be the one that it had, and not a new one of the same name.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool HasSurvived { get; init; }
+
     /// <summary>Whether the plan has an item for its files.</summary>
     public bool HasFiles { get; init; }
 

@@ -20,10 +20,18 @@ internal static class AcceptedNames
         // A source that was removed from dr.yaml can be accepted too.
         var valid = sources
             .Select(source => source.Name)
-            .Union(compared.SelectMany(point => point.Sources.Concat(point.Missing).Concat(point.Shrunk.Select(state => state.Source))))
+            .Union(
+                compared.SelectMany(point =>
+                    point.Sources.Concat(point.Missing).Concat(point.Shrunk.Select(state => state.Source))
+                )
+            )
             .Append(KnownPoints.AcceptName)
             .ToList();
-        foreach (var source in sources.Where(source => context.Accepted.Any(name => name.StartsWith($"{source.Name}:", StringComparison.Ordinal))))
+        foreach (
+            var source in sources.Where(source =>
+                context.Accepted.Any(name => name.StartsWith($"{source.Name}:", StringComparison.Ordinal))
+            )
+        )
         {
             var items = await source.ListAcceptableAsync(context, cancellationToken);
             valid.AddRange(items.Select(item => $"{source.Name}:{item}").Order(StringComparer.Ordinal));

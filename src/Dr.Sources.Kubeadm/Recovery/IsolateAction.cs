@@ -63,7 +63,8 @@ internal sealed class IsolateAction(KubeadmSession session) : IStepAction
         {
             var findings = Acceptance.Apply([NotIsolated(host.Name, exception.Message)], context.Plan.Accepted);
             new PreflightReport(findings).RefuseCritical("the rehearsal");
-            return StepOutcome.Of("NOT isolated, as accepted", findings);
+            // Like a finding that was accepted in the preflight, it does not change the exit code.
+            return StepOutcome.Of("NOT isolated, as accepted", findings[0] with { Severity = Severity.Notice });
         }
     }
 

@@ -1,3 +1,4 @@
+using System.Globalization;
 using System.Text.Json.Nodes;
 using Dr.Errors;
 using Dr.Infrastructure.KubernetesApi;
@@ -14,7 +15,8 @@ internal sealed class ClaimPlanner(
     ApiClient client,
     ObjectsInventory inventory,
     IReadOnlyDictionary<string, JsonObject> captured,
-    bool isSameCluster
+    bool isSameCluster,
+    DateTimeOffset? capturedAt
 )
 {
     /// <exception cref="DrException">The claim or its volume is still being deleted.</exception>
@@ -56,6 +58,7 @@ internal sealed class ClaimPlanner(
                     Binding = ClaimBinding.Reattach,
                     Volume = name,
                     Content = survivor,
+                    HasSurvived = HasSurvived(survivor),
                 }
                 : planned;
         }
@@ -130,6 +133,15 @@ internal sealed class ClaimPlanner(
             }
         }
     }
+
+    // A released volume has the uid of the claim that used it. Without that, only a volume from before the point is the captured one.
+    private bool HasSurvived(JsonObject volume) =>
+        volume.TextAt("spec", "claimRef", "uid") is not null
+        || (
+            isSameCluster
+            && DateTimeOffset.Parse(volume.TextAt("metadata", "creationTimestamp")!, CultureInfo.InvariantCulture)
+                <= capturedAt
+        );
 
     private async Task RefuseTakenAsync(PlannedClaim claim, string space, CancellationToken cancellationToken)
     {

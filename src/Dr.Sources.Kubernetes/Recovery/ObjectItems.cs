@@ -97,7 +97,17 @@ internal static class ObjectItems
                 item.AtBest(ItemState.NotChecked, "the point has none of its files, so it keeps its own"),
             ],
             ClaimBinding.Exists => [],
-            ClaimBinding.Reattach => [item.AtBest(ItemState.NotChecked, "it has the files that its volume has kept")],
+            ClaimBinding.Reattach when claim.HasSurvived =>
+            [
+                RestoreItem.Kept(Part, item.Name, "it is bound to its surviving volume, with that volume's files"),
+            ],
+            ClaimBinding.Reattach =>
+            [
+                item.AtBest(
+                    ItemState.NotChecked,
+                    "its volume was created after the point or in another cluster, so it may be empty"
+                ),
+            ],
             ClaimBinding.Create =>
             [
                 item.AtBest(

@@ -121,7 +121,7 @@ internal static class LoadBalancerFindings
 
     public static Finding LeftBehind(string host, string why) =>
         new(
-            Severity.Warning,
+            Severity.Notice,
             "load-balancer.traces-left",
             host,
             $"the stand-ins of {host} could not be removed, but will stop by themselves: {why}",

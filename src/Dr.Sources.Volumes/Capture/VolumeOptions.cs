@@ -83,11 +83,19 @@ internal sealed record VolumeOptions(VolumeTools Tools) : IConfiguredSource
 
     public ISource CreateSource(SourceContext context) => new VolumeSource(this, context);
 
-    public async Task<IReadOnlyList<string>> ListAcceptableAsync(SourceContext context, CancellationToken cancellationToken)
+    public async Task<IReadOnlyList<string>> ListAcceptableAsync(
+        SourceContext context,
+        CancellationToken cancellationToken
+    )
     {
         // An accepted claim that has lost its volume would be left out.
         var survey = await VolumeSurvey.ReadAsync(this, context with { Accepted = [] }, cancellationToken);
-        return [.. survey.Wanted.Select(wanted => wanted.Volume.Name).Union(survey.Earlier.Snapshots.Select(snapshot => snapshot.Name))];
+        return
+        [
+            .. survey
+                .Wanted.Select(wanted => wanted.Volume.Name)
+                .Union(survey.Earlier.Snapshots.Select(snapshot => snapshot.Name)),
+        ];
     }
 
     public Task CheckAsync(SourceContext context, CheckList list, CancellationToken cancellationToken) =>

@@ -11,11 +11,13 @@ internal static class ClaimTargets
 {
     public const string KeptCode = "volumes.kept";
 
+    /// <param name="withFiles">The claims in use whose volumes were seen to hold files.</param>
     /// <returns>A target's host is the name of its node, which the inventory may not have yet.</returns>
     public static VolumesRestorePlan Plan(
         VolumesInventory inventory,
         IEnumerable<(PlannedClaim Claim, VolumeSnapshot Snapshot)> claims,
-        ClusterStorage cluster
+        ClusterStorage cluster,
+        IReadOnlyCollection<string> withFiles
     )
     {
         var (targets, fills, skipped) = (new List<VolumeTarget>(), new List<VolumeFill>(), new List<Finding>());
@@ -26,14 +28,17 @@ internal static class ClaimTargets
                 var volume = claim.Content is null ? null : new ClusterVolume(claim.Content);
                 var isUsed =
                     claim.Binding == ClaimBinding.Exists && cluster.Pods.Any(pod => pod.Claims.Contains(claim.Name));
-                // With another volume than the captured one or its copy, the claim was created again without its files.
-                if (
-                    isUsed
-                    && inventory.KeepsFiles
-                    && claim.Volume?.StartsWith(snapshot.Volume, StringComparison.Ordinal) == true
-                )
+                if (isUsed && inventory.KeepsFiles && IsOwnVolume(claim.Volume, claim.Name, snapshot))
                 {
-                    skipped.Add(Kept(snapshot.Name, "a pod uses it"));
+                    skipped.Add(
+                        withFiles.Contains(claim.Name)
+                            ? Kept(snapshot.Name, "a pod uses it", hasSurvived: true)
+                            : Kept(
+                                snapshot.Name,
+                                "a pod uses it; the volume is empty, or Dr could not read it",
+                                hasSurvived: false
+                            )
+                    );
                     continue;
                 }
 
@@ -65,7 +70,15 @@ internal static class ClaimTargets
                 }
                 else
                 {
-                    skipped.Add(Kept(snapshot.Name, "its storage has outlived the claim"));
+                    skipped.Add(
+                        claim.HasSurvived
+                            ? Kept(snapshot.Name, "its storage has outlived the claim", inventory.KeepsFiles)
+                            : Kept(
+                                snapshot.Name,
+                                "its PersistentVolume is new, and Dr cannot check that the storage has survived",
+                                hasSurvived: false
+                            )
+                    );
                 }
             }
             catch (DrException exception)
@@ -84,12 +97,18 @@ internal static class ClaimTargets
         );
     }
 
-    public static Finding Kept(string name, string why) =>
+    /// <summary>Whether it is the captured volume or its copy. With another one, the claim was created again without its files.</summary>
+    /// <param name="claim">In the target, as <c>NAMESPACE/CLAIM</c>.</param>
+    public static bool IsOwnVolume(string? volume, string claim, VolumeSnapshot snapshot) =>
+        volume == snapshot.Volume || volume == $"{snapshot.Volume}-{claim.Split('/')[0]}";
+
+    /// <param name="hasSurvived">The files are known to be the claim's own, and the request is to keep such files. Nothing is left to do.</param>
+    public static Finding Kept(string name, string why, bool hasSurvived) =>
         new(
-            Severity.Warning,
+            hasSurvived ? Severity.Notice : Severity.Warning,
             KeptCode,
             name,
-            $"has kept its own files, because {why}",
+            $"{(hasSurvived ? "keeps its surviving files" : "is left as it is")}, because {why}",
             "to replace them with those of the point, stop its pods and restore the claim with --overwrite"
         );
 

@@ -58,11 +58,11 @@ internal static class FillPlanner
 
     public static Finding Reattached(VolumeSnapshot snapshot, string why) =>
         new(
-            Severity.Warning,
+            Severity.Notice,
             ReattachedCode,
             snapshot.Name,
-            $"is attached to its old storage, whose files Dr has neither changed nor checked: {why}",
-            $"check the application's data; to replace it, stop its pods and run `dr-restore restore pvc/{snapshot.Name} --overwrite`"
+            $"keeps the files of its surviving storage, because {why}",
+            $"to replace them with those of the point, stop its pods and run `dr-restore restore pvc/{snapshot.Name} --overwrite`"
         );
 
     /// <summary>Refuses a claim that the cluster would give no volume, so that its workload is not restored without its files.</summary>

@@ -33,7 +33,7 @@ internal static class VolumeItems
             .. volumes.Homeless.Select(snapshot =>
                 NotRestored(snapshot.Name, $"no host of the inventory replaces its node {snapshot.Node}")
             ),
-            .. volumes.Skipped.Concat(absent).Select(finding => Missed(plan, finding)),
+            .. volumes.Skipped.Concat(absent).Select(finding => NotWritten(plan, finding)),
         ];
     }
 
@@ -47,30 +47,36 @@ internal static class VolumeItems
                 .Select(target =>
                     report.Volumes?.RestoredVolumes.Contains(target.Volume) == true
                         ? new RestoreItem(Part, target.Snapshot.Name)
-                    : report.OutcomeFindings.LastOrDefault(finding => finding.Subject == target.Snapshot.Name)
-                        is { } finding
-                        ? Missed(plan, finding)
+                    : CauseOf(report, target.Snapshot.Name) is { } finding ? NotWritten(plan, finding)
                     : NotRestored(target.Snapshot.Name, "its files are not in place")
                 )
-                .Concat(volumes.Skipped.Select(finding => Missed(plan, finding)));
+                .Concat(volumes.Skipped.Select(finding => NotWritten(plan, finding)));
 
-    private static IEnumerable<(VolumeSnapshot Snapshot, string Volume)> Destinations(
-        this VolumesRestorePlan volumes
-    ) =>
+    public static IEnumerable<(VolumeSnapshot Snapshot, string Volume)> Destinations(this VolumesRestorePlan volumes) =>
         [
             .. volumes.Targets.Select(target => (target.Snapshot, target.Volume)),
             .. volumes.Fills.Select(fill => (fill.Snapshot, fill.Snapshot.Volume)),
         ];
 
-    // The user asked for missing files only, and Dr cannot verify those that a volume has kept.
-    private static RestoreItem Missed(RestorePlan plan, Finding finding) =>
-        new RestoreItem(Part, finding.Subject).AtBest(
-            finding.Code == FillPlanner.ReattachedCode
-            || (finding.Code == ClaimTargets.KeptCode && plan.RequiredVolumes.KeepsFiles)
-                ? ItemState.NotChecked
-                : ItemState.NotRestored,
-            finding.Message
-        );
+    /// <summary>Whether a finding says that a volume keeps its surviving files, as requested.</summary>
+    public static bool IsSurvival(Finding finding) =>
+        finding is { IsDegrading: false, Code: ClaimTargets.KeptCode or FillPlanner.ReattachedCode };
+
+    private static Finding? CauseOf(RestoreReport report, string name) =>
+        report.OutcomeFindings.LastOrDefault(finding => finding.Subject == name && finding.IsDegrading)
+        ?? report.OutcomeFindings.LastOrDefault(finding => finding.Subject == name);
+
+    // If only missing files were asked for, a volume that is left as it is may have them all.
+    private static RestoreItem NotWritten(RestorePlan plan, Finding finding) =>
+        IsSurvival(finding)
+            ? RestoreItem.Kept(Part, finding.Subject, finding.Message)
+            : new RestoreItem(Part, finding.Subject).AtBest(
+                finding.Code == FillPlanner.ReattachedCode
+                || (finding.Code == ClaimTargets.KeptCode && plan.RequiredVolumes.KeepsFiles)
+                    ? ItemState.NotChecked
+                    : ItemState.NotRestored,
+                finding.Message
+            );
 
     /// <param name="left">The claims that share a database with it, and are not restored.</param>
     private static RestoreItem ItemOf(VolumeSnapshot snapshot, IReadOnlyList<string> left) =>

@@ -138,7 +138,7 @@ internal static class VolumesPlanner
                     .Skipped.Where(finding => finding.Code == FillPlanner.ReattachedCode)
                     .Select(finding => new Decision(
                         $"volume {finding.Subject}",
-                        "reattached, NOT restored",
+                        "reattached, keeps its own files",
                         "volumes.reattach in the inventory names its storage class"
                     ))
             )

@@ -38,7 +38,10 @@ internal sealed class ClaimFiles(VolumeTools tools, TargetApi api)
         }
 
         var cluster = await api.ReadClusterAsync(cancellationToken);
-        var volumes = ClaimTargets.Plan(inventory, found, cluster);
+        var withFiles = inventory.KeepsFiles
+            ? await new UsedVolumes(tools, plan.Inventory, cluster).FindWithFilesAsync(found, cancellationToken)
+            : [];
+        var volumes = ClaimTargets.Plan(inventory, found, cluster, withFiles);
         if (volumes.Fills.Where(fill => fill.Mode == FillMode.NewClaim).ToList() is [_, ..] fills)
         {
             using var client = await api.ConnectAsync(cancellationToken);

@@ -32,7 +32,8 @@ internal static class FillCheck
                 .Volumes.OrderBy(volume => volume.Claim, StringComparer.Ordinal)
         )
         {
-            var snapshot = fills.First(fill => fill.Claim == filled.Claim).Snapshot;
+            var fill = fills.First(planned => planned.Claim == filled.Claim);
+            var snapshot = fill.Snapshot;
             var claim = await new VolumeObjects(client, context.Folder).AwaitAsync(
                 VolumeObjects.ClaimOf(filled.Claim),
                 found => found is null || IsBound(found),
@@ -41,7 +42,7 @@ internal static class FillCheck
             if (
                 IsBound(claim)
                 && claim.TextAt("spec", "volumeName") is { } bound
-                && fills.Any(fill => fill.Mode == FillMode.NewClaim)
+                && fills.Any(planned => planned.Mode == FillMode.NewClaim)
             )
             {
                 var unmarked = new JsonObject
@@ -60,7 +61,12 @@ internal static class FillCheck
             }
             else if (filled.IsKept)
             {
-                findings.Add(ClaimTargets.Kept(snapshot.Name, $"the volume {filled.Volume} holds data"));
+                // A new volume that holds data may be another application's.
+                var hasSurvived =
+                    fill.Mode == FillMode.ExistingClaim
+                    && context.Plan.RequiredVolumes.KeepsFiles
+                    && ClaimTargets.IsOwnVolume(filled.Volume, filled.Claim, snapshot);
+                findings.Add(ClaimTargets.Kept(snapshot.Name, $"the volume {filled.Volume} holds data", hasSurvived));
             }
             else
             {

@@ -74,7 +74,7 @@ internal sealed class MoveAction(string name, TargetApi api) : IStepAction
                     snapshot.DescribeConsistency()
                 )),
             ],
-            ReattachedVolumes = volumes.Reattached is [] ? null : volumes.Reattached,
+            ReattachedVolumes = Survivors(context) is [_, ..] survivors ? survivors : null,
             RestoredClaims = context.Plan.Claims is null
                 ? null
                 :
@@ -99,6 +99,21 @@ internal sealed class MoveAction(string name, TargetApi api) : IStepAction
                 .. snapshots.Where(snapshot => snapshot.Inconsistency is not null).Select(Inconsistent),
             ]
         );
+    }
+
+    // The verification of a rebuilt cluster reports each PersistentVolume that is neither restored nor one of these.
+    private static List<string> Survivors(StepContext context)
+    {
+        var volumes = context.Plan.RequiredVolumes;
+        var kept = context
+            .Ended.Values.SelectMany(outcome => outcome.Findings)
+            .Where(VolumeItems.IsSurvival)
+            .Select(finding => finding.Subject);
+        return
+        [
+            .. volumes.Reattached,
+            .. volumes.Destinations().IntersectBy(kept, target => target.Snapshot.Name).Select(target => target.Volume),
+        ];
     }
 
     private static Finding NotMoved(VolumeTarget target, string why) =>

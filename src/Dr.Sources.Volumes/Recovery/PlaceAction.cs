@@ -3,6 +3,7 @@ using Dr.Infrastructure.Hosts;
 using Dr.Infrastructure.Wording;
 using Dr.Recovery;
 using Dr.Recovery.Running;
+using Dr.Sources.Volumes.Cluster;
 using Dr.Sources.Volumes.Format;
 using Dr.Sources.Volumes.Planning;
 
@@ -27,11 +28,7 @@ internal sealed class PlaceAction(HostSet hosts, TargetCheck check) : IStepActio
         {
             if (states[target.Volume] == VolumeScripts.Kept)
             {
-                findings.Add(
-                    plan.RequiredVolumes.KeepsFiles
-                        ? ClaimTargets.Kept(target.Snapshot.Name, $"{target.Path} on {target.Host} holds data")
-                        : Kept(target)
-                );
+                findings.Add(await KeptAsync(plan.RequiredVolumes, target, cancellationToken));
                 continue;
             }
 
@@ -53,14 +50,33 @@ internal sealed class PlaceAction(HostSet hosts, TargetCheck check) : IStepActio
         );
     }
 
-    private static Finding Kept(VolumeTarget target) =>
-        new(
-            Severity.Warning,
-            ClaimTargets.KeptCode,
+    private async Task<Finding> KeptAsync(
+        VolumesRestorePlan plan,
+        VolumeTarget target,
+        CancellationToken cancellationToken
+    )
+    {
+        // If its disk is not mounted, the data in the directory is not that of the volume.
+        var node = await NodeDirectories.ReadAsync(hosts[target.Host], [target.Path], cancellationToken);
+        var doubt =
+            TargetCheck.MissingMounts(target, node).FirstOrDefault() is { } mount
+                ? $", but {mount} is no longer a mount point"
+            : !ClaimTargets.IsOwnVolume(target.Volume, target.Claim ?? target.Snapshot.Name, target.Snapshot)
+                ? $", but {target.Volume} is not the captured volume"
+            : null;
+        var kept = ClaimTargets.Kept(
             target.Snapshot.Name,
-            $"was not restored: {target.Path} on {target.Host} holds data, which may be newer than the point",
-            $"to replace it, stop its pod and restore it with `--only volumes --select PersistentVolume/{target.Volume}`"
+            $"{target.Path} on {target.Host} holds data{doubt}",
+            hasSurvived: doubt is null
         );
+        return plan.KeepsFiles
+            ? kept
+            : kept with
+            {
+                Hint =
+                    $"to replace the files, stop its pod and restore it with `--only volumes --select PersistentVolume/{target.Volume}`",
+            };
+    }
 
     public static Finding Partial(VolumeSnapshot snapshot) =>
         new(

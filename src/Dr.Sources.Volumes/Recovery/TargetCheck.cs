@@ -125,9 +125,14 @@ internal sealed class TargetCheck(HostSet hosts, TargetApi api, IReadOnlyList<Vo
         }
     }
 
+    /// <summary>The mount points that the volume's directory had at the backup, and lacks now.</summary>
+    public static IEnumerable<string> MissingMounts(VolumeTarget target, NodeDirectories node) =>
+        target.Host == target.Snapshot.Node && target.Path == target.Snapshot.Path
+            ? (target.Snapshot.Mounts ?? []).Except(node.MountsOf(target.Path))
+            : [];
+
     private static IEnumerable<Finding> Unmounted(VolumeTarget target, NodeDirectories node) =>
-        from mount in (target.Snapshot.Mounts ?? []).Except(node.MountsOf(target.Path))
-        where target.Host == target.Snapshot.Node && target.Path == target.Snapshot.Path
+        from mount in MissingMounts(target, node)
         select new Finding(
             Severity.Warning,
             "volumes.not-mounted",

@@ -24,6 +24,20 @@ public sealed class RestoreOutcomeTests
     }
 
     [Fact]
+    public void Surviving_data_that_is_kept_is_a_success_even_if_that_of_the_point_would_be_older()
+    {
+        var kept = RestoreItem.Kept(s_volume.Part, s_volume.Name, "it holds data");
+
+        var rows = RestoreOutcome.Rows(
+            [s_volume with { State = ItemState.Older, Moment = DateTimeOffset.UnixEpoch }],
+            [kept]
+        );
+
+        Assert.Equal([kept], rows);
+        Assert.Null(RestoreOutcome.Of(rows, []).Code);
+    }
+
+    [Fact]
     public void A_report_without_rows_is_not_a_success() =>
         Assert.Equal(ErrorCode.Degraded, RestoreOutcome.Of([], []).Code);
 

@@ -1,0 +1,116 @@
+using Dr.Application.Recovery;
+using Dr.Errors;
+using Dr.Modules.Restores;
+using Dr.Opening;
+using Dr.Recovery;
+using Dr.Sources.Kubernetes.Planning;
+using Dr.Sources.Volumes.Planning;
+using Dr.Testing.Servers;
+
+namespace Dr.Sources.Volumes.Tests;
+
+/// <summary>A claim that keeps its surviving files is a success, but only if Dr knows that they are its own.</summary>
+public sealed class SurvivingStorageTests : IAsyncDisposable
+{
+    // The point has all objects of the server, so it is not the shared one.
+    private readonly SharedApiServer _servers = new();
+
+    [Fact]
+    public async Task Surviving_files_are_kept_with_exit_code_0_and_doubtful_ones_are_not_checked()
+    {
+        using var lab = await VolumeFixture.StartAsync(_servers);
+        var (server, space) = (await _servers.GetAsync(), lab.Space);
+        lab.Programs.Reconfigure("    volumes:", $"    objects: {{kubeconfig: {server.Kubeconfig}}}\n    volumes:");
+        foreach (var claim in (string[])["released", "bare", "recreated", "used", "emptied", "unmounted"])
+        {
+            await lab.AddAsync(claim);
+        }
+
+        await lab.ShellAsync("mount -t tmpfs disk unmounted; echo orders >unmounted/content");
+        string point;
+        try
+        {
+            point = await lab.BackUpAsync();
+        }
+        finally
+        {
+            await lab.ShellAsync("umount unmounted");
+        }
+
+        await lab.ShellAsync("echo newer >released/random; rm emptied/random");
+        await lab.UseAsync("used");
+        await lab.UseAsync("emptied", pod: "other");
+        await lab.DeleteAsync($"pv/{space}-recreated");
+        await lab.DeleteAsync("pvc/recreated");
+        // A creation time has whole seconds.
+        await lab.ShellAsync("now=$(date +%s); while [ $(date +%s) = $now ]; do sleep 0.05; done");
+        await lab.AddAsync("recreated");
+        foreach (var claim in (string[])["released", "bare", "recreated", "unmounted"])
+        {
+            await lab.DeleteAsync($"pvc/{claim}");
+        }
+
+        var released = await RestoreAsync("released", "volumes");
+
+        AssertKept(released);
+        Assert.Equal("newer", await lab.ShellAsync("cat released/random"));
+        Assert.Equal([$"{space}-released"], released.Volumes!.ReattachedVolumes);
+        AssertKept(await RestoreAsync("used", "volumes"));
+        AssertKept(await RestoreAsync("bare"));
+        AssertNotChecked(await RestoreAsync("emptied", "volumes"));
+        AssertNotChecked(await RestoreAsync("unmounted", "volumes"));
+        AssertNotChecked(await RestoreAsync("recreated"));
+
+        Task<RestoreReport> RestoreAsync(string claim, params string[] more) =>
+            RunAsync(lab, server, point, claim, ["objects", .. more]);
+    }
+
+    public ValueTask DisposeAsync() => _servers.DisposeAsync();
+
+    private static void AssertKept(RestoreReport report)
+    {
+        Assert.True(report.Outcome is null, string.Join('\n', report.Problems));
+        Assert.True(report.Rows[^1] is { State: ItemState.Reached, IsKept: true, Moment: null, Reason: not null });
+    }
+
+    private static void AssertNotChecked(RestoreReport report) =>
+        Assert.Equal((ErrorCode.Degraded, ItemState.NotChecked), (report.Outcome, report.Rows[^1].State));
+
+    // The inventory of `restore`, but with this machine as the node: the command itself reaches nodes only by SSH.
+    private static async Task<RestoreReport> RunAsync(
+        VolumeFixture lab,
+        ApiServer server,
+        string point,
+        string claim,
+        string[] parts
+    )
+    {
+        var (points, cancellation) = (lab.Programs.Points, VolumeFixture.Cancellation);
+        var node = new HostEntry($"{lab.Space}-a", "127.0.0.1", HostEntry.Local, lab.PathOf("host-a")) { Roles = [] };
+        var inventory = new Inventory(ClusterName.Parse("production"), [node])
+        {
+            Objects = new ObjectsInventory
+            {
+                Kubeconfig = server.Kubeconfig,
+                Select = [$"PersistentVolumeClaim/{lab.Space}/{claim}"],
+                IsTargeted = true,
+                Volumes = VolumeMode.Keep,
+                Wait = TimeSpan.Zero,
+            },
+            Volumes = new VolumesInventory { Kubeconfig = server.Kubeconfig, KeepsFiles = true },
+        };
+        var source = new RestoreSource.FromPoint(
+            await points.Catalog.OpenAsync(RecoveryPointId.Parse(point), cancellation),
+            new PointReader(points.Store, points.Layout, [points.Identity])
+        );
+        var restore = new ClusterRestore(
+            new RestoreSetup(lab.PathOf("state/runs"), TimeProvider.System, points.Random, points.Silent),
+            lab.Programs.Modules
+        );
+        return await restore.RunAsync(
+            await restore.PlanAsync(inventory, source, parts, cancellation),
+            source,
+            cancellation
+        );
+    }
+}
