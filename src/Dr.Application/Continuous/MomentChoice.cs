@@ -48,8 +48,11 @@ public sealed class MomentChoice(
             .ToDictionary(part => part, part => FindMissingProgram!(part));
         needed = [.. needed.Union(carried.Where(part => part.Value is null).Select(part => CarrierOf(part.Key)))];
         var chosen =
-            (chains.Count > 0 || moment == new RestoreMoment() ? Base(text, moment, listing, needed) : null)
-            ?? throw await NotCoveredAsync(moment, null, listing, cancellationToken);
+            (
+                chains.Count > 0 || moment == new RestoreMoment()
+                    ? new BasePoints(listing, moment).Choose(text, needed, PositionOf)
+                    : null
+            ) ?? throw await new BasePoints(listing, moment).NotCoveredAsync(points.Segments, null, cancellationToken);
         var (point, exact) = (chosen.Point, moment.Offset is null ? null : moment.Source ?? RestoreParts.Etcd);
         var wanted = exact is null ? needed : [.. needed.Prepend(exact).Distinct()];
         var replays = new Dictionary<string, ChangeReplay>(StringComparer.Ordinal);
@@ -74,7 +77,7 @@ public sealed class MomentChoice(
             }
             else if (moment != new RestoreMoment())
             {
-                throw await NotCoveredAsync(moment, part, listing, cancellationToken);
+                throw await new BasePoints(listing, moment).NotCoveredAsync(points.Segments, part, cancellationToken);
             }
         }
 
@@ -259,62 +262,4 @@ public sealed class MomentChoice(
                 DefersVerification = DefersVerification,
             }.PlanAsync(chains, point, start, moment, cancellationToken)
             : null;
-
-    private ChosenPoint? Base(string text, RestoreMoment moment, CatalogListing listing, IReadOnlyList<string> needed)
-    {
-        bool IsLater(RecoveryPoint point) =>
-            point.CompletedAt > moment.Time
-            || PositionOf(moment.Source ?? RestoreParts.Etcd, point)?.Offset > moment.Offset;
-
-        if (text is not (PointSelector.Latest or PointSelector.LatestProven))
-        {
-            var named = ChosenPoint.Select(text, listing, needed);
-            return IsLater(named.Point)
-                ? throw new DrException(
-                    ErrorCode.Usage,
-                    $"point {named.Point.Id} is later than {moment}",
-                    "use `latest`, which chooses the newest point before that moment"
-                )
-                : named;
-        }
-
-        var later = listing.Points.TakeWhile(entry => IsLater(entry.Point)).ToList();
-        bool IsEarlier(RecoveryPointId id) => (later.Count == 0 || id < later[^1].Point.Id) && !(id.Time > moment.Time);
-        var earlier = listing with
-        {
-            Points = [.. listing.Points.Skip(later.Count).Where(entry => moment.Time is null || !IsLater(entry.Point))],
-            Findings = [.. listing.Findings.Where(finding => IsEarlier(RecoveryPointId.Parse(finding.Subject)))],
-            Refused = [.. listing.Refused.Where(IsEarlier)],
-        };
-        var chosen =
-            earlier.Points.Count == 0 && moment != new RestoreMoment()
-                ? null
-                : ChosenPoint.Select(text, earlier, needed);
-        return chosen is null || IsLater(chosen.Point) ? null : chosen;
-    }
-
-    private async Task<DrException> NotCoveredAsync(
-        RestoreMoment moment,
-        string? part,
-        CatalogListing listing,
-        CancellationToken cancellationToken
-    )
-    {
-        var windows = (await CoveredWindow.ReadAsync(points.Segments, listing.UsableSince(), cancellationToken))
-            .Where(window => (part ?? window.Source) == window.Source)
-            .ToList();
-        var before = windows.FindLast(window => !(window.From > moment.Time));
-        var nearest = new[] { before, windows.Find(window => window.From > moment.Time) }
-            .OfType<CoveredWindow>()
-            .Select(window => $"{window}")
-            .ToList();
-        return new DrException(
-            ErrorCode.NoSuchPoint,
-            $"cannot restore {part ?? "the cluster"} to {(moment is { Time: null, Offset: { } revision } ? $"revision {revision}" : moment)}: that moment is not covered"
-                + (before?.Gap is { } gap ? $", because {gap}" : ""),
-            nearest.Count == 0
-                ? "restore a point without --at; changes are stored only while `dr-service run` runs with clusters[].continuous in dr.yaml"
-                : $"the nearest covered moments are {string.Join(", and ", nearest)}; `--at now` restores the newest"
-        );
-    }
 }
