@@ -68,7 +68,8 @@ internal sealed class WatchInbox : IAsyncDisposable
         };
         try
         {
-            await foreach (var response in member.WatchAsync(request, cancellationToken))
+            // A member that is cut off from its quorum would look idle, and its late events would get a wrong time unnoticed.
+            await foreach (var response in member.WatchAsync(request, requiresLeader: true, cancellationToken))
             {
                 // The objects of a small response take more memory than its bytes.
                 var received = new Received(

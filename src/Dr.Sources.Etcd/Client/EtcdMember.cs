@@ -1,4 +1,5 @@
 using Dr.Sources.Etcd.Client.Wire;
+using Grpc.Core;
 using Grpc.Net.Client;
 using ClusterClient = Dr.Sources.Etcd.Client.Wire.Cluster.ClusterClient;
 
@@ -226,12 +227,22 @@ internal sealed class EtcdMember : IDisposable
         );
 
     /// <summary>The first answer says whether the watch was created or refused.</summary>
+    public IAsyncEnumerable<WatchResponse> WatchAsync(WatchCreateRequest create, CancellationToken cancellationToken) =>
+        WatchAsync(create, requiresLeader: false, cancellationToken);
+
+    /// <param name="requiresLeader">The member ends the watch when it has had no leader for three election timeouts.</param>
     public async IAsyncEnumerable<WatchResponse> WatchAsync(
         WatchCreateRequest create,
+        bool requiresLeader,
         [System.Runtime.CompilerServices.EnumeratorCancellation] CancellationToken cancellationToken
     )
     {
-        var headers = await _calls.TokenAsync("watch keys", cancellationToken);
+        Metadata headers = [.. await _calls.TokenAsync("watch keys", cancellationToken) ?? []];
+        if (requiresLeader)
+        {
+            headers.Add("hasleader", "true");
+        }
+
         using var call = _watch.Watch(headers, cancellationToken: cancellationToken);
         await call.RequestStream.WriteAsync(new WatchRequest { CreateRequest = create }, cancellationToken);
         while (
