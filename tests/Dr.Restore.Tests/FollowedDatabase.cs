@@ -17,9 +17,9 @@ internal sealed class FollowedDatabase(SqlServer server, FollowFixture follower)
 
     private static CancellationToken Cancellation => TestContext.Current.CancellationToken;
 
-    public static async Task<SqlServer> StartServerAsync(string product)
+    public static async Task<SqlServer> StartServerAsync(string product, Dictionary<string, string>? settings = null)
     {
-        var variables = new Dictionary<string, string> { ["binlog_format"] = "ROW" };
+        var variables = new Dictionary<string, string>(settings ?? []) { ["binlog_format"] = "ROW" };
         if (product == MySql)
         {
             variables["gtid_mode"] = variables["enforce_gtid_consistency"] = "ON";
@@ -38,16 +38,22 @@ internal sealed class FollowedDatabase(SqlServer server, FollowFixture follower)
         };
     }
 
-    public static async Task<FollowedDatabase> StartAsync(string product)
+    /// <summary>An installation that protects the schema <c>cattle</c> of a server.</summary>
+    public static FollowFixture FollowerOf(SqlServer server, SqlAccount account)
     {
-        var server = await StartServerAsync(product);
         var program = server is MySqlServer { Version: var version }
             ? TestCache.Require($"mysql/{version}/bin/mysqlbinlog", "eng/mysql.sh")
             : StockTools.MariaDb("mariadb-binlog");
-        var follower = new FollowFixture(
-            $"mysql: {{{Login(server, server.Root)}, schemas: [cattle]}}",
+        return new FollowFixture(
+            $"mysql: {{{Login(server, account)}, schemas: [cattle]}}",
             $"proof: {{binaries: {{mysql: {Path.GetDirectoryName(program)}}}}}"
         );
+    }
+
+    public static async Task<FollowedDatabase> StartAsync(string product)
+    {
+        var server = await StartServerAsync(product);
+        var follower = FollowerOf(server, server.Root);
         await server.ExecuteAsync(
             "CREATE DATABASE cattle; CREATE TABLE cattle.host (id INT PRIMARY KEY); INSERT INTO cattle.host VALUES (1)",
             cancellationToken: Cancellation
@@ -88,6 +94,6 @@ internal sealed class FollowedDatabase(SqlServer server, FollowFixture follower)
         await server.DisposeAsync();
     }
 
-    private static string Login(SqlServer server, SqlAccount account) =>
+    public static string Login(SqlServer server, SqlAccount account) =>
         $"host: {server.Address}, user: {account.User}, passwordFile: {account.PasswordFile}";
 }

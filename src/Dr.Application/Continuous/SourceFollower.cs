@@ -156,10 +156,19 @@ public sealed class SourceFollower(
     {
         var (point, position) = (await store.ListPointsAsync(cancellationToken))
             .Points.Where(entry => entry.OwnState != PointState.Suspect && entry.Point.HasUsable(source.Name))
-            .Where(entry => ended is null || (entry.Point.Id > ended.Id && !(entry.Point.StartedAt <= last?.Until)))
+            .Where(entry => ended is null || (entry.Point.Id > ended.Id && !(entry.Point.StartedAt <= last?.ReadUntil)))
             .Select(entry => (entry.Point, source.Log.PositionOf(entry.Point.Manifest)))
             .FirstOrDefault();
-        return position is null ? null : FirstOf(point.Id, point.StartedAt, position);
+        if (position is null)
+        {
+            return null;
+        }
+
+        var moment = point.MomentOf(source.Name) ?? SegmentHeader.UnknownTime;
+        return FirstOf(point.Id, moment, position) with
+        {
+            Replica = moment == point.StartedAt ? null : new ReplicaState { ReadUntil = point.StartedAt },
+        };
     }
 
     private SegmentHeader FirstOf(RecoveryPointId point, DateTimeOffset time, LogPosition position) =>

@@ -24,6 +24,9 @@ public sealed class StateChoice(
     private const string Unstored = "the changes between that time and the deletion are not stored";
     private const string Outdated = "the stored changes do not reach the present, so there may be a later deletion";
 
+    // A replica of an idle primary is confirmed by a heartbeat, or else after slave_net_timeout, whose default is a minute.
+    private static readonly TimeSpan s_replicaTimeout = TimeSpan.FromSeconds(65);
+
     private readonly Dictionary<string, bool> _isCurrent = [];
 
     /// <summary>Waits until the store has every change up to now, because a deletion is usually only seconds old.</summary>
@@ -46,7 +49,8 @@ public sealed class StateChoice(
 
         note($"waiting until the newest changes of {source} are stored");
         // The clock of the service's machine may differ. Its second confirmation from now began after now in any case.
-        var confirmed = 0;
+        var (confirmed, present) = (0, now);
+        timeout += last.Replica is null ? TimeSpan.Zero : s_replicaTimeout;
         while (last.Gap is null && clock.GetElapsedTime(started) < timeout && !_isCurrent.ContainsKey(source))
         {
             if (await points.Segments.FirstIntactAsync(chain!, [last.Number + 1], cancellationToken) is not { } next)
@@ -55,11 +59,17 @@ public sealed class StateChoice(
                 continue;
             }
 
-            confirmed += next.Until > last.Until ? 1 : 0;
+            confirmed += next.ReadUntil > last.ReadUntil ? 1 : 0;
             last = next;
-            if (confirmed >= 2 || (confirmed == 1 && last.Until >= now))
+            present = confirmed == 2 && last.ReadUntil < present ? last.ReadUntil : present;
+            if (confirmed > 0 && last.Until >= present)
             {
                 _isCurrent[source] = true;
+            }
+            else if (last.Replica?.Problem is { } problem)
+            {
+                note($"{source} may lack the newest changes, because {problem}");
+                return;
             }
         }
     }
@@ -181,8 +191,14 @@ public sealed class StateChoice(
             Moments = needed.ToDictionary(
                 part => part,
                 part => new SourceMoment(
-                    source.Moments.GetValueOrDefault(part)?.Reached ?? source.Point.StartedAt,
+                    source.Moments.GetValueOrDefault(part)?.Reached
+                        ?? SourceMoment.ForPoint(part, source.Point).Reached,
                     shortfall
+                        ?? (
+                            source.Replays.ContainsKey(part)
+                                ? null
+                                : SourceMoment.ForPoint(part, source.Point).Shortfall
+                        )
                 )
             ),
         };

@@ -47,7 +47,7 @@ public static class MomentDecisions
                     : decision
                 : new Decision(
                     $"moment of {module.Name}",
-                    $"that of point {point.Point.Id}, {RestoreMoment.Text(point.Point.StartedAt)}",
+                    $"that of point {point.Point.Id}, {RestoreMoment.Text(SourceMoment.ForPoint(module.Name, point.Point).Reached)}",
                     point.Moments.GetValueOrDefault(module.Name)?.Shortfall ?? "no later changes of it are stored"
                 )
             : [];

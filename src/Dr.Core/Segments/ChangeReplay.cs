@@ -34,4 +34,7 @@ public sealed record ChangeReplay(
 
     /// <summary>If Dr was not connected at the moment: when it last was. Otherwise null.</summary>
     public DateTimeOffset? DisconnectedSince { get; init; }
+
+    /// <summary>If transactions before the moment may be left out: the time up to which none is. Otherwise null.</summary>
+    public DateTimeOffset? InexactSince { get; init; }
 }

@@ -53,23 +53,37 @@ public sealed class ReplayPlanner(
             _ => (last.To.Offset, last.Until),
         };
         // A cluster that was restored reuses offsets, so the chain must have been followed after the point was taken.
-        var isSameHistory = chain.Id == point.Id || last.Until >= point.StartedAt || last.LastChange >= point.StartedAt;
+        var isSameHistory =
+            chain.Id == point.Id || last.ReadUntil >= point.StartedAt || last.LastChange >= point.StartedAt;
         if (!isSameHistory || (moment != new RestoreMoment() && !last.Reaches(moment)))
         {
             return null;
         }
 
-        return Replay(
-            path,
-            start.Offset,
-            Math.Max(end, start.Offset),
-            reached > point.CompletedAt ? reached : point.CompletedAt
-        ) with
+        reached = AtLeastPoint(reached, point, last);
+        if (reached == SegmentHeader.UnknownTime && end <= start.Offset)
         {
+            return null;
+        }
+
+        return Replay(path, start.Offset, Math.Max(end, start.Offset), reached) with
+        {
+            InexactSince = last.Inexact is { } inexact && inexact.Contains(moment.Time) ? inexact.Since : null,
             Gap = last.Gap is { } gap && moment == new RestoreMoment() ? (gap, last.WrittenAt) : null,
             DisconnectedSince =
                 moment.Time < last.Until && last.Resumed ? new[] { last.Since, point.StartedAt }.Max() : null,
         };
+    }
+
+    // A replica that is cut off looks healthy to a capture, so the chain knows better.
+    private static DateTimeOffset AtLeastPoint(DateTimeOffset reached, RecoveryPoint point, SegmentHeader last)
+    {
+        var own = point.MomentOf(last.Source);
+        var least =
+            own != point.StartedAt ? own
+            : last.Replica?.Problem is null ? point.CompletedAt
+            : null;
+        return least > reached ? least.Value : reached;
     }
 
     private ChangeReplay Replay(SegmentPath path, long start, long end, DateTimeOffset reached)
@@ -128,7 +142,7 @@ public sealed class ReplayPlanner(
     {
         var first = await segments.SeekAsync(
             chain,
-            header => header.To.Offset > start.Offset || header.Until >= point.CompletedAt,
+            header => header.To.Offset > start.Offset || header.ReadUntil >= point.CompletedAt,
             cancellationToken
         );
         if (first is null)

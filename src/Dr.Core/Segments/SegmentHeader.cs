@@ -8,6 +8,9 @@ public sealed record SegmentHeader
 {
     public const string FormatName = "dr-segment";
 
+    /// <summary>The <see cref="Until"/> of a chain that begins on a stopped replica, until replication resumes.</summary>
+    public static readonly DateTimeOffset UnknownTime = DateTimeOffset.UnixEpoch;
+
     public string Format { get; init; } = FormatName;
 
     public string Version { get; init; } = "1.0";
@@ -29,11 +32,21 @@ public sealed record SegmentHeader
 
     public required LogPosition To { get; init; }
 
-    /// <summary>The previous segment's <see cref="Until"/>, or the start of the chain's point.</summary>
+    /// <summary>The previous segment's <see cref="Until"/>, or the moment of the chain's point.</summary>
     public required DateTimeOffset Since { get; init; }
 
-    /// <summary>The chain holds every transaction that was committed by this time.</summary>
+    /// <summary>The chain holds every transaction that was committed by this time; for a replica, on its primaries.</summary>
     public required DateTimeOffset Until { get; init; }
+
+    /// <summary>Null if the followed server cannot be behind another.</summary>
+    public ReplicaState? Replica { get; init; }
+
+    /// <summary>The chain holds every transaction that the followed server itself had by this time.</summary>
+    [JsonIgnore]
+    public DateTimeOffset ReadUntil => Replica?.ReadUntil ?? Until;
+
+    /// <summary>Moments at which a replay may lack transactions, although <see cref="Until"/> is later.</summary>
+    public TimeRange? Inexact { get; init; }
 
     /// <summary>The time of its last change; null if it has none.</summary>
     public DateTimeOffset? LastChange { get; init; }

@@ -12,7 +12,6 @@ public sealed class SegmentWriter : IDisposable
     private readonly Stream _data;
     private SegmentHeader _next;
     private long _committed;
-    private DateTimeOffset _newest;
     private DateTimeOffset? _openChange;
 
     /// <param name="next">The header of the next segment, as if it were empty.</param>
@@ -20,7 +19,7 @@ public sealed class SegmentWriter : IDisposable
     public SegmentWriter(SegmentSigner signer, SegmentHeader next, TimeProvider clock, Action<SegmentHeader> stored)
     {
         (_signer, _clock, _stored, _data) = (signer, clock, stored, signer.NewScratch());
-        (_next, _newest) = (next with { Resumed = true }, next.Since);
+        (_next, NewestRecord) = (next with { Resumed = true }, Later(next.Since, next.Replica?.NewestRecord));
     }
 
     /// <summary>The end of the last whole transaction.</summary>
@@ -28,6 +27,12 @@ public sealed class SegmentWriter : IDisposable
 
     /// <inheritdoc cref="SegmentHeader.Until"/>
     public DateTimeOffset Until => _next.Until;
+
+    /// <inheritdoc cref="SegmentHeader.Replica"/>
+    public ReplicaState? Replica => _next.Replica;
+
+    /// <summary>A record with an earlier time gets this one.</summary>
+    public DateTimeOffset NewestRecord { get; private set; }
 
     public ChangeFingerprints Fingerprints => _signer.Fingerprints;
 
@@ -40,6 +45,7 @@ public sealed class SegmentWriter : IDisposable
             From = previous.To,
             Since = previous.Until,
             LastChange = null,
+            Inexact = previous.Inexact?.Until > previous.Until ? previous.Inexact : null,
             PlainSize = 0,
             StoredDigest = null,
         };
@@ -47,10 +53,13 @@ public sealed class SegmentWriter : IDisposable
     /// <summary>Adds a record to the current transaction. Times never decrease, even if the clock does.</summary>
     public void Add(ChangeRecord record)
     {
-        _newest = record.Time > _newest ? record.Time : _newest;
-        (record with { Time = _newest }).WriteTo(_data);
-        _openChange = record.IsChange ? _newest : _openChange;
+        NewestRecord = Later(NewestRecord, record.Time);
+        (record with { Time = NewestRecord }).WriteTo(_data);
+        _openChange = record.IsChange ? NewestRecord : _openChange;
     }
+
+    /// <summary>Records that a replay to these moments may lack transactions. They must not be confirmed yet.</summary>
+    public void MarkInexact(TimeRange moments) => _next = _next with { Inexact = moments.Union(_next.Inexact) };
 
     /// <summary>Ends the current transaction, which may have no records.</summary>
     public Task CommitAsync(LogPosition position, CancellationToken cancellationToken)
@@ -72,9 +81,13 @@ public sealed class SegmentWriter : IDisposable
     }
 
     /// <summary>Stores a segment which says that every transaction up to that time has been committed here.</summary>
-    public async Task ConfirmAsync(DateTimeOffset until, CancellationToken cancellationToken)
+    public Task ConfirmAsync(DateTimeOffset until, CancellationToken cancellationToken) =>
+        ConfirmAsync(until, replica: null, cancellationToken);
+
+    /// <summary>The same for a server that may be a replica.</summary>
+    public async Task ConfirmAsync(DateTimeOffset until, ReplicaState? replica, CancellationToken cancellationToken)
     {
-        _next = _next with { Until = until > Until ? until : Until };
+        _next = _next with { Until = Later(Until, until), Replica = replica };
         await StoreAsync(cancellationToken);
         _next = _next with { Resumed = false };
     }
@@ -88,10 +101,18 @@ public sealed class SegmentWriter : IDisposable
 
     public void Dispose() => _data.Dispose();
 
+    private static DateTimeOffset Later(DateTimeOffset time, DateTimeOffset? other) =>
+        other > time ? other.Value : time;
+
     private async Task StoreAsync(CancellationToken cancellationToken)
     {
         Abandon();
-        var stored = await _signer.PutAsync(_next with { WrittenAt = _clock.GetUtcNow() }, _data, cancellationToken);
+        var header = _next with
+        {
+            WrittenAt = _clock.GetUtcNow(),
+            Replica = Replica is null ? null : Replica with { NewestRecord = NewestRecord },
+        };
+        var stored = await _signer.PutAsync(header, _data, cancellationToken);
         (_next, _committed) = (After(stored), 0);
         Abandon();
         _stored(stored);

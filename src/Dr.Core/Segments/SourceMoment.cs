@@ -7,21 +7,36 @@ namespace Dr.Segments;
 public sealed record SourceMoment(DateTimeOffset Reached, string? Shortfall)
 {
     private const string NoChanges = "no changes of it after the point are stored";
+    private const string WasBehind = "the point was captured from a replica that was behind its primary";
 
     // The sources of a cluster store their last segments at different times.
     private static readonly TimeSpan s_toleratedLag = TimeSpan.FromMinutes(2);
 
+    /// <summary>For the data of the point itself. If its moment is unknown, the point's start is the latest that it can be.</summary>
+    public static SourceMoment ForPoint(string source, RecoveryPoint point) =>
+        point.MomentOf(source) is { } moment
+            ? new(moment, null)
+            : new(point.StartedAt, $"{WasBehind} by an unknown time, so the data may be older still");
+
     /// <summary>For a request that names a time or a revision.</summary>
     /// <param name="replayed">How far its changes are replayed; null if none are.</param>
-    public static SourceMoment ForTime(RecoveryPoint point, DateTimeOffset? replayed, DateTimeOffset requested) =>
+    /// <param name="source">Without it, the data of the point is taken to be as of its start.</param>
+    public static SourceMoment ForTime(
+        RecoveryPoint point,
+        DateTimeOffset? replayed,
+        DateTimeOffset requested,
+        string source = ""
+    ) =>
         replayed is { } reached
             ? new(
                 reached,
                 reached < requested
-                    ? "Dr was not connected at that moment, so the changes before it have no exact time"
+                    ? "Dr was not connected at that moment, or replication was interrupted, so the changes before it have no exact time"
                     : null
             )
-            : new(point.StartedAt, requested > point.CompletedAt ? NoChanges : null);
+        : point.MomentOf(source) == point.StartedAt
+            ? new(point.StartedAt, requested > point.CompletedAt ? NoChanges : null)
+        : Behind(source, point, TimeSpan.Zero);
 
     /// <summary>For `now`, which asks for the newest data.</summary>
     /// <param name="replayed">How far its changes are replayed; null if no chain continues the point.</param>
@@ -41,15 +56,25 @@ public sealed record SourceMoment(DateTimeOffset Reached, string? Shortfall)
         var ahead = ends.Values.FirstOrDefault(end =>
             (replayed is null || end.Resumed ? end.Until : end.Since) > covered + tolerance
         );
+        var reached =
+            replayed > SegmentHeader.UnknownTime ? new(replayed.Value, null) : Behind(source, point, s_toleratedLag);
         return new(
-            replayed ?? point.StartedAt,
-            newest?.Id > point.Id && newest.StartedAt > covered
+            reached.Reached,
+            newest?.Id > point.Id && ForPoint(source, newest).Reached > covered
                     ? $"its changes do not reach the newer point {newest.Id}; restore that point for newer data"
                 : own is { Gap: { } gap } && (own.Chain >= point.Id || own.WrittenAt > point.StartedAt)
                     ? $"its changes end at a gap: {gap}"
+                : reached.Shortfall is not null ? reached.Shortfall
+                : own is { Gap: null, Replica.Problem: { } problem } ? $"it may lack later changes, because {problem}"
                 : ahead is null ? null
                 : replayed is null ? NoChanges
                 : $"its changes end earlier than those of {ahead.Source}, which reach {RestoreMoment.Text(ahead.Until)}"
         );
+    }
+
+    private static SourceMoment Behind(string source, RecoveryPoint point, TimeSpan tolerated)
+    {
+        var own = ForPoint(source, point);
+        return point.StartedAt - own.Reached > tolerated ? own with { Shortfall = WasBehind } : own;
     }
 }

@@ -36,9 +36,9 @@ internal sealed class FollowObserver(
                 status with
                 {
                     Newest = header,
-                    Since = header.Until,
+                    Since = header.Until == SegmentHeader.UnknownTime ? header.Chain.Time : header.Until,
                     Gap = header.Gap is null || status.Gap?.Chain == header.Chain ? status.Gap : header,
-                    Problem = isOwn || header.Number > status.Newest?.Number ? null : status.Problem,
+                    Problem = isOwn || header.Number > status.Newest?.Number ? header.Replica?.Problem : status.Problem,
                     IsBlocked = status.IsBlocked && !isOwn,
                 }
         );

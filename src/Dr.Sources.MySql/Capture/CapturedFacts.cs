@@ -39,6 +39,7 @@ internal static class CapturedFacts
             InstallUuid = survey.Rancher?.Id,
             RancherEndpoint = survey.Rancher?.Endpoint,
             Position = view.Snapshot.Moment.Position,
+            Behind = Behind(survey, view.StartedAt),
             LockStrategy = view.Snapshot.Strategy.Name,
             SecondsLocked = Math.Round(view.Snapshot.Moment.Locked.TotalSeconds, 4),
             Connections = view.Snapshot.Connections,
@@ -56,6 +57,19 @@ internal static class CapturedFacts
             StartedAt = view.StartedAt,
             EndedAt = endedAt,
         };
+    }
+
+    /// <param name="startedAt">A time before the survey. The snapshot is later than the survey, so it has at least as much.</param>
+    public static MySqlBehind? Behind(ServerSurvey survey, DateTimeOffset startedAt)
+    {
+        var lags = survey.Replication.Select(row => new ReplicaChannel(row).SecondsBehind).ToList();
+        if (survey.IsHiddenReplica || survey.Galera is { MayBeBehind: true } || lags.Contains(null))
+        {
+            return new MySqlBehind();
+        }
+
+        // The server rounds the lag down.
+        return lags.Max() is > 0 and var seconds ? new MySqlBehind(startedAt.AddSeconds(-seconds - 1)) : null;
     }
 
     private static string Word(FlavourName name) =>

@@ -35,6 +35,9 @@ public sealed record GaleraState(
 
     public bool IsPrimary => ClusterStatus == "Primary";
 
+    /// <summary>A desynced node does not count: a backup desyncs its node, and reports one that it finds desynced.</summary>
+    public bool MayBeBehind => LocalState != "Synced" && !Desynced;
+
     public string Position => $"{StateUuid}:{LastCommitted}";
 
     /// <summary>Samples twice, a second apart, to find which node takes writes. Null if the server is not a Galera node.</summary>

@@ -23,6 +23,9 @@ public sealed record ServerSurvey
     /// <summary>Whether the account cannot read the replica status, so the server may be an undetected replica.</summary>
     public bool IsReplicationHidden { get; init; }
 
+    /// <summary>Whether the replica status is hidden, and other signs show that the server is or was a replica.</summary>
+    public bool IsHiddenReplica { get; init; }
+
     /// <summary>Whether tables with the same definition could swap names undetected during a dump.</summary>
     public bool IsRenamingHidden { get; init; }
 
@@ -61,35 +64,19 @@ public sealed record ServerSurvey
 
     public static async Task<ServerSurvey> ReadAsync(MySqlSession session, CancellationToken cancellationToken)
     {
-        var replication = await ReplicationAsync(session, cancellationToken);
+        var replication = await ReplicaStatus.ReadAsync(session, cancellationToken);
+        var galera = await GaleraState.WatchAsync(session, cancellationToken);
         return new ServerSurvey
         {
             Flavour = session.Flavour,
             Variables = await session.VariablesAsync([], cancellationToken),
             Grants = await Grants.ReadAsync(session, cancellationToken),
-            Galera = await GaleraState.WatchAsync(session, cancellationToken),
+            Galera = galera,
             Replication = replication ?? [],
             IsReplicationHidden = replication is null,
+            IsHiddenReplica =
+                replication is null
+                && await ReplicaStatus.HasTracesAsync(session, galera is not null, cancellationToken),
         };
-    }
-
-    /// <summary>Null if the account lacks the privilege.</summary>
-    private static async Task<IReadOnlyList<SqlRow>?> ReplicationAsync(
-        MySqlSession session,
-        CancellationToken cancellationToken
-    )
-    {
-        try
-        {
-            return await session.RowsAsync(
-                session.Flavour.ReplicaStatement,
-                "read the state of replication",
-                cancellationToken
-            );
-        }
-        catch (DatabaseException exception) when (exception.IsDenied)
-        {
-            return null;
-        }
     }
 }

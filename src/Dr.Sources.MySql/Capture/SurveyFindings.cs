@@ -79,7 +79,9 @@ internal static class SurveyFindings
             Severity.Notice,
             "mysql.replication-hidden",
             endpoint,
-            "does not let the account read the replica status: if it is a replica, its lag is unknown",
+            survey.IsHiddenReplica
+                ? "is or was a replica, and does not let the account read the replica status: the age of its data is unknown"
+                : "does not let the account read the replica status: if it is a replica, its lag is unknown",
             survey.Flavour.IsMariaDb ? "GRANT SLAVE MONITOR ON *.*" : "GRANT REPLICATION CLIENT ON *.*"
         );
 
@@ -119,7 +121,7 @@ internal static class SurveyFindings
         }
 
         // GaleraDesync reports desynced nodes, because it knows whether Dr desynced them.
-        if (galera.LocalState != "Synced" && !galera.Desynced)
+        if (galera.MayBeBehind)
         {
             yield return new Finding(
                 Severity.Warning,
@@ -172,15 +174,17 @@ internal static class SurveyFindings
             );
         }
 
-        var lag = row.Number("Seconds_Behind_Source") ?? row.Number("Seconds_Behind_Master");
+        var channel = new ReplicaChannel(row);
+        var lag = channel.SecondsBehind;
         if (lag is null)
         {
             yield return new Finding(
                 Severity.Warning,
                 "mysql.replication-stopped",
                 endpoint,
-                "is a replica that does not replicate: the point is as old as its last transaction",
-                "see SHOW REPLICA STATUS (SHOW SLAVE STATUS) for the reason"
+                $"is a replica that does not replicate from {channel.Primary}, so its data is as old as its last transaction: "
+                    + (channel.WhyStopped ?? "its lag is unknown"),
+                "see SHOW REPLICA STATUS (SHOW SLAVE STATUS) for the reason; if the server is now the primary, run RESET REPLICA ALL (RESET SLAVE ALL)"
             );
         }
         else if (lag > options.MaximumLag.TotalSeconds)

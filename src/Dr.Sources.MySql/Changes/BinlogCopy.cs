@@ -5,7 +5,12 @@ using Dr.Sources.MySql.Binlog;
 namespace Dr.Sources.MySql.Changes;
 
 /// <summary>Writes the transactions of one downloaded file, up to the newest sample of the log's end.</summary>
-internal sealed class BinlogCopy(SegmentWriter writer, CommitTimes times, IReadOnlySet<string> schemas)
+internal sealed class BinlogCopy(
+    SegmentWriter writer,
+    CommitTimes times,
+    ReplicationProgress replication,
+    IReadOnlySet<string> schemas
+)
 {
     /// <param name="events">From <see cref="BinlogMark.LastSize"/> bytes before the position of the writer.</param>
     /// <returns>Whether the sample was reached; false if the file ends before it.</returns>
@@ -19,16 +24,12 @@ internal sealed class BinlogCopy(SegmentWriter writer, CommitTimes times, IReadO
         var format = all.MoveNext() ? all.Current : throw Unreadable();
         var file = BinlogRecords.Split(writer.Position.Offset).File;
         var mark = CheckHistory(format, all, file);
-        var time = default(DateTimeOffset);
-        var filter = new TransactionFilter(
-            format,
-            schemas,
-            (kind, body) => writer.Add(new ChangeRecord(kind, time, writer.Position.Offset, body))
-        );
+        var time = (At: default(DateTimeOffset), IsReplicated: false);
+        var filter = new TransactionFilter(format, schemas, (kind, body) => Keep(kind, body, time));
         await CommitAsync(format);
         while (writer.Position.Offset < times.Newest.End && all.MoveNext())
         {
-            time = filter.IsOpen ? time : times.Of(writer.Position.Offset, all.Current.Time);
+            time = filter.IsOpen ? time : TimeOf(all.Current);
             var isInTransaction = filter.IsOpen;
             await TakeAsync(filter, all.Current, cancellationToken);
             if (!filter.IsOpen)
@@ -53,6 +54,30 @@ internal sealed class BinlogCopy(SegmentWriter writer, CommitTimes times, IReadO
                 },
                 cancellationToken
             );
+    }
+
+    /// <param name="first">The first event of a transaction. It keeps the time and the ID of the server that committed it first.</param>
+    private (DateTimeOffset At, bool IsReplicated) TimeOf(BinlogEvent first)
+    {
+        var after = writer.Position.Offset;
+        if (!replication.IsReplicated(first.ServerId))
+        {
+            return (times.Of(after, first.Time), false);
+        }
+
+        replication.Read(first.ServerId, first.Time, times.With(after).Asked);
+        return (times.OfReplicated(after, first.Time, first.ServerId), true);
+    }
+
+    private void Keep(char kind, byte[] body, (DateTimeOffset At, bool IsReplicated) time)
+    {
+        // It arrived after a later transaction of another server, and a replay cannot change their order.
+        if (time.IsReplicated && writer.NewestRecord - time.At > CommitTimes.Resolution)
+        {
+            writer.MarkInexact(new TimeRange(time.At, writer.NewestRecord));
+        }
+
+        writer.Add(new ChangeRecord(kind, time.At, writer.Position.Offset, body));
     }
 
     /// <summary>Reads up to the position of the writer.</summary>
@@ -113,7 +138,12 @@ internal sealed class BinlogCopy(SegmentWriter writer, CommitTimes times, IReadO
         {
             // Everything up to this transaction stays restorable.
             writer.Abandon();
-            await writer.ConfirmAsync(times.Before(writer.Position.Offset), cancellationToken);
+            var before = times.Before(writer.Position.Offset);
+            await writer.ConfirmAsync(
+                replication.Logged is { } logged && logged > before.Confirmed ? logged : before.Confirmed,
+                replication.State is { } state ? state with { ReadUntil = before.Asked } : null,
+                cancellationToken
+            );
             throw;
         }
     }

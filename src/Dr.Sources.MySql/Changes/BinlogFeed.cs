@@ -26,7 +26,7 @@ internal sealed class BinlogFeed(MySqlOptions options, SourceContext context) : 
         options.RefuseOpenSecrets(context.Variable);
         await using var session = await _dialer.OpenAsync(cancellationToken);
         var survey = await ServerSurvey.ReadAsync(session, cancellationToken);
-        var status = survey["log_bin"] == "ON" ? await StatusAsync(session, cancellationToken) : null;
+        var status = survey["log_bin"] == "ON" ? await BinlogSampler.StatusAsync(session, cancellationToken) : null;
         var obstacle = BinlogRequirements.Evaluate(survey, status, Schemas);
         if (obstacle is null && BinlogDownload.Find(context, session.Flavour.IsMariaDb) is null)
         {
@@ -66,59 +66,26 @@ internal sealed class BinlogFeed(MySqlOptions options, SourceContext context) : 
             context,
             folder
         );
-        var times = new CommitTimes(writer.Until, writer.Position.Offset);
+        var sampler = await BinlogSampler.OpenAsync(session, writer, Schemas, _clock, cancellationToken);
+        var copy = new BinlogCopy(writer, sampler.Times, sampler.Replication, schemas);
         // The first download is needed even if the log has not grown: another log can end at the same offset.
         var isChecked = false;
         while (true)
         {
             var startedAt = _clock.GetTimestamp();
-            times.Add(
-                await SampleAsync(session, writer.Position with { Offset = times.Newest.End }, cancellationToken)
-            );
-            for (; !isChecked || writer.Position.Offset < times.Newest.End; isChecked = true)
+            await sampler.SampleAsync(cancellationToken);
+            for (; !isChecked || writer.Position.Offset < sampler.Times.Newest.End; isChecked = true)
             {
-                await ReadFileAsync(
-                    session,
-                    download,
-                    new BinlogCopy(writer, times, schemas),
-                    writer,
-                    cancellationToken
-                );
+                await ReadFileAsync(session, download, copy, writer, cancellationToken);
             }
 
-            await writer.ConfirmAsync(times.Newest.Asked, cancellationToken);
-            times.ForgetOlder();
+            await sampler.ConfirmAsync(cancellationToken);
             while (_clock.GetElapsedTime(startedAt) + s_sampleEvery < every)
             {
-                times.Add(
-                    await SampleAsync(session, writer.Position with { Offset = times.Newest.End }, cancellationToken)
-                );
+                await sampler.SampleAsync(cancellationToken);
                 await Task.Delay(s_sampleEvery, _clock, cancellationToken);
             }
         }
-    }
-
-    private static Task<SqlRow?> StatusAsync(MySqlSession session, CancellationToken cancellationToken) =>
-        session.FirstAsync(session.Flavour.BinlogStatement, "read the binary log's position", cancellationToken);
-
-    private async Task<CommitTimes.Sample> SampleAsync(
-        MySqlSession session,
-        LogPosition reached,
-        CancellationToken cancellationToken
-    )
-    {
-        var asked = _clock.GetUtcNow();
-        var status =
-            await StatusAsync(session, cancellationToken)
-            ?? throw new GapException("the server no longer writes a binary log");
-        var end = BinlogRecords.PositionOf(status.Text("File"), status.Number("Position") ?? 0, Schemas);
-        return end.Log != reached.Log
-                ? throw new GapException(
-                    $"the binary log or the schemas changed: Dr followed {reached.Log}, and now has {end.Log}"
-                )
-            : end.Offset < reached.Offset
-                ? throw new GapException("the binary log was reset, or another server answers")
-            : new CommitTimes.Sample(asked, _clock.GetUtcNow(), end.Offset);
     }
 
     private async Task ReadFileAsync(

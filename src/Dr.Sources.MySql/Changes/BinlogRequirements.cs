@@ -23,7 +23,7 @@ internal static class BinlogRequirements
                     $"binlog_format is {survey["binlog_format"]}",
                     "set binlog_format = ROW in the server's configuration, and restart its clients"
                 )
-            : (survey.Galera is not null || survey.Replication.Count > 0) && !relays
+            : (survey.Galera is not null || survey.Replication.Count > 0 || survey.IsHiddenReplica) && !relays
                 ? ("its binary log lacks the changes that it receives from other servers", "set log_slave_updates = ON")
             : schemas.FirstOrDefault(schema => ignored.Contains(schema) || (only.Length > 0 && !only.Contains(schema)))
                 is { } filtered

@@ -38,14 +38,18 @@ internal sealed class MySqlChangeLog : IChangeLog
     public IChangeFeed CreateFeed(IConfiguredSource source, SourceContext context) =>
         new BinlogFeed((MySqlOptions)source, context);
 
+    public DateTimeOffset CompleteUntil(ChangeReplay replay) => replay.InexactSince ?? replay.Reached;
+
     public Decision Describe(ChangeReplay replay)
     {
         var (file, offset) = BinlogRecords.Split(replay.End);
         return new Decision(
             "moment of mysql",
-            $"offset {offset} of binary log {file}, as of {RestoreMoment.Text(replay.Reached)}",
-            replay.DisconnectedSince is null
-                ? "whole transactions; those of the last second may be left out, and none is later"
+            $"offset {offset} of binary log {file}, as of {(replay.Reached == SegmentHeader.UnknownTime ? "an unknown time" : RestoreMoment.Text(CompleteUntil(replay)))}",
+            replay.InexactSince is not null
+                    ? "whole transactions; replication was interrupted then, so some later ones may be left out"
+                : replay.DisconnectedSince is null
+                    ? "whole transactions; those of the last second may be left out, and none is later"
                 : "whole transactions; Dr was not connected then, so their times are whole seconds of the server's clock"
         );
     }

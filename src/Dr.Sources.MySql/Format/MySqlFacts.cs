@@ -30,6 +30,9 @@ public sealed record MySqlFacts
     /// <summary>Null if the exact position of the snapshot is unknown.</summary>
     public MySqlPosition? Position { get; init; }
 
+    /// <summary>Null if the server was not behind, or if an older release wrote the point.</summary>
+    public MySqlBehind? Behind { get; init; }
+
     /// <summary>How the connections were synchronized: <c>backup-stage</c>, <c>read-lock</c>, <c>table-locks</c> …</summary>
     public required string LockStrategy { get; init; }
 

@@ -3,6 +3,7 @@ using Dr.Modules.Restores;
 using Dr.Modules.Topology;
 using Dr.Recovery;
 using Dr.Recovery.Running;
+using Dr.Segments;
 using Dr.Sources.MySql.Binlog;
 using Dr.Sources.MySql.Planning;
 using Dr.Sources.MySql.Recovery.Definitions;
@@ -145,7 +146,7 @@ internal sealed class MySqlRestore(RestoreSetup setup) : IRestorePart
             plan.RequiredMySql.Tables?.Select(table => $"{table}")
             ?? plan.RequiredMySql.Schemas.Select(schema => schema.Target)
         )
-            .Select(name => new RestoreItem(Name, name) { Moment = source.CapturedAt })
+            .Select(name => AtCapturedMoment(new RestoreItem(Name, name), source))
             .Concat(
                 plan.RequiredMySql.KeptTables?.Select(name =>
                     new RestoreItem(Name, name).AtBest(
@@ -155,6 +156,22 @@ internal sealed class MySqlRestore(RestoreSetup setup) : IRestorePart
                 )
                     ?? []
             );
+
+    private RestoreItem AtCapturedMoment(RestoreItem item, RestoreSource source)
+    {
+        if (source is not RestoreSource.FromPoint point)
+        {
+            return item;
+        }
+
+        var stored = point.Base ?? point;
+        var own = SourceMoment.ForPoint(Name, stored.Point);
+        item = item with { Moment = own.Reached };
+        // A request for a moment has its own result, which includes the replayed changes.
+        return own.Shortfall is null || stored.Moments.ContainsKey(Name)
+            ? item
+            : item.AtBest(ItemState.Older, own.Shortfall);
+    }
 
     public IEnumerable<RestoreItem> Rows(RestorePlan plan, RestoreReport report) =>
         from item in plan.Items

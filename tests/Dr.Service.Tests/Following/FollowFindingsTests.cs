@@ -45,6 +45,21 @@ public sealed class FollowFindingsTests
         Assert.Empty(Findings());
     }
 
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void A_stopped_replica_lags_with_its_cause_although_segments_are_stored(bool isMomentUnknown)
+    {
+        var until = isMomentUnknown ? SegmentHeader.UnknownTime : _clock.GetUtcNow();
+        _clock.Advance(TimeSpan.FromMinutes(3));
+        var replica = new ReplicaState { ReadUntil = _clock.GetUtcNow(), Problem = "replication is stopped" };
+
+        _observer.Seen(Segment() with { Until = until, Replica = replica }, isOwn: true);
+
+        Assert.EndsWith(replica.Problem, Assert.Single(Findings()).Message, StringComparison.Ordinal);
+        Assert.Equal(TimeSpan.FromMinutes(3), _tracker.All[0].Lag(_clock.GetUtcNow()));
+    }
+
     [Fact]
     public void A_gap_outlasts_the_new_chain_for_an_hour_and_requests_for_a_point_slow_down()
     {
