@@ -124,7 +124,7 @@ public sealed class MomentChoice(
                 ? ChangesOf(source).CompleteUntil(replay)
                 : (DateTimeOffset?)null;
             return moment.Time is { } time
-                ? SourceMoment.ForTime(point, replayed, time)
+                ? SourceMoment.ForTime(source, point, replayed, time)
                 : ForNow(source, point, replayed, ends, listing);
         }
     }

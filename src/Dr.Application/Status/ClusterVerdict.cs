@@ -31,7 +31,7 @@ public sealed record ClusterVerdict(
         var lags =
             from source in seen.Sources
             where source.ChangesIn == source.Source && now - source.Moment > continuous?.ToleratedLag
-            select Lag(source.Source, source.Moment!.Value, null);
+            select Lag(source.Source, source.Moment!.Value, source.LagCause);
         List<Finding> findings = [.. seen.Findings];
         findings.AddRange(warnings.Where(IsNew).ToList());
         findings.AddRange(lags.Where(lag => IsNew(lag) && !IsExplained(lag.Subject)).ToList());
@@ -59,7 +59,7 @@ public sealed record ClusterVerdict(
             Severity.Warning,
             GapCode,
             last.Source,
-            $"{last.Source} cannot be restored to moments between {HumanText.Time(last.Until)} and the next point: {last.Gap}",
+            $"{last.Source} cannot be restored to moments between {HumanText.Time(last.Until > SegmentHeader.UnknownTime ? last.Until : last.Chain.Time)} and the next point: {last.Gap}",
             "Dr takes a new point by itself; `dr-restore list` shows what is covered"
         );
 

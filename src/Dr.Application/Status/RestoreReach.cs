@@ -140,19 +140,26 @@ public sealed class RestoreReach(DrConfiguration configuration, ClusterOptions c
             return reached with { ChangesIn = log is null ? null : carrier };
         }
 
+        var start = new ChainStart(point, position);
         var reach = ChangesProof.FindRecordedDamage(listing, point.Id, carrier) is { } damage
             ? new ReplayReach(null, new ReplayObstacle(damage.Message))
-            : ReplayReach.Of([.. runs.Where(run => run.Chain.Source == carrier)], new ChainStart(point, position));
-        reached =
-            reach.Last?.Until >= point.CompletedAt
-                ? reached with
-                {
-                    Moment = reach.Last.Until,
-                    FromChanges = true,
-                }
-                : reached;
+            : ReplayReach.Of([.. runs.Where(run => run.Chain.Source == carrier)], start);
+        if (
+            reach.Last is { } last
+            && last.Until > SegmentHeader.UnknownTime
+            && start.AtLeastPoint(last.Until, last) == last.Until
+        )
+        {
+            reached = reached with { Moment = last.Until, FromChanges = true };
+        }
+
         findings.AddRange(carrier == reached.Source && Explain(reached, reach) is { } finding ? [finding] : []);
-        return reached with { ChangesIn = carrier, IsCutOff = reach.Obstacle is not null };
+        return reached with
+        {
+            ChangesIn = carrier,
+            IsCutOff = reach.Obstacle is not null,
+            LagCause = reach.Last?.Replica?.Problem,
+        };
     }
 
     private Finding? Explain(RestorableSource reached, ReplayReach reach)

@@ -24,6 +24,10 @@ public sealed record RestorableSource(
     [JsonIgnore]
     public bool IsCutOff { get; init; }
 
+    /// <summary>Why its changes do not advance although they are followed; null if nothing is known.</summary>
+    [JsonIgnore]
+    public string? LagCause { get; init; }
+
     /// <summary>What dr.yaml configures of it and that point lacks, by name.</summary>
     [JsonIgnore]
     public IReadOnlyList<string> Lacking { get; init; } = [];

@@ -12,7 +12,7 @@ public sealed record ChainStart(RecoveryPoint Point, LogPosition Position)
 
     /// <summary>Whether a segment ends after the point. A replay begins with the first that does.</summary>
     public bool IsPassedBy(SegmentHeader header) =>
-        header.To.Offset > Position.Offset || header.Until >= Point.CompletedAt;
+        header.To.Offset > Position.Offset || header.ReadUntil >= Point.CompletedAt;
 
     /// <summary>Whether no change between the point and that segment is left out.</summary>
     public bool IsCoveredFrom(SegmentHeader first) =>
@@ -20,5 +20,16 @@ public sealed record ChainStart(RecoveryPoint Point, LogPosition Position)
 
     /// <summary>A source that was restored reuses offsets, so the chain must have been followed after the point was taken.</summary>
     public bool IsSameHistory(SegmentHeader last) =>
-        last.Chain == Point.Id || last.Until >= Point.StartedAt || last.LastChange >= Point.StartedAt;
+        last.Chain == Point.Id || last.ReadUntil >= Point.StartedAt || last.LastChange >= Point.StartedAt;
+
+    /// <summary>The moment of a replay up to that segment. It is not before the point's, unless the chain shows that a replica was cut off.</summary>
+    public DateTimeOffset AtLeastPoint(DateTimeOffset reached, SegmentHeader last)
+    {
+        var own = Point.MomentOf(last.Source);
+        var least =
+            own != Point.StartedAt ? own
+            : last.Replica?.Problem is null ? Point.CompletedAt
+            : null;
+        return least > reached ? least.Value : reached;
+    }
 }

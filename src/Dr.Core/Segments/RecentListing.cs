@@ -35,7 +35,7 @@ internal sealed class RecentListing(SegmentReader segments, DateTimeOffset since
         var (interval, missing) = (known.Until - known.Since, long.MaxValue);
         for (var probes = 0; probes < MaxProbes; probes++)
         {
-            var ahead = (since - known.Until) / (interval > s_shortestInterval ? interval : s_shortestInterval);
+            var ahead = (since - known.ReadUntil) / (interval > s_shortestInterval ? interval : s_shortestInterval);
             var stride = (long)Math.Min(ahead - Margin, MaxStride);
             _isReached = stride < MinStride;
             stride = stride < missing - known.Number ? stride : (missing - known.Number) / 2;
@@ -46,8 +46,8 @@ internal sealed class RecentListing(SegmentReader segments, DateTimeOffset since
 
             if (await segments.FirstIntactAsync(chain, [known.Number + stride], cancellationToken) is { } probe)
             {
-                interval = (probe.Until - known.Until) / stride;
-                known = probe.Until < since ? probe : known;
+                interval = (probe.ReadUntil - known.ReadUntil) / stride;
+                known = probe.ReadUntil < since ? probe : known;
             }
             else
             {

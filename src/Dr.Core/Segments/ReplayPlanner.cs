@@ -31,9 +31,10 @@ public sealed class ReplayPlanner(
         CancellationToken cancellationToken
     )
     {
+        var origin = new ChainStart(point, start);
         if (
-            chains.LastOrDefault(chain => chain.Id <= point.Id) is not { } chain
-            || await FirstAsync(chain, point, start, cancellationToken) is not { } first
+            origin.ChainIn(chains) is not { } chain
+            || await FirstAsync(chain, origin, cancellationToken) is not { } first
         )
         {
             return null;
@@ -52,15 +53,12 @@ public sealed class ReplayPlanner(
             { Offset: { } offset } => (offset, await TimeOfAsync(last, offset, cancellationToken) ?? point.CompletedAt),
             _ => (last.To.Offset, last.Until),
         };
-        // A cluster that was restored reuses offsets, so the chain must have been followed after the point was taken.
-        var isSameHistory =
-            chain.Id == point.Id || last.ReadUntil >= point.StartedAt || last.LastChange >= point.StartedAt;
-        if (!isSameHistory || (moment != new RestoreMoment() && !last.Reaches(moment)))
+        if (!origin.IsSameHistory(last) || (moment != new RestoreMoment() && !last.Reaches(moment)))
         {
             return null;
         }
 
-        reached = AtLeastPoint(reached, point, last);
+        reached = origin.AtLeastPoint(reached, last);
         if (reached == SegmentHeader.UnknownTime && end <= start.Offset)
         {
             return null;
@@ -73,17 +71,6 @@ public sealed class ReplayPlanner(
             DisconnectedSince =
                 moment.Time < last.Until && last.Resumed ? new[] { last.Since, point.StartedAt }.Max() : null,
         };
-    }
-
-    // A replica that is cut off looks healthy to a capture, so the chain knows better.
-    private static DateTimeOffset AtLeastPoint(DateTimeOffset reached, RecoveryPoint point, SegmentHeader last)
-    {
-        var own = point.MomentOf(last.Source);
-        var least =
-            own != point.StartedAt ? own
-            : last.Replica?.Problem is null ? point.CompletedAt
-            : null;
-        return least > reached ? least.Value : reached;
     }
 
     private ChangeReplay Replay(SegmentPath path, long start, long end, DateTimeOffset reached)
@@ -135,16 +122,12 @@ public sealed class ReplayPlanner(
 
     private async Task<SegmentHeader?> FirstAsync(
         SegmentChain chain,
-        RecoveryPoint point,
-        LogPosition start,
+        ChainStart origin,
         CancellationToken cancellationToken
     )
     {
-        var first = await segments.SeekAsync(
-            chain,
-            header => header.To.Offset > start.Offset || header.ReadUntil >= point.CompletedAt,
-            cancellationToken
-        );
+        var (point, start) = origin;
+        var first = await segments.SeekAsync(chain, origin.IsPassedBy, cancellationToken);
         if (first is null)
         {
             // If the newest segment is damaged, it may be the one that is needed.
@@ -160,7 +143,7 @@ public sealed class ReplayPlanner(
             await segments.ReadAsync(chain, first.Number - 1, cancellationToken);
         }
 
-        return first.From.Log == start.Log && first.From.Offset <= start.Offset ? first : null;
+        return origin.IsCoveredFrom(first) ? first : null;
     }
 
     private async Task<long> OffsetAtAsync(

@@ -20,10 +20,10 @@ public sealed record ReplayReach(SegmentHeader? Last, ReplayObstacle? Obstacle)
     private static ReplayObstacle? FindLater(IReadOnlyList<SegmentRun> runs, SegmentRun? reached, ChainStart start) =>
         runs is not [.., var newest] || ReferenceEquals(newest, reached) ? null
         // A chain that has ended before the point is not needed.
-        : newest.Last is { Gap: not null } ended && ended.Until < start.Point.CompletedAt ? null
+        : newest.Last is { Gap: not null } ended && ended.ReadUntil < start.Point.CompletedAt ? null
         : newest.Obstacle
             ?? (
-                newest.Last!.Until > start.Point.CompletedAt
+                newest.Last!.ReadUntil > start.Point.CompletedAt
                     ? new ReplayObstacle($"the later changes do not continue point {start.Point.Id}")
                     : null
             );

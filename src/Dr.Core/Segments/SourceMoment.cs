@@ -20,12 +20,11 @@ public sealed record SourceMoment(DateTimeOffset Reached, string? Shortfall)
 
     /// <summary>For a request that names a time or a revision.</summary>
     /// <param name="replayed">How far its changes are replayed; null if none are.</param>
-    /// <param name="source">Without it, the data of the point is taken to be as of its start.</param>
     public static SourceMoment ForTime(
+        string source,
         RecoveryPoint point,
         DateTimeOffset? replayed,
-        DateTimeOffset requested,
-        string source = ""
+        DateTimeOffset requested
     ) =>
         replayed is { } reached
             ? new(
