@@ -44,6 +44,20 @@ public sealed class ContinuousReplicaTests
         Assert.Null(site.Follower.Newest.Replica!.Problem);
     }
 
+    [Fact]
+    public async Task A_filter_that_is_set_after_the_point_ends_the_chain()
+    {
+        await using var site = await FollowedReplica.StartAsync(MariaDb);
+        await site.FollowAsync();
+
+        await site.ControlAsync("STOP SLAVE; SET GLOBAL replicate_wild_ignore_table = 'cattle.%'; START SLAVE");
+        await site.AddHostAsync(2);
+        await site.Follower.UntilAsync("it is no longer followed", () => site.Follower.Obstacle is not null);
+
+        Assert.NotNull(site.Follower.Newest.Gap);
+        Assert.Equal(1, (await site.RestoreAsync(3, "now")).Hosts);
+    }
+
     [Theory]
     [InlineData(MariaDb)]
     [InlineData(MySql, Traits = [Tier.Name, Tier.Slow])]

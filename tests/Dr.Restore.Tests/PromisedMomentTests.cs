@@ -28,6 +28,7 @@ public sealed class PromisedMomentTests
         await fixture.StopAsync();
         Assert.Equal((fixture.Newest.Until, ""), await PromiseAsync(fixture));
 
+        await AssertCopyAheadIsReportedAsync(fixture);
         File.Delete(fixture.Segments()[last.Number]);
 
         Assert.Equal((last.Until, "continuous.damaged"), await PromiseAsync(fixture));
@@ -46,6 +47,7 @@ public sealed class PromisedMomentTests
             $"etcd: {{endpoints: [{etcd.Endpoints[0]}]}}",
             $"proof: {{binaries: {{etcd: {Path.GetDirectoryName(StockTools.Etcdutl(EtcdVersion.V35))}}}}}"
         );
+        await etcd.Gateway.PutAsync("/first", "1", Cancellation);
         var first = await fixture.BackUpAsync();
         fixture.Follow();
         await fixture.CaughtUpAsync();
@@ -54,10 +56,13 @@ public sealed class PromisedMomentTests
         var second = await fixture.BackUpAsync();
         await fixture.CaughtUpAsync();
         await fixture.StopAsync();
+        await fixture.RecordProofAsync(first);
         var segment = fixture.Segments().MaxBy(file => new FileInfo(file).Length)!;
         var bytes = await File.ReadAllBytesAsync(segment, Cancellation);
         bytes[^1] ^= 1;
         File.Delete(segment);
+        // The runbooks would replay from the first point.
+        Assert.Equal((fixture.Newest.Until, "continuous.damaged"), await PromiseAsync(fixture));
         await File.WriteAllBytesAsync(segment, bytes, Cancellation);
 
         await fixture.RecordProofAsync(second);
@@ -114,6 +119,25 @@ public sealed class PromisedMomentTests
             run.Error,
             StringComparison.Ordinal
         );
+    }
+
+    private static async Task AssertCopyAheadIsReportedAsync(FollowFixture fixture)
+    {
+        var (lab, newest) = (fixture.Lab, fixture.Segments()[^1]);
+        (
+            await StockTools.RunAsync(
+                "cp",
+                ["-r", lab.PathOf("store"), lab.PathOf("off")],
+                cancellationToken: Cancellation
+            )
+        ).Succeeded();
+        lab.Reconfigure("state: state", "state: state\ncopies: [{name: off, prefix: dr, file: {directory: off}}]");
+        Assert.Null((await StatusAsync(fixture))["copies"]![0]!["problem"]);
+
+        File.Move(newest, lab.PathOf("aside"));
+
+        Assert.Equal("copy.differs", $"{Assert.Single((await StatusAsync(fixture))["findings"]!.AsArray())!["code"]}");
+        File.Move(lab.PathOf("aside"), newest);
     }
 
     private static async Task<JsonNode> StatusAsync(FollowFixture fixture) =>

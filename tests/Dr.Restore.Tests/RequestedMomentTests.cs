@@ -44,6 +44,44 @@ public sealed class RequestedMomentTests(SharedMariaDb shared)
     }
 
     [Fact]
+    public async Task The_newest_state_has_a_row_for_a_replayed_loss_and_for_a_schema_that_was_never_captured()
+    {
+        await using var server = await MariaDbServer.StartAsync(
+            new() { Variables = new Dictionary<string, string> { ["binlog_format"] = "ROW" } },
+            Cancellation
+        );
+        var schema = await server.CreateSchemaAsync(cancellationToken: Cancellation);
+        await using var fixture = await PrepareAsync(server, schema);
+        await server.ExecuteAsync("INSERT INTO host SELECT seq FROM seq_2_to_500", schema, Cancellation);
+        var good = await fixture.BackUpAsync();
+        fixture.Follow();
+        await server.ExecuteAsync("DELETE FROM host WHERE id > 5", schema, Cancellation);
+        await fixture.CaughtUpAsync();
+        await fixture.BackUpAsync();
+        await fixture.CaughtUpAsync();
+
+        var replayed = await fixture.RestoreAsync(
+            3,
+            "run",
+            $"{good.Id}",
+            "--at",
+            "now",
+            "--inventory",
+            "hosts.yaml",
+            "--yes",
+            "--json"
+        );
+        fixture.Lab.Reconfigure($"schemas: [{schema}]", $"schemas: [{schema}, billing]");
+        var lacking = await RestoreAsync(fixture, 3);
+
+        Assert.Equal(["reached", "notRestored"], States(replayed));
+        Assert.Equal(
+            "billing notRestored",
+            $"{lacking.Json["rows"]![1]!["name"]} {lacking.Json["rows"]![1]!["state"]}"
+        );
+    }
+
+    [Fact]
     public async Task A_source_that_is_not_followed_is_refused_for_a_time_and_is_older_for_now()
     {
         await using var etcd = await EtcdCluster.StartAsync(new() { Members = 1 }, Cancellation);

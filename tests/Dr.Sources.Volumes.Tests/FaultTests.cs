@@ -33,7 +33,10 @@ public sealed class FaultTests(SharedApiServer servers)
         // Of three snapshots with 1 MiB each, the first one of the reachable volume is gone.
         Assert.Equal(2, Directory.GetFiles($"{fixture.Stored}/snapshots").Length);
         Assert.Equal(2, Packs(fixture).Sum(pack => pack.Length) >> 20);
-        Assert.Equal([$"volumes.partial {fixture.Space}/lost"], VolumeFixture.Codes(restored));
+        Assert.Equal(
+            [$"volumes.partial {fixture.Space}/lost", $"volumes.not-captured {fixture.Space}/lost"],
+            VolumeFixture.Codes(restored)
+        );
         Assert.Equal(captured, await fixture.DigestAsync("lost"));
         Assert.Equal(
             $"{fixture.Space}-c lost",

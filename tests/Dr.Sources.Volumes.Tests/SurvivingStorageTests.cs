@@ -21,7 +21,10 @@ public sealed class SurvivingStorageTests : IAsyncDisposable
         using var lab = await VolumeFixture.StartAsync(_servers);
         var (server, space) = (await _servers.GetAsync(), lab.Space);
         lab.Programs.Reconfigure("    volumes:", $"    objects: {{kubeconfig: {server.Kubeconfig}}}\n    volumes:");
-        foreach (var claim in (string[])["released", "bare", "recreated", "used", "emptied", "unmounted"])
+        foreach (
+            var claim in (string[])
+                ["released", "bare", "recreated", "used", "emptied", "unmounted", "redeployed", "folders"]
+        )
         {
             await lab.AddAsync(claim);
         }
@@ -40,11 +43,17 @@ public sealed class SurvivingStorageTests : IAsyncDisposable
         await lab.ShellAsync("echo newer >released/random; rm emptied/random");
         await lab.UseAsync("used");
         await lab.UseAsync("emptied", pod: "other");
-        await lab.DeleteAsync($"pv/{space}-recreated");
-        await lab.DeleteAsync("pvc/recreated");
+        await lab.ShellAsync("rm folders/random; mkdir folders/sub");
+        foreach (var claim in (string[])["recreated", "redeployed"])
+        {
+            await lab.DeleteAsync($"pv/{space}-{claim}");
+            await lab.DeleteAsync($"pvc/{claim}");
+        }
+
         // A creation time has whole seconds.
         await lab.ShellAsync("now=$(date +%s); while [ $(date +%s) = $now ]; do sleep 0.05; done");
         await lab.AddAsync("recreated");
+        await lab.AddAsync("redeployed");
         foreach (var claim in (string[])["released", "bare", "recreated", "unmounted"])
         {
             await lab.DeleteAsync($"pvc/{claim}");
@@ -60,6 +69,9 @@ public sealed class SurvivingStorageTests : IAsyncDisposable
         AssertNotChecked(await RestoreAsync("emptied", "volumes"));
         AssertNotChecked(await RestoreAsync("unmounted", "volumes"));
         AssertNotChecked(await RestoreAsync("recreated"));
+        AssertNotChecked(await RestoreAsync("redeployed", "volumes"));
+        Assert.False((await RestoreAsync("folders", "volumes")).Rows[^1].IsKept);
+        Assert.Equal("random", (await lab.ShellAsync("ls folders")).Trim());
 
         Task<RestoreReport> RestoreAsync(string claim, params string[] more) =>
             RunAsync(lab, server, point, claim, ["objects", .. more]);

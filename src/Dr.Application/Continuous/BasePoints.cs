@@ -2,6 +2,7 @@ using Dr.Catalogs;
 using Dr.Errors;
 using Dr.Manifests;
 using Dr.Modules.Topology;
+using Dr.Recovery;
 using Dr.Segments;
 
 namespace Dr.Application.Continuous;
@@ -47,6 +48,23 @@ internal sealed class BasePoints(CatalogListing listing, RestoreMoment moment)
                 : ChosenPoint.Select(text, earlier, needed);
         return chosen is null || IsLater(chosen.Point) ? null : chosen;
     }
+
+    /// <summary>The losses that a later backup has reported, and that a replay to the newest state repeats.</summary>
+    public IEnumerable<RestoreItem> ReplayedLosses(
+        RecoveryPoint start,
+        IReadOnlyDictionary<string, ChangeReplay> replays
+    ) =>
+        from replay in replays
+        where moment == new RestoreMoment()
+        from passed in listing
+            .Points.Where(entry => entry.Point.Id > start.Id && entry.Point.StartedAt <= replay.Value.Reached)
+            .Take(1)
+        from good in passed.Point.Shrunk
+        where good.Source == replay.Key
+        select new RestoreItem(replay.Key, "deleted data").AtBest(
+            ItemState.NotRestored,
+            $"the changes include a loss that point {passed.Point.Id} has reported ({LastGoodState.Code}); if it was not intended, restore {good.Point}, or a moment before the loss"
+        );
 
     /// <summary>The error for a moment that cannot be restored, with the nearest ones that can.</summary>
     /// <param name="part">Null if no source reaches it.</param>

@@ -102,6 +102,7 @@ public sealed class MomentChoice(
         {
             Choice = chosen.Note,
             IsExactMoment = moment.Time is not null,
+            Lacking = [.. new BasePoints(listing, moment).ReplayedLosses(point, replays)],
             Moments = point
                 .Sources.Intersect(wanted)
                 .ToDictionary(
@@ -209,6 +210,8 @@ public sealed class MomentChoice(
         CatalogListing listing
     )
     {
+        // A source such as the volumes has no stored changes, so a point is its newest state.
+        ends = modules.Any(module => module.Name == CarrierOf(source) && module.Changes is not null) ? ends : [];
         var newest = listing.Points.FirstOrDefault(entry =>
             entry.OwnState != PointState.Suspect && entry.Point.HasUsable(source)
         );

@@ -7,7 +7,6 @@ using Dr.Infrastructure.Wording;
 using Dr.Modules.Restores;
 using Dr.Modules.Topology;
 using Dr.Segments;
-using Dr.Sources.Volumes.Format;
 
 namespace Dr.Application.History;
 
@@ -215,8 +214,6 @@ public sealed class StateChoice(
             return new(chosen.Point, points.Opening()) { Choice = chosen.Note };
         }
 
-        // Files have no stored changes, so those of the point are their newest state.
-        var source = await moments.ChooseAsync(point, new RestoreMoment(), needed, cancellationToken);
-        return source with { Moments = source.Moments.Where(part => part.Key != VolumesFacts.Source).ToDictionary() };
+        return await moments.ChooseAsync(point, new RestoreMoment(), needed, cancellationToken);
     }
 }

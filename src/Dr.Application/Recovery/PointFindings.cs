@@ -28,20 +28,20 @@ internal static class PointFindings
         IEnumerable<Finding> reported
     )
     {
-        if (source is not RestoreSource.FromPoint { Point: var point })
+        if (source is not RestoreSource.FromPoint { Point: var point } stored)
         {
             return [];
         }
 
         var warnings = source
             .Findings.Where(finding => finding.IsDegrading)
-            .ToLookup(finding => IsLoss(finding, catalog, plan));
-        var known = reported.Select(finding => (finding.Code, finding.Subject)).ToHashSet();
+            .ToLookup(finding => IsLoss(finding, catalog, plan) && !IsSuperseded(finding, stored));
+        var known = reported.Select(finding => finding.Code).ToHashSet();
         return
         [
             .. warnings[true].Select(finding => Loss(finding, point)),
             .. warnings[false]
-                .Where(finding => !known.Contains((finding.Code, finding.Subject)))
+                .Where(finding => !known.Contains(finding.Code))
                 .GroupBy(finding => finding.Code)
                 .Select(same => Notice([.. same])),
         ];
@@ -55,6 +55,11 @@ internal static class PointFindings
         return plan?.Items.Any(item => item.Part == part) != false
             && (isOfSource || catalog[part].IsLoss(finding, plan?.Inventory));
     }
+
+    // After a replay, the rows state how far a replica had come.
+    private static bool IsSuperseded(Finding finding, RestoreSource.FromPoint source) =>
+        finding.Code.Split('.') is [var part, "replication-stopped" or "replication-lag"]
+        && source.Replays.ContainsKey(part);
 
     // The hints of a capture say how to repair the old site. Damage there is not damage of the restored data.
     private static Finding Loss(Finding finding, RecoveryPoint point) =>

@@ -31,6 +31,7 @@ internal static class RequestedItems
         items =
         [
             .. items.Select(item => AtMoment(item, point)),
+            .. point.Lacking.Where(lacking => items.Exists(item => item.Part == lacking.Part)),
             .. requested
                 .Except(catalog.HeldBy(point))
                 .Where(part => catalog[part].IsStored)

@@ -61,6 +61,7 @@ public sealed record ClusterSummary(ClusterName Cluster, ProtectionState State, 
                 invocation,
                 configuration,
                 cluster,
+                points.Segments,
                 usable,
                 CoveredWindow.Of(runs, usable),
                 cancellationToken
@@ -84,7 +85,15 @@ public sealed record ClusterSummary(ClusterName Cluster, ProtectionState State, 
         }
         catch (DrException exception) when (exception is StoreException or IntegrityException)
         {
-            var copies = await ListedCopies.ReadAsync(invocation, configuration, cluster, [], [], cancellationToken);
+            var copies = await ListedCopies.ReadAsync(
+                invocation,
+                configuration,
+                cluster,
+                null,
+                [],
+                [],
+                cancellationToken
+            );
             return summary with
             {
                 Copies = [.. copies.Select(WithoutLag)],
@@ -111,7 +120,9 @@ public sealed record ClusterSummary(ClusterName Cluster, ProtectionState State, 
             [
                 new Finding(
                     Severity.Warning,
-                    copy.Problem is null ? "copy.lag" : CopyReport.FailedCode,
+                    copy.Problem is null ? "copy.lag"
+                        : copy.Differs ? CopyReport.DiffersCode
+                        : CopyReport.FailedCode,
                     copy.Name,
                     copy.Describe(),
                     $"run `dr-service copy --to {copy.Name}` to see what happens"

@@ -1,5 +1,4 @@
 using Dr.Application.Configuration;
-using Dr.Application.Proving;
 using Dr.Findings;
 using Dr.Infrastructure.Wording;
 using Dr.Protection;
@@ -30,11 +29,12 @@ public sealed record ClusterVerdict(
     {
         var lags =
             from source in seen.Sources
-            where source.ChangesIn == source.Source && now - source.Moment > continuous?.ToleratedLag
+            where
+                source.ChangesIn == source.Source && !source.IsCutOff && now - source.Moment > continuous?.ToleratedLag
             select Lag(source.Source, source.Moment!.Value, source.LagCause);
         List<Finding> findings = [.. seen.Findings];
         findings.AddRange(warnings.Where(IsNew).ToList());
-        findings.AddRange(lags.Where(lag => IsNew(lag) && !IsExplained(lag.Subject)).ToList());
+        findings.AddRange(lags.Where(IsNew).ToList());
         return new(
             seen.Worst == Severity.Critical ? ProtectionState.Unprotected
                 : findings.Exists(finding => finding.IsDegrading)
@@ -48,9 +48,6 @@ public sealed record ClusterVerdict(
 
         bool IsNew(Finding finding) =>
             !findings.Exists(known => (known.Code, known.Subject) == (finding.Code, finding.Subject));
-
-        bool IsExplained(string source) =>
-            findings.Exists(known => known.Subject == source && known.Code == ChangesProof.DamagedCode);
     }
 
     /// <param name="last">The segment that ends a chain.</param>

@@ -11,12 +11,14 @@ namespace Dr.Application.Status;
 /// <summary>Determines how far each copy is behind the primary store.</summary>
 public static class ListedCopies
 {
+    /// <param name="primary">Null if it cannot be read.</param>
     /// <param name="usable">When each usable point of the primary was completed.</param>
     /// <returns>Empty if a copy is being listed, because the primary may be gone.</returns>
     public static async Task<IReadOnlyList<ListedCopy>> ReadAsync(
         Invocation invocation,
         DrConfiguration configuration,
         ClusterOptions cluster,
+        SegmentReader? primary,
         IReadOnlyList<(RecoveryPointId Id, DateTimeOffset Time)> usable,
         IReadOnlyList<CoveredWindow> covered,
         CancellationToken cancellationToken
@@ -34,10 +36,49 @@ public static class ListedCopies
                 async (points, stop) => await StoreReading.ReadAsync(ofCopy, cluster, points, environment, stop),
                 cancellationToken
             );
-            return reading is null
-                ? new ListedCopy(copy.Name, null, null, problem)
-                : Compare(copy.Name, reading, usable, covered);
+            if (reading is null)
+            {
+                return new ListedCopy(copy.Name, null, null, problem);
+            }
+
+            var listed = Compare(copy.Name, reading, usable, covered);
+            return
+                listed.Problem is null
+                && await FindOnlyInCopyAsync(primary, reading, covered, cancellationToken) is { } source
+                ? listed with
+                {
+                    Problem =
+                        $"it has changes of {source} that the primary store lacks; restore with `--store {copy.Name}`, and see runbooks/store-lost.md",
+                    Differs = true,
+                }
+                : listed;
         }
+    }
+
+    // The primary is asked after the copy, because both grow meanwhile. Earlier chains may have been pruned from it.
+    private static async Task<string?> FindOnlyInCopyAsync(
+        SegmentReader? primary,
+        StoreReading copy,
+        IReadOnlyList<CoveredWindow> covered,
+        CancellationToken cancellationToken
+    )
+    {
+        var newest = copy.Protection.Newest?.Point.CompletedAt;
+        foreach (var run in primary is null ? [] : copy.Runs.Reverse().DistinctBy(run => run.Chain.Source))
+        {
+            if (
+                run.Last is { } last
+                && last.Until >= newest
+                && !covered.Any(window => window.Source == last.Source && window.Chain > last.Chain)
+                && (await primary!.FirstIntactAsync(run.Chain, [last.Number], cancellationToken))?.OwnDigest
+                    != last.OwnDigest
+            )
+            {
+                return last.Source;
+            }
+        }
+
+        return null;
     }
 
     private static ListedCopy Compare(
@@ -92,8 +133,11 @@ public sealed record ListedCopy(
     /// <summary>What a restore from it could reach. Empty if it cannot be read.</summary>
     public IReadOnlyList<RestorableSource> Sources { get; init; } = [];
 
+    /// <summary>It has changes that the primary store has lost, or has replaced with others.</summary>
+    public bool Differs { get; init; }
+
     public string Describe() =>
         LagSeconds is not { } lag ? $"cannot be read: {Problem}"
-        : Problem is not null ? $"{(Archived ? "ARCHIVED" : "INCOMPLETE")}: {Problem}"
+        : Problem is not null ? $"{(Archived ? "ARCHIVED" : Differs ? "DIFFERS" : "INCOMPLETE")}: {Problem}"
         : $"{(lag == 0 ? "up to date" : $"lag {HumanText.Duration(TimeSpan.FromSeconds(lag))}")}; {(Newest is { } id ? $"newest point {id}" : "no points")}";
 }

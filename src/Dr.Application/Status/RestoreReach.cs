@@ -1,6 +1,7 @@
 using Dr.Application.Configuration;
 using Dr.Application.Proving;
 using Dr.Catalogs;
+using Dr.Errors;
 using Dr.Findings;
 using Dr.Infrastructure.CommandLine;
 using Dr.Manifests;
@@ -22,7 +23,10 @@ public sealed class RestoreReach(DrConfiguration configuration, ClusterOptions c
     public IReadOnlyList<(RecoveryPointId Id, string Source, DateTimeOffset Time)> StartsIn(ClusterProtection seen) =>
         [
             .. from source in SourcesOf(seen)
-            from point in UsablePoints(seen, source).Where(point => _keys.Open(point, source)).Take(1)
+            from point in UsablePoints(seen, source)
+                .Where(point => _keys.Open(point, source))
+                .Take(1)
+                .Concat(RecentProven(seen))
             select (point.Id, source, point.StartedAt),
         ];
 
@@ -81,6 +85,12 @@ public sealed class RestoreReach(DrConfiguration configuration, ClusterOptions c
                 .Union([.. seen.Newest?.Point.Sources ?? [], .. seen.Newest?.Point.Missing ?? []])
         );
 
+    // The runbooks start from this point. An older one misses the objective, which has a finding of its own.
+    private static IEnumerable<RecoveryPoint> RecentProven(ClusterProtection seen) =>
+        seen.NewestProven is { Point: var point } && seen.At - point.StartedAt <= seen.Objective.RecoveryPoint
+            ? [point]
+            : [];
+
     private string CarrierOf(string source) => _parts[source].ChangesIn ?? source;
 
     private static IEnumerable<RecoveryPoint> UsablePoints(ClusterProtection seen, string source) =>
@@ -112,8 +122,29 @@ public sealed class RestoreReach(DrConfiguration configuration, ClusterOptions c
         var moment = usable.Select(earlier => earlier.MomentOf(source)).FirstOrDefault(time => time is not null);
         var isComplete = !point.Gaps.Contains(source) && lacking.Count == 0;
         var reached = new RestorableSource(source, moment, point.Id, false, isComplete) { Lacking = lacking };
+        findings.AddRange(
+            RecentProven(seen)
+                .Where(proven => proven.Id < point.Id)
+                .SelectMany(proven => CheckFrom(proven, source, runs))
+        );
         return WithChanges(reached, point, seen.Listing, runs, findings);
     }
+
+    private IEnumerable<Finding> CheckFrom(RecoveryPoint proven, string source, IReadOnlyList<SegmentRun> runs) =>
+        from module in _modules
+        where module.Name == source
+        let position = IfReadable(() => module.Changes?.PositionOf(proven.Manifest))
+        where position is not null
+        let reach = ReplayReach.Of([.. runs.Where(run => run.Chain.Source == source)], new ChainStart(proven, position))
+        // After a gap, that restore ends early and names the newer point.
+        where reach is { Last.Gap: null, Obstacle.NeedsIdentity: false }
+        select new Finding(
+            Severity.Warning,
+            ChangesProof.DamagedCode,
+            source,
+            $"the changes of {source} after the newest proven point, {proven.Id}, cannot be restored: {reach.Obstacle!.Reason}",
+            $"run `dr-service prove {cluster.Name}`; until then, restore `latest` instead of `latest-proven`"
+        );
 
     // A source that failed has a finding of its own.
     private List<string> LackingIn(RecoveryPoint? newest, string source) =>
@@ -122,7 +153,12 @@ public sealed class RestoreReach(DrConfiguration configuration, ClusterOptions c
         || cluster.Sources.FirstOrDefault(known => known.Name == source) is not { } configured
             ? []
         : newest.Sources.Contains(source)
-            ? [.. configured.FindUncaptured(newest.Manifest).Select(name => $"{source}:{name}")]
+            ?
+            [
+                .. (IfReadable(() => configured.FindUncaptured(newest.Manifest)) ?? []).Select(name =>
+                    $"{source}:{name}"
+                ),
+            ]
         : [source];
 
     private RestorableSource WithChanges(
@@ -135,7 +171,7 @@ public sealed class RestoreReach(DrConfiguration configuration, ClusterOptions c
     {
         var carrier = CarrierOf(reached.Source);
         var log = _modules.FirstOrDefault(module => module.Name == carrier)?.Changes;
-        if (log?.PositionOf(point.Manifest) is not { } position)
+        if (IfReadable(() => log?.PositionOf(point.Manifest)) is not { } position)
         {
             return reached with { ChangesIn = log is null ? null : carrier };
         }
@@ -162,6 +198,20 @@ public sealed class RestoreReach(DrConfiguration configuration, ClusterOptions c
         };
     }
 
+    // The facts of a source may be from another release. They must not hide the state of the whole store.
+    private static T? IfReadable<T>(Func<T?> read)
+        where T : class
+    {
+        try
+        {
+            return read();
+        }
+        catch (IntegrityException)
+        {
+            return null;
+        }
+    }
+
     private Finding? Explain(RestorableSource reached, ReplayReach reach)
     {
         var end = reached.Moment is { } moment ? RestoreMoment.Text(moment) : $"point {reached.Point}";
@@ -176,7 +226,7 @@ public sealed class RestoreReach(DrConfiguration configuration, ClusterOptions c
                 ChangesProof.DamagedCode,
                 reached.Source,
                 $"{reached.Source} cannot be restored beyond {end}: {obstacle.Reason}",
-                $"take a new point with `dr-service backup {cluster.Name}`; until then, restore {(reached.FromChanges ? $"with `--at {end}`" : $"point {reached.Point} without --at")}"
+                $"{(obstacle.MayNeedTrust ? "if the signing key was replaced, use a newer rescue kit or add it to signing.trusted; otherwise " : "")}take a new point with `dr-service backup {cluster.Name}`; until then, restore {(reached.FromChanges ? $"with `--at {end}`" : $"point {reached.Point} without --at")}"
             ),
             { Last: { Gap: not null } last } => ClusterVerdict.Gap(last),
             _ => null,

@@ -10,4 +10,15 @@ public sealed record SegmentChain(string Source, RecoveryPointId Id, IReadOnlyLi
 
     /// <summary>Whether segments between its ends were not listed, so that some of <see cref="Numbers"/> may be missing.</summary>
     public bool IsOutline => Stored.Count < Numbers.Count;
+
+    /// <summary>The numbers of the listed segments that have no bytes.</summary>
+    public IReadOnlyList<long> Empty { get; init; } = [];
+
+    /// <summary>The segments at these indexes.</summary>
+    public SegmentChain Part(Range range) =>
+        this with
+        {
+            Numbers = [.. Numbers.Take(range)],
+            Stored = [.. Stored.Take(range)],
+        };
 }

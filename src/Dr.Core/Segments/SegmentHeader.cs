@@ -72,6 +72,9 @@ public sealed record SegmentHeader
     /// <summary>The recipients that changes were encrypted to, separated by spaces; null if the release did not record them.</summary>
     public string? SealedTo { get; init; }
 
+    /// <summary>The first segment of the chain since <see cref="SealedTo"/> last changed; null if it never did.</summary>
+    public long? SealedSince { get; init; }
+
     /// <summary>Of this line as it is stored.</summary>
     [JsonIgnore]
     public Digest OwnDigest { get; init; }

@@ -53,7 +53,7 @@ public sealed class SegmentListing(IObjectReader reader, StoreLayout layout)
 
         static SegmentChain Including(SegmentChain chain, SegmentChain part) =>
             (chain.Source, chain.Id) == (part.Source, part.Id)
-                ? new(chain.Source, chain.Id, [.. chain.Numbers.Concat(part.Numbers).Order()])
+                ? new(chain.Source, chain.Id, [.. chain.Numbers.Concat(part.Numbers).Order()]) { Empty = chain.Empty }
                 : chain;
     }
 
@@ -86,13 +86,7 @@ public sealed class SegmentListing(IObjectReader reader, StoreLayout layout)
         }
 
         var range = chain.Numbers.Count(number => number < first)..chain.Numbers.Count(number => number <= last);
-        return chain.Numbers.Take(range).Any()
-            ? chain with
-            {
-                Numbers = [.. chain.Numbers.Take(range)],
-                Stored = [.. chain.Stored.Take(range)],
-            }
-            : null;
+        return chain.Numbers.Take(range).Any() ? chain.Part(range) : null;
     }
 
     /// <summary>The same as <see cref="ListAsync"/> for one source, at a cost that follows what was added since an earlier result.</summary>
@@ -181,6 +175,7 @@ public sealed class SegmentListing(IObjectReader reader, StoreLayout layout)
             )
             {
                 Stored = chain.Value.ConvertAll(segment => (segment.Time, segment.Size)),
+                Empty = chain.Value.FindAll(segment => segment.Size == 0).ConvertAll(segment => segment.Number),
             }),
         ];
     }

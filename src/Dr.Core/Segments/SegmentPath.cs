@@ -43,7 +43,7 @@ internal sealed record SegmentPath(IReadOnlyList<SegmentHeader> Headers, double 
         {
             throw new IntegrityException(
                 exception.Message,
-                $"restore a moment up to {RestoreMoment.Text(path[^1].Until)}, or one after the next recovery point",
+                $"restore a moment up to {RestoreMoment.Text(path[^1].Until)}, or start from a later point: `latest --at now`",
                 exception
             );
         }

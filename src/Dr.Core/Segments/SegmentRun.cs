@@ -17,25 +17,25 @@ public sealed record SegmentRun(SegmentChain Chain, SegmentHeader? First, Segmen
     )
     {
         var runs = new List<SegmentRun>();
-        foreach (var chain in chains)
+        foreach (var chain in chains.Select(WithoutEmpty))
         {
             var start = 0;
             for (var end = 1; end <= chain.Numbers.Count; end++)
             {
                 var (next, isEnd) = (chain.Numbers[end - 1] + 1, end == chain.Numbers.Count);
-                if (!isEnd && !await IsMissingAsync(segments, chain, next, chain.Numbers[end], cancellationToken))
+                if (isEnd || await IsMissingAsync(segments, chain, next, chain.Numbers[end], cancellationToken))
                 {
-                    continue;
+                    var hole = isEnd
+                        ? null
+                        : new ReplayObstacle($"segment {next} of chain {chain.Id} is missing or empty");
+                    runs.AddRange(
+                        await new RunEnds(segments, chain.Part(start..end), recipients).ReadAsync(
+                            hole,
+                            cancellationToken
+                        )
+                    );
+                    start = end;
                 }
-
-                var part = chain with
-                {
-                    Numbers = [.. chain.Numbers.Take(start..end)],
-                    Stored = [.. chain.Stored.Take(start..end)],
-                };
-                var hole = isEnd ? null : new ReplayObstacle($"segment {next} of chain {chain.Id} is missing");
-                runs.Add(await new Ends(segments, part, recipients).ReadAsync(hole, cancellationToken));
-                start = end;
             }
         }
 
@@ -53,59 +53,18 @@ public sealed record SegmentRun(SegmentChain Chain, SegmentHeader? First, Segmen
         listed > expected
         && (listed > expected + 1 || await segments.FirstIntactAsync(chain, [expected], cancellationToken) is null);
 
-    // After a change of keys, the readable segments are all at one end, so a binary search finds the boundary.
-    private sealed class Ends(SegmentReader segments, SegmentChain chain, IReadOnlySet<string>? recipients)
-    {
-        public async Task<SegmentRun> ReadAsync(ReplayObstacle? hole, CancellationToken cancellationToken)
-        {
-            var (from, to) = (chain.Numbers[0], chain.Numbers[^1]);
-            var first = await FindAsync(from, cancellationToken);
-            var last = from == to ? first : await FindAsync(to, cancellationToken);
-            if ((first ?? last ?? await FindAsync((from + to) / 2, cancellationToken)) is not { } readable)
-            {
-                return new(chain, null, null, await ExplainAsync(to, cancellationToken));
-            }
-
-            first ??= await SearchAsync(readable, from, cancellationToken);
-            last ??= await SearchAsync(readable, to, cancellationToken);
-            return new(
-                chain,
-                first,
-                last,
-                last.Number == to ? hole : await ExplainAsync(last.Number + 1, cancellationToken)
+    // The ends are read in any case.
+    private static SegmentChain WithoutEmpty(SegmentChain chain) =>
+        chain.Empty.Count == 0
+            ? chain
+            : new(
+                chain.Source,
+                chain.Id,
+                [.. chain.Numbers.Except(chain.Empty.Except([chain.Numbers[0], chain.Numbers[^1]]))]
             );
-        }
-
-        private async Task<SegmentHeader?> FindAsync(long number, CancellationToken cancellationToken) =>
-            await segments.FirstIntactAsync(chain, [number], cancellationToken) is { } header
-            && (recipients is null || header.IsSealedToAny(recipients))
-                ? header
-                : null;
-
-        /// <summary>The readable segment that is nearest to an unreadable one.</summary>
-        private async Task<SegmentHeader> SearchAsync(
-            SegmentHeader readable,
-            long unreadable,
-            CancellationToken cancellationToken
-        )
-        {
-            while (Math.Abs(unreadable - readable.Number) > 1)
-            {
-                var middle = (unreadable + readable.Number) / 2;
-                var header = await FindAsync(middle, cancellationToken);
-                (readable, unreadable) = (header ?? readable, header is null ? middle : unreadable);
-            }
-
-            return readable;
-        }
-
-        private async Task<ReplayObstacle> ExplainAsync(long number, CancellationToken cancellationToken) =>
-            await segments.FirstIntactAsync(chain, [number], cancellationToken) is { } header
-                ? new($"later changes are encrypted to {header.SealedTo}", NeedsIdentity: true)
-                : new($"segment {number} of chain {chain.Id} was changed, or its signing key is not trusted");
-    }
 }
 
 /// <summary>Why a replay cannot continue, although later changes are stored.</summary>
 /// <param name="NeedsIdentity">The changes are intact, but no available identity opens them.</param>
-public sealed record ReplayObstacle(string Reason, bool NeedsIdentity = false);
+/// <param name="MayNeedTrust">They may be intact, and signed by a key that is not trusted here.</param>
+public sealed record ReplayObstacle(string Reason, bool NeedsIdentity = false, bool MayNeedTrust = false);

@@ -30,7 +30,13 @@ public sealed class SegmentSigner(
     /// <exception cref="StoreException">Kind <see cref="StoreErrorKind.AlreadyExists"/> if another process wrote that number first.</exception>
     internal async Task<SegmentHeader> PutAsync(SegmentHeader header, Stream data, CancellationToken cancellationToken)
     {
-        header = header with { SealedTo = string.Join(' ', recipients) };
+        // A new header has the values of the previous one.
+        var sealedTo = string.Join(' ', recipients);
+        header = header with
+        {
+            SealedTo = sealedTo,
+            SealedSince = header.SealedTo is null || header.SealedTo == sealedTo ? header.SealedSince : header.Number,
+        };
         await using var sealedData = scratch();
         if (data.Length > 0)
         {

@@ -93,6 +93,9 @@ public abstract record RestoreSource
         public IReadOnlyDictionary<string, DateTimeOffset> NewerChanges { get; init; } =
             new Dictionary<string, DateTimeOffset>();
 
+        /// <summary>Data that a request for the newest state includes, and that is known to be missing from this one.</summary>
+        public IReadOnlyList<RestoreItem> Lacking { get; init; } = [];
+
         /// <summary>Reads <see cref="RestoreOrigin.Offsets"/>.</summary>
         public static IEnumerable<(string Source, long Offset)> OffsetsOf(RestoreOrigin origin) =>
             from pair in (origin.Offsets ?? "").Split(',', StringSplitOptions.RemoveEmptyEntries)

@@ -32,7 +32,8 @@ public interface IConfiguredSource
     IReadOnlyList<Recipient> KeyRecipients => [];
 
     /// <summary>The names of the data that is configured and that a point with this source does not hold.</summary>
-    IEnumerable<string> FindUncaptured(Manifest manifest) => [];
+    /// <param name="inventory">If given, only the data that a restore with it asks for.</param>
+    IEnumerable<string> FindUncaptured(Manifest manifest, Inventory? inventory = null) => [];
 
     /// <summary>Called when the capture of this source begins, so that a wrong setting fails this source only.</summary>
     ISource CreateSource(SourceContext context);

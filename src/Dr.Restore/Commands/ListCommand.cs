@@ -53,6 +53,7 @@ internal sealed class ListCommand : DrCommand
                 invocation,
                 configuration,
                 cluster,
+                points.Segments,
                 usable,
                 covered,
                 cancellationToken

@@ -1,7 +1,9 @@
 using System.CommandLine;
 using Dr.Application.Configuration;
+using Dr.Catalogs;
 using Dr.Errors;
 using Dr.Infrastructure.CommandLine;
+using Dr.Manifests;
 using Dr.Modules.Restores;
 using Dr.Modules.Topology;
 using Dr.Recovery;
@@ -52,6 +54,14 @@ internal sealed class OriginOptions
     )
     {
         var source = await OpenAsync(invocation, composition, inventory, only, cancellationToken);
+        if (
+            source is RestoreSource.FromPoint point
+            && invocation.Value(_point) is PointSelector.Latest or PointSelector.LatestProven
+        )
+        {
+            return point with { Lacking = [.. point.Lacking, .. Uncaptured(invocation, point.Point, inventory)] };
+        }
+
         return source is RestoreSource.FromFile file && (inPlace || file.Old is not null)
             ? file with
             {
@@ -62,6 +72,18 @@ internal sealed class OriginOptions
             }
             : source;
     }
+
+    private static IEnumerable<RestoreItem> Uncaptured(
+        Invocation invocation,
+        RecoveryPoint point,
+        Inventory inventory
+    ) =>
+        from source in invocation.ReadConfiguration().Cluster($"{point.Cluster}").Sources
+        from name in source.FindUncaptured(point.Manifest, inventory)
+        select new RestoreItem(source.Name, name).AtBest(
+            ItemState.NotRestored,
+            "dr.yaml has it, but the point does not"
+        );
 
     private Task<RestoreSource> OpenAsync(
         Invocation invocation,

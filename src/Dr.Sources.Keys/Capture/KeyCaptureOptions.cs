@@ -33,8 +33,9 @@ public sealed record KeyCaptureOptions : IConfiguredSource
     IEnumerable<(string Name, SshAccess Ssh)> IConfiguredSource.HostLogins =>
         Hosts.Where(host => host.Ssh is not null).Select(host => (host.Name, host.Ssh!));
 
-    public IEnumerable<string> FindUncaptured(Manifest manifest) =>
-        KeyFacts.TryOf(manifest) is { } facts
+    // An inventory names its bundles, and a restore refuses one that the point lacks.
+    public IEnumerable<string> FindUncaptured(Manifest manifest, Inventory? inventory = null) =>
+        inventory is null && KeyFacts.TryOf(manifest) is { } facts
             ? Bundles.Select(bundle => bundle.Name).Except(facts.Bundles.Select(bundle => bundle.Name))
             : [];
 

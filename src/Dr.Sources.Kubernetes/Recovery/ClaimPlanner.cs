@@ -134,14 +134,11 @@ internal sealed class ClaimPlanner(
         }
     }
 
-    // A released volume has the uid of the claim that used it. Without that, only a volume from before the point is the captured one.
+    // A volume that is newer than the restored state may have been deployed again under the same name.
     private bool HasSurvived(JsonObject volume) =>
-        volume.TextAt("spec", "claimRef", "uid") is not null
-        || (
-            isSameCluster
-            && DateTimeOffset.Parse(volume.TextAt("metadata", "creationTimestamp")!, CultureInfo.InvariantCulture)
-                <= capturedAt
-        );
+        isSameCluster
+        && DateTimeOffset.Parse(volume.TextAt("metadata", "creationTimestamp")!, CultureInfo.InvariantCulture)
+            <= capturedAt;
 
     private async Task RefuseTakenAsync(PlannedClaim claim, string space, CancellationToken cancellationToken)
     {

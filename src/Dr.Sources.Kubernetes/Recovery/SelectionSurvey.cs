@@ -188,7 +188,7 @@ internal sealed class SelectionSurvey(RestoreSource source, ApiClient client, Re
         selection = await collisions.AddAsync(selection, selected.All, cancellationToken);
         _notices.AddRange(collisions.Findings);
         var (planner, claims) = (
-            new ClaimPlanner(client, inventory, selected.Volumes, isSameCluster, source.CapturedAt),
+            new ClaimPlanner(client, inventory, selected.Volumes, isSameCluster, source.Origin.At ?? source.CapturedAt),
             new List<PlannedClaim>()
         );
         foreach (var claim in selected.All.Where(item => item.Name.Type == CoreTypes.Claims))

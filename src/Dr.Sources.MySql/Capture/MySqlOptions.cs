@@ -7,8 +7,10 @@ using Dr.Manifests;
 using Dr.Modules.Checks;
 using Dr.Modules.Sources;
 using Dr.Modules.Topology;
+using Dr.Recovery;
 using Dr.Sources.MySql.Client;
 using Dr.Sources.MySql.Format;
+using Dr.Sources.MySql.Planning;
 
 namespace Dr.Sources.MySql.Capture;
 
@@ -29,8 +31,8 @@ public sealed record MySqlOptions(MySqlConnectionOptions Connection, MySqlCaptur
 
     public string? LoginFile => Connection.Tls?.CertificateFile;
 
-    public IEnumerable<string> FindUncaptured(Manifest manifest) =>
-        MySqlFacts.Of(manifest) is { } facts
+    public IEnumerable<string> FindUncaptured(Manifest manifest, Inventory? inventory = null) =>
+        inventory?.MySql?.IsTargeted != true && MySqlFacts.Of(manifest) is { } facts
             ? Capture.Schemas.Except(facts.Schemas, StringComparer.OrdinalIgnoreCase)
             : [];
 

@@ -17,6 +17,12 @@ internal static class ReplicationFilters
             || Array.Exists(ignored, table => IsIn(table, schema));
     }
 
+    /// <returns>Null if no channel filters any of the schemas.</returns>
+    public static string? Describe(IEnumerable<SqlRow> channels, IEnumerable<string> schemas) =>
+        schemas.FirstOrDefault(schema => channels.Any(channel => AreOn(channel, schema))) is { } filtered
+            ? $"the replica filters out changes to {filtered}"
+            : null;
+
     private static string[] Of(SqlRow replica, string filter) =>
         replica.Text(filter).Split(',', StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries);
 

@@ -28,6 +28,8 @@ internal static class BinlogRequirements
             : schemas.FirstOrDefault(schema => ignored.Contains(schema) || (only.Length > 0 && !only.Contains(schema)))
                 is { } filtered
                 ? ($"its binary log leaves out {filtered}", "change binlog_do_db or binlog_ignore_db")
+            : ReplicationFilters.Describe(survey.Replication, schemas) is { } ignoring
+                ? (ignoring, "follow the primary, or rebuild the replica without that filter")
             : survey["log_bin_compress"] == "ON" || survey["binlog_transaction_compression"] == "ON"
                 ? ("its binary log is compressed", "turn log_bin_compress and binlog_transaction_compression off")
             : !survey.Grants.HasRoles && !survey.Grants.HasGlobal("REPLICATION SLAVE", "REPLICATION REPLICA")

@@ -1,5 +1,6 @@
 using Dr.Segments;
 using Dr.Sources.MySql.Binlog;
+using Dr.Sources.MySql.Capture;
 using Dr.Sources.MySql.Client;
 
 namespace Dr.Sources.MySql.Changes;
@@ -36,7 +37,13 @@ internal sealed class BinlogSampler(
     {
         var asked = clock.GetUtcNow();
         // Replication is read first, so that the end of the log includes all that the server had applied by then.
-        Replication.Observe(await probe.SampleAsync(cancellationToken), asked);
+        var sample = await probe.SampleAsync(cancellationToken);
+        if (ReplicationFilters.Describe(sample.Channels.Select(channel => channel.Row), schemas) is { } filtered)
+        {
+            throw new GapException(filtered);
+        }
+
+        Replication.Observe(sample, asked);
         var end = await EndAsync(cancellationToken);
         Times.Add(new CommitTimes.Sample(asked, clock.GetUtcNow(), end, Replication.Confirmed));
         if (Replication.Channels < _channels)

@@ -1,5 +1,6 @@
 using Dr.Errors;
 using Dr.Findings;
+using Dr.Infrastructure.KubernetesApi;
 using Dr.Modules.Restores;
 using Dr.Sources.Volumes.Cluster;
 using Dr.Sources.Volumes.Format;
@@ -10,6 +11,7 @@ namespace Dr.Sources.Volumes.Planning;
 internal static class ClaimTargets
 {
     public const string KeptCode = "volumes.kept";
+    public const string Recreated = "its PersistentVolume is not the captured one";
 
     /// <param name="withFiles">The claims in use whose volumes were seen to hold files.</param>
     /// <returns>A target's host is the name of its node, which the inventory may not have yet.</returns>
@@ -28,16 +30,17 @@ internal static class ClaimTargets
                 var volume = claim.Content is null ? null : new ClusterVolume(claim.Content);
                 var isUsed =
                     claim.Binding == ClaimBinding.Exists && cluster.Pods.Any(pod => pod.Claims.Contains(claim.Name));
-                if (isUsed && inventory.KeepsFiles && IsOwnVolume(claim.Volume, claim.Name, snapshot))
+                var isRecreated = IsRecreated(claim, snapshot);
+                if (isUsed && inventory.KeepsFiles && HasOwnName(claim, snapshot))
                 {
                     skipped.Add(
-                        withFiles.Contains(claim.Name)
-                            ? Kept(snapshot.Name, "a pod uses it", hasSurvived: true)
-                            : Kept(
-                                snapshot.Name,
-                                "a pod uses it; the volume is empty, or Dr could not read it",
-                                hasSurvived: false
-                            )
+                        isRecreated ? Kept(snapshot.Name, $"a pod uses it; {Recreated}", hasSurvived: false)
+                        : withFiles.Contains(claim.Name) ? Kept(snapshot.Name, "a pod uses it", hasSurvived: true)
+                        : Kept(
+                            snapshot.Name,
+                            "a pod uses it; the volume is empty, or Dr could not read it",
+                            hasSurvived: false
+                        )
                     );
                     continue;
                 }
@@ -45,7 +48,7 @@ internal static class ClaimTargets
                 VolumesPlanner.RefuseUsed(claim.Name, isUsed ? cluster.Pods : []);
                 if (volume is { MountedType: null })
                 {
-                    targets.Add(TargetOf(claim, snapshot, volume, cluster));
+                    targets.Add(TargetOf(claim, snapshot, volume, cluster) with { IsRecreated = isRecreated });
                 }
                 else if (claim.Binding == ClaimBinding.Provision)
                 {
@@ -65,13 +68,14 @@ internal static class ClaimTargets
                         new(snapshot, claim.Name, FillMode.ExistingClaim)
                         {
                             Replaces = volume is not null && !inventory.KeepsFiles,
+                            IsRecreated = isRecreated,
                         }
                     );
                 }
                 else
                 {
                     skipped.Add(
-                        claim.HasSurvived
+                        claim.HasSurvived && !isRecreated
                             ? Kept(snapshot.Name, "its storage has outlived the claim", inventory.KeepsFiles)
                             : Kept(
                                 snapshot.Name,
@@ -97,11 +101,6 @@ internal static class ClaimTargets
         );
     }
 
-    /// <summary>Whether it is the captured volume or its copy. With another one, the claim was created again without its files.</summary>
-    /// <param name="claim">In the target, as <c>NAMESPACE/CLAIM</c>.</param>
-    public static bool IsOwnVolume(string? volume, string claim, VolumeSnapshot snapshot) =>
-        volume == snapshot.Volume || volume == $"{snapshot.Volume}-{claim.Split('/')[0]}";
-
     /// <param name="hasSurvived">The files are known to be the claim's own, and the request is to keep such files. Nothing is left to do.</param>
     public static Finding Kept(string name, string why, bool hasSurvived) =>
         new(
@@ -111,6 +110,13 @@ internal static class ClaimTargets
             $"{(hasSurvived ? "keeps its surviving files" : "is left as it is")}, because {why}",
             "to replace them with those of the point, stop its pods and restore the claim with --overwrite"
         );
+
+    private static bool HasOwnName(PlannedClaim claim, VolumeSnapshot snapshot) =>
+        claim.Volume == snapshot.Volume || claim.Volume == $"{snapshot.Volume}-{claim.Name.Split('/')[0]}";
+
+    // A static volume gets the same name when it is deployed again. One that this run creates has no uid yet.
+    private static bool IsRecreated(PlannedClaim claim, VolumeSnapshot snapshot) =>
+        !HasOwnName(claim, snapshot) || (claim.Content.TextAt("metadata", "uid") is { } uid && uid != snapshot.Uid);
 
     private static VolumeTarget TargetOf(
         PlannedClaim claim,

@@ -1,4 +1,5 @@
 using System.Text.Json.Nodes;
+using System.Text.Json.Serialization;
 using Dr.Sources.Volumes.Format;
 
 namespace Dr.Sources.Volumes.Planning;
@@ -12,6 +13,10 @@ public sealed record VolumeFill(VolumeSnapshot Snapshot, string Claim, FillMode 
 
     /// <summary>Whether files in the volume are replaced. Otherwise a volume that holds data is left as it is.</summary>
     public bool Replaces { get; init; }
+
+    /// <summary>The claim has another PersistentVolume than the captured one, so files that it holds have not survived.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool IsRecreated { get; init; }
 }
 
 /// <summary>A new volume is filled under a temporary claim, so that no workload can mount it before it has its files.</summary>

@@ -42,6 +42,10 @@ public sealed record VolumeTarget(VolumeSnapshot Snapshot, string Volume, string
     /// <summary>The claim in the target, if the run restores that too; otherwise null.</summary>
     public string? Claim { get; init; }
 
+    /// <inheritdoc cref="VolumeFill.IsRecreated"/>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool IsRecreated { get; init; }
+
     [JsonIgnore]
     public bool Moves => Node != Host;
 }

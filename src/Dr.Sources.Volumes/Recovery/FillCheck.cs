@@ -63,9 +63,7 @@ internal static class FillCheck
             {
                 // A new volume that holds data may be another application's.
                 var hasSurvived =
-                    fill.Mode == FillMode.ExistingClaim
-                    && context.Plan.RequiredVolumes.KeepsFiles
-                    && ClaimTargets.IsOwnVolume(filled.Volume, filled.Claim, snapshot);
+                    fill.Mode == FillMode.ExistingClaim && context.Plan.RequiredVolumes.KeepsFiles && !fill.IsRecreated;
                 findings.Add(ClaimTargets.Kept(snapshot.Name, $"the volume {filled.Volume} holds data", hasSurvived));
             }
             else

@@ -61,8 +61,7 @@ internal sealed class PlaceAction(HostSet hosts, TargetCheck check) : IStepActio
         var doubt =
             TargetCheck.MissingMounts(target, node).FirstOrDefault() is { } mount
                 ? $", but {mount} is no longer a mount point"
-            : !ClaimTargets.IsOwnVolume(target.Volume, target.Claim ?? target.Snapshot.Name, target.Snapshot)
-                ? $", but {target.Volume} is not the captured volume"
+            : target.IsRecreated ? $", but {ClaimTargets.Recreated}"
             : null;
         var kept = ClaimTargets.Kept(
             target.Snapshot.Name,

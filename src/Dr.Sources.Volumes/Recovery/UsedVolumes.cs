@@ -12,10 +12,6 @@ namespace Dr.Sources.Volumes.Recovery;
 /// <summary>Checks whether the volumes that pods use still hold files. A restore leaves them as they are, also if they were emptied.</summary>
 internal sealed class UsedVolumes(VolumeTools tools, Inventory inventory, ClusterStorage cluster)
 {
-    private const string FirstEntry = """
-        find "$1/" -mindepth 1 -maxdepth 1 ! -name lost+found ! -name '.dr-restore-*' ! -name '.dr-before-*' -print -quit
-        """;
-
     /// <returns>The claims whose volume holds files, or had none in the point either.</returns>
     public async Task<List<string>> FindWithFilesAsync(
         IEnumerable<(PlannedClaim Claim, VolumeSnapshot Snapshot)> claims,
@@ -59,7 +55,7 @@ internal sealed class UsedVolumes(VolumeTools tools, Inventory inventory, Cluste
             {
                 if (
                     mounts.Locate([new ClusterVolume(claim.Content!)]) is [var (_, directory)]
-                    && await host.RunAsync(HostCommand.Shell(FirstEntry, [directory]), cancellationToken)
+                    && await host.RunAsync(HostCommand.Shell(VolumeScripts.FirstFile, [directory]), cancellationToken)
                         is { ExitCode: 0, Output.Length: > 0 }
                 )
                 {

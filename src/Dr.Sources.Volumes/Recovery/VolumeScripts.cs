@@ -7,18 +7,26 @@ internal static class VolumeScripts
     public const string Placed = "placed";
     public const string Kept = "kept";
 
-    // The files are staged on the volume's own file system, so that putting them in place is a rename.
-    private const string Places = """
-        path=$(readlink -m -- "$1") run=$2 marker=$3 name=$4 kubelet=$5; shift 5
-        [ "$path" != / ] || { echo 'the volume is the root directory' >&2; exit 1; }
-        if mountpoint -q "$path"; then mounted=yes stage="$path/.dr-restore-$run" old="$path/.dr-before-$run"
-        else mounted= stage="${path%/*}/.dr-restore-$run-${path##*/}" old="$path.before-$run"; fi
-        [ -z "$kubelet" ] || [ -n "$mounted" ] || { echo 'the volume is no longer mounted' >&2; exit 1; }
-        new="$stage/files/$name"
-        entries() { from=$1; shift; find "$from" -mindepth 1 -maxdepth 1 ! -name '.dr-restore-*' ! -name '.dr-before-*' "$@"; }
-        used() { [ -e "$path" ] && { [ ! -d "$path" ] || [ -n "$(entries "$path" ! -name lost+found -print -quit)" ]; }; }
-
+    /// <summary>Prints a file below the directory <c>$1</c>. Folders do not count as data, because a kubelet creates one for each <c>subPath</c>.</summary>
+    public const string FirstFile = """
+        find "$1/" -mindepth 1 \( -name lost+found -o -name '.dr-restore-*' -o -name '.dr-before-*' \) -prune -o ! -type d -print -quit
         """;
+
+    // The files are staged on the volume's own file system, so that putting them in place is a rename.
+    private const string Places =
+        $"first_file() {{ {FirstFile}; }}\n"
+        + """
+            path=$(readlink -m -- "$1") run=$2 marker=$3 name=$4 kubelet=$5; shift 5
+            [ "$path" != / ] || { echo 'the volume is the root directory' >&2; exit 1; }
+            if mountpoint -q "$path"; then mounted=yes stage="$path/.dr-restore-$run" old="$path/.dr-before-$run"
+            else mounted= stage="${path%/*}/.dr-restore-$run-${path##*/}" old="$path.before-$run"; fi
+            [ -z "$kubelet" ] || [ -n "$mounted" ] || { echo 'the volume is no longer mounted' >&2; exit 1; }
+            new="$stage/files/$name"
+            entries() { from=$1; shift; find "$from" -mindepth 1 -maxdepth 1 ! -name '.dr-restore-*' ! -name '.dr-before-*' "$@"; }
+            has_data() { [ -e "$path" ] && { [ ! -d "$path" ] || ! found=$(first_file "$path") || [ -n "$found" ]; }; }
+            used() { [ -e "$path" ] && { [ ! -d "$path" ] || [ -n "$(entries "$path" ! -name lost+found -print -quit)" ]; }; }
+
+            """;
 
     /// <summary>Further parameters: <c>SNAPSHOT:PARENT</c>, and <c>keep</c> to leave a directory that holds data.</summary>
     public const string Stage =
@@ -26,7 +34,7 @@ internal static class VolumeScripts
         + """
             [ ! -e "$marker" ] || { echo 'placed'; exit; }
             [ ! -e "$stage/staged" ] || { echo 'staged'; exit; }
-            if [ "$2" = keep ] && used; then rm -rf "$stage"; echo 'kept'; exit; fi
+            if [ "$2" = keep ] && has_data; then rm -rf "$stage"; echo 'kept'; exit; fi
             (umask 022; mkdir -p "${stage%/*}/" && umask 077 && mkdir -p "$stage") || exit 1
             stock restore "$1" --target "$stage/files" --sparse --verify >/dev/null && [ -d "$new" ] && { sync -f "$stage" 2>/dev/null || sync; } &&
               true >"$stage/staged" || { rm -rf "$stage"; exit 1; }

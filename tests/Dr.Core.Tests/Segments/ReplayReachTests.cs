@@ -66,12 +66,26 @@ public sealed class ReplayReachTests : IDisposable
     }
 
     [Fact]
-    public async Task The_reach_ends_where_the_recipients_were_replaced()
+    public async Task An_empty_segment_ends_the_reach()
+    {
+        var start = await WriteAsync(2, 9);
+        await _points.Store.DeleteAsync(_chain.Key(7), Cancellation);
+        await _points.Store.PutAsync(_chain.Key(7), Stream.Null, Cancellation);
+
+        Assert.Equal(6, (await ReachAsync(start)).Last!.Number);
+    }
+
+    [Theory]
+    [InlineData(0)]
+    [InlineData(30)]
+    public async Task The_reach_ends_where_the_recipients_were_replaced(int afterChangeBack)
     {
         var start = await WriteAsync(2, 9);
         using var next = Identity.New(_points.Random);
         _chain.Recipient = next.Recipient;
         await _chain.AppendAsync(20);
+        _chain.Recipient = _points.Identity.Recipient;
+        await _chain.AppendAsync(afterChangeBack);
 
         var reach = await ReachAsync(start);
 
