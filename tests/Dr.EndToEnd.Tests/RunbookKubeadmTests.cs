@@ -95,8 +95,12 @@ public sealed class RunbookKubeadmTests(RunbookKubeadmTests.LostCluster lost)
         {
             await _site.CreateAsync("5", "--encrypt");
             await _site.ProtectAsync();
-            Volume = await _site.VolumeAsync(1);
-            await _site.LabAsync(["wipe", .. s_machines]);
+            using (await _site.FollowAsync())
+            {
+                Volume = await _site.VolumeAsync(1);
+                await _site.LabAsync(["wipe", .. s_machines]);
+            }
+
             // The nightly proof must work while the recovery identity is in the safe.
             File.Move(_site.File("keys/recovery.age"), _site.File("safe.age"));
             (await _site.RunAsync("dr-service prove prod")).AssertExitCode(0);
