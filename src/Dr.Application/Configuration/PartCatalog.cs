@@ -17,6 +17,9 @@ public sealed class PartCatalog(IReadOnlyList<ISourceModule> modules)
     /// <summary>A part of another release gets the default facts.</summary>
     public PartDefinition this[string name] => All.FirstOrDefault(part => part.Name == name) ?? new(name);
 
+    /// <summary>The source whose stored changes cover a part; usually the part itself.</summary>
+    public string CarrierOf(string part) => this[part].ChangesIn ?? part;
+
     public IReadOnlyList<string> InOrder(IEnumerable<string> names) => [.. names.OrderBy(name => this[name].Order)];
 
     /// <summary>The parts that have a section in the inventory.</summary>

@@ -239,7 +239,7 @@ public sealed class MomentChoice(
         };
     }
 
-    private string CarrierOf(string part) => new PartCatalog(modules)[part].ChangesIn ?? part;
+    private string CarrierOf(string part) => new PartCatalog(modules).CarrierOf(part);
 
     private IChangeLog ChangesOf(string part) => modules.First(module => module.Name == CarrierOf(part)).Changes!;
 

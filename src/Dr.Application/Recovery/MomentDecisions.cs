@@ -35,7 +35,7 @@ public static class MomentDecisions
             where parts.Contains(module.Name)
             select point.Replays.TryGetValue(module.Name, out var replay)
                 ? modules
-                    .First(carrier => carrier.Name == (new PartCatalog(modules)[module.Name].ChangesIn ?? module.Name))
+                    .First(carrier => carrier.Name == new PartCatalog(modules).CarrierOf(module.Name))
                     .Changes!.Describe(replay)
                     is var decision
                 && module.Changes is null

@@ -5,6 +5,7 @@ using Dr.Infrastructure.CommandLine;
 using Dr.Infrastructure.Wording;
 using Dr.Protection;
 using Dr.Segments;
+using Dr.Stores;
 
 namespace Dr.Application.Status;
 
@@ -42,16 +43,24 @@ public static class ListedCopies
             }
 
             var listed = Compare(copy.Name, reading, usable, covered);
-            return
-                listed.Problem is null
-                && await FindOnlyInCopyAsync(primary, reading, covered, cancellationToken) is { } source
-                ? listed with
-                {
-                    Problem =
-                        $"it has changes of {source} that the primary store lacks; restore with `--store {copy.Name}`, and see runbooks/store-lost.md",
-                    Differs = true,
-                }
-                : listed;
+            try
+            {
+                return
+                    listed.Problem is null
+                    && await FindOnlyInCopyAsync(primary, reading, covered, cancellationToken) is { } source
+                    ? listed with
+                    {
+                        Problem =
+                            $"it has changes of {source} that the primary store lacks; restore with `--store {copy.Name}`, and see runbooks/store-lost.md",
+                        Differs = true,
+                    }
+                    : listed;
+            }
+            catch (StoreException exception)
+            {
+                // An unreadable segment of the primary must not hide its points.
+                return listed with { Problem = $"it cannot be compared with the primary store: {exception.Message}" };
+            }
         }
     }
 

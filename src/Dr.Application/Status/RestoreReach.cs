@@ -48,7 +48,7 @@ public sealed class RestoreReach(DrConfiguration configuration, ClusterOptions c
         async Task<IReadOnlyList<SegmentRun>> ReadAsync(string source)
         {
             var since = starts
-                .Where(start => CarrierOf(start.Source) == source)
+                .Where(start => _parts.CarrierOf(start.Source) == source)
                 .Select(start => start.Time)
                 .DefaultIfEmpty(DateTimeOffset.MaxValue)
                 .Min();
@@ -90,8 +90,6 @@ public sealed class RestoreReach(DrConfiguration configuration, ClusterOptions c
         seen.NewestProven is { Point: var point } && seen.At - point.StartedAt <= seen.Objective.RecoveryPoint
             ? [point]
             : [];
-
-    private string CarrierOf(string source) => _parts[source].ChangesIn ?? source;
 
     private static IEnumerable<RecoveryPoint> UsablePoints(ClusterProtection seen, string source) =>
         seen
@@ -169,7 +167,7 @@ public sealed class RestoreReach(DrConfiguration configuration, ClusterOptions c
         List<Finding> findings
     )
     {
-        var carrier = CarrierOf(reached.Source);
+        var carrier = _parts.CarrierOf(reached.Source);
         var log = _modules.FirstOrDefault(module => module.Name == carrier)?.Changes;
         if (IfReadable(() => log?.PositionOf(point.Manifest)) is not { } position)
         {
