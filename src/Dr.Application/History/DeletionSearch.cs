@@ -7,7 +7,7 @@ using Dr.Sources.Kubernetes.Comparison;
 
 namespace Dr.Application.History;
 
-/// <summary>Finds where the last deletion of an item began.</summary>
+/// <summary>Finds where the last deletion began, for a table, or for objects whose points have no etcd.</summary>
 /// <param name="since">How far back to search.</param>
 internal sealed class DeletionSearch(StoredHistory history, DateTimeOffset since)
 {
@@ -51,10 +51,7 @@ internal sealed class DeletionSearch(StoredHistory history, DateTimeOffset since
                 continue;
             }
 
-            changes.InsertRange(
-                0,
-                found.Changes.Where(change => !change.IsRoutine && (change.IsNamed || !change.IsOwned))
-            );
+            changes.InsertRange(0, found.Changes.Where(change => !change.IsRoutine));
             var whole = changes.FindLastIndex(change => change is { IsNamed: true, Change: ChangeType.Deleted });
             // After the deletion of the whole, only what follows its new creation is another deletion.
             var created =
@@ -68,14 +65,14 @@ internal sealed class DeletionSearch(StoredHistory history, DateTimeOffset since
                     : null;
             if (whole >= 0 && (isCurrent || !exists.Value))
             {
-                return partial is null ? Checked(item, changes, whole) : throw Ambiguous(item, changes[whole], partial);
+                return partial is null ? Noted(changes, whole) : throw Ambiguous(item, changes[whole], partial);
             }
 
             if (partial is not null || (exists.Value && !isCurrent))
             {
                 return partial is null || (!isCurrent && !isTable && IsUndone(partial, changes))
                     ? null
-                    : Checked(item, changes, changes.IndexOf(partial));
+                    : Noted(changes, changes.IndexOf(partial));
             }
         }
 
@@ -112,21 +109,9 @@ internal sealed class DeletionSearch(StoredHistory history, DateTimeOffset since
             $"instead of --before-deletion, use `{Before(whole)}` for the first, or `{Before(partial)}` for the second"
         );
 
-    private HistoryChange Checked(ItemPath item, List<HistoryChange> changes, int index)
+    private HistoryChange Noted(List<HistoryChange> changes, int index)
     {
         var deletion = changes[index];
-        if (
-            deletion is { IsEncrypted: true, IsCompared: false, IsNamed: true }
-            && deletion.Name == $"Namespace/{deletion.Namespace}"
-        )
-        {
-            throw new DrException(
-                ErrorCode.Usage,
-                $"cannot determine when the deletion of {item} began: the cluster encrypts Namespace objects",
-                $"find the moment with `dr-restore history {item}`, and give it with --at"
-            );
-        }
-
         if (
             !deletion.IsCompared
             && StartOfLastDeletion(changes[..index]) is { } earlier

@@ -66,12 +66,6 @@ public sealed record HistoryChange(string Part, string Name, ChangeType Change, 
     /// <summary>A Lease, an Event, a status, or a later step of a deletion.</summary>
     internal bool IsRoutine { get; init; }
 
-    /// <summary>A controller creates and deletes this object.</summary>
-    internal bool IsOwned { get; init; }
-
-    /// <summary>The stored value is encrypted, so the start of a deletion looks like any other change.</summary>
-    internal bool IsEncrypted { get; init; }
-
     internal ObjectVersions? Versions { get; init; }
 }
 

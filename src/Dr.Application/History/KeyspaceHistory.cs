@@ -1,6 +1,4 @@
-using System.Text.Json.Nodes;
 using Dr.Application.Browsing;
-using Dr.Application.Verification;
 using Dr.Infrastructure.KubernetesApi;
 using Dr.Modules.Browsing;
 using Dr.Modules.Restores;
@@ -25,12 +23,7 @@ internal sealed class KeyspaceHistory(
     private readonly ObjectSelection? _selection =
         query?.Part == RestoreParts.Etcd ? null : new([], query is { Name.Length: > 0 } ? [query.Name] : []);
     private readonly ObjectNames _names = new(types);
-    private readonly ILookup<string, ResourceType> _byKind = types.ToLookup(type => type.Kind);
-    private readonly ILookup<string, ResourceType> _byPlace = (
-        from type in types.Append(CoreTypes.Secrets)
-        from place in StoredType.Places(type.Name)
-        select (place, type)
-    ).ToLookup(pair => pair.place, pair => pair.type);
+    private readonly ObjectKeys _keys = new(types);
 
     // Most keys are ruled out by this, without decoding their values.
     private string KeyPart => field ??= _selection?.Namespaces is { Count: 1 } spaces ? $"/{spaces.Single()}" : "";
@@ -112,8 +105,6 @@ internal sealed class KeyspaceHistory(
                     item.IsRoutine
                     || before?.Value.IsTerminating == true
                     || (item.Object is not null && before?.Value.Fingerprint == after?.Value.Fingerprint),
-                IsOwned = item.Value.IsOwned || item.Object?.Type.Kind is "Pod" or "Endpoints",
-                IsEncrypted = item.Value.IsEncrypted,
                 Versions =
                     type == ChangeType.Changed && (before!.Bytes, after!.Bytes) is ({ } old, { } current)
                         ? new(item.Object!, item.Key, old, current)
@@ -159,7 +150,7 @@ internal sealed class KeyspaceHistory(
         }
 
         var value = StoredValue.Of(bytes);
-        if (NameOf(key, value) is not { } name)
+        if (_keys.NameOf(key, value) is not { } name)
         {
             // The API server's own records: leases, allocated ranges, and the last compaction.
             return query is null
@@ -172,51 +163,14 @@ internal sealed class KeyspaceHistory(
                 : null;
         }
 
-        return _selection.Covers(
-            name,
-            value.IsEncrypted ? null : new JsonObject { ["metadata"] = new JsonObject { ["labels"] = value.Labels } }
-        )
-            ? new(key, _names.Of(name), name, value with { Labels = null })
+        return _selection.Covers(name, value.Outline)
+            ? new(key, _names.Of(name), name, value with { Outline = null })
             {
                 IsNamed = _selection.Names(name),
                 IsRoutine = name.Type.Kind is "Lease" or "Event" && !_selection.Names(name),
                 Bytes = keepsValues && ObjectText.MayBeShown(name.Type) ? bytes.ToArray() : null,
             }
             : null;
-    }
-
-    // A key is PREFIX/[GROUP/]PLURAL/[NAMESPACE/]NAME.
-    private ObjectName? NameOf(string key, StoredValue value)
-    {
-        var segments = key.Split('/', StringSplitOptions.RemoveEmptyEntries);
-        if (
-            value.Object is var (version, kind, space, name)
-            && segments.Length >= (space is null ? 2 : 3)
-            && segments[^1] == name
-        )
-        {
-            var group = ResourceType.GroupOf(version);
-            var known = _byKind[kind].FirstOrDefault(type => type.Group == group);
-            return new(
-                new(
-                    group,
-                    version.Split('/')[^1],
-                    kind,
-                    known?.Plural ?? (kind == "Node" ? "nodes" : segments[space is null ? ^2 : ^3]),
-                    space is not null
-                ),
-                space,
-                name
-            );
-        }
-
-        return (
-            from length in value.IsEncrypted ? [1, 2] : Array.Empty<int>()
-            where segments.Length > length + 1
-            from type in _byPlace[string.Join('/', segments[1..^length])]
-            where type.IsNamespaced == (length == 2)
-            select new ObjectName(type, length == 2 ? segments[^2] : null, segments[^1])
-        ).FirstOrDefault();
     }
 
     /// <param name="Object">Null for any other key.</param>

@@ -3,95 +3,69 @@ using Dr.Application.Proving;
 using Dr.Errors;
 using Dr.Infrastructure.KubernetesApi;
 using Dr.Modules.Topology;
-using Dr.Recovery;
 using Dr.Runs;
-using Dr.Sources.Etcd.Recovery;
 using Dr.Sources.Kubernetes.Browsing;
-using Dr.Sources.Kubernetes.Planning;
 
 namespace Dr.Application.History;
 
-/// <summary>Adds a unified diff to each change of an object. Only an API server can decode protobuf and encrypted values, so each of those
-/// is written to etcd in a sandbox and read through one.</summary>
-public sealed class ObjectPatches(PointSandbox sandbox, IProgress<RunEvent> progress, TimeProvider clock)
+/// <summary>Adds a unified diff to each change of an object.</summary>
+public sealed class ObjectPatches(PointSandbox sandbox, IProgress<RunEvent> progress)
 {
     /// <exception cref="DrException">This machine lacks the programs of the sandbox.</exception>
     internal async Task<List<HistoryChange>> AddAsync(List<HistoryChange> changes, CancellationToken cancellationToken)
     {
-        Inventory? servers = null;
-        if (
-            changes.FindLast(change =>
-                change.Versions is { } versions && !(IsJson(versions.Before) && IsJson(versions.After))
-            ) is
-            { } newest
-        )
-        {
-            sandbox.Attach(newest.Interval.Start);
-            servers = sandbox.FindObstacle(RestoreParts.Objects) is { } obstacle
-                ? throw new DrException(
-                    obstacle.Code,
-                    $"cannot show patches: {obstacle.Message}",
-                    $"{obstacle.Hint}; or remove --patch"
-                )
-                : (await sandbox.StartAsync(RestoreParts.Objects, progress, cancellationToken)).Inventory;
-        }
-
-        using var client = servers is null
-            ? null
-            : await ApiClient.ConnectAsync(
-                new ClusterConnectionOptions
-                {
-                    Kubeconfig = servers.RequiredObjects.Kubeconfig,
-                    OutageTimeout = TimeSpan.FromSeconds(2),
-                },
-                clock,
-                cancellationToken
-            );
-        var patched = new List<HistoryChange>();
-        foreach (var change in changes)
-        {
-            patched.Add(
-                change.Versions is { } versions
-                    ? change with
-                    {
-                        Patch = await PatchAsync(versions, change.Name),
-                    }
-                    : change
-            );
-        }
-
-        return patched;
-
-        async Task<string?> PatchAsync(ObjectVersions versions, string name)
-        {
-            try
-            {
-                var (before, after) = (
-                    await TextAsync(versions, versions.Before),
-                    await TextAsync(versions, versions.After)
-                );
-                return before == after ? null : PointDiff.Patch(before, after, name);
-            }
-            catch (ClusterException exception) when (exception.Status is { } status)
-            {
-                return $"(no patch: the API server of the sandbox cannot read this object, HTTP {status.Code})";
-            }
-        }
-
-        async Task<string> TextAsync(ObjectVersions versions, byte[] value)
-        {
-            if (IsJson(value))
-            {
-                return ObjectText.Of(versions.Name, ServedJson.Read(value));
-            }
-
-            await SandboxMembers.PutAsync(servers!.RequiredEtcd, versions.Key, value, clock, cancellationToken);
-            return ObjectText.Of(
-                versions.Name,
-                await client!.GetJsonAsync($"read {versions.Name}", ApiPath.Of(versions.Name), cancellationToken)
-            );
-        }
+        var changed = changes.FindAll(change => change.Versions is not null);
+        List<EncodedObject> values =
+        [
+            .. from change in changed
+            from value in new[] { change.Versions!.Before, change.Versions.After }
+            select new EncodedObject(change.Versions!.Name, change.Versions.Key, value),
+        ];
+        var decoded = values.TrueForAll(item => item.Value is [(byte)'{', ..])
+            ? [.. values.Select(item => item.Value)]
+            : await DecodeAsync(changed, values, cancellationToken);
+        var pairs = new Queue<byte[]?[]>(decoded.Chunk(2));
+        return changes.ConvertAll(change =>
+            change.Versions is null ? change : change with { Patch = Patch(change, pairs.Dequeue()) }
+        );
     }
 
-    private static bool IsJson(byte[] value) => value is [(byte)'{', ..];
+    private static string? Patch(HistoryChange change, byte[]?[] pair)
+    {
+        if (pair is not [{ } old, { } current])
+        {
+            return "(no patch: the API server of the sandbox cannot read this object)";
+        }
+
+        var (before, after) = (TextOf(old), TextOf(current));
+        return before == after ? null : PointDiff.Patch(before, after, change.Name);
+
+        string TextOf(byte[] json) => ObjectText.Of(change.Versions!.Name, ServedJson.Read(json));
+    }
+
+    private Task<byte[]?[]> DecodeAsync(
+        List<HistoryChange> changes,
+        List<EncodedObject> values,
+        CancellationToken cancellationToken
+    ) =>
+        sandbox.FindMissingProgram(RestoreParts.Objects) is { } obstacle
+            ? throw new DrException(
+                obstacle.Code,
+                $"cannot show patches: {obstacle.Message}",
+                $"{obstacle.Hint}; or remove --patch"
+            )
+            : progress.StepAsync(
+                $"sandbox/{RestoreParts.Objects}",
+                "decode the objects on this machine",
+                async () =>
+                {
+                    var decoder = await sandbox.Servers.DecoderAsync(
+                        [.. changes.Select(change => change.Interval.Start).DistinctBy(start => start.Point.Id)],
+                        [.. values.Select(item => SecretLocks.KeyOf(item.Value)).OfType<string>().Distinct()],
+                        cancellationToken
+                    );
+                    return await decoder.DecodeAsync(values, cancellationToken);
+                },
+                _ => "decoded"
+            );
 }

@@ -73,22 +73,33 @@ public sealed class StateChoice(
         }
     }
 
+    /// <summary>Whether <see cref="CatchUpAsync"/> has seen the changes of a source reach the present.</summary>
+    public bool IsCurrent(string source) => _isCurrent.ContainsKey(source);
+
+    /// <summary>How far back deletions are searched.</summary>
+    public DateTimeOffset Since => clock.GetUtcNow() - continuous.Keep;
+
+    /// <param name="known">The items whose deletion was searched already; null for each that has none.</param>
     /// <param name="needed">The parts that the restore reads.</param>
     /// <exception cref="DrException">An item is unknown, or its deletion cannot be determined.</exception>
     public async Task<RestoreSource.FromPoint> ChooseAsync(
         StoredHistory history,
         IReadOnlyList<ItemPath> items,
+        IReadOnlyDictionary<ItemPath, HistoryChange?> known,
         bool beforeDeletion,
         IReadOnlyList<string> needed,
         CancellationToken cancellationToken
     )
     {
-        var since = clock.GetUtcNow() - continuous.Keep;
+        var since = Since;
         var (search, deletions) = (new DeletionSearch(history, since), new List<HistoryChange>());
         foreach (var item in items)
         {
             var isCurrent = _isCurrent.ContainsKey(history.SourceOf(item.Part));
-            if (await search.FindAsync(item, beforeDeletion, isCurrent, cancellationToken) is { } found)
+            var found = known.TryGetValue(item, out var searched)
+                ? searched
+                : await search.FindAsync(item, beforeDeletion, isCurrent, cancellationToken);
+            if (found is not null)
             {
                 deletions.Add(found);
             }
@@ -114,9 +125,13 @@ public sealed class StateChoice(
             return beforeDeletion ? WithShortfall(newest, needed, Unstored) : newest;
         }
 
-        note(
-            $"{deletion.Part}:{deletion.Name} was deleted{(deletion.IsOfRows ? " from" : "")} {(deletion.IsCompared ? "before" : "at")} {RestoreMoment.Text(deletion.Time)}; using the last state before that"
-        );
+        foreach (var each in known.Values.OfType<HistoryChange>().Prepend(deletion).DistinctBy(each => each.Name))
+        {
+            note(
+                $"{each.Part}:{each.Name} was deleted{(each.IsOfRows ? " from" : "")} {(each.IsCompared ? "before" : "at")} {RestoreMoment.Text(each.Time)}; using the last state before that"
+            );
+        }
+
         search.Notes.ForEach(note);
         if (deletion.IsCompared)
         {

@@ -27,6 +27,8 @@ public sealed class StoredHistory(
 {
     private readonly MomentChoice _choice = new(points, modules, scratch, clock) { DefersVerification = true };
 
+    internal string Scratch => scratch;
+
     /// <summary>The types of the newest point that has objects.</summary>
     public IReadOnlyList<ResourceType> Types =>
         field ??= PointsWith(RestoreParts.Objects).FirstOrDefault() is { } point
@@ -58,19 +60,9 @@ public sealed class StoredHistory(
     )
     {
         var part = SourceOf(query?.Part ?? RestoreParts.Objects);
-        if (PointsWith(part) is not [_, ..] stored)
+        await foreach (var whole in IntervalsAsync(part, since, cancellationToken))
         {
-            throw new DrException(
-                ErrorCode.NoSuchPoint,
-                $"no usable point holds {part}",
-                "`dr-restore list` shows what each point holds"
-            );
-        }
-
-        RecoveryPoint? later = null;
-        foreach (var point in stored.TakeWhile(_ => later is null || later.CompletedAt > since))
-        {
-            var interval = await IntervalAsync(part, point, later, cancellationToken);
+            var interval = whole;
             // A change of a key is known only from its previous value. The binary log describes each change itself.
             if (!needsPresent && part != RestoreParts.Etcd && interval is { Replay: { } replay, End: null })
             {
@@ -93,9 +85,47 @@ public sealed class StoredHistory(
                         ).ReadAsync(interval, cancellationToken)
                 )
             );
+        }
+    }
+
+    /// <summary>The intervals of a source that end after a time, newest first.</summary>
+    /// <inheritdoc cref="ReadAsync" path="/exception"/>
+    internal async IAsyncEnumerable<HistoryInterval> IntervalsAsync(
+        string part,
+        DateTimeOffset since,
+        [EnumeratorCancellation] CancellationToken cancellationToken
+    )
+    {
+        if (PointsWith(part) is not [_, ..] stored)
+        {
+            throw new DrException(
+                ErrorCode.NoSuchPoint,
+                $"no usable point holds {part}",
+                "`dr-restore list` shows what each point holds"
+            );
+        }
+
+        RecoveryPoint? later = null;
+        foreach (var point in stored.TakeWhile(_ => later is null || later.CompletedAt > since))
+        {
+            yield return await IntervalAsync(part, point, later, cancellationToken);
             later = point;
         }
     }
+
+    /// <summary>The time from a point to the end of what is stored, newest first. The points between it and the newest are not read.</summary>
+    internal async Task<List<HistoryInterval>> IntervalsFromAsync(
+        string part,
+        RecoveryPoint point,
+        CancellationToken cancellationToken
+    ) =>
+        PointsWith(part) is [var newest, ..] && newest.Id > point.Id
+            ?
+            [
+                await IntervalAsync(part, newest, null, cancellationToken),
+                await IntervalAsync(part, point, newest, cancellationToken),
+            ]
+            : [await IntervalAsync(part, point, null, cancellationToken)];
 
     /// <summary>The error for a query that matches nothing.</summary>
     internal async Task<DrException> UnknownAsync(

@@ -53,16 +53,26 @@ internal sealed record StoredValue(UInt128 Fingerprint)
         "endpoints.kubernetes.io/last-change-trigger-time",
     ];
 
+    private static readonly string[] s_outlinedAnnotations =
+    [
+        "helm.sh/hook",
+        "kubernetes.io/config.mirror",
+        "meta.helm.sh/release-name",
+        "meta.helm.sh/release-namespace",
+    ];
+
     /// <summary>Null unless the value is a readable object.</summary>
     public (string ApiVersion, string Kind, string? Namespace, string Name)? Object { get; init; }
 
     public string? Uid { get; init; }
 
-    public JsonObject? Labels { get; init; }
+    /// <summary>An object with only its names, labels, owners, and the annotations that say who keeps it.</summary>
+    public JsonObject? Outline { get; init; }
+
+    /// <summary>A finished Job that the cluster deletes after a while.</summary>
+    public bool Expires { get; init; }
 
     public bool IsTerminating { get; init; }
-
-    public bool IsOwned { get; init; }
 
     public bool IsEncrypted { get; init; }
 
@@ -102,15 +112,19 @@ internal sealed record StoredValue(UInt128 Fingerprint)
             return null;
         }
 
+        var expires =
+            kind == "Job"
+            && content.At("spec", "ttlSecondsAfterFinished") is not null
+            && content.ListAt("status", "conditions").Count > 0;
         content.Remove("status");
         content.RemoveWithin("metadata", "resourceVersion", "generation", "managedFields");
         return new(PointItem.FingerprintOf(JsonSerializer.SerializeToUtf8Bytes(content, DrJson.Line)))
         {
             Object = (version, kind, content.TextAt("metadata", "namespace"), name),
             Uid = content.TextAt("metadata", "uid"),
-            Labels = content.ObjectAt("metadata", "labels")?.DeepClone().AsObject(),
+            Outline = new JsonObject { ["metadata"] = content["metadata"]!.DeepClone() },
+            Expires = expires,
             IsTerminating = content.At("metadata", "deletionTimestamp") is not null,
-            IsOwned = content.ListAt("metadata", "ownerReferences").Any(),
         };
     }
 
@@ -119,7 +133,7 @@ internal sealed record StoredValue(UInt128 Fingerprint)
     {
         var (version, kind) = (Text(Field(Field(envelope, 1), 1)), Text(Field(Field(envelope, 1), 2)));
         var metadata = Field(Field(envelope, 2), 1);
-        var (hash, labels) = (new XxHash128(), new JsonObject());
+        var hash = new XxHash128();
         for (var fields = new ProtobufScan(Field(envelope, 2)); fields.MoveNext(); )
         {
             if (fields.Field != 1 && !(fields.Field == 3 && s_withStatus.Contains(kind)))
@@ -128,14 +142,9 @@ internal sealed record StoredValue(UInt128 Fingerprint)
             }
         }
 
-        // 6 is the resource version, 7 the generation, 11 a label, 12 an annotation and 17 the managed fields.
+        // 6 is the resource version, 7 the generation, 12 an annotation and 17 the managed fields.
         for (var fields = new ProtobufScan(metadata); fields.MoveNext(); )
         {
-            if (fields.Field == 11)
-            {
-                labels[Text(Field(fields.Bytes, 1))] = Text(Field(fields.Bytes, 2));
-            }
-
             if (
                 fields.Field is not (6 or 7 or 17)
                 && !(fields.Field == 12 && s_routineAnnotations.Contains(Text(Field(fields.Bytes, 1))))
@@ -150,11 +159,65 @@ internal sealed record StoredValue(UInt128 Fingerprint)
             {
                 Object = (version, kind, Text(Field(metadata, 3)) is [_, ..] space ? space : null, name),
                 Uid = Text(Field(metadata, 5)),
-                Labels = labels,
+                Outline = OutlineOf(metadata),
+                // In a Job, 8 of the spec is ttlSecondsAfterFinished, and 1 of the status is a condition.
+                Expires = kind == "Job" && Has(Field(Field(envelope, 2), 2), 8) && Has(Field(Field(envelope, 2), 3), 1),
                 IsTerminating = !Field(metadata, 9).IsEmpty,
-                IsOwned = !Field(metadata, 13).IsEmpty,
             }
             : null;
+    }
+
+    // 11 is a label, 12 an annotation and 13 an owner reference, whose field 6 says that the owner is the controller.
+    private static JsonObject OutlineOf(ReadOnlySpan<byte> metadata)
+    {
+        var (labels, annotations, owners) = (new JsonObject(), new JsonObject(), new JsonArray());
+        for (var fields = new ProtobufScan(metadata); fields.MoveNext(); )
+        {
+            var first = fields.Field is 11 or 12 or 13 ? Text(Field(fields.Bytes, 1)) : "";
+            if (fields.Field == 11 || (fields.Field == 12 && s_outlinedAnnotations.Contains(first)))
+            {
+                (fields.Field == 11 ? labels : annotations)[first] = Text(Field(fields.Bytes, 2));
+            }
+            else if (fields.Field == 13)
+            {
+                owners.Add(
+                    (JsonNode)
+                        new JsonObject
+                        {
+                            ["kind"] = first,
+                            ["uid"] = Text(Field(fields.Bytes, 4)),
+                            ["controller"] = Number(fields.Bytes, 6) > 0,
+                        }
+                );
+            }
+        }
+
+        return new()
+        {
+            ["metadata"] = new JsonObject
+            {
+                ["name"] = Text(Field(metadata, 1)),
+                ["namespace"] = Text(Field(metadata, 3)),
+                ["labels"] = labels,
+                ["annotations"] = annotations,
+                ["ownerReferences"] = owners,
+            },
+        };
+    }
+
+    private static bool Has(ReadOnlySpan<byte> message, int number) => Number(message, number) is not null;
+
+    private static ulong? Number(ReadOnlySpan<byte> message, int number)
+    {
+        for (var fields = new ProtobufScan(message); fields.MoveNext(); )
+        {
+            if (fields.Field == number)
+            {
+                return fields.Number;
+            }
+        }
+
+        return null;
     }
 
     private static void Append(XxHash128 hash, ProtobufScan field)

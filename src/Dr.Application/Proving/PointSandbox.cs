@@ -1,4 +1,5 @@
 using Dr.Application.Configuration;
+using Dr.Application.Continuous;
 using Dr.Capture;
 using Dr.Catalogs;
 using Dr.Errors;
@@ -35,13 +36,16 @@ public sealed class PointSandbox(DrConfiguration configuration, ClusterOptions c
         "mysql.definition-differs",
     ];
 
-    private readonly SnapshotApi _api = new(cluster.Proof, environment);
     private readonly ServerPrograms _programs = new(environment.Variable("PATH"));
-    private readonly Dictionary<string, Task<ServedPart>> _served = [];
     private readonly Dictionary<string, RestoreSource.FromPoint> _captured = [];
     private readonly Identity _identity = Identity.New(environment.Random);
+    private readonly Lock _lock = new();
     private RestoreSource.FromPoint? _source;
-    private Sandbox? _sandbox;
+    private Task<Sandbox>? _sandbox;
+
+    internal ObjectSandbox Servers => field ??= new(OpenOnceAsync, cluster, environment);
+
+    internal StoredObjects Objects => field ??= new(Servers, configuration.State);
 
     private RestoreSource.FromPoint Source => _source ?? throw new InvalidOperationException("no point is attached");
 
@@ -54,7 +58,9 @@ public sealed class PointSandbox(DrConfiguration configuration, ClusterOptions c
 
     /// <summary>Why this machine lacks the programs for a part; null if it has them.</summary>
     public DrException? FindMissingProgram(string part) =>
-        part == RestoreParts.MySql ? MySqlModule.FindSandboxObstacle(cluster.Proof, _programs) : _api.FindObstacle();
+        part == RestoreParts.MySql
+            ? MySqlModule.FindSandboxObstacle(cluster.Proof, _programs)
+            : SandboxCluster.FindObstacle(cluster.Proof, environment);
 
     public DrException? FindObstacle(string part) =>
         part == RestoreParts.Objects && !Source.Holds.Contains(RestoreParts.Etcd)
@@ -65,27 +71,33 @@ public sealed class PointSandbox(DrConfiguration configuration, ClusterOptions c
             )
             : FindMissingProgram(part);
 
-    public Task<ServedPart> StartAsync(
-        string part,
-        IProgress<RunEvent> progress,
+    public async Task<IReadOnlyList<byte[]>> ReadObjectsAsync(
+        IReadOnlyList<ObjectVersion> versions,
         CancellationToken cancellationToken
-    ) =>
-        FindObstacle(part) is { } obstacle ? throw obstacle
-        : _served.TryGetValue(part, out var served) ? served
-        : _served[part] = progress.StepAsync(
-            $"sandbox/{part}",
-            $"restore {(part == RestoreParts.MySql ? "the database" : "etcd")} of {Source.Origin} on this machine",
-            async () =>
+    )
+    {
+        if (versions.Any(version => Objects.Find(version) is null))
+        {
+            using var points = new ConfiguredPoints(configuration, cluster, environment);
+            var moments = new MomentChoice(
+                points,
+                SourceModules.Of(environment),
+                configuration.State,
+                environment.Clock
+            )
             {
-                _sandbox ??= await OpenAsync();
-                return await (
-                    part == RestoreParts.MySql
-                        ? StartDatabaseAsync(_sandbox, cancellationToken)
-                        : _api.StartAsync(_sandbox, Source, cancellationToken)
-                );
-            },
-            _ => "ready to be read"
-        );
+                DefersVerification = true,
+            };
+            await Objects.FetchAsync(versions, points, moments, cancellationToken);
+        }
+
+        return [.. versions.Select(version => Objects.Find(version)!)];
+    }
+
+    public Task<IReadOnlyList<byte[]>> ReadSecretsAsync(
+        IReadOnlySet<string>? namespaces,
+        CancellationToken cancellationToken
+    ) => Objects.ReadSecretsAsync(Source, namespaces, cancellationToken);
 
     public async Task<RestoreSource.FromPoint> CaptureAsync(
         string part,
@@ -97,10 +109,11 @@ public sealed class PointSandbox(DrConfiguration configuration, ClusterOptions c
         if (!_captured.TryGetValue(part, out var point))
         {
             var served = await StartAsync(part, progress, cancellationToken);
+            var sandbox = await OpenOnceAsync();
             point = await progress.StepAsync(
                 $"sandbox/read-{part}",
                 $"read {part} as of the moment",
-                () => StoreAsync(capture(served, _sandbox!.NewFolder("scratch")), cancellationToken),
+                () => StoreAsync(capture(served, sandbox.NewFolder("scratch")), sandbox, cancellationToken),
                 _ => "read"
             );
             _captured[part] = point = point with { Base = Source, Sandbox = this, SandboxFindings = served.Findings };
@@ -111,8 +124,38 @@ public sealed class PointSandbox(DrConfiguration configuration, ClusterOptions c
 
     public async ValueTask DisposeAsync()
     {
-        await (_sandbox?.DisposeAsync() ?? ValueTask.CompletedTask);
+        await Servers.DisposeAsync();
+        if (_sandbox is { IsCompletedSuccessfully: true })
+        {
+            await (await _sandbox).DisposeAsync();
+        }
+
         _identity.Dispose();
+    }
+
+    private Task<ServedPart> StartAsync(
+        string part,
+        IProgress<RunEvent> progress,
+        CancellationToken cancellationToken
+    ) =>
+        FindObstacle(part) is { } obstacle
+            ? throw obstacle
+            : progress.StepAsync(
+                $"sandbox/{part}",
+                $"restore {(part == RestoreParts.MySql ? "the database" : "etcd")} of {Source.Origin} on this machine",
+                async () =>
+                    part == RestoreParts.MySql
+                        ? await StartDatabaseAsync(await OpenOnceAsync(), cancellationToken)
+                        : await Servers.ServeAsync(Source, cancellationToken),
+                _ => "ready to be read"
+            );
+
+    private Task<Sandbox> OpenOnceAsync()
+    {
+        lock (_lock)
+        {
+            return _sandbox ??= OpenAsync();
+        }
     }
 
     private async Task<Sandbox> OpenAsync()
@@ -161,11 +204,15 @@ public sealed class PointSandbox(DrConfiguration configuration, ClusterOptions c
     }
 
     // An ordinary point, so that everything that reads points can read it. Its keys exist in this process only.
-    private async Task<RestoreSource.FromPoint> StoreAsync(ISource source, CancellationToken cancellationToken)
+    private async Task<RestoreSource.FromPoint> StoreAsync(
+        ISource source,
+        Sandbox sandbox,
+        CancellationToken cancellationToken
+    )
     {
         var (clock, random, silent) = (environment.Clock, environment.Random, new Progress<RunEvent>());
         var store = new FileSystemObjectStore(
-            new FileSystemStoreOptions { Root = _sandbox!.NewFolder($"{source.Name}-point") },
+            new FileSystemStoreOptions { Root = sandbox.NewFolder($"{source.Name}-point") },
             clock,
             random
         );

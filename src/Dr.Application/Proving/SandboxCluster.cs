@@ -1,12 +1,15 @@
 using Dr.Errors;
+using Dr.Infrastructure.CommandLine;
 using Dr.Infrastructure.Hosts;
 using Dr.Infrastructure.KubernetesApi;
 using Dr.Modules.Sandboxes;
 using Dr.Modules.Topology;
 using Dr.Randomness;
 using Dr.Recovery;
+using Dr.Sources.Etcd;
 using Dr.Sources.Etcd.Planning;
 using Dr.Sources.Etcd.Recovery;
+using Dr.Sources.Kubernetes;
 using Dr.Sources.Kubernetes.Planning;
 
 namespace Dr.Application.Proving;
@@ -21,17 +24,65 @@ internal sealed class SandboxCluster(Sandbox sandbox, string etcd, string apiSer
     private static readonly TimeSpan s_ready = TimeSpan.FromMinutes(3);
     private static readonly TimeSpan s_pause = TimeSpan.FromMilliseconds(250);
 
+    private Inventory _servers = null!;
+
+    /// <summary>Null if this machine lacks a program.</summary>
+    public static SandboxCluster? Find(Sandbox sandbox, ProofOptions options, ProgramEnvironment environment) =>
+        ProgramsOf(options, environment) is ({ } etcd, { } apiServer)
+            ? new(sandbox, etcd, apiServer, environment.Random)
+            : null;
+
+    /// <summary>Null if this machine has the programs.</summary>
+    public static DrException? FindObstacle(ProofOptions options, ProgramEnvironment environment) =>
+        ProgramsOf(options, environment) switch
+        {
+            (null, _) => new(ErrorCode.Usage, "etcd is not installed on this machine", SandboxMembers.Hint),
+            (_, null) => new(ErrorCode.Usage, "there is no kube-apiserver on this machine", SandboxApiServer.Hint),
+            _ => null,
+        };
+
+    public async Task StartEtcdAsync(ClusterName name, CancellationToken cancellationToken)
+    {
+        _servers = SandboxMembers.Add(new Inventory(name, []), sandbox, null, random, count: 1);
+        var member = new ServiceDefinition("etcd", sandbox.NewFolder("etcd"), Arguments(_servers.RequiredEtcd))
+        {
+            // Its data is not kept. A version without this setting ignores the variable, but would reject the flag.
+            Environment = new Dictionary<string, string> { ["ETCD_UNSAFE_NO_FSYNC"] = "true" },
+        };
+        await sandbox.ServeAsync(
+            member,
+            async () =>
+            {
+                await PutAsync([], cancellationToken);
+                return true;
+            },
+            SandboxMembers.Hint,
+            cancellationToken
+        );
+    }
+
+    /// <inheritdoc cref="SandboxMembers.PutAsync"/>
+    public Task PutAsync(IEnumerable<(byte[] Key, byte[] Value)> values, CancellationToken cancellationToken) =>
+        SandboxMembers.PutAsync(_servers.RequiredEtcd, values, sandbox.Clock, cancellationToken);
+
+    /// <summary>Starts an API server that reads each object from etcd, so that it sees the keys that are put there.</summary>
+    /// <param name="encryption">See <see cref="SandboxApiServer.EncryptionConfiguration"/>.</param>
+    public Task<ApiClient> StartReaderAsync(string? encryption, CancellationToken cancellationToken) =>
+        new SandboxApiServer(sandbox, apiServer, _servers)
+        {
+            EncryptionConfiguration = encryption,
+            HasWatchCache = false,
+        }.StartAsync(cancellationToken);
+
+    /// <summary>Starts both servers as the target of a restore.</summary>
     /// <returns>An inventory with a target for objects only.</returns>
     /// <exception cref="DrException">It does not start.</exception>
     public async Task<Inventory> StartAsync(ClusterName name, CancellationToken cancellationToken)
     {
-        var empty = new Inventory(name, []);
-        var servers = SandboxMembers.Add(empty, sandbox, null, random, count: 1);
-        var member = new ServiceDefinition("etcd", sandbox.NewFolder("etcd"), Arguments(servers.RequiredEtcd));
-        await sandbox.Host.Services.StartAsync(member, cancellationToken);
-        using var client = await new SandboxApiServer(sandbox, apiServer, servers).StartAsync(cancellationToken);
+        await StartEtcdAsync(name, cancellationToken);
+        using var client = await new SandboxApiServer(sandbox, apiServer, _servers).StartAsync(cancellationToken);
         await AwaitReadyAsync(client, cancellationToken);
-        return empty with
+        return new Inventory(name, [])
         {
             Objects = new ObjectsInventory
             {
@@ -44,6 +95,15 @@ internal sealed class SandboxCluster(Sandbox sandbox, string etcd, string apiSer
                 Rehearse = RehearsalMode.None,
             },
         };
+    }
+
+    private static (string? Etcd, string? ApiServer) ProgramsOf(ProofOptions options, ProgramEnvironment environment)
+    {
+        var programs = new ServerPrograms(environment.Variable("PATH"));
+        return (
+            programs.Find(options.FolderOf(EtcdModule.ProofPrograms), "etcd"),
+            programs.Find(options.FolderOf(KubernetesModule.ProofPrograms), "kube-apiserver")
+        );
     }
 
     // The server answers before it has created its default roles, and would then extend captured roles of the same name.
@@ -80,6 +140,11 @@ internal sealed class SandboxCluster(Sandbox sandbox, string etcd, string apiSer
             $"--listen-peer-urls={peers}",
             $"--initial-advertise-peer-urls={peers}",
             $"--initial-cluster={member.Name}={peers}",
+            // A single member need not wait for others, and must accept whatever the cluster's etcd has stored.
+            "--heartbeat-interval=10",
+            "--election-timeout=100",
+            $"--quota-backend-bytes={64L << 30}",
+            $"--max-request-bytes={32 << 20}",
             "--client-cert-auth",
             $"--trusted-ca-file={tls.Ca}",
             $"--cert-file={tls.Certificate}",

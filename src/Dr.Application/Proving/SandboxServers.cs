@@ -8,7 +8,6 @@ using Dr.Modules.Sources;
 using Dr.Proofs;
 using Dr.Recovery;
 using Dr.Runs;
-using Dr.Sources.Etcd;
 using Dr.Sources.Kubernetes;
 
 namespace Dr.Application.Proving;
@@ -22,10 +21,7 @@ internal sealed class SandboxServers(Sandbox sandbox, ProofOptions options, Prog
     public string? ApiServer => _programs.Find(options.FolderOf(KubernetesModule.ProofPrograms), "kube-apiserver");
 
     /// <summary>Null if a required program is missing.</summary>
-    public SandboxCluster? Cluster =>
-        ApiServer is { } server && _programs.Find(options.FolderOf(EtcdModule.ProofPrograms), "etcd") is { } etcd
-            ? new SandboxCluster(sandbox, etcd, server, environment.Random)
-            : null;
+    public SandboxCluster? Cluster => SandboxCluster.Find(sandbox, options, environment);
 
     /// <returns>An inventory as an operator would write it, without the parts whose programs are missing.</returns>
     /// <exception cref="DrException">A server does not start.</exception>

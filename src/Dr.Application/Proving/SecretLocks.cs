@@ -76,14 +76,20 @@ internal sealed class SecretLocks
         var secret = Encoding.UTF8.GetString(key);
         var value = KeyValueRecord.Value(record);
         _bySecret.Remove(secret);
-        if (value.StartsWith("k8s:enc:"u8))
+        if (KeyOf(value) is { } name)
         {
-            _bySecret.Add(secret, (NameIn(value), value.StartsWith("k8s:enc:kms:"u8)));
+            _bySecret.Add(secret, (name, value.StartsWith("k8s:enc:kms:"u8)));
         }
     }
 
-    private static string NameIn(ReadOnlySpan<byte> value)
+    /// <summary>The name of the key with which an API server has encrypted a value, up to the first colon; null if it has not.</summary>
+    public static string? KeyOf(ReadOnlySpan<byte> value)
     {
+        if (!value.StartsWith("k8s:enc:"u8))
+        {
+            return null;
+        }
+
         for (var part = 0; part < PartsBeforeName; part++)
         {
             value = value[(value.IndexOf((byte)':') + 1)..];

@@ -38,11 +38,18 @@ public sealed record TargetedRequest(IReadOnlyList<ItemPath> Items)
     /// <summary>An account to use instead of the one in dr.yaml, which may be allowed to read only.</summary>
     public (string User, string? PasswordFile)? DatabaseAccount { get; init; }
 
+    /// <inheritdoc cref="ObjectsInventory.Resolved"/>
+    public ResolvedObjects? Resolved { get; init; }
+
     /// <summary>The parts that a point should hold.</summary>
     public IReadOnlyList<string> Parts =>
         [
             .. Items.Select(item => item.Part).Distinct(),
-            .. WithFiles && Selection?.MayCover(CoreTypes.Claims) == true
+            .. WithFiles
+            && (
+                Selection?.MayCover(CoreTypes.Claims) == true
+                || Resolved?.Objects.Any(item => item.Version.Kind == CoreTypes.Claims.Kind) == true
+            )
                 ? [VolumesFacts.Source]
                 : Array.Empty<string>(),
         ];
@@ -86,6 +93,7 @@ public sealed record TargetedRequest(IReadOnlyList<ItemPath> Items)
                     Context = Target.Context,
                     Select = NamesOf(RestoreParts.Objects),
                     IsTargeted = true,
+                    Resolved = Resolved,
                     Wait = Wait,
                     WithSecrets = true,
                     NamespaceMapping = As is null ? null : Mapping("namespace", selection.Namespaces),

@@ -13,13 +13,21 @@ public interface IPointSandbox
     /// <summary>Why this machine cannot serve that part of the point; null if it can.</summary>
     DrException? FindObstacle(string part);
 
-    /// <summary>Starts the servers of a part, unless they run already.</summary>
-    /// <exception cref="DrException">They cannot be started, or the data is damaged.</exception>
-    Task<ServedPart> StartAsync(string part, IProgress<RunEvent> progress, CancellationToken cancellationToken);
+    /// <summary>Reads versions of objects from the store, as the JSON that an API server returns.</summary>
+    /// <exception cref="DrException">One of them is gone, or cannot be decoded.</exception>
+    Task<IReadOnlyList<byte[]>> ReadObjectsAsync(
+        IReadOnlyList<ObjectVersion> versions,
+        CancellationToken cancellationToken
+    );
+
+    /// <summary>Reads the Secrets of the point, in the same form.</summary>
+    /// <param name="namespaces">Null for all.</param>
+    /// <exception cref="DrException">They cannot be read or decrypted.</exception>
+    Task<IReadOnlyList<byte[]>> ReadSecretsAsync(IReadOnlySet<string>? namespaces, CancellationToken cancellationToken);
 
     /// <summary>Captures a part from its servers into a temporary point, unless that exists already.</summary>
     /// <param name="capture">Creates the source from the servers and a scratch folder.</param>
-    /// <inheritdoc cref="StartAsync" path="/exception"/>
+    /// <exception cref="DrException">The servers cannot be started, or the data is damaged.</exception>
     Task<RestoreSource.FromPoint> CaptureAsync(
         string part,
         Func<ServedPart, string, ISource> capture,
@@ -30,8 +38,4 @@ public interface IPointSandbox
 
 /// <param name="Inventory">Describes the servers.</param>
 /// <param name="Findings">Why their data may differ from that of the source.</param>
-public sealed record ServedPart(Inventory Inventory, IReadOnlyList<Finding> Findings)
-{
-    /// <summary>Why they cannot read Kubernetes Secrets; null if they can.</summary>
-    public DrException? SecretsObstacle { get; init; }
-}
+public sealed record ServedPart(Inventory Inventory, IReadOnlyList<Finding> Findings);

@@ -27,6 +27,9 @@ public sealed record PlannedClaim(string Captured, string Name, ClaimBinding Bin
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool HasSurvived { get; init; }
 
+    /// <summary>For an existing claim that now has other storage: the PersistentVolume that it had. Otherwise null.</summary>
+    public FormerVolume? Former { get; init; }
+
     /// <summary>Whether the plan has an item for its files.</summary>
     public bool HasFiles { get; init; }
 
@@ -61,6 +64,9 @@ public sealed record PlannedClaim(string Captured, string Name, ClaimBinding Bin
     public static string ClassOf(JsonObject claim) =>
         claim.Annotation("volume.beta.kubernetes.io/storage-class") ?? claim.TextAt("spec", "storageClassName") ?? "";
 }
+
+/// <param name="IsRetained">Its storage has outlived the claim, or was meant to.</param>
+public sealed record FormerVolume(string Name, bool IsRetained);
 
 public enum ClaimBinding
 {

@@ -80,11 +80,7 @@ internal sealed class HistoryCommand : DrCommand
             {
                 WithRoutine = invocation.Value(_all),
                 Patches = invocation.Value(_patch)
-                    ? new ObjectPatches(
-                        Points.SandboxOf(invocation, invocation.Value(_cluster)),
-                        progress,
-                        invocation.Clock
-                    )
+                    ? new ObjectPatches(Points.SandboxOf(invocation, invocation.Value(_cluster)), progress)
                     : null,
             }.ListAsync(query, since, cancellationToken)
         );

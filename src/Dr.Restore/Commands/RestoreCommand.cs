@@ -7,7 +7,6 @@ using Dr.Catalogs;
 using Dr.Errors;
 using Dr.Infrastructure.CommandLine;
 using Dr.Infrastructure.KubernetesApi;
-using Dr.Modules.Restores;
 using Dr.Modules.Topology;
 using Dr.Restore.Views;
 using Dr.Segments;
@@ -143,34 +142,22 @@ internal sealed class RestoreCommand : DrCommand
         }
 
         var cluster = invocation.ReadConfiguration().Cluster(invocation.Value(_cluster));
-        var request = await ReadRequestAsync(invocation, items, cancellationToken);
-        var inventory = request.ToInventory(cluster);
+        using var points = Points.Of(invocation, $"{cluster.Name}");
+        var history =
+            items.Any(item => item.Part != RestoreParts.MySql) || (moment, invocation.Value(_from)) is (null, null)
+                ? await Points.HistoryOfAsync(invocation, points, cancellationToken)
+                : null;
+        var request = await ReadRequestAsync(invocation, items, history, cancellationToken);
+        // A request that cannot work is refused before the store is searched.
+        request.ToInventory(cluster);
         using var composition = new RestoreComposition(invocation);
-        var source = await composition.SourceAsync(
-            PointOf(invocation),
-            null,
-            $"{cluster.Name}",
-            cluster.Name,
-            request.Parts,
-            moment is not null
-                    ? (choice, _) => choice.ChooseAsync(PointOf(invocation), moment, request.Parts, cancellationToken)
-                : invocation.Value(_from) is not null ? null
-                : (choice, points) =>
-                    ChooseStateAsync(
-                        invocation,
-                        new StateChoice(
-                            points,
-                            choice,
-                            cluster.Continuous ?? ContinuousOptions.Default,
-                            invocation.Clock,
-                            invocation.Note
-                        ),
-                        points,
-                        request,
-                        cancellationToken
-                    ),
-            cancellationToken
-        );
+        (request, var source) = await new RequestResolution(invocation, composition, cluster, history)
+        {
+            From = invocation.Value(_from),
+            Moment = moment,
+            BeforeDeletion = invocation.Value(_beforeDeletion),
+        }.ResolveAsync(request, cancellationToken);
+        var inventory = request.ToInventory(cluster);
         // Without volumes in the point, the plan names the claims that get no files.
         var only = request
             .Parts.Where(part => source.Holds.Contains(part) || request.Items.Any(item => item.Part == part))
@@ -208,6 +195,7 @@ internal sealed class RestoreCommand : DrCommand
     private async Task<TargetedRequest> ReadRequestAsync(
         Invocation invocation,
         IReadOnlyList<ItemPath> items,
+        StoredHistory? history,
         CancellationToken cancellationToken
     )
     {
@@ -232,9 +220,7 @@ internal sealed class RestoreCommand : DrCommand
         if (target is not null)
         {
             invocation.Note($"target: the context {target.Context} of {target.Kubeconfig}");
-            using var points = Points.Of(invocation, invocation.Value(_cluster));
-            var types = (await Points.HistoryOfAsync(invocation, points, cancellationToken)).Types;
-            items = [.. items.Select(item => _what.Complete(invocation, item, target.Namespace, types))];
+            items = [.. items.Select(item => _what.Complete(invocation, item, target.Namespace, history!.Types))];
         }
 
         return new TargetedRequest(items)
@@ -247,28 +233,5 @@ internal sealed class RestoreCommand : DrCommand
             StorageClasses = TargetedRequest.ParseStorageClasses(invocation.Value(_storageClasses) ?? []),
             DatabaseAccount = invocation.Value(_user) is { } user ? (user, invocation.PathOf(_password)) : null,
         };
-    }
-
-    private async Task<RestoreSource.FromPoint> ChooseStateAsync(
-        Invocation invocation,
-        StateChoice state,
-        ConfiguredPoints points,
-        TargetedRequest request,
-        CancellationToken cancellationToken
-    )
-    {
-        var history = await Points.HistoryOfAsync(invocation, points, cancellationToken);
-        foreach (var source in request.Items.Select(item => history.SourceOf(item.Part)).Distinct())
-        {
-            await state.CatchUpAsync(source, cancellationToken);
-        }
-
-        return await state.ChooseAsync(
-            history,
-            request.Items,
-            invocation.Value(_beforeDeletion),
-            request.Parts,
-            cancellationToken
-        );
     }
 }

@@ -1,6 +1,7 @@
 using Dr.Application.Configuration;
 using Dr.Application.Continuous;
 using Dr.Application.InputFiles;
+using Dr.Application.Proving;
 using Dr.Application.Recovery;
 using Dr.Errors;
 using Dr.Infrastructure.CommandLine;
@@ -24,6 +25,7 @@ internal sealed class RestoreComposition(Invocation invocation) : IDisposable
     private static readonly TimeSpan s_storeTimeout = TimeSpan.FromSeconds(30);
 
     private readonly InputFile _input = new(() => Path.Combine(StateFolderPath(invocation), "unpacked"));
+    private PointSandbox? _sandbox;
 
     /// <summary>Whether a plan is only shown, and never run.</summary>
     public bool IsPreview { get; init; }
@@ -66,6 +68,9 @@ internal sealed class RestoreComposition(Invocation invocation) : IDisposable
         );
         return report.Outcome;
     }
+
+    /// <summary>The one sandbox of the command.</summary>
+    public PointSandbox SandboxOf(string? cluster) => _sandbox ??= Points.SandboxOf(invocation, cluster);
 
     /// <summary>Where snapshots of surviving members are kept.</summary>
     public string SurvivorsFolder => Path.Combine(StateFolderPath(invocation), "survivors");
@@ -131,7 +136,7 @@ internal sealed class RestoreComposition(Invocation invocation) : IDisposable
         var configuration = invocation.ReadConfiguration();
         var isTarget = configuration.Clusters.Any(known => known.Name == target);
         var name = cluster ?? (isTarget ? target.ToString() : null);
-        var (points, sandbox) = (Points.Of(invocation, name), Points.SandboxOf(invocation, name));
+        var (points, sandbox) = (Points.Of(invocation, name), SandboxOf(name));
         try
         {
             var source = await (

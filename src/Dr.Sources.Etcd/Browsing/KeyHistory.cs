@@ -29,6 +29,41 @@ public static class KeyHistory
         Visit(snapshot.Path, EtcdSourceFacts.Of(source.Point.Manifest).Revision, visitor, cancellationToken);
     }
 
+    /// <summary>Visits the keys that exist after the changes that are to be replayed on the point.</summary>
+    public static async Task ReadReplayedAsync(
+        RestoreSource.FromPoint source,
+        string scratch,
+        KeyVisitor visitor,
+        CancellationToken cancellationToken
+    )
+    {
+        var changed = new Dictionary<string, byte[]?>(StringComparer.Ordinal);
+        if (source.Replays.TryGetValue(RestoreParts.Etcd, out var replay))
+        {
+            await foreach (var change in ReadChangesAsync(replay, cancellationToken))
+            {
+                changed[change.Key] = change.IsDeletion ? null : change.Value.ToArray();
+            }
+        }
+
+        await ReadKeysAsync(
+            source,
+            scratch,
+            (name, value) =>
+            {
+                if (!changed.ContainsKey(name))
+                {
+                    visitor(name, value);
+                }
+            },
+            cancellationToken
+        );
+        foreach (var (name, value) in changed.Where(pair => pair.Value is not null))
+        {
+            visitor(name, value);
+        }
+    }
+
     public static async IAsyncEnumerable<KeyChange> ReadChangesAsync(
         ChangeReplay replay,
         [EnumeratorCancellation] CancellationToken cancellationToken

@@ -5,7 +5,7 @@ using System.Text;
 namespace Dr.Sources.Etcd.Browsing;
 
 /// <summary>How keys, which may be any bytes, are named on the command line. Pure.</summary>
-internal static class KeyText
+public static class KeyText
 {
     /// <summary>The key as text. Control characters, backslashes and bytes that are not UTF-8 become <c>\xNN</c>.</summary>
     public static string Of(ReadOnlySpan<byte> key)
@@ -33,6 +33,18 @@ internal static class KeyText
 
         return text.ToString();
     }
+
+    /// <summary>The inverse of <see cref="Of"/>.</summary>
+    public static byte[] ToBytes(string text) =>
+        [
+            .. text.Split("\\x")
+                .SelectMany(
+                    (part, index) =>
+                        index == 0
+                            ? Encoding.UTF8.GetBytes(part)
+                            : [.. Convert.FromHexString(part[..2]), .. Encoding.UTF8.GetBytes(part[2..])]
+                ),
+        ];
 
     /// <summary>
     /// Whether a key holds a Kubernetes Secret under any <c>--etcd-prefix</c>, or the certificate authorities of k3s and RKE2. An object

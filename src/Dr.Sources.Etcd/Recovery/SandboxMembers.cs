@@ -22,6 +22,10 @@ public static class SandboxMembers
 
     private const int Count = 5;
 
+    // Within etcd's default limits for one transaction.
+    private const int MaxOperations = 128;
+    private const int MaxBatchSize = 1 << 20;
+
     private const string Inspect = """
         has() { if [ -n "$1" ]; then [ -x "$1/$2" ]; else command -v "$2"; fi; }
         has "$1" etcd && { has "$1" etcdutl || has "$1" etcdctl; }
@@ -76,11 +80,11 @@ public static class SandboxMembers
             Path.Combine(host.Directory, "etcd", "data")
         );
 
-    /// <summary>Writes a key to the first member of a sandbox.</summary>
+    /// <summary>Writes keys to the first member of a sandbox.</summary>
+    /// <param name="values">Each key at most once.</param>
     public static async Task PutAsync(
         EtcdInventory sandbox,
-        string key,
-        byte[] value,
+        IEnumerable<(byte[] Key, byte[] Value)> values,
         TimeProvider clock,
         CancellationToken cancellationToken
     )
@@ -90,9 +94,20 @@ public static class SandboxMembers
             EtcdConnections.Options(sandbox, TimeSpan.FromSeconds(30)),
             clock
         );
-        await member.PutAsync(
-            new PutRequest { Key = ByteString.CopyFromUtf8(key), Value = ByteString.CopyFrom(value) },
-            cancellationToken
-        );
+        var (batch, size) = (new TxnRequest(), 0);
+        foreach (var (key, value) in values)
+        {
+            if (batch.Success.Count == MaxOperations || (size > 0 && size + value.Length > MaxBatchSize))
+            {
+                await member.TransactAsync(batch, cancellationToken);
+                (batch, size) = (new TxnRequest(), 0);
+            }
+
+            var put = new PutRequest { Key = ByteString.CopyFrom(key), Value = ByteString.CopyFrom(value) };
+            batch.Success.Add(new RequestOp { RequestPut = put });
+            size += key.Length + value.Length;
+        }
+
+        await member.TransactAsync(batch, cancellationToken);
     }
 }

@@ -5,6 +5,12 @@ namespace Dr.Sources.Kubernetes.Comparison;
 /// <param name="How"><c>is missing</c>, <c>has another value</c> …</param>
 public sealed record FieldDifference(string Pointer, string How, DifferenceKind Kind = DifferenceKind.Changed)
 {
+    private const int MaxDescribed = 5;
+
+    public static string Describe(IReadOnlyList<FieldDifference> differences) =>
+        string.Join("; ", differences.Take(MaxDescribed))
+        + (differences.Count > MaxDescribed ? $"; and {differences.Count - MaxDescribed} more" : "");
+
     public override string ToString() => $"{Pointer} {How}";
 }
 

@@ -1,5 +1,6 @@
 using System.Text.Json.Nodes;
 using Dr.Infrastructure.KubernetesApi;
+using Dr.Sources.Kubernetes.Model;
 using Dr.Sources.Kubernetes.Planning;
 using Dr.Sources.Kubernetes.Selection;
 
@@ -69,6 +70,14 @@ public static class RestoreRules
         : name.Type.Name == "persistentvolumes" && inventory.Volumes != VolumeMode.Keep ? LostVolume
         : IsVolumeSnapshot(name.Type) ? VolumeSnapshot
         : null;
+
+    /// <summary>
+    /// Whether a stored object has finished, and cannot be restored as such. A job returns with its status, unless the cluster would soon
+    /// delete it for its age.
+    /// </summary>
+    public static bool WouldRunAgain(ResourceType type, JsonObject served, bool isCopy) =>
+        IndexEntry.IsFinished(type, served)
+        && (isCopy || type.Name != "jobs.batch" || served.At("spec", "ttlSecondsAfterFinished") is not null);
 
     /// <summary>Words that follow a number of objects.</summary>
     public static string Describe(string code) =>

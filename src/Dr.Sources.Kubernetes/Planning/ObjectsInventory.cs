@@ -29,6 +29,9 @@ public sealed record ObjectsInventory
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool IsTargeted { get; init; }
 
+    /// <summary>Set by <c>restore</c> if it reads etcd's data. It then takes the place of the selection and of the export.</summary>
+    public ResolvedObjects? Resolved { get; init; }
+
     /// <summary>Set by <c>restore</c>: how long the workloads may take to become ready. Zero reports them as not checked.</summary>
     public TimeSpan? Wait { get; init; }
 
@@ -68,6 +71,9 @@ public sealed record ObjectsInventory
 
     /// <summary>For messages.</summary>
     public string Place => Kubeconfig is null ? "the cluster of this pod" : $"the cluster of {Kubeconfig}";
+
+    /// <summary>The hint that names only options of the command that was run.</summary>
+    public string Hint(string ofRun, string ofRestore) => IsTargeted ? ofRestore : ofRun;
 }
 
 /// <summary>How to treat an object that exists before the run. Objects that every cluster creates itself are always updated.</summary>

@@ -40,12 +40,32 @@ public static class ObjectsPlanner
     {
         var missing = selection.Missing!;
         var existing = selection.Objects + selection.Secrets - missing.Count;
-        yield return new(
-            "to create",
-            HumanText.Count(missing.Count, "object"),
-            string.Join(", ", missing.Take(MaxNamed).DefaultIfEmpty("none is missing"))
-                + (missing.Count > MaxNamed ? $", and {missing.Count - MaxNamed} more; --json lists all" : "")
-        );
+        yield return new("to create", HumanText.Count(missing.Count, "object"), Named(missing));
+        if (selection.Added.Count > 0)
+        {
+            yield return new(
+                "outside the selection",
+                $"{HumanText.Count(selection.Added.Count, "object")} that went with it, or that it needs",
+                Named(selection.Added)
+            );
+        }
+
+        yield return inventory.Resolved is null
+            ? new(
+                "read from",
+                "the export",
+                "etcd's data is not available here, so field managers, the status of custom resources and redacted values do not return"
+            )
+            : new("read from", "etcd's data", "with field managers, owners and the status of custom resources");
+        foreach (var reconciler in selection.Reconcilers)
+        {
+            yield return new(
+                "to suspend first",
+                reconciler.Name,
+                $"it manages {HumanText.Count(reconciler.Objects, "object")} of these, and may change or delete them during the restore: {reconciler.Suspend}"
+            );
+        }
+
         if (existing > 0)
         {
             yield return inventory.Existing == ExistingMode.Keep
@@ -61,6 +81,10 @@ public static class ObjectsPlanner
                 );
         }
     }
+
+    private static string Named(IReadOnlyList<string> names) =>
+        string.Join(", ", names.Take(MaxNamed).DefaultIfEmpty("none is missing"))
+        + (names.Count > MaxNamed ? $", and {names.Count - MaxNamed} more; --json lists all" : "");
 
     private static Decision Bound(PlannedClaim claim) =>
         new(

@@ -1,3 +1,4 @@
+using System.Text.Json.Serialization;
 using Dr.Infrastructure.KubernetesApi;
 
 namespace Dr.Sources.Kubernetes.Planning;
@@ -28,6 +29,16 @@ public sealed record SelectionPlan(int Objects)
     /// <summary>The objects that the target lacks; null if it was not asked.</summary>
     public IReadOnlyList<string>? Missing { get; init; }
 
+    /// <summary>The missing objects that are restored although the selection does not cover them.</summary>
+    public IReadOnlyList<string> Added { get; init; } = [];
+
+    /// <summary>Whether a resolved request also takes objects of aggregated APIs from the export.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool HasExported { get; init; }
+
+    /// <summary>Controllers that may change the objects during the restore.</summary>
+    public IReadOnlyList<Reconciler> Reconcilers { get; init; } = [];
+
     /// <summary>Namespaces and definitions that are not selected, and that the target has.</summary>
     public IReadOnlyList<string> PresentDependencies { get; init; } = [];
 
@@ -43,6 +54,10 @@ public sealed record SelectionPlan(int Objects)
     /// <summary>Copies of Services whose external addresses stay with their originals.</summary>
     public IReadOnlyList<string> NoExternalAddress { get; init; } = [];
 }
+
+/// <param name="Objects">How many of the restored objects it manages.</param>
+/// <param name="Suspend">How to stop it.</param>
+public sealed record Reconciler(string Name, int Objects, string Suspend);
 
 /// <summary>What is known about the captured objects before any is read.</summary>
 /// <param name="Server">The version of the captured API server; null if a file does not record it.</param>

@@ -41,8 +41,16 @@ public sealed class ClaimCheck(ApiClient client, ObjectsInventory inventory, Res
             $"{claim}",
             "asks for a new, empty volume: its files are not restored",
             source is RestoreSource.FromPoint { Point: { HasSharedData: true } point }
-                ? $"once it is bound, stop its pods and restore {point.Id} with `--only volumes --select PersistentVolumeClaim/{claim.Namespace}/{claim.Name}`"
-                : "restore its files from their own backup; if its disk still exists, delete the claim and restore it with objects.volumes: keep"
+                ? "once it is bound, stop its pods and "
+                    + inventory.Hint(
+                        $"restore {point.Id} with `--only volumes --select PersistentVolumeClaim/{claim.Namespace}/{claim.Name}`",
+                        $"run `dr-restore restore PersistentVolumeClaim/{claim.Namespace}/{claim.Name} --from {point.Id} --overwrite`"
+                    )
+                : "restore its files from their own backup"
+                    + inventory.Hint(
+                        "; if its disk still exists, delete the claim and restore it with objects.volumes: keep",
+                        ""
+                    )
         );
 
     private async Task<Finding?> CheckBindingAsync(
@@ -62,7 +70,11 @@ public sealed class ClaimCheck(ApiClient client, ObjectsInventory inventory, Res
             {
                 null => Unbound(
                     "does not exist",
-                    $"if its disk still exists, restore it with objects.volumes: keep and `--select PersistentVolume/{volume}`"
+                    "if its disk still exists, "
+                        + inventory.Hint(
+                            $"restore it with objects.volumes: keep and `--select PersistentVolume/{volume}`",
+                            $"run `dr-restore restore PersistentVolume/{volume}`"
+                        )
                 ),
                 var found when found.At("spec", "claimRef") is { } owner && !IsClaim(owner) => Unbound(
                     "is reserved for another or a deleted claim",

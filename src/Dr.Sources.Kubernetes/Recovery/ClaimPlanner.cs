@@ -30,13 +30,18 @@ internal sealed class ClaimPlanner(
         };
         if (await client.FindAsync(claim.Name, cancellationToken) is { } live)
         {
-            SelectionSurvey.RefuseTerminating(claim.Name, live);
+            TargetSurvey.RefuseTerminating(claim.Name, live);
             var bound = live.TextAt("spec", "volumeName");
+            var volume = bound is null ? null : await FindVolumeAsync(client, bound, cancellationToken);
             return planned with
             {
                 Binding = ClaimBinding.Exists,
                 Volume = bound,
-                Content = bound is null ? null : await FindVolumeAsync(client, bound, cancellationToken),
+                Content = volume,
+                Former =
+                    original is not null && inventory.IsTargeted && isSameCluster && !claim.IsCopy
+                        ? await FindFormerAsync(original, volume, cancellationToken)
+                        : null,
             };
         }
 
@@ -134,6 +139,26 @@ internal sealed class ClaimPlanner(
         }
     }
 
+    /// <param name="volume">The one that the claim has now.</param>
+    private async Task<FormerVolume?> FindFormerAsync(
+        string name,
+        JsonObject? volume,
+        CancellationToken cancellationToken
+    )
+    {
+        static string StorageOf(JsonObject? volume) =>
+            $"{volume.At("spec", "csi", "volumeHandle")} {volume.At("spec", "nfs", "server")} {volume.At("spec", "nfs", "path")} {volume.At("spec", "hostPath", "path")} {volume.At("spec", "local", "path")}";
+
+        var former = captured.GetValueOrDefault(name);
+        return volume.TextAt("metadata", "name") == name
+            ? former is null || StorageOf(former) == StorageOf(volume)
+                ? null
+                : new(name, IsRetained: false)
+            : await FindVolumeAsync(client, name, cancellationToken) is not null
+                ? new(name, IsRetained: true)
+                : new(name, former.TextAt("spec", "persistentVolumeReclaimPolicy") == "Retain");
+    }
+
     // A volume that is newer than the restored state may have been deployed again under the same name.
     private bool HasSurvived(JsonObject volume) =>
         isSameCluster
@@ -177,7 +202,7 @@ internal sealed class ClaimPlanner(
             return false;
         }
 
-        SelectionSurvey.RefuseTerminating(name, volume);
+        TargetSurvey.RefuseTerminating(name, volume);
         return
             owner.TextAt("uid") is null
             || volume.TextAt("spec", "persistentVolumeReclaimPolicy") == "Retain"

@@ -7,7 +7,7 @@ using Dr.Sources.Kubernetes.Planning;
 namespace Dr.Sources.Kubernetes.Recovery;
 
 /// <summary>Checks whether the services behind admission webhooks and aggregated APIs are ready. They can block every later request.</summary>
-internal sealed class Gates(ApiClient client, GateMode mode)
+internal sealed class Gates(ApiClient client, ObjectsInventory inventory)
 {
     private static readonly ResourceType s_endpoints = new("", "v1", "Endpoints", "endpoints", true);
 
@@ -27,14 +27,17 @@ internal sealed class Gates(ApiClient client, GateMode mode)
                 continue;
             }
 
-            var parked = mode == GateMode.Park && !mayFail;
+            var parked = inventory.Webhooks == GateMode.Park && !mayFail;
             var finding = new Finding(
                 parked ? Severity.Warning : Severity.Notice,
                 parked ? "objects.parked" : "objects.gate-not-ready",
                 $"{name}",
                 $"{(parked ? "was not written" : "was written")}: {why}",
                 parked
-                    ? $"once it is ready: `dr-restore run` again with --only objects --select {name.Type.Kind}/{name.Name}"
+                    ? inventory.Hint(
+                        $"once it is ready: `dr-restore run` again with --only objects --select {name.Type.Kind}/{name.Name}",
+                        $"once it is ready, run `dr-restore restore {name.Type.Kind}/{name.Name}`"
+                    )
                     : "start its service, or delete it while it blocks requests"
             );
             return (finding, parked);

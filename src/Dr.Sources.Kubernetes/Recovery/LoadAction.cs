@@ -7,7 +7,7 @@ using Dr.Sources.Kubernetes.Selection;
 namespace Dr.Sources.Kubernetes.Recovery;
 
 /// <summary>Writes all objects, wave by wave. Each completed wave is recorded, so that a resumed run starts with the next.</summary>
-internal sealed class LoadAction(TargetCluster target) : IStepAction
+internal sealed class LoadAction(TargetCluster target, RestoreSource source) : IStepAction
 {
     private const int EachSoMany = 500;
 
@@ -21,7 +21,11 @@ internal sealed class LoadAction(TargetCluster target) : IStepAction
         var types = await TargetCluster.TypesAsync(client, cancellationToken);
         using var staged = StagedObjects.Open(context.Folder);
         using var progress = new LoadProgress(context.Folder);
-        var load = new ObjectLoad(client, types, staged, target.Inventory);
+        var decoded = await DecodedObjects.ReadAsync(source, target.Inventory, cancellationToken);
+        var load = new ObjectLoad(client, types, staged, target.Inventory)
+        {
+            Status = decoded is null ? null : new(client, types, decoded, target.Inventory),
+        };
         await ClaimPlanner.ReattachAsync(client, context.Plan.Claims ?? [], cancellationToken);
         foreach (var wave in staged.Waves)
         {
@@ -34,6 +38,12 @@ internal sealed class LoadAction(TargetCluster target) : IStepAction
         await progress.OnceAsync("owners", name => load.RelinkAsync(name, cancellationToken));
         var statuses = new StatusLoad(client, types, staged, target.Inventory);
         await progress.OnceAsync("status", name => statuses.WriteAsync(name, context.Folder, cancellationToken));
+        if (decoded is not null)
+        {
+            var ownership = new StoredOwnership(client, types, staged, decoded, target.Inventory);
+            await progress.OnceAsync("ownership", name => ownership.WriteAsync(name, cancellationToken));
+        }
+
         var all = WaveResult.Sum("all", progress.Done);
         var text = $"{all.Written} written, {all.Kept} kept, {all.NotWritten.Count} not written";
         return StepOutcome.With(

@@ -7,6 +7,7 @@ using Dr.Infrastructure.KubernetesApi.Yaml;
 using Dr.Infrastructure.Yaml;
 using Dr.Json;
 using Dr.Sources.Kubernetes.Archive;
+using Dr.Sources.Kubernetes.Comparison;
 using Dr.Sources.Kubernetes.Model;
 using Dr.Sources.Kubernetes.Planning;
 using Dr.Sources.Kubernetes.Trees;
@@ -210,7 +211,14 @@ public sealed class ObjectArchive(string path)
 
 /// <param name="Size">Bytes of its files.</param>
 /// <param name="Parse">Assembles the object and verifies its digest.</param>
-public sealed record StoredObject(IndexEntry Entry, ObjectName Name, long Size, Func<JsonObject> Parse);
+public sealed record StoredObject(IndexEntry Entry, ObjectName Name, long Size, Func<JsonObject> Parse)
+{
+    /// <summary>Null unless that was decided before planning.</summary>
+    public bool? IsSelected { get; init; }
+
+    /// <inheritdoc cref="ObjectSelection.Covers"/>
+    public bool IsIn(ObjectSelection selection, JsonObject? content) => IsSelected ?? selection.Covers(Name, content);
+}
 
 /// <summary>A file of the trees.</summary>
 internal sealed record StoredText(string File, string Text)

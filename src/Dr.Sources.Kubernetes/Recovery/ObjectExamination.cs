@@ -16,7 +16,6 @@ internal sealed class ObjectExamination(
     WaveResult loaded
 )
 {
-    private const int MaxPointers = 5;
     private readonly ObjectChanges _changes = new(inventory);
     private readonly HashSet<string> _notWritten = [.. loaded.NotWritten];
     private readonly HashSet<string> _unlinked = [.. loaded.Unlinked];
@@ -140,9 +139,10 @@ internal sealed class ObjectExamination(
                     "objects.kept-differs",
                     $"{one.Name}",
                     $"already existed and was left alone; it is not what was captured: {Words(verdict)}",
-                    inventory.IsTargeted
-                        ? "add --overwrite to replace it"
-                        : "set objects.existing to update or replace to restore the captured state"
+                    inventory.Hint(
+                        "set objects.existing to update or replace to restore the captured state",
+                        "add --overwrite to replace it"
+                    )
                 )
             );
         }
@@ -173,32 +173,29 @@ internal sealed class ObjectExamination(
             "wait until it is gone (its metadata.finalizers say what holds it), then run the restore again"
         );
 
-    private static Finding HasMore(StagedObject one, ObjectVerdict verdict) =>
+    private Finding HasMore(StagedObject one, ObjectVerdict verdict) =>
         new(
             Severity.Warning,
             "objects.has-more",
             $"{one.Name}",
             $"has the captured fields and additional ones: {Words(verdict)}",
-            one.WasThere
+            one.WasThere && !inventory.IsTargeted
                 ? "objects.existing: replace removes the fields that were not captured"
                 : "check what adds them (kubectl get -o yaml --show-managed-fields); they may be defaults of a newer server"
         );
 
-    private static Finding Differs(StagedObject one, ObjectVerdict verdict) =>
+    // In a running cluster, admission webhooks and controllers change what is written. The stored data is intact.
+    private Finding Differs(StagedObject one, ObjectVerdict verdict) =>
         new(
-            Severity.Critical,
+            inventory.IsTargeted ? Severity.Warning : Severity.Critical,
             "objects.differs",
             $"{one.Name}",
             $"is not what was captured: {Words(verdict)}",
-            "check what changes it (kubectl get -o yaml --show-managed-fields), or whether this server version drops the field"
+            "check which admission webhook or controller changes it (kubectl get -o yaml --show-managed-fields), or whether this server version drops the field"
         )
         {
-            IsDamage = true,
+            IsDamage = !inventory.IsTargeted,
         };
 
-    private static string Words(ObjectVerdict verdict)
-    {
-        var rest = verdict.Differences.Count - MaxPointers;
-        return string.Join("; ", verdict.Differences.Take(MaxPointers)) + (rest > 0 ? $"; and {rest} more" : "");
-    }
+    private static string Words(ObjectVerdict verdict) => FieldDifference.Describe(verdict.Differences);
 }

@@ -35,7 +35,7 @@ internal static class ObjectItems
         [
             new(Part, Part) { Moment = source.CapturedAt, IsDryRun = inventory.Rehearse == RehearsalMode.Only },
             .. RecordedObjects
-                .GapsOf(source)
+                .GapsOf(source, inventory.Resolved is not null)
                 .Where(_ => selectsOtherTypes)
                 .Select(gap =>
                     NotRestored(
@@ -46,11 +46,61 @@ internal static class ObjectItems
                     )
                 ),
             .. plan.RequiredObjects.Selection is { } selection ? Selected(plan, selection, source) : [],
-            .. plan.Claims?.Where(claim => claim is { HasFiles: false, WasUnbound: false })
-                .SelectMany(claim => WithoutFiles(plan, claim))
+            .. plan.Claims?.SelectMany(claim =>
+                claim switch
+                {
+                    // Files of the point make up for storage that is gone.
+                    { Former: { } former } when former.IsRetained || !claim.HasFiles =>
+                    [
+                        Moved(inventory, claim, former),
+                    ],
+                    { HasFiles: false, WasUnbound: false } => WithoutFiles(plan, claim),
+                    _ => [],
+                }
+            )
                 ?? [],
+            .. inventory.Resolved is { } resolved ? Resolved(plan, resolved, source) : [],
         ];
     }
+
+    private static IEnumerable<RestoreItem> Resolved(RestorePlan plan, ResolvedObjects resolved, RestoreSource source)
+    {
+        foreach (var losses in resolved.Losses.GroupBy(loss => loss.Kind == LossKind.Unwanted))
+        {
+            Func<string, string, RestoreItem> row = losses.Key
+                ? (name, reason) => RestoreItem.Kept(Part, name, reason)
+                : NotRestored;
+            var shown = losses.Key ? FindingList.MaxPerCode : int.MaxValue;
+            foreach (var loss in losses.Take(shown))
+            {
+                yield return row(loss.Name, loss.Reason);
+            }
+
+            if (losses.Skip(shown).Count() is > 0 and var rest)
+            {
+                yield return row($"{rest} more", "they stay deleted too; `dr-restore history` lists them");
+            }
+        }
+
+        if (plan.RequiredObjects.Selection!.HasExported && source.Origin.At is not null)
+        {
+            yield return new RestoreItem(Part, "aggregated APIs").AtBest(
+                ItemState.Older,
+                "etcd does not hold their objects, so they are those of the point"
+            );
+        }
+    }
+
+    private static RestoreItem Moved(ObjectsInventory inventory, PlannedClaim claim, FormerVolume former) =>
+        NotRestored(
+            $"{CoreTypes.Claims.Kind}/{claim.Name}",
+            $"it has {(claim.Volume is null ? "no volume" : $"the PersistentVolume {claim.Volume}")}, and not the storage that it had in {former.Name}; "
+                + (
+                    former.IsRetained
+                        ? $"to get that back, stop its pods, delete the claim, and run `dr-restore restore {CoreTypes.Claims.Kind}/{claim.Name} {inventory.Resolved?.State ?? "--from POINT"}`"
+                        : "the point has none of its files, so recover them from the storage system"
+                )
+        );
 
     private static IEnumerable<RestoreItem> Selected(RestorePlan plan, SelectionPlan selection, RestoreSource source) =>
         [

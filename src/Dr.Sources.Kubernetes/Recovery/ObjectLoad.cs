@@ -13,10 +13,13 @@ internal sealed class ObjectLoad(ApiClient client, TypeMatch types, StagedObject
     private static readonly TimeSpan s_pause = TimeSpan.FromSeconds(1);
     private readonly ObjectWriter _writer = new(client);
     private readonly ObjectChanges _changes = new(inventory);
-    private readonly Gates _gates = new(client, inventory.Webhooks);
+    private readonly Gates _gates = new(client, inventory);
     private readonly OwnerLinks _owners = new(client, types, staged.Objects);
 
     public int Merged => _writer.Merged;
+
+    /// <summary>Null unless the objects are etcd's.</summary>
+    public StoredStatus? Status { get; init; }
 
     /// <param name="wave">The wave's name.</param>
     /// <param name="reported">Periodically receives the number of completed objects.</param>
@@ -103,7 +106,7 @@ internal sealed class ObjectLoad(ApiClient client, TypeMatch types, StagedObject
 
         if (types.For(one.Name) is not { } target)
         {
-            tally.Refuse(one.Name, Refusals.NoType(one.Name));
+            tally.Refuse(one.Name, Refusals.NoType(one.Name, inventory));
             return;
         }
 
@@ -119,7 +122,7 @@ internal sealed class ObjectLoad(ApiClient client, TypeMatch types, StagedObject
             }
             else
             {
-                tally.Refuse(one.Name, Refusals.Of(one.Name, e));
+                tally.Refuse(one.Name, Refusals.Of(one.Name, e, inventory));
             }
         }
     }
@@ -132,9 +135,10 @@ internal sealed class ObjectLoad(ApiClient client, TypeMatch types, StagedObject
     )
     {
         var content = staged.Read(one);
-        if (one is { IsRedacted: true, WasThere: true })
+        one.IsRedacted &= Status?.Has(one.Name) != true;
+        if (one.IsRedacted && (one.WasThere || inventory.IsTargeted))
         {
-            tally.Refuse(one.Name, Refusals.Redacted(one));
+            tally.Refuse(one.Name, one.WasThere ? Refusals.Redacted(one) : Refusals.Withheld(one.Name));
             return;
         }
 
@@ -164,6 +168,11 @@ internal sealed class ObjectLoad(ApiClient client, TypeMatch types, StagedObject
             await LinkAsync(one, content["metadata"]!.AsObject(), tally, cancellationToken);
         }
 
+        if (!one.WasThere)
+        {
+            Status?.Prepare(one.Name, content);
+        }
+
         await staged.RequiredStatus.WriteAsync(
             one.Name,
             content,
@@ -185,6 +194,11 @@ internal sealed class ObjectLoad(ApiClient client, TypeMatch types, StagedObject
                 ? await _writer.ReplaceAsync(target, content, cancellationToken)
             : await _writer.UpdateAsync(target, content, cancellationToken);
         _owners.Remember(one.Name, answer);
+        if (Status is not null && await Status.WriteAsync(one, target, answer.ToJson, cancellationToken) is { } refusal)
+        {
+            tally.Report(refusal);
+        }
+
         tally.Write();
         foreach (var words in answer.Warnings)
         {
@@ -217,7 +231,7 @@ internal sealed class ObjectLoad(ApiClient client, TypeMatch types, StagedObject
         }
         catch (ClusterException e) when (Refusals.IsOfObject(e))
         {
-            tally.Report(Refusals.Of(one.Name, e));
+            tally.Report(Refusals.Of(one.Name, e, inventory));
         }
     }
 

@@ -47,7 +47,10 @@ internal sealed class ObjectsPreflight(TargetCluster target)
                 "objects.no-rehearsal",
                 server,
                 $"Kubernetes {capabilities.Text} does not support dryRun=All, so a rehearsal would write",
-                "to write the objects without a dry run, set objects.rehearse: none; do not set it if you only want a test"
+                target.Inventory.Hint(
+                    "to write the objects without a dry run, set objects.rehearse: none; do not set it if you only want a test",
+                    ""
+                )
             );
         }
 
@@ -77,7 +80,7 @@ internal sealed class ObjectsPreflight(TargetCluster target)
         }
     }
 
-    private static IEnumerable<Finding> MissingTypes(TypeMatch types, ObjectsSourceFacts facts)
+    private IEnumerable<Finding> MissingTypes(TypeMatch types, ObjectsSourceFacts facts)
     {
         var hasDefinitions = facts.Types.Any(type => type.Type == CustomTypes.Definitions);
         foreach (var type in facts.Types)
@@ -92,7 +95,8 @@ internal sealed class ObjectsPreflight(TargetCluster target)
                     "objects.type-missing",
                     type.Type,
                     $"the target serves no {type.Kind}; {type.Objects} objects of {type.ApiVersion} cannot be restored",
-                    Refusals.HeirOf(captured) ?? "install what serves them first, or leave them out with --select"
+                    Refusals.HeirOf(captured)
+                        ?? $"install what serves them first, or leave them out {target.Inventory.Hint("with --select", "of the selection")}"
                 );
             }
             else if (found is not null && found.ApiVersion != captured.ApiVersion)

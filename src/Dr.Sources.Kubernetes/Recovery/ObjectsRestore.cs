@@ -18,7 +18,7 @@ internal sealed class ObjectsRestore(RestoreSetup setup) : IRestorePart
         RestoreSource source,
         CancellationToken cancellationToken
     ) =>
-        source is RestoreSource.FromPoint point
+        source is RestoreSource.FromPoint point && inventory.RequiredObjects.Resolved is null
             ? await ReplayedObjects.CaptureAsync(
                 point,
                 inventory.RequiredObjects is { WithSecrets: true } or { IsTargeted: true },
@@ -34,7 +34,7 @@ internal sealed class ObjectsRestore(RestoreSetup setup) : IRestorePart
         CancellationToken cancellationToken
     )
     {
-        var facts = source is null ? null : RecordedObjects.Facts(source);
+        var facts = source is null ? null : RecordedObjects.Facts(source, inventory.RequiredObjects);
         return new ObjectsPreflight(Target(inventory)).RunAsync(facts, cancellationToken);
     }
 
@@ -44,7 +44,7 @@ internal sealed class ObjectsRestore(RestoreSetup setup) : IRestorePart
         CancellationToken cancellationToken
     )
     {
-        var facts = RecordedObjects.Facts(source);
+        var facts = RecordedObjects.Facts(source, plan.Inventory.RequiredObjects);
         if (plan.Inventory.RequiredObjects is { WithSecrets: true, IsTargeted: false })
         {
             SnapshotSecrets.Require(source);
@@ -69,7 +69,7 @@ internal sealed class ObjectsRestore(RestoreSetup setup) : IRestorePart
             new RehearseAction(target),
             new SecretsAction(target, source),
             new TypesAction(target, setup.Clock),
-            new LoadAction(target),
+            new LoadAction(target, source),
             new VerifyAction(target, source),
             new ReleaseAction(target),
             new WorkloadsAction(target),

@@ -18,6 +18,54 @@ public static class RecordedObjects
             _ => throw Holds(source),
         };
 
+    /// <summary>The same for what a restore reads.</summary>
+    public static ObjectsSourceFacts Facts(RestoreSource source, ObjectsInventory inventory)
+    {
+        var facts = Facts(source);
+        if (inventory.Resolved is not { } resolved)
+        {
+            return facts;
+        }
+
+        List<SourceType> types =
+        [
+            .. resolved
+                .Objects.CountBy(item => item.Version.ToName().Type)
+                .Select(type => new SourceType(
+                    type.Key.Name,
+                    type.Key.ApiVersion,
+                    type.Key.Kind,
+                    type.Key.IsNamespaced,
+                    type.Value
+                )),
+            .. facts.Types.Where(type => OutsideEtcd(source).Contains(type.ApiVersion)),
+        ];
+        return facts with { Types = types };
+    }
+
+    /// <summary>The aggregated APIs of a point that have exported objects. The cluster's etcd does not hold those.</summary>
+    public static IReadOnlySet<string> OutsideEtcd(RestoreSource source) =>
+        StoredFacts(source) is { } facts
+            ? facts
+                .Types.Where(type => type.Exported > 0)
+                .Select(type => type.ApiVersion)
+                .Intersect(facts.StoredElsewhere)
+                .ToHashSet()
+            : [];
+
+    /// <summary>The objects that a restore chooses from.</summary>
+    /// <param name="decoded">Null for all objects of the archive.</param>
+    /// <param name="archive">With decoded objects, it is needed only for <paramref name="outside"/>.</param>
+    /// <param name="outside">See <see cref="OutsideEtcd"/>.</param>
+    internal static IEnumerable<StoredObject> Read(
+        DecodedObjects? decoded,
+        ObjectArchive? archive,
+        IReadOnlySet<string> outside
+    ) =>
+        (decoded?.Objects ?? []).Concat(
+            archive?.ReadStored(entry => decoded is null || outside.Contains(entry.ApiVersion)) ?? []
+        );
+
     /// <summary>A readable local tar: the source file itself, or the point's archive, unsealed and verified in the run's folder.</summary>
     public static async Task<string> TarAsync(RestoreSource source, string folder, CancellationToken cancellationToken)
     {
@@ -38,14 +86,19 @@ public static class RecordedObjects
         source is RestoreSource.FromPoint point ? ObjectsFacts.Of((point.Base ?? point).Point.Manifest) : null;
 
     /// <summary>The types, and APIs as <c>group/version</c>, that could not be listed.</summary>
-    public static IReadOnlyList<string> GapsOf(RestoreSource source) =>
+    public static IReadOnlyList<string> GapsOf(RestoreSource source, bool isResolved = false) =>
         [
             .. source
                 .Findings.Where(finding => finding.Code == ObjectsFacts.UnlistedCode)
                 .Select(finding => finding.Subject)
+                // etcd has the objects of a type that the backup could not list.
+                .Where(gap => !isResolved || gap.Contains('/', StringComparison.Ordinal))
                 // No aggregated API runs in a sandbox. Most of them store nothing.
                 .Where(gap =>
-                    source is not RestoreSource.FromPoint { Base: not null }
+                    (
+                        source is not RestoreSource.FromPoint { Base: not null }
+                        && !(isResolved && source.Origin.At is not null)
+                    )
                     || !gap.Contains('/', StringComparison.Ordinal)
                     || StoredFacts(source)!.Types.Any(type => type.ApiVersion == gap && type.Exported > 0)
                 ),

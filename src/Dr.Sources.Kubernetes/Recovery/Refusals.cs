@@ -1,5 +1,6 @@
 using Dr.Findings;
 using Dr.Infrastructure.KubernetesApi;
+using Dr.Sources.Kubernetes.Planning;
 
 namespace Dr.Sources.Kubernetes.Recovery;
 
@@ -40,16 +41,19 @@ internal static class Refusals
             || words.Contains("does not match the current range", StringComparison.Ordinal)
         );
 
-    public static Finding Of(ObjectName name, ClusterException e) =>
-        new(Severity.Critical, "objects.refused", $"{name}", e.Message, HintOf(e));
+    public static Finding Of(ObjectName name, ClusterException e, ObjectsInventory inventory) =>
+        new(Severity.Critical, "objects.refused", $"{name}", e.Message, HintOf(e, inventory));
 
-    public static Finding NoType(ObjectName name) =>
+    public static Finding OfStatus(ObjectName name, ClusterException e, ObjectsInventory inventory) =>
+        new(Severity.Warning, "objects.status-refused", $"{name}", e.Message, HintOf(e, inventory));
+
+    public static Finding NoType(ObjectName name, ObjectsInventory inventory) =>
         new(
             Severity.Critical,
             "objects.type-missing",
             $"{name}",
             $"the target serves no {name.Type.Kind} of {name.Type.ApiVersion}, nor of another version",
-            HeirOf(name.Type) ?? "install what defines it, then `dr-restore run` again with --select for it"
+            HeirOf(name.Type) ?? $"install what defines it, then {Again(inventory)}"
         );
 
     /// <summary>The replacement for a type that Kubernetes has removed; null for other types.</summary>
@@ -78,16 +82,32 @@ internal static class Refusals
             one.WasThere ? "restore its other fields manually if needed" : "set the value: kubectl edit"
         );
 
-    private static string HintOf(ClusterException e)
+    public static Finding Withheld(ObjectName name) =>
+        new(
+            Severity.Warning,
+            "objects.redacted",
+            $"{name}",
+            "was not written: the export has REDACTED-BY-DR in place of one of its values, and etcd's data is not available here",
+            "run this command where `dr-service tools` finds etcd and kube-apiserver; or print it with `dr-restore get`, set the value, and apply it"
+        );
+
+    private static string Again(ObjectsInventory inventory) =>
+        inventory.Hint("run again with --select for it", "run this command again");
+
+    private static string HintOf(ClusterException e, ObjectsInventory inventory)
     {
+        const string Manually = "print it with `dr-restore get`, remove that value, and apply it";
         var words = e.Status?.Message ?? "";
         return Has(ExceededQuota) || Has("for quota")
-                ? "raise the quota in the target or remove it, then run again with --select for it"
-            : IsOfRange(e) ? "the target has another range of cluster IPs: set objects.clusterIPs: clear, or map it"
-            : Has("provided IP is already allocated") ? "map or clear it with objects.clusterIPs"
-            : Has("provided port is already allocated") ? "map or clear it with objects.nodePorts"
+                ? $"raise the quota in the target or remove it, then {Again(inventory)}"
+            : IsOfRange(e)
+                ? $"the target has another range of cluster IPs: {inventory.Hint("set objects.clusterIPs: clear, or map it", Manually)}"
+            : Has("provided IP is already allocated")
+                ? inventory.Hint("map or clear it with objects.clusterIPs", Again(inventory))
+            : Has("provided port is already allocated")
+                ? inventory.Hint("map or clear it with objects.nodePorts", Again(inventory))
             : Has("failed calling webhook") || Has("conversion webhook")
-                ? "start the webhook's service, then run again with --select for it"
+                ? $"start the webhook's service, then {Again(inventory)}"
             : e.Hint;
 
         bool Has(string part) => words.Contains(part, StringComparison.OrdinalIgnoreCase);

@@ -154,7 +154,11 @@ internal sealed class RehearseAction(TargetCluster target) : IStepAction
         }
         catch (ClusterException e) when (Refusals.IsOfObject(e))
         {
-            return Refusals.Of(one.Name, e) with { Code = "objects.would-be-refused", Severity = Severity.Warning };
+            return Refusals.Of(one.Name, e, target.Inventory) with
+            {
+                Code = "objects.would-be-refused",
+                Severity = Severity.Warning,
+            };
         }
     }
 }

@@ -59,7 +59,7 @@ internal sealed class ReleaseAction(TargetCluster target) : IStepAction
             : StepOutcome.Of(text, Held(held));
     }
 
-    private static async Task ReleaseAsync(
+    private async Task ReleaseAsync(
         ObjectWriter writer,
         StagedObject one,
         ObjectName name,
@@ -74,7 +74,7 @@ internal sealed class ReleaseAction(TargetCluster target) : IStepAction
         }
         catch (ClusterException e) when (Refusals.IsOfObject(e))
         {
-            findings.Add(Refusals.Of(one.Name, e) with { Code = "objects.not-released" });
+            findings.Add(Refusals.Of(one.Name, e, target.Inventory) with { Code = "objects.not-released" });
         }
     }
 

@@ -1,14 +1,15 @@
 using Dr.Findings;
 using Dr.Infrastructure.KubernetesApi;
 using Dr.Sources.Kubernetes.Model;
+using Dr.Sources.Kubernetes.Planning;
 using Dr.Sources.Kubernetes.Secrets;
 
 namespace Dr.Sources.Kubernetes.Recovery;
 
 /// <summary>Reports missing Secrets and the objects that need them. Requests only metadata, never values.</summary>
-internal sealed class SecretCheck(ApiClient client)
+internal sealed class SecretCheck(ApiClient client, ObjectsInventory inventory)
 {
-    public const string ListOfMetadataAlone = "application/json;as=PartialObjectMetadataList;g=meta.k8s.io;v=v1";
+    private const string ListOfMetadataAlone = "application/json;as=PartialObjectMetadataList;g=meta.k8s.io;v=v1";
 
     private const string MetadataAlone = "application/json;as=PartialObjectMetadata;g=meta.k8s.io;v=v1";
 
@@ -95,7 +96,7 @@ internal sealed class SecretCheck(ApiClient client)
         }
     }
 
-    private static Finding Missing(SecretNeed need, bool isUnknown)
+    private Finding Missing(SecretNeed need, bool isUnknown)
     {
         var consumers = string.Join(", ", need.Consumers.Take(MaxConsumers));
         var more = need.Consumers.Count > MaxConsumers ? $" and {need.Consumers.Count - MaxConsumers} more" : "";
@@ -105,7 +106,7 @@ internal sealed class SecretCheck(ApiClient client)
             isUnknown ? "objects.secret-unknown" : "objects.secret-missing",
             $"{need.Namespace ?? "?"}/{need.Name}",
             $"{(isUnknown ? "may be missing" : "is missing")}{keys}; needed by {consumers}{more}",
-            "run again with --with-secrets, or restore it from where you keep Secrets; the workloads that need it then start"
+            $"{inventory.Hint("run again with --with-secrets", $"if `dr-restore history Secret/{need.Namespace}/{need.Name}` knows it, restore it by that name")}, or restore it from where you keep Secrets; the workloads that need it then start"
         );
     }
 }

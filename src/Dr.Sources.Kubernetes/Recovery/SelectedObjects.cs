@@ -12,7 +12,8 @@ using Dr.Sources.Kubernetes.Selection;
 namespace Dr.Sources.Kubernetes.Recovery;
 
 /// <summary>The objects and Secrets that a selection covers, read while the plan is made.</summary>
-internal sealed class SelectedObjects(ObjectsInventory inventory)
+/// <param name="decoded">Null unless the request was resolved.</param>
+internal sealed class SelectedObjects(ObjectsInventory inventory, DecodedObjects? decoded)
 {
     private readonly ObjectSelection _selection = new(inventory.Namespaces, inventory.Select);
     private readonly NamespaceMapping _mapping = new(inventory.NamespaceMapping);
@@ -29,10 +30,15 @@ internal sealed class SelectedObjects(ObjectsInventory inventory)
 
     public bool RefersToSecrets { get; private set; }
 
-    public void Read(ObjectArchive archive, CancellationToken cancellationToken)
+    public Reconcilers Reconcilers { get; } = new();
+
+    /// <summary>Whether any of them is read from the export, because an aggregated API has stored it.</summary>
+    public bool HasExported { get; private set; }
+
+    public void Read(IEnumerable<StoredObject> objects, CancellationToken cancellationToken)
     {
-        var needsVolumes = _selection.MayCover(CoreTypes.Claims);
-        foreach (var stored in archive.ReadStored(_ => true))
+        var needsVolumes = decoded is not null || _selection.MayCover(CoreTypes.Claims);
+        foreach (var stored in objects)
         {
             cancellationToken.ThrowIfCancellationRequested();
             if (needsVolumes && stored.Name.Type == CoreTypes.Volumes)
@@ -40,10 +46,7 @@ internal sealed class SelectedObjects(ObjectsInventory inventory)
                 Volumes[stored.Name.Name] = stored.Parse();
             }
 
-            if (
-                !_selection.Covers(stored.Name, null)
-                || stored.Parse() is var content && !_selection.Covers(stored.Name, content)
-            )
+            if (!stored.IsIn(_selection, null) || stored.Parse() is var content && !stored.IsIn(_selection, content))
             {
                 _others.Add(stored.Name);
             }
@@ -54,23 +57,29 @@ internal sealed class SelectedObjects(ObjectsInventory inventory)
             else
             {
                 RefersToSecrets |= SecretReferences.In(stored.Name, content).Any();
-                Add(stored.Name, content);
+                HasExported |= decoded is not null && stored.IsSelected is null;
+                Add(stored.Name, content, stored.Entry.Owners);
             }
         }
     }
 
-    public void AddSecret(JsonObject secret)
+    /// <param name="isSelected">Null if the selection decides that.</param>
+    public void AddSecret(JsonObject secret, bool? isSelected = null)
     {
         var name = ObjectName.Of(CoreTypes.Secrets, secret);
-        if (_selection.Covers(name, secret))
+        if (isSelected ?? _selection.Covers(name, secret))
         {
-            Add(name, secret);
+            Add(name, secret, OwnerReference.Of(secret));
         }
         else
         {
             _others.Add(name);
         }
     }
+
+    /// <summary>Adds the names from which <see cref="Nothing"/> suggests some.</summary>
+    public void AddOthers(ObjectArchive archive) =>
+        _others.AddRange(archive.ReadStored(_ => true).Select(item => item.Name));
 
     /// <summary>The error for a selection that matches nothing.</summary>
     public DrException Nothing(RestoreSource source, ObjectNames names)
@@ -86,20 +95,27 @@ internal sealed class SelectedObjects(ObjectsInventory inventory)
         var nearest = Spelling.NearestNames(
             entry,
             isNamespace
-                ? _others.Where(name => name.Type == CoreTypes.Namespaces).Select(name => $"namespace/{name.Name}")
-                : _others.Select(names.Of)
+                ? _others
+                    .Where(name => name.Type == CoreTypes.Namespaces)
+                    .Select(name => $"namespace/{name.Name}")
+                    .Distinct()
+                : _others.Select(names.Of).Distinct()
         );
         return new DrException(
             ErrorCode.Usage,
             $"{string.Join(" or ", Unmatched)} matches no object that can be restored from {source.Origin}",
-            _leftOut is var (left, rule) ? $"{names.Of(left)} is left out: {rule.Sentence}"
+            _leftOut is var (left, rule)
+                    ? inventory.Hint(
+                        $"{names.Of(left)} is left out: {rule.Sentence}",
+                        $"{names.Of(left)} is left out, like all objects {RestoreRules.Describe(rule.Code)}; `dr-restore get` prints it"
+                    )
                 : !inventory.WithSecrets && !isNamespace && ObjectSelection.NamesTypeAmong(entry, [CoreTypes.Secrets])
                     ? "the export has no Secrets: add --with-secrets to read them from the etcd snapshot"
                 : $"the nearest names are {string.Join(", ", nearest)}; `dr-restore history` shows what was deleted, and when"
         );
     }
 
-    private void Add(ObjectName name, JsonObject content)
+    private void Add(ObjectName name, JsonObject content, IReadOnlyList<OwnerReference> owners)
     {
         if (_mapping.IsDisplaced(name))
         {
@@ -112,6 +128,7 @@ internal sealed class SelectedObjects(ObjectsInventory inventory)
 
         _unmatched.ExceptWith(_selection.SelectorsOf(name, content));
         var mapped = _mapping.Of(name);
+        Reconcilers.Note(name, decoded?.Find(mapped) ?? content, owners);
         var isNeeded = mapped != name || name.Type == CoreTypes.Claims || name.Type == CoreTypes.Services;
         All.Add(new SelectedObject(name, mapped, isNeeded ? content : null));
     }

@@ -1,5 +1,3 @@
-using System.Collections.Concurrent;
-using System.Text.Json.Nodes;
 using Dr.Errors;
 using Dr.Findings;
 using Dr.Infrastructure.FileSystem;
@@ -7,11 +5,9 @@ using Dr.Infrastructure.KubernetesApi;
 using Dr.Modules.Restores;
 using Dr.Modules.Topology;
 using Dr.Recovery;
-using Dr.Sources.Kubernetes.Capture;
 using Dr.Sources.Kubernetes.Comparison;
 using Dr.Sources.Kubernetes.Model;
 using Dr.Sources.Kubernetes.Planning;
-using Dr.Sources.Kubernetes.Selection;
 
 namespace Dr.Sources.Kubernetes.Recovery;
 
@@ -19,19 +15,7 @@ namespace Dr.Sources.Kubernetes.Recovery;
 internal sealed class SelectionSurvey(RestoreSource source, ApiClient client, RestoreSetup setup)
 {
     private readonly List<Finding> _notices = [];
-
-    /// <exception cref="DrException">The object is being deleted.</exception>
-    public static void RefuseTerminating(ObjectName name, JsonObject? found)
-    {
-        if (found.At("metadata", "deletionTimestamp") is not null)
-        {
-            throw new DrException(
-                ErrorCode.Failed,
-                $"cannot restore yet: {name} is still being deleted",
-                $"wait until it is gone; `kubectl describe {name.Type.Name} {name.Name}{(name.Namespace is null ? "" : $" -n {name.Namespace}")}` shows what holds it"
-            );
-        }
-    }
+    private TargetSurvey _target = null!;
 
     /// <summary>The plan with the objects in it.</summary>
     /// <exception cref="DrException">The selection matches nothing (<see cref="ErrorCode.Usage"/>), or the target is not ready for it.</exception>
@@ -50,8 +34,11 @@ internal sealed class SelectionSurvey(RestoreSource source, ApiClient client, Re
         {
             Select = [.. inventory.Select.Select(entry => KubectlNames.Expand(entry, known))],
         };
-        var selected = await ReadAsync(inventory, cancellationToken);
-        var obstacle = await AddSecretsAsync(inventory, selected, cancellationToken);
+        _target = new(client, source);
+        inventory = await _target.WithoutPresentAsync(inventory, cancellationToken);
+        var decoded = await DecodedObjects.ReadAsync(source, inventory, cancellationToken);
+        var selected = await ReadAsync(inventory, decoded, cancellationToken);
+        var obstacle = await AddSecretsAsync(inventory, decoded, selected, cancellationToken);
         if (selected.All.Count == 0 && selected.Unmatched.Count > 0)
         {
             throw obstacle is not null
@@ -67,11 +54,14 @@ internal sealed class SelectionSurvey(RestoreSource source, ApiClient client, Re
             SecretNamespaces = [.. secrets.Select(secret => secret.Name.Namespace!).Distinct()],
             SecretsObstacle = obstacle is null ? null : $"{obstacle.Message}; {obstacle.Hint}",
             Unmatched = selected.Unmatched,
+            Reconcilers = inventory.IsTargeted ? selected.Reconcilers.All : [],
+            HasExported = selected.HasExported,
         };
+        _notices.AddRange(inventory.Resolved?.Findings ?? []);
         _notices.AddRange(selected.Unmatched.Select(Unmatched));
         if (inventory is { IsTargeted: true } or { NamespaceMapping: not null } or { Volumes: VolumeMode.Fill })
         {
-            (selection, var claims) = await CompareAsync(inventory, selected, selection, cancellationToken);
+            (selection, var claims) = await CompareAsync(inventory, decoded, selected, selection, cancellationToken);
             plan = plan with { Claims = claims };
         }
 
@@ -83,7 +73,12 @@ internal sealed class SelectionSurvey(RestoreSource source, ApiClient client, Re
             {
                 WithSecrets =
                     secrets.Count > 0
-                    || (obstacle is null && selected.RefersToSecrets && await CanReadSecretsAsync(cancellationToken)),
+                    || (
+                        decoded?.Secrets.Any()
+                        ?? (
+                            obstacle is null && selected.RefersToSecrets && await CanReadSecretsAsync(cancellationToken)
+                        )
+                    ),
             };
         }
 
@@ -95,44 +90,58 @@ internal sealed class SelectionSurvey(RestoreSource source, ApiClient client, Re
         return ObjectsPlanner.Add(plan, facts, target, selection);
     }
 
-    private async Task<SelectedObjects> ReadAsync(ObjectsInventory inventory, CancellationToken cancellationToken)
+    private async Task<SelectedObjects> ReadAsync(
+        ObjectsInventory inventory,
+        DecodedObjects? decoded,
+        CancellationToken cancellationToken
+    )
     {
-        var selected = new SelectedObjects(inventory);
+        var (selected, outside) = (new SelectedObjects(inventory, decoded), RecordedObjects.OutsideEtcd(source));
+        var isEmpty = inventory.Resolved?.Objects.Count == 0;
         using var tar =
-            source is RestoreSource.FromPoint
+            source is RestoreSource.FromPoint && (decoded is null || outside.Count > 0 || isEmpty)
                 ? AnonymousFile.Create(setup.RunsFolder, $"objects-{Environment.ProcessId}")
                 : null;
-        if (source is RestoreSource.FromPoint point)
+        if (tar is not null)
         {
-            await point.CopyAsync(ObjectsFacts.Archive, tar!.Content, cancellationToken);
+            await ((RestoreSource.FromPoint)source).CopyAsync(ObjectsFacts.Archive, tar.Content, cancellationToken);
         }
 
-        selected.Read(new ObjectArchive(tar?.Path ?? ((RestoreSource.FromArchive)source).Path), cancellationToken);
+        var archive = (tar?.Path ?? (source as RestoreSource.FromArchive)?.Path) is { } path
+            ? new ObjectArchive(path)
+            : null;
+        selected.Read(RecordedObjects.Read(decoded, archive, outside), cancellationToken);
+        if (isEmpty)
+        {
+            selected.AddOthers(archive!);
+        }
+
         return selected;
     }
 
     /// <returns>Why Secrets that may be selected cannot be read, if the restore is to continue without them.</returns>
     private async Task<DrException?> AddSecretsAsync(
         ObjectsInventory inventory,
+        DecodedObjects? decoded,
         SelectedObjects selected,
         CancellationToken cancellationToken
     )
     {
+        if (decoded is not null)
+        {
+            decoded.Secrets.ToList().ForEach(secret => selected.AddSecret(secret.Content, secret.IsSelected));
+            return inventory.Resolved!.SecretsObstacle is { } locked
+                ? new KeyException(locked.Message, locked.Hint)
+                : null;
+        }
+
         var selection = new ObjectSelection(inventory.Namespaces, inventory.Select);
         try
         {
             if (inventory.WithSecrets && selection.MayCover(CoreTypes.Secrets))
             {
-                // Without their values.
-                var secrets = await SnapshotSecrets.ListAsync(
-                    source,
-                    selection.Namespaces,
-                    SecretCheck.ListOfMetadataAlone,
-                    setup.Progress,
-                    setup.Clock,
-                    cancellationToken
-                );
-                secrets.ForEach(selected.AddSecret);
+                var secrets = await SnapshotSecrets.ListAsync(source, selection.Namespaces, cancellationToken);
+                secrets.ForEach(secret => selected.AddSecret(secret));
             }
 
             return null;
@@ -148,14 +157,7 @@ internal sealed class SelectionSurvey(RestoreSource source, ApiClient client, Re
     {
         try
         {
-            await SnapshotSecrets.ListAsync(
-                source,
-                [],
-                ApiRequest.Json,
-                setup.Progress,
-                setup.Clock,
-                cancellationToken
-            );
+            await SnapshotSecrets.ListAsync(source, [], cancellationToken);
             return true;
         }
         catch (DrException exception) when (exception.Code != ErrorCode.Damaged)
@@ -166,18 +168,17 @@ internal sealed class SelectionSurvey(RestoreSource source, ApiClient client, Re
 
     private async Task<(SelectionPlan, IReadOnlyList<PlannedClaim>)> CompareAsync(
         ObjectsInventory inventory,
+        DecodedObjects? decoded,
         SelectedObjects selected,
         SelectionPlan selection,
         CancellationToken cancellationToken
     )
     {
-        var types = await TargetCluster.TypesAsync(client, cancellationToken);
-        var isSameCluster =
-            RecordedObjects.StoredFacts(source)?.ClusterUid is not { } uid
-            || uid == await KubeSystem.ReadUidAsync(client, cancellationToken);
+        var (types, isSameCluster) = await _target.ReadAsync(cancellationToken);
         if (inventory.IsTargeted)
         {
-            selection = await AddMissingAsync(selected.All, selection, types, cancellationToken);
+            selection = await _target.AddMissingAsync(inventory, decoded, selected.All, selection, cancellationToken);
+            _notices.AddRange(_target.Findings);
             _notices.AddRange(isSameCluster ? [] : [OtherCluster()]);
             _notices.AddRange(
                 selection.Missing is [] && inventory.Existing == ExistingMode.Keep ? [NothingMissing()] : []
@@ -204,50 +205,6 @@ internal sealed class SelectionSurvey(RestoreSource source, ApiClient client, Re
             },
             claims
         );
-    }
-
-    private async Task<SelectionPlan> AddMissingAsync(
-        List<SelectedObject> objects,
-        SelectionPlan selection,
-        TypeMatch types,
-        CancellationToken cancellationToken
-    )
-    {
-        var names = objects.ConvertAll(item => item.Name);
-        var spaces = names
-            .Select(name => name.Namespace)
-            .OfType<string>()
-            .Distinct()
-            .Select(space => new ObjectName(CoreTypes.Namespaces, null, space))
-            .Except(names)
-            .ToList();
-        var present = new ConcurrentBag<ObjectName>();
-        await Parallel.ForEachAsync(
-            spaces.Concat(names),
-            new ParallelOptions { MaxDegreeOfParallelism = 16, CancellationToken = cancellationToken },
-            async (name, stop) =>
-            {
-                if (types.For(name) is { } served && await client.FindAsync(served, stop) is { } found)
-                {
-                    RefuseTerminating(name, found);
-                    present.Add(name);
-                }
-            }
-        );
-        var definitions = names
-            .Select(name => name.Type)
-            .Distinct()
-            .Where(type => !type.IsKubernetes && types.For(type) is not null)
-            .Select(type => $"{CustomTypes.Definitions} {type.Name}");
-        return selection with
-        {
-            Missing = [.. names.Except(present).Select(name => $"{name}")],
-            PresentDependencies =
-            [
-                .. spaces.Intersect(present).Select(name => $"{name}"),
-                .. definitions.Except(names.Select(name => $"{name}")),
-            ],
-        };
     }
 
     private static Finding Unmatched(string selector) =>

@@ -3,9 +3,6 @@ using Dr.Errors;
 using Dr.Infrastructure.KubernetesApi;
 using Dr.Modules.Restores;
 using Dr.Modules.Topology;
-using Dr.Runs;
-using Dr.Sources.Kubernetes.Model;
-using Dr.Sources.Kubernetes.Planning;
 
 namespace Dr.Sources.Kubernetes.Recovery;
 
@@ -28,38 +25,14 @@ internal static class SnapshotSecrets
                 "give a POINT that holds etcd"
             );
 
-    /// <param name="namespaces">Null for all.</param>
-    /// <param name="accept">The media type of the list.</param>
-    /// <exception cref="DrException">They cannot be read or decrypted.</exception>
+    /// <inheritdoc cref="IPointSandbox.ReadSecretsAsync"/>
     public static async Task<List<JsonObject>> ListAsync(
         RestoreSource source,
         IEnumerable<string>? namespaces,
-        string accept,
-        IProgress<RunEvent> progress,
-        TimeProvider clock,
         CancellationToken cancellationToken
-    )
-    {
-        var served = await Require(source).StartAsync(RestoreParts.Objects, progress, cancellationToken);
-        if (served.SecretsObstacle is { } locked)
-        {
-            throw locked;
-        }
-
-        using var client = await new TargetCluster(served.Inventory.RequiredObjects, clock).ConnectAsync(
-            cancellationToken
-        );
-        var secrets = new List<JsonObject>();
-        foreach (var space in namespaces?.Cast<string?>() ?? [null])
-        {
-            secrets.AddRange(
-                await new ObjectList(client, CoreTypes.Secrets, space, accept).SelectAsync(
-                    secret => secret,
-                    cancellationToken
-                )
-            );
-        }
-
-        return secrets;
-    }
+    ) =>
+        [
+            .. from secret in await Require(source).ReadSecretsAsync(namespaces?.ToHashSet(), cancellationToken)
+            select new ApiAnswer(secret).ToJson(),
+        ];
 }

@@ -17,11 +17,18 @@ internal sealed class StageAction(TargetCluster target, RestoreSource source) : 
     public async Task<StepOutcome> ExecuteAsync(StepContext context, CancellationToken cancellationToken)
     {
         var folder = context.Folder;
-        var tar = await RecordedObjects.TarAsync(source, folder, cancellationToken);
+        var decoded = await DecodedObjects.ReadAsync(source, target.Inventory, cancellationToken);
+        var outside = RecordedObjects.OutsideEtcd(source);
+        var tar =
+            decoded is null || outside.Count > 0
+                ? await RecordedObjects.TarAsync(source, folder, cancellationToken)
+                : null;
         File.Delete(StagedObjects.ExistingIn(folder));
         var writer = new StagedObjectsWriter(target.Inventory)
         {
             Changes = new(target.Inventory, context.Plan.RequiredObjects.Selection, context.Plan.Claims),
+            Decoded = decoded,
+            OutsideEtcd = outside,
         };
         await writer.WriteAsync(tar, folder, cancellationToken);
         File.Delete(RecordedObjects.TarIn(folder));

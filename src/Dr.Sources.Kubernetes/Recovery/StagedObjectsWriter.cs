@@ -39,18 +39,24 @@ internal sealed class StagedObjectsWriter(ObjectsInventory inventory)
     /// <summary>Objects in a dependency cycle.</summary>
     public IReadOnlyList<ObjectName> Cycles { get; private set; } = [];
 
-    public async Task WriteAsync(string tar, string folder, CancellationToken cancellationToken)
+    /// <summary>Null unless the request was resolved.</summary>
+    public DecodedObjects? Decoded { get; init; }
+
+    /// <inheritdoc cref="RecordedObjects.OutsideEtcd"/>
+    public IReadOnlySet<string> OutsideEtcd { get; init; } = new HashSet<string>();
+
+    /// <param name="tar">Null if all objects are among <see cref="Decoded"/>.</param>
+    public async Task WriteAsync(string? tar, string folder, CancellationToken cancellationToken)
     {
-        var archive = new ObjectArchive(tar);
-        archive.Extract(ArchiveEntries.Status, StagedObjects.StatusIn(folder));
-        RenameStatuses(StagedObjects.StatusIn(folder));
+        var archive = tar is null ? null : new ObjectArchive(tar);
+        WriteStatuses(archive, StagedObjects.StatusIn(folder));
         _alongside.UnionWith(Changes.Needs);
         var noted = Path.Combine(folder, "staged.needs");
         await using (var plain = LocalFiles.Create(StagedObjects.FileIn(folder)))
         await using (var output = new BufferedStream(plain, 1 << 18))
         await using (var notes = StagedLines.Create(noted))
         {
-            foreach (var stored in archive.ReadStored(_ => true))
+            foreach (var stored in RecordedObjects.Read(Decoded, archive, OutsideEtcd))
             {
                 cancellationToken.ThrowIfCancellationRequested();
                 Put(stored, output, notes);
@@ -75,14 +81,18 @@ internal sealed class StagedObjectsWriter(ObjectsInventory inventory)
 
     private void LeaveOut(LeftOutRule why) => _leftOut[why.Code] = _leftOut.GetValueOrDefault(why.Code) + 1;
 
-    private void RenameStatuses(string file)
+    private void WriteStatuses(ObjectArchive? archive, string file)
     {
-        if (inventory.NamespaceMapping is null)
+        if (Decoded is null)
         {
-            return;
+            archive!.Extract(ArchiveEntries.Status, file);
+            if (inventory.NamespaceMapping is null)
+            {
+                return;
+            }
         }
 
-        var statuses = StagedLines.Read<ObjectStatus>(file).ToList();
+        var statuses = (Decoded?.Statuses ?? StagedLines.Read<ObjectStatus>(file)).ToList();
         using var output = StagedLines.Create(file);
         statuses.ForEach(status =>
             StagedLines.Write(output, status with { Namespace = Changes.Mapping.Of(status.Namespace) })
@@ -95,7 +105,7 @@ internal sealed class StagedObjectsWriter(ObjectsInventory inventory)
         var why = isTemplate ? null : RestoreRules.Why(name, entry.Finished, inventory);
         if (
             Changes.IsOmitted(name)
-            || !(isTemplate || ObjectSelection.BringsAlong(name) || _selection.Covers(name, null))
+            || !(isTemplate || ObjectSelection.BringsAlong(name) || stored.IsIn(_selection, null))
         )
         {
             LeaveOut(why ?? RestoreRules.NotSelected);
@@ -103,7 +113,7 @@ internal sealed class StagedObjectsWriter(ObjectsInventory inventory)
         }
 
         var content = stored.Parse();
-        var isCovered = isTemplate || _selection.Covers(name, content);
+        var isCovered = isTemplate || stored.IsIn(_selection, content);
         name = Changes.Apply(name, content);
         if (isCovered && RestoreCautions.Of(name, content, inventory) is { } caution)
         {

@@ -1,5 +1,4 @@
 using System.Text.Json.Nodes;
-using Dr.Findings;
 using Dr.Infrastructure.KubernetesApi;
 using Dr.Sources.Kubernetes.Archive;
 using Dr.Sources.Kubernetes.Planning;
@@ -66,13 +65,7 @@ internal sealed class StatusLoad(ApiClient client, TypeMatch types, StagedObject
         }
         catch (ClusterException e) when (Refusals.IsOfObject(e))
         {
-            tally.Report(
-                Refusals.Of(one.Name, e) with
-                {
-                    Code = "objects.status-refused",
-                    Severity = Severity.Warning,
-                }
-            );
+            tally.Report(Refusals.OfStatus(one.Name, e, inventory));
         }
     }
 }

@@ -27,7 +27,7 @@ internal sealed class VerifyAction(TargetCluster target, RestoreSource source) :
             examination.Add(one, verdict);
         }
 
-        var secrets = await new SecretCheck(client).RunAsync(facts.Secrets, cancellationToken);
+        var secrets = await new SecretCheck(client, target.Inventory).RunAsync(facts.Secrets, cancellationToken);
         var claims = await new ClaimCheck(client, target.Inventory, source).RunAsync(staged, cancellationToken);
         var seen = examination.ToObservation(TargetCluster.Words(client), facts.LeftOut) with
         {

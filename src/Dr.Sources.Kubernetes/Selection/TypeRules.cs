@@ -104,6 +104,10 @@ public static class TypeRules
         Unserved,
     ];
 
+    /// <summary>Whether the cluster creates all objects of the type for itself.</summary>
+    public static bool IsOfRecords(ResourceType type) =>
+        s_byName.TryGetValue(type.Name, out var rule) && rule != Secrets && rule != Credentials;
+
     /// <summary>Null if the type is listed.</summary>
     public static LeftOutRule? Why(ResourceType type) =>
         type.Plural.Contains('/', StringComparison.Ordinal) ? Subresource

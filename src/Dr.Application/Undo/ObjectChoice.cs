@@ -1,0 +1,159 @@
+using Dr.Sources.Kubernetes.Model;
+using Dr.Sources.Kubernetes.Planning;
+
+namespace Dr.Application.Undo;
+
+/// <summary>One object of a resolved request.</summary>
+/// <param name="Order">The objects that it refers to are taken as they were before this change.</param>
+internal sealed record Chosen(ObjectState State, ObjectRole Role, int Order)
+{
+    /// <inheritdoc cref="ResolvedObject.NeededBy"/>
+    public List<string> NeededBy { get; } = [];
+}
+
+/// <summary>Collects the version of each object that a request restores, and the deletions that it leaves. Pure.</summary>
+internal sealed class ObjectChoice(Timeline timeline)
+{
+    /// <summary>By key. An object comes after those that need it.</summary>
+    public OrderedDictionary<string, Chosen> Objects { get; } = [];
+
+    /// <summary>The removals that are taken back.</summary>
+    public List<Removal> Undone { get; } = [];
+
+    /// <inheritdoc cref="Mistake.Leftovers"/>
+    public List<Removal> Leftovers { get; } = [];
+
+    /// <summary>By key: the last deletion of an object in the scope. Some of these are among <see cref="Objects"/>.</summary>
+    public Dictionary<string, (Removal Removal, LossKind Kind)> Losses { get; } = [];
+
+    /// <summary>Adds each object of a mistake as it was before its own removal began, or before the removal that has caused it.</summary>
+    /// <param name="withSurvivors">Whether the other objects of the item are added too, as they were when the mistake began.</param>
+    public void AddMistake(int item, Mistake mistake, bool withSurvivors)
+    {
+        var first = mistake.First;
+        foreach (var member in mistake.Members)
+        {
+            // An object that was created while its cause was in progress, such as a hook's Job, is part of the deletion itself.
+            if (timeline.Unmarked(member.Last.Key, member.Root.Order) is { } state)
+            {
+                Add(state, item, first.Order);
+            }
+        }
+
+        Undone.AddRange(mistake.Members);
+        Leftovers.AddRange(mistake.Leftovers);
+        AddOrphans(item, mistake.Members, first.Order);
+        if (withSurvivors)
+        {
+            AddCovered(item, first.Order, state => state.IsAlive);
+        }
+
+        AddLosses(item, first.Order, first.Time);
+        mistake.Leftovers.ToList().ForEach(leftover => Losses[leftover.Last.Key] = (leftover, LossKind.Missing));
+    }
+
+    /// <summary>Adds the objects of an item as they were before a change, and what went with those that were deleted later.</summary>
+    /// <param name="time">Of that state.</param>
+    public void AddState(int item, int order, DateTimeOffset time)
+    {
+        AddCovered(item, order, _ => true);
+        var later = timeline
+            .Removals.Where(removal =>
+                removal.Facts.Items.Contains(item) && removal.Born.Order < order && !(removal.End?.Order < order)
+            )
+            .SelectMany(removal => removal.Tree)
+            .Distinct()
+            .ToList();
+        foreach (var removal in later)
+        {
+            if (removal.Born.Order < order && timeline.Unmarked(removal.Last.Key, order) is { } state)
+            {
+                Add(state, item, order);
+            }
+
+            AddLoss(removal, order, time);
+        }
+
+        Undone.AddRange(later);
+        AddOrphans(item, later, order);
+        AddLosses(item, order, time);
+    }
+
+    /// <returns>The entry of the object, which keeps its version if it had one.</returns>
+    public Chosen Add(ObjectState state, ObjectRole role, int order)
+    {
+        var known = Objects.GetValueOrDefault(state.Key);
+        return Objects[state.Key] =
+            known is null ? new(state, role, order)
+            : role < known.Role ? known with { Role = role }
+            : known;
+    }
+
+    // The volume of a claim is decided together with the claim.
+    private void Add(ObjectState state, int item, int order)
+    {
+        if (state.Facts!.Items.Contains(item) || state.Name.Type != CoreTypes.Volumes)
+        {
+            Add(state, state.Facts.Items.Count > 0 ? ObjectRole.Selected : ObjectRole.Related, order);
+        }
+    }
+
+    private void AddCovered(int item, int order, Func<ObjectState, bool> isWanted)
+    {
+        foreach (var key in timeline.Keys)
+        {
+            if (timeline.Before(key, order) is { } state && state.Facts!.Items.Contains(item) && isWanted(state))
+            {
+                Add(timeline.Unmarked(key, order)!, item, order);
+            }
+        }
+    }
+
+    // With --cascade=orphan, the garbage collector removes their owner references instead of them.
+    private void AddOrphans(int item, IEnumerable<Removal> removals, int order)
+    {
+        var owners = removals
+            .Where(removal => removal.Facts.Uid is not null)
+            .DistinctBy(removal => removal.Facts.Uid)
+            .ToDictionary(removal => removal.Facts.Uid!, removal => removal.Root.Order);
+        foreach (var key in timeline.Keys.Where(timeline.IsAliveAtEnd))
+        {
+            if (
+                timeline.Of(key).SelectMany(state => state.Facts?.Owners ?? []).FirstOrDefault(owners.ContainsKey)
+                    is { } owner
+                && timeline.Before(key, owners[owner]) is { IsAlive: true } state
+                && state.Facts!.Owners.Contains(owner)
+            )
+            {
+                Add(state, item, order);
+            }
+        }
+    }
+
+    private void AddLosses(int item, int order, DateTimeOffset time)
+    {
+        foreach (
+            var removal in timeline.Removals.Where(removal =>
+                removal.Order > 0
+                && (
+                    removal.Facts.Items.Contains(item)
+                    || (removal.Root.Facts.Items.Contains(item) && removal.Root.Order >= order)
+                )
+            )
+        )
+        {
+            AddLoss(removal, order, time);
+        }
+    }
+
+    private void AddLoss(Removal removal, int order, DateTimeOffset time)
+    {
+        var (root, isLater) = (removal.Root, removal.Root.Order >= order);
+        var isPassing = removal.Born.Order > root.Order || removal.Last.Name.Type.Kind == "Pod";
+        var isRecent = root.Keeper == Keeper.User && !root.IsCompared && time - root.Time <= MistakeSearch.Recent;
+        if (removal.Keeper != Keeper.Routine && root.Keeper != Keeper.Routine && !isPassing && removal.Return is null)
+        {
+            Losses[removal.Last.Key] = (removal, isLater || isRecent ? LossKind.Missing : LossKind.Unwanted);
+        }
+    }
+}

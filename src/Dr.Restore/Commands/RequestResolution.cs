@@ -1,0 +1,111 @@
+using Dr.Application.Browsing;
+using Dr.Application.Configuration;
+using Dr.Application.Continuous;
+using Dr.Application.History;
+using Dr.Application.Recovery;
+using Dr.Application.Undo;
+using Dr.Catalogs;
+using Dr.Infrastructure.CommandLine;
+using Dr.Modules.Restores;
+using Dr.Modules.Topology;
+using Dr.Segments;
+
+namespace Dr.Restore.Commands;
+
+/// <summary>Resolves a request of <c>restore</c> into the versions of its objects, and the state of its tables and files.</summary>
+/// <param name="history">Null if only tables are restored, to a state that the user has named.</param>
+internal sealed class RequestResolution(
+    Invocation invocation,
+    RestoreComposition composition,
+    ClusterOptions cluster,
+    StoredHistory? history
+)
+{
+    private StateChoice? _state;
+    private Dictionary<ItemPath, HistoryChange?> _deletions = [];
+
+    public string? From { get; init; }
+
+    public RestoreMoment? Moment { get; init; }
+
+    public bool BeforeDeletion { get; init; }
+
+    public async Task<(TargetedRequest Request, RestoreSource Source)> ResolveAsync(
+        TargetedRequest request,
+        CancellationToken cancellationToken
+    )
+    {
+        using var objects = history is null
+            ? null
+            : ObjectResolution.Begin(history, composition.SandboxOf($"{cluster.Name}"), request, invocation.Note);
+        var source = await OpenAsync(request, objects, cancellationToken);
+        var resolved = request with
+        {
+            Resolved = objects is null ? null : await objects.ResolveAsync(source, cancellationToken),
+        };
+        // Claims that went with the selection need a point with their files.
+        return (
+            resolved,
+            resolved.Parts.SequenceEqual(request.Parts) ? source : await OpenAsync(resolved, objects, cancellationToken)
+        );
+    }
+
+    private async Task<RestoreSource.FromPoint> OpenAsync(
+        TargetedRequest request,
+        ObjectResolution? objects,
+        CancellationToken cancellationToken
+    )
+    {
+        var point = From ?? PointSelector.Latest;
+        return (RestoreSource.FromPoint)
+            await composition.SourceAsync(
+                point,
+                null,
+                $"{cluster.Name}",
+                cluster.Name,
+                request.Parts,
+                Moment is not null ? (choice, _) => choice.ChooseAsync(point, Moment, request.Parts, cancellationToken)
+                    : From is not null ? null
+                    : (choice, points) => ChooseAsync(request, objects, choice, points, cancellationToken),
+                cancellationToken
+            );
+    }
+
+    private async Task<RestoreSource.FromPoint> ChooseAsync(
+        TargetedRequest request,
+        ObjectResolution? objects,
+        MomentChoice choice,
+        ConfiguredPoints points,
+        CancellationToken cancellationToken
+    )
+    {
+        if (_state is null)
+        {
+            _state = new(
+                points,
+                choice,
+                cluster.Continuous ?? ContinuousOptions.Default,
+                invocation.Clock,
+                invocation.Note
+            );
+            foreach (var source in request.Items.Select(item => history!.SourceOf(item.Part)).Distinct())
+            {
+                await _state.CatchUpAsync(source, cancellationToken);
+            }
+
+            var isCurrent = _state.IsCurrent(RestoreParts.Etcd);
+            _deletions = objects is null
+                ? []
+                : await objects.FindDeletionsAsync(BeforeDeletion, isCurrent, _state.Since, cancellationToken);
+        }
+
+        return await _state.ChooseAsync(
+            history!,
+            request.Items,
+            _deletions,
+            BeforeDeletion,
+            request.Parts,
+            cancellationToken
+        );
+    }
+}

@@ -1,0 +1,57 @@
+using Dr.Findings;
+using Dr.Modules.Restores;
+
+namespace Dr.Sources.Kubernetes.Planning;
+
+/// <summary>A request of <c>restore</c>, resolved into the objects that etcd has stored, each with its own version. Holds no values.</summary>
+/// <param name="State">The option that asks for the same state again, such as <c>--at-revision 42</c>.</param>
+public sealed record ResolvedObjects(IReadOnlyList<ResolvedObject> Objects, string State)
+{
+    /// <summary>The objects in the scope of the request that it does not bring back.</summary>
+    public IReadOnlyList<LostObject> Losses { get; init; } = [];
+
+    /// <summary>Why Secrets in the scope cannot be read; null if all can.</summary>
+    public Obstacle? SecretsObstacle { get; init; }
+
+    /// <summary>Why the decoded objects may differ from the stored ones.</summary>
+    public IReadOnlyList<Finding> Findings { get; init; } = [];
+}
+
+public sealed record Obstacle(string Message, string Hint);
+
+public sealed record ResolvedObject(ObjectVersion Version, ObjectRole Role)
+{
+    /// <summary>For <see cref="ObjectRole.Needed"/>: the earlier entries that need it, by their keys.</summary>
+    public IReadOnlyList<string>? NeededBy { get; init; }
+}
+
+/// <summary>Why an object is among the resolved ones.</summary>
+public enum ObjectRole
+{
+    /// <summary>The selection covers it.</summary>
+    Selected,
+
+    /// <summary>It is outside the selection, and was deleted with it or has lost its owner.</summary>
+    Related,
+
+    /// <summary>It is cluster-scoped, and is restored only if it is missing together with an object that needs it.</summary>
+    Needed,
+
+    /// <summary>A namespace, definition, volume or Secret that is used as with any selection.</summary>
+    Context,
+}
+
+/// <param name="Name">As <c>restore</c> takes it.</param>
+public sealed record LostObject(ObjectVersion Version, string Name, LossKind Kind, string Reason);
+
+public enum LossKind
+{
+    /// <summary>It was deleted at about the time of the restored state, or later.</summary>
+    Missing,
+
+    /// <summary>It stays deleted, and nothing suggests that it is wanted.</summary>
+    Unwanted,
+
+    /// <summary>It is selected, and cannot be decoded.</summary>
+    Unreadable,
+}

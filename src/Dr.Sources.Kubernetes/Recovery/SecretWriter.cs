@@ -1,0 +1,237 @@
+using System.Text.Json;
+using System.Text.Json.Nodes;
+using Dr.Findings;
+using Dr.Infrastructure.KubernetesApi;
+using Dr.Sources.Kubernetes.Comparison;
+using Dr.Sources.Kubernetes.Model;
+using Dr.Sources.Kubernetes.Planning;
+using Dr.Sources.Kubernetes.Selection;
+
+namespace Dr.Sources.Kubernetes.Recovery;
+
+/// <summary>Writes one Secret. No finding quotes the server, because a webhook may quote the values.</summary>
+internal sealed class SecretWriter(ApiClient client, ObjectsInventory inventory)
+{
+    public const string TokenType = "kubernetes.io/service-account-token";
+    public const string UnownedCode = "objects.secret-unowned";
+    public const string ReissuedCode = "objects.token-reissued";
+
+    private const string AccountUid = "kubernetes.io/service-account.uid";
+    private static readonly ResourceType s_accounts = new("", "v1", "ServiceAccount", "serviceaccounts", true);
+    private static readonly TimeSpan s_tokenTimeout = TimeSpan.FromSeconds(15);
+    private static readonly TimeSpan s_pause = TimeSpan.FromMilliseconds(100);
+
+    // Then it is restored whole, and StoredOwnership links it to its owners.
+    private bool IsResolved => inventory.Resolved is not null;
+
+    /// <param name="name">In the target.</param>
+    /// <returns>Null if the target has it as it was.</returns>
+    public async Task<Finding?> WriteAsync(
+        ObjectName name,
+        JsonObject served,
+        SecretUse use,
+        CancellationToken cancellationToken
+    )
+    {
+        try
+        {
+            return served.TextAt("type") switch
+            {
+                TokenType
+                    when IsResolved && (use.IsNamed || use.IsNeeded || !ClusterRecords.IsGeneratedToken(name.Name)) =>
+                    await WriteTokenAsync(name, served, cancellationToken),
+                TokenType => Skipped(
+                    name,
+                    "is a service account token, which is not valid for the recreated account",
+                    "create a new token if one is needed",
+                    use.IsNamed
+                ),
+                "helm.sh/release.v1" when use.IsCopy => Skipped(
+                    name,
+                    "records a Helm release, through which Helm would change the original's objects",
+                    "",
+                    false
+                ),
+                _ => await WriteDataAsync(name, served, use, cancellationToken),
+            };
+        }
+        catch (ClusterException exception) when (exception.Status is { Code: < 500 } status)
+        {
+            return Refused(
+                name,
+                $"the API server refused it with HTTP {status.Code} ({exception.Kind.Word()})",
+                "check that its namespace exists, that the account may write Secrets, and that the existing one is not immutable"
+            );
+        }
+    }
+
+    private async Task<Finding?> WriteDataAsync(
+        ObjectName name,
+        JsonObject served,
+        SecretUse use,
+        CancellationToken cancellationToken
+    )
+    {
+        var secret = Portable(name, served);
+        if (await client.FindAsync(name, cancellationToken) is not { } existing)
+        {
+            var created = await CreateAsync(name, secret, cancellationToken);
+            return !IsResolved
+                ? served.ListAt("metadata", "ownerReferences").Any()
+                    ? Unowned(name)
+                    : null
+                : IsSame(name, secret, created)
+                    ? null
+                    : new(
+                        Severity.Warning,
+                        "objects.differs",
+                        $"{name}",
+                        "is not what was captured: admission has changed it",
+                        "check the admission webhooks for Secrets"
+                    );
+        }
+
+        // `helm uninstall` marks its record first, and --keep-history leaves it so. Helm upgrades no release with that mark.
+        var isMarked =
+            IsResolved
+            && HelmRecord.Of(existing) is { IsRemoval: true }
+            && existing.TextAt("metadata", "uid") == served.TextAt("metadata", "uid");
+        var mayReplace =
+            (isMarked || inventory.Existing != ExistingMode.Keep) && (use.IsSelected || !inventory.IsTargeted);
+        if (
+            IsResolved && use.IsSelected
+                ? IsSame(name, secret, existing)
+                : JsonNode.DeepEquals(existing["data"], secret["data"])
+        )
+        {
+            return null;
+        }
+
+        if (!mayReplace)
+        {
+            var hint = inventory.Hint(
+                "set objects.existing: replace in the inventory to replace its data",
+                "to replace it, name it and add --overwrite"
+            );
+            return Skipped(name, "exists with other content, and was left unchanged", hint, use.IsSelected);
+        }
+
+        existing["data"] = secret["data"]?.DeepClone();
+        foreach (var member in IsResolved ? ["labels", "annotations"] : Array.Empty<string>())
+        {
+            existing["metadata"]![member] = secret.At("metadata", member)?.DeepClone();
+        }
+
+        await client.ReplaceAsync(name, JsonSerializer.SerializeToUtf8Bytes(existing), cancellationToken);
+        return null;
+    }
+
+    // A token is bound to the uid of its service account. The cluster deletes one with another uid, and fills in one that has none.
+    private async Task<Finding?> WriteTokenAsync(
+        ObjectName name,
+        JsonObject served,
+        CancellationToken cancellationToken
+    )
+    {
+        if (await client.FindAsync(name, cancellationToken) is not null)
+        {
+            return null;
+        }
+
+        var owner = new ObjectName(
+            s_accounts,
+            name.Namespace,
+            served.Annotation("kubernetes.io/service-account.name") ?? "default"
+        );
+        if (await client.FindAsync(owner, cancellationToken) is not { } account)
+        {
+            return Skipped(
+                name,
+                $"is a token of the service account {owner.Name}, which does not exist",
+                "restore both",
+                true
+            );
+        }
+
+        var secret = Portable(name, served);
+        if (account.TextAt("metadata", "uid") == served.Annotation(AccountUid))
+        {
+            await CreateAsync(name, secret, cancellationToken);
+            return null;
+        }
+
+        secret.RemoveWithin("data", "token", "ca.crt", "namespace");
+        secret.ObjectAt("metadata")!.RemoveWithin("annotations", AccountUid);
+        var (found, startedAt) = (
+            (JsonObject?)await CreateAsync(name, secret, cancellationToken),
+            client.Clock.GetTimestamp()
+        );
+        while (found.At("data", "token") is null && client.Clock.GetElapsedTime(startedAt) < s_tokenTimeout)
+        {
+            await Task.Delay(s_pause, client.Clock, cancellationToken);
+            found = await client.FindAsync(name, cancellationToken);
+        }
+
+        return found.At("data", "token") is null
+            ? Refused(
+                name,
+                "was created, but the cluster has issued no token for it",
+                "check that kube-controller-manager runs"
+            )
+            : new(
+                Severity.Notice,
+                ReissuedCode,
+                SubjectOf(name),
+                "has a new token, because its service account was created again",
+                "give the new token to the clients outside the cluster that had the old one"
+            );
+    }
+
+    private async Task<JsonObject> CreateAsync(
+        ObjectName name,
+        JsonObject secret,
+        CancellationToken cancellationToken
+    ) =>
+        (
+            await client.CreateAsync(
+                CoreTypes.Secrets,
+                name.Namespace,
+                JsonSerializer.SerializeToUtf8Bytes(secret),
+                ApiWrite.Plain,
+                cancellationToken
+            )
+        ).ToJson();
+
+    // An owner reference holds the uid of an object that is gone, and the cluster would delete the Secret for it.
+    private JsonObject Portable(ObjectName name, JsonObject served)
+    {
+        var secret = DecodedObjects.Stripped(name, served.DeepClone().AsObject());
+        secret.RemoveWithin("metadata", IsResolved ? [] : ["finalizers", "generateName"]);
+        return secret;
+    }
+
+    private static bool IsSame(ObjectName name, JsonObject secret, JsonObject found) =>
+        ObjectComparison.Between(name.Type, secret, DecodedObjects.Stripped(name, found.DeepClone().AsObject())).Count
+        == 0;
+
+    private static string SubjectOf(ObjectName name) => $"{name.Namespace}/{name.Name}";
+
+    private static Finding Skipped(ObjectName name, string why, string hint, bool isWanted) =>
+        new(isWanted ? Severity.Warning : Severity.Notice, "objects.secret-skipped", SubjectOf(name), why, hint);
+
+    private static Finding Refused(ObjectName name, string why, string hint) =>
+        new(Severity.Warning, "objects.secret-refused", SubjectOf(name), why, hint);
+
+    private static Finding Unowned(ObjectName name) =>
+        new(
+            Severity.Notice,
+            UnownedCode,
+            SubjectOf(name),
+            "was restored without its owner references",
+            "if its controller does not adopt it, delete it so that the controller recreates it"
+        );
+}
+
+/// <param name="IsNamed">An entry of the selection names it.</param>
+/// <param name="IsNeeded">A selected object refers to it.</param>
+internal sealed record SecretUse(bool IsSelected, bool IsNamed, bool IsNeeded, bool IsCopy);

@@ -1,0 +1,185 @@
+using System.Collections.Concurrent;
+using System.Text.Json.Nodes;
+using Dr.Errors;
+using Dr.Findings;
+using Dr.Infrastructure.KubernetesApi;
+using Dr.Modules.Restores;
+using Dr.Sources.Kubernetes.Capture;
+using Dr.Sources.Kubernetes.Comparison;
+using Dr.Sources.Kubernetes.Model;
+using Dr.Sources.Kubernetes.Planning;
+using Dr.Sources.Kubernetes.Selection;
+
+namespace Dr.Sources.Kubernetes.Recovery;
+
+/// <summary>Finds out for a plan which objects the target has. Reads each once, and changes nothing.</summary>
+internal sealed class TargetSurvey(ApiClient client, RestoreSource source)
+{
+    private const int AtOnce = 16;
+
+    private readonly ConcurrentDictionary<string, JsonObject?> _found = new();
+    private (TypeMatch, bool)? _cluster;
+
+    public List<Finding> Findings { get; } = [];
+
+    /// <exception cref="DrException">The object is being deleted.</exception>
+    public static void RefuseTerminating(ObjectName name, JsonObject? found)
+    {
+        if (found.At("metadata", "deletionTimestamp") is not null)
+        {
+            throw new DrException(
+                ErrorCode.Failed,
+                $"cannot restore yet: {name} is still being deleted",
+                $"wait until it is gone; `kubectl describe {name.Type.Name} {name.Name}{(name.Namespace is null ? "" : $" -n {name.Namespace}")}` shows what holds it"
+            );
+        }
+    }
+
+    public async Task<(TypeMatch Types, bool IsSameCluster)> ReadAsync(CancellationToken cancellationToken) =>
+        _cluster ??= (
+            await TargetCluster.TypesAsync(client, cancellationToken),
+            RecordedObjects.StoredFacts(source)?.ClusterUid is not { } uid
+                || uid == await KubeSystem.ReadUidAsync(client, cancellationToken)
+        );
+
+    /// <summary>Removes from a resolved request the losses that exist again, and the cluster-scoped objects that no missing object needs.</summary>
+    public async Task<ObjectsInventory> WithoutPresentAsync(
+        ObjectsInventory inventory,
+        CancellationToken cancellationToken
+    )
+    {
+        if (inventory.Resolved is not { } resolved)
+        {
+            return inventory;
+        }
+
+        var (_, isSameCluster) = await ReadAsync(cancellationToken);
+        var needing = resolved.Objects.SelectMany(item => item.NeededBy ?? []).ToHashSet();
+        var asked = resolved.Objects.Where(item =>
+            item.Role == ObjectRole.Needed || needing.Contains(item.Version.Key)
+        );
+        await FindAsync(
+            asked
+                .Select(item => item.Version)
+                .Concat(resolved.Losses.Select(loss => loss.Version))
+                .Select(version => version.ToName()),
+            cancellationToken
+        );
+        var (kept, missing) = (new List<ResolvedObject>(), new HashSet<string>());
+        foreach (var item in resolved.Objects)
+        {
+            var isMissing = Found(item.Version.ToName()) is null;
+            if (item.NeededBy is null || (isSameCluster && isMissing && missing.Overlaps(item.NeededBy)))
+            {
+                kept.Add(item);
+                missing.UnionWith(isMissing ? [item.Version.Key] : []);
+            }
+        }
+
+        var restored = kept.Select(item => item.Version.Key).ToHashSet();
+        var losses = resolved.Losses.Where(loss =>
+            loss.Kind == LossKind.Unreadable
+            || (
+                isSameCluster
+                && !(loss.Kind == LossKind.Missing && restored.Contains(loss.Version.Key))
+                && Found(loss.Version.ToName()) is var found
+                && (found is null || found.At("metadata", "deletionTimestamp") is not null)
+            )
+        );
+        return inventory with { Resolved = resolved with { Objects = kept, Losses = [.. losses] } };
+    }
+
+    /// <param name="decoded">Null unless the request was resolved.</param>
+    /// <exception cref="DrException">One of the objects, or its namespace, is being deleted.</exception>
+    public async Task<SelectionPlan> AddMissingAsync(
+        ObjectsInventory inventory,
+        DecodedObjects? decoded,
+        List<SelectedObject> objects,
+        SelectionPlan selection,
+        CancellationToken cancellationToken
+    )
+    {
+        var (types, _) = await ReadAsync(cancellationToken);
+        var names = objects.ConvertAll(item => item.Name);
+        var spaces = names
+            .Select(name => name.Namespace)
+            .OfType<string>()
+            .Distinct()
+            .Select(space => new ObjectName(CoreTypes.Namespaces, null, space))
+            .Except(names)
+            .ToList();
+        await FindAsync(spaces.Concat(names), cancellationToken);
+        spaces.Concat(names).ToList().ForEach(name => RefuseTerminating(name, Found(name)));
+        if (decoded is not null && inventory is { Existing: ExistingMode.Replace, NamespaceMapping: null })
+        {
+            Findings.AddRange(names.Select(name => Discarded(name, decoded.Find(name))).OfType<Finding>());
+        }
+
+        var definitions = names
+            .Select(name => name.Type)
+            .Where(type => !type.IsKubernetes)
+            .DistinctBy(type => type.Name)
+            .ExceptBy(names.Select(name => $"{name}"), DefinitionOf)
+            .ToLookup(type => types.For(type) is not null, DefinitionOf);
+        var missing = names.Where(name => Found(name) is null).Select(name => $"{name}").ToList();
+        var related = inventory.Resolved?.Objects.Where(item => item.Role is ObjectRole.Related or ObjectRole.Needed);
+        return selection with
+        {
+            Missing = missing,
+            Added =
+            [
+                .. spaces.Where(name => Found(name) is null).Select(name => $"{name}"),
+                .. definitions[false],
+                .. missing.Intersect(related?.Select(item => $"{item.Version.ToName()}") ?? []),
+            ],
+            PresentDependencies =
+            [
+                .. spaces.Where(name => Found(name) is not null).Select(name => $"{name}"),
+                .. definitions[true],
+            ],
+        };
+    }
+
+    private static string DefinitionOf(ResourceType type) => $"{CustomTypes.Definitions} {type.Name}";
+
+    private JsonObject? Found(ObjectName name) => _found.GetValueOrDefault($"{name}");
+
+    private async Task FindAsync(IEnumerable<ObjectName> names, CancellationToken cancellationToken)
+    {
+        var (types, _) = await ReadAsync(cancellationToken);
+        await Parallel.ForEachAsync(
+            names.Where(name => !_found.ContainsKey($"{name}")),
+            new ParallelOptions { MaxDegreeOfParallelism = AtOnce, CancellationToken = cancellationToken },
+            async (name, stop) =>
+            {
+                try
+                {
+                    _found[$"{name}"] = types.For(name) is { } served ? await client.FindAsync(served, stop) : null;
+                }
+                // An account with rights in one namespace must be able to restore that. It cannot tell whether these are missing.
+                catch (ClusterException exception)
+                    when (exception.Kind == ClusterErrorKind.Forbidden && name.Namespace is null)
+                {
+                    _found[$"{name}"] = [];
+                }
+            }
+        );
+    }
+
+    private Finding? Discarded(ObjectName name, JsonObject? stored) =>
+        stored is not null
+        && Found(name) is { Count: > 0 } live
+        && ObjectComparison.Between(
+            name.Type,
+            DecodedObjects.Stripped(name, stored),
+            DecodedObjects.Stripped(name, live.DeepClone().AsObject())
+        )
+            is [_, ..] differences
+            ? new(
+                Severity.Notice,
+                "objects.changes-discarded",
+                $"{name}",
+                $"is replaced, and loses its later changes: {FieldDifference.Describe(differences)}"
+            )
+            : null;
+}
