@@ -30,4 +30,7 @@ public sealed record ApiServerOptions
 
     /// <value>Further flags of the API server, for example <c>--max-requests-inflight=2</c>.</value>
     public IReadOnlyList<string> ExtraFlags { get; init; } = [];
+
+    /// <value>Further flags of the controller manager, for example <c>--kube-api-qps=500</c>.</value>
+    public IReadOnlyList<string> ControllerFlags { get; init; } = [];
 }

@@ -63,5 +63,6 @@ internal static class ControlPlaneFlags
             $"--controllers={string.Join(',', options.Controllers)}",
             $"--service-account-private-key-file={files.AccountKeyFile}",
             $"--root-ca-file={files.AuthorityFile}",
+            .. options.ControllerFlags,
         ];
 }
