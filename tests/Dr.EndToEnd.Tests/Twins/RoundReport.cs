@@ -1,0 +1,34 @@
+using Dr.EndToEnd.Tests.Kit;
+
+namespace Dr.EndToEnd.Tests.Twins;
+
+/// <summary>The result of one mistake.</summary>
+/// <param name="Planned">Its number and kind.</param>
+/// <param name="Steps">The mistake and the ordinary changes around it.</param>
+/// <param name="Undo">Null if the round failed before Dr ran.</param>
+/// <param name="Problems">Why it did not pass.</param>
+internal sealed record RoundReport(
+    PlannedMistake Planned,
+    IReadOnlyList<string> Steps,
+    ProgramResult? Undo,
+    IReadOnlyList<string> Problems
+)
+{
+    public TimeSpan Duration { get; init; }
+
+    public TimeSpan UndoDuration { get; init; }
+
+    public bool Passed => Problems.Count == 0;
+
+    public bool EndedWithZero => Undo?.ExitCode == 0;
+
+    public string Summary =>
+        $"{Planned.Number, 3} {Planned.Kind, -22} exit {Undo?.ExitCode.ToString() ?? "-", -2} {Duration.TotalSeconds, 5:0.0} s"
+        + $" (restore {UndoDuration.TotalSeconds:0.0} s) {(Passed ? "passed" : "FAILED")}";
+
+    public string Details =>
+        string.Join(
+            '\n',
+            [$"--- mistake {Planned.Number}, {Planned.Kind}", .. Steps, .. Problems, Undo?.Error, Undo?.Output]
+        );
+}

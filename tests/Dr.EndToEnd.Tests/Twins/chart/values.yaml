@@ -1,0 +1,2 @@
+# Each upgrade raises it, which changes some keys and drops others.
+version: 1
