@@ -59,7 +59,7 @@ internal sealed class MistakeCatalog(Installation target, Random random)
             "job/running-job",
         ];
 
-    // The objects of blue-basket are left out, because the garbage collector could delete them before kubectl does.
+    // No object is listed together with its owner, because the garbage collector could delete it before kubectl does.
     private string[] Objects =>
         [
             .. Owners.Where(owner => owner != $"{Baskets}/red-basket"),
@@ -81,10 +81,16 @@ internal sealed class MistakeCatalog(Installation target, Random random)
 
     public Mistake Create(string kind) => s_kinds.Single(entry => entry.Kind == kind).Create(this);
 
+    private static bool IsClusterScoped(string item) => item.StartsWith("cluster", StringComparison.Ordinal);
+
     private Mistake InNamespace(string[] arguments) => new("kubectl", ["delete", .. arguments], [$"namespace/{Name}"]);
 
     private Mistake Named(string[] objects, params string[] options) =>
-        new("kubectl", ["delete", .. objects, .. options], [.. objects, "-n", Name]);
+        new(
+            "kubectl",
+            ["delete", .. objects, .. options],
+            objects.All(IsClusterScoped) ? objects : [.. objects, "-n", Name]
+        );
 
     private Mistake Uninstall(params string[] options) =>
         new("helm", ["uninstall", Name, .. options], [$"namespace/{Name}"]);
@@ -103,11 +109,7 @@ internal sealed class MistakeCatalog(Installation target, Random random)
         InNamespace(
             random.Next(2) == 0
                 ? [.. Manifests(), $"--filename={target.Manifest("namespace.yaml")}"]
-                :
-                [
-                    .. Some([.. Objects.Where(item => !item.StartsWith("cluster", StringComparison.Ordinal))], 2, 4),
-                    $"namespace/{Name}",
-                ]
+                : [.. Some([.. Objects.Where(item => !IsClusterScoped(item))], 2, 4), $"namespace/{Name}"]
         );
 
     private string[] Manifests() =>

@@ -64,8 +64,14 @@ internal sealed class TwinClusters : IAsyncDisposable
         );
     }
 
-    public Task<ProgramResult> UndoAsync(Mistake mistake) =>
-        Stage.Restore(["restore", .. mistake.What, "--before-deletion", "--yes", "--json"]).RunAsync(Cancellation);
+    public async Task<ProgramResult> UndoAsync(Mistake mistake)
+    {
+        using var restore = RunningProgram.Start(
+            Stage.Restore(["restore", .. mistake.What, "--before-deletion", "--yes", "--json"])
+        );
+        // why: a restore that hangs must fail its own mistake, and not block the lane
+        return await restore.EndAsync(Cancellation).WaitAsync(Waiting.WaitTimeout, TimeProvider.System, Cancellation);
+    }
 
     public async ValueTask DisposeAsync()
     {
