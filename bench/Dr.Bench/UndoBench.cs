@@ -41,11 +41,10 @@ internal sealed class UndoBench(BenchSettings settings, TimeProvider clock)
             settings.Objects,
             cancellationToken
         );
-        await BenchEnvironment.OutputAsync(settings.Service, [.. _site.Backup.Line.Skip(1)], cancellationToken);
+        await BackUpAsync(cancellationToken);
         using var service = _site.StartService();
         try
         {
-            await ChangeAsync(server, cancellationToken);
             await ObjectLoader.CreateAsync(
                 server,
                 [new("/api/v1/namespaces", """{"apiVersion":"v1","kind":"Namespace","metadata":{"name":"shop"}}""")],
@@ -59,27 +58,84 @@ internal sealed class UndoBench(BenchSettings settings, TimeProvider clock)
                     .Take(NamespaceObjects),
                 cancellationToken
             );
-            var moment = RestoreMoment.Text(clock.GetUtcNow().AddSeconds(1));
-            await Task.Delay(TimeSpan.FromSeconds(25), clock, cancellationToken);
-            var rows = new List<string[]>
-            {
-                await MeasureAsync("history of a namespace", _ => "history namespace/team-07", cancellationToken),
-            };
-            rows.Add(await MeasureAsync("history of everything", _ => "history", cancellationToken));
-            // Each round needs an empty namespace, and no controller runs that could delete one.
-            rows.Add(
-                await MeasureAsync(
-                    $"restore of {NamespaceObjects} objects at a moment",
-                    round => $"restore namespace/shop --at {moment} --as shop-{round} --yes",
-                    cancellationToken
-                )
-            );
+            var rows = await MeasureAllAsync(server, "small", cancellationToken);
+            await GrowAsync(server, cancellationToken);
+            await BackUpAsync(cancellationToken);
+            rows.AddRange(await MeasureAllAsync(server, "large", cancellationToken));
             return MarkdownTable.Of(["command", "median", "peak memory"], rows);
         }
         finally
         {
             service.Kill();
             _site.Clear();
+        }
+    }
+
+    private Task<string> BackUpAsync(CancellationToken cancellationToken) =>
+        BenchEnvironment.OutputAsync(settings.Service, [.. _site.Backup.Line.Skip(1)], cancellationToken);
+
+    private async Task<List<string[]>> MeasureAllAsync(
+        KubernetesServer server,
+        string size,
+        CancellationToken cancellationToken
+    )
+    {
+        await ChangeAsync(server, cancellationToken);
+        var moment = RestoreMoment.Text(clock.GetUtcNow().AddSeconds(1));
+        await Task.Delay(TimeSpan.FromSeconds(25), clock, cancellationToken);
+        // Each round needs an empty namespace, and no controller runs that could delete one.
+        return
+        [
+            await MeasureAsync(
+                $"{size} etcd: history of a namespace",
+                _ => $"history namespace/team-07 --since {moment}",
+                cancellationToken
+            ),
+            await MeasureAsync(
+                $"{size} etcd: history of everything",
+                _ => $"history --since {moment}",
+                cancellationToken
+            ),
+            await MeasureAsync(
+                $"{size} etcd: restore of {NamespaceObjects} objects at a moment",
+                round => $"restore namespace/shop --at {moment} --as shop-{size}-{round} --yes",
+                cancellationToken
+            ),
+        ];
+    }
+
+    // Nine more copies of every value, under keys that the API server does not read.
+    private async Task GrowAsync(KubernetesServer server, CancellationToken cancellationToken)
+    {
+        using var member = server.Etcd.Connect(clock);
+        var range = new RangeRequest
+        {
+            Key = ByteString.CopyFromUtf8("/registry/"),
+            RangeEnd = ByteString.CopyFromUtf8("/registry0"),
+            Limit = 100,
+        };
+        while ((await member.RangeAsync(range, cancellationToken)).Kvs is { Count: > 0 } page)
+        {
+            foreach (var copy in Enumerable.Range(1, 9))
+            {
+                var puts = page.Select(item => new PutRequest
+                {
+                    Key = ByteString.CopyFromUtf8(
+                        $"/copy-{copy}{item.Key.ToStringUtf8()["/registry".Length..]}".Replace(
+                            "/shop",
+                            "/other",
+                            StringComparison.Ordinal
+                        )
+                    ),
+                    Value = item.Value,
+                });
+                await member.TransactAsync(
+                    new TxnRequest { Success = { puts.Select(put => new RequestOp { RequestPut = put }) } },
+                    cancellationToken
+                );
+            }
+
+            range.Key = ByteString.CopyFrom([.. page[^1].Key, 0]);
         }
     }
 

@@ -21,15 +21,19 @@ internal sealed class SandboxApiServer(Sandbox sandbox, string program, Inventor
     /// <summary>The path of the cluster's file for encryption at rest; null to read only unencrypted objects.</summary>
     public string? EncryptionConfiguration { get; init; }
 
-    /// <summary>Without the cache, the server starts faster and reads each object from etcd.</summary>
-    public bool HasWatchCache { get; init; } = true;
+    /// <summary>Then it reads each object from etcd, and starts faster: it has no cache, and creates no roles or flow schemas.</summary>
+    public bool OnlyDecodes { get; init; }
 
     /// <returns>A client that may read everything.</returns>
     /// <exception cref="DrException">It does not answer.</exception>
     public async Task<ApiClient> StartAsync(CancellationToken cancellationToken)
     {
         var folder = sandbox.NewFolder(Name);
-        var service = new ServiceDefinition(Name, folder, [program, .. Arguments(folder)]);
+        var service = new ServiceDefinition(Name, folder, [program, .. Arguments(folder)])
+        {
+            // Fewer garbage collections take a tenth off its start, for up to 200 MiB.
+            Environment = OnlyDecodes ? new Dictionary<string, string> { ["GOGC"] = "300" } : [],
+        };
         var kubeconfig = await WriteKubeconfigAsync(folder, cancellationToken);
         return await sandbox.ServeAsync(
             service,
@@ -72,7 +76,6 @@ internal sealed class SandboxApiServer(Sandbox sandbox, string program, Inventor
             $"--etcd-certfile={Etcd.ClientTls.Certificate}",
             $"--etcd-keyfile={Etcd.ClientTls.Key}",
             "--etcd-compaction-interval=0",
-            $"--watch-cache={(HasWatchCache ? "true" : "false")}",
             $"--bind-address={Address}",
             $"--secure-port={Port}",
             // The server refuses to advertise a loopback address. This one is reserved for documentation.
@@ -86,7 +89,16 @@ internal sealed class SandboxApiServer(Sandbox sandbox, string program, Inventor
             $"--service-account-key-file={Etcd.Tls.Certificate}",
             $"--service-account-signing-key-file={Etcd.Tls.Key}",
             "--service-cluster-ip-range=10.96.0.0/16",
-            "--authorization-mode=RBAC",
+            // Only this process has a certificate of the sandbox's authority.
+            .. OnlyDecodes
+                ?
+                [
+                    "--authorization-mode=AlwaysAllow",
+                    "--anonymous-auth=false",
+                    "--watch-cache=false",
+                    "--enable-priority-and-fairness=false",
+                ]
+                : (string[])["--authorization-mode=RBAC"],
             "--allow-privileged=true",
             .. EncryptionConfiguration is { } keys ? [$"--encryption-provider-config={keys}"] : Array.Empty<string>(),
             // Its writes at startup would be sent to the webhooks of the real cluster. The other two plugins need controllers that issue

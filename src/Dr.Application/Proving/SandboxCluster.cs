@@ -71,7 +71,7 @@ internal sealed class SandboxCluster(Sandbox sandbox, string etcd, string apiSer
         new SandboxApiServer(sandbox, apiServer, _servers)
         {
             EncryptionConfiguration = encryption,
-            HasWatchCache = false,
+            OnlyDecodes = true,
         }.StartAsync(cancellationToken);
 
     /// <summary>Starts both servers as the target of a restore.</summary>

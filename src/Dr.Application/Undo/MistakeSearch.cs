@@ -165,11 +165,19 @@ internal sealed class MistakeSearch(Timeline timeline, int item, ObjectSelection
             );
             if (!inScope.Contains(root))
             {
-                // An object of a Helm release in another namespace has gone with that release.
-                var isOfOther = root.Facts.Release is { } release && !spaces.Contains(release.Split('/')[0]);
+                // What `helm uninstall` deletes follows from its mark. An object of a release in another namespace has gone with that.
+                var isOfOther =
+                    root.IsUninstall
+                    || edge.IsUninstall
+                    || (
+                        root is { Last.Space: null, Facts.Release: { } release }
+                        && !spaces.Contains(null)
+                        && !spaces.Contains(release.Split('/')[0])
+                    );
                 return isQuick
                     && !isLate
-                    && (spaces.Contains(root.Last.Space) || (root.Last.Space is null && !isOfOther));
+                    && !isOfOther
+                    && (root.Last.Space is null || spaces.Contains(root.Last.Space));
             }
 
             // A command may wait for one deletion to complete before it sends the next.

@@ -39,6 +39,9 @@ internal sealed class Removal(ObjectState born, ObjectState last, ObjectState st
     /// <summary>An upgrade or a rollback of its Helm release has deleted it.</summary>
     public bool IsOfDeployment { get; set; }
 
+    /// <summary>It is the mark with which <c>helm uninstall</c> begins.</summary>
+    public bool IsUninstall => start.Facts?.Record is { IsRemoval: true };
+
     public Keeper Keeper => IsOfDeployment && Facts.Keeper == Keeper.User ? Keeper.Controller : Facts.Keeper;
 
     public Removal Root => Cause?.Root ?? this;

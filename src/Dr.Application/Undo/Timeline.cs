@@ -152,7 +152,7 @@ internal sealed class Timeline
             $"uid {removal.Facts.Uid}",
             .. removal.Last.Name.Type == CoreTypes.Namespaces ? [$"namespace {removal.Last.Name.Name}"]
             : removal.Last.Name.Type.Name == CustomTypes.Definitions ? [$"type {removal.Last.Name.Name}"]
-            : removal.Start.Facts?.Record is { IsRemoval: true } record ? [$"release {record.Release}"]
+            : removal.IsUninstall ? [$"release {removal.Start.Facts!.Release}"]
             : Array.Empty<string>(),
         ];
 
