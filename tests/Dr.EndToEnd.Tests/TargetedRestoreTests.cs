@@ -44,14 +44,6 @@ public sealed class TargetedRestoreTests : IAsyncLifetime
         _objects = ObjectStage.Create(_server, withEtcd: true);
         Stage.CanProve(kubernetes: Path.GetDirectoryName(KubernetesVersion.V134.Binary("kube-apiserver")));
         Stage.Environment["KUBECONFIG"] = _server.Kubeconfig;
-        Stage.Configure(settings =>
-            settings with
-            {
-                Continuous = ["every: 1s"],
-                Rest =
-                    "service: {listen: \"http://127.0.0.1:0\"}\nschedule: {proof: never, prune: never, check: never, drill: never}",
-            }
-        );
         await _server.ApplyAsync(Definition, Cancellation);
         await KubectlAsync("wait --for=condition=Established crd/baskets.shop.example");
         await _server.ApplyAsync(Shop, Cancellation);
@@ -61,7 +53,7 @@ public sealed class TargetedRestoreTests : IAsyncLifetime
     [Fact, Slow]
     public async Task A_deleted_namespace_returns_as_it_was_just_before_its_deletion()
     {
-        using var service = await FollowAsync();
+        using var service = await _objects.FollowAsync(Cancellation);
         await KubectlAsync("""-n shop patch configmap settings --patch={"data":{"colour":"blue"}}""");
         await KubectlAsync($$$"""-n shop patch secret login --patch={"stringData":{"password":"{{{Password}}}"}}""");
         await KubectlAsync("""-n shop patch basket full --type=merge --patch={"spec":{"items":2}}""");
@@ -73,9 +65,12 @@ public sealed class TargetedRestoreTests : IAsyncLifetime
         );
         await KubectlAsync($"-n shop create configmap late --from-literal=password={Password}");
         await KubectlAsync("-n shop delete configmap obsolete");
+        // It waits for two segments, so the next deletion is not taken for a part of the same command.
+        (await RunAsync("restore namespace/shop --dry-run")).AssertExitCode(0);
+        await KubectlAsync("-n shop label configmap late team=web");
         await KubectlAsync("delete namespace shop");
 
-        var restored = (await RunAsync("restore namespace/shop --before-deletion --yes --json")).AssertExitCode(0);
+        var restored = (await RunAsync("restore namespace/shop --before-deletion --yes --json")).AssertExitCode(3);
 
         Assert.Equal($"late={Password} settings=blue", await SettingsAsync("shop"));
         Assert.Equal(Password, await PasswordAsync("shop"));
@@ -85,7 +80,14 @@ public sealed class TargetedRestoreTests : IAsyncLifetime
                 "-n shop get basket/full service/web -o jsonpath={.items[0].spec.items},{.items[1].spec.ports[0].nodePort}"
             )
         );
-        Assert.Matches("ConfigMap/shop/obsolete .* is NOT undone", restored.Error);
+        Assert.Equal("true", await KubectlAsync("-n shop get basket/full -o jsonpath={.status.paid}"));
+        Assert.Equal(
+            ["ConfigMap/shop/obsolete"],
+            restored.Json["rows"]!
+                .AsArray()
+                .Where(row => $"{row!["state"]}" != "reached")
+                .Select(row => $"{row!["name"]}")
+        );
 
         var history = (await RunAsync("history ns/shop --patch --json")).AssertExitCode(0);
         var changes = Changes(history);
@@ -97,9 +99,10 @@ public sealed class TargetedRestoreTests : IAsyncLifetime
                 "changed Basket/shop/full",
                 "created ConfigMap/shop/late",
                 "deleted ConfigMap/shop/obsolete",
+                "changed ConfigMap/shop/late",
                 "deleted Namespace/shop",
             ],
-            changes.Take(6).Select(change => $"{change["change"]} {change["name"]}")
+            changes.Take(7).Select(change => $"{change["change"]} {change["name"]}")
         );
         Assert.Contains("-  colour: red\n+  colour: blue\n", $"{changes[0]["patch"]}", StringComparison.Ordinal);
         Assert.Null(changes[1]["patch"]);
@@ -126,17 +129,26 @@ public sealed class TargetedRestoreTests : IAsyncLifetime
         (await RunAsync($"restore cm/settings -n shop {before} --yes")).AssertExitCode(3);
         Assert.EndsWith("settings=blue", await SettingsAsync("shop"), StringComparison.Ordinal);
         await KubectlAsync("label namespace shop team=new");
-        (await RunAsync($"restore cm/settings secret/login -n shop {before} --overwrite --yes")).AssertExitCode(0);
+        var replaced = await RunAsync($"restore cm/settings secret/login -n shop {before} --overwrite --yes --json");
+        Assert.Equal(
+            2,
+            replaced.AssertExitCode(0).Json["findings"]!
+                .AsArray()
+                .Count(finding => $"{finding!["code"]}" == "objects.changes-discarded")
+        );
         Assert.Equal(
             ($"late={Password} settings=red", "old"),
             (await SettingsAsync("shop"), await PasswordAsync("shop"))
         );
         Assert.Equal("new", await KubectlAsync("get namespace shop -o jsonpath={.metadata.labels.team}"));
 
+        await KubectlAsync("delete namespace shop");
+        await KubectlAsync("create namespace shop");
+        await KubectlAsync("-n shop create configmap late --from-literal=colour=green");
         await KubectlAsync("-n shop delete configmap late");
         (await RunAsync("restore namespace/shop --before-deletion --yes")).AssertError(2, "two deletions", "--at");
         (await RunAsync("restore cm/late -n shop --yes")).AssertExitCode(0);
-        Assert.Equal($"late={Password} settings=red", await SettingsAsync("shop"));
+        Assert.Equal("late=green", await SettingsAsync("shop"));
         Assert.Empty(Directory.GetDirectories(Stage.Folder, "*.sandbox", SearchOption.AllDirectories));
     }
 
@@ -144,7 +156,7 @@ public sealed class TargetedRestoreTests : IAsyncLifetime
     public async Task A_stored_deletion_is_not_reported_as_the_last_one_when_the_service_is_stopped()
     {
         const string Undo = "restore configmaps -n shop --before-deletion --yes";
-        using (await FollowAsync())
+        using (await _objects.FollowAsync(Cancellation))
         {
             await KubectlAsync("-n shop delete configmap obsolete");
             await KubectlAsync("-n shop delete secret login");
@@ -290,21 +302,6 @@ public sealed class TargetedRestoreTests : IAsyncLifetime
                 .OfType<JsonNode>()
                 .OrderBy(change => (DateTimeOffset)change["time"]!),
         ];
-
-    private async Task<RunningProgram> FollowAsync()
-    {
-        var service = RunningProgram.Start(Stage.Service("run"));
-        await Waiting.UntilAsync(
-            "changes are stored",
-            Waiting.WaitTimeout,
-            _ =>
-                Task.FromResult(
-                    Directory.EnumerateFiles(Stage.Store, "*.seg", SearchOption.AllDirectories).Count() > 1
-                ),
-            Cancellation
-        );
-        return service;
-    }
 
     private Task<ProgramResult> RunAsync(string line) => Stage.Restore(line.Split(' ')).RunAsync(Cancellation);
 

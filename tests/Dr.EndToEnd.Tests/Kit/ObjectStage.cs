@@ -34,6 +34,31 @@ internal sealed class ObjectStage : IAsyncDisposable
     public void Read(string kubeconfig, params string[] more) =>
         Stage.Configure(settings => settings with { Objects = [$"kubeconfig: {kubeconfig}", .. more] });
 
+    /// <summary>Takes a point, starts the service with continuous protection, and waits until it stores changes.</summary>
+    public async Task<RunningProgram> FollowAsync(CancellationToken cancellationToken)
+    {
+        Stage.Configure(settings =>
+            settings with
+            {
+                Continuous = ["every: 1s"],
+                Rest =
+                    "service: {listen: \"http://127.0.0.1:0\"}\nschedule: {proof: never, prune: never, check: never, drill: never}",
+            }
+        );
+        (await Stage.BackUpAsync(cancellationToken)).AssertExitCode(0);
+        var service = RunningProgram.Start(Stage.Service("run"));
+        await Waiting.UntilAsync(
+            "changes are stored",
+            Waiting.WaitTimeout,
+            _ =>
+                Task.FromResult(
+                    Directory.EnumerateFiles(Stage.Store, "*.seg", SearchOption.AllDirectories).Count() > 1
+                ),
+            cancellationToken
+        );
+        return service;
+    }
+
     /// <summary>Runs a backup that must succeed, and returns the exported objects.</summary>
     public async Task<ObjectExport> ExportAsync(CancellationToken cancellationToken)
     {

@@ -1,0 +1,167 @@
+using System.Text;
+using System.Text.Json.Nodes;
+using Dr.Application.History;
+using Dr.Application.Undo;
+using Dr.Infrastructure.KubernetesApi;
+using Dr.Sources.Kubernetes.Comparison;
+
+namespace Dr.Application.Tests.Undo;
+
+/// <summary>Changes of objects, written as <c>Kind/namespace/name</c> or <c>Kind/name</c>. They follow each other within 10 ms.</summary>
+internal sealed class Story(params string[] items)
+{
+    private readonly List<ObjectSelection> _items = [.. items.Select(item => new ObjectSelection([], [item]))];
+    private readonly Dictionary<string, JsonObject> _live = [];
+    private readonly List<ObjectState> _changes = [];
+    private DateTimeOffset _now = DateTimeOffset.UnixEpoch;
+
+    public bool IsLate { get; set; }
+
+    /// <summary>The order of the next change.</summary>
+    public int Next => _changes.Count + 1;
+
+    public Story Wait(double seconds)
+    {
+        _now = _now.AddSeconds(seconds);
+        return this;
+    }
+
+    public Story Create(params string[] names) => Array.ConvertAll(names, name => Create(name, _ => { }))[0];
+
+    public Story CreateOwned(string name, string owner) =>
+        Create(
+            name,
+            metadata =>
+                metadata["ownerReferences"] = new JsonArray(
+                    new JsonObject
+                    {
+                        ["kind"] = owner.Split('/')[0],
+                        ["uid"] = _live[owner].TextAt("metadata", "uid"),
+                        ["controller"] = true,
+                    }
+                )
+        );
+
+    public Story CreateOfRelease(string name) =>
+        Create(
+            name,
+            metadata =>
+                metadata["annotations"] = new JsonObject
+                {
+                    ["meta.helm.sh/release-name"] = "web",
+                    ["meta.helm.sh/release-namespace"] = "shop",
+                }
+        );
+
+    /// <summary>Creates or changes a record of that release.</summary>
+    public Story Record(string name, string status)
+    {
+        void Mark(JsonObject metadata) =>
+            metadata["labels"] = new JsonObject
+            {
+                ["owner"] = "helm",
+                ["name"] = "web",
+                ["status"] = status,
+            };
+        return _live.ContainsKey(name) ? Change(name, Mark) : Create(name, Mark);
+    }
+
+    public Story Restore(string name) =>
+        Create(
+            name,
+            metadata =>
+                metadata["managedFields"] = new JsonArray(new JsonObject { ["manager"] = ApiWrite.FieldManager })
+        );
+
+    public Story Edit(string name) => Change(name, metadata => metadata["edited"] = Next);
+
+    public Story Orphan(string name) => Change(name, metadata => metadata.Remove("ownerReferences"));
+
+    public Story Terminate(string name) => Change(name, metadata => metadata["deletionTimestamp"] = "now");
+
+    public Story Delete(params string[] names)
+    {
+        foreach (var name in names)
+        {
+            _live.Remove(name);
+            Add(name);
+        }
+
+        return this;
+    }
+
+    public Mistake? Find(int item = 0, bool isWhole = true) =>
+        new MistakeSearch(new([], _changes), item, _items[item], isWhole).Find();
+
+    /// <summary>Undoes the mistake of each item.</summary>
+    public ObjectChoice Undo(bool isWhole = true)
+    {
+        var timeline = new Timeline([], _changes);
+        var choice = new ObjectChoice(timeline);
+        foreach (var (item, selection) in _items.Index())
+        {
+            choice.AddMistake(
+                item,
+                new MistakeSearch(timeline, item, selection, isWhole).Find()!,
+                withSurvivors: false
+            );
+        }
+
+        return choice;
+    }
+
+    public ObjectChoice StateBefore(int order)
+    {
+        var choice = new ObjectChoice(new([], _changes));
+        choice.AddState(0, order, _changes[order - 1].Time);
+        return choice;
+    }
+
+    private static ObjectName NameOf(string text)
+    {
+        var (parts, kind) = (text.Split('/'), text.Split('/')[0]);
+        var group = kind switch
+        {
+            "Widget" => "example.com",
+            "CustomResourceDefinition" => "apiextensions.k8s.io",
+            _ => "",
+        };
+        return new(
+            new(group, "v1", kind, $"{kind.ToLowerInvariant()}s", parts.Length == 3),
+            parts.Length == 3 ? parts[1] : null,
+            parts[^1]
+        );
+    }
+
+    private Story Create(string text, Action<JsonObject> adapt)
+    {
+        var name = NameOf(text);
+        _live[text] = new()
+        {
+            ["apiVersion"] = name.Type.ApiVersion,
+            ["kind"] = name.Type.Kind,
+            ["metadata"] = new JsonObject
+            {
+                ["name"] = name.Name,
+                ["namespace"] = name.Namespace,
+                ["uid"] = $"uid-{Next}",
+            },
+        };
+        return Change(text, adapt);
+    }
+
+    private Story Change(string text, Action<JsonObject> adapt)
+    {
+        adapt(_live[text].ObjectAt("metadata")!);
+        Add(text);
+        return this;
+    }
+
+    private void Add(string text)
+    {
+        var bytes = _live.TryGetValue(text, out var content) ? Encoding.UTF8.GetBytes(content.ToJsonString()) : null;
+        var facts = bytes is null ? null : StateFacts.Of(NameOf(text), StoredValue.Of(bytes), bytes, _items);
+        _changes.Add(new(NameOf(text), text, facts, _now) { After = Next, IsLate = IsLate });
+        Wait(0.01);
+    }
+}

@@ -1,0 +1,216 @@
+using System.Text;
+using Dr.EndToEnd.Tests.Kit;
+using Dr.Testing;
+using Dr.Testing.Servers;
+
+namespace Dr.EndToEnd.Tests;
+
+/// <summary>What <see cref="TwinTests"/> does not reach: encrypted Secrets, tokens, a killed run, points alone, and results that are not whole.</summary>
+[Collection(Lanes.Objects)]
+[Slow]
+public sealed class UndoTests : IAsyncLifetime
+{
+    private const string Password = "Tq7mZk41xPw9";
+    private const string Undo = "restore namespace/shop --before-deletion --yes --json";
+    private const string Record = "secret/sh.helm.release.v1.web.v1";
+    private const string OfRelease =
+        "annotations: {meta.helm.sh/release-name: web, meta.helm.sh/release-namespace: shop}";
+
+    private const string Shop = $$"""
+        {apiVersion: v1, kind: List, items: [
+          {apiVersion: v1, kind: Namespace, metadata: {name: shop} },
+          {apiVersion: v1, kind: Secret, type: helm.sh/release.v1, stringData: {release: deployed},
+           metadata: {name: sh.helm.release.v1.web.v1, namespace: shop, labels: {owner: helm, name: web, status: deployed} } },
+          {apiVersion: v1, kind: ServiceAccount, metadata: {name: robot, namespace: shop, {{OfRelease}} } },
+          {apiVersion: v1, kind: Secret, type: kubernetes.io/service-account-token,
+           metadata: {name: login, namespace: shop, annotations: {kubernetes.io/service-account.name: robot} } },
+          {apiVersion: rbac.authorization.k8s.io/v1, kind: ClusterRole, metadata: {name: web, {{OfRelease}} },
+           rules: [{apiGroups: [""], resources: [nodes], verbs: [list]}]},
+          {apiVersion: rbac.authorization.k8s.io/v1, kind: ClusterRoleBinding, metadata: {name: web, {{OfRelease}} },
+           roleRef: {apiGroup: rbac.authorization.k8s.io, kind: ClusterRole, name: web}, subjects: [{kind: ServiceAccount, name: robot, namespace: shop}]},
+          {apiVersion: apps/v1, kind: Deployment, metadata: {name: web, namespace: shop, {{OfRelease}} },
+           spec: {selector: {matchLabels: {app: web} }, template: {metadata: {labels: {app: web} },
+             spec: {containers: [{name: main, image: none, env: [{name: POSTGRES_PASSWORD, value: {{Password}} }]}]} } } }]}
+        """;
+
+    private const string Stamp = """
+        {apiVersion: v1, kind: List, items: [
+          {apiVersion: admissionregistration.k8s.io/v1beta1, kind: MutatingAdmissionPolicy, metadata: {name: stamp}, spec: {reinvocationPolicy: Never,
+            matchConstraints: {resourceRules: [{apiGroups: [apps], apiVersions: [v1], operations: [CREATE], resources: [deployments]}]},
+            mutations: [{patchType: ApplyConfiguration, applyConfiguration: {expression: 'Object{metadata: Object.metadata{labels: {"stamp": "yes"}}}'}}]}},
+          {apiVersion: admissionregistration.k8s.io/v1beta1, kind: MutatingAdmissionPolicyBinding, metadata: {name: stamp}, spec: {policyName: stamp}}]}
+        """;
+
+    private readonly TestFolder _folder = TestFolder.Create("undo");
+    private ApiServer _server = null!;
+    private ObjectStage _objects = null!;
+
+    private static CancellationToken Cancellation => TestContext.Current.CancellationToken;
+
+    private Stage Stage => _objects.Stage;
+
+    public async ValueTask InitializeAsync()
+    {
+        var encryption = _folder.File("encryption.yaml");
+        await File.WriteAllLinesAsync(
+            encryption,
+            [
+                "apiVersion: apiserver.config.k8s.io/v1",
+                "kind: EncryptionConfiguration",
+                $"resources: [{{resources: [secrets], providers: [{{aesgcm: {{keys: [{{name: lab, secret: \"{Convert.ToBase64String(new byte[32])}\"}}]}}}}]}}]",
+            ],
+            Cancellation
+        );
+        string[] flags =
+        [
+            $"--encryption-provider-config={encryption}",
+            "--feature-gates=MutatingAdmissionPolicy=true",
+            "--runtime-config=admissionregistration.k8s.io/v1beta1=true",
+        ];
+        _server = await ApiServer.StartAsync(new() { ExtraFlags = flags }, Cancellation);
+        _objects = ObjectStage.Create(_server, withEtcd: true);
+        Stage.CanProve(kubernetes: Path.GetDirectoryName(KubernetesVersion.V134.Binary("kube-apiserver")));
+        Stage.Environment["KUBECONFIG"] = _server.Kubeconfig;
+        string[] keys =
+        [
+            $"recipients: [{Stage.MakeKeys("escrow")}]",
+            "hosts: [{name: here, kind: local}]",
+            $"bundles: {{api: {{host: here, paths: [{encryption}]}}}}",
+        ];
+        Stage.Configure(settings =>
+            settings with
+            {
+                Keys = [.. settings.Keys, .. keys],
+                Identity = $"{settings.Identity}, escrow/identity.age",
+            }
+        );
+        await _server.ApplyAsync(Shop, Cancellation);
+        await KubectlAsync("wait secret/login --for=jsonpath={.data.token}");
+    }
+
+    [Fact]
+    public async Task An_uninstalled_release_with_encrypted_records_returns_whole_after_a_killed_run()
+    {
+        var managers = await ManagersAsync();
+        using var service = await _objects.FollowAsync(Cancellation);
+        await KubectlAsync(
+            $$$"""patch {{{Record}}} --patch={"metadata":{"labels":{"status":"uninstalling"}},"stringData":{"release":"gone"}}"""
+        );
+        await KubectlAsync(
+            $"delete deployment/web serviceaccount/robot clusterrolebinding/web clusterrole/web {Record}"
+        );
+        await KubectlAsync("wait secret/login --for=delete");
+        using (var killed = RunningProgram.Start(Stage.Restore(Undo.Split(' '))))
+        {
+            Assert.True(await killed.ReachesAsync("begin objects/secrets", Cancellation));
+            await killed.KillAsync(Cancellation);
+        }
+
+        var run = Path.GetFileName(
+            Assert.Single(Directory.GetDirectories(Stage.Folder, "run-*", SearchOption.AllDirectories))
+        );
+        var report = (await RunAsync($"resume {run} --json")).AssertExitCode(0);
+
+        Assert.Equal("deployed", await KubectlAsync($"get {Record} -o jsonpath={{.metadata.labels.status}}"));
+        Assert.Equal(managers, await ManagersAsync());
+        Assert.Contains("objects.token-reissued", Codes(report));
+        await AssertRobotMayListNodesAsync();
+        var token = await KubectlAsync("get secret/login -o jsonpath={.data.token}");
+        await KubectlAsync("delete secret/login");
+        (await RunAsync("restore secret/login -n shop --yes")).AssertExitCode(0);
+        Assert.Equal(token, await KubectlAsync("get secret/login -o jsonpath={.data.token}"));
+    }
+
+    [Fact]
+    public async Task A_point_alone_returns_passwords_and_rights_or_withholds_the_workload()
+    {
+        (await Stage.BackUpAsync(Cancellation)).AssertExitCode(0);
+        await KubectlAsync("delete namespace/shop clusterrolebinding/web clusterrole/web");
+
+        var restored = (await RunAsync(Undo)).AssertExitCode(3);
+
+        Assert.Equal(["objects older", "Secrets older"], Missed(restored));
+        Assert.Equal(Password, await KubectlAsync("get deployment/web -o jsonpath={..env[0].value}"));
+        await AssertRobotMayListNodesAsync();
+
+        await KubectlAsync("delete deployment/web");
+        Stage.CanProve(kubernetes: Stage.Folder);
+        Assert.Contains(
+            "objects.redacted",
+            Codes((await RunAsync("restore deploy/web -n shop --yes --json")).AssertExitCode(3))
+        );
+        Assert.Empty(await KubectlAsync("get deployments -o name"));
+    }
+
+    [Fact]
+    public async Task A_claim_on_other_storage_a_later_object_and_a_stamp_are_reported_and_are_no_damage()
+    {
+        static string Disk(string name) =>
+            $$"""
+                {apiVersion: v1, kind: List, items: [
+                  {apiVersion: v1, kind: PersistentVolume, metadata: {name: {{name}} }, spec: {capacity: {storage: 1Gi}, accessModes: [ReadWriteOnce],
+                    persistentVolumeReclaimPolicy: Retain, csi: {driver: disks.example.com, volumeHandle: {{name}} } } },
+                  {apiVersion: v1, kind: PersistentVolumeClaim, metadata: {name: data, namespace: shop},
+                    spec: {accessModes: [ReadWriteOnce], volumeName: {{name}}, resources: {requests: {storage: 1Gi} } } }]}
+                """;
+        await _server.ApplyAsync(Disk("with-data"), Cancellation);
+        await _server.ApplyAsync(Stamp, Cancellation);
+        await KubectlAsync("""patch pvc/data --type=merge --patch={"metadata":{"finalizers":null}}""");
+        using var service = await _objects.FollowAsync(Cancellation);
+        var revision = await _server.Etcd.Gateway.RevisionAsync(Cancellation);
+        await KubectlAsync("create configmap late");
+        await KubectlAsync("delete configmap/late deployment/web pvc/data");
+        await _server.ApplyAsync(Disk("empty"), Cancellation);
+        // Returns when the changes up to now are stored.
+        (await RunAsync("restore namespace/shop --dry-run")).AssertExitCode(0);
+
+        var report = (await RunAsync($"restore namespace/shop --at-revision {revision} --yes --json")).AssertExitCode(
+            3
+        );
+
+        Assert.Equal(
+            ["objects notRestored", "PersistentVolumeClaim/shop/data notRestored", "ConfigMap/shop/late notRestored"],
+            Missed(report)
+        );
+        Assert.Contains("objects.differs", Codes(report));
+        await KubectlAsync("""patch pvc/data --type=merge --patch={"metadata":{"finalizers":null}}""");
+        await KubectlAsync("delete pvc/data");
+        var reason =
+            $"{report.Json["rows"]!.AsArray().Single(row => $"{row!["name"]}".EndsWith("/data", StringComparison.Ordinal))!["reason"]}";
+        (await RunAsync($"{reason.Split('`')[1]["dr-restore ".Length..]} --yes")).AssertExitCode(0);
+        Assert.Equal("with-data", await KubectlAsync("get pvc/data -o jsonpath={.spec.volumeName}"));
+    }
+
+    public async ValueTask DisposeAsync()
+    {
+        await _objects.DisposeAsync();
+        await _server.DisposeAsync();
+        _folder.Dispose();
+    }
+
+    private static IEnumerable<string> Missed(ProgramResult report) =>
+        from row in report.Json["rows"]!.AsArray()
+        where $"{row["state"]}" != "reached"
+        select $"{row["name"]} {row["state"]}";
+
+    private static IEnumerable<string> Codes(ProgramResult report) =>
+        report.Json["findings"]!.AsArray().Select(finding => $"{finding!["code"]}");
+
+    private async Task AssertRobotMayListNodesAsync()
+    {
+        var token = Encoding.UTF8.GetString(
+            Convert.FromBase64String(await KubectlAsync("get secret/login -o jsonpath={.data.token}"))
+        );
+        await KubectlAsync($"--kubeconfig={_server.WriteKubeconfig($"token: {token}")} get nodes");
+    }
+
+    private Task<string> ManagersAsync() =>
+        KubectlAsync(
+            $"get deployment/web clusterrole/web {Record} --show-managed-fields -o jsonpath={{.items[*].metadata.managedFields}}"
+        );
+
+    private Task<ProgramResult> RunAsync(string line) => Stage.Restore(line.Split(' ')).RunAsync(Cancellation);
+
+    private async Task<string> KubectlAsync(string line) =>
+        (await _server.KubectlAsync(["-n", "shop", .. line.Split(' ')], Cancellation)).Succeeded().Output;
+}
