@@ -73,15 +73,9 @@ public static class KeyHistory
             var record in replay.ReadAsync(cancellationToken).Where(record => record.Kind == EtcdRecords.Transaction)
         )
         {
-            foreach (var change in WatchResponse.Parser.ParseFrom(record.Body.Span).Events)
+            foreach (var change in ChangesIn(record))
             {
-                yield return new KeyChange(
-                    KeyText.Of(change.Kv.Key.Span),
-                    change.Kv.Value.Memory,
-                    change.Type == Event.Types.EventType.Delete,
-                    record.Time,
-                    record.After
-                );
+                yield return change;
             }
         }
     }
@@ -107,8 +101,47 @@ public static class KeyHistory
             cancellationToken
         );
     }
+
+    // Most values are not looked at, so they are not copied.
+    private static List<KeyChange> ChangesIn(ChangeRecord record)
+    {
+        var changes = new List<KeyChange>(1);
+        for (var response = new ProtobufScan(record.Body.Span); response.MoveNext(); )
+        {
+            if (response.Field == WatchResponse.EventsFieldNumber)
+            {
+                var change = record.Body.Slice(response.Start, response.Bytes.Length);
+                var pair = Field(change, Event.KvFieldNumber).Bytes;
+                changes.Add(
+                    new(
+                        KeyText.Of(Field(pair, KeyValue.KeyFieldNumber).Bytes.Span),
+                        Field(pair, KeyValue.ValueFieldNumber).Bytes,
+                        Field(change, Event.TypeFieldNumber).Number == (ulong)Event.Types.EventType.Delete,
+                        record.Time,
+                        record.After
+                    )
+                );
+            }
+        }
+
+        return changes;
+    }
+
+    private static (ReadOnlyMemory<byte> Bytes, ulong Number) Field(ReadOnlyMemory<byte> message, int number)
+    {
+        for (var fields = new ProtobufScan(message.Span); fields.MoveNext(); )
+        {
+            if (fields.Field == number)
+            {
+                return (message.Slice(fields.Start, fields.Bytes.Length), fields.Number);
+            }
+        }
+
+        return default;
+    }
 }
 
+/// <param name="Value">Valid until the next change is read.</param>
 /// <param name="After">The revision before it.</param>
 public readonly record struct KeyChange(
     string Key,

@@ -1,6 +1,7 @@
 using Dr.Findings;
 using Dr.Modules.Restores;
 using Dr.Recovery.Running;
+using Dr.Sources.Kubernetes.Order;
 using Dr.Sources.Kubernetes.Planning;
 using Dr.Sources.Kubernetes.Selection;
 
@@ -18,7 +19,7 @@ internal sealed class LoadAction(TargetCluster target, RestoreSource source) : I
     public async Task<StepOutcome> ExecuteAsync(StepContext context, CancellationToken cancellationToken)
     {
         using var client = await target.ConnectAsync(cancellationToken);
-        var types = await TargetCluster.TypesAsync(client, cancellationToken);
+        var types = await target.TypesAsync(client, cancellationToken);
         using var staged = StagedObjects.Open(context.Folder);
         using var progress = new LoadProgress(context.Folder);
         var decoded = await DecodedObjects.ReadAsync(source, target.Inventory, cancellationToken);
@@ -42,6 +43,11 @@ internal sealed class LoadAction(TargetCluster target, RestoreSource source) : I
         {
             var ownership = new StoredOwnership(client, types, staged, decoded, target.Inventory);
             await progress.OnceAsync("ownership", name => ownership.WriteAsync(name, cancellationToken));
+        }
+
+        if (staged.Waves.Any(wave => wave.Stage == RestoreStage.Gates))
+        {
+            target.ForgetTypes();
         }
 
         var all = WaveResult.Sum("all", progress.Done);

@@ -17,7 +17,7 @@ internal sealed class ObjectsPreflight(TargetCluster target)
         try
         {
             using var client = await target.ConnectAsync(cancellationToken);
-            var types = await TargetCluster.TypesAsync(client, cancellationToken);
+            var types = await target.TypesAsync(client, cancellationToken);
             List<Finding> findings =
             [
                 .. Capabilities(client, facts),

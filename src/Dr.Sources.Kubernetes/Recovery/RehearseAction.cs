@@ -32,7 +32,7 @@ internal sealed class RehearseAction(TargetCluster target) : IStepAction
             return StepOutcome.Of("nothing was rehearsed");
         }
 
-        var types = await TargetCluster.TypesAsync(client, cancellationToken);
+        var types = await target.TypesAsync(client, cancellationToken);
         using var staged = StagedObjects.Open(context.Folder);
         var tried = mode == RehearsalMode.Sample ? Sample(staged) : staged.Objects;
         var (done, skipped, refused) = await TryAsync(client, types, staged, tried, cancellationToken);

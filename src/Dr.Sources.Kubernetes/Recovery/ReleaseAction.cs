@@ -35,7 +35,7 @@ internal sealed class ReleaseAction(TargetCluster target) : IStepAction
     private async Task<StepOutcome> ReleaseAsync(StagedObjects staged, CancellationToken cancellationToken)
     {
         using var client = await target.ConnectAsync(cancellationToken);
-        var types = await TargetCluster.TypesAsync(client, cancellationToken);
+        var types = await target.TypesAsync(client, cancellationToken);
         var changes = new ObjectChanges(target.Inventory);
         var writer = new ObjectWriter(client);
         var (held, findings) = (0, new List<Finding>());

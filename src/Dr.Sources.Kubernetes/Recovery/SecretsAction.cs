@@ -90,12 +90,7 @@ internal sealed class SecretsAction(TargetCluster target, RestoreSource source) 
     )
     {
         using var staged = StagedObjects.Open(folder);
-        var load = new ObjectLoad(
-            client,
-            await TargetCluster.TypesAsync(client, cancellationToken),
-            staged,
-            target.Inventory
-        );
+        var load = new ObjectLoad(client, await target.TypesAsync(client, cancellationToken), staged, target.Inventory);
         foreach (var type in types)
         {
             await load.WriteAsync(

@@ -35,7 +35,7 @@ internal sealed class StageAction(TargetCluster target, RestoreSource source) : 
 
         using var staged = StagedObjects.Open(folder);
         using var client = await target.ConnectAsync(cancellationToken);
-        var types = await TargetCluster.TypesAsync(client, cancellationToken);
+        var types = await target.TypesAsync(client, cancellationToken);
         var existing = await new ExistingObjects(client, types).NoteAsync(staged, folder, cancellationToken);
         var quotas = await new QuotaCheck(client).RunAsync(staged, cancellationToken);
         var facts = new StageFacts(staged.Objects.Count, writer.LeftOut, writer.Secrets);

@@ -37,7 +37,7 @@ internal sealed class TargetSurvey(ApiClient client, RestoreSource source)
 
     public async Task<(TypeMatch Types, bool IsSameCluster)> ReadAsync(CancellationToken cancellationToken) =>
         _cluster ??= (
-            await TargetCluster.TypesAsync(client, cancellationToken),
+            await TargetCluster.DiscoverAsync(client, cancellationToken),
             RecordedObjects.StoredFacts(source)?.ClusterUid is not { } uid
                 || uid == await KubeSystem.ReadUidAsync(client, cancellationToken)
         );

@@ -20,7 +20,7 @@ internal sealed class TypesAction(TargetCluster target, TimeProvider clock) : IS
     public async Task<StepOutcome> ExecuteAsync(StepContext context, CancellationToken cancellationToken)
     {
         using var client = await target.ConnectAsync(cancellationToken);
-        var types = await TargetCluster.TypesAsync(client, cancellationToken);
+        var types = await target.TypesAsync(client, cancellationToken);
         using var staged = StagedObjects.Open(context.Folder);
         var definitions = staged.Objects.Where(item => item.Name.Type.Name == CustomTypes.Definitions).ToList();
         using var progress = new LoadProgress(context.Folder);
@@ -30,6 +30,11 @@ internal sealed class TypesAction(TargetCluster target, TimeProvider clock) : IS
             name => load.WriteAsync(name, definitions, _ => { }, cancellationToken)
         );
         var late = await AwaitAsync(client, types, definitions, result, cancellationToken);
+        if (definitions.Count > 0)
+        {
+            target.ForgetTypes();
+        }
+
         var text =
             $"{result.Written} written, {result.Kept} kept, {definitions.Count - late.Count - result.NotWritten.Count} established";
         return StepOutcome.Of(text, late);

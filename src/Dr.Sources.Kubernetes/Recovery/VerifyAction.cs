@@ -15,7 +15,7 @@ internal sealed class VerifyAction(TargetCluster target, RestoreSource source) :
     public async Task<StepOutcome> ExecuteAsync(StepContext context, CancellationToken cancellationToken)
     {
         using var client = await target.ConnectAsync(cancellationToken);
-        var types = await TargetCluster.TypesAsync(client, cancellationToken);
+        var types = await target.TypesAsync(client, cancellationToken);
         using var staged = StagedObjects.Open(context.Folder);
         var loaded = context.Facts<WaveResult>(ObjectsSteps.Load);
         var facts = context.Facts<StageFacts>(ObjectsSteps.Stage);
