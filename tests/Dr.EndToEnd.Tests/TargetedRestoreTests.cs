@@ -110,7 +110,8 @@ public sealed class TargetedRestoreTests : IAsyncLifetime
         Assert.Equal(
             2,
             Changes(await RunAsync("history bk/full -n shop --all --json"))
-                .Count(change => $"{change["change"]}" == "changed")
+                .TakeWhile(change => $"{change["change"]}" == "changed")
+                .Count()
         );
         Assert.DoesNotContain(Password, history.Output + restored.Output + restored.Error, StringComparison.Ordinal);
 

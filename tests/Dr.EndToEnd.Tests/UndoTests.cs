@@ -124,6 +124,10 @@ public sealed class UndoTests : IAsyncLifetime
     [Fact]
     public async Task A_point_alone_returns_passwords_and_rights_or_withholds_the_workload()
     {
+        // Another cluster in the same etcd has a namespace of the same name.
+        const string Foreign =
+            """{"apiVersion":"v1","kind":"ConfigMap","metadata":{"name":"foreign","namespace":"shop"}}""";
+        (await _server.Etcd.ExecAsync(["put", "/tenant/configmaps/shop/foreign", Foreign], Cancellation)).Succeeded();
         (await Stage.BackUpAsync(Cancellation)).AssertExitCode(0);
         await KubectlAsync("delete namespace/shop clusterrolebinding/web clusterrole/web");
 
@@ -169,7 +173,12 @@ public sealed class UndoTests : IAsyncLifetime
         );
 
         Assert.Equal(
-            ["objects notRestored", "PersistentVolumeClaim/shop/data notRestored", "ConfigMap/shop/late notRestored"],
+            [
+                "objects notRestored",
+                "PersistentVolumeClaim/shop/data notRestored",
+                "ConfigMap/shop/late notRestored",
+                "persistentvolumeclaims shop/data notRestored",
+            ],
             Missed(report)
         );
         Assert.Contains("objects.differs", Codes(report));

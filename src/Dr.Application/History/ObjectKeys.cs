@@ -18,12 +18,13 @@ internal sealed class ObjectKeys(IReadOnlyList<ResourceType> types)
     ).ToLookup(pair => pair.place, pair => pair.type);
 
     /// <summary>The namespace of a key, or the name of a Namespace; null for another cluster-scoped object. Needs no value.</summary>
-    public static string? SpaceOf(string key) =>
-        key.Split('/') switch
+    /// <param name="path">The segments after the prefix.</param>
+    public static string? SpaceOf(string[] path) =>
+        path switch
         {
-            [_, _, "namespaces", var name] => name,
-            [_, _, var group, _, _] when group.Contains('.', StringComparison.Ordinal) => null,
-            [_, _, _, .., var space, _] => space,
+            ["namespaces", var name] => name,
+            [var group, _, _] when group.Contains('.', StringComparison.Ordinal) => null,
+            [_, .., var space, _] => space,
             _ => null,
         };
 

@@ -13,7 +13,8 @@ namespace Dr.Application.Proving;
 /// <param name="scratch">A private folder for temporary files.</param>
 internal sealed class StoredObjects(ObjectSandbox sandbox, string scratch)
 {
-    public const string KubeSystemKey = "/registry/namespaces/kube-system";
+    public const string Prefix = "/registry/";
+    public const string KubeSystem = "namespaces/kube-system";
 
     private readonly Dictionary<ObjectVersion, byte[]> _decoded = [];
 
@@ -110,7 +111,7 @@ internal sealed class StoredObjects(ObjectSandbox sandbox, string scratch)
             scratch,
             (key, value) =>
             {
-                kubeSystem = key == KubeSystemKey ? value.ToArray() : kubeSystem;
+                kubeSystem = key == Prefix + KubeSystem ? value.ToArray() : kubeSystem;
                 keys.UnionWith(SecretLocks.KeyOf(value) is { } encryption ? [encryption] : []);
                 if (
                     key.Split('/') is ["", "registry", "secrets", var space, var name]

@@ -133,10 +133,7 @@ public sealed class ObjectResolution : IDisposable
 
         var isNamed = _timeline is null;
         var timeline = _timeline ?? await ReadFromAsync(source, cancellationToken);
-        if (
-            !StoredObjects.IsOfCluster(_reader.Intervals[0].Start, _reader.KubeSystem)
-            || await StartAsync(cancellationToken) is not { } decoder
-        )
+        if (!_reader.IsDecodable || await StartAsync(cancellationToken) is not { } decoder)
         {
             return null;
         }
@@ -238,6 +235,7 @@ public sealed class ObjectResolution : IDisposable
         _timeline = _reader.ToTimeline();
         if (
             HasPrograms
+            && _reader.IsDecodable
             && _reader.States.Any(state => state.Facts?.Lock is not null)
             && await StartAsync(cancellationToken) is not null
             && await _decoder.UnlockRemovalsAsync(_timeline, cancellationToken)

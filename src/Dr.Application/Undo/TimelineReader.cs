@@ -25,11 +25,15 @@ internal sealed class TimelineReader(
     private readonly List<ObjectState> _changes = [];
     private List<ObjectState> _start = [];
 
+    // Several clusters may share one etcd, each with its own --etcd-prefix.
+    private string _prefix = StoredObjects.Prefix;
+    private string? _found;
+
     /// <summary>Those that were read, oldest first.</summary>
     public List<HistoryInterval> Intervals { get; } = [];
 
-    /// <summary>See <see cref="StoredObjects.IsOfCluster"/>.</summary>
-    public byte[]? KubeSystem { get; private set; }
+    /// <summary>Whether the objects are those of the points' cluster, and below the prefix at which a sandbox reads them.</summary>
+    public bool IsDecodable => _found == StoredObjects.Prefix;
 
     public IEnumerable<ObjectState> States => _start.Concat(_changes);
 
@@ -41,6 +45,12 @@ internal sealed class TimelineReader(
     public async Task PrependAsync(HistoryInterval interval, CancellationToken cancellationToken)
     {
         var start = await ReadPointAsync(interval, interval.Start, cancellationToken);
+        if (_found is not null && _found != _prefix && Intervals.Count == 0)
+        {
+            _prefix = _found;
+            start = await ReadPointAsync(interval, interval.Start, cancellationToken);
+        }
+
         var (current, changes) = (start.ToDictionary(state => state.Key), new List<ObjectState>());
         if (interval.Replay is { } replay)
         {
@@ -105,9 +115,9 @@ internal sealed class TimelineReader(
 
     // Most keys are ruled out by this, without reading their values.
     private bool IsWanted(string key) =>
-        !key.StartsWith("/registry/events/", StringComparison.Ordinal)
-        && !key.StartsWith("/registry/minions/", StringComparison.Ordinal)
-        && (_spaces is null || ObjectKeys.SpaceOf(key) is not { } space || _spaces.Contains(space));
+        key.StartsWith(_prefix, StringComparison.Ordinal)
+        && key[_prefix.Length..].Split('/') is not ["events" or "minions", ..] and var path
+        && (_spaces is null || ObjectKeys.SpaceOf(path) is not { } space || _spaces.Contains(space));
 
     private async Task<List<ObjectState>> ReadPointAsync(
         HistoryInterval interval,
@@ -121,7 +131,15 @@ internal sealed class TimelineReader(
             scratch,
             (key, bytes) =>
             {
-                KubeSystem = key == StoredObjects.KubeSystemKey ? bytes.ToArray() : KubeSystem;
+                if (
+                    _found != StoredObjects.Prefix
+                    && key.EndsWith($"/{StoredObjects.KubeSystem}", StringComparison.Ordinal)
+                    && StoredObjects.IsOfCluster(point, bytes.ToArray())
+                )
+                {
+                    _found = key[..^StoredObjects.KubeSystem.Length];
+                }
+
                 if (IsWanted(key) && Read(key, bytes) is var (name, facts) && facts.Keeper != Keeper.Cluster)
                 {
                     states.Add(

@@ -141,7 +141,6 @@ public static class KeyHistory
     }
 }
 
-/// <param name="Value">Valid until the next change is read.</param>
 /// <param name="After">The revision before it.</param>
 public readonly record struct KeyChange(
     string Key,
