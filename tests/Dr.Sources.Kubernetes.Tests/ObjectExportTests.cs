@@ -164,7 +164,7 @@ public sealed class ObjectExportTests(SharedApiServer shared, BareServer bare)
             Cancellation
         );
         var partial = await _fixture.ExportAsync(Clusters.Options(server.Kubeconfig));
-        var target = await TargetCluster.TypesAsync(client, Cancellation);
+        var target = await TargetCluster.DiscoverAsync(client, Cancellation);
 
         Assert.Equal(Clusters.ConfigMaps, target.For(Clusters.ConfigMaps));
         Assert.Equal(ClusterErrorKind.Unavailable, down!.Kind);

@@ -56,6 +56,7 @@ internal sealed record StoredValue(UInt128 Fingerprint)
     private static readonly string[] s_outlinedAnnotations =
     [
         "helm.sh/hook",
+        "helm.sh/hook-delete-policy",
         "kubernetes.io/config.mirror",
         "meta.helm.sh/release-name",
         "meta.helm.sh/release-namespace",

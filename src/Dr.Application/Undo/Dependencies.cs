@@ -65,7 +65,7 @@ internal sealed class Dependencies(
             return;
         }
 
-        // A Service tells whether its endpoints are generated.
+        // A Service shows whether its endpoints are generated.
         var isContext =
             need
                 is { Group: "", Kind: "Namespace" or "PersistentVolume" or "Secret" }

@@ -105,7 +105,7 @@ internal sealed class MistakeSearch(Timeline timeline, int item, ObjectSelection
             .. chain.Follow(roots.Skip(roots.IndexOf(anchor) + 1)),
         ];
         spaces.UnionWith(run.SelectMany(root => inScope[root]).Select(removal => removal.Last.Space));
-        // Whoever names one object of a deleted namespace has not asked for the namespace.
+        // A user who names one object of a deleted namespace has not asked for the namespace.
         var members = run.SelectMany(root =>
                 isWhole && root.Last.Name.Type != CoreTypes.Namespaces && spaces.Contains(root.Last.Space)
                     ? root.Tree

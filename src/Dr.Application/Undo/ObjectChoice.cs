@@ -151,9 +151,24 @@ internal sealed class ObjectChoice(Timeline timeline)
         var (root, isLater) = (removal.Root, removal.Root.Order >= order);
         var isPassing = removal.Born.Order > root.Order || removal.Last.Name.Type.Kind == "Pod";
         var isRecent = root.Keeper == Keeper.User && !root.IsCompared && time - root.Time <= MistakeSearch.Recent;
-        if (removal.Keeper != Keeper.Routine && root.Keeper != Keeper.Routine && !isPassing && removal.Return is null)
+        if (removal.Keeper == Keeper.Routine || root.Keeper == Keeper.Routine || isPassing)
+        {
+            return;
+        }
+
+        if (removal.Return is null)
         {
             Losses[removal.Last.Key] = (removal, isLater || isRecent ? LossKind.Missing : LossKind.Unwanted);
+        }
+        else if (
+            (isLater || isRecent)
+            && removal.Last.Name.Type == CoreTypes.Claims
+            && !removal.Return.Facts!.IsRestored
+            && timeline.IsAliveAtEnd(removal.Last.Key)
+        )
+        {
+            // It exists again, but perhaps with an empty volume. The plan compares the two.
+            Add(removal.Last, ObjectRole.Related, removal.Order);
         }
     }
 }

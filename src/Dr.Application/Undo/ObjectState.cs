@@ -75,7 +75,7 @@ internal sealed record StateFacts(UInt128 Fingerprint, Keeper Keeper, IReadOnlyL
     )
     {
         var outline = value.Outline ?? [];
-        var keeper = KeeperOf(name, value);
+        var keeper = KeeperOf(name, value, bytes);
         return new(
             value.Fingerprint,
             keeper == Keeper.Cluster && items.Any(item => item.Names(name)) ? Keeper.Routine : keeper,
@@ -92,19 +92,33 @@ internal sealed record StateFacts(UInt128 Fingerprint, Keeper Keeper, IReadOnlyL
         };
     }
 
-    private static Keeper KeeperOf(ObjectName name, StoredValue value)
+    private static Keeper KeeperOf(ObjectName name, StoredValue value, ReadOnlySpan<byte> bytes)
     {
         var outline = value.Outline ?? [];
+        var isHook = outline.Annotation("helm.sh/hook") is not null;
+        var isRoutine = name.Type.Name switch
+        {
+            "leases.coordination.k8s.io" => true,
+            "endpoints" => bytes.IndexOf("kube-controller-manager"u8) >= 0 || bytes.IndexOf("k3s"u8) >= 0,
+            "secrets" when bytes.IndexOf("kubernetes.io/service-account-token"u8) >= 0 =>
+                ClusterRecords.IsGeneratedToken(name.Name),
+            "pods" or "jobs.batch" => isHook || value.Expires,
+            _ => HelmRecord.Of(outline) is { Status: "superseded" }
+                || outline
+                    .Annotation("helm.sh/hook-delete-policy")
+                    ?.Contains("hook-succeeded", StringComparison.Ordinal) == true,
+        };
+        var isOfController =
+            isHook
+            || OwnerReference.Of(outline).Count > 0
+            || (name.Type.Name, name.Name)
+                is
+                    ("pods" or "persistentvolumes" or "endpoints", _)
+                    or
+                    ("serviceaccounts", "default");
         return ClusterRecords.Have(name, outline) ? Keeper.Cluster
-            : name.Type.Name is "leases.coordination.k8s.io" or "endpoints"
-            || (name.Type.Name, name.Name) is ("serviceaccounts", "default")
-            || (name.Type == CoreTypes.Secrets && ClusterRecords.IsGeneratedToken(name.Name))
-            || value.Expires
-            || outline.Annotation("helm.sh/hook") is not null
-            || HelmRecord.Of(outline) is { Status: "superseded" }
-                ? Keeper.Routine
-            : name.Type.Name is "pods" or "persistentvolumes" || OwnerReference.Of(outline).Count > 0
-                ? Keeper.Controller
+            : isRoutine ? Keeper.Routine
+            : isOfController ? Keeper.Controller
             : Keeper.User;
     }
 }

@@ -61,7 +61,7 @@ internal sealed class Timeline
             ? state
             : null;
 
-    /// <summary>The same, without the marks of a removal that had begun and not ended.</summary>
+    /// <summary>The same, without the marks of a removal that was in progress.</summary>
     public ObjectState? Unmarked(string key, int order)
     {
         var state = Before(key, order);
@@ -77,7 +77,7 @@ internal sealed class Timeline
 
     public bool IsAliveAtEnd(string key) => _byKey[key][^1].IsAlive;
 
-    /// <summary>Whether somebody has created or changed an object of these namespaces between two changes.</summary>
+    /// <summary>Whether a user has created or changed an object of these namespaces between two changes.</summary>
     public bool HasUserChange(IReadOnlySet<string?> spaces, int after, int before) =>
         _ofUsers.Exists(change => change.Order > after && change.Order < before && spaces.Contains(change.Space));
 

@@ -55,7 +55,7 @@ public sealed class Reconcilers
             : ($"the Flux {kind} {space}/{name}", $"run `flux suspend {kind.ToLowerInvariant()} {name} -n {space}`");
     }
 
-    // A running operator may act on a new custom resource before its status is written, or create the objects that it owns anew.
+    // A running operator may act on a new custom resource before its status is written, or recreate the objects that it owns.
     private static (string, string)? Operator(ObjectName name, JsonObject content, IReadOnlyList<OwnerReference> owners)
     {
         var owner = owners.FirstOrDefault(owner =>

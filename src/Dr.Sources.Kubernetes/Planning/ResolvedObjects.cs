@@ -7,7 +7,7 @@ namespace Dr.Sources.Kubernetes.Planning;
 /// <param name="State">The option that asks for the same state again, such as <c>--at-revision 42</c>.</param>
 public sealed record ResolvedObjects(IReadOnlyList<ResolvedObject> Objects, string State)
 {
-    /// <summary>The objects in the scope of the request that it does not bring back.</summary>
+    /// <summary>The objects in the scope of the request that it does not restore.</summary>
     public IReadOnlyList<LostObject> Losses { get; init; } = [];
 
     /// <summary>Why Secrets in the scope cannot be read; null if all can.</summary>

@@ -31,6 +31,7 @@ public static class RecordedObjects
         [
             .. resolved
                 .Objects.CountBy(item => item.Version.ToName().Type)
+                .Where(type => type.Key != CoreTypes.Secrets)
                 .Select(type => new SourceType(
                     type.Key.Name,
                     type.Key.ApiVersion,

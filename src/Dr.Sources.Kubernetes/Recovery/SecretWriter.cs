@@ -37,8 +37,7 @@ internal sealed class SecretWriter(ApiClient client, ObjectsInventory inventory)
         {
             return served.TextAt("type") switch
             {
-                TokenType
-                    when IsResolved && (use.IsNamed || use.IsNeeded || !ClusterRecords.IsGeneratedToken(name.Name)) =>
+                TokenType when IsResolved && (use.IsNamed || use.IsNeeded || !IsGeneratedAgain(name)) =>
                     await WriteTokenAsync(name, served, cancellationToken),
                 TokenType => Skipped(
                     name,
@@ -64,6 +63,9 @@ internal sealed class SecretWriter(ApiClient client, ObjectsInventory inventory)
             );
         }
     }
+
+    private bool IsGeneratedAgain(ObjectName token) =>
+        client.Capabilities.Version < new Version(1, 24) && ClusterRecords.IsGeneratedToken(token.Name);
 
     private async Task<Finding?> WriteDataAsync(
         ObjectName name,

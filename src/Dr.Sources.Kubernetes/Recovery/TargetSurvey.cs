@@ -156,7 +156,7 @@ internal sealed class TargetSurvey(ApiClient client, RestoreSource source)
                 {
                     _found[$"{name}"] = types.For(name) is { } served ? await client.FindAsync(served, stop) : null;
                 }
-                // An account with rights in one namespace must be able to restore that. It cannot tell whether these are missing.
+                // An account with rights in one namespace must be able to restore that. It cannot determine whether these are missing.
                 catch (ClusterException exception)
                     when (exception.Kind == ClusterErrorKind.Forbidden && name.Namespace is null)
                 {

@@ -1,10 +1,11 @@
 using System.Text.Json.Nodes;
+using System.Text.RegularExpressions;
 using Dr.Infrastructure.KubernetesApi;
 
 namespace Dr.Sources.Kubernetes.Selection;
 
 /// <summary>Recognizes, by its metadata alone, an object that the cluster creates for itself. Pure.</summary>
-public static class ClusterRecords
+public static partial class ClusterRecords
 {
     private static readonly ObjectRules s_rules = new(new ServicesWithSelector());
 
@@ -19,5 +20,9 @@ public static class ClusterRecords
         );
 
     /// <summary>Whether a Secret has the name of a token that a cluster before 1.24 generates for each service account.</summary>
-    public static bool IsGeneratedToken(string name) => WorkloadStripping.GeneratedToken().IsMatch(name);
+    public static bool IsGeneratedToken(string name) => GeneratedToken().IsMatch(name);
+
+    // A generated suffix has no vowels, so that it spells no word.
+    [GeneratedRegex("-token-[bcdfghjklmnpqrstvwxz2456789]{5}$")]
+    private static partial Regex GeneratedToken();
 }

@@ -149,5 +149,5 @@ internal static partial class WorkloadStripping
     }
 
     [GeneratedRegex("-token-[a-z0-9]{5}$")]
-    public static partial Regex GeneratedToken();
+    private static partial Regex GeneratedToken();
 }

@@ -44,6 +44,27 @@ public sealed class MistakeTests
     }
 
     [Fact]
+    public void A_claim_that_was_just_replaced_is_compared_with_the_one_before()
+    {
+        const string Claim = "PersistentVolumeClaim/shop/data";
+        var story = new Story("namespace/shop")
+            .Create(Claim, App)
+            .Wait(60)
+            .Delete(Claim)
+            .Create(Claim)
+            .Wait(30)
+            .Delete(App);
+
+        Assert.Equal(1, story.Undo().Objects[Claim].State.Order);
+    }
+
+    [Theory]
+    [InlineData("Secret/shop/api-token-b2c4d")]
+    [InlineData("ServiceAccount/shop/default")]
+    public void A_deletion_is_found_although_the_name_is_like_one_of_the_cluster(string name) =>
+        Assert.Equal([name], Restored(new Story("namespace/shop").Create(name).Wait(60).Delete(name).Undo()));
+
+    [Fact]
     public void Changes_that_were_read_late_are_not_taken_for_one_command()
     {
         var story = new Story("namespace/shop").Create(App, Old).Wait(60);
